@@ -54,8 +54,9 @@ const RULES: readonly (readonly [RegExp, string])[] = [
   [/"took":[\d.]+/g, '"took":<time>'],
   [/\d+(\.\d+)?(µs|ms|s)\b/g, "<time>"],
   [/endpoint:\/\/client-[0-9a-f-]+/g, "endpoint://client"],
-  // Ids of leases and others that are derived from the time: 15 or 16 hex digits, or the same in decimal.
-  [/\b[0-9a-f]{15,16}\b/g, "<id>"],
+  // Ids of leases and added members, which are derived from the time. They have 64 bits and are printed without leading
+  // zeros, in hex or decimal, so one in 256 has fewer than 15 hex digits.
+  [/\b[0-9a-f]{11,16}\b/g, "<id>"],
   [/\b\d{17,20}\b/g, "<id>"],
   // Positions in the log, because every member and every election adds its own entries.
   [/"(raft_term|raftTerm|raftIndex|raftAppliedIndex|dbSize|dbSizeInUse)":\d+/g, '"$1":<n>'],

@@ -9,9 +9,12 @@ export const TASK = 3;
 
 const CAPACITY = 4096;
 
+/** Numbers that an event has. */
+const WIDTH = 4;
+
 /**
- * The events of a run, in order of time. A run has millions of events, so their data is in columns of typed
- * arrays, and `take` copies the next event to the fields of this object.
+ * The events of a run, in order of time. A run has millions of events, so their data is in a typed
+ * array, and `take` copies the numbers of the next event to the fields of this object.
  */
 export class Agenda {
   /** The present time: that of the last event, or as set by `skipTo`. */
@@ -19,17 +22,14 @@ export class Agenda {
   /** Kind of the last event. The fields below belong to it too. */
   what = 0;
   node = 0;
-  payload: unknown = null;
   /** `seq` of the record that caused it; -1 if there is none. */
   cause = 0;
   /** A value that tells whether the event is stale (generation of a timer, boot of a host), or the sender. */
   guard = 0;
 
   readonly #queue = new EventQueue(CAPACITY);
-  #what = new Uint8Array(CAPACITY);
-  #node = new Int32Array(CAPACITY);
-  #cause = new Float64Array(CAPACITY);
-  #guard = new Int32Array(CAPACITY);
+  /** By slot: kind, node, cause and guard, side by side so that they share a cache line. */
+  #numbers = new Float64Array(CAPACITY * WIDTH);
   #payload: unknown[] = new Array<unknown>(CAPACITY).fill(null);
 
   /** Time of the next event; Infinity if there is none. */
@@ -47,12 +47,14 @@ export class Agenda {
     guard: number,
   ): void {
     const slot = this.#queue.push(this.at + delay);
-    if (slot >= this.#what.length) this.#grow(slot + 1);
-    this.#what[slot] = what;
-    this.#node[slot] = node;
+    if (slot >= this.#payload.length) this.#grow();
+    const numbers = this.#numbers;
+    const first = slot * WIDTH;
+    numbers[first] = what;
+    numbers[first + 1] = node;
+    numbers[first + 2] = cause;
+    numbers[first + 3] = guard;
     this.#payload[slot] = payload;
-    this.#cause[slot] = cause;
-    this.#guard[slot] = guard;
   }
 
   /** Advances the time to `at`, unless it is later already. */
@@ -60,32 +62,28 @@ export class Agenda {
     this.at = Math.max(this.at, at);
   }
 
-  /** Takes the next event if it is due by `until`. Returns false if there is no such event. */
-  take(until: Micros): boolean {
+  /** Takes the next event if it is due by `until`. Returns its payload, or null if there is no such event. */
+  take(until: Micros): unknown {
     const at = this.#queue.peekTime();
-    if (at > until) return false;
+    if (at > until) return null;
     const slot = this.#queue.pop();
-    if (slot < 0) return false;
+    if (slot < 0) return null;
     this.at = at;
-    this.what = this.#what[slot] as number;
-    this.node = this.#node[slot] as number;
-    this.payload = this.#payload[slot];
-    this.cause = this.#cause[slot] as number;
-    this.guard = this.#guard[slot] as number;
+    const numbers = this.#numbers;
+    const first = slot * WIDTH;
+    this.what = (numbers[first] as number) | 0;
+    this.node = (numbers[first + 1] as number) | 0;
+    this.cause = numbers[first + 2] as number;
+    this.guard = (numbers[first + 3] as number) | 0;
+    const payload = this.#payload[slot];
     this.#payload[slot] = null;
-    return true;
+    return payload;
   }
 
-  #grow(needed: number): void {
-    const capacity = Math.max(needed, this.#what.length * 2);
-    const copy = <T extends Uint8Array | Int32Array | Float64Array>(from: T, to: T): T => {
-      to.set(from);
-      return to;
-    };
-    this.#what = copy(this.#what, new Uint8Array(capacity));
-    this.#node = copy(this.#node, new Int32Array(capacity));
-    this.#cause = copy(this.#cause, new Float64Array(capacity));
-    this.#guard = copy(this.#guard, new Int32Array(capacity));
-    while (this.#payload.length < capacity) this.#payload.push(null);
+  #grow(): void {
+    const numbers = new Float64Array(this.#numbers.length * 2);
+    numbers.set(this.#numbers);
+    this.#numbers = numbers;
+    while (this.#payload.length * WIDTH < numbers.length) this.#payload.push(null);
   }
 }

@@ -39,3 +39,22 @@ test("slots are reused, and never while their event waits", () => {
     }),
   );
 });
+
+test("the order holds while events come and go, also when many precede the heap", () => {
+  const operations = fc.array(fc.option(fc.nat(6)), { maxLength: 400, size: "max" });
+  fc.assert(
+    fc.property(operations, fc.integer({ min: -1, max: 1 }), (offsets, trend) => {
+      const queue = new EventQueue(1);
+      const waiting: { time: number; slot: number }[] = [];
+      for (const [turn, offset] of [...offsets, ...offsets.map(() => null)].entries()) {
+        if (offset === null) {
+          waiting.sort((left, right) => left.time - right.time);
+          expect(queue.pop()).toBe(waiting.shift()?.slot ?? -1);
+        } else {
+          const time = 100 + trend * (turn >> 3) + offset;
+          waiting.push({ time, slot: queue.push(time) });
+        }
+      }
+    }),
+  );
+});

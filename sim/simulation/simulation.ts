@@ -260,7 +260,11 @@ export class Simulation implements World, ConcludedRun {
    */
   advance(until: Micros): boolean {
     const end = Math.min(until, this.scenario.duration);
-    while (!this.#stopped && this.#agenda.take(end)) this.#next();
+    while (!this.#stopped) {
+      const payload = this.#agenda.take(end);
+      if (payload === null) break;
+      this.#next(payload);
+    }
     if (!this.#stopped) this.#agenda.skipTo(end);
     return !this.#stopped && end < this.scenario.duration;
   }
@@ -461,10 +465,10 @@ export class Simulation implements World, ConcludedRun {
     this.#monitor.observeExpectations();
   }
 
-  #next(): void {
+  #next(payload: unknown): void {
     if (++this.#taken >= STORM_EVENTS) this.#checkPace();
     this.#journal.endAction();
-    const { what, node, payload, cause, guard } = this.#agenda;
+    const { what, node, cause, guard } = this.#agenda;
     switch (what) {
       case TIMER: {
         const timer = payload as TimerSlot;

@@ -12,8 +12,10 @@ export class Timers {
   readonly #slots = new Map<TimerOwner, Map<string, TimerSlot>>();
   /** Timers of calls. There are few at a time, so that looking through them takes less time than a map. */
   readonly #calls: TimerSlot[] = [];
-  /** Slots of former calls, for new ones. Events of their old timers are stale. */
-  readonly #spare: TimerSlot[] = [];
+  /** So many of `#calls` are in use. The others wait for new calls, and events of their old timers are stale. */
+  #callCount = 0;
+  /** The last timer of `#slots` that fired. Most steps arm it again. */
+  #last: TimerSlot | null = null;
 
   /** Returns the slot of a timer, and creates it if necessary. */
   slot(owner: TimerOwner, timer: string): TimerSlot {
@@ -21,9 +23,9 @@ export class Timers {
     if (known !== undefined) return known;
     const stimulus = { kind: "timer", owner, timer } as const;
     if (isForCalls(owner)) {
-      const slot = this.#spare.pop() ?? { stimulus, generation: 0 };
+      const slot = this.#calls[this.#callCount] ?? { stimulus, generation: 0 };
       slot.stimulus = stimulus;
-      this.#calls.push(slot);
+      this.#calls[this.#callCount++] = slot;
       return slot;
     }
     let slots = this.#slots.get(owner);
@@ -37,9 +39,13 @@ export class Timers {
   }
 
   #find(owner: TimerOwner, timer: string): TimerSlot | undefined {
-    if (!isForCalls(owner)) return this.#slots.get(owner)?.get(timer);
+    if (!isForCalls(owner)) {
+      const last = this.#last;
+      if (last?.stimulus.timer === timer && last.stimulus.owner === owner) return last;
+      return this.#slots.get(owner)?.get(timer);
+    }
     const calls = this.#calls;
-    for (let i = 0; i < calls.length; i++) {
+    for (let i = 0; i < this.#callCount; i++) {
       const slot = calls[i] as TimerSlot;
       if (slot.stimulus.timer === timer && slot.stimulus.owner === owner) return slot;
     }
@@ -55,25 +61,28 @@ export class Timers {
 
   /** Called when a timer fires. */
   fired(slot: TimerSlot): void {
-    this.#forget(slot);
+    if (isForCalls(slot.stimulus.owner)) this.#forget(slot);
+    else this.#last = slot;
   }
 
   #forget(slot: TimerSlot): void {
     if (!isForCalls(slot.stimulus.owner)) return;
     const calls = this.#calls;
-    const last = calls.pop();
-    if (last !== undefined && last !== slot) calls[calls.indexOf(slot)] = last;
-    this.#spare.push(slot);
+    const last = calls[--this.#callCount] as TimerSlot;
+    if (last === slot) return;
+    calls[calls.indexOf(slot)] = last;
+    calls[this.#callCount] = slot;
   }
 
   /** Cancels all timers. */
   cancelAll(): void {
+    this.#last = null;
     for (const slots of this.#slots.values()) {
       for (const slot of slots.values()) slot.generation++;
       slots.clear();
     }
     for (const slot of this.#calls) slot.generation++;
-    this.#spare.push(...this.#calls.splice(0));
+    this.#callCount = 0;
   }
 }
 

@@ -1,8 +1,10 @@
-import { PLANS } from "./plan.js";
-import { REPLAYS } from "./replay.js";
 import { ALONE } from "./simulation.js";
 
 const [name = "", file = ""] = process.argv.slice(2);
-const work = ALONE[name] ?? PLANS[name] ?? REPLAYS[name];
+// Code that a benchmark doesn't use would count as its memory.
+const work =
+  ALONE[name] ??
+  (await import("./plan.js")).PLANS[name] ??
+  (await import("./replay.js")).REPLAYS[name];
 if (work === undefined) throw new Error(`no such work: ${name}`);
 await work(file);

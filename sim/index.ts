@@ -18,6 +18,7 @@
  */
 
 export {
+  allocateYoung,
   type CampaignOptions,
   type CampaignResult,
   createSimulation,

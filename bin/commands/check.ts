@@ -1,5 +1,6 @@
 import { availableParallelism } from "node:os";
 import { Command, Option } from "commander";
+import { allocateYoung } from "../../sim/index.js";
 import type { CheckFlags } from "./check-flags.js";
 import { checkFolder } from "./check-out.js";
 import { checkScenario } from "./check-scenario.js";
@@ -60,6 +61,7 @@ Examples:
   orrery check etcd-863-replace-without-remove --counterfactual --keep-going`,
     )
     .action(async (paths: readonly string[], flags: CheckFlags) => {
+      allocateYoung();
       const [path] = paths;
       const { properties, out } = flags;
       if (out === undefined && flags.overwrite === true) {

@@ -9,7 +9,7 @@ import {
   type SeedRange,
 } from "../../adapters/queue/index.js";
 import { Pool } from "../../sim/campaign/index.js";
-import { type Scenario, scenarioFromJson } from "../../sim/index.js";
+import { allocateYoung, type Scenario, scenarioFromJson } from "../../sim/index.js";
 import { diagnosticText } from "./diagnostic.js";
 import { EXIT } from "./exit.js";
 import { guarded, readDurationFlag, refuse } from "./live-flags.js";
@@ -49,6 +49,7 @@ Examples:
   ${QUEUE_VARIABLE}=postgres://orrery:secret@db.example.com/orrery orrery worker --until-idle 5m`,
     )
     .action(async (url: string | undefined, flags: WorkerFlags) => {
+      allocateYoung();
       await guarded(() => work(url, flags));
       // Its threads are still there, some perhaps with runs that were given up.
       process.exit();

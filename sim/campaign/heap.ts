@@ -1,9 +1,19 @@
 import { setFlagsFromString } from "node:v8";
 
 /**
- * Makes V8 collect garbage whenever the heap of this process has grown by 15 %. By default it grows to several times what
- * a simulation needs: the state of 1,000 hosts takes little more than 100 MB.
+ * Makes V8 create all objects of this process in its young generation. By default it moves a place in the code to the old
+ * generation once most of its objects have survived, as they do while hosts boot. Later ones are garbage at once, but
+ * then need a full collection. Call it before any thread starts.
+ */
+export function allocateYoung(): void {
+  setFlagsFromString("--no-allocation-site-pretenuring");
+}
+
+/**
+ * Like `allocateYoung`, and makes V8 collect garbage whenever the heap of this process has grown by half. By default it
+ * grows to several times what a simulation needs.
  */
 export function keepHeapSmall(): void {
-  setFlagsFromString("--heap-growing-percent=15");
+  allocateYoung();
+  setFlagsFromString("--heap-growing-percent=50");
 }

@@ -19,7 +19,7 @@ export {
   summarize,
   type WorkerTask,
 } from "./campaign.js";
-export { keepHeapSmall } from "./heap.js";
+export { allocateYoung, keepHeapSmall } from "./heap.js";
 export { investigate } from "./investigate.js";
 export { Pool } from "./pool.js";
 export {

@@ -4,6 +4,7 @@ import {
   checkInvariants,
   GroupHistory,
   lastIndex,
+  type PastViolation,
   RAFT_INVARIANTS,
   type RaftLog,
   termAt,
@@ -191,10 +192,9 @@ export class InvariantMonitor {
         this.#historyOf[node] ??= this.#history(run.clusterId);
         const history = this.#historyOf[node];
         const commit = run.node.role === "leader" ? history.recordCommit(node, run.node) : null;
-        for (const breach of [history.recordApplied(node, applied), commit]) {
-          if (breach === null) continue;
-          this.#add(`raft-${breach.invariant}`, breach.detail, breach.members, at, seq);
-        }
+        const differing = history.recordApplied(node, applied);
+        if (differing !== null) this.#addBreach(differing, at, seq);
+        if (commit !== null) this.#addBreach(commit, at, seq);
       }
     }
     if (this.#mode === "every-step") this.#checkRaftStates(node, at, seq);
@@ -339,7 +339,7 @@ export class InvariantMonitor {
     const run = this.#hosts[node]?.member?.run ?? null;
     if (run === null) return;
     for (const breach of this.#history(run.clusterId).recordLeader(node, run.node, term)) {
-      this.#add(`raft-${breach.invariant}`, breach.detail, breach.members, at, seq);
+      this.#addBreach(breach, at, seq);
     }
     const { log } = run.node;
     for (const [other, host] of this.#hosts.entries()) {
@@ -412,6 +412,10 @@ export class InvariantMonitor {
     seq: number,
   ): void {
     this.#add(invariant, detail, hosts, at, seq);
+  }
+
+  #addBreach({ invariant, detail, members }: PastViolation, at: Micros, seq: number): void {
+    this.#add(`raft-${invariant}`, detail, members, at, seq);
   }
 
   /** Reports only the first violation of an invariant by the same hosts. */

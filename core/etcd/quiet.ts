@@ -44,6 +44,10 @@ export function receiveQuietly(
       if (answers !== null) recordContact(run, from, now);
       return answers;
     }
+    case "link-heartbeat":
+      if (run.removed.size > 0) return null;
+      recordContact(run, from, now);
+      return [];
     default:
       return null;
   }

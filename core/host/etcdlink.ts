@@ -117,6 +117,20 @@ const ENDPOINTS: Readonly<Partial<Record<EtcdOwner, readonly [DaemonName, string
  * none, or if one of them is the client's own host.
  */
 function endpointsOf(host: HostState, owner: EtcdOwner): readonly NodeIndex[] {
+  const { fleet } = host;
+  if (owner !== "fleet" || fleet === null) return readEndpoints(host, owner);
+  let nodes = fleetEndpoints.get(fleet);
+  if (nodes === undefined) {
+    nodes = readEndpoints(host, owner);
+    fleetEndpoints.set(fleet, nodes);
+  }
+  return nodes;
+}
+
+/** The servers of each fleetd, which makes most calls. The environment of a process never changes. */
+const fleetEndpoints = new WeakMap<object, readonly NodeIndex[]>();
+
+function readEndpoints(host: HostState, owner: EtcdOwner): readonly NodeIndex[] {
   const setting = ENDPOINTS[owner];
   if (setting === undefined) return [];
   const [name, variable] = setting;

@@ -169,11 +169,7 @@ export function receiveClient(
   host.clients.set(id, { node: from, call: packet.call });
   const request = withRequestBugs(host.config.etcd.bugs, packet.request);
   const { token, requireLeader } = packet;
-  const said = {
-    ...(token === undefined ? {} : { token }),
-    ...(requireLeader === undefined ? {} : { requireLeader }),
-  };
-  stepMember(step, { kind: "client-request", id, from: "", request, ...said });
+  stepMember(step, { kind: "client-request", id, from: "", request, token, requireLeader });
 }
 
 /** Sends the member list of this host's cluster to a member that wants to join. */

@@ -26,5 +26,9 @@ export function remembered<Key, Result>(
   };
 }
 
-/** V8 keeps parts of other strings as references, which it compares slowly. Joined letters are a string of their own. */
-const knownTexts = remembered((text: string) => text.split("").join(""), 20_000);
+/** V8 keeps one copy of each property name and literal, and compares these by their addresses. */
+const knownTexts = remembered((text: string) => {
+  const names: Record<string, true> = Object.create(null);
+  names[text] = true;
+  return Object.keys(names)[0] ?? text;
+}, 20_000);

@@ -46,9 +46,9 @@ export type EtcdStimulus =
       readonly from: string;
       readonly request: ClientRequest;
       /** The token that `authenticate` returned, if the client has logged in; v3 only. */
-      readonly token?: string;
+      readonly token?: string | undefined;
       /** Fail, or end the stream, while the member has no leader (gRPC metadata `hasleader`); v3 only. */
-      readonly requireLeader?: boolean;
+      readonly requireLeader?: boolean | undefined;
     }
   /** A further message on the stream that this request opened. */
   | { readonly kind: "client-message"; readonly id: number; readonly message: WatchMessage }

@@ -129,7 +129,10 @@ export function createWatchHub(
   generator: Generator,
 ): WatchHub {
   return {
-    ...settings,
+    profile: settings.profile,
+    startedAt: settings.startedAt,
+    progressInterval: settings.progressInterval,
+    fragmentBytes: settings.fragmentBytes,
     generator,
     streams: new Map(),
     watchers: new Map(),

@@ -78,9 +78,9 @@ export function childKey(parent: string, name: string): string {
   return parent === "/" || parent === "" ? `/${name}` : `${parent}/${name}`;
 }
 
-/** Whether a name begins with an underscore, which hides it from listings of its directory. */
-export function isHiddenName(name: string): boolean {
-  return name.charCodeAt(0) === UNDERSCORE;
+/** Whether the name at a position of a key begins with an underscore, which hides it from listings of its directory. */
+export function isHiddenAt(key: string, nameAt: number): boolean {
+  return key.charCodeAt(nameAt) === UNDERSCORE;
 }
 
 /**

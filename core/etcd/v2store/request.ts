@@ -2,7 +2,7 @@ import { type Micros, SECOND, type Sink, unreachable } from "../../kernel/index.
 import type { Revision, V2Request, V2Response } from "../api/index.js";
 import { type V2Failure, v2Failure } from "../api/index.js";
 import { cleanKey } from "./path.js";
-import { countV2, type V2Counted } from "./stats.js";
+import type { V2Count, V2Stats } from "./stats.js";
 import {
   type V2Comparison,
   type V2Lifetime,
@@ -154,21 +154,34 @@ export function applyV2Command(
   notices: Sink<V2Notice>,
 ): V2Response {
   const response = perform(store, command, now, notices);
-  countV2(store.stats, COUNTED[command.op], response.ok);
+  const count = countFor(store.stats, command);
+  if (response.ok) count.success++;
+  else count.fail++;
   return response;
 }
 
-/** The statistics that each command counts for. */
-const COUNTED = {
-  get: "get",
-  set: "set",
-  create: "create",
-  "create-in-order": "create",
-  update: "update",
-  delete: "delete",
-  "compare-and-swap": "compareAndSwap",
-  "compare-and-delete": "compareAndDelete",
-} as const satisfies Record<V2Command["op"], V2Counted>;
+/** The statistic that a command counts for. */
+function countFor({ counts }: V2Stats, { op }: V2Command): V2Count {
+  switch (op) {
+    case "get":
+      return counts.get;
+    case "set":
+      return counts.set;
+    case "create":
+    case "create-in-order":
+      return counts.create;
+    case "update":
+      return counts.update;
+    case "delete":
+      return counts.delete;
+    case "compare-and-swap":
+      return counts.compareAndSwap;
+    case "compare-and-delete":
+      return counts.compareAndDelete;
+    default:
+      return unreachable(op);
+  }
+}
 
 function perform(
   store: V2Store,

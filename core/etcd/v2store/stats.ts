@@ -47,10 +47,3 @@ export function copyOfV2Stats({ counts, expired }: V2Stats): V2Stats {
   }
   return { ...copy, expired };
 }
-
-/** Counts a request. */
-export function countV2(stats: V2Stats, counted: V2Counted, ok: boolean): void {
-  const count = stats.counts[counted];
-  if (ok) count.success++;
-  else count.fail++;
-}

@@ -1,7 +1,7 @@
 import { type Micros, SECOND } from "../../kernel/index.js";
 import type { Revision, V2Node } from "../api/index.js";
 import { type V2Failure, v2Failure } from "../api/index.js";
-import { isHiddenName, pathOf } from "./path.js";
+import { isHiddenAt, pathOf } from "./path.js";
 
 /** A node of the v2 key tree. */
 export interface V2TreeNode {
@@ -89,24 +89,25 @@ export function listNode(
 ): V2Node {
   const shown = showNode(node, now);
   if (node.children === null || node.children.size === 0) return shown;
-  const nodes: V2Node[] = [];
-  let isSorted = true;
-  let last = "";
-  for (const [name, child] of node.children) {
-    if (isHiddenName(name)) continue;
-    if (sorted && isSorted) isSorted = last <= name;
-    last = name;
-    nodes.push(recursive ? listNode(child, true, sorted, now) : showNode(child, now));
+  // An empty list would reserve space for 17 items at its first push.
+  const nodes = new Array<V2Node>(node.children.size);
+  const nameAt = shown.key.length + 1;
+  let count = 0;
+  for (const child of node.children.values()) {
+    if (isHiddenAt(child.shown.key, nameAt)) continue;
+    const isListed = recursive && child.children !== null;
+    nodes[count++] = isListed ? listNode(child, true, sorted, now) : showNode(child, now);
   }
-  if (nodes.length === 0) return shown;
-  if (!isSorted) sortByKey(nodes);
+  if (count === 0) return shown;
+  if (count < nodes.length) nodes.length = count;
+  if (sorted) sortByKey(nodes, nameAt);
   if (node.expiresAt !== null) return { ...shown, nodes };
   const { key, modifiedIndex, createdIndex } = shown;
   return { key, dir: true, modifiedIndex, createdIndex, nodes };
 }
 
 /** Insertion sort for short lists, because most directories are nearly sorted. */
-function sortByKey(nodes: V2Node[]): void {
+function sortByKey(nodes: V2Node[], nameAt: number): void {
   if (nodes.length > FEW) {
     nodes.sort(byKey);
     return;
@@ -116,7 +117,7 @@ function sortByKey(nodes: V2Node[]): void {
     let hole = i;
     for (; hole > 0; hole--) {
       const before = nodes[hole - 1] as V2Node;
-      if (before.key <= node.key) break;
+      if (isBefore(before.key, node.key, nameAt)) break;
       nodes[hole] = before;
     }
     nodes[hole] = node;
@@ -124,6 +125,12 @@ function sortByKey(nodes: V2Node[]): void {
 }
 
 const FEW = 16;
+
+/** Compares two keys of one directory, whose names begin at `nameAt`. Most differ in their first letter. */
+function isBefore(left: string, right: string, nameAt: number): boolean {
+  const difference = left.charCodeAt(nameAt) - right.charCodeAt(nameAt);
+  return difference === 0 ? left < right : difference < 0;
+}
 
 function byKey(left: V2Node, right: V2Node): number {
   return left.key < right.key ? -1 : left.key > right.key ? 1 : 0;

@@ -12,7 +12,7 @@ import {
   takeUnitFiles,
 } from "../engine/index.js";
 import { beatCall, callRegistry } from "../grpc/index.js";
-import type { JobEntry, TaskCall } from "../process/index.js";
+import type { TaskCall } from "../process/index.js";
 import { arm, callEtcd, callSystemd, fixesOf, type Step } from "../process/index.js";
 import type { MachineState } from "../registry/index.js";
 import {
@@ -247,14 +247,16 @@ function reconcile(step: Step, machine: MachineState): void {
 /** The units that concern this agent: those scheduled to it, and the global units. */
 function candidates(step: Step, machine: MachineState): AgentUnit[] {
   const { state } = step;
-  return state.agent.units.entries.flatMap((entry: JobEntry): AgentUnit[] => {
+  const units: AgentUnit[] = [];
+  for (const entry of state.agent.units.entries) {
     const { global } = cachedUnit(state, entry.hash);
-    if (global === false && entry.machine !== machine.id) return [];
+    if (global === false && entry.machine !== machine.id) continue;
     const { name, hash, targetState } = entry;
     const demanded = requirementsOf(state, entry);
-    if (demanded.global && !hasMetadata(machine, demanded.metadata)) return [];
-    return [{ name, hash, targetState, machine: entry.machine, requirements: demanded }];
-  });
+    if (demanded.global && !hasMetadata(machine, demanded.metadata)) continue;
+    units.push({ name, hash, targetState, machine: entry.machine, requirements: demanded });
+  }
+  return units;
 }
 
 /**

@@ -166,7 +166,8 @@ export function apiMachines(node: V2Node): ApiMachine[] | null {
   for (const directory of node.nodes ?? []) {
     const machine = parseMachine(directory);
     if (machine === null) return null;
-    if (machine.id !== "") machines.push({ ...machine, publicIp: publicIpOf(directory) });
+    const { id, metadata } = machine;
+    if (id !== "") machines.push({ id, metadata, publicIp: publicIpOf(directory) });
   }
   return machines;
 }

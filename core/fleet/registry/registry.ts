@@ -17,28 +17,40 @@ const NOT_FOUND = 100;
 /** Key already exists. */
 const EXISTS = 105;
 
+/** The keys that every pass reads. */
+const directoriesOf = remembered(
+  (prefix: string) => ({
+    job: interned(`${prefix}/job`),
+    unit: interned(`${prefix}/unit`),
+    machines: interned(`${prefix}/machines`),
+    states: interned(`${prefix}/states`),
+  }),
+  KNOWN_MAX,
+);
+
 /**
  * Reads `/job`: units, target states, schedule and heartbeats. The member answers from its own
  * store unless `quorum` is set.
  */
 export function readJobs(prefix: string, quorum = false): V2Request {
-  return list(`${prefix}/job`, quorum);
+  return list(directoriesOf(prefix).job, quorum);
 }
 
 /** Reads a directory recursively. fleet uses quorum reads only for unit files. */
 function list(key: string, quorum: boolean): V2Request {
-  const request = { op: "get", key, recursive: true, sorted: true } as const;
-  return quorum ? { ...request, quorum } : request;
+  return quorum
+    ? { op: "get", key, recursive: true, sorted: true, quorum }
+    : { op: "get", key, recursive: true, sorted: true };
 }
 
 /** Reads all unit files. These are fleet's only quorum reads. */
 export function readUnitFiles(prefix: string): V2Request {
-  return { op: "get", key: `${prefix}/unit`, recursive: true, quorum: true };
+  return { op: "get", key: directoriesOf(prefix).unit, recursive: true, quorum: true };
 }
 
 /** Reads all machines. */
 export function readMachines(prefix: string, quorum = false): V2Request {
-  return list(`${prefix}/machines`, quorum);
+  return list(directoriesOf(prefix).machines, quorum);
 }
 
 /** Reads one machine. */
@@ -177,6 +189,19 @@ export function saveUnitState(
   report: UnitReport,
   ttl: number,
 ): V2Request[] {
+  const value = stateValue(machine, report);
+  return [
+    { op: "put", key: `${prefix}/state/${unit}`, value, ttl },
+    { op: "put", key: `${prefix}/states/${unit}/${machine}`, value, ttl },
+  ];
+}
+
+/** The last value of each report, because it is written again before its TTL ends. */
+const stateValues = new WeakMap<UnitReport, { readonly machine: string; readonly value: string }>();
+
+function stateValue(machine: string, report: UnitReport): string {
+  const known = stateValues.get(report);
+  if (known?.machine === machine) return known.value;
   const value = goJson({
     loadState: report.load,
     activeState: report.active,
@@ -184,10 +209,8 @@ export function saveUnitState(
     machineState: { ID: machine, PublicIP: "", Metadata: null, Capabilities: null, Version: "" },
     unitHash: report.hash,
   });
-  return [
-    { op: "put", key: `${prefix}/state/${unit}`, value, ttl },
-    { op: "put", key: `${prefix}/states/${unit}/${machine}`, value, ttl },
-  ];
+  stateValues.set(report, { machine, value });
+  return value;
 }
 
 /**
@@ -292,8 +315,10 @@ const leaseIn = remembered((value: string): Omit<Lease, "index"> => {
  * @param from - the first index to report; null for now
  */
 export function watchJobs(prefix: string, from: Revision | null = null): V2Request {
-  const request = { op: "watch", key: `${prefix}/job`, recursive: true } as const;
-  return from === null ? request : { ...request, waitIndex: from };
+  const key = directoriesOf(prefix).job;
+  return from === null
+    ? { op: "watch", key, recursive: true }
+    : { op: "watch", key, recursive: true, waitIndex: from };
 }
 
 /** Deletes a unit file. Fails if the file was written again since `index`. */
@@ -375,8 +400,8 @@ export function readHeartbeat(directory: V2Node): string {
 
 /** Reads all unit states of all machines, in the order of the member's reply. */
 export function readUnitStates(prefix: string, quorum = false): V2Request {
-  const request = { op: "get", key: `${prefix}/states`, recursive: true } as const;
-  return quorum ? { ...request, quorum } : request;
+  const key = directoriesOf(prefix).states;
+  return quorum ? { op: "get", key, recursive: true, quorum } : { op: "get", key, recursive: true };
 }
 
 /** A unit's state as a machine has published it. */

@@ -227,6 +227,7 @@ export class EngineIndex implements Placement {
 
   /** Jobs with their positions, sorted by position. */
   turns(jobs: ReadonlySet<number>): Turn[] {
+    if (jobs.size === 0) return [];
     if (FEW * jobs.size < this.#jobs.size) {
       return Array.from(jobs, (job): Turn => ({ job, position: this.positionOf(job) })).sort(
         (left, right) => left.position - right.position,

@@ -66,7 +66,7 @@ function readTexts(
   for (const [index, path] of files.paths.entries()) {
     const file = parseUnitFile(texts[index] ?? "", path);
     if (file.refused) return { load: "error", config: emptyConfig(name.name) };
-    for (const option of file.options) assignments.push({ ...option, file: path });
+    for (const option of file.options) assignments.push({ file: path, ...option });
     for (const { position, found } of file.diagnostics) {
       ignored.push({ file: path, line: position.line, found });
     }

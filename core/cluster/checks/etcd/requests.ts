@@ -4,12 +4,18 @@ import type { Entry, RaftId } from "../../../raft/index.js";
 /** Requests that are remembered at once. A number that returns later can't meet a request that still waits. */
 const REMEMBERED = 50_000;
 
+/** The requests of a member, sorted by number. Nearly all arrive in this order. */
+interface Requests {
+  readonly numbers: number[];
+  readonly requests: LogData[];
+}
+
 /**
  * Finds two requests of a member with the same number. etcd's numbers contain the time at which the process started
  * (pkg/idutil), because the result of an entry goes to the request with its number, also after a restart.
  */
 export class RequestNumbers {
-  readonly #requests = new Map<RaftId, Map<number, LogData>>();
+  readonly #requests = new Map<RaftId, Requests>();
   #size = 0;
 
   /** Adds the next committed entry. Returns what is wrong, or null. */
@@ -24,17 +30,27 @@ export class RequestNumbers {
     }
     let ofMember = this.#requests.get(member);
     if (ofMember === undefined) {
-      ofMember = new Map();
+      ofMember = { numbers: [], requests: [] };
       this.#requests.set(member, ofMember);
     }
-    const other = ofMember.get(number);
+    const { numbers, requests } = ofMember;
+    let at = numbers.length;
+    while (at > 0 && (numbers[at - 1] as number) >= number) at--;
+    const isLast = at === numbers.length;
+    const other = !isLast && numbers[at] === number ? requests[at] : undefined;
     // The network may deliver a forwarded proposal twice.
     if (other === request) return null;
     if (other !== undefined) {
       const name = `number ${number} of member ${member.toString(16)}`;
       return `${name} is that of a ${other.kind} request, and of a later ${request.kind} request`;
     }
-    ofMember.set(number, request);
+    if (isLast) {
+      numbers.push(number);
+      requests.push(request);
+    } else {
+      numbers.splice(at, 0, number);
+      requests.splice(at, 0, request);
+    }
     this.#size++;
     return null;
   }

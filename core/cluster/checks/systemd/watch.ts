@@ -163,7 +163,7 @@ export class SystemdWatch {
     const step = this.#open(at);
     const systemd = this.#systemd();
     const from = this.#statuses.get(unit) ?? INACTIVE;
-    const status = { ...to, since: at };
+    const status = { since: at, ...to };
     this.#statuses.set(unit, status);
     const wasDown = DOWN.has(from.active);
     const isDown = DOWN.has(to.active);

@@ -18,3 +18,9 @@ test.each(sampled(files))("%s holds", (name) => {
     expect(verdict).toMatchObject({ failed: false, broken: [], crash: null });
   }
 });
+
+test("a host may panic before it gets the reply to the release of its lock (a false alarm of reboot-lock-own)", () => {
+  const loaded = loadScenario("scenarios/update/reboot-lock.yaml");
+  if (!loaded.ok) throw new Error("the scenario is not valid");
+  expect(judge({ scenario: loaded.value, seed: 25 })).toMatchObject({ broken: [], crash: null });
+});

@@ -116,6 +116,12 @@ export class Daemon {
     this.#next = null;
   }
 
+  /** Whether a request to release its lock, or the reply, may be in flight. */
+  isReleasing(at: Micros): boolean {
+    if (this.aim !== "release") return false;
+    return at - this.#since >= FIRST_WAIT - this.#timetable.slack(this.#since, at);
+  }
+
   /** The lock was released, or it was not there. */
   released(): void {
     if (this.aim === "release") this.forget();

@@ -53,6 +53,10 @@ export const rebootLockCheck = defineCheck({
     const touched = new Set<string>();
     /** Holders whose attempt to release the lock may have succeeded although the reply got lost. */
     const unsure = new Set<string>();
+    /** A daemon that ends never gets the reply to its last request. */
+    const noteEnd = (daemon: Daemon, at: Micros) => {
+      if (daemon.config !== null && daemon.isReleasing(at)) unsure.add(daemon.config.holder);
+    };
 
     /** Whether an operator has changed the lock in any way. */
     let isEdited = false;
@@ -114,7 +118,7 @@ export const rebootLockCheck = defineCheck({
           daemon.isAway = false;
           daemon.released();
         },
-        "lock.semaphore"({ holders, max, semaphore }, { node }) {
+        "lock.semaphore"({ holders, max, semaphore }, { node, at }) {
           const daemon = daemons[node];
           const config = daemon?.config ?? null;
           if (daemon === undefined || config === null) return;
@@ -132,7 +136,7 @@ export const rebootLockCheck = defineCheck({
             const other = nodes.get(holder);
             if (holder === own || holders.includes(holder) || touched.has(holder)) continue;
             if (unsure.has(holder)) continue;
-            if (other === undefined) continue;
+            if (other === undefined || daemons[other]?.isReleasing(at)) continue;
             violate("reboot-lock-own", `the lock of ${hosts[other]?.config.name} was released`, [
               node,
             ]);
@@ -157,7 +161,10 @@ export const rebootLockCheck = defineCheck({
         "systemd.unit"({ unit, active }, { node, at }) {
           const daemon = daemons[node];
           if (daemon === undefined) return;
-          if (unit === "locksmithd.service" && active !== "active") daemon.stopped();
+          if (unit === "locksmithd.service" && active !== "active") {
+            noteEnd(daemon, at);
+            daemon.stopped();
+          }
           if (active !== "inactive") return;
           // systemd notes the time of the host's clock at which a unit has ended.
           const wall = hosts[node]?.systemd.units.get(unit)?.inactiveEnter ?? null;
@@ -166,6 +173,7 @@ export const rebootLockCheck = defineCheck({
         "host.down"({ reason }, { node, at }) {
           const daemon = daemons[node];
           if (daemon === undefined) return;
+          noteEnd(daemon, at);
           daemon.wentDown(at);
           if (daemon.isAway && reason === "power-loss") reach("reboot-lock-holder-lost");
         },

@@ -23,7 +23,8 @@ interface Figures {
 const FIGURES: readonly Figures[] = [
   {
     title: "Simulation",
-    about: "Simulated time and events per second of real time, for five hosts with etcd and fleet.",
+    about:
+      "Simulated time and events per CPU second. The first runs include the time in which V8 compiles the program.",
     commands: ["bench -- queue simulation memory"],
   },
   {

@@ -51,7 +51,8 @@ variants:
     about: A fenced machine stops its units before they may run elsewhere, and starts them again.
     safeguards: { fleet_profile: fixed }
     expect:
-      - { unit: "*@launched.service", active: 0, at: 20s }
+      # Its presence expires at most 3 s after the partition has begun.
+      - { unit: "*@launched.service", active: 0, during: 15s..20s }
       - { unit: "*@launched.service", active: 2, at: 32s }
       - { unit: "*@loaded.service", active: 0, during: 0s.. }
       - { unit: "*@inactive.service", active: 0, during: 0s.. }

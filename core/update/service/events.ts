@@ -1,5 +1,6 @@
 import { DAY, type Micros } from "../../kernel/index.js";
 import { updateStats } from "./counts.js";
+import { targetOf } from "./floors.js";
 import { haltCauseOf } from "./halt.js";
 import { type RequestContext, type ServiceOut, setStatus } from "./instances.js";
 import { ERROR_CODE, EVENT_RESULT, EVENT_TYPE, type OmahaEvent } from "./omaha.js";
@@ -132,7 +133,9 @@ function failed(
   // Nebraska has this switch as well, but only its tests turn it on. Halt rules replace it.
   if (state.config.profile !== "fixed" || group.policy.halt !== undefined) return;
   const stats = updateStats(state, app, group, now);
-  if (stats.attempted !== 1) return;
+  // A host whose last check is a day old has left the counts with the end of its update.
+  const isUncounted = now - instance.lastCheck >= DAY && version === targetOf(app, group)?.version;
+  if (stats.attempted + (isUncounted ? 1 : 0) !== 1) return;
   group.rolloutInProgress = false;
   group.started.clear();
   out.facts.push({ kind: "service.rollout", group: group.id, rollout: "failed", version });

@@ -13,6 +13,10 @@ test("the update service keeps the promises of the profile fixed", () => {
   expect(SEEDS.flatMap((seed) => tryFixedService(seed) ?? [])).toEqual([]);
 });
 
+test("the first failure stops a rollout even if the host's last check is a day old", () => {
+  expect([9139, 12811, 26798].map(tryFixedService)).toEqual([null, null, null]);
+});
+
 test("a trial notices an update service that forgets mandatory versions", () => {
   const { step } = updateService;
   vi.spyOn(updateService, "step").mockImplementation((state, stimulus, now, out) => {

@@ -19,8 +19,11 @@ test.each(sampled(files))("%s holds", (name) => {
   }
 });
 
-test("a host may panic before it gets the reply to the release of its lock (a false alarm of reboot-lock-own)", () => {
+test.each([
+  ["panics before it gets the reply to its release", 25],
+  ["gets the reply to its release after another one has taken the lock", 186],
+])("reboot-lock-own raises no false alarm if a host %s", (_, seed) => {
   const loaded = loadScenario("scenarios/update/reboot-lock.yaml");
   if (!loaded.ok) throw new Error("the scenario is not valid");
-  expect(judge({ scenario: loaded.value, seed: 25 })).toMatchObject({ broken: [], crash: null });
+  expect(judge({ scenario: loaded.value, seed })).toMatchObject({ broken: [], crash: null });
 });

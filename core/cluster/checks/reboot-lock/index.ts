@@ -6,7 +6,7 @@ import { type Micros, type NodeIndex, SECOND } from "../../../kernel/index.js";
 import { defineCheck } from "../check.js";
 import { Timetable } from "../timetable.js";
 import { Daemon } from "./daemon.js";
-import { clusterOf, holdersOf, isFree } from "./store.js";
+import { clusterOf, holdersBefore, holdersOf, isFree } from "./store.js";
 import { tryLocksmith } from "./trial.js";
 
 /** Trials of locksmithd at the end of each run. They take a few milliseconds. */
@@ -132,7 +132,8 @@ export const rebootLockCheck = defineCheck({
           const cluster = clusters.get(node);
           if (!known || cluster === undefined) return;
           const lock = `${cluster} ${group}`;
-          for (const holder of written.get(lock) ?? []) {
+          const before = holdersBefore(hosts, { cluster, group, own, holders });
+          for (const holder of before ?? written.get(lock) ?? []) {
             const other = nodes.get(holder);
             if (holder === own || holders.includes(holder) || touched.has(holder)) continue;
             if (unsure.has(holder)) continue;

@@ -43,3 +43,36 @@ export function isFree(hosts: readonly HostState[], group: string): boolean {
   const locks = locksOf(hosts, group) ?? [];
   return locks.length > 0 && locks.every(({ semaphore }) => semaphore > 0);
 }
+
+/** A write with which a host took or released its lock. */
+interface LockWrite {
+  readonly cluster: string;
+  readonly group: string;
+  readonly own: string;
+  readonly holders: readonly string[];
+}
+
+/**
+ * Returns the holders before a write, from etcd's history, because hosts may get their replies in another order than that
+ * of their writes. Null if no running member has the write as the host's last one.
+ */
+export function holdersBefore(
+  hosts: readonly HostState[],
+  { cluster, group, own, holders }: LockWrite,
+): readonly string[] | null {
+  const key = semaphoreKey(group);
+  for (const { member } of hosts) {
+    if (member?.run?.clusterId !== cluster) continue;
+    let last: { index: number; before: readonly string[]; after: readonly string[] } | null = null;
+    for (const event of member.run.stores.v2.history) {
+      if (event?.node.key !== key) continue;
+      const index = event.node.modifiedIndex;
+      const before = semaphoreIn(event.prevNode?.value ?? "")?.holders ?? [];
+      const after = semaphoreIn(event.node.value ?? "")?.holders ?? [];
+      if (before.includes(own) === after.includes(own)) continue;
+      if (last === null || index > last.index) last = { index, before, after };
+    }
+    if (last?.after.join() === holders.join()) return last.before;
+  }
+  return null;
+}

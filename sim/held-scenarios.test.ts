@@ -27,3 +27,12 @@ test.each([
   if (!loaded.ok) throw new Error("the scenario is not valid");
   expect(judge({ scenario: loaded.value, seed })).toMatchObject({ broken: [], crash: null });
 });
+
+test.each([
+  ["another watch of the stream is refused", "etcd/auth-faults", 36],
+  ["the update service drops a report after a day", "update/stories/silent-for-a-day", 34],
+])("no false alarm is raised if %s", (_, name, seed) => {
+  const loaded = loadScenario(`scenarios/${name}.yaml`);
+  if (!loaded.ok) throw new Error("the scenario is not valid");
+  expect(judge({ scenario: loaded.value, seed })).toMatchObject({ failed: false, crash: null });
+});

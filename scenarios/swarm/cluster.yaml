@@ -50,12 +50,14 @@ update:
   first_check: 5s..20s
   check_every: 10s..20s
 
+# Without StartLimitInterval=0, systemd gives up on a unit that is killed five times within ten seconds.
 units:
   web@.service: |
     [Service]
     ExecStart=/opt/bin/web %i
     Restart=always
     RestartSec=1
+    StartLimitInterval=0
 
     [X-Fleet]
     Conflicts=web@*.service
@@ -64,6 +66,7 @@ units:
     ExecStart=/opt/bin/agent
     Restart=always
     RestartSec=1
+    StartLimitInterval=0
 
     [X-Fleet]
     Global=true

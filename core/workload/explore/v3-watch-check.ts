@@ -73,7 +73,9 @@ function watchOf({ client, member, asked, told }: Trial, message: CreateMessage)
   for (const { at, reply } of told) {
     if (!("header" in reply) || reply.result.op !== "watch-response") continue;
     const { result, header } = reply;
-    if (result.watchId !== watchId && result.watchId !== ALL_WATCHES) continue;
+    // The refusal of another watch has this id too.
+    const isForAll = result.watchId === ALL_WATCHES && !result.created;
+    if (result.watchId !== watchId && !isForAll) continue;
     responses.push({ at, told: { ...result, revision: header.revision } });
   }
   return { client, member, request, opened: asked, told: responses };

@@ -60,6 +60,11 @@ export class Ledger {
     if (entry !== undefined) entry.seenAt = at;
   }
 
+  /** Whether the service may have forgotten a host that was silent for a day. It then drops the host's reports. */
+  mayHaveForgotten({ seenAt, isUpdating }: Entry, at: Micros): boolean {
+    return at - seenAt >= DAY - CONTACT_MERGED && !(this.isFixed && isUpdating);
+  }
+
   /** The host has asked as a member of this group. */
   join(host: string, group: string, at: Micros): void {
     this.#entry(host, at).group = group;
@@ -90,9 +95,9 @@ export class Ledger {
     const possible = { ...certain };
     let isDoubtful = false;
     for (const [host, entry] of this.#entries) {
-      const { granted, isUpdating, seenAt } = entry;
+      const { granted, isUpdating } = entry;
       if (granted === null || entry.group !== group) continue;
-      const isCertain = at - seenAt < DAY - CONTACT_MERGED || (this.isFixed && isUpdating);
+      const isCertain = !this.mayHaveForgotten(entry, at);
       if (!isCertain) isDoubtful = true;
       const isOther = !this.isFixed || host !== asking;
       for (const counts of isCertain ? [certain, possible] : [possible]) {

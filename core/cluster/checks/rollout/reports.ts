@@ -158,7 +158,7 @@ export class HostReports {
         (status !== "UPDATED_NEED_REBOOT" ||
           entry.status === (this.#ledger.isFixed ? "Installed" : "Downloaded")) &&
         (status !== "IDLE" || before !== "REPORTING_ERROR_EVENT");
-      if (!isKnown) {
+      if (!isKnown && !this.#ledger.mayHaveForgotten(entry, at)) {
         const detail = `the service has ${entry.status} for a host that reported ${before}`;
         this.#violate("rollout-progress-known", detail, [node]);
       }

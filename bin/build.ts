@@ -1,8 +1,9 @@
-import { chmodSync, readFileSync, rmSync } from "node:fs";
-import { join } from "node:path";
+import { chmodSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { basename, join, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { buildSync } from "esbuild";
 import { thisProgram } from "../adapters/logfile/index.js";
+import { enclose } from "./enclose.js";
 
 const ROOT = fileURLToPath(new URL("..", import.meta.url));
 
@@ -17,6 +18,9 @@ const STARTED = {
 /** Packages that few commands load, and that don't work in a bundle or need files of their own. */
 const NEVER_BUNDLED = ["@grpc/*", "bullmq", "dbus-next", "ink", "pg", "react", "ssh2"];
 
+/** The sources in which simulations spend their time. */
+const SIMULATING = /^(core|sim)\//;
+
 /** Some packages are CommonJS, and need this when they are bundled. */
 const REQUIRE =
   'import { createRequire } from "node:module"; const require = createRequire(import.meta.url);';
@@ -29,8 +33,9 @@ const REQUIRE =
  */
 export function bundle(folder: string, packages: "bundle" | "external" = "external"): void {
   rmSync(join(folder, "chunks"), { recursive: true, force: true });
-  buildSync({
+  const { metafile } = buildSync({
     absWorkingDir: ROOT,
+    metafile: true,
     entryPoints: { ...STARTED, ...publicFiles() },
     outdir: folder,
     chunkNames: "chunks/[name]-[hash]",
@@ -49,6 +54,12 @@ export function bundle(folder: string, packages: "bundle" | "external" = "extern
     },
     logLevel: "warning",
   });
+  for (const [file, { inputs }] of Object.entries(metafile.outputs)) {
+    if (!Object.keys(inputs).some((source) => SIMULATING.test(source))) continue;
+    if (!basename(file).startsWith("chunk-")) continue;
+    const path = resolve(ROOT, file);
+    writeFileSync(path, enclose(readFileSync(path, "utf8")));
+  }
   chmodSync(join(folder, "bin", "orrery.js"), 0o755);
 }
 

@@ -4,7 +4,7 @@ import type { DiscoveryStimulus } from "../discovery/index.js";
 import type { EtcdReplied, EtcdStimulus } from "../etcd/index.js";
 import type { FlannelStimulus } from "../flannel/index.js";
 import type { FleetStimulus } from "../fleet/index.js";
-import type { Micros, Out, Sink } from "../kernel/index.js";
+import type { Micros, Out } from "../kernel/index.js";
 import type { HostAction, SystemdReplied, SystemdStimulus } from "../systemd/index.js";
 import type { LocksmithStimulus, UpdateStimulus } from "../update/index.js";
 import type { HostEffect, HostFact, TimerOwner } from "./events.js";
@@ -79,23 +79,6 @@ export class LazyStep implements HostStep {
   /** Whether nothing was added to either list. */
   get isAtRest(): boolean {
     return this.#inbox === null && this.#called === null;
-  }
-}
-
-/** Collects the output of a step that usually has one effect, without allocating a list for it. */
-export class FewEffects<Fact, Effect> implements Out<Fact, Effect>, Sink<Effect> {
-  readonly facts: Fact[] = [];
-  first: Effect | null = null;
-  rest: Effect[] | null = null;
-
-  get effects(): Sink<Effect> {
-    return this;
-  }
-
-  push(effect: Effect): void {
-    if (this.first === null) this.first = effect;
-    else if (this.rest === null) this.rest = [effect];
-    else this.rest.push(effect);
   }
 }
 

@@ -20,10 +20,11 @@ import {
   reconfigureEtcd,
 } from "../etcd/index.js";
 import { type Micros, type NodeIndex, SECOND, unreachable, without } from "../kernel/index.js";
-import { armTimer, FewEffects, type HostStep } from "./context.js";
+import { armTimer, type HostStep } from "./context.js";
 import { withReplyBugs, withRequestBugs } from "./etcdbugs.js";
 import { etcdAnswered, etcdClosed } from "./etcdlink.js";
 import { memberSettings, withFlags } from "./etcdsettings.js";
+import { MemberOutput } from "./member-output.js";
 import { type Packet, packetBytes } from "./packet.js";
 import { planted } from "./planted-bugs.js";
 import type { Daemon, HostState } from "./state.js";
@@ -123,9 +124,13 @@ export function stopEtcd(step: HostStep): void {
 export function stepMember(step: HostStep, stimulus: EtcdStimulus): void {
   const { host } = step;
   if (host.member === null || host.etcd === null || !host.etcd.serving) return;
-  const out = new FewEffects<EtcdFact, EtcdEffect>();
-  etcd.step(host.member, stimulus, step.now, out);
-  const { facts, first, rest } = out;
+  const output = new MemberOutput();
+  etcd.step(host.member, stimulus, step.now, output);
+  passOn(step, output);
+}
+
+/** Passes the output of the member's step on to the other machines of the host, and to the world. */
+export function passOn(step: HostStep, { facts, first, rest }: MemberOutput): void {
   for (let i = 0; i < facts.length; i++) noteFact(step, facts[i] as EtcdFact);
   if (first !== null) performMember(step, first);
   if (rest === null) return;

@@ -24,6 +24,7 @@ import {
   JOIN_TIMER,
   joinAgain,
   joinCluster,
+  passOn,
   receiveClient,
   receivePeer,
   sendMembers,
@@ -33,6 +34,7 @@ import {
 import type { HostEffect, HostFact, HostStimulus } from "./events.js";
 import { rpcAnswered, rpcCalled } from "./fleetlink.js";
 import { concludeProbe, isHealthy, probeAnswered } from "./health.js";
+import type { MemberOutput } from "./member-output.js";
 import { type Packet, packetBytes } from "./packet.js";
 import { panic } from "./power.js";
 import { etcdctlAnswered, programOfTimer, programTimer } from "./programs.js";
@@ -68,6 +70,18 @@ export function stepFully(
   else if (stimulus.kind === "packet" && stimulus.packet.kind === "peer") {
     receivePeer(step, stimulus.packet);
   } else receive(step, stimulus);
+  if (!step.isAtRest) drain(step);
+}
+
+/** Completes a step that began with `receiveAlone` or `syncAlone`. */
+export function completeStep(
+  host: HostState,
+  output: MemberOutput,
+  now: Micros,
+  out: Out<HostFact, HostEffect>,
+): void {
+  const step = new LazyStep(host, now, out);
+  passOn(step, output);
   if (!step.isAtRest) drain(step);
 }
 

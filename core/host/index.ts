@@ -15,13 +15,15 @@
  * ```
  */
 export { ARCHITECTURE, OS_VARIANT } from "./agent.js";
+export { receiveAlone, syncAlone } from "./alone.js";
 export { pendingCloudConfig, USER_DATA } from "./cloudinit.js";
 export type { ContainerHost, HostContainerConfig, Program } from "./container-state.js";
 export { APP_ID, createHost } from "./create.js";
 export { nodeOfPeer } from "./etcdprocess.js";
 export type { HostEffect, HostFact, HostStimulus, RunProgram, TimerOwner } from "./events.js";
 export { isHealthy } from "./health.js";
-export { hostMachine, stepFully } from "./host.js";
+export { completeStep, hostMachine, stepFully } from "./host.js";
+export type { MemberOutput } from "./member-output.js";
 export {
   type AgentReply,
   type AgentRequest,

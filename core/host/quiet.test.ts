@@ -3,9 +3,11 @@ import { recordDeliveries } from "../../property-tests/checks/hosts-again.js";
 import { drawFaultPlan } from "../../sim/index.js";
 import { scenarioOf } from "../../sim/scenario/testing.js";
 import { hashState } from "../kernel/index.js";
+import { receiveAlone, syncAlone } from "./alone.js";
 import { createHost } from "./create.js";
 import type { HostEffect, HostFact } from "./events.js";
-import { stepFully } from "./host.js";
+import { completeStep, stepFully } from "./host.js";
+import type { MemberOutput } from "./member-output.js";
 import { stepQuietly } from "./quiet.js";
 
 const members = [0, 1, 2].map((i) => `core-${i + 1}=http://10.0.0.${i + 10}:2380`).join(",");
@@ -40,7 +42,28 @@ faults:
 
 const output = () => ({ facts: [] as HostFact[], effects: [] as HostEffect[] });
 
-test("quiet steps have the result of full ones (a heartbeat answered while a write is pending)", () => {
+/** Steps the member alone as the simulator does. False for events that are not for the member. */
+function stepAlone(...[host, stimulus, now, out]: Parameters<typeof stepQuietly>): boolean {
+  let member: MemberOutput;
+  if (stimulus.kind === "disk-synced") member = syncAlone(host, stimulus.token, now);
+  else if (stimulus.kind === "packet" && stimulus.packet.kind === "peer") {
+    member = receiveAlone(host, stimulus.packet.from, stimulus.packet.message, now);
+  } else return false;
+  const { effects, facts } = output();
+  completeStep(host, member, now, { effects, facts });
+  if (member.isPlain) {
+    const others = [...facts, ...effects].filter(({ kind }) => kind !== "send" && kind !== "fsync");
+    if (others.length > 0) expect(others).toEqual([]);
+  }
+  for (const fact of facts) out.facts.push(fact);
+  for (const effect of effects) out.effects.push(effect);
+  return true;
+}
+
+test.each([
+  ["quiet steps (a heartbeat answered while a write is pending)", stepQuietly],
+  ["steps of the member alone (a reply to a client in a plain output)", stepAlone],
+])("%s have the result of full ones", (_, stepShortly) => {
   const seed = 1;
   const plan = drawFaultPlan(scenario, seed);
   const { deliveries, states } = recordDeliveries(scenario, seed, plan);
@@ -52,7 +75,7 @@ test("quiet steps have the result of full ones (a heartbeat answered while a wri
     if (host === undefined || twin === undefined) throw new Error(`no host ${node}`);
     const [usual, short] = [output(), output()];
     stepFully(host, stimulus, now, usual);
-    if (stepQuietly(twin, stimulus, now, short)) {
+    if (stepShortly(twin, stimulus, now, short)) {
       quiet++;
       if (JSON.stringify(short) !== JSON.stringify(usual)) expect(short).toEqual(usual);
     } else stepFully(twin, stimulus, now, short);

@@ -6,6 +6,7 @@ export const TIMER = 0;
 export const PACKET = 1;
 export const STIMULUS = 2;
 export const TASK = 3;
+export const SYNCED = 4;
 
 const CAPACITY = 4096;
 

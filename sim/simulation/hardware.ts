@@ -16,7 +16,7 @@ import {
   type Services,
   type World,
 } from "../world/index.js";
-import { type Agenda, TIMER } from "./agenda.js";
+import { type Agenda, SYNCED, TIMER } from "./agenda.js";
 import type { PowerSupply } from "./power.js";
 import { type TimerSlot, Timers } from "./timers.js";
 
@@ -30,6 +30,8 @@ export interface HardwareWorld extends World {
 export interface HardwareParts {
   readonly agenda: Agenda;
   readonly power: PowerSupply;
+  /** By node, a number that increases with each power loss. */
+  readonly life: Int32Array;
   readonly draws: Readonly<Record<"disk" | "process" | "order" | "boot", Generator>>;
   /** Returns how much longer the next sync of a disk takes because of faults. */
   readonly syncDelay: (node: NodeIndex) => Micros;
@@ -83,7 +85,7 @@ export class Hardware {
         this.#timers[node]?.cancel(effect.owner, effect.timer);
         return;
       case "fsync":
-        this.#sync(node, effect.token, cause);
+        this.sync(node, effect.token, cause);
         return;
       case "exec":
         this.#processes.exec(node, effect, (delay, stimulus) =>
@@ -138,14 +140,14 @@ export class Hardware {
   }
 
   /** Starts a disk sync after all earlier ones of the host. */
-  #sync(node: NodeIndex, token: number, cause: number): void {
+  sync(node: NodeIndex, token: number, cause: number): void {
     const { at, scenario } = this.#world;
     const spec = scenario.hosts[node]?.disk.fsync ?? { low: 0, high: 0 };
     const start = Math.max(at, this.#syncBusyUntil[node] as number);
-    const { draws, syncDelay } = this.#parts;
+    const { agenda, draws, life, syncDelay } = this.#parts;
     const done = start + drawSpan(draws.disk, spec) + syncDelay(node);
     this.#syncBusyUntil[node] = done;
-    this.#world.answer(node, done - at, { kind: "disk-synced", token }, cause);
+    agenda.add(done - at, SYNCED, node, token, cause, life[node] as number);
   }
 
   #boot(node: NodeIndex, version: string, cause: number): void {

@@ -57,7 +57,7 @@ export class RunMonitor {
     node: NodeIndex,
     facts: readonly HostFact[],
     cause: number,
-    observe: (fact: HostFact) => void,
+    observe: (node: NodeIndex, fact: HostFact) => void,
   ): void {
     const { at } = this.#run;
     const host = this.#run.name(node);
@@ -70,7 +70,7 @@ export class RunMonitor {
       const seq = this.#journal.fact(at, host, kind, data, cause);
       this.#invariants.observe(node, fact, at, seq);
       this.#expectations.note(node, fact, at);
-      observe(fact);
+      observe(node, fact);
     }
     this.#progress.observe(node, at);
     if (facts.some(({ kind }) => kind.startsWith("etcd.") || kind.startsWith("host."))) {

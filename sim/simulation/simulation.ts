@@ -1,19 +1,13 @@
 import { InvariantMonitor } from "../../core/cluster/index.js";
-import { messageBytes, pendingWrites, type RaftMessage } from "../../core/etcd/index.js";
+import { pendingWrites } from "../../core/etcd/index.js";
 import {
   createHost,
-  type HostEffect,
   type HostFact,
   type HostState,
   type HostStimulus,
   isClientTraffic,
   isNeverDuplicated,
-  nodeOfPeer,
   type Packet,
-  receiveIfQuiet,
-  stepFully,
-  tickIfQuiet,
-  tickOf,
 } from "../../core/host/index.js";
 import {
   createGenerator,
@@ -39,8 +33,7 @@ import {
   Network,
   Services,
 } from "../world/index.js";
-import { Agenda, PACKET, STIMULUS, TASK, TIMER } from "./agenda.js";
-import { Buffer } from "./buffer.js";
+import { Agenda, PACKET, STIMULUS, SYNCED, TASK, TIMER } from "./agenda.js";
 import { Hardware } from "./hardware.js";
 import { Journal } from "./journal.js";
 import { RunMonitor } from "./monitor.js";
@@ -49,6 +42,7 @@ import { OutsideRequests } from "./outside-requests.js";
 import { PowerSupply } from "./power.js";
 import { reseed } from "./reseed.js";
 import type { Intervention, RunSummary, SimulationOptions } from "./run.js";
+import { HostSteps } from "./steps.js";
 import type { TimerSlot } from "./timers.js";
 
 /** Time between two checkpoints in a log. */
@@ -94,6 +88,7 @@ export class Simulation implements World, ConcludedRun {
   readonly #nodeOperator: NodeOperator | null;
   readonly #hardware: Hardware;
   readonly #faults: FaultInjector;
+  readonly #steps: HostSteps;
   readonly #active = new Map<number, FaultPlan["faults"][number]>();
   readonly #power: PowerSupply;
   readonly #paused: Int32Array;
@@ -109,9 +104,9 @@ export class Simulation implements World, ConcludedRun {
     readonly crash: Generator;
   };
 
-  readonly #out = { facts: [] as HostFact[], effects: new Buffer<HostEffect>() };
   #faultsUntil: Micros = 0;
-  #events = 0;
+  /** Packets delivered to nodes that are not hosts. */
+  #packets = 0;
   /** Events taken since `#countedFrom`. */
   #taken = 0;
   #countedFrom: Micros = 0;
@@ -154,6 +149,7 @@ export class Simulation implements World, ConcludedRun {
     this.#hardware = new Hardware(this, {
       agenda: this.#agenda,
       power: this.#power,
+      life: this.#life,
       draws: this.#draws,
       syncDelay: (node) => this.#faults.syncDelay(node),
       forget: (node) => this.#forget(node),
@@ -180,6 +176,14 @@ export class Simulation implements World, ConcludedRun {
     this.#nodeOperator =
       nodeOperator === undefined ? null : new NodeOperator(this, nodeOperator, stream("drain"));
     this.#faults = new FaultInjector(this);
+    this.#steps = new HostSteps(this, {
+      agenda: this.#agenda,
+      journal: this.#journal,
+      monitor: this.#monitor,
+      hardware: this.#hardware,
+      faults: this.#faults,
+      observe: (node, fact) => this.#observe(node, fact),
+    });
     for (const fault of plan.faults) this.#scheduleFault(fault);
     for (const entry of scenario.timeline) {
       this.schedule(entry.at, () => this.operator.perform(entry.action));
@@ -200,7 +204,7 @@ export class Simulation implements World, ConcludedRun {
 
   /** Number of stimuli delivered so far. */
   get events(): number {
-    return this.#events;
+    return this.#steps.count + this.#packets;
   }
 
   /** Time of the next event. */
@@ -279,7 +283,7 @@ export class Simulation implements World, ConcludedRun {
     const found = this.#monitor.conclude(this.at >= this.scenario.duration);
     const summary: RunSummary = {
       ...found,
-      events: this.#events,
+      events: this.events,
       at: this.at,
       hash: hashed ? this.stateHash() : "",
       reached: [...this.invariants.reached].sort(),
@@ -360,7 +364,7 @@ export class Simulation implements World, ConcludedRun {
   deliver(node: NodeIndex, stimulus: HostStimulus, cause: number): void {
     if (this.isPaused(node) && this.hosts[node]?.power === "up") {
       this.#defer(node, stimulus, cause, () => true);
-    } else this.#step(node, stimulus, cause);
+    } else this.#steps.step(node, stimulus, cause);
   }
 
   /** Removes a host for good, with its data. */
@@ -397,7 +401,7 @@ export class Simulation implements World, ConcludedRun {
 
   #bringPower(node: NodeIndex): void {
     if (this.hosts[node]?.power !== "off" || !this.#power.hasPower(node)) return;
-    this.#step(node, { kind: "power-on" }, -1);
+    this.#steps.step(node, { kind: "power-on" }, -1);
   }
 
   #takePower(node: NodeIndex, loseUnsyncedPpm: number, diskLost: boolean): void {
@@ -414,7 +418,7 @@ export class Simulation implements World, ConcludedRun {
       surviving++;
     }
     this.#forget(node);
-    this.#step(node, { kind: "power-loss", survivingWrites: surviving, diskLost }, -1);
+    this.#steps.step(node, { kind: "power-loss", survivingWrites: surviving, diskLost }, -1);
   }
 
   /** Cuts (`by` 1) or restores (`by` -1) the links from one set of nodes to another. */
@@ -475,7 +479,7 @@ export class Simulation implements World, ConcludedRun {
         if (timer.generation !== guard) return;
         if ((this.#paused[node] as number) === 0) {
           this.#hardware.fired(node, timer);
-          this.#fire(node, timer, cause);
+          this.#steps.fire(node, timer, cause);
         } else this.#defer(node, timer.stimulus, cause, () => timer.generation === guard);
         return;
       }
@@ -485,9 +489,17 @@ export class Simulation implements World, ConcludedRun {
         else this.#handPacket(node, guard, packet, cause);
         return;
       }
+      case SYNCED: {
+        if (this.#life[node] !== guard) return;
+        const token = payload as number;
+        if (!this.isPaused(node)) this.#steps.synced(node, token, cause);
+        else this.#defer(node, { kind: "disk-synced", token }, cause, () => true);
+        return;
+      }
       case STIMULUS:
         if (this.#life[node] !== guard) return;
-        if ((this.#paused[node] as number) === 0) this.#step(node, payload as HostStimulus, cause);
+        if ((this.#paused[node] as number) === 0)
+          this.#steps.step(node, payload as HostStimulus, cause);
         else this.#defer(node, payload as HostStimulus, cause, () => true);
         return;
       default:
@@ -515,11 +527,13 @@ export class Simulation implements World, ConcludedRun {
       if (host.member !== null && packet.kind === "etcd-request") {
         this.expectations.noteOne("requests", this.at);
       }
-      if ((this.#paused[node] as number) === 0) this.#receive(node, host, from, packet, cause);
-      else this.#defer(node, { kind: "packet", from, packet }, cause, () => true);
+      if (this.isPaused(node))
+        this.#defer(node, { kind: "packet", from, packet }, cause, () => true);
+      else if (packet.kind === "peer") this.#steps.receive(node, from, packet, cause);
+      else this.#steps.step(node, { kind: "packet", from, packet }, cause);
       return;
     }
-    this.#events++;
+    this.#packets++;
     const seq = this.#journal.packet(this.at, this.name(node), from, packet, cause);
     const { operator, users } = this.#layout;
     if (node === operator) this.operator.receive(from, packet, seq);
@@ -538,76 +552,8 @@ export class Simulation implements World, ConcludedRun {
   #defer(node: number, stimulus: HostStimulus, cause: number, stillDue: () => boolean): void {
     const life = this.#life[node];
     this.#deferred[node]?.push(() => {
-      if (this.#life[node] === life && stillDue()) this.#step(node, stimulus, cause);
+      if (this.#life[node] === life && stillDue()) this.#steps.step(node, stimulus, cause);
     });
-  }
-
-  /** Delivers a timer. Most are ticks of idle etcd members, which need no list of effects. */
-  #fire(node: NodeIndex, timer: TimerSlot, cause: number): void {
-    const host = this.hosts[node] as HostState;
-    const { stimulus } = timer;
-    const messages = tickIfQuiet(host, stimulus, (this.clocks[node] as Clock).read(this.at));
-    if (messages === null) {
-      this.#step(node, stimulus, cause);
-      return;
-    }
-    const seq = this.#journal.stimulus(this.at, this.name(node), stimulus, cause);
-    this.invariants.afterQuietStep(node, this.at, seq);
-    this.#hardware.arm(node, timer, tickOf(host), seq);
-    this.#finishQuietly(node, host, messages, seq);
-  }
-
-  /** Delivers a packet. Most are heartbeats and acknowledgements. */
-  #receive(node: NodeIndex, host: HostState, from: NodeIndex, packet: Packet, cause: number): void {
-    const messages =
-      packet.kind === "peer"
-        ? receiveIfQuiet(host, packet, (this.clocks[node] as Clock).read(this.at))
-        : null;
-    if (messages === null) {
-      this.#step(node, { kind: "packet", from, packet }, cause);
-      return;
-    }
-    const seq = this.#journal.packet(this.at, this.name(node), from, packet, cause);
-    this.invariants.afterQuietStep(node, this.at, seq);
-    this.#finishQuietly(node, host, messages, seq);
-  }
-
-  #finishQuietly(
-    node: NodeIndex,
-    host: HostState,
-    messages: readonly RaftMessage[],
-    cause: number,
-  ): void {
-    this.#events++;
-    for (let i = 0; i < messages.length; i++) {
-      const message = messages[i] as RaftMessage;
-      const to = nodeOfPeer(host, message.to);
-      if (to === null) continue;
-      const packet = { kind: "peer", from: message.from, message } as const;
-      this.send(node, to, packet, messageBytes(message), cause);
-    }
-    if (this.invariants.hasNews) this.#monitor.reportViolations();
-    if (this.#faults.isAiming) this.#faults.aimAgain();
-  }
-
-  #step(node: NodeIndex, stimulus: HostStimulus, cause: number): void {
-    const host = this.hosts[node];
-    const clock = this.clocks[node];
-    if (host === undefined || clock === undefined) throw new RangeError(`no host ${node}`);
-    const seq = this.#journal.stimulus(this.at, this.name(node), stimulus, cause);
-    this.#events++;
-    // Steps never nest, because results of effects return through the event queue.
-    const { facts, effects } = this.#out;
-    effects.clear();
-    stepFully(host, stimulus, clock.read(this.at), this.#out);
-    if (facts.length > 0) {
-      this.#monitor.recordStep(node, facts.splice(0), seq, (fact) => this.#observe(node, fact));
-    }
-    this.invariants.afterStep(node, this.at, seq);
-    const count = effects.size;
-    for (let i = 0; i < count; i++) this.#hardware.perform(node, effects.at(i), seq);
-    if (this.invariants.hasNews) this.#monitor.reportViolations();
-    if (this.#faults.isAiming) this.#faults.aimAgain();
   }
 
   #observe(node: number, fact: HostFact): void {

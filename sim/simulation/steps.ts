@@ -1,0 +1,201 @@
+import type { InvariantMonitor } from "../../core/cluster/index.js";
+import {
+  type EtcdEffect,
+  messageBytes,
+  type PeerMessage,
+  type RaftMessage,
+} from "../../core/etcd/index.js";
+import {
+  completeStep,
+  type HostEffect,
+  type HostFact,
+  type HostState,
+  type HostStimulus,
+  type MemberOutput,
+  type Packet,
+  receiveAlone,
+  receiveIfQuiet,
+  stepFully,
+  syncAlone,
+  tickIfQuiet,
+  tickOf,
+} from "../../core/host/index.js";
+import type { Bytes, Micros, NodeIndex } from "../../core/kernel/index.js";
+import type { RaftId } from "../../core/raft/index.js";
+import type { Clock, FaultInjector, World } from "../world/index.js";
+import type { Agenda } from "./agenda.js";
+import type { Hardware } from "./hardware.js";
+import type { Journal } from "./journal.js";
+import type { RunMonitor } from "./monitor.js";
+import { PeerNodes } from "./peer-nodes.js";
+import type { TimerSlot } from "./timers.js";
+
+/** The parts of a run that take part in a step. */
+export interface StepParts {
+  readonly agenda: Agenda;
+  readonly journal: Journal;
+  readonly monitor: RunMonitor;
+  readonly hardware: Hardware;
+  readonly faults: FaultInjector;
+  /** Called with each fact of a host. */
+  readonly observe: (node: NodeIndex, fact: HostFact) => void;
+}
+
+/**
+ * Steps the hosts of a run: numbers the stimulus, records the facts, runs the checks and carries out the effects. Most
+ * events concern only an etcd member, and take a shorter way with the same result.
+ */
+export class HostSteps {
+  /** Number of steps so far. */
+  count = 0;
+
+  readonly #world: World;
+  readonly #hosts: readonly HostState[];
+  readonly #clocks: readonly Clock[];
+  readonly #invariants: InvariantMonitor;
+  readonly #agenda: Agenda;
+  readonly #journal: Journal;
+  readonly #monitor: RunMonitor;
+  readonly #hardware: Hardware;
+  readonly #faults: FaultInjector;
+  readonly #observe: StepParts["observe"];
+  readonly #peers: readonly PeerNodes[];
+
+  constructor(world: World & { readonly invariants: InvariantMonitor }, parts: StepParts) {
+    this.#world = world;
+    this.#hosts = world.hosts;
+    this.#clocks = world.clocks;
+    this.#invariants = world.invariants;
+    this.#agenda = parts.agenda;
+    this.#journal = parts.journal;
+    this.#monitor = parts.monitor;
+    this.#hardware = parts.hardware;
+    this.#faults = parts.faults;
+    this.#observe = parts.observe;
+    this.#peers = world.hosts.map(() => new PeerNodes());
+  }
+
+  /** Delivers any stimulus. `cause` is the `seq` of its cause, or negative. */
+  step(node: NodeIndex, stimulus: HostStimulus, cause: number): void {
+    const host = this.#hosts[node];
+    if (host === undefined) throw new RangeError(`no host ${node}`);
+    const seq = this.#journal.stimulus(this.#agenda.at, this.#world.name(node), stimulus, cause);
+    const out = { facts: [] as HostFact[], effects: [] as HostEffect[] };
+    stepFully(host, stimulus, this.#now(node), out);
+    this.#carryOut(node, out.facts, out.effects, seq);
+  }
+
+  /** Delivers a timer. Most are ticks of idle etcd members. */
+  fire(node: NodeIndex, timer: TimerSlot, cause: number): void {
+    const host = this.#hosts[node] as HostState;
+    const { stimulus } = timer;
+    const messages = tickIfQuiet(host, stimulus, this.#now(node));
+    if (messages === null) {
+      this.step(node, stimulus, cause);
+      return;
+    }
+    const { at } = this.#agenda;
+    const seq = this.#journal.stimulus(at, this.#world.name(node), stimulus, cause);
+    this.count++;
+    this.#invariants.afterQuietStep(node, at, seq);
+    this.#hardware.arm(node, timer, tickOf(host), seq);
+    this.#sendAll(node, host, messages, seq);
+    this.#conclude();
+  }
+
+  /** Delivers a message of another etcd member. Most are heartbeats and acknowledgements. */
+  receive(
+    node: NodeIndex,
+    from: NodeIndex,
+    packet: Packet & { readonly kind: "peer" },
+    cause: number,
+  ): void {
+    const host = this.#hosts[node] as HostState;
+    const { at } = this.#agenda;
+    const now = this.#now(node);
+    const seq = this.#journal.packet(at, this.#world.name(node), from, packet, cause);
+    const messages = receiveIfQuiet(host, packet, now);
+    if (messages === null) {
+      this.#complete(node, host, receiveAlone(host, packet.from, packet.message, now), seq);
+      return;
+    }
+    this.count++;
+    this.#invariants.afterQuietStep(node, at, seq);
+    this.#sendAll(node, host, messages, seq);
+    this.#conclude();
+  }
+
+  /** Tells a host that its disk has synced everything up to `token`. */
+  synced(node: NodeIndex, token: number, cause: number): void {
+    const host = this.#hosts[node] as HostState;
+    const stimulus = { kind: "disk-synced", token } as const;
+    const seq = this.#journal.stimulus(this.#agenda.at, this.#world.name(node), stimulus, cause);
+    this.#complete(node, host, syncAlone(host, token, this.#now(node)), seq);
+  }
+
+  /** The time on a host's own clock. */
+  #now(node: NodeIndex): Micros {
+    return (this.#clocks[node] as Clock).read(this.#agenda.at);
+  }
+
+  /** Completes a step of a host's member. */
+  #complete(node: NodeIndex, host: HostState, output: MemberOutput, seq: number): void {
+    if (!output.isPlain) {
+      const out = { facts: [] as HostFact[], effects: [] as HostEffect[] };
+      completeStep(host, output, this.#now(node), out);
+      this.#carryOut(node, out.facts, out.effects, seq);
+      return;
+    }
+    this.count++;
+    this.#invariants.afterStep(node, this.#agenda.at, seq);
+    const { first, rest } = output;
+    if (first !== null) this.#performPlain(node, host, first, seq);
+    if (rest !== null) for (const effect of rest) this.#performPlain(node, host, effect, seq);
+    this.#conclude();
+  }
+
+  #performPlain(node: NodeIndex, host: HostState, effect: EtcdEffect, seq: number): void {
+    if (effect.kind === "send") {
+      const from = host.member?.run?.id ?? 0;
+      this.#send(node, host, from, effect.to, effect.message, effect.sizeBytes, seq);
+    } else if (effect.kind === "fsync") this.#hardware.sync(node, effect.token, seq);
+  }
+
+  #sendAll(node: NodeIndex, host: HostState, messages: readonly RaftMessage[], seq: number): void {
+    for (let i = 0; i < messages.length; i++) {
+      const message = messages[i] as RaftMessage;
+      this.#send(node, host, message.from, message.to, message, messageBytes(message), seq);
+    }
+  }
+
+  #send(
+    node: NodeIndex,
+    host: HostState,
+    from: RaftId,
+    to: RaftId,
+    message: PeerMessage,
+    bytes: Bytes,
+    seq: number,
+  ): void {
+    const peer = (this.#peers[node] as PeerNodes).of(host, to);
+    if (peer !== null) this.#world.send(node, peer, { kind: "peer", from, message }, bytes, seq);
+  }
+
+  #carryOut(
+    node: NodeIndex,
+    facts: readonly HostFact[],
+    effects: readonly HostEffect[],
+    seq: number,
+  ): void {
+    this.count++;
+    if (facts.length > 0) this.#monitor.recordStep(node, facts, seq, this.#observe);
+    this.#invariants.afterStep(node, this.#agenda.at, seq);
+    for (const effect of effects) this.#hardware.perform(node, effect, seq);
+    this.#conclude();
+  }
+
+  #conclude(): void {
+    if (this.#invariants.hasNews) this.#monitor.reportViolations();
+    if (this.#faults.isAiming) this.#faults.aimAgain();
+  }
+}

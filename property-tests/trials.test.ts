@@ -3,15 +3,18 @@ import {
   ACCESS_TRIALS,
   ETCD_TRIALS,
   FLEET_TRIALS,
+  RAFT_TRIALS,
   tryAccess,
   tryEtcd,
   tryFleet,
+  tryRaft,
 } from "../core/cluster/index.js";
 import { runs } from "./testing/runs.js";
 
 /** Every run draws from these trials, so all of them must hold. Continuous integration runs them all. */
 test.each([
   ["fleet", tryFleet, FLEET_TRIALS],
+  ["raft", tryRaft, RAFT_TRIALS],
   ["etcd", tryEtcd, ETCD_TRIALS],
   ["etcd's users", tryAccess, ACCESS_TRIALS],
 ])("%s follows its rules in trials with random requests and failures", (_, trial, all) => {

@@ -20,12 +20,14 @@ export {
   FLEET_TRIALS,
   isEarlyWarning,
   type Place,
+  RAFT_TRIALS,
   type RolloutOrder,
   SITUATIONS,
   type SituationName,
   tryAccess,
   tryEtcd,
   tryFleet,
+  tryRaft,
 } from "./checks/index.js";
 export type { CommittedEntry, CommittedLog } from "./committed-log.js";
 export {

@@ -1,4 +1,12 @@
 import { expect, test } from "vitest";
+import {
+  createGroup,
+  type Group,
+  memberOf,
+  type Node,
+  perform,
+  settle,
+} from "../cluster/checks/raft/trial/group.js";
 import { createGenerator } from "../kernel/index.js";
 import {
   advance,
@@ -14,7 +22,6 @@ import {
   type Replica,
   ready,
 } from "./index.js";
-import { createGroup, type Group, memberOf, type Node, perform, settle } from "./testing/group.js";
 
 /** Three members, of which 1 leads in term 1, with four applied entries after the snapshot at 1. */
 function healthy(): Group {

@@ -1,4 +1,18 @@
 import { expect, test } from "vitest";
+import {
+  crash,
+  createGroup,
+  deliver,
+  type Group,
+  type GroupOptions,
+  handleReady,
+  leaderOf,
+  memberOf,
+  perform,
+  restart,
+  settle,
+  takeSnapshot,
+} from "../cluster/checks/raft/trial/group.js";
 import { createGenerator } from "../kernel/index.js";
 import {
   advance,
@@ -26,20 +40,6 @@ import {
   storageEntries,
 } from "./index.js";
 import { addInflight, createInflights, freeInflights, inflightsFull } from "./inflights.js";
-import {
-  crash,
-  createGroup,
-  deliver,
-  type Group,
-  type GroupOptions,
-  handleReady,
-  leaderOf,
-  memberOf,
-  perform,
-  restart,
-  settle,
-  takeSnapshot,
-} from "./testing/group.js";
 
 const BASE: GroupOptions["config"] = {
   electionTick: 10,

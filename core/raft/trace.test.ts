@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { createGroup, perform, settle } from "../cluster/checks/raft/trial/group.js";
 import { createGenerator } from "../kernel/index.js";
 import {
   campaign,
@@ -9,7 +10,6 @@ import {
   type TraceEvent,
   traceJson,
 } from "./index.js";
-import { createGroup, perform, settle } from "./testing/group.js";
 
 const CONFIG: Omit<RaftConfig, "id"> = {
   electionTick: 10,

@@ -162,6 +162,19 @@ test("an event of another key violates watch-filter", () => {
   expect(broken(script)).toEqual(["watch-filter"]);
 });
 
+test("a watch may end as compacted only if it starts before the compaction", () => {
+  const endedAt = (compactRevision: number) =>
+    broken(
+      busy().watch({ ...ALL, startRevision: 3 }, (told) =>
+        told
+          .slice(0, 1)
+          .flatMap((t) => [t, { ...t, created: false, canceled: true, compactRevision }]),
+      ),
+    );
+  expect(endedAt(4)).toEqual([]);
+  expect(endedAt(3)).toEqual(["watch-resumable"]);
+});
+
 test("the previous value may be missing after a compaction", () => {
   const bent = (script: Script) => broken(script.watch(ALL, (told) => told.map(withoutPrevious)));
   expect(bent(busy())).toEqual(["watch-prev-kv"]);

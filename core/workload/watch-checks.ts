@@ -107,11 +107,16 @@ function bookmarkable(watch: ClientWatch, { replay }: WatchReference): string | 
   return null;
 }
 
-/** A watch from a revision starts with the first event at or after it. */
+/** A watch from a revision starts with the first event at or after it, unless a later revision was compacted. */
 function resumable(watch: ClientWatch, { replay }: WatchReference): string | null {
   const from = firstRevision(watch.request, watch.told);
+  if (from === null) return null;
+  const ended = watch.told.find(({ told }) => told.compactRevision > 0)?.told.compactRevision;
+  if (ended !== undefined && from >= ended) {
+    return `it ended because of the compaction at ${ended}, although it started at revision ${from}`;
+  }
   const first = watch.told.flatMap(({ told }) => told.events)[0];
-  if (from === null || first === undefined) return null;
+  if (first === undefined) return null;
   const { modRevision } = first.kv;
   if (modRevision < from)
     return `${nameOf(first)} arrived although the watch started at revision ${from}`;

@@ -17,6 +17,7 @@ import { fleetCheck } from "./fleet/index.js";
 import { networkCheck } from "./network/index.js";
 import { raftCheck } from "./raft/elections.js";
 import { raftRulesCheck } from "./raft/rules.js";
+import { raftTrialsCheck } from "./raft/trials.js";
 import { rebootLockCheck } from "./reboot-lock/index.js";
 import { rolloutCheck } from "./rollout/index.js";
 import { systemdCheck, systemdPromisesCheck } from "./systemd/index.js";
@@ -32,11 +33,13 @@ export type {
 } from "./check.js";
 export { ACCESS_TRIALS, ETCD_TRIALS, tryAccess, tryEtcd } from "./etcd/index.js";
 export { FLEET_TRIALS, tryFleet } from "./fleet/index.js";
+export { RAFT_TRIALS, tryRaft } from "./raft/trial/index.js";
 export { CheckRunner } from "./runner.js";
 
 /** The checks of every run. */
 export const CHECKS = [
   raftCheck,
+  raftTrialsCheck,
   etcdCheck,
   etcdLogCheck,
   etcdChangesCheck,
@@ -60,6 +63,7 @@ export const THOROUGH_CHECKS = [...CHECKS, raftRulesCheck] as const;
 export const CHECKED_INVARIANTS = {
   ...raftCheck.invariants,
   ...raftRulesCheck.invariants,
+  ...raftTrialsCheck.invariants,
   ...etcdCheck.invariants,
   ...etcdLogCheck.invariants,
   ...etcdChangesCheck.invariants,

@@ -1,0 +1,2 @@
+/** Trials of Raft groups without etcd. */
+export { RAFT_TRIALS, tryRaft } from "./trial.js";

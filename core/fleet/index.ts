@@ -172,6 +172,7 @@ export {
   agentTasks,
   anyGlobMatches,
   areContested,
+  BALANCE_REASON,
   type ClusterState,
   type CurrentUnit,
   conflict,

@@ -1,4 +1,4 @@
-import { SECOND } from "../../core/kernel/index.js";
+import { type Micros, SECOND } from "../../core/kernel/index.js";
 import { checkExploration } from "../../core/workload/index.js";
 import { type ConcludedRun, clockErrorOf } from "./concluded-run.js";
 
@@ -18,11 +18,21 @@ export function concludeExploration(run: ConcludedRun): void {
     clockError: errorOfHosts(run),
     quietFrom: read(run.faultsUntil),
     end: read(at),
+    electionTimeout: shortestElectionTimeout(run),
     ttlMin: Math.ceil((1.5 * scenario.etcd.election) / SECOND),
   });
   for (const { check, detail, member } of found) {
     invariants.report(check, detail, member === "" ? [] : [run.nodeNamed(member)], at, -1);
   }
+}
+
+/** Cloud-configs can give members other timeouts than the scenario has. */
+function shortestElectionTimeout({ hosts, scenario }: ConcludedRun): Micros {
+  const configs = hosts.flatMap(({ member }) => member?.config ?? []);
+  return Math.min(
+    scenario.etcd.election,
+    ...configs.map(({ electionTicks, tick }) => electionTicks * tick),
+  );
 }
 
 /** Whether nothing disturbs members and links. */

@@ -50,6 +50,8 @@ export interface Exploration {
   readonly end: Micros;
   /** The shortest time to live of a lease, in seconds. */
   readonly ttlMin: number;
+  /** The shortest election timeout of a member. Absent if it is unknown. */
+  readonly electionTimeout?: Micros;
 }
 
 /** Compares all replies with what the models say for the store to which the log had led. */

@@ -14,6 +14,8 @@ export interface LeaseTimes {
   readonly clockError: Micros;
   /** Whether all members and links worked all the time. */
   readonly calm: boolean;
+  /** A new leader adds this to every lease. Absent if it is unknown. */
+  readonly electionTimeout?: Micros;
 }
 
 /** A renewal that succeeded. */
@@ -30,7 +32,7 @@ const GRANTED_WITHIN: Micros = 100 * MILLISECOND;
 export function wrongLeases(
   trials: readonly Trial[],
   timeline: V3Timeline,
-  { quietFrom, end, clockError, calm }: LeaseTimes,
+  { quietFrom, end, clockError, calm, electionTimeout = 0 }: LeaseTimes,
 ): string[] {
   const lives = new Map<LeaseId, { touched: Micros; known: Micros; ended: Micros }>();
   const lifeOf = (id: LeaseId) => {
@@ -55,6 +57,7 @@ export function wrongLeases(
     if (isRenewed) renewals.push({ id: request.id, asked, told: touched ?? asked });
   }
   const findings: string[] = [];
+  const hasCheckpoints = timeline.moments.some(({ write }) => write.op === "lease-checkpoint");
   for (const { write, at, effect } of timeline.moments) {
     if (write.op === "lease-grant" && typeof effect.reply !== "string") {
       const life = lifeOf(write.id);
@@ -62,7 +65,7 @@ export function wrongLeases(
       life.touched = Math.max(life.touched, at);
     }
     if (write.op !== "lease-revoke" || typeof effect.reply === "string") continue;
-    const { known, ended } = lifeOf(write.id);
+    const { known, touched, ended } = lifeOf(write.id);
     if (ended <= at) continue;
     const ttl = ttlOf(timeline, write.id) * SECOND;
     const last = renewals.reduce(
@@ -72,6 +75,14 @@ export function wrongLeases(
     );
     if (at + clockError < last + ttl) {
       findings.push(`lease ${write.id} ended ${last + ttl - at} µs before it should have expired`);
+    }
+    // An end before its whole time to live may have been proposed by the old leader.
+    const extra = at - timeline.ledSince - ttl;
+    const isExtended = touched < timeline.ledSince && extra >= 0 && !hasCheckpoints;
+    if (isExtended && extra + clockError < electionTimeout) {
+      findings.push(
+        `lease ${write.id} ended although a new leader had to extend it by an election timeout`,
+      );
     }
   }
   for (const [id, ttl] of timeline.last.leases) {

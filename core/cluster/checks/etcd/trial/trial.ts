@@ -213,6 +213,7 @@ class Trial {
       clockError: 0,
       quietFrom: this.#quietFrom,
       end: this.#cluster.now,
+      electionTimeout: ELECTION_TICKS * tick,
       ttlMin: Math.ceil((1.5 * ELECTION_TICKS * tick) / SECOND),
     });
     if (finding !== undefined) throw new Difference(`${finding.detail} (${finding.check})`);

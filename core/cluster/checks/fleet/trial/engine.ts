@@ -21,6 +21,7 @@ import {
   pick,
 } from "../../../../kernel/index.js";
 import { Difference, differenceIn } from "../../difference.js";
+import { checkPass } from "./pass.js";
 
 /** Changes of the registry in one trial. */
 const TURNS = 40;
@@ -32,7 +33,7 @@ const DISKS = ["1", "2", "3"];
 
 /**
  * Gives the engine of a fleetd one change of the registry after the other, and lets it decide. It must decide as it
- * would with a look at the whole registry. Returns the first difference; null if there is none.
+ * would with a look at the whole registry, and leave nothing undone. Returns the first difference; null if there is none.
  */
 export function tryEngine(seed: number, plantedBugs?: Bugs<FleetBug>): string | null {
   return differenceIn(() => {
@@ -51,6 +52,7 @@ export function tryEngine(seed: number, plantedBugs?: Bugs<FleetBug>): string | 
       if (JSON.stringify(decided) !== JSON.stringify(tasks)) {
         throw new Difference(`the engine decides ${show(decided)} instead of ${show(tasks)}`);
       }
+      checkPass(cluster, tasks);
       registry.tasks = tasks;
     }
   });

@@ -10,6 +10,8 @@ interface Unit {
   phase: Phase;
   /** The definition that its process was started with; null without a process. */
   runs: string | null;
+  /** Whether it stays active although its main process has ended. */
+  hasExited: boolean;
   /** It starts again as soon as it has stopped. */
   startsAgain: boolean;
   /** Counts the changes of its phase. A timer of an earlier phase has no effect. */
@@ -57,7 +59,7 @@ export class TrialSystemd {
     const subStates = {
       inactive: "dead",
       activating: "start",
-      active: "running",
+      active: unit?.hasExited ? "exited" : "running",
       deactivating: "stop-sigterm",
     };
     return {
@@ -125,6 +127,7 @@ export class TrialSystemd {
         definition: text,
         phase: "inactive",
         runs: null,
+        hasExited: false,
         startsAgain: false,
         changes: 0,
       };
@@ -173,6 +176,13 @@ export class TrialSystemd {
     unit.phase = phase;
     unit.changes++;
     if (phase === "inactive") unit.runs = null;
+    unit.hasExited = false;
     this.#host.changed(this.status(name));
+    if (phase !== "active") return;
+    // Only the sub state changes, as with RemainAfterExit=.
+    this.#after(3 * SECOND, unit, () => {
+      unit.hasExited = true;
+      this.#host.changed(this.status(name));
+    });
   }
 }

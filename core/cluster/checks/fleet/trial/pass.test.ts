@@ -1,0 +1,30 @@
+import { expect, test } from "vitest";
+import type { ClusterState, EngineTask } from "../../../../fleet/index.js";
+import { checkPass } from "./pass.js";
+
+const requirements = {
+  requiredTarget: null,
+  metadata: [],
+  peers: [],
+  conflicts: [],
+  replaces: [],
+  global: false,
+};
+const cluster: ClusterState = {
+  jobs: [{ name: "web", targetState: "launched", machine: "gone", requirements }],
+  globals: [],
+  machines: [{ id: "up", metadata: {} }],
+};
+const unschedule: EngineTask = { type: "UnscheduleUnit", unit: "web", machine: "gone", reason: "" };
+const schedule: EngineTask = {
+  type: "AttemptScheduleUnit",
+  unit: "web",
+  machine: "up",
+  reason: "",
+};
+
+test("the unit of a lost machine must get another one in the same pass", () => {
+  expect(() => checkPass(cluster, [])).toThrow("on a machine that is gone");
+  expect(() => checkPass(cluster, [unschedule])).toThrow("without a machine, but up can run it");
+  expect(() => checkPass(cluster, [unschedule, schedule])).not.toThrow();
+});

@@ -1,0 +1,60 @@
+import {
+  BALANCE_REASON,
+  type ClusterState,
+  type EngineJob,
+  type EngineTask,
+} from "../../../../fleet/index.js";
+import { Difference } from "../../difference.js";
+import { listed } from "../registry.js";
+
+/**
+ * Checks that one pass of an engine finishes its work: when all tasks have succeeded, no unit is left on a machine that is
+ * gone, and none without a machine that has room. A unit that needs a second pass is down for that long.
+ */
+export function checkPass(
+  { jobs, globals, machines }: ClusterState,
+  tasks: readonly EngineTask[],
+): void {
+  // fleet 1.0 moves replaced units without regard to their options.
+  if (jobs.some(({ requirements }) => requirements.replaces.length > 0)) return;
+  // A move for balance comes last, and may make room for another unit.
+  if (tasks.some(({ reason }) => reason === BALANCE_REASON)) return;
+  const places = new Map(jobs.map(({ name, machine }) => [name, machine]));
+  for (const { type, unit, machine } of tasks)
+    places.set(unit, type === "UnscheduleUnit" ? null : machine);
+  for (const job of jobs) {
+    const { name, targetState, requirements } = job;
+    const place = places.get(name) ?? null;
+    if (place !== null) {
+      if (targetState === "inactive")
+        throw new Difference(`the engine leaves ${name} scheduled, which is inactive`);
+      if (machines.some(({ id }) => id === place)) continue;
+      throw new Difference(`the engine leaves ${name} on a machine that is gone`);
+    }
+    // A peer may get its machine later in the pass.
+    if (
+      targetState === "inactive" ||
+      requirements.peers.length > 0 ||
+      requirements.requiredTarget !== null
+    )
+      continue;
+    const free = machines.find(({ id, metadata }) => {
+      const there = [...globals, ...jobs.filter((other) => places.get(other.name) === id)];
+      const suits = requirements.metadata.every(({ key, values }) =>
+        values.includes(metadata[key] ?? ""),
+      );
+      return suits && !there.some((other) => repels(job, other) || repels(other, job));
+    });
+    if (free !== undefined)
+      throw new Difference(
+        `the engine leaves ${name} without a machine, but ${free.id} can run it`,
+      );
+  }
+}
+
+function repels(
+  { requirements }: Pick<EngineJob, "requirements">,
+  { name }: Pick<EngineJob, "name">,
+): boolean {
+  return listed(requirements.conflicts, name);
+}

@@ -412,7 +412,11 @@ export class Operator {
         world.powerOn(host);
       };
       boot();
-      this.#settle(host, removal.id, boot, again.learner);
+      // An overlapping fault may have added the host as a learner already.
+      const isLearner = members.some(
+        ({ learner, peerUrls }) => learner && peerUrls.includes(this.#peerUrl(host)),
+      );
+      this.#settle(host, removal.id, boot, again.learner || isLearner);
     };
     const add = memberAdd(this.#peerUrl(host), start, again.learner);
     this.#run(add, this.#clusterOf(host), "member-add", (result) => {

@@ -78,7 +78,11 @@ class Trial {
       this.#later(SECOND + nextBelow(this.#g, COMMANDS_UNTIL - SECOND), () => this.#command());
     }
     for (let at = SECOND; at <= DURATION; at += SECOND) {
-      this.#later(at, () => this.#watch.look(this.#now));
+      this.#later(at, () => {
+        this.#watch.look(this.#now);
+        // What must hold at the end must hold between any two steps, and later commands would hide a mistake.
+        this.#settled.finish?.(this.#now);
+      });
     }
     while (this.#now < DURATION) {
       let next = 0;

@@ -39,7 +39,7 @@ interface Host {
  * return to their old version. Returns the first promise of the profile that is broken; null if there is none.
  */
 export function tryFixedService(seed: number): string | null {
-  const trial = new Trial(createGenerator(seed, "fixed update service"));
+  const trial = new Trial(createGenerator(seed, "fixed update service"), seed % 2 === 0);
   for (let i = 0; i < STEPS; i++) {
     const broken = trial.step();
     if (broken !== null) return broken;
@@ -64,7 +64,8 @@ class Trial {
   #results = 0;
   #facts: readonly ServiceFact[] = [];
 
-  constructor(g: Generator) {
+  /** @param remembersFailures - changes nothing here, because the only errors are those of downloads */
+  constructor(g: Generator, remembersFailures: boolean) {
     this.#g = g;
     this.#floors = [1, 2].filter(() => chance(g, HALF / 2));
     this.#max = 1 + nextBelow(g, 3);
@@ -119,6 +120,7 @@ class Trial {
                 maxUpdatesPerPeriod: this.#max,
                 periodInterval: this.#period,
                 updateTimeout: 100 * HOUR,
+                remembersFailures,
               },
             },
           ],

@@ -184,6 +184,8 @@ function txnFor(
   const nested = inner ? [txnFor([0, start, first, two, three, one], known, `${value}n`, 1)] : [];
   const success = [put, list, ...nested, ...(two % 2 === 0 ? [gone] : [])];
   const failure = three % 2 === 0 ? [list] : [gone, list, ...nested];
+  // Some write only if a comparison fails.
+  if (second % 5 === 0) return { op: "kv-txn", compare, success: failure, failure: success };
   return { op: "kv-txn", compare, success, failure };
 }
 

@@ -78,6 +78,9 @@ function differenceInLeases({ stores: { mvcc, lessor } }: Running): string | nul
 /** Leases expire only on the leader, and there all of them do. */
 function differenceInClocks({ node, saving, stores }: Running): string | null {
   const { lessor, applied } = stores;
+  for (const id of lessor.clocks.keys()) {
+    if (!lessor.leases.has(id)) return `lease ${id} has ended, but still waits to expire`;
+  }
   if (saving !== null) return null;
   if (node.role !== "leader") {
     return lessor.primary ? "it lets leases expire, but does not lead" : null;

@@ -54,6 +54,7 @@ export function inconsistencyOf(member: EtcdState, run: Running): string | null 
     differenceInPermissions(run) ??
     differenceInSpace(member, run) ??
     forgottenProposal(run) ??
+    forgottenReads(run) ??
     missedChange(member, run)
   );
 }
@@ -136,6 +137,12 @@ function forgottenProposal({ node, saving, unsent, requests }: Running): string 
   if (node.lead === 0 || saving !== null) return null;
   const isWaiting = unsent.some(({ data }) => requests.has(data.origin.request));
   return isWaiting ? "it knows a leader, but does not send it the requests that waited" : null;
+}
+
+/** Reads wait for the next round only while there is a current one. */
+function forgottenReads({ reads }: Running): string | null {
+  if (reads.current !== null || reads.next.length === 0) return null;
+  return `${reads.next.length} reads wait, but it does not ask for a read index`;
 }
 
 /** Smaller differences come from how a database fills its pages. */

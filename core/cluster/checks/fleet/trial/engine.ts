@@ -21,7 +21,7 @@ import {
   pick,
 } from "../../../../kernel/index.js";
 import { Difference, differenceIn } from "../../difference.js";
-import { checkPass } from "./pass.js";
+import { checkAgents, checkPass } from "./pass.js";
 
 /** Changes of the registry in one trial. */
 const TURNS = 40;
@@ -53,6 +53,7 @@ export function tryEngine(seed: number, plantedBugs?: Bugs<FleetBug>): string | 
         throw new Difference(`the engine decides ${show(decided)} instead of ${show(tasks)}`);
       }
       checkPass(cluster, tasks);
+      checkAgents(cluster);
       registry.tasks = tasks;
     }
   });

@@ -28,3 +28,9 @@ test("the unit of a lost machine must get another one in the same pass", () => {
   expect(() => checkPass(cluster, [unschedule])).toThrow("without a machine, but up can run it");
   expect(() => checkPass(cluster, [unschedule, schedule])).not.toThrow();
 });
+
+test("a unit must not move to the machine that it is on", () => {
+  expect(() => checkPass(cluster, [unschedule, { ...schedule, machine: "gone" }])).toThrow(
+    "to the machine that it is on",
+  );
+});

@@ -1,6 +1,7 @@
 import {
   BALANCE_REASON,
   type ClusterState,
+  desiredUnits,
   type EngineJob,
   type EngineTask,
 } from "../../../../fleet/index.js";
@@ -15,6 +16,7 @@ export function checkPass(
   { jobs, globals, machines }: ClusterState,
   tasks: readonly EngineTask[],
 ): void {
+  checkMoves(tasks);
   // fleet 1.0 moves replaced units without regard to their options.
   if (jobs.some(({ requirements }) => requirements.replaces.length > 0)) return;
   // A move for balance comes last, and may make room for another unit.
@@ -49,6 +51,40 @@ export function checkPass(
       throw new Difference(
         `the engine leaves ${name} without a machine, but ${free.id} can run it`,
       );
+  }
+}
+
+/** A move is two tasks in a row with one reason, and must lead to another machine. */
+function checkMoves(tasks: readonly EngineTask[]): void {
+  for (const [i, { type, unit, machine, reason }] of tasks.entries()) {
+    const next = tasks[i + 1];
+    if (type !== "UnscheduleUnit" || next?.type !== "AttemptScheduleUnit") continue;
+    if (next.unit !== unit || next.reason !== reason || next.machine !== machine) continue;
+    throw new Difference(`the engine moves ${unit} to the machine that it is on`);
+  }
+}
+
+/** Checks the choice of each agent: it takes no two units in conflict, and leaves one of its own out only for that reason. */
+export function checkAgents({ jobs, globals, machines }: ClusterState): void {
+  const units = [
+    ...jobs,
+    ...globals.map((unit) => ({ ...unit, targetState: "launched", machine: null })),
+  ];
+  const offered = units.map((unit) => ({ ...unit, hash: "" }));
+  for (const machine of machines) {
+    const taken = desiredUnits(machine, offered);
+    for (const unit of offered) {
+      if (!unit.requirements.global && unit.machine !== machine.id) continue;
+      const rival = taken.find(
+        (other) => other !== unit && (repels(unit, other) || repels(other, unit)),
+      );
+      if (taken.includes(unit) === (rival === undefined)) continue;
+      throw new Difference(
+        rival === undefined
+          ? `an agent leaves ${unit.name} out without a reason`
+          : `an agent takes ${unit.name} and ${rival.name}, which are in conflict`,
+      );
+    }
   }
 }
 

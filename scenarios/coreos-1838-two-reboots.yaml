@@ -63,7 +63,8 @@ hosts:
     member: false
     os: { version: 1235.12.0 }
     metadata: { role: worker }
-    boot: 30s..60s
+    # After etcd's first election. A fleetd whose first registration times out may wait a whole agent_ttl.
+    boot: 70s..100s
     cloud_config: |
       #cloud-config
       coreos:

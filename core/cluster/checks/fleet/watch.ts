@@ -254,7 +254,11 @@ export class FleetWatch {
       this.#leaderSince = at;
       if (last?.leader && registry.leader) this.#findings.reach("fleet-engine-changed");
     }
-    for (const name of registry.units.keys()) this.#names.add(name);
+    for (const name of registry.units.keys()) {
+      // A unit that is submitted again finds the heartbeat of an agent that hasn't noticed its end.
+      if (this.#names.has(name) && last?.units.has(name) === false) this.#noteChange(name, at);
+      this.#names.add(name);
+    }
     const places = livePlaces(this.#hosts, registry);
     for (const place of places) this.#takeOrders(registry, place);
     const before = this.#problems;

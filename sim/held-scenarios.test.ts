@@ -32,6 +32,7 @@ test.each([
   ["another watch of the stream is refused", "etcd/auth-faults", 36],
   ["a host is added as a learner, and then as a voter", "etcd/members", 64],
   ["a unit is destroyed and started again", "fleet/cases/operators", 1021],
+  ["a host is paused for a whole download", "swarm/cluster", 1032],
   ["the update service drops a report after a day", "update/stories/silent-for-a-day", 34],
 ])("no false alarm is raised if %s", (_, name, seed) => {
   const loaded = loadScenario(`scenarios/${name}.yaml`);

@@ -177,7 +177,8 @@ export class Engine {
     }
   }
 
-  entered(status: UpdateStatus, version: string, at: Micros): void {
+  /** @param mayHaveResumed - whether a pause may have ended now, after which a host gets all its events at once */
+  entered(status: UpdateStatus, version: string, at: Micros, mayHaveResumed: boolean): void {
     if (this.#status === null) {
       this.#started(status, at);
       return;
@@ -188,7 +189,7 @@ export class Engine {
         ? this.#result !== null && AFTER_CHECK[this.#result] === status
         : NEXT[before] === status || FAILING[before] === status;
     if (!isRight) this.#violate("update-status-order", `${status} after ${before}`);
-    if (status === "FINALIZING" && at === this.#since) {
+    if (status === "FINALIZING" && at === this.#since && !mayHaveResumed) {
       this.#violate("update-status-order", "the download is complete before it has begun");
     }
     if (status === "CHECKING_FOR_UPDATE") this.#checkBegins(at);

@@ -50,10 +50,14 @@ export const updateCheck = defineCheck({
       };
     });
 
+    let faultEndedAt = -1;
     return {
       on: {
         "fault.begin": (_fact, { at }) => timetable.begin(at),
-        "fault.end": (_fact, { at }) => timetable.end(at),
+        "fault.end"(_fact, { at }) {
+          timetable.end(at);
+          faultEndedAt = at;
+        },
         "operator.action"(action, { at }) {
           if (action.do !== "attempt-update") return;
           for (const host of hosts) host?.engine.asked(at);
@@ -119,7 +123,7 @@ export const updateCheck = defineCheck({
           hosts[node]?.engine.failed(code, at);
         },
         "update.status"({ status, version }, { node, at }) {
-          hosts[node]?.engine.entered(status, version, at);
+          hosts[node]?.engine.entered(status, version, at, at === faultEndedAt);
         },
       },
       everySecond(at) {

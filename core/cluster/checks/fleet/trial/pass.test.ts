@@ -1,17 +1,10 @@
 import { expect, test } from "vitest";
 import type { ClusterState, EngineTask } from "../../../../fleet/index.js";
+import { NOTHING } from "../../../../fleet/testing/requirements.js";
 import { checkPass } from "./pass.js";
 
-const requirements = {
-  requiredTarget: null,
-  metadata: [],
-  peers: [],
-  conflicts: [],
-  replaces: [],
-  global: false,
-};
 const cluster: ClusterState = {
-  jobs: [{ name: "web", targetState: "launched", machine: "gone", requirements }],
+  jobs: [{ name: "web", targetState: "launched", machine: "gone", requirements: NOTHING }],
   globals: [],
   machines: [{ id: "up", metadata: {} }],
 };

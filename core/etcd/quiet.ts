@@ -14,14 +14,20 @@ import {
  * A short way through `etcd.step` for a tick of a member that has nothing else to do. Its only effects are the
  * timer of the next tick, and the messages that it returns. Null if the event needs `etcd.step`; the state is
  * then unchanged.
+ *
+ * @param wasQuiet - whether the member's last event took such a way too. It is then still idle
  */
-export function tickQuietly(state: EtcdState, now: Micros): readonly RaftMessage[] | null {
+export function tickQuietly(
+  state: EtcdState,
+  now: Micros,
+  wasQuiet = false,
+): readonly RaftMessage[] | null {
   const { run } = state;
-  if (run === null || !isIdle(state, run)) return null;
+  if (run === null || !(wasQuiet || isIdle(state, run))) return null;
   const isWriting = run.saving !== null;
-  if (now < run.nextDue) return raft.tickQuietly(run.node, isWriting);
+  if (now < run.nextDue) return raft.tickQuietly(run.node, isWriting, wasQuiet);
   if (run.node.lead === 0 || run.stopsAt !== null || !isNothingDue(run, now)) return null;
-  const messages = raft.tickQuietly(run.node, isWriting);
+  const messages = raft.tickQuietly(run.node, isWriting, wasQuiet);
   if (messages !== null) planDueTasks(state, run, now, NO_OUT);
   return messages;
 }
@@ -32,6 +38,7 @@ export function receiveQuietly(
   from: raft.RaftId,
   message: PeerMessage,
   now: Micros,
+  wasQuiet = false,
 ): readonly RaftMessage[] | null {
   const { run } = state;
   if (run === null) return null;
@@ -39,15 +46,16 @@ export function receiveQuietly(
     case "MsgHeartbeat":
     case "MsgHeartbeatResp":
     case "MsgAppResp": {
-      if (!isIdle(state, run)) return null;
-      const answers = raft.receiveQuietly(run.node, message, run.saving !== null);
+      if (!wasQuiet && !isIdle(state, run)) return null;
+      const answers = raft.receiveQuietly(run.node, message, run.saving !== null, wasQuiet);
       if (answers !== null) recordContact(run, from, now);
       return answers;
     }
     case "link-heartbeat":
-      if (run.removed.size > 0) return null;
+      if (!wasQuiet && !(isIdle(state, run) && raft.isIdle(run.node, run.saving !== null)))
+        return null;
       recordContact(run, from, now);
-      return [];
+      return raft.NO_MESSAGES;
     default:
       return null;
   }

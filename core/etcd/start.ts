@@ -1,4 +1,4 @@
-import { createGenerator, type Micros } from "../kernel/index.js";
+import { byReference, createGenerator, type Micros } from "../kernel/index.js";
 import { bootstrap, createRawNode, type Peer } from "../raft/index.js";
 import type { Member } from "./api/index.js";
 import { createTokens, enableTokens } from "./auth/index.js";
@@ -134,7 +134,7 @@ function newRunning(state: EtcdState, identity: DiskIdentity, now: Micros, out: 
     createGenerator(config.seed, `etcd/${config.name}/${disk.starts}`),
     out.facts,
   );
-  return {
+  const run: Running = {
     id,
     memberId: identity.memberId,
     clusterId: identity.clusterId,
@@ -194,4 +194,5 @@ function newRunning(state: EtcdState, identity: DiskIdentity, now: Micros, out: 
     }),
     tickTimer: { kind: "arm-timer", timer: TICK_TIMER, delay: config.tick },
   };
+  return byReference(run, "id", "nextRequest", "reportedLead");
 }

@@ -7,6 +7,7 @@ import type {
   WatchMessage,
 } from "../etcd/index.js";
 import type { FleetHttpRequest, FleetHttpResponse, RpcReply, RpcRequest } from "../fleet/index.js";
+import { alwaysByReference } from "../kernel/index.js";
 import type { RaftId } from "../raft/index.js";
 import type { bottlerocket, OmahaReply, OmahaRequest, zincati } from "../update/index.js";
 
@@ -143,3 +144,5 @@ export function packetBytes(packet: Packet): number {
       return 120;
   }
 }
+
+alwaysByReference({ kind: "peer", from: 0, message: null }, "from");

@@ -81,5 +81,7 @@ test.each([
     } else stepFully(twin, stimulus, now, short);
   }
   expect(twins.map(hashState)).toEqual(hosts.map(hashState));
+  // The simulator takes all of these ways, and remembers which hosts are idle.
+  expect(states.map(hashState)).toEqual(hosts.map(hashState));
   expect(quiet).toBeGreaterThan(deliveries.length / 4);
 });

@@ -9,14 +9,17 @@ import type { HostState } from "./state.js";
  * Most events of a run are ticks of idle etcd members and heartbeats between them. These functions handle them with the
  * same result as the usual way through the machines of a host, in a fraction of the time. They return the messages to
  * other members. A tick also arms its timer again. Null, with the state unchanged, for all other events.
+ *
+ * @param wasQuiet - whether the host's last event was a quiet one too
  */
 export function tickIfQuiet(
   { member, etcd }: HostState,
   { owner, timer }: HostStimulus & { readonly kind: "timer" },
   now: Micros,
+  wasQuiet = false,
 ): readonly RaftMessage[] | null {
   if (owner !== "etcd" || member === null || etcd === null || !etcd.serving) return null;
-  return timer === member.run?.tickTimer.timer ? tickQuietly(member, now) : null;
+  return timer === member.run?.tickTimer.timer ? tickQuietly(member, now, wasQuiet) : null;
 }
 
 /** The same for a message of another member. */
@@ -24,9 +27,10 @@ export function receiveIfQuiet(
   { member, etcd }: HostState,
   { from, message }: Packet & { readonly kind: "peer" },
   now: Micros,
+  wasQuiet = false,
 ): readonly RaftMessage[] | null {
   if (member === null || etcd === null || !etcd.serving) return null;
-  return receiveQuietly(member, from, message, now);
+  return receiveQuietly(member, from, message, now, wasQuiet);
 }
 
 /** The same for any event. */

@@ -46,8 +46,7 @@ export function nextUint32(g: Generator): number {
   g.counter = (g.counter + 1) | 0;
   g.a = g.b ^ (g.b >>> 9);
   g.b = (g.c + (g.c << 3)) | 0;
-  g.c = ((g.c << 21) | (g.c >>> 11)) + t;
-  g.c |= 0;
+  g.c = (((g.c << 21) | (g.c >>> 11)) + t) | 0;
   return t >>> 0;
 }
 

@@ -20,6 +20,7 @@
  * states (`hash.ts`), the log's text format (`log.ts`) and messages about bad input (`diagnostic.ts`).
  */
 export type { Bugs } from "./bugs.js";
+export { alwaysByReference, byReference } from "./by-reference.js";
 export {
   DIAGNOSTIC_CODES,
   type Diagnostic,

@@ -70,12 +70,18 @@ export {
   type Violation,
 } from "./invariants.js";
 export { entriesFrom, firstIndex, lastIndex, lastTerm, type RaftLog, termAt } from "./log.js";
-export { isLocalMessage, isResponseMessage, type Message, type MessageType } from "./message.js";
+export {
+  isLocalMessage,
+  isResponseMessage,
+  type Message,
+  type MessageType,
+  NO_MESSAGES,
+} from "./message.js";
 export { judgeNode, MODEL_RULES, type ModelRule, type NodeJudge } from "./model/index.js";
 export type { RawNode } from "./node.js";
-export { type NodeObserver, observeNode } from "./observer.js";
+export { type NodeObserver, observeNode, observingWithin } from "./observer.js";
 export { type Progress, type ProgressState, type ProgressView, progressView } from "./progress.js";
-export { receiveQuietly, tickQuietly } from "./quiet.js";
+export { isIdle, receiveQuietly, tickQuietly } from "./quiet.js";
 export {
   type AckedIndex,
   INFINITE_INDEX,

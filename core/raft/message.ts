@@ -1,3 +1,4 @@
+import { alwaysByReference } from "../kernel/index.js";
 import type { Entry, Snapshot } from "./entry.js";
 import { type LogIndex, type Mutable, NONE, type RaftId, type Term } from "./types.js";
 
@@ -80,6 +81,8 @@ export function blankMessage<D, S>(type: MessageType, to: RaftId): Mutable<Messa
     responses: NO_ITEMS,
   };
 }
+
+alwaysByReference(blankMessage("MsgApp", NONE), "to", "from", "vote");
 
 /** The message as forwarded to another member. */
 export function passedOn<D, S>(message: Message<D, S>, to: RaftId): Mutable<Message<D, S>> {

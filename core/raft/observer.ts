@@ -35,6 +35,16 @@ export function observeNode<D, S>(node: RawNode<D, S>, observer: NodeObserver<D,
   }
 }
 
+/** Runs `work`. The observers that it sets must not be needed afterwards, and then no longer slow other members down. */
+export function observingWithin<T>(work: () => T): T {
+  const before = isObserving;
+  try {
+    return work();
+  } finally {
+    isObserving = before;
+  }
+}
+
 /** The observer of a member, if it has one. */
 export function observerOf<D, S>(node: RawNode<D, S>): NodeObserver<D, S> | undefined {
   if (!isObserving) return undefined;

@@ -1,4 +1,4 @@
-import type { Bytes } from "../kernel/index.js";
+import { alwaysByReference, type Bytes } from "../kernel/index.js";
 import { raftPanic } from "./errors.js";
 import {
   addInflight,
@@ -68,6 +68,8 @@ export function createProgress(
     isLearner,
   };
 }
+
+alwaysByReference(createProgress(0, 1, false, 1, 0), "id");
 
 /** A copy that shares nothing with the original. */
 export function copyProgress(progress: Progress): Progress {

@@ -19,17 +19,20 @@ import { type LogIndex, NONE } from "./types.js";
  * Advances the clock by a tick that at most sends heartbeats: no election, no check of the quorum.
  *
  * @param isWriting - whether the application writes a Ready, and so takes no other one now
+ * @param wasQuiet - whether the last call for this member was a quiet one too, which saves the search for work
  */
 export function tickQuietly<D, S>(
   node: RawNode<D, S>,
   isWriting: boolean,
+  wasQuiet = false,
 ): readonly Message<D, S>[] | null {
+  if (!wasQuiet && !isIdle(node, isWriting)) return null;
   const elapsed = node.electionElapsed + 1;
   if (node.role !== "leader") {
-    if (elapsed >= node.randomizedElectionTimeout || !isIdle(node, isWriting)) return null;
+    if (elapsed >= node.randomizedElectionTimeout) return null;
     node.electionElapsed = elapsed;
   } else {
-    if (isWriting || elapsed >= node.config.electionTick || !isIdle(node, false)) return null;
+    if (isWriting || elapsed >= node.config.electionTick) return null;
     node.electionElapsed = elapsed;
     node.heartbeatElapsed++;
     if (node.heartbeatElapsed >= node.config.heartbeatTick) {
@@ -41,17 +44,18 @@ export function tickQuietly<D, S>(
   return isWriting || node.messages.length === 0 ? NO_MESSAGES : takeMessages(node);
 }
 
-/** Handles a heartbeat or an acknowledgement that has no news for the member. `isWriting` is as for a tick. */
+/** Handles a heartbeat or an acknowledgement that has no news for the member. The flags are as for a tick. */
 export function receiveQuietly<D, S>(
   node: RawNode<D, S>,
   message: Message<D, S>,
   isWriting: boolean,
+  wasQuiet = false,
 ): readonly Message<D, S>[] | null {
-  if (message.term !== node.term) return null;
+  if (message.term !== node.term || !(wasQuiet || isIdle(node, isWriting))) return null;
   switch (message.type) {
     case "MsgHeartbeat": {
       const isKnown = message.from === node.lead && message.commit <= node.log.committed;
-      if (node.role !== "follower" || !isKnown || isWriting || !isIdle(node, false)) return null;
+      if (node.role !== "follower" || !isKnown || isWriting) return null;
       node.electionElapsed = 0;
       const response = blankMessage<D, S>("MsgHeartbeatResp", message.from);
       response.from = node.id;
@@ -69,7 +73,6 @@ export function receiveQuietly<D, S>(
       if (node.role !== "leader" || message.reject || message.readPosition !== 0) return null;
       const peer = findProgress(node.tracker, message.from);
       if (peer === undefined || peer.state !== "replicate") return null;
-      if (!isIdle(node, isWriting)) return null;
       if (message.type === "MsgAppResp") {
         if (message.index > peer.match && !acknowledgeQuietly(node, peer, message.index)) {
           return null;
@@ -111,7 +114,7 @@ function acknowledgeQuietly<D, S>(node: RawNode<D, S>, peer: Progress, index: Lo
 const NO_FACTS = { push: (): void => {} };
 
 /** Whether the member has no work that the application would take now. */
-function isIdle<D, S>(node: RawNode<D, S>, isWriting: boolean): boolean {
+export function isIdle<D, S>(node: RawNode<D, S>, isWriting: boolean): boolean {
   const { plantedBugs, trace, asyncStorageWrites } = node.config;
   if (plantedBugs !== undefined || trace || asyncStorageWrites) return false;
   return isWriting || !hasReady(node);

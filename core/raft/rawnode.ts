@@ -1,4 +1,4 @@
-import type { Bytes, Generator, Sink } from "../kernel/index.js";
+import { type Bytes, byReference, type Generator, type Sink } from "../kernel/index.js";
 import type { ConfChange } from "./conf-change.js";
 import { type RaftConfig, resolveConfig } from "./config.js";
 import { becomeFollower } from "./election.js";
@@ -69,6 +69,8 @@ export function createRawNode<D, S>(
     reportedHardState: EMPTY_HARD_STATE,
     stepsOnAdvance: [],
   };
+  byReference(node, "id", "vote", "lead", "leadTransferee");
+  byReference(node.reportedSoftState, "lead");
   if (resolved.trace) trace(node, "InitState", facts);
   restoreConfState(node, storage.snapshot.confState, facts);
   loadHardState(node);

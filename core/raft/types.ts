@@ -1,4 +1,4 @@
-import type { Flavored } from "../kernel/index.js";
+import { byReference, type Flavored } from "../kernel/index.js";
 
 /** Id of a member; 0 means none. A safe integer, to which etcd's 64-bit ids are mapped. */
 export type RaftId = Flavored<number, "raft id">;
@@ -48,7 +48,7 @@ export interface ConfState {
   readonly autoLeave: boolean;
 }
 
-export const EMPTY_HARD_STATE: HardState = { term: 0, vote: NONE, commit: 0 };
+export const EMPTY_HARD_STATE: HardState = byReference({ term: 0, vote: NONE, commit: 0 }, "vote");
 
 export const EMPTY_CONF_STATE: ConfState = {
   voters: [],

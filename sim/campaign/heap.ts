@@ -7,6 +7,7 @@ import { setFlagsFromString } from "node:v8";
  */
 export function allocateYoung(): void {
   setFlagsFromString("--no-allocation-site-pretenuring");
+  setFlagsFromString("--no-parallel-scavenge");
 }
 
 /**

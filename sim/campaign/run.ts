@@ -169,6 +169,7 @@ function nothingFrom(seed: number): RunVerdict {
 
 /** Collects what a run finds. */
 class Findings implements RunObserver {
+  readonly skipsHosts = true;
   /** Called with each violation and each failed expectation that the scenario does not expect. */
   onBroken: (name: string) => void = () => {};
   readonly #broken = new Set<string>();

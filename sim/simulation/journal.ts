@@ -1,4 +1,4 @@
-import type { HostState, HostStimulus, Packet } from "../../core/host/index.js";
+import type { HostFact, HostState, HostStimulus, Packet } from "../../core/host/index.js";
 import type { LogRecord, Micros, NodeIndex } from "../../core/kernel/index.js";
 import type { TraceEvent } from "../../core/raft/index.js";
 import { Causes } from "./causes.js";
@@ -8,12 +8,15 @@ import type { Intervention, RunObserver, RunSummary } from "./run.js";
 /** Numbers the records of a run and passes them to its observer. */
 export class Journal {
   readonly #observer: RunObserver | undefined;
+  /** Whether nobody reads facts of hosts and checkpoints. They still get their numbers. */
+  readonly #skipsHosts: boolean;
   readonly #causes: Causes | null;
   #seq = 0;
   #action = -1;
 
   constructor(observer: RunObserver | undefined) {
     this.#observer = observer;
+    this.#skipsHosts = observer === undefined || observer.skipsHosts === true;
     this.#causes = observer?.causes === true ? new Causes() : null;
   }
 
@@ -73,10 +76,17 @@ export class Journal {
     return seq;
   }
 
+  /** The same for a fact of a host. */
+  hostFact(at: Micros, host: string, fact: HostFact, cause: number): number {
+    if (this.#skipsHosts) return this.#seq++;
+    const { kind, ...data } = fact;
+    return this.fact(at, host, kind, data, cause);
+  }
+
   /** Records the state of all hosts in short. */
   checkpoint(at: Micros, hosts: readonly HostState[]): void {
-    const data = { hosts: hosts.map((host) => checkpointOf(host)) };
-    this.#global("checkpoint", at, data);
+    if (this.#skipsHosts) this.#seq++;
+    else this.#global("checkpoint", at, { hosts: hosts.map((host) => checkpointOf(host)) });
   }
 
   /** Records how the run ended. */

@@ -66,8 +66,7 @@ export class RunMonitor {
         this.#journal.trace(node, fact.event);
         continue;
       }
-      const { kind, ...data } = fact;
-      const seq = this.#journal.fact(at, host, kind, data, cause);
+      const seq = this.#journal.hostFact(at, host, fact, cause);
       this.#invariants.observe(node, fact, at, seq);
       this.#expectations.note(node, fact, at);
       observe(node, fact);

@@ -8,6 +8,8 @@ import type { Action, Fault, FaultPlan, Scenario } from "../scenario/index.js";
 export interface RunObserver {
   /** Called for each fact and checkpoint and the end record. The log of a run consists of these. */
   record(record: LogRecord): void;
+  /** True: `record` gets neither facts of hosts nor checkpoints, which makes the run a little faster. */
+  readonly skipsHosts?: boolean;
   /** Called for each stimulus. This slows the run down. */
   stimulus?(record: LogRecord): void;
   /** True: records contain the events that led to them, as logs store them. This slows the run down a little. */

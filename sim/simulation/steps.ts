@@ -11,6 +11,7 @@ import {
   type HostFact,
   type HostState,
   type HostStimulus,
+  isNeverDuplicated,
   type MemberOutput,
   type Packet,
   receiveAlone,
@@ -22,13 +23,16 @@ import {
 } from "../../core/host/index.js";
 import type { Bytes, Micros, NodeIndex } from "../../core/kernel/index.js";
 import type { RaftId } from "../../core/raft/index.js";
-import type { Clock, FaultInjector, World } from "../world/index.js";
-import type { Agenda } from "./agenda.js";
+import { type Clock, type FaultInjector, LOST, type Network, type World } from "../world/index.js";
+import { type Agenda, PEER } from "./agenda.js";
 import type { Hardware } from "./hardware.js";
 import type { Journal } from "./journal.js";
 import type { RunMonitor } from "./monitor.js";
 import { PeerNodes } from "./peer-nodes.js";
 import type { TimerSlot } from "./timers.js";
+
+/** A message between etcd members. */
+export type PeerPacket = Packet & { readonly kind: "peer" };
 
 /** The parts of a run that take part in a step. */
 export interface StepParts {
@@ -51,6 +55,7 @@ export class HostSteps {
 
   readonly #world: World;
   readonly #hosts: readonly HostState[];
+  readonly #network: Network;
   readonly #clocks: readonly Clock[];
   readonly #invariants: InvariantMonitor;
   readonly #agenda: Agenda;
@@ -60,10 +65,13 @@ export class HostSteps {
   readonly #faults: FaultInjector;
   readonly #observe: StepParts["observe"];
   readonly #peers: readonly PeerNodes[];
+  /** By host: 1 if its last step was a quiet one. */
+  readonly #wasQuiet: Uint8Array;
 
   constructor(world: World & { readonly invariants: InvariantMonitor }, parts: StepParts) {
     this.#world = world;
     this.#hosts = world.hosts;
+    this.#network = world.network;
     this.#clocks = world.clocks;
     this.#invariants = world.invariants;
     this.#agenda = parts.agenda;
@@ -73,6 +81,7 @@ export class HostSteps {
     this.#faults = parts.faults;
     this.#observe = parts.observe;
     this.#peers = world.hosts.map(() => new PeerNodes());
+    this.#wasQuiet = new Uint8Array(world.hosts.length);
   }
 
   /** Delivers any stimulus. `cause` is the `seq` of its cause, or negative. */
@@ -89,7 +98,7 @@ export class HostSteps {
   fire(node: NodeIndex, timer: TimerSlot, cause: number): void {
     const host = this.#hosts[node] as HostState;
     const { stimulus } = timer;
-    const messages = tickIfQuiet(host, stimulus, this.#now(node));
+    const messages = tickIfQuiet(host, stimulus, this.#now(node), this.#wasQuiet[node] === 1);
     if (messages === null) {
       this.step(node, stimulus, cause);
       return;
@@ -97,6 +106,7 @@ export class HostSteps {
     const { at } = this.#agenda;
     const seq = this.#journal.stimulus(at, this.#world.name(node), stimulus, cause);
     this.count++;
+    this.#wasQuiet[node] = 1;
     this.#invariants.afterQuietStep(node, at, seq);
     this.#hardware.arm(node, timer, tickOf(host), seq);
     this.#sendAll(node, host, messages, seq);
@@ -104,22 +114,18 @@ export class HostSteps {
   }
 
   /** Delivers a message of another etcd member. Most are heartbeats and acknowledgements. */
-  receive(
-    node: NodeIndex,
-    from: NodeIndex,
-    packet: Packet & { readonly kind: "peer" },
-    cause: number,
-  ): void {
+  receive(node: NodeIndex, from: NodeIndex, packet: PeerPacket, cause: number): void {
     const host = this.#hosts[node] as HostState;
     const { at } = this.#agenda;
     const now = this.#now(node);
     const seq = this.#journal.packet(at, this.#world.name(node), from, packet, cause);
-    const messages = receiveIfQuiet(host, packet, now);
+    const messages = receiveIfQuiet(host, packet, now, this.#wasQuiet[node] === 1);
     if (messages === null) {
       this.#complete(node, host, receiveAlone(host, packet.from, packet.message, now), seq);
       return;
     }
     this.count++;
+    this.#wasQuiet[node] = 1;
     this.#invariants.afterQuietStep(node, at, seq);
     this.#sendAll(node, host, messages, seq);
     this.#conclude();
@@ -147,6 +153,7 @@ export class HostSteps {
       return;
     }
     this.count++;
+    this.#wasQuiet[node] = 0;
     this.#invariants.afterStep(node, this.#agenda.at, seq);
     const { first, rest } = output;
     if (first !== null) this.#performPlain(node, host, first, seq);
@@ -178,7 +185,19 @@ export class HostSteps {
     seq: number,
   ): void {
     const peer = (this.#peers[node] as PeerNodes).of(host, to);
-    if (peer !== null) this.#world.send(node, peer, { kind: "peer", from, message }, bytes, seq);
+    if (peer !== null) this.#sendToPeer(node, peer, { kind: "peer", from, message }, bytes, seq);
+  }
+
+  /** Like `World.send`. Code that sees one kind of packets only is faster. */
+  #sendToPeer(from: NodeIndex, to: NodeIndex, packet: PeerPacket, bytes: Bytes, seq: number): void {
+    const network = this.#network;
+    const agenda = this.#agenda;
+    const delay = network.delay(from, to, bytes, agenda.at);
+    if (delay === LOST) return;
+    agenda.add(delay, PEER, to, packet, seq, from);
+    if (!network.duplicates(from, to) || isNeverDuplicated(packet)) return;
+    const again = network.delay(from, to, bytes, agenda.at);
+    if (again !== LOST) agenda.add(again, PEER, to, packet, seq, from);
   }
 
   #carryOut(
@@ -188,6 +207,7 @@ export class HostSteps {
     seq: number,
   ): void {
     this.count++;
+    this.#wasQuiet[node] = 0;
     if (facts.length > 0) this.#monitor.recordStep(node, facts, seq, this.#observe);
     this.#invariants.afterStep(node, this.#agenda.at, seq);
     for (const effect of effects) this.#hardware.perform(node, effect, seq);

@@ -1,4 +1,4 @@
-import { type Bytes, type Micros, SECOND } from "../../kernel/index.js";
+import { alwaysByReference, type Bytes, type Micros, SECOND } from "../../kernel/index.js";
 import { confStateOf, entrySize, type RaftId, type Snapshot } from "../../raft/index.js";
 import { imageOfStores, raftIdOf, type StoreImage } from "../storage/index.js";
 import type { RaftMessage } from "./events.js";
@@ -48,6 +48,8 @@ function sendMessage(message: RaftMessage, out: EtcdOut): void {
   const sizeBytes = messageBytes(message);
   out.effects.push({ kind: "send", to: message.to, message, sizeBytes });
 }
+
+alwaysByReference({ kind: "send", to: 0, message: null, sizeBytes: 0 }, "to");
 
 function sendSnapshot(run: Running, message: RaftMessage, now: Micros, out: EtcdOut): void {
   const snapshot = currentSnapshot(run);

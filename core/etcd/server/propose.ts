@@ -1,4 +1,4 @@
-import { type Micros, SECOND, without } from "../../kernel/index.js";
+import { alwaysByReference, type Micros, SECOND, without } from "../../kernel/index.js";
 import { propose, proposeConfChange, type StepError } from "../../raft/index.js";
 import type { Caller } from "../api/index.js";
 import { confChangeFor, type LogData, logDataBytes, type Origin } from "../storage/index.js";
@@ -17,6 +17,8 @@ export function requestTimeout(state: EtcdState): Micros {
 export function newOrigin(run: Running): Origin {
   return { member: run.id, request: run.nextRequest++ };
 }
+
+alwaysByReference<Origin>({ member: 0, request: 0 }, "member", "request");
 
 /**
  * Proposes an entry and records its caller, who gets the reply once it is applied. Returns the reason if raft

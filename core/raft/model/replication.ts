@@ -109,7 +109,9 @@ export function sendHeartbeats<D, S>(model: Model<D, S>): void {
  * the Raft paper).
  */
 export function commitByQuorum<D, S>(model: Model<D, S>): boolean {
-  const matches = new Map([...model.peers].map(([id, { match }]) => [id, match]));
+  // Not from pairs: in a list with a Raft ID, V8 makes an index a floating-point number, and then every index of the program.
+  const matches = new Map<RaftId, LogIndex>();
+  for (const [id, { match }] of model.peers) matches.set(id, match);
   const index = reachedByQuorum(model.config, matches);
   if (index <= model.committed || termOf(model, index) !== model.term) return false;
   model.committed = index;

@@ -5,7 +5,7 @@ import {
   nextBelow,
   pick,
 } from "../../../../kernel/index.js";
-import { type RaftBug, RaftPanic } from "../../../../raft/index.js";
+import { observingWithin, type RaftBug, RaftPanic } from "../../../../raft/index.js";
 import { Echoes } from "./echoes.js";
 import { happen, MODELLED, optionsOf } from "./events.js";
 import { createGroup, type Group, violationsOf } from "./group.js";
@@ -21,6 +21,10 @@ const EVENTS = 1500;
  * Returns the first difference, or null.
  */
 export function tryRaft(seed: number, plantedBugs?: Bugs<RaftBug>): string | null {
+  return observingWithin(() => runTrial(seed, plantedBugs));
+}
+
+function runTrial(seed: number, plantedBugs: Bugs<RaftBug> | undefined): string | null {
   const generator = createGenerator(seed, "raft");
   const size = pick(generator, [3, 3, 4, 5]);
   const options = optionsOf(size, nextBelow(generator, 512) & MODELLED, "in-place", seed);

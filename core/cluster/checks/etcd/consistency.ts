@@ -53,6 +53,7 @@ export function inconsistencyOf(member: EtcdState, run: Running): string | null 
     differenceInDeadlines(run.stores.v2) ??
     differenceInPermissions(run) ??
     differenceInSpace(member, run) ??
+    outdatedRow(member, run) ??
     forgottenProposal(run) ??
     forgottenReads(run) ??
     missedChange(member, run)
@@ -128,6 +129,20 @@ function differenceInPermissions({ stores: { auth } }: Running): string | null {
     const known = permissionsOf(auth, user);
     if (known.length === allowed.length && known.every((each, i) => each === allowed[i])) continue;
     return `it knows ${known.length} permissions of ${user.name}, whose roles have ${allowed.length}`;
+  }
+  return null;
+}
+
+/** A compaction leaves at most one row of each key up to its revision. */
+function outdatedRow({ config }: EtcdState, { stores: { mvcc } }: Running): string | null {
+  if (mvcc.compactRevision <= 0 || config.bugs.compactionUnfinished) return null;
+  const keys = new Set<string>();
+  for (const { key, main } of rowsSince(mvcc, 0)) {
+    if (main > mvcc.compactRevision) break;
+    if (keys.has(key)) {
+      return `it has an outdated row of ${JSON.stringify(key)} after compacting revision ${mvcc.compactRevision}`;
+    }
+    keys.add(key);
   }
   return null;
 }

@@ -46,6 +46,8 @@ interface Host {
   isHealthy: boolean;
   /** The host has asked whether the quorum is safe without it, and it is. */
   isQuorumSafe: boolean;
+  /** Whether it waits for a reply of etcd. */
+  isCalling: boolean;
   readonly timers: Map<string, Micros>;
 }
 
@@ -147,6 +149,7 @@ class Trial {
       waitsForLoginSince: null,
       isHealthy: false,
       isQuorumSafe: false,
+      isCalling: false,
       timers: new Map(),
     };
   }
@@ -179,13 +182,18 @@ class Trial {
     switch (effect.kind) {
       case "etcd-call": {
         if (!this.#usesLock(config)) throw new Difference(`${config.strategy} uses the lock`);
+        if (host.isCalling) throw new Difference("a host has two operations on the lock at once");
+        host.isCalling = true;
         const reply = this.#answer(host, effect.request);
         const delay =
           reply.ok || "errorCode" in reply ? 1 + nextBelow(this.#g, SECOND) : 5 * SECOND;
         const stimulus = { kind: "etcd-reply", id: effect.id, reply } as const;
         this.#later(
           delay,
-          ifAlive(() => this.#tell(host, stimulus)),
+          ifAlive(() => {
+            host.isCalling = false;
+            this.#tell(host, stimulus);
+          }),
         );
         return;
       }
@@ -261,6 +269,7 @@ class Trial {
     const { boot } = host;
     host.isHealthy = false;
     host.isQuorumSafe = false;
+    host.isCalling = false;
     this.#tell(host, { kind: "start", status });
     this.#later(nextBelow(this.#g, 60) * SECOND, () => {
       if (host.boot !== boot) return;

@@ -122,7 +122,8 @@ function storyAt(timeline: Timeline, index: number): Pick<ToldFailure, "sentence
         ? failed
         : problem.kind === "expectation"
           ? sentence
-          : `${failed}: ${sentence}`,
+          : // It is often the cause, but nothing shows that.
+            `${failed}; the worst problem up to then: ${sentence}`,
     moments: steps.map(({ seq, at, host, text }) => ({ seq, at, host, text })),
   };
 }

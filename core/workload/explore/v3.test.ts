@@ -119,3 +119,19 @@ test("a role's permissions decide about each request, also about the branch that
 function permissionFor(key: string, rangeEnd: string): Permission {
   return { type: "read-write", key, rangeEnd };
 }
+
+test("a new leader must extend a lease by an election timeout", () => {
+  const endingAt = (at: number) => {
+    const log = [
+      entryOf({ op: "lease-grant", id: LEASE, ttl: 5 }, 0),
+      ...[
+        entryOf({ op: "kv-put", key: "a", value: "1" }, 1),
+        { ...entryOf({ op: "lease-revoke", id: LEASE }, 2), at },
+      ].map(({ entry, at }) => ({ entry: { ...entry, term: 2 }, at })),
+    ];
+    const times = { end: 10 * SECOND, clockError: 0, quietFrom: 0, electionTimeout: SECOND };
+    return checkExploration({ trials: [], log, restores: [], calm: false, ttlMin: 1, ...times });
+  };
+  expect(endingAt(7.6 * SECOND)).toEqual([]);
+  expect(JSON.stringify(endingAt(6.6 * SECOND))).toContain("a new leader had to extend it");
+});

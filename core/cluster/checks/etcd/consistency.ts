@@ -52,8 +52,8 @@ export function inconsistencyOf(member: EtcdState, run: Running): string | null 
     differenceInAlarms(member, run) ??
     differenceInDeadlines(run.stores.v2) ??
     differenceInPermissions(run) ??
-    differenceInSpace(member, run) ??
     outdatedRow(member, run) ??
+    differenceInSpace(member, run) ??
     forgottenProposal(run) ??
     forgottenReads(run) ??
     missedChange(member, run)

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { ClusterState, EngineTask } from "../../../../fleet/index.js";
 import { NOTHING } from "../../../../fleet/testing/requirements.js";
-import { checkPass } from "./pass.js";
+import { checkAgents, checkPass } from "./pass.js";
 
 const cluster: ClusterState = {
   jobs: [{ name: "web", targetState: "launched", machine: "gone", requirements: NOTHING }],
@@ -26,4 +26,13 @@ test("a unit must not move to the machine that it is on", () => {
   expect(() => checkPass(cluster, [unschedule, { ...schedule, machine: "gone" }])).toThrow(
     "to the machine that it is on",
   );
+});
+
+test("an agent must take one of two units that are in conflict", () => {
+  const requirements = { ...NOTHING, conflicts: ["web*"] };
+  const job = { targetState: "launched", machine: "up", requirements };
+  const rivals = { ...cluster, jobs: ["web1", "web2"].map((name) => ({ ...job, name })) };
+  expect(() => checkAgents(rivals)).not.toThrow();
+  expect(() => checkAgents(rivals, (_, units) => [...units])).toThrow("takes web1 and web2");
+  expect(() => checkAgents(rivals, () => [])).toThrow("leaves web1 out without a reason");
 });

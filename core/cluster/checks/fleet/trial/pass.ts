@@ -65,14 +65,17 @@ function checkMoves(tasks: readonly EngineTask[]): void {
 }
 
 /** Checks the choice of each agent: it takes no two units in conflict, and leaves one of its own out only for that reason. */
-export function checkAgents({ jobs, globals, machines }: ClusterState): void {
+export function checkAgents(
+  { jobs, globals, machines }: ClusterState,
+  choose = desiredUnits,
+): void {
   const units = [
     ...jobs,
     ...globals.map((unit) => ({ ...unit, targetState: "launched", machine: null })),
   ];
   const offered = units.map((unit) => ({ ...unit, hash: "" }));
   for (const machine of machines) {
-    const taken = desiredUnits(machine, offered);
+    const taken = choose(machine, offered);
     for (const unit of offered) {
       if (!unit.requirements.global && unit.machine !== machine.id) continue;
       const rival = taken.find(

@@ -57,8 +57,10 @@ export function v2RequestFor(
       return { op: "put", key: isTwo ? dirKey : key, ttl, prevExist: true };
     case "refresh":
       return { op: "put", key, ttl, refresh: true, ...(three % 4 > 0 ? { prevExist: true } : {}) };
-    case "swap":
-      return { op: "put", key, value, ...condition(known, key, two, three), ...lifetime(one) };
+    case "swap": {
+      const compared = { ...condition(known, key, two, three), ...existence(directory) };
+      return { op: "put", key, value, ...compared, ...lifetime(one) };
+    }
     case "delete":
       return { op: "delete", key };
     case "delete-dir":
@@ -106,6 +108,11 @@ function condition(
   const prevIndex = wrong % 8 === 1 ? Math.max(1, index - 1) : (file?.modifiedIndex ?? 1);
   if (which % 3 === 0) return { prevValue };
   return which % 3 === 1 ? { prevIndex } : { prevValue, prevIndex };
+}
+
+/** Some compares also say whether the key must exist. */
+function existence(choice: number): { readonly prevExist?: boolean } {
+  return choice % 10 < 3 ? { prevExist: choice % 10 > 0 } : {};
 }
 
 function lifetime(choice: number): { readonly ttl?: number } {

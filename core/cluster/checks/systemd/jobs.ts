@@ -65,12 +65,21 @@ function checkPulledIn(view: HostView, step: Step, unit: string, report: Report<
   const { graph, systemd } = view;
   for (const kind of ["Requires", "BindsTo", "Wants"]) {
     for (const other of graph.named(systemd, unit, kind)) {
+      if (kind !== "Wants" && goesOnStopping(step, other)) {
+        report("systemd-pulled-in", `${unit} started, but the stop of ${other} goes on`);
+      }
       if (isUp(view, other) || hasJob(step, other) || step.touched.has(other)) continue;
       // An optional unit is left out if it can't start together with the others.
       if (kind === "Wants" && !isSimple(view, other)) continue;
       report("systemd-pulled-in", `${unit} started without ${other}`);
     }
   }
+}
+
+/** Whether a unit has the same stop job before and after a step. The start of a unit that requires it cancels that job. */
+function goesOnStopping({ before, after }: Step, unit: string): boolean {
+  const job = [...after.values()].find((each) => each.unit === unit);
+  return job?.type === "stop" && before.get(job.id)?.type === "stop";
 }
 
 /** Whether a unit can start along with any others. */

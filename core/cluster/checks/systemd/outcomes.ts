@@ -136,9 +136,12 @@ export function checkStanding(
       // It can't start, or could not when it was tried.
       const required = ["Requires", "BindsTo"].flatMap((kind) => graph.named(systemd, other, kind));
       const isBarred = systemd.units.get(other)?.startLimitHit === true;
-      if (isBarred || required.some((name) => !isUp(view, name))) continue;
-      // The end of a job that changes nothing doesn't start other units.
       const endedAt = touchedAt.get(other) ?? 0;
+      const triedAt = Math.max(since, endedAt);
+      const wasUp = (name: string) =>
+        isUp(view, name) && (statuses.get(name)?.since ?? 0) <= triedAt;
+      if (isBarred || !required.every(wasUp)) continue;
+      // The end of a job that changes nothing doesn't start other units.
       if (since < endedAt && endedAt <= (touchedAt.get(unit) ?? 0)) continue;
       report("systemd-upheld", `${unit} is active, but ${other} is not`);
     }

@@ -36,6 +36,8 @@ export function trySystemd(seed: number): string | null {
   return differenceIn(() => new Trial(createGenerator(seed, "systemd")).run());
 }
 
+type Verb = "start" | "stop" | "restart" | "try-restart" | "reload" | "reload-or-restart";
+
 interface Process {
   readonly program: Program;
   readonly isMain: boolean;
@@ -109,10 +111,18 @@ class Trial {
       const signal = pick(g, ["SIGTERM", "SIGKILL"] as const);
       this.#call({ call: verb, unit, who: "all", signal });
     } else {
-      if (this.#call({ call: verb, unit, mode: "replace" })) {
-        this.#watch.command(verb, unit, this.#now);
-      }
+      this.#ask(verb, unit);
+      // An operator changes their mind while the jobs of a stop are still queued.
+      const others = [...this.#units].filter(([, text]) => text.includes(`=${unit}`));
+      if (verb !== "stop" || others.length === 0 || nextBelow(g, 2) === 0) return;
+      const [other] = pick(g, others);
+      this.#later(SECOND / 20, () => this.#ask("start", other));
     }
+  }
+
+  #ask(verb: Verb, unit: string): void {
+    if (this.#call({ call: verb, unit, mode: "replace" }))
+      this.#watch.command(verb, unit, this.#now);
   }
 
   /** Returns whether systemd accepts the call. */

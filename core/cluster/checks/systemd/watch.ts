@@ -152,7 +152,12 @@ export class SystemdWatch {
 
   /** An operator runs systemctl on the host. */
   command(verb: string, unit: string, at: Micros): void {
-    if (this.#systemd() === null) return;
+    const systemd = this.#systemd();
+    if (systemd === null) return;
+    // A restart before this command has not cancelled its jobs.
+    for (const name of this.#restarts.keys()) {
+      this.#restarts.set(name, systemd.units.get(name)?.service?.restarts ?? 0);
+    }
     this.#restsSince = null;
     this.#askedAt.set(unit, at);
     if (verb !== "start" && verb !== "reload") this.#stopAsked.add(unit);

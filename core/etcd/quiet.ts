@@ -55,11 +55,13 @@ export function receiveQuietly(
       if (!wasQuiet && !(isIdle(state, run) && raft.isIdle(run.node, run.saving !== null)))
         return null;
       recordContact(run, from, now);
-      return raft.NO_MESSAGES;
+      return NO_MESSAGES;
     default:
       return null;
   }
 }
+
+const NO_MESSAGES: readonly RaftMessage[] = [];
 
 /** A member that knows a leader reports nothing when it looks for one. */
 const NO_OUT: EtcdOut = { facts: { push: () => {} }, effects: { push: () => {} } };

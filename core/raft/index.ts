@@ -75,7 +75,6 @@ export {
   isResponseMessage,
   type Message,
   type MessageType,
-  NO_MESSAGES,
 } from "./message.js";
 export { judgeNode, MODEL_RULES, type ModelRule, type NodeJudge } from "./model/index.js";
 export type { RawNode } from "./node.js";

@@ -23,7 +23,7 @@ export interface NodeObserver<D, S> {
  */
 const observers = new WeakMap<object, NodeObserver<never, never>>();
 
-/** Whether there has ever been an observer. Most processes have none, and a look at this is faster than at the map. */
+/** Whether there may be an observer. Most processes have none, and a look at this is faster than at the map. */
 let isObserving = false;
 
 /** Lets an observer see the calls of a member, or none. It replaces the one before. */

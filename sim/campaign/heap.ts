@@ -3,7 +3,8 @@ import { setFlagsFromString } from "node:v8";
 /**
  * Makes V8 create all objects of this process in its young generation. By default it moves a place in the code to the old
  * generation once most of its objects have survived, as they do while hosts boot. Later ones are garbage at once, but
- * then need a full collection. Call it before any thread starts.
+ * then need a full collection. Each thread also collects its young objects alone, because other threads would take more
+ * CPU time than they save. Call it before any thread starts.
  */
 export function allocateYoung(): void {
   setFlagsFromString("--no-allocation-site-pretenuring");

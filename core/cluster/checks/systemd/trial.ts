@@ -52,6 +52,7 @@ class Trial {
   readonly #programs: ReadonlyMap<string, Program>;
   readonly #units: ReadonlyMap<string, string>;
   readonly #processes = new Map<number, Process>();
+  readonly #active = new Map<string, string>();
   readonly #timers = new Map<string, Micros>();
   readonly #queue: { readonly at: Micros; readonly run: () => void }[] = [];
   readonly #watch = new SystemdWatch(this.#host, { since: -1 }, (invariant, detail) =>
@@ -121,8 +122,23 @@ class Trial {
   }
 
   #ask(verb: Verb, unit: string): void {
-    if (this.#call({ call: verb, unit, mode: "replace" }))
-      this.#watch.command(verb, unit, this.#now);
+    // The end of any job makes a timer, or a unit that upholds this one, look at it again.
+    const isWatched = [...this.#units.values()].some(
+      (text) => text.includes(`Unit=${unit}`) || text.includes(`Upholds=${unit}`),
+    );
+    const mustRest = verb === "try-restart" && !isWatched && this.#isDown(unit);
+    if (!this.#call({ call: verb, unit, mode: "replace" })) return;
+    this.#watch.command(verb, unit, this.#now);
+    if (mustRest && !this.#isDown(unit)) {
+      this.#broken("systemd-obeys", `systemctl try-restart starts ${unit}, which didn't run`);
+    }
+  }
+
+  /** Whether a unit is inactive or failed, and no job will change that. */
+  #isDown(unit: string): boolean {
+    const jobs = [...this.#host.systemd.jobs.values()];
+    if (jobs.some((job) => job.unit === unit && job.type !== "nop")) return false;
+    return /^(inactive|failed)$/.test(this.#active.get(unit) ?? "inactive");
   }
 
   /** Returns whether systemd accepts the call. */
@@ -146,6 +162,7 @@ class Trial {
     const place = { node: 0, at };
     switch (fact.kind) {
       case "systemd.unit":
+        this.#active.set(fact.unit, fact.active);
         this.#watch.unitIs(fact.unit, fact, at);
         this.#settled.on["systemd.unit"]?.(fact, place);
         return;

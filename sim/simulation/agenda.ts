@@ -7,7 +7,6 @@ export const PACKET = 1;
 export const STIMULUS = 2;
 export const TASK = 3;
 export const SYNCED = 4;
-export const PEER = 5;
 
 const CAPACITY = 4096;
 

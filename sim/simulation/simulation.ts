@@ -33,7 +33,7 @@ import {
   Network,
   Services,
 } from "../world/index.js";
-import { Agenda, PACKET, PEER, STIMULUS, SYNCED, TASK, TIMER } from "./agenda.js";
+import { Agenda, PACKET, STIMULUS, SYNCED, TASK, TIMER } from "./agenda.js";
 import { Hardware } from "./hardware.js";
 import { Journal } from "./journal.js";
 import { RunMonitor } from "./monitor.js";
@@ -42,7 +42,7 @@ import { OutsideRequests } from "./outside-requests.js";
 import { PowerSupply } from "./power.js";
 import { reseed } from "./reseed.js";
 import type { Intervention, RunSummary, SimulationOptions } from "./run.js";
-import { HostSteps, type PeerPacket } from "./steps.js";
+import { HostSteps } from "./steps.js";
 import type { TimerSlot } from "./timers.js";
 
 /** Time between two checkpoints in a log. */
@@ -481,14 +481,6 @@ export class Simulation implements World, ConcludedRun {
           this.#hardware.fired(node, timer);
           this.#steps.fire(node, timer, cause);
         } else this.#defer(node, timer.stimulus, cause, () => timer.generation === guard);
-        return;
-      }
-      case PEER: {
-        const packet = payload as PeerPacket;
-        if (this.network.isCut(guard, node)) return;
-        if (this.hosts[node]?.power === "up" && !this.isPaused(node)) {
-          this.#steps.receive(node, guard, packet, cause);
-        } else this.#handPacket(node, guard, packet, cause);
         return;
       }
       case PACKET: {

@@ -11,7 +11,6 @@ import {
   type HostFact,
   type HostState,
   type HostStimulus,
-  isNeverDuplicated,
   type MemberOutput,
   type Packet,
   receiveAlone,
@@ -23,16 +22,13 @@ import {
 } from "../../core/host/index.js";
 import type { Bytes, Micros, NodeIndex } from "../../core/kernel/index.js";
 import type { RaftId } from "../../core/raft/index.js";
-import { type Clock, type FaultInjector, LOST, type Network, type World } from "../world/index.js";
-import { type Agenda, PEER } from "./agenda.js";
+import type { Clock, FaultInjector, World } from "../world/index.js";
+import type { Agenda } from "./agenda.js";
 import type { Hardware } from "./hardware.js";
 import type { Journal } from "./journal.js";
 import type { RunMonitor } from "./monitor.js";
 import { PeerNodes } from "./peer-nodes.js";
 import type { TimerSlot } from "./timers.js";
-
-/** A message between etcd members. */
-export type PeerPacket = Packet & { readonly kind: "peer" };
 
 /** The parts of a run that take part in a step. */
 export interface StepParts {
@@ -55,7 +51,6 @@ export class HostSteps {
 
   readonly #world: World;
   readonly #hosts: readonly HostState[];
-  readonly #network: Network;
   readonly #clocks: readonly Clock[];
   readonly #invariants: InvariantMonitor;
   readonly #agenda: Agenda;
@@ -71,7 +66,6 @@ export class HostSteps {
   constructor(world: World & { readonly invariants: InvariantMonitor }, parts: StepParts) {
     this.#world = world;
     this.#hosts = world.hosts;
-    this.#network = world.network;
     this.#clocks = world.clocks;
     this.#invariants = world.invariants;
     this.#agenda = parts.agenda;
@@ -114,7 +108,12 @@ export class HostSteps {
   }
 
   /** Delivers a message of another etcd member. Most are heartbeats and acknowledgements. */
-  receive(node: NodeIndex, from: NodeIndex, packet: PeerPacket, cause: number): void {
+  receive(
+    node: NodeIndex,
+    from: NodeIndex,
+    packet: Packet & { readonly kind: "peer" },
+    cause: number,
+  ): void {
     const host = this.#hosts[node] as HostState;
     const { at } = this.#agenda;
     const now = this.#now(node);
@@ -185,19 +184,7 @@ export class HostSteps {
     seq: number,
   ): void {
     const peer = (this.#peers[node] as PeerNodes).of(host, to);
-    if (peer !== null) this.#sendToPeer(node, peer, { kind: "peer", from, message }, bytes, seq);
-  }
-
-  /** Like `World.send`. Code that sees one kind of packets only is faster. */
-  #sendToPeer(from: NodeIndex, to: NodeIndex, packet: PeerPacket, bytes: Bytes, seq: number): void {
-    const network = this.#network;
-    const agenda = this.#agenda;
-    const delay = network.delay(from, to, bytes, agenda.at);
-    if (delay === LOST) return;
-    agenda.add(delay, PEER, to, packet, seq, from);
-    if (!network.duplicates(from, to) || isNeverDuplicated(packet)) return;
-    const again = network.delay(from, to, bytes, agenda.at);
-    if (again !== LOST) agenda.add(again, PEER, to, packet, seq, from);
+    if (peer !== null) this.#world.send(node, peer, { kind: "peer", from, message }, bytes, seq);
   }
 
   #carryOut(

@@ -122,7 +122,7 @@ function storyAt(timeline: Timeline, index: number): Pick<ToldFailure, "sentence
         ? failed
         : problem.kind === "expectation"
           ? sentence
-          : // It is often the cause, but nothing shows that.
+          : // The worst problem of a run may be unrelated to the failed expectation.
             `${failed}; the worst problem up to then: ${sentence}`,
     moments: steps.map(({ seq, at, host, text }) => ({ seq, at, host, text })),
   };

@@ -15,7 +15,7 @@ import {
  * timer of the next tick, and the messages that it returns. Null if the event needs `etcd.step`; the state is
  * then unchanged.
  *
- * @param wasQuiet - whether the member's last event took such a way too. It is then still idle
+ * @param wasQuiet - whether the member's last event was quiet too, so that it is known to be idle
  */
 export function tickQuietly(
   state: EtcdState,

@@ -81,7 +81,7 @@ test.each([
     } else stepFully(twin, stimulus, now, short);
   }
   expect(twins.map(hashState)).toEqual(hosts.map(hashState));
-  // The simulator takes all of these ways, and remembers which hosts are idle.
+  // The simulator's own hosts took every fast path, also the one for members that are known to be idle.
   expect(states.map(hashState)).toEqual(hosts.map(hashState));
   expect(quiet).toBeGreaterThan(deliveries.length / 4);
 });

@@ -1,9 +1,10 @@
 /**
- * Returns `sample` unchanged, after making V8 keep a reference in these fields, in all objects with the same fields.
+ * Makes V8 store `fields` as references in all objects of the shape of `sample`. This affects only speed. Returns
+ * `sample` with its old values; throws a TypeError if it is frozen.
  *
  * Raft IDs and request numbers have more than 32 bits. V8 gives every object its own copy of such a number on the heap,
  * and compiles all code again that has seen smaller numbers in the field. It does neither if the field has ever held
- * something other than a number. It forgets that when the last object with these fields is gone.
+ * something other than a number. This lasts while an object of that shape exists.
  */
 export function byReference<T extends object>(sample: T, ...fields: readonly (keyof T)[]): T {
   for (const field of fields) {
@@ -16,7 +17,7 @@ export function byReference<T extends object>(sample: T, ...fields: readonly (ke
 
 const kept: object[] = [];
 
-/** The same for a kind of short-lived objects. Call it once, because it keeps the sample for good. */
+/** Like `byReference`, for short-lived objects. Call it once for each shape, because it never releases the sample. */
 export function alwaysByReference<T extends object>(
   sample: T,
   ...fields: readonly (keyof T)[]

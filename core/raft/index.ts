@@ -70,12 +70,7 @@ export {
   type Violation,
 } from "./invariants.js";
 export { entriesFrom, firstIndex, lastIndex, lastTerm, type RaftLog, termAt } from "./log.js";
-export {
-  isLocalMessage,
-  isResponseMessage,
-  type Message,
-  type MessageType,
-} from "./message.js";
+export { isLocalMessage, isResponseMessage, type Message, type MessageType } from "./message.js";
 export { judgeNode, MODEL_RULES, type ModelRule, type NodeJudge } from "./model/index.js";
 export type { RawNode } from "./node.js";
 export { type NodeObserver, observeNode, observingWithin } from "./observer.js";

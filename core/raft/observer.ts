@@ -35,7 +35,10 @@ export function observeNode<D, S>(node: RawNode<D, S>, observer: NodeObserver<D,
   }
 }
 
-/** Runs `work`. The observers that it sets must not be needed afterwards, and then no longer slow other members down. */
+/**
+ * Runs `work` and returns its result. Observers that it sets may get no calls afterwards, so that later steps need not
+ * look for them. `work` must be synchronous.
+ */
 export function observingWithin<T>(work: () => T): T {
   const before = isObserving;
   try {

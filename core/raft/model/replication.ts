@@ -109,7 +109,8 @@ export function sendHeartbeats<D, S>(model: Model<D, S>): void {
  * the Raft paper).
  */
 export function commitByQuorum<D, S>(model: Model<D, S>): boolean {
-  // Not from pairs: in a list with a Raft ID, V8 makes an index a floating-point number, and then every index of the program.
+  // In a pair `[id, match]` V8 stores the index as a floating-point number. That spreads to all log indexes, and slows
+  // later runs down.
   const matches = new Map<RaftId, LogIndex>();
   for (const [id, { match }] of model.peers) matches.set(id, match);
   const index = reachedByQuorum(model.config, matches);

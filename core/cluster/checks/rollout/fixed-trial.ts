@@ -56,7 +56,7 @@ class Trial {
   /** Whether replies and reports of hosts get lost. Then the service can't know which result was the first. */
   readonly #isLossy: boolean;
   /** Whether updates take longer than the timeout. They still count as in progress. */
-  readonly #isImpatient: boolean;
+  readonly #hasShortTimeout: boolean;
   readonly #hosts: readonly Host[];
   readonly #state: ReturnType<typeof updateService.create>;
   #now: Micros = HOUR;
@@ -74,7 +74,7 @@ class Trial {
     this.#period = pick(g, [MINUTE, HOUR]);
     this.#isSafe = chance(g, HALF);
     this.#isLossy = chance(g, HALF);
-    this.#isImpatient = chance(g, HALF / 2);
+    this.#hasShortTimeout = chance(g, HALF / 2);
     this.#hosts = ["a", "b", "c", "d", "e"].map((name) => ({
       name,
       version: nextBelow(g, 2),
@@ -122,7 +122,7 @@ class Trial {
                 timezone: "",
                 maxUpdatesPerPeriod: this.#max,
                 periodInterval: this.#period,
-                updateTimeout: this.#isImpatient ? HOUR : 100 * HOUR,
+                updateTimeout: this.#hasShortTimeout ? HOUR : 100 * HOUR,
                 remembersFailures,
               },
             },

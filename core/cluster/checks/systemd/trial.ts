@@ -122,7 +122,7 @@ class Trial {
   }
 
   #ask(verb: Verb, unit: string): void {
-    // The end of any job makes a timer, or a unit that upholds this one, look at it again.
+    // A timer or Upholds= may start the unit when any of its jobs ends, even one that did nothing.
     const isWatched = [...this.#units.values()].some(
       (text) => text.includes(`Unit=${unit}`) || text.includes(`Upholds=${unit}`),
     );

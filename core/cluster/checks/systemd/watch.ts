@@ -154,7 +154,7 @@ export class SystemdWatch {
   command(verb: string, unit: string, at: Micros): void {
     const systemd = this.#systemd();
     if (systemd === null) return;
-    // A restart before this command has not cancelled its jobs.
+    // An earlier automatic restart can't have cancelled the jobs of this command.
     for (const name of this.#restarts.keys()) {
       this.#restarts.set(name, systemd.units.get(name)?.service?.restarts ?? 0);
     }

@@ -3,10 +3,12 @@ import {
   ACCESS_TRIALS,
   ETCD_TRIALS,
   FLEET_TRIALS,
+  RACE_TRIALS,
   RAFT_TRIALS,
   tryAccess,
   tryEtcd,
   tryFleet,
+  tryRace,
   tryRaft,
 } from "../core/cluster/index.js";
 import { runs } from "./testing/runs.js";
@@ -17,6 +19,7 @@ test.each([
   ["raft", tryRaft, RAFT_TRIALS],
   ["etcd", tryEtcd, ETCD_TRIALS],
   ["etcd's users", tryAccess, ACCESS_TRIALS],
+  ["etcd in races", tryRace, RACE_TRIALS],
 ])("%s follows its rules in trials with random requests and failures", (_, trial, all) => {
   const count = Math.min(runs(12), all);
   const found = Array.from({ length: count }, (_, seed) => trial(seed));

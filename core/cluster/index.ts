@@ -20,6 +20,7 @@ export {
   FLEET_TRIALS,
   isEarlyWarning,
   type Place,
+  RACE_TRIALS,
   RAFT_TRIALS,
   type RolloutOrder,
   SITUATIONS,
@@ -27,6 +28,7 @@ export {
   tryAccess,
   tryEtcd,
   tryFleet,
+  tryRace,
   tryRaft,
 } from "./checks/index.js";
 export type { CommittedEntry, CommittedLog } from "./committed-log.js";

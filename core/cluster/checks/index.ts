@@ -31,7 +31,14 @@ export type {
   Place,
   RolloutOrder,
 } from "./check.js";
-export { ACCESS_TRIALS, ETCD_TRIALS, tryAccess, tryEtcd } from "./etcd/index.js";
+export {
+  ACCESS_TRIALS,
+  ETCD_TRIALS,
+  RACE_TRIALS,
+  tryAccess,
+  tryEtcd,
+  tryRace,
+} from "./etcd/index.js";
 export { FLEET_TRIALS, tryFleet } from "./fleet/index.js";
 export { RAFT_TRIALS, tryRaft } from "./raft/trial/index.js";
 export { CheckRunner } from "./runner.js";

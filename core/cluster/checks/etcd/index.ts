@@ -4,5 +4,12 @@ export { etcdConsistencyCheck } from "./consistency.js";
 export { etcdDutiesCheck } from "./duties.js";
 export { etcdLogCheck } from "./log.js";
 export { etcdCheck } from "./members.js";
-export { ACCESS_TRIALS, ETCD_TRIALS, tryAccess, tryEtcd } from "./trial/index.js";
+export {
+  ACCESS_TRIALS,
+  ETCD_TRIALS,
+  RACE_TRIALS,
+  tryAccess,
+  tryEtcd,
+  tryRace,
+} from "./trial/index.js";
 export { etcdTrialsCheck } from "./trials.js";

@@ -1,12 +1,20 @@
 import { defineCheck } from "../check.js";
 import { drawTrial } from "../draw-trial.js";
-import { ACCESS_TRIALS, ETCD_TRIALS, tryAccess, tryEtcd } from "./trial/index.js";
+import {
+  ACCESS_TRIALS,
+  ETCD_TRIALS,
+  RACE_TRIALS,
+  tryAccess,
+  tryEtcd,
+  tryRace,
+} from "./trial/index.js";
 
 /** Tries etcd members on their own, with requests that few scenarios have. */
 export const etcdTrialsCheck = defineCheck({
   invariants: {
     "etcd-trial": "etcd replies as its models say, also to users who come back after minutes",
   },
+  early: true,
   situations: {},
   create(hosts, { violate }) {
     let hasRun = false;
@@ -19,11 +27,13 @@ export const etcdTrialsCheck = defineCheck({
       finish(at) {
         const config = hosts.find(({ member }) => member !== null)?.member?.config;
         if (!hasRun || config === undefined) return;
-        const { plantedBugs } = config;
+        const { bugs, plantedBugs } = config;
         // They take as long as a short run, so only some runs have them.
         const access = drawTrial(hosts, at, "access", 3 * ACCESS_TRIALS);
         const etcd = drawTrial(hosts, at, "etcd", 3 * ETCD_TRIALS);
+        const race = drawTrial(hosts, at, "race", 3 * RACE_TRIALS);
         const differences = [
+          race < RACE_TRIALS ? tryRace(race, { bugs, ...(plantedBugs && { plantedBugs }) }) : null,
           access < ACCESS_TRIALS ? tryAccess(access, plantedBugs) : null,
           etcd < ETCD_TRIALS ? tryEtcd(etcd, plantedBugs) : null,
         ];

@@ -26,6 +26,8 @@ export interface TrialMember {
   readonly state: EtcdState;
   /** Counts the starts of its process. What was on its way to an earlier one is lost. */
   life: number;
+  /** Whether all messages that it sends, or that others send to it, are lost. */
+  isCutOff: boolean;
   readonly timers: Map<string, Micros>;
 }
 
@@ -74,6 +76,7 @@ export class TrialCluster {
       name: config.name,
       state: etcd.create(config),
       life: 0,
+      isCutOff: false,
       timers: new Map(),
     }));
   }
@@ -167,6 +170,7 @@ export class TrialCluster {
     const from = member.state.run?.id;
     const { loss, late } = this.#links;
     if (receiver === undefined || from === undefined || chance(this.#g, loss)) return;
+    if (member.isCutOff || receiver.isCutOff) return;
     const isLate = late > 0 && chance(this.#g, LATE);
     const delay = isLate ? nextBetween(this.#g, LATENCY, late) : 1 + nextBelow(this.#g, LATENCY);
     this.#deliver(receiver, delay, { kind: "peer-message", from, message });

@@ -1,0 +1,31 @@
+import { expect, test } from "vitest";
+import { tryRace } from "./races.js";
+import type { Mistakes } from "./stage.js";
+
+const differences = (mistakes: Mistakes): string =>
+  Array.from({ length: 30 }, (_, seed) => tryRace(seed, mistakes) ?? "").join("\n");
+
+test.each<[string, Mistakes, RegExp]>([
+  [
+    "a revision that goes back after a crash",
+    { bugs: { compactionUnfinished: true } },
+    /after kv-compact and a crash/,
+  ],
+  [
+    "a renewal of an expired lease",
+    { plantedBugs: { "etcd-lease-renewed-after-expiry": true } },
+    /renews a lease \d+ ms after it has expired/,
+  ],
+  [
+    "a removed member that runs",
+    { plantedBugs: { "etcd-removed-member-stays": true } },
+    /has removed itself, but runs/,
+  ],
+  [
+    "a watch that misses a snapshot",
+    { plantedBugs: { "etcd-snapshot-forgets-watches": true } },
+    /after a snapshot, a watch/,
+  ],
+])("a race notices %s", (_, mistakes, difference) => {
+  expect(differences(mistakes)).toMatch(difference);
+});

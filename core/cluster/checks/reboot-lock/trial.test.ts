@@ -1,5 +1,5 @@
 import { expect, test, vi } from "vitest";
-import { locksmithd } from "../../../update/index.js";
+import { type LocksmithEffect, locksmithd } from "../../../update/index.js";
 import { tryLocksmith } from "./trial.js";
 
 const SEEDS = Array.from({ length: 100 }, (_, seed) => seed);
@@ -14,5 +14,17 @@ test("a trial notices a locksmithd that ignores the users who are logged in", ()
     create({ ...config, loginDelay: false }),
   );
   expect(SEEDS.flatMap((seed) => tryLocksmith(seed) ?? [])).not.toEqual([]);
+  vi.restoreAllMocks();
+});
+
+test("a trial notices a locksmithd with two operations on the lock at once", () => {
+  const { step } = locksmithd;
+  vi.spyOn(locksmithd, "step").mockImplementation((state, stimulus, now, out) => {
+    const effects: LocksmithEffect[] = [];
+    step(state, stimulus, now, { facts: out.facts, effects });
+    const calls = effects.filter(({ kind }) => kind === "etcd-call");
+    for (const effect of [...effects, ...calls]) out.effects.push(effect);
+  });
+  expect(SEEDS.map(tryLocksmith).join()).toMatch(/two operations on the lock at once/);
   vi.restoreAllMocks();
 });

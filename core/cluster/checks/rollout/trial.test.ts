@@ -37,3 +37,15 @@ test("a trial notices an update service that offers a version again after a roll
   expect(SEEDS.flatMap((seed) => tryFixedService(seed) ?? [])).not.toEqual([]);
   vi.restoreAllMocks();
 });
+
+test("a trial notices an update service that doesn't count late updates", () => {
+  const { step } = updateService;
+  vi.spyOn(updateService, "step").mockImplementation((state, stimulus, now, out) => {
+    step(state, stimulus, now, out);
+    for (const { groups } of state.applications.values()) {
+      for (const { counts } of groups.values()) counts?.late.clear();
+    }
+  });
+  expect(SEEDS.map(tryFixedService).join()).toMatch(/hosts update at the same time/);
+  vi.restoreAllMocks();
+});

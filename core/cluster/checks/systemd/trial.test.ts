@@ -19,3 +19,31 @@ test("a trial notices a systemd that loses its timers in a daemon-reload", () =>
   expect(SEEDS.slice(0, 20).flatMap((seed) => trySystemd(seed) ?? [])).not.toEqual([]);
   vi.restoreAllMocks();
 });
+
+test("a trial notices a try-restart that starts a unit", () => {
+  const { step } = systemd;
+  vi.spyOn(systemd, "step").mockImplementation((state, stimulus, now, out) => {
+    if (stimulus.kind === "systemd-call" && stimulus.request.call === "try-restart") {
+      step(state, { ...stimulus, request: { ...stimulus.request, call: "restart" } }, now, out);
+    } else step(state, stimulus, now, out);
+  });
+  expect(SEEDS.slice(0, 20).map(trySystemd).join()).toMatch(/try-restart starts/);
+  vi.restoreAllMocks();
+});
+
+test("a trial notices a start that leaves the stop of a required unit queued", () => {
+  const { step } = systemd;
+  vi.spyOn(systemd, "step").mockImplementation((state, stimulus, now, out) => {
+    const stops = [...state.jobs.values()].filter(({ type }) => type === "stop");
+    step(state, stimulus, now, out);
+    if (stimulus.kind !== "systemd-call" || stimulus.request.call !== "start") return;
+    for (const stop of stops) {
+      const start = [...state.jobs.values()].find(({ unit }) => unit === stop.unit);
+      if (start === undefined || start.unit === stimulus.request.unit) continue;
+      state.jobs.delete(start.id);
+      state.jobs.set(stop.id, stop);
+    }
+  });
+  expect(SEEDS.map(trySystemd).join()).toMatch(/started, but the stop of \S+ goes on/);
+  vi.restoreAllMocks();
+});

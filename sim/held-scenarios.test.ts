@@ -30,6 +30,8 @@ test.each([
 
 test.each([
   ["another watch of the stream is refused", "etcd/auth-faults", 36],
+  ["the leader drops a write while it hands over the lead", "etcd/compaction", 3089],
+  ["a member that is cut off lists old leases", "etcd/v3-faults", 3031],
   ["a host is added as a learner, and then as a voter", "etcd/members", 64],
   ["a unit is destroyed and started again", "fleet/cases/operators", 1021],
   ["a host is paused for a whole download", "swarm/cluster", 1032],

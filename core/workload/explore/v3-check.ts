@@ -79,7 +79,8 @@ export function wrongV3Reply(
       // The reply to a change has only the alarm that it was about.
       return request.action === "get" ? wrongList(reply, timeline, window) : null;
     case "lease-list":
-      return wrongList(reply, timeline, window);
+      // A member lists its own leases, which can be of any age if it is cut off.
+      return wrongList(reply, timeline, calm ? window : { ...window, asked: 0 });
     case "kv-txn":
       if (isReadOnly(request)) return wrongReadOnly(request, reply, timeline, window);
       return wrongWrite(request, reply, timeline, window);

@@ -1,7 +1,7 @@
 import type { Micros } from "../../../kernel/index.js";
 import type { Check } from "../check.js";
 
-/** Notes since when nothing disturbs any etcd member: no fault, partition, restart or election. */
+/** Notes since when nothing disturbs any etcd member: no fault, partition, restart, election or transfer of the lead. */
 export class Calm {
   #faults = 0;
   #cuts = 0;
@@ -18,6 +18,7 @@ export class Calm {
     | "etcd.started"
     | "etcd.stopped"
     | "etcd.role"
+    | "raft.transfer-started"
   > = {
     "fault.begin": (_fact, { at }) => {
       this.#faults++;
@@ -32,6 +33,7 @@ export class Calm {
     "etcd.started": (_fact, { at }) => this.disturb(at),
     "etcd.stopped": (_fact, { at }) => this.disturb(at),
     "etcd.role": (_fact, { at }) => this.disturb(at),
+    "raft.transfer-started": (_fact, { at }) => this.disturb(at),
   };
 
   /** Notes an action of an operator. Only partitions disturb members without a fact of theirs. */

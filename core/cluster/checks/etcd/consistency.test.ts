@@ -36,6 +36,7 @@ test.each<[string, (run: Running) => void]>([
   ["lease 1 has ended, but still waits to expire", leaveClock],
   ["1 reads wait, but it does not ask for a read index", leaveRead],
   ['it has an outdated row of "a" after compacting revision 3', leaveRow],
+  ["the deadline of /b waits behind a later one", misplaceDeadline],
 ])("a member is found if %s", (detail, spoil) => {
   const cluster = new TestCluster(threeMembers());
   cluster.powerOn().run(15);
@@ -58,4 +59,11 @@ function leaveRow({ stores: { mvcc, lessor } }: Running): void {
   const put = { op: "kv-put", key: "a", value: "" } as const;
   for (let i = 0; i < 2; i++) applyKv(mvcc, lessor, profileOf("3.4.23"), put, []);
   mvcc.compactRevision = mvcc.revision;
+}
+
+function misplaceDeadline({ stores: { v2 } }: Running): void {
+  v2.expiry.heap = [
+    { at: 2, seq: 1, key: "/a" },
+    { at: 1, seq: 2, key: "/b" },
+  ];
 }

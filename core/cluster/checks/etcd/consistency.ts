@@ -105,6 +105,12 @@ function differenceInAlarms({ config }: EtcdState, { applier, stores }: Running)
 }
 
 function differenceInDeadlines({ root, expiry }: V2Store): string | null {
+  const { heap } = expiry;
+  for (let i = 1; i < heap.length; i++) {
+    const deadline = heap[i];
+    if (deadline === undefined || deadline.at >= (heap[(i - 1) >> 1]?.at ?? 0)) continue;
+    return `the deadline of ${deadline.key} waits behind a later one`;
+  }
   const expiring = expiringBelow(root) + (root.expiresAt === null ? 0 : 1);
   if (expiry.live.size === expiring) return null;
   return `it has ${expiry.live.size} deadlines for ${expiring} v2 keys that expire`;

@@ -30,6 +30,8 @@ interface Host {
   phase: "granted" | "downloading" | "downloaded" | "installed" | "rebooted" | null;
   offered: number;
   grantedAt: Micros;
+  /** When the service last got a request of it. */
+  heardAt: Micros;
   /** Versions from which it has returned. */
   readonly bad: Set<number>;
 }
@@ -39,7 +41,11 @@ interface Host {
  * return to their old version. Returns the first promise of the profile that is broken; null if there is none.
  */
 export function tryFixedService(seed: number): string | null {
-  const trial = new Trial(createGenerator(seed, "fixed update service"), seed % 2 === 0);
+  const trial = new Trial(
+    createGenerator(seed, "fixed update service"),
+    seed % 2 === 0,
+    seed % 4 === 1,
+  );
   for (let i = 0; i < STEPS; i++) {
     const broken = trial.step();
     if (broken !== null) return broken;
@@ -57,24 +63,28 @@ class Trial {
   readonly #isLossy: boolean;
   /** Whether updates take longer than the timeout. They still count as in progress. */
   readonly #hasShortTimeout: boolean;
+  /** Whether a host that is silent for the timeout of its update halts the rollout. */
+  readonly #haltsOnSilence: boolean;
   readonly #hosts: readonly Host[];
   readonly #state: ReturnType<typeof updateService.create>;
   #now: Micros = HOUR;
   #nextId = 1;
   #isEnabled = true;
+  #isHalted = false;
   /** Updates to the target whose result the service knows. */
   #results = 0;
   #facts: readonly ServiceFact[] = [];
 
   /** @param remembersFailures - changes nothing here, because the only errors are those of downloads */
-  constructor(g: Generator, remembersFailures: boolean) {
+  constructor(g: Generator, remembersFailures: boolean, haltsOnSilence: boolean) {
     this.#g = g;
+    this.#haltsOnSilence = haltsOnSilence;
     this.#floors = [1, 2].filter(() => chance(g, HALF / 2));
-    this.#max = 1 + nextBelow(g, 3);
+    this.#max = haltsOnSilence ? 4 : 1 + nextBelow(g, 3);
     this.#period = pick(g, [MINUTE, HOUR]);
     this.#isSafe = chance(g, HALF);
     this.#isLossy = chance(g, HALF);
-    this.#hasShortTimeout = chance(g, HALF / 2);
+    this.#hasShortTimeout = chance(g, HALF / 2) || haltsOnSilence;
     this.#hosts = ["a", "b", "c", "d", "e"].map((name) => ({
       name,
       version: nextBelow(g, 2),
@@ -83,6 +93,7 @@ class Trial {
       phase: null,
       offered: 0,
       grantedAt: Number.NEGATIVE_INFINITY,
+      heardAt: 0,
       bad: new Set(),
     }));
     this.#state = updateService.create({
@@ -124,6 +135,7 @@ class Trial {
                 periodInterval: this.#period,
                 updateTimeout: this.#hasShortTimeout ? HOUR : 100 * HOUR,
                 remembersFailures,
+                ...(haltsOnSilence && { halt: { silent: 1 } }),
               },
             },
           ],
@@ -186,6 +198,7 @@ class Trial {
     if (offered === null) {
       const mayRefuse =
         !this.#isEnabled ||
+        this.#isHalted ||
         host.version === TARGET ||
         host.bad.has(next) ||
         Math.max(others, recent) >= (this.#isSafe ? 1 : this.#max);
@@ -197,11 +210,19 @@ class Trial {
     }
     if (host.bad.has(offered)) return `${nameOf(offered)} is offered again after a rollback`;
     if (others >= this.#max) return `${others + 1} hosts update at the same time, not ${this.#max}`;
+    const silent = this.#hosts.find((other) => this.#halts(other, offered));
+    if (silent !== undefined) return `the rollout goes on, although ${silent.name} is silent`;
     host.grantedAt = this.#now;
     if (this.#loses()) return null;
     host.phase = "granted";
     host.offered = offered;
     return null;
+  }
+
+  /** Whether the silence of a host must halt the rollout of a version. */
+  #halts({ phase, offered, heardAt }: Host, version: number): boolean {
+    const isUpdating = phase !== null && offered === version;
+    return this.#haltsOnSilence && isUpdating && this.#now - heardAt > HOUR;
   }
 
   /** The service learns a result. If the first one is a failure, it stops the rollout. */
@@ -210,7 +231,8 @@ class Trial {
       (fact) => fact.kind === "service.rollout" && fact.rollout === "disabled",
     );
     if (stops) this.#isEnabled = false;
-    if (host.offered !== TARGET) return null;
+    // Halt rules replace the stop after the first failure.
+    if (host.offered !== TARGET || this.#haltsOnSilence) return null;
     this.#results += 1;
     if (this.#isLossy || this.#floors.length > 0 || this.#results > 1 || stops !== isGood)
       return null;
@@ -242,7 +264,9 @@ class Trial {
       facts,
       effects,
     });
+    host.heardAt = this.#now;
     this.#facts = facts;
+    this.#isHalted ||= facts.some((fact) => "rollout" in fact && fact.rollout === "halted");
     for (const effect of effects) {
       if (effect.kind !== "omaha-response" || effect.response.updateCheck?.status !== "ok")
         continue;

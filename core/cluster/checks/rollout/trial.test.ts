@@ -49,3 +49,17 @@ test("a trial notices an update service that doesn't count late updates", () => 
   expect(SEEDS.map(tryFixedService).join()).toMatch(/hosts update at the same time/);
   vi.restoreAllMocks();
 });
+
+test("a trial notices an update service that overlooks a silent host", () => {
+  const { step } = updateService;
+  vi.spyOn(updateService, "step").mockImplementation((state, stimulus, now, out) => {
+    for (const { groups } of state.applications.values()) {
+      for (const { open } of [...groups.values()].flatMap(({ trials }) => [...trials.values()])) {
+        for (const host of open.keys()) open.set(host, now);
+      }
+    }
+    step(state, stimulus, now, out);
+  });
+  expect(SEEDS.map(tryFixedService).join()).toMatch(/goes on, although \w is silent/);
+  vi.restoreAllMocks();
+});

@@ -138,12 +138,20 @@ export class TrialRules {
       const hasRegistered = this.#registered.get(host) === host.boot;
       this.#registered.delete(host);
       if (hasRegistered && fact.code === 0) this.#checkLeft(host);
-    } else if (fact.kind === "fleet.unloaded-all") this.#missedItself.set(host, now);
+    } else if (fact.kind === "fleet.fenced") this.#checkFence(host);
+    else if (fact.kind === "fleet.unloaded-all") this.#missedItself.set(host, now);
     else if (fact.kind === "fleet.unscheduled" && fact.reason.endsWith("went away")) {
       this.#checkGone(fact.unit, fact.machine, host);
     } else if (fact.kind === "fleet.task" && host.state.phase === "running") {
       if (fact.task === "StopUnit" || fact.task === "UnloadUnit") this.#checkStop(host, fact.unit);
     }
+  }
+
+  /** A machine without etcd stops its units while a sixth of its presence is left, so that they have time to end. */
+  #checkFence({ config, state }: TrialHost): void {
+    const left = (this.#gone.get(config.machineId) ?? 0) - this.#world.now;
+    if (state.phase !== "running" || left >= Math.floor(config.agentTtl / 6)) return;
+    throw new Difference(`a machine stops its units only ${left} µs before its presence expires`);
   }
 
   #checkGone(unit: string, machine: string, { config }: TrialHost): void {

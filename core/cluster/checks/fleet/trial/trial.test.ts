@@ -1,4 +1,5 @@
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
+import { type FleetEffect, fleetd } from "../../../../fleet/index.js";
 import { tryApi } from "./api.js";
 import { tryEngine } from "./engine.js";
 import { tryFleet } from "./fleet.js";
@@ -13,4 +14,19 @@ test("fleet's engines and API follow their rules in all trials", () => {
 test("a trial notices an agent that loads a new file without stopping the old process", () => {
   const bug = { "fleet-old-process-stays": true } as const;
   expect(upTo(15).flatMap((seed) => tryFleet(seed, bug) ?? [])).not.toEqual([]);
+});
+
+test("a trial notices a machine without etcd that stops its units too late", () => {
+  const { step } = fleetd;
+  vi.spyOn(fleetd, "step").mockImplementation((state, stimulus, now, out) => {
+    const effects: FleetEffect[] = [];
+    step(state, stimulus, now, { facts: out.facts, effects });
+    for (const effect of effects) {
+      const isFence = effect.kind === "arm-timer" && effect.timer.includes("fence");
+      out.effects.push(isFence ? { ...effect, delay: effect.delay + 50_000 } : effect);
+    }
+  });
+  const differences = upTo(6).map((seed) => tryFleet(seed));
+  expect(differences.join()).toMatch(/µs before its presence expires/);
+  vi.restoreAllMocks();
 });

@@ -31,7 +31,7 @@ export const etcdTrialsCheck = defineCheck({
         // They take as long as a short run, so only some runs have them.
         const access = drawTrial(hosts, at, "access", 3 * ACCESS_TRIALS);
         const etcd = drawTrial(hosts, at, "etcd", 3 * ETCD_TRIALS);
-        const race = drawTrial(hosts, at, "race", 3 * RACE_TRIALS);
+        const race = drawTrial(hosts, at, "race", 2 * RACE_TRIALS);
         const differences = [
           race < RACE_TRIALS ? tryRace(race, { bugs, ...(plantedBugs && { plantedBugs }) }) : null,
           access < ACCESS_TRIALS ? tryAccess(access, plantedBugs) : null,

@@ -163,7 +163,7 @@ class Trial {
   }
 
   #entered(host: Host, phase: string): void {
-    if (phase === "login-delay") host.waitsForLoginSince = this.#now;
+    if (phase === "login-delay") this.#waitForLogin(host);
     const { window } = host;
     if (window === null || (phase !== "waiting-for-window" && phase !== "reboot-planned")) return;
     const utc = this.#epoch + this.#now;
@@ -172,6 +172,16 @@ class Trial {
     if (this.#offset(utc) !== this.#offset(utc - passed)) return;
     if (passed <= window.length === (phase === "reboot-planned")) return;
     throw new Difference(`${phase} at ${passed / MINUTE} minutes after the start of the window`);
+  }
+
+  /** The daemon may crash while it waits, and then finds the lock in its own hands. */
+  #waitForLogin(host: Host): void {
+    const { boot } = host;
+    host.waitsForLoginSince = this.#now;
+    if (this.#now > TROUBLE || chance(this.#g, HALF)) return;
+    this.#later(MINUTE, () => {
+      if (host.boot === boot) this.#restart(host, 10 * SECOND, "UPDATED_NEED_REBOOT");
+    });
   }
 
   #perform(host: Host, effect: LocksmithEffect): void {

@@ -14,6 +14,7 @@ import {
   type ServiceFact,
   updateService,
 } from "../../../update/index.js";
+import { trialPackage } from "./trial-package.js";
 
 const VERSIONS: readonly string[] = ["1.0.0", "2.0.0", "3.0.0", "4.0.0"];
 const TARGET = VERSIONS.length - 1;
@@ -104,16 +105,7 @@ class Trial {
       applications: [
         {
           id: "os",
-          packages: VERSIONS.map((version) => ({
-            id: version,
-            version,
-            urls: ["http://update.invalid/"],
-            filename: "update.gz",
-            sizeBytes: 1,
-            sha256: "",
-            disablePayloadBackoff: true,
-            channelsBlacklist: [],
-          })),
+          packages: VERSIONS.map(trialPackage),
           channels: [
             {
               id: "stable",

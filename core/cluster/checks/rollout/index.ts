@@ -1,3 +1,4 @@
+import { tryPromotion } from "./promotion-trial.js";
 /**
  * The check of the update service. `policy.ts` has the rules, `ledger.ts` and `trials.ts` keep the accounts that they need,
  * `group.ts` applies them to an update group, and `reports.ts` compares them with what the hosts have really done. `trial.ts` and `fixed-trial.ts` ask update services of
@@ -314,7 +315,8 @@ export const rolloutCheck = defineCheck({
         checkAnnounced();
         const seed = (hosts[0]?.config.seed ?? 0) * TRIALS;
         for (let i = 0; i < TRIALS && groups.size > 0; i++) {
-          const difference = tryService(seed + i) ?? tryFixedService(seed + i);
+          const difference =
+            tryService(seed + i) ?? tryFixedService(seed + i) ?? tryPromotion(seed + i);
           if (difference !== null) violate("rollout-trial", difference, []);
         }
       },

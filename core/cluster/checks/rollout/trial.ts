@@ -20,6 +20,7 @@ import {
   updateService,
 } from "../../../update/index.js";
 import { Nebraska, type Orders, type Reply } from "./nebraska.js";
+import { trialPackage } from "./trial-package.js";
 
 /** All versions, the oldest first. They differ in each part, and have prereleases. */
 const VERSIONS: readonly string[] = [
@@ -215,13 +216,8 @@ function readReply(
 
 function packageOf(version: number, { banned }: Orders): Package {
   return {
+    ...trialPackage(VERSIONS[version] ?? ""),
     id: idOf(version) ?? "",
-    version: VERSIONS[version] ?? "",
-    urls: ["http://update.invalid/"],
-    filename: "update.gz",
-    sizeBytes: 1,
-    sha256: "",
-    disablePayloadBackoff: true,
     channelsBlacklist: banned.includes(version) ? ["stable"] : [],
   };
 }

@@ -1,6 +1,7 @@
 import { mix32 } from "../../../kernel/index.js";
 import { defineCheck } from "../check.js";
 import { JOB_INVARIANTS } from "./jobs.js";
+import { tryNotifications } from "./notify-trial.js";
 import { OUTCOME_INVARIANTS } from "./outcomes.js";
 import { REASON_INVARIANTS } from "./reasons.js";
 import { SERVICE_INVARIANTS } from "./services.js";
@@ -72,7 +73,7 @@ export const systemdPromisesCheck = defineCheck({
         const seed = hosts[0]?.config.seed ?? 0;
         const first = commands + seed * TRIALS_PER_RUN;
         for (let i = 0; i < TRIALS_PER_RUN && commands !== 0; i++) {
-          const difference = trySystemd((first + i) % TRIALS);
+          const difference = trySystemd((first + i) % TRIALS) ?? tryNotifications(first + i);
           if (difference !== null) violate("systemd-trial", difference, []);
         }
       },

@@ -1,5 +1,6 @@
 import type {
   ClientReply,
+  ClientRequest,
   EtcdBug,
   EtcdConfig,
   V3Request,
@@ -12,6 +13,7 @@ import {
   MILLISECOND,
   type Micros,
   nextBetween,
+  pick,
 } from "../../../../kernel/index.js";
 import { Difference } from "../../difference.js";
 import { TrialCluster, type TrialMember } from "./cluster.js";
@@ -23,6 +25,9 @@ export const TICK: Micros = 100 * MILLISECOND;
 /** The most entries between two snapshots, plus those that a member keeps behind one. */
 export const LOG_LENGTH_MAX = 25;
 
+/** The range of all keys. */
+export const ALL_KEYS = { key: "\0", rangeEnd: "\0" } as const;
+
 /** The deliberate bugs of the members. */
 export type Mistakes = Pick<Partial<EtcdConfig>, "bugs"> & { readonly plantedBugs?: Bugs<EtcdBug> };
 
@@ -32,25 +37,24 @@ export type Success = Extract<V3Response, { readonly ok: true }>;
 /** Three running members for a test that goes step by step: its methods return when simulated time has passed. */
 export class Stage {
   readonly cluster: TrialCluster;
-  readonly #receivers = new Map<number, (reply: V3Response) => void>();
+  readonly #receivers = new Map<number, (reply: ClientReply) => void>();
   #calls = 0;
 
-  constructor(g: Generator, version: string, mistakes: Mistakes) {
+  constructor(g: Generator, given: Partial<EtcdConfig>) {
     const names = ["etcd-1", "etcd-2", "etcd-3"];
     const settings = {
-      ...mistakes,
       seed: nextBetween(g, 1, 1_000_000),
       clusterState: "new",
       initialCluster: names.map((name) => ({ name, peerUrls: [`http://${name}:2380`] })),
-      version,
       tick: TICK,
       snapshotCount: nextBetween(g, 5, LOG_LENGTH_MAX - 5),
       catchUpEntries: nextBetween(g, 1, 5),
+      ...given,
     } as const;
     const configs = names.map((name): EtcdConfig => ({ ...settings, name }));
     const links = { loss: 0, late: 0 };
     this.cluster = new TrialCluster(g, configs, links, {
-      replied: (id, reply) => this.#receive(id, reply),
+      replied: (id, reply) => this.#receivers.get(id)?.(reply),
       stated: ({ name }, fact) => {
         if (fact.kind !== "etcd.stopped" || fact.panic !== true) return;
         throw new Difference(`${name} panics: ${fact.reason}`);
@@ -92,10 +96,9 @@ export class Stage {
 
   /** Sends a request without waiting. Returns its number. */
   send(member: TrialMember, request: V3Request, receive: (reply: V3Response) => void): number {
-    const id = ++this.#calls;
-    this.#receivers.set(id, receive);
-    this.cluster.tell(member, { kind: "client-request", id, from: "app", request });
-    return id;
+    return this.#call(member, request, (reply) => {
+      if (!("status" in reply) && !("unreachable" in reply)) receive(reply);
+    });
   }
 
   /** Sends a message on the stream that request `id` has opened. */
@@ -103,19 +106,44 @@ export class Stage {
     this.cluster.tell(member, { kind: "client-message", id, message });
   }
 
-  /** Sends a request that must succeed, and waits for its reply. */
-  ask(member: TrialMember, request: V3Request): Success {
-    let received: V3Response | undefined;
-    this.send(member, request, (reply) => {
-      received = reply;
+  /** Sends a request of either API, and waits for its first reply. */
+  attempt(member: TrialMember, request: ClientRequest): ClientReply {
+    let received: ClientReply | undefined;
+    this.#call(member, request, (reply) => {
+      received ??= reply;
     });
-    const reply = this.#await(`${member.name} does not reply to ${request.op}`, () => received);
-    if (reply.ok) return reply;
-    throw new Difference(`${member.name} refuses ${request.op}: ${reply.message}`);
+    return this.#await(`${member.name} does not reply to ${request.op}`, () => received);
   }
 
-  #receive(id: number, reply: ClientReply): void {
-    if (!("status" in reply) && !("unreachable" in reply)) this.#receivers.get(id)?.(reply);
+  /** Sends a request that must succeed, and waits for its reply. */
+  ask(member: TrialMember, request: V3Request): Success {
+    const reply = this.attempt(member, request);
+    if (reply.ok && "result" in reply) return reply;
+    throw new Difference(`${member.name} refuses ${request.op}: ${JSON.stringify(reply)}`);
+  }
+
+  /** Returns one of the members that don't lead. */
+  follower(g: Generator): TrialMember {
+    const leader = this.awaitLeader();
+    const followers = this.members.filter((member) => member !== leader);
+    return pick(g, followers);
+  }
+
+  /** Asks the leader to hand over to another member, without waiting. */
+  moveLeader(g: Generator): void {
+    const to = this.follower(g).state.run?.memberId ?? "";
+    this.send(this.awaitLeader(), { op: "move-leader", to }, () => {});
+  }
+
+  #call(
+    member: TrialMember,
+    request: ClientRequest,
+    receive: (reply: ClientReply) => void,
+  ): number {
+    const id = ++this.#calls;
+    this.#receivers.set(id, receive);
+    this.cluster.tell(member, { kind: "client-request", id, from: "app", request });
+    return id;
   }
 
   #await<T>(failure: string, look: () => T | undefined): T {

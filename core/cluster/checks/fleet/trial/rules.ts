@@ -59,6 +59,12 @@ export class TrialRules {
       throw new Difference(`${request.op} of ${kind}/${name}/${field} without a condition`);
   }
 
+  /** An engine that could not read the registry doesn't know where units run, so it must not move any. */
+  sentBlindly(read: V2Request, { op, key }: V2Request): void {
+    if (!this.#isFixed || op === "get" || !key.endsWith("/target")) return;
+    throw new Difference(`an engine changes ${key}, although it could not read ${read.key}`);
+  }
+
   /** A machine removes itself from the registry, after which others may start its units. */
   #checkLeaving(host: TrialHost): void {
     const { systemd } = host;

@@ -30,3 +30,28 @@ test("a trial notices a machine without etcd that stops its units too late", () 
   expect(differences.join()).toMatch(/µs before its presence expires/);
   vi.restoreAllMocks();
 });
+
+test("a trial notices an engine that takes a failed read for an empty directory", () => {
+  const { step } = fleetd;
+  const reads = new Set<string>();
+  const missing = { errorCode: 100, message: "Key not found", cause: "", index: 0 };
+  vi.spyOn(fleetd, "step").mockImplementation((state, stimulus, now, out) => {
+    const nameOf = (call: number) => `${state.config.machineId} ${call}`;
+    const effects: FleetEffect[] = [];
+    const isLost =
+      stimulus.kind === "etcd-reply" &&
+      reads.delete(nameOf(stimulus.id)) &&
+      "unreachable" in stimulus.reply;
+    const told = isLost
+      ? { ...stimulus, reply: { ok: false, status: 404, ...missing } as const }
+      : stimulus;
+    step(state, told, now, { facts: out.facts, effects });
+    for (const effect of effects) {
+      if (effect.kind === "etcd-call" && /\/states\/?$/.test(effect.request.key))
+        reads.add(nameOf(effect.id));
+      out.effects.push(effect);
+    }
+  });
+  expect(tryFleet(6)).toMatch(/although it could not read/);
+  vi.restoreAllMocks();
+});

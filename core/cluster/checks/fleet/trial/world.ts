@@ -59,6 +59,8 @@ export interface TrialObserver {
   told(host: TrialHost, fact: FleetFact): void;
   /** A fleetd sends a request to etcd. */
   sent(host: TrialHost, request: V2Request): void;
+  /** A fleetd sends a request at once after a read has timed out. */
+  sentBlindly(read: V2Request, request: V2Request): void;
   /** etcd has answered a request of anybody. */
   written(request: V2Request, reply: EtcdReply): void;
   started(host: TrialHost, unit: string): void;
@@ -74,6 +76,8 @@ export class TrialWorld {
   readonly #slowestStop: Micros;
   readonly #queue: { readonly at: Micros; readonly run: () => void }[] = [];
   readonly #watchers = new Map<number, (reply: EtcdReply) => void>();
+  /** The read whose timeout a fleetd is handling. */
+  #failedRead: V2Request | null = null;
   #seq = 0;
 
   /** @param slowestStop - how long a unit may take to stop */
@@ -277,22 +281,26 @@ export class TrialWorld {
 
   #call(host: TrialHost, id: number, request: V2Request, timeout: Micros | null): void {
     this.observer?.sent(host, request);
+    if (this.#failedRead !== null) this.observer?.sentBlindly(this.#failedRead, request);
     const latency = MILLISECOND + nextBelow(this.#g, 20 * MILLISECOND);
     this.#after(host, latency, () => {
-      const lost = { ok: false, unreachable: "timeout" } as const;
       const patience = timeout ?? 5 * SECOND;
       const link = host.link === "lossy" ? pick(this.#g, LOSSY) : host.link;
       if (link === "cut") {
-        this.#after(host, patience, () => this.#reply(host, id, lost));
+        this.#after(host, patience, () => this.#timeOut(host, id, request));
       } else if (request.op === "watch") this.#watch(host, id, request);
       else {
         const reply = this.etcd(request);
-        const isHeard = link === "up";
-        this.#after(host, isHeard ? latency : patience, () =>
-          this.#reply(host, id, isHeard ? reply : lost),
-        );
+        if (link === "up") this.#after(host, latency, () => this.#reply(host, id, reply));
+        else this.#after(host, patience, () => this.#timeOut(host, id, request));
       }
     });
+  }
+
+  #timeOut(host: TrialHost, id: number, request: V2Request): void {
+    if (request.op === "get") this.#failedRead = request;
+    this.#reply(host, id, { ok: false, unreachable: "timeout" });
+    this.#failedRead = null;
   }
 
   #watch(host: TrialHost, id: number, request: V2Request & { readonly op: "watch" }): void {

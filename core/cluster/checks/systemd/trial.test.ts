@@ -44,6 +44,17 @@ test("a trial notices a start that leaves the stop of a required unit queued", (
       state.jobs.set(stop.id, stop);
     }
   });
-  expect(SEEDS.map(trySystemd).join()).toMatch(/started, but the stop of \S+ goes on/);
+  const notices = (seed: number) => /started, but the stop of/.test(trySystemd(seed) ?? "");
+  expect(SEEDS.some(notices)).toBe(true);
+  vi.restoreAllMocks();
+});
+
+test("a trial notices a oneshot that succeeds although it was killed", () => {
+  const { step } = systemd;
+  vi.spyOn(systemd, "step").mockImplementation((state, stimulus, now, out) => {
+    const isExit = stimulus.kind === "process-exited";
+    step(state, isExit ? { ...stimulus, code: 0, signal: null } : stimulus, now, out);
+  });
+  expect(SEEDS.some((seed) => /succeeds although SIG/.test(trySystemd(seed) ?? ""))).toBe(true);
   vi.restoreAllMocks();
 });

@@ -39,6 +39,7 @@ export function trySystemd(seed: number): string | null {
 type Verb = "start" | "stop" | "restart" | "try-restart" | "reload" | "reload-or-restart";
 
 interface Process {
+  readonly unit: string;
   readonly program: Program;
   readonly isMain: boolean;
 }
@@ -53,6 +54,8 @@ class Trial {
   readonly #units: ReadonlyMap<string, string>;
   readonly #processes = new Map<number, Process>();
   readonly #active = new Map<string, string>();
+  /** The units that have reported a failure since a process last ended. */
+  readonly #failed = new Set<string>();
   readonly #timers = new Map<string, Micros>();
   readonly #queue: { readonly at: Micros; readonly run: () => void }[] = [];
   readonly #watch = new SystemdWatch(this.#host, { since: -1 }, (invariant, detail) =>
@@ -163,6 +166,7 @@ class Trial {
     switch (fact.kind) {
       case "systemd.unit":
         this.#active.set(fact.unit, fact.active);
+        if (fact.result !== "success") this.#failed.add(fact.unit);
         this.#watch.unitIs(fact.unit, fact, at);
         this.#settled.on["systemd.unit"]?.(fact, place);
         return;
@@ -214,7 +218,7 @@ class Trial {
   #exec(pid: number, unit: string, isMain: boolean): void {
     const program = this.#programs.get(unit);
     if (program === undefined) return;
-    this.#processes.set(pid, { program, isMain });
+    this.#processes.set(pid, { unit, program, isMain });
     if (!isMain) {
       const takes = 1 + nextBelow(this.#g, program.commandTakes);
       this.#exit(takes, pid, chance(this.#g, program.commandFails) ? 1 : 0, null);
@@ -234,9 +238,21 @@ class Trial {
 
   #exit(delay: Micros, pid: number, code: number | null, signal: string | null): void {
     this.#later(delay, () => {
-      if (!this.#processes.delete(pid)) return;
+      const process = this.#processes.get(pid);
+      if (process === undefined) return;
+      this.#processes.delete(pid);
+      const mustFail = signal !== null && this.#isUnfinished(process);
+      this.#failed.clear();
       this.#tell({ kind: "process-exited", pid, code, signal });
+      if (!mustFail || this.#failed.has(process.unit)) return;
+      this.#broken("systemd-job-result", `${process.unit} succeeds although ${signal} killed it`);
     });
+  }
+
+  /** Whether a process does the work of a oneshot that is starting. Only daemons may end by SIGTERM. */
+  #isUnfinished({ unit, isMain }: Process): boolean {
+    const isStarting = this.#host.systemd.units.get(unit)?.service?.state === "start";
+    return isMain && isStarting && this.#units.get(unit)?.includes("Type=oneshot") === true;
   }
 
   #later(delay: Micros, run: () => void): void {

@@ -19,6 +19,7 @@ import {
   nextBetween,
 } from "../../../../kernel/index.js";
 import { type Entry, entriesFrom, type LogIndex } from "../../../../raft/index.js";
+import { Difference } from "../../difference.js";
 
 /** A member with its disk and its links. */
 export interface TrialMember {
@@ -152,6 +153,7 @@ export class TrialCluster {
         return;
       case "fsync": {
         const { token } = effect;
+        checkOrderOfWrites(member);
         this.#deliver(member, 1 + nextBelow(this.#g, SYNC), { kind: "disk-synced", token });
         return;
       }
@@ -181,5 +183,16 @@ export class TrialCluster {
     this.later(delay, () => {
       if (member.life === life) this.tell(member, stimulus);
     });
+  }
+}
+
+/** A crash may keep any beginning of the pending writes, so a commit index must come after the entries that it covers. */
+function checkOrderOfWrites({ name, state }: TrialMember): void {
+  let commit = 0;
+  for (const record of state.disk.pending) {
+    if (record.kind === "hard-state") commit = record.hardState.commit;
+    const first = record.kind === "entries" ? record.entries[0] : undefined;
+    if (first === undefined || first.index > commit) continue;
+    throw new Difference(`${name} writes the commit index ${commit} before entry ${first.index}`);
   }
 }

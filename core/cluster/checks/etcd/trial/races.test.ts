@@ -1,4 +1,5 @@
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
+import { etcd } from "../../../../etcd/index.js";
 import { tryRace } from "./races.js";
 import type { Mistakes } from "./stage.js";
 
@@ -28,4 +29,15 @@ test.each<[string, Mistakes, RegExp]>([
   ],
 ])("a race notices %s", (_, mistakes, difference) => {
   expect(differences(mistakes)).toMatch(difference);
+});
+
+test("a race notices a member that writes its commit index before the entries", () => {
+  const { step } = etcd;
+  vi.spyOn(etcd, "step").mockImplementation((state, stimulus, now, out) => {
+    const { written } = state.disk;
+    step(state, stimulus, now, out);
+    if (state.disk.written === written + 2) state.disk.pending.reverse();
+  });
+  expect(differences({})).toMatch(/writes the commit index \d+ before entry/);
+  vi.restoreAllMocks();
 });

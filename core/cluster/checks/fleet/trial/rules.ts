@@ -106,6 +106,7 @@ export class TrialRules {
   /** The registry has changed. */
   written({ op, key }: V2Request, reply: EtcdReply): void {
     if (!reply.ok || (op !== "put" && op !== "delete")) return;
+    if (this.#isFixed) for (const host of this.#world.hosts) this.#checkAbsent(host);
     const { now } = this.#world;
     const [kind, name = "", field] = key.split("/").slice(3);
     if (kind === "lease") this.#leasedAt = now;
@@ -116,6 +117,19 @@ export class TrialRules {
     else {
       if (reply.action === "create") this.#appeared.set(name, now);
       this.#gone.set(name, reply.node.expiration ?? now);
+    }
+  }
+
+  /** Others may start the units of a machine whose presence has expired. */
+  #checkAbsent(host: TrialHost): void {
+    const { now } = this.#world;
+    const { config, state, systemd } = host;
+    // A known gap: after SIGTERM, fleetd stops its units one by one, and waits for etcd in between.
+    if (state.phase === "purging") return;
+    if ((this.#gone.get(config.machineId) ?? now) >= now || this.#forgets(host)) return;
+    for (const unit of systemd.running().keys()) {
+      if (systemd.status(unit).activeState === "deactivating") continue;
+      throw new Difference(`${unit} runs on a machine whose presence has expired`);
     }
   }
 

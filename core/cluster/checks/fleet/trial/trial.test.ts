@@ -55,3 +55,15 @@ test("a trial notices an engine that takes a failed read for an empty directory"
   expect(tryFleet(6)).toMatch(/although it could not read/);
   vi.restoreAllMocks();
 });
+
+test("a trial notices a machine without etcd that never stops its units", () => {
+  const { step } = fleetd;
+  vi.spyOn(fleetd, "step").mockImplementation((state, stimulus, now, out) => {
+    if (stimulus.kind !== "timer" || !stimulus.timer.includes("fence"))
+      step(state, stimulus, now, out);
+  });
+  expect(upTo(15).some((seed) => /whose presence has expired/.test(tryFleet(seed) ?? ""))).toBe(
+    true,
+  );
+  vi.restoreAllMocks();
+});

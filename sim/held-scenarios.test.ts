@@ -33,6 +33,7 @@ test.each([
   ["the leader drops a write while it hands over the lead", "etcd/compaction", 3089],
   ["a member that is cut off lists old leases", "etcd/v3-faults", 3031],
   ["a host is added as a learner, and then as a voter", "etcd/members", 64],
+  ["etcd is slow to elect its first leader", "fleet/cases/short-outage", 4006],
   ["a unit is destroyed and started again", "fleet/cases/operators", 1021],
   ["a host is paused for a whole download", "swarm/cluster", 1032],
   ["the update service drops a report after a day", "update/stories/silent-for-a-day", 34],

@@ -9,8 +9,8 @@ duration: 48s
 fleet: { agent_ttl: 12s }
 hosts:
   - { name: etcd, address: 10.0.0.10, os: { version: 1000.0.0 }, boot: 100ms, cloud_config_file: etcd.cloud-config }
-  - { name: n-1, address: 10.0.0.11, member: false, os: { version: 1000.0.0 }, boot: 100ms..3s, cloud_config_file: worker.cloud-config, machine_id: "11111111111111111111111111111111" }
-  - { name: n-2, address: 10.0.0.12, member: false, os: { version: 1000.0.0 }, boot: 100ms..3s, cloud_config_file: worker.cloud-config, machine_id: "22222222222222222222222222222222" }
+  - { name: n-1, address: 10.0.0.11, member: false, os: { version: 1000.0.0 }, boot: 2s..3s, cloud_config_file: worker.cloud-config, machine_id: "11111111111111111111111111111111" }
+  - { name: n-2, address: 10.0.0.12, member: false, os: { version: 1000.0.0 }, boot: 2s..3s, cloud_config_file: worker.cloud-config, machine_id: "22222222222222222222222222222222" }
 units:
   web@.service: |
     [Service]

@@ -9,7 +9,7 @@ duration: 50s
 fleet: { agent_ttl: 5s, engine_reconcile_interval: 1s..3s }
 hosts:
   - { name: etcd, address: 10.0.0.10, os: { version: 1000.0.0 }, boot: 100ms, cloud_config_file: etcd.cloud-config }
-  - { group: n, count: 2, address: 10.0.0.11, member: false, os: { version: 1000.0.0 }, boot: 100ms..3s, cloud_config_file: worker.cloud-config }
+  - { group: n, count: 2, address: 10.0.0.11, member: false, os: { version: 1000.0.0 }, boot: 2s..3s, cloud_config_file: worker.cloud-config }
 units:
   file.service: |
     [Service]

@@ -9,9 +9,9 @@ duration: 34s
 fleet: { agent_ttl: 5s }
 hosts:
   - { name: etcd, address: 10.0.0.10, os: { version: 1000.0.0 }, boot: 100ms, cloud_config_file: etcd.cloud-config }
-  - { name: n-1, address: 10.0.0.11, member: false, os: { version: 1000.0.0 }, boot: 100ms..3s, cloud_config_file: worker.cloud-config, metadata: { role: web } }
-  - { name: n-2, address: 10.0.0.12, member: false, os: { version: 1000.0.0 }, boot: 100ms..3s, cloud_config_file: worker.cloud-config, metadata: { role: db } }
-  - { name: n-3, address: 10.0.0.13, member: false, os: { version: 1000.0.0 }, boot: 100ms..3s, cloud_config_file: worker.cloud-config }
+  - { name: n-1, address: 10.0.0.11, member: false, os: { version: 1000.0.0 }, boot: 2s..3s, cloud_config_file: worker.cloud-config, metadata: { role: web } }
+  - { name: n-2, address: 10.0.0.12, member: false, os: { version: 1000.0.0 }, boot: 2s..3s, cloud_config_file: worker.cloud-config, metadata: { role: db } }
+  - { name: n-3, address: 10.0.0.13, member: false, os: { version: 1000.0.0 }, boot: 2s..3s, cloud_config_file: worker.cloud-config }
 units:
   web.service: |
     [Service]

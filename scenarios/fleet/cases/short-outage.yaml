@@ -9,8 +9,8 @@ duration: 60s
 fleet: { agent_ttl: 12s }
 hosts:
   - { name: etcd, address: 10.0.0.10, os: { version: 1000.0.0 }, boot: 100ms, cloud_config_file: etcd.cloud-config }
-  - { name: n-1, address: 10.0.0.11, member: false, os: { version: 1000.0.0 }, boot: 100ms..3s, cloud_config_file: worker.cloud-config }
-  - { name: n-2, address: 10.0.0.12, member: false, os: { version: 1000.0.0 }, boot: 100ms..3s, cloud_config_file: worker.cloud-config }
+  - { name: n-1, address: 10.0.0.11, member: false, os: { version: 1000.0.0 }, boot: 2s..3s, cloud_config_file: worker.cloud-config }
+  - { name: n-2, address: 10.0.0.12, member: false, os: { version: 1000.0.0 }, boot: 2s..3s, cloud_config_file: worker.cloud-config }
 units:
   web@.service: |
     [Service]

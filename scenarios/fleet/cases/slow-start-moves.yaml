@@ -9,8 +9,8 @@ duration: 50s
 fleet: { agent_ttl: 5s..15s, engine_reconcile_interval: 1s..2s }
 hosts:
   - { name: etcd, address: 10.0.0.10, os: { version: 1000.0.0 }, boot: 100ms, cloud_config_file: etcd.cloud-config }
-  - { name: n-1, address: 10.0.0.11, member: false, os: { version: 1000.0.0 }, boot: 100ms..3s, cloud_config_file: worker.cloud-config, metadata: { role: web } }
-  - { name: n-2, address: 10.0.0.12, member: false, os: { version: 1000.0.0 }, boot: 100ms..3s, cloud_config_file: worker.cloud-config, metadata: { role: db } }
+  - { name: n-1, address: 10.0.0.11, member: false, os: { version: 1000.0.0 }, boot: 2s..3s, cloud_config_file: worker.cloud-config, metadata: { role: web } }
+  - { name: n-2, address: 10.0.0.12, member: false, os: { version: 1000.0.0 }, boot: 2s..3s, cloud_config_file: worker.cloud-config, metadata: { role: db } }
 units:
   web@.service: |
     [Service]

@@ -119,7 +119,12 @@ export class TrialCluster {
     const effects: EtcdEffect[] = [];
     etcd.step(member.state, stimulus, this.now, { facts, effects });
     this.#observeLog(member);
-    for (const fact of facts) this.#observer.stated(member, fact);
+    for (const fact of facts) {
+      if (fact.kind === "etcd.stopped" && fact.panic === true) {
+        throw new Difference(`${member.name} panics: ${fact.reason}`);
+      }
+      this.#observer.stated(member, fact);
+    }
     for (const effect of effects) this.#perform(member, effect);
   }
 

@@ -32,6 +32,8 @@ const RACES: readonly [Race, ...Race[]] = [
 /**
  * Runs trial `seed`, from 0 to `RACE_TRIALS - 1`: aims a failure or a request at a short moment, which random ones rarely
  * hit. Returns the first difference from what etcd promises; null if there is none.
+ *
+ * @param mistakes - deliberate bugs of the members, as in `EtcdConfig`
  */
 export function tryRace(seed: number, mistakes: Mistakes = {}): string | null {
   const g = createGenerator(seed, "etcd-race");

@@ -125,9 +125,6 @@ class Trial {
         if (fact.kind === "etcd.restored") {
           this.#restores.push({ member: member.name, at: this.#cluster.now });
         }
-        if (fact.kind === "etcd.stopped" && fact.panic === true) {
-          throw new Difference(`${member.name} panics: ${fact.reason}`);
-        }
       },
       applied: (member, entry) => this.#applied(member, entry),
     });

@@ -60,7 +60,7 @@ export class TrialRules {
   }
 
   /** An engine that could not read the registry doesn't know where units run, so it must not move any. */
-  sentBlindly(read: V2Request, { op, key }: V2Request): void {
+  sentAfterFailedRead(read: V2Request, { op, key }: V2Request): void {
     if (!this.#isFixed || op === "get" || !key.endsWith("/target")) return;
     throw new Difference(`an engine changes ${key}, although it could not read ${read.key}`);
   }

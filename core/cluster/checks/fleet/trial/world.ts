@@ -60,7 +60,7 @@ export interface TrialObserver {
   /** A fleetd sends a request to etcd. */
   sent(host: TrialHost, request: V2Request): void;
   /** A fleetd sends a request at once after a read has timed out. */
-  sentBlindly(read: V2Request, request: V2Request): void;
+  sentAfterFailedRead(read: V2Request, request: V2Request): void;
   /** etcd has answered a request of anybody. */
   written(request: V2Request, reply: EtcdReply): void;
   started(host: TrialHost, unit: string): void;
@@ -281,7 +281,7 @@ export class TrialWorld {
 
   #call(host: TrialHost, id: number, request: V2Request, timeout: Micros | null): void {
     this.observer?.sent(host, request);
-    if (this.#failedRead !== null) this.observer?.sentBlindly(this.#failedRead, request);
+    if (this.#failedRead !== null) this.observer?.sentAfterFailedRead(this.#failedRead, request);
     const latency = MILLISECOND + nextBelow(this.#g, 20 * MILLISECOND);
     this.#after(host, latency, () => {
       const patience = timeout ?? 5 * SECOND;

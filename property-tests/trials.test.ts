@@ -2,12 +2,14 @@ import { expect, test } from "vitest";
 import {
   ACCESS_TRIALS,
   ETCD_TRIALS,
+  FLEET_RACES,
   FLEET_TRIALS,
   RACE_TRIALS,
   RAFT_TRIALS,
   tryAccess,
   tryEtcd,
   tryFleet,
+  tryFleetRace,
   tryRace,
   tryRaft,
 } from "../core/cluster/index.js";
@@ -16,6 +18,7 @@ import { runs } from "./testing/runs.js";
 /** Every run draws from these trials, so all of them must hold. Continuous integration runs them all. */
 test.each([
   ["fleet", tryFleet, FLEET_TRIALS],
+  ["fleet in races", tryFleetRace, FLEET_RACES],
   ["raft", tryRaft, RAFT_TRIALS],
   ["etcd", tryEtcd, ETCD_TRIALS],
   ["etcd's users", tryAccess, ACCESS_TRIALS],

@@ -17,6 +17,7 @@ export {
   type CheckedFact,
   ETCD_TRIALS,
   type Findings,
+  FLEET_RACES,
   FLEET_TRIALS,
   isEarlyWarning,
   type Place,
@@ -28,6 +29,7 @@ export {
   tryAccess,
   tryEtcd,
   tryFleet,
+  tryFleetRace,
   tryRace,
   tryRaft,
 } from "./checks/index.js";

@@ -39,7 +39,7 @@ export {
   tryEtcd,
   tryRace,
 } from "./etcd/index.js";
-export { FLEET_TRIALS, tryFleet } from "./fleet/index.js";
+export { FLEET_RACES, FLEET_TRIALS, tryFleet, tryFleetRace } from "./fleet/index.js";
 export { RAFT_TRIALS, tryRaft } from "./raft/trial/index.js";
 export { CheckRunner } from "./runner.js";
 

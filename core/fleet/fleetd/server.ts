@@ -321,7 +321,8 @@ export function terminate(step: Step): void {
     return;
   }
   const purge = purgeSteps(step);
-  cancelCalls(step);
+  // Without etcd, each step waits for a timeout, and the last units would outlive the presence.
+  cancelCalls(step, "fence");
   state.phase = "purging";
   state.server.purge = purge;
   nextPurgeStep(step);

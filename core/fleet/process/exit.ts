@@ -1,19 +1,18 @@
 import { DROPPED } from "../api/index.js";
-import type { CallOwner } from "./calls.js";
+import type { CallOwner, TimerName } from "./calls.js";
 import { createState } from "./state.js";
-import { forget, type Step } from "./step.js";
+import { disarm, forget, type Step } from "./step.js";
 
 /** Owners whose calls last until the process exits. */
 const OUTLIVING: ReadonlySet<CallOwner> = new Set(["api", "rpc-server", "rpc-change"]);
 
 /**
- * Cancels all outstanding calls except those of API clients and other fleetds, and of the
- * connection to the registry.
+ * Cancels all timers except `kept`, and all outstanding calls except those of API clients and other
+ * fleetds, and of the connection to the registry.
  */
-export function cancelCalls(step: Step): void {
-  const { state, out } = step;
-  for (const timer of state.timers) out.effects.push({ kind: "cancel-timer", timer });
-  state.timers.clear();
+export function cancelCalls(step: Step, kept?: TimerName): void {
+  const { state } = step;
+  for (const timer of [...state.timers]) if (timer !== kept) disarm(step, timer);
   if (state.grpc !== null) state.grpc.timerAt = null;
   forget(step, "watch");
   for (const [id, owner] of state.calls) if (!OUTLIVING.has(owner)) state.calls.delete(id);

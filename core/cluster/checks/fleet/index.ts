@@ -1,13 +1,20 @@
 import { defineCheck } from "../check.js";
 import { drawTrial } from "../draw-trial.js";
 import { INVARIANTS, SITUATIONS } from "./findings.js";
-import { FLEET_TRIALS, tryApi, tryEngine, tryFleet } from "./trial/index.js";
+import {
+  FLEET_RACES,
+  FLEET_TRIALS,
+  tryApi,
+  tryEngine,
+  tryFleet,
+  tryFleetRace,
+} from "./trial/index.js";
 import { FleetWatch } from "./watch.js";
 
 /** Trials of the engine's decisions at the end of each run. They take a few milliseconds. */
 const TRIALS = 3;
 
-export { FLEET_TRIALS, tryFleet };
+export { FLEET_RACES, FLEET_TRIALS, tryFleet, tryFleetRace };
 
 /**
  * Checks fleet's engines and agents: compares the registry with what machines run, every second. A difference
@@ -55,9 +62,11 @@ export const fleetCheck = defineCheck({
         const { plantedBugs } = config;
         // It takes as long as a short run, so only every other run has one.
         const fleetd = drawTrial(hosts, at, "fleet", 2 * FLEET_TRIALS);
+        const race = drawTrial(hosts, at, "fleet-race", 4 * FLEET_RACES);
         const seed = drawTrial(hosts, at, "engine", 1_000_000);
         const differences = [
           fleetd < FLEET_TRIALS ? tryFleet(fleetd, plantedBugs) : null,
+          race < FLEET_RACES ? tryFleetRace(race, plantedBugs) : null,
           tryApi(seed),
         ];
         for (let i = 0; i < TRIALS; i++) differences.push(tryEngine(seed + i, plantedBugs));

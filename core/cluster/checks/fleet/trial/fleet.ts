@@ -198,8 +198,7 @@ class Trial {
     const { keyPrefix, profile } = this.#config;
     const session = fleetctl(keyPrefix, command, unit, drawFile(this.#g, unit), profile);
     const before = this.#stateOf(unit);
-    let next = session.next();
-    while (next.done !== true) next = session.next(this.#world.etcd(next.value));
+    const output = this.#world.converse(session);
     const isMissing = before === null && !CREATING.has(command);
     const expected = isMissing
       ? null
@@ -208,9 +207,9 @@ class Trial {
         : STATES[command];
     const after = this.#stateOf(unit);
     // A heartbeat can outlive its unit, and is destroyed too.
-    const isDenied = command === "destroy" ? isMissing : next.value.includes("does not exist");
+    const isDenied = command === "destroy" ? isMissing : output.includes("does not exist");
     if (after !== expected || isDenied !== isMissing) {
-      throw new Difference(`fleetctl ${command} ${unit}: ${next.value}, and it is ${after}`);
+      throw new Difference(`fleetctl ${command} ${unit}: ${output}, and it is ${after}`);
     }
   }
 

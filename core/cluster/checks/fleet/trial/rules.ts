@@ -123,9 +123,7 @@ export class TrialRules {
   /** Others may start the units of a machine whose presence has expired. */
   #checkAbsent(host: TrialHost): void {
     const { now } = this.#world;
-    const { config, state, systemd } = host;
-    // A known gap: after SIGTERM, fleetd stops its units one by one, and waits for etcd in between.
-    if (state.phase === "purging") return;
+    const { config, systemd } = host;
     if ((this.#gone.get(config.machineId) ?? now) >= now || this.#forgets(host)) return;
     for (const unit of systemd.running().keys()) {
       if (systemd.status(unit).activeState === "deactivating") continue;

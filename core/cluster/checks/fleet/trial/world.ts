@@ -13,6 +13,7 @@ import {
   type FleetEffect,
   type FleetFact,
   type FleetStimulus,
+  type fleetctl,
   fleetd,
 } from "../../../../fleet/index.js";
 import {
@@ -26,8 +27,8 @@ import {
 } from "../../../../kernel/index.js";
 import { TrialSystemd } from "./systemd.js";
 
-/** Which requests of a host get through: all, none, all but without a reply, or some. */
-type Link = "up" | "cut" | "unheard" | "lossy";
+/** Which requests of a host get through: all, none, all but without a reply, or some. `refused` ones fail at once. */
+type Link = "up" | "cut" | "unheard" | "lossy" | "refused";
 
 const LOSSY = ["up", "up", "up", "up", "up", "up", "cut", "unheard"] as const;
 
@@ -189,6 +190,13 @@ export class TrialWorld {
     return reply;
   }
 
+  /** Sends the requests of a fleetctl to the store. Returns what it prints. */
+  converse(session: ReturnType<typeof fleetctl>): string {
+    let next = session.next();
+    while (next.done !== true) next = session.next(this.etcd(next.value));
+    return next.value;
+  }
+
   #advance(to: Micros): void {
     this.now = to;
     const notices: V2Notice[] = [];
@@ -286,7 +294,8 @@ export class TrialWorld {
     this.#after(host, latency, () => {
       const patience = timeout ?? 5 * SECOND;
       const link = host.link === "lossy" ? pick(this.#g, LOSSY) : host.link;
-      if (link === "cut") {
+      if (link === "refused") this.#reply(host, id, { ok: false, unreachable: "refused" });
+      else if (link === "cut") {
         this.#after(host, patience, () => this.#timeOut(host, id, request));
       } else if (request.op === "watch") this.#watch(host, id, request);
       else {

@@ -1,0 +1,40 @@
+import { afterEach, expect, test, vi } from "vitest";
+import { type FleetStimulus, fleetd } from "../../../../fleet/index.js";
+import { tryFleetRace } from "./races.js";
+
+type State = ReturnType<typeof fleetd.create>;
+
+afterEach(() => {
+  vi.restoreAllMocks();
+});
+
+const differences = (): string[] =>
+  Array.from({ length: 16 }, (_, seed) => tryFleetRace(seed) ?? []).flat();
+
+const isFence = (stimulus: FleetStimulus): boolean =>
+  stimulus.kind === "timer" && stimulus.timer === "fence";
+
+test("a machine without etcd stops its units in time, also after SIGTERM", () => {
+  expect(differences()).toEqual([]);
+});
+
+test.each<[string, (state: State, stimulus: FleetStimulus) => void, RegExp]>([
+  [
+    "has no fence after SIGTERM",
+    (state, stimulus) => state.phase === "purging" && isFence(stimulus) && state.timers.clear(),
+    /whose presence has expired/,
+  ],
+  ["forgets the start of a unit", (state) => state.agent.startedFor.clear(), /runs again/],
+  [
+    "uses a stolen lease at once",
+    (state) => Object.assign(state.engine, { stolenSeconds: 0 }),
+    /before the lease that it stole has expired/,
+  ],
+])("a race notices a fleetd that %s", (_, damage, difference) => {
+  const { step } = fleetd;
+  vi.spyOn(fleetd, "step").mockImplementation((state, stimulus, now, out) => {
+    damage(state, stimulus);
+    step(state, stimulus, now, out);
+  });
+  expect(differences().join("\n")).toMatch(difference);
+});

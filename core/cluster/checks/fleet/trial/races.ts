@@ -1,0 +1,127 @@
+import {
+  FLEET_DEFAULTS,
+  type FleetBug,
+  type FleetConfig,
+  type FleetctlCommand,
+  fleetctl,
+} from "../../../../fleet/index.js";
+import {
+  type Bugs,
+  createGenerator,
+  type Generator,
+  type Micros,
+  nextBelow,
+  nextBetween,
+  pick,
+  SECOND,
+} from "../../../../kernel/index.js";
+import { Difference, differenceIn } from "../../difference.js";
+import { registryIn } from "../registry.js";
+import { TrialRules } from "./rules.js";
+import { IDS } from "./units.js";
+import { type TrialHost, TrialWorld } from "./world.js";
+
+/** Number of trials. All of them hold with a fleet without mistakes. */
+export const FLEET_RACES = 120;
+
+const AGENT_TTL: Micros = 6 * SECOND;
+
+/** More than fleet needs to carry out a command. */
+const SETTLE: Micros = 8 * SECOND;
+
+const PREFIX = FLEET_DEFAULTS.keyPrefix;
+const JOB = "job.service";
+
+type Race = (world: TrialWorld, g: Generator) => void;
+
+const RACES: readonly [Race, ...Race[]] = [loseEtcd, loseEtcd, endTwice, followOldEngine];
+
+/**
+ * Runs trial `seed`, from 0 to `FLEET_RACES - 1`: takes two machines with profile `fixed` through a sequence of events
+ * that random ones rarely form. Returns the first difference from what fleet promises; null if there is none.
+ */
+export function tryFleetRace(seed: number, plantedBugs?: Bugs<FleetBug>): string | null {
+  const g = createGenerator(seed, "fleet-race");
+  const configs = IDS.slice(0, 2).map(
+    (machineId): FleetConfig => ({
+      ...FLEET_DEFAULTS,
+      machineId,
+      profile: "fixed",
+      agentTtl: AGENT_TTL,
+      ...(plantedBugs && { plantedBugs }),
+    }),
+  );
+  const world = new TrialWorld(g, configs, SECOND / 2);
+  world.observer = new TrialRules(world);
+  for (const host of world.hosts) world.later(nextBelow(g, SECOND), () => world.start(host));
+  const race = RACES[seed % RACES.length] ?? RACES[0];
+  return differenceIn(() => race(world, g));
+}
+
+/** A machine loses etcd, and may get SIGTERM too. Its units must stop before its presence expires, and then move. */
+function loseEtcd(world: TrialWorld, g: Generator): void {
+  const units = Array.from({ length: 12 }, (_, index) => `web@${index}.service`);
+  wait(world, 2 * SECOND);
+  for (const unit of units) command(world, "start", unit);
+  wait(world, SETTLE + nextBelow(g, AGENT_TTL));
+  const host = pick(g, world.hosts);
+  const link = pick(g, ["cut", "refused"] as const);
+  world.disturb(host, link, 10 * AGENT_TTL);
+  if (nextBelow(g, 2) === 0) {
+    wait(world, nextBelow(g, AGENT_TTL / 2));
+    world.stop(host, "SIGTERM");
+  }
+  wait(world, 3 * AGENT_TTL + SETTLE);
+  for (const unit of units) {
+    const hosts = runners(world, unit);
+    if (hosts.length === 1 && hosts[0] !== host) continue;
+    throw new Difference(`${unit} doesn't move from a machine whose connection is ${link}`);
+  }
+}
+
+/** A unit that ends by itself runs once for each start of an operator, even if its machine reboots afterwards. */
+function endTwice(world: TrialWorld, g: Generator): void {
+  for (let round = nextBetween(g, 1, 2); ; round--) {
+    command(world, "start", JOB);
+    wait(world, SETTLE);
+    const [host] = runners(world, JOB);
+    if (host?.systemd.end(JOB) !== true) throw new Difference(`${JOB} doesn't run after a start`);
+    wait(world, SECOND);
+    if (round === 1) {
+      world.losePower(host);
+      world.later(nextBelow(g, 2 * AGENT_TTL), () => world.start(host));
+      break;
+    }
+    command(world, "stop", JOB);
+    wait(world, SETTLE);
+  }
+  wait(world, 3 * AGENT_TTL + SETTLE);
+  if (runners(world, JOB).length > 0) throw new Difference(`${JOB} runs again after a reboot`);
+}
+
+/** An engine steals the lease from one of an older version, but schedules nothing while that one may still lead. */
+function followOldEngine(world: TrialWorld, g: Generator): void {
+  const ttl = nextBetween(g, 4, 8);
+  world.etcd({ op: "put", key: `${PREFIX}/lease/engine-leader`, value: "old", ttl });
+  command(world, "start", JOB);
+  wait(world, (ttl - 1) * SECOND);
+  const registry = registryIn(world.store);
+  if (!IDS.includes(registry?.leader ?? "")) throw new Difference("an old engine keeps the lease");
+  if (registry?.units.get(JOB)?.machine !== null) {
+    throw new Difference("an engine schedules a unit before the lease that it stole has expired");
+  }
+  wait(world, 2 * SETTLE);
+  if (runners(world, JOB).length === 0) throw new Difference("no engine follows an old one");
+}
+
+function wait(world: TrialWorld, time: Micros): void {
+  world.run(world.now + time);
+}
+
+function runners(world: TrialWorld, unit: string): TrialHost[] {
+  return world.hosts.filter(({ systemd }) => systemd.running().has(unit));
+}
+
+function command(world: TrialWorld, verb: FleetctlCommand, unit: string): void {
+  world.converse(fleetctl(PREFIX, verb, unit, "[Service]\nExecStart=/opt/program\n", "fixed"));
+}

@@ -1,7 +1,7 @@
 import { mix32 } from "../../../kernel/index.js";
 import { defineCheck } from "../check.js";
 import { JOB_INVARIANTS } from "./jobs.js";
-import { tryNotifications } from "./notify-trial.js";
+import { MANUAL_TOPICS, tryManual } from "./manual/index.js";
 import { OUTCOME_INVARIANTS } from "./outcomes.js";
 import { REASON_INVARIANTS } from "./reasons.js";
 import { SERVICE_INVARIANTS } from "./services.js";
@@ -72,8 +72,12 @@ export const systemdPromisesCheck = defineCheck({
       finish() {
         const seed = hosts[0]?.config.seed ?? 0;
         const first = commands + seed * TRIALS_PER_RUN;
-        for (let i = 0; i < TRIALS_PER_RUN && commands !== 0; i++) {
-          const difference = trySystemd((first + i) % TRIALS) ?? tryNotifications(first + i);
+        if (commands === 0) return;
+        const differences = [
+          ...Array.from({ length: TRIALS_PER_RUN }, (_, i) => trySystemd((first + i) % TRIALS)),
+          ...Array.from({ length: MANUAL_TOPICS }, (_, i) => tryManual(first * MANUAL_TOPICS + i)),
+        ];
+        for (const difference of differences) {
           if (difference !== null) violate("systemd-trial", difference, []);
         }
       },

@@ -1,0 +1,46 @@
+import { createGenerator, type Generator } from "../../../../kernel/index.js";
+import { differenceIn } from "../../difference.js";
+import { activateByPath, activateBySocket, startOnConditions } from "./activation.js";
+import { enableAndReboot, isolate, killByHand, refuseJobs, resetFailed } from "./calls.js";
+import { runServiceCommands, runSocketCommands } from "./commands.js";
+import { stopWithChild } from "./kill.js";
+import { findMainProcess, handOver, outliveMainProcess } from "./main-process.js";
+import { mountAndUnmount } from "./mounts.js";
+import { notify } from "./notify.js";
+
+type Topic = (g: Generator) => void;
+
+/** Topics with many combinations are listed twice. */
+const TOPICS: readonly [Topic, ...Topic[]] = [
+  notify,
+  notify,
+  runServiceCommands,
+  runServiceCommands,
+  runSocketCommands,
+  stopWithChild,
+  stopWithChild,
+  findMainProcess,
+  handOver,
+  outliveMainProcess,
+  mountAndUnmount,
+  activateByPath,
+  activateBySocket,
+  startOnConditions,
+  enableAndReboot,
+  resetFailed,
+  killByHand,
+  refuseJobs,
+  isolate,
+];
+
+/** So many consecutive seeds cover every topic. */
+export const MANUAL_TOPICS = TOPICS.length;
+
+/**
+ * Draws settings and programs for one topic of systemd's manual that scenarios leave out, such as KillMode= or PIDFile=.
+ * Returns the first difference from the manual; null if there is none. It takes about a millisecond.
+ */
+export function tryManual(seed: number): string | null {
+  const topic = TOPICS[seed % TOPICS.length] ?? TOPICS[0];
+  return differenceIn(() => topic(createGenerator(seed, "systemd-manual")));
+}

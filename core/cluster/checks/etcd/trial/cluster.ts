@@ -24,7 +24,7 @@ import { Difference } from "../../difference.js";
 /** A member with its disk and its links. */
 export interface TrialMember {
   readonly name: string;
-  readonly state: EtcdState;
+  state: EtcdState;
   /** Counts the starts of its process. What was on its way to an earlier one is lost. */
   life: number;
   /** Whether all messages that it sends, or that others send to it, are lost. */

@@ -68,3 +68,20 @@ export function expireInHandovers(stage: Stage, g: Generator): void {
   }
   throw new Difference("in spite of checkpoints, a lease never expires while the lead moves");
 }
+
+/** A new leader spreads out the ends of more leases than it can revoke in a second. None ends early, and all end. */
+export function expireMany(stage: Stage, g: Generator): void {
+  const [leases, ttl] = [1_100, 4];
+  const count = (): number => {
+    const { result } = stage.ask(stage.awaitLeader(), { op: "lease-list" });
+    return result.op === "lease-list" ? result.leases.length : 0;
+  };
+  const leader = stage.awaitLeader();
+  for (let i = 0; i < leases; i++) stage.send(leader, { op: "lease-grant", ttl }, () => {});
+  stage.wait(SECOND);
+  stage.moveLeader(g);
+  stage.wait(ttl * SECOND);
+  if (count() < leases) throw new Difference("one of many leases expires early at a new leader");
+  stage.wait(6 * SECOND);
+  if (count() > 0) throw new Difference("one of many leases doesn't expire at a new leader");
+}

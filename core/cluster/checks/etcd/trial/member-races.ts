@@ -2,7 +2,7 @@ import type { V3Request } from "../../../../etcd/index.js";
 import { type Generator, MILLISECOND, nextBelow, pick, SECOND } from "../../../../kernel/index.js";
 import { Difference } from "../../difference.js";
 import type { TrialMember } from "./cluster.js";
-import { ALL_KEYS, type Stage, TICK } from "./stage.js";
+import { ALL_KEYS, idOf, type Stage, TICK } from "./stage.js";
 
 /** Members crash before their database has committed an acknowledged write. Nothing that clients can read may change. */
 export function crashAfterWrite(stage: Stage, g: Generator): void {
@@ -10,14 +10,14 @@ export function crashAfterWrite(stage: Stage, g: Generator): void {
   for (let round = 1; round <= 4; round++) {
     const member = pick(g, members);
     const last = writeSome(stage, g, member, round);
-    const before = contentsOf(stage, member);
+    const before = stage.contentsOf(member);
     stage.wait(nextBelow(g, 60 * MILLISECOND));
     const crashed = nextBelow(g, 2) === 0 ? members : [pick(g, members)];
     for (const each of crashed) cluster.stop(each, "crash");
     for (const each of crashed) cluster.start(each);
     stage.awaitService();
     for (const each of members) {
-      const after = contentsOf(stage, each);
+      const after = stage.contentsOf(each);
       if (after === before) continue;
       throw new Difference(
         `after ${last} and a crash, ${each.name} has ${after} instead of ${before}`,
@@ -46,22 +46,12 @@ function writeSome(stage: Stage, g: Generator, member: TrialMember, round: numbe
   return (upkeep ?? write).op;
 }
 
-/** The revision, keys and leases of a member, as text. */
-function contentsOf(stage: Stage, member: TrialMember): string {
-  const keys = stage.ask(member, { op: "kv-range", ...ALL_KEYS });
-  const leases = stage.ask(member, { op: "lease-list" }).result;
-  const ids = leases.op === "lease-list" ? [...leases.leases].sort() : [];
-  const kvs = keys.result.op === "kv-range" ? keys.result.kvs : [];
-  const rows = kvs.map(({ key, value, modRevision }) => `${key}=${value} of ${modRevision}`);
-  return `revision ${keys.header.revision}, keys [${rows.join(", ")}] and leases [${ids.join(", ")}]`;
-}
-
 /** The leader removes itself, and is cut off before the others can tell it to stop. */
 export function removeLeader(stage: Stage): void {
   // etcd refuses changes of the membership until its members have been connected for five seconds.
   stage.wait(6 * SECOND);
   const leader = stage.awaitLeader();
-  stage.ask(leader, { op: "member-remove", member: leader.state.run?.memberId ?? "" });
+  stage.ask(leader, { op: "member-remove", member: idOf(leader) });
   leader.isCutOff = true;
   stage.wait(20 * TICK);
   if (leader.state.run !== null)

@@ -2,19 +2,36 @@ import type { EtcdConfig } from "../../../../etcd/index.js";
 import { createGenerator, type Generator, SECOND } from "../../../../kernel/index.js";
 import { Difference, differenceIn } from "../../difference.js";
 import { inconsistencyOf } from "../consistency.js";
-import { expireInHandovers, renewInHandover, renewLate } from "./lease-races.js";
+import {
+  askForStatus,
+  changePeerUrl,
+  compactByRevision,
+  downgrade,
+  RETAINED_REVISIONS,
+  recoverAlone,
+  restoreBackup,
+} from "./drills.js";
+import { expireInHandovers, expireMany, renewInHandover, renewLate } from "./lease-races.js";
 import { crashAfterWrite, crashInAlarm, removeLeader } from "./member-races.js";
 import { type Mistakes, Stage } from "./stage.js";
-import { notifyWhileBehind, waitAcrossSnapshot, watchAcrossSnapshot } from "./watch-races.js";
+import {
+  notifyWhileBehind,
+  readSlowly,
+  waitAcrossSnapshot,
+  watchAcrossSnapshot,
+} from "./watch-races.js";
 
 /** Number of trials. All of them hold with an etcd without mistakes. */
-export const RACE_TRIALS = 200;
+export const RACE_TRIALS = 285;
 
 type Race = readonly [run: (stage: Stage, g: Generator) => void, settings: Partial<EtcdConfig>];
 
 /** Only etcd 3.4 has the v2 API, but it has known bugs in watches, leases and alarms. */
 const OLD = { version: "3.4.23" } as const;
 const NEW = { version: "3.6.16" } as const;
+
+/** Snapshots after every few entries would make thousands of requests slow. */
+const BUSY = { ...NEW, snapshotCount: 10_000 } as const;
 
 const RACES: readonly [Race, ...Race[]] = [
   [crashAfterWrite, OLD],
@@ -27,11 +44,27 @@ const RACES: readonly [Race, ...Race[]] = [
   [watchAcrossSnapshot, NEW],
   [waitAcrossSnapshot, OLD],
   [notifyWhileBehind, { ...NEW, watchProgressInterval: SECOND }],
+  [readSlowly, BUSY],
+  [readSlowly, BUSY],
+  [expireMany, BUSY],
+  [recoverAlone, NEW],
+  [restoreBackup, NEW],
+  [changePeerUrl, NEW],
+  [askForStatus, NEW],
+  [downgrade, NEW],
+  [
+    compactByRevision,
+    {
+      ...NEW,
+      tick: SECOND / 2,
+      autoCompaction: { mode: "revision", retention: RETAINED_REVISIONS },
+    },
+  ],
 ];
 
 /**
  * Runs trial `seed`, from 0 to `RACE_TRIALS - 1`: aims a failure or a request at a short moment, which random ones rarely
- * hit. Returns the first difference from what etcd promises; null if there is none.
+ * hit, or does what operators rarely do, such as a restore. Returns the first difference from what etcd promises; null if there is none.
  *
  * @param mistakes - deliberate bugs of the members, as in `EtcdConfig`
  */

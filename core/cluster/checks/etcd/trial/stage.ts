@@ -1,11 +1,14 @@
-import type {
-  ClientReply,
-  ClientRequest,
-  EtcdBug,
-  EtcdConfig,
-  V3Request,
-  V3Response,
-  WatchMessage,
+import {
+  type ClientReply,
+  type ClientRequest,
+  type EtcdBug,
+  type EtcdConfig,
+  etcd,
+  type Member,
+  reconfigureEtcd,
+  type V3Request,
+  type V3Response,
+  type WatchMessage,
 } from "../../../../etcd/index.js";
 import {
   type Bugs,
@@ -34,15 +37,19 @@ export type Mistakes = Pick<Partial<EtcdConfig>, "bugs"> & { readonly plantedBug
 /** A reply without an error. */
 export type Success = Extract<V3Response, { readonly ok: true }>;
 
+/** The ID of a running member. */
+export const idOf = ({ state }: TrialMember): string => state.run?.memberId ?? "";
+
 /** Three running members for a test that goes step by step: its methods return when simulated time has passed. */
 export class Stage {
   readonly cluster: TrialCluster;
   readonly #receivers = new Map<number, (reply: ClientReply) => void>();
+  readonly #settings: Omit<EtcdConfig, "name">;
   #calls = 0;
 
   constructor(g: Generator, given: Partial<EtcdConfig>) {
     const names = ["etcd-1", "etcd-2", "etcd-3"];
-    const settings = {
+    this.#settings = {
       seed: nextBetween(g, 1, 1_000_000),
       clusterState: "new",
       initialCluster: names.map((name) => ({ name, peerUrls: [`http://${name}:2380`] })),
@@ -50,8 +57,8 @@ export class Stage {
       snapshotCount: nextBetween(g, 5, LOG_LENGTH_MAX - 5),
       catchUpEntries: nextBetween(g, 1, 5),
       ...given,
-    } as const;
-    const configs = names.map((name): EtcdConfig => ({ ...settings, name }));
+    };
+    const configs = names.map((name): EtcdConfig => ({ ...this.#settings, name }));
     const links = { loss: 0, late: 0 };
     this.cluster = new TrialCluster(g, configs, links, {
       replied: (id, reply) => this.#receivers.get(id)?.(reply),
@@ -119,6 +126,29 @@ export class Stage {
     throw new Difference(`${member.name} refuses ${request.op}: ${JSON.stringify(reply)}`);
   }
 
+  /** The revision, keys and leases of a member, as text. */
+  contentsOf(member: TrialMember): string {
+    const keys = this.ask(member, { op: "kv-range", ...ALL_KEYS });
+    const leases = this.ask(member, { op: "lease-list" }).result;
+    const ids = leases.op === "lease-list" ? [...leases.leases].sort() : [];
+    const kvs = keys.result.op === "kv-range" ? keys.result.kvs : [];
+    const rows = kvs.map(({ key, value, modRevision }) => `${key}=${value} of ${modRevision}`);
+    return `revision ${keys.header.revision}, keys [${rows.join(", ")}] and leases [${ids.join(", ")}]`;
+  }
+
+  /** The members of the cluster, as one of them lists them. */
+  membersKnownTo(member: TrialMember): readonly Member[] {
+    const { result } = this.ask(member, { op: "member-list", linearizable: true });
+    return result.op === "member-list" ? result.members : [];
+  }
+
+  /** Starts a stopped member with other settings. With `restore` it gets a new disk. */
+  startWith(member: TrialMember, changes: Partial<EtcdConfig>): void {
+    const config = { ...this.#settings, name: member.name, ...changes };
+    member.state = config.restore ? etcd.create(config) : reconfigureEtcd(member.state, config);
+    this.cluster.start(member);
+  }
+
   /** Returns one of the members that don't lead. */
   follower(g: Generator): TrialMember {
     const leader = this.awaitLeader();
@@ -128,7 +158,7 @@ export class Stage {
 
   /** Asks the leader to hand over to another member, without waiting. */
   moveLeader(g: Generator): void {
-    const to = this.follower(g).state.run?.memberId ?? "";
+    const to = idOf(this.follower(g));
     this.send(this.awaitLeader(), { op: "move-leader", to }, () => {});
   }
 

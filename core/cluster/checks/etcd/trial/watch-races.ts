@@ -95,3 +95,49 @@ export function notifyWhileBehind(stage: Stage, g: Generator): void {
   if (!isCancelled) throw new Difference("the cancellation of a watch is not confirmed");
   if (notified !== last) throw new Difference(`an idle watch is not notified of revision ${last}`);
 }
+
+/** Numbers of watches and of changes: more than a stream buffers, than one batch has, and than one round serves. */
+const LOADS = [
+  [2, 200],
+  [1, 1_200],
+  [600, 2],
+] as const;
+
+/** A client stops reading its watches, which begin before or after many changes. Later each gets them all, once and in order. */
+export function readSlowly(stage: Stage, g: Generator): void {
+  const member = pick(g, stage.members);
+  const [watches, changes] = pick(g, LOADS);
+  const put = { op: "kv-put", key: "key", value: "1" } as const;
+  const startRevision = stage.ask(member, put).header.revision;
+  const next = new Map<number, number>();
+  const stream = stage.send(member, { op: "watch-stream" }, (reply) => {
+    if (!reply.ok || reply.result.op !== "watch-response") return;
+    const { watchId, created, events } = reply.result;
+    if (created) next.set(watchId, startRevision);
+    for (const { modRevision } of events.map(({ kv }) => kv)) {
+      const due = next.get(watchId) ?? "its confirmation";
+      if (modRevision !== due) throw new Difference(`a slow watch gets ${modRevision}, not ${due}`);
+      next.set(watchId, due + 1);
+    }
+  });
+  const block = (blocked: boolean): void =>
+    stage.cluster.tell(member, { kind: "client-flow", id: stream, blocked });
+  const write = (): void => {
+    for (let i = 0; i < changes; i++) stage.send(member, put, () => {});
+    stage.wait(3 * TICK);
+  };
+  const isLate = nextBelow(g, 2) === 0;
+  if (isLate) write();
+  for (let i = 0; i < watches; i++) {
+    stage.write(member, stream, { type: "create", key: "key", startRevision });
+  }
+  if (!isLate) stage.wait(nextBelow(g, 3 * TICK));
+  block(true);
+  if (isLate) stage.wait(3 * TICK);
+  else write();
+  block(false);
+  const last = stage.ask(member, put).header.revision;
+  stage.wait(2 * SECOND);
+  const done = [...next.values()].filter((revision) => revision === last + 1).length;
+  if (done !== watches) throw new Difference(`only ${done} of ${watches} slow watches catch up`);
+}

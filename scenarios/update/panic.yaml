@@ -27,3 +27,10 @@ expect:
   - { hosts_on: 1000.0.0, count: all, within: 20m..30m }
   - { hosts_on: 1010.1.0, count: all, by: 45m }
   - { hosts_on: 1010.1.0, count: all, at: 1h }
+variants:
+  fixed:
+    about: With profile `fixed`, a host that has returned from a release doesn't get it again.
+    safeguards: { update_profile: fixed }
+    expect:
+      - { facts: service.granted, count: 1..2, during: 5m..30m }
+      - { hosts_on: 1000.0.0, count: all, during: 20m..30m }

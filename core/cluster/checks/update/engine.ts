@@ -77,6 +77,7 @@ export class Engine {
   #since: Micros = 0;
   /** Since when the download is broken; null if it is not. */
   #brokenSince: Micros | null = null;
+  #resumes = 0;
   /** When the update was found that is being installed. */
   #foundAt: Micros = 0;
   #running: SlotName | null = null;
@@ -137,8 +138,11 @@ export class Engine {
 
   /** Checks that a broken download is continued. Call it about every second. */
   watchDownload(at: Micros): void {
-    const isBroken = this.#status !== null && this.#host.update.stage === "download-pause";
-    if (!isBroken) this.#brokenSince = null;
+    const { stage, resumes } = this.#host.update;
+    // An attempt can begin and fail between two calls.
+    if (resumes !== this.#resumes) this.#brokenSince = null;
+    this.#resumes = resumes;
+    if (this.#status === null || stage !== "download-pause") this.#brokenSince = null;
     else this.#brokenSince ??= at;
     const since = this.#brokenSince ?? at;
     if (at - since <= RESUMED_AFTER + this.#timetable.slack(since, at)) return;

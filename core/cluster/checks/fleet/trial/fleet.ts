@@ -1,12 +1,10 @@
 import {
-  createUnit,
   FLEET_DEFAULTS,
   type FleetBug,
   type FleetConfig,
   type FleetctlCommand,
   type FleetFact,
   fleetctl,
-  parseUnit,
   writeMachineMetadata,
 } from "../../../../fleet/index.js";
 import {
@@ -218,14 +216,8 @@ class Trial {
     return registryIn(this.#world.store)?.units.get(unit)?.targetState ?? null;
   }
 
-  /** As `fleetctl start --replace` does. */
   #replaceFile(unit: string): void {
     this.#ended.delete(unit);
-    const { keyPrefix, profile } = this.#config;
-    const parsed = parseUnit(drawFile(this.#g, unit));
-    if (!parsed.ok) throw new Error(parsed.error);
-    for (const request of createUnit(keyPrefix, unit, parsed.unit, "launched", profile)) {
-      this.#world.etcd(request);
-    }
+    this.#world.replaceFile(unit, drawFile(this.#g, unit), "launched");
   }
 }

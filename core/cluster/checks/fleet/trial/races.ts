@@ -18,11 +18,12 @@ import {
 import { Difference, differenceIn } from "../../difference.js";
 import { registryIn } from "../registry.js";
 import { TrialRules } from "./rules.js";
+import { checkSettled } from "./settled.js";
 import { IDS } from "./units.js";
 import { type TrialHost, TrialWorld } from "./world.js";
 
 /** Number of trials. All of them hold with a fleet without mistakes. */
-export const FLEET_RACES = 120;
+export const FLEET_RACES = 150;
 
 const AGENT_TTL: Micros = 6 * SECOND;
 
@@ -34,7 +35,13 @@ const JOB = "job.service";
 
 type Race = (world: TrialWorld, g: Generator) => void;
 
-const RACES: readonly [Race, ...Race[]] = [loseEtcd, loseEtcd, endTwice, followOldEngine];
+const RACES: readonly [Race, ...Race[]] = [
+  loseEtcd,
+  loseEtcd,
+  endTwice,
+  replaceFile,
+  followOldEngine,
+];
 
 /**
  * Runs trial `seed`, from 0 to `FLEET_RACES - 1`: takes two machines with profile `fixed` through a sequence of events
@@ -97,6 +104,17 @@ function endTwice(world: TrialWorld, g: Generator): void {
   }
   wait(world, 3 * AGENT_TTL + SETTLE);
   if (runners(world, JOB).length > 0) throw new Difference(`${JOB} runs again after a reboot`);
+}
+
+/** The file of a unit is replaced. The registry must show the new one, even if the unit's state stays the same. */
+function replaceFile(world: TrialWorld, g: Generator): void {
+  const state = pick(g, ["loaded", "loaded", "launched"] as const);
+  for (const version of [1, 2, 3]) {
+    world.replaceFile(JOB, `[Service]\nExecStart=/opt/program-${version}\n`, state);
+    wait(world, 2 * SETTLE + nextBelow(g, SECOND));
+    const registry = registryIn(world.store);
+    if (registry !== null) checkSettled(world, registry, new Set());
+  }
 }
 
 /** An engine steals the lease from one of an older version, but schedules nothing while that one may still lead. */

@@ -9,12 +9,15 @@ import {
   v2Watch,
 } from "../../../../etcd/index.js";
 import {
+  createUnit,
+  FLEET_DEFAULTS,
   type FleetConfig,
   type FleetEffect,
   type FleetFact,
   type FleetStimulus,
   type fleetctl,
   fleetd,
+  parseUnit,
 } from "../../../../fleet/index.js";
 import {
   type Generator,
@@ -195,6 +198,15 @@ export class TrialWorld {
     let next = session.next();
     while (next.done !== true) next = session.next(this.etcd(next.value));
     return next.value;
+  }
+
+  /** Creates a unit or replaces its file, as `fleetctl start --replace` does. */
+  replaceFile(unit: string, text: string, state: "loaded" | "launched"): void {
+    const { keyPrefix, profile } = this.hosts[0]?.config ?? FLEET_DEFAULTS;
+    const parsed = parseUnit(text);
+    if (!parsed.ok) throw new Error(parsed.error);
+    for (const request of createUnit(keyPrefix, unit, parsed.unit, state, profile))
+      this.etcd(request);
   }
 
   #advance(to: Micros): void {

@@ -82,9 +82,9 @@ const CONDITIONS = [
 /** A unit starts if all plain conditions hold, and one of those with a bar. Only assertions fail the job (systemd.unit(5)). */
 export function startOnConditions(g: Generator): void {
   const kind = pick(g, ["Condition", "Assert"]);
-  const drawn = Array.from({ length: 1 + nextBelow(g, 3) }, () => {
+  const drawn = Array.from({ length: 2 + nextBelow(g, 2) }, () => {
     const [key, path, value] = pick(g, CONDITIONS);
-    const [hasBar, isNegated] = [toss(g), toss(g)];
+    const [hasBar, isNegated] = [toss(g) || toss(g), toss(g)];
     const line = `${kind}${key}=${hasBar ? "|" : ""}${isNegated ? "!" : ""}${path}`;
     return { line, hasBar, holds: value !== isNegated };
   });

@@ -7,6 +7,7 @@ import { stopWithChild } from "./kill.js";
 import { findMainProcess, handOver, outliveMainProcess } from "./main-process.js";
 import { mountAndUnmount } from "./mounts.js";
 import { notify } from "./notify.js";
+import { fireOnce, fireOnTheHour, repeatAfterUnit } from "./timers.js";
 
 type Topic = (g: Generator) => void;
 
@@ -26,6 +27,9 @@ const TOPICS: readonly [Topic, ...Topic[]] = [
   activateByPath,
   activateBySocket,
   startOnConditions,
+  repeatAfterUnit,
+  fireOnTheHour,
+  fireOnce,
   enableAndReboot,
   resetFailed,
   killByHand,

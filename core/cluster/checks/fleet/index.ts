@@ -60,9 +60,9 @@ export const fleetCheck = defineCheck({
         const config = hosts[0]?.config;
         if (!hasRun || config === undefined) return;
         const { plantedBugs } = config;
-        // It takes as long as a short run, so only every other run has one.
+        // They take as long as a short run, so only every other run has one of each.
         const fleetd = drawTrial(hosts, at, "fleet", 2 * FLEET_TRIALS);
-        const race = drawTrial(hosts, at, "fleet-race", 4 * FLEET_RACES);
+        const race = drawTrial(hosts, at, "fleet-race", 2 * FLEET_RACES);
         const seed = drawTrial(hosts, at, "engine", 1_000_000);
         const differences = [
           fleetd < FLEET_TRIALS ? tryFleet(fleetd, plantedBugs) : null,

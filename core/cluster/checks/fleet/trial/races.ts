@@ -88,20 +88,20 @@ function loseEtcd(world: TrialWorld, g: Generator): void {
 
 /** A unit that ends by itself runs once for each start of an operator, even if its machine reboots afterwards. */
 function endTwice(world: TrialWorld, g: Generator): void {
-  for (let round = nextBetween(g, 1, 2); ; round--) {
+  const runToEnd = (): TrialHost => {
     command(world, "start", JOB);
     wait(world, SETTLE);
     const [host] = runners(world, JOB);
     if (host?.systemd.end(JOB) !== true) throw new Difference(`${JOB} doesn't run after a start`);
     wait(world, SECOND);
-    if (round === 1) {
-      world.losePower(host);
-      world.later(nextBelow(g, 2 * AGENT_TTL), () => world.start(host));
-      break;
-    }
-    command(world, "stop", JOB);
-    wait(world, SETTLE);
-  }
+    return host;
+  };
+  runToEnd();
+  command(world, "stop", JOB);
+  wait(world, SETTLE);
+  const host = runToEnd();
+  world.losePower(host);
+  world.later(nextBelow(g, 2 * AGENT_TTL), () => world.start(host));
   wait(world, 3 * AGENT_TTL + SETTLE);
   if (runners(world, JOB).length > 0) throw new Difference(`${JOB} runs again after a reboot`);
 }

@@ -1,5 +1,5 @@
 import { expect, test, vi } from "vitest";
-import { updateEngine } from "../../../update/index.js";
+import { otherSlot, prioritize, updateEngine } from "../../../update/index.js";
 import { tryEngine } from "./trial.js";
 
 const SEEDS = Array.from({ length: 100 }, (_, seed) => seed);
@@ -14,5 +14,18 @@ test("a trial notices an update_engine that loses the reports of failed download
     if (stimulus.kind !== "download-failed") step(state, stimulus, now, out);
   });
   expect(SEEDS.flatMap((seed) => tryEngine(seed) ?? [])).not.toEqual([]);
+  vi.restoreAllMocks();
+});
+
+test("a trial notices an update_engine that prefers a new image while it is still marked good", () => {
+  const { step } = updateEngine;
+  vi.spyOn(updateEngine, "step").mockImplementation((state, stimulus, now, out) => {
+    if (stimulus.kind === "slot-written" && state.running !== null) {
+      const changes = prioritize(state.slots, otherSlot(state.running));
+      out.effects.push({ kind: "slot-flags", reason: "prioritize", changes });
+    }
+    step(state, stimulus, now, out);
+  });
+  expect(SEEDS.map(tryEngine).join()).toMatch(/leaves a new image marked good/);
   vi.restoreAllMocks();
 });

@@ -161,6 +161,7 @@ class Trial {
       this.#failed(WRITE_CODES[verdict], 0);
       return;
     }
+    this.#checkUnproven();
     this.#disk.install(this.#running, this.#variant.tries);
     this.#sameSlots();
     this.#previous = this.#version;
@@ -168,6 +169,15 @@ class Trial {
     this.#reply(null, null);
     this.#scheduled(0);
     this.#waitForReboot();
+  }
+
+  /** The power can fail after any write of the partition table, so none may leave the new image marked good. */
+  #checkUnproven(): void {
+    const changes = this.#effects.flatMap((each) =>
+      each.kind === "slot-flags" ? each.changes : [],
+    );
+    if (!changes.some(({ slot, successful }) => successful && slot !== this.#running)) return;
+    throw new Difference("a write of the partition table leaves a new image marked good");
   }
 
   /** Returns whether the payload is complete and good. */

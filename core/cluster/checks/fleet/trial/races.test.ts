@@ -24,6 +24,14 @@ test.each<[string, (state: State, stimulus: FleetStimulus) => void, RegExp]>([
     (state, stimulus) => state.phase === "purging" && isFence(stimulus) && state.timers.clear(),
     /whose presence has expired/,
   ],
+  [
+    "takes a stop for the end of a unit",
+    (_, stimulus) =>
+      stimulus.kind === "unit-changed" &&
+      stimulus.status.activeState === "deactivating" &&
+      Object.assign(stimulus.status, { activeState: "active" }),
+    /doesn't return with the only machine/,
+  ],
   ["forgets the start of a unit", (state) => state.agent.startedFor.clear(), /runs again/],
   [
     "uses a stolen lease at once",

@@ -4,6 +4,7 @@ import {
   type FleetConfig,
   type FleetctlCommand,
   fleetctl,
+  writeMachineMetadata,
 } from "../../../../fleet/index.js";
 import {
   type Bugs,
@@ -32,6 +33,7 @@ const SETTLE: Micros = 8 * SECOND;
 
 const PREFIX = FLEET_DEFAULTS.keyPrefix;
 const JOB = "job.service";
+const SERVICE = "[Service]\nExecStart=/opt/program\n";
 
 type Race = (world: TrialWorld, g: Generator) => void;
 
@@ -39,6 +41,7 @@ const RACES: readonly [Race, ...Race[]] = [
   loseEtcd,
   loseEtcd,
   endTwice,
+  shutDown,
   replaceFile,
   followOldEngine,
 ];
@@ -106,6 +109,27 @@ function endTwice(world: TrialWorld, g: Generator): void {
   if (runners(world, JOB).length > 0) throw new Difference(`${JOB} runs again after a reboot`);
 }
 
+/**
+ * A machine shuts down and returns. A unit that systemd has stopped has not ended by itself, so it runs again, and the
+ * metadata that an operator has set is still there.
+ */
+function shutDown(world: TrialWorld, g: Generator): void {
+  const host = pick(g, world.hosts);
+  wait(world, 2 * SECOND);
+  world.etcd(writeMachineMetadata(PREFIX, host.config.machineId, "disk", "ssd"));
+  world.replaceFile(JOB, `${SERVICE}[X-Fleet]\nMachineMetadata=disk=ssd\n`, "launched");
+  wait(world, SETTLE);
+  host.systemd.request({ call: "stop", unit: JOB, mode: "replace" });
+  wait(world, SECOND);
+  world.stop(host, "SIGTERM");
+  wait(world, 2 * SECOND);
+  world.losePower(host);
+  world.later(nextBelow(g, 2 * AGENT_TTL), () => world.start(host));
+  wait(world, 3 * AGENT_TTL + SETTLE);
+  if (runners(world, JOB).includes(host)) return;
+  throw new Difference(`${JOB} doesn't return with the only machine that has its metadata`);
+}
+
 /** The file of a unit is replaced. The registry must show the new one, even if the unit's state stays the same. */
 function replaceFile(world: TrialWorld, g: Generator): void {
   const state = pick(g, ["loaded", "loaded", "launched"] as const);
@@ -141,5 +165,5 @@ function runners(world: TrialWorld, unit: string): TrialHost[] {
 }
 
 function command(world: TrialWorld, verb: FleetctlCommand, unit: string): void {
-  world.converse(fleetctl(PREFIX, verb, unit, "[Service]\nExecStart=/opt/program\n", "fixed"));
+  world.converse(fleetctl(PREFIX, verb, unit, SERVICE, "fixed"));
 }

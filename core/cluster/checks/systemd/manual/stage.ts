@@ -78,9 +78,9 @@ export class Stage {
 
   /** Returns the next process that systemd has started, which must run this program. */
   started(program: string): ExecProcess {
-    const process = this.#started.shift();
-    if (process?.argv[0]?.endsWith(`/${program}`) === true) return process;
-    return this.fail(`systemd starts ${process?.argv[0] ?? "nothing"} instead of ${program}`);
+    const next = this.#started.shift();
+    if (next?.argv[0]?.endsWith(`/${program}`) === true) return next;
+    return this.fail(`systemd starts ${next?.argv[0] ?? "nothing"} instead of ${program}`);
   }
 
   /** Lets a process start another one, and returns its pid. */
@@ -158,8 +158,8 @@ export class Stage {
 
   /** Checks that systemd has started no other program. */
   expectNoStart(when: string): void {
-    const [process] = this.#started;
-    if (process !== undefined) this.fail(`systemd starts ${process.argv[0]} ${when}`);
+    const [next] = this.#started;
+    if (next !== undefined) this.fail(`systemd starts ${next.argv[0]} ${when}`);
   }
 
   /** Checks that all processes have ended. */

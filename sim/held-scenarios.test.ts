@@ -37,6 +37,10 @@ test.each([
   ["a unit is destroyed and started again", "fleet/cases/operators", 1021],
   ["a host is paused for a whole download", "swarm/cluster", 1032],
   ["the update service drops a report after a day", "update/stories/silent-for-a-day", 34],
+  ["each attempt of a download fails within a second", "update/given-up", 36],
+  ["the check after a rollback is lost", "update/policies", 5025],
+  ["a stop is cancelled long after an automatic restart", "systemd/kills", 5019],
+  ["a worker boots a second before etcd's election", "service/sidekick-elsewhere", 5017],
 ])("no false alarm is raised if %s", (_, name, seed) => {
   const loaded = loadScenario(`scenarios/${name}.yaml`);
   if (!loaded.ok) throw new Error("the scenario is not valid");

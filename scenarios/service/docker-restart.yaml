@@ -14,13 +14,13 @@ source:
     facts: The daemon stops every container when it shuts down, each with ten seconds of grace.
 duration: 125s
 hosts:
-  - { name: etcd, address: 10.0.0.10, os: { version: 1000.0.0 }, boot: 1s, cloud_config_file: etcd.cloud-config }
+  - { name: etcd, address: 10.0.0.10, os: { version: 1000.0.0 }, boot: 100ms, cloud_config_file: etcd.cloud-config }
   - group: n
     count: 2
     address: 10.0.0.11
     member: false
     os: { version: 1000.0.0 }
-    boot: 1s..2s
+    boot: 2s..3s
     cloud_config_file: worker.cloud-config
   - { name: lb, address: 10.0.0.30, member: false, os: { version: 1000.0.0 }, boot: 1s, cloud_config_file: balancer.cloud-config }
 containers:

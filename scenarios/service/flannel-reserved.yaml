@@ -14,13 +14,13 @@ assumptions: The network has room for two subnets, so that the new host gets the
 duration: 26h
 etcd: { heartbeat: 1s, election: 10s }
 hosts:
-  - { name: etcd, address: 10.0.0.10, os: { version: 1000.0.0 }, boot: 1s, cloud_config_file: etcd.cloud-config }
+  - { name: etcd, address: 10.0.0.10, os: { version: 1000.0.0 }, boot: 100ms, cloud_config_file: etcd.cloud-config }
   - group: n
     count: 2
     address: 10.0.0.11
     member: false
     os: { version: 1000.0.0 }
-    boot: 1s..2s
+    boot: 2s..3s
     cloud_config_file: flannel-host.cloud-config
   - { name: late, address: 10.0.0.21, member: false, present: false, os: { version: 1000.0.0 }, boot: 1s, cloud_config_file: flannel-host.cloud-config }
 containers: {}

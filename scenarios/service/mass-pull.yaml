@@ -16,13 +16,13 @@ assumptions: Nothing else is sent; what is fetched is stored as fast.
 duration: 7m
 fleet: { agent_ttl: 1m, engine_reconcile_interval: 5s }
 hosts:
-  - { name: etcd, address: 10.0.0.10, os: { version: 1000.0.0 }, boot: 1s, cloud_config_file: etcd.cloud-config }
+  - { name: etcd, address: 10.0.0.10, os: { version: 1000.0.0 }, boot: 100ms, cloud_config_file: etcd.cloud-config }
   - group: n
     count: 6
     address: 10.0.0.11
     member: false
     os: { version: 1000.0.0 }
-    boot: 1s..2s
+    boot: 2s..3s
     cloud_config_file: worker.cloud-config
 containers:
   registry: { bandwidth: 30MB/s }

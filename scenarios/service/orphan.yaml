@@ -12,13 +12,13 @@ source:
     facts: SIGTERM to the main process, and SIGKILL after a grace of ten seconds.
 duration: 1m30s
 hosts:
-  - { name: etcd, address: 10.0.0.10, os: { version: 1000.0.0 }, boot: 1s, cloud_config_file: etcd.cloud-config }
+  - { name: etcd, address: 10.0.0.10, os: { version: 1000.0.0 }, boot: 100ms, cloud_config_file: etcd.cloud-config }
   - group: n
     count: 1
     address: 10.0.0.11
     member: false
     os: { version: 1000.0.0 }
-    boot: 1s..2s
+    boot: 2s..3s
     cloud_config_file: worker.cloud-config
 containers:
   images:

@@ -15,13 +15,13 @@ assumptions: systemd's default of at most five starts in ten seconds holds.
 duration: 3m
 fleet: { agent_ttl: 10s }
 hosts:
-  - { name: etcd, address: 10.0.0.10, os: { version: 1000.0.0 }, boot: 1s, cloud_config_file: etcd.cloud-config }
+  - { name: etcd, address: 10.0.0.10, os: { version: 1000.0.0 }, boot: 100ms, cloud_config_file: etcd.cloud-config }
   - group: n
     count: 1
     address: 10.0.0.11
     member: false
     os: { version: 1000.0.0 }
-    boot: 1s..2s
+    boot: 2s..3s
     cloud_config_file: worker.cloud-config
   - { name: spare, address: 10.0.0.21, member: false, present: false, os: { version: 1000.0.0 }, boot: 1s, cloud_config_file: worker.cloud-config }
 containers:

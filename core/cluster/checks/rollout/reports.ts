@@ -128,7 +128,9 @@ export class HostReports {
     if (reporter === undefined || granted === null) return null;
     if (status === "Complete") return reporter.version === granted.version ? "good" : "returned";
     if (status !== "Error") return null;
-    if (reporter.installedAt > granted.at) return "returned";
+    // If the check after its return is lost, the service only learns of the error that follows.
+    const isReport = reporter.status === "REPORTING_ERROR_EVENT";
+    if (reporter.installedAt > granted.at && !isReport) return "returned";
     return NOT_TRIED.has(reporter.code) ? null : "failed";
   }
 

@@ -261,7 +261,9 @@ export class SystemdWatch {
     if (systemd !== null) {
       checkJobResult(this.#view(systemd), unit, type, result, status, this.#report);
       const count = systemd.units.get(unit)?.service?.restarts ?? 0;
-      const isAutomatic = count > (this.#restarts.get(unit) ?? Number.POSITIVE_INFINITY);
+      const isAutomatic =
+        status.sub === "auto-restart" &&
+        count > (this.#restarts.get(unit) ?? Number.POSITIVE_INFINITY);
       if (type === "stop" && result === "canceled" && isAutomatic) {
         this.#report("systemd-restart-policy", `the restart of ${unit} cancels its stop`);
       }

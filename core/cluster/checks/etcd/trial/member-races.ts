@@ -2,7 +2,7 @@ import type { V3Request } from "../../../../etcd/index.js";
 import { type Generator, MILLISECOND, nextBelow, pick, SECOND } from "../../../../kernel/index.js";
 import { Difference } from "../../difference.js";
 import type { TrialMember } from "./cluster.js";
-import { ALL_KEYS, idOf, type Stage, TICK } from "./stage.js";
+import { ALL_KEYS, idOf, LOG_LENGTH_MAX, type Stage, TICK } from "./stage.js";
 
 /** Members crash before their database has committed an acknowledged write. Nothing that clients can read may change. */
 export function crashAfterWrite(stage: Stage, g: Generator): void {
@@ -44,6 +44,29 @@ function writeSome(stage: Stage, g: Generator, member: TrialMember, round: numbe
   ]);
   if (upkeep !== null) stage.ask(member, upkeep);
   return (upkeep ?? write).op;
+}
+
+/** A follower crashes while it saves the leader's snapshot. It must start from any part of that, and catch up. */
+export function crashInSnapshot(stage: Stage, g: Generator): void {
+  const { cluster } = stage;
+  for (let round = 0; round < 3; round++) {
+    const leader = stage.awaitLeader();
+    const follower = stage.follower(g);
+    follower.isCutOff = true;
+    for (let i = 0; i < 2 * LOG_LENGTH_MAX; i++) {
+      stage.ask(leader, { op: "kv-put", key: "key", value: String(i) });
+    }
+    follower.isCutOff = false;
+    const deadline = cluster.now + 10 * TICK;
+    const isSaving = (): boolean =>
+      follower.state.disk.pending.some(({ kind }) => kind === "snapshot");
+    cluster.runUntil(() => isSaving() || cluster.now > deadline);
+    cluster.stop(follower, "crash");
+    cluster.start(follower);
+    stage.awaitService();
+    if (stage.contentsOf(follower) === stage.contentsOf(leader)) continue;
+    throw new Difference(`${follower.name} has other keys after a crash during a snapshot`);
+  }
 }
 
 /** The leader removes itself, and is cut off before the others can tell it to stop. */

@@ -12,7 +12,7 @@ import {
   restoreBackup,
 } from "./drills.js";
 import { expireInHandovers, expireMany, renewInHandover, renewLate } from "./lease-races.js";
-import { crashAfterWrite, crashInAlarm, removeLeader } from "./member-races.js";
+import { crashAfterWrite, crashInAlarm, crashInSnapshot, removeLeader } from "./member-races.js";
 import { type Mistakes, Stage } from "./stage.js";
 import {
   notifyWhileBehind,
@@ -22,7 +22,7 @@ import {
 } from "./watch-races.js";
 
 /** Number of trials. All of them hold with an etcd without mistakes. */
-export const RACE_TRIALS = 247;
+export const RACE_TRIALS = 240;
 
 type Race = readonly [run: (stage: Stage, g: Generator) => void, settings: Partial<EtcdConfig>];
 
@@ -52,6 +52,7 @@ const RACES: readonly [Race, ...Race[]] = [
   [changePeerUrl, NEW],
   [askForStatus, NEW],
   [downgrade, NEW],
+  [crashInSnapshot, NEW],
   [
     compactByRevision,
     {

@@ -96,7 +96,9 @@ function endTwice(world: TrialWorld, g: Generator): void {
     wait(world, SETTLE);
     const [host] = runners(world, JOB);
     if (host?.systemd.end(JOB) !== true) throw new Difference(`${JOB} doesn't run after a start`);
-    wait(world, SECOND);
+    // The agent's first report of the end may be lost.
+    if (nextBelow(g, 2) === 0) world.disturb(host, "cut", SECOND / 2);
+    wait(world, SETTLE);
     return host;
   };
   runToEnd();

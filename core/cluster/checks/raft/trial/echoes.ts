@@ -1,4 +1,5 @@
 import { type Generator, nextBelow, pick } from "../../../../kernel/index.js";
+import { storageTerm } from "../../../../raft/index.js";
 import { deliver, type Group, memberOf, type Wire } from "./group.js";
 
 /** Delivers messages again, long after they were sent. Raft must cope with any delay and any number of copies. */
@@ -41,6 +42,17 @@ export class Echoes {
     const count = nextBelow(this.#generator, message.entries.length + 1);
     const entries = message.entries.slice(0, count);
     this.#deliver({ ...message, entries, commit: leader.log.committed });
+  }
+
+  /** Delivers a snapshot of the leader's present state to a follower that may not need it, as after a late rejection. */
+  sendSnapshot(): void {
+    const last = this.#sent.get("MsgApp")?.at(-1);
+    if (last === undefined) return;
+    const { node, applied, durable } = memberOf(this.#group, last.from);
+    const term = storageTerm(durable, applied.index);
+    if (node?.role !== "leader" || node.term !== last.term || typeof term !== "number") return;
+    const empty = { entries: [], index: 0, logTerm: 0, commit: 0 };
+    this.#deliver({ ...last, ...empty, type: "MsgSnap", snapshot: { ...applied, term } });
   }
 
   #deliver(message: Wire): void {

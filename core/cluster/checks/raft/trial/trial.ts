@@ -40,6 +40,7 @@ function runTrial(seed: number, plantedBugs: Bugs<RaftBug> | undefined): string 
       echoes.listen();
       if (i % 8 === 0) echoes.repeat();
       else if (i % 8 === 4) echoes.shorten();
+      else if (i % 32 === 2) echoes.sendSnapshot();
     }
   } catch (error) {
     if (!(error instanceof RaftPanic)) throw error;

@@ -65,7 +65,7 @@ export function activateBySocket(g: Generator): void {
   stage.expectNoStart("beyond the limit");
 }
 
-/** Conditions with their value, if /srv/in has an empty and a full file. */
+/** Conditions with their value, if /srv/in has an empty and a full file. Without the files, none holds. */
 const CONDITIONS = [
   ["PathExists", "/srv/in/empty", true],
   ["PathExists", "/srv/out", false],
@@ -86,16 +86,22 @@ export function startOnConditions(g: Generator): void {
     const [key, path, value] = pick(g, CONDITIONS);
     const [hasBar, isNegated] = [toss(g) || toss(g), toss(g)];
     const line = `${kind}${key}=${hasBar ? "|" : ""}${isNegated ? "!" : ""}${path}`;
-    return { line, hasBar, holds: value !== isNegated };
+    return { line, hasBar, value, isNegated };
   });
   const stage = new Stage({ [APP]: ["[Unit]", ...drawn.map(({ line }) => line), ...SERVICE] });
-  stage.write("/srv/in/empty", "");
-  stage.write("/srv/in/full", "text");
-  stage.ask("start");
-  const barred = drawn.filter(({ hasBar }) => hasBar);
-  const starts =
-    drawn.every(({ hasBar, holds }) => hasBar || holds) &&
-    (barred.length === 0 || barred.some(({ holds }) => holds));
-  stage.expect(APP, starts ? "running" : "dead", "after a start");
-  stage.expectJob(APP, starts || kind === "Condition" ? "done" : "assert", "after a start");
+  // The second start finds other files, and a unit that has failed if it ran.
+  for (const hasFiles of toss(g) ? [true, false] : [false, true]) {
+    stage.write("/srv/in/empty", hasFiles ? "" : null);
+    stage.write("/srv/in/full", hasFiles ? "text" : null);
+    stage.ask("start");
+    const holds = ({ value, isNegated }: (typeof drawn)[number]) =>
+      (hasFiles && value) !== isNegated;
+    const barred = drawn.filter(({ hasBar }) => hasBar);
+    const starts =
+      drawn.every((each) => each.hasBar || holds(each)) &&
+      (barred.length === 0 || barred.some(holds));
+    stage.expectJob(APP, starts || kind === "Condition" ? "done" : "assert", "after a start");
+    if (starts) stage.exit(stage.started("app").pid, 1);
+    else stage.expectNoStart("after a start");
+  }
 }

@@ -35,19 +35,25 @@ const KINDS: Readonly<Record<string, readonly string[]>> = {
 
 /** An invariant without a story of its own: its detail, and the last moments of the hosts that it names. */
 export function otherViolation(past: Past, violation: Violation): ViolationStory {
-  const detail = past.named(violation.detail);
+  const detail = past.named(shortened(violation.detail));
   const where = violation.hosts.filter((host) => !detail.includes(host));
   const sentence = where.length === 0 ? detail : `${where.join(" and ")}: ${detail}`;
   return story(sentence, momentsOfHosts(past, violation));
 }
 
+/** A detail may quote replies with values of many kilobytes. */
+function shortened(detail: string): string {
+  return detail.replace(/\w{200,}/g, (word) => `${word.slice(0, 20)}… (${word.length} characters)`);
+}
+
 function momentsOfHosts(past: Past, violation: Violation): readonly ViolationMoment[] {
   const { hosts, invariant, detail } = violation;
   const [program = ""] = invariant.split("-", 1);
+  const units = detail.match(UNIT);
   const moments: ViolationMoment[] = [];
   for (const fact of past.back([...COMMON, ...(KINDS[program] ?? ["etcd.role"])])) {
     if (hosts.length > 0 && !hostsIn(past, fact).some((name) => hosts.includes(name))) continue;
-    if (!isAbout(fact, detail)) continue;
+    if (!isAbout(fact, units)) continue;
     const text = phraseOf(past, fact);
     if (text !== null) moments.push(moment(fact, text));
     if (moments.length === MOMENTS_MAX) break;
@@ -55,11 +61,11 @@ function momentsOfHosts(past: Past, violation: Violation): readonly ViolationMom
   return moments;
 }
 
-const UNIT = /[\w@\\:.-]+\.(?:service|socket|timer|target|mount|path)\b/g;
+/** A match begins only at the start of a word. Otherwise a long word takes quadratic time. */
+const UNIT = /(?<![\w@\\:.-])[\w@\\:.-]+\.(?:service|socket|timer|target|mount|path)\b/g;
 
 /** Facts of units matter only if the violation names these units, or none at all. */
-function isAbout({ data }: PastFact, detail: string): boolean {
+function isAbout({ data }: PastFact, units: readonly string[] | null): boolean {
   const unit = textOf(data, "unit");
-  const units = detail.match(UNIT);
   return unit === "" || units === null || units.includes(unit);
 }

@@ -147,3 +147,8 @@ test("an invariant without a story of its own names hosts instead of raft's IDs"
 test("other records have no story", () => {
   expect(storyOf(stands("voter-1", 2))).toBeNull();
 });
+
+test("a large value in the detail of a violation is shortened", () => {
+  const story = storyOf(violated("etcd-v3-replies", `got "${"x".repeat(80_000)}"`));
+  expect(story?.sentence).toBe(`got "${"x".repeat(20)}… (80000 characters)"`);
+});

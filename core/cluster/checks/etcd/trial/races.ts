@@ -18,11 +18,12 @@ import {
   notifyWhileBehind,
   readSlowly,
   waitAcrossSnapshot,
+  waitAtEndOfHistory,
   watchAcrossSnapshot,
 } from "./watch-races.js";
 
 /** Number of trials. All of them hold with an etcd without mistakes. */
-export const RACE_TRIALS = 240;
+export const RACE_TRIALS = 231;
 
 type Race = readonly [run: (stage: Stage, g: Generator) => void, settings: Partial<EtcdConfig>];
 
@@ -52,6 +53,7 @@ const RACES: readonly [Race, ...Race[]] = [
   [changePeerUrl, NEW],
   [askForStatus, NEW],
   [downgrade, NEW],
+  [waitAtEndOfHistory, { ...BUSY, ...OLD }],
   [crashInSnapshot, NEW],
   [
     compactByRevision,

@@ -100,7 +100,7 @@ export class Stage {
 
   /** Sends a request without waiting. Returns its number. */
   send(member: TrialMember, request: V3Request, receive: (reply: V3Response) => void): number {
-    return this.#call(member, request, (reply) => {
+    return this.call(member, request, (reply) => {
       if (!("status" in reply) && !("unreachable" in reply)) receive(reply);
     });
   }
@@ -113,7 +113,7 @@ export class Stage {
   /** Sends a request of either API, and waits for its first reply. */
   attempt(member: TrialMember, request: ClientRequest): ClientReply {
     let received: ClientReply | undefined;
-    this.#call(member, request, (reply) => {
+    this.call(member, request, (reply) => {
       received ??= reply;
     });
     return this.#await(`${member.name} does not reply to ${request.op}`, () => received);
@@ -162,11 +162,8 @@ export class Stage {
     this.send(this.awaitLeader(), { op: "move-leader", to }, () => {});
   }
 
-  #call(
-    member: TrialMember,
-    request: ClientRequest,
-    receive: (reply: ClientReply) => void,
-  ): number {
+  /** Sends a request of either API without waiting. Returns its number. */
+  call(member: TrialMember, request: ClientRequest, receive: (reply: ClientReply) => void): number {
     const id = ++this.#calls;
     this.#receivers.set(id, receive);
     this.cluster.tell(member, { kind: "client-request", id, from: "app", request });

@@ -141,3 +141,21 @@ export function readSlowly(stage: Stage, g: Generator): void {
   const done = [...next.values()].filter((revision) => revision === last + 1).length;
   if (done !== watches) throw new Difference(`only ${done} of ${watches} slow watches catch up`);
 }
+
+/** A member keeps the last 1,000 changes for v2 watches. A watch of the one before must fail, not skip it. */
+export function waitAtEndOfHistory(stage: Stage): void {
+  const member = stage.awaitLeader();
+  const put = { op: "put", key: "/key", value: "1" } as const;
+  for (let i = 0; i < 1_000; i++) stage.call(member, put, () => {});
+  const last = stage.attempt(member, put);
+  const oldest = "node" in last ? last.node.modifiedIndex - 999 : 0;
+  for (const waitIndex of [oldest, oldest - 1]) {
+    const reply = stage.attempt(member, { op: "watch", key: "/key", waitIndex });
+    const isCleared = "errorCode" in reply && reply.errorCode === 401;
+    const isServed = "node" in reply && reply.node.modifiedIndex === waitIndex;
+    if (waitIndex < oldest ? isCleared : isServed) continue;
+    throw new Difference(
+      `with a history from ${oldest}, a watch from ${waitIndex} gets ${JSON.stringify(reply)}`,
+    );
+  }
+}

@@ -114,3 +114,17 @@ export function isolate(g: Generator): void {
   if (isAllowed) stage.expect(APP, "running", "after an isolation");
   stage.expect(OTHER, isAllowed && !isIgnored ? "dead" : "running", "after an isolation");
 }
+
+/** A unit with StopWhenUnneeded= runs until the last unit that needs it has stopped (systemd.unit(5)). */
+export function stopWhenUnneeded(g: Generator): void {
+  const user = (): string[] => ["[Unit]", `${pick(g, ["Wants", "Requires", "BindsTo"])}=${APP}`];
+  const users = { "a.target": user(), "b.target": user() };
+  const stage = new Stage({ [APP]: ["[Unit]", "StopWhenUnneeded=yes", ...SERVICE], ...users });
+  for (const unit of Object.keys(users)) stage.ask("start", unit);
+  for (const unit of Object.keys(users)) {
+    stage.expect(APP, "running", "while a unit needs it");
+    stage.ask("stop", unit);
+    stage.obeySignals();
+  }
+  stage.expect(APP, "dead", "after the last unit that needs it has stopped");
+}

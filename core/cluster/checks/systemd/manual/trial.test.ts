@@ -41,6 +41,7 @@ test.each<[string, string, RegExp]>([
   ["OnUnitInactiveSec=", "OnUnitActiveSec=", /just before its deadline.*OnUnitInactiveSec/],
   ["Persistent=", "#", /nothing instead of app.*Persistent=true/],
   ["RemainAfterElapse=", "#", /after it has fired/],
+  ["StopWhenUnneeded=", "#", /after the last unit that needs it/],
   ["Also=", "#", /other.service is in dead after .*boot/],
   ["StartLimitBurst=", "#", /above the start limit/],
   ["RefuseManualStop=", "#", /systemctl (stop|restart) succeeds/],

@@ -1,7 +1,14 @@
 import { createGenerator, type Generator } from "../../../../kernel/index.js";
 import { differenceIn } from "../../difference.js";
 import { activateByPath, activateBySocket, startOnConditions } from "./activation.js";
-import { enableAndReboot, isolate, killByHand, refuseJobs, resetFailed } from "./calls.js";
+import {
+  enableAndReboot,
+  isolate,
+  killByHand,
+  refuseJobs,
+  resetFailed,
+  stopWhenUnneeded,
+} from "./calls.js";
 import { runServiceCommands, runSocketCommands } from "./commands.js";
 import { stopWithChild } from "./kill.js";
 import { findMainProcess, handOver, outliveMainProcess } from "./main-process.js";
@@ -35,6 +42,7 @@ const TOPICS: readonly [Topic, ...Topic[]] = [
   killByHand,
   refuseJobs,
   isolate,
+  stopWhenUnneeded,
 ];
 
 /** So many consecutive seeds cover every topic. */

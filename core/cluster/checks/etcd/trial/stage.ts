@@ -37,7 +37,7 @@ export type Mistakes = Pick<Partial<EtcdConfig>, "bugs"> & { readonly plantedBug
 /** A reply without an error. */
 export type Success = Extract<V3Response, { readonly ok: true }>;
 
-/** The ID of a running member. */
+/** The ID of a member, as 16 hex digits; "" unless it runs. */
 export const idOf = ({ state }: TrialMember): string => state.run?.memberId ?? "";
 
 /** Three running members for a test that goes step by step: its methods return when simulated time has passed. */
@@ -98,7 +98,7 @@ export class Stage {
     this.cluster.runUntil(() => isOver);
   }
 
-  /** Sends a request without waiting. Returns its number. */
+  /** Sends a v3 request without waiting. Returns its number. */
   send(member: TrialMember, request: V3Request, receive: (reply: V3Response) => void): number {
     return this.call(member, request, (reply) => {
       if (!("status" in reply) && !("unreachable" in reply)) receive(reply);

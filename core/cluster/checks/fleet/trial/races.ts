@@ -139,7 +139,8 @@ function replaceFile(world: TrialWorld, g: Generator): void {
     world.replaceFile(JOB, `[Service]\nExecStart=/opt/program-${version}\n`, state);
     wait(world, 2 * SETTLE + nextBelow(g, SECOND));
     const registry = registryIn(world.store);
-    if (registry !== null) checkSettled(world, registry, new Set());
+    if (registry === null) throw new Difference("fleet has never written to the registry");
+    checkSettled(world, registry, new Set());
   }
 }
 

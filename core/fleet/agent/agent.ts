@@ -387,6 +387,10 @@ function taskReplied(step: Step, reply: RegistryReply | SystemdReply): void {
     if (task.type === "LoadUnit" && agent.calls.length === 0) {
       agent.files.set(task.unit, hashOf(step, task.unit));
     }
+  } else if (task.type === "StartUnit" && step.state.server.fenced) {
+    // The fence came while the unit's heartbeat was under way, and nothing would stop the unit.
+    failPass(step);
+    return;
   }
   nextCall(step);
 }

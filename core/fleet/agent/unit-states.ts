@@ -176,8 +176,11 @@ function enqueue(step: Step, unit: string, next: UnitReport | null, changed: boo
 }
 
 function takeWork(step: Step, worker: PublishWorker): void {
-  const { queue } = step.state.publisher;
+  const { queue, workers } = step.state.publisher;
+  const { oneCopy } = fixesOf(step);
   for (const [unit, { report: next, changed }] of queue) {
+    // Engines rely on the states, so an older one must not overtake a newer one.
+    if (oneCopy && workers.some((other) => other.call !== 0 && other.unit === unit)) continue;
     queue.delete(unit);
     worker.unit = unit;
     worker.report = next;

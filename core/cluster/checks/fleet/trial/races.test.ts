@@ -9,7 +9,7 @@ afterEach(() => {
 });
 
 const differences = (): string[] =>
-  Array.from({ length: 16 }, (_, seed) => tryFleetRace(seed) ?? []).flat();
+  Array.from({ length: 33 }, (_, seed) => tryFleetRace(seed) ?? []).flat();
 
 const isFence = (stimulus: FleetStimulus): boolean =>
   stimulus.kind === "timer" && stimulus.timer === "fence";
@@ -33,6 +33,19 @@ test.each<[string, (state: State, stimulus: FleetStimulus) => void, RegExp]>([
     /doesn't return with the only machine/,
   ],
   ["forgets the start of a unit", (state) => state.agent.startedFor.clear(), /runs again/],
+  [
+    "starts a unit after its fence",
+    (state) => Object.assign(state.server, { fenced: false }),
+    /whose presence has expired/,
+  ],
+  [
+    "writes two states of a unit at the same time",
+    (state) => {
+      for (const worker of state.publisher.workers)
+        if (worker.requests.length > 0) worker.unit = "";
+    },
+    /returns after its machine has removed it/,
+  ],
   [
     "uses a stolen lease at once",
     (state) => Object.assign(state.engine, { stolenSeconds: 0 }),

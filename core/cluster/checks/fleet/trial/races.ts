@@ -2,15 +2,13 @@ import {
   FLEET_DEFAULTS,
   type FleetBug,
   type FleetConfig,
-  type FleetctlCommand,
-  fleetctl,
+  writeLease,
   writeMachineMetadata,
 } from "../../../../fleet/index.js";
 import {
   type Bugs,
   createGenerator,
   type Generator,
-  type Micros,
   nextBelow,
   nextBetween,
   pick,
@@ -18,22 +16,28 @@ import {
 } from "../../../../kernel/index.js";
 import { Difference, differenceIn } from "../../difference.js";
 import { registryIn } from "../registry.js";
+import {
+  AGENT_TTL,
+  command,
+  JOB,
+  PREFIX,
+  runners,
+  SERVICE,
+  SETTLE,
+  startMany,
+  wait,
+  waitUntil,
+} from "./race-steps.js";
+import { reportWhileSlow, respectReports, unloadAtRepublish } from "./report-races.js";
 import { TrialRules } from "./rules.js";
 import { checkSettled } from "./settled.js";
 import { IDS } from "./units.js";
 import { type TrialHost, TrialWorld } from "./world.js";
 
 /** Number of trials. All of them hold with a fleet without mistakes. */
-export const FLEET_RACES = 150;
+export const FLEET_RACES = 220;
 
-const AGENT_TTL: Micros = 6 * SECOND;
-
-/** More than fleet needs to carry out a command. */
-const SETTLE: Micros = 8 * SECOND;
-
-const PREFIX = FLEET_DEFAULTS.keyPrefix;
-const JOB = "job.service";
-const SERVICE = "[Service]\nExecStart=/opt/program\n";
+const LEASE = `${PREFIX}/lease/engine-leader`;
 
 type Race = (world: TrialWorld, g: Generator) => void;
 
@@ -44,6 +48,11 @@ const RACES: readonly [Race, ...Race[]] = [
   shutDown,
   replaceFile,
   followOldEngine,
+  loseEtcdWhileStarting,
+  missTwice,
+  unloadAtRepublish,
+  reportWhileSlow,
+  respectReports,
 ];
 
 /**
@@ -70,9 +79,8 @@ export function tryFleetRace(seed: number, plantedBugs?: Bugs<FleetBug>): string
 
 /** A machine loses etcd, and may get SIGTERM too. Its units must stop before its presence expires, and then move. */
 function loseEtcd(world: TrialWorld, g: Generator): void {
-  const units = Array.from({ length: 12 }, (_, index) => `web@${index}.service`);
   wait(world, 2 * SECOND);
-  for (const unit of units) command(world, "start", unit);
+  const units = startMany(world, 12);
   wait(world, SETTLE + nextBelow(g, AGENT_TTL));
   const host = pick(g, world.hosts);
   const link = pick(g, ["cut", "refused"] as const);
@@ -147,7 +155,7 @@ function replaceFile(world: TrialWorld, g: Generator): void {
 /** An engine steals the lease from one of an older version, but schedules nothing while that one may still lead. */
 function followOldEngine(world: TrialWorld, g: Generator): void {
   const ttl = nextBetween(g, 4, 8);
-  world.etcd({ op: "put", key: `${PREFIX}/lease/engine-leader`, value: "old", ttl });
+  world.etcd({ op: "put", key: LEASE, value: "old", ttl });
   command(world, "start", JOB);
   wait(world, (ttl - 1) * SECOND);
   const registry = registryIn(world.store);
@@ -159,14 +167,43 @@ function followOldEngine(world: TrialWorld, g: Generator): void {
   if (runners(world, JOB).length === 0) throw new Difference("no engine follows an old one");
 }
 
-function wait(world: TrialWorld, time: Micros): void {
-  world.run(world.now + time);
+/** A machine loses etcd while its agent has many units to start. It must not go on when its presence runs out. */
+function loseEtcdWhileStarting(world: TrialWorld, g: Generator): void {
+  wait(world, SETTLE + nextBelow(g, AGENT_TTL));
+  const host = pick(g, world.hosts);
+  for (let i = 0; i < 12; i++) {
+    const text = `${SERVICE}[X-Fleet]\nMachineID=${host.config.machineId}\n`;
+    world.replaceFile(`web@${i}.service`, text, "loaded");
+  }
+  wait(world, SETTLE);
+  startMany(world, 12);
+  waitUntil(world, "a unit starts", () => host.systemd.running().size > 0);
+  world.disturb(host, "cut", 10 * AGENT_TTL);
+  wait(world, 3 * AGENT_TTL);
 }
 
-function runners(world: TrialWorld, unit: string): TrialHost[] {
-  return world.hosts.filter(({ systemd }) => systemd.running().has(unit));
-}
-
-function command(world: TrialWorld, verb: FleetctlCommand, unit: string): void {
-  world.converse(fleetctl(PREFIX, verb, unit, SERVICE, "fixed"));
+/** An engine misses a machine, loses the lead, and misses it again when it leads again. It must wait for it anew. */
+function missTwice(world: TrialWorld, g: Generator): void {
+  wait(world, 2 * SECOND);
+  startMany(world, 2);
+  wait(world, SETTLE + nextBelow(g, AGENT_TTL));
+  const leader = registryIn(world.store)?.leader;
+  const other = pick(
+    g,
+    world.hosts.filter(({ config }) => config.machineId !== leader),
+  );
+  const vanish = (): void => {
+    world.losePower(other);
+    const isGone = () => registryIn(world.store)?.machines.has(other.config.machineId) === false;
+    waitUntil(world, "a presence expires", isGone);
+  };
+  vanish();
+  wait(world, FLEET_DEFAULTS.engineReconcileInterval + SECOND / 5);
+  world.etcd({ op: "delete", key: LEASE });
+  world.etcd(writeLease(PREFIX, "another", 100, null));
+  world.start(other);
+  wait(world, SETTLE);
+  vanish();
+  world.etcd({ op: "delete", key: LEASE });
+  wait(world, SETTLE);
 }

@@ -1,9 +1,11 @@
 import type { EtcdReply, V2Request } from "../../../../etcd/index.js";
 import type { FleetFact } from "../../../../fleet/index.js";
 import { type Micros, SECOND } from "../../../../kernel/index.js";
+import type { UnitStatus } from "../../../../systemd/index.js";
 import { Difference } from "../../difference.js";
 import { isCrowded, isFor } from "../placement.js";
 import { conflict, registryIn } from "../registry.js";
+import { ReportRules } from "./report-rules.js";
 import type { TrialHost, TrialWorld } from "./world.js";
 
 /** More than an engine or agent needs from its first read to the end of a task. */
@@ -16,6 +18,7 @@ const REPORT_MAX: Micros = 2 * SECOND;
 export class TrialRules {
   readonly #world: TrialWorld;
   readonly #isFixed: boolean;
+  readonly #reports: ReportRules;
   /** When the registry got a machine, or lost it. */
   readonly #appeared = new Map<string, Micros>();
   readonly #gone = new Map<string, Micros>();
@@ -32,6 +35,7 @@ export class TrialRules {
 
   constructor(world: TrialWorld) {
     this.#world = world;
+    this.#reports = new ReportRules(world);
     this.#isFixed = world.hosts[0]?.config.profile === "fixed";
   }
 
@@ -40,6 +44,8 @@ export class TrialRules {
     if (request.op !== "put" && request.op !== "delete") return;
     const { keyPrefix, machineId } = host.config;
     const [kind, name, field] = request.key.slice(keyPrefix.length + 1).split("/");
+    if (kind === "state" && request.op === "put")
+      this.#reports.begun(host, name ?? "", request.value ?? "");
     const { prevValue, prevIndex } = request;
     const isCreation = request.op === "put" && request.prevExist === false;
     const isGuarded = isCreation || prevValue !== undefined || prevIndex !== undefined;
@@ -97,8 +103,10 @@ export class TrialRules {
     if (registry.leader === machineId && isSure) {
       throw new Difference("a stopped engine keeps the lease");
     }
+    // The removal of a heartbeat is not repeated if it is lost.
+    const hasCleared = disturbedUntil < this.#world.now - config.agentTtl;
     for (const { name, reports, heartbeat } of registry.units.values()) {
-      if (!reports.has(machineId) && heartbeat !== machineId) continue;
+      if (!reports.has(machineId) && !(hasCleared && heartbeat === machineId)) continue;
       throw new Difference(`${name} is shown on a machine whose fleetd was stopped`);
     }
   }
@@ -109,6 +117,7 @@ export class TrialRules {
     if (this.#isFixed) for (const host of this.#world.hosts) this.#checkAbsent(host);
     const { now } = this.#world;
     const [kind, name = "", field] = key.split("/").slice(3);
+    if (kind === "states" && this.#isFixed) this.#reports.written(name, field, op);
     if (kind === "lease") this.#leasedAt = now;
     if (kind === "job" && field !== "job-state" && field !== "ended") this.#changed.set(name, now);
     if (kind !== "machines") return;
@@ -131,8 +140,13 @@ export class TrialRules {
     }
   }
 
-  /** A unit has started. */
-  started(host: TrialHost, unit: string): void {
+  /** systemd announces that a unit has changed. */
+  changed(host: TrialHost, { name, activeState }: UnitStatus): void {
+    this.#reports.changed(host, name);
+    if (activeState.startsWith("activ")) this.#checkStart(host, name);
+  }
+
+  #checkStart(host: TrialHost, unit: string): void {
     const { hosts, now, store } = this.#world;
     const key = `${unit} ${host.config.machineId}`;
     // A unit that takes time to start is active at most two seconds later.
@@ -172,12 +186,15 @@ export class TrialRules {
     throw new Difference(`a machine stops its units only ${left} µs before its presence expires`);
   }
 
-  #checkGone(unit: string, machine: string, { config }: TrialHost): void {
+  #checkGone(unit: string, machine: string, { config, disturbedUntil }: TrialHost): void {
     const { now } = this.#world;
     const since = this.#gone.get(machine) ?? 0;
     // Engines may not notice a machine that is there only for a moment.
-    if (Math.min(now, since) - (this.#appeared.get(machine) ?? 0) <= TASK_MAX) return;
+    const appeared = this.#appeared.get(machine) ?? 0;
+    if (Math.min(now, since) - appeared <= TASK_MAX) return;
     if (since > now) throw new Difference(`${unit} has to leave a live machine as if it were gone`);
+    // An engine whose reads fail may not have seen that the machine was back in between.
+    if (disturbedUntil > appeared && since - appeared < 2 * config.agentTtl) return;
     const wait = this.#isFixed ? Math.floor(config.agentTtl / 2) : 0;
     if (now - since < wait) {
       throw new Difference(`${unit} has to leave a machine that may return`);

@@ -52,7 +52,9 @@ test("a trial notices an engine that takes a failed read for an empty directory"
       out.effects.push(effect);
     }
   });
-  expect(tryFleet(6)).toMatch(/although it could not read/);
+  expect(upTo(60).some((seed) => /although it could not read/.test(tryFleet(seed) ?? ""))).toBe(
+    true,
+  );
   vi.restoreAllMocks();
 });
 

@@ -28,6 +28,7 @@ import {
   pick,
   SECOND,
 } from "../../../../kernel/index.js";
+import type { UnitStatus } from "../../../../systemd/index.js";
 import { TrialSystemd } from "./systemd.js";
 
 /** Which requests of a host get through: all, none, all but without a reply, or some. `refused` ones fail at once. */
@@ -67,7 +68,8 @@ export interface TrialObserver {
   sentAfterFailedRead(read: V2Request, request: V2Request): void;
   /** etcd has answered a request of anybody. */
   written(request: V2Request, reply: EtcdReply): void;
-  started(host: TrialHost, unit: string): void;
+  /** systemd announces that a unit has changed. */
+  changed(host: TrialHost, status: UnitStatus): void;
 }
 
 /** Several fleetds around one etcd store. They lose their connection when the trial says so. */
@@ -154,8 +156,8 @@ export class TrialWorld {
     this.#closeWatches(host);
     const node = {
       later: (delay: Micros, run: () => void) => this.later(delay, whileUp(run)),
-      changed: (status: ReturnType<TrialSystemd["status"]>) => {
-        if (status.activeState.startsWith("activ")) this.observer?.started(host, status.name);
+      changed: (status: UnitStatus) => {
+        this.observer?.changed(host, status);
         this.later(
           0,
           whileUp(() => this.#step(host, { kind: "unit-changed", status })),

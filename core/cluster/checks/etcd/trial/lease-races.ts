@@ -8,7 +8,7 @@ import {
   SECOND,
 } from "../../../../kernel/index.js";
 import { Difference } from "../../difference.js";
-import { type Stage, TICK } from "./stage.js";
+import { idOf, type Stage, TICK } from "./stage.js";
 
 const LEASE: LeaseId = "0000000000000001";
 
@@ -84,4 +84,19 @@ export function expireMany(stage: Stage, g: Generator): void {
   if (count() < leases) throw new Difference("one of many leases expires early at a new leader");
   stage.wait(6 * SECOND);
   if (count() > 0) throw new Difference("one of many leases doesn't expire at a new leader");
+}
+
+/** A lease expires while the leader drops proposals, because it hands over to a member that never answers. It must retry. */
+export function expireInFailedHandover(stage: Stage, g: Generator): void {
+  const ttl = 3;
+  const leader = stage.awaitLeader();
+  const follower = stage.follower(g);
+  stage.ask(leader, { op: "lease-grant", id: LEASE, ttl });
+  stage.wait(ttl * SECOND - nextBetween(g, 1, 3) * TICK);
+  follower.isCutOff = true;
+  stage.send(leader, { op: "move-leader", to: idOf(follower) }, () => {});
+  stage.wait(12 * SECOND);
+  const { result } = stage.ask(leader, { op: "lease-list" });
+  if (result.op === "lease-list" && result.leases.length === 0) return;
+  throw new Difference("a lease stays because the leader dropped its first revocation");
 }

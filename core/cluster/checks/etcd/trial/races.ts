@@ -11,7 +11,13 @@ import {
   recoverAlone,
   restoreBackup,
 } from "./drills.js";
-import { expireInHandovers, expireMany, renewInHandover, renewLate } from "./lease-races.js";
+import {
+  expireInFailedHandover,
+  expireInHandovers,
+  expireMany,
+  renewInHandover,
+  renewLate,
+} from "./lease-races.js";
 import { crashAfterWrite, crashInAlarm, crashInSnapshot, removeLeader } from "./member-races.js";
 import { type Mistakes, Stage } from "./stage.js";
 import {
@@ -23,7 +29,7 @@ import {
 } from "./watch-races.js";
 
 /** Number of trials. All of them hold with an etcd without mistakes. */
-export const RACE_TRIALS = 231;
+export const RACE_TRIALS = 242;
 
 type Race = readonly [run: (stage: Stage, g: Generator) => void, settings: Partial<EtcdConfig>];
 
@@ -55,6 +61,7 @@ const RACES: readonly [Race, ...Race[]] = [
   [downgrade, NEW],
   [waitAtEndOfHistory, { ...BUSY, ...OLD }],
   [crashInSnapshot, NEW],
+  [expireInFailedHandover, NEW],
   [
     compactByRevision,
     {

@@ -1,5 +1,5 @@
 import { SITUATIONS } from "../../core/cluster/index.js";
-import { affordableInvariants } from "../../sim/campaign/index.js";
+import { suiteInvariants } from "../../sim/campaign/index.js";
 import {
   type Failure,
   runSuite,
@@ -75,7 +75,14 @@ async function reportsOf(
     const entry = entries[index];
     if (failure === null || entry === undefined) continue;
     const own = index === failed ? flags : others;
-    reports.set(index, await reportFailure({ ...entry, failure }, own, signal, REPORT_MS));
+    const { invariants = suiteInvariants(entry.scenario) } = flags;
+    const report = await reportFailure(
+      { ...entry, failure },
+      { ...own, invariants },
+      signal,
+      REPORT_MS,
+    );
+    reports.set(index, report);
   }
   return reports;
 }
@@ -128,7 +135,7 @@ function printText(
 
 function reproductionOf(
   { scenario, words }: SuiteEntry,
-  { invariants = affordableInvariants(scenario) }: CheckFlags,
+  { invariants = suiteInvariants(scenario) }: CheckFlags,
   failure: Failure,
 ): string {
   return reproduction(words, invariants, failure);

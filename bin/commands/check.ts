@@ -48,7 +48,11 @@ export function checkCommand(): Command {
     .option("--overwrite", "replace the files of an earlier check in the folder")
     .option("--json", "print the result as JSON")
     .addOption(queueOption())
-    .addOption(invariantsOption("every-step in scenarios of up to a minute"))
+    .addOption(
+      invariantsOption(
+        "every-step in scenarios of up to a minute; else trials with --for or several scenarios, and events with one",
+      ),
+    )
     .addOption(propertiesOption());
   return scenarioOptions(command)
     .addHelpText(

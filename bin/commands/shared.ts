@@ -239,8 +239,8 @@ export function choosePlan(scenario: Scenario, seed: number, flags: PlanFlags): 
   return accept(keepFaults(drawn, accept(readFaultIds(flags.faults))));
 }
 
-/** Values of `--invariants`: when a run evaluates raft's full specification. */
-export const INVARIANT_MODES: readonly InvariantMode[] = ["events", "every-step"];
+/** Values of `--invariants`: how much a run checks. */
+export const INVARIANT_MODES: readonly InvariantMode[] = ["events", "trials", "every-step"];
 
 /**
  * The option `--invariants` of commands that run scenarios.
@@ -250,7 +250,7 @@ export const INVARIANT_MODES: readonly InvariantMode[] = ["events", "every-step"
 export function invariantsOption(otherwise?: string): Option {
   const option = new Option(
     "--invariants <when>",
-    "check raft's full specification at relevant events, or after every step (slower)",
+    "check at relevant events; also test Orrery's own machines in trials; or also check raft's full specification after every step (slowest)",
   ).choices(INVARIANT_MODES);
   return otherwise === undefined ? option.default("events") : option.default(undefined, otherwise);
 }

@@ -49,12 +49,13 @@ export type InvariantName = keyof typeof INVARIANTS | `raft-${keyof typeof RAFT_
 
 /**
  * How much a monitor checks. `events` checks at events that can break an invariant, which is cheap enough for
- * every run. `every-step` also compares each call of a Raft member with a model of the rules, and runs
- * `checkInvariants` over the states and disks of a cluster after each step that changes a raft log, a term or a
- * disk. Violations are recorded in the log, so the mode is one of the
+ * every run. `trials` also tests the machines on their own when the run ends. That can find only mistakes in the
+ * machines, so `events` does it only if a bug is switched on. `every-step` has the trials too, compares each call of
+ * a Raft member with a model of the rules, and runs `checkInvariants` over the states and disks of a cluster after
+ * each step that changes a raft log, a term or a disk. Violations are recorded in the log, so the mode is one of the
  * inputs that a run depends on.
  */
-export type InvariantMode = "events" | "every-step";
+export type InvariantMode = "events" | "trials" | "every-step";
 
 /** A violation, and the record of the log that shows it. */
 export interface Violation {
@@ -134,7 +135,7 @@ export class InvariantMonitor {
     this.#appliedBy = new Float64Array(hosts.length);
     this.#historyOf = hosts.map(() => null);
     // The runner's findings have the names that its definitions declare.
-    this.#checks = new CheckRunner(mode === "events" ? CHECKS : THOROUGH_CHECKS, hosts, {
+    this.#checks = new CheckRunner(mode === "every-step" ? THOROUGH_CHECKS : CHECKS, hosts, {
       violate: (invariant, detail, nodes) =>
         this.#add(invariant as InvariantName, detail, nodes, this.#at, this.#seq),
       reach: (situation) => this.#reached.add(situation as SituationName),
@@ -227,7 +228,8 @@ export class InvariantMonitor {
   /** Completes the checks when a run ends. */
   finish(at: Micros): void {
     this.#at = at;
-    this.#checks.finish(at);
+    const hasBug = this.#hosts.some(({ config }) => config.plantedBugs !== undefined);
+    this.#checks.finish(at, this.#mode !== "events" || hasBug);
   }
 
   #check(fact: CheckedFact, node: NodeIndex, at: Micros, seq: number): void {

@@ -32,6 +32,7 @@ export {
   type RunVerdict,
   runHeader,
   runToEnd,
+  suiteInvariants,
 } from "./run.js";
 export { writeScenario } from "./scenario-text.js";
 export { type Failure, unshrunkFailure } from "./shrink.js";

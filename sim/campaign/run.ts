@@ -79,6 +79,12 @@ export function affordableInvariants({ duration }: Scenario): InvariantMode {
   return duration <= EVERY_STEP_MAX ? "every-step" : "events";
 }
 
+/** The same for a suite, which looks for mistakes in the machines too. */
+export function suiteInvariants(scenario: Scenario): InvariantMode {
+  const mode = affordableInvariants(scenario);
+  return mode === "events" ? "trials" : mode;
+}
+
 /**
  * When a run ends: with its scenario (`complete`), at the first violation or failed expectation that the scenario does
  * not expect (`failure`), at the first one that is more than an early warning (`damage`), or at the first of these.

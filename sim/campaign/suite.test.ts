@@ -21,6 +21,20 @@ hosts:
   - { name: h, member: false, os: { version: 1.0.0 }, boot: 10ms }
 ${expectation}`);
 
+test("a suite runs trials in long scenarios too, and checks every step of short ones", async () => {
+  const modes: unknown[] = [];
+  const noting: Runner = {
+    size: 1,
+    run(task) {
+      modes.push(task.invariants);
+      return runner.run(task);
+    },
+  };
+  const scenarios = [quiet("short"), { ...quiet("long"), duration: 61_000_000 }];
+  await new Suite(noting, { scenarios, seeds: 1 }).run();
+  expect(modes.sort()).toEqual(["every-step", "trials"]);
+});
+
 test("every scenario runs its seeds, and a failure ends the suite with its scenario", async () => {
   const good = quiet("good");
   const bad = quiet(

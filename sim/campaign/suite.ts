@@ -3,7 +3,7 @@ import type { InvariantMode, SituationName } from "../../core/cluster/index.js";
 import type { Micros } from "../../core/kernel/index.js";
 import type { FaultPlan, Scenario } from "../scenario/index.js";
 import { Pool, type Runner } from "./pool.js";
-import { affordableInvariants, type RunVerdict } from "./run.js";
+import { type RunVerdict, suiteInvariants } from "./run.js";
 import { type Failure, shrinkFailure } from "./shrink.js";
 import { areaOf, estimatedMs, nextTurn, shareOf, type Turns } from "./turns.js";
 
@@ -17,7 +17,7 @@ export interface SuiteOptions {
   readonly seeds?: number;
   /** First seed of each scenario. Default: 1. */
   readonly from?: number;
-  /** When invariants are checked. Default: after every step in scenarios of up to a minute. */
+  /** When invariants are checked. Default: after every step in scenarios of up to a minute, `trials` in the others. */
   readonly invariants?: InvariantMode;
   /** Number of worker threads. Default: one per core. */
   readonly workers?: number;
@@ -159,7 +159,7 @@ export class Suite {
     const estimate = track.costMs;
     track.spentMs += estimate;
     const started = Date.now();
-    const { invariants = affordableInvariants(scenario) } = this.#options;
+    const { invariants = suiteInvariants(scenario) } = this.#options;
     const task = { scenario, seed, plan: null, ends: "failure", invariants } as const;
     const verdict = await this.#pool.run(task);
     track.costMs = Math.max(Date.now() - started, 1);
@@ -180,7 +180,7 @@ export class Suite {
 
   #shrink(scenario: Scenario, verdict: RunVerdict): Promise<Failure> {
     const { signal, onSmaller, shrinkMs = SHRINK_MS } = this.#options;
-    const { invariants = affordableInvariants(scenario) } = this.#options;
+    const { invariants = suiteInvariants(scenario) } = this.#options;
     const end = Date.now() + shrinkMs;
     const isOver = () => signal?.aborted === true || Date.now() >= end;
     const limits = {

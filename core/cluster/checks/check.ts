@@ -114,6 +114,8 @@ export interface Check {
   everySecond?(at: Micros): void;
   /** Called when the run ends, if it was not stopped early. */
   finish?(at: Micros): void;
+  /** Called after `finish`, in runs that have trials. Tests machines on their own, apart from the run's cluster. */
+  runTrials?(at: Micros): void;
 }
 
 /**

@@ -55,7 +55,10 @@ export class CheckRunner {
     for (const check of this.#checks) check.everySecond?.(at);
   }
 
-  finish(at: Micros): void {
-    for (const check of this.#checks) check.finish?.(at);
+  finish(at: Micros, withTrials = true): void {
+    for (const check of this.#checks) {
+      check.finish?.(at);
+      if (withTrials) check.runTrials?.(at);
+    }
   }
 }

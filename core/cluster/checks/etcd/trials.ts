@@ -24,7 +24,7 @@ export const etcdTrialsCheck = defineCheck({
           hasRun = true;
         },
       },
-      finish(at) {
+      runTrials(at) {
         const config = hosts.find(({ member }) => member !== null)?.member?.config;
         if (!hasRun || config === undefined) return;
         const { bugs, plantedBugs } = config;

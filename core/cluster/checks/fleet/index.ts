@@ -56,7 +56,7 @@ export const fleetCheck = defineCheck({
         "fleet.task": ({ task, unit }, { node, at }) => fleet.worked(task, unit, node, at),
       },
       everySecond: (at) => fleet.look(at),
-      finish(at) {
+      runTrials(at) {
         const config = hosts[0]?.config;
         if (!hasRun || config === undefined) return;
         const { plantedBugs } = config;

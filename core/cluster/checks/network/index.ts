@@ -19,7 +19,7 @@ export const networkCheck = defineCheck({
   create(hosts, { violate }) {
     return {
       on: {},
-      finish() {
+      runTrials() {
         const config = hosts[0]?.config;
         if (config?.containers === undefined) return;
         const flannel = tryFlannel(config.seed);

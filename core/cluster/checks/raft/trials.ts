@@ -12,7 +12,7 @@ export const raftTrialsCheck = defineCheck({
   create(hosts, { violate }) {
     return {
       on: {},
-      finish(at) {
+      runTrials(at) {
         const config = hosts.find(({ member }) => member !== null)?.member?.config;
         // It takes a third as long as a typical run, so only some runs have one.
         const seed = drawTrial(hosts, at, "raft", 6 * RAFT_TRIALS);

@@ -201,6 +201,8 @@ export const rebootLockCheck = defineCheck({
           checkRetry(node, at);
           daemon.checkReboot(at);
         }
+      },
+      runTrials() {
         const config = hosts[0]?.config;
         if (config === undefined || config.updateNode === null) return;
         for (let i = 0; i < TRIALS; i++) {

@@ -1,7 +1,7 @@
 import { tryPromotion } from "./promotion-trial.js";
 /**
  * The check of the update service. `policy.ts` has the rules, `ledger.ts` and `trials.ts` keep the accounts that they need,
- * `group.ts` applies them to an update group, and `reports.ts` compares them with what the hosts have really done. `trial.ts` and `fixed-trial.ts` ask update services of
+ * `group.ts` applies them to an update group, and `reports.ts` compares them with what the hosts have really done. `trial.ts` and the `-trial.ts` files ask update services of
  * their own about situations that the simulator does not reach.
  */
 
@@ -11,6 +11,7 @@ import type { DenialReason } from "../../../update/index.js";
 import { defineCheck } from "../check.js";
 import { tryFixedService } from "./fixed-trial.js";
 import { UpdateGroup } from "./group.js";
+import { tryHalt } from "./halt-trial.js";
 import { Ledger } from "./ledger.js";
 import { isOlder } from "./policy.js";
 import { HostReports } from "./reports.js";
@@ -311,12 +312,15 @@ export const rolloutCheck = defineCheck({
           }
         },
       },
-      finish() {
-        checkAnnounced();
+      finish: checkAnnounced,
+      runTrials() {
         const seed = (hosts[0]?.config.seed ?? 0) * TRIALS;
         for (let i = 0; i < TRIALS && groups.size > 0; i++) {
           const difference =
-            tryService(seed + i) ?? tryFixedService(seed + i) ?? tryPromotion(seed + i);
+            tryService(seed + i) ??
+            tryFixedService(seed + i) ??
+            tryPromotion(seed + i) ??
+            tryHalt(seed + i);
           if (difference !== null) violate("rollout-trial", difference, []);
         }
       },

@@ -69,7 +69,7 @@ export const systemdPromisesCheck = defineCheck({
       everySecond(at) {
         for (const watch of watches) watch.look(at);
       },
-      finish() {
+      runTrials() {
         const seed = hosts[0]?.config.seed ?? 0;
         const first = commands + seed * TRIALS_PER_RUN;
         if (commands === 0) return;

@@ -131,6 +131,8 @@ export const updateCheck = defineCheck({
       },
       finish(at) {
         for (const host of hosts) host?.engine.stopped(at);
+      },
+      runTrials() {
         const config = nodes[0]?.config;
         if (config === undefined || config.updateNode === null) return;
         for (let i = 0; i < TRIALS; i++) {

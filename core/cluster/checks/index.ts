@@ -3,6 +3,7 @@
  * `CheckRunner` gives every fact to the checks that need it.
  */
 import type { RAFT_INVARIANTS } from "../../raft/index.js";
+import { agentsCheck } from "./agents/index.js";
 import type { CheckDefinition } from "./check.js";
 import { discoveryCheck } from "./discovery.js";
 import {
@@ -61,6 +62,7 @@ export const CHECKS = [
   updateCheck,
   rolloutCheck,
   rebootLockCheck,
+  agentsCheck,
 ] as const;
 
 /** These also look at every call of each member, which takes more time. */
@@ -85,6 +87,7 @@ export const CHECKED_INVARIANTS = {
   ...updateCheck.invariants,
   ...rolloutCheck.invariants,
   ...rebootLockCheck.invariants,
+  ...agentsCheck.invariants,
 } as const;
 
 /** Rules of Raft that protect what is committed. They can be broken without any loss. */

@@ -8,7 +8,7 @@ import {
   SECOND,
 } from "../../../../kernel/index.js";
 import { Difference } from "../../difference.js";
-import { idOf, type Stage, TICK } from "./stage.js";
+import { idOf, LOG_LENGTH_MAX, type Stage, TICK } from "./stage.js";
 
 const LEASE: LeaseId = "0000000000000001";
 
@@ -99,4 +99,21 @@ export function expireInFailedHandover(stage: Stage, g: Generator): void {
   const { result } = stage.ask(leader, { op: "lease-list" });
   if (result.op === "lease-list" && result.leases.length === 0) return;
   throw new Difference("a lease stays because the leader dropped its first revocation");
+}
+
+/** A lease is renewed shortly before its end, and all members restart from snapshots. The old checkpoint must not count. */
+export function renewBeforeRestart(stage: Stage, g: Generator): void {
+  const ttl = 12;
+  const leader = stage.awaitLeader();
+  stage.ask(leader, { op: "lease-grant", id: LEASE, ttl });
+  stage.wait((ttl - 1) * SECOND);
+  stage.ask(pick(g, stage.members), { op: "lease-keep-alive", id: LEASE });
+  for (let i = 0; i < LOG_LENGTH_MAX; i++)
+    stage.ask(leader, { op: "kv-put", key: "k", value: "v" });
+  for (const member of stage.members) stage.cluster.stop(member, "stop");
+  for (const member of stage.members) stage.cluster.start(member);
+  stage.awaitService();
+  stage.wait((ttl / 2) * SECOND);
+  if (ttlIn(stage.ask(stage.awaitLeader(), { op: "lease-keep-alive", id: LEASE })) === ttl) return;
+  throw new Difference("after a restart, a lease expires as if it had not been renewed");
 }

@@ -4,7 +4,7 @@ import { tryRace } from "./races.js";
 import type { Mistakes } from "./stage.js";
 
 const differences = (mistakes: Mistakes): string =>
-  Array.from({ length: 66 }, (_, seed) => tryRace(seed, mistakes) ?? "").join("\n");
+  Array.from({ length: 69 }, (_, seed) => tryRace(seed, mistakes) ?? "").join("\n");
 
 test.each<[string, Mistakes, RegExp]>([
   [
@@ -54,7 +54,7 @@ function differencesIf(change: (request: ClientRequest) => ClientRequest): strin
       out,
     );
   });
-  const found = Array.from({ length: 22 }, (_, seed) => tryRace(seed) ?? "").join("\n");
+  const found = Array.from({ length: 23 }, (_, seed) => tryRace(seed) ?? "").join("\n");
   vi.restoreAllMocks();
   return found;
 }

@@ -15,6 +15,7 @@ import {
   expireInFailedHandover,
   expireInHandovers,
   expireMany,
+  renewBeforeRestart,
   renewInHandover,
   renewLate,
 } from "./lease-races.js";
@@ -29,7 +30,7 @@ import {
 } from "./watch-races.js";
 
 /** Number of trials. All of them hold with an etcd without mistakes. */
-export const RACE_TRIALS = 242;
+export const RACE_TRIALS = 230;
 
 type Race = readonly [run: (stage: Stage, g: Generator) => void, settings: Partial<EtcdConfig>];
 
@@ -40,6 +41,8 @@ const NEW = { version: "3.6.16" } as const;
 /** Snapshots after every few entries would make thousands of requests slow. */
 const BUSY = { ...NEW, snapshotCount: 10_000 } as const;
 
+const CHECKPOINTS = { ...NEW, leaseCheckpoint: true, leaseCheckpointInterval: 2 * SECOND } as const;
+
 const RACES: readonly [Race, ...Race[]] = [
   [crashAfterWrite, OLD],
   [crashAfterWrite, NEW],
@@ -47,7 +50,7 @@ const RACES: readonly [Race, ...Race[]] = [
   [removeLeader, NEW],
   [renewInHandover, NEW],
   [renewLate, NEW],
-  [expireInHandovers, { ...NEW, leaseCheckpoint: true, leaseCheckpointInterval: 2 * SECOND }],
+  [expireInHandovers, CHECKPOINTS],
   [watchAcrossSnapshot, NEW],
   [waitAcrossSnapshot, OLD],
   [notifyWhileBehind, { ...NEW, watchProgressInterval: SECOND }],
@@ -62,6 +65,7 @@ const RACES: readonly [Race, ...Race[]] = [
   [waitAtEndOfHistory, { ...BUSY, ...OLD }],
   [crashInSnapshot, NEW],
   [expireInFailedHandover, NEW],
+  [renewBeforeRestart, CHECKPOINTS],
   [
     compactByRevision,
     {

@@ -9,7 +9,7 @@ afterEach(() => {
 });
 
 const differences = (): string[] =>
-  Array.from({ length: 33 }, (_, seed) => tryFleetRace(seed) ?? []).flat();
+  Array.from({ length: 39 }, (_, seed) => tryFleetRace(seed) ?? []).flat();
 
 const isFence = (stimulus: FleetStimulus): boolean =>
   stimulus.kind === "timer" && stimulus.timer === "fence";

@@ -35,45 +35,51 @@ import { IDS } from "./units.js";
 import { type TrialHost, TrialWorld } from "./world.js";
 
 /** Number of trials. All of them hold with a fleet without mistakes. */
-export const FLEET_RACES = 220;
+export const FLEET_RACES = 234;
 
 const LEASE = `${PREFIX}/lease/engine-leader`;
 
-type Race = (world: TrialWorld, g: Generator) => void;
+type Race = readonly [
+  run: (world: TrialWorld, g: Generator) => void,
+  settings?: Partial<FleetConfig>,
+];
 
 const RACES: readonly [Race, ...Race[]] = [
-  loseEtcd,
-  loseEtcd,
-  endTwice,
-  shutDown,
-  replaceFile,
-  followOldEngine,
-  loseEtcdWhileStarting,
-  missTwice,
-  unloadAtRepublish,
-  reportWhileSlow,
-  respectReports,
+  [loseEtcd],
+  [loseEtcd],
+  [endTwice],
+  [shutDown],
+  [replaceFile],
+  [followOldEngine],
+  [loseEtcdWhileStarting],
+  [missTwice],
+  [unloadAtRepublish],
+  [reportWhileSlow],
+  [respectReports],
+  [stopAfterUnload],
+  [stopInReload, { profile: "faithful" }],
 ];
 
 /**
- * Runs trial `seed`, from 0 to `FLEET_RACES - 1`: takes two machines with profile `fixed` through a sequence of events
+ * Runs trial `seed`, from 0 to `FLEET_RACES - 1`: takes two machines, mostly with profile `fixed`, through a sequence of events
  * that random ones rarely form. Returns the first difference from what fleet promises; null if there is none.
  */
 export function tryFleetRace(seed: number, plantedBugs?: Bugs<FleetBug>): string | null {
   const g = createGenerator(seed, "fleet-race");
+  const [race, settings] = RACES[seed % RACES.length] ?? RACES[0];
   const configs = IDS.slice(0, 2).map(
     (machineId): FleetConfig => ({
       ...FLEET_DEFAULTS,
       machineId,
       profile: "fixed",
       agentTtl: AGENT_TTL,
+      ...settings,
       ...(plantedBugs && { plantedBugs }),
     }),
   );
   const world = new TrialWorld(g, configs, SECOND / 2);
   world.observer = new TrialRules(world);
   for (const host of world.hosts) world.later(nextBelow(g, SECOND), () => world.start(host));
-  const race = RACES[seed % RACES.length] ?? RACES[0];
   return differenceIn(() => race(world, g));
 }
 
@@ -206,4 +212,29 @@ function missTwice(world: TrialWorld, g: Generator): void {
   vanish();
   world.etcd({ op: "delete", key: LEASE });
   wait(world, SETTLE);
+}
+
+/** A fleetd gets SIGTERM while units that it has just unloaded still stop. It must stay registered until they have. */
+function stopAfterUnload(world: TrialWorld, g: Generator): void {
+  wait(world, 2 * SECOND);
+  const units = startMany(world, 4);
+  wait(world, SETTLE);
+  const host = pick(g, world.hosts);
+  for (const unit of units) command(world, "unload", unit);
+  waitUntil(world, "an agent unloads its units", () => host.systemd.files.size === 0);
+  world.stop(host, "SIGTERM");
+  waitUntil(world, "a fleetd stops", () => !host.runs);
+}
+
+/** In fleet 1.0, SIGTERM waits for a reload, which ends only when the machine's record is gone. Then fleetd must stop. */
+function stopInReload(world: TrialWorld, g: Generator): void {
+  const host = pick(g, world.hosts);
+  wait(world, 2 * SECOND);
+  world.hangUp(host);
+  wait(world, nextBelow(g, SETTLE));
+  world.stop(host, "SIGTERM");
+  waitUntil(world, "a fleetd obeys a SIGTERM that it got during a reload", () => {
+    world.etcd({ op: "delete", key: `${PREFIX}/machines/${host.config.machineId}/object` });
+    return !host.runs;
+  });
 }

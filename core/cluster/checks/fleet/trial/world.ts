@@ -138,6 +138,11 @@ export class TrialWorld {
     if (host.runs) this.#step(host, { kind: "stop", signal });
   }
 
+  /** Sends SIGHUP to a fleetd. */
+  hangUp(host: TrialHost): void {
+    this.#step(host, { kind: "hang-up" });
+  }
+
   /** The machine loses power, and with it all units and their files. */
   losePower(host: TrialHost): void {
     this.#boot(host);

@@ -140,3 +140,22 @@ export function runSocketCommands(g: Generator): void {
   }
   commands.expectEnd();
 }
+
+/** A service keeps running whatever becomes of its ExecReload=. One that hangs is killed. */
+export function runReloadCommand(g: Generator): void {
+  const stage = new Stage({ [APP]: ["[Service]", "ExecStart=/bin/app", "ExecReload=/bin/reload"] });
+  stage.ask("start");
+  const main = stage.started("app");
+  for (let i = 0; i < 3; i++) {
+    const outcome = pick(g, ["ok", "fails", "hangs"] as const);
+    const when = `after a reload that ${outcome === "ok" ? "succeeds" : outcome}`;
+    stage.ask("reload");
+    const { pid } = stage.started("reload");
+    if (outcome === "hangs") stage.timeOut(APP);
+    stage.expectSignals(pid, outcome === "hangs" ? ["SIGKILL"] : [], when);
+    stage.exit(pid, { ok: 0, fails: 1, hangs: "SIGKILL" }[outcome]);
+    stage.expectJob(APP, outcome === "ok" ? "done" : "failed", when);
+    stage.expectResult(APP, "success", when, "running");
+    stage.expectSignals(main.pid, [], when);
+  }
+}

@@ -9,11 +9,12 @@ import {
   resetFailed,
   stopWhenUnneeded,
 } from "./calls.js";
-import { runServiceCommands, runSocketCommands } from "./commands.js";
+import { runReloadCommand, runServiceCommands, runSocketCommands } from "./commands.js";
 import { stopWithChild } from "./kill.js";
 import { findMainProcess, handOver, outliveMainProcess } from "./main-process.js";
 import { mountAndUnmount } from "./mounts.js";
 import { notify } from "./notify.js";
+import { restartByStatus } from "./restart.js";
 import { fireOnce, fireOnTheHour, repeatAfterUnit } from "./timers.js";
 
 type Topic = (g: Generator) => void;
@@ -43,6 +44,8 @@ const TOPICS: readonly [Topic, ...Topic[]] = [
   refuseJobs,
   isolate,
   stopWhenUnneeded,
+  restartByStatus,
+  runReloadCommand,
 ];
 
 /** So many consecutive seeds cover every topic. */

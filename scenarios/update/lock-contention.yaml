@@ -49,7 +49,7 @@ timeline:
   - { at: 70m, do: unlock, host: etcd }
 faults:
   budget:
-    from: 50m
+    from: 50m10s # after etcd has stored the new maximum
     until: 65m
     keep: nothing
     kill-process: { count: 4..8, for: 20s..90s, units: [etcd2.service], hosts: etcd }

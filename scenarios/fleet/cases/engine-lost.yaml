@@ -19,8 +19,8 @@ units:
     [X-Fleet]
     Conflicts=web@*.service
 timeline:
-  - { at: 8s, do: fleet-start, units: ["web@{1..2}.service"] }
-  - { at: 9s, do: fleet-start, units: "web@3.service" }
+  - { at: 6s, do: fleet-start, units: ["web@{1..2}.service"] }
+  - { at: 7s, do: fleet-start, units: "web@3.service" }
   - { at: 16s, do: power-off, hosts: n-1 }
   - { at: 17s, do: fleet-destroy, units: "web@3.service", via: n-2 }
 expect: &expect

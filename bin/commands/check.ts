@@ -50,7 +50,7 @@ export function checkCommand(): Command {
     .addOption(queueOption())
     .addOption(
       invariantsOption(
-        "every-step in scenarios of up to a minute; else trials with --for or several scenarios, and events with one",
+        "every-step in scenarios of up to a minute; in longer ones events, or trials with --for or several scenarios",
       ),
     )
     .addOption(propertiesOption());

@@ -248,11 +248,11 @@ export const INVARIANT_MODES: readonly InvariantMode[] = ["events", "trials", "e
  * @param otherwise - what applies without it, in words; `events` if it is absent
  */
 export function invariantsOption(otherwise?: string): Option {
-  const option = new Option(
-    "--invariants <when>",
-    "check at relevant events; also test Orrery's own machines in trials; or also check raft's full specification after every step (slowest)",
-  ).choices(INVARIANT_MODES);
-  return otherwise === undefined ? option.default("events") : option.default(undefined, otherwise);
+  const what =
+    "how much to check: trials adds tests of Orrery's own machines, and every-step also raft's full specification after every step (slowest)";
+  const description = otherwise === undefined ? what : `${what}. Default: ${otherwise}`;
+  const option = new Option("--invariants <when>", description).choices(INVARIANT_MODES);
+  return otherwise === undefined ? option.default("events") : option;
 }
 
 /** Collects the values of an option that can be repeated; each may be a comma-separated list. */

@@ -1,4 +1,4 @@
-import { type Generator, nextBelow, pick } from "../../../../kernel/index.js";
+import { type Generator, nextBelow, pick, SECOND } from "../../../../kernel/index.js";
 import { APP, Stage, toss } from "./stage.js";
 
 const OTHER = "other.service";
@@ -127,4 +127,21 @@ export function stopWhenUnneeded(g: Generator): void {
     stage.obeySignals();
   }
   stage.expect(APP, "dead", "after the last unit that needs it has stopped");
+}
+
+/** A unit whose start is still queued needs a unit with StopWhenUnneeded= already. */
+export function keepForQueuedStart(g: Generator): void {
+  const needs = `${pick(g, ["Wants", "Requires"])}=${APP}`;
+  const stage = new Stage({
+    [APP]: ["[Unit]", "StopWhenUnneeded=yes", ...SERVICE],
+    "slow.service": ["[Service]", "Type=oneshot", "ExecStart=/bin/slow"],
+    "user.target": ["[Unit]", needs, "After=slow.service"],
+  });
+  stage.ask("start", "slow.service");
+  const slow = stage.started("slow");
+  stage.ask("start", "user.target");
+  stage.wait(SECOND);
+  stage.expect(APP, "running", "while the start of a unit that needs it waits");
+  stage.exit(slow.pid, 0);
+  stage.expect("user.target", "active", "after the unit that it waited for");
 }

@@ -48,3 +48,26 @@ export function restartByStatus(g: Generator): void {
     }
   }
 }
+
+/** A service ends while its stop waits for another unit. It must not restart. */
+export function endBeforeQueuedStop(g: Generator): void {
+  const stage = new Stage({
+    [APP]: ["[Service]", "ExecStart=/bin/app", "Restart=always", "RestartSec=1"],
+    "user.service": [
+      "[Unit]",
+      `Requires=${APP}`,
+      `After=${APP}`,
+      "[Service]",
+      "ExecStart=/bin/user",
+    ],
+  });
+  stage.ask("start", "user.service");
+  const [app, user] = [stage.started("app"), stage.started("user")];
+  stage.ask("stop");
+  stage.expectSignals(app.pid, [], "before the unit that comes after it has stopped");
+  stage.exit(app.pid, pick<End>(g, [0, 1, "SIGKILL"]));
+  stage.wait(pick(g, [0, 2 * SECOND]));
+  stage.exit(user.pid, 0);
+  stage.wait(2 * SECOND);
+  stage.expectNoProcess("after a stop");
+}

@@ -4,6 +4,7 @@ import { activateByPath, activateBySocket, startOnConditions } from "./activatio
 import {
   enableAndReboot,
   isolate,
+  keepForQueuedStart,
   killByHand,
   refuseJobs,
   resetFailed,
@@ -14,7 +15,7 @@ import { stopWithChild } from "./kill.js";
 import { findMainProcess, handOver, outliveMainProcess } from "./main-process.js";
 import { mountAndUnmount } from "./mounts.js";
 import { notify } from "./notify.js";
-import { restartByStatus } from "./restart.js";
+import { endBeforeQueuedStop, restartByStatus } from "./restart.js";
 import { fireOnce, fireOnTheHour, repeatAfterUnit } from "./timers.js";
 
 type Topic = (g: Generator) => void;
@@ -46,6 +47,8 @@ const TOPICS: readonly [Topic, ...Topic[]] = [
   stopWhenUnneeded,
   restartByStatus,
   runReloadCommand,
+  keepForQueuedStart,
+  endBeforeQueuedStop,
 ];
 
 /** So many consecutive seeds cover every topic. */

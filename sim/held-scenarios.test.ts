@@ -40,6 +40,7 @@ test.each([
   ["each attempt of a download fails within a second", "update/given-up", 36],
   ["the check after a rollback is lost", "update/policies", 5025],
   ["a stop is cancelled long after an automatic restart", "systemd/kills", 5019],
+  ["a unit starts at the very end of its start limit's interval", "systemd/operators", 9030],
   ["a worker boots a second before etcd's election", "service/sidekick-elsewhere", 5017],
 ])("no false alarm is raised if %s", (_, name, seed) => {
   const loaded = loadScenario(`scenarios/${name}.yaml`);

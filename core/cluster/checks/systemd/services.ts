@@ -216,8 +216,9 @@ export class StartCounter {
     if (passed > 1.01) {
       this.#begin = at;
       this.#count = 0;
-    } else if (passed > 0.99) {
-      // It depends on the host's clock whether a new interval has begun, so nothing is known until the next one.
+    } else if (passed > 0.99 || this.#count < 0) {
+      // It depends on the host's clock whether a new interval has begun. So the beginnings of the next ones are unknown
+      // too, until a whole interval passes without a start.
       this.#begin = at;
       this.#count = Number.NEGATIVE_INFINITY;
     }

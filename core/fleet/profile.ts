@@ -65,7 +65,10 @@ export interface FleetFixes {
   readonly tasksGoOn: boolean;
   /** An agent deletes only its own machine's heartbeats and unit states. */
   readonly clearsOnlyOwn: boolean;
-  /** A unit isn't placed while another machine reports that it still runs there. */
+  /**
+   * A unit isn't placed while another machine reports that it still runs there. An agent writes the
+   * reports of a unit one at a time.
+   */
   readonly oneCopy: boolean;
   /**
    * A unit that ended by itself starts again only when requested, not when it moves or fleetd

@@ -16,7 +16,7 @@ import {
   updateService,
 } from "../../../update/index.js";
 import { Difference, differenceIn } from "../difference.js";
-import { trialPackage } from "./trial-package.js";
+import { trialService } from "./trial-service.js";
 
 const [OLD, NEW] = ["1.0.0", "2.0.0"];
 const HOSTS = ["a", "b", "c", "d", "e", "f"] as const;
@@ -63,7 +63,7 @@ class Trial {
       { rate: 500_000 },
       { rate: 750_000 },
     ]);
-    this.#state = createService(this.#rules);
+    this.#state = trialService([OLD, NEW], [{ id: "stable", packageId: NEW }], this.#rules);
   }
 
   run(): void {
@@ -116,24 +116,4 @@ class Trial {
       (effect) => effect.kind === "omaha-response" && effect.response.updateCheck?.status === "ok",
     );
   }
-}
-
-function createService(halt: HaltRules): ReturnType<typeof updateService.create> {
-  const policy = {
-    ...{ updatesEnabled: true, safeMode: false, officeHours: false, timezone: "", halt },
-    ...{ maxUpdatesPerPeriod: 100, periodInterval: MINUTE, updateTimeout: HOUR },
-  };
-  const application = {
-    id: "os",
-    packages: [OLD, NEW].map(trialPackage),
-    channels: [{ id: "stable", packageId: NEW, floors: [] }],
-    groups: [{ id: "all", track: "stable", channelId: "stable", policy }],
-  };
-  return updateService.create({
-    profile: "fixed",
-    grantLatency: 0,
-    epoch: 0,
-    zones: [],
-    applications: [application],
-  });
 }

@@ -1,8 +1,8 @@
 import { tryPromotion } from "./promotion-trial.js";
 /**
  * The check of the update service. `policy.ts` has the rules, `ledger.ts` and `trials.ts` keep the accounts that they need,
- * `group.ts` applies them to an update group, and `reports.ts` compares them with what the hosts have really done. `trial.ts` and the `-trial.ts` files ask update services of
- * their own about situations that the simulator does not reach.
+ * `group.ts` applies them to an update group, and `reports.ts` compares them with what the hosts have really done.
+ * The trials test separate update services in situations that the simulator does not reach.
  */
 
 import { type HostState, updateGroupOf } from "../../../host/index.js";

@@ -15,13 +15,18 @@ import {
   updateService,
 } from "../../../update/index.js";
 import { Difference, differenceIn } from "../difference.js";
-import { trialPackage } from "./trial-package.js";
+import { trialService } from "./trial-service.js";
 
 const VERSIONS = ["1.0.0", "2.0.0", "3.0.0", "4.0.0"] as const;
 const STEPS = 12;
 
 /** How long beta has to roll out a release before stable gets it. */
 const AFTER: Micros = HOUR;
+
+const CHANNELS = [
+  { id: "beta", packageId: VERSIONS[0] },
+  { id: "stable", packageId: VERSIONS[0], follows: { channelId: "beta", after: AFTER } },
+];
 
 /**
  * Publishes releases in a channel that another one follows, as plans do, while their rollout fails, pauses and resumes.
@@ -33,7 +38,7 @@ export function tryPromotion(seed: number): string | null {
 
 class Trial {
   readonly #g: Generator;
-  readonly #state = createService();
+  readonly #state = trialService(VERSIONS, CHANNELS, { failures: 1 });
   readonly #timers = new Map<string, Micros>();
   #now: Micros = 0;
   #calls = 0;
@@ -123,33 +128,4 @@ class Trial {
       if (effect.kind === "arm-timer") this.#timers.set(effect.timer, this.#now + effect.delay);
     }
   }
-}
-
-function createService(): ReturnType<typeof updateService.create> {
-  const policy = {
-    updatesEnabled: true,
-    safeMode: false,
-    officeHours: false,
-    timezone: "",
-    maxUpdatesPerPeriod: STEPS,
-    periodInterval: MINUTE,
-    updateTimeout: HOUR,
-    halt: { failures: 1 },
-  };
-  const application = {
-    id: "os",
-    packages: VERSIONS.map(trialPackage),
-    channels: [
-      { id: "beta", packageId: VERSIONS[0] },
-      { id: "stable", packageId: VERSIONS[0], follows: { channelId: "beta", after: AFTER } },
-    ],
-    groups: [{ id: "beta", track: "beta", channelId: "beta", policy }],
-  };
-  return updateService.create({
-    profile: "fixed",
-    grantLatency: 0,
-    epoch: 0,
-    zones: [],
-    applications: [application],
-  });
 }

@@ -23,7 +23,7 @@ export class ReportRules {
     this.#changedAt.set(`${unit} ${config.machineId}`, this.#world.now);
   }
 
-  /** An agent begins to write a state. However long that has waited, it must be the latest one. */
+  /** An agent begins to write a state. It must be the latest one, even if the write has waited in a queue. */
   begun({ config, systemd }: TrialHost, unit: string, json: string): void {
     const changedAt = this.#changedAt.get(`${unit} ${config.machineId}`) ?? this.#since;
     const { activeState } = systemd.status(unit);
@@ -32,7 +32,7 @@ export class ReportRules {
     throw new Difference(`an agent reports an outdated state of ${unit}, which is ${activeState}`);
   }
 
-  /** etcd has changed a state. With profile `fixed`, none returns while its machine doesn't have the unit. */
+  /** etcd has changed a state. With profile `fixed`, a removed state must not return unless its machine has the unit. */
   written(unit: string, machine: string | undefined, op: "put" | "delete"): void {
     const key = `${unit} ${machine}`;
     if (op === "delete") this.#removed.add(key);

@@ -1,0 +1,75 @@
+/**
+ * Golden hashes: what each shipped scenario does with seed 1. They show that a change of structure has changed no run.
+ * A change of behaviour records them again with `npm run golden -- --write`, and its commit says why.
+ */
+import { createHash } from "node:crypto";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join, sep } from "node:path";
+import type { InvariantMode } from "../../core/cluster/index.js";
+import { type BugName, loadScenario, runHeader, runToEnd } from "../../sim/index.js";
+
+const SCENARIOS = "scenarios";
+const FILE = "property-tests/golden/hashes.json";
+
+/** A run whose hashes are recorded. */
+export interface GoldenRun {
+  /** Path below `scenarios`, without `.yaml`. */
+  readonly scenario: string;
+  readonly invariants: InvariantMode;
+  readonly bug?: BugName;
+}
+
+/** Runs that take the paths of bugs and of the thorough modes. */
+const SPECIAL: readonly GoldenRun[] = [
+  { scenario: "vote-twice", invariants: "events", bug: "raft-vote-not-persisted" },
+  { scenario: "etcd/members", invariants: "every-step", bug: "raft-half-elects" },
+  { scenario: "etcd/v3-faults", invariants: "every-step", bug: "etcd-put-keeps-lease" },
+  { scenario: "etcd-histories", invariants: "events", bug: "etcd-stale-read" },
+  { scenario: "systemd/operators", invariants: "events", bug: "systemd-restart-by-hand-waits" },
+  { scenario: "update/reboot-lock", invariants: "events", bug: "update-good-too-early" },
+  { scenario: "etcd/compaction", invariants: "every-step" },
+  { scenario: "fleet/cases/operators", invariants: "trials" },
+];
+
+/** Returns all runs by their names in `hashes.json`. */
+export function goldenRuns(): ReadonlyMap<string, GoldenRun> {
+  const shipped = readdirSync(SCENARIOS, { recursive: true, encoding: "utf8" })
+    .filter((file) => file.endsWith(".yaml"))
+    .map((file) => file.slice(0, -".yaml".length).replaceAll(sep, "/"))
+    .sort()
+    .map((scenario): GoldenRun => ({ scenario, invariants: "events" }));
+  return new Map([...shipped, ...SPECIAL].map((run) => [nameOf(run), run]));
+}
+
+function nameOf({ scenario, invariants, bug }: GoldenRun): string {
+  const mode = invariants === "events" ? "" : ` --invariants ${invariants}`;
+  return `${scenario}${mode}${bug === undefined ? "" : ` --bug ${bug}`}`;
+}
+
+/** Executes a run. Returns its verdict, and the hashes of its fault plan, its records and its final state. */
+export function hashesOf({ scenario: name, invariants, bug }: GoldenRun): string {
+  const loaded = loadScenario(join(SCENARIOS, `${name}.yaml`));
+  if (!loaded.ok) throw new Error(`${name}: ${loaded.diagnostics[0]?.found}`);
+  const scenario = bug === undefined ? loaded.value : { ...loaded.value, bugs: [bug] };
+  const origin = { scenario, seed: 1, invariants };
+  const plan = createHash("sha256").update(JSON.stringify(runHeader(origin).origin.plan));
+  const log = createHash("sha256");
+  const { verdict, hash } = runToEnd(origin, {
+    causes: true,
+    record: (record) => void log.update(JSON.stringify(record)),
+  });
+  const [planHash, logHash] = [plan, log].map((sum) => sum.digest("hex").slice(0, 16));
+  return `${verdict} plan ${planHash} log ${logHash} state ${hash}`;
+}
+
+/** Returns the recorded results of `hashesOf`, by name. */
+export function readGolden(): Readonly<Record<string, string>> {
+  return JSON.parse(readFileSync(FILE, "utf8")) as Record<string, string>;
+}
+
+/** Records results, in the order of `goldenRuns`. Those of other runs are kept. */
+export function writeGolden(results: ReadonlyMap<string, string>): void {
+  const recorded = readGolden();
+  const all = [...goldenRuns().keys()].map((name) => [name, results.get(name) ?? recorded[name]]);
+  writeFileSync(FILE, `${JSON.stringify(Object.fromEntries(all), null, 2)}\n`);
+}

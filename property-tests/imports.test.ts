@@ -85,7 +85,10 @@ const ORDER: Record<string, readonly string[]> = {
     "etcd",
     "observe update discovery fleet flannel balancer workload",
     "host",
+    "view",
+    "checks",
     "cluster",
+    "trials",
   ],
   "core/etcd": ["api", "lease v2store auth", "mvcc", "storage", "server", "watch", "apply", "rpc"],
   "core/fleet": [

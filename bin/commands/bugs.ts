@@ -1,5 +1,5 @@
 import { Command } from "commander";
-import { BUGS } from "../../sim/index.js";
+import { BUGS } from "../../sim/scenario/index.js";
 import { EXIT } from "./exit.js";
 
 /** `orrery bugs [WORD…]`: lists the deliberate bugs that `--bug` switches on. */

@@ -2,19 +2,18 @@ import { existsSync, mkdirSync, readdirSync, statSync, writeFileSync } from "nod
 import { dirname, join, resolve, sep } from "node:path";
 import { LogWriter } from "../../adapters/logfile/index.js";
 import type { InvariantMode } from "../../core/cluster/index.js";
-import { type ShrunkScenario, writeScenario } from "../../sim/campaign/index.js";
+import { printable } from "../../core/view/index.js";
 import {
   createSimulation,
-  type FaultPlan,
   judge,
   type RunOrigin,
   type RunVerdict,
   runHeader,
-  type Scenario,
-  writeDuration,
-  writeFault,
-} from "../../sim/index.js";
-import { printable } from "../../viz/timeline/index.js";
+  type ShrunkScenario,
+  writeScenario,
+} from "../../sim/campaign/index.js";
+import { writeFault } from "../../sim/faults/index.js";
+import { type FaultPlan, type Scenario, writeDuration } from "../../sim/scenario/index.js";
 import type { ScenarioFile } from "./check-source.js";
 import { settingsOf } from "./check-story.js";
 import { testText } from "./check-test-file.js";

@@ -1,11 +1,13 @@
 import type { InvariantMode } from "../../core/cluster/index.js";
+import { formatTime, printable } from "../../core/view/index.js";
 import {
   affordableInvariants,
+  type Failure,
   investigate,
   type ShrunkScenario,
 } from "../../sim/campaign/index.js";
-import { drawFaultPlan, type Failure, type Scenario } from "../../sim/index.js";
-import { formatTime, printable } from "../../viz/timeline/index.js";
+import { drawFaultPlan } from "../../sim/faults/index.js";
+import type { Scenario } from "../../sim/scenario/index.js";
 import type { CheckFlags } from "./check-flags.js";
 import { type WrittenFailure, writeFailure } from "./check-out.js";
 import { sourceOf } from "./check-source.js";

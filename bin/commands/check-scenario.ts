@@ -1,5 +1,5 @@
-import { affordableInvariants } from "../../sim/campaign/index.js";
-import { runCampaign, showValue } from "../../sim/index.js";
+import { affordableInvariants, runCampaign } from "../../sim/campaign/index.js";
+import { showValue } from "../../sim/verdict/index.js";
 import type { CheckFlags } from "./check-flags.js";
 import {
   jsonOf,

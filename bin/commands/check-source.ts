@@ -6,7 +6,7 @@ import {
   readText,
   type Scenario,
   variantOf,
-} from "../../sim/index.js";
+} from "../../sim/scenario/index.js";
 import { findScenario } from "./scenarios.js";
 import { accept, type ScenarioFlags } from "./shared.js";
 

@@ -1,18 +1,21 @@
-import { INVARIANTS, type InvariantMode, isEarlyWarning } from "../../core/cluster/index.js";
+import { isEarlyWarning } from "../../core/checks/index.js";
+import { INVARIANTS, type InvariantMode } from "../../core/cluster/index.js";
 import { type LogRecord, type Micros, SECOND } from "../../core/kernel/index.js";
 import { RAFT_INVARIANTS } from "../../core/raft/index.js";
 import {
   createSimulation,
-  type FaultPlan,
-  type HostSpec,
   type RunOrigin,
   type RunVerdict,
   runHeader,
+} from "../../sim/campaign/index.js";
+import { writeFault } from "../../sim/faults/index.js";
+import {
+  type FaultPlan,
+  type HostSpec,
   type Scenario,
   settle,
   writeDuration,
-  writeFault,
-} from "../../sim/index.js";
+} from "../../sim/scenario/index.js";
 import { storyOf } from "../../viz/incident/index.js";
 import { Timeline } from "../../viz/timeline/index.js";
 import { storyOfViolation } from "../../viz/violation/index.js";

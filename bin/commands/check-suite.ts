@@ -1,12 +1,11 @@
-import { SITUATIONS } from "../../core/cluster/index.js";
-import { suiteInvariants } from "../../sim/campaign/index.js";
+import { SITUATIONS } from "../../core/checks/index.js";
 import {
   type Failure,
   runSuite,
-  type Scenario,
   type SuiteResult,
-  writeDuration,
-} from "../../sim/index.js";
+  suiteInvariants,
+} from "../../sim/campaign/index.js";
+import { type Scenario, writeDuration } from "../../sim/scenario/index.js";
 import type { CheckFlags } from "./check-flags.js";
 import {
   type FailureReport,

@@ -1,5 +1,5 @@
 import type { InvariantMode } from "../../core/cluster/index.js";
-import type { Scenario } from "../../sim/index.js";
+import type { Scenario } from "../../sim/scenario/index.js";
 import { meaningOf } from "./check-story.js";
 import type { ScenarioFlags } from "./shared.js";
 

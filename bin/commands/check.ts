@@ -1,6 +1,6 @@
 import { availableParallelism } from "node:os";
 import { Command, Option } from "commander";
-import { allocateYoung } from "../../sim/index.js";
+import { allocateYoung } from "../../sim/campaign/index.js";
 import type { CheckFlags } from "./check-flags.js";
 import { checkFolder } from "./check-out.js";
 import { checkScenario } from "./check-scenario.js";

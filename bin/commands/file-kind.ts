@@ -1,6 +1,6 @@
 import { closeSync, openSync, readSync } from "node:fs";
 import type { Diagnostic } from "../../core/kernel/index.js";
-import { kindOf, type LintKind } from "../../sim/index.js";
+import { kindOf, type LintKind } from "../../sim/lint/index.js";
 import { commandLine } from "./invocation.js";
 
 /** What a user may give in the place of another file. */

@@ -10,8 +10,8 @@ import {
   type LintFinding,
   type LintKind,
   lintText,
-  readText,
-} from "../../sim/index.js";
+} from "../../sim/lint/index.js";
+import { readText } from "../../sim/scenario/index.js";
 import { type DataFlags, formatOption, printData } from "./data.js";
 import { EXIT } from "./exit.js";
 import { filesOf, type LintFile } from "./lint-files.js";

@@ -7,8 +7,8 @@ import {
   type LogRecord,
   type Micros,
 } from "../../core/kernel/index.js";
+import { describe, formatTime, parseTime, printable } from "../../core/view/index.js";
 import { historyOfRecords } from "../../core/workload/index.js";
-import { describe, formatTime, parseTime, printable } from "../../viz/timeline/index.js";
 import { Grep } from "./grep.js";
 import { openLogFile } from "./open-log.js";
 import { openTimeline } from "./open-timeline.js";

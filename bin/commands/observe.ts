@@ -23,7 +23,7 @@ import {
   type ObserveStimulus,
   observer,
 } from "../../core/observe/index.js";
-import { printable } from "../../viz/timeline/index.js";
+import { printable } from "../../core/view/index.js";
 import {
   guarded,
   LOGIN_HELP,

@@ -8,7 +8,7 @@ import {
   type Packing,
 } from "../../core/capacity/index.js";
 import type { Diagnostic, Parsed } from "../../core/kernel/index.js";
-import { nearest } from "../../sim/index.js";
+import { nearest } from "../../sim/scenario/index.js";
 import { capacityPage, capacityText } from "../../viz/plan/index.js";
 import { type DataFlags, dataText } from "./data.js";
 import { writePage } from "./plan/page-file.js";

@@ -1,5 +1,5 @@
 import type { Micros } from "../../core/kernel/index.js";
-import { formatDuration } from "../../viz/timeline/index.js";
+import { formatDuration } from "../../core/view/index.js";
 
 /** Shows the progress of a run on standard error: as one line that is redrawn on a terminal, elsewhere as a line per quarter. */
 export class Progress {

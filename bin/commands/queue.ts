@@ -2,16 +2,18 @@ import { Option } from "commander";
 import { describeProgram, thisProgram } from "../../adapters/logfile/index.js";
 import { QueueCampaign, QueueDatabase, QueueError } from "../../adapters/queue/index.js";
 import type { InvariantMode } from "../../core/cluster/index.js";
-import { countReached, summarize, unshrunkFailure } from "../../sim/campaign/index.js";
 import {
   type CampaignOptions,
   type CampaignResult,
+  countReached,
   type Failure,
-  type Measurement,
   type RunEnd,
   type RunVerdict,
   runCampaign,
-} from "../../sim/index.js";
+  summarize,
+  unshrunkFailure,
+} from "../../sim/campaign/index.js";
+import type { Measurement } from "../../sim/verdict/index.js";
 import { FlagError } from "./live-flags.js";
 import { refuse } from "./shared.js";
 

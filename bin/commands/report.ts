@@ -3,7 +3,9 @@ import { basename } from "node:path";
 import { Command, Option } from "commander";
 import { describeProgram, logProblem } from "../../adapters/logfile/index.js";
 import { type Diagnostic, formatDiagnostic, type Micros } from "../../core/kernel/index.js";
-import { createSimulation, drawFaultPlan, runHeader } from "../../sim/index.js";
+import { printable } from "../../core/view/index.js";
+import { createSimulation, runHeader } from "../../sim/campaign/index.js";
+import { drawFaultPlan } from "../../sim/faults/index.js";
 import { storyOf } from "../../viz/incident/index.js";
 import {
   asciicast,
@@ -13,7 +15,7 @@ import {
   incidentPage,
   reportOf,
 } from "../../viz/report/index.js";
-import { printable, Timeline } from "../../viz/timeline/index.js";
+import { Timeline } from "../../viz/timeline/index.js";
 import { wantsColour } from "../../viz/tui/index.js";
 import { fileKind } from "./file-kind.js";
 import { commandLine } from "./invocation.js";

@@ -6,15 +6,13 @@ import {
 } from "../../adapters/logfile/index.js";
 import type { LogRecord, Micros, NodeIndex, Parsed } from "../../core/kernel/index.js";
 import type { TraceEvent } from "../../core/raft/index.js";
+import { createSimulation, type RunOrigin } from "../../sim/campaign/index.js";
+import { faultPlanFromJson, scenarioFromJson } from "../../sim/scenario/index.js";
 import {
-  createSimulation,
-  faultPlanFromJson,
   interventionFromJson,
   type RunObserver,
-  type RunOrigin,
   type Simulation,
-  scenarioFromJson,
-} from "../../sim/index.js";
+} from "../../sim/simulation/index.js";
 import { accept, INVARIANT_MODES, refuse, SEED_MAX } from "./shared.js";
 
 /** Callbacks for executing a run again. */

@@ -3,18 +3,18 @@ import { Command, Help } from "commander";
 import { LogWriter } from "../../adapters/logfile/index.js";
 import type { InvariantMode } from "../../core/cluster/index.js";
 import { LogEncoder, type LogRecord } from "../../core/kernel/index.js";
+import { printable } from "../../core/view/index.js";
 import { type Property, WatchedRun } from "../../property-tests/cluster/index.js";
 import {
   createSimulation,
   keepHeapSmall,
-  type RunObserver,
   type RunOrigin,
-  type RunSummary,
   runHeader,
-} from "../../sim/index.js";
+} from "../../sim/campaign/index.js";
+import type { RunObserver, RunSummary } from "../../sim/simulation/index.js";
 import { compareLogs, formatComparison } from "../../viz/compare/index.js";
 import { formatReport, reportOf } from "../../viz/report/index.js";
-import { printable, Timeline } from "../../viz/timeline/index.js";
+import { Timeline } from "../../viz/timeline/index.js";
 import { type DataFlags, formatOption, printData } from "./data.js";
 import { commandLine } from "./invocation.js";
 import { indexLog } from "./open-timeline.js";

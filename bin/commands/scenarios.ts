@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import type { Parsed } from "../../core/kernel/index.js";
-import { nearest } from "../../sim/index.js";
+import { nearest } from "../../sim/scenario/index.js";
 import { PACKAGE_FOLDER } from "./package.js";
 
 const FOLDER = join(PACKAGE_FOLDER, "scenarios");

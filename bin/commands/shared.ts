@@ -1,23 +1,21 @@
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { INVARIANTS, type InvariantMode } from "../../core/cluster/index.js";
 import type { Diagnostic, Parsed } from "../../core/kernel/index.js";
+import { drawFaultPlan, keepFaults, readFaultIds } from "../../sim/faults/index.js";
 import {
   BUGS,
   counterfactual,
-  drawFaultPlan,
   type FaultPlan,
-  keepFaults,
   loadScenario,
   NO_FAULTS,
   nearest,
   parseFaultPlan,
   readDuration,
-  readFaultIds,
   SAFEGUARDS,
   type Safeguards,
   type Scenario,
   variantOf,
-} from "../../sim/index.js";
+} from "../../sim/scenario/index.js";
 import { diagnosticText } from "./diagnostic.js";
 import { EXIT } from "./exit.js";
 import { wrongKind } from "./file-kind.js";

@@ -1,4 +1,4 @@
-import { counterfactual, type Scenario, variantOf } from "../../sim/index.js";
+import { counterfactual, type Scenario, variantOf } from "../../sim/scenario/index.js";
 import { scenarioNames, scenarioSize } from "./scenarios.js";
 import { openScenario, type ScenarioFlags } from "./shared.js";
 

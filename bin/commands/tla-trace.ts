@@ -3,7 +3,7 @@ import type { LogReader } from "../../adapters/logfile/index.js";
 import { clusterIdOf } from "../../core/cluster/index.js";
 import { type Diagnostic, globMatches, type Micros } from "../../core/kernel/index.js";
 import { type TraceEvent, traceJson } from "../../core/raft/index.js";
-import { formatTime } from "../../viz/timeline/index.js";
+import { formatTime } from "../../core/view/index.js";
 import { writeBeside } from "./output.js";
 import { describeVersions, isOfOtherVersion, rerun } from "./rerun.js";
 import { EXIT, refuse } from "./shared.js";

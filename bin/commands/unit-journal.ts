@@ -1,5 +1,5 @@
 import type { LogRecord, Micros } from "../../core/kernel/index.js";
-import type { Simulation } from "../../sim/index.js";
+import type { Simulation } from "../../sim/simulation/index.js";
 
 /** A line that the systemd of a simulated machine logged about a unit. Simulated programs log nothing themselves. */
 export interface JournalEntry {

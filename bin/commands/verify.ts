@@ -2,7 +2,7 @@ import { Command } from "commander";
 import { rederive } from "../../adapters/live/index.js";
 import { type LogReader, logProblem } from "../../adapters/logfile/index.js";
 import { formatDiagnostic, type LogRecord } from "../../core/kernel/index.js";
-import { formatTime } from "../../viz/timeline/index.js";
+import { formatTime } from "../../core/view/index.js";
 import { openLogFile } from "./open-log.js";
 import { describeVersions, isOfOtherVersion, originOf, type Rerun, rerun } from "./rerun.js";
 import { EXIT, refuse } from "./shared.js";

@@ -1,5 +1,6 @@
 import type { LogReader } from "../../adapters/logfile/index.js";
-import { type Cause, formatTime, printable } from "../../viz/timeline/index.js";
+import { formatTime, printable } from "../../core/view/index.js";
+import type { Cause } from "../../viz/timeline/index.js";
 import { openTimeline } from "./open-timeline.js";
 import { refuse } from "./shared.js";
 

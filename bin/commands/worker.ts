@@ -8,8 +8,8 @@ import {
   QueueWorker,
   type SeedRange,
 } from "../../adapters/queue/index.js";
-import { Pool } from "../../sim/campaign/index.js";
-import { allocateYoung, type Scenario, scenarioFromJson } from "../../sim/index.js";
+import { allocateYoung, Pool } from "../../sim/campaign/index.js";
+import { type Scenario, scenarioFromJson } from "../../sim/scenario/index.js";
 import { diagnosticText } from "./diagnostic.js";
 import { EXIT } from "./exit.js";
 import { guarded, readDurationFlag, refuse } from "./live-flags.js";

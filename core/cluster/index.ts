@@ -11,28 +11,16 @@
  * `INVARIANTS` describes each one. With mode `every-step` the monitor also checks the states of raft after each step.
  */
 export {
-  ACCESS_TRIALS,
   type Check,
   type CheckDefinition,
   type CheckedFact,
-  ETCD_TRIALS,
   type Findings,
-  FLEET_RACES,
-  FLEET_TRIALS,
   isEarlyWarning,
   type Place,
-  RACE_TRIALS,
-  RAFT_TRIALS,
   type RolloutOrder,
   SITUATIONS,
   type SituationName,
-  tryAccess,
-  tryEtcd,
-  tryFleet,
-  tryFleetRace,
-  tryRace,
-  tryRaft,
-} from "./checks/index.js";
+} from "../checks/index.js";
 export type { CommittedEntry, CommittedLog } from "./committed-log.js";
 export {
   INVARIANTS,

@@ -1,3 +1,11 @@
+import {
+  CHECKED_INVARIANTS,
+  type CheckedFact,
+  CheckRunner,
+  type SituationName,
+  selfChecks,
+  type Trials,
+} from "../checks/index.js";
 import type { HostFact, HostState } from "../host/index.js";
 import { type Micros, type NodeIndex, SECOND } from "../kernel/index.js";
 import {
@@ -11,14 +19,6 @@ import {
 } from "../raft/index.js";
 import { isEligible, nextBoot, SLOT_ORDER } from "../update/index.js";
 import { EXPLORER_CHECKS, HISTORY_CHECKS } from "../workload/index.js";
-import {
-  CHECKED_INVARIANTS,
-  CHECKS,
-  type CheckedFact,
-  CheckRunner,
-  type SituationName,
-  THOROUGH_CHECKS,
-} from "./checks/index.js";
 import { CommittedLog } from "./committed-log.js";
 import { clusterIdOf, RaftChanges, raftStatesOf } from "./raft-states.js";
 
@@ -125,7 +125,7 @@ export class InvariantMonitor {
   /** Time of the last fact. */
   #newsAt: Micros = 0;
 
-  constructor(hosts: readonly HostState[], mode: InvariantMode = "events") {
+  constructor(hosts: readonly HostState[], mode: InvariantMode = "events", trials?: Trials) {
     this.#hosts = hosts;
     this.#mode = mode;
     this.#lookInterval = SECOND * Math.max(1, Math.ceil(hosts.length / HOSTS_A_SECOND));
@@ -134,8 +134,13 @@ export class InvariantMonitor {
     this.#excusedUntil = new Float64Array(hosts.length);
     this.#appliedBy = new Float64Array(hosts.length);
     this.#historyOf = hosts.map(() => null);
+    const hasBug = hosts.some(({ config }) => config.plantedBugs !== undefined);
+    const checks = selfChecks({
+      everyStep: mode === "every-step",
+      trials: mode !== "events" || hasBug ? trials : undefined,
+    });
     // The runner's findings have the names that its definitions declare.
-    this.#checks = new CheckRunner(mode === "every-step" ? THOROUGH_CHECKS : CHECKS, hosts, {
+    this.#checks = new CheckRunner(checks, hosts, {
       violate: (invariant, detail, nodes) =>
         this.#add(invariant as InvariantName, detail, nodes, this.#at, this.#seq),
       reach: (situation) => this.#reached.add(situation as SituationName),
@@ -228,8 +233,7 @@ export class InvariantMonitor {
   /** Completes the checks when a run ends. */
   finish(at: Micros): void {
     this.#at = at;
-    const hasBug = this.#hosts.some(({ config }) => config.plantedBugs !== undefined);
-    this.#checks.finish(at, this.#mode !== "events" || hasBug);
+    this.#checks.finish(at);
   }
 
   #check(fact: CheckedFact, node: NodeIndex, at: Micros, seq: number): void {

@@ -1,12 +1,7 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import {
-  type Event,
-  happen,
-  heal,
-  MODELLED,
-  optionsOf,
-} from "../cluster/checks/raft/trial/events.js";
+import { hashState } from "../kernel/index.js";
+import { type Event, happen, heal, MODELLED, optionsOf } from "../trials/raft/events.js";
 import {
   crash,
   createGroup,
@@ -20,8 +15,7 @@ import {
   restart,
   settle,
   violationsOf,
-} from "../cluster/checks/raft/trial/group.js";
-import { hashState } from "../kernel/index.js";
+} from "../trials/raft/group.js";
 import { RaftPanic } from "./index.js";
 
 const event: fc.Arbitrary<Event> = fc.tuple(fc.nat(99), fc.nat(1_000), fc.nat(1_000));

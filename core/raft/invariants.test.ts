@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { createGenerator } from "../kernel/index.js";
 import {
   createGroup,
   type Group,
@@ -6,8 +7,7 @@ import {
   type Node,
   perform,
   settle,
-} from "../cluster/checks/raft/trial/group.js";
-import { createGenerator } from "../kernel/index.js";
+} from "../trials/raft/group.js";
 import {
   advance,
   append,

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { createGenerator } from "../kernel/index.js";
 import {
   crash,
   createGroup,
@@ -12,8 +13,7 @@ import {
   restart,
   settle,
   takeSnapshot,
-} from "../cluster/checks/raft/trial/group.js";
-import { createGenerator } from "../kernel/index.js";
+} from "../trials/raft/group.js";
 import {
   advance,
   bootstrap,

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { createGroup, perform, settle } from "../cluster/checks/raft/trial/group.js";
 import { createGenerator } from "../kernel/index.js";
+import { createGroup, perform, settle } from "../trials/raft/group.js";
 import {
   campaign,
   createMemoryStorage,

@@ -2,15 +2,17 @@ import type { InvariantMode } from "../../core/cluster/index.js";
 import type { Parsed } from "../../core/kernel/index.js";
 import {
   drawFaultPlan,
-  type FaultPlan,
   keepFaults,
-  NO_FAULTS,
-  parseFaultPlan,
   readFaultIds,
-  type Scenario,
   type Shrunk,
   shrinkFaultPlan,
-} from "../../sim/index.js";
+} from "../../sim/faults/index.js";
+import {
+  type FaultPlan,
+  NO_FAULTS,
+  parseFaultPlan,
+  type Scenario,
+} from "../../sim/scenario/index.js";
 import type { Broken, PropertyMonitor } from "./monitor.js";
 import type { Property } from "./property.js";
 import { runWatched } from "./run.js";

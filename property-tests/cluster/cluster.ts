@@ -1,4 +1,4 @@
-import { BUGS, type BugName, nearest, type Scenario } from "../../sim/index.js";
+import { BUGS, type BugName, nearest, type Scenario } from "../../sim/scenario/index.js";
 import { checkProperties, type PropertyFailure, type PropertyReport, type Seeds } from "./check.js";
 import {
   type Predicate,

@@ -1,5 +1,11 @@
-import { type Fault, type FaultPlan, nodeName, type Scenario, type Span } from "../../sim/index.js";
-import { formatDuration, formatTime } from "../../viz/timeline/index.js";
+import { formatDuration, formatTime } from "../../core/view/index.js";
+import {
+  type Fault,
+  type FaultPlan,
+  nodeName,
+  type Scenario,
+  type Span,
+} from "../../sim/scenario/index.js";
 
 /** Describes the faults of a plan, one in a line: `0:00:12.000  host-2 loses power for 4.0 s`. */
 export function describePlan(scenario: Scenario, plan: FaultPlan): string[] {

@@ -21,7 +21,7 @@
  *
  * @module
  */
-export type { HostNow, Now } from "../../viz/timeline/index.js";
+export type { HostNow, Now } from "../../core/view/index.js";
 export {
   checkProperties,
   type PropertyFailure,

@@ -13,7 +13,7 @@ import {
   listOf,
   nowOf,
   textOf,
-} from "../../viz/timeline/index.js";
+} from "../../core/view/index.js";
 import { evaluate, type Property } from "./property.js";
 import { StoredKeys } from "./stored-keys.js";
 

@@ -1,6 +1,6 @@
 import type { Micros } from "../../core/kernel/index.js";
-import { readDuration } from "../../sim/index.js";
-import type { Now } from "../../viz/timeline/index.js";
+import type { Now } from "../../core/view/index.js";
+import { readDuration } from "../../sim/scenario/index.js";
 
 /** Says whether something is true of the cluster at one time. */
 export type Predicate = (now: Now) => boolean;

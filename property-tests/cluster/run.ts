@@ -1,11 +1,6 @@
 import { type Micros, SECOND } from "../../core/kernel/index.js";
-import {
-  createSimulation,
-  type RunObserver,
-  type RunOrigin,
-  runHeader,
-  type Simulation,
-} from "../../sim/index.js";
+import { createSimulation, type RunOrigin, runHeader } from "../../sim/campaign/index.js";
+import type { RunObserver, Simulation } from "../../sim/simulation/index.js";
 import { nextSecond, PropertyMonitor } from "./monitor.js";
 import { type Property, PropertyMistake } from "./property.js";
 

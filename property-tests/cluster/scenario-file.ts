@@ -10,7 +10,7 @@ import {
   readText,
   type Scenario,
   writeDuration,
-} from "../../sim/index.js";
+} from "../../sim/scenario/index.js";
 import type { TimelineAction } from "./words.js";
 
 /** Part of a scenario file, with its keys. */

@@ -1,19 +1,15 @@
 import { nameMatches } from "../../core/kernel/index.js";
 import {
-  createSimulation,
-  faultFlag,
-  runHeader,
-  type Scenario,
-  writeFaultPlan,
-} from "../../sim/index.js";
-import {
   type ClusterView,
   type Fields,
   fieldsOf,
   formatTime,
   nowOf,
-  Timeline,
-} from "../../viz/timeline/index.js";
+} from "../../core/view/index.js";
+import { createSimulation, runHeader } from "../../sim/campaign/index.js";
+import { faultFlag, writeFaultPlan } from "../../sim/faults/index.js";
+import type { Scenario } from "../../sim/scenario/index.js";
+import { Timeline } from "../../viz/timeline/index.js";
 import type { PropertyFailure, PropertyReport } from "./check.js";
 import { describePlan } from "./fault-words.js";
 import type { Broken } from "./monitor.js";

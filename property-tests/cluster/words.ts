@@ -1,4 +1,4 @@
-import { nearest } from "../../sim/index.js";
+import { nearest } from "../../sim/scenario/index.js";
 
 /** An entry of a scenario's `timeline`, without its time. */
 export interface TimelineAction {

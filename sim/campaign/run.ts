@@ -1,8 +1,5 @@
-import {
-  type InvariantMode,
-  isEarlyWarning,
-  type SituationName,
-} from "../../core/cluster/index.js";
+import { isEarlyWarning, type SituationName } from "../../core/checks/index.js";
+import type { InvariantMode } from "../../core/cluster/index.js";
 import { type LogHeader, type LogRecord, type Micros, SECOND } from "../../core/kernel/index.js";
 import { drawFaultPlan } from "../faults/index.js";
 import { type FaultPlan, type Scenario, settle } from "../scenario/index.js";

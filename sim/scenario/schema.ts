@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { SITUATIONS, type SituationName } from "../../core/cluster/index.js";
+import { SITUATIONS, type SituationName } from "../../core/checks/index.js";
 import { BUGS, SAFEGUARDS } from "./catalogue.js";
 import {
   count,

@@ -1,4 +1,5 @@
-import type { InvariantMode, SituationName, Violation } from "../../core/cluster/index.js";
+import type { SituationName } from "../../core/checks/index.js";
+import type { InvariantMode, Violation } from "../../core/cluster/index.js";
 import type { Packet } from "../../core/host/index.js";
 import type { LogRecord, Micros, NodeIndex } from "../../core/kernel/index.js";
 import type { TraceEvent } from "../../core/raft/index.js";

@@ -19,6 +19,7 @@ import {
   SECOND,
   unreachable,
 } from "../../core/kernel/index.js";
+import { TRIALS } from "../../core/trials/index.js";
 import { Clients, NodeOperator, Operator, Probe, RebootGates, Users } from "../actors/index.js";
 import { type FaultPlan, type Scenario, settle } from "../scenario/index.js";
 import { type ConcludedRun, ExpectationMonitor } from "../verdict/index.js";
@@ -156,7 +157,7 @@ export class Simulation implements World, ConcludedRun {
     });
     this.services = new Services(this);
     this.operator = new Operator(this, layout.operator);
-    this.invariants = new InvariantMonitor(this.hosts, options.invariants);
+    this.invariants = new InvariantMonitor(this.hosts, options.invariants, TRIALS);
     this.services.start();
     this.clients = new Clients(this, seed);
     this.#probe = scenario.probe === null ? null : new Probe(this, layout.probe, scenario.probe);

@@ -1,6 +1,6 @@
 import { afterEach, expect, test, vi } from "vitest";
 import type { InvariantMode } from "../../core/cluster/index.js";
-import { updateService } from "../../core/update/index.js";
+import { TRIALS } from "../../core/trials/index.js";
 import { NO_FAULTS } from "../scenario/index.js";
 import { scenarioOf } from "../scenario/testing.js";
 import { Simulation } from "./simulation.js";
@@ -24,6 +24,7 @@ test.each<[InvariantMode, typeof scenario.bugs, boolean]>([
   ["trials", [], true],
   ["every-step", [], true],
 ])("a run with %s and the bugs %j has trials: %s", (invariants, bugs, hasTrials) => {
+  const create = vi.spyOn(TRIALS.raft, "create");
   const run = new Simulation({
     scenario: { ...scenario, bugs },
     seed: 1,
@@ -31,7 +32,6 @@ test.each<[InvariantMode, typeof scenario.bugs, boolean]>([
     invariants,
   });
   run.advance(scenario.duration);
-  const create = vi.spyOn(updateService, "create");
   expect(run.finish().verdict).toBe("held");
   expect(create.mock.calls.length > 0).toBe(hasTrials);
 });

@@ -1,4 +1,4 @@
-import type { RolloutOrder } from "../../core/cluster/index.js";
+import type { RolloutOrder } from "../../core/checks/index.js";
 import {
   type DiscoveryReply,
   discoveryRegistry,

@@ -1,4 +1,5 @@
 import type { Micros } from "../../core/kernel/index.js";
+import { downtimeAt, isTerminated } from "../../core/view/index.js";
 import {
   facts,
   type LoggedFact,
@@ -10,7 +11,7 @@ import {
   requestOutages,
   storyOf,
 } from "../incident/index.js";
-import { downtimeAt, isTerminated, type Span, type Timeline } from "../timeline/index.js";
+import type { Span, Timeline } from "../timeline/index.js";
 
 /** What happened in one log where another one has something else. */
 export interface Branch {

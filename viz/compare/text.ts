@@ -1,4 +1,4 @@
-import { formatDuration, formatTime, printable } from "../timeline/index.js";
+import { formatDuration, formatTime, printable } from "../../core/view/index.js";
 import type { Branch, Comparison, Measure } from "./compare.js";
 
 /** Formats two logs side by side, under a name for each. */

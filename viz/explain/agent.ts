@@ -1,5 +1,5 @@
 import { MINUTE, type Micros } from "../../core/kernel/index.js";
-import { formatDuration, type HostView, headerHosts, textOf } from "../timeline/index.js";
+import { formatDuration, type HostView, headerHosts, textOf } from "../../core/view/index.js";
 import type { Explanation, Moment } from "./explanation.js";
 import type { Past } from "./past.js";
 

@@ -1,4 +1,4 @@
-import { textOf } from "../timeline/index.js";
+import { textOf } from "../../core/view/index.js";
 import type { Moment } from "./explanation.js";
 import type { Past } from "./past.js";
 

@@ -1,5 +1,5 @@
 import type { Micros } from "../../core/kernel/index.js";
-import type { Fields } from "../timeline/index.js";
+import type { Fields } from "../../core/view/index.js";
 
 /** A fact that is a part of the story. */
 export interface Moment {

@@ -1,11 +1,6 @@
 import type { Micros } from "../../core/kernel/index.js";
-import {
-  type ClusterView,
-  type HostView,
-  isTerminated,
-  type Timeline,
-  textOf,
-} from "../timeline/index.js";
+import { type ClusterView, type HostView, isTerminated, textOf } from "../../core/view/index.js";
+import type { Timeline } from "../timeline/index.js";
 import { explainBottlerocket, explainZincati, familyOf } from "./agent.js";
 import type { Explanation } from "./explanation.js";
 import { Past } from "./past.js";

@@ -1,5 +1,6 @@
 import type { Micros } from "../../core/kernel/index.js";
-import { clockOf, fieldsOf, type Timeline, textOf } from "../timeline/index.js";
+import { fieldsOf, textOf } from "../../core/view/index.js";
+import { clockOf, type Timeline } from "../timeline/index.js";
 import { type Explanation, inOrder, type Moment } from "./explanation.js";
 
 /** Records that are searched. What led to the state of a host is seldom further back, and logs can be very long. */

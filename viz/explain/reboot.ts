@@ -4,7 +4,7 @@ import {
   type HostView,
   numberOf,
   textOf,
-} from "../timeline/index.js";
+} from "../../core/view/index.js";
 import type { Explanation, Moment } from "./explanation.js";
 import type { Past } from "./past.js";
 

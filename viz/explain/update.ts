@@ -1,5 +1,5 @@
 import type { Micros } from "../../core/kernel/index.js";
-import { formatDuration, type HostView, numberOf, textOf } from "../timeline/index.js";
+import { formatDuration, type HostView, numberOf, textOf } from "../../core/view/index.js";
 import { denialOf } from "./denial.js";
 import type { Explanation, Moment } from "./explanation.js";
 import type { Past } from "./past.js";

@@ -1,4 +1,4 @@
-import { fieldsOf, formatDuration, numberOf, printable, textOf } from "../timeline/index.js";
+import { fieldsOf, formatDuration, numberOf, printable, textOf } from "../../core/view/index.js";
 import type { LoggedFact } from "./facts.js";
 import type { StoryStep } from "./problem.js";
 

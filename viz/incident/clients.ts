@@ -1,12 +1,5 @@
-import {
-  compareNames,
-  fieldsOf,
-  numberOf,
-  printable,
-  type Span,
-  type Timeline,
-  textOf,
-} from "../timeline/index.js";
+import { fieldsOf, numberOf, printable, textOf } from "../../core/view/index.js";
+import { compareNames, type Span, type Timeline } from "../timeline/index.js";
 import { facts, type LoggedFact } from "./facts.js";
 import { leaderOutages } from "./outages.js";
 import type { Problem } from "./problem.js";

@@ -1,4 +1,5 @@
-import { formatDuration, type Span, type Timeline } from "../timeline/index.js";
+import { formatDuration } from "../../core/view/index.js";
+import type { Span, Timeline } from "../timeline/index.js";
 import { facts } from "./facts.js";
 import { leaderOutages, quorumOutages } from "./outages.js";
 import type { Problem } from "./problem.js";

@@ -1,11 +1,6 @@
 import type { Micros } from "../../core/kernel/index.js";
-import {
-  type Fields,
-  type FoldRecord,
-  factOfRecording,
-  fieldsOf,
-  type Timeline,
-} from "../timeline/index.js";
+import { type Fields, type FoldRecord, factOfRecording, fieldsOf } from "../../core/view/index.js";
+import type { Timeline } from "../timeline/index.js";
 
 /** A fact of a log, with its data as fields. */
 export interface LoggedFact {

@@ -1,5 +1,6 @@
+import { isTerminated, textOf } from "../../core/view/index.js";
 import { explainStuckHosts, sinceOf } from "../explain/index.js";
-import { compareNames, isTerminated, type Timeline, textOf } from "../timeline/index.js";
+import { compareNames, type Timeline } from "../timeline/index.js";
 import { facts } from "./facts.js";
 import { versionAt } from "./hosts.js";
 import type { Problem } from "./problem.js";

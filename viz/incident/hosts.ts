@@ -1,4 +1,5 @@
-import { fieldsOf, GONE, type Timeline, textOf, textsOf, UNREACHABLE } from "../timeline/index.js";
+import { fieldsOf, GONE, textOf, textsOf, UNREACHABLE } from "../../core/view/index.js";
+import type { Timeline } from "../timeline/index.js";
 import { type LoggedFact, lastFact } from "./facts.js";
 import type { Reason } from "./reason.js";
 import { nodeNames } from "./words.js";

@@ -1,4 +1,5 @@
-import { formatDuration, numberOf, type Timeline, textOf, textsOf } from "../timeline/index.js";
+import { formatDuration, numberOf, textOf, textsOf } from "../../core/view/index.js";
+import type { Timeline } from "../timeline/index.js";
 import { whyNoEtcd } from "./clients.js";
 import { factAt, facts, type LoggedFact, lastFact } from "./facts.js";
 import { whyDown } from "./hosts.js";

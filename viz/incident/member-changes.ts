@@ -1,5 +1,6 @@
 import type { Micros } from "../../core/kernel/index.js";
-import { type Timeline, textOf } from "../timeline/index.js";
+import { textOf } from "../../core/view/index.js";
+import type { Timeline } from "../timeline/index.js";
 import { facts } from "./facts.js";
 
 /** How many members of an etcd cluster run from a moment on. */

@@ -1,4 +1,5 @@
-import { type HostView, type Timeline, textOf } from "../timeline/index.js";
+import { type HostView, textOf } from "../../core/view/index.js";
+import type { Timeline } from "../timeline/index.js";
 import { facts } from "./facts.js";
 
 /** The voters of an etcd cluster, by the names of their hosts. */

@@ -1,11 +1,5 @@
-import {
-  compareNames,
-  numberOf,
-  type Span,
-  type Timeline,
-  textOf,
-  textsOf,
-} from "../timeline/index.js";
+import { numberOf, textOf, textsOf } from "../../core/view/index.js";
+import { compareNames, type Span, type Timeline } from "../timeline/index.js";
 import { facts } from "./facts.js";
 
 /** The times in which an etcd cluster was without its quorum or leader. */

@@ -1,4 +1,5 @@
-import { fieldsOf, isTerminated, type Span, type Timeline, textOf } from "../timeline/index.js";
+import { fieldsOf, isTerminated, textOf } from "../../core/view/index.js";
+import type { Span, Timeline } from "../timeline/index.js";
 import { facts, factsBack, type LoggedFact, lastFact } from "./facts.js";
 import { whyDown } from "./hosts.js";
 import { membersAt, runsEtcd } from "./members.js";

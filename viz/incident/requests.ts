@@ -1,4 +1,5 @@
-import { type Timeline, textOf } from "../timeline/index.js";
+import { textOf } from "../../core/view/index.js";
+import type { Timeline } from "../timeline/index.js";
 import { factsBack } from "./facts.js";
 import { whyDown } from "./hosts.js";
 import { clause, joinReasons, type Reason } from "./reason.js";

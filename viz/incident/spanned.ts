@@ -1,5 +1,6 @@
 import type { Micros } from "../../core/kernel/index.js";
-import { formatDuration, type Span, type Timeline } from "../timeline/index.js";
+import { formatDuration } from "../../core/view/index.js";
+import type { Span, Timeline } from "../timeline/index.js";
 import type { Problem, ProblemKind } from "./problem.js";
 
 /** The last record of a moment that says what happened, and not what the run expected. */

@@ -1,4 +1,5 @@
-import { compareNames, type Timeline, textOf } from "../timeline/index.js";
+import { textOf } from "../../core/view/index.js";
+import { compareNames, type Timeline } from "../timeline/index.js";
 import type { LoggedFact } from "./facts.js";
 import type { StoryStep } from "./problem.js";
 import { listNames, phraseOf } from "./words.js";

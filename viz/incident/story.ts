@@ -1,12 +1,6 @@
+import { formatDuration, textOf, textsOf } from "../../core/view/index.js";
 import { explainHost } from "../explain/index.js";
-import {
-  compareNames,
-  formatDuration,
-  type Span,
-  type Timeline,
-  textOf,
-  textsOf,
-} from "../timeline/index.js";
+import { compareNames, type Span, type Timeline } from "../timeline/index.js";
 import { storyOfViolation } from "../violation/index.js";
 import { clientStep } from "./client-steps.js";
 import { whyClientsFailed } from "./clients.js";

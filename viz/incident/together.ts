@@ -1,4 +1,5 @@
-import { numberOf, type Timeline, textOf } from "../timeline/index.js";
+import { numberOf, textOf } from "../../core/view/index.js";
+import type { Timeline } from "../timeline/index.js";
 import { lastFact } from "./facts.js";
 import { clause, type Reason } from "./reason.js";
 

@@ -1,4 +1,5 @@
-import { compareNames, type Span, type Timeline, textOf } from "../timeline/index.js";
+import { textOf } from "../../core/view/index.js";
+import { compareNames, type Span, type Timeline } from "../timeline/index.js";
 import { facts, factsBack, type LoggedFact } from "./facts.js";
 import type { Problem } from "./problem.js";
 import { spanned } from "./spanned.js";

@@ -1,4 +1,5 @@
-import { fieldsOf, listOf, type Timeline, textOf } from "../timeline/index.js";
+import { fieldsOf, listOf, textOf } from "../../core/view/index.js";
+import type { Timeline } from "../timeline/index.js";
 import { factsBack, type LoggedFact, lastFact } from "./facts.js";
 import { versionAt, whyDown } from "./hosts.js";
 import { whyCutOff, whyNoQuorumWithin } from "./quorum.js";

@@ -7,11 +7,11 @@ import {
   listOf,
   numberOf,
   printable,
-  type Timeline,
   textOf,
   textsOf,
   UNREACHABLE,
-} from "../timeline/index.js";
+} from "../../core/view/index.js";
+import type { Timeline } from "../timeline/index.js";
 import type { LoggedFact } from "./facts.js";
 
 /** Names before the others are only counted. */

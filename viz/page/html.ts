@@ -1,5 +1,5 @@
+import { printable } from "../../core/view/index.js";
 import { element, text } from "../pictures/index.js";
-import { printable } from "../timeline/index.js";
 
 /** Markup. Names and other text come into it through `plain` only. */
 export type Html = string;

@@ -1,4 +1,5 @@
-import { formatDuration, formatTime, type HostHistory, type Timeline } from "../timeline/index.js";
+import { formatDuration, formatTime } from "../../core/view/index.js";
+import type { HostHistory, Timeline } from "../timeline/index.js";
 import { pack, stretches, type TimeScale } from "./axis.js";
 import {
   cycle,

@@ -1,4 +1,4 @@
-import type { RoleLabel } from "../timeline/index.js";
+import type { RoleLabel } from "../../core/view/index.js";
 
 export const INK = "#1f2937";
 export const FAINT = "#6b7280";

@@ -1,13 +1,6 @@
 import { symbol, symbolTimes } from "d3";
-import {
-  compareNames,
-  type FaultSpan,
-  formatDuration,
-  formatTime,
-  type RoleLabel,
-  type Span,
-  type Timeline,
-} from "../timeline/index.js";
+import { formatDuration, formatTime, type RoleLabel } from "../../core/view/index.js";
+import { compareNames, type FaultSpan, type Span, type Timeline } from "../timeline/index.js";
 import { adoptionArea, versionsOf } from "./adoption.js";
 import { pack, type Stretch, stretches, tickLabel, timeScale, timeTicks } from "./axis.js";
 import { hostLane, type Sheet, unitLane } from "./lanes.js";

@@ -8,7 +8,7 @@ import type {
   Rolling,
   Unplaced,
 } from "../../core/capacity/index.js";
-import { printable } from "../timeline/index.js";
+import { printable } from "../../core/view/index.js";
 import { amountText, sizeText } from "./amount-text.js";
 
 const PLURALS: Readonly<Record<Domain, string>> = { host: "hosts", rack: "racks", zone: "zones" };

@@ -1,6 +1,6 @@
 import { DAY, HOUR, MINUTE, type Micros } from "../../core/kernel/index.js";
 import type { Limit, Range, RolloutForecast, Rule, Wait } from "../../core/plan/index.js";
-import { printable } from "../timeline/index.js";
+import { printable } from "../../core/view/index.js";
 
 /** What hosts wait for, in a few words. */
 export const WAITS: Readonly<Record<Wait, string>> = {

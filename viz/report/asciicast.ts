@@ -1,5 +1,6 @@
 import type { Micros } from "../../core/kernel/index.js";
-import { printable, type Timeline } from "../timeline/index.js";
+import { printable } from "../../core/view/index.js";
+import type { Timeline } from "../timeline/index.js";
 import { clockText } from "./clock.js";
 import { type Incident, incidentOf, type LaneState, statesAt } from "./page/index.js";
 

@@ -1,5 +1,6 @@
+import { formatDuration, printable } from "../../core/view/index.js";
 import { problemsIn, storyOf } from "../incident/index.js";
-import { formatDuration, printable, type Timeline } from "../timeline/index.js";
+import type { Timeline } from "../timeline/index.js";
 import { clockText, dayText, startOf } from "./clock.js";
 import type { ReportContext } from "./data.js";
 import { toldFaults } from "./faults.js";

@@ -1,15 +1,9 @@
 import { stockUnit } from "../../core/host/index.js";
 import { MINUTE } from "../../core/kernel/index.js";
+import { fieldsOf, listOf, textOf, textsOf } from "../../core/view/index.js";
 import { explainStuckHosts, sinceOf } from "../explain/index.js";
 import { facts, type LoggedFact } from "../incident/index.js";
-import {
-  compareNames,
-  fieldsOf,
-  listOf,
-  type Timeline,
-  textOf,
-  textsOf,
-} from "../timeline/index.js";
+import { compareNames, type Timeline } from "../timeline/index.js";
 import type { ReportProblem } from "./data.js";
 
 /** Problems by their text, with the hosts that have them. */

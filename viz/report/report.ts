@@ -1,17 +1,8 @@
 import type { Micros } from "../../core/kernel/index.js";
 import { quoteWord } from "../../core/shell/index.js";
+import { downtimeAt, isTerminated, roleLabel, stagedSlot, textOf } from "../../core/view/index.js";
 import { facts } from "../incident/index.js";
-import {
-  compareNames,
-  downtimeAt,
-  isTerminated,
-  type Notice,
-  roleLabel,
-  type Span,
-  stagedSlot,
-  type Timeline,
-  textOf,
-} from "../timeline/index.js";
+import { compareNames, type Notice, type Span, type Timeline } from "../timeline/index.js";
 import type {
   Report,
   ReportContext,

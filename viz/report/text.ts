@@ -1,5 +1,5 @@
 import type { Micros } from "../../core/kernel/index.js";
-import { formatDuration, formatTime, printable } from "../timeline/index.js";
+import { formatDuration, formatTime, printable } from "../../core/view/index.js";
 import type { Report, ReportEvent, ReportFault, ReportLeader, ReportLoss } from "./data.js";
 
 const WIDTH = 100;

@@ -1,11 +1,16 @@
 import type { Micros } from "../../core/kernel/index.js";
-import { describe } from "./describe.js";
-import type { Draft } from "./draft.js";
-import { fieldsOf, textOf, textsOf } from "./fields.js";
-import type { FoldRecord } from "./fold-record.js";
-import type { HostNames } from "./host-names.js";
+import type { Draft, FoldRecord, HostNames } from "../../core/view/index.js";
+import {
+  type ClusterView,
+  describe,
+  fieldsOf,
+  type HostView,
+  type RoleLabel,
+  roleLabel,
+  textOf,
+  textsOf,
+} from "../../core/view/index.js";
 import { compareNames } from "./names.js";
-import { type ClusterView, type HostView, type RoleLabel, roleLabel } from "./view.js";
 
 /** A period; `to` is null while it lasts. */
 export interface Span {

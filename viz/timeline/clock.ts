@@ -1,5 +1,5 @@
 import { type LogHeader, type Micros, SECOND } from "../../core/kernel/index.js";
-import { formatTime, parseTime } from "./time.js";
+import { formatTime, parseTime } from "../../core/view/index.js";
 
 /** How the times of a log are written and read. */
 export interface Clock {

@@ -1,5 +1,5 @@
-import type { ClusterView, HostView } from "./view.js";
-import { roleLabel, stagedSlot } from "./view.js";
+import type { ClusterView, HostView } from "../../core/view/index.js";
+import { roleLabel, stagedSlot } from "../../core/view/index.js";
 
 /** A difference between two views. */
 export interface Change {

@@ -1,11 +1,14 @@
 import type { LogHeader, LogRecord } from "../../core/kernel/index.js";
+import type { ClusterView } from "../../core/view/index.js";
+import {
+  applyRecord,
+  Draft,
+  factOfRecording,
+  HostNames,
+  initialView,
+} from "../../core/view/index.js";
 import { Chronicle, type SavedChronicle } from "./chronicle.js";
-import { Draft, initialView } from "./draft.js";
-import { applyRecord } from "./fold.js";
-import { HostNames } from "./host-names.js";
 import { Indexes } from "./indexes.js";
-import { factOfRecording } from "./observed.js";
-import type { ClusterView } from "./view.js";
 
 /** Records that a reader can jump to. */
 export interface Marks {

@@ -6,7 +6,7 @@
  *     timeline.chronicle.faults; // periods: faults, leaders, versions, outages
  *     timeline.causes.of(index).causes; // what led to a record
  *
- * `fold.ts` has the function from one state and a record to the next.
+ * `core/view` has the function from one state and a record to the next.
  */
 export { type Cause, CauseIndex } from "./causes.js";
 export {
@@ -25,38 +25,12 @@ export {
   type VersionSpan,
 } from "./chronicle.js";
 export { type Clock, clockOf } from "./clock.js";
-export { describe, describeFault, describeFields, printable } from "./describe.js";
 export { type Change, diffViews } from "./diff.js";
-export { type Fields, fieldsOf, listOf, numberOf, textOf, textsOf } from "./fields.js";
-export { applyRecord, foldRecord } from "./fold.js";
-export type { FoldRecord } from "./fold-record.js";
-export { downtimeAt } from "./fold-units.js";
 export type { Marks } from "./history.js";
-export { HostNames, headerHosts } from "./host-names.js";
 export { TimelineIndexer } from "./indexer.js";
 export { Indexes } from "./indexes.js";
-export { LiveView } from "./live-view.js";
 export { compareNames } from "./names.js";
-export { type HostNow, type Now, type NowOptions, nowOf } from "./now.js";
-export { factOfRecording, GONE, UNREACHABLE } from "./observed.js";
 export { RecordStore } from "./store.js";
 export { StoredRecords, type TimelineIndex } from "./stored-records.js";
-export { formatDuration, formatTime, parseTime } from "./time.js";
 export { runWithin } from "./time-limit.js";
 export { Timeline } from "./timeline.js";
-export {
-  type ActiveFault,
-  type ClusterView,
-  type EtcdRole,
-  type EtcdView,
-  type HostView,
-  isTerminated,
-  type MemberView,
-  type RoleLabel,
-  roleLabel,
-  type SlotView,
-  stagedSlot,
-  type UnitInstance,
-  type UnitView,
-  type Verdict,
-} from "./view.js";

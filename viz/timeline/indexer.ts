@@ -1,4 +1,5 @@
 import type { LogHeader, LogRecord } from "../../core/kernel/index.js";
+import type { ClusterView } from "../../core/view/index.js";
 import { columnsOf, packed } from "./columns.js";
 import { History } from "./history.js";
 import { Names } from "./name-ids.js";
@@ -11,7 +12,6 @@ import {
   type TimelineIndex,
   TYPES,
 } from "./stored-records.js";
-import type { ClusterView } from "./view.js";
 
 /** Records of one kind whose data is stored together. */
 const TEXTS_RECORDS = 1_024;

@@ -1,5 +1,5 @@
+import type { ClusterView } from "../../core/view/index.js";
 import type { StoredRecords } from "./stored-records.js";
-import type { ClusterView } from "./view.js";
 
 const KEYFRAME_EVERY = 1024;
 const KEYFRAMES_MAX = 512;

@@ -1,8 +1,8 @@
 import type { LogHeader, LogRecord, Micros, RecordType } from "../../core/kernel/index.js";
+import type { ClusterView } from "../../core/view/index.js";
 import type { SavedChronicle } from "./chronicle.js";
 import { type Columns, columnsOf, firstAtLeast, unpacked } from "./columns.js";
 import { History, type SavedHistory } from "./history.js";
-import type { ClusterView } from "./view.js";
 
 /** Where a value is stored outside memory. */
 export type Stored<T> = number & { readonly value?: T };

@@ -1,17 +1,11 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { LogDecoder, type LogHeader, type LogRecord } from "../../core/kernel/index.js";
+import { foldRecord } from "../../core/view/fold.js";
+import { downtimeAt } from "../../core/view/fold-units.js";
+import { type ClusterView, roleLabel, stagedSlot } from "../../core/view/view.js";
 import { fakeLog, fakeLogText } from "../testing/fake-log.js";
-import {
-  type ClusterView,
-  diffViews,
-  downtimeAt,
-  foldRecord,
-  RecordStore,
-  roleLabel,
-  stagedSlot,
-  Timeline,
-} from "./index.js";
+import { diffViews, RecordStore, Timeline } from "./index.js";
 
 const HEADER: LogHeader = {
   orrery: 1,

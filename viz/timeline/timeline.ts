@@ -1,16 +1,12 @@
 import type { LogHeader, LogRecord, Micros } from "../../core/kernel/index.js";
+import type { ClusterView, FoldRecord, HostNames } from "../../core/view/index.js";
+import { applyRecord, Draft, describe, initialView } from "../../core/view/index.js";
 import { CauseIndex } from "./causes.js";
 import type { Chronicle } from "./chronicle.js";
-import { describe } from "./describe.js";
-import { Draft, initialView } from "./draft.js";
-import { applyRecord } from "./fold.js";
-import type { FoldRecord } from "./fold-record.js";
 import { History, type Marks } from "./history.js";
-import type { HostNames } from "./host-names.js";
 import { Keyframes } from "./keyframes.js";
 import { RecordStore } from "./store.js";
 import { type IndexedLog, StoredRecords, type TimelineIndex } from "./stored-records.js";
-import type { ClusterView } from "./view.js";
 
 /**
  * A log, with the state of the cluster after each of its records.

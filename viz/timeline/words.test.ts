@@ -1,13 +1,8 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import {
-  compareNames,
-  describe,
-  formatDuration,
-  formatTime,
-  parseTime,
-  printable,
-} from "./index.js";
+import { describe, printable } from "../../core/view/describe.js";
+import { formatDuration, formatTime, parseTime } from "../../core/view/time.js";
+import { compareNames } from "./index.js";
 
 test("times are written as clocks and durations in two units", () => {
   expect(formatTime(3_723_004_999)).toBe("1:02:03.004");

@@ -1,4 +1,4 @@
-import { printable } from "../timeline/index.js";
+import { printable } from "../../core/view/index.js";
 
 /** The meaning of a part of a line. A palette determines how it looks. */
 export type Style =

@@ -1,4 +1,5 @@
 import type { Micros } from "../../core/kernel/index.js";
+import type { ClusterView, MemberView } from "../../core/view/index.js";
 import {
   type Problem,
   problemsIn,
@@ -6,7 +7,7 @@ import {
   type Story,
   storyOf,
 } from "../incident/index.js";
-import type { ClusterView, Indexes, MemberView, Timeline } from "../timeline/index.js";
+import type { Indexes, Timeline } from "../timeline/index.js";
 import { RareRecords } from "./rare-records.js";
 
 /** The members of an etcd cluster at one time. */

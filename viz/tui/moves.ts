@@ -1,5 +1,6 @@
 import type { Micros } from "../../core/kernel/index.js";
-import { clockOf, formatDuration, type Indexes, type Timeline } from "../timeline/index.js";
+import { formatDuration } from "../../core/view/index.js";
+import { clockOf, type Indexes, type Timeline } from "../timeline/index.js";
 import type { Matches } from "./filter.js";
 import type { UiState } from "./ui-state.js";
 

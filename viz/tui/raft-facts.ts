@@ -1,4 +1,5 @@
-import { type Fields, fieldsOf, numberOf, type Timeline, textOf } from "../timeline/index.js";
+import { type Fields, fieldsOf, numberOf, textOf } from "../../core/view/index.js";
+import type { Timeline } from "../timeline/index.js";
 import { Findings } from "./findings.js";
 
 /** An attempt of a member to become leader. */

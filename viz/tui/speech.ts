@@ -1,5 +1,6 @@
-import type { HostView, Timeline } from "../timeline/index.js";
-import { formatDuration, printable } from "../timeline/index.js";
+import type { HostView } from "../../core/view/index.js";
+import { formatDuration, printable } from "../../core/view/index.js";
+import type { Timeline } from "../timeline/index.js";
 import { textOfLine } from "./cells.js";
 import type { Matches } from "./filter.js";
 import { sceneOf } from "./frame.js";

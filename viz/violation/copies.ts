@@ -1,4 +1,4 @@
-import { numberOf, textOf, textsOf } from "../timeline/index.js";
+import { numberOf, textOf, textsOf } from "../../core/view/index.js";
 import type { Past, PastFact } from "./past.js";
 import {
   MOMENTS_MAX,

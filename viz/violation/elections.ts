@@ -1,4 +1,4 @@
-import { numberOf, textOf } from "../timeline/index.js";
+import { numberOf, textOf } from "../../core/view/index.js";
 import type { Past, PastFact } from "./past.js";
 import {
   moment,

@@ -1,4 +1,5 @@
-import { compareNames, numberOf } from "../timeline/index.js";
+import { numberOf } from "../../core/view/index.js";
+import { compareNames } from "../timeline/index.js";
 import type { Past, PastFact } from "./past.js";
 import {
   moment,

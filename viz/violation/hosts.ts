@@ -1,4 +1,4 @@
-import { textOf } from "../timeline/index.js";
+import { textOf } from "../../core/view/index.js";
 import type { Past, PastFact } from "./past.js";
 import {
   MOMENTS_MAX,

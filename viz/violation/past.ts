@@ -1,6 +1,7 @@
 import { raftIdOf } from "../../core/etcd/index.js";
 import type { Micros } from "../../core/kernel/index.js";
-import { type Fields, fieldsOf, printable, type Timeline, textOf } from "../timeline/index.js";
+import { type Fields, fieldsOf, printable, textOf } from "../../core/view/index.js";
+import type { Timeline } from "../timeline/index.js";
 
 /** A fact of a log. */
 export interface PastFact {

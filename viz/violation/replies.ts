@@ -1,4 +1,4 @@
-import { type Fields, fieldsOf, numberOf, printable, textOf } from "../timeline/index.js";
+import { type Fields, fieldsOf, numberOf, printable, textOf } from "../../core/view/index.js";
 import type { Past, PastFact } from "./past.js";
 import {
   moment,

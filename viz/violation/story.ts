@@ -1,5 +1,6 @@
 import type { Micros } from "../../core/kernel/index.js";
-import { type Timeline, textOf, textsOf } from "../timeline/index.js";
+import { textOf, textsOf } from "../../core/view/index.js";
+import type { Timeline } from "../timeline/index.js";
 import { Past, type PastFact } from "./past.js";
 
 /** Something that happened on the way to a violation. */

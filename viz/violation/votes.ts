@@ -1,4 +1,4 @@
-import { fieldsOf, numberOf, textOf } from "../timeline/index.js";
+import { fieldsOf, numberOf, textOf } from "../../core/view/index.js";
 import type { Past, PastFact } from "./past.js";
 import { moment, type ViolationMoment } from "./story.js";
 

@@ -8,7 +8,7 @@ import {
   printable,
   textOf,
   textsOf,
-} from "../timeline/index.js";
+} from "../../core/view/index.js";
 import type { Past, PastFact } from "./past.js";
 
 const DOWN: Readonly<Record<string, string>> = {

@@ -1,5 +1,5 @@
 import type { Argument, Command, Option } from "commander";
-import { BUGS, SAFEGUARDS } from "../../../sim/index.js";
+import { BUGS, SAFEGUARDS } from "../../../sim/scenario/index.js";
 
 /** The completions for an argument or an option's value. */
 export type Values =

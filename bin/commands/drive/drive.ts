@@ -12,7 +12,7 @@ import { EtcdV2Client } from "../../../adapters/etcd/index.js";
 import { LiveWorld, Recorder, type RecordSink, realClock } from "../../../adapters/live/index.js";
 import { FLEET_DEFAULTS, type FleetConfig } from "../../../core/fleet/index.js";
 import { type Micros, SECOND } from "../../../core/kernel/index.js";
-import { printable } from "../../../viz/timeline/index.js";
+import { printable } from "../../../core/view/index.js";
 import {
   collect,
   guarded,

@@ -4,7 +4,7 @@ import type { V2Request } from "../../../core/etcd/index.js";
 import type { FleetEffect, FleetFact } from "../../../core/fleet/index.js";
 import { unreachable } from "../../../core/kernel/index.js";
 import type { SystemdRequest } from "../../../core/systemd/index.js";
-import { printable } from "../../../viz/timeline/index.js";
+import { printable } from "../../../core/view/index.js";
 
 /** A change of etcd or of a host, made or only planned. */
 interface Change {

@@ -1,6 +1,8 @@
-import { counterfactual, type RunOrigin, SAFEGUARDS, type Scenario } from "../../../sim/index.js";
+import { fieldsOf, formatTime } from "../../../core/view/index.js";
+import type { RunOrigin } from "../../../sim/campaign/index.js";
+import { counterfactual, SAFEGUARDS, type Scenario } from "../../../sim/scenario/index.js";
 import { faultPhrase, type Problem } from "../../../viz/incident/index.js";
-import { fieldsOf, formatTime, type Timeline } from "../../../viz/timeline/index.js";
+import type { Timeline } from "../../../viz/timeline/index.js";
 import { withSafeguard } from "../shared.js";
 
 /** A run with one thing changed. */

@@ -1,5 +1,5 @@
 import type { Micros } from "../../../core/kernel/index.js";
-import type { RunOrigin } from "../../../sim/index.js";
+import type { RunOrigin } from "../../../sim/campaign/index.js";
 import type { Problem } from "../../../viz/incident/index.js";
 import type { Timeline } from "../../../viz/timeline/index.js";
 import { execute, sameProblems } from "./execute.js";

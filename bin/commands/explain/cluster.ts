@@ -1,3 +1,4 @@
+import { formatTime, printable } from "../../../core/view/index.js";
 import { type Explanation, explainHost, sentenceOf } from "../../../viz/explain/index.js";
 import {
   listNames,
@@ -6,7 +7,7 @@ import {
   stoppedUnits,
   storyOf,
 } from "../../../viz/incident/index.js";
-import { formatTime, printable, type Timeline } from "../../../viz/timeline/index.js";
+import type { Timeline } from "../../../viz/timeline/index.js";
 import { type DataFlags, printData } from "../data.js";
 import { printStory } from "./print.js";
 import { printOutcomes, tryOthers } from "./what-if.js";

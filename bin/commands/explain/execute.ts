@@ -1,5 +1,5 @@
 import type { Micros } from "../../../core/kernel/index.js";
-import { createSimulation, type RunOrigin, runHeader } from "../../../sim/index.js";
+import { createSimulation, type RunOrigin, runHeader } from "../../../sim/campaign/index.js";
 import { type Problem, problemsIn } from "../../../viz/incident/index.js";
 import { Timeline } from "../../../viz/timeline/index.js";
 

@@ -1,5 +1,5 @@
 import { Command, Option } from "commander";
-import { createSimulation, runHeader } from "../../../sim/index.js";
+import { createSimulation, runHeader } from "../../../sim/campaign/index.js";
 import { explainHost } from "../../../viz/explain/index.js";
 import { chainOf, storyOfUnit } from "../../../viz/incident/index.js";
 import { Timeline } from "../../../viz/timeline/index.js";

@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { parseTime } from "../../../viz/timeline/index.js";
+import { parseTime } from "../../../core/view/index.js";
 import { refuse } from "../shared.js";
 
 /** What is explained, and when. */

@@ -1,6 +1,7 @@
+import { printable } from "../../../core/view/index.js";
 import { type Explanation, sentenceOf } from "../../../viz/explain/index.js";
 import type { Story, StoryStep } from "../../../viz/incident/index.js";
-import { clockOf, printable, type Timeline } from "../../../viz/timeline/index.js";
+import { clockOf, type Timeline } from "../../../viz/timeline/index.js";
 
 export function printStory(timeline: Timeline, { sentence, steps }: Story): void {
   console.log(`${printable(sentence)}.`);

@@ -1,11 +1,7 @@
 import type { Micros } from "../../../core/kernel/index.js";
+import { formatDuration, formatTime, printable } from "../../../core/view/index.js";
 import type { Problem } from "../../../viz/incident/index.js";
-import {
-  formatDuration,
-  formatTime,
-  printable,
-  type Timeline,
-} from "../../../viz/timeline/index.js";
+import type { Timeline } from "../../../viz/timeline/index.js";
 import type { Alternative } from "./alternatives.js";
 import { type Certainty, certaintyOf } from "./certainty.js";
 import { sameProblems } from "./execute.js";

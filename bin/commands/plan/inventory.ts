@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { INVENTORY_FORMATS, type InventoryFormat, readInventory } from "../../../adapters/index.js";
 import type { Inventory } from "../../../core/capacity/index.js";
-import { parseScenario, unreadable } from "../../../sim/index.js";
+import { parseScenario, unreadable } from "../../../sim/scenario/index.js";
 import { accept, refuse } from "../shared.js";
 
 /** Values of the options that {@link inventoryOptions} adds. */

@@ -1,6 +1,6 @@
 import { InvalidArgumentError } from "commander";
 import type { Limit } from "../../../core/plan/index.js";
-import { readCount, readDuration, readShare } from "../../../sim/index.js";
+import { readCount, readDuration, readShare } from "../../../sim/scenario/index.js";
 
 export const LIMITS_HELP = `
 Limits (each must hold in 95 % of the futures):

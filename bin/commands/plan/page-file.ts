@@ -1,5 +1,5 @@
 import { writeFileSync } from "node:fs";
-import { unreadable } from "../../../sim/index.js";
+import { unreadable } from "../../../sim/scenario/index.js";
 import { refuse } from "../shared.js";
 
 /** Writes a page to a file, and replaces an earlier one. Ends the program if that fails. */

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { basename, extname } from "node:path";
-import { type PolicyFile, parsePolicyFile, readText } from "../../../sim/index.js";
+import { type PolicyFile, parsePolicyFile, readText } from "../../../sim/scenario/index.js";
 import { accept } from "../shared.js";
 
 /** A policy and its name in reports. */

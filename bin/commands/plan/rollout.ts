@@ -8,14 +8,16 @@ import {
   type Found,
   findFastest,
   forecastRollout,
-  type PolicyTimes,
   planRollout,
+  TIME_MAX,
+  withValues,
+} from "../../../sim/plan/index.js";
+import {
+  type PolicyTimes,
   readDuration,
   readSpan,
   type Span,
-  TIME_MAX,
-  withValues,
-} from "../../../sim/index.js";
+} from "../../../sim/scenario/index.js";
 import { rolloutPage, rolloutText } from "../../../viz/plan/index.js";
 import { type DataFlags, formatOption, printData } from "../data.js";
 import { EXIT, SEED_MAX, wholeNumber } from "../shared.js";

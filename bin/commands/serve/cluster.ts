@@ -10,12 +10,8 @@ import {
   UpdateServer,
 } from "../../../adapters/serve/index.js";
 import type { NodeIndex } from "../../../core/kernel/index.js";
-import {
-  DURATION_MAX,
-  type FaultPlan,
-  type RunObserver,
-  type Scenario,
-} from "../../../sim/index.js";
+import { DURATION_MAX, type FaultPlan, type Scenario } from "../../../sim/scenario/index.js";
+import type { RunObserver } from "../../../sim/simulation/index.js";
 import { clockOf, UnitJournal } from "../unit-journal.js";
 import { answerExtension } from "./fleet.js";
 import type { ServedService } from "./service-calls.js";

@@ -7,7 +7,7 @@ import {
   readShare,
   readSpan,
   type Scenario,
-} from "../../../sim/index.js";
+} from "../../../sim/scenario/index.js";
 import { CONTROL_COMMANDS, controlHelp } from "./control-help.js";
 import { Refusal } from "./refusal.js";
 import { listUpdates, readPublish, readSetPolicy } from "./update-orders.js";

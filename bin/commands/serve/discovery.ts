@@ -17,7 +17,7 @@ import {
   type RegistryStimulus,
 } from "../../../core/discovery/index.js";
 import type { Machine, TimerFired } from "../../../core/kernel/index.js";
-import { printable } from "../../../viz/timeline/index.js";
+import { printable } from "../../../core/view/index.js";
 import { collect, guarded, readCountFlag, refuse } from "../live-flags.js";
 import { openRecording, type Recording } from "../recording.js";
 import { reportError, surviveErrors } from "./report.js";

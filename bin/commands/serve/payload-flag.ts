@@ -1,5 +1,5 @@
 import { type Payload, Payloads, payloadFrom } from "../../../adapters/serve/index.js";
-import type { Scenario } from "../../../sim/index.js";
+import type { Scenario } from "../../../sim/scenario/index.js";
 import { Refusal } from "./refusal.js";
 
 /** Reads the files of `--payload VERSION=FILE`. @throws Refusal if a version or a file is unknown */

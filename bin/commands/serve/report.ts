@@ -1,4 +1,4 @@
-import { printable } from "../../../viz/timeline/index.js";
+import { printable } from "../../../core/view/index.js";
 
 /** Text of several lines that is safe to print: control characters, which clients may have sent, are replaced. */
 export function printableLines(text: string): string {

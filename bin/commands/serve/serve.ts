@@ -5,8 +5,8 @@ import { Command, InvalidArgumentError } from "commander";
 import { LogWriter } from "../../../adapters/logfile/index.js";
 import { listenProblem, PortTaken, reservePorts } from "../../../adapters/serve/index.js";
 import { formatDiagnostic, type LogHeader, type LogRecord } from "../../../core/kernel/index.js";
-import type { FaultPlan, Scenario } from "../../../sim/index.js";
-import { formatTime, printable } from "../../../viz/timeline/index.js";
+import { formatTime, printable } from "../../../core/view/index.js";
+import type { FaultPlan, Scenario } from "../../../sim/scenario/index.js";
 import { commandLine } from "../invocation.js";
 import {
   accept,

@@ -4,7 +4,7 @@ import type { DiscoveryReply, RegistryRequest } from "../../../core/discovery/in
 import { APP_ID, type Packet } from "../../../core/host/index.js";
 import type { NodeIndex } from "../../../core/kernel/index.js";
 import type { OmahaReply, OmahaRequest, OmahaResponse } from "../../../core/update/index.js";
-import type { Intervention, Simulation } from "../../../sim/index.js";
+import type { Intervention, Simulation } from "../../../sim/simulation/index.js";
 
 /** The services of a scenario that real clients can use. */
 export const SERVED_SERVICES = ["discovery", "update"] as const;

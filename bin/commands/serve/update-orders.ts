@@ -7,8 +7,8 @@ import {
   readCount,
   readDuration,
   type Scenario,
-  type Simulation,
-} from "../../../sim/index.js";
+} from "../../../sim/scenario/index.js";
+import type { Simulation } from "../../../sim/simulation/index.js";
 import { Refusal } from "./refusal.js";
 
 /** What the update service knows of each host: its group, its version, and Nebraska's status of its last update. */

@@ -3,12 +3,12 @@ import type { ClientReply, ClientRequest } from "../../../core/etcd/index.js";
 import type { FleetHttpRequest, FleetHttpResponse } from "../../../core/fleet/index.js";
 import type { HostState, Packet } from "../../../core/host/index.js";
 import type { Micros, NodeIndex } from "../../../core/kernel/index.js";
+import type { FaultKind } from "../../../sim/scenario/index.js";
 import {
-  type FaultKind,
   type Intervention,
   Simulation,
   type SimulationOptions,
-} from "../../../sim/index.js";
+} from "../../../sim/simulation/index.js";
 import { ReplyQueue } from "./replies.js";
 import { type ServedService, ServiceCalls } from "./service-calls.js";
 

@@ -1,4 +1,5 @@
 import type { Micros } from "../../../core/kernel/index.js";
+import { printable } from "../../../core/view/index.js";
 import {
   facts,
   leaderOutages,
@@ -7,7 +8,7 @@ import {
   quorumOutages,
   requestOutages,
 } from "../../incident/index.js";
-import { printable, type Span, type Timeline } from "../../timeline/index.js";
+import type { Span, Timeline } from "../../timeline/index.js";
 import { toldFaults } from "../faults.js";
 import { packed, simplified } from "./bars.js";
 import type { Bar, Lane, Tone } from "./incident.js";

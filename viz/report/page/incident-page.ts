@@ -1,7 +1,8 @@
 import { quoteWord } from "../../../core/shell/index.js";
+import { formatDuration } from "../../../core/view/index.js";
 import type { Story, StoryStep } from "../../incident/index.js";
 import { type Html, json, type PageSection, page, plain, tag } from "../../page/index.js";
-import { formatDuration, type Timeline } from "../../timeline/index.js";
+import type { Timeline } from "../../timeline/index.js";
 import { clockText, dayText } from "../clock.js";
 import type { Report, ReportContext } from "../data.js";
 import { reportOf } from "../report.js";

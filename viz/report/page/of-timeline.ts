@@ -1,6 +1,7 @@
 import type { Micros } from "../../../core/kernel/index.js";
+import { printable } from "../../../core/view/index.js";
 import { type Problem, problemsIn, type Story, storyOf } from "../../incident/index.js";
-import { printable, type Timeline } from "../../timeline/index.js";
+import type { Timeline } from "../../timeline/index.js";
 import { startOf } from "../clock.js";
 import { toldFaults } from "../faults.js";
 import { clusterLanes } from "./cluster-lanes.js";

@@ -1,4 +1,5 @@
-import { printable, type Timeline } from "../../timeline/index.js";
+import { printable } from "../../../core/view/index.js";
+import type { Timeline } from "../../timeline/index.js";
 import type { PageRecord } from "./incident.js";
 
 /** Longest text of a record. */

@@ -1,5 +1,6 @@
 import type { Micros } from "../../../core/kernel/index.js";
-import { compareNames, printable, type Timeline, type UnitSpan } from "../../timeline/index.js";
+import { printable } from "../../../core/view/index.js";
+import { compareNames, type Timeline, type UnitSpan } from "../../timeline/index.js";
 import { simplified } from "./bars.js";
 import type { Bar, Lane } from "./incident.js";
 

@@ -1,10 +1,5 @@
-import {
-  type ClusterView,
-  diffViews,
-  formatDuration,
-  printable,
-  type Timeline,
-} from "../../timeline/index.js";
+import { type ClusterView, formatDuration, printable } from "../../../core/view/index.js";
+import { diffViews, type Timeline } from "../../timeline/index.js";
 import { type Line, lineOf, span, wrapText } from "../cells.js";
 import { markToCompare } from "../marks.js";
 import { rule, type Scene } from "./scene.js";

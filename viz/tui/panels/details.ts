@@ -1,10 +1,5 @@
-import {
-  type Cause,
-  type Change,
-  diffViews,
-  formatDuration,
-  printable,
-} from "../../timeline/index.js";
+import { formatDuration, printable } from "../../../core/view/index.js";
+import { type Cause, type Change, diffViews } from "../../timeline/index.js";
 import { type Line, lineOf, type Span, span, toWidth, widthOf } from "../cells.js";
 import { EFFECTS_AHEAD_MAX } from "../moves.js";
 import { hostDetails } from "./host-details.js";

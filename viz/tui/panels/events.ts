@@ -1,4 +1,5 @@
-import { printable, type Timeline } from "../../timeline/index.js";
+import { printable } from "../../../core/view/index.js";
+import type { Timeline } from "../../timeline/index.js";
 import { type Line, lineOf, restyle, type Style, span, toWidth } from "../cells.js";
 import type { Matches } from "../filter.js";
 import { describeRecord, rule, type Scene } from "./scene.js";

@@ -1,4 +1,4 @@
-import { printable } from "../../timeline/index.js";
+import { printable } from "../../../core/view/index.js";
 import { type Line, lineOf, type Span, span, widthOf, wrapText } from "../cells.js";
 import { KEY_HELP } from "../keys.js";
 import type { Scene } from "./scene.js";

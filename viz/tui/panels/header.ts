@@ -1,4 +1,4 @@
-import { formatDuration, formatTime, isTerminated, printable } from "../../timeline/index.js";
+import { formatDuration, formatTime, isTerminated, printable } from "../../../core/view/index.js";
 import { type Line, lineOf, type Span, type Style, span, toWidth, widthOf } from "../cells.js";
 import type { Membership } from "../findings.js";
 import type { Scene } from "./scene.js";

@@ -6,7 +6,7 @@ import {
   roleLabel,
   stagedSlot,
   type UnitInstance,
-} from "../../timeline/index.js";
+} from "../../../core/view/index.js";
 import { type Line, lineOf, type Style, span, wrapText } from "../cells.js";
 import type { Scene } from "./scene.js";
 

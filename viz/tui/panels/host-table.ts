@@ -1,4 +1,4 @@
-import type { HostView } from "../../timeline/index.js";
+import type { HostView } from "../../../core/view/index.js";
 import { type Line, lineOf, restyle, type Span, type Style, span, toWidth } from "../cells.js";
 import type { Scene } from "./scene.js";
 

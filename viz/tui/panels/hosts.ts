@@ -5,7 +5,7 @@ import {
   roleLabel,
   type SlotView,
   stagedSlot,
-} from "../../timeline/index.js";
+} from "../../../core/view/index.js";
 import type { Style } from "../cells.js";
 import type { HostColumn, HostTable } from "./host-table.js";
 import type { Scene } from "./scene.js";

@@ -1,4 +1,4 @@
-import { formatDuration, type HostView, printable } from "../../timeline/index.js";
+import { formatDuration, type HostView, printable } from "../../../core/view/index.js";
 import { type Line, lineOf, type Span, span, toWidth } from "../cells.js";
 import { type Election, type RaftFacts, raftFactsAt } from "../raft-facts.js";
 import type { HostColumn, HostTable } from "./host-table.js";

@@ -1,10 +1,5 @@
-import {
-  compareNames,
-  downtimeAt,
-  formatDuration,
-  printable,
-  type UnitView,
-} from "../../timeline/index.js";
+import { downtimeAt, formatDuration, printable, type UnitView } from "../../../core/view/index.js";
+import { compareNames } from "../../timeline/index.js";
 import { type Line, lineOf, type Span, type Style, span, toWidth } from "../cells.js";
 import { rule, type Scene } from "./scene.js";
 

@@ -1,4 +1,4 @@
-import { type HostView, isTerminated, printable, stagedSlot } from "../../timeline/index.js";
+import { type HostView, isTerminated, printable, stagedSlot } from "../../../core/view/index.js";
 import { type Line, lineOf, type Style, span } from "../cells.js";
 import type { HostColumn, HostTable } from "./host-table.js";
 import { lockCell, nameCell, powerCell, updateCell } from "./hosts.js";

@@ -1,4 +1,4 @@
-import { formatDuration } from "../../timeline/index.js";
+import { formatDuration } from "../../../core/view/index.js";
 import { type Line, lineOf, restyle, type Span, type Style, span, wrapText } from "../cells.js";
 import { problemPlace } from "../story-steps.js";
 import { rule, type Scene } from "./scene.js";

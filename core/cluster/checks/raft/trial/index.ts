@@ -1,2 +1,0 @@
-/** Trials of Raft groups without etcd. */
-export { RAFT_TRIALS, tryRaft } from "./trial.js";

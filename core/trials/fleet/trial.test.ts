@@ -1,0 +1,69 @@
+import { expect, test, vi } from "vitest";
+import { type FleetEffect, fleetd } from "../../fleet/index.js";
+import { tryEngine } from "./engine.js";
+import { tryFleet } from "./fleet.js";
+
+const upTo = (count: number) => Array.from({ length: count }, (_, seed) => seed);
+
+test("fleet's engines follow their rules in all trials", () => {
+  expect(upTo(100).flatMap((seed) => tryEngine(seed) ?? [])).toEqual([]);
+});
+
+test("a trial notices an agent that loads a new file without stopping the old process", () => {
+  const bug = { "fleet-old-process-stays": true } as const;
+  expect(upTo(15).flatMap((seed) => tryFleet(seed, bug) ?? [])).not.toEqual([]);
+});
+
+test("a trial notices a machine without etcd that stops its units too late", () => {
+  const { step } = fleetd;
+  vi.spyOn(fleetd, "step").mockImplementation((state, stimulus, now, out) => {
+    const effects: FleetEffect[] = [];
+    step(state, stimulus, now, { facts: out.facts, effects });
+    for (const effect of effects) {
+      const isFence = effect.kind === "arm-timer" && effect.timer.includes("fence");
+      out.effects.push(isFence ? { ...effect, delay: effect.delay + 50_000 } : effect);
+    }
+  });
+  const differences = upTo(6).map((seed) => tryFleet(seed));
+  expect(differences.join()).toMatch(/µs before its presence expires/);
+  vi.restoreAllMocks();
+});
+
+test("a trial notices an engine that takes a failed read for an empty directory", () => {
+  const { step } = fleetd;
+  const reads = new Set<string>();
+  const missing = { errorCode: 100, message: "Key not found", cause: "", index: 0 };
+  vi.spyOn(fleetd, "step").mockImplementation((state, stimulus, now, out) => {
+    const nameOf = (call: number) => `${state.config.machineId} ${call}`;
+    const effects: FleetEffect[] = [];
+    const isLost =
+      stimulus.kind === "etcd-reply" &&
+      reads.delete(nameOf(stimulus.id)) &&
+      "unreachable" in stimulus.reply;
+    const told = isLost
+      ? { ...stimulus, reply: { ok: false, status: 404, ...missing } as const }
+      : stimulus;
+    step(state, told, now, { facts: out.facts, effects });
+    for (const effect of effects) {
+      if (effect.kind === "etcd-call" && /\/states\/?$/.test(effect.request.key))
+        reads.add(nameOf(effect.id));
+      out.effects.push(effect);
+    }
+  });
+  expect(upTo(60).some((seed) => /although it could not read/.test(tryFleet(seed) ?? ""))).toBe(
+    true,
+  );
+  vi.restoreAllMocks();
+});
+
+test("a trial notices a machine without etcd that never stops its units", () => {
+  const { step } = fleetd;
+  vi.spyOn(fleetd, "step").mockImplementation((state, stimulus, now, out) => {
+    if (stimulus.kind !== "timer" || !stimulus.timer.includes("fence"))
+      step(state, stimulus, now, out);
+  });
+  expect(upTo(15).some((seed) => /whose presence has expired/.test(tryFleet(seed) ?? ""))).toBe(
+    true,
+  );
+  vi.restoreAllMocks();
+});

@@ -1,0 +1,4 @@
+/** Trials of Raft groups without etcd. */
+
+export { raftTrialsCheck } from "./check.js";
+export { RAFT_TRIALS, tryRaft } from "./trial.js";

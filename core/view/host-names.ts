@@ -1,0 +1,77 @@
+import type { LogHeader, LogRecord } from "../kernel/index.js";
+import { type Fields, fieldsOf, isFields, listOf, textOf } from "./fields.js";
+
+const MACHINE_ID = /\b[0-9a-f]{32}\b/g;
+
+/**
+ * Names of hosts. Facts of fleet, locksmith and the update service contain machine IDs, and faults of a
+ * scenario contain node numbers. Neither means anything to a reader.
+ */
+export class HostNames {
+  readonly #machines = new Map<string, string>();
+  readonly #nodes: string[] = [];
+
+  /** Reads the names from a header. */
+  static of(header: LogHeader): HostNames {
+    const names = new HostNames();
+    for (const host of headerHosts(header)) {
+      const name = textOf(host, "name");
+      names.#nodes.push(name);
+      names.learn(textOf(host, "machineId"), name);
+    }
+    for (const client of listOf(fieldsOf(fieldsOf(header.origin).scenario), "clients")) {
+      if (!isFields(client) || typeof client.node !== "number") continue;
+      names.#nodes[client.node] = textOf(client, "name");
+    }
+    return names;
+  }
+
+  /** Names of hosts by machine ID. */
+  get machines(): ReadonlyMap<string, string> {
+    return this.#machines;
+  }
+
+  /** Adds the name of a machine. */
+  learn(machine: string, host: string): void {
+    if (machine !== "" && host !== "") this.#machines.set(machine, host);
+  }
+
+  /** Adds the name of the machine that registers in this record, if one does. */
+  learnFrom({ type, kind, host, data }: LogRecord): void {
+    if (kind !== "fleet.registered" || type !== "fact") return;
+    this.learn(textOf(fieldsOf(data), "machine"), host);
+  }
+
+  /** Returns the host with a machine ID, or the ID if it is unknown. */
+  ofMachine(machine: string): string {
+    return this.#machines.get(machine) ?? machine;
+  }
+
+  /** Returns the name of a host or client by its node number in the scenario, and `node 7` for services. */
+  ofNode(index: number): string {
+    return this.#nodes[index] ?? `node ${index}`;
+  }
+
+  /** Replaces all known machine IDs in a text with names of hosts. */
+  inText(text: string): string {
+    if (this.#machines.size === 0 || text.length < 32) return text;
+    return text.replace(MACHINE_ID, (machine) => this.ofMachine(machine));
+  }
+}
+
+/** Returns the hosts of a header: those of its scenario, or the list beside it. */
+export function headerHosts(header: LogHeader): Fields[] {
+  const origin = fieldsOf(header.origin);
+  const scenario = fieldsOf(origin.scenario);
+  const named = listOf(scenario, "hosts");
+  const hosts = named.length > 0 ? named : listOf(origin, "hosts");
+  return hosts
+    .map((host) => (typeof host === "string" ? { name: host } : host))
+    .filter(isFields)
+    .filter((host) => textOf(host, "name") !== "");
+}
+
+/** Returns the names of the scenario's zones. Hosts refer to them by index. */
+export function headerZones(header: LogHeader): readonly unknown[] {
+  return listOf(fieldsOf(fieldsOf(header.origin).scenario), "zones");
+}

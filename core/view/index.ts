@@ -1,0 +1,38 @@
+/**
+ * A cluster as its log shows it. It reads only facts, so it works alike on runs, recordings and imported logs.
+ *
+ * ```ts
+ * const live = new LiveView(header);
+ * for (const record of records) live.apply(record);
+ * ```
+ *
+ * `fold.ts` has the function from one view and a record to the next.
+ */
+
+export { describe, describeFault, describeFields, printable } from "./describe.js";
+export { Draft, initialView } from "./draft.js";
+export { type Fields, fieldsOf, listOf, numberOf, textOf, textsOf } from "./fields.js";
+export { applyRecord, foldRecord } from "./fold.js";
+export type { FoldRecord } from "./fold-record.js";
+export { downtimeAt } from "./fold-units.js";
+export { HostNames, headerHosts } from "./host-names.js";
+export { LiveView } from "./live-view.js";
+export { type HostNow, type Now, type NowOptions, nowOf } from "./now.js";
+export { factOfRecording, GONE, UNREACHABLE } from "./observed.js";
+export { formatDuration, formatTime, parseTime } from "./time.js";
+export {
+  type ActiveFault,
+  type ClusterView,
+  type EtcdRole,
+  type EtcdView,
+  type HostView,
+  isTerminated,
+  type MemberView,
+  type RoleLabel,
+  roleLabel,
+  type SlotView,
+  stagedSlot,
+  type UnitInstance,
+  type UnitView,
+  type Verdict,
+} from "./view.js";

@@ -1,0 +1,107 @@
+import { type Micros, nameMatches, SECOND } from "../kernel/index.js";
+import { isActive } from "./draft.js";
+import { type ClusterView, type HostView, type RoleLabel, roleLabel } from "./view.js";
+
+/** A host at one time. */
+export interface HostNow {
+  readonly name: string;
+  readonly group: string;
+  readonly zone: string;
+  readonly up: boolean;
+  /** The OS version that it runs or ran last; "" before its first boot. */
+  readonly version: string;
+  /** What its etcd does: `leader`, `follower`, `stopped`, …; `none` if it has none, `down` if the host is. */
+  readonly etcd: RoleLabel;
+  /** systemd's state of each unit that the host has loaded: `active`, `inactive`, `failed`, `activating`, …. */
+  readonly units: ReadonlyMap<string, string>;
+}
+
+/** A cluster at one time, in the words of its operators. Properties are functions of it. */
+export interface Now {
+  /** Simulated time since the start of the run, in seconds. */
+  readonly seconds: number;
+  /**
+   * The hosts on which a unit is active, by name. With a glob, such as `web@*.service`, a host is there once for
+   * each unit that it runs.
+   */
+  running(unit: string): readonly string[];
+  /** The host whose etcd leads in the latest term, or null. A leader that is cut off may not know it yet. */
+  leader(): string | null;
+  /** Whether etcd has elected a leader before, and a majority of its voters run and reach each other. */
+  quorum(): boolean;
+  readonly hosts: readonly HostNow[];
+  /** Returns a host by its name, and throws a RangeError if there is none. */
+  host(name: string): HostNow;
+  /** The keys of etcd's v2 store with their values, such as `/services/web`. Logs of runs don't contain them. */
+  readonly keys: ReadonlyMap<string, string>;
+  /** Hosts that hold the reboot lock. */
+  readonly lockHolders: readonly string[];
+  /** Kinds of the faults that last, such as `partition`. */
+  readonly faults: readonly string[];
+}
+
+/** What a `Now` needs beside the view. */
+export interface NowOptions {
+  /** The time, if it is later than that of the last record. */
+  readonly at?: Micros;
+  /** Reads the keys. Default: an error that says that logs have none. */
+  readonly keys?: () => ReadonlyMap<string, string>;
+  /** Called with each unit that `running` is asked for. */
+  readonly onUnit?: (unit: string) => void;
+}
+
+/**
+ * Returns the cluster as properties see it. `view` may come from a run or from any record of a log:
+ *
+ *     nowOf(timeline.at(timeline.seekTime(60_000_000))).running("web.service");
+ */
+export function nowOf(view: ClusterView, options: NowOptions = {}): Now {
+  const hosts = () => view.hosts.map(hostNow);
+  return {
+    seconds: Math.max(options.at ?? 0, view.at) / SECOND,
+    running(unit) {
+      options.onUnit?.(unit);
+      return view.hosts.flatMap((host) => activeUnits(host, unit).map(() => host.name));
+    },
+    leader: () => view.leader?.host ?? null,
+    quorum: () => view.elections > 0 && view.withoutQuorum.length === 0,
+    get hosts() {
+      return hosts();
+    },
+    host(name) {
+      const found = view.hosts.find((host) => host.name === name);
+      const names = view.hosts.map((host) => host.name).join(", ");
+      if (found === undefined) throw new RangeError(`no host ${name}; there are ${names}`);
+      return hostNow(found);
+    },
+    get keys() {
+      if (options.keys === undefined) throw new Error("the log of a run does not contain keys");
+      return options.keys();
+    },
+    lockHolders: view.lock.holders,
+    get faults() {
+      return view.faults.map(({ kind }) => kind);
+    },
+  };
+}
+
+function activeUnits(host: HostView, pattern: string): string[] {
+  if (!/[*?[]/.test(pattern)) {
+    return isActive(host.units.get(pattern)?.active ?? "") ? [pattern] : [];
+  }
+  return [...host.units].flatMap(([name, { active }]) =>
+    isActive(active) && nameMatches(pattern, name) ? [name] : [],
+  );
+}
+
+function hostNow(host: HostView): HostNow {
+  const { name, group, zone, version } = host;
+  return {
+    ...{ name, group, zone, version },
+    up: host.power === "up",
+    etcd: roleLabel(host),
+    get units() {
+      return new Map([...host.units].map(([unit, { active }]) => [unit, active]));
+    },
+  };
+}

@@ -1,0 +1,29 @@
+import { expect, test } from "vitest";
+import { storyOf } from "../../viz/incident/index.js";
+import { Timeline } from "../../viz/timeline/index.js";
+import type { LogHeader, LogRecord } from "../kernel/index.js";
+
+const header: LogHeader = { orrery: 2, kind: "recording", origin: { program: "orrery drive" } };
+
+function timelineOf(...facts: readonly (readonly [at: number, kind: string, data: object])[]) {
+  const records = facts.map(([seconds, kind, data], seq): LogRecord => {
+    const at = seconds * 1_000_000;
+    return { seq, at, host: "h2", type: "fact", kind, data, cause: null };
+  });
+  return Timeline.of(header, records);
+}
+
+test("a host to which the connection is lost is down, and so are its units", () => {
+  const timeline = timelineOf(
+    [1, "link.up", { machine: "m", rebooted: false }],
+    [2, "fleet.registered", { machine: "m" }],
+    [3, "fleet.scheduled", { unit: "web.service", machine: "m", reason: "" }],
+    [4, "fleet.unit-state", { unit: "web.service", active: "active", sub: "running" }],
+    [9, "link.down", { reason: "connection timed out" }],
+    [20, "fleet.engine-lost", { machine: "m" }],
+  );
+  expect(timeline.latest.hosts[0]?.power).toBe("down");
+  expect(storyOf(timeline).sentence).toBe(
+    "web.service was down for 11.0 s, because h2 could not be reached",
+  );
+});

@@ -1,0 +1,65 @@
+import { expect, test, vi } from "vitest";
+import { updateService } from "../../../core/update/index.js";
+import { tryFixedService } from "./fixed-trial.js";
+import { tryService } from "./trial.js";
+
+const SEEDS = Array.from({ length: 100 }, (_, seed) => seed);
+
+test("the update service follows its rules in all trials", () => {
+  expect(SEEDS.flatMap((seed) => tryService(seed) ?? [])).toEqual([]);
+});
+
+test("the update service keeps the promises of the profile fixed", () => {
+  expect(SEEDS.flatMap((seed) => tryFixedService(seed) ?? [])).toEqual([]);
+});
+
+test("the first failure stops a rollout even if the host's last check is a day old", () => {
+  expect([9139, 12811, 26798].map(tryFixedService)).toEqual([null, null, null]);
+});
+
+test("a trial notices an update service that forgets mandatory versions", () => {
+  const { step } = updateService;
+  vi.spyOn(updateService, "step").mockImplementation((state, stimulus, now, out) => {
+    const changed =
+      stimulus.kind === "set-floors" ? { ...stimulus, floors: stimulus.floors.slice(1) } : stimulus;
+    step(state, changed, now, out);
+  });
+  expect(SEEDS.flatMap((seed) => tryService(seed) ?? [])).not.toEqual([]);
+  vi.restoreAllMocks();
+});
+
+test("a trial notices an update service that offers a version again after a rollback", () => {
+  const { step } = updateService;
+  vi.spyOn(updateService, "step").mockImplementation((state, stimulus, now, out) => {
+    step(state, stimulus, now, out);
+    state.denied.clear();
+  });
+  expect(SEEDS.flatMap((seed) => tryFixedService(seed) ?? [])).not.toEqual([]);
+  vi.restoreAllMocks();
+});
+
+test("a trial notices an update service that doesn't count late updates", () => {
+  const { step } = updateService;
+  vi.spyOn(updateService, "step").mockImplementation((state, stimulus, now, out) => {
+    step(state, stimulus, now, out);
+    for (const { groups } of state.applications.values()) {
+      for (const { counts } of groups.values()) counts?.late.clear();
+    }
+  });
+  expect(SEEDS.map(tryFixedService).join()).toMatch(/hosts update at the same time/);
+  vi.restoreAllMocks();
+});
+
+test("a trial notices an update service that overlooks a silent host", () => {
+  const { step } = updateService;
+  vi.spyOn(updateService, "step").mockImplementation((state, stimulus, now, out) => {
+    for (const { groups } of state.applications.values()) {
+      for (const { open } of [...groups.values()].flatMap(({ trials }) => [...trials.values()])) {
+        for (const host of open.keys()) open.set(host, now);
+      }
+    }
+    step(state, stimulus, now, out);
+  });
+  expect(SEEDS.map(tryFixedService).join()).toMatch(/goes on, although \w is silent/);
+  vi.restoreAllMocks();
+});

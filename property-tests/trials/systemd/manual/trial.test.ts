@@ -1,0 +1,59 @@
+import { afterEach, expect, test, vi } from "vitest";
+import { type SystemdStimulus, systemd } from "../../../../core/systemd/index.js";
+import { MANUAL_TOPICS, tryManual } from "./trial.js";
+
+const differences = (rounds: number): string[] =>
+  Array.from({ length: rounds * MANUAL_TOPICS }, (_, seed) => tryManual(seed) ?? []).flat();
+
+afterEach(() => {
+  vi.restoreAllMocks();
+});
+
+test("systemd does what its manual says", () => {
+  expect(differences(50)).toEqual([]);
+});
+
+function alter(change: (stimulus: SystemdStimulus) => SystemdStimulus | null): void {
+  const { step } = systemd;
+  vi.spyOn(systemd, "step").mockImplementation((state, stimulus, now, out) => {
+    const changed = change(stimulus);
+    if (changed !== null) step(state, changed, now, out);
+  });
+}
+
+test.each<[SystemdStimulus["kind"], RegExp]>([
+  ["process-notified", /after READY=1/],
+  ["process-forked", /a child process gets \[\]/],
+  ["socket-drained", /without traffic/],
+  ["file-changed", /nothing instead of app.*Path/],
+  ["timer", /gets \[\] after a timeout.*Where=/],
+])("a trial notices a systemd that ignores %s", (kind, difference) => {
+  alter((stimulus) => (stimulus.kind === kind ? null : stimulus));
+  expect(differences(5).join("\n")).toMatch(difference);
+});
+
+test.each<[string, string, RegExp]>([
+  ["KillMode=mixed", "KillMode=control-group", /a child process gets \[SIG/],
+  ["=-/bin", "=/bin", /=-\/bin/],
+  ["PIDFile=", "#", /without a PID/],
+  ["ExitType=", "#", /while a process is left/],
+  ["=|", "=", /after a start.*=\|/],
+  ["OnUnitInactiveSec=", "OnUnitActiveSec=", /just before its deadline.*OnUnitInactiveSec/],
+  ["Persistent=", "#", /nothing instead of app.*Persistent=true/],
+  ["RemainAfterElapse=", "#", /after it has fired/],
+  ["StopWhenUnneeded=", "#", /after the last unit that needs it/],
+  ["Also=", "#", /other.service is in dead after .*boot/],
+  ["StartLimitBurst=", "#", /above the start limit/],
+  ["RefuseManualStop=", "#", /systemctl (stop|restart) succeeds/],
+  ["IgnoreOnIsolate=", "#", /after an isolation/],
+])("a trial notices a systemd that reads %s as %s", (setting, misread, difference) => {
+  alter((stimulus) => {
+    if (stimulus.kind !== "boot") return stimulus;
+    const vendorUnits = stimulus.vendorUnits.map(({ name, text }) => ({
+      name,
+      text: text.replaceAll(setting, misread),
+    }));
+    return { ...stimulus, vendorUnits };
+  });
+  expect(differences(12).join("\n")).toMatch(difference);
+});

@@ -1,4 +1,4 @@
-# Workers for `orrery check --queue`. many-machines.md explains how to use it.
+# Workers for `orrery check --queue`. finding-bugs.md explains how to use it.
 apiVersion: v1
 kind: Secret
 metadata:

@@ -50,6 +50,17 @@ test("every relative link leads to a file, and every anchor to a heading", () =>
   expect(broken).toEqual([]);
 });
 
+test("every relative link leads to a file that the package contains", () => {
+  const packed = /^(docs|scenarios)(\/|$)|^(README\.md|CHANGELOG\.md|LICENSE)$/;
+  const missing = pages.flatMap(({ file, text }) =>
+    linksOf(text)
+      .filter((link) => !link.startsWith("#"))
+      .filter((link) => !packed.test(join(dirname(file), link.replace(/#.*/, ""))))
+      .map((link) => `${file}: ${link}`),
+  );
+  expect(missing).toEqual([]);
+});
+
 test("the README links to every page", () => {
   const linked = new Set(linksOf(read("README.md")).map((link) => link.split("#")[0]));
   const missing = pages.map(({ file }) => file).filter((file) => !linked.has(file));

@@ -176,6 +176,6 @@ function refuseFormat(text: string, problems: Problems): void {
   const start = text.trimStart().slice(0, SHOWN_START);
   const [, found = "an unknown format", advice = "Make a CSV file with the column name."] =
     NEARLY.find(([form]) => form.test(start)) ?? [];
-  const expected = "JSON of kubectl, CSV, or another inventory in docs/inventories.md";
+  const expected = "JSON of kubectl, CSV, or another inventory in docs/planning.md";
   problems.refuse(START, "E_INVENTORY_FORMAT", found, expected, advice);
 }

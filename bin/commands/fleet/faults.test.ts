@@ -10,7 +10,7 @@ import { simulatedTransport } from "./simulated.js";
 import { destroy, start, stop, type UnitCommand } from "./units.js";
 
 /**
- * H21 and H26 of docs/fleet-history.md, which are fleetctl's and no fleetd's: `--compat` shows them, the
+ * H21 and H26 of docs/known-bugs.md, which are fleetctl's and no fleetd's: `--compat` shows them, the
  * command as it is does not.
  */
 const path = fileURLToPath(

@@ -15,10 +15,7 @@ export interface InventoryFlags {
 /** Adds the argument and the options for an inventory. */
 export function inventoryOptions(command: Command): Command {
   return command
-    .argument(
-      "<inventory>",
-      "file with the hosts, or - for standard input: see docs/inventories.md",
-    )
+    .argument("<inventory>", "file with the hosts, or - for standard input: see docs/planning.md")
     .addOption(
       new Option("--as <format>", "format of the inventory (default: recognised)").choices(
         Object.keys(INVENTORY_FORMATS),

@@ -4,10 +4,11 @@ import { type LogReader, logProblem } from "../../adapters/logfile/index.js";
 import {
   formatDiagnostic,
   globMatches,
+  type LogHeader,
   type LogRecord,
   type Micros,
 } from "../../core/kernel/index.js";
-import { describe, formatTime, parseTime, printable } from "../../core/view/index.js";
+import { describe, formatTime, PluginFacts, parseTime, printable } from "../../core/view/index.js";
 import { historyOfRecords } from "../../core/workload/index.js";
 import { Grep } from "./grep.js";
 import { openLogFile } from "./open-log.js";
@@ -125,7 +126,7 @@ async function log(path: string, flags: LogFlags): Promise<void> {
 const pictures = () => import("../../viz/pictures/index.js");
 
 function printRecords(reader: LogReader, path: string, flags: LogFlags): void {
-  const printer = new Printer(flags);
+  const printer = new Printer(reader.header, flags);
   const place =
     flags.from === undefined ? reader.start : (reader.seek({ at: flags.from }) ?? reader.start);
   for (const record of reader.records(place)) {
@@ -141,7 +142,7 @@ function printRecords(reader: LogReader, path: string, flags: LogFlags): void {
 
 /** Prints records with their stimuli, as long as the rerun gives the records of the log. */
 function printRerun(reader: LogReader, path: string, flags: LogFlags): void {
-  const printer = new Printer(flags);
+  const printer = new Printer(reader.header, flags);
   // A stimulus belongs to the run in the log only if the next record is the same, too.
   let stimuli: LogRecord[] = [];
   let more = true;
@@ -198,9 +199,11 @@ function writePicture(file: string, log: string, svg: string): void {
 class Printer {
   readonly #flags: LogFlags;
   readonly #grep: Grep;
+  readonly #plugins: PluginFacts;
   #printed = 0;
 
-  constructor(flags: LogFlags) {
+  constructor(header: LogHeader, flags: LogFlags) {
+    this.#plugins = new PluginFacts(header);
     this.#flags = flags;
     this.#grep = new Grep(flags.grep ?? null, (line) => this.#print(line));
   }
@@ -210,7 +213,7 @@ class Printer {
     const { to, json } = this.#flags;
     if (to !== undefined && record.at > to) return false;
     if (!passes(record, this.#flags)) return this.#wantsMore();
-    this.#grep.add(json === true ? JSON.stringify(record) : lineOf(record));
+    this.#grep.add(json === true ? JSON.stringify(record) : lineOf(record, this.#plugins));
     return this.#wantsMore();
   }
 
@@ -237,12 +240,13 @@ function passes(record: LogRecord, flags: LogFlags): boolean {
   return flags.host === undefined || globMatches(flags.host, record.host);
 }
 
-function lineOf(record: LogRecord): string {
+function lineOf(record: LogRecord, plugins: PluginFacts): string {
   const { seq, at, host, type, kind, data, cause } = record;
   const mark = type === "fact" ? "" : `${type} `;
   const from = cause === null ? "" : `  <- ${cause}`;
   const where = (printable(host) || "-").padEnd(12);
-  return `${formatTime(at).padStart(14)} ${String(seq).padStart(8)} ${where} ${mark}${printable(kind).padEnd(24)} ${describe(kind, data)}${from}`;
+  const about = plugins.sentence(kind, host, data) ?? describe(kind, data);
+  return `${formatTime(at).padStart(14)} ${String(seq).padStart(8)} ${where} ${mark}${printable(kind).padEnd(24)} ${about}${from}`;
 }
 
 function time(text: string): Micros {

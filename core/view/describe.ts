@@ -14,7 +14,7 @@ export function describeFields(fields: Fields, without: readonly string[] = []):
   return parts.join(" ");
 }
 
-function describeValue(value: unknown): string {
+export function describeValue(value: unknown): string {
   if (typeof value === "string") return value === "" ? '""' : cut(printable(value));
   if (typeof value !== "object" || value === null) return String(value);
   if (Array.isArray(value)) return cut(value.map(describeItem).join(","));

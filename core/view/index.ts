@@ -19,6 +19,7 @@ export { HostNames, headerHosts } from "./host-names.js";
 export { LiveView } from "./live-view.js";
 export { type HostNow, type Now, type NowOptions, nowOf } from "./now.js";
 export { factOfRecording, GONE, UNREACHABLE } from "./observed.js";
+export { PluginFacts } from "./plugins.js";
 export { formatDuration, formatTime, parseTime } from "./time.js";
 export {
   type ActiveFault,

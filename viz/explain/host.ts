@@ -1,6 +1,6 @@
 import type { Micros } from "../../core/kernel/index.js";
 import { type ClusterView, type HostView, isTerminated, textOf } from "../../core/view/index.js";
-import type { Timeline } from "../timeline/index.js";
+import { isRebootOfDaemon, type Timeline } from "../timeline/index.js";
 import { explainBottlerocket, explainZincati, familyOf } from "./agent.js";
 import type { Explanation } from "./explanation.js";
 import { Past } from "./past.js";
@@ -50,21 +50,31 @@ function explainAbsence(past: Past, host: HostView, view: ClusterView): Explanat
   );
   const staged = past.last("update.status");
   const isNew = staged !== null && textOf(staged.data, "status") === "UPDATED_NEED_REBOOT";
+  const reboot = past.last("host.rebooting");
+  const { timeline } = past;
+  const isOfDaemon =
+    reboot !== null &&
+    host.power === "rebooting" &&
+    isRebootOfDaemon(timeline, timeline.store.indexOfSeq(reboot.seq));
+  const led = isOfDaemon ? [...past.ofDaemons(), reboot] : [];
   if (textOf(last.data, "reason") === "reboot" && isNew) {
     const version = textOf(staged.data, "version");
-    const reboot = past.last("host.rebooting");
     const why = past.explain(
       `has not come up since its reboot into ${version} at ${past.time(since)}`,
       "",
       familyOf(past, host.name) === "fedora-coreos"
         ? "If that lasts, the version hangs at boot. Somebody has to select the old one in the boot menu."
         : "If that lasts, the version hangs at boot. Switch the host off and on: it then boots its old slot.",
-      ...[staged, reboot, fault, last],
+      ...[staged, reboot, fault, last, ...led],
     );
     return { ...why, isStuck: true };
   }
   const reason = DOWN[host.reason] ?? (host.reason || "the log doesn't say why");
   const state = `has been down since ${past.time(since)}`;
+  if (isOfDaemon) {
+    const why = `a daemon rebooted it (${textOf(reboot.data, "reason")})`;
+    return past.explain(state, why, "", ...led, fault, last);
+  }
   const next = "It can continue once it has power and boots.";
   return past.explain(state, reason, next, past.last("host.up"), fault, last);
 }

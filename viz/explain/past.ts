@@ -1,6 +1,6 @@
 import type { Micros } from "../../core/kernel/index.js";
 import { fieldsOf, textOf } from "../../core/view/index.js";
-import { clockOf, type Timeline } from "../timeline/index.js";
+import { clockOf, recentDaemonFacts, type Timeline } from "../timeline/index.js";
 import { type Explanation, inOrder, type Moment } from "./explanation.js";
 
 /** Records that are searched. What led to the state of a host is seldom further back, and logs can be very long. */
@@ -66,6 +66,11 @@ export class Past {
     return this.#find(kinds, ({ data }) => names.ofMachine(textOf(data, "host")) === this.host);
   }
 
+  /** The last facts of the daemons of plugins on the host. */
+  ofDaemons(): Moment[] {
+    return recentDaemonFacts(this.timeline, this.host, this.#end).map((i) => this.#moment(i));
+  }
+
   /** Since when facts of a kind say the same, going back from `last`. */
   since(last: Moment, isSame: (moment: Moment) => boolean): Moment {
     let first = last;
@@ -107,13 +112,18 @@ export class Past {
       if (i <= until) return;
       if (store.seq(i) >= before) continue;
       if (hostId !== null && store.hostIdAt(i) !== hostId) continue;
-      yield {
-        at: store.at(i),
-        seq: store.seq(i),
-        host: store.host(i),
-        kind: store.kind(i),
-        data: fieldsOf(store.data(i)),
-      };
+      yield this.#moment(i);
     }
+  }
+
+  #moment(i: number): Moment {
+    const { store } = this.timeline;
+    return {
+      at: store.at(i),
+      seq: store.seq(i),
+      host: store.host(i),
+      kind: store.kind(i),
+      data: fieldsOf(store.data(i)),
+    };
   }
 }

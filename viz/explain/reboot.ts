@@ -19,6 +19,8 @@ export function explainReboot(past: Past, host: HostView, view: ClusterView): Ex
 
   const unit = host.units.get(LOCKSMITH);
   if (host.locksmith === "" || host.locksmith === "exited" || unit?.active !== "active") {
+    const ofDaemons = past.ofDaemons();
+    if (ofDaemons.length > 0) return say("none of its daemons has rebooted it", "", ...ofDaemons);
     const stopped = past.lastAnywhere(
       ["systemd.unit"],
       (moment) => moment.host === host.name && textOf(moment.data, "unit") === LOCKSMITH,

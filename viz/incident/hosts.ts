@@ -1,6 +1,6 @@
-import { fieldsOf, GONE, textOf, textsOf, UNREACHABLE } from "../../core/view/index.js";
-import type { Timeline } from "../timeline/index.js";
-import { type LoggedFact, lastFact } from "./facts.js";
+import { fieldsOf, GONE, printable, textOf, textsOf, UNREACHABLE } from "../../core/view/index.js";
+import { isRebootOfDaemon, recentDaemonFacts, type Timeline } from "../timeline/index.js";
+import { factAt, type LoggedFact, lastFact } from "./facts.js";
 import type { Reason } from "./reason.js";
 import { nodeNames } from "./words.js";
 
@@ -54,6 +54,11 @@ const UNBOOTABLE: Readonly<Record<string, string>> = {
 function whyRebooted(timeline: Timeline, host: string, down: LoggedFact): Reason {
   const begun = lastFact(timeline, ["host.rebooting"], down.index, (fact) => fact.host === host);
   const why = textOf(begun?.data ?? {}, "reason");
+  if (begun !== null && isRebootOfDaemon(timeline, begun.index)) {
+    const led = recentDaemonFacts(timeline, host, begun.index).map((i) => factAt(timeline, i));
+    const text = `was rebooted by a daemon${why === "" ? "" : ` (${printable(why)})`}`;
+    return { who: [host], text, facts: [...led, begun] };
+  }
   if (begun === null || !/update/.test(why)) {
     const action = lastFact(timeline, ["operator.action"], down.index, ({ data, at }) => {
       return at >= (begun?.at ?? 0) - 1_000_000 && textsOf(data, "hosts").includes(host);

@@ -10,6 +10,7 @@
  */
 export { chainOf } from "./chain.js";
 export { clientProblems } from "./clients.js";
+export { daemonSteps } from "./daemons.js";
 export { factAt, facts, type LoggedFact, NOTABLE } from "./facts.js";
 export { leaseProblems } from "./leases.js";
 export { memberChanges } from "./member-changes.js";

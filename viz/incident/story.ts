@@ -1,6 +1,6 @@
 import { formatDuration, textOf, textsOf } from "../../core/view/index.js";
 import { explainHost } from "../explain/index.js";
-import { compareNames, type Span, type Timeline } from "../timeline/index.js";
+import { compareNames, recentDaemonFacts, type Span, type Timeline } from "../timeline/index.js";
 import { storyOfViolation } from "../violation/index.js";
 import { clientStep } from "./client-steps.js";
 import { whyClientsFailed } from "./clients.js";
@@ -31,7 +31,17 @@ export function storyOf(timeline: Timeline, problem = problemsIn(timeline)[0] ??
   const because = why.text === "" ? "" : `, because ${why.text}`;
   const facts = origin === null ? why.facts : [origin.fact, ...why.facts];
   const sentence = `${problem.text}${because}${origin?.text ?? ""}`;
-  return { problem, sentence, steps: stepsOf(timeline, problem, facts) };
+  const steps = stepsOf(timeline, problem, [...facts, ...daemonFacts(timeline, problem)]);
+  return { problem, sentence, steps };
+}
+
+/** What the daemons of plugins did on the hosts of a problem just before it. */
+function daemonFacts(timeline: Timeline, { index, names }: Problem): LoggedFact[] {
+  const at = timeline.store.at(index);
+  return names
+    .flatMap((name) => recentDaemonFacts(timeline, name, index))
+    .map((i) => factAt(timeline, i))
+    .filter((fact) => at - fact.at < ORIGIN_MAX);
 }
 
 /** The story of a violated invariant, which joins the histories of all hosts that it concerns. */
@@ -141,7 +151,7 @@ function whyOf(timeline: Timeline, problem: Problem): readonly Reason[] {
 /** The last notable facts that concern the hosts of a violation. */
 function lastMoments(timeline: Timeline, { names, index }: Problem): LoggedFact[] {
   const found: LoggedFact[] = [];
-  for (const fact of factsBack(timeline, NOTABLE, index)) {
+  for (const fact of factsBack(timeline, [...NOTABLE, ...timeline.plugins.kinds], index)) {
     if (found.length === STEPS_MAX - 2) break;
     const text = timeline.names.inText(`${fact.host} ${JSON.stringify(fact.data)}`);
     if (names.length === 0 || names.some((name) => text.includes(name))) found.push(fact);

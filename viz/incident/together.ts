@@ -1,5 +1,5 @@
 import { numberOf, textOf } from "../../core/view/index.js";
-import type { Timeline } from "../timeline/index.js";
+import { isRebootOfDaemon, type Timeline } from "../timeline/index.js";
 import { lastFact } from "./facts.js";
 import { clause, type Reason } from "./reason.js";
 
@@ -14,7 +14,8 @@ export function whyTogether(
   const reboots = hosts
     .flatMap((host) => {
       const begun = lastFact(timeline, ["host.rebooting"], index, (fact) => fact.host === host);
-      return begun !== null && /update/.test(textOf(begun.data, "reason")) ? [begun] : [];
+      if (begun === null || isRebootOfDaemon(timeline, begun.index)) return [];
+      return /update/.test(textOf(begun.data, "reason")) ? [begun] : [];
     })
     .sort((a, b) => a.index - b.index);
   const [first] = reboots;

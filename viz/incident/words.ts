@@ -122,6 +122,8 @@ export function phraseOf(timeline: Timeline, fact: LoggedFact): string {
     case "invariant.violated":
       return `the invariant ${text("invariant")} was violated`;
     default: {
+      const sentence = timeline.plugins.sentence(kind, host, data, timeline.names);
+      if (sentence !== null) return sentence;
       const about = describe(kind, data, timeline.names);
       return `${host === "" ? "" : `${host}: `}${kind} ${about}`.trim();
     }

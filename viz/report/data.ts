@@ -164,6 +164,8 @@ export interface Report {
   readonly crashes: number;
   readonly faults: readonly ReportFault[];
   readonly operations: readonly ReportEvent[];
+  /** Facts of the daemons of plugins; missing if the run had no such daemons. */
+  readonly daemons?: readonly ReportEvent[];
   readonly violations: readonly ReportEvent[];
   readonly expectations: readonly (ReportEvent & { readonly met: boolean })[];
   /** Command that replays the log; null if its path is unknown. */

@@ -2,7 +2,13 @@ import type { Micros } from "../../core/kernel/index.js";
 import { quoteWord } from "../../core/shell/index.js";
 import { downtimeAt, isTerminated, roleLabel, stagedSlot, textOf } from "../../core/view/index.js";
 import { facts } from "../incident/index.js";
-import { compareNames, type Notice, type Span, type Timeline } from "../timeline/index.js";
+import {
+  CHRONICLE_ITEMS_MAX,
+  compareNames,
+  type Notice,
+  type Span,
+  type Timeline,
+} from "../timeline/index.js";
 import type {
   Report,
   ReportContext,
@@ -31,6 +37,7 @@ export function reportOf(timeline: Timeline, context: ReportContext = {}): Repor
   const missing = neverScheduledUnits(timeline);
   const allUnits = units(timeline, missing);
   const problems = problemsOf(timeline, missing);
+  const daemons = daemonEvents(timeline);
   return {
     log: header.kind,
     path: context.path ?? null,
@@ -61,13 +68,14 @@ export function reportOf(timeline: Timeline, context: ReportContext = {}): Repor
       ...interval(fault, duration),
     })),
     operations: chronicle.operations.map(event),
+    ...(timeline.plugins.kinds.length === 0 ? {} : { daemons: daemons.events }),
     violations: chronicle.violations.map(event),
     expectations: chronicle.expectations.map((notice) => ({
       ...event(notice),
       met: notice.kind === "expectation.met",
     })),
     replay: replayCommand(timeline, context),
-    dropped: chronicle.dropped,
+    dropped: chronicle.dropped + daemons.dropped,
   };
 }
 
@@ -166,6 +174,16 @@ function versions(timeline: Timeline): { version: string; hosts: number }[] {
   return [...counts]
     .map(([version, count]) => ({ version, hosts: count }))
     .sort((a, b) => b.hosts - a.hosts || (a.version < b.version ? -1 : 1));
+}
+
+function daemonEvents(timeline: Timeline): { events: ReportEvent[]; dropped: number } {
+  const events: ReportEvent[] = [];
+  let dropped = 0;
+  for (const { index, seq, at, host, kind } of facts(timeline, timeline.plugins.kinds)) {
+    if (events.length === CHRONICLE_ITEMS_MAX) dropped++;
+    else events.push({ seq, at, host, kind, text: timeline.describe(index), hosts: [host] });
+  }
+  return { events, dropped };
 }
 
 function event(notice: Notice): ReportEvent {

@@ -35,7 +35,8 @@ export function formatReport(report: Report, options: TextOptions): string {
     ...units(report, tone),
     ...hosts(report, tone),
     ...faults(report, tone),
-    ...operations(report, tone),
+    ...events("operator", "action", report.operations, tone),
+    ...events("daemons", "fact", report.daemons ?? [], tone),
     ...tail(report, tone),
   ];
   return `${lines.join("\n")}\n`;
@@ -255,18 +256,10 @@ function faults(report: Report, tone: Toner): string[] {
   return ["", `${tone("faults", "bold")}  ${report.faults.length}`, ...table(columns, rows, tone)];
 }
 
-function operations(report: Report, tone: Toner): string[] {
-  if (report.operations.length === 0) return [];
-  const rows = report.operations.map((event) => [
-    formatTime(event.at),
-    `#${event.seq}`,
-    event.text,
-  ]);
-  return [
-    "",
-    tone("operator", "bold"),
-    ...table([right("at"), right("seq"), left("action")], rows, tone),
-  ];
+function events(title: string, column: string, all: readonly ReportEvent[], tone: Toner): string[] {
+  if (all.length === 0) return [];
+  const rows = all.map((event) => [formatTime(event.at), `#${event.seq}`, event.text]);
+  return ["", tone(title, "bold"), ...table([right("at"), right("seq"), left(column)], rows, tone)];
 }
 
 function tail(report: Report, tone: Toner): string[] {

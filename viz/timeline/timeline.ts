@@ -1,6 +1,6 @@
 import type { LogHeader, LogRecord, Micros } from "../../core/kernel/index.js";
 import type { ClusterView, FoldRecord, HostNames } from "../../core/view/index.js";
-import { applyRecord, Draft, describe, initialView } from "../../core/view/index.js";
+import { applyRecord, Draft, describe, initialView, PluginFacts } from "../../core/view/index.js";
 import { CauseIndex } from "./causes.js";
 import type { Chronicle } from "./chronicle.js";
 import { History, type Marks } from "./history.js";
@@ -25,6 +25,8 @@ export class Timeline {
   readonly store: RecordStore;
   /** The chains of events that led to records. */
   readonly causes: CauseIndex;
+  /** The kinds of facts of plugins, with their sentences. */
+  readonly plugins: PluginFacts;
   readonly #history: History;
   readonly #keyframes: Keyframes;
   #reader: Draft;
@@ -35,6 +37,7 @@ export class Timeline {
   /** @param stored - the first records of the log, if they are stored outside memory */
   constructor(header: LogHeader, stored: StoredRecords | null = null) {
     this.header = header;
+    this.plugins = new PluginFacts(header);
     this.store = new RecordStore(stored);
     this.causes = new CauseIndex(this.store);
     this.#history = stored?.history(header) ?? new History(header);
@@ -118,7 +121,11 @@ export class Timeline {
 
   /** Describes a record in one line. */
   describe(index: number): string {
-    return describe(this.store.kind(index), this.store.data(index), this.names);
+    const { store, names } = this;
+    const [kind, data] = [store.kind(index), store.data(index)];
+    return (
+      this.plugins.sentence(kind, store.host(index), data, names) ?? describe(kind, data, names)
+    );
   }
 
   /** The next or previous record of a host, or -1. */

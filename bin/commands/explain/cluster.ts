@@ -9,7 +9,7 @@ import {
 } from "../../../viz/incident/index.js";
 import type { Timeline } from "../../../viz/timeline/index.js";
 import { type DataFlags, printData } from "../data.js";
-import { printStory } from "./print.js";
+import { printDaemons, printStory } from "./print.js";
 import { printOutcomes, tryOthers } from "./what-if.js";
 
 /** Flags of `orrery explain` without a host or unit. */
@@ -48,9 +48,11 @@ export function explainCluster(
     const until = at === null ? "" : ` until ${formatTime(at)}`;
     console.log(`Nothing went wrong${until}, and no host waits for anything.`);
     if (stopped.length > 0) console.log(remark);
+    printDaemons(timeline);
     return;
   }
-  printStory(timeline, storyOf(timeline, worst));
+  const story = storyOf(timeline, worst);
+  printStory(timeline, story);
   if (flags.whatIf === true) printOutcomes(tryOthers(timeline, path, worst, flags.for));
   if (others.length + stopped.length > 0) console.log("\nalso");
   for (const other of others.slice(0, OTHERS_MAX)) {
@@ -59,6 +61,11 @@ export function explainCluster(
   const rest = others.length - OTHERS_MAX;
   if (rest > 0) console.log(`  and ${rest} more (--json has all)`);
   if (stopped.length > 0) console.log(`  ${remark}`);
+  const { plugins, store } = timeline;
+  const isTold = story.steps.some(
+    ({ index }) => index >= 0 && plugins.kinds.includes(store.kind(index)),
+  );
+  if (!isTold) printDaemons(timeline);
 }
 
 /** Hosts that wait have an entry each, with the fields of an explanation; other problems have the same fields. */

@@ -1,6 +1,6 @@
 import { printable } from "../../../core/view/index.js";
 import { type Explanation, sentenceOf } from "../../../viz/explain/index.js";
-import type { Story, StoryStep } from "../../../viz/incident/index.js";
+import { daemonSteps, type Story, type StoryStep } from "../../../viz/incident/index.js";
 import { clockOf, type Timeline } from "../../../viz/timeline/index.js";
 
 export function printStory(timeline: Timeline, { sentence, steps }: Story): void {
@@ -21,6 +21,15 @@ export function printSteps({ header }: Timeline, steps: readonly StoryStep[]): v
   }
 }
 
+/** Prints in short what the daemons of plugins did, on one host or on all. */
+export function printDaemons(timeline: Timeline, host: string | null = null): void {
+  const { steps, folded } = daemonSteps(timeline, host);
+  if (steps.length === 0) return;
+  const part = folded === 0 ? "" : `: the first and last of ${steps.length + folded} facts`;
+  console.log(`\ndaemons${part}`);
+  printSteps(timeline, steps);
+}
+
 export function printHost(timeline: Timeline, why: Explanation): void {
   const { next, moments } = why;
   console.log(`${printable(sentenceOf(why))}.`);
@@ -32,5 +41,8 @@ export function printHost(timeline: Timeline, why: Explanation): void {
     const where = (printable(host) || "-").padEnd(12);
     const what = `${printable(kind).padEnd(18)} ${text}`;
     console.log(`${clock.format(at).padStart(14)} ${`#${seq}`.padStart(8)} ${where} ${what}`);
+  }
+  if (!moments.some(({ kind }) => timeline.plugins.kinds.includes(kind))) {
+    printDaemons(timeline, why.host);
   }
 }

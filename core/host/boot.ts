@@ -13,7 +13,7 @@ import { CONTAINER_UNITS, CONTAINER_UNITS_ENABLED } from "./container-units.js";
 import { newContainers } from "./containers.js";
 import { armTimer, type HostStep } from "./context.js";
 import { newSystemd, newUpdateEngine } from "./create.js";
-import { currentDefects, strikesAfter } from "./daemons.js";
+import { currentDefects, strikesAfter } from "./defects.js";
 import { stockUnitsAtBoot } from "./image.js";
 import { goDown, stopMember } from "./power.js";
 import { stepSystemd } from "./systemdlink.js";

@@ -5,10 +5,10 @@ import type { EtcdReplied, EtcdStimulus } from "../etcd/index.js";
 import type { FlannelStimulus } from "../flannel/index.js";
 import type { FleetStimulus } from "../fleet/index.js";
 import type { Micros, Out } from "../kernel/index.js";
-import type { HostAction, SystemdReplied, SystemdStimulus } from "../systemd/index.js";
+import type { ExecProcess, HostAction, SystemdReplied, SystemdStimulus } from "../systemd/index.js";
 import type { LocksmithStimulus, UpdateStimulus } from "../update/index.js";
 import type { HostEffect, HostFact, TimerOwner } from "./events.js";
-import type { HostState } from "./state.js";
+import type { Daemon, DaemonName, HostState } from "./state.js";
 
 /**
  * A message from one machine of the host to another. Messages are delivered in the order they were
@@ -20,11 +20,13 @@ export type Inner =
   | { readonly to: "fleet"; readonly stimulus: FleetStimulus }
   | { readonly to: "update"; readonly stimulus: UpdateStimulus }
   | { readonly to: "locksmith"; readonly stimulus: LocksmithStimulus }
-  | { readonly to: "cloud-init"; readonly reply: SystemdReplied }
+  | { readonly to: "cloud-init"; readonly stimulus: SystemdReplied }
   | { readonly to: "discovery"; readonly stimulus: DiscoveryStimulus }
-  | { readonly to: "containers"; readonly stimulus: ContainerStimulus }
+  | { readonly to: "container"; readonly stimulus: ContainerStimulus }
   | { readonly to: "flannel"; readonly stimulus: FlannelStimulus }
   | { readonly to: "confd"; readonly stimulus: ConfdStimulus }
+  /** etcd's reply to a daemon that `defineDaemon` describes. */
+  | { readonly to: `daemon:${number}`; readonly stimulus: EtcdReplied }
   /** etcd's reply to an etcdctl process. */
   | { readonly to: "program"; readonly stimulus: EtcdReplied }
   /** A modelled daemon exits by itself. */
@@ -41,8 +43,38 @@ export type Inner =
       readonly signal: string | null;
     };
 
+/** A row of the table of daemons: how a host runs one modelled program. */
+export interface DaemonKind<Stimulus = never> {
+  readonly name: DaemonName;
+  /** The name under which it gets messages, timers and etcd's replies. */
+  readonly address?: string;
+  /** The variable of its environment that names its etcd servers. Without it, it uses the host's own etcd. */
+  readonly endpoints?: string;
+  /** Whether a process is this daemon. `program` is the base name of its executable. */
+  matches(program: string, host: HostState, child: ExecProcess): boolean;
+  start(step: HostStep, daemon: Daemon, argv: readonly string[]): void;
+  /** Delivers what was sent to `address`. The daemon may have ended since. */
+  deliver?(step: HostStep, stimulus: Stimulus): void;
+  /** Delivers a stimulus to one process, for daemons of which a host may run several. */
+  deliverTo?(step: HostStep, daemon: Daemon, stimulus: Stimulus): void;
+  /** Returns true if the daemon catches the signal. Otherwise SIGHUP is ignored, and other signals end it. */
+  signal?(step: HostStep, signal: string, daemon: Daemon): boolean;
+  /** Drops its machine and its pending calls, because its process has ended. */
+  stop(step: HostStep, daemon: Daemon): void;
+  /** Drops what it keeps in memory, because the host is down. */
+  clear?(host: HostState): void;
+}
+
+/** The daemons that a host can run. */
+export interface DaemonTable {
+  readonly kinds: readonly DaemonKind<unknown>[];
+  readonly byName: ReadonlyMap<string, DaemonKind<unknown>>;
+  readonly byAddress: ReadonlyMap<string, DaemonKind<unknown>>;
+}
+
 /** The context of one step of a host. */
 export interface HostStep {
+  readonly table: DaemonTable;
   readonly host: HostState;
   readonly now: Micros;
   readonly out: Out<HostFact, HostEffect>;
@@ -54,13 +86,15 @@ export interface HostStep {
 
 /** A step context that creates its lists on first use, because most steps need neither. */
 export class LazyStep implements HostStep {
+  readonly table: DaemonTable;
   readonly host: HostState;
   readonly now: Micros;
   readonly out: Out<HostFact, HostEffect>;
   #inbox: HostStep["inbox"] | null = null;
   #called: HostStep["called"] | null = null;
 
-  constructor(host: HostState, now: Micros, out: Out<HostFact, HostEffect>) {
+  constructor(table: DaemonTable, host: HostState, now: Micros, out: Out<HostFact, HostEffect>) {
+    this.table = table;
     this.host = host;
     this.now = now;
     this.out = out;
@@ -96,4 +130,23 @@ export function armTimer(
   } else {
     step.out.effects.push({ kind: "cancel-timer", owner, timer: effect.timer });
   }
+}
+
+/** Reports the end of a process to systemd, once. */
+export function reap(
+  step: HostStep,
+  pid: number,
+  code: number | null,
+  signal: string | null,
+): void {
+  step.host.daemons.delete(pid);
+  step.inbox.push({ to: "systemd", stimulus: { kind: "process-exited", pid, code, signal } });
+}
+
+/** Returns the first running daemon with this name. */
+export function daemonNamed(step: HostStep, name: DaemonName): Daemon | null {
+  for (const daemon of step.host.daemons.values()) {
+    if (daemon.name === name) return daemon;
+  }
+  return null;
 }

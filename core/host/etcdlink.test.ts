@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import type { HostStep, Inner } from "./context.js";
+import { DAEMONS } from "./daemons/index.js";
 import {
   armCallTimers,
   callEtcd,
@@ -40,7 +41,14 @@ function stepOf(proxyFor: number[] | null, host: HostState = createHost(hostConf
   host.endpoint = 0;
   const effects: HostEffect[] = [];
   const inbox: Inner[] = [];
-  const step: HostStep = { host, now: 0, out: { facts: [], effects }, inbox, called: [] };
+  const step: HostStep = {
+    table: DAEMONS,
+    host,
+    now: 0,
+    out: { facts: [], effects },
+    inbox,
+    called: [],
+  };
   return { step, host, effects, inbox };
 }
 
@@ -49,7 +57,14 @@ const next = (host: HostState) => {
   const effects: HostEffect[] = [];
   const inbox: Inner[] = [];
   return {
-    step: { host, now: 1, out: { facts: [], effects }, inbox, called: [] } as HostStep,
+    step: {
+      table: DAEMONS,
+      host,
+      now: 1,
+      out: { facts: [], effects },
+      inbox,
+      called: [],
+    } as HostStep,
     effects,
     inbox,
   };

@@ -2,10 +2,10 @@ import type { ClientReply, EtcdCall, EtcdCancel, EtcdReply } from "../etcd/index
 import { type NodeIndex, without } from "../kernel/index.js";
 import { armTimer, type HostStep } from "./context.js";
 import { packetBytes } from "./packet.js";
-import type { DaemonName, EtcdOwner, HostState } from "./state.js";
+import type { EtcdOwner } from "./state.js";
 
 /**
- * The host's local clients of etcd: fleetd, locksmithd, flanneld, confd and etcdctl. If the host
+ * The host's local clients of etcd: daemons and etcdctl. If the host
  * runs a member, they use it. If it runs a proxy, they use the members that the proxy knows, and
  * switch to the next one after a failure. Otherwise their connections are refused.
  */
@@ -14,7 +14,7 @@ import type { DaemonName, EtcdOwner, HostState } from "./state.js";
 export function callEtcd(step: HostStep, owner: EtcdOwner, call: EtcdCall): void {
   const { host } = step;
   const { id, request, timeout } = call;
-  const node = chooseNode(step.host, owner);
+  const node = chooseNode(step, owner);
   if (node === null) {
     reply(step, owner, id, { ok: false, unreachable: "refused" });
     return;
@@ -82,7 +82,7 @@ export function etcdTimedOut(step: HostStep, number: number): void {
 export function etcdClosed(step: HostStep): void {
   const { host } = step;
   for (const [number, call] of [...host.calls]) {
-    const isRemote = host.etcd !== null || endpointsOf(host, call.owner).length > 0;
+    const isRemote = host.etcd !== null || endpointsOf(step, call.owner).length > 0;
     if (call.node !== host.config.index && isRemote) continue;
     etcdAnswered(step, number, { ok: false, unreachable: "closed" });
   }
@@ -105,23 +105,16 @@ const callTimer = (number: number): string => `${CALL}${number}`;
 
 const NO_NODES: readonly NodeIndex[] = [];
 
-/** The setting that names the etcd servers of a client, and the daemon that has it. */
-const ENDPOINTS: Readonly<Partial<Record<EtcdOwner, readonly [DaemonName, string]>>> = {
-  fleet: ["fleetd", "FLEET_ETCD_SERVERS"],
-  flannel: ["flanneld", "FLANNELD_ETCD_ENDPOINTS"],
-  locksmith: ["locksmithd", "LOCKSMITHD_ENDPOINT"],
-};
-
 /**
  * Returns the other hosts that a client's settings name as its etcd servers. Empty if there are
  * none, or if one of them is the client's own host.
  */
-function endpointsOf(host: HostState, owner: EtcdOwner): readonly NodeIndex[] {
-  const { fleet } = host;
-  if (owner !== "fleet" || fleet === null) return readEndpoints(host, owner);
+function endpointsOf(step: HostStep, owner: EtcdOwner): readonly NodeIndex[] {
+  const { fleet } = step.host;
+  if (owner !== "fleet" || fleet === null) return readEndpoints(step, owner);
   let nodes = fleetEndpoints.get(fleet);
   if (nodes === undefined) {
-    nodes = readEndpoints(host, owner);
+    nodes = readEndpoints(step, owner);
     fleetEndpoints.set(fleet, nodes);
   }
   return nodes;
@@ -130,10 +123,9 @@ function endpointsOf(host: HostState, owner: EtcdOwner): readonly NodeIndex[] {
 /** The servers of each fleetd, which makes most calls. The environment of a process never changes. */
 const fleetEndpoints = new WeakMap<object, readonly NodeIndex[]>();
 
-function readEndpoints(host: HostState, owner: EtcdOwner): readonly NodeIndex[] {
-  const setting = ENDPOINTS[owner];
-  if (setting === undefined) return [];
-  const [name, variable] = setting;
+function readEndpoints({ host, table }: HostStep, owner: EtcdOwner): readonly NodeIndex[] {
+  const { name, endpoints: variable } = table.byAddress.get(owner) ?? {};
+  if (variable === undefined) return [];
   let urls = "";
   for (const daemon of host.daemons.values()) {
     if (daemon.name !== name) continue;
@@ -149,9 +141,9 @@ function readEndpoints(host: HostState, owner: EtcdOwner): readonly NodeIndex[] 
   return known.length < nodes.length || known.includes(index) ? [] : known;
 }
 
-function chooseNode(host: HostState, owner: EtcdOwner): NodeIndex | null {
-  const { etcd, config, endpoint } = host;
-  const endpoints = endpointsOf(host, owner);
+function chooseNode(step: HostStep, owner: EtcdOwner): NodeIndex | null {
+  const { etcd, config, endpoint } = step.host;
+  const endpoints = endpointsOf(step, owner);
   if (endpoints.length > 0) return endpoints[endpoint % endpoints.length] ?? null;
   if (etcd === null) return null;
   if (etcd.serving) return config.index;

@@ -34,7 +34,9 @@ export type TimerOwner =
   | "discovery"
   | "container"
   | "flannel"
-  | "confd";
+  | "confd"
+  /** All daemons that `defineDaemon` describes. */
+  | "daemon";
 
 /** Input of a host machine: events in the world, and the world's replies. */
 export type HostStimulus =

@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { SECOND } from "../kernel/index.js";
 import type { HostStep, Inner } from "./context.js";
+import { DAEMONS } from "./daemons/index.js";
 import { askQuorum, concludeProbe, isHealthy, isProven, probeAnswered } from "./health.js";
 import type { HostSafeguards } from "./state.js";
 import { etcdConfig, hostConfigOf, initialCluster, TestCluster } from "./testing/cluster.js";
@@ -22,6 +23,7 @@ function members(count: number, gate: keyof HostSafeguards): TestCluster {
 function probing(cluster: TestCluster) {
   const inbox: Inner[] = [];
   const step: HostStep = {
+    table: DAEMONS,
     host: cluster.host(0),
     now: cluster.at,
     out: { facts: [], effects: [] },

@@ -2,21 +2,10 @@ import { type Machine, type Micros, type Out, unreachable } from "../kernel/inde
 import { systemd } from "../systemd/index.js";
 import { agentAnswered, agentSessions, agentTimer, commandAgent } from "./agent.js";
 import { actOnHost, bootOtherSlot, kernelUp, loadSlot, powerLoss, shutDown } from "./boot.js";
-import { CLOUD_INIT_TIMER, cloudInitReplied, cloudInitWaits } from "./cloudinit.js";
-import { stepConfd, stepContainers, stepFlannel } from "./containers.js";
-import { type HostStep, type Inner, LazyStep } from "./context.js";
+import { CLOUD_INIT_TIMER, cloudInitWaits } from "./cloudinit.js";
+import { type DaemonTable, type HostStep, type Inner, LazyStep, reap } from "./context.js";
 import { createHost } from "./create.js";
-import {
-  defectStrikes,
-  endDaemon,
-  fleetRequested,
-  hangUpUnit,
-  holdUnit,
-  poisoned,
-  reap,
-  stepFleet,
-  stepLocksmith,
-} from "./daemons.js";
+import { DAEMONS, deliverReply, deliverTimer, fleetRequested, stepFleet } from "./daemons/index.js";
 import { armCallTimers, callOfTimer, etcdAnswered, etcdTimedOut } from "./etcdlink.js";
 import {
   discoveryAnswered,
@@ -37,11 +26,12 @@ import { concludeProbe, isHealthy, probeAnswered } from "./health.js";
 import type { MemberOutput } from "./member-output.js";
 import { type Packet, packetBytes } from "./packet.js";
 import { panic } from "./power.js";
+import { defectStrikes, endDaemon, hangUpUnit, holdUnit, poisoned } from "./processes.js";
 import { etcdctlAnswered, programOfTimer, programTimer } from "./programs.js";
 import { stepQuietly } from "./quiet.js";
 import type { HostConfig, HostState } from "./state.js";
 import { stepSystemd } from "./systemdlink.js";
-import { mayMarkGood, omahaAnswered, slotWritten, stepUpdate } from "./updater.js";
+import { omahaAnswered, slotWritten } from "./updater.js";
 import { requestOfTimer, webAnswered, webRequested, webTimedOut } from "./web.js";
 
 /**
@@ -49,13 +39,20 @@ import { requestOfTimer, webAnswered, webRequested, webTimedOut } from "./web.js
  * between the machines of the host are delivered within the step, in order. All other effects go to
  * the world.
  */
-export const hostMachine: Machine<HostConfig, HostState, HostStimulus, HostFact, HostEffect> = {
-  name: "host",
-  create: createHost,
-  step(host, stimulus, now, out) {
-    if (!stepQuietly(host, stimulus, now, out)) stepFully(host, stimulus, now, out);
-  },
-};
+export const hostMachine: HostMachine = hostMachineWith(DAEMONS);
+
+type HostMachine = Machine<HostConfig, HostState, HostStimulus, HostFact, HostEffect>;
+
+/** Returns the machine of a host that can run the daemons of `table`. */
+export function hostMachineWith(table: DaemonTable): HostMachine {
+  return {
+    name: "host",
+    create: createHost,
+    step(host, stimulus, now, out) {
+      if (!stepQuietly(host, stimulus, now, out)) stepFully(host, stimulus, now, out, table);
+    },
+  };
+}
 
 /** Handles any event, also those that `stepQuietly` has a shorter way for. */
 export function stepFully(
@@ -63,8 +60,9 @@ export function stepFully(
   stimulus: HostStimulus,
   now: Micros,
   out: Out<HostFact, HostEffect>,
+  table: DaemonTable = DAEMONS,
 ): void {
-  const step = new LazyStep(host, now, out);
+  const step = new LazyStep(table, host, now, out);
   // Most events are for the etcd member alone.
   if (stimulus.kind === "timer" && stimulus.owner === "etcd") stepMember(step, stimulus);
   else if (stimulus.kind === "packet" && stimulus.packet.kind === "peer") {
@@ -79,8 +77,9 @@ export function completeStep(
   output: MemberOutput,
   now: Micros,
   out: Out<HostFact, HostEffect>,
+  table: DaemonTable = DAEMONS,
 ): void {
-  const step = new LazyStep(host, now, out);
+  const step = new LazyStep(table, host, now, out);
   passOn(step, output);
   if (!step.isAtRest) drain(step);
 }
@@ -105,32 +104,8 @@ function handOn(step: HostStep, inner: Inner): void {
     case "systemd":
       stepSystemd(step, inner.stimulus);
       return;
-    case "etcd":
-      stepMember(step, inner.stimulus);
-      return;
-    case "fleet":
-      stepFleet(step, inner.stimulus);
-      return;
-    case "update":
-      stepUpdate(step, inner.stimulus);
-      return;
-    case "locksmith":
-      stepLocksmith(step, inner.stimulus);
-      return;
-    case "cloud-init":
-      cloudInitReplied(step, inner.reply);
-      return;
     case "discovery":
       stepDiscovery(step, inner.stimulus);
-      return;
-    case "containers":
-      stepContainers(step, inner.stimulus);
-      return;
-    case "flannel":
-      stepFlannel(step, inner.stimulus);
-      return;
-    case "confd":
-      stepConfd(step, inner.stimulus);
       return;
     case "program":
       etcdctlAnswered(step, inner.stimulus.id, inner.stimulus.reply);
@@ -150,8 +125,19 @@ function handOn(step: HostStep, inner: Inner): void {
       actOnHost(step, inner.stimulus);
       return;
     default:
-      unreachable(inner);
+      if (isForOneProcess(inner)) deliverReply(step, inner.to, inner.stimulus);
+      else deliver(step, inner.to, inner.stimulus);
   }
+}
+
+function isForOneProcess(inner: Inner): inner is Inner & { readonly to: `daemon:${number}` } {
+  return inner.to.startsWith("daemon:");
+}
+
+function deliver(step: HostStep, address: string, stimulus: unknown): void {
+  const kind = step.table.byAddress.get(address);
+  if (kind?.deliver === undefined) throw new RangeError(`no daemon has the address ${address}`);
+  kind.deliver(step, stimulus);
 }
 
 function receive(step: HostStep, stimulus: HostStimulus): void {
@@ -175,7 +161,7 @@ function receive(step: HostStep, stimulus: HostStimulus): void {
     case "manifest":
     case "fetched":
     case "fetch-broken":
-      step.inbox.push({ to: "containers", stimulus });
+      step.inbox.push({ to: "container", stimulus });
       return;
     case "download-progress":
     case "download-done":
@@ -346,44 +332,11 @@ function receivePacket(step: HostStep, from: number, packet: Packet): void {
 function receiveTimer(step: HostStep, stimulus: HostStimulus & { kind: "timer" }): void {
   const { owner, timer } = stimulus;
   const fired = { kind: "timer", timer } as const;
-  switch (owner) {
-    case "etcd":
-      stepMember(step, fired);
-      return;
-    case "systemd":
-      stepSystemd(step, fired);
-      return;
-    case "fleet":
-      stepFleet(step, fired);
-      return;
-    case "update":
-      if (timer === "mark-good" && !mayMarkGood(step.host)) {
-        shutDown(step, "reboot", "not healthy when the slot was to be marked good");
-      } else {
-        stepUpdate(step, fired);
-      }
-      return;
-    case "locksmith":
-      stepLocksmith(step, fired);
-      return;
-    case "discovery":
-      stepDiscovery(step, fired);
-      return;
-    case "host":
-      hostTimer(step, timer);
-      return;
-    case "container":
-      stepContainers(step, fired);
-      return;
-    case "flannel":
-      stepFlannel(step, fired);
-      return;
-    case "confd":
-      stepConfd(step, fired);
-      return;
-    default:
-      unreachable(owner);
-  }
+  if (owner === "systemd") stepSystemd(step, fired);
+  else if (owner === "host") hostTimer(step, timer);
+  else if (owner === "discovery") stepDiscovery(step, fired);
+  else if (owner === "daemon") deliverTimer(step, timer);
+  else deliver(step, owner, fired);
 }
 
 function hostTimer(step: HostStep, timer: string): void {

@@ -18,7 +18,18 @@ export { ARCHITECTURE, OS_VARIANT } from "./agent.js";
 export { receiveAlone, syncAlone } from "./alone.js";
 export { pendingCloudConfig, USER_DATA } from "./cloudinit.js";
 export type { ContainerHost, HostContainerConfig, Program } from "./container-state.js";
+export type { DaemonTable } from "./context.js";
 export { APP_ID, createHost } from "./create.js";
+export {
+  type DaemonDefinition,
+  type DaemonEffect,
+  type DaemonFact,
+  type DaemonProcess,
+  type DaemonStimulus,
+  daemonKindOf,
+  daemonTable,
+  defineDaemon,
+} from "./daemons/index.js";
 export { nodeOfPeer } from "./etcdprocess.js";
 export type { HostEffect, HostFact, HostStimulus, RunProgram, TimerOwner } from "./events.js";
 export { isHealthy } from "./health.js";

@@ -23,11 +23,7 @@ export function goDown(
   host.halting = null;
   host.running = null;
   host.daemons.clear();
-  host.etcd = null;
-  host.fleet = null;
-  host.locksmith = null;
-  host.cloudInit = null;
-  host.updateRunning = false;
+  for (const kind of step.table.kinds) kind.clear?.(host);
   containersDown(host.containers);
   host.calls.clear();
   host.clients.clear();

@@ -82,11 +82,11 @@ function start(step: HostStep, process: Process, argv: readonly string[]): boole
     case "docker":
       if (!isModelled(args)) return false;
       run({ kind: "docker" });
-      step.inbox.push({ to: "containers", stimulus: { kind: "docker", ...command } });
+      step.inbox.push({ to: "container", stimulus: { kind: "docker", ...command } });
       return true;
     case "rkt":
       run({ kind: "rkt" });
-      step.inbox.push({ to: "containers", stimulus: { kind: "rkt", ...command } });
+      step.inbox.push({ to: "container", stimulus: { kind: "rkt", ...command } });
       return true;
     default:
       return false;
@@ -166,7 +166,7 @@ export function signalProgram(step: HostStep, pid: number, signal: string): bool
   switch (program.does.kind) {
     case "docker":
     case "rkt":
-      step.inbox.push({ to: "containers", stimulus: { kind: "signal", pid, signal } });
+      step.inbox.push({ to: "container", stimulus: { kind: "signal", pid, signal } });
       return true;
     case "etcdctl":
       cancelEtcd(step, "program", { kind: "etcd-cancel", id: pid });
@@ -195,7 +195,7 @@ export function exitProgram(step: HostStep, pid: number, code: number): boolean 
   if (program === undefined) return false;
   const { does, child } = program;
   if (does.kind === "docker" || does.kind === "rkt") {
-    step.inbox.push({ to: "containers", stimulus: { kind: "app-exit", pid, code } });
+    step.inbox.push({ to: "container", stimulus: { kind: "app-exit", pid, code } });
     return true;
   }
   program.child = 0;

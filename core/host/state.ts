@@ -152,24 +152,16 @@ type HostDefectKind =
     }
   | { readonly kind: "panic-on-boot"; readonly after: readonly [Micros, Micros] };
 
-/** The daemons that are modelled as machines, by the base name of their program. */
-export type DaemonName =
-  | "etcd"
-  | "fleetd"
-  | "update_engine"
-  /** What updates the host instead, on another OS family. */
-  | "update-agent"
-  | "locksmithd"
-  | "coreos-cloudinit"
-  | "dockerd"
-  | "flanneld"
-  | "confd";
+/** The name of a row in the table of daemons, such as `fleetd` or `update_engine`. */
+export type DaemonName = string;
 
 export interface Daemon {
   readonly name: DaemonName;
   readonly pid: number;
   readonly unit: string;
   readonly environment: Readonly<Record<string, string>>;
+  /** The state and the armed timers of its machine, if `defineDaemon` describes it. */
+  machine?: { readonly state: unknown; readonly timers: Set<string> };
 }
 
 /** The etcd process. It first finds its cluster, then runs a member or a proxy. */
@@ -190,8 +182,14 @@ export interface EtcdProcess {
   peers: Map<number, NodeIndex>;
 }
 
-/** The client that made a request. The request id of a program is its pid. */
-export type EtcdOwner = "fleet" | "locksmith" | "flannel" | "confd" | "program";
+/** The client that made a request. The request id of a program is its pid; `daemon:` is followed by a pid. */
+export type EtcdOwner =
+  | "fleet"
+  | "locksmith"
+  | "flannel"
+  | "confd"
+  | "program"
+  | `daemon:${number}`;
 
 /** A pending request of a local etcd client. */
 export interface EtcdClientCall {

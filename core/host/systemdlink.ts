@@ -7,9 +7,9 @@ import {
 } from "../systemd/index.js";
 import { cloudInitJobEnded } from "./cloudinit.js";
 import { armTimer, type HostStep } from "./context.js";
-import { exec, kill } from "./daemons.js";
 import { provideMentioned } from "./image.js";
 import { goDown } from "./power.js";
+import { exec, kill } from "./processes.js";
 
 /** Delivers a stimulus to systemd, and carries out what it requests. */
 export function stepSystemd(step: HostStep, stimulus: SystemdStimulus): void {
@@ -36,7 +36,7 @@ function performSystemd(step: HostStep, effect: SystemdEffect): void {
       return;
     case "systemd-reply":
       if (step.host.cloudInit?.call === effect.id) {
-        step.inbox.push({ to: "cloud-init", reply: effect });
+        step.inbox.push({ to: "cloud-init", stimulus: effect });
       } else {
         step.inbox.push({ to: "fleet", stimulus: effect });
       }

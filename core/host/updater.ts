@@ -25,10 +25,6 @@ export function startUpdater(step: HostStep): void {
   });
 }
 
-export function stopUpdater(step: HostStep): void {
-  step.host.updateRunning = false;
-}
-
 export function stepUpdate(step: HostStep, stimulus: UpdateStimulus): void {
   const { host } = step;
   if (!host.updateRunning) return;

@@ -1,8 +1,10 @@
 import { answersOn } from "../container/index.js";
-import type { NodeIndex } from "../kernel/index.js";
-import { BACKEND_TIMEOUT } from "./containers.js";
+import { type Micros, type NodeIndex, SECOND } from "../kernel/index.js";
 import { armTimer, type HostStep } from "./context.js";
 import { type Packet, packetBytes } from "./packet.js";
+
+/** Longest time a balancer waits for a backend's reply. */
+const BACKEND_TIMEOUT: Micros = SECOND;
 
 const TIMER = "web:";
 

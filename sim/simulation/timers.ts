@@ -88,5 +88,5 @@ export class Timers {
 
 /** Whether a machine names a timer after each call, so that its slots would accumulate in a long run. */
 function isForCalls(owner: TimerOwner): boolean {
-  return owner === "host" || owner === "container";
+  return owner === "host" || owner === "container" || owner === "daemon";
 }

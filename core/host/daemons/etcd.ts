@@ -1,0 +1,16 @@
+import type { EtcdStimulus } from "../../etcd/index.js";
+import type { DaemonKind } from "../context.js";
+import { startEtcd, stepMember, stopEtcd } from "../etcdprocess.js";
+
+/** etcd, as a member or a proxy. Its ticks and heartbeats take the short way of `quiet.ts` and `alone.ts`. */
+export const etcdDaemon: DaemonKind<EtcdStimulus> = {
+  name: "etcd",
+  address: "etcd",
+  matches: (program) => program === "etcd" || program === "etcd2" || program === "etcd-wrapper",
+  start: startEtcd,
+  deliver: stepMember,
+  stop: stopEtcd,
+  clear(host) {
+    host.etcd = null;
+  },
+};

@@ -1,0 +1,20 @@
+/**
+ * The programs that a host runs as machines. Each file has one row of the table in `table.ts`.
+ *
+ * A new daemon needs no file here: `daemonKindOf(defineDaemon({ program, create, step }))` is a whole row, for Orrery's
+ * daemons as for those of plugins. The older rows are written out, because the hashes in stored logs depend on where in
+ * `HostState` they keep their state.
+ */
+export {
+  type DaemonDefinition,
+  type DaemonEffect,
+  type DaemonFact,
+  type DaemonProcess,
+  type DaemonStimulus,
+  daemonKindOf,
+  defineDaemon,
+  deliverReply,
+  deliverTimer,
+} from "./define.js";
+export { fleetRequested, stepFleet } from "./fleetd.js";
+export { DAEMONS, daemonTable } from "./table.js";

@@ -1,0 +1,35 @@
+import type { UpdateStimulus } from "../../update/index.js";
+import { shutDown } from "../boot.js";
+import type { DaemonKind, HostStep } from "../context.js";
+import type { HostState } from "../state.js";
+import { mayMarkGood, startUpdater, stepUpdate } from "../updater.js";
+import { isAgentUnit } from "../vendor.js";
+
+/** update_engine. It also gets the messages for the agent, because a host has only one of the two. */
+export const updateEngineDaemon: DaemonKind<UpdateStimulus> = {
+  name: "update_engine",
+  address: "update",
+  matches: (program) => program === "update_engine",
+  start: startUpdater,
+  deliver,
+  stop: ({ host }) => clear(host),
+  clear,
+};
+
+/** The program that updates a host of another OS family: Zincati, or Bottlerocket's updater. */
+export const updateAgentDaemon: DaemonKind = {
+  name: "update-agent",
+  matches: (_program, { config }, { unit }) => isAgentUnit(config.agent?.family, unit),
+  start: startUpdater,
+  stop: ({ host }) => clear(host),
+};
+
+function deliver(step: HostStep, stimulus: UpdateStimulus): void {
+  if (stimulus.kind === "timer" && stimulus.timer === "mark-good" && !mayMarkGood(step.host)) {
+    shutDown(step, "reboot", "not healthy when the slot was to be marked good");
+  } else stepUpdate(step, stimulus);
+}
+
+function clear(host: HostState): void {
+  host.updateRunning = false;
+}

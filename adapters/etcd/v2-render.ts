@@ -121,10 +121,11 @@ function readNode(json: unknown): V2Node | null {
   };
 }
 
-/** Converts an RFC 3339 time in UTC with up to nine fractional digits to µs since 1970. */
+/** Converts an RFC 3339 time with up to nine fractional digits to µs since 1970. */
 function microsOf(time: string): Micros {
-  const [, seconds = "", fraction = ""] = /^([^.Z]+)(?:\.(\d+))?Z$/.exec(time) ?? [];
-  const whole = Date.parse(`${seconds}Z`);
+  const [, seconds = "", fraction = "", zone = ""] =
+    /^([^.Z]+)(?:\.(\d+))?(Z|[+-]\d\d:\d\d)$/.exec(time) ?? [];
+  const whole = Date.parse(seconds + zone);
   if (Number.isNaN(whole)) return 0;
   return whole * 1_000 + Number(fraction.padEnd(6, "0").slice(0, 6));
 }

@@ -44,7 +44,7 @@ export function formatDuration(duration: Micros): string {
  * anything else.
  */
 export function parseTime(text: string): Micros | null {
-  if (/^\d+(:\d{1,2}){1,3}(\.\d+)?$/.test(text)) return parseClock(text);
+  if (/^\d+(:[0-5]?\d){1,3}(\.\d+)?$/.test(text)) return parseClock(text);
   if (/^\d+(\.\d+)?$/.test(text)) return Math.round(Number(text) * SECOND);
   if (!/^(\d+(\.\d+)?(us|µs|ms|s|m|h|d))+$/.test(text)) return null;
   let total = 0;

@@ -1,5 +1,6 @@
 import { z } from "zod";
 import type { DiagnosticCode } from "../../core/kernel/index.js";
+import { readDate, YEARS } from "./date.js";
 import { show } from "./document.js";
 import type { Span } from "./fault-plan.js";
 import {
@@ -287,12 +288,8 @@ const DATE = /^(\d{4})-(\d\d)-(\d\d)(?:[T ](\d\d):(\d\d)(?::(\d\d))?Z?)?$/;
 export const date = z
   .string()
   .transform((written, context) => {
-    const [, year = "", month = "", day = "", ...time] = DATE.exec(written) ?? [];
-    const [hour, minute, second] = time.map((part) => Number(part ?? 0));
-    const at = Date.UTC(Number(year), Number(month) - 1, Number(day), hour, minute, second);
-    // Date.UTC takes 2017-02-30 for 2017-03-02.
-    const isReal = year !== "" && new Date(at).toISOString().startsWith(`${year}-${month}-${day}`);
-    if (isReal && at >= 0 && Number(hour) < 24 && Number(minute) < 60) return at * 1_000;
+    const at = DATE.test(written) ? readDate(written) : null;
+    if (at !== null) return at;
     context.issues.push({ code: "custom", input: written, params: { ...dateProblem(written) } });
     return z.NEVER;
   })
@@ -302,7 +299,7 @@ function dateProblem(written: string): FieldProblem {
   return {
     code: "E_SCENARIO_VALUE",
     found: show(written),
-    expected: "a date from 1970 on, such as 2017-03-25 or 2017-03-25 22:30",
+    expected: `a date of the calendar from ${YEARS.first} to ${YEARS.last}, such as 2017-03-25 or 2017-03-25 22:30`,
     advice: "Write year, month and day, then hours and minutes of UTC if you need them.",
   };
 }

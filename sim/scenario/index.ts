@@ -32,6 +32,7 @@ export {
 } from "./catalogue.js";
 export type { ContainersSpec, ImageSpec, UsersSpec } from "./containers.js";
 export { coreRules } from "./core-policy.js";
+export { readDate, YEARS } from "./date.js";
 export type { Expectation, ExpectationKind, MeasureKind, Moment } from "./expectation.js";
 export type { FaultAllowance, FaultBudget } from "./fault-budget.js";
 export {

@@ -2,13 +2,13 @@ import { z } from "zod";
 import type { Diagnostic, Micros, Parsed } from "../../core/kernel/index.js";
 import { parseWindow } from "../../core/update/index.js";
 import type { RolloutPolicy } from "./action.js";
-import { type Path, SourceDocument } from "./document.js";
+import { SourceDocument } from "./document.js";
 import { count, durationSpan, keys, text } from "./fields.js";
-import { nearest, reportIssues } from "./issues.js";
+import { reportIssues } from "./issues.js";
 import { rebootSchema } from "./schema-reboot.js";
 import { policyFields } from "./schema-update.js";
 import { checkText } from "./text.js";
-import { timeZoneNames } from "./time-zone.js";
+import { checkZone } from "./time-zone.js";
 
 /** A rollout policy in a file of its own, in the words of scenarios. */
 export interface PolicyFile {
@@ -172,13 +172,4 @@ function checkWindow(
   const key = parsed.error.startsWith("unable to parse start") ? "window_start" : "window_length";
   const path = ["reboot", key];
   source.report(path, "E_SCENARIO_VALUE", parsed.error, expected, "Correct the window.");
-}
-
-function checkZone(source: SourceDocument, path: Path, name: string | undefined): void {
-  const names = timeZoneNames();
-  if (name === undefined || names.includes(name)) return;
-  const meant = nearest(name, names);
-  const advice = meant === null ? "Use a name of the tz database." : `Did you mean "${meant}"?`;
-  const expected = "a time zone such as UTC or Europe/Berlin";
-  source.report(path, "E_SCENARIO_REFERENCE", `the time zone "${name}"`, expected, advice);
 }

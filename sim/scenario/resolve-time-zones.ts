@@ -1,8 +1,7 @@
 import type { Path, SourceDocument } from "./document.js";
-import { nearest } from "./issues.js";
 import { type Scenario, START } from "./scenario.js";
 import type { RawScenario } from "./schema.js";
-import { timeZoneNames, zoneTable } from "./time-zone.js";
+import { checkZone, zoneTable } from "./time-zone.js";
 
 /** Returns the offsets of all time zones that the scenario names. */
 export function resolveTimeZones(
@@ -30,15 +29,9 @@ export function resolveTimeZones(
   const zones = new Map<string, NonNullable<Scenario["timeZones"]>[number]>();
   for (const [path, name] of written) {
     if (name === undefined || name === "UTC" || zones.has(name)) continue;
+    if (!checkZone(source, path, name)) continue;
     const table = zoneTable(name, raw.date ?? START, raw.duration);
-    if (table !== null) {
-      zones.set(name, { name, table });
-      continue;
-    }
-    const meant = nearest(name, timeZoneNames());
-    const advice = meant === null ? "Use a name of the tz database." : `Did you mean "${meant}"?`;
-    const expected = "a time zone such as UTC or Europe/Berlin";
-    source.report(path, "E_SCENARIO_REFERENCE", `the time zone "${name}"`, expected, advice);
+    if (table !== null) zones.set(name, { name, table });
   }
   return zones.size === 0 ? {} : { timeZones: [...zones.values()] };
 }

@@ -18,7 +18,7 @@ export function decodeText(
       1,
       1,
       "E_FILE_TOO_LARGE",
-      `${bytes.length} bytes`,
+      "a larger file",
       `at most ${bytesMax} bytes`,
       "Check that this is the right file.",
     );

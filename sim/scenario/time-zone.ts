@@ -1,14 +1,38 @@
 import type { Micros } from "../../core/kernel/index.js";
 import type { ZoneTable } from "../../core/update/index.js";
+import type { Path, SourceDocument } from "./document.js";
+import { nearest } from "./issues.js";
 
 const DAY_SECONDS = 86_400;
 
 /** Days before and after the run for which a window or the office hours may ask. */
 const MARGIN_DAYS = 15;
 
-/** Returns all names of time zones that the platform knows. */
-export function timeZoneNames(): readonly string[] {
-  return ["UTC", ...Intl.supportedValuesOf("timeZone")];
+/** Zones that the platform accepts by these names, but lists by former ones such as Asia/Calcutta. */
+const RENAMED = [
+  ...["Africa/Asmara", "America/Argentina/Buenos_Aires", "America/Argentina/Cordoba"],
+  ...["America/Indiana/Indianapolis", "America/Kentucky/Louisville", "America/Nuuk"],
+  ...[
+    "Asia/Ho_Chi_Minh",
+    "Asia/Kathmandu",
+    "Asia/Kolkata",
+    "Asia/Yangon",
+    "Atlantic/Faroe",
+    "Europe/Kyiv",
+  ],
+];
+
+/** Abbreviations that the platform knows and the tz database doesn't. It would read BST as the time of Bangladesh. */
+const ABBREVIATION = /^(?!CET|EET|EST|GMT|HST|MET|MST|PRC|ROC|ROK|UCT|UTC|WET)[a-z]{3}$/i;
+
+/** Reports a name that is not in the tz database. Returns whether it is. */
+export function checkZone(source: SourceDocument, path: Path, name: string | undefined): boolean {
+  if (name === undefined || (!ABBREVIATION.test(name) && offsets(name) !== null)) return true;
+  const meant = nearest(name, ["UTC", ...RENAMED, ...Intl.supportedValuesOf("timeZone")]);
+  const advice = meant === null ? "Use a name of the tz database." : `Did you mean "${meant}"?`;
+  const expected = "a time zone such as UTC or Europe/Berlin";
+  source.report(path, "E_SCENARIO_REFERENCE", `the time zone "${name}"`, expected, advice);
+  return false;
 }
 
 /**
@@ -54,7 +78,8 @@ function offsets(name: string): ((second: number) => number) | null {
   let format: Intl.DateTimeFormat;
   try {
     format = new Intl.DateTimeFormat("en-US", {
-      timeZone: name,
+      // The tz database has this name for hosts whose zone was never set.
+      timeZone: name === "Factory" ? "UTC" : name,
       hourCycle: "h23",
       ...{ year: "numeric", month: "numeric", day: "numeric" },
       ...{ hour: "numeric", minute: "numeric", second: "numeric" },

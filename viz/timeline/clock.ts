@@ -45,6 +45,7 @@ function createClock({ kind, origin }: LogHeader): Clock {
       const isOfDay = /^\d{1,2}:\d\d(:\d\d(\.\d+)?)?$/.test(text);
       if (!isOfDay) return parseTime(text.replace(/^@/, ""));
       const [hours = 0, minutes = 0, seconds = 0] = text.split(":").map(Number);
+      if (hours > 23 || minutes > 59 || seconds >= 60) return null;
       const wanted = ((hours * 60 + minutes) * 60 + seconds) * SECOND;
       const after = (((wanted - sinceMidnight(dateAt(0))) % DAY) + DAY) % DAY;
       // A log that began at 14:03:12.5 also began at 14:03.

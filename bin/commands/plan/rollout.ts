@@ -14,9 +14,11 @@ import {
 } from "../../../sim/plan/index.js";
 import {
   type PolicyTimes,
+  readDate,
   readDuration,
   readSpan,
   type Span,
+  YEARS,
 } from "../../../sim/scenario/index.js";
 import { rolloutPage, rolloutText } from "../../../viz/plan/index.js";
 import { type DataFlags, formatOption, printData } from "../data.js";
@@ -178,13 +180,11 @@ function findable(text: string): readonly Findable[] {
 }
 
 function date(text: string): number {
-  // Without a zone, a date would depend on the clock of this machine.
-  const hasZone = /^\d{4}-\d{2}-\d{2}$|(?:Z|[+-]\d{2}:?\d{2})$/.test(text);
-  const millis = Date.parse(hasZone ? text : `${text}Z`);
-  if (Number.isNaN(millis)) {
-    throw new InvalidArgumentError("expected a date such as 2027-01-15 or 2027-01-15T09:00Z.");
-  }
-  return millis * 1_000;
+  const at = readDate(text);
+  if (at !== null) return at;
+  throw new InvalidArgumentError(
+    `expected a date of the calendar from ${YEARS.first} to ${YEARS.last}, such as 2027-01-15 or 2027-01-15T09:00Z.`,
+  );
 }
 
 function time(text: string): number {

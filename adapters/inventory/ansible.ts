@@ -21,11 +21,8 @@ export function readAnsible(document: Field, choice: ColumnChoice, problems: Pro
   const groups = new Map(document.entries().filter(([name]) => name !== "_meta"));
   const variables = document.get("_meta", "hostvars");
   const found = new Map<string, string[]>();
-  for (const [group, { hosts }] of [...groups].map(
-    ([name, field]) => [name, { hosts: field.get("hosts") }] as const,
-  )) {
-    for (const host of hosts.items()) {
-      const name = host.text();
+  for (const [group, field] of groups) {
+    for (const name of listOf(field, "hosts")) {
       const known = found.get(name) ?? [];
       found.set(name, known);
       if (!COMMON_GROUPS.includes(group) && !MEMBER_GROUPS.includes(group)) known.push(group);
@@ -33,28 +30,102 @@ export function readAnsible(document: Field, choice: ColumnChoice, problems: Pro
   }
   for (const [name] of variables.entries()) if (!found.has(name)) found.set(name, []);
   const members = membersOf(groups);
+  const inherited = groupVariables(groups, [...found.keys()]);
   const hosts = [...found].map(([name, own]): Described => {
     const described = variables.get(name);
+    const fields = new Map([...(inherited.get(name) ?? []), ...described.entries()]);
     const values = new Map([["group", own.length === 1 ? (own[0] ?? "") : ""]]);
+    const literal = new Set<string>();
+    const unreadable = new Map<string, string>();
     if (members.has(name)) values.set("member", "true");
-    for (const [key, field] of described.entries()) {
+    for (const [key, written] of fields) {
+      const field = plain(written);
+      if (field !== written) literal.add(key);
       if (typeof field.value !== "object") values.set(key, field.text());
+      else if (!field.isMissing) unreadable.set(key, kindOf(field.value));
     }
-    return { name, values, spot: (key) => described.get(key).spot };
+    const spot = (key: string) => (fields.get(key) ?? described).spot;
+    return { name, values, literal, unreadable, spot };
   });
   return { hosts: describedHosts(hosts, choice, problems), pods: [], budgets: [], leftOut: [] };
 }
 
-/** The hosts of the group for etcd, and of all groups within it. */
+/** Ansible wraps a text that must not be rendered, such as one tagged `!unsafe` or one from a cloud's API. */
+const UNSAFE = "__ansible_unsafe";
+
+function plain(field: Field): Field {
+  return isObject(field.value) && Object.hasOwn(field.value, UNSAFE) ? field.get(UNSAFE) : field;
+}
+
+function kindOf(value: unknown): string {
+  if (!isObject(value)) return "a list";
+  return Object.hasOwn(value, "__ansible_vault") ? "a value encrypted with ansible-vault" : "a map";
+}
+
+/** The hosts of the group for etcd. */
 function membersOf(groups: ReadonlyMap<string, Field>): ReadonlySet<string> {
   const first = MEMBER_GROUPS.find((name) => groups.has(name));
-  const names = new Set(first === undefined ? [] : [first]);
-  const members = new Set<string>();
+  return first === undefined ? new Set() : hostsOf(first, groups);
+}
+
+/** The hosts of a group, and of all groups within it. */
+function hostsOf(group: string, groups: ReadonlyMap<string, Field>): ReadonlySet<string> {
+  const names = new Set([group]);
+  const hosts = new Set<string>();
   // A set yields what is added to it during the loop.
   for (const name of names) {
-    const group = groups.get(name);
-    for (const child of group?.get("children").items() ?? []) names.add(child.text());
-    for (const host of group?.get("hosts").items() ?? []) members.add(host.text());
+    for (const child of listOf(groups.get(name), "children")) names.add(child);
+    for (const host of listOf(groups.get(name), "hosts")) hosts.add(host);
   }
-  return members;
+  return hosts;
+}
+
+function listOf(group: Field | undefined, key: "children" | "hosts"): string[] {
+  return (group?.get(key).items() ?? []).map((item) => plain(item).text());
+}
+
+/**
+ * The variables that each host has from its groups, which `--export` leaves with the groups. As in Ansible, a child
+ * overrides its parents, and of equally deep groups the one with the higher priority wins, then the later name.
+ */
+function groupVariables(
+  groups: ReadonlyMap<string, Field>,
+  all: readonly string[],
+): ReadonlyMap<string, ReadonlyMap<string, Field>> {
+  const depths = depthsOf(groups);
+  const ordered = [...groups]
+    .filter(([, group]) => !group.get("vars").isMissing)
+    .map(([name, group]) => {
+      const priority = Number(group.get("vars", "ansible_group_priority").value ?? 1);
+      return {
+        name,
+        variables: group.get("vars").entries(),
+        depth: depths.get(name) ?? 1,
+        priority,
+      };
+    })
+    .sort((a, b) => a.depth - b.depth || a.priority - b.priority || (a.name < b.name ? -1 : 1));
+  const byHost = new Map<string, Map<string, Field>>();
+  for (const { name, variables } of ordered) {
+    for (const host of name === "all" ? all : hostsOf(name, groups)) {
+      const own = byHost.get(host) ?? new Map<string, Field>();
+      byHost.set(host, own);
+      for (const [key, field] of variables) own.set(key, field);
+    }
+  }
+  return byHost;
+}
+
+/** Groups that contain each other end here. Ansible refuses them. */
+const DEPTH_MAX = 100;
+
+/** The length of the longest path from `all` to each group. */
+function depthsOf(groups: ReadonlyMap<string, Field>): ReadonlyMap<string, number> {
+  const depths = new Map<string, number>();
+  let level = new Set(["all"]);
+  for (let depth = 0; level.size > 0 && depth < DEPTH_MAX; depth++) {
+    for (const name of level) depths.set(name, depth);
+    level = new Set([...level].flatMap((name) => listOf(groups.get(name), "children")));
+  }
+  return depths;
 }

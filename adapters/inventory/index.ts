@@ -18,3 +18,4 @@ export {
 } from "./read.js";
 export type { ScenarioCluster, ScenarioHost } from "./scenario.js";
 export { HOST_FIELDS as INVENTORY_COLUMNS } from "./table/index.js";
+export { INVENTORY_BYTES_MAX } from "./text.js";

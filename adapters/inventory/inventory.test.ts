@@ -61,6 +61,58 @@ test("Ansible's hosts with their groups, and the members of the group etcd", () 
   expect(read(JSON.stringify(ANSIBLE), { columns }).hosts[0]).toMatchObject({ rack: "a" });
 });
 
+const withVariables = (hostvars: object, groups: object = {}): string =>
+  JSON.stringify({ _meta: { hostvars }, ...groups });
+const unsafe = (text: string) => ({ __ansible_unsafe: text });
+
+test("texts that Ansible marks as unsafe are read as they are", () => {
+  const text = withVariables(
+    { a: { zone: unsafe("z-1"), memory: unsafe("1Gi"), cpu: 1, rack: unsafe("{{ r }}") } },
+    { etcd: { hosts: [unsafe("a")] } },
+  );
+  expect(read(text).hosts).toMatchObject([
+    { name: "a", zone: "z-1", rack: "{{ r }}", isMember: true, capacity: [1_000, 2 ** 30] },
+  ]);
+});
+
+test("a template is refused where its value is needed", () => {
+  const text = withVariables({
+    a: { zone: "{{ dc }}-a", cpu: "{{ n }}", ansible_user: "{{ u }}" },
+  });
+  expect(refusal(text)).toEqual([
+    expect.stringContaining('the template "{{ dc }}-a" as zone at _meta.hostvars.a.zone'),
+    expect.stringContaining('the template "{{ n }}" as cpu'),
+  ]);
+  expect(refusal("name,rack\na,{% if b %}1{% endif %}\n")).toEqual([
+    expect.stringMatching(/^cluster:2:.*the template/),
+  ]);
+});
+
+test("a variable without a plain value is left out with a warning", () => {
+  const a = {
+    zone: { __ansible_vault: "$ANSIBLE_VAULT;1.1" },
+    ansible_memory_mb: {},
+    ram: "1Gi",
+    cpu: 1,
+  };
+  expect(readInventory(withVariables({ a, b: a }), { file: "cluster" })).toMatchObject({
+    warnings: [{ found: "a value encrypted with ansible-vault at _meta.hostvars.a.zone" }],
+  });
+});
+
+test("hosts inherit the variables that --export leaves with their groups", () => {
+  const text = withVariables(
+    { c: { zone: "own" } },
+    {
+      all: { children: ["site", "ungrouped"], vars: { zone: "any" } },
+      site: { children: ["room"], hosts: ["a"], vars: { zone: "site" } },
+      room: { hosts: ["b", "c"], vars: { zone: "room" } },
+      ungrouped: { hosts: ["d"] },
+    },
+  );
+  expect(read(text).hosts.map(({ zone }) => zone)).toEqual(["site", "room", "own", "any"]);
+});
+
 const HOST = {
   zone: 1,
   updateGroup: "stable",

@@ -15,6 +15,10 @@ export interface Described {
   readonly name: string;
   readonly values: ReadonlyMap<string, string>;
   readonly spot: (key: string) => Spot;
+  /** The variables that are known to be no templates. */
+  readonly literal?: ReadonlySet<string>;
+  /** The variables that have no plain value, with what they are instead. */
+  readonly unreadable?: ReadonlyMap<string, string>;
 }
 
 /** The column with the names by which the input knows its hosts. */
@@ -36,10 +40,27 @@ export function describedHosts(
   const readerOf = remembered((keys: string) => {
     return new RecordReader(findColumns(keys.split("\0"), HOST_COLUMNS, columns), problems);
   }, 10_000);
-  return hosts.map(({ name, values, spot }) => {
+  const warned = new Set<string>();
+  return hosts.map(({ name, values, spot, literal, unreadable = [] }) => {
     const keys = [OWN_NAME, ...[...values.keys()].filter(isKnown)];
+    for (const [key, what] of unreadable) {
+      if (warned.has(key) || !isKnown(key) || !addsField(key, keys, columns)) continue;
+      warned.add(key);
+      const advice = "The variable is left out. Write it as plain text.";
+      problems.warn(spot(key), "E_INVENTORY_VALUE", what, "a text or a number", advice);
+    }
     const cells = [name, ...keys.slice(1).map((key) => values.get(key) ?? "")];
-    const record = { cells, spot: (index: number) => spot(keys[index] ?? "") };
+    const record = {
+      cells,
+      spot: (index: number) => spot(keys[index] ?? ""),
+      isLiteral: (index: number) => literal?.has(keys[index] ?? "") === true,
+    };
     return hostOfRecord(record, readerOf(keys.join("\0")), "point");
   });
+}
+
+/** Whether a variable says something that the others don't. `ansible_memory_mb` is a map beside `ansible_memtotal_mb`. */
+function addsField(key: string, others: readonly string[], choice: ColumnChoice): boolean {
+  const fields = (keys: readonly string[]) => findColumns(keys, HOST_COLUMNS, choice).size;
+  return fields([...others, key]) > fields(others);
 }

@@ -1,16 +1,16 @@
 import { type Problems, placeOf, START } from "./problems.js";
 
 /** Largest input, in bytes. A cluster of 1,000 hosts with 30,000 pods has about 200 MB. */
-export const BYTES_MAX = 500_000_000;
+export const INVENTORY_BYTES_MAX = 500_000_000;
 
 /**
  * Decodes an input as programs and spreadsheets save it: UTF-8, UTF-16 or Windows-1252, with any line ends. Accented letters
  * get their usual form (NFC), so that names from two files are equal if they look the same. Returns null if it is no text.
  */
 export function decodeInput(content: string | Uint8Array, problems: Problems): string | null {
-  if (content.length > BYTES_MAX) {
+  if (content.length > INVENTORY_BYTES_MAX) {
     const found = `${Math.round(content.length / 1e6)} MB`;
-    const expected = `at most ${Math.floor(BYTES_MAX / 1e6)} MB`;
+    const expected = `at most ${Math.floor(INVENTORY_BYTES_MAX / 1e6)} MB`;
     problems.refuse(START, "E_FILE_TOO_LARGE", found, expected, "Read a part of the cluster.");
     return null;
   }

@@ -1,9 +1,9 @@
-import { readFileSync } from "node:fs";
 import { type Command, Option } from "commander";
 import type { Credentials, TlsFiles } from "../../adapters/etcd/index.js";
 import type { Diagnostic, Micros } from "../../core/kernel/index.js";
 import { readDuration } from "../../sim/scenario/index.js";
 import { diagnosticText } from "./diagnostic.js";
+import { FileTooLarge, readInput } from "./input-file.js";
 
 /** An invalid option or file of the user. {@link guarded} prints its message and ends the command with 2. */
 export class FlagError extends Error {
@@ -65,8 +65,17 @@ export function readCountFlag(flag: string, text: string, low: number, high: num
 /** Reads the file that an option names. @throws FlagError */
 export function readFileFlag(flag: string, path: string): Buffer {
   try {
-    return readFileSync(path);
+    return readInput(path);
   } catch (error) {
+    if (error instanceof FileTooLarge) {
+      refuse(
+        "E_FILE_TOO_LARGE",
+        flag,
+        error.found,
+        error.expected,
+        "Check that this is the right file",
+      );
+    }
     const found = error instanceof Error ? error.message : String(error);
     return refuse(
       "E_FILE_UNREADABLE",

@@ -7,7 +7,14 @@ import type { Columns, FoundColumn, HostColumn } from "./columns.js";
 export interface HostRecord {
   readonly cells: readonly string[];
   readonly spot: (column: number) => Spot;
+  /** Whether a value is known to be no template, whatever it looks like. */
+  readonly isLiteral?: (column: number) => boolean;
 }
+
+/** An expression or a statement of Jinja, or an action of Go's templates. */
+const TEMPLATE = /\{\{.*\}\}|\{%.*%\}/s;
+/** So much of a value is searched for a template. */
+const SEARCHED_MAX = 1_000;
 
 /** Reads one value of a record. */
 export class RecordReader<Field extends string> {
@@ -20,9 +27,22 @@ export class RecordReader<Field extends string> {
   }
 
   /** The text of a field; "" if there is no such column. */
-  text({ cells }: HostRecord, field: Field): string {
-    const column = this.#columns.get(field);
-    return column === undefined ? "" : (cells[column.index] ?? "");
+  text(record: HostRecord, field: Field): string {
+    return this.#cell(record, field).text;
+  }
+
+  /** Refuses a template, which would count as one zone or version, whatever it stands for on each host. */
+  #cell(record: HostRecord, field: Field): { text: string; isRefused: boolean } {
+    const index = this.#columns.get(field)?.index ?? -1;
+    const text = record.cells[index] ?? "";
+    const isRefused =
+      TEMPLATE.test(text.slice(0, SEARCHED_MAX)) && record.isLiteral?.(index) !== true;
+    if (isRefused) {
+      const found = `the template ${quoted(text)} as ${field}`;
+      const advice = "Write the value itself. ansible-inventory doesn't render templates.";
+      this.#problems.refuse(record.spot(index), "E_INVENTORY_VALUE", found, "its value", advice);
+    }
+    return { text, isRefused };
   }
 
   /** The value of a field; null if it is empty, has no column, or is refused. */
@@ -32,8 +52,8 @@ export class RecordReader<Field extends string> {
     read: (cell: string, column: FoundColumn) => Cell<T>,
   ): T | null {
     const column = this.#columns.get(field);
-    const cell = this.text(record, field);
-    if (column === undefined || cell === "") return null;
+    const { text: cell, isRefused } = this.#cell(record, field);
+    if (column === undefined || cell === "" || isRefused) return null;
     const result = read(cell, column);
     if (result.ok) return result.value;
     this.refuse(record, field, `${quoted(cell)} as ${field}`, result.expected);

@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { posix } from "node:path";
 import type { FleetClient } from "../../../adapters/fleet/index.js";
 import {
@@ -10,6 +10,7 @@ import {
   validateOptions,
   validateUnitName,
 } from "../../../core/fleet/index.js";
+import { readInput } from "../input-file.js";
 import { unitName, withType } from "./names.js";
 import { type Voice, waitForState } from "./wait.js";
 
@@ -151,7 +152,7 @@ function localTemplate(argument: string): LocalFile | null {
 
 function readUnit(path: string): UnitFile {
   try {
-    const parsed = parseUnitBytes(readFileSync(path, "latin1"));
+    const parsed = parseUnitBytes(readInput(path).toString("latin1"));
     if (parsed.ok) return parsed.unit;
     throw new CommandFailure(parsed.error);
   } catch (error) {

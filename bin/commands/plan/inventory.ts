@@ -1,8 +1,13 @@
-import { readFileSync } from "node:fs";
 import { type Command, InvalidArgumentError, Option } from "commander";
-import { INVENTORY_FORMATS, type InventoryFormat, readInventory } from "../../../adapters/index.js";
+import {
+  INVENTORY_BYTES_MAX,
+  INVENTORY_FORMATS,
+  type InventoryFormat,
+  readInventory,
+} from "../../../adapters/inventory/index.js";
 import type { Inventory } from "../../../core/capacity/index.js";
 import { parseScenario, unreadable } from "../../../sim/scenario/index.js";
+import { FileTooLarge, readInput } from "../input-file.js";
 import { accept, refuse } from "../shared.js";
 
 /** Values of the options that {@link inventoryOptions} adds. */
@@ -42,8 +47,14 @@ export function openInventory(path: string, flags: InventoryFlags): Inventory {
 /** Reads a file, or standard input for `-`. */
 function bytesOf(path: string): Uint8Array {
   try {
-    return readFileSync(path === "-" ? 0 : path);
+    return readInput(path === "-" ? 0 : path, INVENTORY_BYTES_MAX);
   } catch (error) {
+    if (error instanceof FileTooLarge) {
+      const { found, expected } = error;
+      const position = { file: path === "-" ? "standard input" : path, line: 1, column: 1 };
+      const advice = "Read a part of the cluster.";
+      refuse([{ code: "E_FILE_TOO_LARGE", severity: "error", position, found, expected, advice }]);
+    }
     return refuse([unreadable(path, error, "a readable file with hosts")]);
   }
 }

@@ -2,7 +2,7 @@ import { Command } from "commander";
 import { rederive } from "../../adapters/live/index.js";
 import { type LogReader, logProblem } from "../../adapters/logfile/index.js";
 import { formatDiagnostic, type LogRecord } from "../../core/kernel/index.js";
-import { formatTime } from "../../core/view/index.js";
+import { formatTime, printable } from "../../core/view/index.js";
 import { openLogFile } from "./open-log.js";
 import { describeVersions, isOfOtherVersion, originOf, type Rerun, rerun } from "./rerun.js";
 import { EXIT, refuse } from "./shared.js";
@@ -97,8 +97,8 @@ function reportOtherVersion(path: string, reader: LogReader, result: Rerun): voi
 }
 
 function printDifference({ recorded, executed }: NonNullable<Rerun["divergence"]>): void {
-  console.log(`  recorded: ${JSON.stringify(recorded)}`);
-  console.log(`  executed: ${JSON.stringify(executed)}`);
+  console.log(`  recorded: ${printable(JSON.stringify(recorded))}`);
+  console.log(`  executed: ${printable(JSON.stringify(executed))}`);
 }
 
 async function verifyRecording(path: string, reader: LogReader): Promise<void> {
@@ -119,7 +119,7 @@ async function verifyRecording(path: string, reader: LogReader): Promise<void> {
       : `${path}: diverges at seq ${seq}, ${formatTime(at)}, ${host}`,
   );
   if (isOther) console.log(`  It was ${describeVersions(reader)}.`);
-  console.log(`  recorded: ${recorded}`);
-  console.log(`  derived:  ${derived}`);
+  console.log(`  recorded: ${printable(recorded)}`);
+  console.log(`  derived:  ${printable(derived)}`);
   process.exitCode = isOther ? EXIT.otherVersion : EXIT.violated;
 }

@@ -2,6 +2,7 @@ import { Command, Option } from "commander";
 import { FleetApiError, FleetClient, Unreachable } from "../../../adapters/fleet/index.js";
 import { guarded } from "../live-flags.js";
 import { wholeNumber } from "../shared.js";
+import { printableJson, printableLines } from "../terminal-text.js";
 import { fdForward } from "./fd-forward.js";
 import { type FleetContext, type FleetFlags, withFleetFlags } from "./flags.js";
 import { type JournalFlags, journal } from "./journal.js";
@@ -173,9 +174,10 @@ interface EndingVoice extends Voice {
   end(exit: number): void;
 }
 
+/** Names, states and errors come from a server, and must not control the terminal. */
 const VOICE: EndingVoice = {
-  out: (line) => console.log(line),
-  err: (line) => console.error(line),
+  out: (line) => console.log(printableLines(line)),
+  err: (line) => console.error(printableLines(line)),
   end: () => {},
 };
 
@@ -186,16 +188,16 @@ class JsonVoice implements EndingVoice {
 
   out(line: string): void {
     this.#printed = true;
-    console.log(line);
+    console.log(printableJson(line));
   }
 
   err(line: string): void {
     this.#warnings.push(line);
-    console.error(line);
+    VOICE.err(line);
   }
 
   end(exit: number): void {
-    if (!this.#printed) console.log(report(exit, [], this.#warnings));
+    if (!this.#printed) this.out(report(exit, [], this.#warnings));
   }
 }
 

@@ -46,7 +46,9 @@ export async function journal(
     ...["--output", flags.json === true ? "json" : output],
     ...(follow === true ? ["-f"] : []),
   ];
-  if (flags.json !== true || follow === true) return runCommand(context, machine, words, sshPort);
+  if (flags.json !== true || follow === true) {
+    return runCommand(context, machine, words, sshPort, output === "export");
+  }
   const taken = await captured(context, machine, words, sshPort);
   // If there are no entries, journalctl prints a sentence instead of JSON.
   const records = taken.output.split("\n").filter((line) => line.startsWith("{"));

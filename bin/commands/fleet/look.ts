@@ -7,12 +7,13 @@ import {
   type UnitExplanation,
   unitText,
 } from "../../../core/fleet/index.js";
+import { printableLines } from "../terminal-text.js";
 import { causesOf } from "./causes.js";
 import { explanationText, pictureThroughApi } from "./explain.js";
 import { type FleetContext, keyPrefix } from "./flags.js";
 import { unitName } from "./names.js";
 
-/** `fleetctl cat`: prints the unit file unchanged. */
+/** `fleetctl cat`: prints the unit file. A file or a pipe gets it unchanged, a terminal without control characters. */
 export async function cat(
   { client, voice, flags }: FleetContext,
   units: readonly string[],
@@ -31,7 +32,10 @@ export async function cat(
   const { file } = unit;
   if (flags.json === true) {
     voice.out(JSON.stringify({ unit: name, hash: file.hash, text: unitText(file) }, null, 2));
-  } else process.stdout.write(Buffer.from(file.serialized, "latin1"));
+  } else {
+    const bytes = Buffer.from(file.serialized, "latin1");
+    process.stdout.write(process.stdout.isTTY ? printableLines(bytes.toString("utf8")) : bytes);
+  }
   return 0;
 }
 

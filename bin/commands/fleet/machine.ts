@@ -3,6 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { FleetClient } from "../../../adapters/fleet/index.js";
 import { SshError, type SshTerminal } from "../../../adapters/ssh/index.js";
 import type { ApiMachine, ApiUnit } from "../../../core/fleet/index.js";
+import { printableStream } from "../terminal-text.js";
 import type { FleetContext } from "./flags.js";
 import { isGlobalFile } from "./names.js";
 import { inTerminal, isThisMachine, runHere, runOnMachine } from "./ssh.js";
@@ -24,14 +25,28 @@ export interface SshPortFlag {
   readonly sshPort: number;
 }
 
-/** Runs a command on a machine and returns its exit code. Errors use fleetctl's wording. */
+/**
+ * Runs a command on a machine and returns its exit code. Errors use fleetctl's wording. Control characters in the
+ * output are replaced, because it has whatever units have logged.
+ *
+ * @param isBinary - the output is for a program, so only a terminal is protected from it
+ */
 export async function runCommand(
   context: FleetContext,
   machine: ApiMachine,
   words: readonly string[],
   port: number,
+  isBinary = false,
 ): Promise<number> {
-  return inTerminal((terminal) => runWith(context, machine, words, port, terminal));
+  const { stdout, stderr } = process;
+  const output = isBinary && !stdout.isTTY ? stdout : printableStream(stdout);
+  const errors = printableStream(stderr);
+  const run = ({ input, size }: Pick<SshTerminal, "input" | "size">): Promise<number> =>
+    runWith(context, machine, words, port, { input, output, errors, size });
+  // Only sudo gets a terminal, to ask for a password. systemctl would start a pager in it.
+  return words[0] === "sudo"
+    ? inTerminal(run)
+    : run({ input: new PassThrough().end(), size: null });
 }
 
 async function runWith(

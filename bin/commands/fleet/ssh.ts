@@ -13,8 +13,9 @@ import {
   type SshTerminal,
 } from "../../../adapters/ssh/index.js";
 import type { ApiMachine } from "../../../core/fleet/index.js";
+import { printable } from "../../../core/view/index.js";
 import { readSsh } from "../drive/flags.js";
-import { refuse } from "../live-flags.js";
+import { readFileFlag, refuse } from "../live-flags.js";
 import { type FleetFlags, given, readSeconds, readStrict } from "./flags.js";
 
 /** Cannot reach the fleet, because the SSH tunnel host is unreachable. */
@@ -122,7 +123,7 @@ function sshOptions(flags: FleetFlags, forwardAgent: boolean): SshOptions {
   const standard = readSsh({});
   const named = given(flags, "knownHostsFile");
   const file = named?.replace(/^~(?=\/)/, homedir()) ?? join(homedir(), ".fleetctl", "known_hosts");
-  const own = existsSync(file) ? [readFileSync(file, "utf8")] : [];
+  const own = existsSync(file) ? [readFileFlag("--known-hosts-file", file).toString("utf8")] : [];
   return {
     ...standard,
     knownHosts: named === undefined ? [...own, ...standard.knownHosts] : own,
@@ -138,8 +139,8 @@ async function askToTrust(file: string, host: string, key: Buffer): Promise<bool
   const type = key.subarray(4, 4 + key.readUInt32BE(0)).toString("latin1");
   const hash = createHash("sha256").update(key).digest("base64").replace(/=+$/, "");
   const asking = createInterface({ input: process.stdin, output: process.stderr });
-  const question = `The authenticity of host '${host}' can't be established.
-${type} key fingerprint is SHA256:${hash}.
+  const question = `The authenticity of host '${printable(host)}' can't be established.
+${printable(type)} key fingerprint is SHA256:${hash}.
 Are you sure you want to continue connecting (yes/no)? `;
   const answer = (await asking.question(question)).toLowerCase();
   asking.close();

@@ -1,4 +1,5 @@
 import type { ApiMachine, ApiUnit, RegisteredState } from "../../../core/fleet/index.js";
+import { printable } from "../../../core/view/index.js";
 import { isGlobalFile } from "./names.js";
 
 /** Machines by ID, for columns that show a machine. */
@@ -89,7 +90,9 @@ function idLegend(id: string, full: boolean): string {
 const TAB = 8;
 
 /** Aligns cells in columns with tabs, like Go's tabwriter with a width of 8 and a padding of 1. */
-export function tabbed(rows: readonly (readonly string[])[]): string {
+export function tabbed(cells: readonly (readonly string[])[]): string {
+  // A line break or a tab in a cell would forge a row or a column.
+  const rows = cells.map((row) => row.map(printable));
   const widths = (rows[0] ?? []).map((_, column) => {
     const longest = Math.max(...rows.map((row) => [...(row[column] ?? "")].length));
     return Math.ceil((longest + 1) / TAB) * TAB;

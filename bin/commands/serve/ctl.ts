@@ -3,9 +3,9 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { Command } from "commander";
 import { EXIT } from "../exit.js";
+import { printableLines } from "../terminal-text.js";
 import { controlHelp } from "./control-help.js";
 import { CONTROL_FOLDER, CONTROL_SOCKET, sendControl } from "./control-socket.js";
-import { printableLines } from "./report.js";
 
 /** `orrery ctl COMMAND`: injects faults into a cluster that `orrery serve` runs, and controls it. */
 export function ctlCommand(): Command {
@@ -50,7 +50,7 @@ async function ctl(words: readonly string[], flags: { readonly socket?: string }
     process.exitCode = ok ? EXIT.held : EXIT.badInput;
   } catch (error) {
     const why = error instanceof Error ? error.message : String(error);
-    console.error(`${path}: ${why}`);
+    console.error(printableLines(`${path}: ${why}`));
     console.error("Is orrery serve running? It prints the control socket to use with --socket.");
     process.exitCode = EXIT.badInput;
   }

@@ -100,7 +100,7 @@ async function discovery(flags: DiscoveryFlags): Promise<number> {
       end(0);
     };
     const world = new LiveWorld(recorder, clock, (error) => {
-      console.error(error instanceof Error ? error.message : String(error));
+      console.error(printable(error instanceof Error ? error.message : String(error)));
       end(2);
     });
     let running: ReturnType<typeof startMachine> | null = null;

@@ -1,9 +1,4 @@
-import { printable } from "../../../core/view/index.js";
-
-/** Text of several lines that is safe to print: control characters, which clients may have sent, are replaced. */
-export function printableLines(text: string): string {
-  return text.split("\n").map(printable).join("\n");
-}
+import { printableLines } from "../terminal-text.js";
 
 /** Reports an unexpected error of a request. The server continues. */
 export function reportError(error: unknown, request: string): void {

@@ -12,12 +12,9 @@
  * log.value.close();
  * ```
  *
- * - Clients: `EtcdV3Client` and `EtcdV2Client`, `FleetClient`, `LiveSystemd` (D-Bus), `SshConnection`
- * - Servers on loopback ports: `MemberServer` for an etcd member, `FleetServer`, `DiscoveryServer`
- * - `readInventory` reads the hosts and pods of a cluster from what kubectl, Ansible and spreadsheets save.
- * - `LiveWorld` runs a machine with real timers and records everything in a log.
+ * docs/library.md lists the stable exports. The build marks all others as internal.
  *
- * @module
+ * @module orrery/adapters
  */
 
 export {

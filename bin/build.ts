@@ -1,9 +1,10 @@
-import { chmodSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { chmodSync, existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { buildSync } from "esbuild";
 import { thisProgram } from "../adapters/logfile/index.js";
 import { enclose } from "./enclose.js";
+import { markInternal } from "./public-api.js";
 
 const ROOT = fileURLToPath(new URL("..", import.meta.url));
 
@@ -96,4 +97,8 @@ function publicFiles(): Record<string, string> {
   return Object.fromEntries(files);
 }
 
-if (import.meta.url === pathToFileURL(process.argv[1] ?? "").href) bundle(join(ROOT, "dist"));
+if (import.meta.url === pathToFileURL(process.argv[1] ?? "").href) {
+  const dist = join(ROOT, "dist");
+  bundle(dist);
+  if (existsSync(join(dist, "core", "index.d.ts"))) markInternal(dist);
+}

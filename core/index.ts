@@ -1,22 +1,24 @@
 /**
- * `orrery/core` contains the models of all programs, as pure state machines without clock, randomness or I/O, and the
- * checks on them. Each folder is exported under its own name. `kernel` runs the machines:
+ * `orrery/core` contains the models of all programs, as pure state machines without clock, randomness or I/O. Each folder is
+ * exported under its own name. `kernel` runs the machines, and docs/machines.md shows how to write one:
  *
  * ```ts
- * import { kernel, systemd } from "orrery/core";
+ * import { kernel } from "orrery/core";
  *
- * const machine = systemd.systemd;
- * const host = machine.create({ hostname: "h1", machineId: "0123456789abcdef0123456789abcdef" });
- * const vendorUnits = [{ name: "web.service", text: "[Service]\nExecStart=/bin/web\n" }];
- * const boot = { kind: "boot", defaultTarget: "web.service", bootId: "b1", vendorUnits } as const;
- * const { effects } = kernel.stepInPlace(machine, host, boot, 0);
- * console.log(effects.find(({ kind }) => kind === "exec")); // the world starts /bin/web
+ * const alarm: kernel.Machine<null, { set: number }, "set", never, kernel.TimerEffect> = {
+ *   name: "alarm",
+ *   create: () => ({ set: 0 }),
+ *   step(state, _stimulus, _now, out) {
+ *     state.set++;
+ *     out.effects.push({ kind: "arm-timer", timer: "ring", delay: kernel.MINUTE });
+ *   },
+ * };
+ * console.log(kernel.stepInPlace(alarm, alarm.create(null), "set", 0).effects);
  * ```
  *
- * `host` combines the machines of one host, `cluster` checks invariants over all hosts, and `linearizability` checks
- * histories of clients. docs/machines.md shows how to write a machine.
+ * docs/library.md lists the stable exports. The build marks all others as internal.
  *
- * @module
+ * @module orrery/core
  */
 
 export * as balancer from "./balancer/index.js";

@@ -18,7 +18,9 @@
  * For your own cluster, take {@link faultPlans} over a scenario of your own. To run many seeds of a scenario without
  * writing a test, use `orrery check`.
  *
- * @module
+ * docs/library.md lists the stable exports. The build marks all others as internal.
+ *
+ * @module orrery/property-tests
  */
 export { type Case, cases } from "./arbitraries/case.js";
 export { type FaultLimits, faultPlans } from "./arbitraries/fault-plan.js";

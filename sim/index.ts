@@ -11,10 +11,11 @@
  * if (verdict.failed) console.log(verdict.broken);
  * ```
  *
- * `runCampaign` runs many seeds and shrinks the first failure. `createSimulation` returns a run that you
- * can advance and change step by step.
+ * `createSimulation` returns a run that you can advance step by step.
  *
- * @module
+ * docs/library.md lists the stable exports. The build marks all others as internal.
+ *
+ * @module orrery/sim
  */
 
 export {

@@ -13,10 +13,11 @@
  * writeFileSync("run.svg", spaceTime(timeline));
  * ```
  *
- * A `Timeline` gives the state of the cluster at any time of the log. `openReplay` shows it in the terminal, and
- * `historyPicture` draws what clients of etcd saw. `timeline.causes` has the events that led to each record.
+ * A `Timeline` gives the state of the cluster at any time of the log.
  *
- * @module
+ * docs/library.md lists the stable exports. The build marks all others as internal.
+ *
+ * @module orrery/viz
  */
 
 export {

@@ -40,7 +40,7 @@ const LOOK_EVERY = 500_000;
 
 /**
  * Checks that the cluster recovers after the last fault and the last action of an operator: before the run ends, every host
- * is up, every member serves clients, and exactly one leads. Runs with an {@link Excuse} pass.
+ * is up, every member serves clients, and exactly one leads. Runs with an `Excuse` pass.
  */
 export function converges(scenario: Scenario, seed: number, plan: FaultPlan): Finding {
   if (excusesOf(scenario, plan).length > 0) return null;

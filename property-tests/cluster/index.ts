@@ -19,7 +19,9 @@
  * docs/properties.md explains how to write properties. The parts of Orrery are in `orrery/sim`, `orrery/core`,
  * `orrery/viz`, `orrery/adapters` and `orrery/property-tests`.
  *
- * @module
+ * docs/library.md lists the stable exports. The build marks all others as internal.
+ *
+ * @module orrery
  */
 export type { HostNow, Now } from "../../core/view/index.js";
 export {

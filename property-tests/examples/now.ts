@@ -1,6 +1,5 @@
 import { openLog } from "../../adapters/index.js";
-import { nowOf } from "../../core/view/index.js";
-import { Timeline } from "../../viz/index.js";
+import { nowOf, Timeline } from "../../viz/index.js";
 
 const log = openLog("run.orlog");
 if (!log.ok) throw new Error(log.diagnostics[0]?.found);

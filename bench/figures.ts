@@ -77,25 +77,22 @@ const FIGURES: readonly Figures[] = [
 
 const page = fileURLToPath(new URL("../docs/testing.md", import.meta.url));
 
-/** What a command printed, as Markdown: a table where it has columns, otherwise a list. */
+/** The columns of a line. `print` of report.ts pads the label to 58 characters; `npm run conformance` prints SUITE PASSED/TOTAL. */
+const rowOf = (line = ""): RegExpExecArray | null =>
+  /^ {2}(.{57}\S*) +(.+)$/.exec(line) ?? /^(\S+) (\d+\/\d+)$/.exec(line);
+
+/** What a command printed, as Markdown: a table where it has columns, headed by the line before it. */
 function render(output: string): string {
-  const lines: string[] = [];
-  let inTable = false;
-  for (const line of output.split("\n")) {
-    // `print` of report.ts pads the label to 58 characters; `npm run conformance` prints SUITE PASSED/TOTAL.
-    const row = /^ {2}(.{57}\S*) +(.+)$/.exec(line) ?? /^(\S+) (\d+\/\d+)$/.exec(line);
+  const lines = output.split("\n").filter((line) => line.trim() !== "" && line !== machine());
+  const rendered = lines.map((line, index) => {
+    const row = rowOf(line);
     if (row !== null) {
-      if (!inTable && !lines.at(-1)?.startsWith("|")) lines.push("", "| | |", "|---|---|");
-      lines.push(`| ${cell(row[1])} | ${cell(row[2])} |`);
-      inTable = true;
-    } else if (line.trim() !== "" && line !== machine()) {
-      const isHeading = /^[a-z]+: /.test(line) && !/differen/.test(line);
-      if (isHeading) lines.push("", `| ${cell(line)} | |`, "|---|---|");
-      else lines.push(`${inTable ? "\n" : ""}- ${line.trim()}`);
-      inTable = false;
+      return `${index === 0 ? "| | |\n|---|---|\n" : ""}| ${cell(row[1])} | ${cell(row[2])} |`;
     }
-  }
-  return lines.join("\n").trim();
+    const isHeading = rowOf(lines[index + 1]) !== null;
+    return isHeading ? `\n| ${cell(line)} | |\n|---|---|` : `\n${line.trim()}`;
+  });
+  return rendered.join("\n").trim();
 }
 
 function cell(text = ""): string {

@@ -26,7 +26,7 @@ export function measureOpenb(): void {
     const [share, seconds] = timed(() => packAsPublished(inventory, packing, 1));
     print(`  OpenB packed, ${packing}`, `${seconds} s, ${share.toFixed(1)} % of the GPUs`);
   }
-  console.log(`    ${PUBLISHED_MODE}`);
+  print("mode of these packings", PUBLISHED_MODE);
   const cluster = new Cluster(inventory, "best-fit", 1);
   const [{ losses }, seconds] = timed(() => lossesOf(cluster, "host"));
   print(`  each of ${losses.length} hosts lost in turn`, `${seconds} s`);

@@ -10,7 +10,7 @@ import { simulatedTransport } from "./simulated.js";
 import { destroy, start, stop, type UnitCommand } from "./units.js";
 
 /**
- * H21 and H26 of docs/known-bugs.md, which are fleetctl's and no fleetd's: `--compat` shows them, the
+ * The bugs of fleetctl that docs/fleet.md lists: `--compat` shows them, and the
  * command as it is does not.
  */
 const path = fileURLToPath(
@@ -61,7 +61,7 @@ function homeless(): string {
   return file;
 }
 
-test("H21: fleetctl waits without a word for a unit that no machine can run", async () => {
+test("fleetctl waits without a word for a unit that no machine can run", async () => {
   const { told, said } = await command(true, homeless());
   await expect(start(told)).rejects.toThrow("nobody would wait any longer");
   expect(said.join("\n")).not.toContain("metadata");
@@ -74,7 +74,7 @@ test("orrery fleet start gives up on a unit that no machine can run, and says wh
   expect(said.join("\n")).toContain("local Machine metadata insufficient");
 });
 
-test("H26: fleetctl succeeds in stopping and destroying units that there are not", async () => {
+test("fleetctl succeeds in stopping and destroying units that there are not", async () => {
   for (const [compat, code] of [
     [true, 0],
     [false, 1],

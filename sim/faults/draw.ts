@@ -2,8 +2,6 @@ import {
   chance,
   createGenerator,
   type Generator,
-  type NodeIndex,
-  nextBelow,
   permutation,
   pick,
   SECOND,
@@ -15,14 +13,12 @@ import {
   type FaultKind,
   type FaultPlan,
   faultPlan,
+  faultRow,
   NO_FAULTS,
-  type Span,
+  parametersOf,
   settle,
 } from "../scenario/index.js";
 import { FaultLimiter } from "./limits.js";
-
-/** Kinds of faults that may last until the run is over. */
-const LASTING = new Set<FaultKind["kind"]>(["crash", "pause", "kill-process", "partition"]);
 
 /** Attempts to draw a fault within the limits, before it is left out. */
 const DRAWS_MAX = 50;
@@ -80,7 +76,7 @@ function drawWithin(
     const high = Math.min(allowance.duration.high, window);
     const drawn = drawFrom(generator, { low: allowance.duration.low, high });
     const at = drawFrom(generator, { low: budget.from, high: budget.until - drawn });
-    const lasts = LASTING.has(allowance.kind) && chance(generator, budget.lastingPpm ?? 0);
+    const lasts = faultRow(allowance).mayLast && chance(generator, budget.lastingPpm ?? 0);
     // Beyond the end, so that the end of the run still has the fault.
     const duration = lasts ? scenario.duration - at + SECOND : drawn;
     const kind = drawKind(scenario, budget, allowance, generator);
@@ -97,117 +93,17 @@ function drawWithin(
 
 function drawKind(
   scenario: Scenario,
-  budget: FaultBudget,
+  { hostsAtOnce }: FaultBudget,
   allowance: FaultAllowance,
   generator: Generator,
 ): FaultKind | null {
-  const { kind } = allowance;
-  if (kind === "update-down" || kind === "discovery-down" || kind === "registry-down") {
-    return { kind };
-  }
-  if (allowance.hosts.length === 0) return null;
-  switch (kind) {
-    case "partition": {
-      const cut = drawSides(
-        scenario,
-        drawSome(scenario, generator, allowance.hosts, budget),
-        generator,
-      );
-      return { kind, ...cut, oneWay: chance(generator, allowance.oneWayPpm) };
-    }
-    case "link": {
-      const [host, other] = permutation(generator, scenario.hosts.length);
-      const one = pick(generator, allowance.hosts);
-      const single = chance(generator, 500_000);
-      const peer = host === one ? other : host;
-      const sides =
-        single && peer !== undefined
-          ? { from: [one], to: [peer] }
-          : drawSides(scenario, [one], generator);
-      return {
-        kind,
-        ...sides,
-        oneWay: chance(generator, allowance.oneWayPpm),
-        lossPpm: drawFrom(generator, allowance.lossPpm),
-        duplicatePpm: drawFrom(generator, allowance.duplicatePpm),
-        delay: drawPart(generator, allowance.delay),
-      };
-    }
-    case "crash":
-      return {
-        kind,
-        host: pick(generator, allowance.hosts),
-        loseUnsyncedPpm: drawFrom(generator, allowance.loseUnsyncedPpm),
-        loseDisk: chance(generator, allowance.loseDiskPpm),
-      };
-    case "kill-process": {
-      const host = pick(generator, allowance.hosts);
-      return { kind, host, unit: pick(generator, allowance.units) };
-    }
-    case "member-change": {
-      const host = pick(generator, allowance.hosts);
-      return { kind, host, learner: chance(generator, allowance.learnerPpm) };
-    }
-    case "damaged-log":
-    case "pause":
-      return { kind, host: pick(generator, allowance.hosts) };
-    case "clock-step": {
-      const host = pick(generator, allowance.hosts);
-      return { kind, host, by: drawFrom(generator, allowance.step) };
-    }
-    case "clock-drift": {
-      const host = pick(generator, allowance.hosts);
-      return { kind, host, ppm: drawFrom(generator, allowance.driftPpm) };
-    }
-    case "slow-disk": {
-      const host = pick(generator, allowance.hosts);
-      return { kind, host, delay: drawPart(generator, allowance.delay) };
-    }
-  }
-}
-
-/** Draws some hosts, at most as many as may be unavailable at once. Their indexes ascend. */
-function drawSome(
-  scenario: Scenario,
-  generator: Generator,
-  hosts: readonly NodeIndex[],
-  budget: FaultBudget,
-): NodeIndex[] {
-  // Isolating more than half of the hosts is the same as isolating the others.
-  const half = Math.floor(scenario.hosts.length / 2);
-  const most = Math.max(1, Math.min(hosts.length, budget.hostsAtOnce, half));
-  const count = 1 + nextBelow(generator, most);
-  const order = permutation(generator, hosts.length);
-  return order
-    .slice(0, count)
-    .flatMap((i) => hosts[i] ?? [])
-    .sort((left, right) => left - right);
-}
-
-/**
- * Isolates hosts from all others, and with a probability of one half each also from services and clients.
- * Draws which side is `from`.
- */
-function drawSides(
-  scenario: Scenario,
-  cut: readonly NodeIndex[],
-  generator: Generator,
-): { from: readonly NodeIndex[]; to: readonly NodeIndex[] } {
-  const services = [scenario.discovery?.node, scenario.update?.node, scenario.containers?.node];
-  const nodes = scenario.hosts.map((host) => host.index);
-  if (chance(generator, 500_000))
-    for (const node of services) if (node !== undefined) nodes.push(node);
-  // An isolated member that clients still reach may give them stale data.
-  if (scenario.clients.length > 0 && chance(generator, 500_000)) {
-    for (const { node } of scenario.clients) nodes.push(node);
-  }
-  const rest = nodes.filter((node) => !cut.includes(node));
-  return chance(generator, 500_000) ? { from: cut, to: rest } : { from: rest, to: cut };
-}
-
-/** Draws a part of a range, so that delays differ between faults as well as within one. */
-function drawPart(generator: Generator, span: Span): Span {
-  const one = drawFrom(generator, span);
-  const other = drawFrom(generator, span);
-  return { low: Math.min(one, other), high: Math.max(one, other) };
+  const { kind, hosts } = allowance;
+  const row = faultRow(allowance);
+  if (row.on.draw !== undefined && hosts.length === 0) return null;
+  const where = row.on.draw?.({ scenario, generator, hosts, hostsAtOnce });
+  const values = parametersOf(row).map(([name, { draw, field }]) => {
+    const range = field === undefined ? allowance.ranges?.[name] : Reflect.get(allowance, field);
+    return [name, draw(generator, range)];
+  });
+  return { kind, ...where, ...Object.fromEntries(values) };
 }

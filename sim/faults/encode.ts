@@ -3,9 +3,9 @@ import {
   type Fault,
   type FaultPlan,
   faultPlan,
+  faultRow,
   nodeName,
   type Scenario,
-  type Span,
   writeDuration,
 } from "../scenario/index.js";
 
@@ -85,57 +85,23 @@ export function writeFaultPlan(scenario: Scenario, plan: FaultPlan): string {
 
 /** Writes a fault in the format of scenarios: `{id: 3, at: 10m, for: 30s, kind: crash, host: core-2}`. */
 export function writeFault(scenario: Scenario, fault: Fault): string {
-  const fields: string[] = [
+  const { on, parameters } = faultRow(fault);
+  const write = (some: typeof parameters) =>
+    Object.entries(some).flatMap(([name, parameter]) => {
+      const text = parameter.write(Reflect.get(fault, name));
+      return text === null ? [] : [`${parameter.key}: ${text}`];
+    });
+  const fields = [
     `id: ${fault.id}`,
     `at: ${writeDuration(fault.at)}`,
     `for: ${writeDuration(fault.duration)}`,
     `kind: ${fault.kind}`,
+    ...on.write(fault, (node) => nodeName(scenario, node)),
+    ...write(on.parameters),
+    ...(fault.aim === undefined ? [] : [`aim: ${fault.aim}`]),
+    ...write(parameters),
   ];
-  const names = (nodes: readonly number[]): string =>
-    `[${nodes.map((node) => nodeName(scenario, node)).join(", ")}]`;
-  if ("host" in fault) fields.push(`host: ${nodeName(scenario, fault.host)}`);
-  if ("from" in fault) fields.push(`between: [${names(fault.from)}, ${names(fault.to)}]`);
-  if ("oneWay" in fault && fault.oneWay) fields.push("one_way: true");
-  if (fault.aim !== undefined) fields.push(`aim: ${fault.aim}`);
-  switch (fault.kind) {
-    case "link":
-      if (fault.lossPpm > 0) fields.push(`loss: ${share(fault.lossPpm)}`);
-      if (fault.duplicatePpm > 0) fields.push(`duplicate: ${share(fault.duplicatePpm)}`);
-      if (fault.delay.high > 0) fields.push(`delay: ${writeSpan(fault.delay)}`);
-      break;
-    case "crash":
-      fields.push(`lose_unsynced: ${share(fault.loseUnsyncedPpm)}`);
-      if (fault.loseDisk) fields.push("lose_disk: true");
-      break;
-    case "kill-process":
-      fields.push(`unit: ${/^[\w:.@-]+$/.test(fault.unit) ? fault.unit : `"${fault.unit}"`}`);
-      break;
-    case "member-change":
-      if (fault.learner) fields.push("learner: true");
-      break;
-    case "clock-step":
-      fields.push(`by: ${writeDuration(fault.by)}`);
-      break;
-    case "clock-drift":
-      fields.push(`by: ${fault.ppm}ppm`);
-      break;
-    case "slow-disk":
-      fields.push(`delay: ${writeSpan(fault.delay)}`);
-      break;
-    case "partition":
-    case "damaged-log":
-    case "pause":
-    case "update-down":
-    case "discovery-down":
-    case "registry-down":
-      break;
-  }
   return `{${fields.join(", ")}}`;
-}
-
-function writeSpan(span: Span): string {
-  const low = writeDuration(span.low);
-  return span.low === span.high ? low : `${low}..${writeDuration(span.high)}`;
 }
 
 function refuseFlag(found: string, expected: string): Parsed<never> {
@@ -145,9 +111,4 @@ function refuseFlag(found: string, expected: string): Parsed<never> {
     ok: false,
     diagnostics: [{ code: "E_FLAG", severity: "error", position, found, expected, advice }],
   };
-}
-
-/** `97%`, or `970ppm` for shares that are no whole percents. */
-function share(ppm: number): string {
-  return ppm % 10_000 === 0 ? `${ppm / 10_000}%` : `${ppm}ppm`;
 }

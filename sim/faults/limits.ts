@@ -1,5 +1,11 @@
 import type { Micros, NodeIndex } from "../../core/kernel/index.js";
-import { type Fault, type FaultBudget, isAimed, type Scenario } from "../scenario/index.js";
+import {
+  type Fault,
+  type FaultBudget,
+  faultRow,
+  isAimed,
+  type Scenario,
+} from "../scenario/index.js";
 
 /** The hosts that a fault makes unavailable, and for how long, including their recovery. */
 export interface Outage {
@@ -10,12 +16,6 @@ export interface Outage {
   readonly anywhere?: true;
 }
 
-/** Time from the boot of a new member until it votes: it must be added, find its peers and catch up. */
-const REJOIN: Micros = 3_000_000;
-
-/** A link that loses this share of its packets counts as cut. */
-const LOSS_IS_OUTAGE_PPM = 500_000;
-
 /**
  * Returns the outage that a fault causes, or null if all hosts stay available.
  *
@@ -24,52 +24,19 @@ const LOSS_IS_OUTAGE_PPM = 500_000;
  * updates are not counted, so a budget should leave room for them.
  */
 export function outageOf(scenario: Scenario, fault: Fault): Outage | null {
-  const outage = outageAt(scenario, fault);
-  return outage !== null && isAimed(fault) ? { ...outage, anywhere: true } : outage;
+  const { halts, downUntil } = faultRow(fault);
+  const end = fault.at + fault.duration + 2 * scenario.etcd.election;
+  const until = downUntil === undefined ? (halts ? end : null) : downUntil(fault, scenario, end);
+  if (until === null) return null;
+  const outage = { hosts: hostsAway(scenario, fault), from: fault.at, until };
+  return isAimed(fault) ? { ...outage, anywhere: true } : outage;
 }
 
-function outageAt(scenario: Scenario, fault: Fault): Outage | null {
-  const settle = 2 * scenario.etcd.election;
-  const until = fault.at + fault.duration + settle;
-  switch (fault.kind) {
-    case "crash": {
-      const boot = scenario.hosts[fault.host]?.boot.high ?? 0;
-      const back = fault.loseDisk ? scenario.duration : until + boot;
-      return { hosts: [fault.host], from: fault.at, until: Math.max(back, until) };
-    }
-    case "pause":
-    case "kill-process":
-      return { hosts: [fault.host], from: fault.at, until };
-    case "damaged-log":
-    case "member-change": {
-      const boot = scenario.hosts[fault.host]?.boot.high ?? 0;
-      return { hosts: [fault.host], from: fault.at, until: until + boot + REJOIN };
-    }
-    case "partition":
-      return { hosts: smallerSide(scenario, fault.from, fault.to), from: fault.at, until };
-    case "link":
-      if (fault.lossPpm < LOSS_IS_OUTAGE_PPM && fault.delay.high < scenario.etcd.election)
-        return null;
-      return { hosts: smallerSide(scenario, fault.from, fault.to), from: fault.at, until };
-    case "slow-disk":
-      if (fault.delay.high < scenario.etcd.election) return null;
-      return { hosts: [fault.host], from: fault.at, until };
-    case "clock-step":
-    case "clock-drift":
-    case "update-down":
-    case "discovery-down":
-    case "registry-down":
-      return null;
-  }
-}
-
-function smallerSide(
-  scenario: Scenario,
-  from: readonly NodeIndex[],
-  to: readonly NodeIndex[],
-): readonly NodeIndex[] {
-  const left = from.filter((node) => node < scenario.hosts.length);
-  const right = to.filter((node) => node < scenario.hosts.length);
+function hostsAway({ hosts }: Scenario, fault: Fault): readonly NodeIndex[] {
+  if ("host" in fault) return [fault.host];
+  if (!("from" in fault)) return hosts.map(({ index }) => index);
+  const left = fault.from.filter((node) => node < hosts.length);
+  const right = fault.to.filter((node) => node < hosts.length);
   // A cut between hosts and services isolates no host from its peers.
   return left.length <= right.length ? left : right;
 }
@@ -125,26 +92,16 @@ export class FaultLimiter {
   }
 }
 
-const HALTS = new Set<Fault["kind"]>([
-  "crash",
-  "pause",
-  "kill-process",
-  "member-change",
-  "damaged-log",
-]);
-
-/** Faults after which the host gets a new member. */
-const REPLACES = new Set<Fault["kind"]>(["member-change", "damaged-log"]);
-
 /** Whether two faults exclude each other: a host cannot crash while it is down. */
 function collide(left: Fault, right: Fault): boolean {
   const together = left.at < right.at + right.duration && right.at < left.at + left.duration;
   if (!together) return false;
+  const [one, other] = [faultRow(left), faultRow(right)];
   // Operators change one member at a time.
-  if (REPLACES.has(left.kind) && REPLACES.has(right.kind)) return true;
-  const alike = left.kind === right.kind || (HALTS.has(left.kind) && HALTS.has(right.kind));
-  if (!alike) return false;
-  if (HALTS.has(left.kind) && (isAimed(left) || isAimed(right))) return true;
+  if (one.replacesMember && other.replacesMember) return true;
+  const halt = one.halts && other.halts;
+  if (!halt && one !== other) return false;
+  if (halt && (isAimed(left) || isAimed(right))) return true;
   if ("host" in left && "host" in right) return left.host === right.host;
   if ("from" in left && "from" in right) return left.from.join() === right.from.join();
   return true;

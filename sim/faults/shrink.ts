@@ -1,4 +1,4 @@
-import { type Fault, type FaultPlan, faultPlan, type Span } from "../scenario/index.js";
+import { type Fault, type FaultPlan, faultPlan, faultRow } from "../scenario/index.js";
 
 /** Returns whether a run with this plan still fails for the same reason. */
 export type StillFails = (plan: FaultPlan) => boolean | Promise<boolean>;
@@ -170,40 +170,12 @@ function plainerFaults(fault: Fault): Fault[] {
     const { aim: _, ...plain } = fault;
     plainer.push(plain);
   }
-  switch (fault.kind) {
-    case "partition":
-      for (const sides of fewer(fault.from, fault.to)) plainer.push({ ...fault, ...sides });
-      break;
-    case "link":
-      if (fault.duplicatePpm > 0) plainer.push({ ...fault, duplicatePpm: 0 });
-      if (fault.lossPpm > 0) plainer.push({ ...fault, lossPpm: 0 });
-      if (fault.delay.high > 0) plainer.push({ ...fault, delay: { low: 0, high: 0 } });
-      for (const delay of steadier(fault.delay)) plainer.push({ ...fault, delay });
-      for (const sides of fewer(fault.from, fault.to)) plainer.push({ ...fault, ...sides });
-      break;
-    case "crash":
-      if (fault.loseDisk) plainer.push({ ...fault, loseDisk: false });
-      if (fault.loseUnsyncedPpm > 0) plainer.push({ ...fault, loseUnsyncedPpm: 0 });
-      if (fault.loseUnsyncedPpm > 0 && fault.loseUnsyncedPpm < SECOND) {
-        plainer.push({ ...fault, loseUnsyncedPpm: 1_000_000 });
-      }
-      break;
-    case "slow-disk":
-      for (const delay of steadier(fault.delay)) plainer.push({ ...fault, delay });
-      break;
-    case "clock-step":
-      for (const by of closerToZero(fault.by)) plainer.push({ ...fault, by });
-      break;
-    case "clock-drift":
-      for (const ppm of closerToZero(fault.ppm)) plainer.push({ ...fault, ppm });
-      break;
-    case "kill-process":
-    case "pause":
-    case "update-down":
-    case "discovery-down":
-    case "registry-down":
-      break;
+  const { on, parameters, shrinks } = faultRow(fault);
+  for (const name of shrinks) {
+    const values = parameters[name]?.simpler?.(Reflect.get(fault, name)) ?? [];
+    for (const value of values) plainer.push({ ...fault, [name]: value });
   }
+  for (const where of on.simpler?.(fault) ?? []) plainer.push({ ...fault, ...where });
   const rounded = Math.floor(fault.at / SECOND) * SECOND;
   if (rounded !== fault.at) plainer.push({ ...fault, at: rounded });
   return plainer;
@@ -216,28 +188,6 @@ function shorter(duration: number): number[] {
   const tidy = Math.floor(duration / SECOND) * SECOND;
   const lengths = [whole > 0 ? whole : half, tidy];
   return lengths.filter((length) => length >= 1_000 && length < duration);
-}
-
-function steadier(delay: Span): Span[] {
-  return delay.low < delay.high ? [{ low: delay.high, high: delay.high }] : [];
-}
-
-function closerToZero(value: number): number[] {
-  const half = Math.trunc(value / 2);
-  return half !== 0 && half !== value ? [half] : [];
-}
-
-/** Returns the sides without one of their nodes; no side becomes empty. */
-function fewer(
-  from: readonly number[],
-  to: readonly number[],
-): { from: readonly number[]; to: readonly number[] }[] {
-  const less = (side: readonly number[]): number[][] =>
-    side.length < 2 ? [] : side.map((_, i) => side.filter((__, j) => j !== i));
-  return [
-    ...less(from).map((side) => ({ from: side, to })),
-    ...less(to).map((side) => ({ from, to: side })),
-  ];
 }
 
 function total(plan: FaultPlan): number {

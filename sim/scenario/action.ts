@@ -1,4 +1,5 @@
 import type { Micros, NodeIndex } from "../../core/kernel/index.js";
+import type { PolicyChange } from "./rollout-policy.js";
 
 /** An action and its time, in µs from the start of the run. */
 export interface TimelineEntry {
@@ -152,42 +153,3 @@ export const FLEETCTL_ACTIONS = [
 
 /** One of `FLEETCTL_ACTIONS`. */
 export type FleetctlAction = (typeof FLEETCTL_ACTIONS)[number];
-
-/** New values of a policy; null leaves a field unchanged. */
-export type PolicyChange = { readonly [K in keyof RolloutPolicy]: RolloutPolicy[K] | null };
-
-/** Rollout policy of an update group, as in Nebraska and CoreUpdate. */
-export interface RolloutPolicy {
-  readonly enabled: boolean;
-  readonly maxUpdatesPerPeriod: number;
-  readonly period: Micros;
-  readonly updateTimeout: Micros;
-  readonly safeMode: boolean;
-  readonly officeHours: boolean;
-  /** IANA name of the zone of the office hours. Default: UTC. */
-  readonly timezone?: string | undefined;
-  /** Shares of the hosts that may have a release, by the time since the channel got it. */
-  readonly waves?: readonly Wave[] | undefined;
-  /** Instead of waves: the share grows linearly. */
-  readonly throttle?: { readonly over: Micros; readonly fromPpm: number } | undefined;
-  /** When the rollout of a release stops. */
-  readonly halt?: HaltRule | undefined;
-  /** A release is not offered again to a host on which it failed. */
-  readonly remembersFailures?: boolean | undefined;
-}
-
-export interface Wave {
-  readonly at: Micros;
-  readonly sharePpm: number;
-  /** Only these hosts; absent for all. */
-  readonly hosts?: readonly NodeIndex[] | undefined;
-}
-
-/** Each field that is present stops the rollout when it is reached. */
-export interface HaltRule {
-  readonly failures?: number | undefined;
-  /** Share of the updates that have ended. */
-  readonly ratePpm?: number | undefined;
-  /** Hosts that were granted the release and are silent since. */
-  readonly silent?: number | undefined;
-}

@@ -1,5 +1,5 @@
 import type { Bytes, Micros, NodeIndex } from "../../core/kernel/index.js";
-import type { Span } from "./fault-plan.js";
+import type { Span } from "./span.js";
 
 /** Container engines on every host, and the registry from which they pull. */
 export interface ContainersSpec {

@@ -1,5 +1,5 @@
 import { MINUTE } from "../../core/kernel/index.js";
-import type { RolloutPolicy } from "./action.js";
+import type { RolloutPolicy } from "./rollout-policy.js";
 
 /** The rules of a policy that every update service has, in the words of `core/update`. */
 export function coreRules(policy: RolloutPolicy) {

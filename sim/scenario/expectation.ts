@@ -1,5 +1,5 @@
 import type { Micros, NodeIndex } from "../../core/kernel/index.js";
-import type { Span } from "./fault-plan.js";
+import type { Span } from "./span.js";
 
 /** When an expectation must be true. Times are in µs from the start of the run. */
 export type Moment =

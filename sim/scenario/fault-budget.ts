@@ -1,5 +1,7 @@
 import type { Micros } from "../../core/kernel/index.js";
-import type { Aim, FaultKind, Span } from "./fault-plan.js";
+import type { FaultKind } from "./fault-kinds/index.js";
+import type { Aim } from "./fault-plan.js";
+import type { Span } from "./span.js";
 
 /**
  * The faults of one kind that a seed may draw. Shares are in parts per million, durations in µs. Fields
@@ -33,6 +35,8 @@ export interface FaultAllowance {
   readonly units: readonly string[];
   /** Members of which each fault looks for one; null for the drawn host. Absent if no fault is aimed. */
   readonly aims?: readonly (Aim | null)[] | undefined;
+  /** Ranges of the parameters that have no field above, by name. Absent if there are none. */
+  readonly ranges?: Readonly<Record<string, unknown>> | undefined;
 }
 
 /** Limits within which each seed draws its fault plan. */

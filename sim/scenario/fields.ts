@@ -2,7 +2,6 @@ import { z } from "zod";
 import type { DiagnosticCode } from "../../core/kernel/index.js";
 import { readDate, YEARS } from "./date.js";
 import { show } from "./document.js";
-import type { Span } from "./fault-plan.js";
 import {
   DURATION_MAX,
   DURATION_UNITS,
@@ -21,6 +20,7 @@ import {
   SIZE_UNITS,
   writeDuration,
 } from "./quantity.js";
+import type { Span } from "./span.js";
 
 /** A problem with the value of a field. `issues.ts` adds its position. */
 export interface FieldProblem {
@@ -345,10 +345,21 @@ export function oneOrMore<T extends z.ZodType>(item: T) {
   );
 }
 
+/** Hosts: a name, a group, `zone:a`, a glob such as `core-*`, or `*`; or a list of these. */
+export const hosts = oneOrMore(text).describe(
+  "Hosts: a name, a group, zone:a, a glob such as core-*, or a list of these",
+);
+
 /** A map with these keys and no others. An error lists them, for "did you mean". */
 export function keys<T extends z.ZodRawShape>(shape: T) {
   const known = Object.keys(shape).join(" ");
   return z.strictObject(shape, {
     error: (issue) => (issue.code === "unrecognized_keys" ? known : undefined),
   });
+}
+
+/** One of the maps that the rows of a table describe, which differ in `key`. The table also gives their type. */
+export function unionOf<T>(key: string, maps: readonly z.ZodObject[]): z.ZodType<T> {
+  const union: z.ZodType = z.discriminatedUnion(key, maps as [z.ZodObject, ...z.ZodObject[]]);
+  return union as z.ZodType<T>;
 }

@@ -14,8 +14,6 @@
 
 export type {
   Action,
-  PolicyChange,
-  RolloutPolicy,
   SystemctlVerb,
   TimelineEntry,
 } from "./action.js";
@@ -35,18 +33,17 @@ export { coreRules } from "./core-policy.js";
 export { readDate, YEARS } from "./date.js";
 export type { Expectation, ExpectationKind, MeasureKind, Moment } from "./expectation.js";
 export type { FaultAllowance, FaultBudget } from "./fault-budget.js";
+export { type FaultKind, faultRow, parametersOf } from "./fault-kinds/index.js";
 export {
   type Aim,
   type Fault,
-  type FaultKind,
   type FaultPlan,
   faultPlan,
   isAimed,
-  isUnitGlob,
   NO_FAULTS,
-  type Span,
 } from "./fault-plan.js";
 export { faultPlanFromJson, scenarioFromJson } from "./from-json.js";
+export type { ClockSpec, DiskSpec, HostSpec } from "./host-spec.js";
 export type { ReadFile } from "./include.js";
 export { nearest } from "./issues.js";
 export { loadScenario, readBeside, readText, unreadable } from "./load.js";
@@ -69,19 +66,17 @@ export {
   writeDuration,
 } from "./quantity.js";
 export { updateGroupOf } from "./resolve-update.js";
+export type { PolicyChange, RolloutPolicy } from "./rollout-policy.js";
 export {
   type ClientSpec,
-  type ClockSpec,
   type Counterfactual,
   counterfactual,
   type Defect,
   type DiscoverySpec,
-  type DiskSpec,
   defectsOf,
   type EtcdSpec,
   type FaultSource,
   type FleetSpec,
-  type HostSpec,
   type LinkSpec,
   linkBetween,
   type NetworkSpec,
@@ -98,7 +93,10 @@ export {
   variantOf,
 } from "./scenario.js";
 export type { Setting, SettingDraw } from "./setting-draw.js";
-export { drawFrom, settle } from "./settle.js";
+export { settle } from "./settle.js";
+export { eachLink, hostsOn } from "./sides.js";
+export { drawFrom, drawSpan, type Span } from "./span.js";
+export type { LinkDisturbance, Stage } from "./stage.js";
 export { zoneTable } from "./time-zone.js";
 export {
   type UpdateChecks,

@@ -1,5 +1,6 @@
 import { parseCloudConfig } from "../../core/cloudconfig/index.js";
-import type { HostSpec, Scenario } from "./scenario.js";
+import type { HostSpec } from "./host-spec.js";
+import type { Scenario } from "./scenario.js";
 
 /** Returns the group of a host's reboot lock: `coreos.locksmith.group` in its cloud-config; "" by default. */
 export function lockGroupOf(host: Pick<HostSpec, "cloudConfig">): string {

@@ -1,10 +1,10 @@
 import { z } from "zod";
 import type { Diagnostic, Micros, Parsed } from "../../core/kernel/index.js";
 import { parseWindow } from "../../core/update/index.js";
-import type { RolloutPolicy } from "./action.js";
 import { SourceDocument } from "./document.js";
 import { count, durationSpan, keys, text } from "./fields.js";
 import { reportIssues } from "./issues.js";
+import type { RolloutPolicy } from "./rollout-policy.js";
 import { rebootSchema } from "./schema-reboot.js";
 import { policyFields } from "./schema-update.js";
 import { checkText } from "./text.js";

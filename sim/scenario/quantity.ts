@@ -1,4 +1,4 @@
-import type { Span } from "./fault-plan.js";
+import type { Span } from "./span.js";
 
 /**
  * Reads a quantity. Returns null if the text is malformed, if the value is out of range, or if it is

@@ -1,8 +1,9 @@
 import { type Mix, NO_REQUESTS, WORKLOAD_OPS } from "../../core/workload/index.js";
 import type { Path, SourceDocument } from "./document.js";
+import type { HostSpec } from "./host-spec.js";
 import type { Names } from "./names.js";
 import { writeDuration } from "./quantity.js";
-import type { ClientSpec, HostSpec } from "./scenario.js";
+import type { ClientSpec } from "./scenario.js";
 import type { RawClientGroup } from "./schema-clients.js";
 
 /** Named mixes of requests. `etcd` is the default. */

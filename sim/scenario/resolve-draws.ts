@@ -1,9 +1,10 @@
 import type { SourceDocument } from "./document.js";
-import type { Span } from "./fault-plan.js";
+import type { HostSpec } from "./host-spec.js";
 import { writeDuration } from "./quantity.js";
-import type { ClientSpec, HostSpec, Scenario } from "./scenario.js";
+import type { ClientSpec, Scenario } from "./scenario.js";
 import type { RawScenario } from "./schema.js";
 import type { Setting, SettingDraw } from "./setting-draw.js";
+import type { Span } from "./span.js";
 
 /** etcd refuses an election timeout below this many heartbeats (embed/config.go). */
 const HEARTBEATS_PER_ELECTION = 5;

@@ -1,10 +1,10 @@
 import type { Path, SourceDocument } from "./document.js";
 import type { Expectation, ExpectationKind, Moment } from "./expectation.js";
 import { FACT_KINDS } from "./fact-kinds.js";
-import type { Span } from "./fault-plan.js";
 import type { Names } from "./names.js";
 import { readDuration, readSpan, writeDuration } from "./quantity.js";
 import type { RawExpectation } from "./schema-timeline.js";
+import type { Span } from "./span.js";
 
 const SUBJECTS = [
   "leader",

@@ -1,19 +1,12 @@
 import type { Path, SourceDocument } from "./document.js";
 import type { FaultAllowance, FaultBudget } from "./fault-budget.js";
-import {
-  type Aim,
-  type Fault,
-  type FaultKind,
-  type FaultPlan,
-  faultPlan,
-  NO_FAULTS,
-} from "./fault-plan.js";
+import { FAULT_ROWS, type FaultKind, faultRow, parametersOf } from "./fault-kinds/index.js";
+import { type Fault, type FaultPlan, faultPlan, NO_FAULTS } from "./fault-plan.js";
 import type { Names } from "./names.js";
 import { writeDuration } from "./quantity.js";
-import { resolveSides } from "./resolve-timeline.js";
 import type { FaultSource } from "./scenario.js";
 import type { RawScenario } from "./schema.js";
-import type { RawBudget, RawFault } from "./schema-faults.js";
+import type { RawAllowance, RawBudget, RawFault } from "./schema-faults.js";
 
 /** Resolves `faults`: an explicit plan or a budget. Without either, the plan has no faults. */
 export function resolveFaults(
@@ -70,7 +63,7 @@ export function resolvePlan(
       );
     }
     const kind = resolveFault(source, [...path, i], fault, names);
-    const aim = "aim" in fault && fault.aim !== undefined ? { aim: fault.aim } : {};
+    const aim = fault.aim !== undefined ? { aim: fault.aim } : {};
     return { id, at: fault.at, duration: fault.for, ...aim, ...kind };
   });
   return faultPlan(faults);
@@ -82,51 +75,14 @@ function resolveFault(
   fault: RawFault,
   names: Names,
 ): FaultKind {
-  const host = (name: string): number => names.host([...path, "host"], name);
-  switch (fault.kind) {
-    case "partition":
-      return {
-        kind: "partition",
-        ...resolveSides(source, path, fault, names),
-        oneWay: fault.one_way,
-      };
-    case "link":
-      return {
-        kind: "link",
-        ...resolveSides(source, path, fault, names),
-        oneWay: fault.one_way,
-        lossPpm: fault.loss,
-        duplicatePpm: fault.duplicate,
-        delay: fault.delay,
-      };
-    case "crash":
-      return {
-        kind: "crash",
-        host: host(fault.host),
-        loseUnsyncedPpm: fault.lose_unsynced,
-        loseDisk: fault.lose_disk,
-      };
-    case "member-change":
-      return { kind: "member-change", host: host(fault.host), learner: fault.learner };
-    case "kill-process":
-      return { kind: "kill-process", host: host(fault.host), unit: fault.unit };
-    case "damaged-log":
-      return { kind: "damaged-log", host: host(fault.host) };
-    case "pause":
-      return { kind: "pause", host: host(fault.host) };
-    case "clock-step":
-      return { kind: "clock-step", host: host(fault.host), by: fault.by };
-    case "clock-drift":
-      return { kind: "clock-drift", host: host(fault.host), ppm: fault.by };
-    case "slow-disk":
-      return { kind: "slow-disk", host: host(fault.host), delay: fault.delay };
-    case "update-down":
-    case "discovery-down":
-    case "registry-down": {
-      needService(source, [...path, "kind"], names, fault.kind.replace("-down", ""));
-      return { kind: fault.kind };
-    }
-  }
+  const row = faultRow(fault);
+  needService(source, [...path, "kind"], names, row.needs);
+  const values = parametersOf(row).map(([name, { key }]) => [name, fault[key]]);
+  return {
+    kind: row.kind,
+    ...row.on.resolve(source, path, fault, names),
+    ...Object.fromEntries(values),
+  };
 }
 
 const NOTHING = { low: 0, high: 0 };
@@ -168,27 +124,24 @@ function resolveAllowances(
   names: Names,
 ): FaultAllowance[] {
   const present = names.hosts.filter((host) => host.present).map((host) => host.index);
-  const allowances: FaultAllowance[] = [];
-  const allow = (
-    kind: FaultKind["kind"],
-    entry:
-      | {
-          readonly count: FaultAllowance["count"];
-          readonly for: FaultAllowance["duration"];
-          readonly hosts?: readonly string[] | undefined;
-          readonly aim?: readonly (Aim | "any")[] | undefined;
-        }
-      | undefined,
-    detail: Partial<FaultAllowance>,
-  ): void => {
-    if (entry === undefined) return;
-    const hosts =
-      entry.hosts === undefined ? present : names.hostList([...path, kind, "hosts"], entry.hosts);
-    allowances.push({
+  return FAULT_ROWS.flatMap((row) => {
+    const { kind } = row;
+    const entry: RawAllowance | undefined = Reflect.get(raw, kind);
+    if (entry === undefined) return [];
+    needService(source, [...path, kind], names, row.needs);
+    const all = row.on.draw === undefined ? [] : present;
+    const fields: Record<string, unknown> = {};
+    const ranges: Record<string, unknown> = {};
+    for (const [name, { key, budgetKey = key, field }] of parametersOf(row)) {
+      if (field === undefined) ranges[name] = entry[budgetKey];
+      else fields[field] = entry[budgetKey];
+    }
+    return {
       kind,
       count: entry.count,
       duration: entry.for,
-      hosts,
+      hosts:
+        entry.hosts === undefined ? all : names.hostList([...path, kind, "hosts"], entry.hosts),
       oneWayPpm: 0,
       lossPpm: NOTHING,
       duplicatePpm: NOTHING,
@@ -202,39 +155,14 @@ function resolveAllowances(
       ...(entry.aim === undefined
         ? {}
         : { aims: entry.aim.map((aim) => (aim === "any" ? null : aim)) }),
-      ...detail,
-    });
-  };
-  const { partition, link, crash } = raw;
-  allow("partition", partition, { oneWayPpm: partition?.one_way ?? 0 });
-  allow("link", link, {
-    oneWayPpm: link?.one_way ?? 0,
-    lossPpm: link?.loss ?? NOTHING,
-    duplicatePpm: link?.duplicate ?? NOTHING,
-    delay: link?.delay ?? NOTHING,
+      ...fields,
+      ...(Object.keys(ranges).length === 0 ? {} : { ranges }),
+    };
   });
-  allow("crash", crash, {
-    loseUnsyncedPpm: crash?.lose_unsynced ?? NOTHING,
-    loseDiskPpm: crash?.lose_disk ?? 0,
-  });
-  allow("kill-process", raw["kill-process"], { units: raw["kill-process"]?.units ?? [] });
-  allow("member-change", raw["member-change"], { learnerPpm: raw["member-change"]?.learner ?? 0 });
-  allow("damaged-log", raw["damaged-log"], {});
-  allow("pause", raw.pause, {});
-  allow("clock-step", raw["clock-step"], { step: raw["clock-step"]?.by ?? NOTHING });
-  allow("clock-drift", raw["clock-drift"], { driftPpm: raw["clock-drift"]?.by ?? NOTHING });
-  allow("slow-disk", raw["slow-disk"], { delay: raw["slow-disk"]?.delay ?? NOTHING });
-  for (const service of ["update", "discovery", "registry"] as const) {
-    const entry = raw[`${service}-down`];
-    if (entry === undefined) continue;
-    needService(source, [...path, `${service}-down`], names, service);
-    allow(`${service}-down`, { ...entry, hosts: [] }, {});
-  }
-  return allowances;
 }
 
-function needService(source: SourceDocument, path: Path, names: Names, service: string): void {
-  if (names.services.has(service)) return;
+function needService(source: SourceDocument, path: Path, names: Names, service?: string): void {
+  if (service === undefined || names.services.has(service)) return;
   const key = service === "registry" ? "containers" : service;
   const found = `no \`${key}\` in the scenario`;
   const expected = `a scenario with ${key}`;

@@ -2,12 +2,12 @@ import { checkUpdate, classifyUserData, parseCloudConfig } from "../../core/clou
 import { createGenerator, type Diagnostic, nextUint32 } from "../../core/kernel/index.js";
 import { checkCloudConfig } from "./check-texts.js";
 import type { Path, SourceDocument } from "./document.js";
+import type { HostSpec } from "./host-spec.js";
 import type { Includes } from "./include.js";
 import { mergeCloudConfig } from "./merge-cloud-config.js";
 import { Names } from "./names.js";
 import { resolveReboot } from "./resolve-reboot.js";
 import { defaultUpdateGroup } from "./resolve-update.js";
-import type { HostSpec } from "./scenario.js";
 import type { RawHostGroup, RawScenario } from "./schema.js";
 
 /** Maximum number of hosts in a scenario. */

@@ -1,8 +1,8 @@
 import { parseWindow } from "../../core/update/index.js";
 import type { Path, SourceDocument } from "./document.js";
+import type { HostSpec } from "./host-spec.js";
 import { mergeCloudConfig } from "./merge-cloud-config.js";
 import type { RebootGate } from "./reboot-spec.js";
-import type { HostSpec } from "./scenario.js";
 import type { RawHostGroup, RawScenario } from "./schema.js";
 import type { RawReboot } from "./schema-reboot.js";
 

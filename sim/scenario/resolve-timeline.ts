@@ -7,6 +7,7 @@ import { writeDuration } from "./quantity.js";
 import { resolvePolicyChange } from "./resolve-update.js";
 import type { Scenario } from "./scenario.js";
 import type { RawTimelineEntry } from "./schema-timeline.js";
+import { resolveSides } from "./sides.js";
 import { updateGroups } from "./update-spec.js";
 
 /** Resolves the timeline, sorted by time. Entries with the same time keep their order. */
@@ -195,48 +196,6 @@ function resolveAction(
     case "mark":
       return { kind: "mark", label: entry.label };
   }
-}
-
-/** Returns the two sides of `between`, or the hosts of `isolate` and all other nodes. */
-export function resolveSides(
-  source: SourceDocument,
-  path: Path,
-  entry: {
-    readonly between?: readonly [readonly string[], readonly string[]] | undefined;
-    readonly isolate?: readonly string[] | undefined;
-  },
-  names: Names,
-): { from: NodeIndex[]; to: NodeIndex[] } {
-  if ((entry.between === undefined) === (entry.isolate === undefined)) {
-    source.report(
-      path,
-      "E_SCENARIO_MISSING_KEY",
-      entry.between === undefined ? "neither between nor isolate" : "both between and isolate",
-      "between: [[…], […]], or isolate: […]",
-      "Use one of them. isolate cuts hosts off from all other nodes.",
-    );
-    return { from: [], to: [] };
-  }
-  if (entry.between !== undefined) {
-    const from = names.nodeList([...path, "between", 0], entry.between[0]);
-    const to = names.nodeList([...path, "between", 1], entry.between[1]);
-    const both = from.find((node) => to.includes(node));
-    if (both !== undefined) {
-      source.report(
-        [...path, "between"],
-        "E_SCENARIO_VALUE",
-        `${names.hosts[both]?.name ?? "a service"} on both sides`,
-        "two sides without a common node",
-        "Remove it from one of them.",
-      );
-    }
-    return { from, to };
-  }
-  const from = names.nodeList([...path, "isolate"], entry.isolate ?? []);
-  const inside = new Set(from);
-  const to: NodeIndex[] = [];
-  for (let node = 0; node < names.nodeCount; node++) if (!inside.has(node)) to.push(node);
-  return { from, to };
 }
 
 function via(names: Names, path: Path, host: string | undefined): NodeIndex | null {

@@ -1,10 +1,10 @@
 import { parseCloudConfig } from "../../core/cloudconfig/index.js";
 import type { Diagnostic, NodeIndex } from "../../core/kernel/index.js";
-import type { PolicyChange, RolloutPolicy } from "./action.js";
 import type { Path, SourceDocument } from "./document.js";
+import type { HostSpec } from "./host-spec.js";
 import { nearest } from "./issues.js";
 import type { Names } from "./names.js";
-import type { HostSpec } from "./scenario.js";
+import type { PolicyChange, RolloutPolicy } from "./rollout-policy.js";
 import type { RawScenario } from "./schema.js";
 import type { RawPolicy, RawUpdate } from "./schema-update.js";
 import {

@@ -1,4 +1,3 @@
-import type { OsFamily } from "../../core/host/index.js";
 import type { Bytes, Micros, NodeIndex } from "../../core/kernel/index.js";
 import type { ZoneTable } from "../../core/update/index.js";
 import type { ExploredApi, Mix, WatcherConfig } from "../../core/workload/index.js";
@@ -7,9 +6,10 @@ import type { BugName, Safeguards } from "./catalogue.js";
 import type { ContainersSpec, UsersSpec } from "./containers.js";
 import type { Expectation } from "./expectation.js";
 import type { FaultBudget } from "./fault-budget.js";
-import type { FaultPlan, Span } from "./fault-plan.js";
-import type { RebootGate } from "./reboot-spec.js";
+import type { FaultPlan } from "./fault-plan.js";
+import type { HostSpec } from "./host-spec.js";
 import type { SettingDraw } from "./setting-draw.js";
+import type { Span } from "./span.js";
 import type { UpdateSpec } from "./update-spec.js";
 
 /** UTC at which a run without a date begins: 2017-03-01T00:00:00Z, in µs since 1970. */
@@ -200,59 +200,6 @@ export interface DiscoverySpec {
   readonly token: string;
   /** Number of members that the token was created for. */
   readonly size: number;
-}
-
-/** A host, as it is when the run starts. */
-export interface HostSpec {
-  readonly index: NodeIndex;
-  readonly name: string;
-  readonly group: string;
-  /** Index into `zones`. */
-  readonly zone: number;
-  /** Private IPv4 address, unique. */
-  readonly address: string;
-  /** 32 lowercase hex digits. Hosts share one only if the scenario sets it for their group. */
-  readonly machineId: string;
-  /** False if the host does not exist until the timeline adds it. */
-  readonly present: boolean;
-  /** Whether the host is an etcd member from the start. */
-  readonly member: boolean;
-  readonly osVersion: string;
-  /** Absent for CoreOS. */
-  readonly osFamily?: OsFamily;
-  /** Group of the host at the update service. */
-  readonly updateGroup: string;
-  readonly metadata: Readonly<Record<string, string>>;
-  /** Properties by which the scenario selects hosts. The hosts don't know them. Absent without any. */
-  readonly labels?: Readonly<Record<string, string>> | undefined;
-  /** IANA name of the host's time zone. Absent for UTC. */
-  readonly timezone?: string | undefined;
-  /** When the host releases its reboot lock. Absent for locksmith's way: soon after the boot. */
-  readonly gate?: RebootGate | undefined;
-  /** User data: a cloud-config or a script; "" if there is none. */
-  readonly cloudConfig: string;
-  /** User data of the image's provider, applied first. */
-  readonly oemConfig?: string;
-  /** Time from power-on or reboot until systemd runs. */
-  readonly boot: Span;
-  readonly disk: DiskSpec;
-  readonly clock: ClockSpec;
-}
-
-/** The disk of a host. */
-export interface DiskSpec {
-  /** Duration of one sync. */
-  readonly fsync: Span;
-  /** Write rate for OS images. */
-  readonly bandwidth: Bytes;
-}
-
-/** The clock of a host. */
-export interface ClockSpec {
-  /** Host time minus simulated time when the run starts. */
-  readonly offset: Span;
-  /** Parts per million by which the clock is fast (positive) or slow (negative). */
-  readonly driftPpm: Span;
 }
 
 /** An OS release. */

@@ -1,31 +1,28 @@
 import { z } from "zod";
 import { EXPLORED_APIS, type Mix } from "../../core/workload/index.js";
-import {
-  type Action,
-  FLEETCTL_ACTIONS,
-  type PolicyChange,
-  type RolloutPolicy,
-  SYSTEMCTL_VERBS,
-} from "./action.js";
+import { type Action, FLEETCTL_ACTIONS, SYSTEMCTL_VERBS } from "./action.js";
 import { BUGS, type Safeguards } from "./catalogue.js";
 import type { ContainersSpec, UsersSpec } from "./containers.js";
 import type { Expectation } from "./expectation.js";
-import type { FaultBudget } from "./fault-budget.js";
+import type { FaultAllowance, FaultBudget } from "./fault-budget.js";
+import { FAULT_ROWS, faultRow, parametersOf } from "./fault-kinds/index.js";
 import type { Fault, FaultPlan } from "./fault-plan.js";
+import { unionOf } from "./fields.js";
+import {
+  count,
+  duration,
+  micros,
+  node,
+  nodes,
+  positiveSpan,
+  ppm,
+  span,
+  text,
+} from "./json-fields.js";
+import type { PolicyChange, RolloutPolicy } from "./rollout-policy.js";
 import type { ClientSpec, Counterfactual, Release, Scenario, ScenarioChanges } from "./scenario.js";
 import type { Setting } from "./setting-draw.js";
 
-const text = z.string();
-const count = z.int().min(0);
-const micros = z.int().min(0);
-const node = z.int().min(0);
-const ppm = z.int().min(0).max(1_000_000);
-const span = z
-  .strictObject({ low: z.int(), high: z.int() })
-  .refine(({ low, high }) => low <= high, "low exceeds high");
-const positiveSpan = span.refine(({ low }) => low >= 0, "a negative duration");
-const nodes = z.array(node);
-const duration = z.int().min(1);
 const via = node.nullable();
 
 const link = z.strictObject({
@@ -176,39 +173,17 @@ const action: z.ZodType<Action> = z.discriminatedUnion("kind", [
 const aim = z.enum(["leader", "candidate", "writer", "follower"]);
 const interval = { id: count, at: micros, duration, aim: aim.optional() };
 
-const fault: z.ZodType<Fault> = z.discriminatedUnion("kind", [
-  z.strictObject({ ...interval, kind: z.literal("partition"), ...sides }),
-  z.strictObject({
-    ...interval,
-    kind: z.literal("link"),
-    ...sides,
-    lossPpm: ppm,
-    duplicatePpm: ppm,
-    delay: positiveSpan,
-  }),
-  z.strictObject({
-    ...interval,
-    kind: z.literal("crash"),
-    host: node,
-    loseUnsyncedPpm: ppm,
-    loseDisk: z.boolean(),
-  }),
-  z.strictObject({ ...interval, kind: z.literal("kill-process"), host: node, unit: text }),
-  z.strictObject({
-    ...interval,
-    kind: z.literal("member-change"),
-    host: node,
-    learner: z.boolean(),
-  }),
-  z.strictObject({ ...interval, kind: z.literal("damaged-log"), host: node }),
-  z.strictObject({ ...interval, kind: z.literal("pause"), host: node }),
-  z.strictObject({ ...interval, kind: z.literal("clock-step"), host: node, by: z.int() }),
-  z.strictObject({ ...interval, kind: z.literal("clock-drift"), host: node, ppm: z.int() }),
-  z.strictObject({ ...interval, kind: z.literal("slow-disk"), host: node, delay: positiveSpan }),
-  z.strictObject({ ...interval, kind: z.literal("update-down") }),
-  z.strictObject({ ...interval, kind: z.literal("discovery-down") }),
-  z.strictObject({ ...interval, kind: z.literal("registry-down") }),
-]);
+const fault = unionOf<Fault>(
+  "kind",
+  FAULT_ROWS.map((row) =>
+    z.strictObject({
+      ...interval,
+      kind: z.literal(row.kind),
+      ...row.on.json,
+      ...Object.fromEntries(parametersOf(row).map(([name, { json }]) => [name, json])),
+    }),
+  ),
+);
 
 /** Schema of the fault plan in log headers. */
 export const faultPlanJson: z.ZodType<FaultPlan> = z
@@ -218,6 +193,13 @@ export const faultPlanJson: z.ZodType<FaultPlan> = z
     "a duplicate id",
   );
 
+function hasRanges({ kind, ranges }: Pick<FaultAllowance, "kind" | "ranges">): boolean {
+  return parametersOf(faultRow({ kind })).every(
+    ([name, { field, rangeJson }]) =>
+      field !== undefined || rangeJson.safeParse(ranges?.[name]).success,
+  );
+}
+
 const budget: z.ZodType<FaultBudget> = z.strictObject({
   from: micros,
   until: micros,
@@ -226,37 +208,26 @@ const budget: z.ZodType<FaultBudget> = z.strictObject({
   swarm: z.literal(true).optional(),
   lastingPpm: ppm.optional(),
   allowances: z.array(
-    z.strictObject({
-      kind: z.enum([
-        "partition",
-        "link",
-        "crash",
-        "kill-process",
-        "member-change",
-        "damaged-log",
-        "pause",
-        "clock-step",
-        "clock-drift",
-        "slow-disk",
-        "update-down",
-        "discovery-down",
-        "registry-down",
-      ]),
-      count: positiveSpan,
-      duration: positiveSpan,
-      hosts: nodes,
-      oneWayPpm: ppm,
-      lossPpm: positiveSpan,
-      duplicatePpm: positiveSpan,
-      delay: positiveSpan,
-      loseUnsyncedPpm: positiveSpan,
-      loseDiskPpm: ppm,
-      step: span,
-      driftPpm: span,
-      learnerPpm: ppm,
-      units: z.array(text),
-      aims: z.array(aim.nullable()).optional(),
-    }),
+    z
+      .strictObject({
+        kind: z.enum(FAULT_ROWS.map((row) => row.kind)),
+        count: positiveSpan,
+        duration: positiveSpan,
+        hosts: nodes,
+        oneWayPpm: ppm,
+        lossPpm: positiveSpan,
+        duplicatePpm: positiveSpan,
+        delay: positiveSpan,
+        loseUnsyncedPpm: positiveSpan,
+        loseDiskPpm: ppm,
+        step: span,
+        driftPpm: span,
+        learnerPpm: ppm,
+        units: z.array(text),
+        aims: z.array(aim.nullable()).optional(),
+        ranges: z.record(text, z.unknown()).optional(),
+      })
+      .refine(hasRanges, "ranges that do not fit the kind"),
   ),
 });
 

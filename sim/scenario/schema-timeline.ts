@@ -4,6 +4,7 @@ import {
   countOrAll,
   countSpan,
   duration,
+  hosts,
   keys,
   name,
   oneOrMore,
@@ -13,8 +14,8 @@ import {
   text,
   version,
 } from "./fields.js";
-import { hosts, sides } from "./schema-faults.js";
 import { policyFields } from "./schema-update.js";
+import { ONE_WAY, sideKeys } from "./sides.js";
 
 const at = { at: duration.describe("When it happens, from the start of the run") };
 const via = {
@@ -188,7 +189,8 @@ export const timelineSchema = z.discriminatedUnion("do", [
   keys({
     ...at,
     do: z.literal("partition").describe("Cut links until heal"),
-    ...sides,
+    ...sideKeys,
+    one_way: z.boolean().default(false).describe(ONE_WAY),
   }),
   keys({ ...at, do: z.literal("heal").describe("Restore all links that the timeline has cut") }),
   keys({

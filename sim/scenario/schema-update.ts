@@ -2,6 +2,7 @@ import { z } from "zod";
 import {
   duration,
   durationSpan,
+  hosts,
   keys,
   name,
   positiveCount,
@@ -12,7 +13,6 @@ import {
   text,
   version,
 } from "./fields.js";
-import { hosts } from "./schema-faults.js";
 
 const about = (field: z.ZodType): string => field.description ?? "";
 

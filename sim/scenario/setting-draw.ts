@@ -1,5 +1,5 @@
 import type { NodeIndex } from "../../core/kernel/index.js";
-import type { Span } from "./fault-plan.js";
+import type { Span } from "./span.js";
 
 /** A setting of which each seed draws its own value. The scenario has the lowest value in its place. */
 export interface SettingDraw {

@@ -3,13 +3,12 @@ import {
   type Generator,
   type NodeIndex,
   nextBelow,
-  nextUint32,
   permutation,
 } from "../../core/kernel/index.js";
 import type { Action, FleetctlAction, SystemctlVerb, TimelineEntry } from "./action.js";
-import type { Span } from "./fault-plan.js";
 import type { ClientSpec, Defect, FaultSource, OperatorSpec, Scenario } from "./scenario.js";
 import type { Setting } from "./setting-draw.js";
+import { drawFrom, type Span } from "./span.js";
 
 /**
  * Returns the scenario as this seed runs it, with a value for each setting that the seed draws. A scenario
@@ -168,13 +167,4 @@ function drawScaled(generator: Generator, { low, high }: Span): number {
   for (let step = Math.max(1, low) * 2; step < high; step *= 2) steps.push(step);
   const i = nextBelow(generator, steps.length);
   return drawFrom(generator, { low: steps[i] ?? low, high: (steps[i + 1] ?? high + 1) - 1 });
-}
-
-/** An integer of the span, both ends included; spans may be wider than 32 bits. */
-export function drawFrom(generator: Generator, span: Span): number {
-  const width = span.high - span.low + 1;
-  if (width <= 1) return span.low;
-  if (width <= 0x1_0000_0000) return span.low + nextBelow(generator, width);
-  const share = (nextUint32(generator) * 0x20_0000 + (nextUint32(generator) >>> 11)) / 2 ** 53;
-  return span.low + Math.floor(share * width);
 }

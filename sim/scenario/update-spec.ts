@@ -1,6 +1,6 @@
 import type { Micros, NodeIndex } from "../../core/kernel/index.js";
-import type { RolloutPolicy } from "./action.js";
-import type { Span } from "./fault-plan.js";
+import type { RolloutPolicy } from "./rollout-policy.js";
+import type { Span } from "./span.js";
 
 /** The update service. `group`, `channel` and `policy` are those of its first group. */
 export interface UpdateSpec extends UpdateGroup {

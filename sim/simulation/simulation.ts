@@ -26,6 +26,7 @@ import { type ConcludedRun, ExpectationMonitor } from "../verdict/index.js";
 import type { Clock, World } from "../world/index.js";
 import {
   createClocks,
+  Disks,
   FaultInjector,
   hostConfig,
   ImageRegistry,
@@ -66,6 +67,7 @@ export class Simulation implements World, ConcludedRun {
   readonly plan: FaultPlan;
   readonly hosts: HostState[];
   readonly network: Network;
+  readonly disks = new Disks();
   readonly clocks: readonly Clock[];
   readonly services: Services;
   readonly operator: Operator;
@@ -152,7 +154,7 @@ export class Simulation implements World, ConcludedRun {
       power: this.#power,
       life: this.#life,
       draws: this.#draws,
-      syncDelay: (node) => this.#faults.syncDelay(node),
+      syncDelay: (node) => this.disks.syncDelay(node),
       forget: (node) => this.#forget(node),
     });
     this.services = new Services(this);

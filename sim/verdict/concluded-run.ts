@@ -1,7 +1,7 @@
 import type { NodeIndex } from "../../core/kernel/index.js";
 import type { ClockError } from "../../core/workload/index.js";
 import type { Clients } from "../actors/index.js";
-import type { FaultPlan } from "../scenario/index.js";
+import { type FaultPlan, faultRow } from "../scenario/index.js";
 import type { QuietRun } from "./progress.js";
 
 /** The parts of a completed run that the check of its history needs. */
@@ -16,9 +16,9 @@ export function clockErrorOf({ faults }: FaultPlan, usualDrift = 0.01): ClockErr
   let drift = usualDrift;
   let jumps = 0;
   for (const fault of faults) {
-    if (fault.kind === "clock-drift") drift += Math.abs(fault.ppm) / 1_000_000;
-    if (fault.kind === "clock-step") jumps += 2 * Math.abs(fault.by);
-    if (fault.kind === "pause") jumps += fault.duration;
+    const error = faultRow(fault).clockError?.(fault);
+    drift += error?.drift ?? 0;
+    jumps += error?.jumps ?? 0;
   }
   return { drift, jumps };
 }

@@ -1,8 +1,7 @@
 import { pendingWrites } from "../../core/etcd/index.js";
 import type { HostState } from "../../core/host/index.js";
-import { createGenerator, type NodeIndex, nameMatches, pick } from "../../core/kernel/index.js";
-import { viewUnit } from "../../core/systemd/index.js";
-import { type Aim, type Fault, isUnitGlob } from "../scenario/index.js";
+import type { NodeIndex } from "../../core/kernel/index.js";
+import { type Aim, type Fault, faultRow, isAimed } from "../scenario/index.js";
 
 /**
  * Returns the fault with the host, and the unit, that it affects if it begins now. Returns null if no host
@@ -12,13 +11,13 @@ export function takeAim(fault: Fault, hosts: readonly HostState[]): Fault | null
   const { aim } = fault;
   if (aim !== undefined) {
     const target = memberOf(hosts, aim);
-    return target === null ? null : withUnit(moved(fault, target, hosts.length), hosts);
+    return target === null ? null : found(moved(fault, target, hosts.length), hosts);
   }
-  if (fault.kind !== "kill-process" || !isUnitGlob(fault.unit)) return fault;
-  // Any host that runs such a unit, the drawn one first.
+  if (!isAimed(fault) || !("host" in fault)) return fault;
+  // Any host that fits, the drawn one first.
   for (let i = 0; i < hosts.length; i++) {
-    const found = withUnit({ ...fault, host: (fault.host + i) % hosts.length }, hosts);
-    if (found !== null) return found;
+    const there = found({ ...fault, host: (fault.host + i) % hosts.length }, hosts);
+    if (there !== null) return there;
   }
   return null;
 }
@@ -54,7 +53,7 @@ function fitness({ member }: HostState, aim: Aim): number {
 /** Moves a fault to another host. A partition keeps its shape: the two hosts change places. */
 function moved(fault: Fault, target: NodeIndex, hosts: number): Fault {
   if ("host" in fault) return { ...fault, host: target };
-  if (fault.kind !== "partition") return fault;
+  if (!("from" in fault) || !faultRow(fault).aims) return fault;
   const { from, to } = fault;
   const inside = (side: readonly NodeIndex[]) => side.filter((node) => node < hosts);
   const [cut = []] = [inside(from), inside(to)].sort((a, b) => a.length - b.length);
@@ -64,16 +63,11 @@ function moved(fault: Fault, target: NodeIndex, hosts: number): Fault {
   return { ...fault, from: from.map(swap), to: to.map(swap) };
 }
 
-/** Replaces a glob by one of the running units that match. Returns null if there are none. */
-function withUnit(fault: Fault, hosts: readonly HostState[]): Fault | null {
-  if (fault.kind !== "kill-process" || !isUnitGlob(fault.unit)) return fault;
+/** Completes a fault that searches with what it finds on its host. Returns null if it finds nothing. */
+function found(fault: Fault, hosts: readonly HostState[]): Fault | null {
+  const { searches, find } = faultRow(fault);
+  if (searches?.(fault) !== true || !("host" in fault)) return fault;
   const host = hosts[fault.host];
-  if (host?.power !== "up") return null;
-  const { systemd } = host;
-  const running = [...systemd.units.keys()]
-    .filter((name) => nameMatches(fault.unit, name))
-    .filter((name) => viewUnit(systemd, name)?.subState === "running")
-    .sort();
-  if (running.length === 0) return null;
-  return { ...fault, unit: pick(createGenerator(fault.id, "unit"), running) };
+  const values = host && find?.(fault, host);
+  return values ? Object.assign({ ...fault }, values) : null;
 }

@@ -1,7 +1,6 @@
 import type { Generator } from "../../core/kernel/index.js";
-import { type Scenario, START } from "../scenario/index.js";
+import { drawSpan, type Scenario, START } from "../scenario/index.js";
 import { Clock } from "./clock.js";
-import { drawSpan } from "./span.js";
 
 /** Creates the clocks of all nodes. Only clocks of hosts have an offset and a drift. */
 export function createClocks(scenario: Scenario, nodes: number, draws: Generator): Clock[] {

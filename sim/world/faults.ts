@@ -1,16 +1,16 @@
 import type { HostFact } from "../../core/host/index.js";
+import type { Micros, NodeIndex } from "../../core/kernel/index.js";
 import {
-  createGenerator,
-  type Generator,
-  type Micros,
-  type NodeIndex,
-  unreachable,
-} from "../../core/kernel/index.js";
-import { type Defect, defectsOf, type Fault, type Span } from "../scenario/index.js";
+  type Defect,
+  defectsOf,
+  eachLink,
+  type Fault,
+  faultRow,
+  hostsOn,
+  type LinkDisturbance,
+} from "../scenario/index.js";
 import { takeAim } from "./aim.js";
 import { agentTtlOf } from "./hostconfig.js";
-import type { LinkDisturbance } from "./network.js";
-import { drawSpan } from "./span.js";
 import type { World } from "./world.js";
 
 /** Delay of a fleet heartbeat that is possible without any fault. */
@@ -25,11 +25,8 @@ const AIMING_PART = 4;
  */
 export class FaultInjector {
   readonly #world: World;
-  readonly #links = new Map<string, LinkDisturbance>();
-  readonly #slowDisks = new Map<
-    number,
-    { readonly node: number; readonly delay: Span; readonly draws: Generator }
-  >();
+  /** What ends each fault that has begun, by ID. */
+  readonly #ends = new Map<number, () => void>();
   /** Aimed faults that wait for a host that matches, by ID. */
   readonly #waiting = new Map<number, { readonly fault: Fault; begin(fault: Fault): void }>();
   readonly #badReleases = new Map<number, LinkDisturbance>();
@@ -77,136 +74,15 @@ export class FaultInjector {
   begin(fault: Fault): void {
     const world = this.#world;
     for (const node of this.#cutOff(fault)) world.invariants.beginExcuse(node);
-    switch (fault.kind) {
-      case "partition":
-        this.cut(fault.from, fault.to, fault.oneWay, 1);
-        return;
-      case "link": {
-        const disturbance = {
-          delayLow: fault.delay.low,
-          delayHigh: fault.delay.high,
-          lossPpm: fault.lossPpm,
-          duplicatePpm: fault.duplicatePpm,
-          ordered: false,
-        };
-        this.#links.set(String(fault.id), disturbance);
-        eachLink(fault.from, fault.to, fault.oneWay, (from, to) =>
-          world.network.disturb(from, to, disturbance),
-        );
-        return;
-      }
-      case "crash":
-        world.beginOutage(fault.host, fault.loseUnsyncedPpm, fault.loseDisk);
-        return;
-      case "kill-process":
-        world.deliver(fault.host, { kind: "hold-unit", unit: fault.unit }, -1);
-        return;
-      case "member-change":
-        world.operator.removeMember(fault.host);
-        return;
-      case "damaged-log": {
-        world.deliver(fault.host, { kind: "damage-log" }, -1);
-        const middle = world.at + Math.floor(fault.duration / 2);
-        world.schedule(middle, () => this.#restartEtcd(fault.host));
-        return;
-      }
-      case "pause":
-        world.pause(fault.host);
-        return;
-      case "clock-step":
-        this.#stepClock(fault.host, fault.by);
-        return;
-      case "clock-drift":
-        world.clocks[fault.host]?.addDrift(world.at, fault.ppm);
-        return;
-      case "slow-disk":
-        this.#slowDisks.set(fault.id, {
-          node: fault.host,
-          delay: fault.delay,
-          draws: createGenerator(fault.id, "slow-disk"),
-        });
-        return;
-      case "update-down":
-        world.services.setUp("update", false);
-        return;
-      case "discovery-down":
-        world.services.setUp("discovery", false);
-        return;
-      case "registry-down":
-        world.registry?.setUp(false);
-        return;
-      default:
-        unreachable(fault);
-    }
+    this.#ends.set(fault.id, faultRow(fault).begin(fault, world));
   }
 
   /** Ends a fault and reverts its effect. */
   end(fault: Fault): void {
     const world = this.#world;
     for (const node of this.#cutOff(fault)) world.invariants.endExcuse(node, world.at);
-    switch (fault.kind) {
-      case "partition":
-        this.cut(fault.from, fault.to, fault.oneWay, -1);
-        return;
-      case "link": {
-        const disturbance = this.#links.get(String(fault.id));
-        if (disturbance === undefined) return;
-        eachLink(fault.from, fault.to, fault.oneWay, (from, to) =>
-          world.network.calm(from, to, disturbance),
-        );
-        return;
-      }
-      case "crash":
-        world.endOutage(fault.host);
-        return;
-      case "kill-process":
-        world.deliver(fault.host, { kind: "release-unit", unit: fault.unit }, -1);
-        return;
-      case "member-change":
-        world.operator.addMemberAgain(fault.host, fault.learner);
-        return;
-      case "damaged-log":
-        world.operator.removeMember(fault.host);
-        world.operator.addMemberAgain(fault.host, false);
-        return;
-      case "pause":
-        world.resume(fault.host);
-        return;
-      case "clock-step":
-        this.#stepClock(fault.host, -fault.by);
-        return;
-      case "clock-drift":
-        world.clocks[fault.host]?.addDrift(world.at, -fault.ppm);
-        return;
-      case "slow-disk":
-        this.#slowDisks.delete(fault.id);
-        return;
-      case "update-down":
-        world.services.setUp("update", true);
-        return;
-      case "discovery-down":
-        world.services.setUp("discovery", true);
-        return;
-      case "registry-down":
-        world.registry?.setUp(true);
-        return;
-      default:
-        unreachable(fault);
-    }
-  }
-
-  /** Restarts the host's etcd, as its operator does. */
-  #restartEtcd(host: NodeIndex): void {
-    const { etcd, daemons } = this.#world.hosts[host] ?? {};
-    const unit = etcd && daemons?.get(etcd.pid)?.unit;
-    if (!unit) return;
-    this.#world.deliver(host, { kind: "systemctl", verb: "restart", unit }, -1);
-  }
-
-  /** Steps a host's clock. Only calendar timers of systemd react to that. */
-  #stepClock(host: NodeIndex, by: Micros): void {
-    this.#world.clocks[host]?.step(this.#world.at, by);
-    this.#world.deliver(host, { kind: "clock-changed" }, -1);
+    this.#ends.get(fault.id)?.();
+    this.#ends.delete(fault.id);
   }
 
   /**
@@ -215,34 +91,16 @@ export class FaultInjector {
    */
   #cutOff(fault: Fault): readonly NodeIndex[] {
     const { scenario } = this.#world;
-    const { hosts } = scenario;
-    if (fault.duration < agentTtlOf(scenario) / 2 - SLACK) return [];
-    switch (fault.kind) {
-      case "partition":
-      case "link":
-        return [...new Set([...fault.from, ...fault.to])].filter((node) => node < hosts.length);
-      case "kill-process":
-      case "pause":
-      case "slow-disk":
-        return [fault.host];
-      default:
-        return [];
-    }
+    if (!faultRow(fault).silences || fault.duration < agentTtlOf(scenario) / 2 - SLACK) return [];
+    if ("host" in fault) return [fault.host];
+    return "from" in fault
+      ? hostsOn(fault, scenario.hosts.length)
+      : scenario.hosts.map(({ index }) => index);
   }
 
   /** Cuts or restores the links from one set to the other, and unless `oneWay` also back. */
   cut(from: readonly NodeIndex[], to: readonly NodeIndex[], oneWay: boolean, by: 1 | -1): void {
-    eachLink(from, to, oneWay, (a, b) => this.#world.network.cut(a, b, by));
-  }
-
-  /** Draws the time that slow disks add to a sync of this host. */
-  syncDelay(node: NodeIndex): Micros {
-    if (this.#slowDisks.size === 0) return 0;
-    let delay = 0;
-    for (const slow of this.#slowDisks.values()) {
-      if (slow.node === node) delay += drawSpan(slow.draws, slow.delay);
-    }
-    return delay;
+    eachLink({ from, to, oneWay }, (a, b) => this.#world.network.cut(a, b, by));
   }
 
   /**
@@ -291,21 +149,6 @@ export class FaultInjector {
       if (other === node) continue;
       change(node, other);
       change(other, node);
-    }
-  }
-}
-
-function eachLink(
-  from: readonly NodeIndex[],
-  to: readonly NodeIndex[],
-  oneWay: boolean,
-  change: (from: NodeIndex, to: NodeIndex) => void,
-): void {
-  for (const a of from) {
-    for (const b of to) {
-      if (a === b) continue;
-      change(a, b);
-      if (!oneWay) change(b, a);
     }
   }
 }

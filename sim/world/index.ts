@@ -11,14 +11,16 @@
  * `World` is the interface through which these parts, operators and clients act on a run.
  */
 
+export type { LinkDisturbance } from "../scenario/index.js";
+export { drawSpan } from "../scenario/index.js";
 export { Clock } from "./clock.js";
 export { createClocks } from "./clocks.js";
+export { Disks } from "./disks.js";
 export { FaultInjector } from "./faults.js";
 export { hostConfig } from "./hostconfig.js";
 export { linkModels } from "./links.js";
-export { type LinkDisturbance, type LinkModel, LOST, Network } from "./network.js";
+export { type LinkModel, LOST, Network } from "./network.js";
 export { ProcessTable } from "./processes.js";
 export { ImageRegistry } from "./registry.js";
 export { Services } from "./services.js";
-export { drawSpan } from "./span.js";
 export type { World } from "./world.js";

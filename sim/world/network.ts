@@ -1,4 +1,5 @@
 import { chance, type Generator, type Micros, nextBelow } from "../../core/kernel/index.js";
+import type { LinkDisturbance } from "../scenario/index.js";
 
 /** One direction of a link. Probabilities are in parts per million. */
 export interface LinkModel {
@@ -8,17 +9,6 @@ export interface LinkModel {
   readonly duplicatePpm: number;
   /** Bytes per second; null if unlimited. */
   readonly bandwidth: number | null;
-}
-
-/** A disturbance of links during a fault. Delays and probabilities of several disturbances add up. */
-export interface LinkDisturbance {
-  /** Range from which the added latency of each packet is drawn. */
-  readonly delayLow: Micros;
-  readonly delayHigh: Micros;
-  readonly lossPpm: number;
-  readonly duplicatePpm: number;
-  /** Whether packets stay in order, so that a late one delays all later ones. */
-  readonly ordered: boolean;
 }
 
 /** The delay of a lost packet. */

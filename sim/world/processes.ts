@@ -3,7 +3,7 @@ import type { Generator, Micros } from "../../core/kernel/index.js";
 import { nameMatches } from "../../core/kernel/index.js";
 import type { ExecProcess, KillProcess } from "../../core/systemd/index.js";
 import type { ProcessSpec } from "../scenario/index.js";
-import { drawSpan } from "./span.js";
+import { drawSpan } from "../scenario/index.js";
 
 type Answer = (delay: Micros, stimulus: HostStimulus) => void;
 

@@ -1,70 +1,10 @@
-import type { InvariantMonitor } from "../../core/cluster/index.js";
-import type { HostState, HostStimulus, Packet } from "../../core/host/index.js";
-import type { Bytes, Micros, NodeIndex } from "../../core/kernel/index.js";
-import type { PolicyChange, Scenario } from "../scenario/index.js";
+import type { Scenario, Stage } from "../scenario/index.js";
 import type { Clock } from "./clock.js";
 import type { Network } from "./network.js";
 
 /** The interface of the simulator for its parts: faults, services, operators and clients. */
-export interface World {
+export interface World extends Stage {
   readonly scenario: Scenario;
-  /** Simulated time, in µs from the start of the run. */
-  readonly at: Micros;
-  readonly hosts: readonly HostState[];
   readonly network: Network;
   readonly clocks: readonly Clock[];
-  readonly invariants: InvariantMonitor;
-  readonly services: ServicePort;
-  readonly operator: OperatorPort;
-  /** Null if the scenario has no containers. */
-  readonly registry: { setUp(up: boolean): void } | null;
-  /** Number of nodes: hosts, services, clients and the operator. */
-  readonly nodeCount: number;
-  /** Returns the name of a node, as in logs. */
-  name(node: NodeIndex): string;
-  /** Runs `task` at a simulated time. */
-  schedule(at: Micros, task: () => void): void;
-  /** Sends a packet. `cause` is the `seq` of the record that caused it, or -1. */
-  send(from: NodeIndex, to: NodeIndex, packet: Packet, bytes: Bytes, cause: number): void;
-  /** Delivers a stimulus to a host after `delay`, unless the host loses power first. */
-  answer(node: NodeIndex, delay: Micros, stimulus: HostStimulus, cause: number): void;
-  /** Runs `task` after `delay`, unless the host loses power first. */
-  whileAlive(node: NodeIndex, delay: Micros, task: () => void): void;
-  /** Delivers a stimulus immediately, also to a host without power. A paused host receives it when it resumes. */
-  deliver(node: NodeIndex, stimulus: HostStimulus, cause: number): void;
-  /** Records a fact of the simulator, a service or a client. Returns its `seq`. */
-  record(host: string, kind: string, data: unknown, cause: number | null): number;
-  powerOn(node: NodeIndex): void;
-  powerOff(node: NodeIndex, loseUnsyncedPpm: number, diskLost: boolean): void;
-  /** Removes a host for good, with its data. */
-  terminate(node: NodeIndex): void;
-  /** Cuts the power of a host until `endOutage`. Outages may overlap. */
-  beginOutage(node: NodeIndex, loseUnsyncedPpm: number, diskLost: boolean): void;
-  /** Ends an outage. The host boots if it is switched on and no other outage affects it. */
-  endOutage(node: NodeIndex): void;
-  pause(node: NodeIndex): void;
-  resume(node: NodeIndex): void;
-  /** Cuts (`by` 1) or restores (`by` -1) the links from one set of nodes to another. */
-  cut(from: readonly NodeIndex[], to: readonly NodeIndex[], oneWay: boolean, by: 1 | -1): void;
-}
-
-/** Operations on the services, for operators and faults. */
-export interface ServicePort {
-  publish(channel: string, version: string): void;
-  setPolicy(change: PolicyChange, group?: string): void;
-  /** Keeps an update group on a release; with null, it follows its channel again. */
-  pin(version: string | null, group?: string): void;
-  /** Lets a channel never offer a release. */
-  skip(channel: string, version: string): void;
-  /** Stops the updates of the group to which the service has assigned a machine. */
-  haltGroupOf(machineId: string): void;
-  setUp(service: "update" | "discovery", up: boolean): void;
-}
-
-/** Operations of the fault `member-change`. */
-export interface OperatorPort {
-  /** Removes the host's member from its cluster, deletes the host's data, and leaves the host off. */
-  removeMember(host: NodeIndex): void;
-  /** Adds the host as a new member once the old one is removed, and switches it on. */
-  addMemberAgain(host: NodeIndex, learner: boolean): void;
 }

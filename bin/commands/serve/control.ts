@@ -295,12 +295,8 @@ export class Control {
         return `bad link ${this.#names(fault.from)} | ${this.#names(fault.to)}`;
       case "kill-process":
         return `${this.#names([fault.host])}: ${fault.unit} killed`;
-      case "update-down":
-      case "discovery-down":
-      case "registry-down":
-        return fault.kind;
       default:
-        return `${this.#names([fault.host])}: ${fault.kind}`;
+        return "host" in fault ? `${this.#names([fault.host])}: ${fault.kind}` : fault.kind;
     }
   }
 

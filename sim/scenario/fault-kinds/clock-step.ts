@@ -1,0 +1,39 @@
+import type { Micros } from "../../../core/kernel/index.js";
+import { formatDuration } from "../../../core/view/index.js";
+import { signedDuration, signedDurationSpan } from "../fields.js";
+import { writeDuration } from "../quantity.js";
+import { defineFault } from "./define.js";
+import { amount } from "./parameters.js";
+import { HOST } from "./targets.js";
+
+/** The host's clock jumps, and jumps back when the fault ends. */
+export const clockStep = defineFault({
+  kind: "clock-step",
+  about: "The host's clock jumps, and jumps back when the fault ends",
+  aboutBudget: "A host's clock jumps",
+  on: HOST,
+  parameters: {
+    /** In µs. Negative: into the past. */
+    by: {
+      ...amount(
+        "by",
+        signedDuration.describe("Size of the jump; negative: into the past"),
+        signedDurationSpan.describe("Size of the jump"),
+        writeDuration,
+      ),
+      field: "step",
+    },
+  },
+  clockError: ({ by }) => ({ jumps: 2 * Math.abs(by) }),
+  words: ({ host, by }, names) =>
+    `the clock of ${names(host)} jumps ${by < 0 ? "back" : "ahead"} by ${formatDuration(Math.abs(by))}`,
+  begin({ host, by }, world) {
+    const step = (jump: Micros) => {
+      world.clocks[host]?.step(world.at, jump);
+      // Only calendar timers of systemd react to that.
+      world.deliver(host, { kind: "clock-changed" }, -1);
+    };
+    step(by);
+    return () => step(-by);
+  },
+});

@@ -1,0 +1,43 @@
+import { defineFault } from "./define.js";
+import { flag, share } from "./parameters.js";
+import { HOST } from "./targets.js";
+
+const ALL_PPM = 1_000_000;
+
+/** Power loss. The host boots when the fault ends. */
+export const crash = defineFault({
+  kind: "crash",
+  about: "Power loss; the host boots when the fault ends",
+  aboutBudget: "Power loss",
+  on: HOST,
+  parameters: {
+    /** Probability that each write that was not synced is lost. */
+    loseUnsyncedPpm: {
+      ...share("lose_unsynced", "100%", "Probability that each write that was not synced is lost"),
+      field: "loseUnsyncedPpm",
+      simpler: (ppm: number) => (ppm === 0 ? [] : ppm < ALL_PPM ? [0, ALL_PPM] : [0]),
+    },
+    /** Whether the host returns with an empty data partition. */
+    loseDisk: {
+      ...flag(
+        "lose_disk",
+        "Whether the host returns with an empty data partition",
+        "Probability that the data partition is lost",
+      ),
+      field: "loseDiskPpm",
+      simpler: (lost: boolean) => (lost ? [false] : []),
+    },
+  },
+  shrinks: ["loseDisk", "loseUnsyncedPpm"],
+  aims: true,
+  halts: true,
+  mayLast: true,
+  downUntil: ({ host, loseDisk }, { hosts, duration }, end) =>
+    loseDisk ? Math.max(duration, end) : end + (hosts[host]?.boot.high ?? 0),
+  words: ({ host, loseDisk }, names) =>
+    `${names(host)} loses power${loseDisk ? " and its disk" : ""}`,
+  begin({ host, loseUnsyncedPpm, loseDisk }, world) {
+    world.beginOutage(host, loseUnsyncedPpm, loseDisk);
+    return () => world.endOutage(host);
+  },
+});

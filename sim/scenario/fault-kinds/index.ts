@@ -1,0 +1,19 @@
+/**
+ * The kinds of faults: one file and one row of `table.ts` for each.
+ *
+ * ```ts
+ * export const pause = defineFault({
+ *   kind: "pause",
+ *   about: "The host stops executing",
+ *   on: HOST,
+ *   halts: true,
+ *   begin({ host }, world) {
+ *     world.pause(host);
+ *     return () => world.resume(host);
+ *   },
+ * });
+ * ```
+ */
+
+export type { FaultRow } from "./define.js";
+export { FAULT_ROWS, type FaultKind, faultRow, parametersOf } from "./table.js";

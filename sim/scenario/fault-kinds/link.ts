@@ -1,0 +1,67 @@
+import { chance, permutation, pick } from "../../../core/kernel/index.js";
+import { durationSpan } from "../fields.js";
+import { eachLink } from "../sides.js";
+import type { Span } from "../span.js";
+import { defineFault } from "./define.js";
+import { delay, delayWords, share, steadier } from "./parameters.js";
+import { drawSides, links } from "./targets.js";
+
+/** A link that loses this share of its packets counts as cut. */
+const LOSS_IS_OUTAGE_PPM = 500_000;
+
+const LOST = "Share of packets that are lost";
+
+/** Links lose, duplicate and delay packets, in addition to the scenario's `network`. */
+export const link = defineFault({
+  kind: "link",
+  about: "Links lose, duplicate or delay packets",
+  on: links((choice) => {
+    const { scenario, generator, hosts } = choice;
+    const [host, other] = permutation(generator, scenario.hosts.length);
+    const one = pick(generator, hosts);
+    const single = chance(generator, 500_000);
+    const peer = host === one ? other : host;
+    return single && peer !== undefined ? { from: [one], to: [peer] } : drawSides(choice, [one]);
+  }),
+  parameters: {
+    lossPpm: { ...share("loss", "0%", `${LOST}, added to the link's own`, LOST), field: "lossPpm" },
+    duplicatePpm: {
+      ...share("duplicate", "0%", "Share of packets that arrive twice"),
+      field: "duplicatePpm",
+    },
+    /** Added to the latency of each packet. */
+    delay: {
+      ...delay("delay", durationSpan.prefault("0").describe("Latency added to each packet")),
+      field: "delay",
+      simpler: (span: Span) => (span.high > 0 ? [{ low: 0, high: 0 }, ...steadier(span)] : []),
+    },
+  },
+  shrinks: ["duplicatePpm", "lossPpm", "delay"],
+  silences: true,
+  downUntil: (fault, { etcd }, end) =>
+    fault.lossPpm < LOSS_IS_OUTAGE_PPM && fault.delay.high < etcd.election ? null : end,
+  words(fault, names) {
+    const { from, to, oneWay, lossPpm, duplicatePpm } = fault;
+    const percent = (ppm: number) => `${Math.round(ppm / 100) / 100} %`;
+    const effects = [
+      ...(lossPpm > 0 ? [`loses ${percent(lossPpm)} of packets`] : []),
+      ...(duplicatePpm > 0 ? [`duplicates ${percent(duplicatePpm)}`] : []),
+      ...(fault.delay.high > 0 ? [`delays them by ${delayWords(fault.delay)}`] : []),
+    ];
+    const sides = oneWay
+      ? `from ${names(...from)} to ${names(...to)}`
+      : `between ${names(...from)} and ${names(...to)}`;
+    return `the network ${sides} ${effects.join(" and ") || "is disturbed"}`;
+  },
+  begin(fault, { network }) {
+    const disturbance = {
+      delayLow: fault.delay.low,
+      delayHigh: fault.delay.high,
+      lossPpm: fault.lossPpm,
+      duplicatePpm: fault.duplicatePpm,
+      ordered: false,
+    };
+    eachLink(fault, (from, to) => network.disturb(from, to, disturbance));
+    return () => eachLink(fault, (from, to) => network.calm(from, to, disturbance));
+  },
+});

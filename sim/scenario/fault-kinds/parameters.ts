@@ -1,0 +1,105 @@
+import { z } from "zod";
+import { chance, type Generator } from "../../../core/kernel/index.js";
+import { formatDuration } from "../../../core/view/index.js";
+import * as yaml from "../fields.js";
+import * as json from "../json-fields.js";
+import { writeDuration } from "../quantity.js";
+import { drawFrom, type Span } from "../span.js";
+
+/** A parameter of a fault: a `Value` in a plan, and in a budget the `Range` from which a seed draws it. */
+export interface Parameter<Value, Range> {
+  /** Its key in scenarios. */
+  readonly key: string;
+  /** Its key in a budget, if that differs. */
+  readonly budgetKey?: string;
+  /** Schemas for scenarios. */
+  readonly plan: z.ZodType<Value>;
+  readonly budget: z.ZodType<Range>;
+  /** Schemas for log headers. */
+  readonly json: z.ZodType<Value>;
+  readonly rangeJson: z.ZodType<Range>;
+  /** Field of `FaultAllowance` in which released logs have the range. New parameters have none. */
+  readonly field?: string;
+  draw(generator: Generator, range: Range): Value;
+  /** Writes it as YAML; null leaves it out. */
+  write(value: Value): string | null;
+  /** Returns simpler values, the simplest first. */
+  simpler?(value: Value): readonly Value[];
+}
+
+/** Yes or no; no by default. A budget has its probability. */
+export function flag(key: string, about: string, aboutBudget: string): Parameter<boolean, number> {
+  return {
+    key,
+    plan: z.boolean().default(false).describe(about),
+    budget: yaml.share.prefault("0%").describe(aboutBudget),
+    json: z.boolean(),
+    rangeJson: json.ppm,
+    draw: chance,
+    write: (value) => (value ? "true" : null),
+  };
+}
+
+/** A share in parts per million. */
+export function share(
+  key: string,
+  usual: "0%" | "100%",
+  about: string,
+  aboutBudget = about,
+): Parameter<number, Span> {
+  return {
+    key,
+    plan: yaml.share.prefault(usual).describe(about),
+    budget: yaml.shareSpan.prefault(usual).describe(aboutBudget),
+    json: json.ppm,
+    rangeJson: json.positiveSpan,
+    draw: drawFrom,
+    write(ppm) {
+      if (ppm === 0 && usual === "0%") return null;
+      return ppm % 10_000 === 0 ? `${ppm / 10_000}%` : `${ppm}ppm`;
+    },
+    simpler: (ppm) => (ppm > 0 ? [0] : []),
+  };
+}
+
+/** An integer with a unit, which shrinks towards 0. */
+export function amount(
+  key: string,
+  plan: z.ZodType<number>,
+  budget: z.ZodType<Span>,
+  write: (value: number) => string,
+): Parameter<number, Span> {
+  const simpler = (value: number) => (Math.abs(value) > 1 ? [Math.trunc(value / 2)] : []);
+  return { key, plan, budget, json: z.int(), rangeJson: json.span, draw: drawFrom, write, simpler };
+}
+
+/** A range of durations. A seed draws a part of it, so that delays differ between faults and within one. */
+export function delay(key: string, schema: z.ZodType<Span>): Parameter<Span, Span> {
+  return {
+    key,
+    plan: schema,
+    budget: schema,
+    json: json.positiveSpan,
+    rangeJson: json.positiveSpan,
+    draw(generator, range) {
+      const one = drawFrom(generator, range);
+      const other = drawFrom(generator, range);
+      return { low: Math.min(one, other), high: Math.max(one, other) };
+    },
+    write({ low, high }) {
+      if (high === 0) return null;
+      return low === high ? writeDuration(low) : `${writeDuration(low)}..${writeDuration(high)}`;
+    },
+    simpler: steadier,
+  };
+}
+
+/** Returns the longest delay of a range, unless the range has only one. */
+export function steadier({ low, high }: Span): Span[] {
+  return low < high ? [{ low: high, high }] : [];
+}
+
+/** `1.0 s`, or `1.0 s to 2.0 s`. */
+export function delayWords({ low, high }: Span): string {
+  return low === high ? formatDuration(low) : `${formatDuration(low)} to ${formatDuration(high)}`;
+}

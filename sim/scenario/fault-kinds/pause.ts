@@ -1,0 +1,20 @@
+import { defineFault } from "./define.js";
+import { HOST } from "./targets.js";
+
+/** The host stops executing, as a paused virtual machine. Its clock continues. */
+export const pause = defineFault({
+  kind: "pause",
+  about: "The host stops executing, as a paused virtual machine",
+  aboutBudget: "A host stops executing",
+  on: HOST,
+  aims: true,
+  halts: true,
+  mayLast: true,
+  silences: true,
+  clockError: ({ duration }) => ({ jumps: duration }),
+  words: ({ host }, names) => `${names(host)} is paused`,
+  begin({ host }, world) {
+    world.pause(host);
+    return () => world.resume(host);
+  },
+});

@@ -1,0 +1,101 @@
+import type { InvariantMonitor } from "../../core/cluster/index.js";
+import type { HostState, HostStimulus, Packet } from "../../core/host/index.js";
+import type { Bytes, Micros, NodeIndex } from "../../core/kernel/index.js";
+import type { HostSpec } from "./host-spec.js";
+import type { PolicyChange } from "./rollout-policy.js";
+
+/** The parts of a `Scenario` that faults and actions read. They cannot import it, because it contains them. */
+export interface Setup {
+  readonly duration: Micros;
+  readonly hosts: readonly HostSpec[];
+  readonly etcd: { readonly election: Micros };
+  readonly discovery: { readonly node: NodeIndex } | null;
+  readonly update: { readonly node: NodeIndex } | null;
+  readonly containers?: { readonly node: NodeIndex } | undefined;
+  readonly clients: readonly { readonly node: NodeIndex }[];
+}
+
+/** A run, as faults and actions see it. The simulator's `World` extends it. */
+export interface Stage {
+  readonly scenario: Setup;
+  /** Simulated time, in µs from the start of the run. */
+  readonly at: Micros;
+  readonly hosts: readonly HostState[];
+  readonly network: {
+    disturb(from: NodeIndex, to: NodeIndex, disturbance: LinkDisturbance): void;
+    calm(from: NodeIndex, to: NodeIndex, disturbance: LinkDisturbance): void;
+  };
+  readonly disks: {
+    /** Adds `delay()` to each sync of a host. Returns the function that ends this. */
+    slow(node: NodeIndex, delay: () => Micros): () => void;
+  };
+  readonly clocks: readonly {
+    step(at: Micros, by: Micros): void;
+    addDrift(at: Micros, ppm: number): void;
+  }[];
+  readonly invariants: InvariantMonitor;
+  readonly services: ServicePort;
+  readonly operator: OperatorPort;
+  /** Null if the scenario has no containers. */
+  readonly registry: { setUp(up: boolean): void } | null;
+  /** Number of nodes: hosts, services, clients and the operator. */
+  readonly nodeCount: number;
+  /** Returns the name of a node, as in logs. */
+  name(node: NodeIndex): string;
+  /** Runs `task` at a simulated time. */
+  schedule(at: Micros, task: () => void): void;
+  /** Sends a packet. `cause` is the `seq` of the record that caused it, or -1. */
+  send(from: NodeIndex, to: NodeIndex, packet: Packet, bytes: Bytes, cause: number): void;
+  /** Delivers a stimulus to a host after `delay`, unless the host loses power first. */
+  answer(node: NodeIndex, delay: Micros, stimulus: HostStimulus, cause: number): void;
+  /** Runs `task` after `delay`, unless the host loses power first. */
+  whileAlive(node: NodeIndex, delay: Micros, task: () => void): void;
+  /** Delivers a stimulus immediately, also to a host without power. A paused host receives it when it resumes. */
+  deliver(node: NodeIndex, stimulus: HostStimulus, cause: number): void;
+  /** Records a fact of the simulator, a service or a client. Returns its `seq`. */
+  record(host: string, kind: string, data: unknown, cause: number | null): number;
+  powerOn(node: NodeIndex): void;
+  powerOff(node: NodeIndex, loseUnsyncedPpm: number, diskLost: boolean): void;
+  /** Removes a host for good, with its data. */
+  terminate(node: NodeIndex): void;
+  /** Cuts the power of a host until `endOutage`. Outages may overlap. */
+  beginOutage(node: NodeIndex, loseUnsyncedPpm: number, diskLost: boolean): void;
+  /** Ends an outage. The host boots if it is switched on and no other outage affects it. */
+  endOutage(node: NodeIndex): void;
+  pause(node: NodeIndex): void;
+  resume(node: NodeIndex): void;
+  /** Cuts (`by` 1) or restores (`by` -1) the links from one set of nodes to another. */
+  cut(from: readonly NodeIndex[], to: readonly NodeIndex[], oneWay: boolean, by: 1 | -1): void;
+}
+
+/** Operations on the services, for operators and faults. */
+export interface ServicePort {
+  publish(channel: string, version: string): void;
+  setPolicy(change: PolicyChange, group?: string): void;
+  /** Keeps an update group on a release; with null, it follows its channel again. */
+  pin(version: string | null, group?: string): void;
+  /** Lets a channel never offer a release. */
+  skip(channel: string, version: string): void;
+  /** Stops the updates of the group to which the service has assigned a machine. */
+  haltGroupOf(machineId: string): void;
+  setUp(service: "update" | "discovery", up: boolean): void;
+}
+
+/** Operations of the fault `member-change`. */
+export interface OperatorPort {
+  /** Removes the host's member from its cluster, deletes the host's data, and leaves the host off. */
+  removeMember(host: NodeIndex): void;
+  /** Adds the host as a new member once the old one is removed, and switches it on. */
+  addMemberAgain(host: NodeIndex, learner: boolean): void;
+}
+
+/** A disturbance of links during a fault. Delays and probabilities of several disturbances add up. */
+export interface LinkDisturbance {
+  /** Range from which the added latency of each packet is drawn. */
+  readonly delayLow: Micros;
+  readonly delayHigh: Micros;
+  readonly lossPpm: number;
+  readonly duplicatePpm: number;
+  /** Whether packets stay in order, so that a late one delays all later ones. */
+  readonly ordered: boolean;
+}

@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-import { endWithOutput } from "./commands/output.js";
+import { endWithOutput } from "./commands/output/standard.js";
 import { runProgram } from "./commands/program.js";
 
 endWithOutput();

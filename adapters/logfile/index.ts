@@ -15,6 +15,8 @@
 export { LogChanged } from "./block-reader.js";
 export { describeProgram, isSameBuild, thisProgram } from "./build.js";
 export { IndexedPart, writeIndex } from "./indexed-log.js";
+export { followLinks, startOfFile } from "./paths.js";
 export { type FilePlace, LogReader, type LogStatus, logProblem, openLog } from "./reader.js";
 export { type IfExists, type LogSink, openSink } from "./sink.js";
+export { checkNoWriter, writeProblem } from "./write-problem.js";
 export { type LogResumeOptions, LogWriter, type LogWriterOptions } from "./writer.js";

@@ -1,4 +1,3 @@
-import { spawnSync } from "node:child_process";
 import {
   closeSync,
   constants,
@@ -16,6 +15,8 @@ import {
 import { dirname } from "node:path";
 import { promisify } from "node:util";
 import { isTornLine } from "../../core/kernel/index.js";
+import { lockFile } from "./lock.js";
+import { followLinks } from "./paths.js";
 
 /** Where the bytes of a log go. Every method may throw an error of the operating system. */
 export interface LogSink {
@@ -35,29 +36,23 @@ export interface LogSink {
 /** What to do about a file that exists. */
 export type IfExists = "refuse" | "overwrite" | "append";
 
-/** Code of the error that `openSink` throws while another writer has the file open. */
-export const LOCKED = "ELOCKED";
-
 /**
  * Opens a file for a log and locks it against other writers.
  *
  * The file is written in place, not replaced by a finished copy, so that a log can be read while it
  * grows. Overwriting a log therefore loses the old one at once. A file without a whole header is what
- * a failed start leaves; it counts as missing.
+ * a failed start leaves; it counts as missing. Links are followed, and pipes and terminals are written into.
  *
  * @param locked - false leaves the lock out
  * @throws the operating system's error, or one with the code `LOCKED`
  */
 export function openSink(path: string, ifExists: IfExists, locked = true): LogSink {
-  const descriptor = openExclusively(path, ifExists, locked);
+  const { descriptor, close } = openExclusively(path, ifExists, locked);
   const stat = fstatSync(descriptor);
   const regular = stat.isFile();
   let position = ifExists === "append" ? stat.size : 0;
-  if (ifExists !== "append" && regular) {
-    ftruncateSync(descriptor, 0);
-    // A new file is safe only when its name in the folder is.
-    syncFolder(dirname(path));
-  }
+  // A new file is safe only when its name in the folder is.
+  if (regular && ifExists !== "append") syncFolder(dirname(followLinks(path)));
   return {
     write(bytes) {
       const written = writeSync(descriptor, bytes, 0, bytes.length, regular ? position : null);
@@ -77,34 +72,42 @@ export function openSink(path: string, ifExists: IfExists, locked = true): LogSi
       position = bytes;
     },
     discard() {
-      if (ifExists === "refuse") unlinkSync(path);
+      if (regular && ifExists !== "append") unlinkSync(followLinks(path));
     },
-    close() {
-      closeSync(descriptor);
-    },
+    close,
   };
 }
 
 const fdatasyncLater = promisify(fdatasync);
 
-/** Opens a file and locks it. Its old content is still there. */
-function openExclusively(path: string, ifExists: IfExists, locked: boolean): number {
+interface OpenFile {
+  readonly descriptor: number;
+  /** Closes and unlocks it. */
+  close(): void;
+}
+
+/** Opens a file and locks it. Unless it is continued, it is emptied. */
+function openExclusively(path: string, ifExists: IfExists, locked: boolean): OpenFile {
   for (;;) {
     const descriptor = openFile(path, ifExists);
+    let unlock = (): void => {};
+    const close = (): void => {
+      unlock();
+      closeSync(descriptor);
+    };
     try {
-      const stat = fstatSync(descriptor);
-      if (stat.isFile() && locked) lock(descriptor);
+      if (!fstatSync(descriptor).isFile()) return { descriptor, close };
+      if (locked) unlock = lockFile(path, descriptor);
       // A writer that failed to start removes its file, perhaps between our open and our lock.
-      if (stat.isFile() && fstatSync(descriptor).nlink === 0) {
-        closeSync(descriptor);
+      if (fstatSync(descriptor).nlink === 0 && !isAt(path, descriptor)) {
+        close();
         continue;
       }
-      if (ifExists === "refuse" && !isUnstarted(descriptor)) {
-        throw Object.assign(new Error("the file exists"), { code: "EEXIST" });
-      }
-      return descriptor;
+      if (ifExists === "refuse" && !isUnstarted(descriptor)) throw fileExists();
+      if (ifExists !== "append") empty(descriptor);
+      return { descriptor, close };
     } catch (error) {
-      closeSync(descriptor);
+      close();
       throw error;
     }
   }
@@ -112,21 +115,27 @@ function openExclusively(path: string, ifExists: IfExists, locked: boolean): num
 
 function openFile(path: string, ifExists: IfExists): number {
   if (ifExists === "append") return openSync(path, "r+");
-  if (ifExists === "overwrite")
-    return openSync(path, constants.O_WRONLY | constants.O_CREAT, 0o644);
-  try {
-    return openSync(path, "wx+", 0o644);
-  } catch (error) {
-    if (!isCode(error, "EEXIST")) throw error;
-    const status = statSync(path);
-    // Opening a folder for writing fails with EISDIR, which says what it is.
-    if (!status.isFile() && !status.isDirectory()) throw error;
-    return openSync(path, "r+");
-  }
+  const status = statSync(path, { throwIfNoEntry: false });
+  if (ifExists === "refuse" && status?.isBlockDevice() === true) throw fileExists();
+  // A pipe that is also opened for reading would not wait for its reader.
+  if (status !== undefined && !status.isFile()) return openSync(path, constants.O_WRONLY);
+  return openSync(path, constants.O_RDWR | constants.O_CREAT, 0o644);
 }
 
-function isCode(error: unknown, code: string): boolean {
-  return error instanceof Error && "code" in error && error.code === code;
+/** A deleted file can still have a path, such as `/dev/fd/3`. */
+function isAt(path: string, descriptor: number): boolean {
+  return statSync(path, { throwIfNoEntry: false })?.ino === fstatSync(descriptor).ino;
+}
+
+/** Writes the first byte again before it gives up the content, so that a file which takes no bytes keeps its old ones. */
+function empty(descriptor: number): void {
+  const first = Buffer.alloc(1);
+  if (readSync(descriptor, first, 0, 1, 0) === 1) writeSync(descriptor, first, 0, 1, 0);
+  ftruncateSync(descriptor, 0);
+}
+
+function fileExists(): Error {
+  return Object.assign(new Error("the file exists"), { code: "EEXIST" });
 }
 
 /** True if a file holds no more than the beginning of a header. */
@@ -135,18 +144,6 @@ function isUnstarted(descriptor: number): boolean {
   const length = readSync(descriptor, start, 0, start.length, 0);
   const text = start.toString("latin1", 0, length);
   return !text.includes("\n") && isTornLine(null, text);
-}
-
-/**
- * Takes the kernel's lock on an open file (flock(2)), which ends with the process, however that ends.
- * Node.js has no call for it, but a lock belongs to the open file, which flock(1) shares with us
- * when it inherits the descriptor. Where there is no flock(1), files are not locked.
- */
-function lock(descriptor: number): void {
-  const stdio = ["ignore", "ignore", "ignore", descriptor] as const;
-  const { status } = spawnSync("flock", ["-n", "-x", "3"], { stdio: [...stdio] });
-  if (status !== 1) return;
-  throw Object.assign(new Error("another process writes this file"), { code: LOCKED });
 }
 
 function syncFolder(path: string): void {

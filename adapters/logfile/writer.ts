@@ -7,7 +7,8 @@ import {
 } from "../../core/kernel/index.js";
 import { thisProgram } from "./build.js";
 import { type FilePlace, openLog } from "./reader.js";
-import { LOCKED, type LogSink, openSink } from "./sink.js";
+import { type LogSink, openSink } from "./sink.js";
+import { writeProblem } from "./write-problem.js";
 
 /** Bytes buffered before they are written. */
 export const CHUNK_BYTES = 64 * 1024;
@@ -307,41 +308,3 @@ function cannotResume(path: string, found: string): Parsed<never> {
 function isSystemError(error: unknown): boolean {
   return error instanceof Error && "code" in error;
 }
-
-/** The diagnostic for an error of the operating system. */
-function writeProblem(path: string, error: unknown, records: number): Diagnostic {
-  const code = error instanceof Error && "code" in error ? String(error.code) : "";
-  const [found, advice] = REASONS[code] ?? [
-    error instanceof Error ? error.message : String(error),
-    "Write the log somewhere else.",
-  ];
-  const kept = records > 0 ? " The log is intact up to there." : "";
-  return {
-    code: "E_LOG_WRITE",
-    severity: "error",
-    position: { file: path, line: records + 1, column: 1 },
-    found,
-    expected: "a file that can be written",
-    advice: advice + kept,
-  };
-}
-
-const REASONS: Readonly<Record<string, readonly [string, string]>> = {
-  [LOCKED]: [
-    "a log that another process is writing",
-    "Stop that process first, or write to another file.",
-  ],
-  EEXIST: ["a file that exists", "Choose another file, or replace it with --overwrite."],
-  ENOENT: ["no such folder", "Create the folder first."],
-  ENOTDIR: ["a path with a file in place of a folder", "Correct the path."],
-  EISDIR: ["a folder", "Add the name of a file."],
-  EACCES: ["no permission to write", "Choose another folder, or change the permissions."],
-  EPERM: ["no permission to write", "Choose another folder, or change the permissions."],
-  EROFS: ["a read-only file system", "Write to another file system."],
-  ENOSPC: ["no space left on the device", "Free some space or write to another device."],
-  EDQUOT: ["the disk quota used up", "Free some space or write to another device."],
-  EFBIG: ["a file at the size limit", "Raise the limit on file sizes, or shorten the run."],
-  EIO: ["an error of the device", "Write to another device, because this one may be failing."],
-  EMFILE: ["too many open files", "Raise the limit on open files."],
-  EPIPE: ["a closed pipe", "Write to a file."],
-};

@@ -1,6 +1,6 @@
-import { existsSync, mkdirSync, readdirSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, rmdirSync } from "node:fs";
 import { dirname, join, resolve, sep } from "node:path";
-import { LogWriter } from "../../adapters/logfile/index.js";
+import { type LogSink, LogWriter, writeProblem } from "../../adapters/logfile/index.js";
 import type { InvariantMode } from "../../core/cluster/index.js";
 import { printable } from "../../core/view/index.js";
 import {
@@ -17,9 +17,10 @@ import { type FaultPlan, type Scenario, writeDuration } from "../../sim/scenario
 import type { ScenarioFile } from "./check-source.js";
 import { settingsOf } from "./check-story.js";
 import { testText } from "./check-test-file.js";
-import { commandLine } from "./invocation.js";
+import { commandLine, shellLine } from "./invocation.js";
+import { failAfterResult, type Output, saveOutput, statusOf } from "./output/index.js";
 import { PACKAGE_FOLDER } from "./package.js";
-import { accept, refuse, type ScenarioFlags } from "./shared.js";
+import { accept, type ScenarioFlags } from "./shared.js";
 
 /** A failure to write. */
 export interface FailureToWrite {
@@ -55,24 +56,16 @@ export interface WrittenFailure {
 
 const NAME = "failure";
 
-/** Ends the program if the folder can't take the files, before a long check begins. */
-export function checkFolder(folder: string, overwrite: boolean): void {
-  const status = statSync(folder, { throwIfNoEntry: false });
-  if (status === undefined) return;
-  if (!status.isDirectory()) refuseFolder(folder, "a file", "Choose another name.");
-  const taken = readdirSync(folder).filter((name) => name.startsWith(`${NAME}.`));
-  if (taken.length === 0 || overwrite) return;
-  refuseFolder(folder, `a folder with ${taken.join(", ")}`, "Add --overwrite to replace them.");
-}
+/** The files that `--out` always writes. */
+export const FAILURE_FILES: readonly string[] = ["orlog", "yaml", "test.mjs"].map(
+  (end) => `${NAME}.${end}`,
+);
 
-function refuseFolder(file: string, found: string, advice: string): never {
-  const position = { file, line: 1, column: 1 };
-  const expected = "a new folder, or one without files of an earlier check";
-  refuse([{ code: "E_LOG_WRITE", severity: "error", position, found, expected, advice }]);
-}
-
-/** Writes the log of the smallest run, its scenario, and a test that fails as long as the scenario does. */
-export function writeFailure(folder: string, written: FailureToWrite): WrittenFailure {
+/**
+ * Writes the log of the smallest run, its scenario, and a test that fails as long as the scenario does. Returns null if
+ * they cannot be saved, which is reported after the result.
+ */
+export function writeFailure(folder: string, written: FailureToWrite): WrittenFailure | null {
   const { source, verdict, plan, smaller, invariants, sentence, words, variant } = written;
   const { seed, broken } = verdict;
   const [path = "", ...options] = words;
@@ -92,17 +85,24 @@ export function writeFailure(folder: string, written: FailureToWrite): WrittenFa
   };
   const names = smaller?.verdict.broken ?? broken;
   const run = { scenario, seed, invariants };
-  mkdirSync(folder, { recursive: true });
-  for (const [name, bytes] of source.included) {
-    mkdirSync(dirname(join(folder, name)), { recursive: true });
-    writeFileSync(join(folder, name), bytes);
-  }
-  writeFileSync(files.scenario, text);
-  writeFileSync(
-    files.test,
-    testText({ ...run, names, sentence, variant, isSafer: words.includes("--safeguard") }),
-  );
-  writeLog(files.log, run);
+  const test = testText({
+    ...run,
+    names,
+    sentence,
+    variant,
+    isSafer: words.includes("--safeguard"),
+  });
+  const included = [...source.included]
+    .map(([name, content]) => ({ path: join(folder, name), kind: "file", content }) as const)
+    // They are already there if this is the scenario's own folder.
+    .filter(({ path, content }) => !hasContent(path, content));
+  const isSaved = saveInFolders([
+    ...included,
+    { path: files.scenario, kind: "file", content: text },
+    { path: files.test, kind: "file", content: test },
+    { path: files.log, kind: "file", content: (write) => writeLog(files.log, run, write) },
+  ]);
+  if (!isSaved) return null;
   const passesWithoutBugs =
     scenario.bugs.length === 0
       ? null
@@ -120,19 +120,68 @@ export function writeFailure(folder: string, written: FailureToWrite): WrittenFa
   return { ...result, lines: linesOf(folder, result, written.scenario, before) };
 }
 
-function writeLog(path: string, origin: RunOrigin): void {
-  const log = accept(LogWriter.create(path, runHeader(origin), { overwrite: true, sync: "close" }));
-  let problem: ReturnType<LogWriter["write"]> = null;
+function hasContent(path: string, content: Uint8Array): boolean {
+  try {
+    return statusOf(path)?.size === BigInt(content.length) && readFileSync(path).equals(content);
+  } catch {
+    return false;
+  }
+}
+
+/** Creates the missing folders of these files, and removes them again if the files cannot be saved. */
+function saveInFolders(outputs: readonly Output[]): boolean {
+  const created: string[] = [];
+  const create = (folder: string): void => {
+    if (existsSync(folder)) return;
+    create(dirname(folder));
+    mkdirSync(folder);
+    created.unshift(folder);
+  };
+  const hasFolder = ({ path }: Output): boolean => {
+    try {
+      create(dirname(path));
+      return true;
+    } catch (error) {
+      failAfterResult(writeProblem(dirname(path), error));
+      return false;
+    }
+  };
+  if (outputs.every(hasFolder) && saveOutput(...outputs)) return true;
+  try {
+    for (const folder of created) rmdirSync(folder);
+  } catch {
+    // Somebody else has put a file into it.
+  }
+  return false;
+}
+
+/** @throws the error of `write` */
+function writeLog(path: string, origin: RunOrigin, write: (bytes: Uint8Array) => void): null {
+  const errors: unknown[] = [];
+  const sink: LogSink = {
+    write(bytes) {
+      try {
+        if (errors.length === 0) write(bytes);
+      } catch (error) {
+        errors.push(error);
+      }
+      return bytes.length;
+    },
+    // The output is synced, or dropped, as a whole.
+    sync() {},
+    truncate() {},
+    close() {},
+  };
+  const log = accept(LogWriter.to(sink, path, runHeader(origin)));
   const simulation = createSimulation(origin, {
     causes: true,
-    record(record) {
-      problem ??= log.write(record);
-    },
+    record: (record) => void log.write(record),
   });
   simulation.advance(origin.scenario.duration);
   simulation.finish();
-  problem ??= log.close();
-  if (problem !== null) refuse([problem]);
+  log.close();
+  if (errors.length > 0) throw errors[0];
+  return null;
 }
 
 function linesOf(
@@ -155,7 +204,7 @@ function linesOf(
     `  ${scenario}: ${hosts.length} of ${hostsBefore} hosts, ${writeDuration(duration)} of ${writeDuration(whole)}`,
     `  ${log}: for ${commandLine("replay", log)}`,
     `  ${test}: fails${without}`,
-    `    node --test ${test}`,
+    `    ${shellLine("node", "--test", test)}`,
     ...install,
   ];
 }

@@ -27,7 +27,7 @@ export interface Finding extends ToldFailure {
 export interface FailureReport {
   /** Damage comes first, then the early warning of it. */
   readonly findings: readonly Finding[];
-  /** What `--out` has written; null without it. */
+  /** What `--out` has written; null without it, or if it failed. */
   readonly written: WrittenFailure | null;
   /** Runs in which damage was looked for after an early warning. */
   readonly searched: number;
@@ -82,6 +82,7 @@ export async function reportFailure(
     ...{ scenario, words, variant, source, smaller, invariants },
     ...{ verdict, plan: shrunk.plan, sentence: main.sentence },
   });
+  if (written === null) return { findings, written, searched };
   return { findings: [{ ...main, reproduce: written.reproduce }, ...others], written, searched };
 }
 

@@ -2,10 +2,11 @@ import { availableParallelism } from "node:os";
 import { Command, Option } from "commander";
 import { allocateYoung } from "../../sim/campaign/index.js";
 import type { CheckFlags } from "./check-flags.js";
-import { checkFolder } from "./check-out.js";
+import { FAILURE_FILES } from "./check-out.js";
 import { checkScenario } from "./check-scenario.js";
 import { checkSuite } from "./check-suite.js";
 import { readDurationFlag } from "./live-flags.js";
+import { declareOutputs } from "./output/index.js";
 import { checkWithProperties, propertiesOption } from "./properties.js";
 import { queueOption } from "./queue.js";
 import {
@@ -44,8 +45,12 @@ export function checkCommand(): Command {
     .option(
       "-o, --out <folder>",
       "also shrink the scenario, and write it, its log and a test for the failure to this folder",
-    )
-    .option("--overwrite", "replace the files of an earlier check in the folder")
+    );
+  declareOutputs(
+    command,
+    { out: FAILURE_FILES },
+    "replace the files of an earlier check in the folder",
+  )
     .option("--json", "print the result as JSON")
     .addOption(queueOption())
     .addOption(
@@ -68,13 +73,9 @@ Examples:
       allocateYoung();
       const [path] = paths;
       const { properties, out } = flags;
-      if (out === undefined && flags.overwrite === true) {
-        command.error("error: option '--overwrite' needs option '-o, --out <folder>'");
-      }
       if (out !== undefined && properties !== undefined) {
         command.error("error: option '--out <folder>' cannot be used with '--properties <file>'");
       }
-      if (out !== undefined) checkFolder(out, flags.overwrite === true);
       if (properties !== undefined) {
         if (path !== undefined && paths.length === 1) {
           return checkWithProperties(path, { invariants: "events", ...flags, properties });

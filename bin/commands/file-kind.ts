@@ -1,4 +1,4 @@
-import { closeSync, openSync, readSync } from "node:fs";
+import { startOfFile } from "../../adapters/logfile/index.js";
 import type { Diagnostic } from "../../core/kernel/index.js";
 import { kindOf, type LintKind } from "../../sim/lint/index.js";
 import { commandLine } from "./invocation.js";
@@ -35,21 +35,6 @@ export function wrongKind(path: string, expected: "log" | "scenario"): Diagnosti
 
 /** The kind of a file by its content; null if it is none that Orrery reads. */
 export function fileKind(path: string): FileKind | null {
-  const start = startOf(path);
+  const start = startOfFile(path);
   return /^\{"orrery":\d/.test(start) ? "log" : kindOf(path, start);
-}
-
-/** The first 64 KiB of a file; "" if it can't be read. */
-function startOf(path: string): string {
-  try {
-    const file = openSync(path, "r");
-    try {
-      const bytes = Buffer.alloc(65_536);
-      return bytes.toString("utf8", 0, readSync(file, bytes, 0, bytes.length, 0));
-    } finally {
-      closeSync(file);
-    }
-  } catch {
-    return "";
-  }
 }

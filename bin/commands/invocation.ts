@@ -27,7 +27,12 @@ export function commandLine(...words: readonly string[]): string {
     cwd: process.cwd(),
     path: (env.PATH ?? "").split(delimiter),
   };
-  return [...programWords(invocation), ...words].map(quote).join(" ");
+  return shellLine(...programWords(invocation), ...words);
+}
+
+/** A command of another program that can be copied into the user's shell. */
+export function shellLine(...words: readonly string[]): string {
+  return words.map(quote).join(" ");
 }
 
 /** The words that start the program: `orrery`, `npx orrery` or `node FILE`. */

@@ -1,4 +1,3 @@
-import { writeFileSync } from "node:fs";
 import { Command, InvalidArgumentError, Option } from "commander";
 import { type LogReader, logProblem } from "../../adapters/logfile/index.js";
 import {
@@ -13,7 +12,7 @@ import { historyOfRecords } from "../../core/workload/index.js";
 import { Grep } from "./grep.js";
 import { openLogFile } from "./open-log.js";
 import { openTimeline } from "./open-timeline.js";
-import { outputIsTaken, writeBeside } from "./output.js";
+import { declareOutputs, outputIsTaken, saveOutput } from "./output/index.js";
 import { describeVersions, isOfOtherVersion, rerun } from "./rerun.js";
 import { EXIT, refuse, wholeNumber } from "./shared.js";
 import { writeTlaTrace } from "./tla-trace.js";
@@ -45,7 +44,7 @@ interface LogFlags {
 
 /** `orrery log FILE`: prints the records of a log, or draws them. */
 export function logCommand(): Command {
-  return new Command("log")
+  const command = new Command("log")
     .description("print the records of a log, or draw them")
     .argument("<log>", "log file of a run or a recording")
     .option("--kind <glob>", "only records of these kinds, such as 'raft.*'")
@@ -102,13 +101,18 @@ Examples:
   orrery log run.orlog --stimuli --from 60s --to 61s --json`,
     )
     .action(log);
+  return declareOutputs(command, { svg: "picture", history: "picture", tlaTrace: "trace" });
 }
 
 async function log(path: string, flags: LogFlags): Promise<void> {
   const reader = openLogFile(path);
   if (flags.svg !== undefined) {
     const { spaceTime } = await pictures();
-    writePicture(flags.svg, path, spaceTime(openTimeline(path).timeline));
+    saveOutput({
+      path: flags.svg,
+      kind: "picture",
+      content: spaceTime(openTimeline(path).timeline),
+    });
   } else if (flags.history !== undefined) {
     await drawHistory(reader, path, flags.history);
   } else if (flags.tlaTrace !== undefined) {
@@ -185,14 +189,7 @@ async function drawHistory(reader: LogReader, path: string, file: string): Promi
     refuse([{ code: "E_FLAG", severity: "error", position, found, expected, advice }]);
   }
   const { clientsPicture } = await pictures();
-  writePicture(file, path, clientsPicture(history));
-}
-
-function writePicture(file: string, log: string, svg: string): void {
-  writeBeside(file, log, (partial) => {
-    writeFileSync(partial, svg);
-    return null;
-  });
+  saveOutput({ path: file, kind: "picture", content: clientsPicture(history) });
 }
 
 /** Prints the records that pass the filters. */

@@ -38,6 +38,7 @@ import {
   tlsOptions,
   type UserFlag,
 } from "./live-flags.js";
+import { declareOutputs } from "./output/index.js";
 import { openRecording, type Recording } from "./recording.js";
 
 interface ObserveFlags extends TlsFlags, UserFlag {
@@ -55,7 +56,7 @@ type Api = "v2" | "v3";
 
 /** `orrery observe`: records the keys of a running etcd to a log. */
 export function observeCommand(): Command {
-  const command = new Command("observe")
+  const command = declareOutputs(new Command("observe"), { out: "recording" })
     .description("record the keys of a running etcd and their changes to a log")
     .requiredOption("--etcd <urls>", "client URLs of members, separated by commas")
     .requiredOption("--out <file>", "log file; an existing recording is continued")

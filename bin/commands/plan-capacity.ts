@@ -11,7 +11,7 @@ import type { Diagnostic, Parsed } from "../../core/kernel/index.js";
 import { nearest } from "../../sim/scenario/index.js";
 import { capacityPage, capacityText } from "../../viz/plan/index.js";
 import { type DataFlags, dataText } from "./data.js";
-import { writePage } from "./plan/page-file.js";
+import { saveOutput } from "./output/index.js";
 import { accept } from "./shared.js";
 
 /** Values of the options of `orrery plan capacity`, as they were typed. */
@@ -31,7 +31,9 @@ export interface CapacityFlags extends DataFlags {
 /** Answers `orrery plan capacity` for an inventory. Ends the program if an option is invalid. */
 export function planCapacity(inventory: Inventory, flags: CapacityFlags): string {
   const forecast = capacityForecast(inventory, accept(readQuestion(inventory, flags)));
-  if (flags.html !== undefined) writePage(flags.html, capacityPage(forecast));
+  if (flags.html !== undefined) {
+    saveOutput({ path: flags.html, kind: "page", content: capacityPage(forecast) });
+  }
   return flags.json === true ? dataText(forecast, flags) : capacityText(forecast);
 }
 

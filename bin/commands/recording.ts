@@ -1,4 +1,3 @@
-import { existsSync } from "node:fs";
 import type { RecordSink } from "../../adapters/live/index.js";
 import { LogWriter, openLog } from "../../adapters/logfile/index.js";
 import {
@@ -10,6 +9,7 @@ import {
   type Parsed,
 } from "../../core/kernel/index.js";
 import { FlagError, refuse } from "./live-flags.js";
+import { statusOf } from "./output/index.js";
 
 /** A log that is being written, and the position of its next record. */
 export interface Recording {
@@ -57,9 +57,10 @@ export function openRecording(
   return { sink, seq: seq + 1, at: Number.isSafeInteger(since) && since > at ? since : at };
 }
 
-/** False for a missing file, and for one that a failed start left without a whole header. */
+/** False for a missing file, a pipe or a device, and for one that a failed start left without a whole header. */
 function hasHeader(path: string): boolean {
-  if (!existsSync(path)) return false;
+  const status = statusOf(path);
+  if (status === null || !(status.isFile() || status.isBlockDevice())) return false;
   const opened = openLog(path);
   if (opened.ok) opened.value.close();
   return opened.ok || opened.diagnostics[0]?.code !== "E_LOG_TRUNCATED";

@@ -1,4 +1,3 @@
-import { writeFileSync } from "node:fs";
 import { basename } from "node:path";
 import { Command, Option } from "commander";
 import { describeProgram, logProblem } from "../../adapters/logfile/index.js";
@@ -22,7 +21,7 @@ import { commandLine } from "./invocation.js";
 import { readDurationFlag } from "./live-flags.js";
 import { openLogFile } from "./open-log.js";
 import { openTimeline } from "./open-timeline.js";
-import { writeBeside } from "./output.js";
+import { declareOutputs, saveOutput } from "./output/index.js";
 import { whatIfRuns } from "./report-what-if.js";
 import { openScenario, refuse, SEED_MAX, wholeNumber } from "./shared.js";
 
@@ -49,7 +48,7 @@ interface Source {
 
 /** `orrery report LOG`: says what went wrong and why, in the terminal, as a page or for an issue. */
 export function reportCommand(): Command {
-  return new Command("report")
+  const command = new Command("report")
     .description(
       "say what went wrong in a log and why: as text, as a page, or for an issue tracker",
     )
@@ -74,6 +73,7 @@ Examples:
   orrery report run.orlog --markdown`,
     )
     .action(report);
+  return declareOutputs(command, { html: "page", asciicast: "asciicast" });
 }
 
 function report(path: string, flags: ReportFlags, command: Command): void {
@@ -84,11 +84,15 @@ function report(path: string, flags: ReportFlags, command: Command): void {
   if (flags.html !== undefined) {
     const whatIf = flags.whatIf === true ? whatIfRuns(timeline, path, flags.for) : null;
     const page = incidentPage(timeline, whatIf === null ? context : { ...context, whatIf });
-    write(flags.html, path, page);
+    saveOutput({ path: flags.html, kind: "page", content: page });
   }
   if (flags.asciicast !== undefined) {
     const { scenario } = reportOf(timeline, context);
-    write(flags.asciicast, path, asciicast(timeline, scenario));
+    saveOutput({
+      path: flags.asciicast,
+      kind: "asciicast",
+      content: asciicast(timeline, scenario),
+    });
   }
   if (flags.json === true) console.log(JSON.stringify(reportOf(timeline, context), null, 2));
   else if (flags.markdown === true) {
@@ -105,14 +109,6 @@ function report(path: string, flags: ReportFlags, command: Command): void {
   if (problem === null) return;
   if (problem.severity === "error") refuse([problem]);
   console.error(formatDiagnostic(problem));
-}
-
-/** Writes a file, and replaces an earlier one, but never the log. */
-function write(file: string, log: string, text: string): void {
-  writeBeside(file, log, (partial) => {
-    writeFileSync(partial, text);
-    return null;
-  });
 }
 
 function open(path: string, { seed }: ReportFlags, command: Command): Source {

@@ -18,6 +18,7 @@ import { Timeline } from "../../viz/timeline/index.js";
 import { type DataFlags, formatOption, printData } from "./data.js";
 import { commandLine } from "./invocation.js";
 import { indexLog } from "./open-timeline.js";
+import { failAfterResult } from "./output/index.js";
 import { Progress } from "./progress.js";
 import { loadProperties, propertiesOption, propertyLines } from "./properties.js";
 import { scenarioNames, scenarioSummary } from "./scenarios.js";
@@ -30,7 +31,6 @@ import {
   openScenario,
   type PlanFlags,
   planOptions,
-  refuse,
   SCENARIO_ARGUMENT,
   type ScenarioFlags,
   SEED_MAX,
@@ -89,7 +89,6 @@ async function run(path: string | undefined, flags: RunFlags, command: Command):
     record(record) {
       log.write(record);
       timeline.append(record);
-      if (log.failed()) simulation.stop();
     },
   };
   const watched = properties === null ? null : new WatchedRun(origin, properties, observer);
@@ -108,14 +107,15 @@ async function run(path: string | undefined, flags: RunFlags, command: Command):
   progress.done();
   process.off("SIGINT", interrupt);
   process.off("SIGTERM", interrupt);
-  log.close();
+  const isSaved = log.close();
   const wall = Number((process.hrtime.bigint() - started) / 1000n);
-  report(timeline, summary, flags, wall, log.sum());
+  const { out: _, ...unsaved } = flags;
+  report(timeline, summary, isSaved ? flags : unsaved, wall, log.sum());
   if (flags.counterfactual === true && flags.json !== true && summary.verdict !== "stopped") {
     compareWithOriginal(timeline, path, flags);
   }
   if (watched !== null && properties !== null) reportProperties(properties, watched, flags);
-  if (flags.out !== undefined) indexLog(flags.out);
+  if (flags.out !== undefined && isSaved) indexLog(flags.out);
 }
 
 /** Runs the scenario without its counterfactual, and prints what differs. */
@@ -178,13 +178,13 @@ function report(
   summary: RunSummary,
   flags: RunFlags,
   wall: number,
-  sum: string,
+  sum: string | null,
 ): void {
   const { events } = summary;
   const context = {
     wall,
     events,
-    sum,
+    ...(sum === null ? {} : { sum }),
     commandLine,
     ...(flags.out === undefined ? {} : { path: flags.out }),
   };
@@ -196,9 +196,9 @@ function report(
 
 interface Output {
   write(record: LogRecord): void;
-  close(): void;
-  failed(): boolean;
-  sum(): string;
+  /** False if the log could not be written to its end. The run is reported all the same. */
+  close(): boolean;
+  sum(): string | null;
 }
 
 /** Opens the log file. Without one, only the checksum is computed. */
@@ -208,8 +208,7 @@ function openOutput(flags: RunFlags, header: ReturnType<typeof runHeader>): Outp
     encoder.header(header);
     return {
       write: (record) => void encoder.record(record),
-      close: () => undefined,
-      failed: () => false,
+      close: () => true,
       sum: () => encoder.sum,
     };
   }
@@ -222,9 +221,9 @@ function openOutput(flags: RunFlags, header: ReturnType<typeof runHeader>): Outp
     },
     close() {
       problem ??= writer.close();
-      if (problem !== null) refuse([problem]);
+      if (problem !== null) failAfterResult(problem);
+      return problem === null;
     },
-    failed: () => problem !== null,
-    sum: () => writer.sum,
+    sum: () => (problem === null ? writer.sum : null),
   };
 }

@@ -19,7 +19,7 @@ import {
 import { diagnosticText } from "./diagnostic.js";
 import { EXIT } from "./exit.js";
 import { wrongKind } from "./file-kind.js";
-import { keepScenario } from "./output.js";
+import { declareOutputs, keepInput } from "./output/index.js";
 import { findScenario } from "./scenarios.js";
 
 export { EXIT };
@@ -51,14 +51,12 @@ export function wholeNumber(low: number, high: number): (text: string) => number
 /** The largest seed. Hosts' random streams have seeds derived from it, which must be safe integers too. */
 export const SEED_MAX = 2 ** 40;
 
-/** Values of the options that {@link scenarioOptions} adds, and `--out`. */
+/** Values of the options that {@link scenarioOptions} adds. */
 export interface ScenarioFlags {
   readonly safeguard?: readonly string[];
   readonly bug?: readonly string[];
   readonly counterfactual?: true;
   readonly variant?: string;
-  /** The log to write, which must not be the scenario's own file. */
-  readonly out?: string;
 }
 
 /** The argument of commands that take a scenario. */
@@ -97,15 +95,8 @@ function catalogueHelp(
 
 /** Adds the options for the log of a run. */
 export function logOptions(command: Command): Command {
-  return command
-    .option("-o, --out <file>", "write the log to this file")
-    .option("--overwrite", "replace the log file if it exists")
-    .hook("preAction", (self) => {
-      const { out, overwrite } = self.opts<{ out?: string; overwrite?: true }>();
-      if (overwrite === true && out === undefined) {
-        self.error("error: option '--overwrite' needs option '-o, --out <file>'");
-      }
-    });
+  command.option("-o, --out <file>", "write the log to this file");
+  return declareOutputs(command, { out: "log" }, "replace the log file if it exists");
 }
 
 /** Adds the options that choose a run's faults. */
@@ -129,8 +120,8 @@ export function planOptions(command: Command): Command {
  */
 export function openScenario(argument: string, flags: ScenarioFlags): Scenario {
   const path = accept(findScenario(argument));
-  keepScenario(path, flags.out);
-  const loaded = loadScenario(path, { invariants: Object.keys(INVARIANTS) });
+  keepInput(path);
+  const loaded = loadScenario(path, { invariants: Object.keys(INVARIANTS), onInclude: keepInput });
   const other = loaded.ok ? null : wrongKind(path, "scenario");
   const scenario = variantFor(other === null ? accept(loaded) : refuse([other]), flags);
   const bugs = (flags.bug ?? []).map((name) => known(BUGS, "--bug", name));

@@ -1,10 +1,9 @@
-import { closeSync, openSync, writeSync } from "node:fs";
 import type { LogReader } from "../../adapters/logfile/index.js";
 import { clusterIdOf } from "../../core/cluster/index.js";
 import { type Diagnostic, globMatches, type Micros } from "../../core/kernel/index.js";
 import { type TraceEvent, traceJson } from "../../core/raft/index.js";
 import { formatTime } from "../../core/view/index.js";
-import { writeBeside } from "./output.js";
+import { saveOutput } from "./output/index.js";
 import { describeVersions, isOfOtherVersion, rerun } from "./rerun.js";
 import { EXIT, refuse } from "./shared.js";
 
@@ -41,10 +40,11 @@ export function writeTlaTrace(
     refuse([{ code: "E_FLAG", severity: "error", position, found, expected, advice }]);
   }
   let traced: Traced = { clusters: new Map(), preVotes: false, events: 0, until: null };
-  writeBeside(file, path, (partial) => {
-    traced = trace(reader, path, partial, filter);
+  const content = (write: Write): Diagnostic | null => {
+    traced = trace(reader, path, write, filter);
     return traced.clusters.size === 1 ? null : notOneCluster(path, traced);
-  });
+  };
+  if (!saveOutput({ path: file, kind: "trace", content })) return;
   console.error(`${traced.events} events of raft in ${file}`);
   if (traced.until !== null) {
     const isOther = isOfOtherVersion(reader);
@@ -62,6 +62,8 @@ export function writeTlaTrace(
   }
 }
 
+type Write = (text: string) => void;
+
 interface Traced {
   /** A host of each cluster, by the cluster's ID. */
   readonly clusters: ReadonlyMap<string, string>;
@@ -71,8 +73,8 @@ interface Traced {
   readonly until: Micros | null;
 }
 
-function trace(reader: LogReader, path: string, file: string, filter: TraceFilter): Traced {
-  const lines = new Lines(file);
+function trace(reader: LogReader, path: string, write: Write, filter: TraceFilter): Traced {
+  const lines = new Lines(write);
   const clusters = new Map<string, string>();
   let preVotes = false;
   const { divergence } = rerun(reader, path, {
@@ -85,7 +87,7 @@ function trace(reader: LogReader, path: string, file: string, filter: TraceFilte
     },
     ...(filter.to === undefined ? {} : { until: filter.to }),
   });
-  lines.close();
+  lines.flush();
   const isEnd = divergence?.recorded.type === "end";
   const until = divergence === null || isEnd ? null : divergence.recorded.at;
   return { clusters, preVotes, events: lines.count, until };
@@ -107,26 +109,21 @@ function notOneCluster(path: string, { clusters }: Traced): Diagnostic {
 /** Writes events to a file, numbered in order. */
 class Lines {
   count = 0;
-  readonly #file: number;
+  readonly #write: Write;
   #text = "";
 
-  constructor(path: string) {
-    this.#file = openSync(path, "w");
+  constructor(write: Write) {
+    this.#write = write;
   }
 
   add(event: TraceEvent): void {
     const ts = FIRST_LINE + this.count++;
     this.#text += `{"level":"debug","ts":${ts},"tag":"trace","event":${traceJson(event)}}\n`;
-    if (this.#text.length >= CHUNK) this.#flush();
+    if (this.#text.length >= CHUNK) this.flush();
   }
 
-  close(): void {
-    this.#flush();
-    closeSync(this.#file);
-  }
-
-  #flush(): void {
-    writeSync(this.#file, this.#text);
+  flush(): void {
+    this.#write(this.#text);
     this.#text = "";
   }
 }

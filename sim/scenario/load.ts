@@ -8,15 +8,23 @@ import { decodeText, FILE_BYTES_MAX } from "./text.js";
 
 /**
  * Reads and parses a scenario file. Included files must be in its folder or below, also after symbolic
- * links are resolved.
+ * links are resolved. `onInclude` is called with the path of each.
  */
 export function loadScenario(
   path: string,
-  options: { readonly invariants?: readonly string[] } = {},
+  options: {
+    readonly invariants?: readonly string[];
+    readonly onInclude?: (path: string) => void;
+  } = {},
 ): Parsed<Scenario> {
   const text = readText(path, "a readable scenario file");
   if (!text.ok) return text;
-  return parseScenario(text.value, { ...options, file: path, readFile: readBeside(path) });
+  const { onInclude, ...others } = options;
+  const readFile: ReadFile = (relative) => {
+    onInclude?.(join(dirname(path), relative));
+    return readBeside(path)(relative);
+  };
+  return parseScenario(text.value, { ...others, file: path, readFile });
 }
 
 /** Reads a text file of at most 1 MiB. */

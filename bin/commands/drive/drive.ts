@@ -27,6 +27,7 @@ import {
   tlsOptions,
   type UserFlag,
 } from "../live-flags.js";
+import { declareOutputs } from "../output/index.js";
 import { openRecording, type Recording } from "../recording.js";
 import { readHosts, readMetadata, readSsh, type SshFlags } from "./flags.js";
 import { DrivePrinter } from "./print.js";
@@ -47,7 +48,7 @@ interface DriveFlags extends TlsFlags, SshFlags, UserFlag {
 
 /** `orrery drive`: runs fleet's engine and agents on real hosts. */
 export function driveCommand(): Command {
-  const command = new Command("drive")
+  const command = declareOutputs(new Command("drive"), { out: "recording" })
     .description(
       "run fleet's engine and agents on real hosts over SSH; without --apply, change nothing",
     )

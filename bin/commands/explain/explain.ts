@@ -5,6 +5,7 @@ import { chainOf, storyOfUnit } from "../../../viz/incident/index.js";
 import { Timeline } from "../../../viz/timeline/index.js";
 import { type DataFlags, formatOption, printData } from "../data.js";
 import { fileKind } from "../file-kind.js";
+import { commandLine } from "../invocation.js";
 import { readDurationFlag } from "../live-flags.js";
 import { openLogFile } from "../open-log.js";
 import { openTimeline } from "../open-timeline.js";
@@ -104,7 +105,8 @@ function explainRecord(timeline: Timeline, path: string, seq: number, flags: Dat
   }
   printSteps(timeline, chain.steps);
   if (chain.folded > 0) {
-    console.log(`\n${chain.folded} events between these: \`orrery log ${path} --why ${seq}\``);
+    const command = commandLine("log", path, "--why", String(seq));
+    console.log(`\n${chain.folded} events between these: \`${command}\``);
   }
 }
 

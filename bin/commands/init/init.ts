@@ -1,10 +1,9 @@
-import { writeFileSync } from "node:fs";
 import { basename, dirname, isAbsolute, join, relative, resolve, sep } from "node:path";
 import { createInterface, type Interface } from "node:readline/promises";
 import { Command, InvalidArgumentError, Option } from "commander";
-import type { Diagnostic } from "../../../core/kernel/index.js";
 import { quoteWord } from "../../../core/shell/index.js";
 import { commandLine } from "../invocation.js";
+import { declareOutputs, isStream, saveOutput } from "../output/index.js";
 import { PACKAGE_FOLDER } from "../package.js";
 import { refuse, wholeNumber } from "../shared.js";
 import { type Answers, FAULTS, scenarioText } from "./template.js";
@@ -24,9 +23,9 @@ interface InitFlags {
 
 /** `orrery init`: writes a first scenario. */
 export function initCommand(): Command {
-  return new Command("init")
+  const command = new Command("init")
     .description("write a commented scenario to start from")
-    .argument("[file]", "file to write, which must not exist", "cluster.yaml")
+    .argument("[file]", "file to write", scenarioPath, "cluster.yaml")
     .option("--hosts <n>", "number of hosts (default: 3)", wholeNumber(1, HOSTS_MAX))
     .option(
       "--members <n>",
@@ -48,23 +47,23 @@ Examples:
   orrery init web.yaml --hosts 5 --fault partition --yes && orrery run web.yaml`,
     )
     .action(init);
+  return declareOutputs(command, { file: "file" }, "replace the file if it exists");
 }
 
-async function init(file: string, flags: InitFlags): Promise<void> {
+function scenarioPath(file: string): string {
+  return /\.ya?ml$/.test(file) || isStream(file) ? file : `${file}.yaml`;
+}
+
+async function init(path: string, flags: InitFlags): Promise<void> {
   const isAsking = flags.yes !== true && process.stdin.isTTY === true;
   const answers = isAsking ? await ask(flags) : answersFor(flags);
-  const path = /\.ya?ml$/.test(file) ? file : `${file}.yaml`;
   const schema = relative(dirname(resolve(path)), join(PACKAGE_FOLDER, "scenarios", "schema.json"));
   const text = scenarioText(nameFor(path), answers, {
     file: quoteWord(basename(path)),
     // A file that is moved or shared shouldn't name a folder of this machine.
     schema: schema.startsWith("..") || isAbsolute(schema) ? null : schema.replaceAll(sep, "/"),
   });
-  try {
-    writeFileSync(path, text, { flag: "wx" });
-  } catch (error) {
-    refuse([cannotWrite(path, error)]);
-  }
+  if (!saveOutput({ path, kind: "file", content: text }) || isStream(path)) return;
   console.log(`Wrote ${path}. Run it:\n\n  ${commandLine("run", path)}`);
 }
 
@@ -163,16 +162,4 @@ function nameFor(path: string): string {
       .replace(/^-+|-+$/g, "")
       .slice(0, 63) || "cluster"
   );
-}
-
-function cannotWrite(path: string, error: unknown): Diagnostic {
-  const exists = error instanceof Error && "code" in error && error.code === "EEXIST";
-  return {
-    code: "E_FILE_UNREADABLE",
-    severity: "error",
-    position: { file: path, line: 1, column: 1 },
-    found: exists ? "an existing file" : String(error instanceof Error ? error.message : error),
-    expected: "a new file that can be written",
-    advice: "Choose another name; init never overwrites a file.",
-  };
 }

@@ -1,6 +1,7 @@
 import { Command, Option } from "commander";
 import { PACKINGS } from "../../../core/capacity/index.js";
 import { formatOption } from "../data.js";
+import { declareOutputs } from "../output/index.js";
 import { type CapacityFlags, planCapacity } from "../plan-capacity.js";
 import { wholeNumber } from "../shared.js";
 import { type InventoryFlags, inventoryOptions, openInventory } from "./inventory.js";
@@ -12,7 +13,7 @@ export function capacityCommand(): Command {
     .description(
       "say how many more pods fit on the hosts, what limits them, and which pods have no place after a host, rack or zone is lost",
     );
-  return inventoryOptions(command)
+  inventoryOptions(command)
     .option("--fit <size>", "how many more pods of this size fit, such as cpu=2,memory=4Gi")
     .option("--lose <domains>", "lose any one of these: host, rack, zone, separated by commas")
     .option("--down <n>", "hosts that are updated at the same time", wholeNumber(0, 1_000_000))
@@ -34,4 +35,5 @@ Examples:
     .action((path: string, flags: CapacityFlags & InventoryFlags) => {
       console.log(planCapacity(openInventory(path, flags), flags));
     });
+  return declareOutputs(command, { html: "page" });
 }

@@ -22,10 +22,10 @@ import {
 } from "../../../sim/scenario/index.js";
 import { rolloutPage, rolloutText } from "../../../viz/plan/index.js";
 import { type DataFlags, formatOption, printData } from "../data.js";
+import { declareOutputs, saveOutput } from "../output/index.js";
 import { EXIT, SEED_MAX, wholeNumber } from "../shared.js";
 import { type InventoryFlags, inventoryOptions, openInventory } from "./inventory.js";
 import { addLimit, LIMITS_HELP } from "./limits.js";
-import { writePage } from "./page-file.js";
 import { BUILT_IN_POLICIES, type NamedPolicy, openPolicies } from "./policies.js";
 
 interface RolloutFlags extends InventoryFlags, DataFlags {
@@ -55,7 +55,7 @@ export function rolloutCommand(): Command {
     .description(
       "say how long the rollout of an OS release takes, how many hosts get a bad one, and whether etcd keeps its quorum",
     );
-  return inventoryOptions(command)
+  inventoryOptions(command)
     .requiredOption("--to <version>", "the release, such as 4152.0.0", releaseVersion)
     .option(
       "--policy <file>",
@@ -111,6 +111,7 @@ Examples:
   orrery plan rollout hosts.csv --to 4152.0.0 --policy careful.yaml --limit done=7d --limit quorum`,
     )
     .action(rollout);
+  return declareOutputs(command, { html: "page" });
 }
 
 const HOUR = 3_600_000_000;
@@ -142,7 +143,9 @@ async function rollout(path: string, flags: RolloutFlags): Promise<void> {
     );
     forecasts.push(answer);
   }
-  if (flags.html !== undefined) writePage(flags.html, rolloutPage(forecasts));
+  if (flags.html !== undefined) {
+    saveOutput({ path: flags.html, kind: "page", content: rolloutPage(forecasts) });
+  }
   if (flags.json === true) printData({ format: 1, rollouts: forecasts }, flags);
   else console.log(forecasts.map(rolloutText).join("\n\n"));
   const isBroken = forecasts.some((forecast) => forecast.limits.some(({ holds }) => !holds));

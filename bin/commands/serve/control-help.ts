@@ -32,7 +32,7 @@ export const CONTROL_COMMANDS: readonly (readonly [string, string])[] = [
   ["reboot HOST ...", "run systemctl reboot on the hosts"],
   ["end ID ... | end all", "end faults by their ID"],
   ["speed X", "simulated seconds per real second; 0 stops the time"],
-  ["log FILE", "save a copy of the log so far (needs orrery serve --out)"],
+  ["log FILE [--overwrite]", "save a copy of the log so far (needs orrery serve --out)"],
   ["stop", "stop the cluster"],
 ];
 

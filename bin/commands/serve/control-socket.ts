@@ -1,5 +1,7 @@
-import { rmSync } from "node:fs";
+import { accessSync, constants, lstatSync, rmSync } from "node:fs";
 import { connect, createServer, type Server, type Socket } from "node:net";
+import { dirname } from "node:path";
+import { writeProblem } from "../../../adapters/logfile/index.js";
 import type { ControlAnswer } from "./control.js";
 import { reportError } from "./report.js";
 
@@ -18,7 +20,6 @@ export async function listenForControl(
   path: string,
   run: (words: readonly string[]) => ControlAnswer,
 ): Promise<Server> {
-  await removeStale(path);
   const server = createServer((socket) => {
     socket.on("error", () => socket.destroy());
     let line = "";
@@ -38,15 +39,42 @@ export async function listenForControl(
   });
 }
 
-/** Removes the socket file of a run that was killed. */
-async function removeStale(path: string): Promise<void> {
+/** The mode of a control socket. Other programs' sockets mostly have another, so it also tells which are ours. */
+export const CONTROL_MODE = 0o600;
+
+/**
+ * Makes room for the control socket. Removes the one of a run that was killed, and nothing else.
+ *
+ * @returns why the path cannot be used, or null
+ */
+export async function clearControlPath(path: string): Promise<string | null> {
+  if (process.platform === "win32") return null;
   try {
-    await sendControl(path, ["help"]);
-  } catch (error) {
-    if (error instanceof Error && "code" in error && error.code === "ECONNREFUSED") {
-      rmSync(path, { force: true });
+    const status = lstatSync(path, { throwIfNoEntry: false });
+    if (status === undefined) {
+      accessSync(dirname(path), constants.W_OK);
+      return null;
     }
+    if (!status.isSocket()) return "exists and is not a socket";
+    if ((status.mode & 0o777) !== CONTROL_MODE || status.uid !== process.getuid?.()) {
+      return "is the socket of another program or user";
+    }
+    if (!(await isAbandoned(path))) return "is in use";
+    rmSync(path, { force: true });
+    return null;
+  } catch (error) {
+    return `cannot be opened: ${writeProblem(path, error).found}`;
   }
+}
+
+function isAbandoned(path: string): Promise<boolean> {
+  return new Promise((resolve) => {
+    const socket = connect(path, () => {
+      socket.destroy();
+      resolve(false);
+    });
+    socket.on("error", (error: NodeJS.ErrnoException) => resolve(error.code === "ECONNREFUSED"));
+  });
 }
 
 function answerTo(line: string, run: (words: readonly string[]) => ControlAnswer): ControlAnswer {

@@ -19,7 +19,7 @@ export interface ControlOptions {
   /** Client address of a host's member, `127.0.0.1:PORT`. */
   readonly addressOf: (node: NodeIndex) => string;
   /** Copies the log so far to a file. */
-  readonly saveLog: (path: string) => ControlAnswer;
+  readonly saveLog: (path: string, overwrite: boolean) => ControlAnswer;
   readonly stop: () => void;
 }
 
@@ -129,7 +129,7 @@ export class Control {
         return this.#speed(words[0]);
       case "log":
         if (words[0] === undefined) throw new Refusal("missing file name: log FILE");
-        return this.#saved(words[0]);
+        return this.#saved(words[0], flags.has("overwrite"));
       case "stop":
         this.#options.stop();
         return "stopping";
@@ -140,8 +140,8 @@ export class Control {
     }
   }
 
-  #saved(path: string): string {
-    const { ok, text } = this.#options.saveLog(path);
+  #saved(path: string, overwrite: boolean): string {
+    const { ok, text } = this.#options.saveLog(path, overwrite);
     if (!ok) throw new Refusal(text);
     return text;
   }
@@ -338,7 +338,7 @@ interface Words {
 }
 
 const WITH_VALUE = ["for", "delay", "loss"];
-const ALONE = ["one-way", "lose-disk"];
+const ALONE = ["one-way", "lose-disk", "overwrite"];
 
 /** Reads the flag --for. */
 function durationOf<Default>(flags: Flags, otherwise: Default): Micros | Default {

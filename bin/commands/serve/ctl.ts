@@ -1,11 +1,12 @@
 import { readdirSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join, resolve } from "node:path";
+import { join } from "node:path";
 import { Command } from "commander";
 import { EXIT } from "../exit.js";
 import { printableLines } from "../terminal-text.js";
 import { controlHelp } from "./control-help.js";
 import { CONTROL_FOLDER, CONTROL_SOCKET, sendControl } from "./control-socket.js";
+import { requestLog } from "./save-log.js";
 
 /** `orrery ctl COMMAND`: injects faults into a cluster that `orrery serve` runs, and controls it. */
 export function ctlCommand(): Command {
@@ -40,13 +41,12 @@ async function ctl(words: readonly string[], flags: { readonly socket?: string }
     return;
   }
   const path = flags.socket ?? (process.env.ORRERY_CONTROL || (await onlySocket()));
-  // The server may run in another folder.
-  const isLog = words[0] === "log" && words[1] !== undefined;
-  const command = isLog ? ["log", resolve(words[1] ?? ""), ...words.slice(2)] : words;
   try {
-    const { ok, text } = await sendControl(path, command);
-    if (ok) console.log(printableLines(text));
-    else console.error(printableLines(text));
+    const { ok, text } = await (words[0] === "log"
+      ? requestLog(path, words.slice(1))
+      : sendControl(path, words));
+    if (!ok) console.error(printableLines(text));
+    else if (text !== "") console.log(printableLines(text));
     process.exitCode = ok ? EXIT.held : EXIT.badInput;
   } catch (error) {
     const why = error instanceof Error ? error.message : String(error);

@@ -19,6 +19,7 @@ import {
 import type { Machine, TimerFired } from "../../../core/kernel/index.js";
 import { printable } from "../../../core/view/index.js";
 import { collect, guarded, readCountFlag, refuse } from "../live-flags.js";
+import { declareOutputs } from "../output/index.js";
 import { openRecording, type Recording } from "../recording.js";
 import { reportError, surviveErrors } from "./report.js";
 
@@ -35,7 +36,7 @@ const PROGRAM = "orrery discovery";
 
 /** `orrery discovery`: runs a discovery service for real etcd members. */
 export function discoveryCommand(): Command {
-  return new Command("discovery")
+  return declareOutputs(new Command("discovery"), { out: "recording" })
     .description("run a discovery service for etcd members on loopback")
     .option("-p, --port <port>", "port on 127.0.0.1 (0: any free port)", "8087")
     .option("--host <url>", "base URL of new tokens (default: the address of this service)")

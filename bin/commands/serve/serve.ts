@@ -1,4 +1,4 @@
-import { chmodSync, copyFileSync, mkdtempSync, rmSync } from "node:fs";
+import { chmodSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Command, InvalidArgumentError } from "commander";
@@ -24,11 +24,18 @@ import {
   wholeNumber,
 } from "../shared.js";
 import { PORT_STEP, ServedCluster, withoutEnd } from "./cluster.js";
-import { Control, type ControlAnswer, SPEED_MAX } from "./control.js";
-import { CONTROL_FOLDER, CONTROL_SOCKET, listenForControl } from "./control-socket.js";
+import { Control, SPEED_MAX } from "./control.js";
+import {
+  CONTROL_FOLDER,
+  CONTROL_MODE,
+  CONTROL_SOCKET,
+  clearControlPath,
+  listenForControl,
+} from "./control-socket.js";
 import { readPayloads } from "./payload-flag.js";
 import { Refusal } from "./refusal.js";
 import { reportError, surviveErrors } from "./report.js";
+import { saveLog } from "./save-log.js";
 
 interface ServeFlags extends ScenarioFlags, PlanFlags {
   readonly seed: number;
@@ -120,6 +127,8 @@ async function serve(path: string, flags: ServeFlags): Promise<void> {
     process.exit(EXIT.badInput);
   });
   const ports = await choosePorts(scenario, flags.port);
+  const taken = flags.control === undefined ? null : await clearControlPath(flags.control);
+  if (taken !== null) badPlace(`${flags.control} ${taken}`, "another --control");
   const log = openOutput(flags, scenario, plan);
   const say = (text: string): void => {
     if (flags.quiet !== true) console.log(text);
@@ -203,7 +212,7 @@ async function serve(path: string, flags: ServeFlags): Promise<void> {
     {
       world,
       addressOf,
-      saveLog: (to) => saveLog(log, flags.out, to),
+      saveLog: (to, overwrite) => saveLog(log, flags.out, to, overwrite),
       stop: () => setImmediate(() => void stop()),
     },
     1 + Math.max(0, ...plan.faults.map(({ id }) => id)),
@@ -212,7 +221,7 @@ async function serve(path: string, flags: ServeFlags): Promise<void> {
     (error: NodeJS.ErrnoException) =>
       badPlace(`${socket} ${listenProblem(error)}`, "another --control"),
   );
-  chmodSync(socket, 0o600);
+  chmodSync(socket, CONTROL_MODE);
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(signal, () => void stop());
   surviveErrors();
   console.log(`${scenario.name}, seed ${flags.seed}, speed ${flags.speed}`);
@@ -234,12 +243,11 @@ function speedNumber(text: string): number {
 
 /** Exits if a flag cannot have an effect. */
 function checkFlags(scenario: Scenario, flags: ServeFlags): void {
-  const { overwrite, out, faults, faultPlan, discoveryPort = 0, fleetPort = 0 } = flags;
+  const { faults, faultPlan, discoveryPort = 0, fleetPort = 0 } = flags;
   const { updatePort = 0 } = flags;
   const { name, discovery, hosts, update } = scenario;
   const runsFleet = /fleet\.(service|socket)/.test(JSON.stringify(hosts));
   const problems: readonly (readonly [isProblem: boolean, text: string])[] = [
-    [overwrite === true && out === undefined, "--overwrite needs --out FILE"],
     [
       faults !== undefined && faultPlan !== undefined,
       "--faults selects from the seed's plan, which --fault-plan replaces; use one of them",
@@ -290,20 +298,6 @@ function openOutput(flags: ServeFlags, scenario: Scenario, plan: FaultPlan): Log
   const origin = { program: "serve", scenario, seed: flags.seed, plan };
   const header: LogHeader = { orrery: 1, kind: "run", origin };
   return accept(LogWriter.create(flags.out, header, { overwrite: flags.overwrite === true }));
-}
-
-function saveLog(log: LogWriter | null, from: string | undefined, to: string): ControlAnswer {
-  if (log === null || from === undefined) {
-    return { ok: false, text: "no log to save: start orrery serve with --out FILE" };
-  }
-  const problem = log.sync();
-  if (problem !== null) return { ok: false, text: formatDiagnostic(problem) };
-  try {
-    copyFileSync(from, to);
-  } catch (error) {
-    return { ok: false, text: `${to}: ${error instanceof Error ? error.message : String(error)}` };
-  }
-  return { ok: true, text: `saved ${to}` };
 }
 
 /** The line that is printed for a record; null if none is. */

@@ -1,0 +1,14 @@
+/**
+ * The one way in which commands write files. A command declares the options that name its outputs, and saves them:
+ *
+ *     declareOutputs(command, { html: "page" }); // also adds --overwrite
+ *     saveOutput({ path: flags.html, kind: "page", content: page });
+ *
+ * An output never replaces an input. It replaces an empty file or an earlier output of its kind, and any other file only
+ * with `--overwrite`. Logs that grow while a command runs are written by `LogWriter`, after the same check for inputs.
+ */
+export { declareOutputs, failAfterResult, keepInput, saveOutput, writeOutputs } from "./command.js";
+export { isStream, statusOf } from "./file.js";
+export type { Output } from "./kinds.js";
+export { outputProblem } from "./problem.js";
+export { outputIsTaken } from "./standard.js";

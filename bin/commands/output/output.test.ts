@@ -32,10 +32,7 @@ ${more}
 `;
 const CLIENTS = "clients: [{ group: c, from: 1500ms }]";
 const small = file("small.yaml", scenarioWith(CLIENTS));
-const fails = file(
-  "fails.yaml",
-  scenarioWith("expect: [{ leader: exactly-one, at: 1ms }]"),
-);
+const fails = file("fails.yaml", scenarioWith("expect: [{ leader: exactly-one, at: 1ms }]"));
 const hosts = file("hosts.csv", "name,cpu,memory,version\na,4,8Gi,1.0.0\nb,4,8Gi,1.0.0\n");
 const log = at("small.orlog");
 
@@ -181,7 +178,7 @@ async function saveServedLog(output: string, ...more: string[]): Promise<Ended> 
     "--overwrite",
   );
   await served.ready;
-    const { ok, text } = await requestLog(socket, [output, ...more]);
+  const { ok, text } = await requestLog(socket, [output, ...more]);
   await served.end("SIGTERM");
   return ok ? { code: 0, out: text, err: "" } : { code: 2, out: "", err: text };
 }

@@ -1,0 +1,42 @@
+import { hasProgram, whyNoLab } from "../../adapters/lab/index.js";
+
+/** A search that is too long for CI, or worth repeating with other seeds. */
+export interface Campaign {
+  /** A command for `sh`, in the root of a built checkout. `$SEED` is its first seed. */
+  readonly command: string;
+  /** Why it cannot run on this machine; null if it can. */
+  readonly whyNot?: () => string | null;
+}
+
+const tests = (paths: string) =>
+  `ORRERY_TESTS=full ORRERY_TEST_SEED=$SEED npm test --silent -- ${paths}`;
+const check = (words: string) => `node dist/bin/orrery.js check ${words} --from $SEED`;
+const oracle = (words: string) =>
+  `ORRERY_WITNESS_REQUIRED=1 npm run --silent oracle -- ${words} --seed $SEED`;
+
+function needs(...programs: readonly string[]): () => string | null {
+  return () => {
+    const missing = programs.find((program) => !hasProgram(program));
+    return missing === undefined ? null : `${missing} is not installed`;
+  };
+}
+
+/** What `npm run soak` runs, by name. Each takes up to a few minutes. */
+export const CAMPAIGNS: Readonly<Record<string, Campaign>> = {
+  trials: { command: tests("property-tests/trials/all") },
+  clusters: { command: tests("property-tests/safety property-tests/liveness cluster/agreement") },
+  determinism: { command: tests("property-tests/determinism") },
+  properties: { command: tests("core/ adapters/ viz/ sim/faults sim/scenario/ plan.test") },
+  scenarios: { command: check("--for 2m") },
+  "first-light": { command: check("first-light --seeds 50") },
+  histories: { command: check("etcd-histories --seeds 100") },
+  "histories-5": { command: check("etcd-histories-5 --seeds 50") },
+  benchmark: { command: "node --import tsx bench/main.ts simulation" },
+  fuzz: { command: "npm run --silent fuzz -- --inputs 10000 --seed $SEED" },
+  "etcd-3.4": { command: oracle("etcd --ops 2000"), whyNot: needs("etcd") },
+  "etcd-3.6": { command: oracle("etcd --ops 2000 --version 3.6"), whyNot: needs("go") },
+  raft: { command: oracle("raft --scripts 300"), whyNot: needs("go") },
+  "raft-trace": { command: oracle("raft-trace --scripts 300"), whyNot: needs("go") },
+  gpt: { command: oracle("gpt --edits 1000"), whyNot: needs("cgpt", "sgdisk") },
+  systemd: { command: oracle("systemd --sets 39 --files 200 --calendars 5000"), whyNot: whyNoLab },
+};

@@ -106,7 +106,8 @@ async function go(name: string, ...packages: readonly string[]): Promise<string>
   const program = join(home, "client");
   await run(
     "go",
-    ["build", "-mod=mod", "-o", program, ...(packages.length > 0 ? packages : ["."])],
+    // With the flags of the other Go programs, whose compiled packages are in Go's cache.
+    ["build", "-trimpath", "-mod=mod", "-o", program, ...(packages.length > 0 ? packages : ["."])],
     options,
   );
   return program;

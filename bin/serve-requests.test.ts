@@ -2,11 +2,12 @@ import { connect } from "node:net";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { reservePorts } from "../adapters/serve/index.js";
+import { runs } from "../core/kernel/testing/sample.js";
 import { NO_FAULTS, parseScenario } from "../sim/index.js";
 import { ServedCluster, withoutEnd } from "./commands/serve/cluster.js";
 
 /** Requests to generate. CI runs a sample; `ORRERY_REQUESTS=100000` is the full test. */
-const REQUESTS = Number(process.env.ORRERY_REQUESTS ?? 1_000);
+const REQUESTS = Number(process.env.ORRERY_REQUESTS ?? runs(1_000));
 
 /** Connections at a time. */
 const CLIENTS = 32;

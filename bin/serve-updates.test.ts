@@ -7,13 +7,14 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { reservePorts } from "../adapters/serve/index.js";
 import { INVARIANTS } from "../core/cluster/index.js";
 import type { LogRecord } from "../core/kernel/index.js";
+import { runs } from "../core/kernel/testing/sample.js";
 import { NO_FAULTS, parseScenario } from "../sim/index.js";
 import { ServedCluster, withoutEnd } from "./commands/serve/cluster.js";
 import { Control } from "./commands/serve/control.js";
 import { servedAgain } from "./testing/again.js";
 
 /** Requests with any bytes. CI runs a sample; `ORRERY_REQUESTS=100000` is the full test. */
-const REQUESTS = Number(process.env.ORRERY_REQUESTS ?? 1_000);
+const REQUESTS = Number(process.env.ORRERY_REQUESTS ?? runs(1_000));
 
 /** Requests at a time. */
 const CLIENTS = 32;

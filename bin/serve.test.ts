@@ -9,6 +9,7 @@ import { reservePorts } from "../adapters/serve/index.js";
 import { INVARIANTS } from "../core/cluster/index.js";
 import type { ResponseHeader, WatchResponse } from "../core/etcd/index.js";
 import type { LogRecord } from "../core/kernel/index.js";
+import { runs } from "../core/kernel/testing/sample.js";
 import { loadScenario, NO_FAULTS } from "../sim/index.js";
 import { ServedCluster, withoutEnd } from "./commands/serve/cluster.js";
 import { Control } from "./commands/serve/control.js";
@@ -209,7 +210,7 @@ describe("a served cluster", () => {
         socket.resume();
         socket.destroy();
       }),
-      { numRuns: 60 },
+      { numRuns: runs(60) },
     );
     expect(await served.put("after", "junk")).toBe(true);
   });

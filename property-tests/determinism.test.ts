@@ -3,12 +3,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
+import { runs } from "../core/kernel/testing/sample.js";
 import { cases } from "./arbitraries/case.js";
 import { scenarioOf } from "./arbitraries/scenario.js";
 import { runnersAgree } from "./checks/hosts-again.js";
 import { flipIsNamed, logVerdict, writeRunLog } from "./checks/log-file.js";
 import { droppingKeepsThePast, headerBringsBack, runsAlike, slicesAlike } from "./checks/replay.js";
-import { runs } from "./testing/runs.js";
 
 const folder = mkdtempSync(join(tmpdir(), "orrery-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -18,7 +18,7 @@ test("two runs of one origin are the same, record by record (state that outlives
     fc.property(cases(), ({ scenario, seed, plan }) => {
       expect(runsAlike(scenario, seed, plan)).toBeNull();
     }),
-    { numRuns: runs(2) },
+    { numRuns: runs(6) },
   );
 });
 
@@ -28,7 +28,7 @@ test("a run in slices is the run at once (an event on a slice's border taken twi
     fc.property(cases(), slice, ({ scenario, seed, plan }, µs) => {
       expect(slicesAlike(scenario, seed, plan, µs)).toBeNull();
     }),
-    { numRuns: runs(2) },
+    { numRuns: runs(6) },
   );
 });
 
@@ -37,7 +37,7 @@ test("a log's header brings its run back (a scenario value that JSON changes)", 
     fc.property(cases(), ({ scenario, seed, plan }) => {
       expect(headerBringsBack(scenario, seed, plan)).toBeNull();
     }),
-    { numRuns: runs(2) },
+    { numRuns: runs(6) },
   );
 });
 
@@ -48,7 +48,7 @@ test("dropping a fault leaves what came before as it was (faults that share a ra
       const dropped = n % plan.faults.length;
       expect(droppingKeepsThePast(scenario, seed, plan, dropped)).toBeNull();
     }),
-    { numRuns: runs(2) },
+    { numRuns: runs(6) },
   );
 });
 
@@ -61,7 +61,7 @@ test("both runners agree on whole hosts fed what a run told them (a recipe that 
         expect(runnersAgree(scenario, seed, plan)).toBeNull();
       },
     ),
-    { numRuns: runs(1) },
+    { numRuns: runs(6) },
   );
 });
 

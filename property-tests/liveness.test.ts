@@ -1,8 +1,8 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { runs } from "../core/kernel/testing/sample.js";
 import { cases } from "./arbitraries/case.js";
 import { converges } from "./checks/convergence.js";
-import { runs } from "./testing/runs.js";
 
 test("once the faults are over a cluster becomes whole again (a host that never retries, a member that waits for ever)", () => {
   const long = { secondsMin: 240, secondsMax: 300 };

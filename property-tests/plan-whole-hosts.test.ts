@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { DAY, HOUR, type Micros, SECOND } from "../core/kernel/index.js";
+import { runs } from "../core/kernel/testing/sample.js";
 import {
   createSimulation,
   Futures,
@@ -9,7 +10,7 @@ import {
 } from "../sim/index.js";
 import { openPlan } from "./conformance/plan/staged-plan.js";
 
-const SEEDS = Number(process.env.ORRERY_RUNS ?? 10);
+const SEEDS = runs(10);
 const HOSTS = 16;
 const PUBLISHED: Micros = 36 * HOUR;
 

@@ -1,6 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { DAY, HOUR, MINUTE, type Micros, SECOND } from "../core/kernel/index.js";
+import { runs } from "../core/kernel/testing/sample.js";
 import { UTC_TABLE } from "../core/update/index.js";
 import {
   Futures,
@@ -9,8 +10,6 @@ import {
   type RolloutPlan,
 } from "../sim/plan/index.js";
 import { Machines } from "../sim/plan/testing/machines.js";
-
-const RUNS = Number(process.env.ORRERY_RUNS ?? 40);
 
 const span = (...values: Micros[]): fc.Arbitrary<PlannedSpan> =>
   fc
@@ -99,7 +98,7 @@ test("a planned rollout has the same times as the machines, to the microsecond",
       const planned = timesOf(new Futures(plan).run(seed));
       expect(planned).toEqual(timesOf(new Machines(plan, seed).run()));
     }),
-    { numRuns: RUNS },
+    { numRuns: runs(40) },
   );
 }, 3_600_000);
 

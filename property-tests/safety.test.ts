@@ -1,17 +1,17 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { runs } from "../core/kernel/testing/sample.js";
 import { cases } from "./arbitraries/case.js";
 import { slotsStaySafe } from "./checks/hosts-again.js";
 import { holdsInvariants, violationsOf } from "./checks/invariants.js";
 import { holdsRaftInStates } from "./checks/raft-states.js";
-import { runs } from "./testing/runs.js";
 
 test("raft's invariants hold in all states of clusters under faults (a vote, entry or commit that outran its disk)", () => {
   fc.assert(
     fc.property(cases(), ({ scenario, seed, plan }) => {
       expect(holdsRaftInStates(scenario, seed, plan)).toBeNull();
     }),
-    { numRuns: runs(3) },
+    { numRuns: runs(18) },
   );
 });
 
@@ -20,7 +20,7 @@ test("every named invariant holds whatever fails (a lock given away twice, a slo
     fc.property(cases(), ({ scenario, seed, plan }) => {
       expect(holdsInvariants(scenario, seed, plan)).toBeNull();
     }),
-    { numRuns: runs(5) },
+    { numRuns: runs(18) },
   );
 });
 
@@ -30,7 +30,7 @@ test("lost disks break raft's promises and nothing else (a reboot lock or a slot
       const broken = violationsOf(scenario, seed, plan).map((violation) => violation.invariant);
       expect(broken.filter((name) => name.startsWith("update-"))).toEqual([]);
     }),
-    { numRuns: runs(3) },
+    { numRuns: runs(18) },
   );
 });
 
@@ -42,7 +42,7 @@ test("a unit has one copy while no fault outlives the TTL of its host (an engine
       const broken = violationsOf({ ...scenario, timeline }, seed, plan);
       expect(broken.filter((v) => v.invariant === "fleet-single-copy")).toEqual([]);
     }),
-    { numRuns: runs(5) },
+    { numRuns: runs(18) },
   );
 });
 
@@ -51,6 +51,6 @@ test("no host writes the slot it runs, and each keeps one that boots (power lost
     fc.property(cases({ faults: { loseDisks: true } }), ({ scenario, seed, plan }) => {
       expect(slotsStaySafe(scenario, seed, plan)).toBeNull();
     }),
-    { numRuns: runs(5) },
+    { numRuns: runs(18) },
   );
 });

@@ -28,7 +28,7 @@ test.each([
   expect(judge({ scenario: loaded.value, seed })).toMatchObject({ broken: [], crash: null });
 });
 
-test.each([
+const FALSE_ALARMS: readonly (readonly [when: string, scenario: string, seed: number])[] = [
   ["another watch of the stream is refused", "etcd/auth-faults", 36],
   ["the leader drops a write while it hands over the lead", "etcd/compaction", 3089],
   ["a member that is cut off lists old leases", "etcd/v3-faults", 3031],
@@ -42,7 +42,9 @@ test.each([
   ["a stop is cancelled long after an automatic restart", "systemd/kills", 5019],
   ["a unit starts at the very end of its start limit's interval", "systemd/operators", 9030],
   ["a worker boots a second before etcd's election", "service/sidekick-elsewhere", 5017],
-])("no false alarm is raised if %s", (_, name, seed) => {
+];
+
+test.each(sampled(FALSE_ALARMS))("no false alarm is raised if %s", (_, name, seed) => {
   const loaded = loadScenario(`scenarios/${name}.yaml`);
   if (!loaded.ok) throw new Error("the scenario is not valid");
   expect(judge({ scenario: loaded.value, seed })).toMatchObject({ failed: false, crash: null });

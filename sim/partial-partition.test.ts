@@ -44,7 +44,7 @@ test.each(topologies)(
 test("no setting but PreVote alone holds what it holds when the leader loses its quorum", () => {
   const scenario = load("quorum-loss.yaml");
   const deadlock = variant(scenario, "pre-vote");
-  for (const settings of ["none", "pre-vote-check-quorum"]) {
+  for (const settings of sampled(["none", "pre-vote-check-quorum"])) {
     const { safeguards } = variant(scenario, settings);
     expect(judge({ scenario: { ...deadlock, safeguards }, seed: 1 }).broken).toHaveLength(3);
   }
@@ -53,7 +53,7 @@ test("no setting but PreVote alone holds what it holds when the leader loses its
 test("without the cut no setting has an election in a chain", () => {
   const chain = load("chained.yaml");
   const expected = chain.expect;
-  for (const settings of ["none", "pre-vote"]) {
+  for (const settings of sampled(["none", "pre-vote"])) {
     const scenario = { ...variant(chain, settings), expect: expected };
     const { broken } = judge({ scenario, seed: 1, plan: { faults: [] } });
     expect(broken).toEqual([expect.stringMatching(/^terms begun at least/)]);

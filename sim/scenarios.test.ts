@@ -17,7 +17,7 @@ test.each(names)("%s parses without a word", (name) => {
 
 // Would have caught a script that is waited for, that runs once, or whose failure is its host's.
 test("script-as-user-data.yaml shows what becomes of scripts, whatever the seed", () => {
-  for (let seed = 1; seed <= 3; seed++) {
+  for (const seed of sampled([1, 2, 3])) {
     const scenario = load("script-as-user-data.yaml");
     expect(judge({ scenario, seed })).toMatchObject({ failed: false, broken: [], crash: null });
   }

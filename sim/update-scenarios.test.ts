@@ -29,8 +29,7 @@ const FOUND: readonly (readonly [UpdateBug, string, string])[] = [
 ];
 
 test.each(sampled(FOUND))("with %s, %s violates %s", (bug, name, invariant) => {
-  const broken = [1, 2, 3].flatMap(
-    (seed) => judge({ scenario: { ...load(name), bugs: [bug] }, seed }).broken,
-  );
-  expect(broken).toContain(invariant);
+  const scenario = { ...load(name), bugs: [bug] };
+  const violates = (seed: number) => judge({ scenario, seed }).broken.includes(invariant);
+  expect([1, 2, 3].some(violates)).toBe(true);
 });

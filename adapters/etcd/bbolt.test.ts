@@ -2,6 +2,7 @@ import { createHash } from "node:crypto";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { BackendBucket } from "../../core/etcd/index.js";
+import { runs } from "../../core/kernel/testing/sample.js";
 import { readSnapshotFile, writeDatabase, writeSnapshotFile } from "./bbolt.js";
 
 /** Rows of any length, by key, as a bucket has them. */
@@ -41,7 +42,7 @@ test("buckets come out of a file as they went in, whatever their rows hold", () 
       expect(readSnapshotFile(database)).toEqual(buckets);
       expect(readSnapshotFile(writeSnapshotFile(buckets))).toEqual(buckets);
     }),
-    { numRuns: 40 },
+    { numRuns: runs(40) },
   );
 });
 

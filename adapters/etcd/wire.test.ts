@@ -10,6 +10,7 @@ import type {
   WatchMessage,
   WatchResponse,
 } from "../../core/etcd/index.js";
+import { runs } from "../../core/kernel/testing/sample.js";
 import { etcdMethods } from "./proto.js";
 import { callAt, pathOf, readRequest, readResponse, writeRequest, writeResult } from "./wire.js";
 import type { CallName, CallRequest, CallResult } from "./wire-calls.js";
@@ -398,7 +399,7 @@ describe("messages of etcd's protos", () => {
           expect(error).toBeInstanceOf(WireRefusal);
         }
       }),
-      { numRuns: 2_000 },
+      { numRuns: runs(2_000) },
     );
   });
 

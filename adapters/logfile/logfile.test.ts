@@ -22,6 +22,7 @@ import {
   type LogRecord,
   type Parsed,
 } from "../../core/kernel/index.js";
+import { runs, sampled } from "../../core/kernel/testing/sample.js";
 import { LogChanged } from "./block-reader.js";
 import { IndexedPart, writeIndex } from "./indexed-log.js";
 import { LineReader } from "./lines.js";
@@ -226,7 +227,7 @@ test("a log cut anywhere opens as truncated and resumes to the very log it would
   const records = writeLog(at("whole"), 6);
   const whole = readFileSync(at("whole"));
   const header = whole.indexOf("\n") + 1;
-  for (let length = 0; length < whole.length; length++) {
+  for (const length of sampled([...whole.keys()])) {
     writeFileSync(at(), whole.subarray(0, length));
     if (length < header) {
       expect(openLog(at())).toMatchObject({
@@ -381,7 +382,7 @@ test("random bytes and random changes are answered, never thrown", () => {
       const same = Buffer.from(bytes).equals(good);
       expect(status.kind === "ended").toBe(same);
     }),
-    { numRuns: 200 },
+    { numRuns: runs(200) },
   );
 });
 

@@ -2,6 +2,7 @@ import { createServer } from "node:http2";
 import { connect, createServer as createTcp } from "node:net";
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { runs } from "../../core/kernel/testing/sample.js";
 import { AuthorityRewriter, headerField } from "./authority.js";
 import { ClientConnection } from "./connection.js";
 
@@ -143,6 +144,6 @@ test("bytes that are no HTTP/2 pass or wait, and none are lost or made up", () =
       const given = Buffer.concat([PREFACE.subarray(0, 24), Buffer.from(bytes)]);
       expect(rewriter.pass(given).length).toBeLessThanOrEqual(given.length);
     }),
-    { numRuns: 1_000 },
+    { numRuns: runs(1_000) },
   );
 });

@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
-import { HOLDS, orrery, scratch, smallScenario } from "../testing/program.js";
+import { HOLDS, scratch, smallScenario } from "../testing/program.js";
+import { orrery } from "../testing/reused.js";
 
 const { at, file, folder } = scratch();
 

@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
-import { orrery, scratch, smallRun } from "../testing/program.js";
+import { scratch, smallRun } from "../testing/program.js";
+import { orrery } from "../testing/reused.js";
 
 const scratched = scratch();
 const { file } = scratched;

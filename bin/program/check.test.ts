@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { FAILS, HOLDS, orrery, scratch, smallScenario } from "../testing/program.js";
+import { FAILS, HOLDS, scratch, smallScenario } from "../testing/program.js";
+import { orrery } from "../testing/reused.js";
 
 const { file } = scratch();
 

@@ -1,6 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { expect, test } from "vitest";
-import { orrery, scratch, spawned } from "../testing/program.js";
+import { scratch, spawned } from "../testing/program.js";
+import { orrery } from "../testing/reused.js";
 
 const { file } = scratch();
 

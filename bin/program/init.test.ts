@@ -1,6 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { orreryIn, scratch } from "../testing/program.js";
+import { scratch } from "../testing/program.js";
+import { orreryIn } from "../testing/reused.js";
 
 const { folder, at } = scratch();
 const orrery = (...args: readonly string[]) => orreryIn(folder, ...args);

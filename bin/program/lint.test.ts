@@ -1,7 +1,8 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { orrery, scratch } from "../testing/program.js";
+import { scratch } from "../testing/program.js";
+import { orrery } from "../testing/reused.js";
 
 const { folder, at, file } = scratch();
 for (const name of ["tree/deep", "good", "odd"]) mkdirSync(at(name), { recursive: true });

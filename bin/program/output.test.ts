@@ -1,8 +1,8 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
+import { sampled } from "../../core/kernel/testing/sample.js";
 import {
   type Ended,
-  orrery,
   PROGRAM,
   scratch,
   smallRun,
@@ -10,6 +10,7 @@ import {
   spawned,
   start,
 } from "../testing/program.js";
+import { orrery } from "../testing/reused.js";
 
 const scratched = scratch();
 const { folder, at, file } = scratched;
@@ -32,7 +33,7 @@ describe.concurrent("a reader that goes away", () => {
     ["lint", () => ["lint", "--json", small]],
     ["fleet", () => ["fleet", "--scenario", small, "list-machines"]],
   ];
-  test.each(commands)("is no failure of %s", async (_, words) => {
+  test.each(sampled(commands))("is no failure of %s", async (_, words) => {
     expect(await forNobody(...words())).toEqual({ code: 0, out: "", err: "" });
   });
 

@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
-import { orrery, scratch } from "../testing/program.js";
+import { scratch } from "../testing/program.js";
+import { orrery } from "../testing/reused.js";
 
 const { at, file } = scratch();
 

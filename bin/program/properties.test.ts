@@ -1,7 +1,8 @@
 import { copyFileSync, mkdirSync, readFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { expect, inject, test } from "vitest";
-import { orrery, PROGRAM, scratch, smallScenario, spawned } from "../testing/program.js";
+import { PROGRAM, scratch, smallScenario, spawned } from "../testing/program.js";
+import { orrery } from "../testing/reused.js";
 
 const { folder, at, file } = scratch();
 const [node] = PROGRAM;

@@ -2,7 +2,8 @@ import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { findChromium } from "../../viz/page/testing/browser.js";
 import { usePage } from "../../viz/report/page/testing/use-page.js";
-import { orrery, scratch } from "../testing/program.js";
+import { scratch } from "../testing/program.js";
+import { orrery } from "../testing/reused.js";
 
 const { at } = scratch();
 const chromium = findChromium();

@@ -5,7 +5,6 @@ import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import {
   FAILS,
-  orrery,
   PROGRAM,
   type Started,
   scratch,
@@ -14,6 +13,7 @@ import {
   spawned,
   start,
 } from "../testing/program.js";
+import { orrery } from "../testing/reused.js";
 
 const scratched = scratch();
 const { folder, at, file } = scratched;
@@ -32,7 +32,7 @@ describe.concurrent("a run", () => {
 
   test("makes the same log in another process, another from another seed, and verify finds it so", async () => {
     const [again, other] = [at("again.orlog"), at("other.orlog")];
-    await orrery("run", small, "--seed", "7", "--out", again, "-q");
+    await start("run", small, "--seed", "7", "--out", again, "-q").ended;
     await orrery("run", small, "--seed", "8", "--out", other, "-q");
     expect(sha256(again)).toBe(sha256(log));
     expect(sha256(other)).not.toBe(sha256(log));

@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { FAILS, orreryIn, scratch, smallScenario } from "../testing/program.js";
+import { FAILS, scratch, smallScenario } from "../testing/program.js";
+import { orreryIn } from "../testing/reused.js";
 
 const { folder, file } = scratch();
 const orrery = (...args: readonly string[]) => orreryIn(folder, ...args);

@@ -2,10 +2,11 @@ import { expect, test } from "vitest";
 import { EtcdGrpcClient } from "../../adapters/etcd/index.js";
 import { openLog } from "../../adapters/logfile/index.js";
 import { reservePorts } from "../../adapters/serve/index.js";
+import { runs } from "../../core/kernel/testing/sample.js";
 import { scratch, start } from "../testing/program.js";
 
 /** Crashes to test. CI tests a few; `ORRERY_KILLS=100` is the full test. */
-const KILLS = Number(process.env.ORRERY_KILLS ?? 2);
+const KILLS = Number(process.env.ORRERY_KILLS ?? runs(2));
 
 const CLIENTS = 8;
 /** Replies before the crash: another number each time. */

@@ -2,6 +2,7 @@ import { execFileSync } from "node:child_process";
 import { copyFileSync, existsSync, rmSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { buildSync } from "esbuild";
 import type { TestProject } from "vitest/node";
 import { bundle } from "../build.js";
 import { builtFolder } from "./built.js";
@@ -31,10 +32,11 @@ export default function setup(project: TestProject): () => void {
     compile(folder);
     project.onTestsRerun(() => compile(folder));
   }
-  if (project.name === "program") {
+  if (project.name === "program" || project.name === "live") {
     const dist = join(folder, "dist");
     bundle(dist, "bundle");
     project.onTestsRerun(() => bundle(dist, "bundle"));
+    buildSync({ entryPoints: [join(ROOT, "bin/testing/reused-main.ts")], outdir: folder });
     project.provide("built", folder);
     project.provide("program", join(dist, "bin", "orrery.js"));
   }

@@ -5,7 +5,8 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, expect, inject } from "vitest";
 
-const ROOT = fileURLToPath(new URL("../..", import.meta.url));
+/** The root of the tree. */
+export const ROOT = fileURLToPath(new URL("../..", import.meta.url));
 
 /** What starts the program: this Node, and the words before its own. */
 export const PROGRAM: readonly [node: string, file: string] = [process.execPath, inject("program")];

@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { runs } from "../kernel/testing/sample.js";
 import { gunzip } from "./gzip.js";
 import {
   applySteps,
@@ -337,7 +338,7 @@ test("no text makes the reader, the validator, the substitution or the steps thr
       isRequestUri(text);
       canonicalIp(text);
     }),
-    { numRuns: 400 },
+    { numRuns: runs(400) },
   );
 });
 

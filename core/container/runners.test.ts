@@ -1,6 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { hashState, SECOND, stepImmutable, stepInPlace } from "../kernel/index.js";
+import { runs } from "../kernel/testing/sample.js";
 import { containerEngine } from "./engine.js";
 import type { ContainerStimulus } from "./events.js";
 import type { ContainerConfig } from "./state.js";
@@ -110,6 +111,6 @@ test("the engines behave the same in place and under immer, for any stimuli, and
       }
       expect(hashState(frozen)).toBe(hashState(mutable));
     }),
-    { numRuns: 300 },
+    { numRuns: runs(300) },
   );
 });

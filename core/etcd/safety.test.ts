@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { runs } from "../kernel/testing/sample.js";
 import type { EtcdBugs } from "./server/config.js";
 import {
   ask,
@@ -158,9 +159,11 @@ function safety(bugs: EtcdBugs): fc.IProperty<[Action[], number]> {
 test("despite crashes and partitions, members agree, terms have one leader, and no acknowledged put is lost", () => {
   // Would have caught: answering before the entry is on a quorum's disks, entries written before the
   // snapshot they stand on, a restart that applies twice.
-  fc.assert(safety({}), { numRuns: 60 });
+  fc.assert(safety({}), { numRuns: runs(60) });
 });
 
 test("the same search finds a member that acknowledges writes before they are synced", () => {
-  expect(fc.check(safety({ ackBeforeSync: true }), { numRuns: 150, seed: 1 }).failed).toBe(true);
+  expect(
+    fc.check(safety({ ackBeforeSync: true }), { numRuns: 150, seed: 1, endOnFailure: true }).failed,
+  ).toBe(true);
 });

@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { runs } from "../kernel/testing/sample.js";
 import type { EtcdProfile } from "./api/index.js";
 import { runFor, settleCluster, startCluster, type TestCluster } from "./testing/cluster.js";
 import {
@@ -185,10 +186,14 @@ function guarantees(quirks: Partial<EtcdProfile>): fc.IProperty<[Step[]]> {
 }
 
 test("a watch of 3.6 receives every change once, in order and complete, or an error about a compaction", () => {
-  fc.assert(guarantees({}), { numRuns: 150 });
+  fc.assert(guarantees({}), { numRuns: runs(150) });
 });
 
 test("the same search finds progress notifications that arrive before changes (#15220)", () => {
-  const found = fc.check(guarantees({ watchProgressOvertakes: true }), { numRuns: 150, seed: 1 });
+  const found = fc.check(guarantees({ watchProgressOvertakes: true }), {
+    numRuns: 150,
+    seed: 1,
+    endOnFailure: true,
+  });
   expect(found.failed).toBe(true);
 });

@@ -1,5 +1,6 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
+import { runs } from "../kernel/testing/sample.js";
 import type { FleetProfile } from "./profile.js";
 import { FleetWorld } from "./testing/world.js";
 
@@ -105,7 +106,7 @@ test("whatever happened, a healed cluster runs what the registry says and nothin
         }
       }
     }),
-    { numRuns: 60 },
+    { numRuns: runs(60) },
   );
 });
 
@@ -136,6 +137,8 @@ function runsTwice(profile: FleetProfile, steps: Story): boolean {
 test("profile fixed: however hosts are cut off, no unit runs twice; profile faithful: it does", () => {
   const property = (profile: FleetProfile) =>
     fc.property(outages, (steps) => !runsTwice(profile, steps as Story));
-  fc.assert(property("fixed"), { numRuns: 60 });
-  expect(fc.check(property("faithful"), { numRuns: 60, seed: 1 }).failed).toBe(true);
+  fc.assert(property("fixed"), { numRuns: runs(60) });
+  expect(fc.check(property("faithful"), { numRuns: 60, seed: 1, endOnFailure: true }).failed).toBe(
+    true,
+  );
 });

@@ -1,6 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { hashState, stepImmutable, stepInPlace } from "../kernel/index.js";
+import { runs } from "../kernel/testing/sample.js";
 import { createHost, type HostStimulus, hostMachine } from "./index.js";
 import { etcdConfig, hostConfigOf, initialCluster, TestCluster } from "./testing/cluster.js";
 
@@ -56,6 +57,6 @@ test("a host behaves the same in place and under immer, for any stimuli in any o
       }
       expect(hashState(frozen)).toBe(hashState(mutable));
     }),
-    { numRuns: 25 },
+    { numRuns: runs(25) },
   );
 });

@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { runs } from "../kernel/testing/sample.js";
 import {
   type CheckOptions,
   casRegister,
@@ -64,7 +65,7 @@ function agreesWithBruteForce<State, Input, Output>(subject: Subject<State, Inpu
       expect(verdict(subject.model, history)).toBe(expected);
       expect(verdict(plain(subject.model), history)).toBe(expected);
     }),
-    { numRuns: RUNS },
+    { numRuns: runs(RUNS) },
   );
 }
 
@@ -93,7 +94,7 @@ test("a history of sequential operations stays linearizable when their times are
     fc.property(sequential, (history) => {
       expect(verdict(keyValue, history)).toBe("linearizable");
     }),
-    { numRuns: 500 },
+    { numRuns: runs(500) },
   );
 });
 
@@ -110,7 +111,7 @@ test("a read of a value that was never written is detected anywhere", () => {
       );
       expect(verdict(keyValue, changed)).toBe("not-linearizable");
     }),
-    { numRuns: 500 },
+    { numRuns: runs(500) },
   );
 });
 
@@ -128,7 +129,7 @@ test("the verdict does not depend on the order of the operations in the history"
     fc.property(shuffled, ([history, other]) => {
       expect(verdict(keyValue, other)).toBe(verdict(keyValue, history));
     }),
-    { numRuns: 500 },
+    { numRuns: runs(500) },
   );
 });
 
@@ -146,7 +147,7 @@ test("searches with and without lookahead have the same verdict", () => {
     fc.property(history, (operations) => {
       expect(verdict(keyValue, operations)).toBe(verdict(plain(keyValue), operations));
     }),
-    { numRuns: 1000 },
+    { numRuns: runs(1000) },
   );
 });
 
@@ -160,7 +161,7 @@ test("a linearization is an order of the operations that the model accepts", () 
         expectLegal(history, order);
       }
     }),
-    { numRuns: 200 },
+    { numRuns: runs(200) },
   );
 });
 
@@ -225,7 +226,7 @@ test("no limit causes a wrong verdict", () => {
     fc.property(sequential, fc.nat(40_000), fc.nat(300), (history, memoryBytesMax, stepsMax) => {
       expect(verdict(keyValue, history, { memoryBytesMax, stepsMax })).not.toBe("not-linearizable");
     }),
-    { numRuns: 300 },
+    { numRuns: runs(300) },
   );
 });
 

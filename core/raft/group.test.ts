@@ -1,6 +1,7 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { hashState } from "../kernel/index.js";
+import { runs } from "../kernel/testing/sample.js";
 import { type Event, happen, heal, MODELLED, optionsOf } from "../trials/raft/events.js";
 import {
   crash,
@@ -44,7 +45,7 @@ test("lost, duplicated and reordered messages, crashes, partitions and conf chan
       heal(group);
       expect(violationsOf(group)).toEqual([]);
     }),
-    { numRuns: 60 },
+    { numRuns: runs(60) },
   );
 });
 
@@ -55,7 +56,7 @@ test("in each call a member does exactly what the rules say", () => {
       heal(group);
       expect(group.judges.map(({ difference }) => difference).filter(Boolean)).toEqual([]);
     }),
-    { numRuns: 30 },
+    { numRuns: runs(30) },
   );
 });
 
@@ -99,7 +100,7 @@ test("after all faults have ended there is a leader, and every voter applies a p
         expect(memberOf(group, id).applied.data).toMatch(/last;$/);
       }
     }),
-    { numRuns: 40 },
+    { numRuns: runs(40) },
   );
 });
 
@@ -116,7 +117,7 @@ test("states, facts and messages are the same in place and on immutable states",
         expect(twin === null ? null : hashState(twin)).toBe(node === null ? null : hashState(node));
       }
     }),
-    { numRuns: 15 },
+    { numRuns: runs(15) },
   );
 });
 
@@ -132,29 +133,23 @@ function elect(group: Group, [kind, a, b]: Event): void {
   }
 }
 
-/** How many of some random runs of a group whose disks forget are noticed. */
-function noticed(
+/** Whether one of some random runs of a group whose disks forget is noticed. */
+function isNoticed(
   sabotage: GroupOptions["sabotage"],
   each: (group: Group, item: Event) => void,
   numRuns: number,
-): number {
-  let count = 0;
-  fc.assert(
-    fc.property(groups, ({ seed, events }) => {
-      const group = createGroup({ ...optionsOf(3, 0, "in-place", seed), sabotage });
-      try {
-        for (const item of events) each(group, item);
-      } catch (error) {
-        // A member that finds its log shorter than what it had acknowledged gives up.
-        if (!(error instanceof RaftPanic)) throw error;
-        count++;
-        return;
-      }
-      if (violationsOf(group).length > 0) count++;
-    }),
-    { numRuns, seed: 1 },
-  );
-  return count;
+): boolean {
+  return fc.sample(groups, { numRuns, seed: 1 }).some(({ seed, events }) => {
+    const group = createGroup({ ...optionsOf(3, 0, "in-place", seed), sabotage });
+    try {
+      for (const item of events) each(group, item);
+    } catch (error) {
+      // A member that finds its log shorter than what it had acknowledged gives up.
+      if (!(error instanceof RaftPanic)) throw error;
+      return true;
+    }
+    return violationsOf(group).length > 0;
+  });
 }
 
 test("if a member loses its vote in a crash there are two leaders in one term, and the history detects it", () => {
@@ -184,10 +179,10 @@ test("if a member loses its vote in a crash there are two leaders in one term, a
 });
 
 test("random elections detect a disk that loses votes, and report no other disk", () => {
-  expect(noticed("forget-vote", elect, 200)).toBeGreaterThan(0);
-  expect(noticed("none", elect, 100)).toBe(0);
+  expect(isNoticed("forget-vote", elect, 200)).toBe(true);
+  expect(isNoticed("none", elect, runs(100))).toBe(false);
 });
 
 test("random runs detect a disk that loses entries", () => {
-  expect(noticed("forget-entries", happen, 50)).toBeGreaterThan(0);
+  expect(isNoticed("forget-entries", happen, 50)).toBe(true);
 });

@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { runs } from "../kernel/testing/sample.js";
 import { createProgress } from "./progress.js";
 import { jointCommitted } from "./quorum.js";
 import { committedIndex, createTracker } from "./tracker.js";
@@ -23,6 +24,6 @@ test("a leader's commit index equals the one computed from both quorums", () => 
       const acked = (id: number) => match[id] ?? 0;
       expect(committedIndex(tracker)).toBe(jointCommitted(incoming, outgoing, acked));
     }),
-    { numRuns: 500 },
+    { numRuns: runs(500) },
   );
 });

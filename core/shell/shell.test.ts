@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { runs } from "../kernel/testing/sample.js";
 import { continueShell, parseScript, startShell } from "./index.js";
 
 /** The programs that a script starts, when each ends as `statuses` says by its first word, and its end. */
@@ -138,7 +139,7 @@ test("whatever a script holds, it is compiled or refused, and comes to its next 
     fc.property(fc.array(piece, { maxLength: 40 }), (pieces) => {
       expect(run(pieces.join(""), {}, { X: "v w" }).length).toBeGreaterThan(0);
     }),
-    { numRuns: 500 },
+    { numRuns: runs(500) },
   );
 });
 

@@ -1,6 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { hashState, stepImmutable, stepInPlace } from "../kernel/index.js";
+import { runs } from "../kernel/testing/sample.js";
 import { readConfig } from "./config/index.js";
 import { type SystemdStimulus, systemd, type UnitFile } from "./index.js";
 import { service } from "./testing/host.js";
@@ -74,7 +75,7 @@ test("no text makes the readers of unit files throw, and every option lies on a 
       }
       read(file);
     }),
-    { numRuns: 500 },
+    { numRuns: runs(500) },
   );
 });
 
@@ -91,7 +92,7 @@ test("no text makes the readers of values throw", () => {
       expandSpecifiers(input, name, CONTEXT);
       parseUnitName(input);
     }),
-    { numRuns: 500 },
+    { numRuns: runs(500) },
   );
 });
 
@@ -279,7 +280,7 @@ test("in place and under immer systemd does the same on any sequence of stimuli"
       }
       expect(hashState(state)).toBe(hashState(owned));
     }),
-    { numRuns: 150 },
+    { numRuns: runs(150) },
   );
 });
 
@@ -303,7 +304,7 @@ test("whatever happens, every call is answered once and jobs and units agree", (
         }
       }
     }),
-    { numRuns: 300 },
+    { numRuns: runs(300) },
   );
 });
 

@@ -9,6 +9,7 @@ import {
   stepImmutable,
   stepInPlace,
 } from "../kernel/index.js";
+import { runs } from "../kernel/testing/sample.js";
 import {
   applySlotFlags,
   beginSlotWrite,
@@ -493,6 +494,6 @@ test("update_engine behaves the same in place and under immer, for any stimuli",
         }
       },
     ),
-    { numRuns: 200 },
+    { numRuns: runs(200) },
   );
 });

@@ -2,6 +2,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { EtcdReply, V2Request } from "../etcd/index.js";
 import { MINUTE, type Micros, SECOND, stepImmutable, stepInPlace } from "../kernel/index.js";
+import { runs } from "../kernel/testing/sample.js";
 import {
   encodeSemaphore,
   type LocksmithConfig,
@@ -438,7 +439,7 @@ test("never more hosts hold the lock than the semaphore allows, whatever the ord
         expect(rebooting.length).toBeLessThanOrEqual(max);
       }
     }),
-    { numRuns: 200 },
+    { numRuns: runs(200) },
   );
 });
 
@@ -479,6 +480,6 @@ test("locksmithd behaves the same in place and under immer", () => {
         }
       }
     }),
-    { numRuns: 60 },
+    { numRuns: runs(60) },
   );
 });

@@ -1,12 +1,13 @@
 import fc from "fast-check";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { V2Request } from "../../core/etcd/index.js";
+import { runs } from "../../core/kernel/testing/sample.js";
 import { EtcdServer } from "../live/etcd-server.js";
 import { whyNot } from "../live/needs.js";
 import { compareRuns, expiringStep, SHORT_TTL, type Step, step } from "./etcd-v2.js";
 
 const missing = whyNot("etcd") !== null;
-const runs = Number(process.env.ORRERY_RUNS ?? 30);
+const RUNS = runs(30);
 
 let server: EtcdServer | null = null;
 
@@ -33,7 +34,7 @@ test.skipIf(missing)(
           expect(await compareRuns(clientUrl(), steps)).toEqual([]);
         },
       ),
-      { numRuns: runs },
+      { numRuns: RUNS },
     );
   },
 );
@@ -49,7 +50,7 @@ test.skipIf(missing)(
           expect(await compareRuns(clientUrl(), steps, wait)).toEqual([]);
         },
       ),
-      { numRuns: Math.ceil(runs / 15), endOnFailure: runs < 100 },
+      { numRuns: Math.ceil(RUNS / 15), endOnFailure: RUNS < 100 },
     );
   },
 );

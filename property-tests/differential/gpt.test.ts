@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
+import { runs } from "../../core/kernel/testing/sample.js";
 import {
   addFlags,
   applySlotFlags,
@@ -78,7 +79,7 @@ test.runIf(available)("cgpt writes the attribute that the codec writes", () => {
       expect(attributeOf(USR_A)).toBe(encodeSlotFlags(f, before));
       expect(decodeSlotFlags(attributeOf(USR_A))).toEqual(f);
     }),
-    { numRuns: 25 },
+    { numRuns: runs(25) },
   );
 });
 
@@ -101,7 +102,7 @@ test.runIf(available)(
         setFlags(USR_A, f);
         expect(attributeOf(USR_A)).toBe(encodeSlotFlags(f, stored));
       }),
-      { numRuns: 15 },
+      { numRuns: runs(15) },
     );
   },
 );
@@ -124,7 +125,7 @@ test.runIf(available)("cgpt add and prioritize change two slots as the model doe
       expect(decodeSlotFlags(attributeOf(KERNEL_A))).toEqual(flagsOf(slots["USR-A"]));
       expect(decodeSlotFlags(attributeOf(KERNEL_B))).toEqual(flagsOf(slots["USR-B"]));
     }),
-    { numRuns: 25 },
+    { numRuns: runs(25) },
   );
 });
 

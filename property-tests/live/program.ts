@@ -1,6 +1,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
+import { inject } from "vitest";
 import { type Rederived, rederive } from "../../adapters/live/index.js";
 import { openLog } from "../../adapters/logfile/index.js";
 import type { LogRecord } from "../../core/kernel/index.js";
@@ -15,7 +16,7 @@ export class Orrery {
   #errorOutput = "";
 
   constructor(...words: readonly string[]) {
-    this.#child = spawn(process.execPath, ["--import", "tsx", "bin/orrery.ts", ...words], {
+    this.#child = spawn(process.execPath, [inject("program"), ...words], {
       cwd: ROOT,
       stdio: ["ignore", "pipe", "pipe"],
     });

@@ -1,12 +1,17 @@
+import { randomInt } from "node:crypto";
 import fc from "fast-check";
+import { runs } from "../../core/kernel/testing/sample.js";
+
+const asked = process.env.ORRERY_TEST_SEED;
 
 /**
- * Gives fast-check a fixed seed, so that tests get the same inputs in every run. Set `ORRERY_TEST_SEED=N` for other inputs,
- * or `ORRERY_TEST_SEED=fresh` for new inputs in each run.
+ * Tests get the same inputs in every run. Set `ORRERY_TEST_SEED=N` for other inputs, or `ORRERY_TEST_SEED=fresh` for new
+ * inputs in each run. This is that seed; null if it is not set.
  */
-const asked = process.env.ORRERY_TEST_SEED ?? "20261121";
-if (asked !== "fresh") {
-  const seed = Number(asked);
-  if (!Number.isSafeInteger(seed)) throw new Error(`ORRERY_TEST_SEED=${asked}: not an integer`);
-  fc.configureGlobal({ seed });
+export const TEST_SEED =
+  asked === undefined ? null : asked === "fresh" ? randomInt(2 ** 30) : Number(asked);
+if (TEST_SEED !== null && !Number.isSafeInteger(TEST_SEED)) {
+  throw new Error(`ORRERY_TEST_SEED=${asked}: not an integer`);
 }
+
+fc.configureGlobal({ seed: TEST_SEED ?? 20261121, numRuns: runs(100) });

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { type LogRecord, SECOND } from "../../core/kernel/index.js";
+import { sampled } from "../../core/kernel/testing/sample.js";
 import { judge } from "../campaign/index.js";
 import { drawFaultPlan } from "../faults/index.js";
 import {
@@ -30,11 +31,13 @@ function run(scenario: Scenario, faults: readonly Fault[], seed = 1) {
 }
 
 // In these runs raft's own answer to a snapshot is lost: the leader waits for it, and the learner is never in sync.
-test.each([
-  ["etcd-histories", 2515],
-  ["etcd-histories-5", 1853],
-  ["etcd-histories-5", 5178],
-] as const)("%s, seed %i: a snapshot's delivery is known without raft's answer", (name, seed) => {
+test.each(
+  sampled([
+    ["etcd-histories", 2515],
+    ["etcd-histories-5", 1853],
+    ["etcd-histories-5", 5178],
+  ] as const),
+)("%s, seed %i: a snapshot's delivery is known without raft's answer", (name, seed) => {
   expect(judge({ scenario: load(name), seed })).toMatchObject({ failed: false, broken: [] });
 });
 
@@ -44,7 +47,7 @@ test("a member that joins under the id of the one that was removed is emptied an
   expect(verdict).toMatchObject({ failed: false, broken: [] });
 });
 
-test.each(["etcd-histories", "etcd-histories-5", "etcd-histories-1"])(
+test.each(sampled(["etcd-histories", "etcd-histories-5", "etcd-histories-1"]))(
   "%s holds: what clients saw is what etcd promises, and the members end equal",
   (name) => {
     const scenario = load(name);

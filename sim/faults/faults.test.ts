@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { runs } from "../../core/kernel/testing/sample.js";
 import {
   type Fault,
   type FaultPlan,
@@ -284,7 +285,7 @@ test("shrinking finds exactly the faults that are needed, and keeps failing all 
       expect(shrunk.faultsAfter).toBe(wanted.length);
       expect(shrunk.durationAfter).toBeLessThanOrEqual(shrunk.durationBefore);
     }),
-    { numRuns: 40 },
+    { numRuns: runs(40) },
   );
 });
 
@@ -292,18 +293,18 @@ test("shrinking spends no more runs than it may, and says that it is not done", 
   const plan = drawFaultPlan(scenarioWith(7, "nothing"), 5);
   const wanted = plan.faults.slice(0, 4).map((fault) => fault.id);
   for (const runsMax of [0, 1, 5, 12]) {
-    let runs = 0;
+    let count = 0;
     const fails = needs(plan, wanted, 1_000);
     const shrunk = await shrinkFaultPlan(
       plan,
       (candidate) => {
-        runs++;
+        count++;
         return fails(candidate);
       },
       { runsMax },
     );
-    expect(runs).toBe(shrunk.runs);
-    expect(runs).toBeLessThanOrEqual(runsMax);
+    expect(count).toBe(shrunk.runs);
+    expect(count).toBeLessThanOrEqual(runsMax);
     expect(fails(shrunk.plan)).toBe(true);
     expect(shrunk.minimal).toBe(false);
   }

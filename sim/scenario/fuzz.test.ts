@@ -3,6 +3,7 @@ import { join } from "node:path";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { DIAGNOSTIC_CODES, type Diagnostic, type Parsed } from "../../core/kernel/index.js";
+import { runs } from "../../core/kernel/testing/sample.js";
 import { parseScenario } from "./parse.js";
 import type { Scenario } from "./scenario.js";
 import { SMALL } from "./testing.js";
@@ -90,7 +91,7 @@ test("a good scenario with anything changed is a scenario or a list of problems,
         mustAnswer(parseScenario(text, { file: "fuzz.yaml" }), lineCount(text));
       },
     ),
-    { numRuns: 150 },
+    { numRuns: runs(150) },
   );
 });
 
@@ -142,7 +143,7 @@ test("any value in the place of any other is a problem with a place, or fine", a
       const text = JSON.stringify(put(tree, path, value), null, 1);
       mustAnswer(parseScenario(text, { file: "fuzz.yaml" }), lineCount(text));
     }),
-    { numRuns: 150 },
+    { numRuns: runs(150) },
   );
 });
 
@@ -151,7 +152,7 @@ test("any bytes are answered", () => {
     fc.property(fc.uint8Array({ maxLength: 400 }), (bytes) => {
       mustAnswer(parse(bytes), bytes.length + 1);
     }),
-    { numRuns: 300 },
+    { numRuns: runs(300) },
   );
   const start = new TextEncoder().encode(SMALL);
   fc.assert(
@@ -160,7 +161,7 @@ test("any bytes are answered", () => {
       bytes[at] = byte;
       mustAnswer(parse(bytes), lineCount(SMALL) + 1);
     }),
-    { numRuns: 300 },
+    { numRuns: runs(300) },
   );
 });
 

@@ -1,6 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { LogHeader, LogRecord } from "../../core/kernel/index.js";
+import { runs } from "../../core/kernel/testing/sample.js";
 import { fakeLog } from "../testing/fake-log.js";
 import { Timeline } from "../timeline/index.js";
 import { formatReport, reportOf } from "./index.js";
@@ -32,7 +33,7 @@ test("no line of a report is longer than 100 columns, whatever the log holds", (
       for (const line of text.split("\n")) expect(line.length).toBeLessThanOrEqual(100);
       expect(text).not.toContain("\u001b");
     }),
-    { numRuns: 30 },
+    { numRuns: runs(30) },
   );
 });
 

@@ -1,6 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { LogDecoder, type LogHeader, type LogRecord } from "../../core/kernel/index.js";
+import { runs } from "../../core/kernel/testing/sample.js";
 import { foldRecord } from "../../core/view/fold.js";
 import { downtimeAt } from "../../core/view/fold-units.js";
 import { type ClusterView, roleLabel, stagedSlot } from "../../core/view/view.js";
@@ -55,7 +56,7 @@ test("a view is the same whichever way one comes to it", () => {
     fc.property(fc.array(index, { minLength: 1, maxLength: 12 }), (path) => {
       for (const at of path) expect(plain(timeline.at(at))).toBe(straight[at]);
     }),
-    { numRuns: 60 },
+    { numRuns: runs(60) },
   );
   expect(plain(timeline.latest)).toBe(straight.at(-1));
 });

@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { runs } from "../../core/kernel/testing/sample.js";
 import { SGR } from "../testing/ansi.js";
 import { fakeLog } from "../testing/fake-log.js";
 import { Timeline } from "../timeline/index.js";
@@ -101,7 +102,7 @@ test("whatever is pressed, the state stays within the log and the screen stays w
         for (const line of lines) expect(widthOf(textOfLine(line))).toBe(columns);
       },
     ),
-    { numRuns: 150 },
+    { numRuns: runs(150) },
   );
 });
 
@@ -221,7 +222,7 @@ test("a filter finds the same whether the log was read so far or not", () => {
         expect(matches.beyond(from, way)).toBe(expected);
       },
     ),
-    { numRuns: 400 },
+    { numRuns: runs(400) },
   );
 });
 

@@ -1,6 +1,7 @@
 import fc from "fast-check";
 import { produce } from "immer";
 import { expect, test } from "vitest";
+import { runs } from "../../kernel/testing/sample.js";
 import type { KeyValue } from "../api/index.js";
 import { type EtcdProfile, profileOf } from "../api/index.js";
 import { compactMvcc } from "./compact.js";
@@ -143,7 +144,7 @@ test("a store restored from its image has the same content and hash, and an imag
       expect(image).toEqual(copy);
       expect(imageOfMvcc(other)).toEqual(imageOfMvcc(store));
     }),
-    { numRuns: 30 },
+    { numRuns: runs(30) },
   );
 });
 
@@ -158,7 +159,7 @@ test("under immer the same changes give the same store, and keep the previous on
       make(copy, more, ETCD_36);
       expect(next).toEqual(copy);
     }),
-    { numRuns: 20 },
+    { numRuns: runs(20) },
   );
 });
 

@@ -1,6 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { toBytes } from "../../go/index.js";
+import { runs } from "../../kernel/testing/sample.js";
 import { PREFIX, Registry, shown } from "../testing/registry.js";
 import { pageOf, pageTokenText, readPageToken } from "./page.js";
 
@@ -393,6 +394,6 @@ test("whatever a client sends is answered, in JSON", () => {
       expect([200, 201, 204, 400, 404, 405, 409, 500]).toContain(response.status);
       if (response.body !== "") expect(() => JSON.parse(response.body)).not.toThrow();
     }),
-    { numRuns: 300 },
+    { numRuns: runs(300) },
   );
 });

@@ -1,6 +1,7 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { hashState } from "../../kernel/index.js";
+import { runs } from "../../kernel/testing/sample.js";
 import { FLEET_DEFAULTS } from "../process/config.js";
 import { createState, type FleetState, type JobEntry } from "../process/state.js";
 import { FLEET_FIXES, type FleetProfile } from "../profile.js";
@@ -103,7 +104,7 @@ test.each<FleetProfile>(["faithful", "documented", "fixed"])(
           expect(hashState(kept)).toBe(hashState(fresh));
         }
       }),
-      { numRuns: 150 },
+      { numRuns: runs(150) },
     );
   },
 );

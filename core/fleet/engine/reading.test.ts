@@ -2,6 +2,7 @@ import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { V2Request } from "../../etcd/index.js";
 import { hashState } from "../../kernel/index.js";
+import { runs } from "../../kernel/testing/sample.js";
 import { FLEET_DEFAULTS } from "../process/config.js";
 import { createState, type FleetState } from "../process/state.js";
 import type { FleetProfile } from "../profile.js";
@@ -128,7 +129,7 @@ test.each<FleetProfile>(["faithful", "fixed"])(
           }
         },
       ),
-      { numRuns: 200 },
+      { numRuns: runs(200) },
     );
   },
 );

@@ -1,5 +1,6 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
+import { runs } from "../../kernel/testing/sample.js";
 import { FLEET_FIXES, type FleetProfile } from "../profile.js";
 import { NOTHING } from "../testing/requirements.js";
 import type { Requirements } from "../unit/index.js";
@@ -215,7 +216,7 @@ test.each<FleetProfile>(["faithful", "documented", "fixed"])(
           expect(engine.decide(order)).toEqual(tasks);
         }
       }),
-      { numRuns: RUNS },
+      { numRuns: runs(RUNS) },
     );
   },
 );

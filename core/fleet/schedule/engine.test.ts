@@ -1,5 +1,6 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
+import { runs } from "../../kernel/testing/sample.js";
 import { FLEET_FIXES } from "../profile.js";
 import { NOTHING } from "../testing/requirements.js";
 import type { Requirements } from "../unit/index.js";
@@ -179,7 +180,7 @@ test("the fast pass gives one of the outcomes of the plain one, whatever the ord
         expect(all).toContain(JSON.stringify(reconcilePass(cluster, passOrder(order))));
       },
     ),
-    { numRuns: 1_500 },
+    { numRuns: runs(1_500) },
   );
 });
 
@@ -194,7 +195,7 @@ test("if a pass does not depend on the order, every order has the same outcome",
         all.map((tasks) => tasks.map(({ type, unit, machine }) => [type, unit, machine])),
       ).toEqual([listed.map(({ type, unit, machine }) => [type, unit, machine])]);
     }),
-    { numRuns: 1_500 },
+    { numRuns: runs(1_500) },
   );
 });
 
@@ -225,7 +226,7 @@ test("profile fixed: passes come to rest, whatever the cluster and however long 
       }
       expect(tasks).toEqual([]);
     }),
-    { numRuns: 3_000 },
+    { numRuns: runs(3_000) },
   );
 });
 

@@ -1,6 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { DAY, MINUTE, SECOND } from "../../kernel/index.js";
+import { runs } from "../../kernel/testing/sample.js";
 import { formatCalendar, isUtc, parseCalendar } from "./calendar.js";
 import { daysIn, fieldsOf, momentOf } from "./calendar-date.js";
 import { nextElapse } from "./calendar-next.js";
@@ -136,7 +137,7 @@ test("each day follows the one before it", () => {
       expect(fieldsOf((days + 1) * DAY).slice(0, 3)).toEqual(next);
       expect(momentOf(fieldsOf(days * DAY + 1_234_567))).toBe(days * DAY + 1_234_567);
     }),
-    { numRuns: 1_000 },
+    { numRuns: runs(1_000) },
   );
 });
 

@@ -1,10 +1,8 @@
 import { expect, test, vi } from "vitest";
 import { type ClientRequest, etcd } from "../../etcd/index.js";
+import { notices } from "../testing/notices.js";
 import { tryRace } from "./races.js";
 import type { Mistakes } from "./stage.js";
-
-const differences = (mistakes: Mistakes): string =>
-  Array.from({ length: 69 }, (_, seed) => tryRace(seed, mistakes) ?? "").join("\n");
 
 test.each<[string, Mistakes, RegExp]>([
   [
@@ -28,7 +26,7 @@ test.each<[string, Mistakes, RegExp]>([
     /after a snapshot, a watch/,
   ],
 ])("a race notices %s", (_, mistakes, difference) => {
-  expect(differences(mistakes)).toMatch(difference);
+  expect(notices((seed) => tryRace(seed, mistakes), 69, difference)).toBe(true);
 });
 
 test("a race notices a member that writes its commit index before the entries", () => {
@@ -38,7 +36,7 @@ test("a race notices a member that writes its commit index before the entries", 
     step(state, stimulus, now, out);
     if (state.disk.written === written + 2) state.disk.pending.reverse();
   });
-  expect(differences({})).toMatch(/writes the commit index \d+ before entry/);
+  expect(notices(tryRace, 69, /writes the commit index \d+ before entry/)).toBe(true);
   vi.restoreAllMocks();
 });
 
@@ -82,6 +80,6 @@ test("a race notices a member that drops what waits for a slow watch", () => {
     state.run?.watches.victims.clear();
     step(state, stimulus, now, out);
   });
-  expect(differences({})).toMatch(/slow watches catch up/);
+  expect(notices(tryRace, 69, /slow watches catch up/)).toBe(true);
   vi.restoreAllMocks();
 });

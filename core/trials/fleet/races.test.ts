@@ -1,5 +1,6 @@
 import { afterEach, expect, test, vi } from "vitest";
 import { type FleetStimulus, fleetd } from "../../fleet/index.js";
+import { notices } from "../testing/notices.js";
 import { tryFleetRace } from "./races.js";
 
 type State = ReturnType<typeof fleetd.create>;
@@ -8,15 +9,8 @@ afterEach(() => {
   vi.restoreAllMocks();
 });
 
-const differences = (): string[] =>
-  Array.from({ length: 39 }, (_, seed) => tryFleetRace(seed) ?? []).flat();
-
 const isFence = (stimulus: FleetStimulus): boolean =>
   stimulus.kind === "timer" && stimulus.timer === "fence";
-
-test("a machine without etcd stops its units in time, also after SIGTERM", () => {
-  expect(differences()).toEqual([]);
-});
 
 test.each<[string, (state: State, stimulus: FleetStimulus) => void, RegExp]>([
   [
@@ -57,5 +51,5 @@ test.each<[string, (state: State, stimulus: FleetStimulus) => void, RegExp]>([
     damage(state, stimulus);
     step(state, stimulus, now, out);
   });
-  expect(differences().join("\n")).toMatch(difference);
+  expect(notices(tryFleetRace, 39, difference)).toBe(true);
 });

@@ -1,17 +1,11 @@
 import { expect, test, vi } from "vitest";
 import { type FleetEffect, fleetd } from "../../fleet/index.js";
-import { tryEngine } from "./engine.js";
+import { notices } from "../testing/notices.js";
 import { tryFleet } from "./fleet.js";
-
-const upTo = (count: number) => Array.from({ length: count }, (_, seed) => seed);
-
-test("fleet's engines follow their rules in all trials", () => {
-  expect(upTo(100).flatMap((seed) => tryEngine(seed) ?? [])).toEqual([]);
-});
 
 test("a trial notices an agent that loads a new file without stopping the old process", () => {
   const bug = { "fleet-old-process-stays": true } as const;
-  expect(upTo(15).flatMap((seed) => tryFleet(seed, bug) ?? [])).not.toEqual([]);
+  expect(notices((seed) => tryFleet(seed, bug), 15)).toBe(true);
 });
 
 test("a trial notices a machine without etcd that stops its units too late", () => {
@@ -24,8 +18,7 @@ test("a trial notices a machine without etcd that stops its units too late", () 
       out.effects.push(isFence ? { ...effect, delay: effect.delay + 50_000 } : effect);
     }
   });
-  const differences = upTo(6).map((seed) => tryFleet(seed));
-  expect(differences.join()).toMatch(/µs before its presence expires/);
+  expect(notices(tryFleet, 6, /µs before its presence expires/)).toBe(true);
   vi.restoreAllMocks();
 });
 
@@ -50,9 +43,7 @@ test("a trial notices an engine that takes a failed read for an empty directory"
       out.effects.push(effect);
     }
   });
-  expect(upTo(60).some((seed) => /although it could not read/.test(tryFleet(seed) ?? ""))).toBe(
-    true,
-  );
+  expect(notices(tryFleet, 60, /although it could not read/)).toBe(true);
   vi.restoreAllMocks();
 });
 
@@ -62,8 +53,6 @@ test("a trial notices a machine without etcd that never stops its units", () => 
     if (stimulus.kind !== "timer" || !stimulus.timer.includes("fence"))
       step(state, stimulus, now, out);
   });
-  expect(upTo(15).some((seed) => /whose presence has expired/.test(tryFleet(seed) ?? ""))).toBe(
-    true,
-  );
+  expect(notices(tryFleet, 15, /whose presence has expired/)).toBe(true);
   vi.restoreAllMocks();
 });

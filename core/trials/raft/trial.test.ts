@@ -1,10 +1,11 @@
 import { expect, test } from "vitest";
+import { notices } from "../testing/notices.js";
 import { tryRaft } from "./trial.js";
 
 test.each(["raft-commit-earlier-term", "raft-two-changes"] as const)(
   "a trial notices %s",
   (bug) => {
-    const found = Array.from({ length: 10 }, (_, seed) => tryRaft(seed, { [bug]: true }));
-    expect(found.join("\n")).toMatch(/^in trial \d+ of \d members, after Msg/m);
+    const trial = (seed: number) => tryRaft(seed, { [bug]: true });
+    expect(notices(trial, 10, /^in trial \d+ of \d members, after Msg/m)).toBe(true);
   },
 );

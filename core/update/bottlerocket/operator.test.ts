@@ -1,6 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { DAY, HOUR, type Machine, MINUTE, stepImmutable } from "../../kernel/index.js";
+import { runs } from "../../kernel/testing/sample.js";
 import { bottlerocketUpdater, mayBegin, type OperatorConfig, updateOperator } from "./index.js";
 import { Cluster, type Log } from "./testing/cluster.js";
 
@@ -113,7 +114,7 @@ test("nodes that lose power at any moment are all updated in the end, never too 
       );
       expect(cluster.cordoned.size).toBe(0);
     }),
-    { numRuns: 40 },
+    { numRuns: runs(40) },
   );
 });
 

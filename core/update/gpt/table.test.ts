@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { runs } from "../../kernel/testing/sample.js";
 import {
   createTable,
   type Partition,
@@ -40,7 +41,7 @@ test("a power cut after any write leaves the old table or the new one", () => {
       expect(readTable(image)).toEqual({ table: changed, primary: true, backup: true });
       expect(writesOf(changed, image)).toEqual([]);
     }),
-    { numRuns: 50 },
+    { numRuns: runs(50) },
   );
 });
 
@@ -56,6 +57,6 @@ test("anything else is no table", () => {
       damaged[at] = (damaged[at] ?? 0) ^ 0x10;
       expect(readTable(damaged).table).toEqual(written);
     }),
-    { numRuns: 50 },
+    { numRuns: runs(50) },
   );
 });

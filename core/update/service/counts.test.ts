@@ -1,6 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { DAY, HOUR, MINUTE, type Micros, stepInPlace } from "../../kernel/index.js";
+import { runs } from "../../kernel/testing/sample.js";
 import {
   type OmahaEvent,
   type ServiceProfile,
@@ -130,7 +131,7 @@ test("the counts that a group keeps are those of a walk over its hosts", () => {
         }
       },
     ),
-    { numRuns: 150 },
+    { numRuns: runs(150) },
   );
 });
 
@@ -170,6 +171,6 @@ test("a denied host passes the rule that denied it at the earliest time, and not
       expect(ask(earliest - 1)?.reason).toBe(reason);
       expect(ask(earliest)?.reason).not.toBe(reason);
     }),
-    { numRuns: 200 },
+    { numRuns: runs(200) },
   );
 });

@@ -1,6 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { DAY, HOUR, MINUTE, type Micros, stepInPlace } from "../../kernel/index.js";
+import { runs } from "../../kernel/testing/sample.js";
 import { type OmahaEvent, type OmahaRequest, updateService } from "../index.js";
 import { APP, serviceConfig } from "../testing/world.js";
 
@@ -176,6 +177,6 @@ test("with the fixed profile, grants stay within the policy however requests and
         expect(new Set(recent.map(({ host }) => host)).size).toBeLessThanOrEqual(max);
       }
     }),
-    { numRuns: 300 },
+    { numRuns: runs(300) },
   );
 });

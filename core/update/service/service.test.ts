@@ -9,6 +9,7 @@ import {
   stepImmutable,
   stepInPlace,
 } from "../../kernel/index.js";
+import { runs } from "../../kernel/testing/sample.js";
 import {
   type Instance,
   type OmahaEvent,
@@ -436,7 +437,7 @@ test("the service behaves the same in place and under immer, for any requests", 
         }
       },
     ),
-    { numRuns: 150 },
+    { numRuns: runs(150) },
   );
 });
 

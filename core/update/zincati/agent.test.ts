@@ -1,6 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { DAY, HOUR, MINUTE, SECOND, stepImmutable } from "../../kernel/index.js";
+import { runs } from "../../kernel/testing/sample.js";
 import { installedSlots, zincati } from "../index.js";
 import { type Host, streamOf, World } from "./testing/world.js";
 
@@ -71,7 +72,7 @@ test("a restart at any moment doesn't change where a host ends", () => {
       }
       expect(world.lock).toMatch(/^$|"holders":\[\]/);
     }),
-    { numRuns: 30 },
+    { numRuns: runs(30) },
   );
 });
 

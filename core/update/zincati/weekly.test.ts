@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { runs } from "../../kernel/testing/sample.js";
 import { type ZoneTable, zincati } from "../index.js";
 
 const HOUR = 3_600;
@@ -77,6 +78,6 @@ test("nextTime finds the same times as a look at every minute", () => {
         else expect(zincati.isOpen(schedule, at)).toBe(!open);
       },
     ),
-    { numRuns: 50 },
+    { numRuns: runs(50) },
   );
 });

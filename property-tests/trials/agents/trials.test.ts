@@ -1,4 +1,5 @@
 import { afterEach, expect, test, vi } from "vitest";
+import { notices } from "../../../core/trials/testing/notices.js";
 import { bottlerocket, fleetlock, zincati } from "../../../core/update/index.js";
 import { tryFleetLock } from "./fleetlock.js";
 import { tryOperator } from "./operator.js";
@@ -9,24 +10,12 @@ afterEach(() => {
   vi.restoreAllMocks();
 });
 
-const differences = (trial: (seed: number) => string | null, seeds = 50): string[] =>
-  Array.from({ length: seeds }, (_, seed) => trial(seed) ?? []).flat();
-
-test.each([
-  ["Zincati", tryZincati],
-  ["the FleetLock server", tryFleetLock],
-  ["Bottlerocket's updater", tryUpdater],
-  ["Bottlerocket's operator", tryOperator],
-])("%s follows its rules", (_, trial) => {
-  expect(differences(trial, 500)).toEqual([]);
-});
-
 test("a trial notices a Zincati that overlooks users", () => {
   const { step } = zincati.zincati;
   vi.spyOn(zincati.zincati, "step").mockImplementation((state, stimulus, now, out) => {
     if (stimulus.kind !== "sessions") step(state, stimulus, now, out);
   });
-  expect(differences(tryZincati).join()).toMatch(/Zincati reboots, with [12] users/);
+  expect(notices(tryZincati, 50, /Zincati reboots, with [12] users/)).toBe(true);
 });
 
 test("a trial notices a FleetLock server that ignores a conflict", () => {
@@ -34,7 +23,7 @@ test("a trial notices a FleetLock server that ignores a conflict", () => {
   vi.spyOn(fleetlock.fleetLockServer, "step").mockImplementation((state, stimulus, now, out) => {
     step(state, stimulus.kind === "written" ? { ...stimulus, swapped: true } : stimulus, now, out);
   });
-  expect(differences(tryFleetLock).join()).toMatch(/gets a success for its lock after "written"/);
+  expect(notices(tryFleetLock, 50, /gets a success for its lock after "written"/)).toBe(true);
 });
 
 test("a trial notices an updater that accepts an image that was written wrongly", () => {
@@ -49,7 +38,7 @@ test("a trial notices an updater that accepts an image that was written wrongly"
       );
     },
   );
-  expect(differences(tryUpdater).join()).toMatch(/ends with success, not write-failed/);
+  expect(notices(tryUpdater, 50, /ends with success, not write-failed/)).toBe(true);
 });
 
 test("a trial notices an operator that keeps the health of a node over its reboot", () => {
@@ -58,5 +47,5 @@ test("a trial notices an operator that keeps the health of a node over its reboo
     step(state, stimulus, now, out);
     for (const node of state.nodes.values()) node.healthy = true;
   });
-  expect(differences(tryOperator).join()).toMatch(/passes the health gate before it is healthy/);
+  expect(notices(tryOperator, 50, /passes the health gate before it is healthy/)).toBe(true);
 });

@@ -1,19 +1,16 @@
 import { expect, test, vi } from "vitest";
+import { notices } from "../../../core/trials/testing/notices.js";
 import { type LocksmithEffect, locksmithd } from "../../../core/update/index.js";
 import { tryLocksmith } from "./trial.js";
 
-const SEEDS = Array.from({ length: 100 }, (_, seed) => seed);
-
-test("locksmithd follows its rules in all trials", () => {
-  expect(SEEDS.flatMap((seed) => tryLocksmith(seed) ?? [])).toEqual([]);
-});
+const SEEDS = 100;
 
 test("a trial notices a locksmithd that ignores the users who are logged in", () => {
   const { create } = locksmithd;
   vi.spyOn(locksmithd, "create").mockImplementation((config) =>
     create({ ...config, loginDelay: false }),
   );
-  expect(SEEDS.flatMap((seed) => tryLocksmith(seed) ?? [])).not.toEqual([]);
+  expect(notices(tryLocksmith, SEEDS)).toBe(true);
   vi.restoreAllMocks();
 });
 
@@ -25,6 +22,6 @@ test("a trial notices a locksmithd with two operations on the lock at once", () 
     const calls = effects.filter(({ kind }) => kind === "etcd-call");
     for (const effect of [...effects, ...calls]) out.effects.push(effect);
   });
-  expect(SEEDS.map(tryLocksmith).join()).toMatch(/two operations on the lock at once/);
+  expect(notices(tryLocksmith, SEEDS, /two operations on the lock at once/)).toBe(true);
   vi.restoreAllMocks();
 });

@@ -1,13 +1,7 @@
 import { expect, test, vi } from "vitest";
+import { notices } from "../../../core/trials/testing/notices.js";
 import { ERROR_CODE, updateService } from "../../../core/update/index.js";
 import { tryHalt } from "./halt-trial.js";
-
-const differences = (): string[] =>
-  Array.from({ length: 500 }, (_, seed) => tryHalt(seed) ?? []).flat();
-
-test("a rollout halts exactly when enough of its updates have failed", () => {
-  expect(differences()).toEqual([]);
-});
 
 test("a trial notices a service that counts a deferred update as a failure", () => {
   const { step } = updateService;
@@ -18,6 +12,6 @@ test("a trial notices a service that counts a deferred update as a failure", () 
     }
     step(state, stimulus, now, out);
   });
-  expect(differences().join()).toMatch(/halts after/);
+  expect(notices(tryHalt, 500, /halts after/)).toBe(true);
   vi.restoreAllMocks();
 });

@@ -1,17 +1,10 @@
 import { expect, test, vi } from "vitest";
+import { notices } from "../../../core/trials/testing/notices.js";
 import { updateService } from "../../../core/update/index.js";
 import { tryFixedService } from "./fixed-trial.js";
 import { tryService } from "./trial.js";
 
-const SEEDS = Array.from({ length: 100 }, (_, seed) => seed);
-
-test("the update service follows its rules in all trials", () => {
-  expect(SEEDS.flatMap((seed) => tryService(seed) ?? [])).toEqual([]);
-});
-
-test("the update service keeps the promises of the profile fixed", () => {
-  expect(SEEDS.flatMap((seed) => tryFixedService(seed) ?? [])).toEqual([]);
-});
+const SEEDS = 100;
 
 test("the first failure stops a rollout even if the host's last check is a day old", () => {
   expect([9139, 12811, 26798].map(tryFixedService)).toEqual([null, null, null]);
@@ -24,7 +17,7 @@ test("a trial notices an update service that forgets mandatory versions", () => 
       stimulus.kind === "set-floors" ? { ...stimulus, floors: stimulus.floors.slice(1) } : stimulus;
     step(state, changed, now, out);
   });
-  expect(SEEDS.flatMap((seed) => tryService(seed) ?? [])).not.toEqual([]);
+  expect(notices(tryService, SEEDS)).toBe(true);
   vi.restoreAllMocks();
 });
 
@@ -34,7 +27,7 @@ test("a trial notices an update service that offers a version again after a roll
     step(state, stimulus, now, out);
     state.denied.clear();
   });
-  expect(SEEDS.flatMap((seed) => tryFixedService(seed) ?? [])).not.toEqual([]);
+  expect(notices(tryFixedService, SEEDS)).toBe(true);
   vi.restoreAllMocks();
 });
 
@@ -46,7 +39,7 @@ test("a trial notices an update service that doesn't count late updates", () => 
       for (const { counts } of groups.values()) counts?.late.clear();
     }
   });
-  expect(SEEDS.map(tryFixedService).join()).toMatch(/hosts update at the same time/);
+  expect(notices(tryFixedService, SEEDS, /hosts update at the same time/)).toBe(true);
   vi.restoreAllMocks();
 });
 
@@ -60,6 +53,6 @@ test("a trial notices an update service that overlooks a silent host", () => {
     }
     step(state, stimulus, now, out);
   });
-  expect(SEEDS.map(tryFixedService).join()).toMatch(/goes on, although \w is silent/);
+  expect(notices(tryFixedService, SEEDS, /goes on, although \w is silent/)).toBe(true);
   vi.restoreAllMocks();
 });

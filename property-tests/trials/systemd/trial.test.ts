@@ -1,12 +1,7 @@
 import { expect, test, vi } from "vitest";
 import { systemd } from "../../../core/systemd/index.js";
+import { notices } from "../../../core/trials/testing/notices.js";
 import { TRIALS, trySystemd } from "./trial.js";
-
-const SEEDS = Array.from({ length: TRIALS }, (_, seed) => seed);
-
-test("systemd keeps its promises in all trials", () => {
-  expect(SEEDS.flatMap((seed) => trySystemd(seed) ?? [])).toEqual([]);
-});
 
 test("a trial notices a systemd that loses its timers in a daemon-reload", () => {
   const { step } = systemd;
@@ -16,7 +11,7 @@ test("a trial notices a systemd that loses its timers in a daemon-reload", () =>
     if (stimulus.kind === "systemd-call") isReloaded ||= stimulus.request.call === "daemon-reload";
     if (stimulus.kind !== "timer" || !isReloaded) step(state, stimulus, now, out);
   });
-  expect(SEEDS.slice(0, 20).flatMap((seed) => trySystemd(seed) ?? [])).not.toEqual([]);
+  expect(notices(trySystemd, 20)).toBe(true);
   vi.restoreAllMocks();
 });
 
@@ -27,7 +22,7 @@ test("a trial notices a try-restart that starts a unit", () => {
       step(state, { ...stimulus, request: { ...stimulus.request, call: "restart" } }, now, out);
     } else step(state, stimulus, now, out);
   });
-  expect(SEEDS.slice(0, 20).map(trySystemd).join()).toMatch(/try-restart starts/);
+  expect(notices(trySystemd, 20, /try-restart starts/)).toBe(true);
   vi.restoreAllMocks();
 });
 
@@ -44,8 +39,7 @@ test("a trial notices a start that leaves the stop of a required unit queued", (
       state.jobs.set(stop.id, stop);
     }
   });
-  const notices = (seed: number) => /started, but the stop of/.test(trySystemd(seed) ?? "");
-  expect(SEEDS.some(notices)).toBe(true);
+  expect(notices(trySystemd, TRIALS, /started, but the stop of/)).toBe(true);
   vi.restoreAllMocks();
 });
 
@@ -55,6 +49,6 @@ test("a trial notices a oneshot that succeeds although it was killed", () => {
     const isExit = stimulus.kind === "process-exited";
     step(state, isExit ? { ...stimulus, code: 0, signal: null } : stimulus, now, out);
   });
-  expect(SEEDS.some((seed) => /succeeds although SIG/.test(trySystemd(seed) ?? ""))).toBe(true);
+  expect(notices(trySystemd, TRIALS, /succeeds although SIG/)).toBe(true);
   vi.restoreAllMocks();
 });

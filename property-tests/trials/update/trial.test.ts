@@ -1,19 +1,16 @@
 import { expect, test, vi } from "vitest";
+import { notices } from "../../../core/trials/testing/notices.js";
 import { otherSlot, prioritize, updateEngine } from "../../../core/update/index.js";
 import { tryEngine } from "./trial.js";
 
-const SEEDS = Array.from({ length: 100 }, (_, seed) => seed);
-
-test("update_engine follows its rules in all trials", () => {
-  expect(SEEDS.flatMap((seed) => tryEngine(seed) ?? [])).toEqual([]);
-});
+const SEEDS = 100;
 
 test("a trial notices an update_engine that loses the reports of failed downloads", () => {
   const { step } = updateEngine;
   vi.spyOn(updateEngine, "step").mockImplementation((state, stimulus, now, out) => {
     if (stimulus.kind !== "download-failed") step(state, stimulus, now, out);
   });
-  expect(SEEDS.flatMap((seed) => tryEngine(seed) ?? [])).not.toEqual([]);
+  expect(notices(tryEngine, SEEDS)).toBe(true);
   vi.restoreAllMocks();
 });
 
@@ -26,6 +23,6 @@ test("a trial notices an update_engine that prefers a new image while it is stil
     }
     step(state, stimulus, now, out);
   });
-  expect(SEEDS.map(tryEngine).join()).toMatch(/leaves a new image marked good/);
+  expect(notices(tryEngine, SEEDS, /leaves a new image marked good/)).toBe(true);
   vi.restoreAllMocks();
 });

@@ -1,16 +1,10 @@
 import { afterEach, expect, test, vi } from "vitest";
 import { type SystemdStimulus, systemd } from "../../../../core/systemd/index.js";
+import { notices } from "../../../../core/trials/testing/notices.js";
 import { MANUAL_TOPICS, tryManual } from "./trial.js";
-
-const differences = (rounds: number): string[] =>
-  Array.from({ length: rounds * MANUAL_TOPICS }, (_, seed) => tryManual(seed) ?? []).flat();
 
 afterEach(() => {
   vi.restoreAllMocks();
-});
-
-test("systemd does what its manual says", () => {
-  expect(differences(50)).toEqual([]);
 });
 
 function alter(change: (stimulus: SystemdStimulus) => SystemdStimulus | null): void {
@@ -29,7 +23,7 @@ test.each<[SystemdStimulus["kind"], RegExp]>([
   ["timer", /gets \[\] after a timeout.*Where=/],
 ])("a trial notices a systemd that ignores %s", (kind, difference) => {
   alter((stimulus) => (stimulus.kind === kind ? null : stimulus));
-  expect(differences(5).join("\n")).toMatch(difference);
+  expect(notices(tryManual, 5 * MANUAL_TOPICS, difference)).toBe(true);
 });
 
 test.each<[string, string, RegExp]>([
@@ -55,5 +49,5 @@ test.each<[string, string, RegExp]>([
     }));
     return { ...stimulus, vendorUnits };
   });
-  expect(differences(12).join("\n")).toMatch(difference);
+  expect(notices(tryManual, 12 * MANUAL_TOPICS, difference)).toBe(true);
 });

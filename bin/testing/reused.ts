@@ -1,0 +1,67 @@
+/**
+ * Runs commands one after the other in one process for each test file, because starting the program and compiling the
+ * simulator take longer than most commands of tests. With `ORRERY_TESTS=full` each command gets a process of its own.
+ *
+ * Use `program.ts` for a test that is about the process: its signals and pipes, or a module of a user that it loads twice.
+ */
+import { type ChildProcess, fork } from "node:child_process";
+import { once } from "node:events";
+import { join } from "node:path";
+import { afterAll, inject } from "vitest";
+import { IS_FULL } from "../../core/kernel/testing/sample.js";
+import { type Ended, orreryIn as inNewProcess, ROOT } from "./program.js";
+
+/** A command for `reused-main.ts`. */
+export interface Request {
+  readonly args: readonly string[];
+  readonly cwd: string;
+  readonly env: NodeJS.ProcessEnv;
+}
+
+/** Its result. A process that is not reusable ends itself. */
+export interface Answer {
+  readonly ended: Ended;
+  readonly isReusable: boolean;
+}
+
+let child: ChildProcess | null = null;
+let last: Promise<unknown> = Promise.resolve();
+
+afterAll(async () => {
+  if (child?.kill("SIGKILL")) await once(child, "exit");
+});
+
+/** Runs a command to its end. */
+export function orrery(...args: readonly string[]): Promise<Ended> {
+  return orreryIn(ROOT, ...args);
+}
+
+/** Runs a command to its end, in another folder. */
+export function orreryIn(cwd: string, ...args: readonly string[]): Promise<Ended> {
+  if (IS_FULL) return inNewProcess(cwd, ...args);
+  const ended = last.then(() => ask({ args, cwd, env: { ...process.env, NO_COLOR: "1" } }));
+  last = ended.catch(() => {});
+  return ended;
+}
+
+function ask(request: Request): Promise<Ended> {
+  child ??= fork(join(inject("built"), "reused-main.js"), [inject("program")], {
+    env: request.env,
+    execArgv: [],
+    stdio: ["ignore", "ignore", "inherit", "ipc"],
+  });
+  const asked = child;
+  return new Promise((resolve, reject) => {
+    const died = () => {
+      child = null;
+      reject(new Error(`the process has died in: orrery ${request.args.join(" ")}`));
+    };
+    asked.once("disconnect", died);
+    asked.once("message", ({ ended, isReusable }: Answer) => {
+      asked.off("disconnect", died);
+      if (!isReusable) child = null;
+      resolve(ended);
+    });
+    asked.send(request);
+  });
+}

@@ -1,0 +1,64 @@
+import { expect, test } from "vitest";
+import { runs } from "../../core/kernel/testing/sample.js";
+import { tryEngine as tryFleetEngine } from "../../core/trials/fleet/engine.js";
+import {
+  ACCESS_TRIALS,
+  ETCD_TRIALS,
+  FLEET_RACES,
+  FLEET_TRIALS,
+  RACE_TRIALS,
+  RAFT_TRIALS,
+  tryAccess,
+  tryEtcd,
+  tryFleet,
+  tryFleetRace,
+  tryRace,
+  tryRaft,
+} from "../../core/trials/index.js";
+import { TEST_SEED } from "../testing/seed.js";
+import { tryFleetLock } from "./agents/fleetlock.js";
+import { tryOperator } from "./agents/operator.js";
+import { tryUpdater } from "./agents/updater.js";
+import { tryZincati } from "./agents/zincati.js";
+import { tryApi } from "./fleet/api.js";
+import { tryBalancer, tryFlannel } from "./network/trial.js";
+import { tryLocksmith } from "./reboot-lock/trial.js";
+import { tryFixedService } from "./rollout/fixed-trial.js";
+import { tryHalt } from "./rollout/halt-trial.js";
+import { tryPromotion } from "./rollout/promotion-trial.js";
+import { tryService } from "./rollout/trial.js";
+import { MANUAL_TOPICS, tryManual } from "./systemd/manual/trial.js";
+import { TRIALS as SYSTEMD_TRIALS, trySystemd } from "./systemd/trial.js";
+import { tryEngine } from "./update/trial.js";
+
+/** Every trial, and its number of seeds. The package draws from the seeds of the first six, so all of those must hold. */
+const TRIALS: readonly (readonly [string, (seed: number) => string | null, number])[] = [
+  ["fleet", tryFleet, FLEET_TRIALS],
+  ["fleet in races", tryFleetRace, FLEET_RACES],
+  ["raft", tryRaft, RAFT_TRIALS],
+  ["etcd", tryEtcd, ETCD_TRIALS],
+  ["etcd's users", tryAccess, ACCESS_TRIALS],
+  ["etcd in races", tryRace, RACE_TRIALS],
+  ["fleet's engines", tryFleetEngine, 100],
+  ["fleet's API", tryApi, 30],
+  ["flannel", tryFlannel, 20],
+  ["confd", tryBalancer, 50],
+  ["systemd", trySystemd, SYSTEMD_TRIALS],
+  ["systemd's manual", tryManual, 50 * MANUAL_TOPICS],
+  ["update_engine", tryEngine, 100],
+  ["locksmithd", tryLocksmith, 100],
+  ["the update service", tryService, 100],
+  ["the update service in profile fixed", tryFixedService, 100],
+  ["halts of rollouts", tryHalt, 500],
+  ["promotions of releases", tryPromotion, 100],
+  ["Zincati", tryZincati, 500],
+  ["the FleetLock server", tryFleetLock, 500],
+  ["Bottlerocket's updater", tryUpdater, 500],
+  ["Bottlerocket's operator", tryOperator, 500],
+];
+
+test.each(TRIALS)("the trials of %s find no difference", (_, trial, count) => {
+  const seeds = Array.from({ length: runs(count) }, (_, index) => (TEST_SEED ?? 0) + index);
+  const found = seeds.map((seed) => ({ seed, difference: trial(seed) }));
+  expect(found.filter(({ difference }) => difference !== null)).toEqual([]);
+});

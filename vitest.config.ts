@@ -46,25 +46,28 @@ class LongestFirst extends BaseSequencer {
   }
 }
 
+const COMMON = {
+  environment: "node",
+  globalSetup: ["bin/testing/build.ts"],
+  server: { deps: { external: [BUILT_FILES] } },
+  exclude: EXCLUDED,
+  setupFiles: ["property-tests/testing/seed.ts"],
+  // Tests have no limits of their own, since a slow or busy machine is no reason to fail.
+  testTimeout: HANGS_MS,
+  hookTimeout: HANGS_MS,
+};
+
 export default defineConfig({
-  plugins: [importBuilt(import.meta.dirname)],
   test: {
-    environment: "node",
-    globalSetup: ["bin/testing/build.ts"],
-    server: { deps: { external: [BUILT_FILES] } },
-    exclude: EXCLUDED,
-    setupFiles: ["property-tests/testing/seed.ts"],
     // Each worker compiles the simulator. In CI a third one pays, because many tests wait for real programs.
     maxWorkers: IS_FULL ? 3 : 2,
     // What the code that is tested prints is shown for tests that fail.
     silent: "passed-only",
-    // Tests have no limits of their own, since a slow or busy machine is no reason to fail.
-    testTimeout: HANGS_MS,
-    hookTimeout: HANGS_MS,
     sequence: { sequencer: LongestFirst },
+    // Projects that extended this configuration would ignore `--maxWorkers`.
     projects: Object.entries(KINDS).map(([name, kind]) => ({
-      extends: true,
-      test: { name, ...kind },
+      plugins: [importBuilt(import.meta.dirname)],
+      test: { ...COMMON, name, ...kind },
     })),
   },
 });

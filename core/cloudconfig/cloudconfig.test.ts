@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { runs } from "../kernel/testing/sample.js";
+import { runs, sampled } from "../kernel/testing/sample.js";
 import { gunzip } from "./gzip.js";
 import {
   applySteps,
@@ -343,7 +343,7 @@ test("no text makes the reader, the validator, the substitution or the steps thr
 });
 
 test("long texts of every hostile shape are read in reasonable time", () => {
-  for (const piece of [
+  for (const piece of sampled([
     "a: b\n",
     "- a\n",
     "- ",
@@ -358,7 +358,7 @@ test("long texts of every hostile shape are read in reasonable time", () => {
     "$private_ipv4",
     "a: b: ",
     "\t",
-  ]) {
+  ])) {
     const text = `#cloud-config\n${piece.repeat(20_000 / piece.length)}`;
     validateCloudConfig(text);
     substitute(text, { metadata: { private_ipv4: "10.0.0.1" }, env: {} });

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { hashState, stepImmutable, stepInPlace } from "../kernel/index.js";
-import { runs } from "../kernel/testing/sample.js";
+import { runs, sampled } from "../kernel/testing/sample.js";
 import { readConfig } from "./config/index.js";
 import { type SystemdStimulus, systemd, type UnitFile } from "./index.js";
 import { service } from "./testing/host.js";
@@ -107,7 +107,7 @@ test("words that are quoted come back as they were", () => {
 
 test("long texts of every hostile shape are read in one pass", () => {
   const size = 300_000;
-  for (const piece of [
+  for (const piece of sampled([
     "\\\n",
     "[a]\n",
     "a=b\n",
@@ -124,7 +124,7 @@ test("long texts of every hostile shape are read in one pass", () => {
     "5,",
     "Mon,",
     "0",
-  ]) {
+  ])) {
     const long = piece.repeat(size / piece.length);
     parseUnitFile(`[Service]\nExecStart=${long}`, "a.service");
     splitWords(long);

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { DIAGNOSTIC_CODES, type Diagnostic, type Parsed } from "../../core/kernel/index.js";
-import { runs } from "../../core/kernel/testing/sample.js";
+import { runs, sampled } from "../../core/kernel/testing/sample.js";
 import { parseScenario } from "./parse.js";
 import type { Scenario } from "./scenario.js";
 import { SMALL } from "./testing.js";
@@ -196,7 +196,7 @@ const LARGE: readonly (readonly [string, (bytes: number) => string])[] = [
   ["hosts", (n) => `hosts:\n${"- {group: a, count: 9}\n".repeat(n / 24)}`],
 ];
 
-test.each(LARGE)("a file full of %s is answered", (_, make) => {
+test.each(sampled(LARGE))("a file full of %s is answered", (_, make) => {
   const text = make(100_000);
   const parsed = parseScenario(text, { file: "large.yaml" });
   expect(parsed.ok).toBe(false);

@@ -1,5 +1,6 @@
 import type { Micros } from "../kernel/index.js";
 import type { Draft } from "./draft.js";
+import { isReboot } from "./facts/index.js";
 import {
   type Fields,
   fieldsOf,
@@ -46,7 +47,7 @@ export function hostDown(
   const reason = textOf(fields, "reason");
   const { power: before, terminatedAt } = draft.host(index);
   const ends = terminatedAt !== null && at >= terminatedAt;
-  const planned = kind === "host.rebooting" || before === "rebooting" || /reboot/.test(reason);
+  const planned = kind === "host.rebooting" || before === "rebooting" || isReboot(reason);
   const host = draft.edit(index);
   if (before === "up") {
     if (planned) draft.cluster.reboots++;

@@ -1,5 +1,6 @@
 import type { Micros } from "../kernel/index.js";
 import { type Draft, isActive, newUnit } from "./draft.js";
+import { isDeliberate } from "./facts/index.js";
 import { type Fields, textOf, textsOf } from "./fields.js";
 import type { UnitInstance, UnitView } from "./view.js";
 
@@ -88,10 +89,6 @@ export function unitUnscheduled(draft: Draft, fields: Fields, at: Micros): void 
   const reason = textOf(fields, "reason");
   const next = { ...unit, machine: "", reason };
   draft.setUnit(isDeliberate(reason) ? withoutOutage(next, at) : next);
-}
-
-function isDeliberate(reason: string): boolean {
-  return /target.?state|destroy|inactive|operator/i.test(reason);
 }
 
 /** The unit after an operator stopped it, which ends an outage. */

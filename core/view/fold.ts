@@ -1,6 +1,6 @@
 import type { Micros } from "../kernel/index.js";
-import { describeFault } from "./describe.js";
 import { Draft } from "./draft.js";
+import { describeFault, isStoppedOnRequest } from "./facts/index.js";
 import { type Fields, fieldsOf, isFields, listOf, numberOf, textOf, textsOf } from "./fields.js";
 import {
   etcdFact,
@@ -154,8 +154,7 @@ function fleetFact(draft: Draft, host: number, kind: string, fields: Fields, at:
       if (host >= 0) draft.edit(host).registered = kind === "fleet.registered";
       return true;
     case "fleet.task":
-      // Somebody has stopped the unit through fleet's API.
-      if (/desired state is (?:loaded|inactive)/.test(textOf(fields, "reason"))) {
+      if (isStoppedOnRequest(textOf(fields, "reason"))) {
         unitOperated(draft, { do: "fleet-stop", unit: textOf(fields, "unit") }, at);
       }
       return true;

@@ -6,11 +6,33 @@
  * for (const record of records) live.apply(record);
  * ```
  *
- * `fold.ts` has the function from one view and a record to the next.
+ * `fold.ts` has the function from one view and a record to the next, and `facts/` puts records into words.
  */
 
-export { describe, describeFault, describeFields, printable } from "./describe.js";
 export { Draft, initialView } from "./draft.js";
+export {
+  clientName,
+  describe,
+  describeFault,
+  FACT_DESCRIPTIONS,
+  FACT_KINDS,
+  type FactKind,
+  factSentence,
+  faultSentence,
+  GONE,
+  isForUpdate,
+  isLimitReached,
+  isLockTaken,
+  isMachineGone,
+  isMasked,
+  isMinorFact,
+  isOfHostItself,
+  isUnanswered,
+  nodeNames,
+  UNREACHABLE,
+  withoutErrorName,
+  withoutPurpose,
+} from "./facts/index.js";
 export { type Fields, fieldsOf, listOf, numberOf, textOf, textsOf } from "./fields.js";
 export { applyRecord, foldRecord } from "./fold.js";
 export type { FoldRecord } from "./fold-record.js";
@@ -18,7 +40,7 @@ export { downtimeAt } from "./fold-units.js";
 export { HostNames, headerHosts } from "./host-names.js";
 export { LiveView } from "./live-view.js";
 export { type HostNow, type Now, type NowOptions, nowOf } from "./now.js";
-export { factOfRecording, GONE, UNREACHABLE } from "./observed.js";
+export { factOfRecording } from "./observed.js";
 export { PluginFacts } from "./plugins.js";
 export { formatDuration, formatTime, parseTime } from "./time.js";
 export {
@@ -37,3 +59,4 @@ export {
   type UnitView,
   type Verdict,
 } from "./view.js";
+export { counted, describeFields, listNames, printable } from "./words.js";

@@ -1,3 +1,4 @@
+import { GONE, isAgentExit, UNREACHABLE } from "./facts/index.js";
 import { type Fields, fieldsOf, textOf } from "./fields.js";
 import type { FoldRecord } from "./fold-record.js";
 import type { HostNames } from "./host-names.js";
@@ -12,13 +13,9 @@ const LOCK = "/coreos.com/updateengine/rebootlock/semaphore";
 export function factOfRecording(record: FoldRecord, names: HostNames): FoldRecord | null {
   if (record.kind === "link.up") return { ...record, kind: "host.up", data: { version: "" } };
   if (record.kind !== "link.down") return factOfKey(record, names);
-  // The agent on this side has ended, and not the host.
-  if (/^fleetd exited/.test(textOf(fieldsOf(record.data), "reason"))) return null;
+  if (isAgentExit(textOf(fieldsOf(record.data), "reason"))) return null;
   return { ...record, kind: "host.down", data: { reason: UNREACHABLE } };
 }
-
-/** Why a host counts as down to which the connection is lost. */
-export const UNREACHABLE = "unreachable";
 
 /**
  * Returns what a key says that `orrery observe` has recorded: fleet's machines, units and states, and locksmith's lock, as the
@@ -69,9 +66,6 @@ function factOfKey(record: FoldRecord, names: HostNames): FoldRecord | null {
       return null;
   }
 }
-
-/** Why a host counts as down whose registration in etcd has ended. */
-export const GONE = "registration-expired";
 
 /** What an operator did to give a unit of fleet its target state. */
 const ACTIONS: Readonly<Record<string, string>> = {

@@ -1,7 +1,8 @@
 import type { LogHeader } from "../kernel/index.js";
-import { describeValue, printable } from "./describe.js";
+import { isBuiltInKind } from "./facts/index.js";
 import { type Fields, fieldsOf, listOf } from "./fields.js";
 import { HostNames } from "./host-names.js";
+import { describeValue, printable } from "./words.js";
 
 const PLACEHOLDER = /\{([\w-]+)\}/g;
 
@@ -18,12 +19,12 @@ export class PluginFacts {
   readonly kinds: readonly string[];
   readonly #templates = new Map<string, string>();
 
-  /** Reads `origin.scenario.plugins`. Malformed parts are skipped. */
+  /** Reads `origin.scenario.plugins`. Malformed parts and built-in kinds are skipped. */
   constructor(header: LogHeader) {
     const plugins = listOf(fieldsOf(fieldsOf(header.origin).scenario), "plugins");
     for (const plugin of plugins) {
       for (const [kind, template] of Object.entries(fieldsOf(fieldsOf(plugin).facts))) {
-        if (typeof template !== "string" || template.trim() === "") continue;
+        if (typeof template !== "string" || template.trim() === "" || isBuiltInKind(kind)) continue;
         this.#templates.set(kind, template.slice(0, TEMPLATE_LENGTH_MAX));
       }
     }

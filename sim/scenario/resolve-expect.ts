@@ -1,6 +1,6 @@
+import { FACT_KINDS } from "../../core/view/index.js";
 import type { Path, SourceDocument } from "./document.js";
 import type { Expectation, ExpectationKind, Moment } from "./expectation.js";
-import { FACT_KINDS } from "./fact-kinds.js";
 import type { Names } from "./names.js";
 import { readDuration, readSpan, writeDuration } from "./quantity.js";
 import type { RawExpectation } from "./schema-timeline.js";

@@ -1,17 +1,14 @@
 import type { Micros } from "../../core/kernel/index.js";
 import { downtimeAt, isTerminated } from "../../core/view/index.js";
 import {
-  facts,
-  type LoggedFact,
   leaderOutages,
   NOTABLE,
-  phraseOf,
   problemsIn,
   quorumOutages,
   requestOutages,
   storyOf,
 } from "../incident/index.js";
-import type { Span, Timeline } from "../timeline/index.js";
+import { facts, type LoggedFact, phraseOf, type Span, type Timeline } from "../timeline/index.js";
 
 /** What happened in one log where another one has something else. */
 export interface Branch {

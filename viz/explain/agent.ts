@@ -1,135 +1,142 @@
 import { MINUTE, type Micros } from "../../core/kernel/index.js";
 import { formatDuration, type HostView, headerHosts, textOf } from "../../core/view/index.js";
-import type { Explanation, Moment } from "./explanation.js";
-import type { Past } from "./past.js";
+import type { LoggedFact } from "../timeline/index.js";
+import type { Explanation } from "./explanation.js";
+import type { Inquiry } from "./inquiry.js";
 
 /** Returns the OS family of a host; "" for CoreOS, and if the log doesn't say. */
-export function familyOf({ timeline }: Past, host: string): string {
+export function familyOf({ timeline }: Inquiry, host: string): string {
   const spec = headerHosts(timeline.header).find((one) => textOf(one, "name") === host);
   return spec === undefined ? "" : textOf(spec, "osFamily");
 }
 
 /** Says why a host with Fedora CoreOS has not updated. Zincati reports each new reason to wait. */
-export function explainZincati(past: Past, host: HostView): Explanation {
+export function explainZincati(inquiry: Inquiry, host: HostView): Explanation {
   const { version } = host;
-  const state = past.last("zincati.state");
-  const waiting = past.last("zincati.waiting");
-  const up = past.last("host.up");
+  const state = inquiry.last("zincati.state");
+  const waiting = inquiry.last("zincati.waiting");
+  const up = inquiry.last("host.up");
   const since = Math.max(up?.seq ?? -1, state?.seq ?? -1);
   const runs = `still runs ${version}`;
   const phase = state !== null && state.seq > (up?.seq ?? -1) ? textOf(state.data, "state") : "";
   const target = textOf(state?.data ?? {}, "version");
   if (waiting === null || waiting.seq < since) {
-    if (phase === "UpdateAvailable") return installing(past, host, state, target);
+    if (phase === "UpdateAvailable") return installing(inquiry, host, state, target);
     if (phase === "UpdateStaged" || phase === "UpdateFinalized") {
       const staged = `has staged ${target}, but has not rebooted`;
       return phase === "UpdateStaged"
-        ? past.explain(staged, "it is about to ask whether it may", "", state)
-        : past.onItsWay(staged, SHUTS_DOWN, "", state);
+        ? inquiry.explain(staged, "it is about to ask whether it may", "", state)
+        : inquiry.onItsWay(staged, SHUTS_DOWN, "", state);
     }
     const next = "Zincati checks when it starts, then about every five minutes.";
-    return past.onItsWay(runs, NOT_ASKED, next, up);
+    return inquiry.onItsWay(runs, NOT_ASKED, next, up);
   }
   const { earliest } = waiting.data;
-  const again = typeof earliest === "number" ? `It tries again at ${past.time(earliest)}.` : "";
+  const again = typeof earliest === "number" ? `It tries again at ${inquiry.time(earliest)}.` : "";
   const staged = `has staged ${target}, but has not rebooted`;
   switch (textOf(waiting.data, "rule")) {
     case "disabled":
-      return past.explain(runs, "its updates are disabled", "", waiting);
+      return inquiry.explain(runs, "its updates are disabled", "", waiting);
     case "lock-release": {
       const why = "the FleetLock server has not taken back its reboot lock";
-      return past.explain(runs, why, "It makes no check for updates before that.", waiting);
+      return inquiry.explain(runs, why, "It makes no check for updates before that.", waiting);
     }
     case "no-update": {
       if (typeof earliest === "number") {
-        const fault = past.lastAnywhere(["fault.begin"], ({ at }) => at <= waiting.at);
+        const fault = inquiry.lastAnywhere(["fault.begin"], ({ at }) => at <= waiting.at);
         const next = "It asks again about every five minutes.";
-        return past.explain(runs, "the update graph can't be reached", next, fault, waiting);
+        return inquiry.explain(runs, "the update graph can't be reached", next, fault, waiting);
       }
-      const news = past.lastAnywhere(["graph.published"], ({ at }) => at > waiting.at);
+      const news = inquiry.lastAnywhere(["graph.published"], ({ at }) => at > waiting.at);
       const next = news === null ? "" : "The graph has changed since it first said so.";
       const upToDate = `runs ${version}, and the update graph offers it nothing newer`;
-      return past.explain(upToDate, "", next, waiting, news);
+      return inquiry.explain(upToDate, "", next, waiting, news);
     }
     case "deploy":
-      return past.explain(runs, `it could not download ${target}`, again, waiting);
+      return inquiry.explain(runs, `it could not download ${target}`, again, waiting);
     case "window":
-      return past.explain(staged, "its reboot window is closed", again, waiting);
+      return inquiry.explain(staged, "its reboot window is closed", again, waiting);
     case "sessions":
-      return past.explain(staged, "a user is logged in", again, waiting);
+      return inquiry.explain(staged, "a user is logged in", again, waiting);
     case "fleet-lock":
-      return waitsForSlot(past, staged, waiting);
+      return waitsForSlot(inquiry, staged, waiting);
     default:
-      return past.explain(staged, "it could not switch to the new release", again, waiting);
+      return inquiry.explain(staged, "it could not switch to the new release", again, waiting);
   }
 }
 
-function waitsForSlot(past: Past, staged: string, waiting: Moment): Explanation {
+function waitsForSlot(inquiry: Inquiry, staged: string, waiting: LoggedFact): Explanation {
   const next = "It asks again about every five minutes.";
-  const refused = past.lastOfService("fleetlock.refused");
-  const asked = past.last("zincati.state");
+  const refused = inquiry.lastOfService("fleetlock.refused");
+  const asked = inquiry.last("zincati.state");
   if (refused === null || refused.seq < (asked?.seq ?? -1)) {
-    return past.explain(staged, "the FleetLock server doesn't answer", next, asked, waiting);
+    return inquiry.explain(staged, "the FleetLock server doesn't answer", next, asked, waiting);
   }
   const seen = new Set<string>();
-  const holders: Moment[] = [];
-  for (const moment of past.back(["fleetlock.granted", "fleetlock.released"], refused.seq)) {
+  const holders: LoggedFact[] = [];
+  for (const moment of inquiry.back(["fleetlock.granted", "fleetlock.released"], refused.index)) {
     const holder = textOf(moment.data, "host");
     if (!seen.has(holder) && moment.kind === "fleetlock.granted") holders.push(moment);
     seen.add(holder);
   }
-  const { names } = past.timeline;
+  const { names } = inquiry.timeline;
   const who = holders.map(({ data }) => names.ofMachine(textOf(data, "host"))).join(", ");
   const why =
     holders.length === 0
       ? "the FleetLock server refused it a slot"
       : `${who} had the FleetLock server's slots when it last asked`;
-  return past.explain(staged, why, next, ...holders, refused, waiting);
+  return inquiry.explain(staged, why, next, ...holders, refused, waiting);
 }
 
 /** Says why a host with Bottlerocket has not updated. */
-export function explainBottlerocket(past: Past, host: HostView): Explanation {
+export function explainBottlerocket(inquiry: Inquiry, host: HostView): Explanation {
   const { updateStatus, updateVersion, version } = host;
-  const up = past.last("host.up");
-  const status = past.last("update.status");
+  const up = inquiry.last("host.up");
+  const status = inquiry.last("update.status");
   if (updateStatus === "UPDATED_NEED_REBOOT") {
     const state = `has installed ${updateVersion}, but has not rebooted`;
-    return past.onItsWay(state, SHUTS_DOWN, "", status);
+    return inquiry.onItsWay(state, SHUTS_DOWN, "", status);
   }
   if (updateStatus === "DOWNLOADING" || updateStatus === "FINALIZING") {
-    return installing(past, host, status, updateVersion);
+    return installing(inquiry, host, status, updateVersion);
   }
   const runs = `still runs ${version}`;
-  const failed = past.last("bottlerocket.failed");
-  if (failed !== null && failed.seq > (up?.seq ?? -1) && past.at - failed.at < FAILS_AGAIN) {
+  const failed = inquiry.last("bottlerocket.failed");
+  if (failed !== null && failed.seq > (up?.seq ?? -1) && inquiry.at - failed.at < FAILS_AGAIN) {
     const error = textOf(failed.data, "error");
-    const first = past.since(failed, ({ data }) => data.error === error);
+    const first = inquiry.since(failed, ({ data }) => data.error === error);
     const next = "It tries again about every two minutes.";
-    return past.explain(runs, FAILURES[error] ?? `the updater said ${error}`, next, first, failed);
+    return inquiry.explain(
+      runs,
+      FAILURES[error] ?? `the updater said ${error}`,
+      next,
+      first,
+      failed,
+    );
   }
-  const decision = past.last("bottlerocket.decision");
+  const decision = inquiry.last("bottlerocket.decision");
   if (decision === null || decision.seq < (up?.seq ?? -1)) {
-    return past.onItsWay(runs, NOT_ASKED, "It does so when it starts.", up);
+    return inquiry.onItsWay(runs, NOT_ASKED, "It does so when it starts.", up);
   }
   const { earliest } = decision.data;
   switch (textOf(decision.data, "rule")) {
     case "up-to-date": {
       const newest = `runs ${version}, the newest version in its update repository`;
-      const channel = past.lastAnywhere(["service.channel"], ({ seq }) => seq > decision.seq);
-      const isNews = channel !== null && past.at - channel.at < LOOKS_AGAIN;
+      const channel = inquiry.lastAnywhere(["service.channel"], ({ seq }) => seq > decision.seq);
+      const isNews = channel !== null && inquiry.at - channel.at < LOOKS_AGAIN;
       const next = isNews
         ? `${textOf(channel.data, "version")} was published since. It looks about every two minutes.`
         : "";
-      return past.explain(newest, "", next, decision, isNews ? channel : null);
+      return inquiry.explain(newest, "", next, decision, isNews ? channel : null);
     }
     case "wave": {
-      const next = typeof earliest === "number" ? `Its turn is at ${past.time(earliest)}.` : "";
-      return past.explain(runs, "its wave has not come yet", next, decision);
+      const next = typeof earliest === "number" ? `Its turn is at ${inquiry.time(earliest)}.` : "";
+      return inquiry.explain(runs, "its wave has not come yet", next, decision);
     }
     case "not-published":
-      return past.explain(runs, "its update repository has no version for it", "", decision);
+      return inquiry.explain(runs, "its update repository has no version for it", "", decision);
     default:
-      return installing(past, host, decision, textOf(decision.data, "version"));
+      return installing(inquiry, host, decision, textOf(decision.data, "version"));
   }
 }
 
@@ -149,11 +156,11 @@ const FAILURES: Readonly<Record<string, string>> = {
 };
 
 function installing(
-  past: Past,
+  inquiry: Inquiry,
   { version }: HostView,
-  since: Moment | null,
+  since: LoggedFact | null,
   target: string,
 ): Explanation {
-  const next = since === null ? "" : `It began ${formatDuration(past.at - since.at)} ago.`;
-  return past.onItsWay(`still runs ${version}`, `it is installing ${target}`, next, since);
+  const next = since === null ? "" : `It began ${formatDuration(inquiry.at - since.at)} ago.`;
+  return inquiry.onItsWay(`still runs ${version}`, `it is installing ${target}`, next, since);
 }

@@ -1,6 +1,7 @@
 import { textOf } from "../../core/view/index.js";
-import type { Moment } from "./explanation.js";
-import type { Past } from "./past.js";
+import type { LoggedFact } from "../timeline/index.js";
+import type {} from "./explanation.js";
+import type { Inquiry } from "./inquiry.js";
 
 /** What each rule of the update service says, and what would change it. */
 const RULES: Readonly<Record<string, readonly [why: string, next: string]>> = {
@@ -36,12 +37,12 @@ const RULES: Readonly<Record<string, readonly [why: string, next: string]>> = {
 
 /** The rule by which the update service denied an update, in words. */
 export function denialOf(
-  past: Past,
-  { data }: Moment,
+  inquiry: Inquiry,
+  { data }: LoggedFact,
 ): { readonly why: string; readonly next: string } {
   const reason = textOf(data, "reason");
   const [why, advice] = RULES[reason] ?? [`the update service said ${reason}`, ""];
   const { earliest } = data;
   if (typeof earliest !== "number") return { why, next: advice };
-  return { why, next: `It may be allowed from ${past.time(earliest)} on. ${advice}`.trimEnd() };
+  return { why, next: `It may be allowed from ${inquiry.time(earliest)} on. ${advice}`.trimEnd() };
 }

@@ -38,6 +38,10 @@ export function sinceOf({ moments }: Explanation): Micros | null {
 /** Sorts the moments, and drops those that are missing or there twice. */
 export function inOrder(moments: readonly (Moment | null)[]): readonly Moment[] {
   const distinct = new Map<number, Moment>();
-  for (const moment of moments) if (moment !== null) distinct.set(moment.seq, moment);
+  for (const moment of moments) {
+    if (moment === null) continue;
+    const { at, seq, host, kind, data } = moment;
+    distinct.set(seq, { at, seq, host, kind, data });
+  }
   return [...distinct.values()].sort((left, right) => left.seq - right.seq);
 }

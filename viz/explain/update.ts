@@ -1,93 +1,106 @@
 import type { Micros } from "../../core/kernel/index.js";
-import { formatDuration, type HostView, numberOf, textOf } from "../../core/view/index.js";
+import {
+  formatDuration,
+  type HostView,
+  isLimitReached,
+  numberOf,
+  textOf,
+} from "../../core/view/index.js";
+import type { LoggedFact } from "../timeline/index.js";
 import { denialOf } from "./denial.js";
-import type { Explanation, Moment } from "./explanation.js";
-import type { Past } from "./past.js";
+import type { Explanation } from "./explanation.js";
+import type { Inquiry } from "./inquiry.js";
 
 const ENGINE = "update-engine.service";
 
 /** Says why a host has not installed an update. */
-export function explainUpdate(past: Past, host: HostView): Explanation {
+export function explainUpdate(inquiry: Inquiry, host: HostView): Explanation {
   const { name, version, updateStatus } = host;
   const state = `still runs ${version}`;
-  const engine = past.lastAnywhere(
+  const engine = inquiry.lastAnywhere(
     ["systemd.unit"],
     (moment) => moment.host === name && textOf(moment.data, "unit") === ENGINE,
   );
   if (engine !== null && textOf(engine.data, "active") !== "active") {
-    return past.explain(state, "update_engine doesn't run", `Start ${ENGINE}.`, engine);
+    return inquiry.explain(state, "update_engine doesn't run", `Start ${ENGINE}.`, engine);
   }
-  const status = past.last("update.status");
+  const status = inquiry.last("update.status");
   if (updateStatus !== "IDLE" && updateStatus !== "" && status !== null) {
-    const since = formatDuration(past.at - status.at);
+    const since = formatDuration(inquiry.at - status.at);
     const next = `${updateStatus} for ${since}.`;
-    return past.onItsWay(state, `it is installing ${host.updateVersion}`, next, status);
+    return inquiry.onItsWay(state, `it is installing ${host.updateVersion}`, next, status);
   }
-  const checked = past.last("update.checked");
-  const denied = past.lastOfService("service.denied");
-  const granted = past.lastOfService("service.granted");
-  const failed = past.last("update.failed");
+  const checked = inquiry.last("update.checked");
+  const denied = inquiry.lastOfService("service.denied");
+  const granted = inquiry.lastOfService("service.granted");
+  const failed = inquiry.last("update.failed");
   const isDenied = denied !== null && denied.seq > (granted?.seq ?? -1);
-  const back = rollback(past, host);
+  const back = rollback(inquiry, host);
   if (back !== null && (!isDenied || textOf(denied.data, "reason") === "failed-before")) {
     return back;
   }
-  const up = past.last("host.up");
+  const up = inquiry.last("host.up");
   if (checked === null || checked.seq < (up?.seq ?? -1)) {
     const next = "The first check comes 2 to 12 minutes after the boot.";
-    return past.onItsWay(state, "it has not asked for updates since it booted", next, up);
+    return inquiry.onItsWay(state, "it has not asked for updates since it booted", next, up);
   }
-  if (isDenied && denied.at >= checked.at - ANSWER_MAX) return refused(past, state, denied);
+  if (isDenied && denied.at >= checked.at - ANSWER_MAX) return refused(inquiry, state, denied);
   switch (textOf(checked.data, "result")) {
     case "no-answer":
     case "http-error": {
       const result = checked.data.result;
-      const first = past.since(checked, ({ data }) => data.result === result);
+      const first = inquiry.since(checked, ({ data }) => data.result === result);
       const why =
         result === "no-answer"
           ? "the update service doesn't answer"
           : "the update service answers with an error";
-      const fault = past.lastAnywhere(["fault.begin"], ({ at: begun }) => begun <= first.at);
-      const next = `It has been so since ${past.time(first.at)}. The host asks again by itself.`;
-      return past.explain(state, why, next, fault, first, checked);
+      const fault = inquiry.lastAnywhere(["fault.begin"], ({ at: begun }) => begun <= first.at);
+      const next = `It has been so since ${inquiry.time(first.at)}. The host asks again by itself.`;
+      return inquiry.explain(state, why, next, fault, first, checked);
     }
     case "noupdate": {
-      const channel = past.lastAnywhere(["service.channel"], () => true);
+      const channel = inquiry.lastAnywhere(["service.channel"], () => true);
       const upToDate = `runs ${version}, the newest version that it may have`;
       const isNews = channel !== null && channel.at > checked.at;
       const next = isNews
         ? `It has not asked since ${textOf(channel.data, "version")} was published.`
         : "";
-      return past.explain(upToDate, "", next, checked, isNews ? channel : null);
+      return inquiry.explain(upToDate, "", next, checked, isNews ? channel : null);
     }
     default:
       if (failed !== null && failed.seq > (granted?.seq ?? -1)) {
         const code = numberOf(failed.data, "code");
         const next = "It tries again at its next check.";
-        return past.explain(state, `the update failed with error ${code}`, next, granted, failed);
+        return inquiry.explain(
+          state,
+          `the update failed with error ${code}`,
+          next,
+          granted,
+          failed,
+        );
       }
-      return past.explain(state, "its last check brought no update", "", checked);
+      return inquiry.explain(state, "its last check brought no update", "", checked);
   }
 }
 
 /** Longest time from a decision of the service to the host's note of the answer. */
 const ANSWER_MAX: Micros = 60_000_000;
 
-function refused(past: Past, state: string, denied: Moment): Explanation {
+function refused(inquiry: Inquiry, state: string, denied: LoggedFact): Explanation {
   const reason = textOf(denied.data, "reason");
-  const first = past.since(denied, ({ data }) => data.reason === reason);
-  const { why, next } = denialOf(past, denied);
-  const times = first.seq === denied.seq ? "" : `It was first denied at ${past.time(first.at)}.`;
-  const stopped = reason === "updates-disabled" ? whatDisabled(past) : null;
-  const other = reason.startsWith("max-")
-    ? past.lastAnywhere(["service.granted"], ({ seq }) => seq < denied.seq)
+  const first = inquiry.since(denied, ({ data }) => data.reason === reason);
+  const { why, next } = denialOf(inquiry, denied);
+  const times = first.seq === denied.seq ? "" : `It was first denied at ${inquiry.time(first.at)}.`;
+  const stopped = reason === "updates-disabled" ? whatDisabled(inquiry) : null;
+  const other = isLimitReached(reason)
+    ? inquiry.lastAnywhere(["service.granted"], ({ seq }) => seq < denied.seq)
     : null;
-  return past.explain(state, why, `${next} ${times}`.trim(), stopped, other, first, denied);
+  return inquiry.explain(state, why, `${next} ${times}`.trim(), stopped, other, first, denied);
 }
 
 /** The operator's command, or the failed update that made safe mode disable updates. */
-function whatDisabled(past: Past): Moment | null {
-  return past.lastAnywhere(["service.rollout", "operator.action"], ({ kind, data }) =>
+function whatDisabled(inquiry: Inquiry): LoggedFact | null {
+  return inquiry.lastAnywhere(["service.rollout", "operator.action"], ({ kind, data }) =>
     kind === "operator.action"
       ? textOf(data, "do") === "set-policy" && data.enabled !== true
       : ["disabled", "failed", "halted"].includes(textOf(data, "rollout")),
@@ -95,28 +108,28 @@ function whatDisabled(past: Past): Moment | null {
 }
 
 /** The host has booted a newer version, and is back on the old one. */
-function rollback(past: Past, host: HostView): Explanation | null {
-  const down = past.last("host.down");
-  const up = past.last("host.up");
-  const installed = past.lastWith(
+function rollback(inquiry: Inquiry, host: HostView): Explanation | null {
+  const down = inquiry.last("host.down");
+  const up = inquiry.last("host.up");
+  const installed = inquiry.lastWith(
     ["update.status"],
     ({ data }) => textOf(data, "status") === "UPDATED_NEED_REBOOT",
   );
   if (installed === null || up === null || up.seq < installed.seq) return null;
   const tried = textOf(installed.data, "version");
   if (tried === host.version) return null;
-  const ran = past.lastWith(
+  const ran = inquiry.lastWith(
     ["host.up"],
     ({ data, seq }) => textOf(data, "version") === tried && seq > installed.seq,
   );
   if (ran !== null && textOf(down?.data ?? {}, "reason") !== "panic") {
     const early = `it rebooted before ${tried} counted as good, and went back`;
     const next = "update_engine marks a release as good 45 s after the boot.";
-    return past.explain(`still runs ${host.version}`, early, next, installed, ran, down, up);
+    return inquiry.explain(`still runs ${host.version}`, early, next, installed, ran, down, up);
   }
   const reason = textOf(down?.data ?? {}, "reason");
   const why = reason === "panic" ? `${tried} panicked` : `${tried} didn't boot`;
-  return past.explain(
+  return inquiry.explain(
     `still runs ${host.version}`,
     `${why} and it went back`,
     "It will install the same version again, unless another one is published.",

@@ -1,7 +1,6 @@
 import type { Micros } from "../../core/kernel/index.js";
 import { printable } from "../../core/view/index.js";
-import type { Timeline } from "../timeline/index.js";
-import { factAt } from "./facts.js";
+import { factAt, type Timeline } from "../timeline/index.js";
 import type { StoryStep } from "./problem.js";
 import { stepOf } from "./step.js";
 

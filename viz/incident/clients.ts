@@ -1,12 +1,24 @@
-import { fieldsOf, numberOf, printable, textOf } from "../../core/view/index.js";
-import { compareNames, type Span, type Timeline } from "../timeline/index.js";
-import { facts, type LoggedFact } from "./facts.js";
+import {
+  faultSentence,
+  fieldsOf,
+  listNames,
+  nodeNames,
+  numberOf,
+  printable,
+  textOf,
+} from "../../core/view/index.js";
+import {
+  compareNames,
+  facts,
+  type LoggedFact,
+  type Span,
+  type Timeline,
+} from "../timeline/index.js";
 import { leaderOutages } from "./outages.js";
 import type { Problem } from "./problem.js";
 import { whyNoLeader, whyNoQuorumWithin } from "./quorum.js";
 import { clause, joinReasons, type Reason } from "./reason.js";
 import { spanned } from "./spanned.js";
-import { faultPhrase, listNames, nodeNames } from "./words.js";
 
 const SECOND = 1_000_000;
 
@@ -137,8 +149,8 @@ function whyDisturbed(
     .filter(({ data }) => ids.has(textOf(data, "id")))
     .map((fact): Reason => {
       const fault = fieldsOf(fact.data.fault);
-      const who = textOf(fault, "kind") === "pause" ? nodeNames(timeline, fault, "host") : [];
-      const text = who.length > 0 ? "stopped executing" : faultPhrase(timeline, fault);
+      const who = textOf(fault, "kind") === "pause" ? nodeNames(timeline.names, fault, "host") : [];
+      const text = who.length > 0 ? "stopped executing" : faultSentence(fault, timeline.names);
       return { who, text, facts: [fact] };
     });
   return reasons.length === 0 ? null : joinReasons(reasons);

@@ -1,5 +1,4 @@
-import type { Timeline } from "../timeline/index.js";
-import { facts, type LoggedFact } from "./facts.js";
+import { facts, type LoggedFact, type Timeline } from "../timeline/index.js";
 import type { StoryStep } from "./problem.js";
 import { stepOf } from "./step.js";
 

@@ -1,10 +1,8 @@
-import { formatDuration } from "../../core/view/index.js";
-import type { Span, Timeline } from "../timeline/index.js";
-import { facts } from "./facts.js";
+import { formatDuration, listNames } from "../../core/view/index.js";
+import { facts, type Span, type Timeline } from "../timeline/index.js";
 import { leaderOutages, quorumOutages } from "./outages.js";
 import type { Problem } from "./problem.js";
 import { spanned } from "./spanned.js";
-import { listNames } from "./words.js";
 
 const SECOND = 1_000_000;
 

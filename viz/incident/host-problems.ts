@@ -1,11 +1,10 @@
-import { isTerminated, textOf } from "../../core/view/index.js";
+import { isTerminated, listNames, textOf } from "../../core/view/index.js";
 import { explainStuckHosts, sinceOf } from "../explain/index.js";
-import { compareNames, type Timeline } from "../timeline/index.js";
-import { facts } from "./facts.js";
+import { compareNames, facts, type Timeline } from "../timeline/index.js";
 import { versionAt } from "./hosts.js";
+import { pluralOf } from "./plural.js";
 import type { Problem } from "./problem.js";
 import { spanned } from "./spanned.js";
-import { listNames, pluralOf } from "./words.js";
 
 const SECOND = 1_000_000;
 

@@ -1,8 +1,21 @@
-import { fieldsOf, GONE, printable, textOf, textsOf, UNREACHABLE } from "../../core/view/index.js";
-import { isRebootOfDaemon, recentDaemonFacts, type Timeline } from "../timeline/index.js";
-import { factAt, type LoggedFact, lastFact } from "./facts.js";
+import {
+  fieldsOf,
+  GONE,
+  isForUpdate,
+  nodeNames,
+  printable,
+  textOf,
+  textsOf,
+  UNREACHABLE,
+} from "../../core/view/index.js";
+import {
+  isRebootOfDaemon,
+  type LoggedFact,
+  lastFact,
+  recentDaemonFacts,
+  type Timeline,
+} from "../timeline/index.js";
 import type { Reason } from "./reason.js";
-import { nodeNames } from "./words.js";
 
 /** Says why a host was down at a record. */
 export function whyDown(timeline: Timeline, host: string, index: number): Reason {
@@ -54,12 +67,12 @@ const UNBOOTABLE: Readonly<Record<string, string>> = {
 function whyRebooted(timeline: Timeline, host: string, down: LoggedFact): Reason {
   const begun = lastFact(timeline, ["host.rebooting"], down.index, (fact) => fact.host === host);
   const why = textOf(begun?.data ?? {}, "reason");
-  if (begun !== null && isRebootOfDaemon(timeline, begun.index)) {
-    const led = recentDaemonFacts(timeline, host, begun.index).map((i) => factAt(timeline, i));
+  if (begun !== null && isRebootOfDaemon(timeline, begun)) {
+    const led = recentDaemonFacts(timeline, host, begun.index);
     const text = `was rebooted by a daemon${why === "" ? "" : ` (${printable(why)})`}`;
     return { who: [host], text, facts: [...led, begun] };
   }
-  if (begun === null || !/update/.test(why)) {
+  if (begun === null || !isForUpdate(why)) {
     const action = lastFact(timeline, ["operator.action"], down.index, ({ data, at }) => {
       return at >= (begun?.at ?? 0) - 1_000_000 && textsOf(data, "hosts").includes(host);
     });
@@ -102,7 +115,7 @@ export function originOf(timeline: Timeline, host: string, down: LoggedFact): Lo
     ({ kind, data, at }) => {
       if (kind === "fault.begin") {
         const fault = fieldsOf(data.fault);
-        return at === down.at && nodeNames(timeline, fault, "host").includes(host);
+        return at === down.at && nodeNames(timeline.names, fault, "host").includes(host);
       }
       const action = textOf(data, "do");
       if (action === "replace-host") return textOf(data, "host") === host;

@@ -11,12 +11,11 @@
 export { chainOf } from "./chain.js";
 export { clientProblems } from "./clients.js";
 export { daemonSteps } from "./daemons.js";
-export { factAt, facts, type LoggedFact, NOTABLE } from "./facts.js";
 export { leaseProblems } from "./leases.js";
 export { memberChanges } from "./member-changes.js";
 export { membersAt } from "./members.js";
+export { NOTABLE } from "./notable.js";
 export { leaderOutages, quorumOutages, requestOutages } from "./outages.js";
 export type { Problem, ProblemKind, Story, StoryStep } from "./problem.js";
 export { problemsIn } from "./problems.js";
 export { stoppedUnits, storyOf, storyOfUnit } from "./story.js";
-export { faultPhrase, listNames, phraseOf } from "./words.js";

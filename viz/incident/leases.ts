@@ -1,11 +1,9 @@
-import { formatDuration, numberOf, textOf, textsOf } from "../../core/view/index.js";
-import type { Timeline } from "../timeline/index.js";
+import { formatDuration, listNames, numberOf, textOf, textsOf } from "../../core/view/index.js";
+import { factAt, facts, type LoggedFact, lastFact, type Timeline } from "../timeline/index.js";
 import { whyNoEtcd } from "./clients.js";
-import { factAt, facts, type LoggedFact, lastFact } from "./facts.js";
 import { whyDown } from "./hosts.js";
 import type { Problem } from "./problem.js";
 import { clause, type Reason } from "./reason.js";
-import { listNames } from "./words.js";
 
 const SECOND = 1_000_000;
 

@@ -1,7 +1,6 @@
 import type { Micros } from "../../core/kernel/index.js";
 import { textOf } from "../../core/view/index.js";
-import type { Timeline } from "../timeline/index.js";
-import { facts } from "./facts.js";
+import { facts, type Timeline } from "../timeline/index.js";
 
 /** How many members of an etcd cluster run from a moment on. */
 export interface MemberChange {

@@ -1,6 +1,5 @@
 import { type HostView, textOf } from "../../core/view/index.js";
-import type { Timeline } from "../timeline/index.js";
-import { facts } from "./facts.js";
+import { facts, type Timeline } from "../timeline/index.js";
 
 /** The voters of an etcd cluster, by the names of their hosts. */
 export interface Members {

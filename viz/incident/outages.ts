@@ -1,6 +1,5 @@
 import { numberOf, textOf, textsOf } from "../../core/view/index.js";
-import { compareNames, type Span, type Timeline } from "../timeline/index.js";
-import { facts } from "./facts.js";
+import { compareNames, facts, type Span, type Timeline } from "../timeline/index.js";
 
 /** The times in which an etcd cluster was without its quorum or leader. */
 export interface ClusterOutages {

@@ -1,12 +1,17 @@
-import { fieldsOf, isTerminated, textOf } from "../../core/view/index.js";
-import type { Span, Timeline } from "../timeline/index.js";
-import { facts, factsBack, type LoggedFact, lastFact } from "./facts.js";
+import { faultSentence, fieldsOf, isTerminated, listNames, textOf } from "../../core/view/index.js";
+import {
+  facts,
+  factsBack,
+  type LoggedFact,
+  lastFact,
+  type Span,
+  type Timeline,
+} from "../timeline/index.js";
 import { whyDown } from "./hosts.js";
 import { membersAt, runsEtcd } from "./members.js";
 import { quorumOutages } from "./outages.js";
 import { clause, joinReasons, type Reason } from "./reason.js";
 import { whyTogether } from "./together.js";
-import { faultPhrase, listNames } from "./words.js";
 
 /** Says why an etcd cluster had no quorum after a record. */
 export function whyNoQuorum(timeline: Timeline, cluster: string, index: number): Reason {
@@ -141,7 +146,7 @@ export function whyCutOff(timeline: Timeline, index: number): Reason {
         fact.kind === "fault.begin"
           ? fieldsOf(fact.data.fault)
           : { ...fact.data, kind: "partition" };
-      return clause(faultPhrase(timeline, fault), fact);
+      return clause(faultSentence(fault, timeline.names), fact);
     }),
   );
 }

@@ -1,6 +1,6 @@
-import { compareNames } from "../timeline/index.js";
-import type { LoggedFact } from "./facts.js";
-import { listNames, pluralOf } from "./words.js";
+import { listNames } from "../../core/view/index.js";
+import { compareNames, type LoggedFact } from "../timeline/index.js";
+import { pluralOf } from "./plural.js";
 
 /** Why something happened. */
 export interface Reason {

@@ -1,10 +1,8 @@
-import { textOf } from "../../core/view/index.js";
-import type { Timeline } from "../timeline/index.js";
-import { factsBack } from "./facts.js";
+import { listNames, textOf } from "../../core/view/index.js";
+import { factsBack, type Timeline } from "../timeline/index.js";
 import { whyDown } from "./hosts.js";
 import { clause, joinReasons, type Reason } from "./reason.js";
 import { rootsOf, whyUnitDown } from "./units.js";
-import { listNames } from "./words.js";
 
 const SECOND = 1_000_000;
 

@@ -1,8 +1,6 @@
-import { textOf } from "../../core/view/index.js";
-import { compareNames, type Timeline } from "../timeline/index.js";
-import type { LoggedFact } from "./facts.js";
+import { listNames, textOf } from "../../core/view/index.js";
+import { compareNames, type LoggedFact, phraseOf, type Timeline } from "../timeline/index.js";
 import type { StoryStep } from "./problem.js";
-import { listNames, phraseOf } from "./words.js";
 
 /** A fact as a moment of a story. */
 export function stepOf(timeline: Timeline, fact: LoggedFact): StoryStep {

@@ -1,13 +1,24 @@
-import { formatDuration, textOf, textsOf } from "../../core/view/index.js";
+import { formatDuration, listNames, textOf, textsOf } from "../../core/view/index.js";
 import { explainHost } from "../explain/index.js";
-import { compareNames, recentDaemonFacts, type Span, type Timeline } from "../timeline/index.js";
+import {
+  compareNames,
+  factAt,
+  factsBack,
+  type LoggedFact,
+  lastFact,
+  phraseOf,
+  recentDaemonFacts,
+  type Span,
+  type Timeline,
+} from "../timeline/index.js";
 import { storyOfViolation } from "../violation/index.js";
 import { clientStep } from "./client-steps.js";
 import { whyClientsFailed } from "./clients.js";
-import { factAt, factsBack, type LoggedFact, lastFact, NOTABLE } from "./facts.js";
 import { whyDown } from "./hosts.js";
 import { whyLeaseExpired } from "./leases.js";
+import { NOTABLE } from "./notable.js";
 import { quorumOutages } from "./outages.js";
+import { pluralOf } from "./plural.js";
 import type { Problem, Story, StoryStep } from "./problem.js";
 import { problemsIn } from "./problems.js";
 import { whyElections, whyNoLeader, whyNoQuorum } from "./quorum.js";
@@ -16,7 +27,6 @@ import { whyRequestsFailed } from "./requests.js";
 import { joinSteps, stepOf } from "./step.js";
 import { whyTogether } from "./together.js";
 import { rootsOf, whyFailedOn, whyStillDown, whyUnitDown } from "./units.js";
-import { listNames, phraseOf, pluralOf } from "./words.js";
 
 /** Longest story. */
 const STEPS_MAX = 9;
@@ -40,7 +50,6 @@ function daemonFacts(timeline: Timeline, { index, names }: Problem): LoggedFact[
   const at = timeline.store.at(index);
   return names
     .flatMap((name) => recentDaemonFacts(timeline, name, index))
-    .map((i) => factAt(timeline, i))
     .filter((fact) => at - fact.at < ORIGIN_MAX);
 }
 

@@ -1,6 +1,5 @@
-import { numberOf, textOf } from "../../core/view/index.js";
-import { isRebootOfDaemon, type Timeline } from "../timeline/index.js";
-import { lastFact } from "./facts.js";
+import { isForUpdate, numberOf, textOf } from "../../core/view/index.js";
+import { isRebootOfDaemon, lastFact, type Timeline } from "../timeline/index.js";
 import { clause, type Reason } from "./reason.js";
 
 const SECOND = 1_000_000;
@@ -14,8 +13,8 @@ export function whyTogether(
   const reboots = hosts
     .flatMap((host) => {
       const begun = lastFact(timeline, ["host.rebooting"], index, (fact) => fact.host === host);
-      if (begun === null || isRebootOfDaemon(timeline, begun.index)) return [];
-      return /update/.test(textOf(begun.data, "reason")) ? [begun] : [];
+      if (begun === null || isRebootOfDaemon(timeline, begun)) return [];
+      return isForUpdate(textOf(begun.data, "reason")) ? [begun] : [];
     })
     .sort((a, b) => a.index - b.index);
   const [first] = reboots;

@@ -1,9 +1,14 @@
-import { textOf } from "../../core/view/index.js";
-import { compareNames, type Span, type Timeline } from "../timeline/index.js";
-import { facts, factsBack, type LoggedFact } from "./facts.js";
+import { listNames, textOf } from "../../core/view/index.js";
+import {
+  compareNames,
+  facts,
+  factsBack,
+  type LoggedFact,
+  type Span,
+  type Timeline,
+} from "../timeline/index.js";
 import type { Problem } from "./problem.js";
 import { spanned } from "./spanned.js";
-import { listNames } from "./words.js";
 
 const SECOND = 1_000_000;
 

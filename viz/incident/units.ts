@@ -1,6 +1,5 @@
-import { fieldsOf, listOf, textOf } from "../../core/view/index.js";
-import type { Timeline } from "../timeline/index.js";
-import { factsBack, type LoggedFact, lastFact } from "./facts.js";
+import { fieldsOf, isMachineGone, listOf, textOf } from "../../core/view/index.js";
+import { factsBack, type LoggedFact, lastFact, type Timeline } from "../timeline/index.js";
 import { versionAt, whyDown } from "./hosts.js";
 import { whyCutOff, whyNoQuorumWithin } from "./quorum.js";
 import { clause, joinReasons, type Reason } from "./reason.js";
@@ -19,7 +18,7 @@ export function whyUnitDown(timeline: Timeline, unit: string, index: number): re
   const moved = lastFact(timeline, ["fleet.unscheduled"], index, ({ data, at: then }) => {
     return textOf(data, "unit") === unit && at - then < 300 * SECOND;
   });
-  if (moved !== null && /went away/.test(textOf(moved.data, "reason"))) {
+  if (moved !== null && isMachineGone(textOf(moved.data, "reason"))) {
     return [whyPresenceLost(timeline, host, moved)];
   }
   const ended = whyBound(timeline, unit, host, index) ?? whyEnded(timeline, unit, host, index);

@@ -1,5 +1,5 @@
 import { symbol, symbolTimes } from "d3";
-import { formatDuration, formatTime, type RoleLabel } from "../../core/view/index.js";
+import { counted, formatDuration, formatTime, type RoleLabel } from "../../core/view/index.js";
 import { compareNames, type FaultSpan, type Span, type Timeline } from "../timeline/index.js";
 import { adoptionArea, versionsOf } from "./adoption.js";
 import { pack, type Stretch, stretches, tickLabel, timeScale, timeTicks } from "./axis.js";
@@ -130,10 +130,6 @@ function heading(timeline: Timeline, title: string | undefined, width: number): 
       "font-weight": 600,
     }),
   ];
-}
-
-function counted(count: number, what: string): string {
-  return `${count} ${what}${count === 1 ? "" : "s"}`;
 }
 
 function axis(sheet: Sheet, top: number, bottom: number): Svg[] {

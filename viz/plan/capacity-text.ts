@@ -8,7 +8,7 @@ import type {
   Rolling,
   Unplaced,
 } from "../../core/capacity/index.js";
-import { printable } from "../../core/view/index.js";
+import { counted, printable } from "../../core/view/index.js";
 import { amountText, sizeText } from "./amount-text.js";
 
 const PLURALS: Readonly<Record<Domain, string>> = { host: "hosts", rack: "racks", zone: "zones" };
@@ -54,7 +54,7 @@ function waitingRows(waiting: Unplaced): Row[] {
   if (pods.length === 0) return [];
   const shown = pods.length > NAMES_SHOWN ? "" : ` (${names(pods)})`;
   return [
-    ["waiting", `${count(pods.length, "pod")} without a place today: ${why(waiting)}${shown}`],
+    ["waiting", `${counted(pods.length, "pod")} without a place today: ${why(waiting)}${shown}`],
   ];
 }
 
@@ -64,7 +64,7 @@ export function capacityTitle(forecast: CapacityForecast): string {
   if (hosts.length === 0) return "No answer: no host says how much CPU or memory it has";
   if (fit !== null) {
     const size = sizeText(fit.size, resources);
-    return `${count(fit.pods, "more pod")} of ${printable(size)} ${fit.pods === 1 ? "fits" : "fit"}, ${spreadText(fit)}`;
+    return `${counted(fit.pods, "more pod")} of ${printable(size)} ${fit.pods === 1 ? "fits" : "fit"}, ${spreadText(fit)}`;
   }
   const known = losses.filter((each) => each.losses.length > 0);
   if (known.length > 0) {
@@ -75,28 +75,28 @@ export function capacityTitle(forecast: CapacityForecast): string {
     if (bad.length === 0) return `All pods have a place without ${any(safe)}`;
     return `Some pods have no place without ${bad.map(({ domain }) => `one ${domain}`).join(" or ")}`;
   }
-  if (rolling !== null) return `A rolling update may take ${count(rolling.most, "host")} at once`;
-  return `${fewest.hosts} of ${count(hosts.length, "host")} ${fewest.hosts === 1 ? "is" : "are"} enough for the pods`;
+  if (rolling !== null) return `A rolling update may take ${counted(rolling.most, "host")} at once`;
+  return `${fewest.hosts} of ${counted(hosts.length, "host")} ${fewest.hosts === 1 ? "is" : "are"} enough for the pods`;
 }
 
 function spreadText({ closed, spread }: Fit): string {
   const [most] = spread;
   const least = spread.at(-1);
   if (most === undefined || least === undefined) return "on no host";
-  if (most === least) return `${most.pods} on each of ${count(most.hosts, "host")}`;
+  if (most === least) return `${most.pods} on each of ${counted(most.hosts, "host")}`;
   const taking = spread.filter(({ pods }) => pods > 0);
   const hosts = taking.reduce((sum, each) => sum + each.hosts, 0);
   const range = `${taking.at(-1)?.pods} to ${most.pods}`;
   const each = taking.length === 1 ? `${most.pods} on each of` : `${range} on each of`;
-  const others = closed > 0 ? `; ${count(closed, "host")} cordoned or tainted` : "";
-  return `${each} ${count(hosts, "host")}${others}`;
+  const others = closed > 0 ? `; ${counted(closed, "host")} cordoned or tainted` : "";
+  return `${each} ${counted(hosts, "host")}${others}`;
 }
 
 function fitRows({ limits, pods }: Fit): Row[] {
   return limits.slice(0, 1).map(({ hosts, otherwise, resource }) => {
     const more =
       otherwise === null ? "nothing else does" : `with enough of it ${otherwise} would fit`;
-    const text = `${printable(resource)} on ${count(hosts, "host")}`;
+    const text = `${printable(resource)} on ${counted(hosts, "host")}`;
     return ["limit", otherwise === pods ? text : `${text}; ${more}`];
   });
 }
@@ -108,7 +108,7 @@ function lossRows({ domain, losses, unknown }: DomainLosses): Row[] {
   if (losses.length === 0) return [[label, `no answer: no host has a ${domain}`]];
   const bad = losses.filter((loss) => unplacedIn(loss) > 0);
   const rows = bad.slice(0, LOSSES_SHOWN).map((loss): Row => {
-    const of = `${unplacedIn(loss)} of ${count(loss.moved, "pod")} without a place`;
+    const of = `${unplacedIn(loss)} of ${counted(loss.moved, "pod")} without a place`;
     return [label, `${printable(loss.name)}: ${of}: ${why(loss.unplaced)}`];
   });
   const more = bad.length - rows.length;
@@ -117,13 +117,13 @@ function lossRows({ domain, losses, unknown }: DomainLosses): Row[] {
   } else if (more > 0) {
     rows.push([
       label,
-      `${more} more of ${count(losses.length, domain)} leave pods without a place`,
+      `${more} more of ${counted(losses.length, domain)} leave pods without a place`,
     ]);
   } else if (losses.length > bad.length) {
     rows.push([label, `any other ${domain} can be lost`]);
   }
   if (unknown > 0)
-    rows.push([label, `${count(unknown, "host")} in none of the ${PLURALS[domain]}`]);
+    rows.push([label, `${counted(unknown, "host")} in none of the ${PLURALS[domain]}`]);
   return rows;
 }
 
@@ -131,10 +131,10 @@ function rollingRows({ asked, blocked, members, most, worst }: Rolling): Row[] {
   const enough =
     most === 0
       ? "no host can be away: its pods would have no place"
-      : `${count(most, "host")} at once`;
+      : `${counted(most, "host")} at once`;
   const rows: Row[] = [["update", enough]];
   if (worst.unplaced.pods.length > 0) {
-    const pods = `${count(worst.unplaced.pods.length, "pod")} without a place: ${why(worst.unplaced)}`;
+    const pods = `${counted(worst.unplaced.pods.length, "pod")} without a place: ${why(worst.unplaced)}`;
     rows.push(["update", `${asked} at once: ${names(worst.hosts)} would leave ${pods}`]);
   } else if (asked > most) rows.push(["update", `${asked} at once are too many`]);
   if (members !== null) {
@@ -149,7 +149,7 @@ function rollingRows({ asked, blocked, members, most, worst }: Rolling): Row[] {
 
 function fewestText({ fewest, hosts }: CapacityForecast): string {
   const { bound, resource } = fewest;
-  const text = `${fewest.hosts} of ${count(hosts.length, "host")} are enough for the pods`;
+  const text = `${fewest.hosts} of ${counted(hosts.length, "host")} are enough for the pods`;
   if (resource === null || bound === fewest.hosts) return text;
   return `${text}; fewer than ${bound} never are (${printable(resource)})`;
 }
@@ -183,7 +183,3 @@ function lackText(lack: Lack): string {
 }
 
 const names = (list: readonly string[]): string => list.map(printable).join(", ");
-
-function count(number: number, what: string): string {
-  return `${number} ${what}${number === 1 ? "" : "s"}`;
-}

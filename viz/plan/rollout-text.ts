@@ -1,6 +1,6 @@
 import { DAY, HOUR, MINUTE, type Micros } from "../../core/kernel/index.js";
 import type { Limit, Range, RolloutForecast, Rule, Wait } from "../../core/plan/index.js";
-import { printable } from "../../core/view/index.js";
+import { counted, printable } from "../../core/view/index.js";
 
 /** What hosts wait for, in a few words. */
 export const WAITS: Readonly<Record<Wait, string>> = {
@@ -32,7 +32,7 @@ const WAIT_PPM_MIN = 5_000;
 /** Writes a forecast for the terminal. The answer is first, then the evidence. */
 export function rolloutText(forecast: RolloutForecast): string {
   const { hosts, policy, version } = forecast;
-  const title = `${count(hosts, "host")} to ${printable(version)}, ${printable(policy)}, ${count(forecast.futures, "seed")}`;
+  const title = `${counted(hosts, "host")} to ${printable(version)}, ${printable(policy)}, ${counted(forecast.futures, "seed")}`;
   const rows = rolloutRows(forecast);
   const lines = rows.map(([name, text], i) => {
     const label = rows[i - 1]?.[0] === name ? "" : name;
@@ -79,7 +79,7 @@ function doneText({
   const parts = [
     `half ${spanText(half.middle)}, all ${timesText(all)} on ${dateText(start + all.middle)}`,
   ];
-  if (windows !== null) parts.push(count(windows.middle, "window"));
+  if (windows !== null) parts.push(counted(windows.middle, "window"));
   if (done > 0) parts.push(`${done} before`);
   if (unfinishedPpm > 0) parts.push(`without ${rangeText(missing, String)} hosts`);
   const costly = without
@@ -131,11 +131,11 @@ export function limitText(limit: Limit): string {
       return `done within ${spanText(limit.within)}`;
     case "exposed": {
       const most =
-        "ppm" in limit ? `${percent(limit.ppm)} of the hosts` : count(limit.hosts, "host");
+        "ppm" in limit ? `${percent(limit.ppm)} of the hosts` : counted(limit.hosts, "host");
       return `at most ${most} run a bad release`;
     }
     case "down":
-      return `at most ${count(limit.hosts, "host")} down at once`;
+      return `at most ${counted(limit.hosts, "host")} down at once`;
     case "quorum":
       return "etcd keeps its quorum";
     default:
@@ -154,10 +154,6 @@ function namesText(names: readonly string[], hosts: number): string {
   if (names.length === hosts) return "all hosts";
   const shown = names.slice(0, NAMES_MAX).map(printable).join(", ");
   return names.length > NAMES_MAX ? `${shown} and ${names.length - NAMES_MAX} more` : shown;
-}
-
-export function count(number: number, what: string): string {
-  return `${number} ${what}${number === 1 ? "" : "s"}`;
 }
 
 export function rangeText({ high, low, middle }: Range, write: (value: number) => string): string {

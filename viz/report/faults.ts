@@ -1,6 +1,5 @@
 import { textOf } from "../../core/view/index.js";
-import { facts, phraseOf } from "../incident/index.js";
-import type { FaultSpan, Timeline } from "../timeline/index.js";
+import { type FaultSpan, facts, phraseOf, type Timeline } from "../timeline/index.js";
 
 /** A fault, with a sentence in the past tense that says what it did. */
 export interface ToldFault extends Pick<FaultSpan, "from" | "to" | "hosts"> {

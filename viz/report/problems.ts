@@ -1,9 +1,16 @@
 import { stockUnit } from "../../core/host/index.js";
 import { MINUTE } from "../../core/kernel/index.js";
-import { fieldsOf, listOf, textOf, textsOf } from "../../core/view/index.js";
+import {
+  fieldsOf,
+  isMasked,
+  isUnanswered,
+  listOf,
+  textOf,
+  textsOf,
+  withoutErrorName,
+} from "../../core/view/index.js";
 import { explainStuckHosts, sinceOf } from "../explain/index.js";
-import { facts, type LoggedFact } from "../incident/index.js";
-import { compareNames, type Timeline } from "../timeline/index.js";
+import { compareNames, facts, type LoggedFact, type Timeline } from "../timeline/index.js";
 import type { ReportProblem } from "./data.js";
 
 /** Problems by their text, with the hosts that have them. */
@@ -92,7 +99,7 @@ const DIRECT: ReadonlyMap<string, (fact: LoggedFact, problems: Problems) => void
   [
     "operator.done",
     ({ data }, problems) => {
-      if (!/^no (?:member|fleet) answered$/.test(textOf(data, "result"))) return;
+      if (!isUnanswered(textOf(data, "result"))) return;
       problems.add("operator", "", `the operator's ${textOf(data, "what")} got no reply`);
     },
   ],
@@ -124,10 +131,6 @@ function cloudConfigs(timeline: Timeline, problems: Problems): void {
     const text = `cloud-config still waits for ${unit} to start. The remaining steps have not run`;
     problems.add("cloud-config", host.name, text);
   }
-}
-
-function withoutErrorName(detail: string): string {
-  return detail.replace(/\borg\.freedesktop\.\S+: /, "").replace(/\.$/, "");
 }
 
 /** A host that waits for longer than this at the end of a run may wait for ever. */
@@ -167,8 +170,8 @@ function failedUnits(timeline: Timeline, problems: Problems): void {
     const cluster = timeline.latest.units.get(unit);
     if (cluster === undefined || cluster.activeOn.length > 0 || !cluster.wanted) continue;
     const missing = missingUnits(timeline, unit);
-    const isMasked = textOf(data, "error").endsWith("UnitMasked");
-    const error = isMasked ? maskedUnits(timeline, unit) : withoutErrorName(textOf(data, "error"));
+    const said = textOf(data, "error");
+    const error = isMasked(said) ? maskedUnits(timeline, unit) : withoutErrorName(said);
     const why = missing.length === 0 ? error : `there is no ${missing.join(" and no ")}`;
     problems.add("unit", host, `${unit} cannot start: ${why}`);
   }

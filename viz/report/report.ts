@@ -1,10 +1,10 @@
 import type { Micros } from "../../core/kernel/index.js";
 import { quoteWord } from "../../core/shell/index.js";
 import { downtimeAt, isTerminated, roleLabel, stagedSlot, textOf } from "../../core/view/index.js";
-import { facts } from "../incident/index.js";
 import {
   CHRONICLE_ITEMS_MAX,
   compareNames,
+  facts,
   type Notice,
   type Span,
   type Timeline,

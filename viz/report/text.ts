@@ -1,5 +1,5 @@
 import type { Micros } from "../../core/kernel/index.js";
-import { formatDuration, formatTime, printable } from "../../core/view/index.js";
+import { counted, formatDuration, formatTime, printable } from "../../core/view/index.js";
 import type { Report, ReportEvent, ReportFault, ReportLeader, ReportLoss } from "./data.js";
 
 const WIDTH = 100;
@@ -85,11 +85,11 @@ function scenarioVerdict(report: Report, tone: Toner): string {
   const all = report.expectations.length;
   const expected =
     failed === 0
-      ? `${plural(all, "expectation")} met`
-      : `${failed} of ${plural(all, "expectation")} failed`;
+      ? `${counted(all, "expectation")} met`
+      : `${failed} of ${counted(all, "expectation")} failed`;
   const broken = report.violations.length;
   const invariants =
-    broken === 0 ? "all invariants held" : `${plural(broken, "invariant")} violated`;
+    broken === 0 ? "all invariants held" : `${counted(broken, "invariant")} violated`;
   const title = tone("scenario", "bold");
   if (all === 0 && report.verdict === "held") return `${title}  NO EXPECTATIONS  ${invariants}`;
   const [verdict, as] = SCENARIO_VERDICTS[report.verdict] ?? SCENARIO_VERDICTS.incomplete;
@@ -167,7 +167,7 @@ function expectations(report: Report, tone: Toner): string[] {
 
 function leaders(report: Report, tone: Toner): string[] {
   if (report.reigns.length === 0) return [];
-  const head = `${plural(report.elections, "election")}, without a leader for ${formatDuration(report.leaderless)}`;
+  const head = `${counted(report.elections, "election")}, without a leader for ${formatDuration(report.leaderless)}`;
   const rows = report.reigns.map((reign: ReportLeader) => [
     printable(reign.host),
     `term ${reign.term}`,
@@ -217,7 +217,7 @@ function units(report: Report, tone: Toner): string[] {
 function hosts(report: Report, tone: Toner): string[] {
   if (report.hosts.length === 0) return [];
   const versions = report.versions.map(({ version, hosts: n }) => `${n} on ${version}`).join(", ");
-  const restarts = `${plural(report.reboots, "reboot")}, ${plural(report.crashes, "crash", "crashes")}`;
+  const restarts = `${counted(report.reboots, "reboot")}, ${counted(report.crashes, "crash", "crashes")}`;
   const rows = report.hosts.map((host) => [
     printable(host.host),
     printable(host.zone),
@@ -351,8 +351,4 @@ function until(to: Micros | null): string {
 
 function count(value: number): string {
   return String(value).replace(/\B(?=(\d{3})+$)/g, ",");
-}
-
-function plural(value: number, one: string, many = `${one}s`): string {
-  return `${count(value)} ${value === 1 ? one : many}`;
 }

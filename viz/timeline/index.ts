@@ -27,6 +27,17 @@ export {
 export { type Clock, clockOf } from "./clock.js";
 export { isRebootOfDaemon, recentDaemonFacts } from "./daemons.js";
 export { type Change, diffViews } from "./diff.js";
+export {
+  factAt,
+  facts,
+  factsBack,
+  findFact,
+  type LoggedFact,
+  lastFact,
+  memberName,
+  phraseOf,
+  withNames,
+} from "./facts.js";
 export type { Marks } from "./history.js";
 export { TimelineIndexer } from "./indexer.js";
 export { Indexes } from "./indexes.js";

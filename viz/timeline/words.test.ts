@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { describe, printable } from "../../core/view/describe.js";
+import { describe, printable } from "../../core/view/index.js";
 import { formatDuration, formatTime, parseTime } from "../../core/view/time.js";
 import { compareNames } from "./index.js";
 

@@ -1,5 +1,13 @@
-import { numberOf, textOf, textsOf } from "../../core/view/index.js";
-import type { Past, PastFact } from "./past.js";
+import { listNames, numberOf, textOf, textsOf } from "../../core/view/index.js";
+import {
+  facts,
+  factsBack,
+  type LoggedFact,
+  lastFact,
+  phraseOf,
+  type Timeline,
+  withNames,
+} from "../timeline/index.js";
 import {
   MOMENTS_MAX,
   moment,
@@ -8,46 +16,49 @@ import {
   type ViolationMoment,
   type ViolationStory,
 } from "./story.js";
-import { holdersPhrase, listed, phraseOf } from "./words.js";
+import { hostsIn, phrased } from "./words.js";
 
 const UNIT = /\bcopies of (\S+)$/;
 
 /** A unit that runs on several hosts. */
-export function unitTwice(past: Past, { detail, hosts }: Violation): ViolationStory | null {
+export function unitTwice(
+  timeline: Timeline,
+  { detail, fact: end, hosts }: Violation,
+): ViolationStory | null {
   const [, unit] = UNIT.exec(detail) ?? [];
   if (unit === undefined) return null;
   const runs = hosts
-    .map((host) => sinceWhen(past, host, unit))
+    .map((host) => sinceWhen(timeline, host, unit, end.index))
     .filter((fact) => fact !== null)
     .sort((left, right) => left.seq - right.seq);
   const [first, last] = [runs[0], runs.at(-1)];
   if (first === undefined || last === undefined || first === last) return null;
-  const placed = past.last(
+  const placed = lastFact(
+    timeline,
     ["fleet.scheduled"],
     last.index,
     ({ data }) => textOf(data, "unit") === unit,
   );
-  const taken = past.last(["fleet.unscheduled"], last.index, ({ data, index }) => {
+  const taken = lastFact(timeline, ["fleet.unscheduled"], last.index, ({ data, index }) => {
     return textOf(data, "unit") === unit && index > first.index;
   });
-  const why = taken === null ? "" : ` (${past.named(textOf(taken.data, "reason"))})`;
+  const why = taken === null ? "" : ` (${withNames(timeline, textOf(taken.data, "reason"))})`;
   const moved =
     placed !== null && placed.index > first.index
       ? `fleet moved it to ${last.host}${why}, but ${first.host} never stopped it`
       : `${first.host} runs it since before ${last.host} started it`;
-  const faults = faultsBetween(past, first.host, first.index, last.index);
-  return story(`${unit} runs on ${listed(runs.map(({ host }) => host))}: ${moved}`, [
+  const faults = faultsBetween(timeline, first.host, first.index, last.index);
+  return story(`${unit} runs on ${listNames(runs.map(({ host }) => host))}: ${moved}`, [
     ...runs.map((fact) => moment(fact, `${unit} ran on ${fact.host}`)),
     ...faults,
-    ...[taken, placed].map((fact) => (fact === null ? null : phrased(past, fact))),
+    ...[taken, placed].map((fact) => phrased(timeline, fact)),
   ]);
 }
 
 /** The start of the present run of a unit on a host. */
-function sinceWhen(past: Past, host: string, unit: string): PastFact | null {
-  let since: PastFact | null = null;
-  for (const fact of past.back(["systemd.unit", "host.down"])) {
-    if (fact.host !== host) continue;
+function sinceWhen(timeline: Timeline, host: string, unit: string, end: number): LoggedFact | null {
+  let since: LoggedFact | null = null;
+  for (const fact of factsBack(timeline, ["systemd.unit", "host.down"], end, { host })) {
     if (fact.kind === "host.down") break;
     if (textOf(fact.data, "unit") !== unit) continue;
     if (textOf(fact.data, "active") !== "active") break;
@@ -56,76 +67,81 @@ function sinceWhen(past: Past, host: string, unit: string): PastFact | null {
   return since;
 }
 
-function faultsBetween(past: Past, host: string, from: number, to: number): ViolationMoment[] {
-  const moments: ViolationMoment[] = [];
-  for (const fact of past.facts(["fault.begin", "fleet.presence-lost"], from)) {
-    if (fact.index > to) break;
-    const text = phraseOf(past, fact);
-    if (text?.includes(host) === true) moments.push(moment(fact, text));
-  }
-  return moments;
+function faultsBetween(
+  timeline: Timeline,
+  host: string,
+  from: number,
+  to: number,
+): (ViolationMoment | null)[] {
+  return [...facts(timeline, ["fault.begin", "fleet.presence-lost"], from, { until: to })]
+    .filter((fact) => hostsIn(timeline, fact).includes(host))
+    .map((fact) => phrased(timeline, fact));
 }
 
 /** An overlay subnet that two hosts use. */
-export function sharedSubnet(past: Past, { detail, hosts }: Violation): ViolationStory | null {
+export function sharedSubnet(
+  timeline: Timeline,
+  { detail, fact: end, hosts }: Violation,
+): ViolationStory | null {
   const [subnet] = /\b\d+\.\d+\.\d+\.\d+\/\d+$/.exec(detail) ?? [];
   if (subnet === undefined) return null;
-  const about = [...past.back(["flannel.leased", "flannel.renew-failed"])]
+  const about = [...factsBack(timeline, ["flannel.leased", "flannel.renew-failed"], end.index)]
     .filter(({ host, data }) => hosts.includes(host) && textOf(data, "subnet") === subnet)
     .slice(0, MOMENTS_MAX - 2);
   const first = about.at(-1);
-  const faults = first === undefined ? [] : faultsBetween(past, first.host, first.index, past.end);
-  return story(`${listed(hosts)} use the same subnet, ${subnet}`, [
-    ...about.map((fact) => phrased(past, fact)),
+  const faults =
+    first === undefined ? [] : faultsBetween(timeline, first.host, first.index, end.index);
+  return story(`${listNames(hosts)} use the same subnet, ${subnet}`, [
+    ...about.map((fact) => phrased(timeline, fact)),
     ...faults,
   ]);
 }
 
 /** A reboot lock with too many holders. */
-export function lockHeldByTooMany(past: Past, violation: Violation): ViolationStory | null {
-  const { timeline } = past;
-  const now = past.last(["lock.semaphore"], past.end, () => true);
+export function lockHeldByTooMany(timeline: Timeline, violation: Violation): ViolationStory | null {
+  const now = lastFact(timeline, ["lock.semaphore"], violation.fact.index, () => true);
   if (now === null) return null;
   const name = (id: string) => timeline.names.ofMachine(id);
   const holders = textsOf(now.data, "holders").map(name);
   const taken = holders
-    .map((holder) => ({ holder, fact: sinceHeld(past, now, holder, name) }))
+    .map((holder) => ({ holder, fact: sinceHeld(timeline, now, holder, name) }))
     .sort((left, right) => left.fact.seq - right.fact.seq);
   const last = taken.at(-1);
   if (last === undefined || taken.length < 2) return null;
   const others = taken.slice(0, -1).map(({ holder }) => holder);
   const max = numberOf(now.data, "max", 1);
   const sentence =
-    `${listed(holders)} hold the reboot lock, which ${max} may hold: ` +
-    `${last.holder} took it while ${listed(others)} had it`;
-  const about = [...past.back(["operator.action", "lock.released", "host.rebooting"])]
+    `${listNames(holders)} hold the reboot lock, which ${max} may hold: ` +
+    `${last.holder} took it while ${listNames(others)} had it`;
+  const about = [
+    ...factsBack(
+      timeline,
+      ["operator.action", "lock.released", "host.rebooting"],
+      violation.fact.index,
+    ),
+  ]
     .filter(({ index }) => index > (taken[0]?.fact.index ?? 0))
     .filter(({ host }) => host === "" || holders.includes(host))
     .slice(0, 4);
   return story(sentence, [
     ...taken.map(({ holder, fact }) => {
-      return moment(fact, `${holder} took the reboot lock: ${holdersPhrase(past, fact.data)}`);
+      return moment(fact, `${holder} took the reboot lock: ${phraseOf(timeline, fact)}`);
     }),
-    ...about.map((fact) => phrased(past, fact)),
+    ...about.map((fact) => phrased(timeline, fact)),
     moment(violation.fact, sentence),
   ]);
 }
 
 function sinceHeld(
-  past: Past,
-  now: PastFact,
+  timeline: Timeline,
+  now: LoggedFact,
   holder: string,
   name: (id: string) => string,
-): PastFact {
+): LoggedFact {
   let since = now;
-  for (const fact of past.back(["lock.semaphore"], now.index)) {
+  for (const fact of factsBack(timeline, ["lock.semaphore"], now.index)) {
     if (!textsOf(fact.data, "holders").some((id) => name(id) === holder)) break;
     since = fact;
   }
   return since;
-}
-
-function phrased(past: Past, fact: PastFact): ViolationMoment | null {
-  const text = phraseOf(past, fact);
-  return text === null ? null : moment(fact, text);
 }

@@ -1,5 +1,5 @@
 import { numberOf, textOf } from "../../core/view/index.js";
-import type { Past, PastFact } from "./past.js";
+import { factAt, type LoggedFact, lastFact, memberName, type Timeline } from "../timeline/index.js";
 import {
   moment,
   story,
@@ -18,22 +18,26 @@ function termIn({ detail }: Violation): number | null {
 }
 
 /** Two leaders in one term. */
-export function twoLeaders(past: Past, violation: Violation): ViolationStory | null {
+export function twoLeaders(timeline: Timeline, violation: Violation): ViolationStory | null {
   const term = termIn(violation);
   if (term === null) return null;
   const [first, second] = violation.hosts
-    .map((host) => past.last(["raft.became-leader"], past.end, (fact) => leads(fact, host, term)))
+    .map((host) =>
+      lastFact(timeline, ["raft.became-leader"], violation.fact.index, (fact) =>
+        leads(fact, host, term),
+      ),
+    )
     .filter((fact) => fact !== null)
     .sort((left, right) => left.seq - right.seq);
   if (first === undefined || second === undefined) return null;
   const elections = [first, second].map((leader) => ({
     leader,
-    votes: votesFor(past, leader.host, term, leader.index),
+    votes: votesFor(timeline, leader.host, term, leader.index),
   }));
   const [before = [], after = []] = elections.map(({ votes }) => votes);
   const what = `two leaders in term ${term}`;
   const led = elections.map(({ leader, votes }, i) => [
-    stood(past, leader, term),
+    stood(timeline, leader, term),
     moment(
       leader,
       `${leader.host} became leader of term ${term}${i === 0 ? "" : " too"}${by(votes)}`,
@@ -46,16 +50,16 @@ export function twoLeaders(past: Past, violation: Violation): ViolationStory | n
     const votes = [...before, ...after].map((vote) => voteMoment(vote, term));
     return story(`${what}: ${sides.join(", ")}`, [...led.flat(), ...votes]);
   }
-  const { text, moments } = secondVote(past, twice, again, term);
+  const { text, moments } = secondVote(timeline, twice, again, term);
   return story(`${what}: ${text}`, [...led.flat(), ...moments]);
 }
 
-function leads({ host, data }: PastFact, candidate: string, term: number): boolean {
+function leads({ host, data }: LoggedFact, candidate: string, term: number): boolean {
   return host === candidate && numberOf(data, "term") === term;
 }
 
-function stood(past: Past, leader: PastFact, term: number): ViolationMoment | null {
-  const fact = past.last(["raft.became-candidate"], leader.index, (each) => {
+function stood(timeline: Timeline, leader: LoggedFact, term: number): ViolationMoment | null {
+  const fact = lastFact(timeline, ["raft.became-candidate"], leader.index, (each) => {
     return leads(each, leader.host, term);
   });
   if (fact === null) return null;
@@ -68,53 +72,53 @@ function by(votes: readonly CountedVote[]): string {
 }
 
 /** A member that voted for two candidates in one term, of which one was perhaps never elected. */
-export function votedTwice(past: Past, violation: Violation): ViolationStory | null {
+export function votedTwice(timeline: Timeline, violation: Violation): ViolationStory | null {
   const term = termIn(violation);
-  const counted = causeOf(past, violation, "raft.vote-received");
+  const counted = causeOf(timeline, violation, "raft.vote-received");
   if (term === null || counted === null) return null;
-  const voter = past.memberName(textOf(counted.data, "from"));
-  const mine = votesFor(past, counted.host, term, counted.index).find((v) => v.voter === voter);
-  const other = past.last(["raft.vote-received"], counted.index, ({ host, data }) => {
+  const voter = memberName(timeline, textOf(counted.data, "from"));
+  const mine = votesFor(timeline, counted.host, term, counted.index).find((v) => v.voter === voter);
+  const other = lastFact(timeline, ["raft.vote-received"], counted.index, ({ host, data }) => {
     const isSame = numberOf(data, "term") === term && data.granted === true;
-    return isSame && host !== counted.host && past.memberName(textOf(data, "from")) === voter;
+    return isSame && host !== counted.host && memberName(timeline, textOf(data, "from")) === voter;
   });
   if (mine === undefined || other === null) return null;
-  const theirs = votesFor(past, other.host, term, other.index).find((v) => v.voter === voter);
+  const theirs = votesFor(timeline, other.host, term, other.index).find((v) => v.voter === voter);
   if (theirs === undefined) return null;
-  const { text, moments } = secondVote(past, theirs, mine, term);
+  const { text, moments } = secondVote(timeline, theirs, mine, term);
   return story(`two votes in term ${term}: ${text}`, [
-    stood(past, other, term),
+    stood(timeline, other, term),
     moment(other, `${other.host} counted the vote of ${voter}`),
     ...moments,
-    stood(past, counted, term),
+    stood(timeline, counted, term),
     moment(counted, `${counted.host} counted the vote of ${voter}`),
   ]);
 }
 
 /** A vote that counted although its voter would forget it in a crash. */
-export function unsavedVote(past: Past, violation: Violation): ViolationStory | null {
-  const counted = causeOf(past, violation, "raft.vote-received");
+export function unsavedVote(timeline: Timeline, violation: Violation): ViolationStory | null {
+  const counted = causeOf(timeline, violation, "raft.vote-received");
   if (counted === null) return null;
   const term = numberOf(counted.data, "term");
   const { host } = counted;
-  const voter = past.memberName(textOf(counted.data, "from"));
-  const vote = votesFor(past, host, term, counted.index).find((each) => each.voter === voter);
+  const voter = memberName(timeline, textOf(counted.data, "from"));
+  const vote = votesFor(timeline, host, term, counted.index).find((each) => each.voter === voter);
   const sentence =
     `${voter} voted for ${host} in term ${term}, and ${host} counted the vote before it was on ` +
     `${voter}'s disk: without power, ${voter} would forget it and could vote again`;
   return story(sentence, [
-    stood(past, counted, term),
+    stood(timeline, counted, term),
     vote === undefined ? null : voteMoment(vote, term),
     moment(counted, `${host} counted the vote of ${voter}, which was not on disk yet`),
   ]);
 }
 
 /** A vote for a candidate whose log is not as complete as the voter's. */
-export function voteForShorterLog(past: Past, violation: Violation): ViolationStory | null {
-  const vote = causeOf(past, violation, "raft.vote-cast");
+export function voteForShorterLog(timeline: Timeline, violation: Violation): ViolationStory | null {
+  const vote = causeOf(timeline, violation, "raft.vote-cast");
   if (vote === null) return null;
   const { host, data } = vote;
-  const candidate = past.memberName(textOf(data, "from"));
+  const candidate = memberName(timeline, textOf(data, "from"));
   const isRequest = textOf(data, "request") === "MsgVote";
   const term = numberOf(data, "term");
   const end = (index: string, of: string) =>
@@ -123,31 +127,31 @@ export function voteForShorterLog(past: Past, violation: Violation): ViolationSt
     `${host} ${isRequest ? "voted" : "promised its vote"} for ${candidate} in term ${term}, although ` +
     `the candidate's log ends with ${end("candidateIndex", "candidateTerm")}, and its own with ` +
     `${end("lastIndex", "lastTerm")}, which may be committed`;
-  const leader = past.last(["raft.became-leader"], vote.index, () => true);
+  const leader = lastFact(timeline, ["raft.became-leader"], vote.index, () => true);
   return story(sentence, [
     leader === null ? null : moment(leader, `${leader.host} became leader`),
-    stood(past, { ...vote, host: candidate }, term),
+    stood(timeline, { ...vote, host: candidate }, term),
     moment(vote, `${host} ${isRequest ? "voted" : "promised its vote"} for ${candidate}`),
   ]);
 }
 
 /** A leader without the votes of a majority. */
-export function electedByFew(past: Past, violation: Violation): ViolationStory | null {
+export function electedByFew(timeline: Timeline, violation: Violation): ViolationStory | null {
   const term = termIn(violation);
-  const leader = causeOf(past, violation, "raft.became-leader");
+  const leader = causeOf(timeline, violation, "raft.became-leader");
   if (term === null || leader === null) return null;
-  const votes = votesFor(past, leader.host, term, leader.index);
+  const votes = votesFor(timeline, leader.host, term, leader.index);
   const [, few = ""] = /^(\d+ of \d+ voters)/.exec(violation.detail) ?? [];
   return story(`${leader.host} became leader of term ${term} with the votes of only ${few}`, [
-    stood(past, leader, term),
+    stood(timeline, leader, term),
     ...votes.map((vote) => voteMoment(vote, term)),
     moment(leader, `${leader.host} became leader of term ${term}`),
   ]);
 }
 
 /** The fact at which a violation was found, if it is of a kind. */
-function causeOf(past: Past, { fact }: Violation, kind: string): PastFact | null {
-  const { store } = past.timeline;
+function causeOf(timeline: Timeline, { fact }: Violation, kind: string): LoggedFact | null {
+  const { store } = timeline;
   const index = store.indexOfSeq(store.cause(fact.index) ?? -1);
-  return index >= 0 && store.kind(index) === kind ? past.at(index) : null;
+  return index >= 0 && store.kind(index) === kind ? factAt(timeline, index) : null;
 }

@@ -1,14 +1,13 @@
 import { textOf } from "../../core/view/index.js";
-import type { Past, PastFact } from "./past.js";
+import { factsBack, type LoggedFact, type Timeline, withNames } from "../timeline/index.js";
 import {
   MOMENTS_MAX,
-  moment,
   story,
   type Violation,
   type ViolationMoment,
   type ViolationStory,
 } from "./story.js";
-import { hostsIn, phraseOf } from "./words.js";
+import { hostsIn, phrased } from "./words.js";
 
 /** Facts that may matter to any violation. */
 const COMMON = ["fault.begin", "operator.action", "host.down", "host.up"];
@@ -34,11 +33,11 @@ const KINDS: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** An invariant without a story of its own: its detail, and the last moments of the hosts that it names. */
-export function otherViolation(past: Past, violation: Violation): ViolationStory {
-  const detail = past.named(shortened(violation.detail));
+export function otherViolation(timeline: Timeline, violation: Violation): ViolationStory {
+  const detail = withNames(timeline, shortened(violation.detail));
   const where = violation.hosts.filter((host) => !detail.includes(host));
   const sentence = where.length === 0 ? detail : `${where.join(" and ")}: ${detail}`;
-  return story(sentence, momentsOfHosts(past, violation));
+  return story(sentence, momentsOfHosts(timeline, violation));
 }
 
 /** A detail may quote replies with values of many kilobytes. */
@@ -46,16 +45,20 @@ function shortened(detail: string): string {
   return detail.replace(/\w{200,}/g, (word) => `${word.slice(0, 20)}… (${word.length} characters)`);
 }
 
-function momentsOfHosts(past: Past, violation: Violation): readonly ViolationMoment[] {
+function momentsOfHosts(timeline: Timeline, violation: Violation): readonly ViolationMoment[] {
   const { hosts, invariant, detail } = violation;
   const [program = ""] = invariant.split("-", 1);
   const units = detail.match(UNIT);
   const moments: ViolationMoment[] = [];
-  for (const fact of past.back([...COMMON, ...(KINDS[program] ?? ["etcd.role"])])) {
-    if (hosts.length > 0 && !hostsIn(past, fact).some((name) => hosts.includes(name))) continue;
+  for (const fact of factsBack(
+    timeline,
+    [...COMMON, ...(KINDS[program] ?? ["etcd.role"])],
+    violation.fact.index,
+  )) {
+    if (hosts.length > 0 && !hostsIn(timeline, fact).some((name) => hosts.includes(name))) continue;
     if (!isAbout(fact, units)) continue;
-    const text = phraseOf(past, fact);
-    if (text !== null) moments.push(moment(fact, text));
+    const told = phrased(timeline, fact);
+    if (told !== null) moments.push(told);
     if (moments.length === MOMENTS_MAX) break;
   }
   return moments;
@@ -65,7 +68,7 @@ function momentsOfHosts(past: Past, violation: Violation): readonly ViolationMom
 const UNIT = /(?<![\w@\\:.-])[\w@\\:.-]+\.(?:service|socket|timer|target|mount|path)\b/g;
 
 /** Facts of units matter only if the violation names these units, or none at all. */
-function isAbout({ data }: PastFact, units: readonly string[] | null): boolean {
+function isAbout({ data }: LoggedFact, units: readonly string[] | null): boolean {
   const unit = textOf(data, "unit");
   return unit === "" || units === null || units.includes(unit);
 }

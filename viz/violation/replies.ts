@@ -1,5 +1,12 @@
 import { type Fields, fieldsOf, numberOf, printable, textOf } from "../../core/view/index.js";
-import type { Past, PastFact } from "./past.js";
+import {
+  facts,
+  factsBack,
+  findFact,
+  type LoggedFact,
+  lastFact,
+  type Timeline,
+} from "../timeline/index.js";
 import {
   moment,
   story,
@@ -7,7 +14,7 @@ import {
   type ViolationMoment,
   type ViolationStory,
 } from "./story.js";
-import { phraseOf } from "./words.js";
+import { phrased } from "./words.js";
 
 /** What the check says of the request that fits into no order. */
 const MISFIT =
@@ -15,18 +22,18 @@ const MISFIT =
 
 /** A request of a client, with its reply. */
 interface Call {
-  readonly asked: PastFact;
-  readonly answered: PastFact;
+  readonly asked: LoggedFact;
+  readonly answered: LoggedFact;
   /** The host whose member replied. */
   readonly member: string;
   readonly revision: number;
 }
 
 /** A reply that no order of the requests explains: a stale read, or a write that others contradict. */
-export function impossibleReply(past: Past, { detail }: Violation): ViolationStory | null {
+export function impossibleReply(timeline: Timeline, { detail }: Violation): ViolationStory | null {
   const { request, from, to, found, possible } = MISFIT.exec(detail)?.groups ?? {};
   if (request === undefined || found === undefined || possible === undefined) return null;
-  const call = callAt(past, Number(from), Number(to));
+  const call = callAt(timeline, Number(from), Number(to));
   const [asked, told] = [shortened(request), resultText(found)];
   if (call === null) {
     return story(`an impossible reply: ${requestName(asked)} returned ${told}`, []);
@@ -34,10 +41,10 @@ export function impossibleReply(past: Past, { detail }: Violation): ViolationSto
   const isRead = /^(?:get|list)\(/.test(request);
   const { member, asked: begin, answered, revision } = call;
   const client = begin.host;
-  const known = knownBefore(past, begin, isRead ? revision + 1 : revision);
+  const known = knownBefore(timeline, begin, isRead ? revision + 1 : revision);
   const reply = `${member} answered ${client}'s ${requestName(asked)} with ${told}`;
   const moments = [
-    ...aboutMember(past, member, begin),
+    ...aboutMember(timeline, member, begin),
     moment(begin, `${client} sent ${asked} to ${member}`),
     moment(answered, `${member} answered with ${told}`),
   ];
@@ -63,15 +70,14 @@ function resultText(found: string): string {
 }
 
 /** Finds a request by the times of the check, which are rounded to ms. */
-function callAt(past: Past, from: number, to: number): Call | null {
-  const { timeline } = past;
+function callAt(timeline: Timeline, from: number, to: number): Call | null {
   const ms = (at: number) => (at / 1_000_000).toFixed(3);
   const last = timeline.seekTime((to + 0.001) * 1_000_000);
-  for (const answered of past.back(["client.returned"], last)) {
+  for (const answered of factsBack(timeline, ["client.returned"], last)) {
     if (answered.at < (to - 0.001) * 1_000_000) return null;
     if (ms(answered.at) !== to.toFixed(3)) continue;
     const call = numberOf(answered.data, "call");
-    const asked = past.last(["client.invoked"], answered.index, ({ host, data }) => {
+    const asked = lastFact(timeline, ["client.invoked"], answered.index, ({ host, data }) => {
       return host === answered.host && numberOf(data, "call") === call;
     });
     if (asked === null || ms(asked.at) !== from.toFixed(3)) continue;
@@ -86,7 +92,7 @@ function callAt(past: Past, from: number, to: number): Call | null {
 }
 
 /** The revision that a client has learned with a fact; 0 if there is none. */
-function revisionOf({ kind, data }: PastFact): number {
+function revisionOf({ kind, data }: LoggedFact): number {
   if (kind === "client.watch-told") return numberOf(fieldsOf(data.told), "revision");
   return numberOf(headerOf(data), "revision");
 }
@@ -94,15 +100,22 @@ function revisionOf({ kind, data }: PastFact): number {
 const headerOf = (data: Fields): Fields => fieldsOf(fieldsOf(data.response).header);
 
 /** The first client that knew of a revision before a request began. */
-function knownBefore(past: Past, { index }: PastFact, revision: number): ViolationMoment | null {
+function knownBefore(
+  timeline: Timeline,
+  { index }: LoggedFact,
+  revision: number,
+): ViolationMoment | null {
   const kinds = ["client.returned", "client.watch-told"];
-  const fact = past.first(kinds, 0, (each) => revisionOf(each) >= revision);
-  if (fact === null || fact.index >= index) return null;
+  const fact = findFact(
+    facts(timeline, kinds, 0, { until: index - 1 }),
+    (each) => revisionOf(each) >= revision,
+  );
+  if (fact === null) return null;
   const known = revisionOf(fact);
   if (fact.kind === "client.watch-told") {
     return moment(fact, `a watch had told ${fact.host} of revision ${known} before`);
   }
-  const asked = past.last(["client.invoked"], fact.index, ({ host, data }) => {
+  const asked = lastFact(timeline, ["client.invoked"], fact.index, ({ host, data }) => {
     return host === fact.host && numberOf(data, "call") === numberOf(fact.data, "call");
   });
   const request = fieldsOf(asked?.data.request);
@@ -116,13 +129,14 @@ function putText(request: Fields): string {
 }
 
 /** What the member was when it replied, and the last fault on it. */
-function aboutMember(past: Past, member: string, { index }: PastFact): (ViolationMoment | null)[] {
-  const role = past.last(["etcd.role"], index, ({ host }) => host === member);
-  const down = past.last(["host.down"], index, ({ host }) => host === member);
-  return [role, down].map((fact) => {
-    const text = fact === null ? null : phraseOf(past, fact);
-    return fact === null || text === null ? null : moment(fact, text);
-  });
+function aboutMember(
+  timeline: Timeline,
+  member: string,
+  { index }: LoggedFact,
+): (ViolationMoment | null)[] {
+  const role = lastFact(timeline, ["etcd.role"], index, ({ host }) => host === member);
+  const down = lastFact(timeline, ["host.down"], index, ({ host }) => host === member);
+  return [role, down].map((fact) => phrased(timeline, fact));
 }
 
 /** Values of clients may be thousands of equal characters long. */

@@ -1,7 +1,6 @@
 import type { Micros } from "../../core/kernel/index.js";
 import { textOf, textsOf } from "../../core/view/index.js";
-import type { Timeline } from "../timeline/index.js";
-import { Past, type PastFact } from "./past.js";
+import { factAt, type LoggedFact, type Timeline } from "../timeline/index.js";
 
 /** Something that happened on the way to a violation. */
 export interface ViolationMoment {
@@ -28,7 +27,7 @@ export interface Violation {
   readonly detail: string;
   readonly hosts: readonly string[];
   /** Its record. */
-  readonly fact: PastFact;
+  readonly fact: LoggedFact;
 }
 
 /** Most moments of a story. */
@@ -38,7 +37,7 @@ export const MOMENTS_MAX = 9;
 export function violationAt(timeline: Timeline, index: number): Violation | null {
   if (index < 0 || index >= timeline.length) return null;
   if (timeline.store.kind(index) !== "invariant.violated") return null;
-  const fact = new Past(timeline, index).at(index);
+  const fact = factAt(timeline, index);
   const { data } = fact;
   return {
     invariant: textOf(data, "invariant"),
@@ -49,7 +48,7 @@ export function violationAt(timeline: Timeline, index: number): Violation | null
 }
 
 /** A moment for a fact. */
-export function moment({ seq, at, host }: PastFact, text: string): ViolationMoment {
+export function moment({ seq, at, host }: LoggedFact, text: string): ViolationMoment {
   return { seq, at, host, text };
 }
 

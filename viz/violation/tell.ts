@@ -9,12 +9,11 @@ import {
 } from "./elections.js";
 import { lostEntry, replacedEntry } from "./entries.js";
 import { otherViolation } from "./hosts.js";
-import { Past } from "./past.js";
 import { impossibleReply } from "./replies.js";
 import { type Violation, type ViolationStory, violationAt } from "./story.js";
 
 /** Tells what broke and how it came about. Returns null if the records don't have the story. */
-type Teller = (past: Past, violation: Violation) => ViolationStory | null;
+type Teller = (timeline: Timeline, violation: Violation) => ViolationStory | null;
 
 /** Invariants with stories of their own. */
 const TELLERS: Readonly<Record<string, Teller>> = {
@@ -41,6 +40,5 @@ const TELLERS: Readonly<Record<string, Teller>> = {
 export function storyOfViolation(timeline: Timeline, index: number): ViolationStory | null {
   const violation = violationAt(timeline, index);
   if (violation === null) return null;
-  const past = new Past(timeline, index);
-  return TELLERS[violation.invariant]?.(past, violation) ?? otherViolation(past, violation);
+  return TELLERS[violation.invariant]?.(timeline, violation) ?? otherViolation(timeline, violation);
 }

@@ -1,5 +1,5 @@
 import { fieldsOf, numberOf, textOf } from "../../core/view/index.js";
-import type { Past, PastFact } from "./past.js";
+import { facts, type LoggedFact, lastFact, memberName, type Timeline } from "../timeline/index.js";
 import { moment, type ViolationMoment } from "./story.js";
 
 /** A vote that a candidate counted. */
@@ -8,41 +8,48 @@ export interface CountedVote {
   readonly voter: string;
   readonly candidate: string;
   /** When the voter decided: it voted, or for itself, it stood for election. Null if it never did. */
-  readonly cast: PastFact | null;
+  readonly cast: LoggedFact | null;
   /** When the candidate counted it. */
-  readonly counted: PastFact;
+  readonly counted: LoggedFact;
 }
 
 /** The votes that a candidate counted in a term before the record at `end`, in order. */
-export function votesFor(past: Past, candidate: string, term: number, end: number): CountedVote[] {
-  const stood = past.last(["raft.became-candidate"], end, (fact) => {
+export function votesFor(
+  timeline: Timeline,
+  candidate: string,
+  term: number,
+  end: number,
+): CountedVote[] {
+  const stood = lastFact(timeline, ["raft.became-candidate"], end, (fact) => {
     return fact.host === candidate && numberOf(fact.data, "term") === term;
   });
   if (stood === null) return [];
   const votes: CountedVote[] = [];
-  for (const counted of past.facts(["raft.vote-received"], stood.index)) {
-    if (counted.index > end) break;
+  for (const counted of facts(timeline, ["raft.vote-received"], stood.index, { until: end })) {
     const { host, data } = counted;
     if (host !== candidate || data.granted !== true || numberOf(data, "term") !== term) continue;
     if (textOf(data, "response") !== "MsgVoteResp") continue;
-    const voter = past.memberName(textOf(data, "from"));
+    const voter = memberName(timeline, textOf(data, "from"));
     if (votes.some((vote) => vote.voter === voter)) continue;
-    const cast = voter === candidate ? stood : castIn(past, voter, candidate, term, counted.index);
+    const cast =
+      voter === candidate ? stood : castIn(timeline, voter, candidate, term, counted.index);
     votes.push({ voter, candidate, cast, counted });
   }
   return votes;
 }
 
 function castIn(
-  past: Past,
+  timeline: Timeline,
   voter: string,
   candidate: string,
   term: number,
   before: number,
-): PastFact | null {
-  return past.last(["raft.vote-cast"], before, ({ host, data }) => {
+): LoggedFact | null {
+  return lastFact(timeline, ["raft.vote-cast"], before, ({ host, data }) => {
     if (host !== voter || textOf(data, "request") !== "MsgVote") return false;
-    return numberOf(data, "term") === term && past.memberName(textOf(data, "from")) === candidate;
+    return (
+      numberOf(data, "term") === term && memberName(timeline, textOf(data, "from")) === candidate
+    );
   });
 }
 
@@ -55,7 +62,7 @@ export interface SecondVote {
 
 /** Tells how a member voted for two candidates in one term. */
 export function secondVote(
-  past: Past,
+  timeline: Timeline,
   first: CountedVote,
   second: CountedVote,
   term: number,
@@ -63,19 +70,23 @@ export function secondVote(
   const { voter } = first;
   const from = first.cast ?? first.counted;
   const to = second.cast ?? second.counted;
-  const between = (fact: PastFact) => fact.host === voter && fact.index < to.index;
+  const next = (kind: string, before: LoggedFact) => {
+    const [fact = null] = facts(timeline, [kind], from.index, {
+      host: voter,
+      until: before.index - 1,
+    });
+    return fact;
+  };
   const object = (candidate: string) => (candidate === voter ? "itself" : candidate);
   const [one, other] = [object(first.candidate), object(second.candidate)];
-  const restart = past.first(["raft.started"], from.index, between);
+  const restart = next("raft.started", to);
   if (restart === null) {
     const text = `${voter} voted for ${one} and then for ${other}`;
     return { text, moments: [voteMoment(first, term), voteMoment(second, term)] };
   }
-  const down = past.first(["host.down"], from.index, (fact) => {
-    return between(fact) && fact.index < restart.index;
-  });
-  const end = down ?? past.first(["etcd.stopped"], from.index, between);
-  const lost = down === null ? "stopped" : howItEnded(past, down);
+  const down = next("host.down", restart);
+  const end = down ?? next("etcd.stopped", to);
+  const lost = down === null ? "stopped" : howItEnded(timeline, down);
   const isForgotten =
     numberOf(restart.data, "term") < term || (to.kind === "raft.vote-cast" && to.data.vote === 0);
   const when = isForgotten && lost !== LOST_DISK ? " before the vote was synced" : "";
@@ -93,11 +104,11 @@ export function secondVote(
 
 const LOST_DISK = "lost its disk";
 
-function howItEnded(past: Past, down: PastFact): string {
+function howItEnded(timeline: Timeline, down: LoggedFact): string {
   if (textOf(down.data, "reason") !== "power-loss") return "went down";
-  const fault = past.last(["fault.begin"], down.index, ({ at, data }) => {
+  const fault = lastFact(timeline, ["fault.begin"], down.index, ({ at, data }) => {
     const { kind, host } = fieldsOf(data.fault);
-    const isIt = typeof host === "number" && past.timeline.names.ofNode(host) === down.host;
+    const isIt = typeof host === "number" && timeline.names.ofNode(host) === down.host;
     return kind === "crash" && isIt && at === down.at;
   });
   return fieldsOf(fault?.data.fault).loseDisk === true ? LOST_DISK : "lost power";

@@ -1,7 +1,7 @@
-import { fieldsOf, formatTime } from "../../../core/view/index.js";
+import { faultSentence, fieldsOf, formatTime } from "../../../core/view/index.js";
 import type { RunOrigin } from "../../../sim/campaign/index.js";
 import { counterfactual, SAFEGUARDS, type Scenario } from "../../../sim/scenario/index.js";
-import { faultPhrase, type Problem } from "../../../viz/incident/index.js";
+import type { Problem } from "../../../viz/incident/index.js";
 import type { Timeline } from "../../../viz/timeline/index.js";
 import { withSafeguard } from "../shared.js";
 
@@ -68,7 +68,7 @@ function withoutFaults(
     return {
       name: `without fault #${fault.id}`,
       options: ["--faults", ids],
-      about: `${faultPhrase(timeline, fieldsOf(fault))} at ${formatTime(fault.at)}`,
+      about: `${faultSentence(fieldsOf(fault), timeline.names)} at ${formatTime(fault.at)}`,
       origin: { ...origin, plan: { faults: others } },
     };
   });

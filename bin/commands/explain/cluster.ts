@@ -1,12 +1,6 @@
-import { formatTime, printable } from "../../../core/view/index.js";
+import { formatTime, listNames, printable } from "../../../core/view/index.js";
 import { type Explanation, explainHost, sentenceOf } from "../../../viz/explain/index.js";
-import {
-  listNames,
-  type Problem,
-  problemsIn,
-  stoppedUnits,
-  storyOf,
-} from "../../../viz/incident/index.js";
+import { type Problem, problemsIn, stoppedUnits, storyOf } from "../../../viz/incident/index.js";
 import type { Timeline } from "../../../viz/timeline/index.js";
 import { type DataFlags, printData } from "../data.js";
 import { printDaemons, printStory } from "./print.js";

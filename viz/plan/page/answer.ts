@@ -1,7 +1,8 @@
 import type { Micros } from "../../../core/kernel/index.js";
 import type { RolloutForecast } from "../../../core/plan/index.js";
+import { counted } from "../../../core/view/index.js";
 import { date, type Html, plain, tag } from "../../page/index.js";
-import { count, limitText, percent, rangeText, spanText, timesText } from "../rollout-text.js";
+import { limitText, percent, rangeText, spanText, timesText } from "../rollout-text.js";
 
 /** Writes the answer for people who don't know the terminal's report: when it is done, and what can go wrong. */
 export function answer(forecast: RolloutForecast): Html {
@@ -49,21 +50,21 @@ export function bestPolicies(forecasts: readonly RolloutForecast[]): Html {
 
 function doneSentence(forecast: RolloutForecast): Html {
   const { all, done, hosts, missing, never, start, unfinishedPpm, version } = forecast;
-  if (done === hosts) return plain(`All ${count(hosts, "host")} run ${version} already.`);
+  if (done === hosts) return plain(`All ${counted(hosts, "host")} run ${version} already.`);
   if (missing.low >= hosts - done) {
     const [reason] = never;
     return bad(`No host ever gets ${version}${reason === undefined ? "" : `: ${reason.why}`}.`);
   }
   const when = `${plain(spanWords(all.middle))}, on ${date(start + all.middle)}`;
-  if (unfinishedPpm === 0) return `${plain(`All ${count(hosts, "host")} run it after`)} ${when}.`;
-  const without = bad(`${rangeText(missing, String)} of ${count(hosts, "host")} never get it`);
+  if (unfinishedPpm === 0) return `${plain(`All ${counted(hosts, "host")} run it after`)} ${when}.`;
+  const without = bad(`${rangeText(missing, String)} of ${counted(hosts, "host")} never get it`);
   return `${without}${plain("; the others run it after")} ${when}.`;
 }
 
 function badSentence({ bad: { foundAfter, installed, running } }: RolloutForecast): Html {
   const more = installed.middle === 0 ? "" : `, and on ${installed.middle} more after their reboot`;
   return plain(
-    `A release found bad after ${spanWords(foundAfter)} runs on ${count(running.middle, "host")} by then${more}.`,
+    `A release found bad after ${spanWords(foundAfter)} runs on ${counted(running.middle, "host")} by then${more}.`,
   );
 }
 

@@ -1,7 +1,7 @@
 import type { CapacityForecast, DomainLosses } from "../../../core/capacity/index.js";
+import { counted } from "../../../core/view/index.js";
 import { type Html, page, plain, tag } from "../../page/index.js";
 import { capacityRows, capacityTitle } from "../capacity-text.js";
-import { count } from "../rollout-text.js";
 import { hostUse, partsKey } from "./host-use.js";
 import { note, rowsList } from "./rows.js";
 
@@ -51,7 +51,7 @@ function lossBars({ domain, losses }: DomainLosses): Html {
         tag("b", { style: `${share(moved)};background:var(--old)` }),
         tag("b", { style: `${share(unplaced.pods.length)};background:var(--bad)` }),
       ),
-      tag("span", {}, plain(`${unplaced.pods.length} of ${count(moved, "pod")}`)),
+      tag("span", {}, plain(`${unplaced.pods.length} of ${counted(moved, "pod")}`)),
     ]);
   const more = bad.length - LOSSES_MAX;
   const others = [

@@ -1,6 +1,7 @@
 import type { RolloutForecast } from "../../../core/plan/index.js";
+import { counted } from "../../../core/view/index.js";
 import { date, type Html, type PageSection, page, plain, tag } from "../../page/index.js";
-import { count, rolloutRows, spanText } from "../rollout-text.js";
+import { rolloutRows, spanText } from "../rollout-text.js";
 import { answer, bestPolicies, comparison } from "./answer.js";
 import { completionBars, exposurePlot } from "./compare.js";
 import { endOf } from "./counts.js";
@@ -18,7 +19,7 @@ export function rolloutPage(forecasts: readonly RolloutForecast[]): Html {
   const [first] = forecasts;
   if (first === undefined) throw new Error("a page needs a forecast");
   return page({
-    title: `Rollout of ${first.version} to ${count(first.hosts, "host")}`,
+    title: `Rollout of ${first.version} to ${counted(first.hosts, "host")}`,
     lead: lead(forecasts, first),
     sections: [
       {
@@ -43,7 +44,7 @@ function lead(forecasts: readonly RolloutForecast[], first: RolloutForecast): Ht
     const name = forecasts.length === 1 ? "" : `${tag("strong", {}, plain(forecast.policy))}: `;
     return tag("p", { class: "answer" }, name, answer(forecast));
   });
-  const source = `A forecast from ${count(futures, "possible future")} of a rollout that starts on ${date(start)}`;
+  const source = `A forecast from ${counted(futures, "possible future")} of a rollout that starts on ${date(start)}`;
   const zone = `times are in ${tag("span", { "data-zone": "" }, "UTC")}`;
   const best = forecasts.length === 1 ? "" : tag("p", { class: "answer" }, bestPolicies(forecasts));
   return `${best}${answers.join("")}${tag("p", { class: "faint" }, `${source}; ${zone}.`)}`;
@@ -85,7 +86,7 @@ function policyPictures(forecast: RolloutForecast, i: number): Html {
   const { done, futures, quorum, seed } = forecast;
   const end = endOf(forecast);
   const size = hostsPerRow(forecast);
-  const before = done === 0 ? "" : ` Without the ${count(done, "host")} that ran it before.`;
+  const before = done === 0 ? "" : ` Without the ${counted(done, "host")} that ran it before.`;
   return [
     tag("h3", {}, "Hosts by state and version"),
     statesKey(forecast, end),

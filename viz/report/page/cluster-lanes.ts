@@ -1,14 +1,12 @@
 import type { Micros } from "../../../core/kernel/index.js";
 import { printable } from "../../../core/view/index.js";
 import {
-  facts,
   leaderOutages,
   memberChanges,
-  phraseOf,
   quorumOutages,
   requestOutages,
 } from "../../incident/index.js";
-import type { Span, Timeline } from "../../timeline/index.js";
+import { facts, phraseOf, type Span, type Timeline } from "../../timeline/index.js";
 import { toldFaults } from "../faults.js";
 import { packed, simplified } from "./bars.js";
 import type { Bar, Lane, Tone } from "./incident.js";

@@ -1,5 +1,5 @@
 import { quoteWord } from "../../../core/shell/index.js";
-import { formatDuration } from "../../../core/view/index.js";
+import { counted, formatDuration } from "../../../core/view/index.js";
 import type { Story, StoryStep } from "../../incident/index.js";
 import { type Html, json, type PageSection, page, plain, tag } from "../../page/index.js";
 import type { Timeline } from "../../timeline/index.js";
@@ -167,7 +167,7 @@ function lead(story: Story | undefined, report: Report, { start }: Incident): Ht
     start === null
       ? `${length} of simulated time`
       : `${length} from ${dayText(start, 0)}, ${clockText(start, 0, 0)}; all times are UTC`;
-  const hosts = `${report.hosts.length} ${report.hosts.length === 1 ? "host" : "hosts"}`;
+  const hosts = counted(report.hosts.length, "host");
   const sentence = `${story?.sentence ?? "Nothing went wrong"}.`;
   return [
     tag("p", { class: sentence.length > 170 ? "sentence long" : "sentence" }, plain(sentence)),
@@ -222,8 +222,8 @@ function folded({ lanes }: Incident, leftOut: number): Html {
   const hosts = plainLanes.filter(({ group }) => group === "host").length;
   const units = plainLanes.length - hosts;
   const words = [
-    ...(hosts > 0 ? [`${hosts} more ${hosts === 1 ? "host" : "hosts"}`] : []),
-    ...(units > 0 ? [`${units} more ${units === 1 ? "unit" : "units"}`] : []),
+    ...(hosts > 0 ? [counted(hosts, "more host")] : []),
+    ...(units > 0 ? [counted(units, "more unit")] : []),
   ].join(" and ");
   const attributes = { type: "button", "data-do": "unfold", "aria-pressed": "false" };
   return `<p data-script hidden>${tag("button", attributes, `Show ${words}`)}</p>${missing}`;

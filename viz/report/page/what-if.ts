@@ -1,6 +1,6 @@
 import type { Micros } from "../../../core/kernel/index.js";
 import { quoteWord } from "../../../core/shell/index.js";
-import { formatDuration } from "../../../core/view/index.js";
+import { counted, formatDuration } from "../../../core/view/index.js";
 import { type Html, plain, tag } from "../../page/index.js";
 import { element } from "../../pictures/index.js";
 import type { Span } from "../../timeline/index.js";
@@ -55,7 +55,7 @@ export function whatIfSection(
   const same = runs.length - changed.length;
   const notes = [
     ...(same > 0
-      ? [`${same} other ${same === 1 ? "change makes" : "changes make"} no difference.`]
+      ? [`${counted(same, "other change makes", "other changes make")} no difference.`]
       : []),
     ...(skipped > 0 ? [`There was no time for ${skipped} more.`] : []),
   ];

@@ -1,4 +1,10 @@
-import { downtimeAt, formatDuration, printable, type UnitView } from "../../../core/view/index.js";
+import {
+  counted,
+  downtimeAt,
+  formatDuration,
+  printable,
+  type UnitView,
+} from "../../../core/view/index.js";
 import { compareNames } from "../../timeline/index.js";
 import { type Line, lineOf, type Span, type Style, span, toWidth } from "../cells.js";
 import { rule, type Scene } from "./scene.js";
@@ -96,10 +102,6 @@ function unitCell(unit: UnitView, at: number, width: number, whole: boolean): Sp
     ),
     span(` ${outages}${unit.moves === 0 ? "" : `  ${counted(unit.moves, "move")}`}`, "dim"),
   ];
-}
-
-function counted(count: number, what: string): string {
-  return `${count} ${what}${count === 1 ? "" : "s"}`;
 }
 
 function state(unit: UnitView): readonly [string, Style] {

@@ -1,4 +1,10 @@
-import { type HostView, isTerminated, printable, stagedSlot } from "../../../core/view/index.js";
+import {
+  counted,
+  type HostView,
+  isTerminated,
+  printable,
+  stagedSlot,
+} from "../../../core/view/index.js";
 import { type Line, lineOf, type Style, span } from "../cells.js";
 import type { HostColumn, HostTable } from "./host-table.js";
 import { lockCell, nameCell, powerCell, updateCell } from "./hosts.js";
@@ -60,7 +66,7 @@ function slotText(host: HostView, place: number): readonly [string, Style] {
     : slot.successful
       ? "good"
       : slot.tries > 0
-        ? `${slot.tries} ${slot.tries === 1 ? "try" : "tries"}`
+        ? counted(slot.tries, "try", "tries")
         : "";
   const isNext = stagedSlot(host) === slot;
   const sign = runs ? "▸" : isNext ? "»" : " ";

@@ -1,0 +1,51 @@
+import { describeFields } from "../words.js";
+import { cutOff } from "./faults.js";
+import { lookUp, type Reader, type Words } from "./row.js";
+
+/** What an operator did. A kind that is missing here gets a sentence from its fields. */
+const ACTIONS: Readonly<Record<string, Words>> = {
+  "add-host": ({ list }) => `added ${list("hosts")}`,
+  "attempt-update": ({ list }) => `made ${list("hosts")} look for updates`,
+  "etcd-delete": ({ text }) => `deleted the etcd key ${text("key")}`,
+  "etcd-set": ({ text }) => `set the etcd key ${text("key")} to ${text("value")}`,
+  heal: () => "restored the network",
+  lock: ({ text }) => `took the reboot lock for ${text("host")}`,
+  "member-add": ({ text }) => `added the etcd member of ${text("host")}`,
+  "member-remove": ({ text }) => `removed the etcd member of ${text("host")}`,
+  "move-leader": ({ text }) => `handed etcd's lead to ${text("to")}`,
+  "power-off": ({ list }) => `cut the power of ${list("hosts")}`,
+  "power-on": ({ list }) => `switched ${list("hosts")} on`,
+  publish: ({ text }) => `published ${text("version")} to the channel ${text("channel")}`,
+  reboot: ({ list }) => `rebooted ${list("hosts")}`,
+  "replace-host": ({ text }) => `replaced ${text("host")} with ${text("by")}`,
+  rollback: ({ list }) => `booted the other OS slot of ${list("hosts")}`,
+  "set-max": ({ text }) => `let ${text("max")} hosts reboot at a time`,
+  "set-policy": () => "changed the policy of the update service",
+  systemctl: ({ list, text }) =>
+    `ran \`systemctl ${text("verb")} ${text("unit")}\` on ${list("hosts")}`,
+  terminate: ({ list }) => `removed ${list("hosts")} for good`,
+  unlock: ({ text }) => `released the reboot lock of ${text("host")}`,
+};
+
+/** An action by its kind and its fields. */
+export function actionLine({ data, text }: Reader): string {
+  return `${text("do")} ${describeFields(data, ["do"])}`.trimEnd();
+}
+
+/** What an operator did, as a sentence in the past tense. */
+export function actionSentence(action: Reader): string {
+  const { list, names, text } = action;
+  const kind = text("do");
+  if (kind === "mark") return text("label");
+  if (kind === "partition") return `an operator's change of the network: ${cutOff(action)}`;
+  const words = lookUp(ACTIONS, kind);
+  if (words !== null) return `an operator ${words(action)}`;
+  const [, command] = /^fleet-(\w+)$/.exec(kind) ?? [];
+  return command !== undefined && list("units") !== ""
+    ? `an operator ran \`fleetctl ${command}\` for ${list("units")}`
+    : `an operator did: ${names.inText(actionLine(action))}`;
+}
+
+/** Whether the result of `operator.done` is that neither etcd nor fleet replied. */
+export const isUnanswered = (result: string): boolean =>
+  /^no (?:member|fleet) answered$/.test(result);

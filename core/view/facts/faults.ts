@@ -1,0 +1,65 @@
+import { type Fields, textOf } from "../fields.js";
+import type { HostNames } from "../host-names.js";
+import { formatDuration } from "../time.js";
+import { describeFields, printable } from "../words.js";
+import { lookUp, nodeNames, type Reader, readerOf, type Words } from "./row.js";
+
+const PPM = 1_000_000;
+
+/** What faults did. A kind that is missing here gets a sentence from its fields. */
+const FAULTS: Readonly<Record<string, Words>> = {
+  "clock-drift": ({ host, number }) =>
+    `the clock of ${host} ran ${number("ppm") < 0 ? "slow" : "fast"}`,
+  "clock-step": ({ host, number }) =>
+    `the clock of ${host} jumped by ${formatDuration(Math.abs(number("by")))}`,
+  crash: ({ host }) => `${host} lost power`,
+  "damaged-log": ({ host }) => `the etcd log of ${host} was damaged`,
+  "discovery-down": () => "the discovery service was down",
+  "kill-process": ({ host, text }) => `${text("unit")} was killed on ${host}`,
+  link: ({ list, number }) =>
+    `the network between ${list("from")} and ${list("to")} ${linkPhrase(number("lossPpm"))}`,
+  "member-change": ({ host }) => `the etcd member of ${host} was replaced`,
+  partition: cutOff,
+  pause: ({ host }) => `${host} stopped executing`,
+  "registry-down": () => "the image registry was down",
+  "slow-disk": ({ host }) => `the disk of ${host} became slow`,
+  "update-down": () => "the update service was down",
+};
+
+function linkPhrase(lossPpm: number): string {
+  if (lossPpm >= PPM) return "was cut";
+  return lossPpm > 0 ? `lost ${Math.round((lossPpm / PPM) * 100)} % of its packets` : "became slow";
+}
+
+/** The two sides of a partition, as a sentence. */
+export function cutOff({ data, list, names }: Reader): string {
+  const verb = nodeNames(names, data, "from").length === 1 ? "was" : "were";
+  return `${list("from")} ${verb} cut off from ${list("to")}`;
+}
+
+/** What a fault did, as a sentence in the past tense. */
+export function faultSentence(fault: Fields, names: HostNames): string {
+  const [host] = nodeNames(names, fault, "host");
+  const reader = readerOf(host ?? "a host", fault, names);
+  const words = lookUp(FAULTS, textOf(fault, "kind"));
+  if (words !== null) return words(reader);
+  const where = reader.list("host") || reader.list("hosts");
+  const rest = describeFault({ ...fault, host: null, hosts: null, duration: null }, names);
+  return `the fault ${reader.text("kind")} began${where && ` on ${where}`}${rest && ` (${rest})`}`;
+}
+
+/** Fields of a fault that contain node numbers. */
+const NODES: readonly string[] = ["host", "hosts", "from", "to"];
+
+/** Describes a fault in a few words: its targets, its duration, then its other fields. */
+export function describeFault(fault: Fields, names: HostNames): string {
+  const parts: string[] = [];
+  for (const name of NODES) {
+    const nodes = printable(nodeNames(names, fault, name).join());
+    if (nodes !== "") parts.push(name === "host" ? nodes : `${name} ${nodes}`);
+  }
+  const duration = fault.duration;
+  if (typeof duration === "number") parts.push(`for ${formatDuration(duration)}`);
+  parts.push(describeFields(fault, ["id", "kind", "at", "duration", ...NODES]));
+  return parts.filter((part) => part !== "").join(" ");
+}

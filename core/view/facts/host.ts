@@ -1,0 +1,111 @@
+import { lookUp, plain, type Rows } from "./row.js";
+
+/** Why a real host counts as down: the connection to it is lost. */
+export const UNREACHABLE = "unreachable";
+
+/** Why a real host counts as down: its registration in etcd has ended. */
+export const GONE = "registration-expired";
+
+const DOWN: Readonly<Record<string, string>> = {
+  "power-loss": "lost power",
+  "power-off": "was switched off",
+  reboot: "rebooted",
+  panic: "panicked",
+  "no-bootable-slot": "found no OS slot that boots",
+  "broken-image": "could not boot the image in its OS slot",
+  [UNREACHABLE]: "could not be reached any more",
+  [GONE]: "no longer renewed its registration in etcd",
+};
+
+/** What a defect of a release does to a unit. */
+const DEFECTS: Readonly<Record<string, string>> = {
+  "crash-peers": "sent what makes other members crash",
+  poisoned: "crashed because of what another member sent",
+  crash: "crashed because of a defect in its release",
+  exit: "ended because of a defect in its release",
+};
+
+/** Facts of a host itself, of coreos-cloudinit and of systemd. */
+export const HOST: Rows<"host" | "cloudinit" | "systemd"> = {
+  "cloudinit.waiting": plain("coreos-cloudinit has waited a minute for the job of a unit"),
+  "host.cloud-config": plain("coreos-cloudinit applied the cloud-config, or failed"),
+  "host.data-damaged": plain("A daemon cannot read its data and exits"),
+  "host.defect": {
+    about: "A defect of the running release was triggered",
+    sentence: ({ host, text }) => {
+      const what = lookUp(DEFECTS, text("defect"));
+      return `${text("unit")} on ${host} ${what ?? `suffered from its release (${text("defect")})`}`;
+    },
+  },
+  "host.down": {
+    about: "A host lost power, panicked, could not boot or finished its shutdown",
+    line: ({ text }) => text("reason"),
+    sentence: ({ host, text }) =>
+      `${host} ${lookUp(DOWN, text("reason")) ?? `went down (${text("reason")})`}`,
+  },
+  "host.not-modelled": plain("A unit started a program that is not modelled and does nothing"),
+  "host.powering-off": {
+    about: "A shutdown began, after which the host stays off",
+    line: ({ text }) => text("reason"),
+  },
+  "host.rebooting": {
+    about: "A shutdown began, after which the host boots again",
+    line: ({ text }) => text("reason"),
+    sentence: ({ host, text }) => `${host} began to reboot: ${text("reason")}`,
+  },
+  "host.settings-rejected": plain("A daemon rejects its settings and exits"),
+  "host.slot-chosen": {
+    about: "An operator made the boot loader prefer an OS slot",
+    line: ({ text }) => `${text("slot")}, ${text("version") || "empty"}`,
+  },
+  "host.up": {
+    about: "A host booted the kernel of an OS slot",
+    line: ({ text }) => `boot ${text("boot")}, OS ${text("version")} from slot ${text("slot")}`,
+    sentence: ({ host, text }) => `${host} booted ${text("version")}`,
+  },
+  "systemd.cycle-broken": plain("systemd dropped a job to break an ordering cycle"),
+  "systemd.job": {
+    about: "A job of systemd ended",
+    line: ({ text }) => `${text("job")} ${text("unit")}: ${text("result")}`,
+    sentence: ({ host, text }) =>
+      `the ${text("job")} job of ${text("unit")} on ${host} ended: ${text("result")}`,
+    isMinor: ({ text }) => text("result") === "done",
+  },
+  "systemd.reloaded": plain("systemd read its unit files again"),
+  "systemd.unit": {
+    about: "The state of a unit changed",
+    line: ({ text }) => {
+      const result = ["", "success"].includes(text("result")) ? "" : `, ${text("result")}`;
+      return `${text("unit")} ${text("active")} (${text("sub")})${result}`;
+    },
+    sentence: ({ host, text }) => {
+      const [unit, active] = [text("unit"), text("active")];
+      const failed = `${unit} failed on ${host} (${text("result")})`;
+      if (active === "failed") return failed;
+      if (active === "active") return `${unit} ran on ${host}`;
+      if (active === "inactive" || active === "deactivating") return `${unit} stopped on ${host}`;
+      return text("sub") === "auto-restart"
+        ? `${failed}, and systemd restarts it`
+        : `${unit} was starting on ${host}`;
+    },
+  },
+  "systemd.unit-file-ignored-line": plain("systemd ignored a line of a unit file"),
+  "systemd.unsupported": plain("A unit uses a feature of systemd that is not modelled"),
+};
+
+/** Whether the reason of `host.down` is a reboot. */
+export const isReboot = (reason: string): boolean => /reboot/.test(reason);
+
+/** Whether the reason of `host.rebooting` is that of an updater. */
+export const isForUpdate = (reason: string): boolean => /^update\b/.test(reason);
+
+/** Whether the reason of `host.rebooting` is an operator, a failed health check or a unit's `FailureAction=`. */
+export const isOfHostItself = (reason: string): boolean =>
+  /^(?:operator(?: boots the other slot)?$|not healthy when the slot|\w+Action=)/.test(reason);
+
+/** Whether an error of systemd says that a unit is masked. */
+export const isMasked = (error: string): boolean => error.endsWith("UnitMasked");
+
+/** An error of systemd without its D-Bus name and its full stop. */
+export const withoutErrorName = (error: string): string =>
+  error.replace(/\borg\.freedesktop\.\S+: /, "").replace(/\.$/, "");

@@ -1,0 +1,38 @@
+/**
+ * The table of facts: one row for each kind, with its meaning, its line and its sentence. A new kind needs one row in the
+ * file of its program, and the compiler reports it until it has one:
+ *
+ * ```ts
+ * "docker.up": plain("The docker daemon serves"),
+ * "flannel.leased": {
+ *   about: "A host leased a subnet",
+ *   sentence: ({ host, text }) => `${host} leased ${text("subnet")}`,
+ * },
+ * ```
+ *
+ * Functions that tell reasons apart by their words stand beside the rows, so that no reader of logs knows these words.
+ */
+export { isUnanswered } from "./actions.js";
+export { describeFault, faultSentence } from "./faults.js";
+export { isAgentExit, isDeliberate, isMachineGone, isStoppedOnRequest } from "./fleet.js";
+export {
+  GONE,
+  isForUpdate,
+  isMasked,
+  isOfHostItself,
+  isReboot,
+  UNREACHABLE,
+  withoutErrorName,
+} from "./host.js";
+export { nodeNames } from "./row.js";
+export { clientName } from "./simulator.js";
+export {
+  describe,
+  FACT_DESCRIPTIONS,
+  FACT_KINDS,
+  type FactKind,
+  factSentence,
+  isBuiltInKind,
+  isMinorFact,
+} from "./table.js";
+export { isLimitReached, isLockTaken, withoutPurpose } from "./update.js";

@@ -1,0 +1,102 @@
+import { fieldsOf, isFields, listOf, textOf } from "../fields.js";
+import { formatDuration } from "../time.js";
+import { describeFields, printable } from "../words.js";
+import { actionLine, actionSentence } from "./actions.js";
+import { describeFault, faultSentence } from "./faults.js";
+import { plain, type Reader, type Row } from "./row.js";
+
+/** Facts that the simulator records. No machine gives them a type, so their rows define the kinds. */
+export const SIMULATOR = {
+  "cluster.leader": {
+    about: "An etcd cluster lost or regained its leader",
+    sentence: ({ text }) => `etcd ${text("is") === "lost" ? "lost" : "regained"} its leader`,
+  },
+  "cluster.quorum": {
+    about: "An etcd cluster lost or regained its quorum",
+    sentence: ({ text }) => `etcd ${text("is") === "lost" ? "lost" : "regained"} its quorum`,
+  },
+  "fault.begin": {
+    about: "A fault began",
+    line: ({ data, names, text }) => {
+      const fault = fieldsOf(data.fault);
+      const kind = printable(textOf(fault, "kind"));
+      return `#${text("id")} ${kind} ${describeFault(fault, names)}`.trimEnd();
+    },
+    sentence: ({ data, names }) => faultSentence(fieldsOf(data.fault), names),
+    // The host's own record says that it lost power.
+    isMinor: ({ data }) => fieldsOf(data.fault).kind === "crash",
+  },
+  "fault.end": { about: "A fault ended", line: ({ text }) => `#${text("id")}` },
+  "gate.failed": plain("A host was not healthy in time after its reboot (`reboot.healthy`)"),
+  "gate.passed": plain("A host is healthy after its reboot (`reboot.healthy`)"),
+  "history.checked": plain("The history of etcd's clients was checked for linearizability"),
+  "operator.action": {
+    about: "An operator began an action",
+    line: actionLine,
+    sentence: actionSentence,
+  },
+  "operator.done": plain("A command of an operator ended"),
+  "request.failed": {
+    about: "A request of a real client to a served cluster failed or was late",
+    sentence: failureSentence,
+  },
+  "request.repeated": plain("More requests failed with the same error"),
+  "users.error": {
+    about: "Requests of users through a load balancer began to fail",
+    sentence: ({ text }) => `requests of users began to fail (${text("status")})`,
+  },
+  "users.served": plain("Requests of users succeed again"),
+} satisfies Readonly<Record<string, Row>>;
+
+/** Facts that judge a run. An expectation cannot count them. */
+export const VERDICTS = {
+  "expectation.failed": { about: "An expectation of the scenario failed", line: expectationLine },
+  "expectation.met": { about: "An expectation of the scenario was met", line: expectationLine },
+  "invariant.violated": {
+    about: "An invariant was violated",
+    line: ({ text }) => `${text("invariant")}: ${text("detail")}`,
+    sentence: ({ text }) => `the invariant ${text("invariant")} was violated`,
+  },
+} satisfies Readonly<Record<string, Row>>;
+
+/** A checkpoint is no fact, but lists show it like one. */
+export const CHECKPOINT: Row = {
+  about: "The hashes of all states",
+  line: ({ data, text }) => {
+    const hosts = listOf(data, "hosts").filter(isFields);
+    const up = hosts.filter((host) => host.up === true).length;
+    return `${up} of ${hosts.length} hosts up${text("hash") && `, state ${text("hash")}`}`;
+  },
+};
+
+function expectationLine({ data, text }: Reader): string {
+  const name = text("expectation") || text("name");
+  const found = text("found") && `(found ${text("found")})`;
+  const rest = describeFields(data, ["expectation", "name", "detail", "found", "line", "measured"]);
+  return [[name, text("detail")].filter(Boolean).join(": "), found, rest].filter(Boolean).join(" ");
+}
+
+/** No client gives up so soon, µs. */
+const HELD_MAX = 50_000;
+
+function failureSentence({ host, number, text }: Reader): string {
+  const took = formatDuration(number("took"));
+  const what = `${text("op")} ${text("key")}`.trimEnd();
+  const error = text("error");
+  // A paused host reads a request only when it resumes, when the client is long gone.
+  const isHeld = number("took") < HELD_MAX;
+  const how =
+    error === "no reply"
+      ? `got no reply${isHeld ? "" : ` within ${took}`}`
+      : error === "late reply"
+        ? `got its reply after ${took}`
+        : `failed after ${took}: ${error}`;
+  return `${what} of ${clientName(text("client"))} to ${host} ${how}`;
+}
+
+/** A real client, such as `Patroni/3.2 (127.0.0.1:40112)`. */
+export function clientName(client: string): string {
+  const [address = "", ...program] = client.split(" ");
+  if (address === "") return "a client";
+  return program.length === 0 ? address : `${program.join(" ")} (${address})`;
+}

@@ -1,0 +1,73 @@
+import { fieldsOf } from "../fields.js";
+import { HostNames } from "../host-names.js";
+import { describeFields, printable } from "../words.js";
+import { CONTAINERS } from "./containers.js";
+import { ETCD } from "./etcd.js";
+import { FLEET } from "./fleet.js";
+import { HOST } from "./host.js";
+import { RAFT } from "./raft.js";
+import { type MachineFactKind, type Row, readerOf } from "./row.js";
+import { CHECKPOINT, SIMULATOR, VERDICTS } from "./simulator.js";
+import { AGENTS, UPDATE } from "./update.js";
+
+/** The kinds of facts in the log of a run, without those of plugins. */
+export type FactKind = MachineFactKind | keyof typeof SIMULATOR | keyof typeof VERDICTS;
+
+/** The type makes the compiler report a kind without a row. */
+const FACTS: Readonly<Record<FactKind, Row>> = {
+  ...{ ...HOST, ...RAFT, ...ETCD, ...FLEET, ...CONTAINERS },
+  ...{ ...UPDATE, ...AGENTS, ...SIMULATOR, ...VERDICTS },
+};
+
+const ROWS: ReadonlyMap<string, Row> = new Map(
+  Object.entries({ ...FACTS, checkpoint: CHECKPOINT }),
+);
+
+/** What each kind of fact means, in alphabetical order of the kinds. */
+export const FACT_DESCRIPTIONS: Readonly<Record<string, string>> = Object.fromEntries(
+  Object.entries(FACTS)
+    .sort(([left], [right]) => (left < right ? -1 : 1))
+    .map(([kind, { about }]) => [kind, about]),
+);
+
+/** The kinds of facts that an expectation can count. */
+export const FACT_KINDS: readonly string[] = Object.keys(FACT_DESCRIPTIONS).filter(
+  (kind) => !Object.hasOwn(VERDICTS, kind),
+);
+
+/** Whether a kind has a row. */
+export function isBuiltInKind(kind: string): boolean {
+  return ROWS.has(kind);
+}
+
+/**
+ * Describes a record in one line, without its kind. Records of unknown kinds are shown with all fields.
+ *
+ * @param names - replaces machine IDs and node numbers with names of hosts
+ */
+export function describe(kind: string, data: unknown, names: HostNames = new HostNames()): string {
+  const fields = fieldsOf(data);
+  const line = ROWS.get(kind)?.line?.(readerOf("", fields, names));
+  return names.inText(line ?? describeFields(fields));
+}
+
+/** A record, as far as its words depend on it. */
+interface Told {
+  readonly kind: string;
+  readonly host: string;
+  readonly data: unknown;
+}
+
+/** Says what happened, in the past tense and without a full stop. */
+export function factSentence({ kind, host, data }: Told, names: HostNames): string {
+  const sentence = ROWS.get(kind)?.sentence?.(readerOf(host, fieldsOf(data), names));
+  return (
+    sentence ??
+    `${printable(`${host && `${host}: `}${kind}`)} ${describe(kind, data, names)}`.trim()
+  );
+}
+
+/** Whether a short story skips a fact, because it is routine or another fact says the same. */
+export function isMinorFact({ kind, host, data }: Told, names: HostNames): boolean {
+  return ROWS.get(kind)?.isMinor?.(readerOf(host, fieldsOf(data), names)) ?? false;
+}

@@ -1,0 +1,110 @@
+import { isFields, listOf, textOf } from "../fields.js";
+import { formatDuration } from "../time.js";
+import { printable } from "../words.js";
+import { because, lookUp, plain, type Reader, type Rows } from "./row.js";
+
+/** What update_engine did when it entered a status. */
+const STATUS: Readonly<Record<string, (version: string) => string>> = {
+  CHECKING_FOR_UPDATE: () => "looked for an update",
+  UPDATE_AVAILABLE: (version) => `found the update to ${version}`,
+  DOWNLOADING: (version) => `began to download ${version}`,
+  VERIFYING: (version) => `wrote ${version} to its other slot`,
+  FINALIZING: (version) => `wrote ${version} to its other slot`,
+  UPDATED_NEED_REBOOT: (version) => `had installed ${version}, and needed a reboot`,
+};
+
+/** Facts of Container Linux's updates: update_engine, locksmithd and the update service. */
+export const UPDATE: Rows<"lock" | "locksmith" | "service" | "update"> = {
+  "lock.acquired": {
+    about: "A host took the reboot lock",
+    line: ({ text }) => text("holder"),
+    sentence: ({ text }) => `${text("holder")} took the reboot lock`,
+  },
+  "lock.released": {
+    about: "A host released the reboot lock",
+    line: ({ text }) => text("holder"),
+    sentence: ({ text }) => `${text("holder")} released the reboot lock`,
+  },
+  "lock.semaphore": {
+    about: "A host wrote the semaphore of the reboot lock",
+    sentence: ({ list, number }) => {
+      if (list("holders") === "") return "nobody held the reboot lock any more";
+      const max = number("max", 1);
+      return `${list("holders")} held the reboot lock${max > 1 ? `, which ${max} hosts may hold` : ""}`;
+    },
+  },
+  "lock.waiting": {
+    about: "locksmithd waits for the lock, for its window or for a healthy host",
+    line: ({ number, text }) =>
+      text("reason") + (text("delay") && ` for ${formatDuration(number("delay"))}`),
+    sentence: ({ host, text }) => `${host} could not reboot: ${text("reason")}`,
+  },
+  "locksmith.state": plain("The state of locksmithd changed"),
+  "service.channel": {
+    about: "A channel of the update service got a release",
+    sentence: ({ text }) => `${text("version")} was published to the channel ${text("channel")}`,
+  },
+  "service.denied": {
+    about: "The update service denied a host an update",
+    line: ({ text }) => text("host") + because(text("reason")),
+  },
+  "service.granted": {
+    about: "The update service granted a host an update",
+    line: ({ text }) => `${text("host")} may fetch ${text("version")}`,
+    sentence: ({ text }) => `${text("host")} was granted ${text("version")}`,
+  },
+  "service.instance": plain("The status of a host at the update service changed"),
+  "service.rollout": plain("A rollout started, finished, failed, halted or was switched on or off"),
+  "update.checked": plain("A host's update check ended"),
+  "update.failed": plain("A host's update failed"),
+  "update.marked-good": plain("A host marked its running OS slot as good"),
+  "update.slots": { about: "The OS slots of a host changed", line: slotsLine },
+  "update.status": {
+    about: "The status of a host's updater changed",
+    line: ({ text }) => `${text("status")} ${text("version")}`.trimEnd(),
+    sentence: ({ host, text }) => {
+      const did = lookUp(STATUS, text("status"))?.(text("version"));
+      const other = `the updater of ${host}: ${text("status")} ${text("version")}`.trimEnd();
+      return did === undefined ? other : `${host} ${did}`;
+    },
+    isMinor: ({ text }) => text("status") === "IDLE",
+  },
+};
+
+/** Facts of the updates of Fedora CoreOS and Bottlerocket. */
+export const AGENTS: Rows<"bottlerocket" | "brupop" | "fleetlock" | "graph" | "zincati"> = {
+  "bottlerocket.decision": plain("Bottlerocket's updater changed its decision about an update"),
+  "bottlerocket.failed": plain("A command of Bottlerocket's updater failed"),
+  "bottlerocket.result": plain("Bottlerocket's updater finished a command of the update operator"),
+  "brupop.failed": plain("An action of Bottlerocket's update operator failed on a node"),
+  "brupop.step": plain("Bottlerocket's update operator moved a node to its next step"),
+  "fleetlock.granted": plain("The FleetLock server let a host reboot"),
+  "fleetlock.refused": plain("The FleetLock server refused a host's reboot"),
+  "fleetlock.released": plain("A host released its slot at the FleetLock server"),
+  "graph.published": plain("The update graph of a stream changed"),
+  "zincati.abandoned": plain("Zincati gave up a release that it could not deploy"),
+  "zincati.state": plain("The state of Zincati changed"),
+  "zincati.waiting": plain("Zincati has a new reason to wait"),
+};
+
+function slotsLine({ data }: Reader<never>): string {
+  const running = textOf(data, "running");
+  const slots = listOf(data, "slots").filter(isFields);
+  const about = slots.map((slot) => {
+    const name = textOf(slot, "name");
+    const flags = `p${textOf(slot, "priority")} t${textOf(slot, "tries")}`;
+    const good = slot.successful === true ? " good" : "";
+    const partial = slot.complete === false ? " partial" : "";
+    return `${name}${name === running ? "*" : ""} ${textOf(slot, "version")} ${flags}${good}${partial}`;
+  });
+  return printable(about.join(" | "));
+}
+
+/** Whether the reason of `lock.waiting` is that others hold the lock. */
+export const isLockTaken = (reason: string): boolean => /semaphore/i.test(reason);
+
+/** The reason of `lock.waiting` without the word that says what locksmithd tried. */
+export const withoutPurpose = (reason: string): string => reason.replace(/^release: /, "");
+
+/** Whether the reason of `service.denied` is a limit that other hosts have used up. */
+export const isLimitReached = (reason: string): boolean => reason.startsWith("max-");

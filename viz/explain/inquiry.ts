@@ -1,0 +1,100 @@
+import type { Micros } from "../../core/kernel/index.js";
+import { textOf } from "../../core/view/index.js";
+import {
+  clockOf,
+  factsBack,
+  findFact,
+  type LoggedFact,
+  recentDaemonFacts,
+  type Timeline,
+} from "../timeline/index.js";
+import { type Explanation, inOrder } from "./explanation.js";
+
+/** Records that are searched. What led to the state of a host is seldom further back, and logs can be very long. */
+const SEARCHED_MAX = 100_000;
+
+/** A question about one host at one time: finds its facts, and words the answer. */
+export class Inquiry {
+  readonly timeline: Timeline;
+  readonly host: string;
+  /** The moment that is explained. */
+  readonly at: Micros;
+  readonly #end: number;
+
+  constructor(timeline: Timeline, host: string, at: Micros) {
+    this.timeline = timeline;
+    this.host = host;
+    this.at = at;
+    this.#end = timeline.seekTime(at);
+  }
+
+  /** Formats a time of the log as its readers know it. */
+  time(at: Micros): string {
+    return clockOf(this.timeline.header).format(at);
+  }
+
+  /** Explains the host with a state, its cause, what comes next, and what shows it. */
+  explain(
+    state: string,
+    cause: string,
+    next: string,
+    ...moments: readonly (LoggedFact | null)[]
+  ): Explanation {
+    const isStuck = cause !== "";
+    return { host: this.host, state, cause, next, isStuck, moments: inOrder(moments) };
+  }
+
+  /** Like `explain`, for a host that goes on by itself. */
+  onItsWay(...words: Parameters<Inquiry["explain"]>): Explanation {
+    return { ...this.explain(...words), isStuck: false };
+  }
+
+  /** The last fact of one of these kinds on the host itself. */
+  last(...kinds: readonly string[]): LoggedFact | null {
+    return this.lastWith(kinds, () => true);
+  }
+
+  /** The last fact of one of these kinds on the host itself for which a condition holds. */
+  lastWith(kinds: readonly string[], isIt: (moment: LoggedFact) => boolean): LoggedFact | null {
+    const scope = { until: this.#end - SEARCHED_MAX, host: this.host };
+    return findFact(factsBack(this.timeline, kinds, this.#end, scope), isIt);
+  }
+
+  /** The last fact of one of these kinds, wherever it happened. */
+  lastAnywhere(kinds: readonly string[], isIt: (moment: LoggedFact) => boolean): LoggedFact | null {
+    return findFact(this.back(kinds), isIt);
+  }
+
+  /** The last fact of the update service about the host. */
+  lastOfService(...kinds: readonly string[]): LoggedFact | null {
+    const { names } = this.timeline;
+    return this.lastAnywhere(
+      kinds,
+      ({ data }) => names.ofMachine(textOf(data, "host")) === this.host,
+    );
+  }
+
+  /** The last facts of the daemons of plugins on the host. */
+  ofDaemons(): LoggedFact[] {
+    return recentDaemonFacts(this.timeline, this.host, this.#end);
+  }
+
+  /** Since when facts of a kind say the same, going back from `last`. */
+  since(last: LoggedFact, isSame: (moment: LoggedFact) => boolean): LoggedFact {
+    let first = last;
+    for (const moment of this.back([last.kind], last.index - 1)) {
+      const isAbout =
+        moment.host === this.host ||
+        this.timeline.names.ofMachine(textOf(moment.data, "host")) === this.host;
+      if (!isAbout) continue;
+      if (!isSame(moment)) break;
+      first = moment;
+    }
+    return first;
+  }
+
+  /** The facts of some kinds up to a record, the last one first. */
+  back(kinds: readonly string[], from = this.#end): Generator<LoggedFact> {
+    return factsBack(this.timeline, kinds, from, { until: this.#end - SEARCHED_MAX });
+  }
+}

@@ -1,0 +1,133 @@
+import { raftIdOf } from "../../core/etcd/index.js";
+import type { Micros } from "../../core/kernel/index.js";
+import {
+  type Fields,
+  type FoldRecord,
+  factOfRecording,
+  factSentence,
+  fieldsOf,
+  printable,
+  textOf,
+} from "../../core/view/index.js";
+import type { Timeline } from "./timeline.js";
+
+/** A fact of a log, with its data as fields. */
+export interface LoggedFact {
+  /** Index of its record. */
+  readonly index: number;
+  readonly seq: number;
+  readonly kind: string;
+  readonly host: string;
+  readonly at: Micros;
+  readonly data: Fields;
+}
+
+/** Narrows a search. */
+export interface Scope {
+  /** Index of the last record that is read, in the direction of the search. */
+  readonly until?: number;
+  /** Only facts in records of this host. The data of the others is not read. */
+  readonly host?: string;
+}
+
+/** Records of real hosts. Some say the same as a fact of a run. */
+const OBSERVED = ["observed.put", "observed.delete", "link.up", "link.down"];
+
+/** Returns the facts of some kinds from a record on, in order. */
+export function facts(
+  timeline: Timeline,
+  kinds: readonly string[],
+  from = 0,
+  scope: Scope = {},
+): Generator<LoggedFact> {
+  return search(timeline, kinds, from, 1, scope);
+}
+
+/** Returns the facts of some kinds up to a record, the last one first. */
+export function factsBack(
+  timeline: Timeline,
+  kinds: readonly string[],
+  from: number,
+  scope: Scope = {},
+): Generator<LoggedFact> {
+  return search(timeline, kinds, from, -1, scope);
+}
+
+function* search(
+  timeline: Timeline,
+  kinds: readonly string[],
+  from: number,
+  direction: 1 | -1,
+  { host, until }: Scope,
+): Generator<LoggedFact> {
+  if (kinds.length === 0) return;
+  const { store } = timeline;
+  const ids = new Set(
+    [...kinds, ...OBSERVED].map((kind) => store.kindId(kind)).filter((id) => id >= 0),
+  );
+  const hostId = host === undefined ? null : store.hostId(host);
+  const next = (index: number) => store.ofKinds(ids, index, direction);
+  for (let i = next(from - direction); i >= 0; i = next(i)) {
+    if (until !== undefined && (i - until) * direction > 0) return;
+    if (hostId !== null && store.hostIdAt(i) !== hostId) continue;
+    const fact = factAt(timeline, i);
+    if (kinds.includes(fact.kind) && (host === undefined || fact.host === host)) yield fact;
+  }
+}
+
+/** Returns the first of some facts for which a condition holds; null if it holds for none. */
+export function findFact(
+  among: Iterable<LoggedFact>,
+  isIt: (fact: LoggedFact) => boolean,
+): LoggedFact | null {
+  for (const fact of among) if (isIt(fact)) return fact;
+  return null;
+}
+
+/** Returns the last fact of some kinds up to a record for which a condition holds; null if it holds for none. */
+export function lastFact(
+  timeline: Timeline,
+  kinds: readonly string[],
+  from: number,
+  isIt: (fact: LoggedFact) => boolean,
+): LoggedFact | null {
+  return findFact(factsBack(timeline, kinds, from), isIt);
+}
+
+/** Returns a record as a fact. A record of real hosts becomes the fact that a run would have for it. */
+export function factAt({ store, names }: Timeline, index: number): LoggedFact {
+  const record: FoldRecord = {
+    seq: store.seq(index),
+    at: store.at(index),
+    host: store.host(index),
+    type: store.type(index),
+    kind: store.kind(index),
+    data: store.data(index),
+  };
+  const { seq, at, host, kind, data } = factOfRecording(record, names) ?? record;
+  return { index, seq, kind, host, at, data: fieldsOf(data) };
+}
+
+/** What happened, as a sentence in the past tense. */
+export function phraseOf(timeline: Timeline, fact: LoggedFact): string {
+  const { kind, host, data } = fact;
+  const { names, plugins } = timeline;
+  const sentence = plugins.sentence(kind, host, data, names) ?? factSentence(fact, names);
+  return kind.startsWith("raft.") ? withNames(timeline, sentence) : sentence;
+}
+
+const RAFT_ID = /\b\d{9,16}\b/g;
+
+/** A text without control characters, in which members and machines have the names of their hosts. */
+export function withNames(timeline: Timeline, text: string): string {
+  return printable(timeline.names.inText(text.replace(RAFT_ID, (id) => memberName(timeline, id))));
+}
+
+/** The host of the etcd member with a raft ID, or the ID if its member never started. */
+export function memberName(timeline: Timeline, raftId: string): string {
+  const started = lastFact(timeline, ["etcd.started"], timeline.length - 1, ({ data }) => {
+    const member = textOf(data, "member");
+    return raftId === (/^[0-9a-f]{16}$/.test(member) ? String(raftIdOf(member)) : member);
+  });
+  return started?.host ?? raftId;
+}

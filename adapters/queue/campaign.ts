@@ -42,11 +42,11 @@ export class QueueCampaign<Verdict> {
 
   private constructor(
     database: QueueDatabase,
-    { id, turn, spec }: { id: string; turn: number; spec: CampaignSpec },
+    { id, turn, spec, queue }: { id: string; turn: number; spec: CampaignSpec; queue: EngineQueue },
     before: readonly Range[],
   ) {
     this.#database = database;
-    this.#queue = database.queue();
+    this.#queue = queue;
     this.#id = id;
     this.#turn = turn;
     this.#spec = spec;
@@ -79,7 +79,8 @@ export class QueueCampaign<Verdict> {
       id,
     );
     const ranges = before.map(({ from, seeds }) => ({ from: Number(from), seeds: Number(seeds) }));
-    return new QueueCampaign(database, { id, turn: row?.turn ?? 1, spec }, ranges);
+    const queue = await database.queue();
+    return new QueueCampaign(database, { id, turn: row?.turn ?? 1, spec, queue }, ranges);
   }
 
   /** Number of seeds that were judged before this start. */
@@ -89,6 +90,15 @@ export class QueueCampaign<Verdict> {
 
   /** Hands out the seeds and yields their verdicts in the order of the seeds, until the signal aborts. */
   async *verdicts(signal: AbortSignal): AsyncGenerator<Verdict, void, undefined> {
+    try {
+      yield* this.#verdicts(signal);
+    } catch (error) {
+      // Interrupted while the database is lost.
+      if (!(signal.aborted && error instanceof QueueError)) throw error;
+    }
+  }
+
+  async *#verdicts(signal: AbortSignal): AsyncGenerator<Verdict, void, undefined> {
     const end = this.#spec.from + this.#spec.seeds;
     let at = this.#spec.from;
     while (at < end && !signal.aborted) {
@@ -122,7 +132,7 @@ export class QueueCampaign<Verdict> {
         : "UPDATE orrery.campaign SET turn = turn + 1 WHERE id = $1 AND turn = $2",
       ...[this.#id, this.#turn],
     );
-    await this.#queue.close();
+    await this.#database.release(this.#queue);
   }
 
   /** Number of machines that take chunks of this build. */

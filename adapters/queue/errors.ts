@@ -15,13 +15,21 @@ export class QueueError extends Error {
 /** Errors of sockets and of PostgreSQL (https://www.postgresql.org/docs/current/errcodes-appendix.html) that pass. */
 const PASSING = new Set([
   ...["ECONNREFUSED", "ECONNRESET", "EPIPE", "ETIMEDOUT", "EHOSTUNREACH", "ENETUNREACH"],
-  ...["ENOTFOUND", "EAI_AGAIN"],
+  ...["ENOTFOUND", "EAI_AGAIN", "ECONNABORTED", "EADDRNOTAVAIL"],
   // Shut down, crashed, starting up, out of connections, and a standby that is not yet promoted.
   ...["57P01", "57P02", "57P03", "53300", "25006"],
 ]);
 
 /** `pg` reports these without a code. */
-const PASSING_MESSAGE = /connection terminated|timeout exceeded when trying to connect/i;
+const PASSING_MESSAGE =
+  /connection terminated|timeout exceeded when trying to connect|timeout expired|is not queryable|socket disconnected/i;
+
+/** PgBouncer reports everything as a violation of the protocol. These are PostgreSQL's codes for what doesn't pass. */
+const POOLER_CODES: readonly (readonly [message: RegExp, code: string])[] = [
+  [/authentication failed|no such user|not allowed|login rejected/i, "28000"],
+  [/no such database/, "3D000"],
+  [/unsupported startup parameter/, "42704"],
+];
 
 /** Whether an error means that the server is out of reach, so that the same request may succeed later. */
 export function isPassing(error: unknown): boolean {
@@ -36,11 +44,12 @@ export function messageOf(error: unknown): string {
 }
 
 /**
- * Explains why the queue cannot be opened.
+ * Explains why the queue cannot be used.
  *
  * @param server - the server's URL, without a password
  */
 export function explain(error: unknown, server: string): QueueError {
+  if (error instanceof QueueError) return error;
   const found = messageOf(error);
   const code = codeOf(error);
   if (code.startsWith("28") || /password must be a string/.test(found)) {
@@ -56,8 +65,15 @@ export function explain(error: unknown, server: string): QueueError {
   if (code === "42501") {
     return new QueueError(
       found,
-      "the right to create tables in the schema orrery",
+      "the right to create and change tables in the schema orrery",
       "Let the database's owner run: GRANT CREATE ON DATABASE name TO user",
+    );
+  }
+  if (["3F000", "42P01", "42883"].includes(code)) {
+    return new QueueError(
+      found,
+      `the schema orrery at ${server}`,
+      "If it was dropped, start the command again, which creates it. A pooler must keep sessions.",
     );
   }
   if (isPassing(error)) {
@@ -72,5 +88,7 @@ export function explain(error: unknown, server: string): QueueError {
 
 function codeOf(error: unknown): string {
   const code = error instanceof Error && "code" in error ? error.code : "";
+  if (code === "08P01")
+    return POOLER_CODES.find(([form]) => form.test(messageOf(error)))?.[1] ?? code;
   return typeof code === "string" ? code : "";
 }

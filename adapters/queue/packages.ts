@@ -2,6 +2,13 @@
  * The parts of the packages `pg` and `bullmq` that the queue uses. Both are optional dependencies, so the code must
  * compile without their types.
  */
+import type { Socket } from "node:net";
+
+/** One connection of `pg`. */
+export interface PgClient {
+  query(text: string): Promise<unknown>;
+  on(event: "error", listener: (error: Error) => void): unknown;
+}
 
 /** A pool of connections of `pg`. */
 export interface PgPool {
@@ -14,7 +21,10 @@ export interface PgPool {
 /** A job of `bullmq`. */
 export interface EngineJob {
   readonly data: unknown;
-  moveToWait(token?: string): Promise<unknown>;
+  extendLock(token: string, durationMs: number): Promise<unknown>;
+  moveToCompleted(result: null, token: string, fetchNext: false): Promise<unknown>;
+  moveToFailed(error: Error, token: string): Promise<unknown>;
+  moveToWait(token: string): Promise<unknown>;
 }
 
 /** A job that is added to the queue. */
@@ -24,50 +34,59 @@ export interface NewJob {
   readonly opts: { readonly jobId: string };
 }
 
-/** The producer's side of a queue of `bullmq`. */
-export interface EngineQueue {
+/** A queue or a worker of `bullmq`. Each has its own connections. */
+export interface Engine {
   waitUntilReady(): Promise<unknown>;
+  close(): Promise<void>;
+  on(event: "error", listener: (error: Error) => void): unknown;
+}
+
+/** The producer's side of a queue of `bullmq`. */
+export interface EngineQueue extends Engine {
   addBulk(jobs: readonly NewJob[]): Promise<unknown>;
   getJob(id: string): Promise<EngineJob | undefined>;
   getActiveCount(): Promise<number>;
   getWorkersCount(): Promise<number>;
-  close(): Promise<void>;
-  on(event: "error", listener: (error: Error) => void): unknown;
 }
 
-/** A worker of `bullmq`. */
-export interface EngineWorker {
-  waitUntilReady(): Promise<unknown>;
-  close(): Promise<void>;
-  on(event: "error", listener: (error: Error) => void): unknown;
-  on(event: "failed", listener: (job: unknown, error: Error) => void): unknown;
+/** A worker of `bullmq` that is asked for each job: https://docs.bullmq.io/patterns/manually-fetching-jobs */
+export interface EngineWorker extends Engine {
+  /** Waits a few seconds for a job. */
+  getNextJob(token: string): Promise<EngineJob | undefined>;
+  startStalledCheckTimer(): Promise<void>;
 }
 
-export interface EngineConnection {
+/** Settings of a pool of `pg`. */
+export interface PoolSettings {
   readonly connectionString: string;
-  readonly schema: string;
-  readonly migrate: boolean;
   readonly max: number;
   readonly connectionTimeoutMillis: number;
+  readonly keepAlive: boolean;
+  readonly keepAliveInitialDelayMillis: number;
+  readonly application_name: string;
+  readonly stream: () => Socket;
+  readonly onConnect: (client: PgClient) => Promise<unknown>;
+}
+
+export interface EngineConnection extends PoolSettings {
+  readonly schema: string;
+  readonly migrate: boolean;
 }
 
 /** Settings of a worker, as https://docs.bullmq.io/guide/workers describes them. */
 export interface EngineWorkerOptions {
   readonly connection: EngineConnection;
-  readonly concurrency: number;
   readonly lockDuration: number;
   readonly stalledInterval: number;
   readonly maxStalledCount: number;
-  readonly runRetryDelay: number;
   readonly removeOnComplete: { readonly count: number };
   readonly removeOnFail: { readonly count: number };
 }
 
 export interface Packages {
-  readonly pg: { readonly Pool: new (config: Readonly<Record<string, unknown>>) => PgPool };
+  readonly pg: { readonly Pool: new (config: PoolSettings) => PgPool };
   readonly bullmq: {
     readonly createPostgresBackend: unknown;
-    readonly WaitingError: new () => Error;
     readonly Queue: new (
       name: string,
       options: { readonly connection: EngineConnection },
@@ -75,7 +94,7 @@ export interface Packages {
     ) => EngineQueue;
     readonly Worker: new (
       name: string,
-      work: (job: EngineJob, token?: string) => Promise<unknown>,
+      work: null,
       options: EngineWorkerOptions,
       backend: unknown,
     ) => EngineWorker;

@@ -1,7 +1,9 @@
+import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { LogCreator } from "../../core/kernel/index.js";
 import { type Chunk, chunkOf, type Range } from "./chunk.js";
 import type { QueueDatabase } from "./database.js";
+import { messageOf, QueueError } from "./errors.js";
 import type { EngineJob, EngineWorker } from "./packages.js";
 
 /** A campaign as workers see it. */
@@ -23,7 +25,7 @@ export interface SeedRange {
 
 /** Options of `QueueWorker`. */
 export interface QueueWorkerOptions<Task> {
-  /** Judges consecutive seeds. */
+  /** Judges consecutive seeds. Those that it leaves out return to the queue. */
   readonly judge: (campaign: CampaignTask<Task>, range: SeedRange) => Promise<void>;
   /** Called with the number of seeds that were judged here and saved. */
   readonly onSaved: (campaign: CampaignTask<Task>, seeds: number) => void;
@@ -45,6 +47,8 @@ const LOCK_MS = 5_000;
 const STALLED_CHECK_MS = 1_500;
 /** How long `close` waits for runs in progress. Kubernetes kills a container after 30 s. */
 const FINISH_MS = 10_000;
+/** How long a worker leaves the seeds that it has returned to others. */
+const YIELD_MS = 1_000;
 
 /** Takes chunks of all campaigns of this build, and saves the verdicts. `Task` is the task of these campaigns. */
 export class QueueWorker<Task> {
@@ -55,42 +59,60 @@ export class QueueWorker<Task> {
   readonly #closing = new AbortController();
   /** Resolves when runs in progress are given up. */
   readonly #over: Promise<null>;
-  #active = 0;
+  /** Resolves when the worker takes no more chunks. */
+  readonly #ended: Promise<void>;
+  #failure: Error | null = null;
+  #active = false;
   #idleSince = Date.now();
 
-  constructor(database: QueueDatabase, options: QueueWorkerOptions<Task>) {
+  private constructor(
+    database: QueueDatabase,
+    engine: EngineWorker,
+    options: QueueWorkerOptions<Task>,
+  ) {
     this.#database = database;
+    this.#engine = engine;
     this.#options = options;
     this.#over = new Promise((resolve) => {
       this.#closing.signal.addEventListener("abort", () => {
         void sleep(FINISH_MS, null, { ref: false }).then(resolve);
       });
     });
+    this.#ended = this.#takeChunks().catch((error: Error) => {
+      this.#failure = error;
+    });
+  }
+
+  /** Connects, and begins to take chunks. @throws QueueError */
+  static async start<Task>(
+    database: QueueDatabase,
+    options: QueueWorkerOptions<Task>,
+  ): Promise<QueueWorker<Task>> {
     const { Worker, createPostgresBackend } = database.packages.bullmq;
-    this.#engine = new Worker(
-      database.queueName,
-      (job, token) => this.#work(job, token),
-      {
-        connection: database.connection,
-        concurrency: 1,
-        lockDuration: LOCK_MS,
-        stalledInterval: STALLED_CHECK_MS,
-        // A chunk is never given up.
-        maxStalledCount: 1_000_000,
-        runRetryDelay: 1_000,
-        removeOnComplete: { count: 0 },
-        removeOnFail: { count: 0 },
-      },
-      createPostgresBackend,
-    );
-    // The engine retries. The database reports a lost connection.
-    this.#engine.on("error", () => {});
-    this.#engine.on("failed", (_job, error) => options.onFailed(error.message));
+    const settings = {
+      connection: database.connection,
+      lockDuration: LOCK_MS,
+      stalledInterval: STALLED_CHECK_MS,
+      // A chunk is never given up.
+      maxStalledCount: 1_000_000,
+      removeOnComplete: { count: 0 },
+      removeOnFail: { count: 0 },
+    };
+    const engine = await database.connect(() => {
+      return new Worker(database.queueName, null, settings, createPostgresBackend);
+    });
+    await engine.startStalledCheckTimer();
+    return new QueueWorker(database, engine, options);
+  }
+
+  /** Why the worker has stopped by itself, such as a right that was revoked; null if it hasn't. */
+  get failure(): Error | null {
+    return this.#failure;
   }
 
   /** How long the worker has had nothing to do; 0 while it works. */
   get idleMs(): number {
-    return this.#active > 0 ? 0 : Date.now() - this.#idleSince;
+    return this.#active ? 0 : Date.now() - this.#idleSince;
   }
 
   /** Active campaigns whose results would differ here, because they belong to another version. */
@@ -106,18 +128,56 @@ export class QueueWorker<Task> {
   /** Takes no more chunks, and finishes the runs in progress or returns them to the queue. */
   async close(): Promise<void> {
     this.#closing.abort();
-    await this.#engine.close();
+    await this.#ended;
+    await this.#database.release(this.#engine);
   }
 
-  async #work(job: EngineJob, token: string | undefined): Promise<void> {
-    this.#active++;
+  /** The engine's own loop would repeat a failed request at once and forever. */
+  async #takeChunks(): Promise<void> {
+    const { signal } = this.#closing;
+    while (!signal.aborted) {
+      const token = randomUUID();
+      // The engine also returns nothing if it cannot connect.
+      const next = this.#database.persist(
+        () => this.#engine.getNextJob(token),
+        (job) => job !== undefined,
+      );
+      const job = await this.#unlessClosed(next);
+      if (job !== undefined) await this.#work(job, token);
+    }
+  }
+
+  /** Ends a wait when the worker closes. */
+  #unlessClosed<T>(wait: Promise<T>): Promise<T | undefined> {
+    const { signal } = this.#closing;
+    return new Promise((resolve, reject) => {
+      const end = (): void => resolve(undefined);
+      signal.addEventListener("abort", end);
+      wait.then(resolve, reject).finally(() => signal.removeEventListener("abort", end));
+    });
+  }
+
+  async #work(job: EngineJob, token: string): Promise<void> {
+    // If one of these requests fails, the lock expires and the chunk returns to the queue.
+    const attempt = (request: () => Promise<unknown>) =>
+      this.#database.once(request).catch(() => {});
+    const renewal = setInterval(() => attempt(() => job.extendLock(token, LOCK_MS)), LOCK_MS / 2);
+    this.#active = true;
     try {
       const chunk = chunkOf(job.data);
-      if (chunk === null || (await this.#judge(chunk))) return;
-      await job.moveToWait(token);
-      throw new this.#database.packages.bullmq.WaitingError();
+      if (chunk === null || (await this.#judge(chunk))) {
+        await attempt(() => job.moveToCompleted(null, token, false));
+      } else {
+        await attempt(() => job.moveToWait(token));
+        await sleep(YIELD_MS, undefined, { signal: this.#closing.signal }).catch(() => {});
+      }
+    } catch (error) {
+      if (error instanceof QueueError) throw error;
+      this.#options.onFailed(messageOf(error));
+      await attempt(() => job.moveToFailed(new Error(messageOf(error)), token));
     } finally {
-      this.#active--;
+      clearInterval(renewal);
+      this.#active = false;
       this.#idleSince = Date.now();
     }
   }
@@ -138,8 +198,10 @@ export class QueueWorker<Task> {
     };
     for (const range of ranges) {
       if (signal.aborted) break;
+      const before = judged.length;
       const done = this.#options.judge(campaign, { ...range, signal, onVerdict });
       await Promise.race([done, this.#over]);
+      if (judged.length < before + range.seeds) break;
     }
     await this.#save(chunk, judged);
     this.#options.onSaved(campaign, judged.length);

@@ -2,11 +2,13 @@ import { Option } from "commander";
 import { describeProgram, thisProgram } from "../../adapters/logfile/index.js";
 import { QueueCampaign, QueueDatabase, QueueError } from "../../adapters/queue/index.js";
 import type { InvariantMode } from "../../core/cluster/index.js";
+import { printable } from "../../core/view/index.js";
 import {
   type CampaignOptions,
   type CampaignResult,
   countReached,
   type Failure,
+  Pool,
   type RunEnd,
   type RunVerdict,
   runCampaign,
@@ -50,16 +52,17 @@ export function onQueue(url: string): typeof runCampaign {
     const task: QueueTask = { scenario, invariants, ends };
     let database: QueueDatabase | null = null;
     try {
-      database = await openQueue(url, "--queue", signal);
+      database = await openQueue(url, signal);
       const spec = { name: scenario.name, task, from, seeds };
       const campaign = await QueueCampaign.start<RunVerdict>(database, spec);
       if (campaign.resumed > 0) {
         console.error(`continuing: ${campaign.resumed} of ${seeds} seeds are checked already`);
       }
       const hint = setTimeout(() => void hintAtWorkers(campaign), HINT_MS);
-      const result = await collect(campaign.verdicts(signal), options);
-      clearTimeout(hint);
-      await campaign.close(!signal.aborted);
+      const verdicts = confirmed(campaign.verdicts(signal), options, task);
+      const result = await collect(verdicts, options).finally(() => clearTimeout(hint));
+      // The result is known, whatever happens to the database now.
+      await campaign.close(!signal.aborted).catch((error: Error) => say(error.message));
       if (signal.aborted) console.error("run the same command again to continue");
       return result;
     } catch (error) {
@@ -76,9 +79,32 @@ const NEVER = new AbortController().signal;
 const HINT_MS = 3_000;
 
 async function hintAtWorkers(campaign: QueueCampaign<RunVerdict>): Promise<void> {
-  if ((await campaign.workers()) > 0) return;
+  if ((await campaign.workers().catch(() => null)) !== 0) return;
   const program = describeProgram(thisProgram());
   console.error(`waiting for workers of ${program}: start them with \`orrery worker URL\``);
+}
+
+/** Runs the seeds here that have crashed on a worker, which may have less memory than this machine. */
+async function* confirmed(
+  verdicts: AsyncIterable<RunVerdict>,
+  { scenario }: CampaignOptions,
+  { invariants, ends }: QueueTask,
+): AsyncGenerator<RunVerdict, void, undefined> {
+  let pool: Pool | null = null;
+  try {
+    for await (const verdict of verdicts) {
+      if (verdict.crash === null) {
+        yield verdict;
+        continue;
+      }
+      const { seed } = verdict;
+      say(`a worker gave back seed ${seed} (${verdict.crash.split("\n", 1)}); running it here`);
+      pool ??= new Pool(invariants, 1);
+      yield await pool.run({ scenario, seed, plan: null, ends });
+    }
+  } finally {
+    await pool?.close();
+  }
 }
 
 /** Makes the result of a campaign from verdicts in the order of the seeds. */
@@ -110,7 +136,7 @@ async function collect(
   return { runs, events, reached, measures, failedSeeds, undecidedSeeds, failure };
 }
 
-/** Shrinks a failure on this machine. One that doesn't happen here, such as a lack of memory, stays as it was. */
+/** Shrinks a failure on this machine. One that doesn't happen here again stays as it was. */
 async function shrunk(verdict: RunVerdict, options: CampaignOptions): Promise<Failure> {
   const { failure } = await runCampaign(onlySeed(options, verdict.seed));
   return failure ?? (await unshrunkFailure(options.scenario, verdict));
@@ -122,22 +148,17 @@ function onlySeed(options: CampaignOptions, seed: number): CampaignOptions {
   return { ...rest, from: seed, seeds: 1 };
 }
 
-/** Opens the queue that an option or argument names. @throws FlagError if it cannot be opened */
-export async function openQueue(
-  url: string,
-  flag: string,
-  signal: AbortSignal,
-): Promise<QueueDatabase> {
-  const onConnection = (message: string) => console.error(`queue: ${message}`);
-  try {
-    return await QueueDatabase.open({ url, program: thisProgram(), onConnection, signal });
-  } catch (error) {
-    throw flagError(flag, error);
-  }
+/** Opens a queue, and reports its outages. @throws QueueError */
+export function openQueue(url: string, signal: AbortSignal): Promise<QueueDatabase> {
+  return QueueDatabase.open({ url, program: thisProgram(), onConnection: say, signal });
+}
+
+function say(message: string): void {
+  console.error(printable(`queue: ${message}`));
 }
 
 /** Makes the error of a queue one of the option that names it. */
-function flagError(flag: string, error: unknown): unknown {
+export function flagError(flag: string, error: unknown): unknown {
   if (!(error instanceof QueueError)) return error;
   const { code, found, expected, advice } = error;
   const position = { file: flag, line: 1, column: 1 };

@@ -5,16 +5,20 @@ import { describeProgram, thisProgram } from "../../adapters/logfile/index.js";
 import {
   type CampaignTask,
   type ForeignCampaign,
+  type QueueDatabase,
+  QueueError,
   QueueWorker,
   type SeedRange,
 } from "../../adapters/queue/index.js";
+import { printable } from "../../core/view/index.js";
 import { allocateYoung, Pool } from "../../sim/campaign/index.js";
 import { type Scenario, scenarioFromJson } from "../../sim/scenario/index.js";
 import { diagnosticText } from "./diagnostic.js";
 import { EXIT } from "./exit.js";
 import { guarded, readDurationFlag, refuse } from "./live-flags.js";
-import { openQueue, QUEUE_VARIABLE, type QueueTask } from "./queue.js";
+import { flagError, openQueue, QUEUE_VARIABLE, type QueueTask } from "./queue.js";
 import { wholeNumber } from "./shared.js";
+import { printableLines } from "./terminal-text.js";
 
 interface WorkerFlags {
   readonly workers: number;
@@ -41,7 +45,7 @@ within 10 seconds.
 
 Exit codes:
   0  stopped by ^C, SIGTERM or --until-idle
-  2  invalid option, or the queue cannot be opened
+  2  invalid option, or the queue cannot be used
   3  --until-idle: there was only work for another version
 
 Examples:
@@ -72,22 +76,39 @@ async function work(
   const stop = new AbortController();
   const { signal } = stop;
   for (const name of ["SIGINT", "SIGTERM"] as const) process.once(name, () => stop.abort());
-  const database = await openQueue(url, "worker", signal);
-  const crew = new Crew(threads);
   const report = new Report();
-  const worker = new QueueWorker<QueueTask>(database, {
+  try {
+    await serve(await openQueue(url, signal), { threads, idleMaxMs, report });
+  } catch (error) {
+    // Whatever could not be saved returns to the queue when its lock expires.
+    if (!(signal.aborted && error instanceof QueueError)) throw flagError("worker", error);
+  }
+  return report.end();
+}
+
+/** Judges seeds until the database's signal aborts, or the worker has been idle for too long. @throws QueueError */
+async function serve(
+  database: QueueDatabase,
+  { threads, idleMaxMs, report }: { threads: number; idleMaxMs: number; report: Report },
+): Promise<void> {
+  const { signal } = database.options;
+  const crew = new Crew(threads);
+  const worker = await QueueWorker.start<QueueTask>(database, {
     judge: (campaign, range) => crew.judge(campaign, range),
-    onSaved: ({ name }, seeds) => report.saved(name, seeds),
-    onFailed: (reason) => console.error(reason),
+    onSaved: ({ name }, seeds) => report.saved(printable(name), seeds),
+    onFailed: (reason) => console.error(printableLines(reason)),
   });
   console.error(`waiting for seeds with ${threads} threads of ${describeProgram(thisProgram())}`);
-  while (!signal.aborted && worker.idleMs < idleMaxMs) {
-    await sleep(WATCH_MS, undefined, { signal }).catch(() => {});
-    if (worker.idleMs > 0 && !signal.aborted) report.refused(await worker.foreign());
+  try {
+    while (!signal.aborted && worker.idleMs < idleMaxMs) {
+      await sleep(WATCH_MS, undefined, { signal }).catch(() => {});
+      if (worker.failure !== null) throw worker.failure;
+      if (worker.idleMs > 0 && !signal.aborted) report.refused(await worker.foreign());
+    }
+  } finally {
+    await worker.close();
+    await database.close();
   }
-  await worker.close();
-  await database.close();
-  return report.end();
 }
 
 interface CampaignPool {
@@ -105,7 +126,10 @@ class Crew {
     this.#threads = threads;
   }
 
-  /** Runs consecutive seeds. */
+  /**
+   * Runs consecutive seeds, up to one that crashes, as when memory runs out. That may be the fault of this
+   * machine, so the check command runs that seed again, and the others return to the queue.
+   */
   async judge(
     campaign: CampaignTask<QueueTask>,
     { from, seeds, signal, onVerdict }: SeedRange,
@@ -114,10 +138,17 @@ class Crew {
     const entry = this.#pools.get(campaign.id) ?? this.#start(campaign);
     const { pool, scenario } = entry;
     let next = from;
+    let isLost = false;
     const lane = async (): Promise<void> => {
-      while (next < from + seeds && !signal.aborted) {
+      while (next < from + seeds && !signal.aborted && !isLost) {
         const seed = next++;
-        onVerdict(seed, await pool.run({ scenario, seed, plan: null, ends }));
+        const verdict = await pool.run({ scenario, seed, plan: null, ends });
+        onVerdict(seed, verdict);
+        if (verdict.crash === null) continue;
+        isLost = true;
+        console.error(
+          printable(`gave back seed ${seed} of ${campaign.name}: ${verdict.crash.split("\n", 1)}`),
+        );
       }
     };
     await Promise.all(Array.from({ length: this.#threads }, lane));
@@ -158,7 +189,7 @@ class Report {
       if (this.#refused.has(campaign.id)) continue;
       this.#refused.add(campaign.id);
       console.error(
-        `refused seeds of ${campaign.name}, which need ${describeProgram(campaign)}: ` +
+        printable(`refused seeds of ${campaign.name}, which need ${describeProgram(campaign)}: `) +
           `this is ${describeProgram(thisProgram())}, whose results may differ`,
       );
     }

@@ -6,7 +6,7 @@ import { postgresFolder } from "./postgres-server.js";
  * The reason why a live test cannot run here, in one line; null if it can. With ORRERY_WITNESS_REQUIRED=1,
  * which CI sets, a missing tool is a failure instead.
  */
-export function whyNot(needs: "etcd" | "lab" | "postgres"): string | null {
+export function whyNot(needs: "etcd" | "lab" | "postgres" | "pgbouncer"): string | null {
   const reason = missing(needs);
   if (reason !== null && process.env.ORRERY_WITNESS_REQUIRED === "1") {
     throw new Error(`ORRERY_WITNESS_REQUIRED=1, but ${reason}`);
@@ -15,7 +15,8 @@ export function whyNot(needs: "etcd" | "lab" | "postgres"): string | null {
   return reason;
 }
 
-function missing(needs: "etcd" | "lab" | "postgres"): string | null {
+function missing(needs: "etcd" | "lab" | "postgres" | "pgbouncer"): string | null {
+  if (needs === "pgbouncer") return hasProgram(needs) ? whyNoQueue() : "PgBouncer is not installed";
   if (needs === "postgres") return whyNoQueue();
   if (!hasProgram("etcd")) return "etcd is not installed";
   return needs === "lab" ? whyNoLab() : null;

@@ -52,7 +52,7 @@ export class Orrery {
   }
 
   /** Sends a signal and waits until the command exits. */
-  async end(signal: "SIGINT" | "SIGKILL"): Promise<number | null> {
+  async end(signal: "SIGINT" | "SIGTERM" | "SIGKILL"): Promise<number | null> {
     this.#child.kill(signal);
     return this.#exit;
   }

@@ -1,12 +1,15 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
+import { thisProgram } from "../../adapters/logfile/index.js";
 import {
   type CampaignSpec,
   QueueCampaign,
   QueueDatabase,
   QueueWorker,
 } from "../../adapters/queue/index.js";
+import { verdictOfCrash } from "../../sim/campaign/index.js";
 import { whyNot } from "./needs.js";
+import { startPooler, startRelay } from "./postgres-front.js";
 import { PostgresServer } from "./postgres-server.js";
 import { Orrery, until } from "./program.js";
 
@@ -18,9 +21,11 @@ beforeAll(async () => {
   if (reason === null) server = await PostgresServer.create();
 });
 
-afterEach(async () => {
+async function closeAll(): Promise<void> {
   for (const one of open.splice(0).reverse()) await one.close();
-});
+}
+
+afterEach(closeAll);
 
 afterAll(async () => {
   if (reason === null) await server.remove();
@@ -30,10 +35,14 @@ const THIS = { version: "1.0.0", build: "aaaa" };
 const OTHER = { version: "1.0.0", build: "bbbb" };
 const never = new AbortController().signal;
 
-async function connect(program = THIS, messages: string[] = []): Promise<QueueDatabase> {
+async function connect(
+  program = THIS,
+  messages: string[] = [],
+  url = server.url(),
+): Promise<QueueDatabase> {
   const onConnection = (message: string) => messages.push(message);
   const database = await QueueDatabase.open({
-    ...{ url: server.url(), program, onConnection, signal: never },
+    ...{ url, program, onConnection, signal: new AbortController().signal },
   });
   open.push(database);
   return database;
@@ -49,10 +58,10 @@ interface Product {
 }
 
 /** Starts a worker that multiplies. Returns the seeds that it has judged, which grow. */
-async function startWorker(program = THIS, messages: string[] = []) {
-  const database = await connect(program, messages);
+async function startWorker(program = THIS, messages: string[] = [], url = server.url()) {
+  const database = await connect(program, messages, url);
   const seeds: number[] = [];
-  const worker = new QueueWorker<Task>(database, {
+  const worker = await QueueWorker.start<Task>(database, {
     judge: async ({ task }, range) => {
       for (let seed = range.from; seed < range.from + range.seeds; seed++) {
         if (seed % 100 === 0) await sleep(10);
@@ -202,3 +211,100 @@ live(
     expect(JSON.parse(queued.output)).toMatchObject({ runs: 60 });
   },
 );
+
+/** Runs a small campaign. */
+async function multiply(url: string, name: string): Promise<Product[]> {
+  const campaign = await QueueCampaign.start<Product>(
+    await connect(THIS, [], url),
+    spec(name, 2, 3),
+  );
+  const found = await collect(campaign);
+  await campaign.close(true);
+  return found;
+}
+
+live("a worker survives a lost connection at each step of its start", async () => {
+  for (let cutAt = 1, isInStart = true; isInStart; cutAt++) {
+    const relay = await startRelay(server.url(), cutAt);
+    open.push(relay);
+    await startWorker(THIS, [], relay.url);
+    isInStart = relay.sent >= cutAt;
+    expect(await multiply(server.url(), `cut ${cutAt}`)).toEqual(products(2, 3));
+    await closeAll();
+  }
+});
+
+test.skipIf(whyNot("pgbouncer") !== null)(
+  "a campaign runs behind PgBouncer in session mode",
+  async () => {
+    const pooler = await startPooler(server.url());
+    open.push(pooler);
+    await startWorker(THIS, [], pooler.url);
+    expect(await multiply(pooler.url, "pooled")).toEqual(products(2, 3));
+    const wrong = Object.assign(new URL(pooler.url), { password: "wrong-one" }).href;
+    await expect(connect(THIS, [], wrong)).rejects.toThrow("Check user and password");
+  },
+);
+
+live("the options of a URL apply beside those of the queue", async () => {
+  const url = `${server.url()}?options=-c%20statement_timeout%3D60s`;
+  await startWorker(THIS, [], url);
+  expect(await multiply(url, "options")).toEqual(products(2, 3));
+  const database = await connect(THIS, [], url);
+  expect(await database.query("SHOW statement_timeout")).toEqual([{ statement_timeout: "1min" }]);
+});
+
+live("a worker obeys SIGTERM when the database is down or silent", async () => {
+  const relay = await startRelay(server.url());
+  open.push(relay);
+  const workers = [relay.url, server.url()].map((url) => new Orrery("worker", url, "-w", "1"));
+  for (const worker of workers) await worker.waitForMessage("waiting for seeds");
+  relay.freeze();
+  await server.kill();
+  await workers[1]?.waitForMessage("connection lost");
+  const exits = await Promise.all(workers.map((worker) => worker.end("SIGTERM")));
+  await server.start();
+  expect(exits).toEqual([0, 0]);
+});
+
+live("a dropped schema ends a worker and a check with a message", async () => {
+  const worker = new Orrery("worker", server.url(), "-w", "1");
+  const check = new Orrery("check", "vote-twice", "--seeds", "1000000", "--queue", server.url());
+  await worker.waitForMessage("checking seeds");
+  // The statement can lose a deadlock against the worker.
+  await until(10, "the dropped schema", () => {
+    try {
+      return server.run("DROP SCHEMA orrery CASCADE") !== "";
+    } catch {
+      return false;
+    }
+  });
+  for (const command of [worker, check]) {
+    expect(await command.exit()).toBe(2);
+    expect(command.errorOutput).toMatch(/error E_CONNECT: /);
+    expect(command.errorOutput).not.toMatch(/^ +at /m);
+  }
+});
+
+live("a seed that crashes on a worker is judged by the check command", async () => {
+  const check = new Orrery(
+    "check",
+    "vote-twice",
+    "--seeds",
+    "2",
+    "--json",
+    "--queue",
+    server.url(),
+  );
+  const worker = await QueueWorker.start(await connect(thisProgram()), {
+    judge: async (_campaign, { from, onVerdict }) => {
+      onVerdict(from, verdictOfCrash(from, "JS heap out of memory"));
+    },
+    onSaved: () => {},
+    onFailed: () => {},
+  });
+  open.push(worker);
+  expect(await check.exit()).toBe(0);
+  expect(JSON.parse(check.output)).toMatchObject({ runs: 2 });
+  expect(check.errorOutput).toContain("gave back seed 2 (JS heap out of memory)");
+});

@@ -33,6 +33,7 @@ export {
   runHeader,
   runToEnd,
   suiteInvariants,
+  verdictOfCrash,
 } from "./run.js";
 export { writeScenario } from "./scenario-text.js";
 export { type Failure, unshrunkFailure } from "./shrink.js";

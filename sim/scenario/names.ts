@@ -14,6 +14,7 @@ export class Names {
   readonly #source: SourceDocument;
   readonly #byName: ReadonlyMap<string, NodeIndex>;
   readonly #groups = new Map<string, NodeIndex[]>();
+  #unitsNamed = 0;
 
   constructor(
     source: SourceDocument,
@@ -119,17 +120,7 @@ export class Names {
    */
   unitList(path: Path, written: readonly string[], templates = false): string[] {
     return written.flatMap((text, i) => {
-      const expanded = expandBraces(text);
-      if (expanded === null) {
-        this.#source.report(
-          [...path, i],
-          "E_SCENARIO_VALUE",
-          `"${excerpt(text)}"`,
-          "at most 10000 units in braces such as {1..3}",
-          "Use a smaller range.",
-        );
-        return [];
-      }
+      const expanded = this.expand([...path, i], text);
       for (const name of expanded) {
         const template = name.replace(/@[^.]*\./, "@.");
         if (!this.units.has(name) && !this.units.has(template)) {
@@ -151,6 +142,23 @@ export class Names {
     });
   }
 
+  /** Expands the braces in the name of a unit. Returns nothing if that exceeds a limit. */
+  expand(path: Path, text: string): string[] {
+    if (this.#unitsNamed > UNITS_NAMED_MAX) return [];
+    const expanded = expandBraces(text);
+    this.#unitsNamed += expanded?.length ?? 0;
+    if (expanded !== null && this.#unitsNamed <= UNITS_NAMED_MAX) return expanded;
+    const expected = `at most ${UNITS_AT_ONCE_MAX} units in braces such as {1..3}, and ${UNITS_NAMED_MAX} in all ranges`;
+    this.#source.report(
+      path,
+      "E_SCENARIO_VALUE",
+      `"${excerpt(text)}"`,
+      expected,
+      "Use a smaller range.",
+    );
+    return [];
+  }
+
   /** Reports a name that does not exist, and suggests a similar one. */
   unknown(path: Path, what: string, name: string, candidates: readonly string[]): void {
     const shown = [...new Set(candidates)].slice(0, 12);
@@ -168,18 +176,18 @@ export class Names {
 }
 
 const UNITS_AT_ONCE_MAX = 10_000;
+const UNITS_NAMED_MAX = 1_000_000;
 
 /** Expands one pair of braces: `a{1..3}b` or `a{x,y}b`. Returns null if there are too many results. */
 export function expandBraces(text: string): string[] | null {
   const match = /^([^{}]*)\{([^{}]*)\}([^{}]*)$/.exec(text);
   if (match === null) return [text];
   const [, before = "", inside = "", after = ""] = match;
-  const range = /^(\d{1,6})\.\.(\d{1,6})$/.exec(inside);
+  const range = /^(\d+)\.\.(\d+)$/.exec(inside);
   if (range === null) return inside.split(",").map((item) => before + item + after);
-  const low = Number(range[1]);
-  const high = Number(range[2]);
-  if (high - low >= UNITS_AT_ONCE_MAX) return null;
-  const items: string[] = [];
-  for (let i = low; i <= high; i++) items.push(`${before}${i}${after}`);
-  return items;
+  const [first, last] = [BigInt(range[1] ?? 0), BigInt(range[2] ?? 0)];
+  const step = last < first ? -1n : 1n;
+  const length = Number((last - first) * step) + 1;
+  if (length > UNITS_AT_ONCE_MAX) return null;
+  return Array.from({ length }, (_, i) => `${before}${first + BigInt(i) * step}${after}`);
 }

@@ -5,6 +5,7 @@ import { checkUnitFile } from "./check-texts.js";
 import { type Path, SourceDocument } from "./document.js";
 import { Includes, type ReadFile } from "./include.js";
 import { reportIssues } from "./issues.js";
+import { checkLimits } from "./limits.js";
 import { lockGroups } from "./lock-groups.js";
 import { Names } from "./names.js";
 import { nameClients, resolveClients } from "./resolve-clients.js";
@@ -81,8 +82,10 @@ export function parseScenario(written: string, options: ParseOptions): Parsed<Sc
   const warnings: Diagnostic[] = [];
   const noFiles: ReadFile = () => ({ ok: false, reason: "files cannot be included here" });
   const includes = new Includes(source, options.readFile ?? noFiles);
-  const read = (data: RawScenario): Scenario => resolve(source, data, options, includes, warnings);
-  const plain = read(raw.data);
+  if (!checkLimits(source, raw.data)) return { ok: false, diagnostics: inOrder(source.problems) };
+  const plain = resolve(source, raw.data, options, includes, warnings);
+  const read = (data: RawScenario): Scenario =>
+    checkLimits(source, data) ? resolve(source, data, options, includes, warnings) : plain;
   const own = { problems: source.problems.length, warnings: warnings.length };
   const variants = resolveVariants(source, values, raw.data, plain, read);
   const problems = withoutRepeats(source.problems, own.problems);

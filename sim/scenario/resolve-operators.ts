@@ -1,5 +1,5 @@
 import type { Path, SourceDocument } from "./document.js";
-import { expandBraces, type Names } from "./names.js";
+import type { Names } from "./names.js";
 import { writeDuration } from "./quantity.js";
 import type { OperatorSpec, Scenario } from "./scenario.js";
 import type { RawOperator } from "./schema-timeline.js";
@@ -37,7 +37,7 @@ export function resolveOperators(
     const units =
       fleet.length > 0
         ? names.unitList([...path, "units"], entry.units, templates)
-        : entry.units.flatMap((unit) => expandBraces(unit) ?? []);
+        : entry.units.flatMap((unit, n) => names.expand([...path, "units", n], unit));
     return { from, until, count, does, units, hosts: names.hostList([...path, "hosts"], hosts) };
   });
   return operators.length === 0 ? {} : { operators };

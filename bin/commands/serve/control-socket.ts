@@ -1,6 +1,6 @@
 import { accessSync, constants, lstatSync, rmSync } from "node:fs";
 import { connect, createServer, type Server, type Socket } from "node:net";
-import { dirname } from "node:path";
+import { dirname, win32 } from "node:path";
 import { writeProblem } from "../../../adapters/logfile/index.js";
 import type { ControlAnswer } from "./control.js";
 import { reportError } from "./report.js";
@@ -8,6 +8,14 @@ import { reportError } from "./report.js";
 /** Default place of the control socket: a folder with this prefix in the temporary folder. */
 export const CONTROL_FOLDER = "orrery-serve-";
 export const CONTROL_SOCKET = "control.sock";
+
+const PIPES = "\\\\.\\pipe\\";
+
+/** Where the control socket of a path is. On Windows, Node listens only on named pipes, so the path names one. */
+export function controlAddress(path: string, platform = process.platform): string {
+  if (platform !== "win32" || /^\\\\[.?]\\pipe\\/.test(path)) return path;
+  return `${PIPES}orrery-${win32.resolve(path).replace(/[:\\]+/g, "-")}`;
+}
 
 /** Longest command line, in bytes; a client that sends more is disconnected. */
 const LINE_MAX = 64 << 10;
@@ -35,7 +43,7 @@ export async function listenForControl(
   });
   return new Promise((resolve, reject) => {
     server.once("error", reject);
-    server.listen(path, () => resolve(server));
+    server.listen(controlAddress(path), () => resolve(server));
   });
 }
 
@@ -99,7 +107,7 @@ function answerTo(line: string, run: (words: readonly string[]) => ControlAnswer
 /** Sends one command and returns its reply. Rejects if no server listens there. */
 export function sendControl(path: string, words: readonly string[]): Promise<ControlAnswer> {
   return new Promise((resolve, reject) => {
-    const socket: Socket = connect(path);
+    const socket: Socket = connect(controlAddress(path));
     let text = "";
     socket.on("error", reject);
     socket.on("connect", () => socket.write(`${JSON.stringify({ words })}\n`));

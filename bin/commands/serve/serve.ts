@@ -221,7 +221,7 @@ async function serve(path: string, flags: ServeFlags): Promise<void> {
     (error: NodeJS.ErrnoException) =>
       badPlace(`${socket} ${listenProblem(error)}`, "another --control"),
   );
-  chmodSync(socket, CONTROL_MODE);
+  if (process.platform !== "win32") chmodSync(socket, CONTROL_MODE);
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(signal, () => void stop());
   surviveErrors();
   console.log(`${scenario.name}, seed ${flags.seed}, speed ${flags.speed}`);

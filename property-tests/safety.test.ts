@@ -18,7 +18,8 @@ test("raft's invariants hold in all states of clusters under faults (a vote, ent
 test("every named invariant holds whatever fails (a lock given away twice, a slot written while it runs)", () => {
   fc.assert(
     fc.property(cases(), ({ scenario, seed, plan }) => {
-      expect(holdsInvariants(scenario, seed, plan)).toBeNull();
+      // As one of Orrery's own scenarios it has the self-checks too.
+      expect(holdsInvariants({ ...scenario, shipped: true }, seed, plan)).toBeNull();
     }),
     { numRuns: runs(18) },
   );
@@ -27,7 +28,7 @@ test("every named invariant holds whatever fails (a lock given away twice, a slo
 test("lost disks break raft's promises and nothing else (a reboot lock or a slot that depended on them)", () => {
   fc.assert(
     fc.property(cases({ faults: { loseDisks: true } }), ({ scenario, seed, plan }) => {
-      const broken = violationsOf(scenario, seed, plan).map((violation) => violation.invariant);
+      const broken = violationsOf({ ...scenario, shipped: true }, seed, plan).map((violation) => violation.invariant);
       expect(broken.filter((name) => name.startsWith("update-"))).toEqual([]);
     }),
     { numRuns: runs(18) },

@@ -17,6 +17,10 @@
  *
  * @module orrery/sim
  */
+import { TRIALS } from "../core/trials/index.js";
+import { provideTrials } from "./simulation/index.js";
+
+provideTrials(TRIALS);
 
 export {
   allocateYoung,
@@ -187,10 +191,12 @@ export {
   EventQueue,
   type Intervention,
   interventionFromJson,
+  loadPlugins,
   type RunObserver,
   type RunSummary,
   Simulation,
   type SimulationOptions,
+  withPlugins,
 } from "./simulation/index.js";
 export { type Measurement, showValue } from "./verdict/index.js";
 export { Clock, type LinkDisturbance, type LinkModel, LOST, Network } from "./world/index.js";

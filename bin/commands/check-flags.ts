@@ -7,7 +7,7 @@ export interface CheckFlags extends ScenarioFlags {
   readonly for?: number;
   readonly seeds?: number;
   /** Absent: as thorough as the length of the scenario allows. */
-  readonly invariants?: InvariantMode;
+  readonly invariants?: InvariantMode | undefined;
   readonly from: number;
   readonly workers: number;
   readonly keepGoing?: true;

@@ -20,7 +20,7 @@ import { testText } from "./check-test-file.js";
 import { commandLine, shellLine } from "./invocation.js";
 import { failAfterResult, type Output, saveOutput, statusOf } from "./output/index.js";
 import { PACKAGE_FOLDER } from "./package.js";
-import { accept, type ScenarioFlags } from "./shared.js";
+import { accept, modeWords, type ScenarioFlags } from "./shared.js";
 
 /** A failure to write. */
 export interface FailureToWrite {
@@ -109,7 +109,7 @@ export function writeFailure(folder: string, written: FailureToWrite): WrittenFa
       : !judge({ scenario: { ...scenario, bugs: [] }, seed, invariants }).broken.some((name) =>
           names.includes(name),
         );
-  const mode = invariants === "events" ? [] : ["--invariants", invariants];
+  const mode = modeWords(scenario, invariants);
   const reproduce = commandLine(
     ...["run", files.scenario, "--seed", String(seed), ...mode, ...options],
   );

@@ -1,4 +1,4 @@
-import type { InvariantMode } from "../../core/cluster/index.js";
+import { type InvariantMode, SELF_CHECK_ADVICE } from "../../core/cluster/index.js";
 import { formatTime, printable } from "../../core/view/index.js";
 import {
   affordableInvariants,
@@ -13,7 +13,7 @@ import { type WrittenFailure, writeFailure } from "./check-out.js";
 import { sourceOf } from "./check-source.js";
 import { settingsText, type ToldFailure, tellFailure } from "./check-story.js";
 import { commandLine } from "./invocation.js";
-import type { ScenarioFlags } from "./shared.js";
+import { loadCode, modeWords, type ScenarioFlags } from "./shared.js";
 
 /** A failure as it is reported, with the command that runs it again. */
 export interface Finding extends ToldFailure {
@@ -54,6 +54,7 @@ export async function reportFailure(
   timeMs?: number,
 ): Promise<FailureReport> {
   const { invariants = affordableInvariants(scenario), out, workers } = flags;
+  await loadCode(scenario, invariants);
   const show = progressLine(flags);
   const [path = ""] = words;
   const source = sourceOf(path, variant, scenario);
@@ -70,7 +71,7 @@ export async function reportFailure(
   const findings = failures.map((each): Finding => {
     const { plan, faultsBefore, minimal } = each.shrunk;
     const told = tellFailure(scenario, each.verdict, plan, invariants);
-    const reproduce = reproduction(words, invariants, each);
+    const reproduce = reproduction(scenario, words, invariants, each);
     return { ...told, faultsDrawn: faultsBefore, minimal, reproduce };
   });
   const [first, ...others] = findings;
@@ -138,6 +139,7 @@ function mainLines(finding: Finding): readonly string[] {
     ...faults.map((fault) => `  ${fault}`),
     `reproduce:`,
     `  ${finding.reproduce}`,
+    ...(finding.isOrrerysFault ? [SELF_CHECK_ADVICE] : []),
   ];
 }
 
@@ -153,12 +155,13 @@ function namesOf({ violated }: Finding): readonly string[] {
  * @param words - the scenario, with the options that choose or change it
  */
 export function reproduction(
+  scenario: Scenario,
   words: readonly string[],
   invariants: InvariantMode,
   { flags }: Failure,
 ): string {
   const [path = "", ...options] = words;
-  const mode = invariants === "events" ? [] : ["--invariants", invariants];
+  const mode = modeWords(scenario, invariants);
   return commandLine("run", path, ...wordsOf(flags), ...mode, ...options);
 }
 

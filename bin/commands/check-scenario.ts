@@ -19,7 +19,7 @@ const SEEDS = 100;
 
 /** Runs many seeds of one scenario. */
 export async function checkScenario(path: string, flags: CheckFlags): Promise<void> {
-  const scenario = openScenario(path, flags);
+  const scenario = await openScenario(path, flags);
   const signal = untilInterrupted();
   const started = Date.now();
   const show = progressLine(flags);
@@ -46,7 +46,7 @@ export async function checkScenario(path: string, flags: CheckFlags): Promise<vo
   const speed = rate(result.runs, started);
   const { failure } = result;
   const words = [path, ...choiceOf(flags), ...changesOf(flags)];
-  const command = failure === null ? null : reproduction(words, invariants, failure);
+  const command = failure === null ? null : reproduction(scenario, words, invariants, failure);
   const failed = { scenario, words, variant: flags };
   const report =
     failure === null ? null : await reportFailure({ ...failed, failure }, flags, signal);
@@ -73,6 +73,8 @@ export async function checkScenario(path: string, flags: CheckFlags): Promise<vo
     const count = result.reached.get(name) ?? 0;
     console.log(`  sometimes ${name}: in ${count === 0 ? "no run" : `${count} runs`}`);
   }
+  if (scenario.skipInvariants !== undefined)
+    console.log(`  not checked: ${scenario.skipInvariants.join(", ")}`);
   if (result.undecidedSeeds.length > 0) {
     const undecided = list(result.undecidedSeeds);
     console.log(`undecided client histories (search limit reached): seeds ${undecided}`);

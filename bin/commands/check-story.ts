@@ -1,7 +1,6 @@
 import { isEarlyWarning } from "../../core/checks/index.js";
-import { INVARIANTS, type InvariantMode } from "../../core/cluster/index.js";
+import { type InvariantMode, isSelfCheck, MEANINGS } from "../../core/cluster/index.js";
 import { type LogRecord, type Micros, SECOND } from "../../core/kernel/index.js";
-import { RAFT_INVARIANTS } from "../../core/raft/index.js";
 import {
   createSimulation,
   type RunOrigin,
@@ -16,6 +15,7 @@ import {
   settle,
   writeDuration,
 } from "../../sim/scenario/index.js";
+import { pluginsOf } from "../../sim/simulation/index.js";
 import { storyOf } from "../../viz/incident/index.js";
 import { Timeline } from "../../viz/timeline/index.js";
 import { storyOfViolation } from "../../viz/violation/index.js";
@@ -34,6 +34,8 @@ export interface ToldFailure {
   }[];
   /** Violated invariants with their meaning, and failed expectations. */
   readonly violated: readonly { readonly name: string; readonly meaning: string }[];
+  /** Only self-checks failed, and without a deliberate bug: the mistake is in Orrery. */
+  readonly isOrrerysFault: boolean;
   readonly seed: number;
   /** When it broke. */
   readonly at: Micros;
@@ -69,14 +71,17 @@ export function tellFailure(
   const origin = { scenario, seed, plan, invariants };
   const kind = crash !== null ? "crash" : broken.every(isEarlyWarning) ? "early-warning" : "damage";
   const about = {
-    violated: broken.map((name) => ({ name, meaning: meaningOf(name) })),
+    violated: broken.map((name) => ({ name, meaning: meaningOf(name, scenario) })),
+    isOrrerysFault: scenario.bugs.length === 0 && broken.length > 0 && broken.every(isSelfCheck),
     seed,
     settings: settingsOf(scenario, seed),
     faults: plan.faults.map((fault) => writeFault(scenario, fault)),
   };
   if (crash !== null) {
     const [reason = ""] = crash.split("\n", 1);
-    const sentence = `the simulator crashed: ${reason}`;
+    const sentence = reason.startsWith("PluginError: ")
+      ? reason.replace("PluginError", "a plugin failed")
+      : `the simulator crashed: ${reason}`;
     return { kind, sentence, moments: [], ...about, at: verdict.at };
   }
   const { timeline, index } = runUpTo(origin, broken);
@@ -131,14 +136,10 @@ function storyAt(timeline: Timeline, index: number): Pick<ToldFailure, "sentence
   };
 }
 
-const MEANINGS: ReadonlyMap<string, string> = new Map([
-  ...Object.entries<string>(RAFT_INVARIANTS).map(([name, text]) => [`raft-${name}`, text] as const),
-  ...Object.entries<string>(INVARIANTS),
-]);
-
 /** What an invariant says; "" for a failed expectation, which says it itself. */
-export function meaningOf(name: string): string {
-  return MEANINGS.get(name) ?? "";
+export function meaningOf(name: string, scenario: Scenario): string {
+  const own = pluginsOf(scenario).find(({ invariants }) => invariants?.[name] !== undefined);
+  return MEANINGS.get(name) ?? own?.invariants?.[name]?.about ?? "";
 }
 
 /** The settings that a seed runs with. */

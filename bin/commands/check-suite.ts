@@ -27,7 +27,7 @@ const REPORT_MS = 20_000;
 export async function checkSuite(paths: readonly string[], flags: CheckFlags): Promise<void> {
   const isPackaged = paths.length === 0;
   const entries: SuiteEntry[] = [];
-  const opened = isPackaged ? openPackagedSuite(flags) : openSuite(paths, flags);
+  const opened = isPackaged ? openPackagedSuite(flags) : await openSuite(paths, flags);
   const signal = untilInterrupted();
   const show = progressLine(flags);
   const started = Date.now();
@@ -137,7 +137,7 @@ function reproductionOf(
   { invariants = suiteInvariants(scenario) }: CheckFlags,
   failure: Failure,
 ): string {
-  return reproduction(words, invariants, failure);
+  return reproduction(scenario, words, invariants, failure);
 }
 
 function printJson(

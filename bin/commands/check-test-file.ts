@@ -20,8 +20,8 @@ export interface TestedFailure {
 /** Returns a test for `node --test` that runs `failure.yaml` beside it, and fails if an invariant is broken again. */
 export function testText(tested: TestedFailure): string {
   const { scenario, seed, invariants, names, sentence, variant, isSafer } = tested;
-  const { bugs, safeguards } = scenario;
-  const title = names.map((name) => meaningOf(name) || name).join(", and ");
+  const { bugs, safeguards, plugins } = scenario;
+  const title = names.map((name) => meaningOf(name, scenario) || name).join(", and ");
   const choice =
     variant.variant !== undefined
       ? `variantOf(read.value, ${JSON.stringify(variant.variant)})`
@@ -29,7 +29,12 @@ export function testText(tested: TestedFailure): string {
         ? "counterfactual(read.value)"
         : "read.value";
   const [chooser] = /^\w+(?=\()/.exec(choice) ?? [];
-  const imports = [...(chooser === undefined ? [] : [chooser]), "judge", "loadScenario"].sort();
+  const imports = [
+    ...(chooser === undefined ? [] : [chooser]),
+    "judge",
+    "loadScenario",
+    ...(plugins === undefined ? [] : ["loadPlugins"]),
+  ].sort();
   const changes = [
     choice === "read.value" ? "...read.value" : `...${choice}`,
     ...(isSafer ? [`safeguards: ${JSON.stringify(safeguards)}`] : []),
@@ -48,10 +53,11 @@ export function testText(tested: TestedFailure): string {
     `import { ${imports.join(", ")} } from "orrery/sim";`,
     ...(bugs.length === 0 ? [] : bugLines),
     "",
-    `test(${JSON.stringify(title)}, () => {`,
+    `test(${JSON.stringify(title)}, ${plugins === undefined ? "" : "async "}() => {`,
     '  const read = loadScenario(fileURLToPath(new URL("failure.yaml", import.meta.url)));',
     "  assert.ok(read.ok, JSON.stringify(read));",
     `  const scenario = { ${changes.join(", ")} };`,
+    ...(plugins === undefined ? [] : ["  assert.ok((await loadPlugins(scenario)).ok);"]),
     `  const { broken, crash } = judge({ scenario, seed: ${seed}, invariants: ${JSON.stringify(invariants)} });`,
     "  assert.equal(crash, null);",
     `  const unwanted = ${JSON.stringify(names)};`,

@@ -78,7 +78,7 @@ Examples:
       }
       if (properties !== undefined) {
         if (path !== undefined && paths.length === 1) {
-          return checkWithProperties(path, { invariants: "events", ...flags, properties });
+          return checkWithProperties(path, { ...flags, properties });
         }
         command.error("error: option '--properties <file>' needs one scenario");
       }

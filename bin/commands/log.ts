@@ -10,6 +10,7 @@ import {
 import { describe, formatTime, PluginFacts, parseTime, printable } from "../../core/view/index.js";
 import { historyOfRecords } from "../../core/workload/index.js";
 import { Grep } from "./grep.js";
+import { loadCodeOf } from "./log-code.js";
 import { openLogFile } from "./open-log.js";
 import { openTimeline } from "./open-timeline.js";
 import { declareOutputs, outputIsTaken, saveOutput } from "./output/index.js";
@@ -116,10 +117,12 @@ async function log(path: string, flags: LogFlags): Promise<void> {
   } else if (flags.history !== undefined) {
     await drawHistory(reader, path, flags.history);
   } else if (flags.tlaTrace !== undefined) {
+    await loadCodeOf(reader.header, path);
     writeTlaTrace(reader, path, flags.tlaTrace, flags);
   } else if (flags.why !== undefined) {
     explainRecord(reader, path, flags.why);
   } else if (flags.stimuli === true && reader.header.kind === "run") {
+    await loadCodeOf(reader.header, path);
     printRerun(reader, path, flags);
   } else {
     printRecords(reader, path, flags);

@@ -1,7 +1,6 @@
 import { resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { Option } from "commander";
-import type { InvariantMode } from "../../core/cluster/index.js";
 import {
   againOf,
   checkProperties,
@@ -17,6 +16,7 @@ import {
 } from "../../property-tests/cluster/index.js";
 import { commandLine } from "./invocation.js";
 import { EXIT, openScenario, refuse, type ScenarioFlags } from "./shared.js";
+import { changesOf, choiceOf } from "./suite.js";
 
 /** The option `--properties` of `run` and `check`. */
 export function propertiesOption(): Option {
@@ -63,13 +63,12 @@ export interface PropertyFlags extends ScenarioFlags {
   readonly properties: string;
   readonly seeds?: number;
   readonly from: number;
-  readonly invariants: InvariantMode;
   readonly json?: true;
 }
 
 /** `orrery check SCENARIO --properties FILE`. All runs are in this thread, since functions cannot be sent to others. */
 export async function checkWithProperties(path: string, flags: PropertyFlags): Promise<void> {
-  const scenario = openScenario(path, flags);
+  const scenario = await openScenario(path, flags);
   const properties = await loadProperties(flags.properties);
   const { from, invariants, seeds = 100 } = flags;
   const isShown = process.stderr.isTTY === true && flags.json !== true;
@@ -97,18 +96,13 @@ export async function checkWithProperties(path: string, flags: PropertyFlags): P
   process.exitCode = held ? EXIT.held : EXIT.violated;
 }
 
-function reproduction(
-  path: string,
-  { properties, invariants, counterfactual, variant, safeguard, bug }: PropertyFlags,
-  run: readonly string[],
-): string {
+function reproduction(path: string, flags: PropertyFlags, run: readonly string[]): string {
+  const { properties, invariants } = flags;
   return commandLine(
     ...["run", path, "--properties", properties, ...run],
-    ...(invariants === "events" ? [] : ["--invariants", invariants]),
-    ...(counterfactual === true ? ["--counterfactual"] : []),
-    ...(variant === undefined ? [] : ["--variant", variant]),
-    ...(safeguard ?? []).flatMap((name) => ["--safeguard", name]),
-    ...(bug ?? []).flatMap((name) => ["--bug", name]),
+    ...(invariants === undefined ? [] : ["--invariants", invariants]),
+    ...choiceOf(flags),
+    ...changesOf(flags),
   );
 }
 

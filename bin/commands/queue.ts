@@ -15,6 +15,7 @@ import {
   summarize,
   unshrunkFailure,
 } from "../../sim/campaign/index.js";
+import { defaultInvariants } from "../../sim/simulation/index.js";
 import type { Measurement } from "../../sim/verdict/index.js";
 import { FlagError } from "./live-flags.js";
 import { refuse } from "./shared.js";
@@ -46,7 +47,22 @@ export function queueOption(): Option {
  */
 export function onQueue(url: string): typeof runCampaign {
   return async (options) => {
-    const { scenario, from, seeds, invariants = "events", signal = NEVER } = options;
+    const {
+      scenario,
+      from,
+      seeds,
+      invariants = defaultInvariants(scenario),
+      signal = NEVER,
+    } = options;
+    if (scenario.plugins !== undefined) {
+      const position = { file: "--queue", line: 1, column: 1 };
+      const [found, expected] = [
+        "a scenario with plugins",
+        "one without, because workers run no code from a queue",
+      ];
+      const advice = "Give each machine its own seeds with --from and --seeds.";
+      refuse([{ code: "E_FLAG", severity: "error", position, found, expected, advice }]);
+    }
     // As in `runCampaign`.
     const ends = options.keepGoing === true ? "complete" : "failure";
     const task: QueueTask = { scenario, invariants, ends };

@@ -19,6 +19,7 @@ import { wantsColour } from "../../viz/tui/index.js";
 import { fileKind } from "./file-kind.js";
 import { commandLine } from "./invocation.js";
 import { readDurationFlag } from "./live-flags.js";
+import { loadCodeOf } from "./log-code.js";
 import { openLogFile } from "./open-log.js";
 import { openTimeline } from "./open-timeline.js";
 import { declareOutputs, saveOutput } from "./output/index.js";
@@ -76,12 +77,13 @@ Examples:
   return declareOutputs(command, { html: "page", asciicast: "asciicast" });
 }
 
-function report(path: string, flags: ReportFlags, command: Command): void {
+async function report(path: string, flags: ReportFlags, command: Command): Promise<void> {
   if (flags.whatIf === true && flags.html === undefined) {
     command.error("error: option '--what-if' needs option '--html <file>'");
   }
-  const { timeline, context, problem } = open(path, flags, command);
+  const { timeline, context, problem } = await open(path, flags, command);
   if (flags.html !== undefined) {
+    if (flags.whatIf === true) await loadCodeOf(timeline.header, path);
     const whatIf = flags.whatIf === true ? whatIfRuns(timeline, path, flags.for) : null;
     const page = incidentPage(timeline, whatIf === null ? context : { ...context, whatIf });
     saveOutput({ path: flags.html, kind: "page", content: page });
@@ -111,7 +113,7 @@ function report(path: string, flags: ReportFlags, command: Command): void {
   console.error(formatDiagnostic(problem));
 }
 
-function open(path: string, { seed }: ReportFlags, command: Command): Source {
+async function open(path: string, { seed }: ReportFlags, command: Command): Promise<Source> {
   if (fileKind(path) === "log") {
     if (seed !== undefined)
       command.error("error: option '-s, --seed <n>' applies only to scenarios");
@@ -130,8 +132,8 @@ function readLog(path: string): Source {
   return { timeline, context: { path, commandLine, program, ...sum }, problem };
 }
 
-function runScenario(path: string, seed: number): Source {
-  const scenario = openScenario(path, {});
+async function runScenario(path: string, seed: number): Promise<Source> {
+  const scenario = await openScenario(path, {});
   const origin = { scenario, seed, plan: drawFaultPlan(scenario, seed) };
   const timeline = new Timeline(runHeader(origin));
   const simulation = createSimulation(origin, { record: (record) => timeline.append(record) });

@@ -1,7 +1,6 @@
 import { dirname } from "node:path/posix";
 import { Command, Help } from "commander";
 import { LogWriter } from "../../adapters/logfile/index.js";
-import type { InvariantMode } from "../../core/cluster/index.js";
 import { LogEncoder, type LogRecord } from "../../core/kernel/index.js";
 import { printable } from "../../core/view/index.js";
 import { type Property, WatchedRun } from "../../property-tests/cluster/index.js";
@@ -40,7 +39,6 @@ import {
 
 interface RunFlags extends ScenarioFlags, PlanFlags, DataFlags {
   readonly seed: number;
-  readonly invariants: InvariantMode;
   readonly out?: string;
   readonly overwrite?: true;
   readonly quiet?: true;
@@ -75,7 +73,7 @@ Examples:
 async function run(path: string | undefined, flags: RunFlags, command: Command): Promise<void> {
   if (path === undefined) return listScenarios(command);
   keepHeapSmall();
-  const scenario = openScenario(path, flags);
+  const scenario = await openScenario(path, flags);
   const plan = choosePlan(scenario, flags.seed, flags);
   const properties = flags.properties === undefined ? null : await loadProperties(flags.properties);
   const origin: RunOrigin = { scenario, seed: flags.seed, plan, invariants: flags.invariants };
@@ -112,16 +110,20 @@ async function run(path: string | undefined, flags: RunFlags, command: Command):
   const { out: _, ...unsaved } = flags;
   report(timeline, summary, isSaved ? flags : unsaved, wall, log.sum());
   if (flags.counterfactual === true && flags.json !== true && summary.verdict !== "stopped") {
-    compareWithOriginal(timeline, path, flags);
+    await compareWithOriginal(timeline, path, flags);
   }
   if (watched !== null && properties !== null) reportProperties(properties, watched, flags);
   if (flags.out !== undefined && isSaved) indexLog(flags.out);
 }
 
 /** Runs the scenario without its counterfactual, and prints what differs. */
-function compareWithOriginal(timeline: Timeline, path: string, flags: RunFlags): void {
+async function compareWithOriginal(
+  timeline: Timeline,
+  path: string,
+  flags: RunFlags,
+): Promise<void> {
   const { counterfactual: _, ...others } = flags;
-  const scenario = openScenario(path, others);
+  const scenario = await openScenario(path, others);
   const { seed, invariants } = flags;
   const origin = { scenario, seed, plan: choosePlan(scenario, seed, others), invariants };
   const original = new Timeline(runHeader(origin));

@@ -1,5 +1,5 @@
 import { type Command, InvalidArgumentError, Option } from "commander";
-import { INVARIANTS, type InvariantMode } from "../../core/cluster/index.js";
+import { INVARIANTS, type InvariantMode, MEANINGS } from "../../core/cluster/index.js";
 import type { Diagnostic, Parsed } from "../../core/kernel/index.js";
 import { drawFaultPlan, keepFaults, readFaultIds } from "../../sim/faults/index.js";
 import {
@@ -16,6 +16,7 @@ import {
   type Scenario,
   variantOf,
 } from "../../sim/scenario/index.js";
+import { defaultInvariants, loadPlugins, loadTrials } from "../../sim/simulation/index.js";
 import { diagnosticText } from "./diagnostic.js";
 import { EXIT } from "./exit.js";
 import { wrongKind } from "./file-kind.js";
@@ -55,6 +56,8 @@ export const SEED_MAX = 2 ** 40;
 export interface ScenarioFlags {
   readonly safeguard?: readonly string[];
   readonly bug?: readonly string[];
+  readonly skipInvariant?: readonly string[];
+  readonly invariants?: InvariantMode | undefined;
   readonly counterfactual?: true;
   readonly variant?: string;
 }
@@ -73,6 +76,7 @@ export function scenarioOptions(command: Command): Command {
     )
     .option("--safeguard <name[=value]>", "enable a safeguard (disable it with name=off)", collect)
     .option("--bug <name>", "enable a deliberate bug, which 'orrery bugs' lists", collect)
+    .option("--skip-invariant <name>", "do not check this invariant", collect)
     .addHelpText("after", ({ command: self }) => {
       return `\n${catalogueHelp(self, "Safeguards:", SAFEGUARDS)}`;
     });
@@ -116,9 +120,9 @@ export function planOptions(command: Command): Command {
 
 /**
  * Reads a scenario, found as {@link findScenario} does, and applies the options. Ends the program if the scenario or
- * an option is invalid.
+ * an option is invalid. {@link loadCode} must follow before it runs.
  */
-export function openScenario(argument: string, flags: ScenarioFlags): Scenario {
+export function readScenario(argument: string, flags: ScenarioFlags): Scenario {
   const path = accept(findScenario(argument));
   keepInput(path);
   const loaded = loadScenario(path, { invariants: Object.keys(INVARIANTS), onInclude: keepInput });
@@ -127,7 +131,29 @@ export function openScenario(argument: string, flags: ScenarioFlags): Scenario {
   const bugs = (flags.bug ?? []).map((name) => known(BUGS, "--bug", name));
   let { safeguards } = scenario;
   for (const text of flags.safeguard ?? []) safeguards = withSafeguard(safeguards, text);
-  return { ...scenario, safeguards, bugs: [...new Set([...scenario.bugs, ...bugs])].sort() };
+  const skipped = flags.skipInvariant ?? [];
+  // Plugins may add names, which are checked when they are loaded.
+  if (scenario.plugins === undefined) {
+    for (const name of skipped) known(Object.fromEntries(MEANINGS), "--skip-invariant", name);
+  }
+  const skipInvariants = [...(scenario.skipInvariants ?? []), ...skipped];
+  return {
+    ...scenario,
+    safeguards,
+    bugs: [...new Set([...scenario.bugs, ...bugs])].sort(),
+    ...(skipped.length === 0 ? {} : { skipInvariants }),
+  };
+}
+
+/** Loads what the runs of a scenario need: its plugins, and the trials if it has them. Ends the program if it can't. */
+export async function loadCode(scenario: Scenario, mode?: InvariantMode): Promise<Scenario> {
+  await loadTrials(scenario, mode);
+  return accept(await loadPlugins(scenario));
+}
+
+/** {@link readScenario}, and then {@link loadCode}. */
+export function openScenario(argument: string, flags: ScenarioFlags): Promise<Scenario> {
+  return loadCode(readScenario(argument, flags), flags.invariants);
 }
 
 /** The scenario itself, its counterfactual, or one of its variants. */
@@ -229,19 +255,32 @@ export function choosePlan(scenario: Scenario, seed: number, flags: PlanFlags): 
 }
 
 /** Values of `--invariants`: how much a run checks. */
-export const INVARIANT_MODES: readonly InvariantMode[] = ["events", "trials", "every-step"];
+export const INVARIANT_MODES: readonly InvariantMode[] = [
+  "cluster",
+  "events",
+  "trials",
+  "every-step",
+];
 
 /**
  * The option `--invariants` of commands that run scenarios.
  *
- * @param otherwise - what applies without it, in words; `events` if it is absent
+ * @param shipped - what applies without it to the scenarios that come with Orrery, in words
  */
-export function invariantsOption(otherwise?: string): Option {
-  const what =
-    "how much to check: trials adds tests of Orrery's own machines, and every-step also raft's full specification after every step (slowest)";
-  const description = otherwise === undefined ? what : `${what}. Default: ${otherwise}`;
-  const option = new Option("--invariants <when>", description).choices(INVARIANT_MODES);
-  return otherwise === undefined ? option.default("events") : option;
+export function invariantsOption(shipped = "events"): Option {
+  const description =
+    "how much to check: cluster checks the invariants, events adds self-checks of Orrery's models, trials also tests the " +
+    "models on their own, and every-step also checks raft's full specification after every step (slowest). " +
+    `Default: cluster; with --bug and for scenarios that come with Orrery ${shipped}`;
+  return new Option("--invariants <when>", description).choices(INVARIANT_MODES);
+}
+
+/** The words that make `orrery run` check a scenario in this mode. */
+export function modeWords(
+  scenario: Scenario,
+  mode = defaultInvariants(scenario),
+): readonly string[] {
+  return mode === defaultInvariants(scenario) ? [] : ["--invariants", mode];
 }
 
 /** Collects the values of an option that can be repeated; each may be a comma-separated list. */

@@ -1,6 +1,6 @@
 import { counterfactual, type Scenario, variantOf } from "../../sim/scenario/index.js";
 import { scenarioNames, scenarioSize } from "./scenarios.js";
-import { openScenario, type ScenarioFlags } from "./shared.js";
+import { loadCode, readScenario, type ScenarioFlags } from "./shared.js";
 
 /** A scenario of a suite, and the words that choose it on the command line. */
 export interface SuiteEntry {
@@ -23,8 +23,13 @@ export function* openPackagedSuite(flags: ScenarioFlags): Iterable<SuiteEntry> {
 }
 
 /** Opens scenarios for a suite. */
-export function* openSuite(paths: readonly string[], flags: ScenarioFlags): Iterable<SuiteEntry> {
-  for (const path of paths) yield* openEntries(path, flags);
+export async function openSuite(
+  paths: readonly string[],
+  flags: ScenarioFlags,
+): Promise<readonly SuiteEntry[]> {
+  const entries = paths.flatMap((path) => openEntries(path, flags));
+  for (const { scenario } of entries) await loadCode(scenario);
+  return entries;
 }
 
 /**
@@ -33,7 +38,7 @@ export function* openSuite(paths: readonly string[], flags: ScenarioFlags): Iter
  */
 function openEntries(path: string, flags: ScenarioFlags): readonly SuiteEntry[] {
   const common = [path, ...changesOf(flags)];
-  const scenario = openScenario(path, flags);
+  const scenario = readScenario(path, flags);
   const entries: SuiteEntry[] = [
     { scenario, words: [...common, ...choiceOf(flags)], variant: flags },
   ];
@@ -62,9 +67,14 @@ export function choiceOf({ counterfactual: other, variant }: ScenarioFlags): rea
 }
 
 /** The options that change a scenario. */
-export function changesOf({ safeguard = [], bug = [] }: ScenarioFlags): readonly string[] {
+export function changesOf({
+  safeguard = [],
+  bug = [],
+  skipInvariant = [],
+}: ScenarioFlags): readonly string[] {
   return [
     ...safeguard.flatMap((name) => ["--safeguard", name]),
     ...bug.flatMap((name) => ["--bug", name]),
+    ...skipInvariant.flatMap((name) => ["--skip-invariant", name]),
   ];
 }

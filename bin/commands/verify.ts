@@ -3,20 +3,23 @@ import { rederive } from "../../adapters/live/index.js";
 import { type LogReader, logProblem } from "../../adapters/logfile/index.js";
 import { formatDiagnostic, type LogRecord } from "../../core/kernel/index.js";
 import { formatTime, printable } from "../../core/view/index.js";
+import { loadCodeOf } from "./log-code.js";
 import { openLogFile } from "./open-log.js";
 import { describeVersions, isOfOtherVersion, originOf, type Rerun, rerun } from "./rerun.js";
-import { EXIT, refuse } from "./shared.js";
+import { collect, EXIT, refuse } from "./shared.js";
 
 /** `orrery verify FILE`: checks that a log is intact, and that executing it again gives the same records. */
 export function verifyCommand(): Command {
   return new Command("verify")
     .description("check that a log is intact and can be reproduced")
     .argument("<log>", "log file of a run or a recording")
+    .option("--plugin <file>", "a plugin of the run that is not where the log says", collect)
     .addHelpText(
       "after",
       `
 Checks the checksum of each line, then reproduces the log and compares every record. For a run, it executes the
 scenario again with the same seed and faults. For a recording, it replays the recorded inputs.
+If the run had plugins, it runs their modules, which must have the hashes that the log has.
 
 Exit codes:
   0  intact, and all records are the same
@@ -30,12 +33,13 @@ Examples:
     .action(verify);
 }
 
-async function verify(path: string): Promise<void> {
+async function verify(path: string, flags: { readonly plugin?: readonly string[] }): Promise<void> {
   const reader = openLogFile(path);
   const status = reader.verify();
   const problem = logProblem(path, status);
   if (status.kind === "damaged" && problem !== null) refuse([problem]);
   if (problem !== null) console.error(formatDiagnostic(problem));
+  await loadCodeOf(reader.header, path, flags.plugin);
   if (reader.header.kind === "run") verifyRun(path, reader);
   else await verifyRecording(path, reader);
 }

@@ -159,6 +159,8 @@ class Crew {
   #start({ id, name, task }: CampaignTask<QueueTask>): CampaignPool {
     const scenario = scenarioFromJson(task.scenario, name);
     if (!scenario.ok) throw new Error(scenario.diagnostics.map(diagnosticText).join("\n"));
+    if (scenario.value.plugins !== undefined)
+      throw new Error(`${name} has plugins, which workers do not run`);
     const pool = new Pool(task.invariants, this.#threads);
     const entry = { pool, scenario: scenario.value, usedAt: Date.now() };
     this.#pools.set(id, entry);

@@ -1,5 +1,5 @@
 /**
- * Invariants over all hosts of a run: raft's, and those of the reboot lock, updates, units and overlay subnets.
+ * What concerns a whole cluster: its invariants, the monitor that checks a run, and the plugins that add to both.
  *
  * ```ts
  * const monitor = new InvariantMonitor(hosts);
@@ -22,11 +22,29 @@ export {
   type SituationName,
 } from "../checks/index.js";
 export type { CommittedEntry, CommittedLog } from "./committed-log.js";
+export { FACT_INVARIANTS, type LoggedViolation, violationsIn } from "./invariants/index.js";
 export {
-  INVARIANTS,
+  hasTrials,
   type InvariantMode,
   InvariantMonitor,
-  type InvariantName,
+  type MonitorOptions,
   type Violation,
-} from "./invariants.js";
+} from "./monitor.js";
+export {
+  CLUSTER_INVARIANTS,
+  INVARIANTS,
+  type InvariantName,
+  isSelfCheck,
+  MEANINGS,
+  SELF_CHECK_ADVICE,
+} from "./names.js";
+export {
+  type CombinedPlugins,
+  combinePlugins,
+  definePlugin,
+  type Plugin,
+  PluginError,
+  type PluginInvariant,
+  problemOfPlugin,
+} from "./plugin.js";
 export { clusterIdOf, type HostReplica, raftClustersOf, raftStatesOf } from "./raft-states.js";

@@ -1,5 +1,6 @@
-import type { LogHeader, LogRecord } from "../kernel/index.js";
+import type { LogHeader } from "../kernel/index.js";
 import { type Fields, fieldsOf, isFields, listOf, textOf } from "./fields.js";
+import type { FoldRecord } from "./fold-record.js";
 
 const MACHINE_ID = /\b[0-9a-f]{32}\b/g;
 
@@ -37,7 +38,7 @@ export class HostNames {
   }
 
   /** Adds the name of the machine that registers in this record, if one does. */
-  learnFrom({ type, kind, host, data }: LogRecord): void {
+  learnFrom({ type, kind, host, data }: FoldRecord): void {
     if (kind !== "fleet.registered" || type !== "fact") return;
     this.learn(textOf(fieldsOf(data), "machine"), host);
   }

@@ -1,8 +1,9 @@
-import type { LogHeader, LogRecord } from "../kernel/index.js";
+import type { LogHeader } from "../kernel/index.js";
 import { Draft, initialView } from "./draft.js";
 import { applyRecord } from "./fold.js";
+import type { FoldRecord } from "./fold-record.js";
 import { HostNames } from "./host-names.js";
-import type { ClusterView } from "./view.js";
+import type { ClusterView, HostView } from "./view.js";
 
 /** The state of a cluster while its log is being written. Unlike a `Timeline`, it keeps no record. */
 export class LiveView {
@@ -15,10 +16,20 @@ export class LiveView {
   }
 
   /** Applies the next record. */
-  append(record: LogRecord): void {
+  append(record: FoldRecord): void {
     this.#draft.names.learnFrom(record);
     applyRecord(this.#draft, ++this.#index, record);
     this.#latest = null;
+  }
+
+  /** A host as it is now, without the cost of `latest`. The next record may change it. */
+  host(name: string): HostView | undefined {
+    return this.#draft.hosts[this.#draft.findHost(name)];
+  }
+
+  /** Names of the hosts, as far as the records have told them. */
+  get names(): HostNames {
+    return this.#draft.names;
   }
 
   /** The view after the last record, which later records don't change. */

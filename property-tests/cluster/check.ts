@@ -1,5 +1,5 @@
-import type { InvariantMode } from "../../core/cluster/index.js";
-import type { Parsed } from "../../core/kernel/index.js";
+import { type InvariantMode, PluginError } from "../../core/cluster/index.js";
+import { formatDiagnostic, type Parsed } from "../../core/kernel/index.js";
 import {
   drawFaultPlan,
   keepFaults,
@@ -13,6 +13,7 @@ import {
   parseFaultPlan,
   type Scenario,
 } from "../../sim/scenario/index.js";
+import { loadPlugins, loadTrials } from "../../sim/simulation/index.js";
 import type { Broken, PropertyMonitor } from "./monitor.js";
 import type { Property } from "./property.js";
 import { runWatched } from "./run.js";
@@ -30,8 +31,8 @@ export interface Seeds {
   readonly seed?: number;
   /** With `seed`: only these faults of its plan (`1,4` or `none`), or a plan as in a scenario file. */
   readonly faults?: string;
-  /** `every-step`: check raft's full specification after each step, which is slower. Default: `events`. */
-  readonly invariants?: InvariantMode;
+  /** How much is checked, as with `--invariants`. Default: `cluster`, and `events` with a bug. */
+  readonly invariants?: InvariantMode | undefined;
 }
 
 /** A seed that violates something, with as few faults as possible. */
@@ -71,7 +72,10 @@ export async function checkProperties(
   );
   const units = new Map<string, boolean>();
   let started = false;
-  const { invariants = "events" } = options;
+  const { invariants } = options;
+  await loadTrials(scenario, invariants);
+  const loaded = await loadPlugins(scenario);
+  if (!loaded.ok) throw new PluginError(loaded.diagnostics.map(formatDiagnostic).join("\n"));
   const from = options.seed ?? options.from ?? 1;
   const seeds = options.seed === undefined ? (options.seeds ?? 100) : 1;
   for (let seed = from; seed < from + seeds; seed++) {

@@ -23,6 +23,21 @@
  *
  * @module orrery
  */
+
+export {
+  definePlugin,
+  type Plugin,
+  PluginError,
+  type PluginInvariant,
+} from "../../core/cluster/index.js";
+export {
+  type DaemonDefinition,
+  type DaemonEffect,
+  type DaemonFact,
+  type DaemonProcess,
+  type DaemonStimulus,
+  defineDaemon,
+} from "../../core/host/index.js";
 export type { HostNow, Now } from "../../core/view/index.js";
 export {
   checkProperties,

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { parse } from "yaml";
-import { INVARIANTS } from "../../core/cluster/index.js";
+import { INVARIANTS, type Plugin } from "../../core/cluster/index.js";
 import type { Diagnostic, Parsed } from "../../core/kernel/index.js";
 import {
   parseScenario,
@@ -11,6 +11,7 @@ import {
   type Scenario,
   writeDuration,
 } from "../../sim/scenario/index.js";
+import { withPlugins } from "../../sim/simulation/index.js";
 import type { TimelineAction } from "./words.js";
 
 /** Part of a scenario file, with its keys. */
@@ -40,6 +41,10 @@ export interface ClusterOptions {
   readonly update?: Settings;
   readonly clients?: readonly Settings[];
   readonly expect?: readonly Settings[];
+  /** Names of invariants that are not checked. */
+  readonly skip_invariants?: readonly string[];
+  /** Daemons and invariants of your own, in addition to those of the scenario: objects, or paths or URLs of modules. */
+  readonly plugins?: readonly (Plugin | string | URL)[];
 }
 
 /** What the calls after `cluster()` add to it. */
@@ -71,6 +76,19 @@ export interface ScenarioFile {
  * @throws TypeError that names the option or call that is wrong
  */
 export function scenarioOf(options: ClusterOptions, additions: Additions): ScenarioFile {
+  const { plugins = [], ...others } = options;
+  const file = withoutPlugins(others, additions, plugins.length > 0);
+  return plugins.length === 0
+    ? file
+    : { ...file, scenario: withPlugins(file.scenario, plugins), path: null };
+}
+
+/** @param isOpen - whether plugins will add names of invariants */
+function withoutPlugins(
+  options: ClusterOptions,
+  additions: Additions,
+  isOpen: boolean,
+): ScenarioFile {
   const { scenario: given, ...changes } = options;
   const base = given === undefined ? null : readGiven(given);
   const isChanged =
@@ -82,7 +100,7 @@ export function scenarioOf(options: ClusterOptions, additions: Additions): Scena
   const file = base?.path ?? "cluster";
   const parsed = parseScenario(text, {
     file,
-    invariants: Object.keys(INVARIANTS),
+    ...(isOpen ? {} : { invariants: Object.keys(INVARIANTS) }),
     ...(base?.path == null ? {} : { readFile: readBeside(base.path) }),
   });
   if (parsed.ok) return { scenario: parsed.value, text, path: null };

@@ -1,3 +1,4 @@
+import { isSelfCheck, SELF_CHECK_ADVICE } from "../../core/cluster/index.js";
 import { nameMatches } from "../../core/kernel/index.js";
 import {
   type ClusterView,
@@ -59,6 +60,9 @@ export function storyOf(scenario: Scenario, failure: PropertyFailure): string {
     "",
     "What happened before:",
     ...eventsOf(timeline, units),
+    ...(broken.kind === "invariant" && isSelfCheck(broken.name) && scenario.bugs.length === 0
+      ? ["", SELF_CHECK_ADVICE]
+      : []),
   ].join("\n");
 }
 
@@ -75,7 +79,7 @@ export function sentenceOf({ kind, name, at }: Broken): string {
     case "sometimes":
       return `"${name}" was never true`;
     case "invariant":
-      return `the invariant ${name} was violated at ${time}`;
+      return `the ${isSelfCheck(name) ? "self-check" : "invariant"} ${name} was violated at ${time}`;
     case "expectation":
       return `the scenario's expectation failed at ${time}: ${name}`;
     case "crash":
@@ -111,7 +115,8 @@ function eventsOf(timeline: Timeline, units: readonly string[]): string[] {
   const { store } = timeline;
   for (let i = timeline.length - 1; i >= 0 && lines.length < EVENTS_MAX; i--) {
     const [kind, host] = [store.kind(i), store.host(i)];
-    if (!isTelling(kind, fieldsOf(store.data(i)), units)) continue;
+    if (!timeline.plugins.kinds.includes(kind) && !isTelling(kind, fieldsOf(store.data(i)), units))
+      continue;
     const who = host === "" ? "" : `${host}  `;
     lines.push(`  ${formatTime(store.at(i))}  ${who}${kind} ${timeline.describe(i)}`.trimEnd());
   }

@@ -1,6 +1,7 @@
 import { availableParallelism } from "node:os";
 import type { InvariantMode } from "../../core/cluster/index.js";
 import type { FaultPlan, Scenario } from "../scenario/index.js";
+import { defaultInvariants } from "../simulation/index.js";
 import type { Measurement } from "../verdict/index.js";
 import { Pool } from "./pool.js";
 import type { RunEnd, RunVerdict } from "./run.js";
@@ -16,7 +17,7 @@ export interface CampaignOptions {
   readonly from: number;
   /** Number of consecutive seeds. */
   readonly seeds: number;
-  /** When invariants are checked. Default: `events`. */
+  /** How much is checked. Default: `events` for scenarios that come with Orrery and with bugs, else `cluster`. */
   readonly invariants?: InvariantMode;
   /** Number of worker threads. Default: one per core. */
   readonly workers?: number;
@@ -64,7 +65,7 @@ export interface CampaignResult {
  * number of workers does not affect the verdicts, because a run depends only on scenario, seed and plan.
  */
 export async function runCampaign(options: CampaignOptions): Promise<CampaignResult> {
-  const { scenario, from, seeds, invariants = "events" } = options;
+  const { scenario, from, seeds, invariants = defaultInvariants(scenario) } = options;
   const workers = Math.min(options.workers ?? availableParallelism(), seeds);
   const pool = new Pool(invariants, workers);
   // Later measurements of a failed run count too.

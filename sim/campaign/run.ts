@@ -4,7 +4,7 @@ import { type LogHeader, type LogRecord, type Micros, SECOND } from "../../core/
 import { drawFaultPlan } from "../faults/index.js";
 import { type FaultPlan, type Scenario, settle } from "../scenario/index.js";
 import type { RunObserver, RunSummary } from "../simulation/index.js";
-import { Simulation } from "../simulation/index.js";
+import { defaultInvariants, pluginsOf, Simulation } from "../simulation/index.js";
 import type { Measurement } from "../verdict/index.js";
 
 /** The inputs of a run. They determine every byte of its log. */
@@ -13,8 +13,8 @@ export interface RunOrigin {
   readonly seed: number;
   /** Default: the plan that the scenario gives for the seed. */
   readonly plan?: FaultPlan;
-  /** When invariants are checked. Default: `events`. */
-  readonly invariants?: InvariantMode;
+  /** How much is checked. Default: `events` for scenarios that come with Orrery and with bugs, else `cluster`. */
+  readonly invariants?: InvariantMode | undefined;
 }
 
 /**
@@ -23,9 +23,13 @@ export interface RunOrigin {
  */
 export function runHeader(origin: RunOrigin): LogHeader {
   const { seed } = origin;
-  const scenario = settle(origin.scenario, seed);
+  const { shipped: _, ...settled } = settle(origin.scenario, seed);
+  const code = pluginsOf(settled);
+  const plugins = settled.plugins?.map((spec, i) => ({ ...spec, facts: code[i]?.facts ?? {} }));
+  const scenario = plugins === undefined ? settled : { ...settled, plugins };
   const plan = origin.plan ?? drawFaultPlan(scenario, seed);
-  const { invariants = "events" } = origin;
+  const { invariants = defaultInvariants(origin.scenario) } = origin;
+  // Logs of earlier releases have no mode if it is `events`.
   const more = invariants === "events" ? {} : { invariants };
   return { orrery: 1, kind: "run", origin: { program: "run", scenario, seed, plan, ...more } };
 }
@@ -71,12 +75,13 @@ export interface RunVerdict {
 /** The longest scenario in which checking every step costs little. The cost grows with the logs of the members. */
 const EVERY_STEP_MAX: Micros = 60 * SECOND;
 
-/** Returns how thoroughly `orrery check` looks at a scenario: after every step, if the scenario is short. */
-export function affordableInvariants({ duration }: Scenario): InvariantMode {
-  return duration <= EVERY_STEP_MAX ? "every-step" : "events";
+/** Returns how thoroughly `orrery check` looks at a scenario: self-checks look at every step, if the scenario is short. */
+export function affordableInvariants(scenario: Scenario): InvariantMode {
+  const mode = defaultInvariants(scenario);
+  return mode === "events" && scenario.duration <= EVERY_STEP_MAX ? "every-step" : mode;
 }
 
-/** The same for a suite, which looks for mistakes in the machines too. */
+/** The same for a suite, in which runs with self-checks have the trials too. */
 export function suiteInvariants(scenario: Scenario): InvariantMode {
   const mode = affordableInvariants(scenario);
   return mode === "events" ? "trials" : mode;

@@ -65,6 +65,7 @@ export {
   readSpan,
   writeDuration,
 } from "./quantity.js";
+export { pluginSpecOf } from "./resolve-plugins.js";
 export { updateGroupOf } from "./resolve-update.js";
 export type { PolicyChange, RolloutPolicy } from "./rollout-policy.js";
 export {
@@ -81,6 +82,7 @@ export {
   linkBetween,
   type NetworkSpec,
   nodeName,
+  type PluginSpec,
   type ProbeSpec,
   type ProcessSpec,
   type Release,

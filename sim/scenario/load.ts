@@ -4,6 +4,7 @@ import type { Diagnostic, Parsed } from "../../core/kernel/index.js";
 import type { ReadFile } from "./include.js";
 import { parseScenario } from "./parse.js";
 import type { Scenario } from "./scenario.js";
+import { isShipped } from "./shipped.js";
 import { decodeText, FILE_BYTES_MAX } from "./text.js";
 
 /**
@@ -24,7 +25,10 @@ export function loadScenario(
     onInclude?.(join(dirname(path), relative));
     return readBeside(path)(relative);
   };
-  return parseScenario(text.value, { ...others, file: path, readFile });
+  const parsed = parseScenario(text.value, { ...others, file: path, readFile });
+  return parsed.ok && isShipped(path)
+    ? { ...parsed, value: { ...parsed.value, shipped: true } }
+    : parsed;
 }
 
 /** Reads a text file of at most 1 MiB. */

@@ -15,6 +15,7 @@ import { resolveExpectations } from "./resolve-expect.js";
 import { resolveFaults } from "./resolve-faults.js";
 import { resolveHosts } from "./resolve-hosts.js";
 import { resolveOperators } from "./resolve-operators.js";
+import { resolvePlugins, resolveSkipped } from "./resolve-plugins.js";
 import { resolveTimeZones } from "./resolve-time-zones.js";
 import { resolveTimeline } from "./resolve-timeline.js";
 import { resolveUpdate, warnOfUpdateGroups } from "./resolve-update.js";
@@ -136,6 +137,8 @@ function resolve(
   warnOfImages(placed, containers, warnings);
   warnOfUnusedKeys(source, raw, lockGroups({ hosts }), warnings);
   warnOfUpdateGroups(source, raw, hosts, update, warnings);
+  // Plugins may add names, which are checked when they are loaded.
+  const invariants = raw.plugins.length === 0 ? options.invariants : undefined;
   return {
     orrery: SCENARIO_VERSION,
     name: raw.name,
@@ -178,6 +181,8 @@ function resolve(
     faults: resolveFaults(source, raw.faults, names, raw.duration),
     safeguards,
     bugs: [...new Set(raw.bugs)].sort(),
+    ...resolvePlugins(raw, includes, options.file),
+    ...resolveSkipped(raw, names, invariants),
     clients,
     probe: raw.probe ?? null,
     expect: resolveExpectations(source, ["expect"], raw.expect, {
@@ -185,7 +190,7 @@ function resolve(
       duration: raw.duration,
       probed: raw.probe !== undefined,
       used: raw.users !== undefined,
-      invariants: options.invariants,
+      invariants,
     }),
     counterfactual: null,
     variants: {},

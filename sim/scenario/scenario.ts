@@ -70,6 +70,12 @@ export interface Scenario {
   readonly safeguards: Safeguards;
   /** Deliberate bugs, sorted by name. */
   readonly bugs: readonly BugName[];
+  /** Modules with daemons and invariants of the user's own. Absent without any. */
+  readonly plugins?: readonly PluginSpec[] | undefined;
+  /** Invariants that are not checked. Absent if all are. */
+  readonly skipInvariants?: readonly string[] | undefined;
+  /** The scenario comes with Orrery, so that its runs have self-checks by default. Logs don't store this. */
+  readonly shipped?: true | undefined;
   /** etcd clients outside the hosts, whose histories are checked. */
   readonly clients: readonly ClientSpec[];
   /** Null without a probe. */
@@ -81,6 +87,16 @@ export interface Scenario {
   readonly variants: Readonly<Record<string, Counterfactual>>;
   /** Settings that each seed draws. Absent without any, and after `settle`. */
   readonly draws?: readonly SettingDraw[] | undefined;
+}
+
+/** A plugin, in a form that threads and logs can carry. `loadPlugins` loads its code. */
+export interface PluginSpec {
+  /** Path of its module, as seen from the working directory; "" for a plugin that a program has passed as an object. */
+  readonly module: string;
+  /** SHA-256 of the module's text, in hex. It does not cover what the module imports. */
+  readonly hash: string;
+  /** The sentences of its facts. Only logs have them. */
+  readonly facts?: Readonly<Record<string, string>> | undefined;
 }
 
 /** An etcd client, on its own node. */

@@ -512,6 +512,11 @@ const changeable = {
   ]),
   safeguards,
   bugs: z.array(z.enum(bugNames)),
+  plugins: z
+    .array(z.strictObject({ module: text, hash: text, facts: z.record(text, text).optional() }))
+    .optional(),
+  skipInvariants: z.array(text).optional(),
+  shipped: z.literal(true).optional(),
   clients: z.array(client),
   probe: z.strictObject({ every: duration }).nullable(),
   draws: z.array(z.strictObject({ setting, from: positiveSpan })).optional(),

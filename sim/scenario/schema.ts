@@ -315,6 +315,18 @@ const runFields = {
     .max(100)
     .default([])
     .describe("Deliberate bugs, to see that the invariants find them"),
+  plugins: z
+    .array(text)
+    .max(100)
+    .default([])
+    .describe(
+      "JavaScript modules in the scenario's folder, with daemons and invariants of your own",
+    ),
+  skip_invariants: z
+    .array(text)
+    .max(1_000)
+    .default([])
+    .describe("Names of invariants that are not checked"),
   clients: z
     .array(clientGroupSchema)
     .max(1_000)

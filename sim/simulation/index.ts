@@ -11,6 +11,8 @@
  * while it runs, and the log contains them.
  */
 
+export { defaultInvariants, loadTrials, provideTrials } from "./checks.js";
+export { loadPlugins, pluginsOf, withPlugins } from "./plugins.js";
 export { EventQueue } from "./queue.js";
 export {
   type Intervention,

@@ -25,8 +25,8 @@ export interface SimulationOptions {
   readonly seed: number;
   readonly plan: FaultPlan;
   readonly observer?: RunObserver;
-  /** When invariants are checked. Default: `events`. */
-  readonly invariants?: InvariantMode;
+  /** How much is checked. Default: `events` for scenarios that come with Orrery and with bugs, else `cluster`. */
+  readonly invariants?: InvariantMode | undefined;
   /** Called with each reply to a packet of `intervene`, synchronously within the step. */
   readonly outside?: (from: NodeIndex, packet: Packet) => void;
 }

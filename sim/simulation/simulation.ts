@@ -1,4 +1,4 @@
-import { InvariantMonitor } from "../../core/cluster/index.js";
+import { combinePlugins, InvariantMonitor } from "../../core/cluster/index.js";
 import { pendingWrites } from "../../core/etcd/index.js";
 import {
   createHost,
@@ -19,7 +19,6 @@ import {
   SECOND,
   unreachable,
 } from "../../core/kernel/index.js";
-import { TRIALS } from "../../core/trials/index.js";
 import { Clients, NodeOperator, Operator, Probe, RebootGates, Users } from "../actors/index.js";
 import { type FaultPlan, type Scenario, settle } from "../scenario/index.js";
 import { type ConcludedRun, ExpectationMonitor } from "../verdict/index.js";
@@ -36,11 +35,13 @@ import {
   Services,
 } from "../world/index.js";
 import { Agenda, PACKET, STIMULUS, SYNCED, TASK, TIMER } from "./agenda.js";
+import { defaultInvariants, monitorOptions } from "./checks.js";
 import { Hardware } from "./hardware.js";
 import { Journal } from "./journal.js";
 import { RunMonitor } from "./monitor.js";
 import { layOutNodes, type NodeLayout } from "./node-layout.js";
 import { OutsideRequests } from "./outside-requests.js";
+import { pluginsOf } from "./plugins.js";
 import { PowerSupply } from "./power.js";
 import { reseed } from "./reseed.js";
 import type { Intervention, RunSummary, SimulationOptions } from "./run.js";
@@ -159,7 +160,14 @@ export class Simulation implements World, ConcludedRun {
     });
     this.services = new Services(this);
     this.operator = new Operator(this, layout.operator);
-    this.invariants = new InvariantMonitor(this.hosts, options.invariants, TRIALS);
+    const plugins = combinePlugins(pluginsOf(scenario));
+    const mode = options.invariants ?? defaultInvariants(scenario);
+    const hasBug = this.hosts.some(({ config }) => config.plantedBugs !== undefined);
+    this.invariants = new InvariantMonitor(
+      this.hosts,
+      mode,
+      monitorOptions(scenario, mode, hasBug, plugins),
+    );
     this.services.start();
     this.clients = new Clients(this, seed);
     this.#probe = scenario.probe === null ? null : new Probe(this, layout.probe, scenario.probe);
@@ -185,6 +193,7 @@ export class Simulation implements World, ConcludedRun {
       monitor: this.#monitor,
       hardware: this.#hardware,
       faults: this.#faults,
+      daemons: plugins.daemons,
       observe: (node, fact) => this.#observe(node, fact),
     });
     for (const fault of plan.faults) this.#scheduleFault(fault);

@@ -7,6 +7,7 @@ import {
 } from "../../core/etcd/index.js";
 import {
   completeStep,
+  type DaemonTable,
   type HostEffect,
   type HostFact,
   type HostState,
@@ -37,6 +38,7 @@ export interface StepParts {
   readonly monitor: RunMonitor;
   readonly hardware: Hardware;
   readonly faults: FaultInjector;
+  readonly daemons: DaemonTable;
   /** Called with each fact of a host. */
   readonly observe: (node: NodeIndex, fact: HostFact) => void;
 }
@@ -58,6 +60,7 @@ export class HostSteps {
   readonly #monitor: RunMonitor;
   readonly #hardware: Hardware;
   readonly #faults: FaultInjector;
+  readonly #daemons: DaemonTable;
   readonly #observe: StepParts["observe"];
   readonly #peers: readonly PeerNodes[];
   /** By host: 1 if its last step was a quiet one. */
@@ -73,6 +76,7 @@ export class HostSteps {
     this.#monitor = parts.monitor;
     this.#hardware = parts.hardware;
     this.#faults = parts.faults;
+    this.#daemons = parts.daemons;
     this.#observe = parts.observe;
     this.#peers = world.hosts.map(() => new PeerNodes());
     this.#wasQuiet = new Uint8Array(world.hosts.length);
@@ -84,7 +88,7 @@ export class HostSteps {
     if (host === undefined) throw new RangeError(`no host ${node}`);
     const seq = this.#journal.stimulus(this.#agenda.at, this.#world.name(node), stimulus, cause);
     const out = { facts: [] as HostFact[], effects: [] as HostEffect[] };
-    stepFully(host, stimulus, this.#now(node), out);
+    stepFully(host, stimulus, this.#now(node), out, this.#daemons);
     this.#carryOut(node, out.facts, out.effects, seq);
   }
 
@@ -147,7 +151,7 @@ export class HostSteps {
   #complete(node: NodeIndex, host: HostState, output: MemberOutput, seq: number): void {
     if (!output.isPlain) {
       const out = { facts: [] as HostFact[], effects: [] as HostEffect[] };
-      completeStep(host, output, this.#now(node), out);
+      completeStep(host, output, this.#now(node), out, this.#daemons);
       this.#carryOut(node, out.facts, out.effects, seq);
       return;
     }

@@ -166,7 +166,12 @@ export interface Report {
   readonly operations: readonly ReportEvent[];
   /** Facts of the daemons of plugins; missing if the run had no such daemons. */
   readonly daemons?: readonly ReportEvent[];
+  /** In a recording, those of the invariants that facts can decide. */
   readonly violations: readonly ReportEvent[];
+  /** Invariants that were switched off; missing if none was. */
+  readonly skippedInvariants?: readonly string[];
+  /** A self-check failed that no deliberate bug or expectation explains: the mistake is in Orrery. Missing otherwise. */
+  readonly isOrrerysFault?: true;
   readonly expectations: readonly (ReportEvent & { readonly met: boolean })[];
   /** Command that replays the log; null if its path is unknown. */
   readonly replay: string | null;

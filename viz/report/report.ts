@@ -1,6 +1,18 @@
+import { isSelfCheck, violationsIn } from "../../core/cluster/index.js";
 import type { Micros } from "../../core/kernel/index.js";
 import { quoteWord } from "../../core/shell/index.js";
-import { downtimeAt, isTerminated, roleLabel, stagedSlot, textOf } from "../../core/view/index.js";
+import {
+  downtimeAt,
+  type FoldRecord,
+  fieldsOf,
+  isTerminated,
+  listOf,
+  printable,
+  roleLabel,
+  stagedSlot,
+  textOf,
+  textsOf,
+} from "../../core/view/index.js";
 import {
   CHRONICLE_ITEMS_MAX,
   compareNames,
@@ -69,7 +81,7 @@ export function reportOf(timeline: Timeline, context: ReportContext = {}): Repor
     })),
     operations: chronicle.operations.map(event),
     ...(timeline.plugins.kinds.length === 0 ? {} : { daemons: daemons.events }),
-    violations: chronicle.violations.map(event),
+    ...checksOf(timeline),
     expectations: chronicle.expectations.map((notice) => ({
       ...event(notice),
       met: notice.kind === "expectation.met",
@@ -77,6 +89,49 @@ export function reportOf(timeline: Timeline, context: ReportContext = {}): Repor
     replay: replayCommand(timeline, context),
     dropped: chronicle.dropped + daemons.dropped,
   };
+}
+
+function checksOf(
+  timeline: Timeline,
+): Pick<Report, "violations" | "skippedInvariants" | "isOrrerysFault"> {
+  const { header, chronicle } = timeline;
+  if (header.kind !== "run") {
+    const found = violationsIn(header, recordsOf(timeline)).map(
+      ({ invariant, detail, hosts, at, seq }): ReportEvent => {
+        return {
+          seq,
+          at,
+          host: "",
+          kind: "invariant.violated",
+          text: printable(`${invariant}: ${detail}`),
+          hosts,
+        };
+      },
+    );
+    return { violations: [...chronicle.violations.map(event), ...found] };
+  }
+  const scenario = fieldsOf(header.origin.scenario);
+  const skipped = textsOf(scenario, "skipInvariants");
+  const expected = listOf(scenario, "expect")
+    .map(fieldsOf)
+    .filter(({ is }) => is === "violated")
+    .map(({ name }) => name);
+  const isOrrerysFault =
+    listOf(scenario, "bugs").length === 0 &&
+    [...facts(timeline, ["invariant.violated"])]
+      .map(({ data }) => textOf(data, "invariant"))
+      .some((name) => isSelfCheck(name) && !expected.includes(name));
+  return {
+    violations: chronicle.violations.map(event),
+    ...(skipped.length === 0 ? {} : { skippedInvariants: skipped }),
+    ...(isOrrerysFault ? { isOrrerysFault } : {}),
+  };
+}
+
+function* recordsOf({ store, length }: Timeline): Iterable<FoldRecord> {
+  for (let index = 0; index < length; index++) {
+ const [seq, at, host] = [store.seq(index), store.at(index), store.host(index)];
+ yield { seq, at, host, type: store.type(index), kind: store.kind(index), data: store.data(index) }; }
 }
 
 function textField(value: unknown, name: string): string | null {

@@ -1,3 +1,4 @@
+import { SELF_CHECK_ADVICE } from "../../core/cluster/index.js";
 import type { Micros } from "../../core/kernel/index.js";
 import { counted, formatDuration, formatTime, printable } from "../../core/view/index.js";
 import type { Report, ReportEvent, ReportFault, ReportLeader, ReportLoss } from "./data.js";
@@ -88,8 +89,12 @@ function scenarioVerdict(report: Report, tone: Toner): string {
       ? `${counted(all, "expectation")} met`
       : `${failed} of ${counted(all, "expectation")} failed`;
   const broken = report.violations.length;
-  const invariants =
-    broken === 0 ? "all invariants held" : `${counted(broken, "invariant")} violated`;
+  const skipped = printable(report.skippedInvariants?.join(", ") ?? "");
+  const result =
+    broken === 0
+      ? `${skipped === "" ? "all" : "the checked"} invariants held`
+      : `${counted(broken, "invariant")} violated`;
+  const invariants = skipped === "" ? result : `${result}; not checked: ${skipped}`;
   const title = tone("scenario", "bold");
   if (all === 0 && report.verdict === "held") return `${title}  NO EXPECTATIONS  ${invariants}`;
   const [verdict, as] = SCENARIO_VERDICTS[report.verdict] ?? SCENARIO_VERDICTS.incomplete;
@@ -138,7 +143,8 @@ function violations(report: Report, tone: Toner): string[] {
     lines.push(...paragraph(`  ✗ ${violation.text}`, 4).map((line) => tone(line, "bad")));
     lines.push(...paragraph(`    ${where(violation)}`, 4));
   }
-  return [...lines, ...rest(report.violations.length)];
+  const advice = report.isOrrerysFault === true ? paragraph(`  ${SELF_CHECK_ADVICE}`, 2) : [];
+  return [...lines, ...rest(report.violations.length), ...advice];
 }
 
 function where(event: ReportEvent): string {

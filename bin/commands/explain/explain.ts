@@ -7,6 +7,7 @@ import { type DataFlags, formatOption, printData } from "../data.js";
 import { fileKind } from "../file-kind.js";
 import { commandLine } from "../invocation.js";
 import { readDurationFlag } from "../live-flags.js";
+import { loadCodeOf } from "../log-code.js";
 import { openLogFile } from "../open-log.js";
 import { openTimeline } from "../open-timeline.js";
 import {
@@ -59,16 +60,17 @@ Examples:
     .action(explain);
 }
 
-function explain(
+async function explain(
   address: string,
   target: string | undefined,
   flags: ExplainFlags,
   command: Command,
-): void {
+): Promise<void> {
   const { path, at, seq } = parsePlace(address);
   const isLog = fileKind(path) === "log";
   if (isLog) refuseScenarioOptions(command);
-  const timeline = isLog ? readLog(path, at) : runScenario(path, at, flags);
+  const timeline = isLog ? readLog(path, at) : await runScenario(path, at, flags);
+  if (flags.whatIf === true) await loadCodeOf(timeline.header, path);
   if (seq !== null) explainRecord(timeline, path, seq, flags);
   else if (target === undefined) explainCluster(timeline, path, at, flags);
   else if (target.startsWith("unit/")) explainUnit(timeline, target, flags);
@@ -134,8 +136,12 @@ function readLog(path: string, until: number | null): Timeline {
   return timeline;
 }
 
-function runScenario(path: string, until: number | null, flags: ExplainFlags): Timeline {
-  const scenario = openScenario(path, flags);
+async function runScenario(
+  path: string,
+  until: number | null,
+  flags: ExplainFlags,
+): Promise<Timeline> {
+  const scenario = await openScenario(path, flags);
   const origin = { scenario, seed: flags.seed, plan: choosePlan(scenario, flags.seed, flags) };
   const timeline = new Timeline(runHeader(origin));
   const simulation = createSimulation(origin, { record: (record) => timeline.append(record) });

@@ -106,13 +106,13 @@ function openEtcd(urls: string, flags: FleetFlags, tunnel: SshConnection | null)
   return etcdTransport(urls, client, keyPrefix(flags), timeout);
 }
 
-function openSimulated(path: string, flags: FleetFlags): Promise<FleetTransport> {
+async function openSimulated(path: string, flags: FleetFlags): Promise<FleetTransport> {
   for (const name of ["endpoint", "driver", "etcd", "tunnel"] as const) {
     if (flags[name] === undefined) continue;
     const advice = `Remove --${name}, because the fleet of a scenario is in memory`;
     refuse("E_FLAG", `--${name}`, "--scenario too", "one of them", advice);
   }
-  const scenario = openScenario(path, {});
+  const scenario = await openScenario(path, {});
   const seed = flags.seed === undefined ? 1 : readCountFlag("--seed", flags.seed, 0, 2 ** 40);
   const at = flags.at === undefined ? scenario.duration : readDurationFlag("--at", flags.at);
   const plan = choosePlan(scenario, seed, {});

@@ -117,7 +117,7 @@ Examples:
 }
 
 async function serve(path: string, flags: ServeFlags): Promise<void> {
-  const asked = openScenario(path, flags);
+  const asked = await openScenario(path, flags);
   checkFlags(asked, flags);
   const plan = choosePlan(asked, flags.seed, flags);
   const scenario = withoutEnd(asked);

@@ -1,5 +1,4 @@
 import {
-  CHECKED_INVARIANTS,
   type CheckedFact,
   CheckRunner,
   type SituationName,
@@ -7,55 +6,50 @@ import {
   type Trials,
 } from "../checks/index.js";
 import type { HostFact, HostState } from "../host/index.js";
-import { type Micros, type NodeIndex, SECOND } from "../kernel/index.js";
+import { type LogHeader, type Micros, type NodeIndex, SECOND } from "../kernel/index.js";
 import {
   checkInvariants,
   GroupHistory,
   lastIndex,
   type PastViolation,
-  RAFT_INVARIANTS,
   type RaftLog,
   termAt,
 } from "../raft/index.js";
-import { isEligible, nextBoot, SLOT_ORDER } from "../update/index.js";
-import { EXPLORER_CHECKS, HISTORY_CHECKS } from "../workload/index.js";
+import { EXPLORER_CHECKS } from "../workload/index.js";
 import { CommittedLog } from "./committed-log.js";
+import { FactMonitor, type Invariant } from "./invariants/index.js";
+import { type InvariantName, isSelfCheck } from "./names.js";
 import { clusterIdOf, RaftChanges, raftStatesOf } from "./raft-states.js";
 
-/** Invariants of a cluster, by name, which every run checks. */
-export const INVARIANTS = {
-  "no-event-storm": "less than a million events happen within a second",
-  "raft-election-safety": RAFT_INVARIANTS["election-safety"],
-  "raft-log-matching": RAFT_INVARIANTS["log-matching"],
-  "raft-leader-completeness": RAFT_INVARIANTS["leader-completeness"],
-  "raft-state-machine-safety": RAFT_INVARIANTS["state-machine-safety"],
-  "raft-commit-of-own-term": RAFT_INVARIANTS["commit-of-own-term"],
-  "reboot-lock-bound": "the reboot lock has no more holders than its maximum",
-  "update-running-slot": "the running slot is never written",
-  "update-bootable-slot": "one of the root slots can always boot",
-  "fleet-single-copy":
-    "a non-global unit runs at most once, unless a fault lasts longer than fleet's TTL",
-  "flannel-unique-subnet": "every host has its own subnet of the overlay network",
-  "etcd-equal-stores": "after a run with clients all etcd members have the same data",
-  "cluster-progress":
-    "after the faults of a budget hosts are up and etcd elects, serves and catches up",
-  ...HISTORY_CHECKS,
-  ...EXPLORER_CHECKS,
-  ...CHECKED_INVARIANTS,
-} as const;
-
-/** The other `RAFT_INVARIANTS` are checked only with `every-step`. */
-export type InvariantName = keyof typeof INVARIANTS | `raft-${keyof typeof RAFT_INVARIANTS}`;
-
 /**
- * How much a monitor checks. `events` checks at events that can break an invariant, which is cheap enough for
- * every run. `trials` also tests the machines on their own when the run ends. That can find only mistakes in the
- * machines, so `events` does it only if a bug is switched on. `every-step` has the trials too, compares each call of
- * a Raft member with a model of the rules, and runs `checkInvariants` over the states and disks of a cluster after
- * each step that changes a raft log, a term or a disk. Violations are recorded in the log, so the mode is one of the
- * inputs that a run depends on.
+ * How much a run checks. Violations are recorded in the log, so the mode is one of the inputs of a run.
+ *
+ * - `cluster`: the invariants.
+ * - `events`: also the self-checks, which watch Orrery's models. With a deliberate bug it has the trials too.
+ * - `trials`: also the trials, which test the models on their own when the run ends.
+ * - `every-step`: also compares each call of a Raft member with a model of the rules, and runs `checkInvariants` over the
+ *   states and disks of a cluster after each step that changes a raft log, a term or a disk.
  */
-export type InvariantMode = "events" | "trials" | "every-step";
+export type InvariantMode = "cluster" | "events" | "trials" | "every-step";
+
+/** Whether a run ends with trials. */
+export function hasTrials(mode: InvariantMode, hasBug: boolean): boolean {
+  return mode === "events" ? hasBug : mode !== "cluster";
+}
+
+/** Options of an `InvariantMonitor`. */
+export interface MonitorOptions {
+  /** The header of the run's log, which has the groups and zones of hosts. */
+  readonly header?: LogHeader;
+  /** The trials, for runs that have them. */
+  readonly trials?: Trials | undefined;
+  /** Invariants of plugins, by name. */
+  readonly more?: Readonly<Record<string, Invariant>>;
+  /** Names that are never reported. */
+  readonly skipped?: readonly string[];
+  /** Self-checks and situations that the scenario names. They are watched in mode `cluster` too. */
+  readonly requested?: readonly string[];
+}
 
 /** A violation, and the record of the log that shows it. */
 export interface Violation {
@@ -66,11 +60,6 @@ export interface Violation {
   /** `seq` of the fact or stimulus that caused it. */
   readonly seq: number;
 }
-
-/**
- * Longest overlap of two copies of a unit while one is being stopped: one pass of the agent, plus the stop.
- */
-const HANDOVER_MAX: Micros = 20 * SECOND;
 
 /**
  * Longest time after a partition in which a host registers, reads the registry and stops units that have
@@ -87,10 +76,16 @@ const HOSTS_A_SECOND = 200;
 /** News is over after this time. */
 const NEWS_MAX: Micros = 30 * SECOND;
 
+/** The facts outside hosts that a view depends on. Those of clients are many, and change none. */
+const IN_VIEW = /^(?:cluster\.quorum|fault\.|operator\.action)/;
+
 /** Far more entries than one step can add to a log. */
 const LOG_DEPTH = 2000;
 
-/** Checks the named invariants over the states and facts of all hosts. Each violation is reported once. */
+/**
+ * Checks a run: the invariants that need only facts, those of Raft that need the members' logs, and the self-checks of its
+ * mode. Each violation is reported once.
+ */
 export class InvariantMonitor {
   readonly violations: Violation[] = [];
 
@@ -100,16 +95,10 @@ export class InvariantMonitor {
   readonly #appliedBy: Float64Array;
   /** The history of the cluster of each host's member, since it was started. */
   readonly #historyOf: (GroupHistory | null)[];
-  /** Holders of the reboot lock, as last written. */
-  #holders: ReadonlySet<string> = new Set();
-  readonly #copies = new Map<string, Map<NodeIndex, Micros>>();
-  /** Units that an engine has scheduled, which excludes global ones. */
-  readonly #scheduled = new Set<string>();
-  /** Overlay subnet of each host, from its lease until the next one or until the host ends. */
-  readonly #subnets = new Map<NodeIndex, string>();
+  readonly #facts: FactMonitor;
+  readonly #isReported: (name: string) => boolean;
   readonly #excuses: Int32Array;
   readonly #excusedUntil: Float64Array;
-  readonly #overlapSince = new Map<string, Micros>();
   readonly #seen = new Set<string>();
   readonly #checks: CheckRunner;
   readonly #reached = new Set<SituationName>();
@@ -125,7 +114,12 @@ export class InvariantMonitor {
   /** Time of the last fact. */
   #newsAt: Micros = 0;
 
-  constructor(hosts: readonly HostState[], mode: InvariantMode = "events", trials?: Trials) {
+  constructor(
+    hosts: readonly HostState[],
+    mode: InvariantMode = "events",
+    options: MonitorOptions = {},
+  ) {
+    const { trials, more, skipped = [], requested = [] } = options;
     this.#hosts = hosts;
     this.#mode = mode;
     this.#lookInterval = SECOND * Math.max(1, Math.ceil(hosts.length / HOSTS_A_SECOND));
@@ -134,11 +128,25 @@ export class InvariantMonitor {
     this.#excusedUntil = new Float64Array(hosts.length);
     this.#appliedBy = new Float64Array(hosts.length);
     this.#historyOf = hosts.map(() => null);
-    const hasBug = hosts.some(({ config }) => config.plantedBugs !== undefined);
-    const checks = selfChecks({
-      everyStep: mode === "every-step",
-      trials: mode !== "events" || hasBug ? trials : undefined,
-    });
+    // Explorers are clients that exist for their checks, so a scenario that has them requests these.
+    const isRequested = (name: string) => requested.includes(name) || name in EXPLORER_CHECKS;
+    this.#isReported = (name) =>
+      !skipped.includes(name) && (mode !== "cluster" || !isSelfCheck(name) || isRequested(name));
+    const nodes = new Map(hosts.map(({ config }, node) => [config.name, node]));
+    const named = hosts.map(({ config: { name, machineId } }) => ({ name, machineId }));
+    this.#facts = new FactMonitor(
+      options.header ?? { orrery: 1, kind: "run", origin: { hosts: named } },
+      {
+        more,
+        isExcused: (host, at) => this.#isExcused(nodes.get(host) ?? -1, at),
+        violate: (invariant, detail, names) => {
+          const involved = names.flatMap((name) => nodes.get(name) ?? []);
+          this.#add(invariant as InvariantName, detail, involved, this.#at, this.#seq);
+        },
+      },
+    );
+    const isWatched = mode !== "cluster" || requested.length > 0;
+    const checks = isWatched ? selfChecks({ everyStep: mode === "every-step", trials }) : [];
     // The runner's findings have the names that its definitions declare.
     this.#checks = new CheckRunner(checks, hosts, {
       violate: (invariant, detail, nodes) =>
@@ -204,9 +212,9 @@ export class InvariantMonitor {
       }
     }
     if (this.#mode === "every-step") this.#checkRaftStates(node, at, seq);
-    if (this.#overlapSince.size > 0) this.#checkOverlaps(at, seq);
     this.#at = at;
     this.#seq = seq;
+    if (this.#facts.isWaiting) this.#facts.elapse(at);
     if (hasApplied || this.#mode === "every-step") this.#checks.afterStep(node, at);
     if (at < this.#nextLook) return;
     const isCalm = at - this.#newsAt > NEWS_MAX;
@@ -216,7 +224,7 @@ export class InvariantMonitor {
 
   /** The same after a step that has changed only counters of an idle etcd member. */
   afterQuietStep(node: NodeIndex, at: Micros, seq: number): void {
-    if (at >= this.#nextLook || this.#overlapSince.size > 0 || this.#mode === "every-step") {
+    if (at >= this.#nextLook || this.#facts.isWaiting || this.#mode === "every-step") {
       this.afterStep(node, at, seq);
     } else {
       this.#at = at;
@@ -226,8 +234,9 @@ export class InvariantMonitor {
 
   /** Checks a fact of a service or a client. */
   observeService(kind: string, data: unknown, at: Micros, seq: number): void {
-    if (!this.#checks.needs(kind)) return;
-    this.#check({ ...(data as object), kind } as CheckedFact, -1, at, seq);
+    if (this.#checks.needs(kind))
+      this.#check({ ...(data as object), kind } as CheckedFact, -1, at, seq);
+    if (IN_VIEW.test(kind)) this.#see("", kind, data, at, seq);
   }
 
   /** Completes the checks when a run ends. */
@@ -244,9 +253,16 @@ export class InvariantMonitor {
     this.#checks.observe(fact, node, at);
   }
 
+  #see(host: string, kind: string, data: unknown, at: Micros, seq: number): void {
+    this.#at = at;
+    this.#seq = seq;
+    this.#facts.observe({ seq, at, host, type: "fact", kind, data });
+  }
+
   /** Checks a fact of a host. */
   observe(node: NodeIndex, fact: HostFact, at: Micros, seq: number): void {
     this.#check(fact, node, at, seq);
+    this.#see(this.#hosts[node]?.config.name ?? "", fact.kind, fact, at, seq);
     switch (fact.kind) {
       case "etcd.role":
         if (fact.role === "leader") this.#checkLeader(node, fact.term, at, seq);
@@ -260,60 +276,9 @@ export class InvariantMonitor {
         this.#appliedBy[node] = -1;
         this.#historyOf[node] = null;
         return;
-      case "lock.semaphore":
-        this.#checkLock(node, fact, at, seq);
-        return;
-      case "update.slots":
-        this.#checkSlots(node, at, seq);
-        return;
-      case "fleet.scheduled":
-        this.#scheduled.add(fact.unit);
-        return;
-      case "systemd.unit":
-        this.#noteUnit(
-          node,
-          fact.unit,
-          fact.active === "active" || fact.active === "deactivating",
-          at,
-        );
-        return;
-      case "flannel.leased":
-        this.#checkSubnet(node, fact.subnet, at, seq);
-        return;
-      case "host.down":
-        this.#subnets.delete(node);
-        for (const copies of this.#copies.values()) copies.delete(node);
-        if (fact.reason === "no-bootable-slot" || fact.reason === "broken-image") {
-          this.#add("update-bootable-slot", `the loader found: ${fact.reason}`, [node], at, seq);
-        }
-        return;
       default:
         return;
     }
-  }
-
-  /** A host that lost its lease still uses its subnet, because docker's bridge has it. */
-  #checkSubnet(node: NodeIndex, subnet: string, at: Micros, seq: number): void {
-    this.#subnets.set(node, subnet);
-    for (const [other, used] of this.#subnets) {
-      if (other === node || used !== subnet) continue;
-      this.#add("flannel-unique-subnet", `two hosts have ${subnet}`, [other, node], at, seq);
-    }
-  }
-
-  /** Setting the maximum below the current number of holders is allowed; taking the lock beyond it is not. */
-  #checkLock(
-    node: NodeIndex,
-    fact: HostFact & { readonly kind: "lock.semaphore" },
-    at: Micros,
-    seq: number,
-  ): void {
-    const before = this.#holders;
-    this.#holders = new Set(fact.holders);
-    const taken = fact.holders.some((holder) => !before.has(holder));
-    if (!taken || fact.holders.length <= Math.max(fact.max, 0)) return;
-    const detail = `${fact.holders.length} hosts hold the reboot lock, whose maximum is ${fact.max}`;
-    this.#add("reboot-lock-bound", detail, [node], at, seq);
   }
 
   /** Hosts may run members of several clusters; each cluster is checked separately. */
@@ -345,7 +310,8 @@ export class InvariantMonitor {
     const run = this.#hosts[node]?.member?.run ?? null;
     if (run === null) return;
     for (const breach of this.#history(run.clusterId).recordLeader(node, run.node, term)) {
-      this.#addBreach(breach, at, seq);
+      // The facts show two leaders of a term.
+      if (breach.invariant !== "election-safety") this.#addBreach(breach, at, seq);
     }
     const { log } = run.node;
     for (const [other, host] of this.#hosts.entries()) {
@@ -355,53 +321,6 @@ export class InvariantMonitor {
       if (mismatch === null) continue;
       const detail = `logs agree at ${mismatch.agreeAt} and differ at ${mismatch.differAt}`;
       this.#add("raft-log-matching", detail, [node, other], at, seq);
-    }
-  }
-
-  #checkSlots(node: NodeIndex, at: Micros, seq: number): void {
-    const host = this.#hosts[node];
-    if (host === undefined) return;
-    const choice = nextBoot(host.slots);
-    if (choice === null || !host.slots[choice.slot].complete) {
-      const eligible = SLOT_ORDER.filter((slot) => isEligible(host.slots[slot]));
-      const detail = `no slot can boot (eligible: ${eligible.join(", ") || "none"})`;
-      this.#add("update-bootable-slot", detail, [node], at, seq);
-    }
-    if (host.running !== null && !host.slots[host.running].complete) {
-      this.#add(
-        "update-running-slot",
-        `${host.running} was written while it was running`,
-        [node],
-        at,
-        seq,
-      );
-    }
-  }
-
-  #noteUnit(node: NodeIndex, unit: string, active: boolean, at: Micros): void {
-    if (!this.#scheduled.has(unit)) return;
-    const copies = this.#copies.get(unit) ?? new Map<NodeIndex, Micros>();
-    this.#copies.set(unit, copies);
-    if (active) copies.set(node, at);
-    else copies.delete(node);
-    if (copies.size > 1 && !this.#overlapSince.has(unit)) this.#overlapSince.set(unit, at);
-    if (copies.size < 2) this.#overlapSince.delete(unit);
-  }
-
-  #checkOverlaps(at: Micros, seq: number): void {
-    for (const [unit, since] of this.#overlapSince) {
-      const copies = this.#copies.get(unit);
-      if (copies === undefined || copies.size < 2) {
-        this.#overlapSince.delete(unit);
-        continue;
-      }
-      const nodes = [...copies.keys()];
-      if (nodes.some((node) => this.#isExcused(node, at))) {
-        this.#overlapSince.set(unit, at);
-      } else if (at - since > HANDOVER_MAX) {
-        this.#overlapSince.delete(unit);
-        this.#add("fleet-single-copy", `${nodes.length} copies of ${unit}`, nodes, at, seq);
-      }
     }
   }
 
@@ -433,7 +352,7 @@ export class InvariantMonitor {
     seq: number,
   ): void {
     const key = `${invariant} ${hosts.join(",")}`;
-    if (this.#seen.has(key)) return;
+    if (this.#seen.has(key) || !this.#isReported(invariant)) return;
     this.#seen.add(key);
     this.violations.push({ invariant, detail, hosts, at, seq });
   }

@@ -1,0 +1,11 @@
+/**
+ * Invariants that need only facts, so that they work alike on runs, recordings and imported logs. Each is one file and one
+ * row in `table.ts`.
+ *
+ * ```ts
+ * for (const { invariant, detail } of violationsIn(header, records)) console.log(invariant, detail);
+ * ```
+ */
+export { FactMonitor, type LoggedViolation, violationsIn } from "./fact-monitor.js";
+export type { Invariant, SeenFact } from "./invariant.js";
+export { FACT_INVARIANTS } from "./table.js";

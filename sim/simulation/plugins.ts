@@ -1,0 +1,184 @@
+import { extname, resolve } from "node:path";
+import { fileURLToPath, pathToFileURL } from "node:url";
+import {
+  combinePlugins,
+  MEANINGS,
+  type Plugin,
+  PluginError,
+  problemOfPlugin,
+} from "../../core/cluster/index.js";
+import { type Diagnostic, formatDiagnostic, type Parsed } from "../../core/kernel/index.js";
+import { FACT_KINDS } from "../scenario/fact-kinds.js";
+import {
+  nearest,
+  type PluginSpec,
+  pluginSpecOf,
+  readText,
+  type Scenario,
+} from "../scenario/index.js";
+
+/** The modules that this thread has loaded. Like Node's own cache of modules, it only grows. */
+const modules = new Map<string, Plugin>();
+/** Plugins that were passed as objects. */
+const objects = new WeakMap<PluginSpec, Plugin>();
+
+const keyOf = ({ module, hash }: PluginSpec): string => `${hash} ${module}`;
+const loaded = (spec: PluginSpec): Plugin | undefined =>
+  objects.get(spec) ?? modules.get(keyOf(spec));
+
+/**
+ * Returns the scenario with more plugins. A module, given by its path or URL, works everywhere once `loadPlugins` has loaded
+ * it. An object works at once, but only in this thread, and `orrery verify` cannot repeat its runs.
+ *
+ * @throws PluginError if an object is no plugin, or a module cannot be read
+ */
+export function withPlugins(
+  scenario: Scenario,
+  plugins: readonly (Plugin | string | URL)[],
+): Scenario {
+  if (plugins.length === 0) return scenario;
+  return { ...scenario, plugins: [...(scenario.plugins ?? []), ...plugins.map(specOf)] };
+}
+
+function specOf(plugin: Plugin | string | URL): PluginSpec {
+  if (typeof plugin === "string" || plugin instanceof URL) {
+    const path = typeof plugin === "string" ? plugin : fileURLToPath(plugin);
+    const text = readText(path, "a plugin's module");
+    if (text.ok) return pluginSpecOf(path, text.value);
+    throw new PluginError(text.diagnostics.map(formatDiagnostic).join("\n"));
+  }
+  const problem = problemOfPlugin(plugin, isTaken);
+  if (problem !== null) throw new PluginError(`found ${problem}; expected ${EXPECTED}`);
+  const spec = { module: "", hash: "" };
+  objects.set(spec, plugin);
+  return spec;
+}
+
+const areaOf = (kind: string): string => kind.slice(0, kind.indexOf("."));
+const isTaken = (kind: string): boolean => FACT_KINDS.some((own) => areaOf(own) === areaOf(kind));
+
+const EXPECTED = "a plugin with daemons, facts and invariants, or some of them";
+
+/**
+ * Loads the modules of a scenario's plugins, which runs their code. Call it once before the scenario's first run. Campaigns,
+ * `cluster()` and the commands do that themselves.
+ *
+ * @param locate - returns the path of a module, for scenarios that come from elsewhere
+ */
+export async function loadPlugins(
+  scenario: Scenario,
+  locate: (spec: PluginSpec) => Parsed<string> = ({ module }) => ({
+    ok: true,
+    value: module,
+    warnings: [],
+  }),
+): Promise<Parsed<Scenario>> {
+  const { plugins = [] } = scenario;
+  for (const spec of plugins) {
+    if (loaded(spec) !== undefined) continue;
+    const path = locate(spec);
+    if (!path.ok) return path;
+    const problem = await load(spec, path.value);
+    if (problem !== null) return { ok: false, diagnostics: [problem] };
+  }
+  const problem = plugins.length === 0 ? null : problemOfAll(scenario);
+  return problem === null
+    ? { ok: true, value: scenario, warnings: [] }
+    : { ok: false, diagnostics: [problem] };
+}
+
+async function load(spec: PluginSpec, path: string): Promise<Diagnostic | null> {
+  if (path === "") {
+    return refusal(
+      "plugins",
+      "a plugin that was passed as an object",
+      "a module",
+      "Other threads need its path or URL.",
+    );
+  }
+  const text = readText(path, "a plugin's module");
+  if (!text.ok) return text.diagnostics[0] ?? null;
+  if (pluginSpecOf(path, text.value).hash !== spec.hash) {
+    return refusal(
+      path,
+      "a module that has changed",
+      `the one with SHA-256 ${spec.hash}`,
+      "Run the scenario again.",
+    );
+  }
+  let plugin: unknown;
+  try {
+    // Without the query, Node would return what it has loaded before the file changed.
+    const url = `${pathToFileURL(resolve(path)).href}?${spec.hash.slice(0, 8)}`;
+    plugin = ((await import(url)) as { readonly default?: unknown }).default;
+  } catch (error) {
+    const found = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
+    const advice =
+      extname(path) === ".ts"
+        ? "Compile it, or use Node 22.18 or later."
+        : `Try it with: node ${path}`;
+    return refusal(path, found, "a JavaScript module that Node can import", advice);
+  }
+  const problem = problemOfPlugin(plugin, isTaken);
+  if (problem !== null) {
+    return refusal(
+      path,
+      problem,
+      `${EXPECTED}, as the default export`,
+      "docs/machines.md has an example.",
+    );
+  }
+  modules.set(keyOf(spec), plugin as Plugin);
+  return null;
+}
+
+/** Finds names that two plugins have, and names of invariants that none has. */
+function problemOfAll(scenario: Scenario): Diagnostic | null {
+  const file = scenario.plugins?.at(-1)?.module || "plugins";
+  try {
+    const known = [
+      ...MEANINGS.keys(),
+      ...Object.keys(combinePlugins(pluginsOf(scenario)).invariants),
+    ];
+    const expected = scenario.expect.flatMap((each) =>
+      each.kind === "invariant" ? each.name : [],
+    );
+    const name = [...expected, ...(scenario.skipInvariants ?? [])].find(
+      (each) => !known.includes(each),
+    );
+    if (name === undefined) return null;
+    const meant = nearest(name, known);
+    const advice = meant === null ? "Correct the name." : `Did you mean ${meant}?`;
+    return refusal(
+      file,
+      `that the scenario names the invariant ${name}`,
+      "one of Orrery or of a plugin",
+      advice,
+    );
+  } catch (error) {
+    if (!(error instanceof PluginError)) throw error;
+    return refusal(file, `that ${error.message}`, "each name once", "Rename it.");
+  }
+}
+
+function refusal(file: string, found: string, expected: string, advice: string): Diagnostic {
+  return {
+    code: "E_PLUGIN",
+    severity: "error",
+    position: { file, line: 1, column: 1 },
+    found,
+    expected,
+    advice,
+  };
+}
+
+/** Returns the plugins of a scenario, in its order. Throws a PluginError if one is not loaded. */
+export function pluginsOf({ plugins = [] }: Scenario): readonly Plugin[] {
+  return plugins.map((spec) => {
+    const plugin = loaded(spec);
+    if (plugin !== undefined) return plugin;
+    throw new PluginError(
+      `the plugin ${spec.module} is not loaded; call \`await loadPlugins(scenario)\` first`,
+    );
+  });
+}

@@ -5,7 +5,7 @@ import type { Command } from "commander";
 import { expect, test } from "vitest";
 import { wholeProgram } from "../bin/commands/program.js";
 import { scenarioNames } from "../bin/commands/scenarios.js";
-import { parseScenario } from "../sim/index.js";
+import { parseScenario, readBeside } from "../sim/index.js";
 
 const root = resolve(dirname(fileURLToPath(import.meta.url)), "..");
 const read = (file: string): string => readFileSync(join(root, file), "utf8");
@@ -167,10 +167,11 @@ test("every path of the project that the pages mention exists", () => {
 });
 
 test("every complete scenario in the pages is valid", () => {
+  const readFile = readBeside(join(root, "property-tests/examples/scenario.yaml"));
   const scenarios = pages.flatMap(({ file, text }) =>
     [...text.matchAll(FENCE)]
       .filter(([, language, body = ""]) => language === "yaml" && body.startsWith("orrery: 1"))
-      .map(([, , body = ""]) => parseScenario(body, { file })),
+      .map(([, , body = ""]) => parseScenario(body, { file, readFile })),
   );
   expect(scenarios.length).toBeGreaterThan(0);
   expect(scenarios.flatMap((parsed) => (parsed.ok ? [] : parsed.diagnostics))).toEqual([]);
@@ -192,6 +193,9 @@ test("code in the pages is that of the tested examples", () => {
   const blocks = pages.flatMap(({ text }) => [...text.matchAll(FENCE)]);
   const written = blocks.filter(([, language]) => language === "ts").map(([, , body = ""]) => body);
   expect(written.length).toBeGreaterThan(0);
+  for (const name of ["rebooter.mjs", "rebooter.yaml"]) {
+    expect(read("docs/machines.md")).toContain(read(`property-tests/examples/${name}`));
+  }
   expect(written.filter((code) => !sources.some((source) => source.includes(code)))).toEqual([]);
 });
 

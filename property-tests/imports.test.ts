@@ -220,3 +220,21 @@ test("no file imports itself through others, types included", () => {
   });
   expect(circles([pair("a", "b"), pair("b", "c"), pair("c", "b")])).toEqual(["b -> c -> b"]);
 });
+
+test("no command loads the trials before it runs them", () => {
+  const reached = new Set<string>();
+  const visit = (file: string): void => {
+    if (reached.has(file)) return;
+    reached.add(file);
+    const text = readFileSync(join(root, file), "utf8");
+    for (const { specifier, target } of importsOf(file)) {
+      if (!specifier.startsWith(".") || text.includes(`import("${specifier}")`)) continue;
+      const source = target.replace(/\.js$/, ".ts");
+      if (existsSync(join(root, source))) visit(source);
+    }
+  };
+  for (const file of sources("bin/commands")) if (!isTest(file)) visit(file);
+  visit("sim/campaign/worker.ts");
+  expect(reached).toContain("core/cluster/monitor.ts");
+  expect([...reached].filter((file) => file.startsWith("core/trials/"))).toEqual([]);
+});

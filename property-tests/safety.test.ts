@@ -28,7 +28,9 @@ test("every named invariant holds whatever fails (a lock given away twice, a slo
 test("lost disks break raft's promises and nothing else (a reboot lock or a slot that depended on them)", () => {
   fc.assert(
     fc.property(cases({ faults: { loseDisks: true } }), ({ scenario, seed, plan }) => {
-      const broken = violationsOf({ ...scenario, shipped: true }, seed, plan).map((violation) => violation.invariant);
+      const broken = violationsOf({ ...scenario, shipped: true }, seed, plan).map(
+        (violation) => violation.invariant,
+      );
       expect(broken.filter((name) => name.startsWith("update-"))).toEqual([]);
     }),
     { numRuns: runs(18) },

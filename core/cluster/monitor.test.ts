@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import { createHost, type HostFact, type HostState } from "../host/index.js";
 import { etcdConfig, hostConfigOf, initialCluster, TestCluster } from "../host/testing/cluster.js";
 import { type Micros, type NodeIndex, SECOND } from "../kernel/index.js";
+import { viewSlots } from "../update/index.js";
 import { InvariantMonitor, type InvariantName } from "./index.js";
 
 const UNIT = "web.service";
@@ -38,6 +39,10 @@ const semaphore = (max: number, ...holders: string[]): HostFact => ({
   max,
   holders,
 });
+
+function slotsOf(host: HostState | undefined, running: "USR-A" | "USR-B"): HostFact {
+  return { kind: "update.slots", running, slots: host === undefined ? [] : viewSlots(host.slots) };
+}
 
 /** Members that have a leader; the states of a real cluster, to be bent. */
 function members(count: number): TestCluster {
@@ -77,12 +82,11 @@ test("a lock with a maximum of two may have two holders", () => {
 
 test("a host without a bootable slot is a violation, and so is a boot loader that found none", () => {
   const { hears, names, hosts } = watched();
-  const slots: HostFact = { kind: "update.slots", running: "USR-A", slots: [] };
-  hears(0, slots);
+  hears(0, slotsOf(hosts[0], "USR-A"));
   expect(names()).toEqual([]);
   const slot = hosts[0]?.slots["USR-A"];
   if (slot !== undefined) slot.successful = false;
-  hears(0, slots);
+  hears(0, slotsOf(hosts[0], "USR-A"));
   expect(names()).toEqual(["update-bootable-slot"]);
   hears(1, { kind: "host.down", reason: "power-loss" });
   hears(1, { kind: "host.down", reason: "panic" });
@@ -94,10 +98,7 @@ test("a host without a bootable slot is a violation, and so is a boot loader tha
 
 test("writing the running slot is a violation", () => {
   const { hears, names, hosts } = watched();
-  const host = hosts[0];
-  if (host === undefined) return;
-  host.running = "USR-B";
-  hears(0, { kind: "update.slots", running: "USR-B", slots: [] });
+  hears(0, slotsOf(hosts[0], "USR-B"));
   expect(names()).toEqual(["update-running-slot"]);
 });
 

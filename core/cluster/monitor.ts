@@ -310,8 +310,7 @@ export class InvariantMonitor {
     const run = this.#hosts[node]?.member?.run ?? null;
     if (run === null) return;
     for (const breach of this.#history(run.clusterId).recordLeader(node, run.node, term)) {
-      // The facts show two leaders of a term.
-      if (breach.invariant !== "election-safety") this.#addBreach(breach, at, seq);
+      this.#addBreach(breach, at, seq);
     }
     const { log } = run.node;
     for (const [other, host] of this.#hosts.entries()) {

@@ -33,7 +33,7 @@ export {
 export { nodeOfPeer } from "./etcdprocess.js";
 export type { HostEffect, HostFact, HostStimulus, RunProgram, TimerOwner } from "./events.js";
 export { isHealthy } from "./health.js";
-export { completeStep, hostMachine, stepFully } from "./host.js";
+export { completeStep, hostMachine, hostMachineWith, stepFully } from "./host.js";
 export type { MemberOutput } from "./member-output.js";
 export {
   type AgentReply,

@@ -1,10 +1,11 @@
+import { combinePlugins } from "../../core/cluster/index.js";
 import {
   createHost,
   type HostEffect,
   type HostFact,
   type HostState,
   type HostStimulus,
-  hostMachine,
+  hostMachineWith,
 } from "../../core/host/index.js";
 import {
   hashState,
@@ -15,6 +16,7 @@ import {
 } from "../../core/kernel/index.js";
 import { nextBoot } from "../../core/update/index.js";
 import { type FaultPlan, type Scenario, Simulation } from "../../sim/index.js";
+import { pluginsOf } from "../../sim/simulation/index.js";
 import type { Finding } from "./finding.js";
 
 /** A stimulus that a host received in a run. */
@@ -62,6 +64,7 @@ const HASH_EVERY = 500;
 export function runnersAgree(scenario: Scenario, seed: number, plan: FaultPlan): Finding {
   const { deliveries, states } = recordDeliveries(scenario, seed, plan);
   const origin = new Simulation({ scenario, seed, plan });
+  const hostMachine = hostMachineWith(combinePlugins(pluginsOf(scenario)).daemons);
   const owned = origin.hosts.map((host) => createHost(host.config));
   const frozen = origin.hosts.map((host) => createHost(host.config));
   for (const [i, { node, stimulus, now }] of deliveries.entries()) {
@@ -94,6 +97,7 @@ export function runnersAgree(scenario: Scenario, seed: number, plan: FaultPlan):
 export function slotsStaySafe(scenario: Scenario, seed: number, plan: FaultPlan): Finding {
   const { deliveries } = recordDeliveries(scenario, seed, plan);
   const origin = new Simulation({ scenario, seed, plan });
+  const hostMachine = hostMachineWith(combinePlugins(pluginsOf(scenario)).daemons);
   const hosts = origin.hosts.map((host) => createHost(host.config));
   for (const [i, { node, stimulus, now }] of deliveries.entries()) {
     const host = hosts[node];

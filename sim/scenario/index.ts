@@ -105,3 +105,4 @@ export {
   type UpdateSpec,
   updateGroups,
 } from "./update-spec.js";
+export { FACT_KINDS } from "./fact-kinds.js";

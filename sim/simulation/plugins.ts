@@ -8,8 +8,7 @@ import {
   problemOfPlugin,
 } from "../../core/cluster/index.js";
 import { type Diagnostic, formatDiagnostic, type Parsed } from "../../core/kernel/index.js";
-import { FACT_KINDS } from "../scenario/fact-kinds.js";
-import {
+import { FACT_KINDS,
   nearest,
   type PluginSpec,
   pluginSpecOf,

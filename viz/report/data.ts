@@ -170,7 +170,7 @@ export interface Report {
   readonly violations: readonly ReportEvent[];
   /** Invariants that were switched off; missing if none was. */
   readonly skippedInvariants?: readonly string[];
-  /** A self-check failed that no deliberate bug or expectation explains: the mistake is in Orrery. Missing otherwise. */
+  /** Only self-checks failed, and no deliberate bug or expectation explains it: the mistake is in Orrery. Missing otherwise. */
   readonly isOrrerysFault?: true;
   readonly expectations: readonly (ReportEvent & { readonly met: boolean })[];
   /** Command that replays the log; null if its path is unknown. */

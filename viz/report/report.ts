@@ -116,11 +116,11 @@ function checksOf(
     .map(fieldsOf)
     .filter(({ is }) => is === "violated")
     .map(({ name }) => name);
+  const unexpected = [...facts(timeline, ["invariant.violated"])]
+    .map(({ data }) => textOf(data, "invariant"))
+    .filter((name) => !expected.includes(name));
   const isOrrerysFault =
-    listOf(scenario, "bugs").length === 0 &&
-    [...facts(timeline, ["invariant.violated"])]
-      .map(({ data }) => textOf(data, "invariant"))
-      .some((name) => isSelfCheck(name) && !expected.includes(name));
+    listOf(scenario, "bugs").length === 0 && unexpected.length > 0 && unexpected.every(isSelfCheck);
   return {
     violations: chronicle.violations.map(event),
     ...(skipped.length === 0 ? {} : { skippedInvariants: skipped }),
@@ -130,8 +130,16 @@ function checksOf(
 
 function* recordsOf({ store, length }: Timeline): Iterable<FoldRecord> {
   for (let index = 0; index < length; index++) {
- const [seq, at, host] = [store.seq(index), store.at(index), store.host(index)];
- yield { seq, at, host, type: store.type(index), kind: store.kind(index), data: store.data(index) }; }
+    const [seq, at, host] = [store.seq(index), store.at(index), store.host(index)];
+    yield {
+      seq,
+      at,
+      host,
+      type: store.type(index),
+      kind: store.kind(index),
+      data: store.data(index),
+    };
+  }
 }
 
 function textField(value: unknown, name: string): string | null {

@@ -10,6 +10,7 @@ export const uniqueSubnet: Invariant = {
       on: {
         "flannel.leased"({ host, fields }) {
           const subnet = textOf(fields, "subnet");
+          if (subnet === "") return;
           subnets.set(host, subnet);
           for (const [other, used] of subnets) {
             if (other !== host && used === subnet)

@@ -32,6 +32,7 @@ export type { ContainersSpec, ImageSpec, UsersSpec } from "./containers.js";
 export { coreRules } from "./core-policy.js";
 export { readDate, YEARS } from "./date.js";
 export type { Expectation, ExpectationKind, MeasureKind, Moment } from "./expectation.js";
+export { FACT_KINDS } from "./fact-kinds.js";
 export type { FaultAllowance, FaultBudget } from "./fault-budget.js";
 export { type FaultKind, faultRow, parametersOf } from "./fault-kinds/index.js";
 export {
@@ -105,4 +106,3 @@ export {
   type UpdateSpec,
   updateGroups,
 } from "./update-spec.js";
-export { FACT_KINDS } from "./fact-kinds.js";

@@ -8,7 +8,8 @@ import {
   problemOfPlugin,
 } from "../../core/cluster/index.js";
 import { type Diagnostic, formatDiagnostic, type Parsed } from "../../core/kernel/index.js";
-import { FACT_KINDS,
+import {
+  FACT_KINDS,
   nearest,
   type PluginSpec,
   pluginSpecOf,

@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import type { Command } from "commander";
 import { expect, test } from "vitest";
 import { wholeProgram } from "./commands/program.js";
+import { checksReference } from "./testing/checks-reference.js";
 import { cliReference } from "./testing/cli-reference.js";
 
 test("docs/cli.md is current", async () => {
@@ -11,6 +12,11 @@ test("docs/cli.md is current", async () => {
     isCurrent,
     "a --help text has changed: run `npm run docs:cli` and commit docs/cli.md",
   ).toBe(true);
+});
+
+test("docs/invariants-and-facts.md is current", () => {
+  const written = readFileSync(new URL("../docs/invariants-and-facts.md", import.meta.url), "utf8");
+  expect(written === checksReference(), "run `npm run docs:cli`").toBe(true);
 });
 
 test("every command and option has a short description in one style", async () => {

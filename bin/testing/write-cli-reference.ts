@@ -1,5 +1,7 @@
 import { writeFileSync } from "node:fs";
+import { checksReference } from "./checks-reference.js";
 import { cliReference } from "./cli-reference.js";
 
 // npm run docs:cli
 writeFileSync(new URL("../../docs/cli.md", import.meta.url), await cliReference());
+writeFileSync(new URL("../../docs/invariants-and-facts.md", import.meta.url), checksReference());

@@ -32,7 +32,6 @@ export type { ContainersSpec, ImageSpec, UsersSpec } from "./containers.js";
 export { coreRules } from "./core-policy.js";
 export { readDate, YEARS } from "./date.js";
 export type { Expectation, ExpectationKind, MeasureKind, Moment } from "./expectation.js";
-export { FACT_KINDS } from "./fact-kinds.js";
 export type { FaultAllowance, FaultBudget } from "./fault-budget.js";
 export { type FaultKind, faultRow, parametersOf } from "./fault-kinds/index.js";
 export {

@@ -8,8 +8,8 @@ import {
   problemOfPlugin,
 } from "../../core/cluster/index.js";
 import { type Diagnostic, formatDiagnostic, type Parsed } from "../../core/kernel/index.js";
+import { FACT_DESCRIPTIONS } from "../../core/view/index.js";
 import {
-  FACT_KINDS,
   nearest,
   type PluginSpec,
   pluginSpecOf,
@@ -55,7 +55,8 @@ function specOf(plugin: Plugin | string | URL): PluginSpec {
 }
 
 const areaOf = (kind: string): string => kind.slice(0, kind.indexOf("."));
-const isTaken = (kind: string): boolean => FACT_KINDS.some((own) => areaOf(own) === areaOf(kind));
+const isTaken = (kind: string): boolean =>
+  Object.keys(FACT_DESCRIPTIONS).some((own) => areaOf(own) === areaOf(kind));
 
 const EXPECTED = "a plugin with daemons, facts and invariants, or some of them";
 

@@ -1,0 +1,53 @@
+import { RETIRED_INVARIANTS } from "../../core/checks/index.js";
+import {
+  CLUSTER_INVARIANTS,
+  FACT_INVARIANTS,
+  isEarlyWarning,
+  isSelfCheck,
+  MEANINGS,
+} from "../../core/cluster/index.js";
+import { FACT_DESCRIPTIONS } from "../../core/view/index.js";
+
+type Row = readonly [name: string, ...cells: string[]];
+
+function table(head: readonly string[], rows: readonly Row[]): string {
+  const sorted = [...rows].sort(([left], [right]) => (left < right ? -1 : 1));
+  const lines = [head, ...sorted.map(([name, ...cells]) => [`\`${name}\``, ...cells])].map(
+    (cells) => `| ${cells.map((cell) => cell.replaceAll("|", "\\|")).join(" | ")} |`,
+  );
+  return [lines[0], `|${"---|".repeat(head.length)}`, ...lines.slice(1)].join("\n");
+}
+
+/** The text of docs/invariants-and-facts.md. */
+export function checksReference(): string {
+  const invariants = Object.entries<string>(CLUSTER_INVARIANTS).map(
+    ([name, about]): Row => [name, about, name in FACT_INVARIANTS ? "yes" : ""],
+  );
+  const selfChecks = [...MEANINGS]
+    .filter(([name]) => isSelfCheck(name) && !(name in RETIRED_INVARIANTS))
+    .map(([name, about]): Row => [name, about, isEarlyWarning(name) ? "yes" : ""]);
+  return `# Invariants and facts
+
+<!-- Written by \`npm run docs:cli\`. -->
+
+What a run checks, and what a log says. [Finding bugs](finding-bugs.md#invariants-and-self-checks) explains which checks a run has.
+
+## Invariants
+
+Every run checks these. Those of etcd's requests and watches need [clients](fault-model.md#client-histories).
+
+${table(["name", "what must hold", "on recordings too"], invariants)}
+
+## Self-checks
+
+These watch Orrery's own models. An early warning is a broken rule of which users notice nothing yet.
+
+${table(["name", "what must hold", "early warning"], selfChecks)}
+
+## Facts
+
+The kinds of facts in a [log](log-format.md). \`orrery log LOG --kind KIND --json\` shows their fields.
+
+${table(["kind", "meaning"], Object.entries(FACT_DESCRIPTIONS))}
+`;
+}

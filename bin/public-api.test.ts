@@ -57,7 +57,11 @@ test("the build marks every export that docs/library.md doesn't list as internal
     "core/index":
       '/** @module */\nexport * as other from "./time.js";\nexport * as kernel from "./time.js";',
     "core/time": "export declare const SECOND = 1;\nexport declare const SECONDS = 2;\n",
-    "sim/index": 'export { judge, judge as oldName, type Brief, long } from "./run.js";\n',
+    "sim/index": [
+      'import { long } from "./run.js";',
+      'export { judge, judge as oldName, type Brief } from "./run.js";',
+      "export { long };",
+    ].join("\n"),
     "sim/run": [
       "/** Stable. */\nexport declare function judge(): void;",
       "/** One line. */\nexport interface Brief {\n}",

@@ -72,10 +72,16 @@ function exportsOf(module: string, known: Map<string, Exports>): Exports {
   for (const [, name = ""] of text.matchAll(new RegExp(`^export ${DECLARES}(\\w+)`, "gm"))) {
     found.set(name, { file, name });
   }
-  const lists = text.matchAll(/^export (?:type )?\{([^}]*)\}(?: from "(\..+)")?/gm);
-  for (const [, list = "", path] of lists) {
+  // Only imports that are exported again are followed, so that most files are never read.
+  const passedOn = (text.match(/^export (?:type )?\{[^}]*\};/gm) ?? []).join().split(/\W+/);
+  const imported = new Map<string, Declaration>();
+  const lists = text.matchAll(/^(import|export) (?:type )?\{([^}]*)\}(?: from "(\..+)")?/gm);
+  for (const [, keyword, list = "", path] of lists) {
     for (const [, name = "", alias = name] of list.matchAll(/(?:type )?(\w+)(?: as (\w+))?/g)) {
-      found.set(alias, (path === undefined ? undefined : from(path).get(name)) ?? { file, name });
+      const isImport = keyword === "import";
+      if (isImport && !passedOn.includes(alias)) continue;
+      const declaration = (path === undefined ? imported : from(path)).get(name);
+      (isImport ? imported : found).set(alias, declaration ?? { file, name });
     }
   }
   known.set(module, found);

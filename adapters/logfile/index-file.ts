@@ -4,6 +4,7 @@ import {
   fstatSync,
   fsyncSync,
   ftruncateSync,
+  lstatSync,
   openSync,
   readdirSync,
   readSync,
@@ -14,10 +15,12 @@ import {
 import { basename, dirname, join } from "node:path";
 import { deserialize, serialize } from "node:v8";
 import { deflateSync, inflateSync } from "node:zlib";
+import { DIGEST_BYTES, digestOf } from "./digest.js";
 
-/** The last bytes of a complete file, behind the place of its contents. */
-const END = Buffer.from("ORRYIDX1", "latin1");
-const FOOT_BYTES = 8 + END.length;
+/** The first and the last bytes of a file. Before the last come the place of its contents and the checksum of it all. */
+const MARK = Buffer.from("ORRYIDX2", "latin1");
+const PLACE_BYTES = 8;
+const SEAL_BYTES = DIGEST_BYTES + MARK.length;
 const LENGTH_BYTES = 4;
 
 /** The place of a value in the file. */
@@ -35,11 +38,12 @@ export class IndexWriter {
 
   /** @param kept - bytes to take from the file that exists, whose values keep their places */
   constructor(path: string, kept = 0) {
+    if (!isIndex(path)) throw Object.assign(new Error("another file is there"), { code: "EEXIST" });
     removeAbandoned(path);
     this.#path = path;
     this.#draft = `${path}.${process.pid}.tmp`;
     if (kept > 0) copyFileSync(path, this.#draft);
-    this.#descriptor = openSync(this.#draft, kept > 0 ? "r+" : "w", 0o644);
+    this.#descriptor = openSync(this.#draft, kept > 0 ? "r+" : "w+", 0o644);
     ftruncateSync(this.#descriptor, kept);
     this.#size = kept;
   }
@@ -51,6 +55,7 @@ export class IndexWriter {
 
   /** Adds a value of plain data, with maps and typed arrays. Returns its place. */
   readonly add = <T>(value: T): Stored<T> => {
+    if (this.#size === 0) this.#write(MARK);
     const place = this.#size as Stored<T>;
     // A fast compression is enough: the values repeat themselves a lot.
     const bytes = deflateSync(serialize(value), { level: 1 });
@@ -63,10 +68,10 @@ export class IndexWriter {
 
   /** Completes the file. @param contents - what `IndexFile.contents` returns */
   finish(contents: unknown): void {
-    const foot = Buffer.alloc(FOOT_BYTES);
-    foot.writeDoubleLE(this.add(contents));
-    END.copy(foot, 8);
-    this.#write(foot);
+    const place = Buffer.alloc(PLACE_BYTES);
+    place.writeDoubleLE(this.add(contents));
+    this.#write(place);
+    this.#write(Buffer.concat([digestOf(this.#descriptor, this.#size), MARK]));
     // Otherwise a power loss could leave a complete name with missing content.
     fsyncSync(this.#descriptor);
     closeSync(this.#descriptor);
@@ -89,6 +94,29 @@ export class IndexWriter {
   }
 }
 
+/** Removes an index, but no other file of that name. One that cannot be removed does no harm, since it is checked. */
+export function removeIndex(path: string): void {
+  try {
+    if (isIndex(path)) rmSync(path, { force: true });
+  } catch {}
+}
+
+/** True if nothing is there, or an index of any version, even a damaged one. */
+function isIndex(path: string): boolean {
+  const status = lstatSync(path, { throwIfNoEntry: false });
+  if (status === undefined || !status.isFile()) return status === undefined;
+  const descriptor = openSync(path, "r");
+  try {
+    return [0, Math.max(0, status.size - MARK.length)].some((offset) => {
+      const bytes = Buffer.alloc(MARK.length - 1);
+      readSync(descriptor, bytes, 0, bytes.length, offset);
+      return status.size === 0 || bytes.equals(MARK.subarray(0, -1));
+    });
+  } finally {
+    closeSync(descriptor);
+  }
+}
+
 /** Removes the unfinished files of writers that were killed. */
 function removeAbandoned(path: string): void {
   const start = `${basename(path)}.`;
@@ -107,7 +135,7 @@ function isRunning(pid: number): boolean {
   }
 }
 
-/** Reads the file of an `IndexWriter`. Each value has a checksum. */
+/** Reads the file of an `IndexWriter`. The whole file has a checksum, and so has each value. */
 export class IndexFile {
   readonly #descriptor: number;
   readonly #size: number;
@@ -117,12 +145,14 @@ export class IndexFile {
     this.#size = size;
   }
 
-  /** Opens a file; null if there is none, or an incomplete one. */
+  /** Opens a file; null if there is none, or an incomplete or damaged one. */
   static open(path: string): IndexFile | null {
     try {
       const descriptor = openSync(path, "r");
       const file = new IndexFile(descriptor, fstatSync(descriptor).size);
-      if (file.#read(file.#size - END.length, END.length)?.equals(END) === true) return file;
+      const sealed = file.#size - SEAL_BYTES;
+      const seal = file.#read(sealed, SEAL_BYTES);
+      if (seal?.equals(Buffer.concat([digestOf(descriptor, sealed), MARK])) === true) return file;
       file.close();
       return null;
     } catch {
@@ -132,7 +162,9 @@ export class IndexFile {
 
   /** What `finish` got; null if it is damaged. */
   get contents(): unknown {
-    return this.read<unknown>(this.#read(this.#size - FOOT_BYTES, 8)?.readDoubleLE() ?? -1);
+    return this.read<unknown>(
+      this.#read(this.#size - SEAL_BYTES - PLACE_BYTES, PLACE_BYTES)?.readDoubleLE() ?? -1,
+    );
   }
 
   /** The value at a place; null if it is damaged. It has its type because the same program wrote it. */

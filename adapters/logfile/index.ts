@@ -14,6 +14,7 @@
  */
 export { LogChanged } from "./block-reader.js";
 export { describeProgram, isSameBuild, thisProgram } from "./build.js";
+export { removeIndex } from "./index-file.js";
 export { IndexedPart, writeIndex } from "./indexed-log.js";
 export { followLinks, startOfFile } from "./paths.js";
 export { type FilePlace, LogReader, type LogStatus, logProblem, openLog } from "./reader.js";

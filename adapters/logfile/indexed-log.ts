@@ -1,7 +1,8 @@
-import { statSync } from "node:fs";
+import { closeSync, openSync, statSync } from "node:fs";
 import type { LogRecord } from "../../core/kernel/index.js";
 import { BlockReader, type LogBlock } from "./block-reader.js";
 import { type Program, thisProgram } from "./build.js";
+import { digestOf } from "./digest.js";
 import { IndexFile, IndexWriter, type Stored } from "./index-file.js";
 import type { FilePlace, LogReader } from "./reader.js";
 
@@ -21,9 +22,10 @@ export interface Indexer<Index> {
 /** Everything in the file of an index, apart from values that are read when they are needed. */
 interface Contents<Index> {
   readonly program: Program;
-  /** The checksum of the log's header, its size, and the end of its indexed part. */
-  readonly header: string;
-  readonly size: number;
+  /** The state of the log's file when it was read, and the checksum of the bytes of its indexed part. */
+  readonly stamp: string;
+  readonly digest: string;
+  /** The end of the indexed part. */
   readonly end: FilePlace;
   readonly blocks: readonly LogBlock[];
   readonly records: number;
@@ -50,7 +52,7 @@ export function writeIndex<Index>(
   const { kept, blocks: old, records, end } = earlier?.contents ?? startOf(reader);
   const writer = new IndexWriter(path, kept);
   try {
-    const size = statSync(reader.path).size;
+    const stamp = stampOf(reader.path);
     const indexer = create(writer.add);
     const blocks = old.filter((block) => block.first < records);
     let count = records;
@@ -68,8 +70,8 @@ export function writeIndex<Index>(
     indexer.cut();
     const contents: Contents<Index> = {
       program: thisProgram(),
-      header: reader.start.sum,
-      size,
+      stamp,
+      digest: digestOfLog(reader.path, reader.place),
       end: reader.place,
       blocks,
       records: count,
@@ -123,7 +125,7 @@ export class IndexedPart<Index> {
     const file = IndexFile.open(path);
     if (file === null) return null;
     const contents = file.contents;
-    if (isContents<Index>(contents) && isIndexOf(contents, reader, path)) {
+    if (isContents<Index>(contents) && isIndexOf(contents, reader.path)) {
       return new IndexedPart(file, new BlockReader(reader, contents.blocks), contents);
     }
     file.close();
@@ -165,23 +167,24 @@ function isContents<Index>(value: unknown): value is Contents<Index> {
 }
 
 /**
- * True if the log still begins with what was indexed. The checksum of a line covers all lines before it, so the last
- * one is enough if nothing was changed in place. Other changes show when a block is read.
+ * True if the log still begins with what was indexed. A file that nothing has touched since is not read again. Should
+ * the disk have damaged it, that shows when a block is read.
  */
-function isIndexOf(
-  { header, size, end, blocks }: Contents<unknown>,
-  reader: LogReader,
-  path: string,
-): boolean {
-  const [log, index] = [statSync(reader.path), statSync(path)];
-  const isChanged = log.size === size && log.mtimeMs > index.mtimeMs;
-  const last = blocks.at(-1);
-  if (reader.start.sum !== header || log.size < size || isChanged || last === undefined) {
-    return false;
+function isIndexOf({ stamp, digest, end }: Contents<unknown>, log: string): boolean {
+  return stamp === stampOf(log) || digest === digestOfLog(log, end);
+}
+
+/** Unlike the time of modification, `ctime` cannot be set, and a copy doesn't keep it. */
+function stampOf(log: string): string {
+  const { ino, size, ctimeNs } = statSync(log, { bigint: true });
+  return `${ino} ${size} ${ctimeNs}`;
+}
+
+function digestOfLog(log: string, { offset }: FilePlace): string {
+  const descriptor = openSync(log, "r");
+  try {
+    return digestOf(descriptor, offset).toString("hex");
+  } finally {
+    closeSync(descriptor);
   }
-  if (last.place.offset === end.offset) return last.place.sum === end.sum;
-  for (const _ of reader.records(last.place)) {
-    if (reader.offset >= end.offset) break;
-  }
-  return reader.place.offset === end.offset && reader.place.sum === end.sum;
 }

@@ -15,7 +15,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
-import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import {
   LOG_VERSION,
   type LogHeader,
@@ -257,7 +257,9 @@ test("complete and damaged logs are not resumed", () => {
   expect(LogWriter.resume(at("none"))).toMatchObject({ ok: false });
 });
 
-test("a second writer is refused while the first one lives, whatever it wants to do", () => {
+test("a second writer is refused while the first one lives, without the program flock", () => {
+  vi.stubEnv("PATH", "");
+  onTestFinished(() => void vi.unstubAllEnvs());
   const first = must(LogWriter.create(at(), HEADER));
   const found = "a log that another process is writing";
   for (const second of [

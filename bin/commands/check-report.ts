@@ -176,13 +176,6 @@ export function progressLine({ json }: Pick<CheckFlags, "json">): (text: string)
   return (text) => process.stderr.write(`\r\u001b[2K${text}`);
 }
 
-/** A signal that Ctrl+C aborts. */
-export function untilInterrupted(): AbortSignal {
-  const abort = new AbortController();
-  process.once("SIGINT", () => abort.abort());
-  return abort.signal;
-}
-
 const LISTED_MAX = 20;
 
 /** Lists seeds: on a terminal the first ones, elsewhere all of them. */

@@ -8,10 +8,10 @@ import {
   reportFailure,
   reportLines,
   reproduction,
-  untilInterrupted,
 } from "./check-report.js";
+import { Interruption, interruptedLine } from "./interruption.js";
 import { onQueue } from "./queue.js";
-import { EXIT, openScenario } from "./shared.js";
+import { openScenario } from "./shared.js";
 import { changesOf, choiceOf } from "./suite.js";
 
 /** Default number of seeds. So many must be enough to reach the scenario's situations. */
@@ -20,7 +20,8 @@ const SEEDS = 100;
 /** Runs many seeds of one scenario. */
 export async function checkScenario(path: string, flags: CheckFlags): Promise<void> {
   const scenario = await openScenario(path, flags);
-  const signal = untilInterrupted();
+  const interruption = new Interruption();
+  const { signal } = interruption;
   const started = Date.now();
   const show = progressLine(flags);
   const { seeds = SEEDS, invariants = affordableInvariants(scenario) } = flags;
@@ -51,16 +52,18 @@ export async function checkScenario(path: string, flags: CheckFlags): Promise<vo
   const report =
     failure === null ? null : await reportFailure({ ...failed, failure }, flags, signal);
   const unreached = (scenario.sometimes ?? []).filter((name) => !result.reached.has(name));
-  const isUntested = unreached.length > 0 && result.runs >= SEEDS;
-  process.exitCode = failure === null && !isUntested ? EXIT.held : EXIT.violated;
+  const interrupted = signal.aborted;
+  const isUntested = unreached.length > 0 && result.runs >= SEEDS && !interrupted;
+  interruption.finish(result.failedSeeds.length > 0 || failure !== null || isUntested);
   if (flags.json === true) {
     const reached = Object.fromEntries(result.reached);
     const told = jsonOf(report);
-    const all = { ...result, reached, unreached, reproduce: command, ...told };
+    const all = { interrupted, ...result, reached, unreached, reproduce: command, ...told };
     process.stdout.write(`${JSON.stringify(all, null, 2)}\n`);
     return;
   }
   if (report !== null) for (const line of [...reportLines(report), ""]) console.log(line);
+  if (interrupted) console.log(interruptedLine(result.runs, seeds));
   console.log(
     `${scenario.name}: ${result.runs} seeds checked, ${result.failedSeeds.length} failed, ` +
       `${result.events} events, ${speed}`,
@@ -80,7 +83,6 @@ export async function checkScenario(path: string, flags: CheckFlags): Promise<vo
     console.log(`undecided client histories (search limit reached): seeds ${undecided}`);
   }
   if (result.failedSeeds.length > 1) console.log(`failed seeds: ${list(result.failedSeeds)}`);
-  if (failure === null && signal.aborted) console.log("interrupted");
 }
 
 function rate(runs: number, started: number): string {

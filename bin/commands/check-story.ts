@@ -16,7 +16,7 @@ import {
   writeDuration,
 } from "../../sim/scenario/index.js";
 import { pluginsOf } from "../../sim/simulation/index.js";
-import { storyOf } from "../../viz/incident/index.js";
+import { type Problem, problemsIn, storyOf } from "../../viz/incident/index.js";
 import { Timeline } from "../../viz/timeline/index.js";
 import { storyOfViolation } from "../../viz/violation/index.js";
 
@@ -85,7 +85,7 @@ export function tellFailure(
     return { kind, sentence, moments: [], ...about, at: verdict.at };
   }
   const { timeline, index } = runUpTo(origin, broken);
-  return { kind, ...storyAt(timeline, index), ...about, at: timeline.duration };
+  return { kind, ...storyAt(origin, timeline, index), ...about, at: timeline.duration };
 }
 
 /** Executes a run until one of these invariants or expectations is broken. `index` is that of its record, or -1. */
@@ -119,10 +119,16 @@ function isAbout({ kind, data }: LogRecord, broken: readonly string[]): boolean 
   return typeof name === "string" && broken.includes(name);
 }
 
-function storyAt(timeline: Timeline, index: number): Pick<ToldFailure, "sentence" | "moments"> {
+function storyAt(
+  origin: RunOrigin,
+  timeline: Timeline,
+  index: number,
+): Pick<ToldFailure, "sentence" | "moments"> {
   const told = storyOfViolation(timeline, index);
   if (told !== null) return told;
-  const { problem, sentence, steps } = storyOf(timeline);
+  const { problem, sentence: soFar, steps } = storyOf(timeline);
+  const isOpen = problem?.to === null && index >= 0;
+  const sentence = isOpen ? soFar.replace(problem.text, () => wholeText(origin, problem)) : soFar;
   const failed = index < 0 ? "the run failed" : `not as expected: ${timeline.describe(index)}`;
   return {
     sentence:
@@ -134,6 +140,14 @@ function storyAt(timeline: Timeline, index: number): Pick<ToldFailure, "sentence
             `${failed}; the worst problem up to then: ${sentence}`,
     moments: steps.map(({ seq, at, host, text }) => ({ seq, at, host, text })),
   };
+}
+
+/** An outage that lasts when the run is stopped has its length only at the end of the whole run. */
+function wholeText(origin: RunOrigin, { kind, from, text }: Problem): string {
+  const { timeline } = runUpTo(origin, []);
+  return (
+    problemsIn(timeline).find((each) => each.kind === kind && each.from === from)?.text ?? text
+  );
 }
 
 /** What an invariant says; "" for a failed expectation, which says it itself. */

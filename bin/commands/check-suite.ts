@@ -14,9 +14,8 @@ import {
   reportFailure,
   reportLines,
   reproduction,
-  untilInterrupted,
 } from "./check-report.js";
-import { EXIT } from "./shared.js";
+import { Interruption, interruptedLine } from "./interruption.js";
 import { openPackagedSuite, openSuite, type SuiteEntry } from "./suite.js";
 
 const TIME_MS = 120_000;
@@ -28,7 +27,8 @@ export async function checkSuite(paths: readonly string[], flags: CheckFlags): P
   const isPackaged = paths.length === 0;
   const entries: SuiteEntry[] = [];
   const opened = isPackaged ? openPackagedSuite(flags) : await openSuite(paths, flags);
-  const signal = untilInterrupted();
+  const interruption = new Interruption();
+  const { signal } = interruption;
   const show = progressLine(flags);
   const started = Date.now();
   let runs = 0;
@@ -53,12 +53,12 @@ export async function checkSuite(paths: readonly string[], flags: CheckFlags): P
   });
   show("");
   const tookMs = Date.now() - started;
-  process.exitCode = result.failed < 0 ? EXIT.held : EXIT.violated;
   const reports = await reportsOf(entries, result, flags, signal);
-  const missing = isPackaged && result.failed < 0 ? missingSituations(result) : [];
-  if (flags.json === true) printJson(entries, result, reports, missing, flags);
-  else printText(entries, result, reports, missing, tookMs);
-  if (signal.aborted && flags.json !== true) console.log("interrupted");
+  const interrupted = signal.aborted;
+  interruption.finish(result.failed >= 0);
+  const missing = isPackaged && result.failed < 0 && !interrupted ? missingSituations(result) : [];
+  if (flags.json === true) printJson(entries, result, reports, missing, flags, interrupted);
+  else printText(entries, result, reports, missing, tookMs, interrupted);
 }
 
 /** Reports on the failures of a suite, by the index of the scenario. `--out` has the first one. */
@@ -111,6 +111,7 @@ function printText(
   reports: ReadonlyMap<number, FailureReport>,
   missing: readonly (readonly [string, string])[],
   tookMs: number,
+  interrupted: boolean,
 ): void {
   for (const [index, report] of reports) {
     console.log(`${entries[index]?.words.join(" ")}: ${reportLines(report).join("\n")}\n`);
@@ -120,11 +121,12 @@ function printText(
   const seconds = (us: number) => writeDuration(Math.round(us / 1_000_000) * 1_000_000);
   const begun = rows.filter(({ runs }) => runs > 0).length;
   const failures = rows.filter(({ failure }) => failure !== null).length;
+  if (interrupted) console.log(interruptedLine(sum(({ runs }) => runs)));
   console.log(
     `${sum(({ runs }) => runs)} runs of ${begun} scenarios, ${failures} failed, ` +
       `${seconds(sum(({ simulated }) => simulated))} simulated in ${seconds(tookMs * 1000)}`,
   );
-  if (failed < 0 && begun < rows.length) {
+  if (failed < 0 && begun < rows.length && !interrupted) {
     console.log(`no time for ${rows.length - begun} scenarios: give more with --for`);
   }
   if (failed >= 0 || missing.length === 0) return;
@@ -146,6 +148,7 @@ function printJson(
   reports: ReadonlyMap<number, FailureReport>,
   missing: readonly (readonly [string, string])[],
   flags: CheckFlags,
+  interrupted: boolean,
 ): void {
   const scenarios = entries.flatMap((entry, index) => {
     const row = rows[index];
@@ -157,6 +160,6 @@ function printJson(
   });
   const unreached = missing.map(([name]) => name);
   process.stdout.write(
-    `${JSON.stringify({ scenarios, failedAfterMs, reached, unreached }, null, 2)}\n`,
+    `${JSON.stringify({ interrupted, scenarios, failedAfterMs, reached, unreached }, null, 2)}\n`,
   );
 }

@@ -1,7 +1,9 @@
 import { Command } from "commander";
+import { printable } from "../../core/view/index.js";
 import { compareLogs, formatComparison } from "../../viz/compare/index.js";
+import { cutShort } from "../../viz/timeline/index.js";
 import { type DataFlags, formatOption, printData } from "./data.js";
-import { openTimeline } from "./open-timeline.js";
+import { readTimeline } from "./open-timeline.js";
 
 /** `orrery diff LOG LOG`: compares two logs. */
 export function diffCommand(): Command {
@@ -19,9 +21,20 @@ Examples:
   orrery run service/stale-key --counterfactual --out b.orlog
   orrery diff a.orlog b.orlog`,
     )
-    .action((path: string, other: string, flags: DataFlags) => {
-      const comparison = compareLogs(openTimeline(path).timeline, openTimeline(other).timeline);
-      if (flags.json === true) printData(comparison, flags);
-      else process.stdout.write(formatComparison(comparison, [path, other]));
-    });
+    .action(diff);
+}
+
+function diff(path: string, other: string, flags: DataFlags): void {
+  const [one, two] = [readTimeline(path).timeline, readTimeline(other).timeline];
+  const cuts = [
+    { path, sentence: cutShort(one) },
+    { path: other, sentence: cutShort(two) },
+  ].flatMap((log) => (log.sentence === null ? [] : `${printable(log.path)}: ${log.sentence}`));
+  const comparison = compareLogs(one, two);
+  if (flags.json === true) {
+    printData(cuts.length === 0 ? comparison : { cutShort: cuts.join(" "), ...comparison }, flags);
+    return;
+  }
+  if (cuts.length > 0) console.log(`${cuts.join("\n")}\n`);
+  process.stdout.write(formatComparison(comparison, [path, other]));
 }

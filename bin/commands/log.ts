@@ -1,7 +1,6 @@
 import { Command, InvalidArgumentError, Option } from "commander";
-import { type LogReader, logProblem } from "../../adapters/logfile/index.js";
+import type { LogReader } from "../../adapters/logfile/index.js";
 import {
-  formatDiagnostic,
   globMatches,
   type LogHeader,
   type LogRecord,
@@ -11,8 +10,8 @@ import { describe, formatTime, PluginFacts, parseTime, printable } from "../../c
 import { historyOfRecords } from "../../core/workload/index.js";
 import { Grep } from "./grep.js";
 import { loadCodeOf } from "./log-code.js";
-import { openLogFile } from "./open-log.js";
-import { openTimeline } from "./open-timeline.js";
+import { checkLog, openLogFile } from "./open-log.js";
+import { readTimeline } from "./open-timeline.js";
 import { declareOutputs, outputIsTaken, saveOutput } from "./output/index.js";
 import { describeVersions, isOfOtherVersion, rerun } from "./rerun.js";
 import { EXIT, refuse, wholeNumber } from "./shared.js";
@@ -112,16 +111,18 @@ async function log(path: string, flags: LogFlags): Promise<void> {
     saveOutput({
       path: flags.svg,
       kind: "picture",
-      content: spaceTime(openTimeline(path).timeline),
+      content: spaceTime(readTimeline(path).timeline),
     });
   } else if (flags.history !== undefined) {
     await drawHistory(reader, path, flags.history);
   } else if (flags.tlaTrace !== undefined) {
+    checkLog(path, reader.verify());
     await loadCodeOf(reader.header, path);
     writeTlaTrace(reader, path, flags.tlaTrace, flags);
   } else if (flags.why !== undefined) {
     explainRecord(reader, path, flags.why);
   } else if (flags.stimuli === true && reader.header.kind === "run") {
+    checkLog(path, reader.verify());
     await loadCodeOf(reader.header, path);
     printRerun(reader, path, flags);
   } else {
@@ -140,11 +141,7 @@ function printRecords(reader: LogReader, path: string, flags: LogFlags): void {
     if (!printer.add(record)) break;
   }
   printer.end();
-  const { status } = reader;
-  const problem = status === null ? null : logProblem(path, status);
-  if (problem === null) return;
-  if (problem.severity === "error") refuse([problem]);
-  console.error(formatDiagnostic(problem));
+  checkLog(path, reader.status);
 }
 
 /** Prints records with their stimuli, as long as the rerun gives the records of the log. */
@@ -184,6 +181,7 @@ function printRerun(reader: LogReader, path: string, flags: LogFlags): void {
 
 async function drawHistory(reader: LogReader, path: string, file: string): Promise<void> {
   const history = historyOfRecords(reader.records());
+  checkLog(path, reader.status);
   if (history.calls.length + history.watches.length === 0) {
     const position = { file: path, line: 1, column: 1 };
     const found = "a log without clients of etcd";
@@ -191,8 +189,9 @@ async function drawHistory(reader: LogReader, path: string, file: string): Promi
     const advice = "Use --svg to draw the hosts.";
     refuse([{ code: "E_FLAG", severity: "error", position, found, expected, advice }]);
   }
+  const notes = reader.status?.kind === "ended" ? [] : ["The log is cut short."];
   const { clientsPicture } = await pictures();
-  saveOutput({ path: file, kind: "picture", content: clientsPicture(history) });
+  saveOutput({ path: file, kind: "picture", content: clientsPicture(history, { notes }) });
 }
 
 /** Prints the records that pass the filters. */

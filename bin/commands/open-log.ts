@@ -1,4 +1,10 @@
-import { type LogReader, openLog } from "../../adapters/logfile/index.js";
+import {
+  type LogReader,
+  type LogStatus,
+  logProblem,
+  openLog,
+} from "../../adapters/logfile/index.js";
+import { diagnosticText } from "./diagnostic.js";
 import { wrongKind } from "./file-kind.js";
 import { accept, refuse } from "./shared.js";
 
@@ -7,4 +13,11 @@ export function openLogFile(path: string): LogReader {
   const opened = openLog(path);
   const other = opened.ok ? null : wrongKind(path, "log");
   return other === null ? accept(opened) : refuse([other]);
+}
+
+/** Ends the program if a log is damaged, and warns if it has no end record. To be called before any answer is given. */
+export function checkLog(path: string, status: LogStatus | null): void {
+  const problem = status === null ? null : logProblem(path, status);
+  if (problem?.severity === "error") refuse([problem]);
+  if (problem !== null) console.error(diagnosticText(problem));
 }

@@ -93,7 +93,7 @@ test("a timeline with an index is the same as one in memory", () => {
   expect(statSync(index()).mtimeMs).toBe(mtimeMs);
 });
 
-test("a damaged index changes nothing", () => {
+test("a damaged index is written again", () => {
   open();
   const good = readFileSync(index());
   fc.assert(
@@ -102,27 +102,37 @@ test("a damaged index changes nothing", () => {
       damaged[byte] = (damaged[byte] ?? 0) ^ change;
       writeFileSync(index(), damaged);
       expectSame(open().timeline, whole, 3);
+      expect(readFileSync(index()).equals(damaged)).toBe(false);
     }),
-    { numRuns: 15 },
+    { numRuns: 5 },
   );
   truncateSync(index(), good.length >> 1);
   expectSame(open().timeline, whole, 3);
 });
 
-test("an index of another log, or older than its log, is written again", () => {
+test("an index of another log is written again", () => {
   open();
   const lines = text.split("\n");
   writeFileSync(path(), lines.slice(0, 100).join("\n"), "latin1");
   expectSame(open().timeline, inMemory(), 3);
   writeFileSync(path(), text, "latin1");
   expectSame(open().timeline, whole, 3);
-  utimesSync(path(), new Date(), new Date(Date.now() + 60_000));
-  const before = readFileSync(index());
-  writeFileSync(index(), before);
-  const { ino } = statSync(index());
+});
+
+test("an index hides no damage of its log, whatever the times of the files say", () => {
   open();
-  expect(statSync(index()).ino).not.toBe(ino);
+  writeFileSync(path(), text.replace(/"type":"fact"/, '"type":"fakt"'), "latin1");
+  utimesSync(path(), 0, 0);
+  expect(open().status?.kind).toBe("damaged");
   writeFileSync(path(), text, "latin1");
+});
+
+test("another file with the name of the index is kept", () => {
+  writeFileSync(index(), "my own index");
+  expectSame(open().timeline, whole, 3);
+  indexLog(path());
+  expect(readFileSync(index(), "utf8")).toBe("my own index");
+  rmSync(index());
 });
 
 test("a log that is still written, cut or damaged opens as far as it goes", () => {

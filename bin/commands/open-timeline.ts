@@ -6,6 +6,7 @@ import {
   LogChanged,
   type LogReader,
   type LogStatus,
+  removeIndex,
   writeIndex,
 } from "../../adapters/logfile/index.js";
 import type { LogRecord } from "../../core/kernel/index.js";
@@ -17,7 +18,7 @@ import {
 } from "../../viz/timeline/index.js";
 import { diagnosticText } from "./diagnostic.js";
 import { EXIT } from "./exit.js";
-import { openLogFile } from "./open-log.js";
+import { checkLog, openLogFile } from "./open-log.js";
 
 /** Smaller logs are read into memory, which takes a second or two. */
 const INDEX_FROM_BYTES = 20e6;
@@ -34,8 +35,15 @@ export interface OpenTimeline {
   readonly status: LogStatus | null;
 }
 
+/** Opens a log to answer a question about it: as `openTimeline`, but a damaged log is refused, and a cut one announced. */
+export function readTimeline(path: string): OpenTimeline {
+  const opened = openTimeline(path);
+  checkLog(path, opened.status);
+  return opened;
+}
+
 /**
- * Opens a log file given by the user, as `openLogFile` does. A large log stays on disk. Its index is a file beside it,
+ * Opens the intact part of a log file given by the user, as `openLogFile` does. A large log stays on disk. Its index is a file beside it,
  * `LOG.idx`, which is written if it is missing or doesn't fit the log.
  *
  * @param indexFrom - size in bytes from which a log gets an index
@@ -50,7 +58,7 @@ export function openTimeline(path: string, indexFrom = INDEX_FROM_BYTES): OpenTi
   const timeline = Timeline.stored(reader.header, indexed.index, {
     record: (index) => recordOf(indexed, index, path),
     isNear: (index) => indexed.isNear(index),
-    read: (place) => indexed.read(place),
+    read: (place) => indexed.read(place) ?? endChanged(path, indexOf(path), 1),
   });
   for (const record of reader.records(indexed.end)) timeline.append(record);
   return { timeline, status: reader.status };
@@ -64,7 +72,7 @@ export function indexLog(path: string, indexFrom = INDEX_FROM_BYTES): void {
   const { size, isFile } = statOf(path);
   if (!isFile) return;
   if (size < indexFrom) {
-    rmSync(indexOf(path), { force: true });
+    removeIndex(indexOf(path));
     return;
   }
   const reader = openLogFile(path);
@@ -160,17 +168,22 @@ function recordOf(indexed: Indexed, index: number, path: string): LogRecord {
     return indexed.record(index);
   } catch (error) {
     if (!(error instanceof LogChanged)) throw error;
-    rmSync(indexOf(path), { force: true });
-    const text = diagnosticText({
-      code: "E_LOG_DAMAGED",
-      severity: "error",
-      position: { file: path, line: index + 2, column: 1 },
-      found: "a log that was changed or damaged after it was first read",
-      expected: "the same records",
-      advice: "Run the command again, which reads the whole log.",
-    });
-    // The screen of a replay is left first; otherwise it would hide the message.
-    process.once("exit", () => console.error(text));
-    return process.exit(EXIT.badInput);
+    return endChanged(path, path, index + 2);
   }
+}
+
+/** @param file - the log or its index, whichever has changed since it was opened */
+function endChanged(log: string, file: string, line: number): never {
+  removeIndex(indexOf(log));
+  const text = diagnosticText({
+    code: "E_LOG_DAMAGED",
+    severity: "error",
+    position: { file, line, column: 1 },
+    found: "a file that was changed or damaged after it was first read",
+    expected: "the same content",
+    advice: "Run the command again, which reads the whole log.",
+  });
+  // The screen of a replay is left first; otherwise it would hide the message.
+  process.once("exit", () => console.error(text));
+  return process.exit(EXIT.badInput);
 }

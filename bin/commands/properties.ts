@@ -14,8 +14,9 @@ import {
   sentenceOf,
   storyOf,
 } from "../../property-tests/cluster/index.js";
+import { Interruption, interruptedLine } from "./interruption.js";
 import { commandLine } from "./invocation.js";
-import { EXIT, openScenario, refuse, type ScenarioFlags } from "./shared.js";
+import { openScenario, refuse, type ScenarioFlags } from "./shared.js";
 import { changesOf, choiceOf } from "./suite.js";
 
 /** The option `--properties` of `run` and `check`. */
@@ -73,8 +74,13 @@ export async function checkWithProperties(path: string, flags: PropertyFlags): P
   const { from, invariants, seeds = 100 } = flags;
   const isShown = process.stderr.isTTY === true && flags.json !== true;
   const show = (text: string) => isShown && process.stderr.write(`\r\u001b[2K${text}`);
-  const report = await checkProperties(scenario, properties, { from, invariants, seeds }, (runs) =>
-    show(`${runs} of ${seeds} seeds`),
+  const interruption = new Interruption();
+  const { signal } = interruption;
+  const report = await checkProperties(
+    scenario,
+    properties,
+    { from, invariants, seeds, signal },
+    (runs) => show(`${runs} of ${seeds} seeds`),
   );
   show("");
   const { failure, untested, runs } = report;
@@ -83,17 +89,17 @@ export async function checkWithProperties(path: string, flags: PropertyFlags): P
   const reached = Object.fromEntries([...report.reached].map(([{ name }, count]) => [name, count]));
   if (flags.json === true) {
     const violated = failure === null ? null : { seed: failure.seed, ...failure.broken };
-    const result = { runs, violated, reached, untested, reproduce };
+    const result = { interrupted: signal.aborted, runs, violated, reached, untested, reproduce };
     process.stdout.write(`${JSON.stringify(result, null, 2)}\n`);
   } else {
+    if (signal.aborted) console.log(interruptedLine(runs, seeds));
     console.log(`${scenario.name}: ${runs} seeds checked, ${failure === null ? 0 : 1} failed`);
     for (const [name, count] of Object.entries(reached)) console.log(`  ${name}: in ${count} runs`);
     if (failure !== null) {
       console.log(`\n${storyOf(scenario, failure)}\n\nreproduce:\n  ${reproduce}`);
     } else if (untested.length > 0) console.log(`\n${gapsOf(report)}`);
   }
-  const held = failure === null && untested.length === 0;
-  process.exitCode = held ? EXIT.held : EXIT.violated;
+  interruption.finish(failure !== null || untested.length > 0);
 }
 
 function reproduction(path: string, flags: PropertyFlags, run: readonly string[]): string {

@@ -1,13 +1,10 @@
 import { Command } from "commander";
-import { logProblem } from "../../adapters/logfile/index.js";
-import { formatDiagnostic } from "../../core/kernel/index.js";
 import { openReplay, parseAddress } from "../../viz/tui/index.js";
 import { commandLine } from "./invocation.js";
 import { logTail } from "./log-tail.js";
 import { notesFile } from "./notes-file.js";
-import { openLogFile } from "./open-log.js";
+import { checkLog, openLogFile } from "./open-log.js";
 import { openTimeline } from "./open-timeline.js";
-import { refuse } from "./shared.js";
 
 /** `orrery replay FILE`: steps through a log in the terminal. */
 export function replayCommand(): Command {
@@ -62,6 +59,9 @@ interface ReplayFlags {
 async function replay(address: string, flags: ReplayFlags): Promise<void> {
   const { path, start } = parseAddress(address);
   const { timeline, status } = openTimeline(path);
+  // Only a screen can show the part before the damage without passing it off as the whole.
+  const hasScreen = process.stdin.isTTY === true && process.stdout.isTTY === true;
+  if (!hasScreen) checkLog(path, status);
   const follows = flags.follow === true && status?.kind === "truncated";
   const tail = follows ? logTail(openLogFile(path), status) : null;
   const notice = follows || status === null ? "" : NOTICES[status.kind];
@@ -76,8 +76,5 @@ async function replay(address: string, flags: ReplayFlags): Promise<void> {
     },
   );
   const end = tail?.status ?? status;
-  const problem = end === null ? null : logProblem(path, end);
-  if (problem === null || (tail !== null && problem.severity !== "error")) return;
-  if (problem.severity === "error") refuse([problem]);
-  console.error(formatDiagnostic(problem));
+  if (hasScreen && (tail === null || end?.kind === "damaged")) checkLog(path, end);
 }

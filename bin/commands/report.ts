@@ -1,7 +1,7 @@
 import { basename } from "node:path";
 import { Command, Option } from "commander";
-import { describeProgram, logProblem } from "../../adapters/logfile/index.js";
-import { type Diagnostic, formatDiagnostic, type Micros } from "../../core/kernel/index.js";
+import { describeProgram } from "../../adapters/logfile/index.js";
+import type { Micros } from "../../core/kernel/index.js";
 import { printable } from "../../core/view/index.js";
 import { createSimulation, runHeader } from "../../sim/campaign/index.js";
 import { drawFaultPlan } from "../../sim/faults/index.js";
@@ -14,17 +14,17 @@ import {
   incidentPage,
   reportOf,
 } from "../../viz/report/index.js";
-import { Timeline } from "../../viz/timeline/index.js";
+import { cutShort, Timeline } from "../../viz/timeline/index.js";
 import { wantsColour } from "../../viz/tui/index.js";
 import { fileKind } from "./file-kind.js";
 import { commandLine } from "./invocation.js";
 import { readDurationFlag } from "./live-flags.js";
 import { loadCodeOf } from "./log-code.js";
 import { openLogFile } from "./open-log.js";
-import { openTimeline } from "./open-timeline.js";
+import { readTimeline } from "./open-timeline.js";
 import { declareOutputs, saveOutput } from "./output/index.js";
 import { whatIfRuns } from "./report-what-if.js";
-import { openScenario, refuse, SEED_MAX, wholeNumber } from "./shared.js";
+import { openScenario, SEED_MAX, wholeNumber } from "./shared.js";
 
 interface ReportFlags {
   /** File for the page. */
@@ -43,8 +43,6 @@ interface ReportFlags {
 interface Source {
   readonly timeline: Timeline;
   readonly context: IncidentPageContext;
-  /** Why the log ends early; null if it doesn't. */
-  readonly problem: Diagnostic | null;
 }
 
 /** `orrery report LOG`: says what went wrong and why, in the terminal, as a page or for an issue. */
@@ -81,7 +79,7 @@ async function report(path: string, flags: ReportFlags, command: Command): Promi
   if (flags.whatIf === true && flags.html === undefined) {
     command.error("error: option '--what-if' needs option '--html <file>'");
   }
-  const { timeline, context, problem } = await open(path, flags, command);
+  const { timeline, context } = await open(path, flags, command);
   if (flags.html !== undefined) {
     if (flags.whatIf === true) await loadCodeOf(timeline.header, path);
     const whatIf = flags.whatIf === true ? whatIfRuns(timeline, path, flags.for) : null;
@@ -102,15 +100,14 @@ async function report(path: string, flags: ReportFlags, command: Command): Promi
     const { commandLine: _, path: file, ...rest } = context;
     const name = file === undefined ? {} : { path: basename(file) };
     process.stdout.write(formatMarkdown(timeline, { ...rest, ...name }));
-  } else if ((flags.html ?? flags.asciicast) !== undefined)
+  } else if ((flags.html ?? flags.asciicast) !== undefined) {
+    const cut = cutShort(timeline);
+    if (cut !== null) console.log(cut);
     console.log(`${printable(storyOf(timeline).sentence)}.`);
-  else {
+  } else {
     const colour = wantsColour(process.stdout);
     process.stdout.write(formatReport(reportOf(timeline, context), { colour }));
   }
-  if (problem === null) return;
-  if (problem.severity === "error") refuse([problem]);
-  console.error(formatDiagnostic(problem));
 }
 
 async function open(path: string, { seed }: ReportFlags, command: Command): Promise<Source> {
@@ -123,13 +120,12 @@ async function open(path: string, { seed }: ReportFlags, command: Command): Prom
 }
 
 function readLog(path: string): Source {
-  const { timeline, status } = openTimeline(path);
+  const { timeline, status } = readTimeline(path);
   const reader = openLogFile(path);
   reader.close();
-  const problem = status === null ? null : logProblem(path, status);
   const sum = status?.kind === "ended" ? { sum: status.place.sum } : {};
   const program = describeProgram(reader.createdBy);
-  return { timeline, context: { path, commandLine, program, ...sum }, problem };
+  return { timeline, context: { path, commandLine, program, ...sum } };
 }
 
 async function runScenario(path: string, seed: number): Promise<Source> {
@@ -140,5 +136,5 @@ async function runScenario(path: string, seed: number): Promise<Source> {
   simulation.advance(scenario.duration);
   simulation.finish();
   const run = ["run", path, "--seed", String(seed)];
-  return { timeline, context: { commandLine, run }, problem: null };
+  return { timeline, context: { commandLine, run } };
 }

@@ -15,6 +15,7 @@ import { compareLogs, formatComparison } from "../../viz/compare/index.js";
 import { formatReport, reportOf } from "../../viz/report/index.js";
 import { Timeline } from "../../viz/timeline/index.js";
 import { type DataFlags, formatOption, printData } from "./data.js";
+import { Interruption } from "./interruption.js";
 import { commandLine } from "./invocation.js";
 import { indexLog } from "./open-timeline.js";
 import { failAfterResult } from "./output/index.js";
@@ -92,9 +93,8 @@ async function run(path: string | undefined, flags: RunFlags, command: Command):
   const watched = properties === null ? null : new WatchedRun(origin, properties, observer);
   const simulation = watched?.simulation ?? createSimulation(origin, observer);
   const running = watched ?? simulation;
-  const interrupt = () => simulation.stop();
-  process.once("SIGINT", interrupt);
-  process.once("SIGTERM", interrupt);
+  const interruption = new Interruption();
+  interruption.signal.addEventListener("abort", () => simulation.stop());
   for (let more = true; more; ) {
     const slice = Date.now() + SLICE_MS;
     while (more && Date.now() < slice) more = running.advance(simulation.at + STEP);
@@ -103,8 +103,7 @@ async function run(path: string | undefined, flags: RunFlags, command: Command):
   }
   const summary = simulation.finish();
   progress.done();
-  process.off("SIGINT", interrupt);
-  process.off("SIGTERM", interrupt);
+  interruption.finish(summary.verdict === "violated");
   const isSaved = log.close();
   const wall = Number((process.hrtime.bigint() - started) / 1000n);
   const { out: _, ...unsaved } = flags;
@@ -193,7 +192,6 @@ function report(
   const value = reportOf(timeline, context);
   if (flags.json === true) printData(value, flags);
   else process.stdout.write(formatReport(value, { colour: process.stdout.isTTY === true }));
-  process.exitCode = summary.verdict === "violated" ? EXIT.violated : EXIT.held;
 }
 
 interface Output {

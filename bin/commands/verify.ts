@@ -1,12 +1,12 @@
 import { Command } from "commander";
 import { rederive } from "../../adapters/live/index.js";
-import { type LogReader, logProblem } from "../../adapters/logfile/index.js";
+import type { LogReader } from "../../adapters/logfile/index.js";
 import { formatDiagnostic, type LogRecord } from "../../core/kernel/index.js";
 import { formatTime, printable } from "../../core/view/index.js";
 import { loadCodeOf } from "./log-code.js";
-import { openLogFile } from "./open-log.js";
+import { checkLog, openLogFile } from "./open-log.js";
 import { describeVersions, isOfOtherVersion, originOf, type Rerun, rerun } from "./rerun.js";
-import { collect, EXIT, refuse } from "./shared.js";
+import { collect, EXIT } from "./shared.js";
 
 /** `orrery verify FILE`: checks that a log is intact, and that executing it again gives the same records. */
 export function verifyCommand(): Command {
@@ -35,10 +35,7 @@ Examples:
 
 async function verify(path: string, flags: { readonly plugin?: readonly string[] }): Promise<void> {
   const reader = openLogFile(path);
-  const status = reader.verify();
-  const problem = logProblem(path, status);
-  if (status.kind === "damaged" && problem !== null) refuse([problem]);
-  if (problem !== null) console.error(formatDiagnostic(problem));
+  checkLog(path, reader.verify());
   await loadCodeOf(reader.header, path, flags.plugin);
   if (reader.header.kind === "run") verifyRun(path, reader);
   else await verifyRecording(path, reader);

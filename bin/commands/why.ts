@@ -1,12 +1,12 @@
 import type { LogReader } from "../../adapters/logfile/index.js";
 import { formatTime, printable } from "../../core/view/index.js";
 import type { Cause } from "../../viz/timeline/index.js";
-import { openTimeline } from "./open-timeline.js";
+import { readTimeline } from "./open-timeline.js";
 import { refuse } from "./shared.js";
 
 /** Prints the chain of events that led to a record, and the faults at that time. */
 export function explainRecord(reader: LogReader, path: string, seq: number): void {
-  const { timeline } = openTimeline(path);
+  const { timeline } = readTimeline(path);
   const index = timeline.store.indexOfSeq(seq);
   if (index < 0) {
     const position = { file: path, line: 1, column: 1 };

@@ -92,7 +92,10 @@ describe.concurrent("a run", () => {
   test("that is interrupted leaves a log complete to that point", async () => {
     const { child, ended, out } = await endless("interrupted");
     child.kill("SIGINT");
-    expect((await ended).code).toBe(0);
+    expect(await ended).toMatchObject({
+      code: 130,
+      out: expect.stringMatching(/^The run was interrupted/),
+    });
     expect(readFileSync(out, "utf8")).toMatch(/"verdict":"stopped".*\n$/);
     const verified = await orrery("verify", out);
     expect(verified.out).toContain("up to where the run was stopped");

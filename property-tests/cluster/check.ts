@@ -59,12 +59,12 @@ export interface PropertyReport {
 
 /**
  * Runs seed after seed until one violates a property, an invariant or an expectation, and looks for the fewest faults
- * that still do. Other work of the process continues between two runs.
+ * that still do. Other work of the process continues between two runs, and `signal` ends the check there.
  */
 export async function checkProperties(
   scenario: Scenario,
   properties: readonly Property[],
-  options: Seeds = {},
+  options: Seeds & { readonly signal?: AbortSignal } = {},
   onRun: (runs: number) => void = () => undefined,
 ): Promise<PropertyReport> {
   const reached = new Map(
@@ -79,6 +79,7 @@ export async function checkProperties(
   const from = options.seed ?? options.from ?? 1;
   const seeds = options.seed === undefined ? (options.seeds ?? 100) : 1;
   for (let seed = from; seed < from + seeds; seed++) {
+    if (options.signal?.aborted) return { runs: seed - from, failure: null, reached, untested: [] };
     const drawn = drawFaultPlan(scenario, seed);
     const plan = options.faults === undefined ? drawn : planOf(options.faults, scenario, drawn);
     const run = (candidate: FaultPlan) =>

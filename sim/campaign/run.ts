@@ -1,6 +1,12 @@
 import { isEarlyWarning, type SituationName } from "../../core/checks/index.js";
 import type { InvariantMode } from "../../core/cluster/index.js";
-import { type LogHeader, type LogRecord, type Micros, SECOND } from "../../core/kernel/index.js";
+import {
+  LOG_VERSION,
+  type LogHeader,
+  type LogRecord,
+  type Micros,
+  SECOND,
+} from "../../core/kernel/index.js";
 import { drawFaultPlan } from "../faults/index.js";
 import { type FaultPlan, type Scenario, settle } from "../scenario/index.js";
 import type { RunObserver, RunSummary } from "../simulation/index.js";
@@ -31,7 +37,11 @@ export function runHeader(origin: RunOrigin): LogHeader {
   const { invariants = defaultInvariants(origin.scenario) } = origin;
   // Logs of earlier releases have no mode if it is `events`.
   const more = invariants === "events" ? {} : { invariants };
-  return { orrery: 1, kind: "run", origin: { program: "run", scenario, seed, plan, ...more } };
+  return {
+    orrery: LOG_VERSION,
+    kind: "run",
+    origin: { program: "run", scenario, seed, plan, ...more },
+  };
 }
 
 /**

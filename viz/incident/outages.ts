@@ -1,5 +1,6 @@
 import { numberOf, textOf, textsOf } from "../../core/view/index.js";
 import { compareNames, facts, type Span, type Timeline } from "../timeline/index.js";
+import { availability } from "./availability.js";
 
 /** The times in which an etcd cluster was without its quorum or leader. */
 export interface ClusterOutages {
@@ -48,9 +49,9 @@ export function requestOutages(timeline: Timeline): Span[] {
   return merged(spans);
 }
 
-function outages(timeline: Timeline, kind: string): ClusterOutages[] {
+function outages(timeline: Timeline, kind: "cluster.quorum" | "cluster.leader"): ClusterOutages[] {
   const clusters = new Map<string, { members: readonly string[]; readonly spans: Span[] }>();
-  for (const { data, at } of facts(timeline, [kind])) {
+  for (const { data, at } of availability(timeline, kind)) {
     const id = textOf(data, "cluster");
     const cluster = clusters.get(id) ?? { members: [], spans: [] };
     clusters.set(id, cluster);

@@ -9,16 +9,14 @@ const BREACHES_MAX = 12;
  * Checks the operations of etcd's clients and draws them, with the order that explains them, or the longest
  * partial one. Other errors are listed by name.
  */
-export function clientsPicture(
-  history: ClientHistory,
-  options: Omit<HistoryPictureOptions, "notes"> = {},
-): Svg {
+export function clientsPicture(history: ClientHistory, options: HistoryPictureOptions = {}): Svg {
   const { findings, operations, model, linearizability } = checkHistory(history, { explain: true });
   const breaches = findings
     .filter(({ check }) => check !== "etcd-linearizability")
     .map(({ check, detail, member }) => `${check}, reported by ${member}: ${detail}`);
   const hidden = breaches.length - BREACHES_MAX;
   const notes = [
+    ...(options.notes ?? []),
     ...breaches.slice(0, BREACHES_MAX),
     ...(hidden > 0 ? [`${hidden} breaches more`] : []),
   ];

@@ -1,6 +1,6 @@
 import { symbol, symbolTimes } from "d3";
 import { counted, formatDuration, formatTime, type RoleLabel } from "../../core/view/index.js";
-import { compareNames, type FaultSpan, type Span, type Timeline } from "../timeline/index.js";
+import { compareNames, cutShort, type FaultSpan, type Span, type Timeline } from "../timeline/index.js";
 import { adoptionArea, versionsOf } from "./adoption.js";
 import { pack, type Stretch, stretches, tickLabel, timeScale, timeTicks } from "./axis.js";
 import { hostLane, type Sheet, unitLane } from "./lanes.js";
@@ -100,6 +100,7 @@ function heading(timeline: Timeline, title: string | undefined, width: number): 
   const seed = origin.seed;
   const { latest, chronicle, duration } = timeline;
   const facts = [
+    cutShort(timeline) === null ? "" : "log cut short",
     typeof seed === "number" ? `seed ${seed}` : "",
     `${formatDuration(duration)} simulated`,
     `${latest.hosts.length} hosts`,

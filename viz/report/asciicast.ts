@@ -1,6 +1,6 @@
 import type { Micros } from "../../core/kernel/index.js";
 import { printable } from "../../core/view/index.js";
-import type { Timeline } from "../timeline/index.js";
+import { cutShort, type Timeline } from "../timeline/index.js";
 import { clockText } from "./clock.js";
 import { type Incident, incidentOf, type LaneState, statesAt } from "./page/index.js";
 
@@ -23,7 +23,7 @@ const BETWEEN_S = 0.25;
 export function asciicast(timeline: Timeline, title: string): string {
   const { incident, stories } = incidentOf(timeline);
   const [story] = stories;
-  const sentence = `${story?.sentence ?? "Nothing went wrong"}.`;
+  const sentence = `${cutShort(timeline) ?? ""} ${story?.sentence ?? "Nothing went wrong"}.`.trim();
   const { marks = [], view = [0, incident.end] as const } = incident.problems[0] ?? {};
   const frames: { readonly at: Micros; readonly steps: number }[] = [];
   marks.forEach(({ at }, i) => {
@@ -33,6 +33,7 @@ export function asciicast(timeline: Timeline, title: string): string {
   });
   const last = marks.at(-1)?.at ?? 0;
   frames.push(...changes(incident, last, view[1]).map((at) => ({ at, steps: marks.length })));
+  if (frames.length === 0) frames.push({ at: incident.end, steps: 0 });
   const lines = frames.map(({ at, steps }) => {
     const told = marks.slice(0, steps).map((mark, i) => {
       const text = `${clockText(incident.start, mark.at)}  ${mark.text}`;
@@ -51,11 +52,14 @@ export function asciicast(timeline: Timeline, title: string): string {
     return event;
   });
   // The last frame stays.
-  events.push([Number((time + STEP_S).toFixed(2)), "o", ""]);
+  events.push([Number((time + STEP_S).toFixed(2)), "o", RESTORE]);
   return `${[header, ...events].map((line) => JSON.stringify(line)).join("\n")}\n`;
 }
 
 const CLEAR = "\u001b[?25l\u001b[H\u001b[2J";
+
+/** Gives the cursor back, below the last frame. */
+const RESTORE = "\r\n\u001b[?25h";
 
 /** Times between two moments at which something in the picture changes, at most `BETWEEN_MAX`. */
 function changes({ lanes }: Incident, from: Micros, to: Micros): Micros[] {

@@ -129,6 +129,8 @@ export interface ReportProblem {
 
 /** The report of a log, which `--json` prints. Times are in µs. */
 export interface Report {
+  /** Says that the log ends before its run did; absent if it is whole. */
+  readonly cutShort?: string;
   readonly log: "run" | "recording";
   readonly path: string | null;
   readonly scenario: string;

@@ -29,6 +29,7 @@ export function formatMarkdown(timeline: Timeline, context: ReportContext = {}):
     text,
   ]);
   return [
+    ...(report.cutShort === undefined ? [] : [`> ${escaped(report.cutShort)}`, ""]),
     `**${escaped(sentence)}.**`,
     "",
     ...(steps.length === 0
@@ -75,6 +76,21 @@ function limited(lines: readonly string[]): string[] {
 /** Keeps names and messages text: no markup, no links, no mentions. */
 function escaped(text: string): string {
   return printable(text)
+    .split(LINK)
+    .map((part, i) =>
+      i % 2 === 0 ? withoutMarkup(part) : `\`${code(part).replaceAll("|", "%7C")}\``,
+    )
+    .join("");
+}
+
+/**
+ * A word that GitHub and GitLab turn into a link, however it is escaped: one with a URL, `www.` or an address for mail.
+ * The instance of a unit, such as `web@1.service`, looks like such an address.
+ */
+const LINK = /((?<!\S)(?=\S*?(?::\/\/|www\.|mailto:|xmpp:|[\w+.-]@[\w-]+\.\w))\S*[^\s.,:;])/i;
+
+function withoutMarkup(text: string): string {
+  return text
     .replace(/[\\`*_{}[\]<>|~&#]/g, (sign) => `\\${sign}`)
     .replace(/(^|[^\w.])@(?=\w)/g, "$1@\u2060");
 }

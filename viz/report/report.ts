@@ -16,6 +16,7 @@ import {
 import {
   CHRONICLE_ITEMS_MAX,
   compareNames,
+  cutShort,
   facts,
   type Notice,
   type Span,
@@ -50,7 +51,9 @@ export function reportOf(timeline: Timeline, context: ReportContext = {}): Repor
   const allUnits = units(timeline, missing);
   const problems = problemsOf(timeline, missing);
   const daemons = daemonEvents(timeline);
+  const cut = cutShort(timeline);
   return {
+    ...(cut === null ? {} : { cutShort: cut }),
     log: header.kind,
     path: context.path ?? null,
     scenario: name,

@@ -27,6 +27,7 @@ export function formatReport(report: Report, options: TextOptions): string {
   const tone = (text: string, as: Tone): string =>
     options.colour && text !== "" ? `\u001b[${CODES[as]}m${text}\u001b[0m` : text;
   const lines = [
+    ...(report.cutShort === undefined ? [] : [tone(report.cutShort, "warn"), ""]),
     ...summary(report, tone),
     ...verdicts(report, tone),
     ...problems(report, tone),
@@ -38,7 +39,7 @@ export function formatReport(report: Report, options: TextOptions): string {
     ...faults(report, tone),
     ...events("operator", "action", report.operations, tone),
     ...events("daemons", "fact", report.daemons ?? [], tone),
-    ...tail(report, tone),
+    ...tail(report),
   ];
   return `${lines.join("\n")}\n`;
 }
@@ -268,7 +269,7 @@ function events(title: string, column: string, all: readonly ReportEvent[], tone
   return ["", tone(title, "bold"), ...table([right("at"), right("seq"), left(column)], rows, tone)];
 }
 
-function tail(report: Report, tone: Toner): string[] {
+function tail(report: Report): string[] {
   const lines = [""];
   if (report.dropped > 0) {
     lines.push(
@@ -277,10 +278,6 @@ function tail(report: Report, tone: Toner): string[] {
   }
   if (report.sum !== null) lines.push(`log hash    ${printable(report.sum)}`);
   if (report.state !== null) lines.push(`state hash  ${printable(report.state)}`);
-  if (report.verdict === "incomplete") {
-    const why = "the log has no end record: it is truncated or still being written";
-    lines.push(tone(why, "warn"));
-  }
   if (report.replay !== null) lines.push(`replay      ${report.replay}`);
   return lines;
 }

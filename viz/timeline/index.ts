@@ -25,6 +25,7 @@ export {
   type VersionSpan,
 } from "./chronicle.js";
 export { type Clock, clockOf } from "./clock.js";
+export { cutShort } from "./cut-short.js";
 export { isRebootOfDaemon, recentDaemonFacts } from "./daemons.js";
 export { type Change, diffViews } from "./diff.js";
 export {

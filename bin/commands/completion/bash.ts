@@ -31,11 +31,21 @@ ${commands.map(commandCase).join("\n")}
     kind=$argument words=$arguments
   fi
   COMPREPLY=()
+  # The word as it was typed may begin with a quote, or have backslashes.
+  local name=\${cur#[\\"\\']}
+  name=\${name//\\\\/}
   case "$kind" in
     words) COMPREPLY=($(compgen -W "$words" -- "$cur")) ;;
-    scenario) COMPREPLY=($(compgen -W "$scenarios" -- "$cur") $(compgen -f -X '!*.y*ml' -- "$cur") $(compgen -d -- "$cur")) ;;
-    file) compopt -o filenames 2>/dev/null; COMPREPLY=($(compgen -f -- "$cur")) ;;
+    scenario) _orrery_offer < <(compgen -W "$scenarios" -- "$name"; compgen -f -X '!*.y*ml' -- "$name"; compgen -d -- "$name") ;;
+    file) _orrery_offer < <(compgen -f -- "$name") ;;
   esac
+}
+
+# One offer for each line, because names may have spaces. bash quotes them.
+_orrery_offer() {
+  local line
+  compopt -o filenames 2>/dev/null
+  while IFS= read -r line; do COMPREPLY+=("$line"); done
 }
 
 complete -F _orrery orrery

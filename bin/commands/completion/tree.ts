@@ -72,6 +72,8 @@ const KNOWN_VALUES: Readonly<Record<string, Values>> = {
 /** @param name - of the argument or value in the help, such as `file` */
 function valuesOf(choices: readonly string[] | undefined, name: string): Values {
   if (choices !== undefined) return { kind: "words", words: choices };
-  if (name === "scenario") return { kind: "scenario" };
-  return { kind: /^(files?|path|log|units?|socket|folder)$/.test(name) ? "file" : "none" };
+  if (/^scenarios?$/.test(name)) return { kind: "scenario" };
+  return {
+    kind: /^(files?|path|log|inventory|units?|socket|folder)$/.test(name) ? "file" : "none",
+  };
 }

@@ -2,12 +2,12 @@ import { formatTime, listNames, printable } from "../../../core/view/index.js";
 import { type Explanation, explainHost, sentenceOf } from "../../../viz/explain/index.js";
 import { type Problem, problemsIn, stoppedUnits, storyOf } from "../../../viz/incident/index.js";
 import type { Timeline } from "../../../viz/timeline/index.js";
-import { type DataFlags, printData } from "../data.js";
+import { type AnswerFlags, printProblems } from "./answer.js";
 import { printDaemons, printStory } from "./print.js";
 import { printOutcomes, tryOthers } from "./what-if.js";
 
 /** Flags of `orrery explain` without a host or unit. */
-export interface WhatIfFlags extends DataFlags {
+export interface WhatIfFlags extends AnswerFlags {
   readonly whatIf?: true;
   /** Time for `--what-if`, in µs. */
   readonly for: number;
@@ -29,8 +29,9 @@ export function explainCluster(
     const isAsked = flags.whatIf === true && first !== undefined;
     const whatIf = isAsked ? { whatIf: tryOthers(timeline, path, first, flags.for) } : {};
     const all = problems.flatMap((problem) => jsonOfProblem(timeline, problem));
-    printData(
+    printProblems(
       all.map((one, i) => (i === 0 ? { ...one, ...whatIf } : one)),
+      timeline.duration,
       flags,
     );
     return;
@@ -39,7 +40,8 @@ export function explainCluster(
   const stopped = stoppedUnits(timeline);
   const remark = `Operators have stopped ${listNames(stopped)}.`;
   if (worst === undefined) {
-    const until = at === null ? "" : ` until ${formatTime(at)}`;
+    const asked = at === null ? "" : ` until ${formatTime(at)}`;
+    const until = flags.cutShort === undefined ? asked : " until then";
     console.log(`Nothing went wrong${until}, and no host waits for anything.`);
     if (stopped.length > 0) console.log(remark);
     printDaemons(timeline);

@@ -2,14 +2,14 @@ import { Command, Option } from "commander";
 import { createSimulation, runHeader } from "../../../sim/campaign/index.js";
 import { explainHost } from "../../../viz/explain/index.js";
 import { chainOf, storyOfUnit } from "../../../viz/incident/index.js";
-import { Timeline } from "../../../viz/timeline/index.js";
-import { type DataFlags, formatOption, printData } from "../data.js";
+import { cutShort, Timeline } from "../../../viz/timeline/index.js";
+import { formatOption } from "../data.js";
 import { fileKind } from "../file-kind.js";
 import { commandLine } from "../invocation.js";
 import { readDurationFlag } from "../live-flags.js";
 import { loadCodeOf } from "../log-code.js";
-import { openLogFile } from "../open-log.js";
-import { openTimeline } from "../open-timeline.js";
+import { checkLog, openLogFile } from "../open-log.js";
+import { readTimeline } from "../open-timeline.js";
 import {
   choosePlan,
   openScenario,
@@ -20,6 +20,7 @@ import {
   scenarioOptions,
   wholeNumber,
 } from "../shared.js";
+import { type AnswerFlags, printAnswer } from "./answer.js";
 import { explainCluster, jsonOfHost, type WhatIfFlags } from "./cluster.js";
 import { hostNamed, parsePlace, some, wrongArgument } from "./place.js";
 import { printHost, printSteps, printStory } from "./print.js";
@@ -63,13 +64,17 @@ Examples:
 async function explain(
   address: string,
   target: string | undefined,
-  flags: ExplainFlags,
+  options: ExplainFlags,
   command: Command,
 ): Promise<void> {
   const { path, at, seq } = parsePlace(address);
   const isLog = fileKind(path) === "log";
   if (isLog) refuseScenarioOptions(command);
-  const timeline = isLog ? readLog(path, at) : await runScenario(path, at, flags);
+  const { timeline, cut } = isLog
+    ? readLog(path, at)
+    : { timeline: await runScenario(path, at, options), cut: null };
+  const flags = cut === null ? options : { ...options, cutShort: cut };
+  if (cut !== null && flags.json !== true) console.log(`${cut}\n`);
   if (flags.whatIf === true) await loadCodeOf(timeline.header, path);
   if (seq !== null) explainRecord(timeline, path, seq, flags);
   else if (target === undefined) explainCluster(timeline, path, at, flags);
@@ -77,12 +82,12 @@ async function explain(
   else {
     const names = timeline.latest.hosts.map(({ name }) => name);
     const why = explainHost(timeline, hostNamed(target, names), at ?? timeline.duration);
-    if (why !== null && flags.json === true) printData(jsonOfHost(why), flags);
+    if (why !== null && flags.json === true) printAnswer(jsonOfHost(why), flags);
     else if (why !== null) printHost(timeline, why);
   }
 }
 
-function explainUnit(timeline: Timeline, target: string, flags: DataFlags): void {
+function explainUnit(timeline: Timeline, target: string, flags: AnswerFlags): void {
   const unit = target.replace(/^unit\//, "");
   const story = storyOfUnit(timeline, unit);
   if (story === null) {
@@ -90,11 +95,11 @@ function explainUnit(timeline: Timeline, target: string, flags: DataFlags): void
     const advice =
       names.length === 0 ? "No unit of fleet is in the log." : `Units are ${some(names)}.`;
     wrongArgument(target, `no unit ${unit}`, "unit/NAME with the name of a unit", advice);
-  } else if (flags.json === true) printData(story, flags);
+  } else if (flags.json === true) printAnswer(story, flags);
   else printStory(timeline, story);
 }
 
-function explainRecord(timeline: Timeline, path: string, seq: number, flags: DataFlags): void {
+function explainRecord(timeline: Timeline, path: string, seq: number, flags: AnswerFlags): void {
   const index = timeline.store.indexOfSeq(seq);
   if (index < 0) {
     const advice = "A run stores facts, but not the events between them.";
@@ -102,7 +107,7 @@ function explainRecord(timeline: Timeline, path: string, seq: number, flags: Dat
   }
   const chain = chainOf(timeline, index);
   if (flags.json === true) {
-    printData(chain, flags);
+    printAnswer(chain, flags);
     return;
   }
   printSteps(timeline, chain.steps);
@@ -124,16 +129,24 @@ function refuseScenarioOptions(command: Command): void {
     command.error(`error: option '${option.flags}' applies only to scenarios`);
 }
 
-/** Reads a log up to a time. */
-function readLog(path: string, until: number | null): Timeline {
-  if (until === null) return openTimeline(path).timeline;
+/** Reads a log up to a time, and checks all of it. `cut` says if it ends too early for the question. */
+function readLog(
+  path: string,
+  until: number | null,
+): { readonly timeline: Timeline; readonly cut: string | null } {
+  if (until === null) {
+    const { timeline } = readTimeline(path);
+    return { timeline, cut: cutShort(timeline) };
+  }
   const reader = openLogFile(path);
   const timeline = new Timeline(reader.header);
+  let hasLater = false;
   for (const record of reader.records()) {
-    if (record.at > until) break;
-    timeline.append(record);
+    hasLater ||= record.at > until;
+    if (!hasLater) timeline.append(record);
   }
-  return timeline;
+  checkLog(path, reader.status);
+  return { timeline, cut: hasLater ? null : cutShort(timeline) };
 }
 
 async function runScenario(

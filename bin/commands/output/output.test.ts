@@ -346,9 +346,10 @@ test("a run whose disk fills up is reported to its end", async () => {
 
 describe("a file that a scenario includes", () => {
   const CONFIG = "#cloud-config\nhostname: mine\n";
-  const config = file("config.yml", CONFIG);
+  fs.mkdirSync(at("a b"));
+  const config = file("a b/config.yml", CONFIG);
   const scenario = file(
-    "includes.yaml",
+    "a b/includes.yaml",
     `orrery: 1
 name: includes
 duration: 2s
@@ -373,13 +374,13 @@ expect: [{ leader: exactly-one, at: 1s }]
     expectRefusal(ended, /config\.yml.*an existing file/);
     expect(ended.out).toContain("seed 1 violated");
     expect(fs.readdirSync(folder)).toEqual(["config.yml"]);
-    expect((await inProcess(...check, dirname(config))).code).toBe(1);
   });
-});
 
-test("the command that runs the test of a failure is quoted", async () => {
-  const { out } = await inProcess("check", fails, "-n1", "-w1", "--no-shrink", "--out", at("a b"));
-  expect(out).toContain(`node --test '${at("a b")}/failure.test.mjs'`);
+  test("stays as it is if the failure is written to its own folder, whose name is quoted", async () => {
+    const { code, out } = await inProcess(...check, dirname(config));
+    expect(out).toContain(`node --test '${at("a b")}/failure.test.mjs'`);
+    expect([code, read(config)]).toEqual([1, CONFIG]);
+  });
 });
 
 test("an output replaces no output of another kind or of the same command", async () => {

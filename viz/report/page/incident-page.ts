@@ -170,6 +170,7 @@ function lead(story: Story | undefined, report: Report, { start }: Incident): Ht
   const hosts = counted(report.hosts.length, "host");
   const sentence = `${story?.sentence ?? "Nothing went wrong"}.`;
   return [
+    report.cutShort === undefined ? "" : tag("p", {}, tag("strong", {}, plain(report.cutShort))),
     tag("p", { class: sentence.length > 170 ? "sentence long" : "sentence" }, plain(sentence)),
     tag("p", { class: "faint" }, plain([...seed, hosts, time].join(" · "))),
   ].join("");

@@ -7,6 +7,23 @@ const WIDTH = 100;
 const HEAD = `<!-- Generated from the --help texts by \`npm run docs:cli\`. Don't edit it. -->
 
 # Command-line reference
+
+## Output files
+
+| at the path of an output | what every command does |
+|---|---|
+| an input: a log, inventory, policy, key or scenario, or a file or plugin that the scenario names | refuses, even with \`--overwrite\` |
+| nothing, or an empty file | writes it |
+| an earlier page, picture, asciicast, trace or copy from \`ctl log\` | replaces it with one of the same kind |
+| an earlier recording of \`observe\`, \`drive\` or \`discovery\` | continues it. These commands replace no file |
+| a log that is being written | refuses |
+| any other file | replaces it only with \`--overwrite\` |
+| a link | follows it |
+| a pipe, a terminal, \`/dev/null\` or \`/dev/stdout\` | writes into it |
+
+A log is written while it grows. Every other file takes the place of the old one when it is complete, so a full disk
+changes nothing. If a result cannot be saved, it is still printed, followed by \`E_LOG_WRITE\` and the exit code 2.
+\`serve --control\` removes only the socket of a killed \`serve\`, which it knows by its owner and the mode 600.
 `;
 
 /** The reference of all commands, in Markdown: what `--help` prints for each. */

@@ -92,7 +92,8 @@ const LINK = /((?<!\S)(?=\S*?(?::\/\/|www\.|mailto:|xmpp:|[\w+.-]@[\w-]+\.\w))\S
 function withoutMarkup(text: string): string {
   return text
     .replace(/[\\`*_{}[\]<>|~&#]/g, (sign) => `\\${sign}`)
-    .replace(/(^|[^\w.])@(?=\w)/g, "$1@\u2060");
+    .replace(/(^|[^\w.])@(?=\w)/g, "$1@\u2060")
+    .replace(/#(?=\d)/g, "#\u2060");
 }
 
 /** Text inside of a code span or block, which knows no escapes. */

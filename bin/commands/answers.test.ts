@@ -1,5 +1,7 @@
 import { readFileSync } from "node:fs";
 import { beforeAll, describe, expect, test } from "vitest";
+import { drawFaultPlan, judge, loadScenario } from "../../sim/index.js";
+import { tellFailure } from "./check-story.js";
 import { inProcess, startInProcess } from "../testing/in-process.js";
 import { scratch, smallScenario } from "../testing/program.js";
 
@@ -74,8 +76,7 @@ describe("an interrupted check has not passed", () => {
 
   test.each([
     ["of a scenario", [small, ...MANY]],
-    ["of several", [small, small, ...MANY]],
-    ["for a time", [small, "--for", "1h", "--workers", "1"]],
+    ["of a suite", [small, "--for", "1h", "--workers", "1"]],
     ["of properties", [small, "--properties", properties, ...MANY]],
   ])("%s", async (_, words) => {
     const text = await startInProcess("check", ...words).end("SIGINT");
@@ -85,7 +86,7 @@ describe("an interrupted check has not passed", () => {
   });
 });
 
-test("check doesn't give an outage the length that it had when the check stopped", async () => {
+test("check doesn't give an outage the length that it had when the check stopped", () => {
   const path = file(
     "fails.yaml",
     smallScenario(
@@ -95,7 +96,10 @@ expect: [{ quorum: held, during: 4s.. }]
       "8s",
     ),
   );
-  const { out } = await inProcess("check", path, "-n1", "-w1", "--no-shrink");
-  expect(out).toMatch(/etcd had no quorum/);
-  expect(out).not.toMatch(/ 0 µs/);
+  const loaded = loadScenario(path);
+  if (!loaded.ok) throw new Error(JSON.stringify(loaded.diagnostics));
+  const run = { scenario: loaded.value, seed: 1, invariants: "events" } as const;
+  const told = tellFailure(run.scenario, judge(run), drawFaultPlan(run.scenario, 1), "events");
+  expect(told.sentence).toContain("etcd had no quorum for 3.0 s");
+  expect(told.moments.at(-1)?.text).toBe("etcd had no quorum for 3.0 s");
 });

@@ -128,7 +128,9 @@ function storyAt(
   if (told !== null) return told;
   const { problem, sentence: soFar, steps } = storyOf(timeline);
   const isOpen = problem?.to === null && index >= 0;
-  const sentence = isOpen ? soFar.replace(problem.text, () => wholeText(origin, problem)) : soFar;
+  const whole = isOpen ? wholeText(origin, problem) : "";
+  const corrected = (text: string) => (isOpen ? text.replace(problem.text, () => whole) : text);
+  const sentence = corrected(soFar);
   const failed = index < 0 ? "the run failed" : `not as expected: ${timeline.describe(index)}`;
   return {
     sentence:
@@ -138,7 +140,7 @@ function storyAt(
           ? sentence
           : // The worst problem of a run may be unrelated to the failed expectation.
             `${failed}; the worst problem up to then: ${sentence}`,
-    moments: steps.map(({ seq, at, host, text }) => ({ seq, at, host, text })),
+    moments: steps.map(({ seq, at, host, text }) => ({ seq, at, host, text: corrected(text) })),
   };
 }
 

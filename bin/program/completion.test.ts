@@ -25,6 +25,8 @@ test("bash completes commands, options, their values, scenarios and files", asyn
     ["fleet list-m", "list-machines"],
     ["run first", "first-light"],
     ["run --seed 3 service/cl", "service/classic"],
+    ["check first", "first-light"],
+    ["plan capacity package-l", "package-lock.json"],
     ["fleet --scenario first", "first-light"],
     ["run --inv", "--invariants"],
     ["run --invariants eve", "events every-step"],
@@ -40,4 +42,14 @@ test("bash completes commands, options, their values, scenarios and files", asyn
   const { out } = await spawned("bash", ["-c", complete, lines.map(([line]) => line).join("\n")])
     .ended;
   expect(out.trimEnd().split("\n")).toEqual(lines.map(([, expected]) => expected));
+});
+
+test("bash offers a name with a space as one", async () => {
+  const path = file("my run.orlog", "");
+  const complete = `. ${await script("bash")}
+    COMP_WORDS=(orrery replay "$0") COMP_CWORD=2
+    _orrery
+    printf '[%s]' "\${COMPREPLY[@]}"`;
+  const typed = path.replace(" run.orlog", "\\ r");
+  expect((await spawned("bash", ["-c", complete, typed]).ended).out).toBe(`[${path}]`);
 });

@@ -9,6 +9,7 @@ test("a terminal recording has a header, then frames that fit its screen", () =>
   const [head, ...events] = lines.filter((line) => line !== "").map((line) => JSON.parse(line));
   expect(head).toMatchObject({ version: 2, width: 100, title: "an ·[31m incident" });
   expect(events.length).toBeGreaterThan(3);
+  expect(events.at(-1)[2]).toContain("\u001b[?25h");
   let before = -1;
   for (const [time, kind, text] of events as [number, string, string][]) {
     expect(kind).toBe("o");

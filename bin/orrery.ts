@@ -1,6 +1,6 @@
 #!/usr/bin/env node
-import { endWithOutput } from "./commands/output/standard.js";
 import { runProgram } from "./commands/program.js";
+import { endWithOutput } from "./commands/standard-output.js";
 
 endWithOutput();
 await runProgram(process.argv.slice(2));

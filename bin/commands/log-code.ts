@@ -2,6 +2,7 @@ import { basename, dirname, isAbsolute, join, relative, resolve, sep } from "nod
 import type { LogHeader, Parsed } from "../../core/kernel/index.js";
 import { type PluginSpec, pluginSpecOf, readText } from "../../sim/scenario/index.js";
 import { loadPlugins, loadTrials } from "../../sim/simulation/index.js";
+import { keepInput } from "./output/index.js";
 import { originOf } from "./rerun.js";
 import { accept } from "./shared.js";
 
@@ -33,6 +34,7 @@ function locate(spec: PluginSpec, log: string, given: readonly string[]): Parsed
   const near = named.filter((path) => isBelow(".", path) || isBelow(folder, path));
   const hashes = new Map([...given, ...near].map((path) => [path, hashOf(path)]));
   for (const [path, hash] of hashes) {
+    keepInput(path);
     if (hash === spec.hash) return { ok: true, value: path, warnings: [] };
   }
   const other = [...hashes].find(([, hash]) => hash !== null)?.[0];

@@ -12,9 +12,10 @@ import { Grep } from "./grep.js";
 import { loadCodeOf } from "./log-code.js";
 import { checkLog, openLogFile } from "./open-log.js";
 import { readTimeline } from "./open-timeline.js";
-import { declareOutputs, outputIsTaken, saveOutput } from "./output/index.js";
+import { declareOutputs, saveOutput } from "./output/index.js";
 import { describeVersions, isOfOtherVersion, rerun } from "./rerun.js";
 import { EXIT, refuse, wholeNumber } from "./shared.js";
+import { outputIsTaken } from "./standard-output.js";
 import { writeTlaTrace } from "./tla-trace.js";
 import { explainRecord } from "./why.js";
 

@@ -16,7 +16,7 @@ import {
 import { loadPlugins, loadTrials } from "../../sim/simulation/index.js";
 import type { Broken, PropertyMonitor } from "./monitor.js";
 import type { Property } from "./property.js";
-import { runWatched } from "./run.js";
+import { runWatched, runWatchedUntil } from "./run.js";
 
 /** Most runs that look for fewer faults. */
 const SHRINK_RUNS_MAX = 150;
@@ -59,7 +59,7 @@ export interface PropertyReport {
 
 /**
  * Runs seed after seed until one violates a property, an invariant or an expectation, and looks for the fewest faults
- * that still do. Other work of the process continues between two runs, and `signal` ends the check there.
+ * that still do. Other work of the process continues between two runs, and `signal` ends the check early.
  */
 export async function checkProperties(
   scenario: Scenario,
@@ -72,19 +72,22 @@ export async function checkProperties(
   );
   const units = new Map<string, boolean>();
   let started = false;
-  const { invariants } = options;
+  const { invariants, signal } = options;
   await loadTrials(scenario, invariants);
   const loaded = await loadPlugins(scenario);
   if (!loaded.ok) throw new PluginError(loaded.diagnostics.map(formatDiagnostic).join("\n"));
   const from = options.seed ?? options.from ?? 1;
   const seeds = options.seed === undefined ? (options.seeds ?? 100) : 1;
   for (let seed = from; seed < from + seeds; seed++) {
-    if (options.signal?.aborted) return { runs: seed - from, failure: null, reached, untested: [] };
     const drawn = drawFaultPlan(scenario, seed);
     const plan = options.faults === undefined ? drawn : planOf(options.faults, scenario, drawn);
     const run = (candidate: FaultPlan) =>
       runWatched({ scenario, seed, plan: candidate, invariants }, properties);
-    const monitor = run(plan);
+    const monitor =
+      signal === undefined
+        ? run(plan)
+        : await runWatchedUntil(signal, { scenario, seed, plan, invariants }, properties);
+    if (monitor === null) return { runs: seed - from, failure: null, reached, untested: [] };
     const { broken } = monitor;
     for (const property of monitor.reached) reached.set(property, (reached.get(property) ?? 0) + 1);
     for (const [unit, found] of monitor.units) units.set(unit, found || units.get(unit) === true);

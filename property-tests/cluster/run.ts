@@ -42,8 +42,35 @@ export class WatchedRun {
 /** Runs a scenario until its end or the first violation. */
 export function runWatched(origin: RunOrigin, properties: readonly Property[]): PropertyMonitor {
   const run = new WatchedRun(origin, properties);
+  for (const _ of secondsOf(run));
+  return run.monitor;
+}
+
+/** Real time between two looks at the signal, in ms. */
+const SLICE_MS = 50;
+
+/** As {@link runWatched}, but returns null as soon as the signal is aborted. */
+export async function runWatchedUntil(
+  signal: AbortSignal,
+  origin: RunOrigin,
+  properties: readonly Property[],
+): Promise<PropertyMonitor | null> {
+  const run = new WatchedRun(origin, properties);
+  let looked = 0;
+  for (const _ of secondsOf(run)) {
+    if (Date.now() - looked < SLICE_MS) continue;
+    await new Promise((resolve) => setImmediate(resolve));
+    if (signal.aborted) return null;
+    looked = Date.now();
+  }
+  return run.monitor;
+}
+
+/** Carries out a run, and pauses before each simulated second. */
+function* secondsOf(run: WatchedRun): Generator<void> {
   const { simulation, monitor } = run;
   try {
+    do yield;
     while (run.advance(simulation.at + SECOND) && monitor.broken === null);
     if (monitor.broken === null) simulation.finish(false);
   } catch (error) {
@@ -51,5 +78,4 @@ export function runWatched(origin: RunOrigin, properties: readonly Property[]): 
     const detail = error instanceof Error ? (error.stack ?? error.message) : String(error);
     monitor.broken = { kind: "crash", name: "the simulator", detail, at: simulation.at };
   }
-  return monitor;
 }

@@ -7,7 +7,6 @@ import { diagnosticText } from "../diagnostic.js";
 import { EXIT } from "../exit.js";
 import { isSameFile, isStream, standardStream, statusOf, writeFiles } from "./file.js";
 import { BEGINNINGS, type Output, type OutputKind } from "./kinds.js";
-import { outputProblem } from "./problem.js";
 
 /**
  * What an option or an argument names: a file of some kind, a folder for files of these names, or a log. `LogWriter`
@@ -173,4 +172,14 @@ function foreignAt(path: string, kind: OutputKind, overwrite = files.overwrite):
 function end(problem: Diagnostic): never {
   console.error(diagnosticText(problem));
   process.exit(EXIT.badInput);
+}
+
+function outputProblem(
+  file: string,
+  found: string,
+  advice: string,
+  expected = "a file that can be written",
+): Diagnostic {
+  const position = { file, line: 1, column: 1 };
+  return { code: "E_LOG_WRITE", severity: "error", position, found, expected, advice };
 }

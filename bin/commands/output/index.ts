@@ -10,5 +10,3 @@
 export { declareOutputs, failAfterResult, keepInput, saveOutput, writeOutputs } from "./command.js";
 export { isStream, statusOf } from "./file.js";
 export type { Output } from "./kinds.js";
-export { outputProblem } from "./problem.js";
-export { outputIsTaken } from "./standard.js";

@@ -185,7 +185,7 @@ async function saveServedLog(output: string, ...more: string[]): Promise<Ended> 
 
 /** Options whose value is a path, but no output. `serve --control` has its own tests below. */
 const OTHER_PATHS =
-  /^--(properties|workload|policy|payload|control|socket|scenario|cacert|cert|key|identity|known-hosts|(etcd-)?(ca|cert|key|known-hosts)-?file)$/;
+  /^--(properties|plugin|workload|policy|payload|control|socket|scenario|cacert|cert|key|identity|known-hosts|(etcd-)?(ca|cert|key|known-hosts)-?file)$/;
 
 test("every option that names an output is in the table", async () => {
   const paths = (command: Command, name: string): string[] => [
@@ -365,6 +365,20 @@ expect: [{ leader: exactly-one, at: 1s }]
   ])("is an input of %s", async (command, flag) => {
     expectRefusal(await inProcess(command, scenario, flag, config, "--overwrite"), /command reads/);
     expect(read(config)).toBe(CONFIG);
+  });
+
+  test("is an input if it is a plugin, also of the commands that execute its log again", async () => {
+    const PLUGIN = 'export default { name: "mine" };\n';
+    const plugin = file("mine.mjs", PLUGIN);
+    const path = file("plugged.yaml", scenarioWith("plugins: [mine.mjs]"));
+    expectRefusal(await inProcess("run", path, "--out", plugin, "--overwrite"), /command reads/);
+    expect(await inProcess("run", path, "-q", "--out", at("plugged"))).toMatchObject({
+      code: 0,
+      err: "",
+    });
+    const traced = await inProcess("log", at("plugged"), "--tla-trace", plugin, "--overwrite");
+    expectRefusal(traced, /command reads/);
+    expect(read(plugin)).toBe(PLUGIN);
   });
 
   test("is copied beside a failure, but not over another file", async () => {

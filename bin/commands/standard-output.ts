@@ -1,6 +1,5 @@
-import { formatDiagnostic } from "../../../core/kernel/index.js";
-import { EXIT } from "../exit.js";
-import { outputProblem } from "./problem.js";
+import { type Diagnostic, formatDiagnostic } from "../../core/kernel/index.js";
+import { EXIT } from "./exit.js";
 
 /**
  * Decides how the program ends when its standard output fails. If the reader has gone (`head`, `less`), a command that
@@ -10,7 +9,14 @@ import { outputProblem } from "./problem.js";
 export function endWithOutput(): void {
   process.stdout.on("error", (error: NodeJS.ErrnoException) => {
     if (error.code !== "EPIPE") {
-      const problem = outputProblem("standard output", error.message, "Redirect it elsewhere.");
+      const problem: Diagnostic = {
+        code: "E_LOG_WRITE",
+        severity: "error",
+        position: { file: "standard output", line: 1, column: 1 },
+        found: error.message,
+        expected: "a file that can be written",
+        advice: "Redirect it elsewhere.",
+      };
       console.error(formatDiagnostic(problem));
       process.exit(EXIT.badInput);
     }

@@ -1,5 +1,6 @@
 import { type HostState, type Packet, packetBytes } from "../../core/host/index.js";
 import { type Micros, type NodeIndex, SECOND } from "../../core/kernel/index.js";
+import type { Target } from "../scenario/index.js";
 import type { World } from "../world/index.js";
 
 /** Attempts before a request fails. */
@@ -18,9 +19,6 @@ export interface Protocol<Request, Reply> {
   /** Whether to retry after this reply, a second later at the next host. */
   isTransient(reply: Reply): boolean;
 }
-
-/** The hosts that receive a request: one of them, those that a function accepts, or any (null). */
-export type Target = NodeIndex | ((host: HostState) => boolean) | null;
 
 /** An operator's client. It sends each request to one host after another until one replies. */
 export class RetryingClient<Request, Reply> {

@@ -350,6 +350,11 @@ export const hosts = oneOrMore(text).describe(
   "Hosts: a name, a group, zone:a, a glob such as core-*, or a list of these",
 );
 
+/** The host to which an operator sends a request. */
+export const via = text
+  .optional()
+  .describe("Host whose server receives the request. Default: any that replies");
+
 /** A map with these keys and no others. An error lists them, for "did you mean". */
 export function keys<T extends z.ZodRawShape>(shape: T) {
   const known = Object.keys(shape).join(" ");

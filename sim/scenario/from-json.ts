@@ -1,6 +1,6 @@
 import type { z } from "zod";
 import type { Diagnostic, Parsed } from "../../core/kernel/index.js";
-import type { Action } from "./action.js";
+import { type Action, holdsNodes } from "./actions/index.js";
 import type { Fault, FaultPlan } from "./fault-plan.js";
 import { type Scenario, serviceNodes } from "./scenario.js";
 import { faultPlanJson, scenarioJson } from "./schema-json.js";
@@ -68,13 +68,9 @@ function nodesOf(fault: Fault): readonly number[] {
 }
 
 function actionNodes(action: Action): readonly number[] {
-  const nodes: number[] = [];
-  if ("host" in action) nodes.push(action.host);
-  if ("by" in action) nodes.push(action.by);
-  if ("hosts" in action) nodes.push(...action.hosts);
-  if ("from" in action) nodes.push(...action.from, ...action.to);
-  if ("via" in action && action.via !== null) nodes.push(action.via);
-  return nodes;
+  return Object.entries(action).flatMap(([key, value]) =>
+    holdsNodes(action, key) ? (value ?? []) : [],
+  ) as number[];
 }
 
 function refuse(file: string, what: string, issues: readonly z.core.$ZodIssue[]): Parsed<never> {

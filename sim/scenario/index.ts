@@ -12,11 +12,28 @@
  * Log headers contain the resolved scenario; `scenarioFromJson` reads it from there.
  */
 
-export type {
-  Action,
-  SystemctlVerb,
-  TimelineEntry,
-} from "./action.js";
+export {
+  type Action,
+  actionRow,
+  clusterIds,
+  clusterOf,
+  findMember,
+  holdsNodes,
+  inCluster,
+  isTransient,
+  joinAs,
+  lockHolders,
+  locksmithSession,
+  memberAdd,
+  type OperatorTools,
+  peerUrl,
+  promote,
+  removeById,
+  type Session,
+  type SystemctlVerb,
+  type Target,
+  type TimelineEntry,
+} from "./actions/index.js";
 export {
   BUGS,
   type BugName,
@@ -48,7 +65,6 @@ export type { ReadFile } from "./include.js";
 export { nearest } from "./issues.js";
 export { loadScenario, readBeside, readText, unreadable } from "./load.js";
 export { lockGroups } from "./lock-groups.js";
-export { mergeCloudConfig } from "./merge-cloud-config.js";
 export { type ParseOptions, parseScenario } from "./parse.js";
 export { parseFaultPlan } from "./parse-plan.js";
 export { type PolicyFile, type PolicyTimes, parsePolicyFile } from "./policy-file.js";

@@ -15,3 +15,6 @@ export const span: z.ZodType<Span> = z
   .refine(({ low, high }) => low <= high, "low exceeds high");
 export const positiveSpan = span.refine(({ low }) => low >= 0, "a negative duration");
 export const texts: z.ZodType<readonly string[]> = z.array(text);
+export const textMap: z.ZodType<Readonly<Record<string, string>>> = z.record(text, text);
+/** The host that receives a request; null for any that replies. */
+export const via = node.nullable();

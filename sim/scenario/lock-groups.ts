@@ -1,6 +1,5 @@
 import { parseCloudConfig } from "../../core/cloudconfig/index.js";
 import type { HostSpec } from "./host-spec.js";
-import type { Scenario } from "./scenario.js";
 
 /** Returns the group of a host's reboot lock: `coreos.locksmith.group` in its cloud-config; "" by default. */
 export function lockGroupOf(host: Pick<HostSpec, "cloudConfig">): string {
@@ -8,7 +7,7 @@ export function lockGroupOf(host: Pick<HostSpec, "cloudConfig">): string {
 }
 
 /** Returns the groups of the reboot locks that hosts use: [""] if no host has a group. */
-export function lockGroups({ hosts }: Pick<Scenario, "hosts">): readonly string[] {
+export function lockGroups({ hosts }: { readonly hosts: readonly HostSpec[] }): readonly string[] {
   // The hosts of a group have the same text, and parsing it takes time.
   const texts = new Set(hosts.map(({ cloudConfig }) => cloudConfig));
   const settings = [...texts].map((cloudConfig) => settingsOf({ cloudConfig }));

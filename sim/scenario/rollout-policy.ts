@@ -1,4 +1,6 @@
+import { z } from "zod";
 import type { Micros, NodeIndex } from "../../core/kernel/index.js";
+import { count, duration, micros, nodes, ppm, text } from "./json-fields.js";
 
 /** New values of a policy; null leaves a field unchanged. */
 export type PolicyChange = { readonly [K in keyof RolloutPolicy]: RolloutPolicy[K] | null };
@@ -38,3 +40,36 @@ export interface HaltRule {
   /** Hosts that were granted the release and are silent since. */
   readonly silent?: number | undefined;
 }
+
+const extensions = {
+  timezone: text,
+  waves: z.array(z.strictObject({ at: micros, sharePpm: ppm, hosts: nodes.optional() })),
+  throttle: z.strictObject({ over: duration, fromPpm: ppm }),
+  halt: z.strictObject({
+    failures: count.optional(),
+    ratePpm: ppm.optional(),
+    silent: count.optional(),
+  }),
+  remembersFailures: z.boolean(),
+};
+
+/** Schemas for log headers. */
+export const policyJson: z.ZodType<RolloutPolicy> = z.strictObject({
+  enabled: z.boolean(),
+  maxUpdatesPerPeriod: count,
+  period: duration,
+  updateTimeout: duration,
+  safeMode: z.boolean(),
+  officeHours: z.boolean(),
+  ...z.strictObject(extensions).partial().shape,
+});
+
+export const policyChangeJson: z.ZodType<PolicyChange> = z.strictObject({
+  enabled: z.boolean().nullable(),
+  maxUpdatesPerPeriod: count.nullable(),
+  period: duration.nullable(),
+  updateTimeout: duration.nullable(),
+  safeMode: z.boolean().nullable(),
+  officeHours: z.boolean().nullable(),
+  ...z.strictObject(extensions).partial().shape,
+});

@@ -1,7 +1,7 @@
 import type { Bytes, Micros, NodeIndex } from "../../core/kernel/index.js";
 import type { ZoneTable } from "../../core/update/index.js";
 import type { ExploredApi, Mix, WatcherConfig } from "../../core/workload/index.js";
-import type { FleetctlAction, SystemctlVerb, TimelineEntry } from "./action.js";
+import type { FleetctlAction, SystemctlVerb, TimelineEntry } from "./actions/index.js";
 import type { BugName, Safeguards } from "./catalogue.js";
 import type { ContainersSpec, UsersSpec } from "./containers.js";
 import type { Expectation } from "./expectation.js";

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { EXPLORED_APIS, type Mix } from "../../core/workload/index.js";
-import { type Action, FLEETCTL_ACTIONS, SYSTEMCTL_VERBS } from "./action.js";
+import { ACTION_ROWS, type Action, FLEETCTL_ACTIONS, SYSTEMCTL_VERBS } from "./actions/index.js";
 import { BUGS, type Safeguards } from "./catalogue.js";
 import type { ContainersSpec, UsersSpec } from "./containers.js";
 import type { Expectation } from "./expectation.js";
@@ -19,11 +19,9 @@ import {
   span,
   text,
 } from "./json-fields.js";
-import type { PolicyChange, RolloutPolicy } from "./rollout-policy.js";
+import { policyJson as policy } from "./rollout-policy.js";
 import type { ClientSpec, Counterfactual, Release, Scenario, ScenarioChanges } from "./scenario.js";
 import type { Setting } from "./setting-draw.js";
-
-const via = node.nullable();
 
 const link = z.strictObject({
   latency: positiveSpan,
@@ -79,96 +77,10 @@ const defect: z.ZodType<Release["defects"][number]> = z.discriminatedUnion("kind
   z.strictObject({ kind: z.literal("network"), lossPpm: ppm, delay: positiveSpan, ...somewhere }),
 ]);
 
-const extensions = {
-  timezone: text,
-  waves: z.array(z.strictObject({ at: micros, sharePpm: ppm, hosts: nodes.optional() })),
-  throttle: z.strictObject({ over: duration, fromPpm: ppm }),
-  halt: z.strictObject({
-    failures: count.optional(),
-    ratePpm: ppm.optional(),
-    silent: count.optional(),
-  }),
-  remembersFailures: z.boolean(),
-};
-
-const policy: z.ZodType<RolloutPolicy> = z.strictObject({
-  enabled: z.boolean(),
-  maxUpdatesPerPeriod: count,
-  period: duration,
-  updateTimeout: duration,
-  safeMode: z.boolean(),
-  officeHours: z.boolean(),
-  ...z.strictObject(extensions).partial().shape,
-});
-
-const policyChange: z.ZodType<PolicyChange> = z.strictObject({
-  enabled: z.boolean().nullable(),
-  maxUpdatesPerPeriod: count.nullable(),
-  period: duration.nullable(),
-  updateTimeout: duration.nullable(),
-  safeMode: z.boolean().nullable(),
-  officeHours: z.boolean().nullable(),
-  ...z.strictObject(extensions).partial().shape,
-});
-
-const sides = { from: nodes, to: nodes, oneWay: z.boolean() };
-
-const action: z.ZodType<Action> = z.discriminatedUnion("kind", [
-  z.strictObject({
-    kind: z.enum(FLEETCTL_ACTIONS),
-    units: z.array(text),
-    via,
-  }),
-  z.strictObject({
-    kind: z.enum(["lock", "unlock"]),
-    host: node,
-    group: text.exactOptional(),
-    via,
-  }),
-  z.strictObject({
-    kind: z.literal("set-max"),
-    max: z.int(),
-    group: text.exactOptional(),
-    via,
-  }),
-  z.strictObject({ kind: z.literal("power-off"), hosts: nodes, loseUnsyncedPpm: ppm }),
-  z.strictObject({
-    kind: z.enum(["power-on", "reboot", "rollback", "terminate", "add-host"]),
-    hosts: nodes,
-  }),
-  z.strictObject({ kind: z.enum(["member-add", "member-remove"]), host: node, via }),
-  z.strictObject({ kind: z.literal("move-leader"), to: node }),
-  z.strictObject({ kind: z.literal("defragment"), host: node }),
-  z.strictObject({
-    kind: z.literal("systemctl"),
-    verb: z.enum(SYSTEMCTL_VERBS),
-    unit: text,
-    hosts: nodes,
-  }),
-  z.strictObject({
-    kind: z.literal("fleet-metadata"),
-    host: node,
-    set: z.record(text, text),
-    via,
-  }),
-  z.strictObject({ kind: z.literal("etcd-set"), key: text, value: text, via }),
-  z.strictObject({ kind: z.literal("etcd-delete"), key: text, via }),
-  z.strictObject({ kind: z.literal("replace-host"), host: node, by: node, overlap: micros }),
-  z.strictObject({ kind: z.literal(["attempt-update", "login", "logout"]), hosts: nodes }),
-  z.strictObject({ kind: z.literal(["publish", "skip"]), channel: text, version: text }),
-  z.strictObject({ kind: z.literal("pin"), version: text, group: text.exactOptional() }),
-  z.strictObject({ kind: z.literal("unpin"), group: text.exactOptional() }),
-  z.strictObject({ kind: z.literal("set-cloud-config"), hosts: nodes, cloudConfig: text }),
-  z.strictObject({ kind: z.literal("systemctl-edit"), hosts: nodes, unit: text, content: text }),
-  z.strictObject({
-    kind: z.literal("set-policy"),
-    policy: policyChange,
-    group: text.exactOptional(),
-  }),
-  z.strictObject({ kind: z.literal("partition"), ...sides }),
-  z.strictObject({ kind: z.literal("heal") }),
-  z.strictObject({ kind: z.literal("mark"), label: text }),
-]);
+const action = unionOf<Action>(
+  "kind",
+  ACTION_ROWS.map(({ kinds, fields }) => z.strictObject({ kind: z.literal(kinds), ...fields })),
+);
 
 const aim = z.enum(["leader", "candidate", "writer", "follower"]);
 const interval = { id: count, at: micros, duration, aim: aim.optional() };

@@ -1,206 +1,35 @@
 import { z } from "zod";
-import { FLEETCTL_ACTIONS, SYSTEMCTL_VERBS } from "./action.js";
+import {
+  ACTION_ROWS,
+  FLEETCTL_ACTIONS,
+  type RawTimelineEntry,
+  SYSTEMCTL_VERBS,
+} from "./actions/index.js";
 import {
   countOrAll,
   countSpan,
   duration,
   hosts,
   keys,
-  name,
   oneOrMore,
   openDurationSpan,
   openShareSpan,
-  share,
   text,
+  unionOf,
   version,
 } from "./fields.js";
-import { policyFields } from "./schema-update.js";
-import { ONE_WAY, sideKeys } from "./sides.js";
-
-const at = { at: duration.describe("When it happens, from the start of the run") };
-const via = {
-  via: text
-    .optional()
-    .describe("Host whose server receives the request. Default: any that replies"),
-};
-const etcdKey = z
-  .string()
-  .regex(/^(\/[^/\s]+)+$/, "a key such as /a/b")
-  .describe("Key of the v2 store");
 
 /** One action at one time. */
-export const timelineSchema = z.discriminatedUnion("do", [
-  keys({
-    ...at,
-    do: z.literal(FLEETCTL_ACTIONS).describe("The fleetctl command of that name"),
-    units: oneOrMore(text).describe("Units to act on, such as web@{1..3}.service"),
-    ...via,
-  }),
-  keys({
-    ...at,
-    do: z.literal(["lock", "unlock"]).describe("locksmithctl: take or release the reboot lock"),
-    host: text.describe("Host that the lock is taken or released for"),
-    group: text.optional().describe("Group of the lock. Default: the group of the host"),
-    ...via,
-  }),
-  keys({
-    ...at,
-    do: z.literal("set-max").describe("locksmithctl set-max"),
-    max: z
-      .int()
-      .min(-1_000)
-      .max(10_000)
-      .describe("How many hosts may hold the reboot lock at the same time"),
-    group: text.optional().describe("Group of the lock. Default: the lock without a group"),
-    ...via,
-  }),
-  keys({
-    ...at,
-    do: z.literal("power-off").describe("Cut the power of hosts until power-on"),
-    hosts,
-    lose_unsynced: share
-      .prefault("100%")
-      .describe("Probability that each write that was not synced is lost"),
-  }),
-  keys({
-    ...at,
-    do: z
-      .literal(["power-on", "reboot", "rollback", "terminate", "add-host", "attempt-update"])
-      .describe(
-        "Start hosts, reboot them, boot their other OS slot, remove them for good, add them, or have them check for an update immediately",
-      ),
-    hosts,
-  }),
-  keys({
-    ...at,
-    do: z
-      .literal(["login", "logout"])
-      .describe("A user logs in on hosts, which delays their reboots, or everybody logs out"),
-    hosts,
-  }),
-  keys({
-    ...at,
-    do: z.literal(["member-add", "member-remove"]).describe("The etcdctl command of that name"),
-    host: text.describe("Host of the member"),
-    ...via,
-  }),
-  keys({
-    ...at,
-    do: z.literal("move-leader").describe("etcdctl move-leader"),
-    to: text.describe("Host of the new leader"),
-  }),
-  keys({
-    ...at,
-    do: z.literal("defragment").describe("etcdctl defrag"),
-    host: text.describe("Host of the member"),
-  }),
-  keys({
-    ...at,
-    do: z.literal("systemctl").describe("Run systemctl on hosts"),
-    verb: z.enum(SYSTEMCTL_VERBS).describe("systemctl command; sighup is kill --signal=HUP"),
-    unit: text.describe("Unit name"),
-    hosts,
-  }),
-  keys({
-    ...at,
-    do: z.literal("fleet-metadata").describe("Change the dynamic metadata of a machine in fleet"),
-    host: text.describe("Host whose metadata changes"),
-    set: z.record(text, z.string().max(4_096)).describe('Keys to set; the value "" deletes a key'),
-    ...via,
-  }),
-  keys({
-    ...at,
-    do: z.literal("etcd-set").describe("etcdctl set, on the v2 store"),
-    key: etcdKey,
-    value: z
-      .string()
-      .max(64 * 1024)
-      .describe("Value to write"),
-    ...via,
-  }),
-  keys({
-    ...at,
-    do: z.literal("etcd-delete").describe("etcdctl rm --recursive, on the v2 store"),
-    key: etcdKey,
-    ...via,
-  }),
-  keys({
-    ...at,
-    do: z.literal("replace-host").describe("Add a new member, boot its host, terminate the old"),
-    host: text.describe("Host to terminate"),
-    by: text.describe("Host that replaces it; its group has present: false"),
-    overlap: duration
-      .prefault("0")
-      .describe("How long the old host continues to run after the new one is added"),
-  }),
-  keys({
-    ...at,
-    do: z.literal("publish").describe("Point an update channel at a release"),
-    channel: name
-      .optional()
-      .describe("Channel, which may be new. Default: the channel of the first update group"),
-    version: version.describe("Release to publish"),
-  }),
-  keys({
-    ...at,
-    do: z.literal("set-policy").describe("Change the policy of an update group"),
-    group: text.optional().describe("Update group. Default: the first one"),
-    ...policyFields,
-  }),
-  keys({
-    ...at,
-    do: z.literal("pin").describe("Keep an update group on a release, whatever its channel gets"),
-    version: version.describe("The release. Hosts with a newer one keep that"),
-    group: text.optional().describe("Update group. Default: the first one"),
-  }),
-  keys({
-    ...at,
-    do: z.literal("unpin").describe("Let an update group follow its channel again"),
-    group: text.optional().describe("Update group. Default: the first one"),
-  }),
-  keys({
-    ...at,
-    do: z.literal("skip").describe("Never offer a release to the hosts of an update channel"),
-    channel: name
-      .optional()
-      .describe("Update channel. Default: the channel of the first update group"),
-    version: version.describe("Release to skip"),
-  }),
-  keys({
-    ...at,
-    do: z
-      .literal("set-cloud-config")
-      .describe("Change the cloud-config of hosts, and run coreos-cloudinit"),
-    hosts,
-    cloud_config: text.describe(
-      "Additions. Maps, units and files are merged by name, everything else is replaced",
-    ),
-  }),
-  keys({
-    ...at,
-    do: z.literal("systemctl-edit").describe("systemctl edit: write the drop-in override.conf"),
-    unit: text.describe("Unit name"),
-    content: z
-      .string()
-      .max(64 * 1024)
-      .describe("Text of the drop-in. It applies when the unit starts again"),
-    hosts,
-  }),
-  keys({
-    ...at,
-    do: z.literal("partition").describe("Cut links until heal"),
-    ...sideKeys,
-    one_way: z.boolean().default(false).describe(ONE_WAY),
-  }),
-  keys({ ...at, do: z.literal("heal").describe("Restore all links that the timeline has cut") }),
-  keys({
-    ...at,
-    do: z.literal("mark").describe("Write a label to the log"),
-    label: text.describe("Text of the label"),
-  }),
-]);
-
-export type RawTimelineEntry = z.output<typeof timelineSchema>;
+export const timelineSchema = unionOf<RawTimelineEntry>(
+  "do",
+  ACTION_ROWS.map((row) =>
+    keys({
+      at: duration.describe("When it happens, from the start of the run"),
+      do: z.literal(row.kinds).describe(row.about),
+      ...row.keys,
+    }),
+  ),
+);
 
 /** Random commands, which each seed draws. */
 export const operatorSchema = keys({

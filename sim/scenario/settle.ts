@@ -5,7 +5,7 @@ import {
   nextBelow,
   permutation,
 } from "../../core/kernel/index.js";
-import type { Action, FleetctlAction, SystemctlVerb, TimelineEntry } from "./action.js";
+import type { Action, FleetctlAction, SystemctlVerb, TimelineEntry } from "./actions/index.js";
 import type { ClientSpec, Defect, FaultSource, OperatorSpec, Scenario } from "./scenario.js";
 import type { Setting } from "./setting-draw.js";
 import { drawFrom, type Span } from "./span.js";

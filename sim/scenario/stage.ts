@@ -1,6 +1,7 @@
 import type { InvariantMonitor } from "../../core/cluster/index.js";
 import type { HostState, HostStimulus, Packet } from "../../core/host/index.js";
 import type { Bytes, Micros, NodeIndex } from "../../core/kernel/index.js";
+import type { Safeguards } from "./catalogue.js";
 import type { HostSpec } from "./host-spec.js";
 import type { PolicyChange } from "./rollout-policy.js";
 
@@ -9,6 +10,9 @@ export interface Setup {
   readonly duration: Micros;
   readonly hosts: readonly HostSpec[];
   readonly etcd: { readonly election: Micros };
+  readonly fleet: { readonly enableGrpc: boolean };
+  readonly safeguards: Safeguards;
+  readonly units: readonly { readonly name: string; readonly text: string }[];
   readonly discovery: { readonly node: NodeIndex } | null;
   readonly update: { readonly node: NodeIndex } | null;
   readonly containers?: { readonly node: NodeIndex } | undefined;

@@ -3,6 +3,7 @@ import { type Micros, type NodeIndex, SECOND } from "../../core/kernel/index.js"
 import { viewUnit } from "../../core/systemd/index.js";
 import { outageOf } from "../faults/index.js";
 import type { Fault, Scenario } from "../scenario/index.js";
+import { actionRow } from "../scenario/index.js";
 import type { World } from "../world/index.js";
 import type { AvailabilityMonitor } from "./availability.js";
 
@@ -124,17 +125,12 @@ function isExcused({ scenario, network, hosts }: QuietRun, away: ReadonlySet<Nod
   const core = hosts.flatMap((_, node) => (away.has(node) ? [] : [node]));
   const { timeline, releases } = scenario;
   return (
-    timeline.some(({ action }) => TAKES_AWAY.has(action.kind)) ||
+    timeline.some(({ action: { kind } }) => actionRow(kind).takesAway?.includes(kind)) ||
     releases.some(({ defects }) => defects.length > 0) ||
     losesDisks(scenario) ||
     core.some((from) => core.some((to) => from !== to && network.isCut(from, to)))
   );
 }
-
-/** Actions after which hosts or members may stay away. */
-const TAKES_AWAY: ReadonlySet<string> = new Set([
-  ...["power-off", "terminate", "replace-host", "member-remove", "member-add", "systemctl"],
-]);
 
 /** Only an operator can replace members that have lost their disks. */
 function losesDisks({ faults }: Scenario): boolean {

@@ -1,11 +1,14 @@
-import type { ClientReply, ClientRequest, Member, V2Request } from "../../core/etcd/index.js";
+import type { ClientReply, ClientRequest, Member, V2Request } from "../../../core/etcd/index.js";
+import type { NodeIndex } from "../../../core/kernel/index.js";
 import {
   createSemaphoreRequest,
   getSemaphoreRequest,
   type LocksmithctlCommand,
   locksmithctl,
   readSemaphore,
-} from "../../core/update/index.js";
+} from "../../../core/update/index.js";
+import type { Stage } from "../stage.js";
+import * as clusters from "./clusters.js";
 
 /** A series of requests to etcd: yields requests, receives replies, returns the result to print. */
 export type Session = Generator<ClientRequest, string, ClientReply>;
@@ -28,8 +31,18 @@ export function* memberAdd(
   return "added";
 }
 
+/** This name sorts after the drop-in that coreos-cloudinit writes for the `etcd2` section. */
+const JOIN_DROP_IN = "/etc/systemd/system/etcd2.service.d/30-member-add.conf";
+
+/** Boots a host as a new member of the cluster that has these members. */
+export function joinAs(world: Stage, host: NodeIndex, members: readonly Member[]): void {
+  const text = joinDropIn(world.name(host), clusters.peerUrl(world, host), members);
+  world.deliver(host, { kind: "install-file", path: JOIN_DROP_IN, text }, -1);
+  world.powerOn(host);
+}
+
 /** Returns the output of `etcdctl member add` as a drop-in for the new member's unit. */
-export function joinDropIn(name: string, peerUrl: string, members: readonly Member[]): string {
+function joinDropIn(name: string, peerUrl: string, members: readonly Member[]): string {
   const cluster = members.flatMap((member) =>
     member.peerUrls.map((url) => `${url === peerUrl ? name : member.name}=${url}`),
   );
@@ -57,13 +70,13 @@ export function* findMember(peerUrl: string): Session {
 }
 
 /** `etcdctl defrag`. */
-export function* defragment(): Session {
+export function* defragmentSession(): Session {
   const reply = yield { op: "defragment" };
   return reply.ok ? "defragmented" : "message" in reply ? reply.message : "failed";
 }
 
 /** `etcdctl move-leader`. A member that is not the leader refuses, and the next one is tried. */
-export function* moveLeader(peerUrl: string): Session {
+export function* moveLeaderSession(peerUrl: string): Session {
   const members = membersIn(yield { op: "member-list" });
   const member = members?.find((candidate) => candidate.peerUrls.includes(peerUrl));
   if (member === undefined) return "no such member";

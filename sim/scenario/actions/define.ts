@@ -1,0 +1,77 @@
+import type { z } from "zod";
+import type { FleetHttpRequest, FleetHttpResponse } from "../../../core/fleet/index.js";
+import type { Micros } from "../../../core/kernel/index.js";
+import type { Path, SourceDocument } from "../document.js";
+import type { Names } from "../names.js";
+import type { Sides } from "../sides.js";
+import type { Stage } from "../stage.js";
+import type { UpdateSpec } from "../update-spec.js";
+import type { Target } from "./clusters.js";
+import type { Session } from "./etcd-sessions.js";
+
+/** The place of an entry in a scenario, and what its names refer to. */
+export interface EntryContext {
+  readonly source: SourceDocument;
+  readonly path: Path;
+  readonly names: Names;
+  readonly update: UpdateSpec | null;
+}
+
+/** An operator's clients. They retry over the network, and log each result under the name `what`. */
+export interface OperatorTools {
+  etcd(session: Session, target: Target, what: string, then?: (result: string) => void): void;
+  fleet(
+    session: Generator<FleetHttpRequest, string, FleetHttpResponse>,
+    target: Target,
+    what: string,
+  ): void;
+  /** Links that the timeline has cut. */
+  readonly cuts: Sides[];
+}
+
+/** A row of the table of actions. `Entry` is how a scenario writes the action `A`. */
+export interface ActionRow<A, Entry> {
+  readonly kinds: readonly string[];
+  /** One line for editors. */
+  readonly about: string;
+  readonly keys: z.ZodRawShape;
+  readonly fields: z.ZodRawShape;
+  /** Kinds after which hosts or members may stay away, so that the cluster need not recover. */
+  readonly takesAway?: readonly string[];
+  /** Checks an entry, and returns the fields that `plain` lacks or has wrong. */
+  resolve?(entry: Entry, context: EntryContext, plain: Partial<A>): Partial<A>;
+  perform(action: A, world: Stage, operator: OperatorTools): void;
+}
+
+type Flat<T> = { readonly [K in keyof T]: T[K] } & {};
+type Values<Shape extends z.ZodRawShape> = keyof Shape extends never
+  ? unknown
+  : z.output<z.ZodObject<Shape>>;
+type Resolved<Kind, Fields extends z.ZodRawShape> = Flat<{ kind: Kind } & Values<Fields>>;
+type Written<Kind, Keys extends z.ZodRawShape> = Flat<{ at: Micros; do: Kind } & Values<Keys>>;
+
+/**
+ * Defines an action of the timeline, or several that have the same keys.
+ *
+ * Each field gets the value of the key of the same name, unless `resolve` returns another. The fields `node`,
+ * `nodes` and `via` of `json-fields.ts` are hosts: scenarios and logs have their names, actions their indexes.
+ */
+export function defineAction<
+  const Kind extends string,
+  Keys extends z.ZodRawShape,
+  Fields extends z.ZodRawShape,
+>(
+  row: {
+    readonly kinds: readonly Kind[];
+    /** Its keys in scenarios. */
+    readonly keys: Keys;
+    /** Its fields when it is resolved, as log headers store them. */
+    readonly fields: Fields;
+    readonly takesAway?: readonly NoInfer<Kind>[];
+  } & Pick<
+    ActionRow<NoInfer<Resolved<Kind, Fields>>, NoInfer<Written<Kind, Keys>>>,
+    "about" | "resolve" | "perform"
+  >,
+): ActionRow<Resolved<Kind, Fields>, Written<Kind, Keys>> {
+  return row;
+}

@@ -33,6 +33,6 @@ test("every command and option has a short description in one style", async () =
 });
 
 test("the help of every command shows examples", async () => {
-  const [, ...commands] = (await cliReference()).split(/^## /m);
+  const [, ...commands] = (await cliReference()).split(/^## (?=orrery)/m);
   for (const help of commands) expect(help).toMatch(/Examples:\n {2}.*orrery /);
 });

@@ -9,6 +9,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { basename } from "node:path";
+import { followLinks } from "../../adapters/logfile/index.js";
 import type { Note, NoteBook } from "../../viz/tui/index.js";
 
 /** A note as the file has it. Fields of other versions are kept. */
@@ -39,7 +40,7 @@ export function notesFile(log: string): NoteBook {
     },
     save(before, after) {
       try {
-        return replace(path, before, after);
+        return replace(followLinks(path), before, after);
       } catch (error) {
         return { problem: `the note is not saved: ${reasonOf(error)}` };
       }

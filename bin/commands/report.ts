@@ -22,7 +22,7 @@ import { readDurationFlag } from "./live-flags.js";
 import { loadCodeOf } from "./log-code.js";
 import { openLogFile } from "./open-log.js";
 import { readTimeline } from "./open-timeline.js";
-import { declareOutputs, saveOutput } from "./output/index.js";
+import { declareOutputs, saveOutput, standardStream } from "./output/index.js";
 import { whatIfRuns } from "./report-what-if.js";
 import { openScenario, SEED_MAX, wholeNumber } from "./shared.js";
 
@@ -102,8 +102,13 @@ async function report(path: string, flags: ReportFlags, command: Command): Promi
     process.stdout.write(formatMarkdown(timeline, { ...rest, ...name }));
   } else if ((flags.html ?? flags.asciicast) !== undefined) {
     const cut = cutShort(timeline);
-    if (cut !== null) console.log(cut);
-    console.log(`${printable(storyOf(timeline).sentence)}.`);
+    // It must not become part of a file that goes to standard output.
+    const isTaken = [flags.html, flags.asciicast].some(
+      (file) => standardStream(file ?? "") === process.stdout,
+    );
+    const say = isTaken ? console.error : console.log;
+    if (cut !== null) say(cut);
+    say(`${printable(storyOf(timeline).sentence)}.`);
   } else {
     const colour = wantsColour(process.stdout);
     process.stdout.write(formatReport(reportOf(timeline, context), { colour }));

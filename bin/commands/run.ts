@@ -18,7 +18,7 @@ import { type DataFlags, formatOption, printData } from "./data.js";
 import { Interruption } from "./interruption.js";
 import { commandLine } from "./invocation.js";
 import { indexLog } from "./open-timeline.js";
-import { failAfterResult } from "./output/index.js";
+import { failAfterResult, isStream } from "./output/index.js";
 import { Progress } from "./progress.js";
 import { loadProperties, propertiesOption, propertyLines } from "./properties.js";
 import { scenarioNames, scenarioSummary } from "./scenarios.js";
@@ -98,13 +98,15 @@ async function run(path: string | undefined, flags: RunFlags, command: Command):
   for (let more = true; more; ) {
     const slice = Date.now() + SLICE_MS;
     while (more && Date.now() < slice) more = running.advance(simulation.at + STEP);
+    if (log.failed() && isFarFromEnd(simulation.at / scenario.duration, started)) simulation.stop();
     progress.show(simulation.at, scenario.duration, simulation.events);
     await new Promise((resolve) => setImmediate(resolve));
   }
   const summary = simulation.finish();
   progress.done();
   interruption.finish(summary.verdict === "violated");
-  const isSaved = log.close();
+  // What went into a pipe cannot be replayed or indexed.
+  const isSaved = log.close() && !isStream(flags.out ?? "");
   const wall = Number((process.hrtime.bigint() - started) / 1000n);
   const { out: _, ...unsaved } = flags;
   report(timeline, summary, isSaved ? flags : unsaved, wall, log.sum());
@@ -113,6 +115,12 @@ async function run(path: string | undefined, flags: RunFlags, command: Command):
   }
   if (watched !== null && properties !== null) reportProperties(properties, watched, flags);
   if (flags.out !== undefined && isSaved) indexLog(flags.out);
+}
+
+/** A run that has lost its log goes on to its verdict, unless that would take more than a minute at its speed so far. */
+function isFarFromEnd(share: number, started: bigint): boolean {
+  const seconds = Number(process.hrtime.bigint() - started) / 1e9;
+  return seconds > 1 && seconds * (1 - share) > 60 * share;
 }
 
 /** Runs the scenario without its counterfactual, and prints what differs. */
@@ -198,6 +206,7 @@ interface Output {
   write(record: LogRecord): void;
   /** False if the log could not be written to its end. The run is reported all the same. */
   close(): boolean;
+  failed(): boolean;
   sum(): string | null;
 }
 
@@ -209,6 +218,7 @@ function openOutput(flags: RunFlags, header: ReturnType<typeof runHeader>): Outp
     return {
       write: (record) => void encoder.record(record),
       close: () => true,
+      failed: () => false,
       sum: () => encoder.sum,
     };
   }
@@ -224,6 +234,7 @@ function openOutput(flags: RunFlags, header: ReturnType<typeof runHeader>): Outp
       if (problem !== null) failAfterResult(problem);
       return problem === null;
     },
+    failed: () => problem !== null,
     sum: () => (problem === null ? writer.sum : null),
   };
 }

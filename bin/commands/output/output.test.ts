@@ -368,7 +368,7 @@ expect: [{ leader: exactly-one, at: 1s }]
   });
 
   test("is an input if it is a plugin, also of the commands that execute its log again", async () => {
-    const PLUGIN = 'export default { name: "mine" };\n';
+    const PLUGIN = "export default { facts: {} };\n";
     const plugin = file("mine.mjs", PLUGIN);
     const path = file("plugged.yaml", scenarioWith("plugins: [mine.mjs]"));
     expectRefusal(await inProcess("run", path, "--out", plugin, "--overwrite"), /command reads/);

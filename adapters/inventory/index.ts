@@ -14,8 +14,8 @@ export {
   INVENTORY_FORMATS,
   type InventoryFormat,
   type InventoryOptions,
+  inventoryBytesMax,
   readInventory,
 } from "./read.js";
 export type { ScenarioCluster, ScenarioHost } from "./scenario.js";
 export { HOST_FIELDS as INVENTORY_COLUMNS } from "./table/index.js";
-export { INVENTORY_BYTES_MAX } from "./text.js";

@@ -1,7 +1,7 @@
 import type { Inventory } from "../../core/capacity/index.js";
 import type { Parsed } from "../../core/kernel/index.js";
 import { isAnsible, readAnsible } from "./ansible.js";
-import { readDocuments } from "./documents.js";
+import { readDocuments, YAML_MAX } from "./documents.js";
 import { isMachineList, readMachineList } from "./fleet.js";
 import { isKubernetes, readKubernetes } from "./kubernetes/index.js";
 import { isLog, readLog } from "./log.js";
@@ -16,7 +16,7 @@ import {
   readHostTable,
   readPodTable,
 } from "./table/index.js";
-import { decodeInput } from "./text.js";
+import { decodeInput, INVENTORY_BYTES_MAX } from "./text.js";
 
 /** The formats of `--as`, with what they are. */
 export const INVENTORY_FORMATS = {
@@ -66,6 +66,16 @@ export function readInventory(
   return { ok: true, value: inventory, warnings };
 }
 
+/** The largest size of an inventory that begins with these bytes, so that a larger file need not be read. */
+export function inventoryBytesMax(start: Uint8Array): number {
+  const text = new TextDecoder().decode(start);
+  const format = formatOf(text, {});
+  const isYaml = format === "scenario" || (format === "documents" && !JSON_START.test(text));
+  return isYaml ? YAML_MAX : INVENTORY_BYTES_MAX;
+}
+
+const JSON_START = /^\s*[[{]/;
+
 function readWorkload({
   file,
   content,
@@ -111,7 +121,7 @@ function readRows(
 function formatOf(text: string, columns: ColumnChoice): InventoryFormat | "documents" | null {
   if (isLog(text)) return "log";
   if (NEARLY.some(([start]) => start.test(text.trimStart().slice(0, SHOWN_START)))) return null;
-  if (/^\s*[[{]/.test(text)) return "documents";
+  if (JSON_START.test(text)) return "documents";
   if (isScenario(text)) return "scenario";
   if (/^(?:apiVersion|items|kind|_meta)[ \t]*:/m.test(text)) return "documents";
   if (isMachineList(text)) return "fleet";

@@ -2,7 +2,7 @@ import { closeSync, fstatSync, openSync, readSync } from "node:fs";
 
 /** The limit for keys, certificates, known hosts, unit files and notes, which are all far smaller. */
 const SMALL_BYTES_MAX = 32_000_000;
-const PART_BYTES = 1 << 20;
+const PART_BYTES = 1 << 16;
 
 /** A file that exceeds its limit. */
 export class FileTooLarge extends Error {
@@ -26,31 +26,37 @@ const megabytes = (bytes: number): string => `${Math.ceil(bytes / 1e6)} MB`;
  * delivered too much.
  *
  * @param source - a path or an open descriptor
+ * @param limitOf - returns the limit, in bytes, for a file that begins with the given ones
  * @throws FileTooLarge, and the errors of the file system
  */
-export function readInput(source: string | number, bytesMax = SMALL_BYTES_MAX): Buffer {
+export function readInput(
+  source: string | number,
+  limitOf: (start: Uint8Array) => number = () => SMALL_BYTES_MAX,
+): Buffer {
   const descriptor = typeof source === "number" ? source : openSync(source, "r");
   try {
     const { size } = fstatSync(descriptor);
+    let part = readPart(descriptor, PART_BYTES);
+    const bytesMax = limitOf(part);
     if (size > bytesMax) throw new FileTooLarge(size, bytesMax);
-    const parts: Buffer[] = [];
-    // One byte more shows the end, so that a regular file needs no copy.
-    for (let total = 0, room = size + 1; ; room = PART_BYTES) {
-      const part = readPart(descriptor, room);
-      total += part.length;
-      if (total > bytesMax) throw new FileTooLarge(null, bytesMax);
-      if (part.length < room) return parts.length === 0 ? part : Buffer.concat([...parts, part]);
+    // A regular file is read into one buffer, which needs no copy.
+    if (size > PART_BYTES) return readPart(descriptor, size, part);
+    const parts = [part];
+    for (let total = part.length; total <= bytesMax; total += part.length) {
+      if (part.length < PART_BYTES) return Buffer.concat(parts);
+      part = readPart(descriptor, PART_BYTES);
       parts.push(part);
     }
+    throw new FileTooLarge(null, bytesMax);
   } finally {
     if (descriptor !== source) closeSync(descriptor);
   }
 }
 
-/** Reads so many bytes, or fewer at the end. */
-function readPart(descriptor: number, bytes: number): Buffer {
+/** Reads so many bytes, or fewer at the end. The first ones may have been read already. */
+function readPart(descriptor: number, bytes: number, start?: Buffer): Buffer {
   const part = Buffer.allocUnsafe(bytes);
-  let length = 0;
+  let length = start?.copy(part) ?? 0;
   while (length < bytes) {
     const count = readSync(descriptor, part, length, bytes - length, null);
     if (count === 0) break;

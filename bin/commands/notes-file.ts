@@ -2,7 +2,6 @@ import {
   closeSync,
   fsyncSync,
   openSync,
-  readFileSync,
   renameSync,
   statSync,
   unlinkSync,
@@ -11,6 +10,7 @@ import {
 import { basename } from "node:path";
 import { followLinks } from "../../adapters/logfile/index.js";
 import type { Note, NoteBook } from "../../viz/tui/index.js";
+import { readInput } from "./input-file.js";
 
 /** A note as the file has it. Fields of other versions are kept. */
 interface StoredNote extends Note {
@@ -105,7 +105,7 @@ function ageOf(path: string): number {
 function load(path: string): StoredNotes | { readonly problem: string } {
   let text: string;
   try {
-    text = readFileSync(path, "utf8");
+    text = readInput(path).toString("utf8");
   } catch (error) {
     return codeOf(error) === "ENOENT" ? { notes: [] } : { problem: reasonOf(error) };
   }

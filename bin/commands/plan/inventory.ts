@@ -1,8 +1,8 @@
 import { type Command, InvalidArgumentError, Option } from "commander";
 import {
-  INVENTORY_BYTES_MAX,
   INVENTORY_FORMATS,
   type InventoryFormat,
+  inventoryBytesMax,
   readInventory,
 } from "../../../adapters/inventory/index.js";
 import type { Inventory } from "../../../core/capacity/index.js";
@@ -47,12 +47,12 @@ export function openInventory(path: string, flags: InventoryFlags): Inventory {
 /** Reads a file, or standard input for `-`. */
 function bytesOf(path: string): Uint8Array {
   try {
-    return readInput(path === "-" ? 0 : path, INVENTORY_BYTES_MAX);
+    return readInput(path === "-" ? 0 : path, inventoryBytesMax);
   } catch (error) {
     if (error instanceof FileTooLarge) {
       const { found, expected } = error;
       const position = { file: path === "-" ? "standard input" : path, line: 1, column: 1 };
-      const advice = "Read a part of the cluster.";
+      const advice = "Read a part of the cluster, or save YAML as JSON: -o json.";
       refuse([{ code: "E_FILE_TOO_LARGE", severity: "error", position, found, expected, advice }]);
     }
     return refuse([unreadable(path, error, "a readable file with hosts")]);

@@ -4,16 +4,14 @@
  *
  * @module
  */
+import { FLEET_RACES, FLEET_TRIALS, tryFleet, tryFleetRace } from "./trials/index.js";
+
 export * from "./cluster/index.js";
 export {
   /** @deprecated Only Orrery itself needs its trials. */
   ACCESS_TRIALS,
   /** @deprecated Only Orrery itself needs its trials. */
   ETCD_TRIALS,
-  /** @deprecated Only Orrery itself needs its trials. */
-  FLEET_RACES,
-  /** @deprecated Only Orrery itself needs its trials. */
-  FLEET_TRIALS,
   /** @deprecated Only Orrery itself needs its trials. */
   RACE_TRIALS,
   /** @deprecated Only Orrery itself needs its trials. */
@@ -23,11 +21,18 @@ export {
   /** @deprecated Only Orrery itself needs its trials. */
   tryEtcd,
   /** @deprecated Only Orrery itself needs its trials. */
-  tryFleet,
-  /** @deprecated Only Orrery itself needs its trials. */
-  tryFleetRace,
-  /** @deprecated Only Orrery itself needs its trials. */
   tryRace,
   /** @deprecated Only Orrery itself needs its trials. */
   tryRaft,
 } from "./trials/index.js";
+// Declared as in c63764f, which imported these four and exported them again.
+export {
+  /** @deprecated Only Orrery itself needs its trials. */
+  FLEET_RACES,
+  /** @deprecated Only Orrery itself needs its trials. */
+  FLEET_TRIALS,
+  /** @deprecated Only Orrery itself needs its trials. */
+  tryFleet,
+  /** @deprecated Only Orrery itself needs its trials. */
+  tryFleetRace,
+};

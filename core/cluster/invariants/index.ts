@@ -7,5 +7,5 @@
  * ```
  */
 export { FactMonitor, type LoggedViolation, violationsIn } from "./fact-monitor.js";
-export type { Invariant, SeenFact } from "./invariant.js";
+export type { Invariant } from "./invariant.js";
 export { FACT_INVARIANTS } from "./table.js";

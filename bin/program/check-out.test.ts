@@ -45,6 +45,6 @@ test("check tells how two leaders were elected, and writes a test that fails wit
   expect(passed).toMatchObject({ code: 0 });
 
   const again = await orrery("check", path, ...bug, "--out", out);
-  expect(again.err).toContain("Add --overwrite to replace them.");
+  expect(again.err).toContain("replace it with --overwrite");
   expect(again.code).toBe(2);
 }, 60_000);

@@ -20,6 +20,10 @@ export async function loadCodeOf(
   const origin = header.kind === "run" ? originOf({ header }, path) : null;
   if (origin?.ok !== true) return;
   const { scenario, invariants } = origin.value;
+  for (const spec of scenario.plugins ?? []) {
+    const located = locate(spec, path, given);
+    if (located.ok) keepInput(located.value);
+  }
   await loadTrials(scenario, invariants);
   accept(await loadPlugins(scenario, (spec) => locate(spec, path, given)));
 }
@@ -34,7 +38,6 @@ function locate(spec: PluginSpec, log: string, given: readonly string[]): Parsed
   const near = named.filter((path) => isBelow(".", path) || isBelow(folder, path));
   const hashes = new Map([...given, ...near].map((path) => [path, hashOf(path)]));
   for (const [path, hash] of hashes) {
-    keepInput(path);
     if (hash === spec.hash) return { ok: true, value: path, warnings: [] };
   }
   const other = [...hashes].find(([, hash]) => hash !== null)?.[0];

@@ -1,6 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
-import { thisProgram } from "../../adapters/logfile/index.js";
 import {
   type CampaignSpec,
   QueueCampaign,
@@ -296,7 +295,10 @@ live("a seed that crashes on a worker is judged by the check command", async () 
     "--queue",
     server.url(),
   );
-  const worker = await QueueWorker.start(await connect(thisProgram()), {
+  await check.waitForMessage("waiting for workers");
+  const [, version = "", build = ""] =
+    /version (\S+) \(build (\w+)\)/.exec(check.errorOutput) ?? [];
+  const worker = await QueueWorker.start(await connect({ version, build }), {
     judge: async (_campaign, { from, onVerdict }) => {
       onVerdict(from, verdictOfCrash(from, "JS heap out of memory"));
     },

@@ -21,7 +21,7 @@ test("the example of the guide passes in a folder with the package, and fails wi
   const bug = example.replace("seeds: 2", 'seeds: 20, bug: "raft-append-truncates"');
   const failed = await run("fails.mjs", bug);
   expect(failed.code).toBe(1);
-  expect(failed.out).toContain("the invariant etcd-no-panic was violated");
+  expect(failed.out).toContain("the self-check etcd-no-panic was violated");
   expect(failed.out).toContain('bug: "raft-append-truncates" })');
 });
 

@@ -46,7 +46,7 @@ describe.concurrent("a run", () => {
     const run = await orrery("run", small, "--invariants", "every-step", "--out", path, "-q");
     expect(run.code).toBe(0);
     expect(readFileSync(path, "utf8").split("\n")[0]).toContain('"invariants":"every-step"');
-    expect(readFileSync(log, "utf8").split("\n")[0]).not.toContain('"invariants"');
+    expect(readFileSync(log, "utf8").split("\n")[0]).toContain('"invariants":"cluster"');
     expect(await orrery("verify", path)).toMatchObject({ code: 0, err: "" });
   });
 

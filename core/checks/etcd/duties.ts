@@ -64,6 +64,8 @@ export const etcdDutiesCheck = defineCheck({
         "client.unknown"({ client, message }, { at }) {
           // Clients may ask learners, which serve only few requests. A request between members may be lost.
           if (message === "" || /learner|timed out/.test(message)) return;
+          // etcd is right to refuse a request beyond --max-request-bytes.
+          if (/too large|larger than max/.test(message)) return;
           if (/space exceeded/.test(message) && hosts.some(hasAlarm)) return;
           if (calm.lasts(at) < SERVES_AFTER) return;
           const running = runningMembers(hosts);

@@ -10,7 +10,7 @@ import {
 import { writeFault } from "../../sim/faults/index.js";
 import {
   type FaultPlan,
-  type HostSpec,
+  runsEtcd,
   type Scenario,
   settle,
   writeDuration,
@@ -169,8 +169,6 @@ export function settingsOf(scenario: Scenario, seed: number): RunSettings {
     etcd: hosts.some(runsEtcd) ? { version, heartbeat, election } : null,
   };
 }
-
-const runsEtcd = ({ cloudConfig }: HostSpec): boolean => /\betcd/.test(cloudConfig);
 
 /** `3 hosts on 1000.0.0; etcd 3.4, heartbeat 500ms, election 5s` */
 export function settingsText({ hosts, osVersions, etcd }: RunSettings): string {

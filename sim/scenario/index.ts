@@ -102,6 +102,7 @@ export {
   type ProbeSpec,
   type ProcessSpec,
   type Release,
+  runsEtcd,
   SCENARIO_VERSION,
   type Scenario,
   type Source,

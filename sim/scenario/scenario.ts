@@ -175,6 +175,11 @@ function changed(scenario: Scenario, { changes, expect }: Counterfactual): Scena
   return { ...scenario, ...changes, expect, counterfactual: null, variants: {} };
 }
 
+/** Whether a host's user data mentions etcd, without which it starts none. */
+export function runsEtcd({ cloudConfig, oemConfig = "" }: HostSpec): boolean {
+  return /\betcd/.test(`${cloudConfig}\n${oemConfig}`);
+}
+
 /** A report of an incident. */
 export interface Source {
   readonly url: string;

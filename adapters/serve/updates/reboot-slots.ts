@@ -13,11 +13,13 @@ type V3Request = Parameters<MemberPort["ask"]>[0];
 export class RebootSlots {
   readonly #members: readonly MemberPort[];
   readonly #state;
+  /** The keys, if the cluster has no etcd. */
+  readonly #memory = new Map<string, { readonly value: string; readonly version: number }>();
   readonly #waiting = new Map<number, (answer: fleetlock.FleetLockAnswer) => void>();
   #requests = 0;
 
   /**
-   * @param members - the members of the cluster; the first that runs is used
+   * @param members - the members of the cluster; the first that runs is used. Without any, the slots are kept in memory
    * @param groups - the groups of hosts, and how many hosts of each may reboot at the same time
    */
   constructor(members: readonly MemberPort[], groups: ReadonlyMap<string, number>) {
@@ -48,6 +50,11 @@ export class RebootSlots {
         return;
       case "load": {
         const { key, initial } = effect;
+        if (this.#members.length === 0) {
+          const stored = this.#memory.get(key) ?? { value: initial, version: 0 };
+          this.#step({ kind: "loaded", id, ...stored });
+          return;
+        }
         const read = { op: "kv-range", key } as const;
         const create = { op: "kv-put", key, value: toBytes(initial) } as const;
         this.#transact(id, key, 0, [create, read], [read], ({ responses }) => {
@@ -60,6 +67,12 @@ export class RebootSlots {
       }
       case "write": {
         const { key, value, version } = effect;
+        if (this.#members.length === 0) {
+          // Nothing can come between a load from memory and its write.
+          this.#memory.set(key, { value, version: version + 1 });
+          this.#step({ kind: "written", id, swapped: true });
+          return;
+        }
         const write = { op: "kv-put", key, value: toBytes(value) } as const;
         this.#transact(id, key, version, [write], [], ({ succeeded }) =>
           this.#step({ kind: "written", id, swapped: succeeded }),

@@ -10,7 +10,12 @@ import {
   UpdateServer,
 } from "../../../adapters/serve/index.js";
 import type { NodeIndex } from "../../../core/kernel/index.js";
-import { DURATION_MAX, type FaultPlan, type Scenario } from "../../../sim/scenario/index.js";
+import {
+  DURATION_MAX,
+  type FaultPlan,
+  runsEtcd,
+  type Scenario,
+} from "../../../sim/scenario/index.js";
 import type { RunObserver } from "../../../sim/simulation/index.js";
 import { clockOf, UnitJournal } from "../unit-journal.js";
 import { answerExtension } from "./fleet.js";
@@ -100,7 +105,10 @@ export class ServedCluster {
     this.#discovery =
       registry === null ? null : discoveryServer(registry, options.discoveryPort, http);
     const clients = scenario.hosts.map(({ index }) => this.world.member(index));
-    const slots = new RebootSlots(clients, new Map([["default", 1]]));
+    const slots = new RebootSlots(
+      scenario.hosts.some(runsEtcd) ? clients : [],
+      new Map([["default", 1]]),
+    );
     const { payloads, updatePort } = options;
     const files = payloads === undefined ? {} : { payloads };
     this.#updates =

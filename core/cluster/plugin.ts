@@ -1,13 +1,12 @@
 import {
   type DaemonDefinition,
-  type DaemonEffect,
   type DaemonFact,
   type DaemonTable,
   daemonKindOf,
   daemonTable,
 } from "../host/index.js";
-import { hashState } from "../kernel/index.js";
 import { type Now, nowOf } from "../view/index.js";
+import { guarded, mistakeOf } from "./guard.js";
 import type { Invariant } from "./invariants/index.js";
 import { MEANINGS } from "./names.js";
 
@@ -35,7 +34,7 @@ export function definePlugin(plugin: Plugin): Plugin {
   return plugin;
 }
 
-/** A mistake in the code of a plugin. */
+/** A plugin that cannot be used. */
 export class PluginError extends Error {
   override readonly name = "PluginError";
 }
@@ -59,7 +58,7 @@ export function combinePlugins(plugins: readonly Plugin[]): CombinedPlugins {
   )) {
     if (MEANINGS.has(name)) taken.add(`invariant ${name}`);
     take(`invariant ${name}`);
-    invariants[name] = invariantOf(name, invariant);
+    invariants[name] = invariantOf(invariant);
   }
   const kinds = plugins.flatMap(({ daemons = [], facts = {} }) =>
     daemons.map((daemon) => {
@@ -70,7 +69,7 @@ export function combinePlugins(plugins: readonly Plugin[]): CombinedPlugins {
   return { daemons: daemonTable(kinds), invariants };
 }
 
-function invariantOf(name: string, invariant: PluginInvariant): Invariant {
+function invariantOf(invariant: PluginInvariant): Invariant {
   const { about } = invariant;
   return {
     about,
@@ -78,120 +77,18 @@ function invariantOf(name: string, invariant: PluginInvariant): Invariant {
       on: {
         "*"({ kind, host, fields }) {
           if (host === "") return;
-          const holds = blaming(`the invariant ${name}`, () => {
+          try {
             const result: unknown = invariant.holds(nowOf(view.latest), { ...fields, kind, host });
-            if (typeof result === "boolean") return result;
-            throw new TypeError(`holds returned ${typeof result}, expected true or false`);
-          });
-          if (!holds) violate(`it is not true that ${about}`, []);
+            if (result === false) violate(`it is not true that ${about}`, []);
+            else if (result !== true)
+              violate(`holds returned ${typeof result}, expected true or false`, []);
+          } catch (cause) {
+            violate(`holds threw ${mistakeOf(cause)}`, []);
+          }
         },
       },
     }),
   };
-}
-
-/** The same daemon, whose mistakes are reported as its own and before they reach the host or the log. */
-function guarded(
-  daemon: DaemonDefinition,
-  sentences: Readonly<Record<string, string>>,
-): DaemonDefinition {
-  const who = `the daemon ${daemon.program}`;
-  return {
-    ...daemon,
-    create: (process) => blaming(who, () => plain("its state", daemon.create(process))),
-    step(state, stimulus, now, out) {
-      blaming(`${who}, at the stimulus ${stimulus.kind}`, () => {
-        const facts: DaemonFact[] = [];
-        const effects: DaemonEffect[] = [];
-        const result: unknown = daemon.step(state, stimulus, now, { facts, effects });
-        if (result instanceof Promise) throw new TypeError("step is async, but must not wait");
-        plain("its state", state);
-        for (const fact of facts) {
-          if (!Object.hasOwn(sentences, fact.kind)) {
-            throw new TypeError(
-              `the fact ${fact.kind} has no sentence; add one to the plugin's facts`,
-            );
-          }
-          out.facts.push(copyOf(plain(`the fact ${fact.kind}`, fact)));
-        }
-        for (const effect of effects) out.effects.push(copyOf(checked(effect)));
-      });
-    },
-  };
-}
-
-/** Logs hold JSON, and a machine may change later what it has pushed. */
-const copyOf = <T>(value: T): T => JSON.parse(JSON.stringify(value)) as T;
-
-function plain<T>(what: string, value: T): T {
-  try {
-    hashState(value ?? null);
-    return value;
-  } catch (cause) {
-    const reason = cause instanceof Error ? cause.message : String(cause);
-    throw new TypeError(`${what} is not plain data (${reason})`);
-  }
-}
-
-const isCount = (value: unknown): boolean => Number.isSafeInteger(value) && Number(value) >= 0;
-const isText = (value: unknown): boolean => typeof value === "string";
-const OPERATIONS: readonly unknown[] = ["get", "put", "post", "delete", "watch"];
-
-type FieldRule = readonly [expected: string, isValid: (value: unknown) => boolean];
-const COUNT: FieldRule = ["a whole number", isCount];
-const TEXT: FieldRule = ["a string", isText];
-const MICROS: FieldRule = ["a whole number of µs", isCount];
-const REQUEST: FieldRule = [
-  `an object with op (${OPERATIONS.join(", ")}), key, and value as a string if it has one`,
-  (request) => {
-    const { op, key, value = "" } = Object(request) as Record<string, unknown>;
-    return OPERATIONS.includes(op) && isText(key) && isText(value);
-  },
-];
-
-const EFFECTS: Readonly<Record<DaemonEffect["kind"], Readonly<Record<string, FieldRule>>>> = {
-  "arm-timer": { timer: TEXT, delay: MICROS },
-  "cancel-timer": { timer: TEXT },
-  "etcd-call": {
-    id: COUNT,
-    request: REQUEST,
-    timeout: [MICROS[0], (value) => isCount(value ?? 0)],
-  },
-  "etcd-cancel": { id: COUNT },
-  ready: {},
-  exit: { code: COUNT },
-  reboot: { reason: TEXT },
-};
-
-function checked(effect: DaemonEffect): DaemonEffect {
-  if (!Object.hasOwn(EFFECTS, effect.kind)) {
-    throw new TypeError(
-      `found the effect ${effect.kind}, expected ${Object.keys(EFFECTS).join(", ")}`,
-    );
-  }
-  for (const [field, [expected, isValid]] of Object.entries(EFFECTS[effect.kind])) {
-    const value: unknown = Reflect.get(effect, field);
-    if (isValid(value)) continue;
-    throw new TypeError(
-      `the effect ${effect.kind} has ${field}: ${JSON.stringify(value)}, expected ${expected}`,
-    );
-  }
-  return effect;
-}
-
-function blaming<T>(who: string, act: () => T): T {
-  try {
-    return act();
-  } catch (cause) {
-    const error = new PluginError(
-      `${who}: ${cause instanceof Error ? cause.message : String(cause)}`,
-      { cause },
-    );
-    // The place in the plugin's own code.
-    const frames = cause instanceof Error ? cause.stack?.match(/^ +at .*$/gm) : null;
-    error.stack = [`${error.name}: ${error.message}`, ...(frames ?? [])].join("\n");
-    throw error;
-  }
 }
 
 /**

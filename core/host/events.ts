@@ -218,6 +218,8 @@ export type HostFact =
       readonly program: string;
       readonly message: string;
     }
+  /** The code of a plugin's daemon has thrown, or has broken a rule for machines. Its process ends. */
+  | { readonly kind: "host.daemon-threw"; readonly program: string; readonly message: string }
   /** A daemon cannot read its data and exits. `message` is its error message. */
   | {
       readonly kind: "host.data-damaged";

@@ -112,7 +112,10 @@ export async function checkProperties(
     return { runs, failure, reached, untested: [] };
   }
   const isOneRun = options.seed !== undefined;
-  const untested = isOneRun ? [] : untestedIn(scenario, { reached, units, started, seeds });
+  const unused = loaded.warnings.map(({ found, advice }) => `there is ${found}. ${advice}`);
+  const untested = isOneRun
+    ? []
+    : [...unused, ...untestedIn(scenario, { reached, units, started, seeds })];
   return { runs: seeds, failure: null, reached, untested };
 }
 

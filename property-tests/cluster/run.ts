@@ -1,4 +1,3 @@
-import { PluginError } from "../../core/cluster/index.js";
 import { type Micros, SECOND } from "../../core/kernel/index.js";
 import { createSimulation, type RunOrigin, runHeader } from "../../sim/campaign/index.js";
 import type { RunObserver, Simulation } from "../../sim/simulation/index.js";
@@ -74,7 +73,7 @@ function* secondsOf(run: WatchedRun): Generator<void> {
     while (run.advance(simulation.at + SECOND) && monitor.broken === null);
     if (monitor.broken === null) simulation.finish(false);
   } catch (error) {
-    if (error instanceof PropertyMistake || error instanceof PluginError) throw error;
+    if (error instanceof PropertyMistake) throw error;
     const detail = error instanceof Error ? (error.stack ?? error.message) : String(error);
     monitor.broken = { kind: "crash", name: "the simulator", detail, at: simulation.at };
   }

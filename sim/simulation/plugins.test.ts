@@ -96,7 +96,7 @@ test("an invariant of a plugin fails the run", () => {
 
 test.each<[Parameters<typeof pluginOf>[0], string]>([
   [(_s, _i, _n, { facts }) => facts.push({ kind: "host.up" }), "the fact host.up has no sentence"],
-  [(state) => Object.assign(state, { share: 0.5 }), "its state is not plain data"],
+  [(state) => Object.assign(state, { share: 0.5 }), "state.share is 0.5, expected an integer"],
   [(_s, _i, _n, { effects }) => effects.push({ kind: "fly" } as never), "found the effect fly"],
   [
     (_s, _i, _n, { effects }) =>
@@ -105,8 +105,23 @@ test.each<[Parameters<typeof pluginOf>[0], string]>([
   ],
   [async () => {}, "step is async"],
 ])("a mistake in a daemon is blamed on it (%#)", (step, message) => {
-  const { crash } = judge({ scenario: withPlugins(HOST, [pluginOf(step)]), seed: 1 });
-  expect(crash).toContain(`PluginError: the daemon mine, at the stimulus start: ${message}`);
+  const { violations } = runToEnd({ scenario: withPlugins(HOST, [pluginOf(step)]), seed: 1 });
+  expect(violations.map(({ invariant }) => invariant)).toEqual(["plugin-no-error"]);
+  expect(violations[0]?.detail).toContain(
+    `the daemon mine failed, at the stimulus start: ${message}`,
+  );
+});
+
+test("a daemon that throws is named with its line, and one that no unit starts gets a warning", async () => {
+  const module = (program: string) =>
+    `export default { daemons: [{ program: "${program}", step() {},\ncreate() { throw new Error("oh"); } }] };`;
+  const { scenario } = example(module("rebooter"));
+  expect(await loadPlugins(scenario)).toMatchObject({ ok: true, warnings: [] });
+  const { violations } = runToEnd({ scenario: { ...scenario, duration: 7_000_000 }, seed: 1 });
+  expect(violations[0]?.detail).toContain("create: Error: oh, in line 2 of the plugin");
+  expect(await loadPlugins(example(module("reboter")).scenario)).toMatchObject({
+    warnings: [{ found: "no unit that starts the daemon reboter" }],
+  });
 });
 
 function example(module: string): { folder: string; scenario: Scenario } {

@@ -83,9 +83,38 @@ export async function loadPlugins(
     if (problem !== null) return { ok: false, diagnostics: [problem] };
   }
   const problem = plugins.length === 0 ? null : problemOfAll(scenario);
-  return problem === null
-    ? { ok: true, value: scenario, warnings: [] }
-    : { ok: false, diagnostics: [problem] };
+  if (problem !== null) return { ok: false, diagnostics: [problem] };
+  return {
+    ok: true,
+    value: scenario,
+    warnings: plugins.flatMap((spec) => unusedIn(scenario, spec)),
+  };
+}
+
+/** Warns of a plugin none of whose daemons a unit starts, because the runs would then hold without testing it. */
+function unusedIn({ hosts, units, timeline }: Scenario, spec: PluginSpec): Diagnostic[] {
+  const programs = (loaded(spec)?.daemons ?? []).map(({ program }) => program);
+  const commands = JSON.stringify([hosts, units, timeline]).matchAll(
+    /ExecStart *= *[-@+!:]*([^\s\\"']+)/g,
+  );
+  const started = new Set(
+    [...commands].map(([, path = ""]) => path.slice(path.lastIndexOf("/") + 1)),
+  );
+  if (programs.length === 0 || programs.some((program) => started.has(program))) return [];
+  const similar = nearest(programs[0] ?? "", [...started]);
+  const found = `no unit that starts the daemon ${programs.join(" or ")}`;
+  const advice = similar === null ? "Add one." : `A unit starts ${similar}, which is not modelled.`;
+  return [
+    {
+      ...refusal(
+        spec.module || "plugins",
+        found,
+        `a unit with ExecStart=/…/${programs[0]}`,
+        advice,
+      ),
+      severity: "warning",
+    },
+  ];
 }
 
 async function load(spec: PluginSpec, path: string): Promise<Diagnostic | null> {

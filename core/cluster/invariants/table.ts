@@ -1,3 +1,4 @@
+import { daemonsWork } from "./daemons.js";
 import type { Invariant } from "./invariant.js";
 import { oneLeader } from "./one-leader.js";
 import { rebootLockBound } from "./reboot-lock.js";
@@ -13,4 +14,5 @@ export const FACT_INVARIANTS = {
   "update-running-slot": runningSlot,
   "fleet-single-copy": singleCopy,
   "flannel-unique-subnet": uniqueSubnet,
+  "plugin-no-error": daemonsWork,
 } as const satisfies Record<string, Invariant>;

@@ -30,6 +30,11 @@ export const HOST: Rows<"host" | "cloudinit" | "systemd"> = {
   "cloudinit.waiting": plain("coreos-cloudinit has waited a minute for the job of a unit"),
   "host.cloud-config": plain("coreos-cloudinit applied the cloud-config, or failed"),
   "host.data-damaged": plain("A daemon cannot read its data and exits"),
+  "host.daemon-threw": {
+    about: "The code of a plugin's daemon threw, or broke a rule for machines",
+    sentence: ({ host, text }) =>
+      `the daemon ${text("program")} on ${host} failed, ${text("message")}`,
+  },
   "host.defect": {
     about: "A defect of the running release was triggered",
     sentence: ({ host, text }) => {

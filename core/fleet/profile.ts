@@ -66,8 +66,8 @@ export interface FleetFixes {
   /** An agent deletes only its own machine's heartbeats and unit states. */
   readonly clearsOnlyOwn: boolean;
   /**
-   * A unit isn't placed while another machine reports that it still runs there. An agent writes the
-   * reports of a unit one at a time.
+   * A unit isn't placed while another machine still reports it. An agent writes the reports of a
+   * unit one at a time, and a purge waits for the writes that are under way.
    */
   readonly oneCopy: boolean;
   /**

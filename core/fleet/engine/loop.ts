@@ -18,7 +18,6 @@ import {
   deleteUnitFile,
   isNotFound,
   isRpcReply,
-  parseBusyUnits,
   type RegistryReply,
   type RpcReply,
   readEngineVersion,
@@ -312,12 +311,15 @@ function exceptMissing(step: Step, view: RegistryView, tasks: readonly EngineTas
   const { engine, config } = step.state;
   const present = new Set(engine.machines.map(({ id }) => id));
   const remembers = config.plantedBugs?.["fleet-absence-remembered"];
+  // A machine that the engine has not seen for a TTL may have been back, and have expired again.
+  if (step.now - (engine.missedAt ?? step.now) >= config.agentTtl) engine.missing.clear();
   const missing = new Map<string, Micros>(remembers ? engine.missing : []);
   for (const machine of view.targets()) {
     if (!present.has(machine)) missing.set(machine, engine.missing.get(machine) ?? step.now);
   }
   engine.missing = missing;
   if (missing.size === 0) return [...tasks];
+  engine.missedAt = step.now;
   const units = new Set(tasks.map(({ unit }) => unit));
   const targets = new Map<string, string | null>();
   for (const { name, machine } of engine.units.entries) {
@@ -329,20 +331,30 @@ function exceptMissing(step: Step, view: RegistryView, tasks: readonly EngineTas
   });
 }
 
-/** Postpones units that are still running on another machine. */
+/**
+ * Postpones units that another machine still reports. Even `inactive` counts, because the unit may
+ * have started since. A machine removes its report when it has unloaded and stopped the unit.
+ */
 function statesReplied(step: Step, reply: EtcdReply): void {
   const { engine } = step.state;
   if (!reply.ok && !isNotFound(reply)) {
     endPass(step);
     return;
   }
-  if (engine.tasks.some((task) => isUnreported(task, reply))) {
+  const reporters = new Map<string, string[]>();
+  for (const { key, nodes = [] } of reply.ok ? (reply.node.nodes ?? []) : []) {
+    reporters.set(
+      baseName(key),
+      nodes.map((report) => baseName(report.key)),
+    );
+  }
+  if (engine.tasks.some((task) => isUnreported(task, reporters))) {
     endPass(step);
     return;
   }
-  const busy = reply.ok ? parseBusyUnits(reply.node) : new Map<string, string[]>();
   const free = ({ type, unit, machine }: EngineTask): boolean =>
-    type !== "AttemptScheduleUnit" || (busy.get(unit) ?? []).every((other) => other === machine);
+    type !== "AttemptScheduleUnit" ||
+    (reporters.get(unit) ?? []).every((other) => other === machine);
   beginTasks(step, engine.tasks.filter(free));
 }
 
@@ -350,12 +362,12 @@ function statesReplied(step: Step, reply: EtcdReply): void {
  * Whether a unit is to be moved for balance whose machine has not reported it yet. It may just have
  * started there.
  */
-function isUnreported({ type, unit, machine, reason }: EngineTask, reply: EtcdReply): boolean {
+function isUnreported(
+  { type, unit, machine, reason }: EngineTask,
+  reporters: ReadonlyMap<string, readonly string[]>,
+): boolean {
   if (type !== "UnscheduleUnit" || reason !== BALANCE_REASON) return false;
-  const reports = reply.ok
-    ? reply.node.nodes?.find(({ key }) => baseName(key) === unit)
-    : undefined;
-  return reports?.nodes?.some(({ key }) => baseName(key) === machine) !== true;
+  return reporters.get(unit)?.includes(machine) !== true;
 }
 
 /**

@@ -300,7 +300,7 @@ export function heartbeatReplied(step: Step, id: number, reply: EtcdReply): void
   if (unit === undefined || agent.cache.get(unit) !== "launched") return;
   if (reply.ok || "unreachable" in reply) return;
   const ttl = ttlSeconds(step.state);
-  callEtcd(step, null, heartbeat(config.keyPrefix, unit, config.machineId, ttl));
+  callEtcd(step, "heartbeat", heartbeat(config.keyPrefix, unit, config.machineId, ttl));
 }
 
 /** The tick that publishes all unit states again. */
@@ -320,12 +320,21 @@ export function terminate(step: Step): void {
     killedBySignal(step);
     return;
   }
-  const purge = purgeSteps(step);
+  const writes = fixesOf(step).oneCopy ? writesUnderWay(step) : [];
+  const purge = [...writes.map((): PurgeStep => ({ kind: "written" })), ...purgeSteps(step)];
   // Without etcd, each step waits for a timeout, and the last units would outlive the presence.
   cancelCalls(step, "fence");
+  for (const id of writes) state.calls.set(id, "purge");
   state.phase = "purging";
   state.server.purge = purge;
   nextPurgeStep(step);
+}
+
+/** The calls that write a unit's heartbeat or state. They could overtake the purge's removal of it. */
+function writesUnderWay({ state: { calls, agent } }: Step): number[] {
+  const owners = new Set(["publish", "heartbeat"]);
+  if (agent.calls[0]?.kind === "registry") owners.add("agent");
+  return [...calls].filter(([, owner]) => owners.has(owner)).map(([id]) => id);
 }
 
 /**
@@ -390,6 +399,8 @@ function nextPurgeStep(step: Step): void {
     return;
   }
   switch (next.kind) {
+    case "written":
+      return;
     case "etcd":
       callEtcd(step, "purge", next.request);
       return;

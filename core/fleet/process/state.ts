@@ -87,6 +87,8 @@ export interface Reload {
 
 /** One step of the purge after SIGTERM. */
 export type PurgeStep =
+  /** Profile `fixed`: waits for the reply to a write that was sent before the signal. */
+  | { readonly kind: "written" }
   | { readonly kind: "etcd"; readonly request: V2Request }
   | { readonly kind: "registry"; readonly call: RegistryCall }
   /** A unit whose stop failed keeps its file. */
@@ -182,6 +184,8 @@ export interface EngineLoop {
   leaseUnsure: boolean;
   /** Profile `fixed`: since when machines that have units are missing. */
   missing: Map<string, Micros>;
+  /** Profile `fixed`: when a pass last missed a machine. Absent until one has. */
+  missedAt?: Micros;
   /** Profile `fixed`: files that no unit used at the last check, with the index of their write. */
   garbage: Map<string, Revision>;
   sweptAt: Micros;

@@ -326,7 +326,11 @@ export function deleteUnitFile(prefix: string, hash: string, index: Revision): V
   return { op: "delete", key: `${prefix}/unit/${hash}`, prevIndex: index };
 }
 
-/** Units below `/states` that are not inactive on some machine, each with these machines. */
+/**
+ * Units below `/states` that are not inactive on some machine, each with these machines.
+ *
+ * @deprecated A state may be a second old, so the engine no longer relies on `inactive`.
+ */
 export function parseBusyUnits(node: V2Node): Map<string, string[]> {
   const busy = new Map<string, string[]>();
   for (const unit of node.nodes ?? []) {

@@ -25,12 +25,8 @@ import { checkRenewed, checkSettled } from "./settled.js";
 import { drawFile, IDS, NAMES } from "./units.js";
 import { type TrialHost, TrialWorld } from "./world.js";
 
-/**
- * Number of trials of whole fleets. All of them hold, and a test of continuous integration runs them. About one in 200
- * of the further ones doesn't: profile `fixed` moves a unit for balance from a machine that has just been cut off, or an
- * engine that was cut off itself takes a machine for gone.
- */
-export const FLEET_TRIALS = 250;
+/** Runs draw their trial of a whole fleet from this many seeds. Any seed must hold. */
+export const FLEET_TRIALS = 1_000_000;
 
 /** How long operators are active and everything can fail. */
 const TROUBLE: Micros = 40 * SECOND;

@@ -13,6 +13,8 @@ export class ReportRules {
   readonly #changedAt = new Map<string, Micros>();
   /** The states that were removed, by unit and machine. */
   readonly #removed = new Set<string>();
+  /** The units that were loaded and have not been reported since, by unit and machine. */
+  readonly #unreported = new Set<string>();
 
   constructor(world: TrialWorld) {
     this.#world = world;
@@ -21,6 +23,10 @@ export class ReportRules {
 
   changed({ config }: TrialHost, unit: string): void {
     this.#changedAt.set(`${unit} ${config.machineId}`, this.#world.now);
+  }
+
+  loaded({ config }: TrialHost, unit: string): void {
+    this.#unreported.add(`${unit} ${config.machineId}`);
   }
 
   /** An agent begins to write a state. It must be the latest one, even if the write has waited in a queue. */
@@ -32,11 +38,15 @@ export class ReportRules {
     throw new Difference(`an agent reports an outdated state of ${unit}, which is ${activeState}`);
   }
 
-  /** etcd has changed a state. With profile `fixed`, a removed state must not return unless its machine has the unit. */
+  /** etcd has changed a state. With profile `fixed`, a removed state must not return unless its machine has the unit, or had it again. */
   written(unit: string, machine: string | undefined, op: "put" | "delete"): void {
     const key = `${unit} ${machine}`;
-    if (op === "delete") this.#removed.add(key);
-    else if (this.#removed.delete(key) && this.#lacks(machine, unit)) {
+    if (op === "delete") {
+      this.#removed.add(key);
+      return;
+    }
+    const isFirst = this.#unreported.delete(key);
+    if (this.#removed.delete(key) && !isFirst && this.#lacks(machine, unit)) {
       throw new Difference(`the state of ${unit} returns after its machine has removed it`);
     }
   }

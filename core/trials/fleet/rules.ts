@@ -23,10 +23,17 @@ export class TrialRules {
   readonly #gone = new Map<string, Micros>();
   /** When the file, the state or the machine of a unit last changed in the registry. */
   readonly #changed = new Map<string, Micros>();
+  /** When a machine last wrote the state of a unit, and when anybody last wrote its heartbeat. */
+  readonly #reportedAt = new Map<string, Micros>();
+  readonly #beatAt = new Map<string, Micros>();
+  /** The machines that have removed themselves from the registry, and have not returned. */
+  readonly #left = new Set<string>();
   /** When the engine's lease was last written. */
   #leasedAt: Micros = 0;
   /** When a unit last started on a machine. */
   readonly #started = new Map<string, Micros>();
+  /** The last placement of a unit, for each machine that had no report of it then, and whether a write may have failed. */
+  readonly #unreported = new Map<string, { readonly at: Micros; readonly isLost: boolean }>();
   /** The boot in which a fleetd has last registered. */
   readonly #registered = new Map<TrialHost, number>();
   /** When an agent missed its own machine. fleet 1.0 then unloads all units. */
@@ -55,6 +62,7 @@ export class TrialRules {
       throw new Difference("a machine overwrites the record of another one");
     }
     if (kind === "machines" && request.op === "delete") this.#checkLeaving(host);
+    if (field === "target" && request.op === "put" && this.#isFixed) this.#placed(name ?? "");
     if (kind === "machines" || kind === "states") {
       if (isOwn || (kind === "states" && !this.#isFixed)) return;
       throw new Difference(`a machine writes ${request.key}`);
@@ -102,10 +110,14 @@ export class TrialRules {
     if (registry.leader === machineId && isSure) {
       throw new Difference("a stopped engine keeps the lease");
     }
-    // The removal of a heartbeat is not repeated if it is lost.
-    const hasCleared = disturbedUntil < this.#world.now - config.agentTtl;
+    // A removal that was lost is not repeated, and in fleet 1.0 a write that is under way can overtake it.
+    const isRemovable = (writtenAt: Micros = 0) =>
+      writtenAt > disturbedUntil && (this.#isFixed || writtenAt < stoppedAt);
     for (const { name, reports, heartbeat } of registry.units.values()) {
-      if (!reports.has(machineId) && !(hasCleared && heartbeat === machineId)) continue;
+      const isReported =
+        reports.has(machineId) && isRemovable(this.#reportedAt.get(`${name} ${machineId}`));
+      const beats = heartbeat === machineId && isRemovable(this.#beatAt.get(name));
+      if (!isReported && !beats) continue;
       throw new Difference(`${name} is shown on a machine whose fleetd was stopped`);
     }
   }
@@ -117,12 +129,17 @@ export class TrialRules {
     const { now } = this.#world;
     const [kind, name = "", field] = key.split("/").slice(3);
     if (kind === "states" && this.#isFixed) this.#reports.written(name, field, op);
+    if (kind === "states" && op === "put") this.#reportedAt.set(`${name} ${field}`, now);
+    if (field === "job-state" && op === "put") this.#beatAt.set(name, now);
     if (kind === "lease") this.#leasedAt = now;
     if (kind === "job" && field !== "job-state" && field !== "ended") this.#changed.set(name, now);
     if (kind !== "machines") return;
     if (field === "metadata") this.#appeared.set(name, now);
-    else if (op === "delete") this.#gone.set(name, now);
-    else {
+    else if (op === "delete") {
+      this.#gone.set(name, now);
+      this.#left.add(name);
+    } else {
+      this.#left.delete(name);
       if (reply.action === "create") this.#appeared.set(name, now);
       this.#gone.set(name, reply.node.expiration ?? now);
     }
@@ -151,14 +168,36 @@ export class TrialRules {
     // A unit that takes time to start is active at most two seconds later.
     if (now - (this.#started.get(key) ?? Number.NEGATIVE_INFINITY) <= REPORT_MAX) return;
     this.#started.set(key, now);
-    const registry = registryIn(store);
-    if (!this.#isFixed || registry?.units.get(unit)?.needs.global !== false) return;
+    const registered = registryIn(store)?.units.get(unit);
+    if (!this.#isFixed || registered?.needs.global !== false) return;
     for (const other of hosts) {
       if (other === host || !other.systemd.running().has(unit)) continue;
-      const since = this.#started.get(`${unit} ${other.config.machineId}`) ?? 0;
-      if (now - since < REPORT_MAX) continue;
+      if (this.#wasUnseen(`${unit} ${other.config.machineId}`)) continue;
       throw new Difference(`${unit} starts while it still runs on another machine`);
     }
+  }
+
+  /** An engine places a unit. */
+  #placed(unit: string): void {
+    const { hosts, now, store } = this.#world;
+    const reports = registryIn(store)?.units.get(unit)?.reports;
+    for (const { config, disturbedUntil } of hosts) {
+      const key = `${unit} ${config.machineId}`;
+      const dueSince = Math.max(this.#reportedAt.get(key) ?? 0, this.#started.get(key) ?? 0);
+      if (reports?.has(config.machineId)) this.#unreported.delete(key);
+      else this.#unreported.set(key, { at: now, isLost: disturbedUntil > dueSince });
+    }
+  }
+
+  /**
+   * The limit of profile `fixed`: an engine knows of a unit's old copy only from its report. That is missing if its
+   * machine could not write it, or was just starting the copy (scenarios/fleet/cases/unreported-copy.yaml).
+   */
+  #wasUnseen(key: string): boolean {
+    const placed = this.#unreported.get(key);
+    if (placed === undefined) return false;
+    const age = placed.at - (this.#started.get(key) ?? 0);
+    return placed.isLost || (age < REPORT_MAX && age > -TASK_MAX);
   }
 
   told(host: TrialHost, fact: FleetFact): void {
@@ -174,6 +213,7 @@ export class TrialRules {
     else if (fact.kind === "fleet.unscheduled" && fact.reason.endsWith("went away")) {
       this.#checkGone(fact.unit, fact.machine, host);
     } else if (fact.kind === "fleet.task" && host.state.phase === "running") {
+      if (fact.task === "LoadUnit") this.#reports.loaded(host, fact.unit);
       if (fact.task === "StopUnit" || fact.task === "UnloadUnit") this.#checkStop(host, fact.unit);
     }
   }
@@ -192,8 +232,9 @@ export class TrialRules {
     const appeared = this.#appeared.get(machine) ?? 0;
     if (Math.min(now, since) - appeared <= TASK_MAX) return;
     if (since > now) throw new Difference(`${unit} has to leave a live machine as if it were gone`);
-    // An engine whose reads fail may not have seen that the machine was back in between.
-    if (disturbedUntil > appeared && since - appeared < 2 * config.agentTtl) return;
+    // An engine whose reads fail may miss a short stay. A machine that has left in order runs nothing, so that is safe.
+    if (disturbedUntil > appeared && this.#left.has(machine) && since - appeared < config.agentTtl)
+      return;
     const wait = this.#isFixed ? Math.floor(config.agentTtl / 2) : 0;
     if (now - since < wait) {
       throw new Difference(`${unit} has to leave a machine that may return`);

@@ -73,9 +73,19 @@ export type CheckedFact =
   | RolloutOrder
   | WorldFact;
 
+/** What checks need to know of a fault. */
+export interface CheckedFault {
+  readonly kind: string;
+  /** The host, if the fault affects a single one. */
+  readonly host?: NodeIndex;
+  /** What `clock-drift` adds to the drift of the host's clock. */
+  readonly ppm?: number;
+}
+
 /** Faults, and changes of an etcd cluster's availability. */
 export type WorldFact =
-  | { readonly kind: "fault.begin" | "fault.end"; readonly id: number }
+  | { readonly kind: "fault.begin"; readonly id: number; readonly fault: CheckedFault }
+  | { readonly kind: "fault.end"; readonly id: number }
   | { readonly kind: "cluster.quorum" | "cluster.leader"; readonly is: "held" | "lost" };
 
 /** Where and when something happened. */

@@ -93,7 +93,7 @@ export interface UpdateState {
   awaiting: number;
   nextId: number;
   schedule: CheckSchedule;
-  /** The boot flags of the running slot were updated in this boot. */
+  /** The boot flags of the running slot were updated by this process. */
   markedGood: boolean;
   prefs: Preferences;
   generator: Generator;

@@ -419,7 +419,7 @@ test("a masked updater never marks its slot good, so the next reboot goes back",
   expect(boots(bench.disk)?.slot).toBe("USR-A");
 });
 
-test("a slot is marked good 45 seconds after start, or before the first check, once a boot", () => {
+test("a slot is marked good 45 seconds after start, or before the first check, once a process", () => {
   const bench = new Bench();
   expect(bench.effects).toContainEqual({
     kind: "arm-timer",

@@ -138,7 +138,7 @@ function start(
   // reboot.
   const installed = bootId === state.bootId && state.status === "UPDATED_NEED_REBOOT";
   const { enabled, plantedBugs } = state.config;
-  if (bootId !== state.bootId && !plantedBugs?.["update-good-once"]) state.markedGood = false;
+  if (!plantedBugs?.["update-good-once"]) state.markedGood = false;
   state.running = running;
   state.slots = copySlots(slots);
   state.bootId = bootId;
@@ -177,8 +177,9 @@ function timerFired(state: UpdateState, running: SlotName, timer: string, out: U
 }
 
 /**
- * Marks the running slot good, once per boot. An installed update that waits for the reboot would
- * lose its priority, so nothing is marked until then.
+ * Marks the running slot good, once per process (`updated_boot_flags_` in update_attempter.cc).
+ * An installed update that waits for the reboot would lose its priority, so nothing is marked
+ * until then.
  */
 function markGood(state: UpdateState, running: SlotName, out: UpdateOut): void {
   if (state.markedGood || state.status === "UPDATED_NEED_REBOOT") return;

@@ -43,5 +43,6 @@ faults:
     keep: nothing
     update-down: { count: 2..6, for: 5s..90s }
     link: { count: 0..3, for: 1m..10m, loss: 10%..60%, duplicate: 0%..50% }
+    kill-process: { count: 0..3, for: 1s..20s, units: [update-engine.service, locksmithd.service] }
 expect:
   - { hosts_on: 1000.0.1, count: all, at: 4h }

@@ -42,7 +42,7 @@ test("a change that happened is right", () => {
 
 test("a cluster may refuse changes for a while after a fault", () => {
   const { runner, found, remove } = watched();
-  runner.observe({ kind: "fault.begin", id: 0 }, -1, 10 * SECOND);
+  runner.observe({ kind: "fault.begin", id: 0, fault: { kind: "partition" } }, -1, 10 * SECOND);
   runner.observe({ kind: "fault.end", id: 0 }, -1, 15 * SECOND);
   remove(20);
   runner.everySecond(30 * SECOND);

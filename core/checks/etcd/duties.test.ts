@@ -48,7 +48,7 @@ test("a log that is never written into a snapshot is found", () => {
 
 test("a request that outlives its timeout is found, even without a leader", () => {
   const { runner, run, found, wait } = watched();
-  runner.observe({ kind: "fault.begin", id: 0 }, -1, SECOND);
+  runner.observe({ kind: "fault.begin", id: 0, fault: { kind: "partition" } }, -1, SECOND);
   const since = run.nextDue;
   run.requests.set(run.nextRequest++, { caller: null, purpose: "v3", since, deadline: 0 });
   wait(1, 2);

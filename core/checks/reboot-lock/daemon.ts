@@ -103,7 +103,10 @@ export class Daemon {
   failed(at: Micros): void {
     const { aim } = this;
     if (aim === null) return;
-    if (this.#next !== null && at < this.#next.from - this.#timetable.slack(this.#next.since, at)) {
+    if (
+      this.#next !== null &&
+      at < this.#next.from - this.#timetable.early(this.#node, this.#next.since, at)
+    ) {
       this.#report("reboot-lock-retried", `tries to ${aim} too early`);
     }
     this.#wait = Math.min(2 * this.#wait, LONGEST_WAIT);
@@ -119,7 +122,7 @@ export class Daemon {
   /** Whether a request to release its lock, or the reply, may be in flight. */
   isReleasing(at: Micros): boolean {
     if (this.aim !== "release") return false;
-    return at - this.#since >= FIRST_WAIT - this.#timetable.slack(this.#since, at);
+    return at - this.#since >= FIRST_WAIT - this.#timetable.early(this.#node, this.#since, at);
   }
 
   /** The lock was released, or it was not there. */
@@ -148,7 +151,7 @@ export class Daemon {
   /** Whether the current attempt lasts too long. */
   isOverdue(at: Micros): boolean {
     const next = this.#next;
-    return next !== null && at > next.until + this.#timetable.slack(next.since, at);
+    return next !== null && at > next.until + this.#timetable.late(this.#node, next.since, at);
   }
 
   /** Checks that a reboot that is due is not forgotten. */
@@ -156,7 +159,7 @@ export class Daemon {
     const { safeguards } = this.#host.config;
     if (this.#neededAt === null || safeguards.rebootHealthGate) return;
     const since = Math.max(this.#neededAt, this.#since);
-    const late = at - since - ATTEMPT - this.#timetable.slack(since, at);
+    const late = at - since - ATTEMPT - this.#timetable.late(this.#node, since, at);
     if (late <= 0) return;
     if (this.#phase === "running") {
       this.#report("reboot-after-update", "an installed update does not lead to a reboot");
@@ -179,7 +182,7 @@ export class Daemon {
     const { clock } = this;
     const window = this.#window;
     if (window === null || clock === null || this.#timetable.isDisturbed(since)) return;
-    const slack = this.#timetable.slack(since, at);
+    const slack = this.#timetable.late(this.#node, since, at);
     const passed = sinceStart(window, at + clock);
     const isRight = isInside
       ? passed <= window.length + slack || passed >= window.period - slack

@@ -71,8 +71,8 @@ export const rebootLockCheck = defineCheck({
 
     return {
       on: {
-        "fault.begin": (_fact, { at }) => timetable.begin(at),
-        "fault.end": (_fact, { at }) => timetable.end(at),
+        "fault.begin": ({ id, fault }, { at }) => timetable.begin(id, fault, at),
+        "fault.end": ({ id }, { at }) => timetable.end(id, at),
         "operator.action"(action) {
           if (/^(lock|unlock|set-max|etcd-.*)$/.test(action.do)) isEdited = true;
           if (!/^(lock|unlock|etcd-.*)$/.test(action.do)) return;

@@ -138,9 +138,10 @@ export class HostReports {
     const host = this.#hosts[node];
     const other = slots.find(({ name }) => name !== running);
     if (host === undefined || other === undefined) return;
-    if (other.complete && !other.successful && other.tries > 0) {
-      this.#reporter(host).hasInstalled = true;
-    }
+    const reporter = this.#reporter(host);
+    // A daemon that starts again shows a slot that it has installed and reported before.
+    if (reporter.status !== "FINALIZING") return;
+    if (other.complete && !other.successful && other.tries > 0) reporter.hasInstalled = true;
   }
 
   /** A host enters a status. If a reply to its last report came soon, the service knows that report. */

@@ -53,8 +53,8 @@ const LONGEST_REQUEST: Micros = 30 * SECOND;
 /** update_engine continues a broken download after 20 s. It is observed about every second. */
 const RESUMED_AFTER: Micros = 22 * SECOND;
 
-/** A broken download is resumed 20 times, after 20 s each. A fast clock makes that a little shorter. */
-const SHORTEST_GIVING_UP: Micros = 20 * 19 * SECOND;
+/** A broken download is resumed 20 times, after 20 s each. */
+const SHORTEST_GIVING_UP: Micros = 20 * 20 * SECOND;
 
 /** update_engine's exit codes for a reply that it cannot use, and for a download that broke off too often. */
 const INVALID_REPLY = 34;
@@ -132,7 +132,6 @@ export class Engine {
 
   booted(running: SlotName): void {
     this.#running = running;
-    this.#isGood = false;
     this.#lastStatus = null;
   }
 
@@ -145,7 +144,7 @@ export class Engine {
     if (this.#status === null || stage !== "download-pause") this.#brokenSince = null;
     else this.#brokenSince ??= at;
     const since = this.#brokenSince ?? at;
-    if (at - since <= RESUMED_AFTER + this.#timetable.slack(since, at)) return;
+    if (at - since <= RESUMED_AFTER + this.#timetable.late(this.#node, since, at)) return;
     this.#violate("update-goes-on", "a broken download is not continued");
   }
 
@@ -158,10 +157,12 @@ export class Engine {
   }
 
   markedGood(slot: SlotName, at: Micros): void {
-    const slack = this.#timetable.slack(this.#startedAt, at);
+    const slack = this.#timetable.early(this.#node, this.#startedAt, at);
     if (slot !== this.#running) this.#violate("update-marked-good", `${slot} does not run`);
     if (this.#isGood) this.#violate("update-marked-good", `${slot} was marked good twice`);
     if (at - this.#startedAt < GOOD_AFTER - slack) this.#earlyAt = at;
+    if (this.#isMarkOverdue(at))
+      this.#violate("update-marked-good", `${slot} was marked good too late`);
     this.#isGood = true;
     this.#change = "good";
   }
@@ -176,13 +177,13 @@ export class Engine {
     if (code !== expected) {
       this.#violate("update-error-code", `reports ${code}, not ${expected}`);
     }
-    if (code === TRANSFER_ERROR && at - this.#foundAt < SHORTEST_GIVING_UP) {
+    const slack = this.#timetable.early(this.#node, this.#foundAt, at);
+    if (code === TRANSFER_ERROR && at - this.#foundAt < SHORTEST_GIVING_UP - slack) {
       this.#violate("update-goes-on", "gave up a download too early");
     }
   }
 
-  /** @param mayHaveResumed - whether a pause may have ended now, after which a host gets all its events at once */
-  entered(status: UpdateStatus, version: string, at: Micros, mayHaveResumed: boolean): void {
+  entered(status: UpdateStatus, version: string, at: Micros): void {
     if (this.#status === null) {
       this.#started(status, at);
       return;
@@ -193,7 +194,7 @@ export class Engine {
         ? this.#result !== null && AFTER_CHECK[this.#result] === status
         : NEXT[before] === status || FAILING[before] === status;
     if (!isRight) this.#violate("update-status-order", `${status} after ${before}`);
-    if (status === "FINALIZING" && at === this.#since && !mayHaveResumed) {
+    if (status === "FINALIZING" && at === this.#since && !this.#timetable.resumes(this.#node, at)) {
       this.#violate("update-status-order", "the download is complete before it has begun");
     }
     if (status === "CHECKING_FOR_UPDATE") this.#checkBegins(at);
@@ -217,6 +218,7 @@ export class Engine {
       this.#violate("update-status-order", `starts with ${status}, not ${expected}`);
     }
     this.#startedAt = at;
+    this.#isGood = false;
     this.#since = at;
     this.#status = status;
     this.#lastStatus = status;
@@ -235,8 +237,9 @@ export class Engine {
       this.#violate("update-marked-good", "a check begins before the slot is marked good");
     }
     const next = this.#next;
-    const isAsked = at - this.#askedAt <= this.#timetable.slack(this.#askedAt, at);
-    const isDue = next !== null && at >= next.from - this.#timetable.slack(next.since, at);
+    const isAsked = at - this.#askedAt <= this.#timetable.late(this.#node, this.#askedAt, at);
+    const isDue =
+      next !== null && at >= next.from - this.#timetable.early(this.#node, next.since, at);
     if (isDue) this.#next = isAsked ? { ...next, from: at } : null;
     else if (!isAsked) this.#violate("update-check-time", "a check begins before it is due");
   }
@@ -251,25 +254,31 @@ export class Engine {
     this.#next = { since: at, from: next === null ? at + low : at, until: at + high };
   }
 
+  #isMarkOverdue(at: Micros): boolean {
+    if (this.#isGood || this.#status === "UPDATED_NEED_REBOOT") return false;
+    if (this.#host.config.safeguards.markGoodGate) return false;
+    return (
+      at - this.#startedAt > GOOD_AFTER + this.#timetable.late(this.#node, this.#startedAt, at)
+    );
+  }
+
   #checkProgress(at: Micros): void {
     const { config } = this.#host;
-    const slack = this.#timetable.slack(this.#startedAt, at);
-    const mayStay = config.safeguards.markGoodGate || this.#status === "UPDATED_NEED_REBOOT";
-    if (at - this.#startedAt > GOOD_AFTER + slack && !this.#isGood && !mayStay) {
+    if (this.#isMarkOverdue(at))
       this.#violate("update-marked-good", "the slot was never marked good");
-    }
     if (config.updateNode === null || config.safeguards.markGoodGate) return;
     if (this.#status === "UPDATED_NEED_REBOOT") return;
     if (this.#status === "IDLE") {
       const next = this.#next;
-      if (next === null || at <= next.until + this.#timetable.slack(next.since, at)) return;
+      if (next === null || at <= next.until + this.#timetable.late(this.#node, next.since, at))
+        return;
       this.#violate("update-goes-on", `a check is ${seconds(at - next.until)} late`);
       return;
     }
     const isRequest =
       this.#status === "CHECKING_FOR_UPDATE" || this.#status === "REPORTING_ERROR_EVENT";
     const longest = isRequest ? LONGEST_REQUEST : LONGEST_STEP;
-    if (at - this.#since > longest + this.#timetable.slack(this.#since, at)) {
+    if (at - this.#since > longest + this.#timetable.late(this.#node, this.#since, at)) {
       this.#violate("update-goes-on", `nothing happened after ${this.#status}`);
     }
   }

@@ -44,14 +44,10 @@ export const updateCheck = defineCheck({
       };
     });
 
-    let faultEndedAt = -1;
     return {
       on: {
-        "fault.begin": (_fact, { at }) => timetable.begin(at),
-        "fault.end"(_fact, { at }) {
-          timetable.end(at);
-          faultEndedAt = at;
-        },
+        "fault.begin": ({ id, fault }, { at }) => timetable.begin(id, fault, at),
+        "fault.end": ({ id }, { at }) => timetable.end(id, at),
         "operator.action"(action, { at }) {
           if (action.do !== "attempt-update") return;
           for (const host of hosts) host?.engine.asked(at);
@@ -117,7 +113,7 @@ export const updateCheck = defineCheck({
           hosts[node]?.engine.failed(code, at);
         },
         "update.status"({ status, version }, { node, at }) {
-          hosts[node]?.engine.entered(status, version, at, at === faultEndedAt);
+          hosts[node]?.engine.entered(status, version, at);
         },
       },
       everySecond(at) {

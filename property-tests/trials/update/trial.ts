@@ -260,11 +260,11 @@ class Trial {
       this.#version = loaded.version ?? "";
     }
     this.#boot += 1;
-    this.#isGood = false;
     this.#start();
   }
 
   #start(status: "IDLE" | "UPDATED_NEED_REBOOT" = "IDLE"): void {
+    this.#isGood = false;
     const slots = installedSlots("");
     for (const { name, ...slot } of this.#disk.view()) Object.assign(slots[name], slot);
     this.#tell({ kind: "start", running: this.#running, slots, bootId: String(this.#boot) });

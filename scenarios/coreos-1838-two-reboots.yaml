@@ -25,6 +25,7 @@ assumptions:
   - Two slots of the reboot lock stand in for the unknown cause of the simultaneous reboots.
   - For three minutes from the first two reboots on, hardly anything passes between members and workers, and that late; the members hear each other.
   - Units run on three workers whose etcd is a proxy; the members run none.
+  - A service takes 75 s to start. One that starts at once can, in rare seeds, run on the first worker that is back before the others stop it.
   - The release before was 1235.12.0.
 duration: 20m
 
@@ -98,7 +99,7 @@ network:
   services: { latency: 10ms..40ms, bandwidth: 400Mbps }
 
 processes:
-  app: { ready_after: 500ms, exits: never, stop_takes: 1s }
+  app: { ready_after: 75s, exits: never, stop_takes: 1s }
 
 units:
   app@.service: |
@@ -106,6 +107,7 @@ units:
     Description=Something people use, %i
 
     [Service]
+    Type=notify
     ExecStart=/opt/bin/app %i
     Restart=always
 
@@ -132,7 +134,7 @@ expect:
   - { quorum: held, during: 2m.. }
   - { leader: exactly-one, at: 11m }
   - { unit: "app@*.service", active: 6, during: 5m..11m45s } # nothing stops while nothing gets through
-  # The workers stop and unload their units. In rare seeds the first one that is back has started them all by then.
+  - { unit: "app@*.service", active: ..4, within: 11m45s..14m }
   - { facts: fleet.task, count: 6.., during: 11m45s..14m }
 
 counterfactual:

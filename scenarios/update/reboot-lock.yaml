@@ -50,7 +50,7 @@ faults:
     keep: nothing
     crash: { count: 0..6, for: 5s..1m, hosts: web }
     kill-process: { count: 0..4, for: 1s..2m, units: [etcd2.service, locksmithd.service] }
-    # Without loss, because a host whose reply got lost would wait for its own lock (docs/known-bugs.md).
+    # Without loss, because a host whose reply got lost would wait for its own lock (stories/waits-for-own-lock.yaml).
     link: { count: 0..3, for: 1m..5m, delay: 10ms..1s }
 expect:
   - { lock_holders: ..1, during: 0s.. }

@@ -226,7 +226,8 @@ export const isAfter = (unit: Unit, other: Unit) =>
 
 /**
  * systemd's rate limit (basic/ratelimit.c): at most `burst` events in a window that starts with the
- * first.
+ * first. An event at the very end belongs to the next window. Restarts on the timers' grid hit that
+ * moment exactly, and a real service that did so went on restarting.
  */
 export function belowLimit(
   limit: { begin: Micros | null; count: number },
@@ -235,7 +236,7 @@ export function belowLimit(
   now: Micros,
 ): boolean {
   if (interval <= 0 || burst <= 0) return true;
-  if (limit.begin === null || now - limit.begin > interval) {
+  if (limit.begin === null || now - limit.begin >= interval) {
     limit.begin = now;
     limit.count = 1;
     return true;

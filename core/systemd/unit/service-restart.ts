@@ -1,5 +1,7 @@
+import { MILLISECOND, type Micros } from "../../kernel/index.js";
 import type { ExitStatuses, ServiceConfig } from "../config/index.js";
 import type { ServiceRuntime } from "../state/index.js";
+import { FOREVER } from "../unitfile/index.js";
 
 /** Whether Restart= and its exceptions ask for a restart (service_shall_restart). */
 export function shallRestart(runtime: ServiceRuntime, config: ServiceConfig): boolean {
@@ -31,4 +33,16 @@ export function isAmong(list: ExitStatuses, code: number | null, signal: string 
     (code !== null && list.codes.includes(code)) ||
     (signal !== null && list.signals.includes(signal))
   );
+}
+
+/** The default accuracy of sd-event's timers. To save wakeups, they fire only at multiples of it. */
+const TIMER_GRID: Micros = 250 * MILLISECOND;
+
+/**
+ * Extends RestartSec= to the next point of the timers' grid. The real grid has an offset that depends on the boot ID;
+ * here it begins with the boot. A timer that is already due fires without a wakeup.
+ */
+export function delayOnGrid(uptime: Micros, delay: Micros): Micros {
+  if (delay === 0 || delay === FOREVER) return delay;
+  return Math.ceil((uptime + delay) / TIMER_GRID) * TIMER_GRID - uptime;
 }

@@ -21,7 +21,7 @@ import type { Command } from "../unitfile/index.js";
 import { FOREVER } from "../unitfile/index.js";
 import { changeFileNow } from "./file-change.js";
 import { hasProcesses, type KillPurpose, killProcesses, spawn } from "./process-table.js";
-import { shallRestart } from "./service-restart.js";
+import { delayOnGrid, shallRestart } from "./service-restart.js";
 import { resetWatchdog, stopWatchdog } from "./watchdog.js";
 
 /** A service with its settings and runtime state. */
@@ -513,10 +513,9 @@ export function enterDead(service: Service, result: ServiceResult, allowRestart:
   setState(service, clean ? "dead" : "failed");
   if (runtime.willRestart) {
     runtime.willRestart = false;
-    armTimer(
-      service,
-      dispatch.state.plantedBugs?.["systemd-restart-sec-ignored"] ? 100_000 : config.restartDelay,
-    );
+    const { plantedBugs, bootedAt } = dispatch.state;
+    const delay = plantedBugs?.["systemd-restart-sec-ignored"] ? 100_000 : config.restartDelay;
+    armTimer(service, delayOnGrid(dispatch.now - bootedAt, delay));
     setState(service, "auto-restart");
   } else runtime.flushRestarts = true;
   runtime.forbidRestart = false;

@@ -26,10 +26,12 @@ const EXPIRY_INTERVAL: Micros = 500 * MILLISECOND;
 /** Consecutive checks without a leader after which the streams of clients that require one end. */
 const LEADERLESS_MAX = 3;
 
-/**
- * Runs everything that has a deadline: retries, timeouts, expiry. A tick calls it only once `run.nextDue` has
- * passed.
- */
+/** Whether a tick has to look at deadlines: their time has come, or the clock was set back since the last look. */
+export function isDue({ nextDue }: Running, now: Micros): boolean {
+  return now >= nextDue || now < nextDue - EXPIRY_INTERVAL;
+}
+
+/** Runs everything that has a deadline: retries, timeouts, expiry. A tick calls it only if `isDue`. */
 export function runDueTasks(state: EtcdState, run: Running, now: Micros, out: EtcdOut): void {
   planDueTasks(state, run, now, out);
   if (isNothingDue(run, now)) return;
@@ -81,8 +83,10 @@ export function isNothingDue(run: Running, now: Micros): boolean {
  */
 function checkForLeader(state: EtcdState, run: Running, now: Micros, out: EtcdOut): void {
   const { leaderless } = run;
-  if (leaderless.checkAt > now) return;
-  leaderless.checkAt = now + state.config.electionTicks * state.config.tick;
+  const next = now + state.config.electionTicks * state.config.tick;
+  // A time beyond the next one is from before the clock was set back.
+  if (leaderless.checkAt > now && leaderless.checkAt <= next) return;
+  leaderless.checkAt = next;
   leaderless.count = run.node.lead === 0 ? leaderless.count + 1 : 0;
   if (leaderless.count < LEADERLESS_MAX) return;
   endLeaderlessStreams(run, out);
@@ -94,9 +98,9 @@ function checkForLeader(state: EtcdState, run: Running, now: Micros, out: EtcdOu
 function failLateRequests(state: EtcdState, run: Running, now: Micros, out: EtcdOut): void {
   const { config } = state;
   const before = run.requests.size;
-  // All requests have the same timeout, so the oldest is due first.
+  // The oldest request is not always due first, because the clock may have been set back.
   for (const [request, { caller, purpose, since, deadline, after }] of run.requests) {
-    if (deadline > now) break;
+    if (deadline > now) continue;
     run.requests.delete(request);
     if (caller !== null && after?.kind === "tell") {
       reply(caller, after.answer, true, out);

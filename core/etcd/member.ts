@@ -9,7 +9,7 @@ import {
   tick,
 } from "../raft/index.js";
 import type { Caller } from "./api/index.js";
-import { runDueTasks } from "./due.js";
+import { isDue, runDueTasks } from "./due.js";
 import { ApplyPanic } from "./mvcc/index.js";
 import { diskSynced, pump } from "./ready.js";
 import {
@@ -161,7 +161,7 @@ function onTick(state: EtcdState, run: Running, now: Micros, out: EtcdOut): void
   out.effects.push(run.tickTimer);
   tick(run.node, out.facts);
   resumeForwardedCalls(state, run, now, out);
-  if (now >= run.nextDue) {
+  if (isDue(run, now)) {
     runDueTasks(state, run, now, out);
     if (run.stopsAt !== null && run.stopsAt <= now) {
       const reason = "the member has been permanently removed from the cluster";

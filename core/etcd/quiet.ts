@@ -1,6 +1,6 @@
 import type { Micros } from "../kernel/index.js";
 import * as raft from "../raft/index.js";
-import { isNothingDue, planDueTasks } from "./due.js";
+import { isDue, isNothingDue, planDueTasks } from "./due.js";
 import {
   type EtcdOut,
   type EtcdState,
@@ -25,7 +25,7 @@ export function tickQuietly(
   const { run } = state;
   if (run === null || !(wasQuiet || isIdle(state, run))) return null;
   const isWriting = run.saving !== null;
-  if (now < run.nextDue) return raft.tickQuietly(run.node, isWriting, wasQuiet);
+  if (!isDue(run, now)) return raft.tickQuietly(run.node, isWriting, wasQuiet);
   if (run.node.lead === 0 || run.stopsAt !== null || !isNothingDue(run, now)) return null;
   const messages = raft.tickQuietly(run.node, isWriting, wasQuiet);
   if (messages !== null) planDueTasks(state, run, now, NO_OUT);

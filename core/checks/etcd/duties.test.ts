@@ -54,7 +54,11 @@ test("a request that outlives its timeout is found, even without a leader", () =
   wait(1, 2);
   expect(found).toEqual([]);
   run.nextDue += 20 * SECOND;
-  wait(3, 3);
+  // So far the clock may only have been set back.
+  wait(3, 4);
+  expect(found).toEqual([]);
+  run.nextDue += SECOND;
+  wait(5, 5);
   expect(found).toEqual(["etcd-request-timeout"]);
 });
 

@@ -42,6 +42,16 @@ export const etcdDutiesCheck = defineCheck({
     /** What each member's clock showed, by its next task, when it lost its leader; 0 while it has one. */
     const leaderless = new Float64Array(hosts.length);
 
+    /** The time of each member's next task when a request first seemed overdue; 0 if none does. */
+    const suspected = new Float64Array(hosts.length);
+    /** The hosts whose clocks a fault has stepped, by its ID. */
+    const stepped = new Map<number, NodeIndex>();
+
+    const noteStep = (id: number): void => {
+      const node = stepped.get(id);
+      if (node !== undefined) leaderless[node] = 0;
+    };
+
     const noteSnapshot = (node: NodeIndex, index: LogIndex): void => {
       snapshots[node] = index;
       lacking[node] = hosts[node]?.member?.run?.node.log.storage.compactedIndex ?? 0;
@@ -50,6 +60,16 @@ export const etcdDutiesCheck = defineCheck({
     return {
       on: {
         ...calm.on,
+        "fault.begin"(fact, place) {
+          calm.on["fault.begin"]?.(fact, place);
+          const { kind, host } = fact.fault;
+          if (kind === "clock-step" && host !== undefined) stepped.set(fact.id, host);
+          noteStep(fact.id);
+        },
+        "fault.end"(fact, place) {
+          calm.on["fault.end"]?.(fact, place);
+          noteStep(fact.id);
+        },
         "etcd.role"({ lead }, { node, at }) {
           calm.disturb(at);
           if (lead !== "") leaderless[node] = 0;
@@ -101,7 +121,11 @@ export const etcdDutiesCheck = defineCheck({
             violate("etcd-log-length", detail, [node]);
           }
           const overdue = overdueRequest(member, run);
-          if (overdue !== null) violate("etcd-request-timeout", overdue, [node]);
+          // After a step of its clock, the time of the next task is wrong until the member has run its tasks again.
+          if (overdue === null) suspected[node] = 0;
+          else if (suspected[node] === 0) suspected[node] = run.nextDue;
+          else if (suspected[node] !== run.nextDue)
+            violate("etcd-request-timeout", overdue, [node]);
           const since = leaderless[node] ?? 0;
           if (since > 0 && run.nextDue - since > LEADER_MISSED_AFTER * electionTimeoutOf(member)) {
             const kept = [...run.watches.streams.values()].some((one) => one.caller.requireLeader);

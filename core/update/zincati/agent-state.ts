@@ -59,6 +59,8 @@ export type AgentPhase =
 /** Why the agent does not go on. */
 export interface AgentDenial {
   readonly allowed: false;
+  /** With `no-update`: why the booted release is a dead end, if it is one. */
+  readonly deadEnd?: string;
   /**
    * - `disabled`: the configuration switches updates off
    * - `lock-release`: the FleetLock server has not taken the reboot lock back
@@ -169,6 +171,7 @@ export type ZincatiFact =
       readonly kind: "zincati.waiting";
       readonly rule: AgentDenial["rule"];
       readonly earliest: Micros | null;
+      readonly deadEnd?: string;
     }
   /** The release was given up after 12 attempts to deploy it. */
   | { readonly kind: "zincati.abandoned"; readonly version: string };

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { DAY, HOUR, MINUTE, SECOND, stepImmutable } from "../../kernel/index.js";
 import { runs } from "../../kernel/testing/sample.js";
-import { installedSlots, zincati } from "../index.js";
+import { fcosGraph, installedSlots, zincati } from "../index.js";
 import { type Host, streamOf, World } from "./testing/world.js";
 
 const versionOf = (host: Host) => host.running && host.disk[host.running].version;
@@ -18,6 +18,28 @@ test("a host updates to the newest release, one barrier at a time", () => {
   const host = world.addHost("a", "1");
   world.run(DAY);
   expect(host.booted).toEqual(["1", "3", "5"]);
+});
+
+test("a host on a dead end reports the reason, although its own release is on the denylist", () => {
+  const { releases, updates } = streamOf(["1", "2"]);
+  const deadEnd = { version: "1", metadata: { deadend: { reason: "reinstall it" } } };
+  const marked = { ...updates, releases: [deadEnd, ...updates.releases.slice(1)] };
+  const world = new World({ releases, updates: marked });
+  const host = world.addHost("a", "1");
+  world.run(HOUR);
+  expect(host.agent.denylist).toContain(host.agent.booted.payload);
+  expect(
+    host.facts.map(({ fact }) => fact).filter(({ kind }) => kind === "zincati.waiting"),
+  ).toEqual([
+    { kind: "zincati.waiting", rule: "no-update", earliest: null, deadEnd: "reinstall it" },
+  ]);
+});
+
+test("the reason of a dead end is found in a release without a scheme", () => {
+  const { deadend, deadendReason } = fcosGraph.METADATA;
+  const metadata = { [deadend]: "true", [deadendReason]: "why" };
+  const graph = { nodes: [{ version: "1", payload: "c1", metadata }], edges: [] };
+  expect(zincati.deadEndReason(graph, "c1")).toBe("why");
 });
 
 /** Ten minutes of every hour. */

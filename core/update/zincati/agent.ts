@@ -21,7 +21,7 @@ import type {
   ZincatiState,
   ZincatiStimulus,
 } from "./agent-state.js";
-import { chooseRelease } from "./choose.js";
+import { chooseRelease, deadEndReason } from "./choose.js";
 import { finalizeDeployment, localReleases, releaseOf } from "./deployments.js";
 import { graphQuery } from "./identity.js";
 import { isOpen, nextTime } from "./weekly.js";
@@ -197,7 +197,8 @@ function checked(state: ZincatiState, reply: GraphReply, now: Micros, out: Agent
     return;
   }
   const delay = enter(state, { name: "NoNewUpdate" }, out);
-  deny(state, "no-update", reply.ok ? null : now + delay, out);
+  const deadEnd = reply.ok ? deadEndReason(reply.graph, state.booted.payload) : null;
+  deny(state, "no-update", reply.ok ? null : now + delay, out, deadEnd);
 }
 
 /** Downloads a release, unless it is staged already because only the agent was restarted. */
@@ -362,12 +363,15 @@ function deny(
   rule: AgentDenial["rule"],
   earliest: Micros | null,
   out: AgentOut,
+  deadEnd: string | null = null,
 ): void {
   // A graph server that can't be reached is another reason than one that offers nothing.
   const before = state.denial;
   const isNew = before?.rule !== rule || (before.earliest === null) !== (earliest === null);
-  state.denial = { allowed: false, rule, earliest };
-  if (isNew) out.facts.push({ kind: "zincati.waiting", rule, earliest });
+  const denial = { rule, earliest, ...(deadEnd === null ? {} : { deadEnd }) };
+  state.denial = { allowed: false, ...denial };
+  if (isNew || before.deadEnd !== denial.deadEnd)
+    out.facts.push({ kind: "zincati.waiting", ...denial });
 }
 
 function askLock(state: ZincatiState, purpose: "pre-reboot" | "steady-state", out: AgentOut) {

@@ -52,9 +52,10 @@ export function chooseRelease(
 
 /**
  * Returns why the booted release gets no more updates, or null. The agent shows it at each login.
+ * It doesn't depend on the denylist, nor on whether the rest of the release's node can be read.
  */
 export function deadEndReason(graph: Graph, booted: string): string | null {
-  const metadata = graph.nodes[positionOf(graph, booted)]?.metadata;
+  const metadata = graph.nodes.find(({ payload }) => payload === booted)?.metadata;
   if (metadata?.[METADATA.deadend] !== "true") return null;
   return metadata[METADATA.deadendReason] || "(unknown reason)";
 }

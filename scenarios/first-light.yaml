@@ -24,7 +24,7 @@ hosts:
     metadata: { role: web, disk: ssd }
     boot: 15s..25s
     disk: { fsync: 2ms..6ms, bandwidth: 100MB/s }
-    clock: { offset: -50ms..50ms, drift: -50ppm..50ppm }
+    clock: { offset: -50ms..50ms, drift: -50ppm..50ppm, sync: 10m }
     cloud_config: |
       #cloud-config
       write_files:

@@ -18,7 +18,7 @@ import { stockUnitsAtBoot } from "./image.js";
 import { goDown, stopMember } from "./power.js";
 import { stepSystemd } from "./systemdlink.js";
 import { bootId } from "./updater.js";
-import { vendorUnits } from "./vendor.js";
+import { FLATCAR_UNITS, vendorUnits } from "./vendor.js";
 
 /** Firmware and boot loader: selects a slot, uses up one of its tries and loads the kernel. */
 export function loadSlot(step: HostStep): void {
@@ -66,6 +66,7 @@ export function kernelUp(step: HostStep): void {
   out.facts.push({ kind: "update.slots", running: host.running, slots: viewSlots(host.slots) });
   const vendor = [
     ...vendorUnits(host.config.oemConfig !== undefined, host.config.agent?.family),
+    ...(host.config.flatcar ? FLATCAR_UNITS : []),
     ...(host.containers === undefined ? [] : CONTAINER_UNITS),
   ];
   stepSystemd(step, {

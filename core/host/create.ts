@@ -58,7 +58,7 @@ export function newUpdateEngine(config: HostConfig): UpdateState {
     track: config.update.track,
     enabled: config.updateNode !== null,
     officialServer: true,
-    rollbackDetection: false,
+    rollbackDetection: config.flatcar === true,
     slots: UPDATE_ENGINE_SLOTS,
     ...(config.safeguards.markGoodGate ? { markGoodGate: true } : {}),
     checks: { first: config.update.firstCheck, every: config.update.period },

@@ -54,13 +54,16 @@ export function versionOf({ running, slots, config }: HostState): string {
 
 function osRelease(host: HostState): string {
   const version = versionOf(host);
+  const [name, id, home] = host.config.flatcar
+    ? ["Flatcar Container Linux by Kinvolk", "flatcar", "https://flatcar.org/"]
+    : ["CoreOS", "coreos", "https://coreos.com/"];
   return [
-    "NAME=CoreOS",
-    "ID=coreos",
+    name.includes(" ") ? `NAME="${name}"` : `NAME=${name}`,
+    `ID=${id}`,
     `VERSION=${version}`,
     `VERSION_ID=${version}`,
-    `PRETTY_NAME="CoreOS ${version}"`,
-    'HOME_URL="https://coreos.com/"',
+    `PRETTY_NAME="${name} ${version}"`,
+    `HOME_URL="${home}"`,
     "",
   ].join("\n");
 }

@@ -45,7 +45,9 @@ export interface HostConfig {
   readonly update: HostUpdateConfig;
   /** The host's time zone. Absent for UTC. */
   readonly timeZone?: ZoneTable;
-  /** Absent on CoreOS, which has update_engine and locksmithd. */
+  /** The OS is Flatcar, CoreOS's successor: update_engine reports a rollback, and reads /etc/flatcar/update.conf. */
+  readonly flatcar?: true;
+  /** Absent on CoreOS and Flatcar, which have update_engine and locksmithd. */
   readonly agent?: HostAgentConfig;
   readonly safeguards: HostSafeguards;
   /** Defects of releases, by version. */

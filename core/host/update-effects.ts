@@ -3,6 +3,7 @@ import { applySlotFlags, type UpdateEffect } from "../update/index.js";
 import { armTimer, type HostStep } from "./context.js";
 import { packetBytes } from "./packet.js";
 import type { HostState } from "./state.js";
+import { FLATCAR_UPDATE_CONF } from "./vendor.js";
 
 /** Performs an effect of the host's updater, whichever it is. */
 export function performUpdate(step: HostStep, effect: UpdateEffect): void {
@@ -56,8 +57,9 @@ function sendOmaha(step: HostStep, effect: Extract<UpdateEffect, { kind: "omaha"
 
 /** Returns the group as whose member update_engine asks for updates. It reads the file before each check. */
 export function updateGroupOf({ config, files }: HostState): string {
-  const settings = files.get("/etc/coreos/update.conf") ?? "";
-  return /^GROUP=(.+)$/m.exec(settings)?.[1] ?? config.update.track;
+  const groupIn = (path: string) => /^GROUP=(.+)$/m.exec(files.get(path) ?? "")?.[1];
+  const flatcars = config.flatcar ? groupIn(FLATCAR_UPDATE_CONF) : undefined;
+  return flatcars ?? groupIn("/etc/coreos/update.conf") ?? config.update.track;
 }
 
 /** Changes the image in a slot on disk. The running slot is never written. */

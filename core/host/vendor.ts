@@ -182,5 +182,16 @@ export function vendorUnits(
     .concat(agent);
 }
 
+/** On Flatcar, /etc/coreos is a link to this file's folder. Here both files count, and this one wins. */
+export const FLATCAR_UPDATE_CONF = "/etc/flatcar/update.conf";
+
+/** What Flatcar's units have in addition to those of CoreOS. */
+export const FLATCAR_UNITS = [
+  {
+    name: "locksmithd.service.d/10-flatcar.conf",
+    text: `[Service]\nEnvironmentFile=-${FLATCAR_UPDATE_CONF}\n`,
+  },
+];
+
 /** As listed in multi-user.target. */
 const COREOS_UPDATERS: readonly string[] = ["update-engine.service", "locksmithd.service"];

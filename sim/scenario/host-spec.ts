@@ -1,5 +1,5 @@
 import type { OsFamily } from "../../core/host/index.js";
-import type { Bytes, NodeIndex } from "../../core/kernel/index.js";
+import type { Bytes, Micros, NodeIndex } from "../../core/kernel/index.js";
 import type { RebootGate } from "./reboot-spec.js";
 import type { Span } from "./span.js";
 
@@ -20,7 +20,7 @@ export interface HostSpec {
   readonly member: boolean;
   readonly osVersion: string;
   /** Absent for CoreOS. */
-  readonly osFamily?: OsFamily;
+  readonly osFamily?: OsFamily | "flatcar";
   /** Group of the host at the update service. */
   readonly updateGroup: string;
   readonly metadata: Readonly<Record<string, string>>;
@@ -54,4 +54,6 @@ export interface ClockSpec {
   readonly offset: Span;
   /** Parts per million by which the clock is fast (positive) or slow (negative). */
   readonly driftPpm: Span;
+  /** How often the host corrects its clock. Absent for never. */
+  readonly sync?: Micros;
 }

@@ -44,7 +44,7 @@ export interface PolicyTimes {
 const fields = { ...policyFields, max_updates_per_period: count.optional() };
 
 const schema = keys({
-  family: z.enum(["coreos", "fedora-coreos", "bottlerocket"]).default("coreos"),
+  family: z.enum(["coreos", "flatcar", "fedora-coreos", "bottlerocket"]).default("coreos"),
   ...fields,
   update: keys({ ...fields, groups: z.record(text, keys(fields)).prefault({}) }).prefault({}),
   reboot: keys({
@@ -109,7 +109,8 @@ function resolve(source: SourceDocument, raw: Raw): PolicyFile {
   }
   const settle = (healthy?.for ?? 0) + (reboot.wait ?? 0);
   return {
-    family,
+    // Both have update_engine and locksmithd, and a plan doesn't consider how they report a rollback.
+    family: family === "flatcar" ? "coreos" : family,
     policy: policyOf(own),
     groups: Object.fromEntries(
       Object.entries(groups).map(([name, group]) => [name, policyOf({ ...own, ...given(group) })]),

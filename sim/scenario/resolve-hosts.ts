@@ -202,7 +202,11 @@ function addGroup(
       ...(group.oem_config === undefined ? {} : { oemConfig: group.oem_config }),
       boot: group.boot,
       disk: group.disk,
-      clock: { offset: group.clock.offset, driftPpm: group.clock.drift },
+      clock: {
+        offset: group.clock.offset,
+        driftPpm: group.clock.drift,
+        ...(group.clock.sync === undefined ? {} : { sync: group.clock.sync }),
+      },
     });
   }
 }

@@ -40,7 +40,7 @@ const host = z.strictObject({
   present: z.boolean(),
   member: z.boolean(),
   osVersion: text,
-  osFamily: z.enum(["fedora-coreos", "bottlerocket"]).exactOptional(),
+  osFamily: z.enum(["flatcar", "fedora-coreos", "bottlerocket"]).exactOptional(),
   updateGroup: text,
   metadata: z.record(text, text),
   labels: z.record(text, text).optional(),
@@ -59,7 +59,11 @@ const host = z.strictObject({
   oemConfig: text.exactOptional(),
   boot: positiveSpan,
   disk: z.strictObject({ fsync: positiveSpan, bandwidth: z.int().min(1) }),
-  clock: z.strictObject({ offset: span, driftPpm: span }),
+  clock: z.strictObject({
+    offset: span,
+    driftPpm: span,
+    sync: z.int().min(16_000_000).exactOptional(),
+  }),
 });
 
 const ending = { after: positiveSpan, code: count };

@@ -57,7 +57,7 @@ const hostGroupSchema = keys({
   os: keys({
     version: version.describe("OS release the hosts start with"),
     family: z
-      .enum(["coreos", "fedora-coreos", "bottlerocket"])
+      .enum(["coreos", "flatcar", "fedora-coreos", "bottlerocket"])
       .default("coreos")
       .describe("Whose programs update the hosts"),
   }).describe("The OS"),
@@ -84,6 +84,10 @@ const hostGroupSchema = keys({
   clock: keys({
     offset: signedDurationSpan.prefault("0").describe("How far the clock is ahead at the start"),
     drift: driftSpan.prefault("0").describe("How fast the clock gains time"),
+    sync: duration
+      .refine((every) => every >= 16_000_000, "at least 16s, the shortest interval of NTP")
+      .optional()
+      .describe("How often the host corrects its clock, as NTP does. Default: never"),
   })
     .prefault({})
     .describe("The hosts' clocks"),

@@ -33,6 +33,7 @@ import {
   linkModels,
   Network,
   Services,
+  syncClocks,
 } from "../world/index.js";
 import { Agenda, PACKET, STIMULUS, SYNCED, TASK, TIMER } from "./agenda.js";
 import { defaultInvariants, monitorOptions } from "./checks.js";
@@ -196,6 +197,7 @@ export class Simulation implements World, ConcludedRun {
       daemons: plugins.daemons,
       observe: (node, fact) => this.#observe(node, fact),
     });
+    syncClocks(this);
     for (const fault of plan.faults) this.#scheduleFault(fault);
     for (const entry of scenario.timeline) {
       this.schedule(entry.at, () => this.operator.perform(entry.action));

@@ -20,6 +20,13 @@ export class Clock {
     this.#driftPpm = driftPpm;
   }
 
+  /** Returns a clock that shows the same, and can be changed on its own. */
+  copy(): Clock {
+    const copy = new Clock(this.#anchorLocal, 0, this.#driftPpm);
+    copy.#anchorTrue = this.#anchorTrue;
+    return copy;
+  }
+
   /** Returns the clock's time at simulated time `at`. */
   read(at: Micros): Micros {
     const elapsed = at - this.#anchorTrue;

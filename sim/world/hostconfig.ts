@@ -108,9 +108,10 @@ function timeZoneOf({ timeZones }: Scenario, host: HostSpec): Pick<HostConfig, "
 function agentOf(
   { releases, timeZones = [], update }: Scenario,
   host: HostSpec,
-): Pick<HostConfig, "agent"> {
+): Pick<HostConfig, "agent" | "flatcar"> {
   const { osFamily: family } = host;
   if (family === undefined) return {};
+  if (family === "flatcar") return { flatcar: true };
   const stream = updateGroupOf(host);
   const sizeBytes = Math.max(...releases.map(({ size }) => size));
   const schedule = family === "fedora-coreos" ? scheduleOf(host, timeZones) : null;

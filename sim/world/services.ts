@@ -86,7 +86,7 @@ export class Services {
     this.#update = scenario.update === null ? null : updateService.create(serviceConfig(scenario));
     const application = this.#update?.applications.get(APP_ID);
     this.#agents =
-      application === undefined || scenario.hosts.every(({ osFamily }) => osFamily === undefined)
+      application === undefined || world.hosts.every(({ config }) => config.agent === undefined)
         ? null
         : new AgentServers(application, scenario.update?.fleetLock);
     this.#registry =

@@ -48,6 +48,7 @@ hosts:
   - group: node # the hosts are node-1${hosts > 1 ? `${hosts > 2 ? " to" : " and"} node-${hosts}` : ""}
     count: ${hosts}
     os: { version: 1000.0.0 }
+    clock: { drift: -50ppm..50ppm, sync: 10m } # each clock drifts, and NTP corrects it
     # The file that configures a CoreOS host when it boots.
     cloud_config: |
       #cloud-config

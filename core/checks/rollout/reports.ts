@@ -190,7 +190,9 @@ export class HostReports {
     }
     const reason = REASONS[status];
     if (reason === undefined) return;
-    if (this.#ledger.isFixed && status === "Error") {
+    // The fixed service finds a rollback by itself, and Flatcar reports it.
+    const knowsRollbacks = this.#ledger.isFixed || this.#hosts[node]?.config.flatcar === true;
+    if (knowsRollbacks && status === "Error") {
       reporter.isCompleting = false;
       if (reporter.installedAt > granted.at) return;
     }

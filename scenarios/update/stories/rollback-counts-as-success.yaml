@@ -13,3 +13,10 @@ expect:
   # It starts and finishes.
   - { facts: service.rollout, count: 2, during: 0s.. }
   - { hosts_on: 1010.0.0, count: 0, during: 0s.. }
+counterfactual:
+  about: Flatcar's update_engine reports an error if it still runs the version that it updated from.
+  hosts: [{ name: web, os: { family: flatcar } }]
+  expect:
+    # It starts, and never finishes.
+    - { facts: service.rollout, count: 1, during: 0s.. }
+    - { hosts_on: 1010.0.0, count: 0, during: 0s.. }

@@ -91,6 +91,7 @@ export {
   type AutoCompaction,
   type ClientReply,
   type ClientRequest,
+  DEFAULT_CLUSTER_TOKEN,
   type EtcdBugs,
   type EtcdConfig,
   type EtcdEffect,

@@ -40,6 +40,7 @@ import {
   reply,
 } from "./server/index.js";
 import { startMember, TICK_TIMER } from "./start.js";
+import { beginStop, closeLinks, continueStop, isDrained, STOP_TIMER } from "./stop.js";
 import { loseUnsynced, sync } from "./storage/index.js";
 import {
   armWatches,
@@ -85,6 +86,11 @@ function receive(state: EtcdState, stimulus: EtcdStimulus, now: Micros, out: Etc
         return;
       }
       if (stimulus.timer === WATCH_TIMER) runWatchTimer(run, now, out);
+      if (stimulus.timer === STOP_TIMER && run.stopping !== undefined) {
+        if (!continueStop(state, run, run.stopping, now, out)) break;
+        finishStop(state, run, out);
+        return;
+      }
       break;
     case "peer-message":
       onPeerMessage(state, run, stimulus.from, stimulus.message, now, out);
@@ -102,10 +108,7 @@ function receive(state: EtcdState, stimulus: EtcdStimulus, now: Micros, out: Etc
       cancelRequest(run, stimulus.id);
       return;
     case "peer-unreachable":
-      run.connections.delete(stimulus.peer);
-      countFailure(run, stimulus.peer);
-      reportUnreachable(run.node, stimulus.peer, out.facts);
-      peerLost(run, stimulus.peer, now);
+      losePeer(run, stimulus.peer, now, out);
       break;
     case "snapshot-sent": {
       run.snapshotsSent.delete(stimulus.to);
@@ -113,6 +116,10 @@ function receive(state: EtcdState, stimulus: EtcdStimulus, now: Micros, out: Etc
       reportSnapshot(run.node, stimulus.to, outcome, out.facts);
       break;
     }
+    case "terminate":
+      if (!beginStop(state, run, now, out)) break;
+      finishStop(state, run, out);
+      return;
     case "stop":
       end(state, "stopped", out);
       return;
@@ -130,6 +137,8 @@ function receive(state: EtcdState, stimulus: EtcdStimulus, now: Micros, out: Etc
   settle(state, run, now, out);
 }
 
+const REFUSED = { ok: false, unreachable: "refused" } as const;
+
 function serveClient(
   state: EtcdState,
   run: Running,
@@ -141,7 +150,8 @@ function serveClient(
     case "client-request": {
       const { id, from: client, token = "", requireLeader = false } = stimulus;
       const caller: Caller = { id, client, peer: 0, token, requireLeader };
-      if (requireLeader && run.node.lead === 0) reply(caller, NO_LEADER, true, out);
+      if (run.stopping !== undefined) reply(caller, REFUSED, true, out);
+      else if (requireLeader && run.node.lead === 0) reply(caller, NO_LEADER, true, out);
       else serveRequest(state, run, caller, stimulus.request, now, out);
       return;
     }
@@ -182,6 +192,7 @@ function onPeerMessage(
   out: EtcdOut,
 ): void {
   if (run.removed.size > 0 && run.removed.has(from)) {
+    if (message.type === "link-closed") return;
     const note = { type: "member-removed" } as const;
     out.effects.push({ kind: "send", to: from, message: note, sizeBytes: 64 });
     return;
@@ -189,6 +200,12 @@ function onPeerMessage(
   recordContact(run, from, now);
   switch (message.type) {
     case "link-heartbeat":
+      return;
+    case "link-closed":
+      losePeer(run, from, now, out);
+      break;
+    case "other-cluster":
+      refuseCluster(run, from, message.cluster, out);
       return;
     case "snapshot-received":
       if (run.snapshotsSent.delete(from)) reportSnapshot(run.node, from, "finished", out.facts);
@@ -227,6 +244,11 @@ function onPeerMessage(
 function settle(state: EtcdState, run: Running, now: Micros, out: EtcdOut): void {
   advance(state, run, now, out);
   while (resumeRequests(state, run, now, out)) advance(state, run, now, out);
+  if (run.stopping?.successor === 0 && isDrained(run)) {
+    if (continueStop(state, run, run.stopping, now, out)) finishStop(state, run, out);
+    else advance(state, run, now, out);
+    return;
+  }
   if (!run.published || run.ready) return;
   run.ready = true;
   out.facts.push({ kind: "etcd.ready" });
@@ -245,9 +267,25 @@ function advance(state: EtcdState, run: Running, now: Micros, out: EtcdOut): voi
   armWatches(run, now, out);
 }
 
-function countFailure(run: Running, peer: RaftId): void {
+function losePeer(run: Running, peer: RaftId, now: Micros, out: EtcdOut): void {
+  run.connections.delete(peer);
   const known = run.stats.peers.get(peer);
   if (known !== undefined) known.failed++;
+  reportUnreachable(run.node, peer, out.facts);
+  peerLost(run, peer, now);
+}
+
+function refuseCluster(run: Running, peer: RaftId, cluster: string, out: EtcdOut): void {
+  run.connections.delete(peer);
+  if (run.otherClusters?.includes(cluster) === true) return;
+  run.otherClusters = [...(run.otherClusters ?? []), cluster];
+  out.facts.push({ kind: "etcd.cluster-mismatch", cluster, own: run.clusterId });
+}
+
+function finishStop(state: EtcdState, run: Running, out: EtcdOut): void {
+  closeLinks(run, out);
+  end(state, "stopped", out);
+  out.effects.push({ kind: "exit", code: 0, reason: "stopped", signal: "SIGTERM" });
 }
 
 function saveCrashEffects(state: EtcdState, run: Running, crashed: boolean, now: Micros): void {
@@ -270,5 +308,6 @@ function end(
   if (run !== null && run.watches.timerAt !== null) {
     out.effects.push({ kind: "cancel-timer", timer: WATCH_TIMER });
   }
+  if (run?.stopping !== undefined) out.effects.push({ kind: "cancel-timer", timer: STOP_TIMER });
   out.facts.push({ kind: "etcd.stopped", reason, ...how });
 }

@@ -188,6 +188,7 @@ function newRunning(state: EtcdState, identity: DiskIdentity, now: Micros, out: 
     linkHeartbeatAt: now,
     removed: new Set([...stores.membership.removed].map(raftIdOf)),
     stopsAt: null,
+    stopping: undefined,
     nextDue: 0,
     ...(config.autoCompaction !== undefined && {
       compactor: createCompactor(config.autoCompaction, stores.mvcc.revision, now),

@@ -29,8 +29,8 @@ export type Inner =
   | { readonly to: `daemon:${number}`; readonly stimulus: EtcdReplied }
   /** etcd's reply to an etcdctl process. */
   | { readonly to: "program"; readonly stimulus: EtcdReplied }
-  /** A modelled daemon exits by itself. */
-  | { readonly to: "exit"; readonly pid: number; readonly code: number }
+  /** A modelled daemon exits by itself: with `code`, or by raising `signal`. */
+  | { readonly to: "exit"; readonly pid: number; readonly code: number; readonly signal?: string }
   /** A request to shut the host down cleanly and to reboot it. */
   | { readonly to: "reboot"; readonly reason: string }
   /** A unit's action on the host, such as `FailureAction=reboot`. */

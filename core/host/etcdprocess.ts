@@ -8,15 +8,18 @@ import {
 } from "../discovery/index.js";
 import {
   type ClientReply,
+  DEFAULT_CLUSTER_TOKEN,
   type EtcdConfig,
   type EtcdEffect,
   type EtcdFact,
   type EtcdStimulus,
   etcd,
   type InitialMember,
+  type Member,
   memberIdOf,
   membersOf,
   peerUrlsOf,
+  raftIdOf,
   reconfigureEtcd,
 } from "../etcd/index.js";
 import { type Micros, type NodeIndex, SECOND, unreachable, without } from "../kernel/index.js";
@@ -27,7 +30,7 @@ import { memberSettings, withFlags } from "./etcdsettings.js";
 import { MemberOutput } from "./member-output.js";
 import { type Packet, packetBytes } from "./packet.js";
 import { planted } from "./planted-bugs.js";
-import type { Daemon, HostState } from "./state.js";
+import type { Daemon, EtcdProcess, HostState } from "./state.js";
 
 /**
  * Starts the etcd process of a host. It finds its cluster through its data directory or its
@@ -68,16 +71,18 @@ export function startEtcd(step: HostStep, daemon: Daemon, argv: readonly string[
     discover(step, environment.ETCD_DISCOVERY ?? "", isProxy(environment));
   } else if (isProxy(environment)) {
     runProxy(step, initial);
-  } else if (environment.ETCD_INITIAL_CLUSTER_STATE === "existing") {
-    askToJoin(step);
+  } else if (isJoining(environment) || (host.boots > 1 && initial.length > 1)) {
+    // etcd always asks whether it was a member before. In a host's first boot it cannot have been.
+    askForMembers(step);
   } else {
-    bootstrap(
-      step,
-      initial.length > 0 ? initial : [self(step.host)],
-      environment.ETCD_INITIAL_CLUSTER_TOKEN,
-    );
+    bootstrapStatic(step, environment);
   }
 }
+
+const isJoining = (environment: Environment): boolean =>
+  environment.ETCD_INITIAL_CLUSTER_STATE === "existing";
+
+type Environment = EtcdProcess["environment"];
 
 /** Ends etcd with an error. systemd starts it again and again, so an error is reported once. */
 function rejectSettings(
@@ -138,7 +143,12 @@ export function passOn(step: HostStep, { facts, first, rest }: MemberOutput): vo
 }
 
 /** Delivers a message from another member. */
-export function receivePeer(step: HostStep, packet: Packet & { kind: "peer" }): void {
+export function receivePeer(
+  step: HostStep,
+  from: NodeIndex,
+  packet: Packet & { kind: "peer" },
+): void {
+  noteRemovedPeer(step.host, from, packet.from);
   stepMember(step, { kind: "peer-message", from: packet.from, message: packet.message });
 }
 
@@ -190,9 +200,12 @@ export function sendMembers(step: HostStep, to: NodeIndex): void {
   step.out.effects.push({ kind: "send", to, packet, bytes: packetBytes(packet) });
 }
 
-/** Asks the cluster again whether it has added this member. */
+/** Handles the lack of a useful member list. A joining member asks again; a founding member starts. */
 export function joinAgain(step: HostStep): void {
-  if (step.host.etcd?.joining === true) askToJoin(step);
+  const { etcd } = step.host;
+  if (etcd?.joining !== true) return;
+  if (isJoining(etcd.environment)) askForMembers(step);
+  else bootstrapStatic(step, etcd.environment);
 }
 
 export function stepDiscovery(step: HostStep, stimulus: DiscoveryStimulus): void {
@@ -223,6 +236,7 @@ export function discoverySilent(step: HostStep, id: number): void {
 /** Name of the timer after which the cluster is asked again. */
 export const JOIN_TIMER = "join";
 
+/** Also etcd's bootstrap timeout. */
 const JOIN_RETRY = SECOND;
 
 /** Packets model what TCP carries, so a lost watch request is sent again after this time. */
@@ -317,11 +331,34 @@ function bootstrap(
   createMember(step, { clusterState: "new", initialCluster: initial }, token);
 }
 
+/** Starts as one of the members of `--initial-cluster`. */
+function bootstrapStatic(step: HostStep, environment: Environment): void {
+  if (step.host.etcd !== null) step.host.etcd.joining = false;
+  const initial = parseInitialCluster(environment.ETCD_INITIAL_CLUSTER ?? "");
+  const members = initial.length > 0 ? initial : [self(step.host)];
+  bootstrap(step, members, environment.ETCD_INITIAL_CLUSTER_TOKEN);
+}
+
 /**
- * Asks the hosts of the initial cluster for their members. etcd starts once this member is in the
- * list.
+ * Starts a founding member, unless the cluster knows that it has run before: without its log it would break its promises
+ * (etcdserver/cluster_util.go, isMemberBootstrapped).
  */
-function askToJoin(step: HostStep): void {
+function bootstrapOnce(step: HostStep, process: EtcdProcess, members: readonly Member[]): void {
+  const { environment, pid } = process;
+  armTimer(step, "host", { kind: "cancel-timer", timer: JOIN_TIMER });
+  const token = environment.ETCD_INITIAL_CLUSTER_TOKEN || DEFAULT_CLUSTER_TOKEN;
+  const id = memberIdOf(self(step.host).peerUrls, token, null);
+  if (!members.some((member) => member.id === id && member.clientUrls.length > 0)) {
+    bootstrapStatic(step, environment);
+    return;
+  }
+  const reason = `member ${id} has already been bootstrapped`;
+  step.out.facts.push({ kind: "etcd.stopped", reason });
+  step.inbox.push({ to: "exit", pid, code: 1 });
+}
+
+/** Asks the hosts of the initial cluster for their members. */
+function askForMembers(step: HostStep): void {
   const { host, out } = step;
   const { etcd, config } = host;
   if (etcd === null) return;
@@ -341,6 +378,10 @@ export function joinCluster(step: HostStep, answer: Packet & { kind: "members-re
   const process = step.host.etcd;
   if (process === null || !process.joining) return;
   const { members, clusterId } = answer;
+  if (!isJoining(process.environment)) {
+    bootstrapOnce(step, process, members);
+    return;
+  }
   const me = self(step.host);
   const mine = members.find((member) => member.peerUrls.some((url) => me.peerUrls.includes(url)));
   if (mine === undefined) return;
@@ -398,6 +439,7 @@ function memberConfig(
     ...read.settings,
     checkQuorum: config.etcd.checkQuorum,
     version: config.etcd.version,
+    ...(config.etcd.stopsWithoutHandover === true && { quirks: { stopsWithoutHandover: true } }),
     bugs: config.etcd.bugs,
     trace: config.etcd.trace ?? false,
     ...planted(config),
@@ -452,7 +494,7 @@ function performMember(step: HostStep, effect: EtcdEffect): void {
       if (node === null) return;
       const packet: Packet = {
         kind: "peer",
-        from: host.member.run?.id ?? 0,
+        from: host.member.run?.id ?? lastRaftId(host),
         message: effect.message,
       };
       out.effects.push({ kind: "send", to: node, packet, bytes: effect.sizeBytes });
@@ -466,10 +508,12 @@ function performMember(step: HostStep, effect: EtcdEffect): void {
     case "client-reply":
       answerClient(step, effect.id, effect.reply, effect.last);
       return;
-    case "exit":
-      if (host.etcd !== null)
-        step.inbox.push({ to: "exit", pid: host.etcd.pid, code: effect.code });
+    case "exit": {
+      if (host.etcd === null) return;
+      const { code, signal } = effect;
+      step.inbox.push({ to: "exit", pid: host.etcd.pid, code, ...(signal && { signal }) });
       return;
+    }
     case "arm-timer":
     case "cancel-timer":
       armTimer(step, "etcd", effect);
@@ -493,6 +537,18 @@ function answerClient(step: HostStep, id: number, answer: ClientReply, last: boo
 function answerRemote(step: HostStep, node: NodeIndex, call: number, reply: ClientReply): void {
   const packet = { kind: "etcd-response", call, reply } as const;
   step.out.effects.push({ kind: "send", to: node, packet, bytes: packetBytes(packet) });
+}
+
+/** Remembers where a removed member has called from. It is not in the member list, but must be told of its removal. */
+export function noteRemovedPeer({ member, etcd }: HostState, node: NodeIndex, id: number): void {
+  const removed = member?.run?.removed;
+  if (removed !== undefined && removed.size > 0 && removed.has(id)) etcd?.peers.set(id, node);
+}
+
+/** The raft id of a host's member, also after its process has ended; 0 if it never ran. */
+export function lastRaftId({ member }: HostState): number {
+  const id = member?.disk.durable.identity?.memberId;
+  return id === undefined ? 0 : raftIdOf(id);
 }
 
 /** Returns the node of a peer by its raft id, or null if this host has no address of it. */

@@ -66,7 +66,7 @@ export function stepFully(
   // Most events are for the etcd member alone.
   if (stimulus.kind === "timer" && stimulus.owner === "etcd") stepMember(step, stimulus);
   else if (stimulus.kind === "packet" && stimulus.packet.kind === "peer") {
-    receivePeer(step, stimulus.packet);
+    receivePeer(step, stimulus.from, stimulus.packet);
   } else receive(step, stimulus);
   if (!step.isAtRest) drain(step);
 }
@@ -112,7 +112,8 @@ function handOn(step: HostStep, inner: Inner): void {
       return;
     case "exit": {
       const daemon = step.host.daemons.get(inner.pid);
-      if (daemon !== undefined) endDaemon(step, daemon, inner.code, null);
+      const { code, signal = null } = inner;
+      if (daemon !== undefined) endDaemon(step, daemon, signal === null ? code : null, signal);
       return;
     }
     case "reaper":
@@ -252,7 +253,7 @@ function installFile(step: HostStep, path: string, text: string): void {
 function receivePacket(step: HostStep, from: number, packet: Packet): void {
   switch (packet.kind) {
     case "peer":
-      receivePeer(step, packet);
+      receivePeer(step, from, packet);
       return;
     case "etcd-request":
     case "etcd-cancel":

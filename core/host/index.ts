@@ -30,7 +30,7 @@ export {
   daemonTable,
   defineDaemon,
 } from "./daemons/index.js";
-export { nodeOfPeer } from "./etcdprocess.js";
+export { lastRaftId, nodeOfPeer, noteRemovedPeer } from "./etcdprocess.js";
 export type { HostEffect, HostFact, HostStimulus, RunProgram, TimerOwner } from "./events.js";
 export { isHealthy } from "./health.js";
 export { completeStep, hostMachine, hostMachineWith, stepFully } from "./host.js";

@@ -72,6 +72,8 @@ export interface HostEtcdConfig {
   readonly checkQuorum: boolean;
   /** `--strict-reconfig-check`, unless the environment sets it. */
   readonly strictReconfigCheck: boolean;
+  /** A leader that is stopped does not hand over, as before etcd 3.1. Default: false. */
+  readonly stopsWithoutHandover?: boolean;
   /** Release, such as `3.4.23`. */
   readonly version: string;
   readonly bugs: HostBugs;
@@ -174,7 +176,7 @@ export interface EtcdProcess {
   discovery: DiscoveryState | null;
   /** The pending watch at the discovery service, which has no timeout; null if none. */
   discoveryWatch: { readonly id: number; readonly request: DiscoveryRequest } | null;
-  /** The process waits until the cluster has added this member. */
+  /** The process waits for the member list: to join the cluster, or to learn whether it was a member before. */
   joining: boolean;
   /** The host's member runs in this process. */
   serving: boolean;

@@ -8,6 +8,17 @@ import type { World } from "../world/index.js";
 const WRITE: ClientRequest = { op: "put", key: "/orrery/probe", value: "written" };
 
 /**
+ * Replaces it while a member has an alarm, because alarms refuse only writes of the v3 API. Its condition never holds, so
+ * it adds no revision to the history of other clients.
+ */
+const V3_WRITE: ClientRequest = {
+  op: "kv-txn",
+  compare: [{ key: "/orrery/probe", result: "less", target: { field: "version", operand: 0 } }],
+  success: [{ op: "kv-put", key: "/orrery/probe", value: "written" }],
+  failure: [],
+};
+
+/**
  * A client outside the cluster that regularly sends a write to all members at once, and records the time
  * of the last success. That is the availability for a client that knows all members. It does not wait
  * for replies, so a slow one does not delay the next write.
@@ -39,8 +50,10 @@ export class Probe {
   #write(): void {
     const world = this.#world;
     for (const host of world.hosts) {
-      if (host.power !== "up" || (host.member?.run ?? null) === null) continue;
-      const packet: Packet = { kind: "etcd-request", call: ++this.#calls, request: WRITE };
+      const run = host.member?.run ?? null;
+      if (host.power !== "up" || run === null) continue;
+      const request = run.stores.alarms.size === 0 ? WRITE : V3_WRITE;
+      const packet: Packet = { kind: "etcd-request", call: ++this.#calls, request };
       world.send(this.#node, host.config.index, packet, packetBytes(packet), -1);
     }
     world.schedule(world.at + this.#every, () => this.#write());

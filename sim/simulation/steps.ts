@@ -13,6 +13,7 @@ import {
   type HostState,
   type HostStimulus,
   type MemberOutput,
+  noteRemovedPeer,
   type Packet,
   receiveAlone,
   receiveIfQuiet,
@@ -124,6 +125,7 @@ export class HostSteps {
     const seq = this.#journal.packet(at, this.#world.name(node), from, packet, cause);
     const messages = receiveIfQuiet(host, packet, now, this.#wasQuiet[node] === 1);
     if (messages === null) {
+      noteRemovedPeer(host, from, packet.from);
       this.#complete(node, host, receiveAlone(host, packet.from, packet.message, now), seq);
       return;
     }

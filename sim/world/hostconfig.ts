@@ -40,6 +40,7 @@ export function hostConfig(
       preVote: safeguards.preVote,
       checkQuorum: safeguards.checkQuorum,
       strictReconfigCheck: isAtLeast(etcd.version, 3, 1),
+      ...(isAtLeast(etcd.version, 3, 1) ? {} : { stopsWithoutHandover: true }),
       version: releaseOf(etcd.version),
       bugs: {
         voteNotPersisted: scenario.bugs.includes("raft-vote-not-persisted"),

@@ -17,18 +17,27 @@ export function quorumOutages(timeline: Timeline): ClusterOutages[] {
 
 /**
  * Returns the times without a leader between elections, and those in which a leader had no quorum. Null if etcd started, but
- * never had a leader.
+ * never had a leader. The moment in which a stopped leader hands over is no outage.
  */
 export function leaderOutages(timeline: Timeline): Span[] | null {
   const { reigns } = timeline.chronicle;
   if (reigns.length === 0 && !facts(timeline, ["etcd.started"]).next().done) return null;
-  const gaps = reigns.flatMap((reign, i): Span[] => {
+  const handovers = [...facts(timeline, ["etcd.handover"])];
+  const gaps = reigns.flatMap(({ host, from, to }, i): Span[] => {
     const next = reigns[i + 1]?.from ?? null;
-    return reign.to === null || reign.to === next ? [] : [{ from: reign.to, to: next }];
+    if (to === null || to === next) return [];
+    const isHandover =
+      next !== null &&
+      next - to < HANDOVER_MAX &&
+      handovers.some((fact) => fact.host === host && fact.at >= from && fact.at <= to);
+    return isHandover ? [] : [{ from: to, to: next }];
   });
   const cut = outages(timeline, "cluster.leader").flatMap(({ spans }) => spans);
   return merged([...gaps, ...cut]);
 }
+
+/** A handover takes one round of votes. If it takes longer than this, clients notice. */
+const HANDOVER_MAX = 300_000;
 
 /** Returns the times in which requests of users failed. */
 export function requestOutages(timeline: Timeline): Span[] {

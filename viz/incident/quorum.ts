@@ -1,4 +1,11 @@
-import { faultSentence, fieldsOf, isTerminated, listNames, textOf } from "../../core/view/index.js";
+import {
+  faultSentence,
+  fieldsOf,
+  formatDuration,
+  isTerminated,
+  listNames,
+  textOf,
+} from "../../core/view/index.js";
 import {
   facts,
   factsBack,
@@ -29,7 +36,7 @@ export function whyNoQuorum(timeline: Timeline, cluster: string, index: number):
   });
   if (left.length > 0) reasons.unshift(whyStillMembers(timeline, left, index));
   // Those that run are enough, so they did not reach each other.
-  if (alive.length >= needed) reasons.push(whyCutOff(timeline, index));
+  if (alive.length >= needed) reasons.push(whyCutOff(timeline, index), whyBackoff(timeline, index));
   const rule = whyTogether(timeline, others, index);
   const joined = joinReasons(rule === null ? reasons : [...reasons, rule]);
   return left.length === 0
@@ -54,6 +61,26 @@ export function whyNoQuorumWithin(timeline: Timeline, { from, to }: Span): Reaso
   return null;
 }
 
+/** Says how long the quorum that was lost at a record stayed lost after the network had healed. Empty if not long. */
+function whyBackoff(timeline: Timeline, index: number): Reason {
+  let healed: LoggedFact | null = null;
+  let resumed: LoggedFact | null = null;
+  const kinds = ["fault.end", "operator.action", "network.resumed", "cluster.quorum"];
+  for (const fact of facts(timeline, kinds)) {
+    if (fact.index <= index) continue;
+    if (fact.kind === "cluster.quorum" && textOf(fact.data, "is") === "held") {
+      if (healed === null || resumed?.at !== fact.at || fact.at - healed.at < BACKOFF_MIN) break;
+      const text = `TCP's backoff kept the members apart for ${formatDuration(fact.at - healed.at)} after that`;
+      return clause(text, resumed);
+    }
+    if (fact.kind === "network.resumed") resumed = fact;
+    else if (fact.kind === "fault.end" || textOf(fact.data, "do") === "heal") healed = fact;
+  }
+  return clause("");
+}
+
+const BACKOFF_MIN = 2_000_000;
+
 /** Members of hosts that were removed count for the quorum until somebody removes them from the cluster. */
 function whyStillMembers(timeline: Timeline, hosts: readonly string[], index: number): Reason {
   const shown = hosts.flatMap((host) => whyDown(timeline, host, index).facts);
@@ -75,18 +102,27 @@ export function whyEtcdStopped(timeline: Timeline, host: string, index: number):
   if (damaged !== null && damaged.at >= stopped.at) {
     return { who: [host], text: "could not read its etcd data", facts: [stopped, damaged] };
   }
+  const reason = textOf(stopped.data, "reason");
+  if (reason !== "stopped" && reason !== "crashed" && reason !== "") {
+    return { who: [host], text: `had its etcd exit with "${reason}"`, facts: [stopped] };
+  }
+  // An orderly stop waits for requests in progress, and then for a successor.
+  const isOrderly = reason === "stopped";
   const cause = lastFact(
     timeline,
-    ["operator.action", "fault.begin"],
+    isOrderly ? ["operator.action"] : ["operator.action", "fault.begin"],
     stopped.index,
     ({ kind, data, at }) => {
       const unit =
         kind === "fault.begin" ? textOf(fieldsOf(data.fault), "unit") : textOf(data, "unit");
-      return stopped.at - at < 5_000_000 && /etcd/.test(unit);
+      return stopped.at - at < (isOrderly ? 30_000_000 : 5_000_000) && /etcd/.test(unit);
     },
   );
   if (cause?.kind === "operator.action") {
-    return { who: [host], text: "had its etcd stopped by an operator", facts: [cause, stopped] };
+    const isOwn = (fact: LoggedFact) => fact.host === host && fact.index > cause.index;
+    const handover = lastFact(timeline, ["etcd.handover"], stopped.index, isOwn);
+    const shown = [cause, handover, stopped].filter((fact) => fact !== null);
+    return { who: [host], text: "had its etcd stopped by an operator", facts: shown };
   }
   const text = cause === null ? "had no running etcd" : "had its etcd killed";
   return { who: [host], text, facts: cause === null ? [stopped] : [cause, stopped] };

@@ -7,6 +7,8 @@ export interface EtcdProfile {
   readonly line: "3.4" | "3.6";
   /** --pre-vote, unless it is set: on since 3.5. */
   readonly preVote: boolean;
+  /** A leader that is stopped does not hand over, as before 3.1. No profile has it, so it is set as a quirk. */
+  readonly stopsWithoutHandover?: boolean;
   /** The puts of a transaction are checked before its ranges, whatever their order. */
   readonly checksPutsFirst: boolean;
   /**

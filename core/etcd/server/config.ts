@@ -13,6 +13,9 @@ const SNAPSHOT_COUNT = 10_000;
 /** --max-request-bytes, unless it is set. */
 const REQUEST_BYTES_MAX: Bytes = 1.5 * 1024 * 1024;
 
+/** --initial-cluster-token, unless it is set. */
+export const DEFAULT_CLUSTER_TOKEN = "etcd-cluster";
+
 /** A member of the initial cluster. */
 export interface InitialMember {
   readonly name: string;
@@ -169,7 +172,7 @@ export function resolveEtcdConfig(config: EtcdConfig): ResolvedEtcdConfig {
     seed: config.seed,
     clusterState: config.clusterState,
     initialCluster: config.initialCluster,
-    clusterToken: config.clusterToken ?? "etcd-cluster",
+    clusterToken: config.clusterToken ?? DEFAULT_CLUSTER_TOKEN,
     existing: config.existing ?? null,
     restore: config.restore ?? null,
     clientUrls: config.clientUrls ?? [`http://${config.name}:2379`],

@@ -13,6 +13,10 @@ export type PeerNote =
   | { readonly type: "member-removed" }
   /** Keeps a connection open that raft does not use. */
   | { readonly type: "link-heartbeat" }
+  /** The connection was closed or reset. */
+  | { readonly type: "link-closed" }
+  /** Instead of a message: the connection was refused, because the sender is of this other cluster (HTTP 412). */
+  | { readonly type: "other-cluster"; readonly cluster: string }
   /** The request that carried a snapshot was answered. */
   | { readonly type: "snapshot-received" }
   /** A request that only the leader can answer (`/leases`, `/leases/internal`, `/members/promote`). */
@@ -58,7 +62,9 @@ export type EtcdStimulus =
   | { readonly kind: "client-cancel"; readonly id: number }
   /** Everything written up to `token` is durable. */
   | { readonly kind: "disk-synced"; readonly token: number }
-  /** The process ends in good order: everything written becomes durable. */
+  /** SIGTERM: the member finishes its requests and hands over leadership. Then it stops, with an `exit` effect. */
+  | { readonly kind: "terminate" }
+  /** The process ends at once, in good order: everything written becomes durable. */
   | { readonly kind: "stop" }
   /** The process is killed. Of the writes that were not synced only the first `surviving` remain. */
   | { readonly kind: "crash"; readonly surviving: number };
@@ -88,8 +94,13 @@ export type EtcdEffect =
       /** False if more replies of this id may follow (streams). */
       readonly last: boolean;
     }
-  /** The process exits by itself. */
-  | { readonly kind: "exit"; readonly code: number; readonly reason: string };
+  /** The process exits by itself. After an orderly stop it does so by raising `signal` again. */
+  | {
+      readonly kind: "exit";
+      readonly code: number;
+      readonly reason: string;
+      readonly signal?: "SIGTERM";
+    };
 
 export type EtcdRole = "follower" | "pre-candidate" | "candidate" | "leader" | "learner";
 
@@ -115,6 +126,10 @@ export type EtcdFact =
     }
   /** The member has published its name and serves clients. */
   | { readonly kind: "etcd.ready" }
+  /** A leader that was told to stop asks the member with this name to take over. */
+  | { readonly kind: "etcd.handover"; readonly to: string }
+  /** The member refuses the messages of a member of another cluster. Reported once for each `cluster`. */
+  | { readonly kind: "etcd.cluster-mismatch"; readonly cluster: string; readonly own: string }
   | {
       readonly kind: "etcd.member-added";
       readonly member: string;
@@ -134,5 +149,5 @@ export type EtcdFact =
   | { readonly kind: "etcd.snapshot"; readonly index: LogIndex }
   /** A snapshot replaced the stores. `from` is `disk`, or the name of the leader that sent it. */
   | { readonly kind: "etcd.restored"; readonly index: LogIndex; readonly from: string }
-  /** `panic`: the process ended itself because of an impossible state. */
+  /** `reason` is `stopped`, `crashed` or etcd's error. `panic`: the process ended itself because of an impossible state. */
   | { readonly kind: "etcd.stopped"; readonly reason: string; readonly panic?: true };

@@ -29,6 +29,7 @@ export {
 } from "./auth-check.js";
 export {
   type AutoCompaction,
+  DEFAULT_CLUSTER_TOKEN,
   type EtcdBugs,
   type EtcdConfig,
   type InitialMember,
@@ -98,6 +99,7 @@ export {
   type Running,
   reconfigureEtcd,
   type ServerStats,
+  type Stopping,
   type WaitingRead,
 } from "./state.js";
 export { type MemberView, membersOf, memberView, nameOf, peerUrlsOf, roleOf } from "./view.js";

@@ -113,6 +113,14 @@ export interface Compactor {
   pending: { readonly request: number; readonly revision: Revision } | null;
 }
 
+/** An orderly stop in progress. */
+export interface Stopping {
+  /** The member that was asked to take over; 0 while the requests of clients are being finished. */
+  readonly successor: RaftId;
+  /** When the member stops waiting for that. */
+  readonly deadline: Micros;
+}
+
 /** State of a running process. */
 export interface Running {
   readonly id: RaftId;
@@ -184,6 +192,10 @@ export interface Running {
   removed: Set<RaftId>;
   /** When a removed member stops; null for a current member. */
   stopsAt: Micros | null;
+  /** Undefined until SIGTERM. */
+  stopping?: Stopping | undefined;
+  /** Ids of other clusters whose members have tried to connect; undefined if there were none. */
+  otherClusters?: string[] | undefined;
   /** When a tick next has to check deadlines. */
   nextDue: Micros;
   /** Absent unless --auto-compaction-retention is set. */

@@ -9,6 +9,12 @@ export const etcdDaemon: DaemonKind<EtcdStimulus> = {
   matches: (program) => program === "etcd" || program === "etcd2" || program === "etcd-wrapper",
   start: startEtcd,
   deliver: stepMember,
+  signal(step, signal) {
+    const isCaught = signal === "SIGTERM" || signal === "SIGINT";
+    if (!isCaught || step.host.etcd?.serving !== true) return false;
+    stepMember(step, { kind: "terminate" });
+    return true;
+  },
   stop: stopEtcd,
   clear(host) {
     host.etcd = null;

@@ -18,6 +18,17 @@ export const ETCD: Rows<"etcd" | "discovery" | "client" | "explorer"> = {
   "discovery.size-found": plain("A member read the size of its cluster from the discovery service"),
   "discovery.token-created": plain("The discovery service created a token"),
   "discovery.waiting": plain("A member waits for more peers to register"),
+  "etcd.cluster-mismatch": {
+    about: "A member refuses the messages of a member of another cluster",
+    sentence: ({ host, text }) =>
+      `${host}, of cluster ${text("own")}, refused a member of cluster ${text("cluster")}`,
+  },
+  "etcd.handover": {
+    about: "A leader that was told to stop asked another member to take over",
+    line: ({ text }) => `to ${text("to")}`,
+    sentence: ({ host, text }) =>
+      `${host} asked ${text("to")} to take over as leader before it stops`,
+  },
   "etcd.lease-expired": plain("A v3 lease expired, and its keys were deleted"),
   "etcd.member-added": plain("A member applied the addition of a member"),
   "etcd.member-promoted": plain("A member applied the promotion of a learner"),
@@ -49,7 +60,8 @@ export const ETCD: Rows<"etcd" | "discovery" | "client" | "explorer"> = {
   "etcd.stopped": {
     about: "A member stopped",
     line: ({ text }) => text("reason"),
-    sentence: ({ host, text }) => `etcd stopped on ${host} (${text("reason")})`,
+    sentence: ({ host, text }) =>
+      `etcd stopped on ${host}${text("reason") === "stopped" ? "" : ` (${text("reason")})`}`,
     isMinor: ({ text }) => text("reason") === "crashed",
   },
   "explorer.asked": plain("A client that explores etcd's API sent a request"),

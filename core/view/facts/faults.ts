@@ -22,6 +22,7 @@ const FAULTS: Readonly<Record<string, Words>> = {
   partition: cutOff,
   pause: ({ host }) => `${host} stopped executing`,
   "registry-down": () => "the image registry was down",
+  "reset-connections": ({ host }) => `the connections of ${host} were reset`,
   "slow-disk": ({ host }) => `the disk of ${host} became slow`,
   "update-down": () => "the update service was down",
 };

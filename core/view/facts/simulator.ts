@@ -30,6 +30,17 @@ export const SIMULATOR = {
   "gate.failed": plain("A host was not healthy in time after its reboot (`reboot.healthy`)"),
   "gate.passed": plain("A host is healthy after its reboot (`reboot.healthy`)"),
   "history.checked": plain("The history of etcd's clients was checked for linearizability"),
+  "network.resumed": {
+    about: "A stalled TCP stream between two etcd members flows again",
+    line: ({ text }) => `to ${text("to")}`,
+    sentence: ({ host, text }) => `messages of ${host} reached ${text("to")} again`,
+  },
+  "network.stalled": {
+    about: "A TCP stream between two etcd members has been stuck for a second",
+    line: ({ text }) => `to ${text("to")}`,
+    sentence: ({ host, text }) => `the stream from ${host} to ${text("to")} stalled`,
+    isMinor: () => true,
+  },
   "operator.action": {
     about: "An operator began an action",
     line: actionLine,

@@ -1,10 +1,11 @@
-# Each reboot hits the etcd member that leads, so the cluster elects a new leader each time.
+# Each reboot hits the etcd member that leads. Before 3.1, etcd does not hand over when it is stopped, so the cluster
+# has no leader until an election timeout has passed.
 # yaml-language-server: $schema=../../schema.json
 orrery: 1
 name: leader-reboots-first
 duration: 30m
 discovery: { url: "https://discovery.etcd.io/3e86b59982e49066c5d813af1c2e2579", size: 3 }
-etcd: { heartbeat: 2s, election: 20s }
+etcd: { version: "3.0", heartbeat: 2s, election: 20s }
 hosts:
   - group: core
     count: 3
@@ -33,13 +34,8 @@ expect:
   - { hosts_on: 1010.0.0, count: 3, at: 30m }
   - { led: ..97%, during: 4m..25m }
 counterfactual:
-  about: The leader reboots last, and hands over before.
-  timeline:
-    - { at: 4m, do: move-leader, to: core-3 }
-    - { at: 5m, do: attempt-update, hosts: core-1 }
-    - { at: 12m, do: attempt-update, hosts: core-2 }
-    - { at: 18m, do: move-leader, to: core-1 }
-    - { at: 19m, do: attempt-update, hosts: core-3 }
+  about: A newer etcd hands over when it is stopped.
+  etcd: { version: "3.4", heartbeat: 2s, election: 20s }
   expect:
     - { hosts_on: 1010.0.0, count: 3, at: 30m }
-    - { led: 99%.., during: 4m..25m }
+    - { led: 99.9%.., during: 4m..25m }

@@ -1,0 +1,82 @@
+import { expect, test } from "vitest";
+import type { LogRecord } from "../../core/kernel/index.js";
+import { fakeLog } from "../testing/fake-log.js";
+import { Timeline } from "../timeline/index.js";
+import { leaderOutages } from "./index.js";
+import { whyEtcdStopped, whyNoQuorum } from "./quorum.js";
+
+type Line = readonly [ms: number, host: string, kind: string, data: object];
+
+const HOSTS = ["a1", "a2", "a3"];
+
+/** Three members, of which a1 leads, and then these facts. */
+function timelineOf(...lines: readonly Line[]): Timeline {
+  const start = HOSTS.flatMap((host): Line[] => [
+    [0, host, "host.up", { boot: 1, version: "1", slot: "A" }],
+    [0, host, "etcd.started", { member: host, cluster: "c" }],
+  ]);
+  const records = [...start, role(1000, "a1", "leader", 2), ...lines].map(
+    ([ms, host, kind, data], seq): LogRecord => ({
+      seq,
+      at: ms * 1000,
+      host,
+      type: "fact",
+      kind,
+      data,
+      cause: null,
+    }),
+  );
+  return Timeline.of(fakeLog({ hosts: 3 }).header, records);
+}
+
+const role = (ms: number, host: string, role: string, term: number): Line => [
+  ms,
+  host,
+  "etcd.role",
+  { role, term, lead: role === "leader" ? host : "" },
+];
+
+const STOP: Line = [
+  5000,
+  "",
+  "operator.action",
+  { do: "systemctl", verb: "stop", unit: "etcd2.service" },
+];
+const HANDOVER: Line = [5000, "a1", "etcd.handover", { to: "a2" }];
+
+test("a handover is no time without a leader, unless it is slow", () => {
+  const outages = (ms: number) =>
+    leaderOutages(
+      timelineOf(STOP, HANDOVER, role(5002, "a1", "follower", 3), role(ms, "a2", "leader", 3)),
+    );
+  expect(outages(5005)).toEqual([]);
+  expect(outages(7000)).toEqual([{ from: 5_002_000, to: 7_000_000 }]);
+});
+
+test("a stop that waited in vain for a successor is still traced to the operator", () => {
+  const timeline = timelineOf(STOP, HANDOVER, [
+    12_000,
+    "a1",
+    "etcd.stopped",
+    { reason: "stopped" },
+  ]);
+  const { text, facts } = whyEtcdStopped(timeline, "a1", timeline.seekTime(12_000_000));
+  expect(text).toBe("had its etcd stopped by an operator");
+  expect(facts.map(({ kind }) => kind)).toEqual([
+    "operator.action",
+    "etcd.handover",
+    "etcd.stopped",
+  ]);
+});
+
+test("an outage that outlasts its partition is blamed on TCP's backoff", () => {
+  const timeline = timelineOf(
+    [5000, "", "operator.action", { do: "partition", from: ["a1"], to: ["a2", "a3"] }],
+    [5000, "", "cluster.quorum", { is: "lost", cluster: "c" }],
+    [22_000, "", "operator.action", { do: "heal" }],
+    [31_000, "a1", "network.resumed", { to: "a2" }],
+    [31_000, "", "cluster.quorum", { is: "held", cluster: "c" }],
+  );
+  const { text } = whyNoQuorum(timeline, "c", timeline.seekTime(5_000_000));
+  expect(text).toContain("TCP's backoff kept the members apart for 9.0 s after that");
+});

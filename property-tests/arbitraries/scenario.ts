@@ -15,6 +15,8 @@ export interface ScenarioShape {
   readonly agentTtlSeconds: number;
   readonly fleetProfile: "faithful" | "fixed";
   readonly driftPpm: number;
+  /** Default: `packets`, whose links also reorder and duplicate messages. */
+  readonly transport?: "tcp" | "packets";
   /** Packet loss between zones, in percent. */
   readonly lossPercent: number;
   readonly timeline: readonly TimelineLine[];
@@ -51,6 +53,7 @@ export function scenarioShapes(limits: ScenarioLimits = LIMITS): fc.Arbitrary<Sc
         agentTtlSeconds: fc.constantFrom(30, 15),
         fleetProfile: fc.constantFrom("faithful" as const, "fixed" as const),
         driftPpm: fc.constantFrom(0, 200),
+        transport: fc.constantFrom("tcp" as const, "packets" as const),
         lossPercent: fc.constantFrom(0, 3),
         timeline: timelines(topology, 10, Math.floor((seconds * 2) / 3)),
       }),
@@ -125,6 +128,7 @@ function documentOf(shape: ScenarioShape): unknown {
       check_every: "20s..30s",
     },
     network: {
+      transport: shape.transport ?? "packets",
       between_zones: { latency: "1ms..5ms", loss: `${shape.lossPercent}%`, duplicate: "1%" },
     },
     processes: { web: { stop_takes: "10ms..500ms" } },

@@ -35,6 +35,7 @@ export interface ClusterOptions {
   readonly etcd?: Settings;
   readonly fleet?: Settings;
   readonly processes?: Settings;
+  /** Default: `transport: tcp`, unless a scenario file is given. */
   readonly network?: Settings;
   readonly containers?: Settings;
   readonly releases?: readonly Settings[];
@@ -157,6 +158,7 @@ function rawOf(changes: Omit<ClusterOptions, "scenario">, base: ScenarioFile | n
     faults: "default",
     ...given,
     hosts: hostGroups(count),
+    network: { transport: "tcp", ...changes.network },
     // Shorter than fleet's default, so that units move within a short run.
     fleet: { agent_ttl: "3s", ...changes.fleet },
     safeguards: { fleet_profile: "fixed", ...changes.safeguards },

@@ -322,6 +322,7 @@ function resolveNetwork(raw: RawScenario, names: Names): NetworkSpec {
   };
   const { network } = raw;
   return {
+    ...(network.transport === "tcp" && { transport: "tcp" }),
     default: link(network.default),
     betweenZones: link(network.between_zones ?? network.default),
     services: link(network.services),

@@ -275,6 +275,8 @@ export function defectsOf(release: Release | undefined, host: NodeIndex): readon
 
 /** The links between nodes. */
 export interface NetworkSpec {
+  /** Links carry TCP streams. If absent, they carry single packets. */
+  readonly transport?: "tcp";
   /** Links within a zone. */
   readonly default: LinkSpec;
   /** Links between zones, except those in `links`. */

@@ -390,6 +390,7 @@ const changeable = {
     })
     .nullable(),
   network: z.strictObject({
+    transport: z.literal("tcp").exactOptional(),
     default: link,
     betweenZones: link,
     services: link,

@@ -225,7 +225,9 @@ const runFields = {
     .default({})
     .describe("Additions to the cloud-configs of hosts, by host, group, glob or label"),
   etcd: keys({
-    version: version.default("3.4").describe("Version of etcd to model"),
+    version: version
+      .default("3.4")
+      .describe("Version of etcd. The API of 3.4 is used before 3.5, and that of 3.6 from 3.5 on"),
     heartbeat: positiveDurationSpan.prefault("100ms").describe("Heartbeat interval"),
     election: positiveDurationSpan.prefault("1s").describe("Election timeout"),
     pre_vote: z.boolean().optional().describe("--pre-vote. Default: on since 3.5"),
@@ -268,6 +270,12 @@ const runFields = {
     .describe("An update service. Without it hosts keep their release"),
   reboot: rebootSchema.default({}).describe("How hosts reboot for an update"),
   network: keys({
+    transport: z
+      .enum(["packets", "tcp"])
+      .default("packets")
+      .describe(
+        "packets: loss drops single messages. tcp: loss stalls a stream, and a healed link recovers after its backoff",
+      ),
     default: keys(linkFields).prefault({ latency: "200us..600us" }).describe("Links within a zone"),
     between_zones: keys(linkFields)
       .optional()

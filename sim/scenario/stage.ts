@@ -29,6 +29,10 @@ export interface Stage {
     disturb(from: NodeIndex, to: NodeIndex, disturbance: LinkDisturbance): void;
     calm(from: NodeIndex, to: NodeIndex, disturbance: LinkDisturbance): void;
   };
+  readonly connections: {
+    /** Resets the connections of a host to etcd's members, and those to its own member. */
+    reset(host: NodeIndex): void;
+  };
   readonly disks: {
     /** Adds `delay()` to each sync of a host. Returns the function that ends this. */
     slow(node: NodeIndex, delay: () => Micros): () => void;

@@ -24,6 +24,7 @@ import { type FaultPlan, type Scenario, settle } from "../scenario/index.js";
 import { type ConcludedRun, ExpectationMonitor } from "../verdict/index.js";
 import type { Clock, World } from "../world/index.js";
 import {
+  Connections,
   createClocks,
   Disks,
   FaultInjector,
@@ -70,6 +71,7 @@ export class Simulation implements World, ConcludedRun {
   readonly hosts: HostState[];
   readonly network: Network;
   readonly disks = new Disks();
+  readonly connections: Connections;
   readonly clocks: readonly Clock[];
   readonly services: Services;
   readonly operator: Operator;
@@ -142,6 +144,12 @@ export class Simulation implements World, ConcludedRun {
       this.#draws.network,
       scenario.hosts.length,
     );
+    this.connections = new Connections(this, stream("tcp"), {
+      arrive: (from, to, packet, delay, cause) =>
+        this.#agenda.add(delay, PACKET, to, packet, cause, from),
+      lose: (from, to, packet) => this.clients.lose(from, to, packet),
+      stalled: (isStalled) => this.#noteStall(isStalled),
+    });
     this.clocks = createClocks(scenario, nodes, stream("clock"));
     const tracing = options.observer?.trace !== undefined;
     this.hosts = scenario.hosts.map((host) =>
@@ -348,6 +356,11 @@ export class Simulation implements World, ConcludedRun {
       this.#outside?.(from, packet);
       return;
     }
+    const { streams } = this.connections;
+    if (streams !== null) {
+      streams.send(from, to, packet, bytes, cause < 0 ? this.#journal.action : cause);
+      return;
+    }
     const stream = packet.kind !== "peer" && isClientTraffic(packet);
     const delay = this.network.delay(from, to, bytes, this.at, stream);
     if (delay === LOST) {
@@ -499,8 +512,10 @@ export class Simulation implements World, ConcludedRun {
       }
       case PACKET: {
         const packet = payload as Packet;
-        if (this.network.isCut(guard, node)) this.clients.lose(guard, node, packet);
-        else this.#handPacket(node, guard, packet, cause);
+        // A stream must have no gap, so its packets in flight count as being past the cut.
+        if (this.network.isCut(guard, node) && this.connections.streams === null) {
+          this.clients.lose(guard, node, packet);
+        } else this.#handPacket(node, guard, packet, cause);
         return;
       }
       case SYNCED: {
@@ -534,7 +549,26 @@ export class Simulation implements World, ConcludedRun {
     this.#taken = 0;
   }
 
-  #handPacket(node: NodeIndex, from: NodeIndex, packet: Packet, cause: number): void {
+  /** A stalled stream outlasts the fault that caused it, so checks count it as a fault of its own. */
+  #noteStall(isStalled: boolean): void {
+    this.invariants.observeService(
+      isStalled ? "fault.begin" : "fault.end",
+      { id: -1 },
+      this.at,
+      -1,
+    );
+    this.#faultsUntil = this.at;
+    // Not at once, because a step of a host may be under way.
+    this.schedule(this.at, () => {
+      this.#monitor.observeAvailability();
+      this.#monitor.observeExpectations();
+    });
+  }
+
+  #handPacket(node: NodeIndex, from: NodeIndex, sent: Packet, cause: number): void {
+    const packet = this.connections.hasSeveralClusters
+      ? this.connections.admit(from, node, sent)
+      : sent;
     const host = this.hosts[node];
     if (host !== undefined) {
       if (host.power !== "up") return;
@@ -572,6 +606,7 @@ export class Simulation implements World, ConcludedRun {
 
   #observe(node: number, fact: HostFact): void {
     this.#faults.observe(node, fact);
+    this.connections.observe(node, fact);
     this.#gates?.observe(node, fact);
     this.#nodeOperator?.observe(node, fact);
     if (fact.kind === "etcd.stopped" || fact.kind === "host.down") this.#requests?.stopped(node);

@@ -105,7 +105,7 @@ export class EtcdView {
       const host = this.#hosts[voter];
       if (host?.etcd?.serving !== true) return false;
       return (
-        voter === node || (!this.#network.isCut(node, voter) && !this.#network.isCut(voter, node))
+        voter === node || (!this.#network.isDown(node, voter) && !this.#network.isDown(voter, node))
       );
     }).length;
   }

@@ -128,7 +128,7 @@ function isExcused({ scenario, network, hosts }: QuietRun, away: ReadonlySet<Nod
     timeline.some(({ action: { kind } }) => actionRow(kind).takesAway?.includes(kind)) ||
     releases.some(({ defects }) => defects.length > 0) ||
     losesDisks(scenario) ||
-    core.some((from) => core.some((to) => from !== to && network.isCut(from, to)))
+    core.some((from) => core.some((to) => from !== to && network.isDown(from, to)))
   );
 }
 

@@ -15,6 +15,7 @@ export type { LinkDisturbance } from "../scenario/index.js";
 export { drawSpan } from "../scenario/index.js";
 export { Clock } from "./clock.js";
 export { createClocks, syncClocks } from "./clocks.js";
+export { Connections } from "./connections.js";
 export { Disks } from "./disks.js";
 export { FaultInjector } from "./faults.js";
 export { hostConfig } from "./hostconfig.js";

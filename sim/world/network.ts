@@ -19,6 +19,8 @@ interface Link {
   readonly model: LinkModel;
   /** Number of faults that cut it now. */
   cuts: number;
+  /** Whether the TCP stream of etcd's messages on it has been stuck for a while. */
+  isStalled: boolean;
   /** Those that affect it now; null if there are none. */
   disturbances: readonly LinkDisturbance[] | null;
   /** When the last packet has left a link with limited bandwidth. */
@@ -74,7 +76,14 @@ export class Network {
     }
     const model = this.#modelOf(from, to);
     if (model.duplicatePpm > 0) this.#duplicating = true;
-    const link = { model, cuts: 0, disturbances: null, busyUntil: 0, lastArrival: 0 };
+    const link = {
+      model,
+      cuts: 0,
+      isStalled: false,
+      disturbances: null,
+      busyUntil: 0,
+      lastArrival: 0,
+    };
     const links = this.#links[from] as (Link | undefined)[];
     const position = this.#position(to);
     while (links.length <= position) links.push(undefined);
@@ -140,6 +149,25 @@ export class Network {
   isCut(from: number, to: number): boolean {
     if (this.#cuts === 0) return false;
     return (this.#links[from]?.[this.#position(to)]?.cuts ?? 0) > 0;
+  }
+
+  /** Whether etcd's messages do not pass: the link is cut, or their stream has not recovered yet. */
+  isDown(from: number, to: number): boolean {
+    const link = this.#links[from]?.[this.#position(to)];
+    return link !== undefined && (link.cuts > 0 || link.isStalled);
+  }
+
+  /** Notes whether the stream of etcd's messages in one direction is stuck. */
+  setStalled(from: number, to: number, isStalled: boolean): void {
+    this.#link(from, to).isStalled = isStalled;
+  }
+
+  /** Draws whether a packet without content, such as an acknowledgement, is lost. Cuts do not count. */
+  loses(from: number, to: number): boolean {
+    const { model, disturbances } = this.#link(from, to);
+    let ppm = model.lossPpm;
+    for (const { lossPpm } of disturbances ?? []) ppm += lossPpm;
+    return chance(this.#generator, ppm);
   }
 
   /** Cuts (`by` 1) or restores (`by` -1) one direction. Cuts are counted, so faults may overlap. */

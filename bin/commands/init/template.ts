@@ -44,6 +44,9 @@ duration: ${minutes}m # simulated time
 # The first ${members} host${members === 1 ? "" : "s"} to ask the discovery service become${members === 1 ? "s the etcd member" : " etcd members"}. The service is simulated too.
 discovery: { url: "${DISCOVERY}", size: ${members} }
 
+# A lost packet stalls its connection, and connections need some time to recover after a partition.
+network: { transport: tcp }
+
 hosts:
   - group: node # the hosts are node-1${hosts > 1 ? `${hosts > 2 ? " to" : " and"} node-${hosts}` : ""}
     count: ${hosts}

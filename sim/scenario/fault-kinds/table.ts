@@ -8,6 +8,7 @@ import { link } from "./link.js";
 import { memberChange } from "./member-change.js";
 import { partition } from "./partition.js";
 import { pause } from "./pause.js";
+import { resetConnections } from "./reset-connections.js";
 import { discoveryDown, registryDown, updateDown } from "./service-down.js";
 import { slowDisk } from "./slow-disk.js";
 
@@ -26,6 +27,7 @@ const TABLE = [
   updateDown,
   discoveryDown,
   registryDown,
+  resetConnections,
 ] as const;
 
 type FaultOf<Row> = Row extends FaultRow<infer F> ? F : never;

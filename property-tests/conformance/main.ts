@@ -34,12 +34,13 @@ function select(names: readonly string[]): Suite[] | null {
 /** Whether a result counts as a success. */
 function good(outcome: Outcome): boolean {
   const skipFails = process.env.ORRERY_WITNESS_REQUIRED === "1" && outcome.skipped.length > 0;
-  return outcome.passed === outcome.total && !skipFails;
+  return outcome.passed + outcome.known === outcome.total && !skipFails;
 }
 
 function describe(outcome: Outcome): string {
   const lines = [`${outcome.suite} ${outcome.passed}/${outcome.total}`];
   for (const part of outcome.skipped) lines.push(`${outcome.suite} skipped: no ${part}`);
+  for (const note of outcome.notes) lines.push(`  ${note}`);
   const { first } = outcome;
   if (first !== null) {
     lines.push(`first difference: ${first.name}`);

@@ -25,7 +25,10 @@ export interface Difference {
 export interface Report {
   /** Adds a case in which both agree. */
   pass(): void;
-  fail(difference: Difference): void;
+  /** Adds a case in which they differ. A known difference does not fail the suite. */
+  fail(difference: Difference, isKnown?: boolean): void;
+  /** Adds a line to the output. */
+  note(text: string): void;
   /** Adds a case that passes if the texts are equal, and returns if they are. Pass functions for texts that are slow to make. */
   compare(name: string, input: () => string, expected: string, actual: string): boolean;
   /** Skips a part that is missing in the data folder, such as `raft/generated`. */
@@ -37,7 +40,10 @@ export interface Outcome {
   readonly suite: string;
   readonly passed: number;
   readonly total: number;
+  /** Cases that differ for a known reason. */
+  readonly known: number;
   readonly skipped: readonly string[];
+  readonly notes: readonly string[];
   /** The first failing case. */
   readonly first: Difference | null;
 }
@@ -46,6 +52,8 @@ export interface Outcome {
 export async function runSuite(suite: Suite, dataDir: string): Promise<Outcome> {
   let passed = 0;
   let total = 0;
+  let known = 0;
+  const notes: string[] = [];
   let first: Difference | null = null;
   const skipped: string[] = [];
   const report: Report = {
@@ -53,9 +61,13 @@ export async function runSuite(suite: Suite, dataDir: string): Promise<Outcome> 
       passed++;
       total++;
     },
-    fail(difference) {
+    fail(difference, isKnown = false) {
       total++;
-      first ??= difference;
+      if (isKnown) known++;
+      else first ??= difference;
+    },
+    note(text) {
+      notes.push(text);
     },
     compare(name, input, expected, actual) {
       if (expected === actual) this.pass();
@@ -72,5 +84,5 @@ export async function runSuite(suite: Suite, dataDir: string): Promise<Outcome> 
     const actual = error instanceof Error ? (error.stack ?? error.message) : String(error);
     report.fail({ name: suite.name, input: "", expected: "the suite to run to its end", actual });
   }
-  return { suite: suite.name, passed, total, skipped, first };
+  return { suite: suite.name, passed, total, known, skipped, notes, first };
 }

@@ -1,5 +1,6 @@
 import { bottlerocketUpdates } from "./bottlerocket.js";
 import { cloudConfig } from "./cloud-config.js";
+import { etcdIncidents } from "./etcd-incidents/suite.js";
 import { fcosGraphSuite } from "./fcos-graph.js";
 import { fleetAgent } from "./fleet-agent.js";
 import { fleetEngine } from "./fleet-engine.js";
@@ -22,6 +23,7 @@ export const SUITES: readonly Suite[] = [
   raftInteraction,
   raftQuorum,
   raftConfChange,
+  etcdIncidents,
   locksmith,
   nebraska,
   fcosGraphSuite,

@@ -25,7 +25,8 @@ releases: [{ version: 1000.0.0 }, { version: 1010.0.0 }]
 update: { version: 1010.0.0, first_check: 3m..5m }
 reboot: { strategy: reboot, window_start: "04:00", window_length: 1h }
 expect:
-  - { hosts_down: 3, within: 10m..12m }
+  # The leader goes down last, because it waits in vain for a successor.
+  - { facts: host.rebooting, count: 3, during: 599s..601s }
   - { quorum: lost, within: 10m..12m }
 counterfactual:
   about: They take the reboot lock, and release it when their member is healthy.

@@ -86,6 +86,8 @@ export interface CheckedFault {
 export type WorldFact =
   | { readonly kind: "fault.begin"; readonly id: number; readonly fault: CheckedFault }
   | { readonly kind: "fault.end"; readonly id: number }
+  /** A link has dropped a request, its reply, or a proposal on its way to the leader. Only checks are told; logs don't have it. */
+  | { readonly kind: "network.request-lost" }
   | { readonly kind: "cluster.quorum" | "cluster.leader"; readonly is: "held" | "lost" };
 
 /** Where and when something happened. */

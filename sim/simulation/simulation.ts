@@ -364,6 +364,9 @@ export class Simulation implements World, ConcludedRun {
     const stream = packet.kind !== "peer" && isClientTraffic(packet);
     const delay = this.network.delay(from, to, bytes, this.at, stream);
     if (delay === LOST) {
+      if (isNeverDuplicated(packet) && !this.network.isCut(from, to)) {
+        this.invariants.observeService("network.request-lost", {}, this.at, -1);
+      }
       this.clients.lose(from, to, packet);
       return;
     }

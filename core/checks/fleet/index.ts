@@ -22,6 +22,7 @@ export const fleetCheck = defineCheck({
         "operator.action": (fact, { at }) => calm.operate(fact.do, at),
         "host.down": (_fact, { node, at }) => fleet.hostDown(node, at),
         "etcd.stopped": (_fact, { at }) => calm.loseWrites(at),
+        "network.request-lost": (_fact, { at }) => calm.loseWrites(at),
         "etcd.role": (_fact, { at }) => calm.loseWrites(at),
         "systemd.unit": ({ unit, active }, { node, at }) => {
           fleet.unitIs(node, unit, active, at);

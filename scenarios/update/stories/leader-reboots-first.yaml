@@ -1,5 +1,4 @@
-# Each reboot hits the etcd member that leads. Before 3.1, etcd does not hand over when it is stopped, so the cluster
-# has no leader until an election timeout has passed.
+# Each reboot hits the leader of an etcd before 3.1, which does not hand over when it is stopped.
 # yaml-language-server: $schema=../../schema.json
 orrery: 1
 name: leader-reboots-first

@@ -327,18 +327,6 @@ const runFields = {
     .max(100)
     .default([])
     .describe("Deliberate bugs, to see that the invariants find them"),
-  plugins: z
-    .array(text)
-    .max(100)
-    .default([])
-    .describe(
-      "JavaScript modules in the scenario's folder, with daemons and invariants of your own",
-    ),
-  skip_invariants: z
-    .array(text)
-    .max(1_000)
-    .default([])
-    .describe("Names of invariants that are not checked"),
   clients: z
     .array(clientGroupSchema)
     .max(1_000)
@@ -355,11 +343,28 @@ const runFields = {
     ),
 };
 
+/** Rare keys of a run. They come last, because a message lists only the first keys. */
+const rareFields = {
+  plugins: z
+    .array(text)
+    .max(100)
+    .default([])
+    .describe(
+      "JavaScript modules in the scenario's folder, with daemons and invariants of your own",
+    ),
+  skip_invariants: z
+    .array(text)
+    .max(1_000)
+    .default([])
+    .describe("Names of invariants that are not checked"),
+};
+
 /** The same run with changes. `changes.ts` merges them, so this checks only their names. */
 const variantSchema = keys({
   about: longText.default("").describe("Description of the change and its effect"),
   ...unchecked(runFields),
   expect: expectations.describe("What the run must show"),
+  ...unchecked(rareFields),
 });
 
 /** Returns fields with the same names for any value. */
@@ -389,6 +394,7 @@ export const scenarioSchema = keys({
     .record(name, variantSchema)
     .default({})
     .describe("The same run with other changes, by name. --variant NAME runs one"),
+  ...rareFields,
 });
 
 export type RawScenario = z.output<typeof scenarioSchema>;

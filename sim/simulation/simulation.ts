@@ -556,7 +556,7 @@ export class Simulation implements World, ConcludedRun {
   #noteStall(isStalled: boolean): void {
     this.invariants.observeService(
       isStalled ? "fault.begin" : "fault.end",
-      { id: -1 },
+      { id: -1, fault: { kind: "stall" } },
       this.at,
       -1,
     );

@@ -196,7 +196,8 @@ export class Operator {
       if (learner) this.#run(promote(id), clusterOf(world, host), "member-promote");
       return;
     }
-    if (id === removed) {
+    // The process of such a member runs too briefly to be seen, but its disk has the ID.
+    if ((id ?? world.hosts[host]?.member?.disk.durable.identity?.memberId) === removed) {
       world.powerOff(host, 0, true);
       boot();
     }

@@ -112,6 +112,8 @@ export class Simulation implements World, ConcludedRun {
   };
 
   #faultsUntil: Micros = 0;
+  /** Streams between members that are stalled. */
+  #stalls = 0;
   /** Packets delivered to nodes that are not hosts. */
   #packets = 0;
   /** Events taken since `#countedFrom`. */
@@ -552,14 +554,13 @@ export class Simulation implements World, ConcludedRun {
     this.#taken = 0;
   }
 
-  /** A stalled stream outlasts the fault that caused it, so checks count it as a fault of its own. */
+  /** A stalled stream outlasts the fault that caused it, so checks count all stalls as one more fault. */
   #noteStall(isStalled: boolean): void {
-    this.invariants.observeService(
-      isStalled ? "fault.begin" : "fault.end",
-      { id: -1, fault: { kind: "stall" } },
-      this.at,
-      -1,
-    );
+    this.#stalls += isStalled ? 1 : -1;
+    if (this.#stalls === (isStalled ? 1 : 0)) {
+      const data = { id: -1, fault: { kind: "stall" } };
+      this.invariants.observeService(isStalled ? "fault.begin" : "fault.end", data, this.at, -1);
+    }
     this.#faultsUntil = this.at;
     // Not at once, because a step of a host may be under way.
     this.schedule(this.at, () => {

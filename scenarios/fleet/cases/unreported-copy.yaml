@@ -36,7 +36,7 @@ variants:
       An agent reports a unit up to a second after its start. A unit that moves in that second runs twice until its
       old copy has stopped.
     duration: 25s
-    faults: null
+    faults: { plan: [] }
     units: { other.service: "[Service]\nExecStart=/opt/other" }
     processes: { web: { stop_takes: 3s } }
     timeline:

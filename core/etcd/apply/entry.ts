@@ -20,10 +20,10 @@ import type { LogData, Origin } from "../storage/index.js";
 import {
   addRows,
   applyMemberChange,
+  compactRows,
   type MemberChange,
   publishAttributes,
   raftIdOf,
-  recountRows,
   refusalOf,
 } from "../storage/index.js";
 import type { V2Notice } from "../v2store/index.js";
@@ -228,7 +228,7 @@ function applyV3(
     case "kv-compact": {
       const refusal = compactMvcc(mvcc, write.revision, state.config.profile);
       if (refusal !== null) return KV_ERROR[refusal];
-      recountRows(backend, rowsSince(mvcc, 0), now);
+      compactRows(backend, rowsSince(mvcc, 0), now);
       if (state.config.bugs.compactionUnfinished) recordCompaction(run, place.index, now);
       return { op: "kv-compact" };
     }

@@ -195,6 +195,20 @@ export function recountRows(size: BackendSize, rows: readonly Row[], now: Micros
   Object.assign(size, packed, { filePages: Math.max(filePages, packed.filePages) });
 }
 
+/**
+ * Pages that a commit writes anew: a leaf, the page above it and the free list. A compaction forces a commit of its own, for
+ * which the pages of the last one are not free yet. Under 40 small writes a second with a compaction every second or so, the file
+ * of etcd 3.4.23 was 0 to 3 pages larger than its rows need. The model takes the most, because a quota is met at the peak.
+ */
+const COMPACTION_PAGES = 3;
+
+/** Counts the rows that a compaction has left. It needs room before it frees any. */
+export function compactRows(size: BackendSize, rows: readonly Row[], now: Micros): void {
+  const needed = bytesInUse(size, now) / PAGE_BYTES + COMPACTION_PAGES;
+  size.filePages = Math.max(size.filePages, needed);
+  recountRows(size, rows, now);
+}
+
 /** Rewrites the file without its free pages. */
 export function defragment(size: BackendSize, rows: readonly Row[], now: Micros): void {
   size.filePages = PAGES_MIN;

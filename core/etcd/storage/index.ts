@@ -13,7 +13,7 @@
  * database and back, for snapshots that real etcd tools can read. Membership and its checks are here too.
  */
 export { type Applier, alarmText, applierFor, applyAlarm, listAlarms } from "./alarm.js";
-export { addRows, bytesInUse, defragment, fileBytes, recountRows } from "./backend.js";
+export { addRows, bytesInUse, compactRows, defragment, fileBytes } from "./backend.js";
 export {
   type BackendBucket,
   type BackendContent,

@@ -30,17 +30,21 @@ export function reportWhileSlow(world: TrialWorld, g: Generator): void {
   wait(world, 2 * AGENT_TTL);
 }
 
-/** Another machine still reports a unit. The unit must wait if it may run there, and only then. */
+/** Another machine still reports a unit. The unit must wait until the report is gone, because any state may be outdated. */
 export function respectReports(world: TrialWorld, g: Generator): void {
   wait(world, 2 * SECOND);
   for (const active of ["inactive", "failed", "active", "activating", "deactivating"]) {
     const unit = `${active}.service`;
     const report = { load: "loaded", active, sub: "", hash: "" };
-    for (const write of saveUnitState(PREFIX, unit, "another", report, 100)) world.etcd(write);
+    const writes = saveUnitState(PREFIX, unit, "another", report, 100);
+    for (const write of writes) world.etcd(write);
     command(world, "start", unit);
     wait(world, SETTLE / 2 + nextBelow(g, SECOND));
-    const runs = runners(world, unit).length > 0;
-    if (runs === (active === "inactive" || active === "failed")) continue;
-    throw new Difference(`a unit that is ${active} elsewhere ${runs ? "starts" : "doesn't start"}`);
+    if (runners(world, unit).length > 0)
+      throw new Difference(`a unit that is ${active} elsewhere starts`);
+    for (const { key } of writes) world.etcd({ op: "delete", key });
+    wait(world, SETTLE);
+    if (runners(world, unit).length === 0)
+      throw new Difference(`a unit that was ${active} elsewhere doesn't start`);
   }
 }

@@ -1,3 +1,4 @@
+import type { Micros } from "../../core/kernel/index.js";
 import type { Timeline } from "../timeline/index.js";
 import { clientProblems } from "./clients.js";
 import { electionProblems, leaderProblems, quorumProblems } from "./etcd-problems.js";
@@ -35,7 +36,7 @@ export function problemsIn(timeline: Timeline): readonly Problem[] {
     ...hostProblems(timeline),
   ];
   return problems
-    .map((problem) => ({ problem, rank: rankOf(problem) }))
+    .map((problem) => ({ problem, rank: rankOf(problem, problems, timeline.duration) }))
     .sort((a, b) => a.rank - b.rank || a.problem.from - b.problem.from)
     .map(({ problem }) => problem);
 }
@@ -59,8 +60,15 @@ const RANKS: Readonly<Record<ProblemKind, readonly [lasting: number, over: numbe
   host: [13, 15],
 };
 
-function rankOf({ kind, to }: Problem): number {
-  return RANKS[kind][to === null ? 0 : 1];
+function rankOf(problem: Problem, all: readonly Problem[], end: Micros): number {
+  const length = ({ spans }: Problem) =>
+    spans.reduce((sum, { from, to }) => sum + (to ?? end) - from, 0);
+  // A log may end during an election by chance. That matters less than a longer time without a quorum.
+  const isOver =
+    problem.to !== null ||
+    (problem.kind === "leader" &&
+      all.some((other) => other.kind === "quorum" && length(other) > length(problem)));
+  return RANKS[problem.kind][isOver ? 1 : 0];
 }
 
 function violations({ chronicle }: Timeline): Problem[] {

@@ -37,9 +37,9 @@ expect:
   - { unit: alarm@default.service.service, states: [start, dead], during: 10s..18.9s }
   - { unit: default.service, jobs: [start, start, start, start, start, start failed], during: 10s..18.9s }
   - { unit: default.service, states: [running, failed exit-code, auto-restart, dead, running, failed exit-code, auto-restart, dead, running, failed exit-code, auto-restart, dead, running, failed exit-code, auto-restart, dead, running, failed exit-code, auto-restart, dead, failed exit-code], during: 10s..18.9s }
-  - { unit: patient.service, states: [running, failed exit-code, auto-restart, dead, running, failed exit-code, auto-restart, dead, running, failed exit-code, auto-restart], during: 10s..18.9s }
-  - { unit: three.service, jobs: [start, start, start, start failed], during: 10s..18.9s }
-  - { unit: three.service, states: [running, failed exit-code, auto-restart, dead, running, failed exit-code, auto-restart, dead, running, failed exit-code, auto-restart, dead, failed exit-code], during: 10s..18.9s }
+  - { unit: patient.service, states: [running, failed exit-code, auto-restart, dead, running, failed exit-code, auto-restart, dead, running, failed exit-code, auto-restart], during: 10s..20.4s }
+  - { unit: three.service, jobs: [start, start, start, start failed], during: 10s..28.9s }
+  - { unit: three.service, states: [running, failed exit-code, auto-restart, dead, running, failed exit-code, auto-restart, dead, running, failed exit-code, auto-restart, dead, failed exit-code], during: 10s..28.9s }
   # 19s: start default.service
   - { unit: default.service, jobs: [start failed], during: 19s..28.9s }
   # 29s: start three.service

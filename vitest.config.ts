@@ -18,6 +18,7 @@ const KINDS = {
     include: ["{core,sim,adapters,viz,property-tests,bin}/**/*.test.{ts,tsx}"],
     exclude: [...EXCLUDED, PROGRAM_TESTS],
     isolate: false,
+    setupFiles: ["property-tests/testing/seed.ts", "property-tests/testing/trials.ts"],
   },
 };
 

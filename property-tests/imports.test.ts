@@ -81,7 +81,7 @@ test("core names no clock, no randomness and no environment", () => {
 const ORDER: Record<string, readonly string[]> = {
   core: [
     "go kernel",
-    "cloudconfig linearizability raft systemd container shell capacity plan",
+    "cloudconfig linearizability raft systemd container shell capacity plan status",
     "etcd",
     "observe update discovery fleet flannel balancer workload",
     "host",
@@ -104,7 +104,7 @@ const ORDER: Record<string, readonly string[]> = {
   "core/systemd": ["unitfile", "config", "state", "unit", "job"],
   sim: ["scenario", "faults lint world plan", "actors", "verdict", "simulation", "campaign"],
   adapters: [
-    "ssh logfile live lab queue",
+    "ssh logfile logs live lab queue",
     "etcd inventory systemd",
     "observe serve drive",
     "discovery fleet",

@@ -24,4 +24,5 @@ export {
   knownHost,
   knownName,
 } from "./known-hosts.js";
+export type { CommandResult, RemoteShell } from "./shell.js";
 export { type Connect, overStream } from "./through.js";

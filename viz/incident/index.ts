@@ -18,4 +18,5 @@ export { NOTABLE } from "./notable.js";
 export { leaderOutages, quorumOutages, requestOutages } from "./outages.js";
 export type { Problem, ProblemKind, Story, StoryStep } from "./problem.js";
 export { problemsIn } from "./problems.js";
+export type { RootCause } from "./root-cause.js";
 export { stoppedUnits, storyOf, storyOfUnit } from "./story.js";

@@ -84,7 +84,7 @@ const ORDER: Record<string, readonly string[]> = {
     "cloudconfig linearizability raft systemd container shell capacity plan status",
     "etcd",
     "observe update discovery fleet flannel balancer workload",
-    "host",
+    "host rollout",
     "view",
     "checks",
     "cluster",

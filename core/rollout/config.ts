@@ -1,0 +1,84 @@
+import { HOUR, MINUTE, type Micros, SECOND } from "../kernel/index.js";
+import {
+  type HaltRules,
+  type RebootWindow,
+  type Throttle,
+  UTC_TABLE,
+  type Wave,
+  type ZoneTable,
+} from "../update/index.js";
+
+/** Something that must work on a host before its slot is marked good. Its etcd member always must. */
+export type Gate =
+  | { readonly kind: "unit"; readonly unit: string }
+  | { readonly kind: "port"; readonly port: number }
+  | { readonly kind: "url"; readonly url: string }
+  | { readonly kind: "command"; readonly command: string };
+
+/** The rules of a rollout. */
+export interface DriverPolicy {
+  /** Shares of the hosts, rounded up, by the age of the rollout. `machines` are names. Empty: no limit. */
+  readonly waves: readonly Wave[];
+  readonly throttle: Throttle | null;
+  /** How many hosts may begin within `period`; null for no limit. */
+  readonly maxPerPeriod: number | null;
+  readonly period: Micros;
+  /** How many hosts may be updating or silent at once. */
+  readonly maxReboots: number;
+  readonly window: RebootWindow | null;
+  readonly zone: ZoneTable;
+  /** False: members of etcd reboot even if the quorum needs them. */
+  readonly keepsQuorum: boolean;
+  readonly gates: readonly Gate[];
+  /** How long the gates must pass without a break. */
+  readonly healthyFor: Micros;
+  /** How long after its boot was seen a host may be unhealthy. */
+  readonly healthyWithin: Micros;
+  readonly otherwise: "rollback" | "halt";
+  readonly halt: HaltRules;
+  /** How long a host may not answer, or not finish a step, before it counts as silent. */
+  readonly silentAfter: Micros;
+  /** How long the rollout waits for the quorum or a host before it halts. */
+  readonly blockedAfter: Micros;
+  /** How long a claim lasts without a renewal. */
+  readonly claimExpires: Micros;
+  /** The pause between two looks at a host that is awaited. */
+  readonly poll: Micros;
+}
+
+/** One host at a time, and the first failure halts the rollout. */
+export const DEFAULT_DRIVER_POLICY: DriverPolicy = {
+  waves: [],
+  throttle: null,
+  maxPerPeriod: null,
+  period: HOUR,
+  maxReboots: 1,
+  window: null,
+  zone: UTC_TABLE,
+  keepsQuorum: true,
+  gates: [],
+  healthyFor: 0,
+  healthyWithin: 5 * MINUTE,
+  otherwise: "rollback",
+  halt: { failures: 1, silent: 1 },
+  silentAfter: 15 * MINUTE,
+  blockedAfter: 10 * MINUTE,
+  claimExpires: 30 * SECOND,
+  poll: SECOND,
+};
+
+/** What one driver is to do. It is plain JSON, because recordings store it. */
+export interface RolloutConfig {
+  /** Names this run of the driver. No two runs may have the same name. */
+  readonly driver: string;
+  readonly hosts: readonly string[];
+  /** The release to install. "": only reboot the hosts that need it. */
+  readonly version: string;
+  readonly policy: DriverPolicy;
+  /** UTC in µs since 1970 at time 0 of the machine's clock. */
+  readonly epoch: Micros;
+  /** Whether to try again on hosts on which the release failed under another driver. */
+  readonly retry: boolean;
+  /** The `fingerprint` of hosts when they were rehearsed. The driver refuses if one differs. */
+  readonly rehearsed: readonly { readonly host: string; readonly fingerprint: string }[];
+}

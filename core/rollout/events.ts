@@ -1,0 +1,208 @@
+import type { Micros, TimerEffect, TimerFired } from "../kernel/index.js";
+import type { HostReading } from "../status/index.js";
+import type { Gate } from "./config.js";
+
+/**
+ * Says which driver may change a host. A driver that is alive raises `beat`. Another one takes over if it has seen no
+ * new beat for `expires`, so no clocks are compared.
+ */
+export interface Claim {
+  readonly driver: string;
+  readonly beat: number;
+  readonly expires: Micros;
+}
+
+/** Why a release failed on a host. */
+export type FailureCause =
+  | "install-failed"
+  | "install-interrupted"
+  | "wrong-version"
+  | "fell-back"
+  | "unhealthy"
+  | "step-failed";
+
+export interface Failure {
+  readonly cause: FailureCause;
+  readonly detail: string;
+}
+
+/**
+ * How far the last update of a host got. The host stores it outside its slots, and only the controller reads it. It is
+ * all that the next driver needs.
+ */
+export interface Note {
+  readonly phase:
+    | "prepared"
+    | "installing"
+    | "installed"
+    | "rebooting"
+    | "confirmed"
+    | "returning"
+    | "rebooting-back"
+    | "failed";
+  readonly version: string;
+  /** The slot that was good before; "" on a host without slots. */
+  readonly from: string;
+  /** The boot in which the phase began. */
+  readonly bootId: string;
+  readonly driver: string;
+  /** Whether the host had a member of etcd. */
+  readonly isMember: boolean;
+  /** The `installError` that the host showed before. */
+  readonly oldError: string;
+  /** When the rollout and this host's update began: UTC in µs since 1970. */
+  readonly rolloutAt: Micros;
+  readonly hostAt: Micros;
+  readonly failure: Failure | null;
+}
+
+/** One look at a host. Claim and note are null if it has none or doesn't answer. */
+export interface Sight {
+  readonly reading: HostReading;
+  readonly claim: Claim | null;
+  readonly note: Note | null;
+}
+
+/** A change of a host. Each can be repeated. */
+export type Step =
+  /** Writes a slot that isn't booted and makes it the next. `slot` is "" if the host adds a deployment. */
+  | { readonly kind: "install"; readonly version: string; readonly slot: string }
+  | { readonly kind: "reboot" }
+  /** Marks the booted slot good. */
+  | { readonly kind: "mark-good"; readonly slot: string }
+  /** Makes `slot` good and the next, and the other one bad. It doesn't reboot. */
+  | { readonly kind: "go-back"; readonly slot: string }
+  /** Only writes the note. */
+  | { readonly kind: "note" };
+
+/**
+ * Effect: as one operation that excludes other changes and claims, the host
+ *
+ * 1. replies `fenced` unless `driver` has the claim, and `stale` unless its boot id is `bootId`,
+ * 2. stores the note `before`, carries out the step, and stores `after` if that succeeded.
+ */
+export interface Change {
+  readonly kind: "change";
+  readonly host: string;
+  readonly driver: string;
+  readonly bootId: string;
+  readonly step: Step;
+  readonly before: Note | null;
+  readonly after: Note | null;
+}
+
+/** All effects on hosts but `renew` get exactly one reply, if need be after a timeout. */
+export type HostEffect =
+  /** Reply: `looked`. */
+  | { readonly kind: "look"; readonly host: string }
+  /** Reply: `checked`. */
+  | { readonly kind: "check"; readonly host: string; readonly gate: Gate }
+  /** Stores `claim` if the host's claim equals `replaces` and no change runs; otherwise `stale`. Reply: `changed`. */
+  | {
+      readonly kind: "claim";
+      readonly host: string;
+      readonly claim: Claim;
+      readonly replaces: Claim | null;
+    }
+  /** Stores `claim` if its driver has the claim, also while a change runs. */
+  | { readonly kind: "renew"; readonly host: string; readonly claim: Claim }
+  /** Removes the claim if `driver` has it. Reply: `changed`. */
+  | { readonly kind: "release"; readonly host: string; readonly driver: string }
+  /** Reply: `changed`. */
+  | Change;
+
+export type RolloutEffect = HostEffect | TimerEffect;
+
+/**
+ * `stale`: nothing was done, because the host has rebooted or another change runs. `unknown`: there was no reply, so the
+ * change may have happened.
+ */
+export type ChangeResult = "ok" | "failed" | "fenced" | "stale" | "unknown";
+
+export type RolloutStimulus =
+  | { readonly kind: "start" }
+  /** Begin no further host, finish those that have rebooted, and end. */
+  | { readonly kind: "stop" }
+  | ({ readonly kind: "looked" } & Sight)
+  /** `problem` is "" if the gate passed. */
+  | { readonly kind: "checked"; readonly host: string; readonly problem: string }
+  | {
+      readonly kind: "changed";
+      readonly host: string;
+      readonly result: ChangeResult;
+      readonly error: string;
+    }
+  | TimerFired;
+
+/** `refused`: the driver didn't begin, or another driver has the hosts. */
+export type RolloutOutcome = "done" | "halted" | "stopped" | "refused";
+
+/** Why a rollout ended before it was done. */
+export type EndCause =
+  | FailureCause
+  | "silent"
+  | "blocked"
+  | "interrupted"
+  | "no-wave"
+  | "unsupported"
+  | "agent"
+  | "quorum"
+  | "differs"
+  | "other-driver";
+
+export type WaitReason =
+  | "answer"
+  | "install"
+  | "reboot"
+  | "health"
+  | "quorum"
+  | "others"
+  | "wave"
+  | "period"
+  | "window"
+  | "driver";
+
+/** The last fact of a driver. `cause` is null if it is done; `host` is "" if the cause is no single host. */
+export interface RolloutEnded {
+  readonly kind: "rollout.ended";
+  readonly outcome: RolloutOutcome;
+  readonly cause: EndCause | null;
+  readonly host: string;
+  readonly detail: string;
+  readonly version: string;
+  /** Hosts that are done, also those that were before, and all hosts. */
+  readonly done: number;
+  readonly hosts: number;
+}
+
+interface OfHost {
+  readonly host: string;
+  readonly version: string;
+  readonly slot: string;
+}
+
+/** `took` is null if another driver began what was timed. */
+export type RolloutFact =
+  | {
+      readonly kind: "rollout.started";
+      readonly driver: string;
+      readonly version: string;
+      readonly hosts: readonly string[];
+    }
+  | { readonly kind: "rollout.took-over"; readonly driver: string }
+  | ({ readonly kind: "rollout.step"; readonly step: Step["kind"] } & OfHost)
+  | ({ readonly kind: "rollout.installed"; readonly took: Micros | null } & OfHost)
+  /** `took`: from the reboot to the first answer of the new boot. */
+  | ({ readonly kind: "rollout.booted"; readonly took: Micros | null } & OfHost)
+  /** `took`: from that answer until the gates began to pass. */
+  | ({ readonly kind: "rollout.updated"; readonly took: Micros | null } & OfHost)
+  | ({ readonly kind: "rollout.failed"; readonly host: string; readonly version: string } & Failure)
+  /** After a failure, the host runs its old slot. */
+  | ({ readonly kind: "rollout.returned" } & OfHost)
+  | {
+      readonly kind: "rollout.waiting";
+      readonly host: string;
+      readonly reason: WaitReason;
+      readonly detail: string;
+    }
+  | RolloutEnded;

@@ -1,0 +1,23 @@
+/** The controller of `orrery rollout`. It runs on real hosts and in the simulator. */
+export {
+  DEFAULT_DRIVER_POLICY,
+  type DriverPolicy,
+  type Gate,
+  type RolloutConfig,
+} from "./config.js";
+export type {
+  Change,
+  ChangeResult,
+  Claim,
+  EndCause,
+  FailureCause,
+  HostEffect,
+  Note,
+  RolloutEffect,
+  RolloutEnded,
+  RolloutFact,
+  RolloutOutcome,
+  RolloutStimulus,
+  Sight,
+  Step,
+} from "./events.js";

@@ -7,6 +7,7 @@ import {
   type ServerHostKeyAlgorithm,
   type SFTPWrapper,
 } from "ssh2";
+import { SshError } from "./error.js";
 import { hostKeyAlgorithms, type KnownHost, knownHost, knownName } from "./known-hosts.js";
 
 /** Address and user to log in with. */
@@ -46,9 +47,6 @@ export interface SshTerminal {
   /** Size of the terminal behind `input` and `output`; null if they are not a terminal. */
   readonly size: { readonly columns: number; readonly rows: number } | null;
 }
-
-/** A connection that failed or ended. The message can be shown to users. */
-export class SshError extends Error {}
 
 /**
  * An SSH connection to a host, which carries the D-Bus socket, files and commands.

@@ -1,22 +1,28 @@
 /**
- * SSH connections to hosts, with the keys and known_hosts files of OpenSSH.
+ * Hosts over SSH.
  *
- *     const ssh = await SshConnection.open(
- *       { user: "core", host: "10.0.0.1", port: 22 },
- *       { identities: [key], knownHosts: [text], connectMs: 10_000, keepaliveMs: 3_000 },
- *     );
- *     console.log(await ssh.exec("systemctl is-system-running"));
- *     ssh.close();
+ *     const shell = new OpenSshShell({ host: "web1", user: "core" });
+ *     const { stdout } = await shell.run("rauc status", { timeoutMs: 10_000, root: true });
+ *     await shell.close();
  *
- * A connection also opens UNIX sockets and ports on the host, transfers files and runs commands on a terminal.
+ * `OpenSshShell` runs the system's ssh. `SshConnection` is a client in this process, for the tunnels and
+ * terminals of `orrery fleet`, which like fleetctl has its own known hosts and reads no `~/.ssh/config`.
  */
 export {
+  destinationText,
+  type OpenSshOptions,
+  readDestination,
+  SCRIPT_BEGINS,
+  type SshDestination,
+  shellWord,
+} from "./command-line.js";
+export {
   SshConnection,
-  SshError,
   type SshOptions,
   type SshTarget,
   type SshTerminal,
 } from "./connection.js";
+export { SshError } from "./error.js";
 export {
   type HostKey,
   hostKeyAlgorithms,
@@ -24,5 +30,6 @@ export {
   knownHost,
   knownName,
 } from "./known-hosts.js";
+export { OpenSshShell } from "./openssh.js";
 export type { CommandResult, RemoteShell } from "./shell.js";
 export { type Connect, overStream } from "./through.js";

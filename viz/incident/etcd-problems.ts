@@ -15,11 +15,14 @@ const BUSY_MAX = 20 * SECOND;
 
 export function quorumProblems(timeline: Timeline): Problem[] {
   const clusters = quorumOutages(timeline);
-  return clusters.flatMap(({ members, spans }) => {
+  return clusters.flatMap(({ cluster, members, spans }) => {
     // The etcd of a single host is down whenever its host is.
     if (clusters.length > 1 && members.length < 2) return [];
     const name = clusters.length > 1 ? `etcd of ${listNames(members)}` : "etcd";
-    return spanned(timeline, "quorum", members, `${name} had no quorum`, spans);
+    return spanned(timeline, "quorum", members, `${name} had no quorum`, spans, {
+      why: "quorum",
+      name: cluster,
+    });
   });
 }
 
@@ -39,7 +42,7 @@ export function leaderProblems(timeline: Timeline): Problem[] {
   // Elections are quick when nothing is wrong.
   const total = others.reduce((sum, { from, to }) => sum + (to ?? timeline.duration) - from, 0);
   if (total < SECOND) return [];
-  return spanned(timeline, "leader", [], "etcd had no leader", others);
+  return spanned(timeline, "leader", [], "etcd had no leader", others, { why: "leader" });
 }
 
 function overlap(a: Span, b: Span): boolean {

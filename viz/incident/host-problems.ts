@@ -2,6 +2,7 @@ import { isTerminated, listNames, textOf } from "../../core/view/index.js";
 import { explainStuckHosts, sinceOf } from "../explain/index.js";
 import { compareNames, facts, type Timeline } from "../timeline/index.js";
 import { versionAt } from "./hosts.js";
+import { isImported } from "./imported.js";
 import { pluralOf } from "./plural.js";
 import type { Problem } from "./problem.js";
 import { spanned } from "./spanned.js";
@@ -44,6 +45,8 @@ export function releaseProblems(timeline: Timeline): Problem[] {
 
 /** Running hosts that wait for an update or for their reboot, together if they wait for the same. */
 export function updateProblems(timeline: Timeline): Problem[] {
+  // These explanations rely on facts that only the simulator has, such as those of the update service.
+  if (isImported(timeline)) return [];
   const up = new Set(
     timeline.latest.hosts.filter(({ power }) => power === "up").map(({ name }) => name),
   );
@@ -111,7 +114,7 @@ export function hostProblems(timeline: Timeline): Problem[] {
         power === "down" || (power === "rebooting" && (to ?? timeline.duration) - from > REBOOT_MAX)
       );
     });
-    return spanned(timeline, "host", [name], `${name} was down`, spans);
+    return spanned(timeline, "host", [name], `${name} was down`, spans, { why: "down" });
   });
 }
 

@@ -1,5 +1,7 @@
 import type { Micros } from "../../core/kernel/index.js";
 import type { Span } from "../timeline/index.js";
+import type { Source } from "./imported.js";
+import type { Question } from "./question.js";
 
 /** What kind of problem a cluster has, the ones that matter most first. */
 export const PROBLEM_KINDS = [
@@ -17,6 +19,12 @@ export const PROBLEM_KINDS = [
   "quorum",
   /** An etcd cluster had no leader although it had a quorum. */
   "leader",
+  /** etcd refused writes, or served them slowly. */
+  "writes",
+  /** An etcd member did not run, or was apart from the others. */
+  "member",
+  /** A fact shows harm, such as a fatal error, but the log shows no outage. */
+  "error",
   /** Several hosts were down at the same time. */
   "hosts",
   /** A unit ran on several hosts at a time. */
@@ -51,6 +59,8 @@ export interface Problem {
   readonly spans: readonly Span[];
   /** What was wrong, as a main clause: `etcd had no quorum for 20.0 s`. */
   readonly text: string;
+  /** The questions whose answers explain it. */
+  readonly asks?: readonly Question[];
 }
 
 /** A moment of a story. */
@@ -65,6 +75,21 @@ export interface StoryStep {
   readonly text: string;
   /** `origin`: a fault or an operator began it. `loss`: the problem itself. */
   readonly role: "origin" | "step" | "loss";
+  /** The line of a real log that shows it. */
+  readonly source?: Source;
+}
+
+/** A root cause as data. */
+export interface ToldCause {
+  /** `unknown` if the evidence ends before a cause; `none` if nothing went wrong. */
+  readonly kind: string;
+  readonly hosts: readonly string[];
+  /** Lines of real logs, or records of a run or recording. */
+  readonly evidence: readonly {
+    readonly seq: number;
+    readonly file?: string;
+    readonly line?: number;
+  }[];
 }
 
 /** Why something broke. */
@@ -75,4 +100,9 @@ export interface Story {
   readonly sentence: string;
   /** What led to the problem, in order of time: at most nine moments. */
   readonly steps: readonly StoryStep[];
+  readonly rootCause: ToldCause;
+  /** What the operator should do; "" if nothing is known. */
+  readonly next: string;
+  /** What the log does not show, each with the log that would. */
+  readonly notKnown: readonly string[];
 }

@@ -11,34 +11,48 @@ import {
 import { leaseProblems } from "./leases.js";
 import { requestOutages } from "./outages.js";
 import type { Problem, ProblemKind } from "./problem.js";
+import { signProblems } from "./signs.js";
 import { spanned } from "./spanned.js";
 import { copyProblems, hostUnitProblems, unitProblems } from "./unit-problems.js";
 
 const SECOND = 1_000_000;
 
-/** Returns everything that went wrong in a log, the problem that matters most first. */
+/** Finds the problems of one sort in a log. */
+type Measure = (timeline: Timeline) => readonly Problem[];
+
+const MEASURES: readonly Measure[] = [
+  violations,
+  requests,
+  clientProblems,
+  leaseProblems,
+  unitProblems,
+  hostUnitProblems,
+  jointHostProblems,
+  expectations,
+  quorumProblems,
+  leaderProblems,
+  copyProblems,
+  releaseProblems,
+  updateProblems,
+  electionProblems,
+  hostProblems,
+  signProblems,
+];
+
+/** Returns everything that went wrong in a log, the most harmful problem first. */
 export function problemsIn(timeline: Timeline): readonly Problem[] {
-  const problems = [
-    ...violations(timeline),
-    ...requests(timeline),
-    ...clientProblems(timeline),
-    ...leaseProblems(timeline),
-    ...unitProblems(timeline),
-    ...hostUnitProblems(timeline),
-    ...jointHostProblems(timeline),
-    ...expectations(timeline),
-    ...quorumProblems(timeline),
-    ...leaderProblems(timeline),
-    ...copyProblems(timeline),
-    ...releaseProblems(timeline),
-    ...updateProblems(timeline),
-    ...electionProblems(timeline),
-    ...hostProblems(timeline),
-  ];
+  const problems = MEASURES.flatMap((measure) => measure(timeline));
+  const length = (problem: Problem) =>
+    problem.kind === "error" ? 0 : lengthOf(problem, timeline.duration);
   return problems
     .map((problem) => ({ problem, rank: rankOf(problem, problems, timeline.duration) }))
-    .sort((a, b) => a.rank - b.rank || a.problem.from - b.problem.from)
+    .sort((a, b) => a.rank - b.rank || length(b.problem) - length(a.problem))
     .map(({ problem }) => problem);
+}
+
+/** How long a problem lasted in all, in a log that ends at `end`. */
+export function lengthOf({ spans }: Pick<Problem, "spans">, end: Micros): Micros {
+  return spans.reduce((sum, { from, to }) => sum + (to ?? end) - from, 0);
 }
 
 /** Kinds by how much they matter while they last, and once they are over. */
@@ -50,6 +64,9 @@ const RANKS: Readonly<Record<ProblemKind, readonly [lasting: number, over: numbe
   unit: [3, 7],
   quorum: [4, 6],
   leader: [5, 14],
+  writes: [4.5, 6.5],
+  member: [7.2, 7.2],
+  error: [7.3, 7.3],
   hosts: [7.5, 7.5],
   copies: [8, 8],
   release: [7.4, 7.4],
@@ -61,8 +78,7 @@ const RANKS: Readonly<Record<ProblemKind, readonly [lasting: number, over: numbe
 };
 
 function rankOf(problem: Problem, all: readonly Problem[], end: Micros): number {
-  const length = ({ spans }: Problem) =>
-    spans.reduce((sum, { from, to }) => sum + (to ?? end) - from, 0);
+  const length = (one: Problem) => lengthOf(one, end);
   // A log may end during an election by chance. That matters less than a longer time without a quorum.
   const isOver =
     problem.to !== null ||

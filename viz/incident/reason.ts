@@ -1,6 +1,7 @@
 import { listNames } from "../../core/view/index.js";
 import { compareNames, type LoggedFact } from "../timeline/index.js";
 import { pluralOf } from "./plural.js";
+import { jointCause, type RootCause } from "./root-cause.js";
 
 /** Why something happened. */
 export interface Reason {
@@ -12,6 +13,10 @@ export interface Reason {
   readonly text: string;
   /** The facts that show it, from its origin on. */
   readonly facts: readonly LoggedFact[];
+  /** Absent if the evidence ends before a root cause. */
+  readonly cause?: RootCause | undefined;
+  /** What is not known, each with the log that would tell. */
+  readonly missing?: readonly string[];
 }
 
 /** A reason that is a clause by itself. */
@@ -45,5 +50,11 @@ export function joinReasons(reasons: readonly Reason[]): Reason {
   });
   const last = clauses.pop() ?? "";
   const text = clauses.length === 0 ? last : `${clauses.join(", ")}, and ${last}`;
-  return { who: [], text, facts: reasons.flatMap(({ facts }) => facts) };
+  return {
+    who: [],
+    text,
+    facts: reasons.flatMap(({ facts }) => facts),
+    cause: jointCause(reasons.flatMap(({ cause }) => cause ?? [])),
+    missing: [...new Set(reasons.flatMap(({ missing }) => missing ?? []))],
+  };
 }

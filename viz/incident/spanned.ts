@@ -2,6 +2,7 @@ import type { Micros } from "../../core/kernel/index.js";
 import { formatDuration } from "../../core/view/index.js";
 import type { Span, Timeline } from "../timeline/index.js";
 import type { Problem, ProblemKind } from "./problem.js";
+import type { Question } from "./question.js";
 
 /** The last record of a moment that says what happened, and not what the run expected. */
 function beginningAt(timeline: Timeline, at: Micros): number {
@@ -15,13 +16,14 @@ function beginningAt(timeline: Timeline, at: Micros): number {
 /** How much longer than the first a time has to be to be the one that matters. */
 const LONGER = 1.2;
 
-/** One problem for all times in which something was lost. */
+/** One problem for all times in which something was lost. Its questions are about the longest, and by default about `names`. */
 export function spanned(
   timeline: Timeline,
   kind: ProblemKind,
   names: readonly string[],
   text: string,
   spans: readonly Span[],
+  ...asks: readonly (Pick<Question, "why"> & Partial<Pick<Question, "hosts" | "name">>)[]
 ): Problem[] {
   const [first] = spans;
   const last = spans.at(-1);
@@ -42,6 +44,7 @@ export function spanned(
       index,
       spans,
       text: `${text} for ${formatDuration(total)}${times}`,
+      asks: asks.map((ask) => ({ hosts: names, name: "", index, ...main, ...ask })),
     },
   ];
 }

@@ -1,5 +1,6 @@
 import { listNames, textOf } from "../../core/view/index.js";
 import { compareNames, type LoggedFact, phraseOf, type Timeline } from "../timeline/index.js";
+import { sourceOf } from "./imported.js";
 import type { StoryStep } from "./problem.js";
 
 /** A fact as a moment of a story. */
@@ -9,6 +10,7 @@ export function stepOf(timeline: Timeline, fact: LoggedFact): StoryStep {
   const machine = kind === "fleet.unscheduled" ? textOf(data, "machine") : "";
   const host = machine === "" ? fact.host : timeline.names.ofMachine(machine);
   const isOrigin = kind === "operator.action" || kind === "fault.begin";
+  const source = sourceOf(fact);
   return {
     index,
     seq,
@@ -16,6 +18,7 @@ export function stepOf(timeline: Timeline, fact: LoggedFact): StoryStep {
     host,
     text: phraseOf(timeline, fact),
     role: isOrigin ? "origin" : "step",
+    ...(source === null ? {} : { source }),
   };
 }
 

@@ -12,18 +12,22 @@ import {
   type Timeline,
 } from "../timeline/index.js";
 import { storyOfViolation } from "../violation/index.js";
+import { explain } from "./ask.js";
+import { nextStep } from "./causes.js";
 import { clientStep } from "./client-steps.js";
 import { whyClientsFailed } from "./clients.js";
 import { whyDown } from "./hosts.js";
+import { isImported, readingOf, sourceOf } from "./imported.js";
 import { whyLeaseExpired } from "./leases.js";
 import { NOTABLE } from "./notable.js";
 import { quorumOutages } from "./outages.js";
 import { pluralOf } from "./plural.js";
-import type { Problem, Story, StoryStep } from "./problem.js";
+import type { Problem, Story, StoryStep, ToldCause } from "./problem.js";
 import { problemsIn } from "./problems.js";
 import { whyElections, whyNoLeader, whyNoQuorum } from "./quorum.js";
 import { clause, joinReasons, type Reason } from "./reason.js";
 import { whyRequestsFailed } from "./requests.js";
+import { type RootCause, rootCause } from "./root-cause.js";
 import { joinSteps, stepOf } from "./step.js";
 import { whyTogether } from "./together.js";
 import { rootsOf, whyFailedOn, whyStillDown, whyUnitDown } from "./units.js";
@@ -33,16 +37,56 @@ const STEPS_MAX = 9;
 
 /** Says why the worst problem of a log happened, or one that is given. */
 export function storyOf(timeline: Timeline, problem = problemsIn(timeline)[0] ?? null): Story {
-  if (problem === null) return { problem, sentence: "Nothing went wrong", steps: [] };
+  if (problem === null) return withoutProblem(timeline);
   const violation = problem.kind === "invariant" ? violationStory(timeline, problem) : null;
   if (violation !== null) return violation;
-  const why = joinReasons(whyOf(timeline, problem));
-  const origin = originOf(timeline, problem, why);
+  const isReal = isImported(timeline);
+  const reasons = isReal
+    ? (problem.asks ?? []).map((question) => explain(timeline, question))
+    : whyOf(timeline, problem);
+  const why = joinReasons(reasons);
+  const origin = isReal ? null : originOf(timeline, problem, why);
   const because = why.text === "" ? "" : `, because ${why.text}`;
   const facts = origin === null ? why.facts : [origin.fact, ...why.facts];
   const sentence = `${problem.text}${because}${origin?.text ?? ""}`;
-  const steps = stepsOf(timeline, problem, [...facts, ...daemonFacts(timeline, problem)]);
-  return { problem, sentence, steps };
+  const { cause = rootCause("unknown", []), missing = [] } = why;
+  const steps = stepsOf(
+    timeline,
+    problem,
+    [...cause.facts, ...facts, ...daemonFacts(timeline, problem)],
+    cause,
+  );
+  const next = nextStep(cause.kind, listNames(cause.hosts), cause.unit ?? "");
+  return { problem, sentence, steps, rootCause: told(cause), next, notKnown: missing };
+}
+
+function told({ kind, hosts, facts }: RootCause): ToldCause {
+  const evidence = facts.flatMap((fact) => {
+    const source = sourceOf(fact);
+    return source === null ? [] : [{ seq: fact.seq, file: source.file, line: source.line }];
+  });
+  return {
+    kind,
+    hosts,
+    evidence: evidence.length > 0 ? evidence : facts.map(({ seq }) => ({ seq })),
+  };
+}
+
+/** A story that is only a sentence. */
+function plainStory(sentence: string, kind = "none"): Story {
+  const rootCause = { kind, hosts: [], evidence: [] };
+  return { problem: null, sentence, steps: [], rootCause, next: "", notKnown: [] };
+}
+
+/** If less than this share of real logs is understood, they may show a problem that was not seen. */
+const UNDERSTOOD_MIN = 0.5;
+
+function withoutProblem(timeline: Timeline): Story {
+  const reading = readingOf(timeline);
+  if (reading === null) return plainStory("Nothing went wrong");
+  return reading.understood > reading.lines * UNDERSTOOD_MIN
+    ? plainStory("These logs show no incident")
+    : plainStory("Too few lines were understood to tell whether anything went wrong", "unknown");
 }
 
 /** What the daemons of plugins did on the hosts of a problem just before it. */
@@ -57,16 +101,16 @@ function daemonFacts(timeline: Timeline, { index, names }: Problem): LoggedFact[
 function violationStory(timeline: Timeline, problem: Problem): Story | null {
   // Other machines write few facts, of which the last ones are enough.
   if (!/^(?:raft|etcd)-/.test(problem.text)) return null;
-  const told = storyOfViolation(timeline, problem.index);
-  if (told === null) return null;
+  const story = storyOfViolation(timeline, problem.index);
+  if (story === null) return null;
   const { store } = timeline;
-  const steps = told.moments.map(({ seq, at, host, text }): StoryStep => {
+  const steps = story.moments.map(({ seq, at, host, text }): StoryStep => {
     const index = store.indexOfSeq(seq);
     const isOrigin = index >= 0 && isOriginKind(store.kind(index));
     const role = index === problem.index ? "loss" : isOrigin ? "origin" : "step";
     return { index, seq, at, host, text, role };
   });
-  return { problem, sentence: told.sentence, steps };
+  return { ...plainStory(story.sentence, "unknown"), problem, steps };
 }
 
 const isOriginKind = (kind: string): boolean => /^(?:fault\.begin|operator\.action)$/.test(kind);
@@ -82,15 +126,15 @@ export function storyOfUnit(timeline: Timeline, unit: string): Story | null {
   if (hosts.length === 0 && ran === undefined) return null;
   const active = hosts.filter(({ units }) => units.get(unit)?.active === "active");
   const where = listNames(active.map(({ name }) => name));
-  if (where !== "") return { problem: null, sentence: `${unit} runs on ${where}`, steps: [] };
-  if (ran?.wanted !== false) return { problem: null, sentence: `${unit} does not run`, steps: [] };
+  if (where !== "") return plainStory(`${unit} runs on ${where}`);
+  if (ran?.wanted !== false) return plainStory(`${unit} does not run`);
   const kinds = ["operator.action", "fleet.task"];
   const stop = lastFact(timeline, kinds, timeline.length - 1, ({ data }) => {
     const isIt = [textOf(data, "unit"), ...textsOf(data, "units")].includes(unit);
     return isIt && /stop|unload|destroy/i.test(`${textOf(data, "do")}${textOf(data, "task")}`);
   });
   const steps = stop === null ? [] : [stepOf(timeline, stop)];
-  return { problem: null, sentence: `${unit} does not run, because an operator stopped it`, steps };
+  return { ...plainStory(`${unit} does not run, because an operator stopped it`), steps };
 }
 
 /** Units that operators have stopped, and that run nowhere. */
@@ -147,6 +191,10 @@ function whyOf(timeline: Timeline, problem: Problem): readonly Reason[] {
       return whyStuck(timeline, problem);
     case "invariant":
       return [clause("", ...lastMoments(timeline, problem))];
+    case "writes":
+    case "member":
+    case "error":
+      return (problem.asks ?? []).map((question) => explain(timeline, question));
     case "copies":
     case "expectation":
       return [];
@@ -235,14 +283,26 @@ function originOf(
   return { fact, text: isOrdinary ? "" : `, ${formatDuration(at - fact.at)} after ${phrase}` };
 }
 
-function stepsOf(timeline: Timeline, problem: Problem, shown: readonly LoggedFact[]): StoryStep[] {
+function stepsOf(
+  timeline: Timeline,
+  problem: Problem,
+  shown: readonly LoggedFact[],
+  cause: RootCause,
+): StoryStep[] {
+  const roots = new Set(cause.facts.map(({ index }) => index));
   const phrases = new Set<string>();
   const facts = [...shown].sort((a, b) => a.index - b.index);
-  const all = joinSteps(facts.map((fact) => clientStep(fact) ?? stepOf(timeline, fact))).filter(
-    ({ text }) => {
-      return !phrases.has(text) && phrases.add(text);
-    },
-  );
+  const all = joinSteps(
+    facts.map(
+      (fact) =>
+        clientStep(fact) ?? {
+          ...stepOf(timeline, fact),
+          ...(roots.has(fact.index) ? { role: "origin" as const } : {}),
+        },
+    ),
+  ).filter(({ text }) => {
+    return !phrases.has(text) && phrases.add(text);
+  });
   // The beginning and the end of a long story say most.
   const head = Math.floor(STEPS_MAX / 2);
   const kept =

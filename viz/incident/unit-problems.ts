@@ -87,7 +87,10 @@ export function hostUnitProblems(timeline: Timeline): Problem[] {
     const text = `${unit} failed on ${on}`;
     // Of the units of the OS, those that matter cause other problems.
     const kind = OF_THE_OS.test(unit) ? "setup" : "unit";
-    return [{ kind, names: [unit], from, to: null, index, spans: [{ from, to: null }], text }];
+    const asks = [{ why: "unit" as const, hosts: [first.host], name: unit, index, from, to: null }];
+    return [
+      { kind, names: [unit], from, to: null, index, spans: [{ from, to: null }], text, asks },
+    ];
   });
 }
 

@@ -31,6 +31,7 @@ export function printProblems(problems: readonly object[], end: number, flags: A
     from: end,
     to: null,
     steps: [],
+    rootCause: { kind: "unknown", hosts: [], evidence: [] },
   };
   printData(answer === undefined ? problems : [cut, ...problems], flags);
 }

@@ -1,9 +1,16 @@
 import { formatTime, listNames, printable } from "../../../core/view/index.js";
 import { type Explanation, explainHost, sentenceOf } from "../../../viz/explain/index.js";
-import { type Problem, problemsIn, stoppedUnits, storyOf } from "../../../viz/incident/index.js";
+import {
+  isImported,
+  type Problem,
+  problemsIn,
+  readingOf,
+  stoppedUnits,
+  storyOf,
+} from "../../../viz/incident/index.js";
 import type { Timeline } from "../../../viz/timeline/index.js";
 import { type AnswerFlags, printProblems } from "./answer.js";
-import { printDaemons, printStory } from "./print.js";
+import { printDaemons, printReading, printStory } from "./print.js";
 import { printOutcomes, tryOthers } from "./what-if.js";
 
 /** Flags of `orrery explain` without a host or unit. */
@@ -28,9 +35,11 @@ export function explainCluster(
     const [first] = problems;
     const isAsked = flags.whatIf === true && first !== undefined;
     const whatIf = isAsked ? { whatIf: tryOthers(timeline, path, first, flags.for) } : {};
-    const all = problems.flatMap((problem) => jsonOfProblem(timeline, problem));
+    const found = problems.flatMap((problem) => jsonOfProblem(timeline, problem));
+    const reading = readingOf(timeline);
+    const all = found.length === 0 && reading !== null ? [jsonOfNothing(timeline)] : found;
     printProblems(
-      all.map((one, i) => (i === 0 ? { ...one, ...whatIf } : one)),
+      all.map((one, i) => (i === 0 ? { ...one, ...whatIf, ...(reading && { reading }) } : one)),
       timeline.duration,
       flags,
     );
@@ -39,6 +48,11 @@ export function explainCluster(
   const [worst, ...others] = problems;
   const stopped = stoppedUnits(timeline);
   const remark = `Operators have stopped ${listNames(stopped)}.`;
+  if (worst === undefined && isImported(timeline)) {
+    printStory(timeline, storyOf(timeline));
+    printReading(timeline);
+    return;
+  }
   if (worst === undefined) {
     const asked = at === null ? "" : ` until ${formatTime(at)}`;
     const until = flags.cutShort === undefined ? asked : " until then";
@@ -62,22 +76,40 @@ export function explainCluster(
     ({ index }) => index >= 0 && plugins.kinds.includes(store.kind(index)),
   );
   if (!isTold) printDaemons(timeline);
+  printReading(timeline);
+}
+
+/** The one element of real logs that show no problem. */
+function jsonOfNothing(timeline: Timeline): object {
+  const { sentence, rootCause, notKnown } = storyOf(timeline);
+  const explanation = {
+    host: "",
+    state: sentence,
+    cause: "",
+    next: "",
+    isStuck: false,
+    moments: [],
+  };
+  const problem = { kind: rootCause.kind, names: [], from: 0, to: timeline.duration, steps: [] };
+  return { answer: sentence, ...explanation, ...problem, rootCause, notKnown };
 }
 
 /** Hosts that wait have an entry each, with the fields of an explanation; other problems have the same fields. */
 function jsonOfProblem(timeline: Timeline, problem: Problem): object[] {
   const { kind, names, from, to, text } = problem;
-  const { sentence, steps } = storyOf(timeline, problem);
-  if (kind === "update") {
+  const { sentence, steps, rootCause, next, notKnown } = storyOf(timeline, problem);
+  if (kind === "update" && !isImported(timeline)) {
     return names.flatMap((name) => {
       const why = explainHost(timeline, name, timeline.duration);
-      return why === null ? [] : [{ ...jsonOfHost(why), kind, names, from, to, steps }];
+      return why === null
+        ? []
+        : [{ ...jsonOfHost(why), kind, names, from, to, steps, rootCause, notKnown }];
     });
   }
   const cause = sentence.slice(text.length).replace(/^, (?:because )?/, "");
   const host = kind === "host" ? (names[0] ?? "") : "";
-  const explanation = { host, state: text, cause, next: "", isStuck: false, moments: [] };
-  return [{ answer: sentence, ...explanation, kind, names, from, to, steps }];
+  const explanation = { host, state: text, cause, next, isStuck: false, moments: [] };
+  return [{ answer: sentence, ...explanation, kind, names, from, to, steps, rootCause, notKnown }];
 }
 
 export const jsonOfHost = (why: Explanation) => ({ answer: sentenceOf(why), ...why });

@@ -1,23 +1,45 @@
-import { printable } from "../../../core/view/index.js";
+import { counted, printable } from "../../../core/view/index.js";
 import { type Explanation, sentenceOf } from "../../../viz/explain/index.js";
-import { daemonSteps, type Story, type StoryStep } from "../../../viz/incident/index.js";
+import {
+  daemonSteps,
+  isImported,
+  readingOf,
+  type Story,
+  type StoryStep,
+} from "../../../viz/incident/index.js";
 import { clockOf, type Timeline } from "../../../viz/timeline/index.js";
 
-export function printStory(timeline: Timeline, { sentence, steps }: Story): void {
+export function printStory(timeline: Timeline, { sentence, steps, next, notKnown }: Story): void {
   console.log(`${printable(sentence)}.`);
-  if (steps.length === 0) return;
-  console.log("");
+  if (steps.length > 0) console.log("");
   printSteps(timeline, steps);
+  if (next !== "") console.log(`  next: ${printable(next)}`);
+  for (const missing of notKnown) console.log(`  not known: ${printable(missing)}`);
 }
 
-export function printSteps({ header }: Timeline, steps: readonly StoryStep[]): void {
-  const clock = clockOf(header);
+/** Prints what was assumed about real logs, and how much of them was understood. */
+export function printReading(timeline: Timeline): void {
+  const reading = readingOf(timeline);
+  if (reading === null) return;
+  console.log("");
+  for (const assumed of reading.assumed) console.log(`assumed: ${printable(assumed)}`);
+  console.log(`${reading.understood} of ${counted(reading.lines, "line")} understood`);
+}
+
+/** Longest quote of a line of a real log. */
+const QUOTE_MAX = 110;
+
+export function printSteps(timeline: Timeline, steps: readonly StoryStep[]): void {
+  const clock = clockOf(timeline.header);
   const width = Math.max(...steps.map(({ seq }) => String(seq).length + 1));
-  for (const { seq, at, text, role } of steps) {
+  for (const { seq, at, text, role, source } of steps) {
     const mark = { origin: ">", step: " ", loss: "!" }[role];
-    console.log(
-      `${clock.format(at).padStart(14)} ${`#${seq}`.padStart(width)} ${mark} ${printable(text)}`,
-    );
+    const number = isImported(timeline) ? "" : ` ${`#${seq}`.padStart(width)}`;
+    console.log(`${clock.format(at).padStart(14)}${number} ${mark} ${printable(text)}`);
+    if (source === undefined) continue;
+    const quote =
+      source.text.length > QUOTE_MAX ? `${source.text.slice(0, QUOTE_MAX - 1)}…` : source.text;
+    console.log(printable(`${" ".repeat(19)}${source.file}:${source.line}  ${quote}`));
   }
 }
 

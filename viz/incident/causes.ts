@@ -1,0 +1,164 @@
+/** A kind of root cause. */
+interface Cause {
+  /** What the operator does next. HOST stands for the hosts of the cause, and UNIT for its unit. */
+  readonly next: string;
+  /** Ordinary work, which does harm only together with a fault. */
+  readonly isRoutine?: true;
+}
+
+const RESTART = "`systemctl reset-failed UNIT; systemctl start UNIT`";
+const REJOIN = "`etcdctl member remove`, empty its data directory, `etcdctl member add`";
+
+/** All kinds of root causes. */
+export const CAUSES: Readonly<Record<string, Cause>> = {
+  none: { next: "" },
+  unknown: { next: "" },
+
+  // Classes, for evidence that shows no more than this.
+  "member-down": { next: "start etcd on HOST, and look in the journal there for why it ended" },
+  "member-stalled": { next: "check HOST for a frozen process, swapping and a slow disk" },
+  network: { next: "check routes and firewalls between HOST and the other members (port 2380)" },
+
+  // Ordinary work.
+  "rolling-restart": { next: "", isRoutine: true },
+  "member-replaced": { next: "", isRoutine: true },
+  "snapshot-catch-up": { next: "", isRoutine: true },
+  "reboot-by-update": {
+    next: "let a reboot lock and a health check decide when hosts reboot",
+    isRoutine: true,
+  },
+  "reboot-by-operator": {
+    next: "reboot one host at a time, and wait until it is healthy",
+    isRoutine: true,
+  },
+  "reboot-by-daemon": {
+    next: "check what makes the daemon on HOST ask for a reboot",
+    isRoutine: true,
+  },
+
+  // Members of etcd.
+  "member-killed": { next: "start etcd on HOST, and find out what killed it" },
+  "majority-down": { next: "start etcd on HOST; restore a snapshot only if their data is lost" },
+  "all-down": { next: "start all members with their data; they need each other to become ready" },
+  "member-frozen": { next: "check HOST for a paused VM, SIGSTOP, swapping or a CPU limit" },
+  "rolling-restart-too-fast": {
+    next: "wait for `etcdctl endpoint health --cluster` before the next member restarts",
+  },
+  "member-added-not-started": {
+    next: "start the new member on HOST; add the next one as a learner",
+  },
+  "member-not-removed": {
+    next: "remove the member of a host before the host, with `etcdctl member remove`",
+  },
+  "removed-member-restarted": {
+    next: "empty the data directory of HOST, then `etcdctl member add`",
+  },
+  "data-dir-wiped": { next: `let HOST join as a new member: ${REJOIN}` },
+  "data-corrupt": {
+    next: `keep a copy of the data of HOST, then let it join as a new member: ${REJOIN}`,
+  },
+  "cluster-id-mismatch": {
+    next: "empty the data directory of HOST, and start it with --initial-cluster-state=existing",
+  },
+  "force-new-cluster": {
+    next: "remove --force-new-cluster from HOST, and add the others as new members",
+  },
+  "quota-exceeded": {
+    next: "`etcdctl compact`, `etcdctl defrag --cluster`, then `etcdctl alarm disarm`",
+  },
+  "discovery-failed": { next: "use a new discovery token whose size is the number of members" },
+  "etcd-timeout": { next: "check the health of etcd and the latency of its disks" },
+  "client-stopped": { next: "check the client that held the lease" },
+
+  // The network.
+  "member-isolated": {
+    next: "restore the network of HOST; --pre-vote keeps its return from deposing the leader",
+  },
+  partition: { next: "restore the network between HOST and the others" },
+  "partial-partition": { next: "restore the link between HOST; use --pre-vote" },
+  "one-way-block": { next: "check the firewall of HOST in both directions (port 2380)" },
+  "packet-loss": { next: "check the link of HOST for loss and delay" },
+  "member-down-and-member-isolated": {
+    next: "start the stopped member or restore the network; either brings the quorum back",
+  },
+  "address-changed": { next: "give HOST its old address, or `etcdctl member update`" },
+  "port-in-use": { next: "find the process that has the port on HOST with `ss -ltnp`" },
+  "tls-expired": { next: "renew the certificate of HOST, and restart what uses it" },
+  "tls-wrong-certificate": {
+    next: "give HOST a certificate for its address, from the cluster's CA",
+  },
+  "service-unreachable": { next: "check the service, and the route to it" },
+
+  // Hosts.
+  "power-loss": { next: "check the power of HOST" },
+  "switched-off": { next: "switch HOST on, or replace what ran there" },
+  "unclean-reboot": { next: "look for a power cut, reset or panic on the console or BMC of HOST" },
+  "kernel-panic": {
+    next: "save the trace from the console or pstore of HOST, and boot the previous release",
+  },
+  "host-frozen": { next: "check HOST for a paused VM or swapping" },
+  "disk-full": { next: "free space on HOST, then start what has failed there" },
+  "disk-error": { next: "check `dmesg` and SMART on HOST, and replace the disk" },
+  "disk-pressure": { next: "free space on HOST, for example by removing unused images" },
+  "slow-disk": { next: "check the disk of HOST with `iostat -x`; give etcd a disk of its own" },
+  "clock-skew": { next: "check time synchronisation on HOST with `timedatectl`" },
+  "oom-kill": { next: "raise the memory limit on HOST, or find what uses the memory" },
+
+  // Units and containers.
+  "process-killed": {
+    next: "find out what killed UNIT; with Restart=always systemd starts it again",
+  },
+  "process-failed": { next: `read \`journalctl -u UNIT\` on HOST, fix the error, then ${RESTART}` },
+  "bad-configuration": { next: `correct the setting on HOST, then ${RESTART}` },
+  "dependency-failed": { next: "repair the unit that is required, then start UNIT on HOST" },
+  "ordering-cycle": {
+    next: "remove one After= or Before= of the cycle; `systemd-analyze verify` shows it",
+  },
+  "start-timeout": { next: "find what UNIT waits for on HOST, or raise TimeoutStartSec=" },
+  "watchdog-timeout": { next: "find out why UNIT hung on HOST, or raise WatchdogSec=" },
+  "stopped-from-outside": { next: "start UNIT on HOST if it should run" },
+  "container-runtime-hung": { next: "restart the container runtime on HOST" },
+  "container-name-in-use": {
+    next: "remove the old container in ExecStartPre=-/usr/bin/docker rm -f",
+  },
+  "image-pull-failed": { next: "check the name of the image, and that HOST reaches the registry" },
+  unschedulable: { next: "add a machine that meets the unit's [X-Fleet] section, or relax it" },
+
+  // Updates.
+  "bad-release": { next: "stop the rollout, and boot the previous release on HOST" },
+  "rollout-policy": { next: "change the rollout's policy if the hosts should not wait" },
+  "boot-partition-full": {
+    next: "free space in /boot on HOST, for example with `rpm-ostree cleanup -r`",
+  },
+  "drain-blocked": { next: "find the budget that allows no disruption with `kubectl get pdb -A`" },
+  "lock-service-unreachable": {
+    next: "check that HOST reaches the service that keeps the reboot lock",
+  },
+  "reboot-blocked": { next: "remove what blocks the reboot of HOST, or reboot it by hand" },
+  "reboot-lock-held": { next: "check that the holder is healthy before you release its lock" },
+  "stale-reboot-lock": { next: "release the lock of the host that is gone" },
+  "reboots-not-coordinated": {
+    next: "use one reboot lock with one holder, released only by a healthy host",
+  },
+  "update-download-failed": { next: "check that HOST reaches the server of the update" },
+  "update-engine-not-running": { next: "unmask and start the update agent on HOST" },
+  "update-finalize-failed": {
+    next: "read the updater's log on HOST at the end of the boot before",
+  },
+  "update-server-error": { next: "check the update server, and the URL and group that HOST uses" },
+  "update-signature-invalid": {
+    next: "check that the update is signed with a key that HOST trusts",
+  },
+};
+
+const causeNamed = (kind: string): Cause | undefined =>
+  Object.hasOwn(CAUSES, kind) ? CAUSES[kind] : undefined;
+
+export const isRoutine = (kind: string): boolean => causeNamed(kind)?.isRoutine === true;
+
+/** The operator's next step for a kind of cause; "" if there is none. */
+export function nextStep(kind: string, hosts: string, unit: string): string {
+  return (causeNamed(kind)?.next ?? "").replace(/HOST|UNIT/g, (word) =>
+    word === "HOST" ? hosts || "the host" : unit || "NAME.service",
+  );
+}

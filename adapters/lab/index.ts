@@ -1,6 +1,6 @@
 /**
- * A lab of real hosts on one Linux machine: containers of systemd-nspawn that boot their own systemd and accept
- * SSH connections. It needs root. `npm run lab -- up 3` starts three hosts.
+ * A lab of real hosts on one Linux machine: containers of systemd-nspawn with two root slots, RAUC, systemd and
+ * SSH, and etcd if asked. It needs root. `npm run lab -- up` starts three hosts.
  *
  *     const reason = whyNoLab();
  *     if (reason !== null) throw new Error(reason);
@@ -9,7 +9,8 @@
  *     await labKill(settings, hosts[0]?.name ?? ""); // as a power loss
  *     await labDown(settings);
  */
-export { labDown, labKill, labUp } from "./lab.js";
+export { type LabDefect, labImage } from "./images.js";
+export { labDown, labKill, labOn, labUp } from "./lab.js";
 export {
   type LabHost,
   type LabSettings,

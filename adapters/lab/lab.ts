@@ -1,5 +1,6 @@
-import { spawn } from "node:child_process";
+import { spawn, spawnSync } from "node:child_process";
 import {
+  closeSync,
   existsSync,
   mkdirSync,
   openSync,
@@ -11,9 +12,12 @@ import {
 import { createConnection } from "node:net";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { writeData, writeSlots } from "./disk.js";
+import { FIRMWARE_SCRIPT } from "./firmware.js";
+import { labImage } from "./images.js";
 import { ensureRoot } from "./root.js";
 import { LAB_HOSTS_MAX, type LabHost, type LabSettings, labHost, labPaths } from "./settings.js";
-import { hasProgram, LabError, run, whyNoLab } from "./shell.js";
+import { hasProgram, LabError, place, run, whyNoLab } from "./shell.js";
 
 /** A host of the lab and its state. */
 export interface LabHostStatus extends LabHost {
@@ -23,11 +27,23 @@ export interface LabHostStatus extends LabHost {
 
 const BOOT_DEADLINE_MS = 90_000;
 
-/** Boots the hosts 1 … count that are not running, and waits until each accepts SSH connections. */
+const KILL_DEADLINE_MS = 30_000;
+
+/** How new hosts are installed. */
+export interface LabOptions {
+  /** Whether they form an etcd cluster. */
+  readonly etcd?: boolean;
+}
+
+/**
+ * Boots the hosts 1 … count that are not running, and waits until each accepts SSH connections. A new host has version 1 in
+ * slot A. A host that was killed keeps its disk.
+ */
 export async function labUp(
   settings: LabSettings,
   count: number,
   say: (line: string) => void,
+  { etcd = false }: LabOptions = {},
 ): Promise<LabHost[]> {
   const reason = whyNoLab();
   if (reason !== null) throw new LabError(reason);
@@ -37,7 +53,18 @@ export async function labUp(
   ensureRoot(settings, say);
   ensureBridge(settings);
   const hosts = Array.from({ length: count }, (_, i) => labHost(settings, i + 1));
-  for (const host of hosts) if (nspawnPid(settings, host.name) === null) boot(settings, host);
+  const paths = labPaths(settings);
+  let image: string | undefined;
+  for (const host of hosts) {
+    const disk = join(paths.host(host.name), "disk");
+    if (!existsSync(disk)) {
+      image ??= labImage(settings, "1").slot;
+      writeSlots(disk, image);
+      writeData(settings, disk, host, etcd ? hosts : []);
+    }
+    labOn(settings, host);
+  }
+  writeFileSync(paths.hostList, hosts.map(({ name }) => `${name}\n`).join(""));
   await Promise.all(hosts.map((host) => awaitSsh(settings, host)));
   return hosts;
 }
@@ -53,22 +80,20 @@ export async function labDown(settings: LabSettings): Promise<void> {
   if (hasProgram("ip") && bridgeExists(settings)) run("ip", "link", "del", settings.bridge);
 }
 
-/**
- * Simulates a power loss: kills the first process of a host, and with it all others. Returns false if the
- * host was not running.
- */
+/** Cuts the power of a host. Returns false if it was not running. */
 export async function labKill(settings: LabSettings, name: string): Promise<boolean> {
-  const pid = nspawnPid(settings, name);
-  if (pid === null) return false;
-  const leader = readChildren(pid);
-  for (const child of leader) signal(child);
-  for (let waited = 0; alive(pid, settings, name) && waited < 10_000; waited += 50) {
-    if (waited === 5_000) signal(pid);
+  if (!isOn(settings, name)) return false;
+  const folder = labPaths(settings).host(name);
+  const container = `${settings.instance}${name}`;
+  place(folder, "off", "");
+  for (let waited = 0; isOn(settings, name); waited += 50) {
+    if (waited > KILL_DEADLINE_MS) throw new LabError(`${name} does not end`);
+    // The link goes first. Otherwise the kernel closes the host's connections, which a power cut doesn't.
+    spawnSync("ip", ["link", "set", `vb-${container}`, "down"]);
+    const nspawn = pidIn(join(folder, "pid"), `--machine=${container}`);
+    for (const first of nspawn === null ? [] : readChildren(nspawn)) signal(first);
     await sleep(50);
   }
-  rmSync(join(labPaths(settings).host(name), "pid"), { force: true });
-  const link = `vb-${settings.instance}${name}`;
-  if (existsSync(`/sys/class/net/${link}`)) run("ip", "link", "del", link);
   return true;
 }
 
@@ -77,7 +102,7 @@ export async function labStatus(settings: LabSettings): Promise<LabHostStatus[]>
   const hosts = hostNames(settings).map((name) => labHost(settings, Number(name.slice(1))));
   return Promise.all(
     hosts.map(async (host) => {
-      const running = nspawnPid(settings, host.name) !== null;
+      const running = isOn(settings, host.name);
       return { ...host, running, ssh: running && (await answers(host)) };
     }),
   );
@@ -97,49 +122,58 @@ function bridgeExists(settings: LabSettings): boolean {
 
 function ensureBridge(settings: LabSettings): void {
   if (bridgeExists(settings)) return;
-  run("ip", "link", "add", settings.bridge, "type", "bridge");
+  // Without an address of its own, a bridge changes it whenever the host with the lowest one reboots.
+  const octets = settings.network.split(".").map((octet) => Number(octet).toString(16));
+  run(
+    "ip",
+    "link",
+    "add",
+    settings.bridge,
+    "address",
+    `02:00:${octets.join(":")}:01`,
+    "type",
+    "bridge",
+  );
   run("ip", "addr", "add", `${settings.network}.1/24`, "dev", settings.bridge);
   run("ip", "link", "set", settings.bridge, "up");
 }
 
-function boot(settings: LabSettings, host: LabHost): void {
+/** Switches on a host of the lab that is off, and returns without waiting for its boot. */
+export function labOn(settings: LabSettings, host: LabHost): void {
+  if (isOn(settings, host.name)) return;
   const paths = labPaths(settings);
   const folder = paths.host(host.name);
-  mkdirSync(folder, { recursive: true });
-  const network = join(folder, "host0.network");
-  writeFileSync(
-    network,
-    `[Match]\nName=host0\n[Network]\nAddress=${host.address}/24\nLinkLocalAddressing=no\n`,
-  );
-  const log = openSync(join(folder, "console.log"), "w");
+  mkdirSync(join(folder, "run"), { recursive: true });
+  rmSync(join(folder, "off"), { force: true });
+  const network = `[Match]\nName=host0\n[Network]\nAddress=${host.address}/24\nLinkLocalAddressing=no\n`;
+  place(folder, "host0.network", network);
+  place(folder, "firmware", FIRMWARE_SCRIPT);
+  const log = openSync(join(folder, "console.log"), "a");
   const child = spawn(
-    "systemd-nspawn",
+    "unshare",
     [
-      "--quiet",
-      "--register=no",
-      "--keep-unit",
-      "--volatile=overlay",
-      "--console=pipe",
-      "--boot",
-      `--directory=${paths.root}`,
-      `--machine=${host.container}`,
+      ...["--mount", "bash", join(folder, "firmware"), folder, paths.root, host.container],
+      ...["--quiet", "--register=no", "--keep-unit", "--console=pipe", "--boot"],
+      "--link-journal=no",
+      `--hostname=${host.name}`,
       `--uuid=${host.machineId}`,
       `--network-bridge=${settings.bridge}`,
-      `--bind-ro=${network}:/etc/systemd/network/10-host0.network`,
+      `--bind-ro=${join(folder, "host0.network")}:/etc/systemd/network/10-host0.network`,
     ],
     { detached: true, stdio: ["ignore", log, log] },
   );
+  closeSync(log);
   child.on("error", (error) => {
-    throw new LabError(`cannot run systemd-nspawn: ${error.message}`);
+    throw new LabError(`cannot run unshare: ${error.message}`);
   });
   child.unref();
-  if (child.pid !== undefined) writeFileSync(join(folder, "pid"), `${child.pid}\n`);
+  place(folder, "power.pid", `${child.pid}\n`);
 }
 
 async function awaitSsh(settings: LabSettings, host: LabHost): Promise<void> {
   for (let waited = 0; waited < BOOT_DEADLINE_MS; waited += 200) {
     if (await answers(host)) return;
-    if (nspawnPid(settings, host.name) === null) break;
+    if (!isOn(settings, host.name)) break;
     await sleep(200);
   }
   const console = join(labPaths(settings).host(host.name), "console.log");
@@ -161,26 +195,18 @@ function answers(host: LabHost): Promise<boolean> {
   });
 }
 
-/**
- * The pid of the host's systemd-nspawn; null if it is not running. Checks that the pid was not reused by
- * another process.
- */
-function nspawnPid(settings: LabSettings, name: string): number | null {
-  const file = join(labPaths(settings).host(name), "pid");
-  if (!existsSync(file)) return null;
-  const pid = Number(readFileSync(file, "utf8"));
-  return alive(pid, settings, name) ? pid : null;
+function isOn(settings: LabSettings, name: string): boolean {
+  const folder = labPaths(settings).host(name);
+  return pidIn(join(folder, "power.pid"), folder) !== null;
 }
 
-function alive(pid: number, settings: LabSettings, name: string): boolean {
+/** The process id in a file; null if that process has ended. Its command line must have `word`, because ids are reused. */
+function pidIn(file: string, word: string): number | null {
   try {
-    const words = readFileSync(`/proc/${pid}/cmdline`, "utf8").split("\0");
-    return (
-      words.includes(`--machine=${settings.instance}${name}`) &&
-      words.includes(`--directory=${labPaths(settings).root}`)
-    );
+    const pid = Number(readFileSync(file, "utf8"));
+    return readFileSync(`/proc/${pid}/cmdline`, "utf8").includes(word) ? pid : null;
   } catch {
-    return false;
+    return null;
   }
 }
 

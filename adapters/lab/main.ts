@@ -1,6 +1,7 @@
 import { spawnSync } from "node:child_process";
-import { Command } from "commander";
-import { labDown, labKill, labStatus, labUp } from "./lab.js";
+import { Argument, Command } from "commander";
+import { LAB_DEFECTS, type LabDefect, labImage } from "./images.js";
+import { labDown, labKill, labOn, labStatus, labUp } from "./lab.js";
 import { type LabHost, labPaths, labSettings } from "./settings.js";
 import { LabError } from "./shell.js";
 
@@ -15,9 +16,17 @@ const driveFlags = (hosts: readonly LabHost[]): string =>
     `--known-hosts ${paths.knownHosts}`,
   ].join(" ");
 
+async function hostNamed(name: string): Promise<LabHost> {
+  const host = (await labStatus(settings)).find((one) => one.name === name);
+  if (host === undefined) throw new LabError(`the lab has no host ${name}`);
+  return host;
+}
+
 const program = new Command("lab")
   .enablePositionalOptions()
-  .description("Real hosts on this machine: containers that boot systemd, reached over SSH.")
+  .description(
+    "Real hosts on this machine: containers with two slots, RAUC, systemd and etcd, reached over SSH.",
+  )
   .addHelpText(
     "after",
     `
@@ -25,6 +34,7 @@ Examples:
   npm run lab -- up --hosts 3
   npm run lab -- status
   npm run lab -- ssh h1 systemctl list-units
+  npm run lab -- image 2          builds a release, and prints the path of its bundle
   npm run lab -- kill h2          as if its power were cut
   npm run lab -- down
 ORRERY_LAB_DIR says where the root file system and the keys are kept (now ${settings.directory}).`,
@@ -34,10 +44,24 @@ program
   .command("up")
   .description("boot the hosts that are not running")
   .option("--hosts <count>", "how many", "3")
-  .action(async (flags: { hosts: string }) => {
-    const hosts = await labUp(settings, Number(flags.hosts), say);
+  .option("--no-etcd", "don't make new hosts members of an etcd cluster")
+  .action(async (flags: { hosts: string; etcd: boolean }) => {
+    const hosts = await labUp(settings, Number(flags.hosts), say, flags);
     for (const host of hosts) console.log(`${host.name} ${host.address} ${host.machineId}`);
     say(`flags for drive: ${driveFlags(hosts)}`);
+    say(`flags for status and rollout: --hosts ${paths.hostList} --ssh-config ${paths.sshConfig}`);
+  });
+
+const defects = Object.entries(LAB_DEFECTS).map(([name, about]) => `  ${name.padEnd(9)}${about}`);
+
+program
+  .command("image")
+  .description("build a release, and print the path of its RAUC bundle")
+  .argument("<version>")
+  .addArgument(new Argument("[defect]").choices(Object.keys(LAB_DEFECTS)).default("none"))
+  .addHelpText("after", `\nDefects:\n${defects.join("\n")}`)
+  .action((version: string, defect: LabDefect) => {
+    console.log(labImage(settings, version, defect).bundle);
   });
 
 program
@@ -65,19 +89,20 @@ program
   });
 
 program
+  .command("on <name>")
+  .description("switch a host on again")
+  .action(async (name: string) => labOn(settings, await hostNamed(name)));
+
+program
   .command("ssh <name> [words...]")
   .description("run a command on a host")
   .allowUnknownOption()
   .passThroughOptions()
   .action(async (name: string, words: string[]) => {
-    const host = (await labStatus(settings)).find((one) => one.name === name);
-    if (host === undefined) throw new LabError(`unknown host ${name}`);
-    const options = ["-i", paths.identity, "-o", `UserKnownHostsFile=${paths.knownHosts}`];
-    const done = spawnSync(
-      "ssh",
-      [...options, "-o", "StrictHostKeyChecking=yes", `root@${host.address}`, ...words],
-      { stdio: "inherit" },
-    );
+    const host = await hostNamed(name);
+    const done = spawnSync("ssh", ["-F", paths.sshConfig, host.name, ...words], {
+      stdio: "inherit",
+    });
     process.exitCode = done.status ?? 1;
   });
 

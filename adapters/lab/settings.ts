@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import { homedir } from "node:os";
 import { join } from "node:path";
+import { LabError } from "./shell.js";
 
 /** Folders and network of a lab. Hosts have only these addresses. */
 export interface LabSettings {
@@ -23,21 +24,33 @@ export interface LabHost {
   readonly machineId: string;
 }
 
-/** The user's lab, in `ORRERY_LAB_DIR` or in `orrery-lab` in the user's cache folder. */
+/**
+ * The user's lab, in `ORRERY_LAB_DIR` or in `orrery-lab` in the user's cache folder. `ORRERY_LAB_INSTANCE`, 1 to 9, selects a
+ * further lab with its own hosts and network.
+ */
 export function labSettings(environment: NodeJS.ProcessEnv): LabSettings {
   const cache = environment.XDG_CACHE_HOME ?? join(homedir(), ".cache");
+  const instance = environment.ORRERY_LAB_INSTANCE ?? "";
+  if (!/^[1-9]?$/.test(instance)) {
+    throw new LabError(`ORRERY_LAB_INSTANCE is ${JSON.stringify(instance)}; expected 1 to 9`);
+  }
   return {
     directory: environment.ORRERY_LAB_DIR ?? join(cache, "orrery-lab"),
-    instance: "",
-    bridge: "orrery0",
-    network: "10.77.0",
+    instance: instance && `lab${instance}`,
+    bridge: `orrery0${instance}`,
+    network: `10.77.${instance || 0}`,
   };
 }
 
 /** A lab for tests. It shares the root file system with the user's lab, but has its own hosts and network. */
 export function testLabSettings(environment: NodeJS.ProcessEnv): LabSettings {
-  const own = { instance: "test", bridge: "orrery1", network: "10.78.0" };
-  return { ...labSettings(environment), ...own };
+  const number = environment.ORRERY_LAB_INSTANCE ?? "";
+  return {
+    ...labSettings(environment),
+    instance: `test${number}`,
+    bridge: `orrery1${number}`,
+    network: `10.78.${number || 0}`,
+  };
 }
 
 /** Maximum number of hosts. They have the addresses .11 to .42. */
@@ -58,10 +71,15 @@ export function labHost(settings: LabSettings, index: number): LabHost {
 export function labPaths({ directory, instance }: LabSettings) {
   const hosts = join(directory, `${instance}hosts`);
   return {
-    root: join(directory, "root"),
+    root: join(directory, "root-2"),
+    certificate: join(directory, "bundle-cert.pem"),
+    signingKey: join(directory, "bundle-key.pem"),
+    images: join(directory, `${instance}images`),
     identity: join(directory, "id_ed25519"),
     hostKey: join(directory, "ssh_host_ed25519_key"),
     knownHosts: join(directory, `${instance}known_hosts`),
+    sshConfig: join(directory, `${instance}ssh_config`),
+    hostList: join(directory, `${instance}hosts.txt`),
     hosts,
     host: (name: string) => join(hosts, name),
   };

@@ -1,6 +1,6 @@
 import { spawnSync } from "node:child_process";
-import { accessSync, constants } from "node:fs";
-import { delimiter, join } from "node:path";
+import { accessSync, constants, mkdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { delimiter, dirname, join } from "node:path";
 
 /** An error that the user can fix. It is printed without a stack trace. */
 export class LabError extends Error {}
@@ -16,6 +16,21 @@ export function run(program: string, ...args: readonly string[]): string {
     );
   }
   return done.stdout;
+}
+
+/** Writes a file below a root folder, and creates its folders. */
+export function place(root: string, path: string, text: string, mode = 0o644): void {
+  const target = join(root, path);
+  mkdirSync(dirname(target), { recursive: true });
+  writeFileSync(target, text, { mode });
+}
+
+/** Creates or replaces a symbolic link below a root folder. */
+export function link(root: string, path: string, to: string): void {
+  const target = join(root, path);
+  mkdirSync(dirname(target), { recursive: true });
+  rmSync(target, { force: true });
+  symlinkSync(to, target);
 }
 
 /**
@@ -40,6 +55,9 @@ const TOOLS: Readonly<Record<string, string>> = {
   ip: "iproute2",
   ssh: "openssh-client",
   "ssh-keygen": "openssh-client",
+  openssl: "openssl",
+  rauc: "rauc",
+  mksquashfs: "squashfs-tools",
 };
 
 /** The reason why no lab can run on this machine; null if one can. */

@@ -10,7 +10,9 @@ export interface Entry {
   readonly at: Micros;
   /** From the prefix, else from the path. */
   readonly host: string;
-  /** The tag of the journal or the name of the container, such as `etcd`, `systemd` or `kernel`. */
+  /** `none`: neither names a host, and `host` is only a label, such as the name of the file. */
+  readonly hostFrom: "line" | "path" | "none";
+  /** The tag of the journal or the name of the container, such as `etcd`, `systemd` or `kernel`; `kubernetes-event` for an event. */
   readonly program: string;
   readonly pid: string;
   /** The unit of the process that wrote it. */
@@ -18,8 +20,10 @@ export interface Entry {
   /** Differs between the boots of a host, as far as the log shows them. */
   readonly boot: string;
   readonly level: "debug" | "info" | "warning" | "error" | "fatal" | "";
-  /** With its further lines, joined by newlines. For a Kubernetes event its message. */
+  /** With its further lines, joined by newlines. Of a structured line only its `msg`. */
   readonly message: string;
+  /** The message as its logger wrote it, without the prefix of the collector. */
+  readonly original: string;
   /** Fields of zap, logrus, klog, the journal or a Kubernetes event, by their own names. */
   readonly fields: Readonly<Record<string, unknown>>;
 }

@@ -10,6 +10,25 @@ export interface Said {
   readonly host?: string;
   /** Default: the time of the entry. */
   readonly at?: Micros;
+  /** The evidence. Default: the entry that matched. */
+  readonly entry?: Entry;
+}
+
+/** What a table knows beside the entry. */
+export interface Context {
+  /** Belongs to this program on this host, while one file is read. Keep it small. */
+  readonly memory: Map<string, unknown>;
+  /** The entry before this one on this host in this file, whatever wrote it. */
+  previous(): Entry | null;
+  /**
+   * The last entries of any process on this host in this file, oldest first, whether a table knows them or not: of the one with this
+   * `pid`, else of the latest with this `unit`, else of the latest with this tag. Without any of these, of the latest but systemd and the kernel.
+   */
+  lastWords(of?: {
+    readonly pid?: string;
+    readonly unit?: string;
+    readonly program?: string;
+  }): readonly Entry[];
 }
 
 /** A row in the table of a program. */
@@ -20,6 +39,7 @@ export interface Message {
   readonly says?: (
     groups: Readonly<Record<string, string>>,
     entry: Entry,
+    context: Context,
   ) => Said | readonly Said[] | null;
 }
 
@@ -29,6 +49,8 @@ export interface Program {
   /** The tags under which it logs. An entry without a tag is tried with every program. */
   readonly tags: RegExp;
   readonly messages: readonly Message[];
+  /** Returns the facts of an entry of any tag that is the first of its host in a file, or has another `boot` than the one before. */
+  readonly boots?: (entry: Entry, context: Context) => Said | readonly Said[] | null;
 }
 
 /** A fact with the entry that shows it. */
@@ -40,10 +62,15 @@ export interface Finding {
   readonly entry: Entry;
 }
 
-/** All that was found in the logs of one import. */
+/**
+ * All that was found in the logs of one import. The facts `log.began` and `log.ended` mark the first and the last line of each host in each
+ * file. The header is made from them after the passes, so a pass that moves or renames them corrects it too.
+ */
 export interface Findings {
-  /** In the order of their files and lines, until the clocks are aligned; then in order of time. */
+  /** In the order of their files and lines, until a pass sorts them. A stable sort by time follows the last pass. */
   readonly facts: readonly Finding[];
+  /** The hosts that have a file, also an empty one, by their names before any pass. */
+  readonly hosts: readonly string[];
   /** Sentences on what was inferred, such as a year or the offset of a clock. */
   readonly assumed: readonly string[];
 }

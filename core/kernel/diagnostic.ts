@@ -44,6 +44,8 @@ export const DIAGNOSTIC_CODES = {
   E_LOG_DAMAGED: "a record has the wrong checksum, or is not in its place",
   E_LOG_TRUNCATED: "the log ends before its end record",
   E_LOG_WRITE: "the log cannot be written",
+  E_IMPORT_EMPTY: "none of the files is a log that Orrery reads",
+  E_IMPORT_MESSAGES: "a table of messages is not valid",
   E_FLAG: "a command-line flag or argument is not valid",
   E_CONNECT: "a server cannot be reached",
 } as const;

@@ -1,3 +1,4 @@
+import { statSync } from "node:fs";
 import { Command, Option } from "commander";
 import { createSimulation, runHeader } from "../../../sim/campaign/index.js";
 import { explainHost } from "../../../viz/explain/index.js";
@@ -69,10 +70,13 @@ async function explain(
 ): Promise<void> {
   const { path, at, seq } = parsePlace(address);
   const isLog = fileKind(path) === "log";
-  if (isLog) refuseScenarioOptions(command);
-  const { timeline, cut } = isLog
-    ? readLog(path, at)
-    : { timeline: await runScenario(path, at, options), cut: null };
+  const isFolder = statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
+  if (isLog || isFolder) refuseScenarioOptions(command);
+  const { timeline, cut } = isFolder
+    ? { timeline: await readRealLogs(path), cut: null }
+    : isLog
+      ? readLog(path, at)
+      : { timeline: await runScenario(path, at, options), cut: null };
   const flags = cut === null ? options : { ...options, cutShort: cut };
   if (cut !== null && flags.json !== true) console.log(`${cut}\n`);
   if (flags.whatIf === true) await loadCodeOf(timeline.header, path);
@@ -160,4 +164,10 @@ async function runScenario(
   const simulation = createSimulation(origin, { record: (record) => timeline.append(record) });
   simulation.advance(until ?? scenario.duration);
   return timeline;
+}
+
+async function readRealLogs(path: string): Promise<Timeline> {
+  const { importLogs } = await import("../../../adapters/logs/index.js");
+  const { header, records } = await importLogs([path]);
+  return Timeline.of(header, records);
 }

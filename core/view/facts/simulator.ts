@@ -30,6 +30,18 @@ export const SIMULATOR = {
   "gate.failed": plain("A host was not healthy in time after its reboot (`reboot.healthy`)"),
   "gate.passed": plain("A host is healthy after its reboot (`reboot.healthy`)"),
   "history.checked": plain("The history of etcd's clients was checked for linearizability"),
+  "log.began": {
+    about: "The first line of a host in an imported file",
+    line: ({ text }) => text("file"),
+    sentence: ({ host, text }) => `the log of ${host} begins in ${text("file")}`,
+    isMinor: () => true,
+  },
+  "log.ended": {
+    about: "The last line of a host in an imported file",
+    line: ({ text }) => text("file"),
+    sentence: ({ host, text }) => `the log of ${host} ends in ${text("file")}`,
+    isMinor: () => true,
+  },
   "network.resumed": {
     about: "A stalled TCP stream between two etcd members flows again",
     line: ({ text }) => `to ${text("to")}`,

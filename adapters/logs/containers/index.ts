@@ -1,0 +1,15 @@
+/** Removes the layers of collectors and loggers from the lines of a file, and completes their times. */
+export { FileClock, Guess, type TimeOptions } from "./clock.js";
+export type { Collected } from "./collected.js";
+export { Decoder } from "./decoder.js";
+export { type Logged, readLogger } from "./logger.js";
+export { type Place, placeOf } from "./place.js";
+export {
+  DAY,
+  nearestYear,
+  offsetOfZone,
+  type Stamp,
+  unixStamp,
+  yearOf,
+  zoneText,
+} from "./stamp.js";

@@ -1,0 +1,71 @@
+import type { Entry } from "../entry.js";
+
+/** What the path of a file says about its lines. */
+export interface Place {
+  readonly host: string;
+  readonly hostFrom: Entry["hostFrom"];
+  /** The name of the container; "" if the path has none. */
+  readonly program: string;
+}
+
+/** The paths of the logs of pods: on a node, in a must-gather, and in a support bundle. */
+const POD_PATHS = [
+  /(?:^|\/)[^/_]+_(?<pod>[^/_]+)_[0-9a-f-]{32,36}\/(?<program>[^/]+)\/\d+\.log[^/]*$/,
+  /(?:^|\/)(?<pod>[^/_]+)_[^/_]+_(?<program>[^/_]+)-[0-9a-f]{64}\.log$/,
+  /(?:^|\/)pods\/logs\/[^/]+\/(?<pod>[^/]+)\/(?<program>[^/]+?)(?:-previous)?\.log$/,
+  /(?:^|\/)pods\/(?<pod>[^/]+)\/(?<program>[^/]+)\//,
+];
+
+/** The name of a static pod ends with that of its node. */
+const STATIC_POD = /^(?:etcd|kube-(?:apiserver|controller-manager|scheduler))-(.+)$/;
+
+/** Names of files and folders that say what is in them, but not whose it is. */
+const GENERAL = new RegExp(
+  `^(?:${[
+    "var|logs?|tmp|lib|run|pods|containers|rotated|current|previous|old|out|output|std(?:in|out|err)|tail|status|debug|all|merged",
+    "journal(?:d|ctl.*)?|syslog|messages|daemon|kern|kernel|dmesg.*|console|serial|boot|system|systemd|upstart|events?|drain|describe",
+    "etcd[23]?|etcd-member|k3s|rke2(?:-server)?|kubelet|crio|containerd|dockerd?|kured|zincati|locksmithd?|update[-_]engine|fleetd?|rauc|rpm-ostreed?",
+    "sos_commands|host_service_logs|masters|workers|host-collectors|cluster-resources|namespaces|core|.*_service",
+    String.raw`\d+|[0-9a-f]{64}(?:-json)?|[.-]*`,
+  ].join("|")})$`,
+  "i",
+);
+
+const PROGRAM = "etcd|journal|syslog|messages|dmesg|console|kubelet|kured|zincati|locksmithd|k3s";
+const PROGRAM_AFTER = new RegExp(`[-_.](?:${PROGRAM}|previous|current)$`);
+const PROGRAM_BEFORE = /^(?:journal(?:ctl)?|syslog|messages|dmesg|console|kubelet)[-_.](?=[a-z])/;
+
+/** Extensions, and what logrotate appends. */
+const ENDINGS =
+  /(?:\.(?:log|txt|json|jsonl|ndjson|export|out|err|ya?ml|gz|service|old)|(?<!\.\d{1,3})\.\d{1,2}|[-.]\d{8}(?:-\d{6})?)$/i;
+
+/** Reads the host and the container from the path of a log. */
+export function placeOf(path: string): Place {
+  for (const pattern of POD_PATHS) {
+    const { pod, program = "" } = pattern.exec(path)?.groups ?? {};
+    if (pod === undefined) continue;
+    const node = STATIC_POD.exec(pod)?.[1];
+    // The pods of a StatefulSet are numbered, and each stands for a host.
+    if (node === undefined || /^\d+$/.test(node))
+      return { host: pod, hostFrom: node === undefined ? "none" : "path", program };
+    return { host: node, hostFrom: "path", program };
+  }
+  const names = path.split("/").reverse().map(stemOf);
+  const sosreport = names
+    .map((name) => /^sosreport-(.+?)(?:-\d{6,})?-\d{4}-\d\d-\d\d/.exec(name)?.[1])
+    .find(Boolean);
+  const name = sosreport ?? names.find((each) => !GENERAL.test(each));
+  if (name === undefined) {
+    const label = names.find((each) => !/^(?:\d*|[0-9a-f]{64}.*)$/.test(each));
+    return { host: label ?? "host", hostFrom: "none", program: "" };
+  }
+  // `kubectl logs etcd-NODE > etcd-NODE.log`; but `etcd-1` and `etcd-a` are names of hosts.
+  const node = /^etcd-([a-z].{2,})$/.exec(name)?.[1];
+  return { host: node ?? name, hostFrom: "path", program: "" };
+}
+
+function stemOf(name: string): string {
+  let stem = name.slice(0, 255);
+  while (ENDINGS.test(stem)) stem = stem.replace(ENDINGS, "");
+  return GENERAL.test(stem) ? stem : stem.replace(PROGRAM_AFTER, "").replace(PROGRAM_BEFORE, "");
+}

@@ -1,0 +1,146 @@
+import { SECOND } from "../../../core/kernel/index.js";
+import { textOf } from "../../../core/view/index.js";
+import { type Collected, collected, parseCutObject, parseObject } from "./collected.js";
+import { journalEntry } from "./journal.js";
+import { bootStamp, inZone, isoStamp, localStamp, type Stamp, unixStamp } from "./stamp.js";
+
+/** A form of the prefix that a collector writes. `read` returns null if the line only looks like it. */
+interface Prefix {
+  readonly pattern: RegExp;
+  readonly read: (found: RegExpExecArray, rest: string) => Collected | null;
+}
+
+const ISO = String.raw`\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:[.,]\d{1,9})?(?:Z|[+-]\d\d:?\d\d)`;
+
+/** The patterns exclude each other, so they can be tried in any order. */
+const PREFIXES: readonly Prefix[] = [
+  {
+    // journalctl's short and short-precise, and syslog files.
+    pattern: /^(?:<\d{1,3}>| )?([^\s<[{]{2,12}) {1,2}(\d\d?) (\d\d:\d\d:\d\d)(?:\.(\d{1,9}))? /,
+    read: ([, month = "", day = "", time = "", fraction], rest) => {
+      const stamp = localStamp(undefined, month, day, time, fraction);
+      return stamp === null ? null : (spoken(rest, stamp) ?? collected(rest, stamp));
+    },
+  },
+  {
+    // The container runtime interface; journalctl's short-iso and rsyslog; kubectl and docker with --timestamps.
+    pattern: new RegExp(`^(${ISO})(?: std(?:out|err) ([PF]))?(?: |$)`),
+    read: ([, time = "", part], rest) => {
+      const stamp = isoStamp(time);
+      if (part !== undefined) return { ...collected(rest, stamp), isPart: part === "P" };
+      const named = /\.\d{7}/.test(time) ? null : spoken(rest, stamp);
+      return named === null || (time.endsWith("Z") && named.host === "" && named.pid === "")
+        ? collected(rest, stamp)
+        : named;
+    },
+  },
+  {
+    // journalctl's short-full and with-unit.
+    pattern: /^\S{2,8} (\d{4}-\d\d-\d\d \d\d:\d\d:\d\d(?:\.\d{1,9})?) ([A-Z]{1,5}|[+-]\d{2,4}) /,
+    read: ([, time = "", zone = ""], rest) => {
+      const entry = spoken(rest, inZone(isoStamp(time), zone));
+      if (entry === null || !/\.(?:service|scope)$/.test(entry.program)) return entry;
+      const program = entry.pid === "1" ? "systemd" : entry.program.replace(/(?:@.*)?\.\w+$/, "");
+      return { ...entry, program, unit: entry.program };
+    },
+  },
+  {
+    // journalctl's short-unix.
+    pattern: /^(\d{10}\.\d{6}) /,
+    read: ([, seconds], rest) => spoken(rest, unixStamp(Number(seconds) * SECOND)),
+  },
+  {
+    // dmesg and the console; journalctl's short-monotonic and short-delta.
+    pattern:
+      /^(?:<\d{1,3}>)?\[ {0,8}(\d{1,9}\.\d{3,6})(?: <[ \d.*]{1,20}>| {1,20})?\](?:\[ {0,8}[TC]\d{1,8}\])? ?/,
+    read: ([, seconds = ""], rest) => ofKernel(rest, bootStamp(seconds)),
+  },
+  {
+    // dmesg -T.
+    pattern: /^\[\S{2,8} (\S{2,12}) {1,2}(\d\d?) (\d\d:\d\d:\d\d) (\d{4})\] ?/,
+    read: ([, month = "", day = "", time = "", year], rest) =>
+      ofKernel(rest, localStamp(year, month, day, time)),
+  },
+  {
+    // Syslog by RFC 5424.
+    pattern: new RegExp(
+      String.raw`^<\d{1,3}>1 (${ISO}) (\S+) (\S+) (\S+) \S+ (?:-|(?:\[[^\]]{0,999}\]){1,9}) ?`,
+    ),
+    read: ([, time = "", ...names], rest) => {
+      const [host = "", program = "", pid = ""] = names.map((name) => (name === "-" ? "" : name));
+      return { ...collected(rest, isoStamp(time)), host, program, pid };
+    },
+  },
+  {
+    // kubectl logs --prefix.
+    pattern: /^\[pod\/([\w.-]{1,253})\/([\w.-]{1,253})\] /,
+    read: ([, pod, container], rest) => {
+      const inner = rest.startsWith("[pod/") ? null : readPrefix(rest);
+      return { ...(inner ?? collected(rest)), origin: `pods/${pod}/${container}/0.log` };
+    },
+  },
+  {
+    // docker's json-file.
+    pattern: /^(?=\{"log":")/,
+    read: (_, line) => {
+      const fields = parseObject(line) ?? parseCutObject(line);
+      const text = textOf(fields, "log");
+      const entry = collected(text.replace(/\r?\n$/, ""), isoStamp(textOf(fields, "time")));
+      entry.isPart = !text.endsWith("\n") && entry.stamp !== null;
+      return entry;
+    },
+  },
+  {
+    // journalctl's json, json-seq and json-sse. The names of its fields are capitals.
+    // biome-ignore lint/suspicious/noControlCharactersInRegex: json-seq begins each entry with it
+    pattern: /^(?:\x1e|data: )?(?=\{ ?"[A-Z_][A-Z_\d]{1,63}" ?:)/,
+    read: (_, line) => journalEntry(parseObject(line) ?? parseCutObject(line)),
+  },
+];
+
+let lastPrefix = PREFIXES[0];
+
+/** Splits a line into what its collector added and the message; null if it has no such prefix. */
+export function readPrefix(line: string): Collected | null {
+  const likely = lastPrefix;
+  const entry = likely === undefined ? null : tryPrefix(likely, line);
+  if (entry !== null) return entry;
+  for (const prefix of PREFIXES) {
+    const other = prefix === likely ? null : tryPrefix(prefix, line);
+    if (other === null) continue;
+    lastPrefix = prefix;
+    return other;
+  }
+  return null;
+}
+
+function tryPrefix({ pattern, read }: Prefix, line: string): Collected | null {
+  const found = pattern.exec(line);
+  return found === null ? null : read(found, line.slice(found[0].length));
+}
+
+const SPEAKER = /^(?:([\w][\w.-]{0,252}) )?([^\s[:{"]{1,128})(?:\[(\d{1,10})\])?:(?: |$)/;
+
+/** Reads `HOST TAG[PID]: MESSAGE`, where host and process may be missing. */
+function spoken(rest: string, stamp: Stamp | null): Collected | null {
+  const found = SPEAKER.exec(rest);
+  if (found === null) return null;
+  const entry = collected(rest.slice(found[0].length), stamp);
+  entry.host = found[1] ?? "";
+  entry.program = found[2] ?? "";
+  entry.pid = found[3] ?? "";
+  if (entry.program === "kernel") entry.text = entry.text.replace(/^\[ {0,8}\d{1,9}\.\d{6}\] /, "");
+  // rsyslog writes control characters as octal numbers.
+  if (entry.text.includes("#01"))
+    entry.text = entry.text.replaceAll("#011", "\t").replaceAll("#012", "\n");
+  return entry;
+}
+
+/** The kernel's own lines have colons too, so another speaker needs a process number. */
+function ofKernel(rest: string, stamp: Stamp | null): Collected {
+  const entry = spoken(rest, stamp);
+  const isNamed = entry !== null && (entry.pid !== "" || entry.program === "kernel");
+  // `traps: etcd[123]` and `etcd[123]: segfault` are the kernel's words about a process.
+  if (isNamed && !entry.text.startsWith("segfault at ")) return entry;
+  return { ...collected(rest, stamp), program: "kernel" };
+}

@@ -1,0 +1,200 @@
+import { type Micros, SECOND } from "../../core/kernel/index.js";
+import {
+  type Collected,
+  Decoder,
+  FileClock,
+  type Guess,
+  type Place,
+  placeOf,
+  readLogger,
+  type TimeOptions,
+  unixStamp,
+} from "./containers/index.js";
+import type { Entry } from "./entry.js";
+import { HostLog, type Timed } from "./host-log.js";
+import type { Match, Matchers } from "./matcher.js";
+import type { Finding, Said } from "./program.js";
+
+/** The beginning of a file shows its direction, year, zone and host before the first message gets its time. */
+const HEAD_MESSAGES = 2_000;
+
+/** A file with its newest line first is turned around in parts of this many characters. */
+const REVERSED_CHARACTERS = 16_000_000;
+
+const HOSTS_MAX = 1_000;
+
+/** Receives a fact, with what was guessed for its time. */
+export type Found = (finding: Finding, guess: Guess) => void;
+
+/** Turns the lines of one file into facts. */
+export class FileReader {
+  readonly clock: FileClock;
+  readonly hosts = new Map<string, HostLog>();
+  /** Whether a line had the form of a collector or a logger, or a table knew it. */
+  isLog = false;
+  readonly #decoder: Decoder;
+  readonly #matchers: Matchers;
+  readonly #found: Found;
+  #waiting: Collected[] = [];
+  #waitingCharacters = 0;
+  #direction: "unknown" | "forward" | "reversed" = "unknown";
+  #order = 0;
+  #origin = "";
+  #place: Place;
+  /** The last host that a line named. */
+  #named = "";
+
+  /** @param modified - when the file was last written */
+  constructor(
+    readonly file: string,
+    modified: Micros,
+    options: TimeOptions,
+    matchers: Matchers,
+    found: Found,
+  ) {
+    this.clock = new FileClock(modified, options);
+    this.#matchers = matchers;
+    this.#found = found;
+    this.#place = placeOf(file);
+    this.#decoder = new Decoder({
+      message: (message) => this.#take(message),
+      date: (stamp) => this.clock.date(stamp),
+    });
+  }
+
+  /** Takes the next line, without its end. */
+  push(line: string): void {
+    this.#decoder.push(line);
+  }
+
+  end(): void {
+    this.#decoder.end();
+    this.#release();
+  }
+
+  #take(message: Collected): void {
+    if (this.#direction === "forward") {
+      this.#read(message);
+      return;
+    }
+    this.#waiting.push(message);
+    this.#waitingCharacters += message.text.length + (message.fields === null ? 200 : 1_500);
+    const isHead = this.#direction === "unknown" && this.#waiting.length >= HEAD_MESSAGES;
+    if (isHead && !isReversed(this.#waiting)) this.#release();
+    else if (isHead) this.#direction = "reversed";
+    else if (this.#waitingCharacters >= REVERSED_CHARACTERS) this.#release();
+  }
+
+  #release(): void {
+    const messages = this.#waiting;
+    this.#waiting = [];
+    this.#waitingCharacters = 0;
+    if (this.#direction === "unknown")
+      this.#direction = isReversed(messages) ? "reversed" : "forward";
+    if (this.#direction === "reversed") messages.reverse();
+    if (this.#order === 0) this.#learn(messages.slice(0, HEAD_MESSAGES));
+    for (const message of messages) this.#read(message);
+  }
+
+  #learn(head: readonly Collected[]): void {
+    this.#named = head.find(({ host }) => isName(host))?.host ?? "";
+    const times = head.map(({ stamp, text }) => [stamp, readLogger(text)?.stamp ?? null] as const);
+    // The first zone of a file is that of its first lines, even if summer time begins later.
+    for (const [outer, inner] of times)
+      if (this.clock.offset === null) this.clock.learn(outer, inner);
+    if (!this.clock.hasYear) {
+      // locksmithd prints when the last check for updates was, which is at most hours before.
+      const checked = head
+        .map(({ text }) => /^LastCheckedTime=(\d{10}) /.exec(text)?.[1])
+        .filter(Boolean)
+        .at(-1);
+      const stamp = unixStamp((Number(checked) + 30 * 86_400) * SECOND);
+      if (stamp !== null) this.clock.date({ ...stamp, lacks: "zone" });
+    }
+    const [outer, inner] = times.find(([outer, inner]) => (outer ?? inner) !== null) ?? [];
+    this.clock.at(outer ?? null, inner ?? null);
+  }
+
+  #read(message: Collected): void {
+    if (message.origin !== this.#origin) {
+      this.#origin = message.origin;
+      this.#place = placeOf(message.origin || this.file);
+    }
+    const matcher =
+      message.program === ""
+        ? this.#matchers.ofContainer(this.#place.program)
+        : this.#matchers.of(message.program);
+    message.program ||= this.#place.program;
+    const logged = matcher === null && message.stamp !== null ? null : readLogger(message.text);
+    const inner = logged?.stamp ?? null;
+    this.clock.learn(message.stamp, inner);
+    const at = this.clock.at(message.stamp, inner);
+    const timed: Timed = { message, logged, at, guess: this.clock.guess, order: this.#order++ };
+    const log = this.#logOf(timed);
+    if (log.previous?.message.boot !== message.boot) {
+      const entry = log.entryOf(timed);
+      for (const program of this.#matchers.booting) {
+        this.#report(program.boots?.(entry, log.contextOf(program)) ?? null, entry, timed);
+      }
+    }
+    const match = matcher?.match(logged?.message ?? message.text) ?? null;
+    if (match !== null) this.#say(match, log, timed);
+    this.isLog ||= match !== null || logged !== null || message.stamp !== null;
+    log.add(timed);
+  }
+
+  /** A host is `localhost` early in a boot, and a line without prefix belongs to the host before it. */
+  #logOf(timed: Timed): HostLog {
+    const { host, origin } = timed.message;
+    if (
+      host !== this.#named &&
+      isName(host) &&
+      (this.hosts.size < HOSTS_MAX || this.hosts.has(host))
+    )
+      this.#named = host;
+    const isNamed = this.#named !== "" && (host !== "" || origin === "");
+    const name = isNamed ? this.#named : this.#place.host;
+    let log = this.hosts.get(name);
+    if (log === undefined) {
+      log = new HostLog(
+        this.file,
+        structuredClone(name),
+        isNamed ? "line" : this.#place.hostFrom,
+        timed,
+      );
+      this.hosts.set(log.host, log);
+    }
+    return log;
+  }
+
+  #say({ program, row, groups }: Match, log: HostLog, timed: Timed): void {
+    log.understood += timed.message.lines;
+    if (row.says === undefined) return;
+    const entry = log.entryOf(timed);
+    this.#report(row.says(groups, entry, log.contextOf(program)), entry, timed);
+  }
+
+  #report(said: Said | readonly Said[] | null, entry: Entry, timed: Timed): void {
+    if (said === null) return;
+    for (const each of (Array.isArray(said) ? said : [said]) as readonly Said[]) {
+      const { kind, data, host = entry.host, at = entry.at } = each;
+      this.#found({ kind, data, host, at, entry: each.entry ?? entry }, timed.guess);
+    }
+  }
+}
+
+const isName = (host: string): boolean => host !== "" && !/^localhost(?:\.|$)/.test(host);
+
+/** Whether the newest line comes first, as with `journalctl -r`. */
+function isReversed(messages: readonly Collected[]): boolean {
+  let balance = 0;
+  let before: Micros | null = null;
+  for (const { stamp } of messages) {
+    if (stamp === null) continue;
+    const step = stamp.clock - (before ?? stamp.clock);
+    // A step of months is New Year in a file without years.
+    balance += Math.sign(Math.abs(step) > 300 * 86_400 * SECOND ? -step : step);
+    before = stamp.clock;
+  }
+  return balance < 0;
+}

@@ -1,0 +1,4 @@
+import type { Pass } from "./program.js";
+
+/** The steps after all files are read, in order. Duplicates are gone by then, and years and zones inferred. */
+export const PASSES: readonly Pass[] = [];

@@ -12,8 +12,10 @@ import {
 } from "../../sim/campaign/index.js";
 import type { RunObserver, RunSummary } from "../../sim/simulation/index.js";
 import { compareLogs, formatComparison } from "../../viz/compare/index.js";
-import { formatReport, reportOf } from "../../viz/report/index.js";
+import { problemsIn, storyOf } from "../../viz/incident/index.js";
+import { formatFirstScreen, formatReport, type Report, reportOf } from "../../viz/report/index.js";
 import { Timeline } from "../../viz/timeline/index.js";
+import { wantsColour } from "../../viz/tui/index.js";
 import { type DataFlags, formatOption, printData } from "./data.js";
 import { Interruption } from "./interruption.js";
 import { commandLine } from "./invocation.js";
@@ -43,6 +45,7 @@ interface RunFlags extends ScenarioFlags, PlanFlags, DataFlags {
   readonly out?: string;
   readonly overwrite?: true;
   readonly quiet?: true;
+  readonly verbose?: true;
   /** A module of properties. */
   readonly properties?: string;
 }
@@ -56,6 +59,7 @@ export function runCommand(): Command {
     .option("--json", "print the report as JSON")
     .addOption(formatOption())
     .option("-q, --quiet", "hide the progress")
+    .option("--verbose", "on a terminal, print the whole report, as in a pipe")
     .addOption(invariantsOption())
     .addOption(propertiesOption());
   return planOptions(scenarioOptions(logOptions(command)))
@@ -109,7 +113,7 @@ async function run(path: string | undefined, flags: RunFlags, command: Command):
   const isSaved = log.close() && !isStream(flags.out ?? "");
   const wall = Number((process.hrtime.bigint() - started) / 1000n);
   const { out: _, ...unsaved } = flags;
-  report(timeline, summary, isSaved ? flags : unsaved, wall, log.sum());
+  report(timeline, summary, isSaved ? flags : unsaved, wall, log.sum(), command);
   if (flags.counterfactual === true && flags.json !== true && summary.verdict !== "stopped") {
     await compareWithOriginal(timeline, path, flags);
   }
@@ -188,6 +192,7 @@ function report(
   flags: RunFlags,
   wall: number,
   sum: string | null,
+  command: Command,
 ): void {
   const { events } = summary;
   const context = {
@@ -198,8 +203,34 @@ function report(
     ...(flags.out === undefined ? {} : { path: flags.out }),
   };
   const value = reportOf(timeline, context);
+  const colour = wantsColour(process.stdout);
   if (flags.json === true) printData(value, flags);
-  else process.stdout.write(formatReport(value, { colour: process.stdout.isTTY === true }));
+  else if (flags.verbose === true || process.stdout.isTTY !== true) {
+    process.stdout.write(formatReport(value, { colour }));
+  } else {
+    const [worst = null, ...others] = problemsIn(timeline);
+    const story = storyOf(timeline, worst);
+    const commands = nextCommands(command, value, worst !== null);
+    const screen = { colour, story, others: others.length, commands };
+    process.stdout.write(formatFirstScreen(value, screen));
+  }
+}
+
+/** Commands that say more of a run. Without a log, they repeat it with one more option. */
+function nextCommands(
+  command: Command,
+  { path, replay }: Report,
+  hasProblem: boolean,
+): [purpose: string, command: string][] {
+  if (path !== null && replay !== null) {
+    const why: [string, string][] = hasProblem ? [["why", commandLine("explain", path)]] : [];
+    return [...why, ["replay", replay], ["tables", commandLine("report", path)]];
+  }
+  const words = command.parent?.args ?? [];
+  return [
+    ["keep a log", commandLine(...words, "--out", "run.orlog")],
+    ["tables", commandLine(...words, "--verbose")],
+  ];
 }
 
 interface Output {

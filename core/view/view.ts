@@ -173,12 +173,17 @@ export function roleLabel(host: HostView): RoleLabel {
   return host.etcd.role === "" ? "follower" : host.etcd.role;
 }
 
-/** The slot from which the next boot starts, if it has another version than the running one. */
+/**
+ * The slot from which the next boot starts, if it has another version than the running one. The slot to which a host would fall
+ * back, because its boot is not yet marked good, is not staged.
+ */
 export function stagedSlot(host: HostView): SlotView | null {
   let best: SlotView | null = null;
   for (const slot of host.slots) {
     if (!slot.complete || (!slot.successful && slot.tries <= 0)) continue;
     if (best === null || slot.priority > best.priority) best = slot;
   }
-  return best !== null && best.name !== host.slot && best.version !== host.version ? best : null;
+  if (best === null || best.name === host.slot || best.version === host.version) return null;
+  const running = host.slots.find(({ name }) => name === host.slot);
+  return running !== undefined && running.priority > best.priority ? null : best;
 }

@@ -11,7 +11,7 @@
 export { chainOf } from "./chain.js";
 export { clientProblems } from "./clients.js";
 export { daemonSteps } from "./daemons.js";
-export { isImported, readingOf, sourceOf } from "./imported.js";
+export { isImported, readingOf, type Source, sourceOf } from "./imported.js";
 export { leaseProblems } from "./leases.js";
 export { memberChanges } from "./member-changes.js";
 export { membersAt } from "./members.js";

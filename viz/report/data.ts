@@ -33,6 +33,8 @@ export interface ReportFault extends ReportInterval {
   readonly id: string;
   readonly kind: string;
   readonly text: string;
+  /** What it did, in the past tense. */
+  readonly sentence: string;
 }
 
 /** A unit that fleet manages. */
@@ -76,6 +78,8 @@ export interface ReportEvent {
   readonly host: string;
   readonly kind: string;
   readonly text: string;
+  /** For an action of an operator: what was done, in the past tense. */
+  readonly sentence?: string;
   readonly hosts: readonly string[];
 }
 

@@ -27,6 +27,8 @@ export type {
   ReportProblem,
   ReportUnit,
 } from "./data.js";
+export { formatFirstScreen } from "./first-screen.js";
+export type { TextOptions } from "./layout.js";
 export { formatMarkdown } from "./markdown.js";
 export {
   type IncidentPageContext,
@@ -35,4 +37,4 @@ export {
   type WhatIfRuns,
 } from "./page/index.js";
 export { reportOf } from "./report.js";
-export { formatReport, type TextOptions } from "./text.js";
+export { formatReport } from "./text.js";

@@ -13,7 +13,8 @@ const ROWS_MAX = 12;
 export function formatMarkdown(timeline: Timeline, context: ReportContext = {}): string {
   const report = reportOf(timeline, context);
   const problems = problemsIn(timeline);
-  const { sentence, steps } = storyOf(timeline, problems[0] ?? null);
+  const { next, notKnown, sentence, steps } = storyOf(timeline, problems[0] ?? null);
+  const hasLines = steps.some(({ source }) => source !== undefined);
   const start = startOf(timeline.header);
   const time = start === null ? "time" : "UTC";
   const clock = (at: number) => clockText(start, at);
@@ -35,13 +36,16 @@ export function formatMarkdown(timeline: Timeline, context: ReportContext = {}):
     ...(steps.length === 0
       ? []
       : table(
-          [time, "what happened"],
-          steps.map(({ at, role, text }) => {
+          [time, "what happened", ...(hasLines ? ["line"] : [])],
+          steps.map(({ at, role, source, text }) => {
             const what = escaped(text);
-            return [clock(at), role === "loss" ? `**${what}**` : what];
+            const line = source === undefined ? "" : escaped(`${source.file}:${source.line}`);
+            return [clock(at), role === "loss" ? `**${what}**` : what, ...(hasLines ? [line] : [])];
           }),
           steps.length,
         )),
+    ...(next === "" ? [] : [`Next: ${escaped(next)}.`, ""]),
+    ...notKnown.flatMap((gap) => [`Not known: ${escaped(gap)}.`, ""]),
     ...(others.length === 0 ? [] : ["Other problems:", "", ...limited(others), ""]),
     ...(faults.length === 0
       ? []

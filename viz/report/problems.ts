@@ -2,6 +2,7 @@ import { stockUnit } from "../../core/host/index.js";
 import { MINUTE } from "../../core/kernel/index.js";
 import {
   fieldsOf,
+  headerHosts,
   isMasked,
   isUnanswered,
   listOf,
@@ -45,18 +46,23 @@ export function problemsOf(timeline: Timeline, neverScheduled: readonly string[]
     const text = `${unit} was started, but ${why}`;
     problems.add("unit", "", text);
   }
-  if (timeline.header.kind === "run" && timeline.latest.hosts.length > 0) {
-    const { kinds } = timeline.store;
-    const isRunning = ["etcd.started", "fleet.registered", "service.granted"].some((kind) => {
-      return kinds.includes(kind);
-    });
-    if (!isRunning) {
-      const text =
-        "no host has started etcd or fleet. A cloud-config starts them with etcd2.service and fleet.service";
-      problems.add("nothing-started", "", text);
-    }
+  for (const [daemon, unit, fact] of DAEMONS) {
+    if (timeline.store.kinds.includes(fact) || !isConfigured(timeline, daemon)) continue;
+    const text = `no host has started ${daemon}, although it has settings. A cloud-config starts it with ${unit}`;
+    problems.add("nothing-started", "", text);
   }
   return problems.list();
+}
+
+/** Daemons that a cloud-config has to start besides giving them settings, each with the fact that shows its start. */
+const DAEMONS = [
+  ["etcd", "etcd2.service", "etcd.started"],
+  ["fleet", "fleet.service", "fleet.registered"],
+] as const;
+
+function isConfigured({ header }: Timeline, daemon: string): boolean {
+  const section = new RegExp(`^\\s+${daemon}2?:`, "m");
+  return headerHosts(header).some((host) => section.test(textOf(host, "cloudConfig")));
 }
 
 /** Kinds of facts that are a problem by themselves. */

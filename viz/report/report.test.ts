@@ -2,9 +2,10 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { LogHeader, LogRecord } from "../../core/kernel/index.js";
 import { runs } from "../../core/kernel/testing/sample.js";
+import { storyOf } from "../incident/index.js";
 import { fakeLog } from "../testing/fake-log.js";
 import { Timeline } from "../timeline/index.js";
-import { formatReport, reportOf } from "./index.js";
+import { formatFirstScreen, formatReport, reportOf } from "./index.js";
 
 function timelineOf(options: Parameters<typeof fakeLog>[0]): Timeline {
   const log = fakeLog(options);
@@ -14,6 +15,24 @@ function timelineOf(options: Parameters<typeof fakeLog>[0]): Timeline {
 test("the report of a run, as text", () => {
   const report = reportOf(timelineOf({}), { path: "run.orrery", wall: 310_000, events: 123_456 });
   expect(formatReport(report, { colour: false })).toMatchSnapshot();
+});
+
+test("the first screen fits a terminal, and keeps the verdicts and the commands", () => {
+  const timeline = timelineOf({});
+  const report = reportOf(timeline, { wall: 310_000, events: 123_456_789 });
+  const problems = Array.from({ length: 30 }, () => ({
+    ...{ kind: "unit" as const, hosts: ["a1"] },
+    text: "a unit has failed ".repeat(9),
+  }));
+  const commands = [["why", "orrery explain run.orlog"]] as const;
+  const screen = { colour: false, story: storyOf(timeline), others: 2, commands };
+  const lines = formatFirstScreen({ ...report, problems }, screen)
+    .trimEnd()
+    .split("\n");
+  expect(lines.length).toBeLessThanOrEqual(22);
+  expect(lines.filter((line) => line.length > 80)).toEqual([]);
+  expect(lines.slice(3, 5).join()).toMatch(/^cluster +[A-Z]+,scenario +NOT AS EXPECTED/);
+  expect(lines.at(-1)).toBe("why  orrery explain run.orlog");
 });
 
 test("no line of a report is longer than 100 columns, whatever the log holds", () => {
@@ -119,6 +138,13 @@ test("a cluster without quorum at the end is unhealthy, whatever the scenario ex
   expect(reportOfFacts([UP]).cluster).toEqual({ state: "healthy", losses: [] });
 });
 
+test("etcd is missed only if a host has settings for it", () => {
+  const kinds = (cloudConfig: string) =>
+    reportOfFacts([UP], { hosts: [{ name: "h1", cloudConfig }] }).problems.map(({ kind }) => kind);
+  expect(kinds("#cloud-config\ncoreos:\n  etcd2:\n    name: h1\n")).toEqual(["nothing-started"]);
+  expect(kinds("")).toEqual([]);
+});
+
 test("a cloud-config that failed is a problem, unless a later boot applied it", () => {
   const result = (result: string, at: number) =>
     ["h1", "host.cloud-config", { result, detail: "Unit a.service not found." }, at] as const;
@@ -129,7 +155,7 @@ test("a cloud-config that failed is a problem, unless a later boot applied it", 
     hosts: ["h1"],
     text: "cloud-config failed: Unit a.service not found. The remaining steps were skipped",
   });
-  expect(reportOfFacts([UP, result("failed", 20), result("applied", 40)]).problems).toHaveLength(1);
+  expect(reportOfFacts([UP, result("failed", 20), result("applied", 40)]).problems).toEqual([]);
 });
 
 test("a cloud-config that still waits names the unit", () => {

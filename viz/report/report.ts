@@ -17,8 +17,10 @@ import {
   CHRONICLE_ITEMS_MAX,
   compareNames,
   cutShort,
+  factAt,
   facts,
   type Notice,
+  phraseOf,
   type Span,
   type Timeline,
 } from "../timeline/index.js";
@@ -31,6 +33,7 @@ import type {
   ReportLeader,
   ReportUnit,
 } from "./data.js";
+import { toldFaults } from "./faults.js";
 import { healthOf } from "./health.js";
 import { neverScheduledUnits, problemsOf } from "./problems.js";
 
@@ -52,6 +55,7 @@ export function reportOf(timeline: Timeline, context: ReportContext = {}): Repor
   const problems = problemsOf(timeline, missing);
   const daemons = daemonEvents(timeline);
   const cut = cutShort(timeline);
+  const told = toldFaults(timeline);
   return {
     ...(cut === null ? {} : { cutShort: cut }),
     log: header.kind,
@@ -76,13 +80,17 @@ export function reportOf(timeline: Timeline, context: ReportContext = {}): Repor
     versions: versions(timeline),
     reboots: latest.reboots,
     crashes: latest.crashes,
-    faults: chronicle.faults.map((fault) => ({
+    faults: chronicle.faults.map((fault, i) => ({
       id: fault.id,
       kind: fault.kind,
       text: fault.text,
+      sentence: told[i]?.text ?? fault.text,
       ...interval(fault, duration),
     })),
-    operations: chronicle.operations.map(event),
+    operations: chronicle.operations.map((notice) => ({
+      ...event(notice),
+      sentence: phraseOf(timeline, factAt(timeline, notice.index)).replace(/^an operator /, ""),
+    })),
     ...(timeline.plugins.kinds.length === 0 ? {} : { daemons: daemons.events }),
     ...checksOf(timeline),
     expectations: chronicle.expectations.map((notice) => ({

@@ -2,30 +2,26 @@ import { SELF_CHECK_ADVICE } from "../../core/cluster/index.js";
 import type { Micros } from "../../core/kernel/index.js";
 import { counted, formatDuration, formatTime, printable } from "../../core/view/index.js";
 import type { Report, ReportEvent, ReportFault, ReportLeader, ReportLoss } from "./data.js";
-
-const WIDTH = 100;
-/** Most rows of a table. The others are only counted; `--json` has them all. */
-const ROWS_MAX = 24;
-
-/** Options of `formatReport`. */
-export interface TextOptions {
-  /** Whether to use the colours of a terminal. */
-  readonly colour: boolean;
-}
-
-type Tone = "good" | "bad" | "warn" | "dim" | "bold";
-const CODES: Readonly<Record<Tone, string>> = {
-  good: "32",
-  bad: "1;31",
-  warn: "33",
-  dim: "2",
-  bold: "1",
-};
+import {
+  type Column,
+  clip,
+  count,
+  left,
+  paragraph,
+  ROWS_MAX,
+  rest,
+  right,
+  type TextOptions,
+  type Tone,
+  type Toner,
+  table,
+  tonerOf,
+  WIDTH,
+} from "./layout.js";
 
 /** Formats a report as text with at most 100 columns. */
 export function formatReport(report: Report, options: TextOptions): string {
-  const tone = (text: string, as: Tone): string =>
-    options.colour && text !== "" ? `\u001b[${CODES[as]}m${text}\u001b[0m` : text;
+  const tone = tonerOf(options);
   const lines = [
     ...(report.cutShort === undefined ? [] : [tone(report.cutShort, "warn"), ""]),
     ...summary(report, tone),
@@ -44,19 +40,16 @@ export function formatReport(report: Report, options: TextOptions): string {
   return `${lines.join("\n")}\n`;
 }
 
-type Toner = (text: string, as: Tone) => string;
-
-function summary(report: Report, tone: Toner): string[] {
+/** The name of the run, and how long it took. */
+export function summary(report: Report, tone: Toner, width = WIDTH): string[] {
   const seed = report.seed === null ? "" : `, seed ${report.seed}`;
-  const title = clip(printable(`${report.scenario}${seed}`), WIDTH);
+  const title = clip(printable(`${report.scenario}${seed}`), width);
   const real =
     report.wall === null ? "" : `, in ${formatDuration(report.wall)}${ratio(report.speed)}`;
   const events = report.events === null ? "" : `${count(report.events)} events, `;
-  return [
-    tone(title, "bold"),
-    `${formatDuration(report.duration)}${report.log === "run" ? " simulated" : " recorded"}${real}; ` +
-      `${events}${count(report.records)} records`,
-  ];
+  const time = `${formatDuration(report.duration)}${report.log === "run" ? " simulated" : " recorded"}${real}`;
+  const whole = `${time}; ${events}${count(report.records)} records`;
+  return [tone(title, "bold"), whole.length > width ? time : whole];
 }
 
 function ratio(speed: number | null): string {
@@ -70,19 +63,25 @@ const LOSSES_MAX = 8;
 
 /** The two verdicts: how the cluster fared, and whether the run went as its scenario expected. */
 function verdicts(report: Report, tone: Toner): string[] {
-  const { state, losses } = report.cluster;
-  const colours = { healthy: "good", recovered: "warn", unhealthy: "bad" } as const;
+  const { losses } = report.cluster;
   const others = losses.length - LOSSES_MAX;
   return [
     "",
-    `${tone("cluster", "bold")}   ${tone(state.toUpperCase(), colours[state])}`,
+    healthVerdict(report, tone),
     ...losses.slice(0, LOSSES_MAX).flatMap((loss) => paragraph(`  ${lossText(loss)}`, 4)),
     ...(others > 0 ? [`  and ${count(others)} more (--json lists all)`] : []),
-    ...(report.log === "run" ? [scenarioVerdict(report, tone)] : []),
+    ...(report.log === "run" ? scenarioVerdict(report, tone, Number.POSITIVE_INFINITY) : []),
   ];
 }
 
-function scenarioVerdict(report: Report, tone: Toner): string {
+/** How the cluster fared. */
+export function healthVerdict({ cluster: { state } }: Report, tone: Toner): string {
+  const colours = { healthy: "good", recovered: "warn", unhealthy: "bad" } as const;
+  return `${tone("cluster", "bold")}   ${tone(state.toUpperCase(), colours[state])}`;
+}
+
+/** Whether the run went as its scenario expected. */
+export function scenarioVerdict(report: Report, tone: Toner, width: number): string[] {
   const failed = report.expectations.filter(({ met }) => !met).length;
   const all = report.expectations.length;
   const expected =
@@ -96,10 +95,14 @@ function scenarioVerdict(report: Report, tone: Toner): string {
       ? `${skipped === "" ? "all" : "the checked"} invariants held`
       : `${counted(broken, "invariant")} violated`;
   const invariants = skipped === "" ? result : `${result}; not checked: ${skipped}`;
-  const title = tone("scenario", "bold");
-  if (all === 0 && report.verdict === "held") return `${title}  NO EXPECTATIONS  ${invariants}`;
-  const [verdict, as] = SCENARIO_VERDICTS[report.verdict] ?? SCENARIO_VERDICTS.incomplete;
-  return `${title}  ${tone(verdict, as)}  ${all === 0 ? "" : `${expected}, `}${invariants}`;
+  const [verdict, as] =
+    all === 0 && report.verdict === "held"
+      ? (["NO EXPECTATIONS", null] as const)
+      : (SCENARIO_VERDICTS[report.verdict] ?? SCENARIO_VERDICTS.incomplete);
+  const head = `scenario  ${verdict}`;
+  const toned = `${tone("scenario", "bold")}  ${as === null ? verdict : tone(verdict, as)}`;
+  const text = `${head}  ${all === 0 ? "" : `${expected}, `}${invariants}`;
+  return paragraph(text, 10, width).map((line) => line.replace(head, toned));
 }
 
 const SCENARIO_VERDICTS: Readonly<Record<string, readonly [string, Tone]>> & {
@@ -174,7 +177,9 @@ function expectations(report: Report, tone: Toner): string[] {
 
 function leaders(report: Report, tone: Toner): string[] {
   if (report.reigns.length === 0) return [];
-  const head = `${counted(report.elections, "election")}, without a leader for ${formatDuration(report.leaderless)}`;
+  const gaps =
+    report.leaderless === 0 ? "" : `, without a leader for ${formatDuration(report.leaderless)}`;
+  const head = `${counted(report.elections, "election")}${gaps}`;
   const rows = report.reigns.map((reign: ReportLeader) => [
     printable(reign.host),
     `term ${reign.term}`,
@@ -203,9 +208,9 @@ function units(report: Report, tone: Toner): string[] {
           ? "completed"
           : "nowhere"
         : "stopped",
-    formatDuration(unit.downtime),
+    lost(unit.downtime),
     String(unit.outages),
-    formatDuration(unit.longestOutage),
+    lost(unit.longestOutage),
     String(unit.moves),
     unit.firstActive === null ? "never" : formatTime(unit.firstActive),
   ]);
@@ -233,7 +238,7 @@ function hosts(report: Report, tone: Toner): string[] {
     printable(host.slot),
     host.role === "none" ? "" : host.role,
     String(host.boots),
-    formatDuration(host.downtime),
+    lost(host.downtime),
   ]);
   const columns = [
     left("host"),
@@ -257,7 +262,7 @@ function faults(report: Report, tone: Toner): string[] {
     formatTime(fault.from),
     until(fault.to),
     formatDuration(fault.duration),
-    fault.text,
+    `#${printable(fault.id)} ${fault.sentence}`,
   ]);
   const columns = [right("from"), right("to"), right("for"), left("fault")];
   return ["", `${tone("faults", "bold")}  ${report.faults.length}`, ...table(columns, rows, tone)];
@@ -265,7 +270,11 @@ function faults(report: Report, tone: Toner): string[] {
 
 function events(title: string, column: string, all: readonly ReportEvent[], tone: Toner): string[] {
   if (all.length === 0) return [];
-  const rows = all.map((event) => [formatTime(event.at), `#${event.seq}`, event.text]);
+  const rows = all.map((event) => [
+    formatTime(event.at),
+    `#${event.seq}`,
+    event.sentence ?? event.text,
+  ]);
   return ["", tone(title, "bold"), ...table([right("at"), right("seq"), left(column)], rows, tone)];
 }
 
@@ -282,76 +291,10 @@ function tail(report: Report): string[] {
   return lines;
 }
 
-interface Column {
-  readonly title: string;
-  readonly align: "left" | "right";
-}
-
-function left(title: string): Column {
-  return { title, align: "left" };
-}
-
-function right(title: string): Column {
-  return { title, align: "right" };
-}
-
-/** Formats a table. The widest columns are shortened until a line fits. */
-function table(columns: readonly Column[], all: readonly string[][], tone: Toner): string[] {
-  const rows = all.slice(0, ROWS_MAX);
-  const widths = columns.map((column, i) =>
-    Math.max(column.title.length, ...rows.map((row) => row[i]?.length ?? 0)),
-  );
-  narrow(widths, columns);
-  const line = (cells: readonly string[]): string =>
-    `  ${columns
-      .map((column, i) => {
-        const cell = clip(cells[i] ?? "", widths[i] ?? 0);
-        return column.align === "left"
-          ? cell.padEnd(widths[i] ?? 0)
-          : cell.padStart(widths[i] ?? 0);
-      })
-      .join("  ")}`.trimEnd();
-  const titles = tone(line(columns.map((column) => column.title)), "dim");
-  return [titles, ...rows.map(line), ...rest(all.length)];
-}
-
-function narrow(widths: number[], columns: readonly Column[]): void {
-  const room = WIDTH - 2 * columns.length;
-  for (;;) {
-    const excess = widths.reduce((sum, width) => sum + width, 0) - room;
-    if (excess <= 0) return;
-    const widest = widths.indexOf(Math.max(...widths));
-    const next = Math.max(4, (widths[widest] ?? 0) - excess);
-    if (next === widths[widest]) return;
-    widths[widest] = next;
-  }
-}
-
-function rest(total: number): string[] {
-  return total > ROWS_MAX ? [`  and ${count(total - ROWS_MAX)} more (--json lists all)`] : [];
-}
-
-function clip(text: string, width: number): string {
-  return text.length <= width ? text : `${text.slice(0, Math.max(0, width - 1))}…`;
-}
-
-/** Breaks a text at spaces into lines of at most 100 columns, and indents those after the first. */
-function paragraph(text: string, indent: number): string[] {
-  const lines: string[] = [];
-  let restText = text;
-  while (restText.length > WIDTH) {
-    const space = restText.lastIndexOf(" ", WIDTH);
-    const cut = space > indent + 20 ? space : WIDTH;
-    lines.push(restText.slice(0, cut));
-    restText = " ".repeat(indent) + restText.slice(cut).trimStart();
-  }
-  return [...lines, restText];
+function lost(time: Micros): string {
+  return time === 0 ? "-" : formatDuration(time);
 }
 
 function until(to: Micros | null): string {
   return to === null ? "end" : formatTime(to);
-}
-
-function count(value: number): string {
-  return String(value).replace(/\B(?=(\d{3})+$)/g, ",");
 }

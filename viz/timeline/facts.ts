@@ -1,4 +1,3 @@
-import { raftIdOf } from "../../core/etcd/index.js";
 import type { Micros } from "../../core/kernel/index.js";
 import {
   type Fields,
@@ -7,7 +6,6 @@ import {
   factSentence,
   fieldsOf,
   printable,
-  textOf,
 } from "../../core/view/index.js";
 import type { Timeline } from "./timeline.js";
 
@@ -120,14 +118,5 @@ const RAFT_ID = /\b\d{9,16}\b/g;
 
 /** A text without control characters, in which members and machines have the names of their hosts. */
 export function withNames(timeline: Timeline, text: string): string {
-  return printable(timeline.names.inText(text.replace(RAFT_ID, (id) => memberName(timeline, id))));
-}
-
-/** The host of the etcd member with a raft ID, or the ID if its member never started. */
-export function memberName(timeline: Timeline, raftId: string): string {
-  const started = lastFact(timeline, ["etcd.started"], timeline.length - 1, ({ data }) => {
-    const member = textOf(data, "member");
-    return raftId === (/^[0-9a-f]{16}$/.test(member) ? String(raftIdOf(member)) : member);
-  });
-  return started?.host ?? raftId;
+  return printable(timeline.names.inText(text.replace(RAFT_ID, (id) => timeline.memberName(id))));
 }

@@ -35,7 +35,6 @@ export {
   findFact,
   type LoggedFact,
   lastFact,
-  memberName,
   phraseOf,
   withNames,
 } from "./facts.js";

@@ -1,6 +1,14 @@
+import { raftIdOf } from "../../core/etcd/index.js";
 import type { LogHeader, LogRecord, Micros } from "../../core/kernel/index.js";
 import type { ClusterView, FoldRecord, HostNames } from "../../core/view/index.js";
-import { applyRecord, Draft, describe, initialView, PluginFacts } from "../../core/view/index.js";
+import {
+  applyRecord,
+  Draft,
+  describe,
+  initialView,
+  PluginFacts,
+  printable,
+} from "../../core/view/index.js";
 import { CauseIndex } from "./causes.js";
 import type { Chronicle } from "./chronicle.js";
 import { History, type Marks } from "./history.js";
@@ -123,9 +131,17 @@ export class Timeline {
   describe(index: number): string {
     const { store, names } = this;
     const [kind, data] = [store.kind(index), store.data(index)];
-    return (
-      this.plugins.sentence(kind, store.host(index), data, names) ?? describe(kind, data, names)
-    );
+    const text =
+      this.plugins.sentence(kind, store.host(index), data, names) ?? describe(kind, data, names);
+    return text.replace(MEMBER_ID, (id) => printable(this.memberName(id)));
+  }
+
+  /** The host of an etcd member, by its ID or by the number that facts of raft have for it; else the text itself. */
+  memberName(member: string): string {
+    const known = this.latest.members.find(({ id }) => {
+      return id === member || (/^[0-9a-f]{16}$/.test(id) && String(raftIdOf(id)) === member);
+    });
+    return known?.host || member;
   }
 
   /** The next or previous record of a host, or -1. */
@@ -162,3 +178,5 @@ export class Timeline {
     };
   }
 }
+
+const MEMBER_ID = /\b[0-9a-f]{12,16}\b/g;

@@ -119,14 +119,6 @@ export class Findings {
   get rollout(): Indexes {
     return this.#rollout.indexes;
   }
-
-  /** The host of a member, by its ID or by the number that facts of raft have for it; else the text itself. */
-  nameOf(member: string): string {
-    if (!/^[0-9a-f]{10,16}$/.test(member)) return member;
-    const { members } = this.#timeline.latest;
-    const known = members.find(({ id }) => id === member || String(raftNumber(id)) === member);
-    return known?.host || member;
-  }
 }
 
 function runsEtcd({ hosts }: ClusterView, name: string): boolean {
@@ -137,9 +129,4 @@ function runsEtcd({ hosts }: ClusterView, name: string): boolean {
 /** How far a cluster is from losing its quorum; the lower, the worse. */
 function marginOf({ alive, needed, hasQuorum }: Omit<Membership, "clusters">): number {
   return (hasQuorum ? 1_000 : 0) + alive - needed;
-}
-
-/** Raft's facts have the first 52 bits of a member's ID, because JSON numbers are not exact beyond. */
-function raftNumber(member: string): number {
-  return Number.parseInt(member.padStart(16, "0").slice(0, 13), 16);
 }

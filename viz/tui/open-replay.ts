@@ -17,7 +17,7 @@ export interface ReplayOptions {
   readonly path?: string;
   /** Formats a command that users can copy from the report. Default: `orrery WORDS…`. */
   readonly commandLine?: (...words: readonly string[]) => string;
-  /** Where to start: `#seq`, `@12.5s` or `50%`. Default: the beginning of the worst problem. */
+  /** Where to start: `#seq`, `@12.5s` or `50%`. Default: the beginning of the worst problem, else the end. */
   readonly start?: string;
   /** Sequence numbers of earlier bookmarks. */
   readonly bookmarks?: readonly number[];
@@ -109,7 +109,8 @@ function begin(player: Player, { start, tail, notes }: ReplayOptions): () => voi
   player.dispatch({ kind: "worst-problem", stay: start !== undefined || tail !== undefined });
   if (tail !== undefined) player.dispatch({ kind: "grown", isOver: tail.isOver });
   if (start !== undefined) player.dispatch({ kind: "go", to: start });
-  else if (tail !== undefined) player.dispatch({ kind: "edge", end: true });
+  else if (tail !== undefined || player.ui.problem === null)
+    player.dispatch({ kind: "edge", end: true });
   const stops = [
     tail === undefined ? null : followLog(player.timeline, player, tail),
     notes === undefined ? null : keepNotes(player, notes),

@@ -1,6 +1,5 @@
 import { type Fields, fieldsOf, numberOf, textOf } from "../../core/view/index.js";
 import type { Timeline } from "../timeline/index.js";
-import { Findings } from "./findings.js";
 
 /** An attempt of a member to become leader. */
 export interface Election {
@@ -44,7 +43,6 @@ export function raftFactsAt(timeline: Timeline, index: number): RaftFacts {
 
 function read(timeline: Timeline, from: number): RaftFacts {
   const { store } = timeline;
-  const findings = Findings.of(timeline);
   const votes = new Map<string, { term: number; candidate: string }>();
   const logs = new Map<string, { index: number; term: number }>();
   const elections = new Map<string, Election>();
@@ -67,7 +65,7 @@ function read(timeline: Timeline, from: number): RaftFacts {
     if (!logs.has(host) && typeof data.lastIndex === "number") {
       logs.set(host, { index: data.lastIndex, term: numberOf(data, "lastTerm") });
     }
-    const candidate = findings.nameOf(textOf(data, "from"));
+    const candidate = timeline.memberName(textOf(data, "from"));
     switch (store.kind(i)) {
       case "raft.became-candidate":
       case "raft.became-leader": {

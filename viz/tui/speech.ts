@@ -6,7 +6,7 @@ import type { Matches } from "./filter.js";
 import { sceneOf } from "./frame.js";
 import { KEY_HELP } from "./keys.js";
 import { clusterState, nameAndSeed, quorumState } from "./panels/header.js";
-import { describeRecord, type Scene } from "./panels/scene.js";
+import type { Scene } from "./panels/scene.js";
 import { ABOUT, type Draw, VIEWS } from "./panels/views.js";
 import { noProblem, problemPlace } from "./story-steps.js";
 import type { UiState } from "./ui-state.js";
@@ -154,7 +154,7 @@ function eventText(scene: Scene, index: number): string {
   const { clock } = scene;
   const { store } = scene.timeline;
   const host = store.host(index) || "cluster";
-  const about = describeRecord(scene, index);
+  const about = scene.timeline.describe(index);
   return printable(
     `${clock.format(store.at(index))} ${host} ${store.kind(index)} ${about}`,
   ).trimEnd();

@@ -1,5 +1,5 @@
 import { numberOf, textOf } from "../../core/view/index.js";
-import { factAt, type LoggedFact, lastFact, memberName, type Timeline } from "../timeline/index.js";
+import { factAt, type LoggedFact, lastFact, type Timeline } from "../timeline/index.js";
 import {
   moment,
   story,
@@ -76,11 +76,11 @@ export function votedTwice(timeline: Timeline, violation: Violation): ViolationS
   const term = termIn(violation);
   const counted = causeOf(timeline, violation, "raft.vote-received");
   if (term === null || counted === null) return null;
-  const voter = memberName(timeline, textOf(counted.data, "from"));
+  const voter = timeline.memberName(textOf(counted.data, "from"));
   const mine = votesFor(timeline, counted.host, term, counted.index).find((v) => v.voter === voter);
   const other = lastFact(timeline, ["raft.vote-received"], counted.index, ({ host, data }) => {
     const isSame = numberOf(data, "term") === term && data.granted === true;
-    return isSame && host !== counted.host && memberName(timeline, textOf(data, "from")) === voter;
+    return isSame && host !== counted.host && timeline.memberName(textOf(data, "from")) === voter;
   });
   if (mine === undefined || other === null) return null;
   const theirs = votesFor(timeline, other.host, term, other.index).find((v) => v.voter === voter);
@@ -101,7 +101,7 @@ export function unsavedVote(timeline: Timeline, violation: Violation): Violation
   if (counted === null) return null;
   const term = numberOf(counted.data, "term");
   const { host } = counted;
-  const voter = memberName(timeline, textOf(counted.data, "from"));
+  const voter = timeline.memberName(textOf(counted.data, "from"));
   const vote = votesFor(timeline, host, term, counted.index).find((each) => each.voter === voter);
   const sentence =
     `${voter} voted for ${host} in term ${term}, and ${host} counted the vote before it was on ` +
@@ -118,7 +118,7 @@ export function voteForShorterLog(timeline: Timeline, violation: Violation): Vio
   const vote = causeOf(timeline, violation, "raft.vote-cast");
   if (vote === null) return null;
   const { host, data } = vote;
-  const candidate = memberName(timeline, textOf(data, "from"));
+  const candidate = timeline.memberName(textOf(data, "from"));
   const isRequest = textOf(data, "request") === "MsgVote";
   const term = numberOf(data, "term");
   const end = (index: string, of: string) =>

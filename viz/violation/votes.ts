@@ -1,5 +1,5 @@
 import { fieldsOf, numberOf, textOf } from "../../core/view/index.js";
-import { facts, type LoggedFact, lastFact, memberName, type Timeline } from "../timeline/index.js";
+import { facts, type LoggedFact, lastFact, type Timeline } from "../timeline/index.js";
 import { moment, type ViolationMoment } from "./story.js";
 
 /** A vote that a candidate counted. */
@@ -29,7 +29,7 @@ export function votesFor(
     const { host, data } = counted;
     if (host !== candidate || data.granted !== true || numberOf(data, "term") !== term) continue;
     if (textOf(data, "response") !== "MsgVoteResp") continue;
-    const voter = memberName(timeline, textOf(data, "from"));
+    const voter = timeline.memberName(textOf(data, "from"));
     if (votes.some((vote) => vote.voter === voter)) continue;
     const cast =
       voter === candidate ? stood : castIn(timeline, voter, candidate, term, counted.index);
@@ -48,7 +48,7 @@ function castIn(
   return lastFact(timeline, ["raft.vote-cast"], before, ({ host, data }) => {
     if (host !== voter || textOf(data, "request") !== "MsgVote") return false;
     return (
-      numberOf(data, "term") === term && memberName(timeline, textOf(data, "from")) === candidate
+      numberOf(data, "term") === term && timeline.memberName(textOf(data, "from")) === candidate
     );
   });
 }

@@ -1,5 +1,4 @@
 import { describeFields } from "../words.js";
-import { cutOff } from "./faults.js";
 import { lookUp, type Reader, type Words } from "./row.js";
 
 /** What an operator did. A kind that is missing here gets a sentence from its fields. */
@@ -37,7 +36,7 @@ export function actionSentence(action: Reader): string {
   const { list, names, text } = action;
   const kind = text("do");
   if (kind === "mark") return text("label");
-  if (kind === "partition") return `an operator's change of the network: ${cutOff(action)}`;
+  if (kind === "partition") return `an operator cut off ${list("from")} from ${list("to")}`;
   const words = lookUp(ACTIONS, kind);
   if (words !== null) return `an operator ${words(action)}`;
   const [, command] = /^fleet-(\w+)$/.exec(kind) ?? [];

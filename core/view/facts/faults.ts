@@ -1,4 +1,4 @@
-import { type Fields, textOf } from "../fields.js";
+import { type Fields, fieldsOf, numberOf, textOf } from "../fields.js";
 import type { HostNames } from "../host-names.js";
 import { formatDuration } from "../time.js";
 import { describeFields, printable } from "../words.js";
@@ -9,31 +9,39 @@ const PPM = 1_000_000;
 /** What faults did. A kind that is missing here gets a sentence from its fields. */
 const FAULTS: Readonly<Record<string, Words>> = {
   "clock-drift": ({ host, number }) =>
-    `the clock of ${host} ran ${number("ppm") < 0 ? "slow" : "fast"}`,
+    `the clock of ${host} ran ${number("ppm") < 0 ? "slow" : "fast"} by ${Math.abs(number("ppm"))} ppm`,
   "clock-step": ({ host, number }) =>
     `the clock of ${host} jumped by ${formatDuration(Math.abs(number("by")))}`,
-  crash: ({ host }) => `${host} lost power`,
+  crash: ({ host, data }) => `${host} lost power${data.loseDisk === true ? " and its disk" : ""}`,
   "damaged-log": ({ host }) => `the etcd log of ${host} was damaged`,
   "discovery-down": () => "the discovery service was down",
   "kill-process": ({ host, text }) => `${text("unit")} was killed on ${host}`,
-  link: ({ list, number }) =>
-    `the network between ${list("from")} and ${list("to")} ${linkPhrase(number("lossPpm"))}`,
+  link: ({ data, list, number }) =>
+    `the network between ${list("from")} and ${list("to")} ${linkPhrase(number("lossPpm"))}${delayOf(data)}`,
   "member-change": ({ host }) => `the etcd member of ${host} was replaced`,
   partition: cutOff,
   pause: ({ host }) => `${host} stopped executing`,
   "registry-down": () => "the image registry was down",
   "reset-connections": ({ host }) => `the connections of ${host} were reset`,
-  "slow-disk": ({ host }) => `the disk of ${host} became slow`,
+  "slow-disk": ({ host, data }) => `the disk of ${host} became slow${delayOf(data)}`,
   "update-down": () => "the update service was down",
 };
 
+/** ` (50 ms to 150 ms of delay)`; "" for a fault without a delay. */
+function delayOf(fault: Fields): string {
+  const delay = fieldsOf(fault.delay);
+  const [low, high] = [numberOf(delay, "low"), numberOf(delay, "high")];
+  const times = [...new Set([low, high].map((time) => formatDuration(time)))];
+  return high === 0 ? "" : ` (${times.slice(low === 0 ? 1 : 0).join(" to ")} of delay)`;
+}
+
 function linkPhrase(lossPpm: number): string {
   if (lossPpm >= PPM) return "was cut";
-  return lossPpm > 0 ? `lost ${Math.round((lossPpm / PPM) * 100)} % of its packets` : "became slow";
+  return lossPpm > 0 ? `lost ${percent(lossPpm)} of its packets` : "became slow";
 }
 
 /** The two sides of a partition, as a sentence. */
-export function cutOff({ data, list, names }: Reader): string {
+function cutOff({ data, list, names }: Reader): string {
   const verb = nodeNames(names, data, "from").length === 1 ? "was" : "were";
   return `${list("from")} ${verb} cut off from ${list("to")}`;
 }
@@ -43,11 +51,28 @@ export function faultSentence(fault: Fields, names: HostNames): string {
   const [host] = nodeNames(names, fault, "host");
   const reader = readerOf(host ?? "a host", fault, names);
   const words = lookUp(FAULTS, textOf(fault, "kind"));
-  if (words !== null) return words(reader);
+  const lacksSides = words === cutOff && reader.list("from") === "";
+  if (words !== null && !lacksSides) return words(reader);
   const where = reader.list("host") || reader.list("hosts");
   const rest = describeFault({ ...fault, host: null, hosts: null, duration: null }, names);
   return `the fault ${reader.text("kind")} began${where && ` on ${where}`}${rest && ` (${rest})`}`;
 }
+
+/** Fields of faults that have words, in their units. "" if the value is the usual one. */
+const DETAILS: Readonly<Record<string, Words>> = {
+  loseUnsyncedPpm: ({ number }) =>
+    number("loseUnsyncedPpm") < PPM
+      ? `(loses ${percent(number("loseUnsyncedPpm"))} of unsynced writes)`
+      : "",
+  loseDisk: ({ data }) => (data.loseDisk === true ? "(loses its disk)" : ""),
+  lossPpm: ({ number }) => (number("lossPpm") > 0 ? `(loses ${percent(number("lossPpm"))})` : ""),
+  duplicatePpm: ({ number }) =>
+    number("duplicatePpm") > 0 ? `(duplicates ${percent(number("duplicatePpm"))})` : "",
+  delay: ({ data }) => delayOf(data).trim(),
+  oneWay: ({ data }) => (data.oneWay === true ? "(one way)" : ""),
+};
+
+const percent = (ppm: number): string => `${Math.round((ppm / PPM) * 100)} %`;
 
 /** Fields of a fault that contain node numbers. */
 const NODES: readonly string[] = ["host", "hosts", "from", "to"];
@@ -61,6 +86,8 @@ export function describeFault(fault: Fields, names: HostNames): string {
   }
   const duration = fault.duration;
   if (typeof duration === "number") parts.push(`for ${formatDuration(duration)}`);
-  parts.push(describeFields(fault, ["id", "kind", "at", "duration", ...NODES]));
+  const worded = Object.keys(DETAILS).filter((name) => name in fault);
+  parts.push(...worded.map((name) => DETAILS[name]?.(readerOf("", fault, names)) ?? ""));
+  parts.push(describeFields(fault, ["id", "kind", "at", "duration", ...NODES, ...worded]));
   return parts.filter((part) => part !== "").join(" ");
 }

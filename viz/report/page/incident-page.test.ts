@@ -5,6 +5,7 @@ import { incidentPage } from "../index.js";
 import { readAddress, writeAddress } from "./address.js";
 import { simplified } from "./bars.js";
 import type { Bar } from "./incident.js";
+import { hostUnitLanes } from "./unit-lanes.js";
 import { zoomed } from "./view.js";
 
 const HOSTILE = "</script><img src=x onerror=alert(1)>";
@@ -29,6 +30,32 @@ test("the page of a long log has less than 1 MB, and says what it leaves out", (
   // The script, which only the built program has, takes less than 100 kB.
   expect(Buffer.byteLength(html)).toBeLessThan(900_000);
   expect(html).toMatch(/The page lacks [\d,]+ others, which are in the log/);
+});
+
+test("a service of a host has a lane, in which a failure on one host covers the others", () => {
+  const unit = (active: string) => ["systemd.unit", { unit: "queue.service", active }] as const;
+  const records = [
+    ["a", ...unit("active")],
+    ["b", ...unit("active")],
+    ["b", ...unit("failed")],
+    ["b", "host.down", { reason: "reboot" }],
+    ["a", ...unit("inactive")],
+  ].map(([host, kind, data], seq) => ({
+    seq,
+    at: seq * 10,
+    host,
+    type: "fact",
+    kind,
+    data,
+    cause: null,
+  }));
+  const timeline = Timeline.of({ orrery: 2, kind: "run", origin: {} }, records as never);
+  expect(hostUnitLanes(timeline, 100, () => true)[0]?.bars).toEqual([
+    [0, 10, "active", "on a"],
+    [10, 20, "active", "on a and b"],
+    [20, 30, "bad", "failed on b"],
+    [30, 40, "active", "on a"],
+  ]);
 });
 
 test("an address keeps the moment and the notes", () => {

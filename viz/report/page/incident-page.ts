@@ -11,6 +11,7 @@ import type { Incident } from "./incident.js";
 import { incidentOf, type TimelineIncident } from "./of-timeline.js";
 import { picture } from "./picture.js";
 import { recordTable } from "./record-table.js";
+import { originalLine } from "./records.js";
 import { scriptText } from "./script-text.js";
 import { stateList } from "./state-list.js";
 import { INCIDENT_STYLE } from "./style.js";
@@ -43,13 +44,14 @@ export function incidentPage(timeline: Timeline, context: IncidentPageContext = 
   const shown = { at: moment.at, isUnfolded: false, marks, view, width: WIDTH };
   const now = tag("span", { "data-now": "" }, plain(clockText(incident.start, moment.at)));
   const script = scriptText();
+  const hasProblem = incident.problems.length > 0;
   const sections: PageSection[] = [
-    { id: "story", title: "What led to it", body: storySection(told) },
+    ...(hasProblem ? [{ id: "story", title: "What led to it", body: storySection(told) }] : []),
     {
       id: "over-time",
       title: "Over time",
       body: [
-        BUTTONS,
+        buttons(hasProblem),
         tag("div", { id: "overview" }),
         tag("div", PICTURE, picture(sketched(incident), shown)),
         folded(incident, told.lanesLeftOut),
@@ -137,16 +139,17 @@ const PICTURE = {
   "aria-label": "Picture over time. Arrow keys select records, + and - zoom.",
 } as const;
 
-const BUTTONS = tag(
-  "div",
-  { class: "buttons keys", "data-script": "", hidden: "" },
-  button("problem", "Problem", "Show the time of the problem (Enter)"),
-  button("all", "Whole log", "Show the whole log (0)"),
-  button("in", "+", "Zoom in (+)"),
-  button("out", "−", "Zoom out (-)"),
-  button("left", "‹", "Show earlier times (Shift ←)"),
-  button("right", "›", "Show later times (Shift →)"),
-);
+const buttons = (hasProblem: boolean): Html =>
+  tag(
+    "div",
+    { class: "buttons keys", "data-script": "", hidden: "" },
+    hasProblem ? button("problem", "Problem", "Show the time of the problem (Enter)") : "",
+    button("all", "Whole log", "Show the whole log (0)"),
+    button("in", "+", "Zoom in (+)"),
+    button("out", "−", "Zoom out (-)"),
+    button("left", "‹", "Show earlier times (Shift ←)"),
+    button("right", "›", "Show later times (Shift →)"),
+  );
 
 const FILTER = tag(
   "label",
@@ -171,7 +174,11 @@ function lead(story: Story | undefined, report: Report, { start }: Incident): Ht
   const sentence = `${story?.sentence ?? "Nothing went wrong"}.`;
   return [
     report.cutShort === undefined ? "" : tag("p", {}, tag("strong", {}, plain(report.cutShort))),
-    tag("p", { class: sentence.length > 170 ? "sentence long" : "sentence" }, plain(sentence)),
+    tag(
+      "p",
+      { class: `sentence${sentence.length > 170 ? " long" : ""}${story?.problem ? "" : " fine"}` },
+      plain(sentence),
+    ),
     tag("p", { class: "faint" }, plain([...seed, hosts, time].join(" · "))),
   ].join("");
 }
@@ -189,6 +196,10 @@ function storySection({ incident, others, stories }: TimelineIncident): Html {
   const more = others > 0 ? tag("p", { class: "faint" }, `and ${others} more`) : "";
   return [
     worst === undefined ? "" : stepsList(worst.steps, incident),
+    worst === undefined || worst.next === "" ? "" : tag("p", {}, plain(`Next: ${worst.next}.`)),
+    ...(worst?.notKnown ?? []).map((gap) =>
+      tag("p", { class: "faint" }, plain(`Not known: ${gap}.`)),
+    ),
     list.length === 0 ? "" : tag("h3", {}, "Other problems"),
     ...list,
     more,
@@ -196,7 +207,7 @@ function storySection({ incident, others, stories }: TimelineIncident): Html {
 }
 
 function stepsList(steps: readonly StoryStep[], { start }: Incident): Html {
-  const items = steps.map(({ at, role, seq, text }) =>
+  const items = steps.map(({ at, role, seq, source, text }) =>
     tag(
       "li",
       { class: role },
@@ -207,6 +218,7 @@ function stepsList(steps: readonly StoryStep[], { start }: Incident): Html {
         " ",
         tag("span", {}, plain(text)),
       ),
+      source === undefined ? "" : tag("samp", {}, plain(originalLine(source))),
     ),
   );
   return tag("ol", { class: "steps" }, ...items);

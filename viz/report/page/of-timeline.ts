@@ -8,7 +8,7 @@ import { clusterLanes } from "./cluster-lanes.js";
 import { hostLanes } from "./host-lanes.js";
 import type { Incident, Lane, Range, ToldProblem } from "./incident.js";
 import { chooseRecords } from "./records.js";
-import { unitLanes } from "./unit-lanes.js";
+import { hostUnitLanes, unitLanes } from "./unit-lanes.js";
 
 /** Problems that are told. The others are only counted. */
 export const PROBLEMS_MAX = 12;
@@ -63,7 +63,13 @@ export function incidentOf(timeline: Timeline): TimelineIncident {
   const openUnits = firstOf(special, timeline.latest.units.keys());
   const hosts = hostLanes(timeline, versions, barsMax, (name) => openHosts.has(name));
   const units = unitLanes(timeline, barsMax, (name) => openUnits.has(name));
-  const [shownHosts, shownUnits] = [specialFirst(hosts), specialFirst(units)];
+  const ofHosts = hostUnitLanes(timeline, barsMax, (name) => special.has(name));
+  const shownHosts = specialFirst(hosts);
+  // Beside the units of fleet, those of the hosts are the operating system's, and matter only if they have a problem.
+  const shownUnits = [
+    ...specialFirst(units),
+    ...specialFirst(ofHosts, units.length === 0 ? FEW : 0),
+  ];
   const lanes = [...clusterLanes(timeline, Math.max(barsMax, 200)), ...shownHosts, ...shownUnits];
   const centres = stories.flatMap(({ steps }) => steps.map(({ index }) => index));
   const { leftOut, names, records } = chooseRecords(
@@ -79,7 +85,7 @@ export function incidentOf(timeline: Timeline): TimelineIncident {
     problems: told.map((problem, i) => toldProblem(problem, stories[i], duration)),
     ...{ records, names },
   };
-  const lanesLeftOut = count - shownHosts.length - shownUnits.length;
+  const lanesLeftOut = count + ofHosts.length - shownHosts.length - shownUnits.length;
   return { incident, stories, others: problems.length - told.length, leftOut, lanesLeftOut };
 }
 
@@ -90,8 +96,8 @@ function firstOf(special: ReadonlySet<string>, names: Iterable<string>): Readonl
 }
 
 /** Leaves out plain lanes if there are too many, and folds none if there are few. */
-function specialFirst(lanes: readonly Lane[]): Lane[] {
-  if (lanes.length <= FEW) return lanes.map((lane) => ({ ...lane, isPlain: false }));
+function specialFirst(lanes: readonly Lane[], few = FEW): Lane[] {
+  if (lanes.length <= few) return lanes.map((lane) => ({ ...lane, isPlain: false }));
   let room = LANES_MAX / 2 - lanes.filter(({ isPlain }) => !isPlain).length;
   return lanes.filter(({ isPlain }) => !isPlain || room-- > 0).slice(0, LANES_MAX / 2);
 }

@@ -1,9 +1,15 @@
-import { printable } from "../../../core/view/index.js";
+import { fieldsOf, printable } from "../../../core/view/index.js";
+import { type Source, sourceOf } from "../../incident/index.js";
 import type { Timeline } from "../../timeline/index.js";
 import type { PageRecord } from "./incident.js";
 
 /** Longest text of a record. */
 const TEXT_MAX = 240;
+
+/** A line of a real log, after its place. */
+export function originalLine({ file, line, text }: Source): string {
+  return printable(`${file}:${line}  ${text}`);
+}
 
 export interface ChosenRecords {
   readonly records: readonly PageRecord[];
@@ -38,7 +44,9 @@ export function chooseRecords(
   const add = (index: number): void => {
     if (index < 0 || index >= store.length || chosen.has(index)) return;
     if (store.type(index) === "checkpoint") return;
-    const text = timeline.describe(index).slice(0, TEXT_MAX);
+    const source = sourceOf({ data: fieldsOf(store.data(index)) });
+    const words = timeline.describe(index).slice(0, TEXT_MAX);
+    const text = source === null ? words : `${words} · ${originalLine(source)}`;
     const [host, kind] = [idOf(printable(store.host(index))), idOf(printable(store.kind(index)))];
     const record = [store.seq(index), store.at(index), host, kind, text] as const;
     chosen.set(index, record);

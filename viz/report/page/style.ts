@@ -15,6 +15,7 @@ h1 { font-size: 1rem; font-weight: 600; color: var(--faint); margin: 0 0 .5rem; 
 .sentence { font-size: 1.6rem; line-height: 1.3; font-weight: 600; max-width: 60rem; margin: 0 0 .6rem; }
 .sentence.long { font-size: 1.3rem; }
 header { border-left: 5px solid var(--bad); padding-left: 1.1rem; }
+header:has(.fine) { border-color: var(--rule); }
 header .faint { margin: 0; }
 h2 { font-size: 1.1rem; margin-top: 2rem; }
 h3 { font-size: .9rem; margin: 1rem 0 .25rem; color: var(--faint); }
@@ -29,6 +30,7 @@ h3 { font-size: .9rem; margin: 1rem 0 .25rem; color: var(--faint); }
 .steps a[aria-current=true] { background: var(--panel); box-shadow: inset 3px 0 var(--c0); }
 .steps time { color: var(--faint); font-weight: 400; font-variant-numeric: tabular-nums; white-space: nowrap; }
 .steps .loss { color: var(--bad); font-weight: 600; }
+.steps samp { display: block; margin: 0 0 .4rem 2.4rem; color: var(--faint); font-size: .8rem; font-weight: 400; overflow-wrap: anywhere; }
 .steps .origin { font-weight: 600; }
 details { border-top: 1px solid var(--rule); padding: .4rem 0; font-size: .925rem; }
 summary { cursor: pointer; }
@@ -88,7 +90,7 @@ code { font-size: .875rem; user-select: all; }
 
 @media screen and (min-width: 1100px) {
   main { display: grid; grid-template-columns: 24rem minmax(0, 1fr); gap: 0 2.25rem; }
-  #what-if, #notes, #again { grid-column: 1 / -1; }
+  #what-if, #notes, #again, main:not(:has(#story)) #over-time { grid-column: 1 / -1; }
 }
 @media (max-width: 640px) {
   .sentence, .sentence.long { font-size: 1.2rem; }

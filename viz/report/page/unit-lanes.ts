@@ -1,6 +1,6 @@
 import type { Micros } from "../../../core/kernel/index.js";
-import { printable } from "../../../core/view/index.js";
-import { compareNames, type Timeline, type UnitSpan } from "../../timeline/index.js";
+import { type Fields, printable, textOf } from "../../../core/view/index.js";
+import { compareNames, facts, type Timeline, type UnitSpan } from "../../timeline/index.js";
 import { simplified } from "./bars.js";
 import type { Bar, Lane } from "./incident.js";
 
@@ -26,6 +26,73 @@ export function unitLanes(
         isPlain: !isSpecial(name),
       };
     });
+}
+
+/** Returns a lane for each service that a host started by itself and not for fleet: where it ran, and where it had failed. */
+export function hostUnitLanes(
+  timeline: Timeline,
+  barsMax: number,
+  isSpecial: (unit: string) => boolean,
+): Lane[] {
+  const { duration, latest } = timeline;
+  const units = new Map<string, Record<State, UnitSpan[]>>();
+  const open = new Map<string, Map<string, { readonly state: State; readonly span: UnitSpan }>>();
+  for (const { at, data, host, kind } of facts(timeline, ["systemd.unit", "host.down"])) {
+    const ofHost = open.get(host) ?? new Map();
+    open.set(host, ofHost);
+    const unit = textOf(data, "unit");
+    const state = kind === "host.down" ? null : stateOf(data);
+    if (state !== null && ofHost.get(unit)?.state === state) continue;
+    for (const name of kind === "host.down" ? [...ofHost.keys()] : [unit]) {
+      const last = ofHost.get(name);
+      if (last !== undefined) last.span.to = at;
+      ofHost.delete(name);
+    }
+    if (state === null || latest.units.has(unit)) continue;
+    if (state === "active" && !unit.endsWith(".service")) continue;
+    const spans = units.get(unit) ?? { active: [], failed: [] };
+    units.set(unit, spans);
+    const span = { host, from: at, to: null };
+    spans[state].push(span);
+    ofHost.set(unit, { state, span });
+  }
+  return [...units]
+    .sort(([a], [b]) => compareNames(a, b))
+    .map(([name, { active, failed }]): Lane => {
+      const failures = placesOf(failed, duration).map(
+        ([from, to, , where]): Bar => [from, to, "bad", `failed ${where}`],
+      );
+      return {
+        name: printable(name),
+        group: "unit",
+        bars: simplified(overlaid(placesOf(active, duration), failures), barsMax),
+        isPlain: !isSpecial(name),
+      };
+    });
+}
+
+type State = "active" | "failed";
+
+function stateOf(unit: Fields): State | null {
+  const active = textOf(unit, "active");
+  if (active === "active" || active === "failed") return active;
+  const isRestarting = textOf(unit, "sub") === "auto-restart";
+  return isRestarting && textOf(unit, "result") !== "success" ? "failed" : null;
+}
+
+/** Returns the bars `above`, and the parts of those `below` that they don't cover. Both are in order of time. */
+function overlaid(below: readonly Bar[], above: readonly Bar[]): Bar[] {
+  const bars = [...above];
+  let next = 0;
+  for (const [from, to, tone, text] of below) {
+    while ((above[next]?.[1] ?? Number.POSITIVE_INFINITY) <= from) next++;
+    for (let at = from, i = next; at < to; i++) {
+      const [begin, end] = above[i] ?? [to, to];
+      if (begin > at) bars.push([at, Math.min(begin, to), tone, text]);
+      at = end;
+    }
+  }
+  return bars.sort((a, b) => a[0] - b[0]);
 }
 
 /** Returns when a unit ran on which hosts. It can run on several. */

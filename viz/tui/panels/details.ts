@@ -1,9 +1,10 @@
-import { formatDuration, printable } from "../../../core/view/index.js";
+import { fieldsOf, formatDuration, printable } from "../../../core/view/index.js";
+import { sourceOf } from "../../incident/index.js";
 import { type Cause, type Change, diffViews } from "../../timeline/index.js";
 import { type Line, lineOf, type Span, span, toWidth, widthOf } from "../cells.js";
 import { EFFECTS_AHEAD_MAX } from "../moves.js";
 import { hostDetails } from "./host-details.js";
-import { describeRecord, rule, type Scene } from "./scene.js";
+import { rule, type Scene } from "./scene.js";
 
 const CAUSES_SHOWN_MAX = 8;
 const EFFECTS_SHOWN_MAX = 8;
@@ -36,13 +37,18 @@ function detailBody(scene: Scene, width: number): Line[] {
   const host = store.host(index);
   const lines: Line[] = wrapped(
     [span(`${host === "" ? "cluster" : printable(host)} ${printable(store.kind(index))}`, "bold")],
-    `  ${describeRecord(scene, index)}`,
+    `  ${scene.timeline.describe(index)}`,
     width,
   );
   const seq = store.seq(index);
   for (const note of scene.ui.notes) {
     if (note.seq === seq)
       lines.unshift(...wrapped([span("✎ ", "accent")], printable(note.text), width));
+  }
+  const source = sourceOf({ data: fieldsOf(store.data(index)) });
+  if (source !== null) {
+    const place = span(` ${printable(source.file)}:${source.line} `, "dim");
+    return [...lines, ...wrapped([place], printable(source.text), width)];
   }
   const outside = store.cause(index) === null;
   if (!outside) lines.push(...causeLines(scene, index, width));
@@ -135,7 +141,7 @@ function relation(scene: Scene, from: number, to: number, sign: string, width: n
       span(sign, "accent"),
       span(`#${store.seq(to)} ${clock.format(store.at(to))} `, "dim"),
       span(`${host} `, "bold"),
-      span(`${printable(store.kind(to))} ${describeRecord(scene, to)}`),
+      span(`${printable(store.kind(to))} ${scene.timeline.describe(to)}`),
       span(`  (${apart === 0 ? "at once" : when})`, "dim"),
     ],
     width,

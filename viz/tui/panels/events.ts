@@ -2,7 +2,7 @@ import { printable } from "../../../core/view/index.js";
 import type { Timeline } from "../../timeline/index.js";
 import { type Line, lineOf, restyle, type Style, span, toWidth } from "../cells.js";
 import type { Matches } from "../filter.js";
-import { describeRecord, rule, type Scene } from "./scene.js";
+import { rule, type Scene } from "./scene.js";
 
 /** The records around the cursor. Later ones are dimmed. */
 export function eventLines(scene: Scene, width: number, height: number): Line[] {
@@ -82,7 +82,7 @@ function eventLine(
       span(`${scene.clock.format(store.at(index))} `, "dim"),
       span(`${toWidth(printable(store.host(index)) || "–", layout.host)} `, late ? "dim" : "bold"),
       span(`${toWidth(printable(kind), layout.kind)} `, late ? "dim" : style),
-      span(describeRecord(scene, index), late ? "dim" : style === "bad" ? style : "plain"),
+      span(scene.timeline.describe(index), late ? "dim" : style === "bad" ? style : "plain"),
     ],
     width,
   );

@@ -72,7 +72,7 @@ export function helpLines(width: number, height: number, scroll: number): Line[]
 
 /** Signs on the screen, and what they mean. */
 const SIGN_HELP: readonly (readonly [sign: string, meaning: string])[] = [
-  ["A*1/0✓", "slot A: it runs, priority 1, 0 tries left, good"],
+  ["▸ »", "the slot that runs, the slot of the next boot"],
   ["✗ ▼ ! ^ ◆", "violation, beginning of a problem, fault, change of leader, bookmark or note"],
   ["↳", "led to the selected event"],
 ];

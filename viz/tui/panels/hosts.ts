@@ -3,7 +3,6 @@ import {
   isTerminated,
   printable,
   roleLabel,
-  type SlotView,
   stagedSlot,
 } from "../../../core/view/index.js";
 import type { Style } from "../cells.js";
@@ -12,7 +11,7 @@ import type { Scene } from "./scene.js";
 
 export const hostsTable: HostTable = {
   columns: hostColumns,
-  leastImportant: ["REBOOT", "GROUP", "ZONE", "COMMIT", "SLOTS"],
+  leastImportant: ["GROUP", "ZONE", "COMMIT", "SLOT", "TERM"],
   rows: ({ view }) => view.hosts,
 };
 
@@ -22,12 +21,12 @@ function hostColumns(scene: Scene, width: number): HostColumn[] {
   const longest = (text: (host: HostView) => string, min: number, max: number): number =>
     hosts.reduce((most, host) => Math.min(max, Math.max(most, text(host).length)), min);
   return [
-    { title: "HOST", width: longest((h) => h.name, 4, roomy ? 20 : 8), cell: nameCell },
+    { title: "HOST", width: longest((h) => h.name, 4, roomy ? 24 : 14), cell: nameCell },
     { title: "ZONE", width: longest((h) => h.zone, 4, roomy ? 10 : 4), cell: zoneCell },
     { title: "GROUP", width: longest((h) => h.group, 5, roomy ? 10 : 5), cell: groupCell },
     { title: "UP", width: 4, cell: powerCell },
     { title: "OS", width: longest((h) => h.version, 8, roomy ? 14 : 10), cell: osCell },
-    { title: "SLOTS", width: 12, cell: (host) => [slotsText(host), "plain"] },
+    { title: "SLOT", width: 7, cell: slotCell },
     { title: "ETCD", width: 9, cell: roleCell },
     {
       title: "TERM",
@@ -36,10 +35,9 @@ function hostColumns(scene: Scene, width: number): HostColumn[] {
       cell: (host) => [etcdNumber(host, "term"), "plain"],
     },
     { title: "COMMIT", width: roomy ? 9 : 6, align: "right", cell: commitCell },
-    { title: "UPDATE", width: roomy ? 18 : 10, cell: (host) => updateCell(host, roomy) },
-    { title: "REBOOT", width: 8, cell: (host) => [printable(host.locksmith), "dim"] },
-    { title: "L", width: 1, cell: lockCell },
-    { title: "UNITS", width: 5, align: "right", cell: unitsCell },
+    { title: "UPDATE", width: roomy ? 18 : 11, cell: (host) => updateCell(host, roomy) },
+    { title: "REBOOT", width: 8, cell: rebootCell },
+    { title: "UNITS", width: 9, align: "right", cell: unitsCell },
   ];
 }
 
@@ -71,23 +69,11 @@ function osCell(host: HostView): readonly [string, Style] {
   return [host.version || "–", host.power === "up" ? "plain" : "dim"];
 }
 
-/**
- * Formats slots as `A*1/0✓ B2/1`: letter, `*` if it runs, priority/tries, `✓` for successful, `…` while it
- * is written.
- */
-export function slotsText(host: HostView): string {
-  if (host.slots.length === 0) return host.slot === "" ? "–" : `${slotLetter(host.slot)}*`;
-  return host.slots.map((slot) => slotText(slot, host.slot)).join(" ");
-}
-
-function slotText(slot: SlotView, running: string): string {
-  const runs = slot.name === running ? "*" : "";
-  const state = slot.complete ? (slot.successful ? "✓" : "") : "…";
-  return `${slotLetter(slot.name)}${runs}${slot.priority}/${slot.tries}${state}`;
-}
-
-function slotLetter(name: string): string {
-  return printable(name.slice(-1));
+/** The letter of the slot that runs, and `trial` until its boot is marked good. */
+function slotCell({ slot, slots }: HostView): readonly [string, Style] {
+  const letter = printable(slot.slice(-1));
+  const isTrial = slots.some(({ name, successful }) => name === slot && !successful);
+  return isTrial ? [`${letter} trial`, "warn"] : [letter, "plain"];
 }
 
 const ROLE_STYLE: Readonly<Record<string, readonly [string, Style]>> = {
@@ -127,7 +113,7 @@ const STATUS_SHORT: Readonly<Record<string, string>> = {
 /** Shows the staged version, else an error, else what the update engine is doing. */
 export function updateCell(host: HostView, roomy: boolean): readonly [string, Style] {
   const staged = stagedSlot(host);
-  if (staged !== null) return [`▸${printable(staged.version)}`, "accent"];
+  if (staged !== null) return [`to ${printable(staged.version)}`, "accent"];
   if (host.updateError !== "") return [`✗ ${printable(host.updateError)}`, "bad"];
   const short =
     STATUS_SHORT[host.updateStatus] ?? host.updateStatus.toLowerCase().replaceAll("_", " ");
@@ -138,12 +124,14 @@ export function updateCell(host: HostView, roomy: boolean): readonly [string, St
   ];
 }
 
-export function lockCell(host: HostView, scene: Scene): readonly [string, Style] {
-  return scene.view.lock.holders.includes(host.name) ? ["L", "accent"] : ["", "plain"];
+/** Whether a host has the reboot lock, else what its locksmithd does. */
+export function rebootCell(host: HostView, scene: Scene): readonly [string, Style] {
+  const hasLock = scene.view.lock.holders.includes(host.name);
+  return hasLock ? ["has lock", "accent"] : [printable(host.locksmith), "dim"];
 }
 
 function unitsCell(host: HostView): readonly [string, Style] {
   const { unitsActive, unitsFailed } = host;
-  if (unitsFailed > 0) return [`${unitsActive}/${unitsFailed}✗`, "bad"];
-  return [host.units.size === 0 ? "" : String(unitsActive), "plain"];
+  if (unitsFailed > 0) return [`${unitsFailed} failed`, "bad"];
+  return [host.units.size === 0 ? "" : `${unitsActive} active`, "plain"];
 }

@@ -14,7 +14,7 @@ export const raftTable: HostTable = {
 
 function raftColumns(scene: Scene, width: number): HostColumn[] {
   const { votes, logs } = raftFactsAt(scene.timeline, scene.ui.cursor);
-  const { findings } = scene;
+  const { timeline } = scene;
   const hosts = raftTable.rows(scene);
   const longest = hosts.reduce((most, { name }) => Math.max(most, name.length), 6);
   const name = Math.min(longest, width < 100 ? 12 : 24);
@@ -39,7 +39,7 @@ function raftColumns(scene: Scene, width: number): HostColumn[] {
     {
       title: "LEADER",
       width: name,
-      cell: ({ etcd }) => [printable(findings.nameOf(etcd?.lead ?? "")), "plain"],
+      cell: ({ etcd }) => [printable(timeline.memberName(etcd?.lead ?? "")), "plain"],
     },
     { title: "COMMIT", width: 8, align: "right", cell: number(({ etcd }) => etcd?.commit) },
     { title: "APPLIED", width: 8, align: "right", cell: number(({ etcd }) => etcd?.applied) },

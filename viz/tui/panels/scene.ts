@@ -26,10 +26,3 @@ export function rule(scene: Scene, panel: Panel, name: string, note: string, wid
   const between = Math.max(0, width - widthOf(head) - widthOf(tail));
   return lineOf([span(head, style), span("─".repeat(between), "dim"), span(tail, style)], width);
 }
-
-/** Describes a record in one line, with names for the numbers of raft's members. */
-export function describeRecord({ timeline, findings }: Scene, index: number): string {
-  const text = timeline.describe(index);
-  if (!timeline.store.kind(index).startsWith("raft.")) return text;
-  return text.replace(/\b\d{12,16}\b/g, (id) => findings.nameOf(id));
-}

@@ -52,6 +52,7 @@ export function unitLines(scene: Scene, width: number, height: number): Line[] {
       : 1;
   const skipped = Math.min(scene.ui.unitScroll, Math.max(0, units.length - (height - 1) * columns));
   const rows: Line[] = [title];
+  const longest = units.reduce((most, { name }) => Math.max(most, shortName(name).length), 0);
   for (let row = 0; row < height - 1; row++) {
     const from = skipped + row * columns;
     const shown = units.slice(from, from + columns);
@@ -59,7 +60,7 @@ export function unitLines(scene: Scene, width: number, height: number): Line[] {
     const cell = Math.floor(width / columns);
     rows.push(
       lineOf(
-        shown.flatMap((unit) => unitCell(unit, at, cell, columns === 1)),
+        shown.flatMap((unit) => unitCell(unit, at, cell, longest, columns === 1)),
         width,
       ),
     );
@@ -73,7 +74,21 @@ function downFirst(a: UnitView, b: UnitView): number {
   return left - right || compareNames(a.name, b.name);
 }
 
-function unitCell(unit: UnitView, at: number, width: number, whole: boolean): Span[] {
+/** Cuts a name in its middle, because the instances of a template differ only at the end. */
+function fitName(name: string, width: number): string {
+  const end = /@.{0,6}$/.exec(name)?.[0] ?? "";
+  if (name.length <= width || end === "") return toWidth(name, width);
+  return `${toWidth(name.slice(0, -end.length), width - end.length)}${end}`;
+}
+
+/** @param longest - length of the longest name of all units */
+function unitCell(
+  unit: UnitView,
+  at: number,
+  width: number,
+  longest: number,
+  whole: boolean,
+): Span[] {
   const [sign, style] = state(unit);
   const name = shortName(unit.name);
   const where =
@@ -83,18 +98,15 @@ function unitCell(unit: UnitView, at: number, width: number, whole: boolean): Sp
   const total = downtimeAt(unit, at);
   const down = unit.downSince === null ? "" : formatDuration(at - unit.downSince);
   if (!whole) {
-    const tail = toWidth(`${printable(place)} ${down}`, Math.max(8, width - 17));
-    return [
-      span(` ${sign} `, style),
-      span(toWidth(name, width - 4 - tail.length)),
-      span(` ${tail}`, style),
-    ];
+    const nameWidth = Math.min(longest, width - 12);
+    const tail = toWidth(`${printable(place)} ${down}`, width - 4 - nameWidth);
+    return [span(` ${sign} `, style), span(fitName(name, nameWidth)), span(` ${tail}`, style)];
   }
   const outages =
     unit.outages === 0 ? "" : `${counted(unit.outages, "outage")} ${formatDuration(total)}`;
   return [
     span(` ${sign} `, style),
-    span(toWidth(name, 20)),
+    span(fitName(name, Math.min(Math.max(20, longest), Math.max(20, width - 50)))),
     span(` ${toWidth(printable(place), 12)}`, style),
     span(
       ` ${toWidth(down === "" ? `${runs ? "up" : "waits"} ${formatDuration(at - unit.since)}` : `down ${down}`, 14)}`,

@@ -7,13 +7,13 @@ import {
 } from "../../../core/view/index.js";
 import { type Line, lineOf, type Style, span } from "../cells.js";
 import type { HostColumn, HostTable } from "./host-table.js";
-import { lockCell, nameCell, powerCell, updateCell } from "./hosts.js";
+import { nameCell, powerCell, rebootCell, updateCell } from "./hosts.js";
 import { rule, type Scene } from "./scene.js";
 
 /** For each host, its slots, what its update engine does and whether it waits for the reboot lock. */
 export const updatesTable: HostTable = {
   columns: updateColumns,
-  leastImportant: ["GROUP", "REBOOT"],
+  leastImportant: ["GROUP"],
   rows: ({ view }) => view.hosts,
 };
 
@@ -47,11 +47,10 @@ function updateColumns(scene: Scene, width: number): HostColumn[] {
     ...slotColumns,
     {
       title: "UPDATE",
-      width: width < 100 ? 10 : 20,
+      width: width < 100 ? 11 : 20,
       cell: (host) => updateCell(host, width >= 100),
     },
-    { title: "REBOOT", width: 8, cell: (host) => [printable(host.locksmith), "dim"] },
-    { title: "L", width: 1, cell: lockCell },
+    { title: "REBOOT", width: 8, cell: rebootCell },
   ];
 }
 

@@ -49,15 +49,18 @@ function stepLines(scene: Scene, width: number): StepLine[] {
     const before = steps[i - 1];
     const since = before === undefined ? 0 : step.at - before.at;
     const later = since >= NOTABLE ? `  (${formatDuration(since)} later)` : "";
+    const where = step.source === undefined ? "" : `  ${step.source.file}:${step.source.line}`;
     const indent = time.length + 4;
     const isChosen = i === ui.step;
-    return wrapText(`${step.text}${later}`, width - indent - 1).map((text, row): StepLine => {
-      const start: Span[] =
-        row === 0
-          ? [span(` ${sign} `, style), span(`${time} `, "dim")]
-          : [span(" ".repeat(indent))];
-      const line = lineOf([...start, span(text, step.role === "step" ? "plain" : style)], width);
-      return { line: isChosen ? restyle(line, "select") : line, isChosen };
-    });
+    return wrapText(`${step.text}${later}${where}`, width - indent - 1).map(
+      (text, row): StepLine => {
+        const start: Span[] =
+          row === 0
+            ? [span(` ${sign} `, style), span(`${time} `, "dim")]
+            : [span(" ".repeat(indent))];
+        const line = lineOf([...start, span(text, step.role === "step" ? "plain" : style)], width);
+        return { line: isChosen ? restyle(line, "select") : line, isChosen };
+      },
+    );
   });
 }

@@ -1,0 +1,94 @@
+export const WIDTH = 100;
+/** Most rows of a table. The others are only counted; `--json` has them all. */
+export const ROWS_MAX = 24;
+
+/** Options of `formatReport`. */
+export interface TextOptions {
+  /** Whether to use the colours of a terminal. */
+  readonly colour: boolean;
+}
+
+export type Tone = "good" | "bad" | "warn" | "dim" | "bold";
+const CODES: Readonly<Record<Tone, string>> = {
+  good: "32",
+  bad: "1;31",
+  warn: "33",
+  dim: "2",
+  bold: "1",
+};
+
+export type Toner = (text: string, as: Tone) => string;
+
+export function tonerOf({ colour }: TextOptions): Toner {
+  return (text, as) => (colour && text !== "" ? `\u001b[${CODES[as]}m${text}\u001b[0m` : text);
+}
+
+export interface Column {
+  readonly title: string;
+  readonly align: "left" | "right";
+}
+
+export function left(title: string): Column {
+  return { title, align: "left" };
+}
+
+export function right(title: string): Column {
+  return { title, align: "right" };
+}
+
+/** Formats a table. The widest columns are shortened until a line fits. */
+export function table(columns: readonly Column[], all: readonly string[][], tone: Toner): string[] {
+  const rows = all.slice(0, ROWS_MAX);
+  const widths = columns.map((column, i) =>
+    Math.max(column.title.length, ...rows.map((row) => row[i]?.length ?? 0)),
+  );
+  narrow(widths, columns);
+  const line = (cells: readonly string[]): string =>
+    `  ${columns
+      .map((column, i) => {
+        const cell = clip(cells[i] ?? "", widths[i] ?? 0);
+        return column.align === "left"
+          ? cell.padEnd(widths[i] ?? 0)
+          : cell.padStart(widths[i] ?? 0);
+      })
+      .join("  ")}`.trimEnd();
+  const titles = tone(line(columns.map((column) => column.title)), "dim");
+  return [titles, ...rows.map(line), ...rest(all.length)];
+}
+
+function narrow(widths: number[], columns: readonly Column[]): void {
+  const room = WIDTH - 2 * columns.length;
+  for (;;) {
+    const excess = widths.reduce((sum, width) => sum + width, 0) - room;
+    if (excess <= 0) return;
+    const widest = widths.indexOf(Math.max(...widths));
+    const next = Math.max(4, (widths[widest] ?? 0) - excess);
+    if (next === widths[widest]) return;
+    widths[widest] = next;
+  }
+}
+
+export function rest(total: number): string[] {
+  return total > ROWS_MAX ? [`  and ${count(total - ROWS_MAX)} more (--json lists all)`] : [];
+}
+
+export function clip(text: string, width: number): string {
+  return text.length <= width ? text : `${text.slice(0, Math.max(0, width - 1))}…`;
+}
+
+/** Breaks a text at spaces into lines of at most `width` columns, and indents those after the first. */
+export function paragraph(text: string, indent: number, width = WIDTH): string[] {
+  const lines: string[] = [];
+  let restText = text;
+  while (restText.length > width) {
+    const space = restText.lastIndexOf(" ", width);
+    const cut = space > indent + 20 ? space : width;
+    lines.push(restText.slice(0, cut));
+    restText = " ".repeat(indent) + restText.slice(cut).trimStart();
+  }
+  return [...lines, restText];
+}
+
+export function count(value: number): string {
+  return String(value).replace(/\B(?=(\d{3})+$)/g, ",");
+}

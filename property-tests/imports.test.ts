@@ -106,7 +106,7 @@ const ORDER: Record<string, readonly string[]> = {
   adapters: [
     "ssh logfile logs live lab queue",
     "etcd inventory systemd",
-    "observe serve drive",
+    "observe serve drive status",
     "discovery fleet",
   ],
   viz: ["timeline", "explain pictures violation", "incident page", "compare report plan", "tui"],

@@ -69,7 +69,7 @@ function membersOf(groups: ReadonlyMap<string, Field>): ReadonlySet<string> {
 }
 
 /** The hosts of a group, and of all groups within it. */
-function hostsOf(group: string, groups: ReadonlyMap<string, Field>): ReadonlySet<string> {
+export function hostsOf(group: string, groups: ReadonlyMap<string, Field>): ReadonlySet<string> {
   const names = new Set([group]);
   const hosts = new Set<string>();
   // A set yields what is added to it during the loop.
@@ -88,7 +88,7 @@ function listOf(group: Field | undefined, key: "children" | "hosts"): string[] {
  * The variables that each host has from its groups, which `--export` leaves with the groups. As in Ansible, a child
  * overrides its parents, and of equally deep groups the one with the higher priority wins, then the later name.
  */
-function groupVariables(
+export function groupVariables(
   groups: ReadonlyMap<string, Field>,
   all: readonly string[],
 ): ReadonlyMap<string, ReadonlyMap<string, Field>> {

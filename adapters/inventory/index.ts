@@ -9,6 +9,7 @@
  * Each reader makes `Rows`, and `rows.ts` makes the inventory of them. Only names, sizes, versions, and the labels that placement
  * needs get into it: the inputs hold passwords.
  */
+export { type HostList, type ListedHost, readHostList } from "./hosts/index.js";
 export { readQuantity } from "./quantity.js";
 export {
   INVENTORY_FORMATS,

@@ -1,9 +1,22 @@
-/** The state of a host's operating system: its release, its slots, its update agent and its etcd member. */
-export type {
-  AgentStatus,
-  HostReading,
-  HostStatus,
-  MemberStatus,
-  SlotStatus,
-  UpdateSystem,
+/**
+ * The state of a host's operating system: its release, its slots, its update agent and its etcd member.
+ *
+ *     for (const fact of factsBetween(before, after)) console.log(fact.kind);
+ *
+ * A log holds each status that differs from the one before in a fact `status.seen`.
+ */
+export { factsBetween, holdsLock, type StatusFact, UNREACHABLE } from "./facts.js";
+export {
+  type AgentStatus,
+  armedSlot,
+  bootedSlot,
+  type HostReading,
+  type HostStatus,
+  isAnswering,
+  isSameReading,
+  type LockStatus,
+  type MemberStatus,
+  type SlotStatus,
+  type UnitStatus,
+  type UpdateSystem,
 } from "./status.js";

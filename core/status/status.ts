@@ -19,7 +19,10 @@ export interface SlotStatus {
   readonly isBooted: boolean;
   /** Whether the next boot starts it. */
   readonly isNext: boolean;
-  /** `trying`: it can boot, but no boot was marked good. `bad`: the boot loader skips it. */
+  /**
+   * `trying`: it can boot, but no boot was marked good. `bad`: the boot loader skips it. RAUC doesn't report the mark, so its
+   * booted slot is `good` as long as it has attempts left.
+   */
   readonly state: "good" | "trying" | "bad" | "unknown";
 }
 
@@ -33,16 +36,63 @@ export interface AgentStatus {
   readonly reboots: boolean;
   /** Time since it last asked for updates; null if unknown. */
   readonly askedAgo: Micros | null;
+  /** The longest time between its checks with default settings. */
+  readonly asksEvery?: Micros;
+  /** How it decides when to reboot, such as `etcd-lock` or `periodic`. */
+  readonly strategy?: string;
+  /** Its reboot window, as the settings have it. */
+  readonly window?: string;
+  /** Why it does nothing, although it is installed and enabled. */
+  readonly trouble?: string;
 }
 
-/** The etcd member on a host. */
+/** The etcd member on a host. IDs have 16 hex digits, and are "" if the member doesn't answer. */
 export interface MemberStatus {
   readonly id: string;
-  /** `down`: the host has a member, which doesn't answer. */
-  readonly role: "leader" | "follower" | "learner" | "no-leader" | "down";
+  /** `down`: the host has a member, which doesn't answer. `unknown`: it runs, but could not be asked. */
+  readonly role: "leader" | "follower" | "learner" | "no-leader" | "down" | "unknown";
   readonly term: number;
   /** Number of voting members of its cluster; null if unknown. */
   readonly voters: number | null;
+  readonly cluster?: string;
+  readonly version?: string;
+  /** ID of the leader that it knows. */
+  readonly leader?: string;
+  /** All members of its cluster, sorted by ID. */
+  readonly members?: readonly {
+    readonly id: string;
+    readonly name: string;
+    readonly votes: boolean;
+  }[];
+  /** Its settings. Absent if they could not be read. */
+  readonly heartbeat?: Micros;
+  readonly election?: Micros;
+}
+
+/** A unit, with systemd's names of its states. */
+export interface UnitStatus {
+  readonly name: string;
+  readonly active: string;
+  readonly sub: string;
+  readonly result: string;
+  /** Number of automatic restarts since it was started. */
+  readonly restarts: number;
+  /** `RestartSec=` of a service that restarts. */
+  readonly restartDelay?: Micros;
+  /** Time from its last end to its last automatic restart, by systemd's own clock. */
+  readonly restartTook?: Micros;
+}
+
+/** A lock that limits how many hosts reboot at once. */
+export interface LockStatus {
+  readonly kind: "locksmith" | "kured";
+  /** locksmith's group, or kured's DaemonSet. "" for the default group. */
+  readonly group: string;
+  readonly max: number;
+  /** Machine IDs for locksmith, names of nodes for kured. */
+  readonly holders: readonly string[];
+  /** Grows with each change, so that the later of two readings is known. */
+  readonly revision: number;
 }
 
 /** What one look at a host showed. Real and simulated hosts give the same. */
@@ -66,9 +116,43 @@ export interface HostStatus {
   /** Null if the host has no member. */
   readonly etcd: MemberStatus | null;
   readonly failedUnits: readonly string[];
+  /** The units of etcd and of the agents, and those that were asked for, sorted by name. */
+  readonly units?: readonly UnitStatus[];
+  /** The reboot lock that the host uses. Absent if it has none, or could not read it. */
+  readonly lock?: LockStatus;
+  /** What needs the reboot on a host without slots, such as names of packages. */
+  readonly rebootFor?: string;
+  /** Present while systemd boots or shuts down. */
+  readonly phase?: "starting" | "stopping";
+  /** How the boot before this one ended. Absent if the journal doesn't say. */
+  readonly lastShutdown?: "orderly" | "crash";
+  /** What could not be read, each with its reason: `slots: needs root`. */
+  readonly unknown?: readonly string[];
 }
 
 /** The status of a host, or why there is none. */
 export type HostReading =
   | { readonly name: string; readonly status: HostStatus }
   | { readonly name: string; readonly status: null; readonly error: string };
+
+export const bootedSlot = ({ slots }: HostStatus): SlotStatus | undefined =>
+  slots.find(({ isBooted }) => isBooted);
+
+/** The slot that the next boot starts, if it is not the running one. */
+export const armedSlot = ({ slots }: HostStatus): SlotStatus | undefined =>
+  slots.find(({ isNext, isBooted }) => isNext && !isBooted);
+
+/** Whether a member answers. */
+export const isAnswering = (member: MemberStatus | null | undefined): boolean =>
+  member != null && member.role !== "down" && member.role !== "unknown";
+
+/** Whether two readings differ in nothing but the passing of time. */
+export function isSameReading(a: HostReading, b: HostReading): boolean {
+  if (a.status === null || b.status === null) return a.status === b.status;
+  return timeless(a.status) === timeless(b.status);
+}
+
+const timeless = (status: HostStatus): string =>
+  JSON.stringify(status, (key, value: unknown) =>
+    key === "uptime" || key === "askedAgo" ? undefined : value,
+  );

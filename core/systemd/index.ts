@@ -84,6 +84,7 @@ export {
   nextElapse,
   parseCalendar,
   parseCommands,
+  parseSpan,
   parseUnitFile,
   parseUnitName,
   type UnitFile,

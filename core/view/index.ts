@@ -33,7 +33,7 @@ export {
   withoutErrorName,
   withoutPurpose,
 } from "./facts/index.js";
-export { type Fields, fieldsOf, listOf, numberOf, textOf, textsOf } from "./fields.js";
+export { type Fields, fieldsOf, isFields, listOf, numberOf, textOf, textsOf } from "./fields.js";
 export { applyRecord, foldRecord } from "./fold.js";
 export type { FoldRecord } from "./fold-record.js";
 export { downtimeAt } from "./fold-units.js";

@@ -1,7 +1,9 @@
+import { UNREACHABLE } from "../../status/index.js";
+import { fieldsOf, textOf } from "../fields.js";
+import { printable } from "../words.js";
 import { lookUp, plain, type Rows } from "./row.js";
 
-/** Why a real host counts as down: the connection to it is lost. */
-export const UNREACHABLE = "unreachable";
+export { UNREACHABLE };
 
 /** Why a real host counts as down: its registration in etcd has ended. */
 export const GONE = "registration-expired";
@@ -10,6 +12,8 @@ const DOWN: Readonly<Record<string, string>> = {
   "power-loss": "lost power",
   "power-off": "was switched off",
   reboot: "rebooted",
+  "unexplained-reboot": "had booted again, after a reboot or a crash",
+  crash: "had gone down without a shutdown",
   panic: "panicked",
   "no-bootable-slot": "found no OS slot that boots",
   "broken-image": "could not boot the image in its OS slot",
@@ -26,7 +30,7 @@ const DEFECTS: Readonly<Record<string, string>> = {
 };
 
 /** Facts of a host itself, of coreos-cloudinit and of systemd. */
-export const HOST: Rows<"host" | "cloudinit" | "systemd"> = {
+export const HOST: Rows<"host" | "cloudinit" | "status" | "systemd"> = {
   "cloudinit.waiting": plain("coreos-cloudinit has waited a minute for the job of a unit"),
   "host.cloud-config": plain("coreos-cloudinit applied the cloud-config, or failed"),
   "host.data-damaged": plain("A daemon cannot read its data and exits"),
@@ -65,8 +69,20 @@ export const HOST: Rows<"host" | "cloudinit" | "systemd"> = {
   },
   "host.up": {
     about: "A host booted the kernel of an OS slot",
-    line: ({ text }) => `boot ${text("boot")}, OS ${text("version")} from slot ${text("slot")}`,
+    line: ({ text }) =>
+      `${text("boot") && `boot ${text("boot")}, `}OS ${text("version")}${text("slot") && ` from slot ${text("slot")}`}`,
     sentence: ({ host, text }) => `${host} booted ${text("version")}`,
+  },
+  "status.missing": {
+    about: "A real host gave no status, so its state is unknown until the next `status.seen`",
+    line: ({ text }) => text("error"),
+    sentence: ({ host, text }) => `${host} gave no status: ${text("error")}`,
+  },
+  "status.seen": {
+    about: "The whole status of a real host, whenever it has changed",
+    line: ({ data }) =>
+      printable(["os", "version"].map((key) => textOf(fieldsOf(data.status), key)).join(" ")),
+    isMinor: () => true,
   },
   "systemd.cycle-broken": plain("systemd dropped a job to break an ordering cycle"),
   "systemd.job": {

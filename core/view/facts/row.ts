@@ -1,5 +1,6 @@
 import type { RegistryFact } from "../../discovery/index.js";
 import type { HostFact } from "../../host/index.js";
+import type { StatusFact } from "../../status/index.js";
 import type { bottlerocket, fcosGraph, fleetlock, ServiceFact } from "../../update/index.js";
 import type { ExplorerFact, WorkloadFact } from "../../workload/index.js";
 import { type Fields, listOf, numberOf, textOf } from "../fields.js";
@@ -9,6 +10,7 @@ import { listNames, printable } from "../words.js";
 /** The facts of all machines. */
 type MachineFact =
   | HostFact
+  | StatusFact
   | ServiceFact
   | fcosGraph.GraphFact
   | fleetlock.FleetLockFact

@@ -1,0 +1,125 @@
+import { groupVariables, hostsOf } from "../ansible.js";
+import { Field, isObject } from "../field.js";
+import { type Problems, quoted, type Spot, START } from "../problems.js";
+import { splitTarget, type Written } from "./host.js";
+
+/** Most hosts of a file. */
+const HOSTS_MAX = 10_000;
+
+type Variables = Record<string, unknown>;
+
+interface Group {
+  readonly hosts: string[];
+  readonly children: string[];
+  readonly vars: Variables;
+}
+
+/** Collects an inventory of Ansible, from any of its formats. Only the variables that say how to connect are read. */
+export class Groups {
+  readonly #problems: Problems;
+  readonly #groups = new Map<string, Group>();
+  readonly #hosts = new Map<string, { readonly vars: Variables; readonly spot: Spot }>();
+
+  constructor(problems: Problems) {
+    this.#problems = problems;
+    this.group("all");
+  }
+
+  group(name: string): Group {
+    const group = this.#groups.get(name) ?? { hosts: [], children: [], vars: {} };
+    if (!this.#groups.has(name) && name !== "all") this.group("all").children.push(name);
+    this.#groups.set(name, group);
+    return group;
+  }
+
+  /** Adds the hosts of a pattern such as `web[01:20]` or `db:2222`. */
+  add(group: string, pattern: string, vars: Variables, spot: Spot): void {
+    for (const target of expanded(pattern)) {
+      if (this.#hosts.size >= HOSTS_MAX) {
+        const expected = `at most ${HOSTS_MAX} hosts`;
+        this.#problems.refuse(spot, "E_FILE_TOO_LARGE", "more hosts", expected, "Split the file.");
+        return;
+      }
+      const { address, user, port } = splitTarget(target);
+      // Hosts that differ only in their ports need different names.
+      const name = port === "" ? address : target.slice(target.lastIndexOf("@") + 1);
+      const known = this.#hosts.get(name) ?? { vars: { orrery_address: address }, spot };
+      const own = {
+        ...(user && { ansible_user: user }),
+        ...(port && { ansible_port: port }),
+        ...vars,
+      };
+      const [was, is] = [known.vars.ansible_host, vars.ansible_host];
+      if (was !== undefined && is !== undefined && was !== is) {
+        const found = `${quoted(name)} with a second address`;
+        this.#problems.refuse(spot, "E_INVENTORY_DUPLICATE", found, "one address", "Rename one.");
+      }
+      this.#hosts.set(name, { vars: { ...known.vars, ...own }, spot: known.spot });
+      this.group(group).hosts.push(name);
+    }
+  }
+
+  /** Adds a group of a YAML inventory or of `ansible-inventory --list`, with the groups within it. */
+  addTree(name: string, field: Field, hostVariables?: Field): void {
+    const group = this.group(name);
+    const members = (key: string): (readonly [string, Field | undefined])[] => {
+      const list = Array.isArray(field.value) && key === "hosts" ? field : field.get(key);
+      if (!Array.isArray(list.value)) return list.entries();
+      return list.items().map((item) => [String(unwrapped(item.value)), undefined]);
+    };
+    for (const [host, own = hostVariables?.get(host)] of members("hosts")) {
+      this.add(name, host, isObject(own?.value) ? own.value : {}, (own ?? field).spot);
+    }
+    if (Array.isArray(field.value)) return;
+    for (const [key, { value }] of field.get("vars").entries()) group.vars[key] = value;
+    for (const [child, own] of members("children")) {
+      group.children.push(child);
+      if (own !== undefined) this.addTree(child, own);
+    }
+  }
+
+  hosts(): Written[] {
+    const origin = { problems: this.#problems, find: START };
+    const groups = new Map([...this.#groups].map(([name, all]) => [name, new Field(origin, all)]));
+    const inherited = groupVariables(groups, [...this.#hosts.keys()]);
+    const members = [...groups.keys()]
+      .filter((name) => name !== "all" && name !== "ungrouped")
+      .sort()
+      .map((name) => [name, hostsOf(name, groups)] as const);
+    return [...this.#hosts].flatMap(([name, { vars, spot }]) => {
+      const text = (...keys: readonly string[]): string => {
+        const values = keys.map((key) => vars[key] ?? inherited.get(name)?.get(key)?.value);
+        return String(unwrapped(values.find((value) => value != null)) ?? "");
+      };
+      const connection = text("ansible_connection");
+      if (!/^$|ssh|smart/.test(connection)) {
+        const found = `${quoted(name)} with the connection ${quoted(connection)}`;
+        this.#problems.warn(spot, "E_INVENTORY_VALUE", found, "ssh", "This host is skipped.");
+        return [];
+      }
+      return {
+        ...{ name, spot, address: text("ansible_host", "ansible_ssh_host", "orrery_address") },
+        user: text("ansible_user", "ansible_ssh_user"),
+        port: text("ansible_port", "ansible_ssh_port"),
+        groups: members.flatMap(([group, hosts]) => (hosts.has(name) ? group : [])),
+      };
+    });
+  }
+}
+
+const unwrapped = (value: unknown): unknown => (isObject(value) ? value.__ansible_unsafe : value);
+
+/** The names of a pattern with ranges of numbers or letters: `[01:20]`, `[1:9:2]`, `[a:f]`. */
+function* expanded(pattern: string): Generator<string> {
+  const range = /\[(?:(\d{1,9}):(\d{1,9})|([a-z]):([a-z]))(?::([1-9]\d*))?\]/.exec(pattern);
+  if (range === null) return yield pattern;
+  const [whole, from, to, first = "", last = "", step = "1"] = range;
+  const start = from === undefined ? first.charCodeAt(0) : Number(from);
+  const end = to === undefined ? last.charCodeAt(0) : Number(to);
+  // It is refused later, as a name with brackets.
+  if (end < start) return yield pattern;
+  for (let i = start; i <= end; i += Number(step)) {
+    const text = from === undefined ? String.fromCharCode(i) : `${i}`.padStart(from.length, "0");
+    yield* expanded(pattern.replace(whole, text));
+  }
+}

@@ -1,0 +1,64 @@
+import type { AgentStatus, LockStatus } from "../../../core/status/index.js";
+import { readDestination } from "../../ssh/index.js";
+import { type Problems, quoted, type Spot } from "../problems.js";
+
+/** A host and how SSH reaches it. What is absent is left to `~/.ssh/config`. */
+export interface ListedHost {
+  readonly name: string;
+  /** A host name, an IP address without brackets, or an alias of `~/.ssh/config`. */
+  readonly address: string;
+  readonly user?: string;
+  readonly port?: number;
+  /** Groups of an Ansible inventory, or the roles of a node, sorted. */
+  readonly groups: readonly string[];
+  /** Agents that a node's annotations show. */
+  readonly agents?: readonly AgentStatus[];
+  /** Whether the annotations say that it waits for a reboot. */
+  readonly needsReboot?: boolean;
+}
+
+/** The content of a file of hosts. */
+export interface HostList {
+  readonly hosts: readonly ListedHost[];
+  /** kured's locks, if the file has its DaemonSet. */
+  readonly locks: readonly LockStatus[];
+}
+
+/** A host as a file has it, before it is checked. */
+export interface Written extends Omit<ListedHost, "user" | "port"> {
+  readonly user: string;
+  readonly port: string;
+  readonly spot: Spot;
+}
+
+/** Splits `[user@]host[:port]`. An IPv6 address needs brackets only before a port. */
+export function splitTarget(target: string): Pick<Written, "address" | "user" | "port"> {
+  const plain = target.replace(/^ssh:\/\//, "");
+  const at = plain.lastIndexOf("@");
+  const rest = plain.slice(at + 1);
+  const [, address = rest, port = ""] =
+    /^\[(.*)\](?::(.*))?$/.exec(rest) ?? /^([^:]*):([^:]*)$/.exec(rest) ?? [];
+  return { address, user: plain.slice(0, Math.max(at, 0)), port };
+}
+
+/** Checks a host; null if it is refused. */
+export function checked(written: Written, problems: Problems): ListedHost | null {
+  const { spot, user, port, ...host } = written;
+  const refuse = (found: string, expected: string): null => {
+    const advice = found.includes("{{")
+      ? "Templates are not rendered. Write the value itself."
+      : "Write a host as [NAME] [USER@]HOST[:PORT].";
+    problems.refuse(spot, "E_INVENTORY_VALUE", found, expected, advice);
+    return null;
+  };
+  if (!/^[^\s\p{C}]+$/u.test(host.name)) return refuse(quoted(host.name), "a name without spaces");
+  if (readDestination(`[${host.address}]`) === null)
+    return refuse(quoted(host.address), "a host name or an address");
+  // The text may be `user:password`.
+  if (user !== "" && readDestination(`${user}@host`) === null)
+    return refuse(quoted(user.replace(/:.*/, ":…")), "a user's name");
+  if (port !== "" && !(/^\d+$/.test(port) && Number(port) >= 1 && Number(port) <= 65_535)) {
+    return refuse(quoted(port), "a port from 1 to 65535");
+  }
+  return { ...host, ...(user !== "" && { user }), ...(port !== "" && { port: Number(port) }) };
+}

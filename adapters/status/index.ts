@@ -1,0 +1,7 @@
+/**
+ * Reads the status of real hosts: one script of `sh` that changes nothing, and one small parser for each update system.
+ *
+ *     const reading = await readStatus(shell, "h1");
+ *     console.log(reading.status === null ? reading.error : reading.status.version);
+ */
+export { type ReadOptions, readStatus } from "./read.js";

@@ -1,0 +1,103 @@
+import { type Micros, SECOND } from "../../core/kernel/index.js";
+import type { HostReading, HostStatus } from "../../core/status/index.js";
+import type { RemoteShell } from "../ssh/index.js";
+import { agentsOf } from "./agents.js";
+import { ETCD_UNITS, lockOf, memberOf } from "./etcd.js";
+import { Look, withoutSecrets } from "./look.js";
+import { type ScriptOptions, statusScript } from "./script.js";
+import { SYSTEMS } from "./systems/index.js";
+import { isInUse, unitStatus, unitsOf } from "./units.js";
+
+export interface ReadOptions extends Omit<ScriptOptions, "knownBoot"> {
+  /** Default: 10 s. */
+  readonly timeoutMs?: number | undefined;
+  /** The last status of the host. It fills in what doesn't change and cannot always be read. */
+  readonly last?: HostStatus | null | undefined;
+}
+
+/** Looks at a host, in one round trip and without changing it. Never throws. */
+export async function readStatus(
+  shell: Pick<RemoteShell, "run">,
+  name: string,
+  options: ReadOptions = {},
+): Promise<HostReading> {
+  const { timeoutMs = 10_000, last = null } = options;
+  try {
+    const script = statusScript({ ...options, knownBoot: last?.bootId });
+    const { code, stdout, stderr } = await shell.run(script, { timeoutMs });
+    const status = parseStatus(name, stdout);
+    if (status !== null) return { name, status: completed(status, last) };
+    const said = (stderr.trim() || stdout.trim()).split("\n").at(-1) ?? "";
+    const reason = stdout.includes("@orrery") ? "its output was cut off" : withoutSecrets(said);
+    return { name, status: null, error: `the script gave no status: ${reason || `exit ${code}`}` };
+  } catch (error) {
+    return { name, status: null, error: error instanceof Error ? error.message : String(error) };
+  }
+}
+
+/** The status in the output of `statusScript`; null if the output is not whole. */
+export function parseStatus(name: string, output: string): HostStatus | null {
+  const look = new Look(output);
+  if (!look.has("end") || look.text("boot") === "") return null;
+  const os = look.settings("os");
+  const release = os.get("IMAGE_VERSION") ?? os.get("VERSION_ID") ?? os.get("BUILD_ID") ?? "";
+  const system = SYSTEMS.find((row) => row.name === look.text("system"));
+  if (system === undefined) look.unknown.push("updates: no known update system");
+  const [own, chosen] = [unitsOf(look, "units"), unitsOf(look, "chosen")];
+  if (look.text("units") === "") look.miss("units", "units");
+  const inUse = [...own].filter(([, unit]) => isInUse(unit));
+  const units = [...new Map([...inUse, ...chosen]).values()].map(unitStatus);
+  const agents = agentsOf(look, own);
+  const lock = lockOf(look);
+  const needsLock = agents.some(({ strategy }) => strategy === "etcd-lock");
+  if (needsLock && lock === null && !/Key not found/.test(look.output("lock"))) {
+    look.miss("lock", "lock");
+  }
+  const state = look.output("state");
+  const shutdown = look.text("shutdown");
+  return {
+    ...{ name, machineId: look.text("machine"), bootId: look.text("boot"), uptime: uptimeOf(look) },
+    ...{ os: os.get("ID") ?? "", version: release, system: system?.name ?? "unknown" },
+    ...{ slots: [], isInstalling: false, installError: "", needsReboot: false },
+    ...system?.read(look, release),
+    agents,
+    etcd: memberOf(
+      look,
+      inUse.some(([unit]) => ETCD_UNITS.includes(unit)),
+    ),
+    failedUnits: [...look.text("failed").matchAll(/^\W*(\S+\.\w+) /gm)]
+      .map(([, unit = ""]) => unit)
+      .sort(),
+    units: units.sort((a, b) => (a.name < b.name ? -1 : 1)),
+    ...(lock !== null && { lock }),
+    ...(state === "stopping" && { phase: state }),
+    ...((state === "starting" || state === "initializing") && { phase: "starting" }),
+    // Without root, the journal has only the user's own lines.
+    ...(shutdown !== "" &&
+      look.isRoot && { lastShutdown: shutdown.includes("orderly") ? "orderly" : "crash" }),
+    ...(look.unknown.length > 0 && { unknown: look.unknown }),
+  };
+}
+
+/** Linux counts the start of a process in hundredths of a second. */
+const TICK: Micros = 10_000;
+
+/** A container has the kernel's uptime, so its own is the age of its first process. */
+function uptimeOf(look: Look): Micros {
+  const kernel = Math.round(Number.parseFloat(look.text("uptime")) * SECOND) || 0;
+  const started = Number(look.text("container").replace(/.*\) /, "").split(" ")[19]) * TICK || 0;
+  return started <= kernel ? kernel - started : kernel;
+}
+
+function completed(status: HostStatus, last: HostStatus | null): HostStatus {
+  if (last?.bootId !== status.bootId) return status;
+  const { lastShutdown } = last;
+  const isBusy = status.isInstalling && status.slots.length === 0;
+  const { unknown, ...known } = status;
+  return {
+    ...known,
+    ...(isBusy && { slots: last.slots, version: last.version }),
+    ...(lastShutdown !== undefined && { lastShutdown }),
+    ...(unknown !== undefined && { unknown }),
+  };
+}

@@ -2,6 +2,7 @@ import { discoveryRegistry } from "../../core/discovery/index.js";
 import { fleetd } from "../../core/fleet/index.js";
 import type { LogHeader, LogRecord, Machine, Micros } from "../../core/kernel/index.js";
 import { observer } from "../../core/observe/index.js";
+import { rolloutDriver } from "../../core/rollout/index.js";
 import { link } from "./link.js";
 import {
   contentOf,
@@ -15,11 +16,12 @@ import {
 /** A machine whose stimuli come from JSON. */
 type RecordedMachine = Machine<unknown, unknown, Kinded, Kinded, Kinded>;
 
-/** The machines in recordings of `observe`, `drive` and `discovery`, by name. */
+/** The machines in recordings of `observe`, `drive`, `rollout` and `discovery`, by name. */
 export const LIVE_MACHINES: ReadonlyMap<string, RecordedMachine> = new Map<string, RecordedMachine>(
   [
     [observer.name, observer],
     [fleetd.name, fleetd],
+    [rolloutDriver.name, rolloutDriver],
     [link.name, link],
     [discoveryRegistry.name, discoveryRegistry],
   ],

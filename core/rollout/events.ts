@@ -204,5 +204,7 @@ export type RolloutFact =
       readonly host: string;
       readonly reason: WaitReason;
       readonly detail: string;
+      /** How long, if the policy says so; otherwise 0. `host` is "" if the next host waits, whichever it is. */
+      readonly delay: Micros;
     }
   | RolloutEnded;

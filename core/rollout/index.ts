@@ -5,6 +5,7 @@ export {
   type Gate,
   type RolloutConfig,
 } from "./config.js";
+export { rolloutDriver } from "./driver.js";
 export type {
   Change,
   ChangeResult,
@@ -21,3 +22,5 @@ export type {
   Sight,
   Step,
 } from "./events.js";
+export { fingerprint } from "./refusal.js";
+export type { DriverState } from "./state.js";

@@ -1,5 +1,6 @@
 import type { RegistryFact } from "../../discovery/index.js";
 import type { HostFact } from "../../host/index.js";
+import type { RolloutFact } from "../../rollout/index.js";
 import type { StatusFact } from "../../status/index.js";
 import type { bottlerocket, fcosGraph, fleetlock, ServiceFact } from "../../update/index.js";
 import type { ExplorerFact, WorkloadFact } from "../../workload/index.js";
@@ -16,6 +17,7 @@ type MachineFact =
   | fleetlock.FleetLockFact
   | bottlerocket.OperatorFact
   | RegistryFact
+  | RolloutFact
   | WorkloadFact
   | ExplorerFact;
 

@@ -6,6 +6,7 @@ import { ETCD } from "./etcd.js";
 import { FLEET } from "./fleet.js";
 import { HOST } from "./host.js";
 import { RAFT } from "./raft.js";
+import { ROLLOUT } from "./rollout.js";
 import { type MachineFactKind, type Row, readerOf } from "./row.js";
 import { CHECKPOINT, SIMULATOR, VERDICTS } from "./simulator.js";
 import { AGENTS, UPDATE } from "./update.js";
@@ -16,7 +17,7 @@ export type FactKind = MachineFactKind | keyof typeof SIMULATOR | keyof typeof V
 /** The type makes the compiler report a kind without a row. */
 const FACTS: Readonly<Record<FactKind, Row>> = {
   ...{ ...HOST, ...RAFT, ...ETCD, ...FLEET, ...CONTAINERS },
-  ...{ ...UPDATE, ...AGENTS, ...SIMULATOR, ...VERDICTS },
+  ...{ ...UPDATE, ...AGENTS, ...ROLLOUT, ...SIMULATOR, ...VERDICTS },
 };
 
 const ROWS: ReadonlyMap<string, Row> = new Map(

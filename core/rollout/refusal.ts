@@ -1,0 +1,94 @@
+import type { HostStatus } from "../status/index.js";
+import type { Sight } from "./events.js";
+import { quorumProblem } from "./quorum.js";
+import {
+  bootedSlot,
+  type DriverState,
+  type Ending,
+  isOpen,
+  standingOf,
+  type Tracked,
+} from "./state.js";
+
+/** What a rehearsal depends on, in words. Who leads and how long a host has run may change. */
+export function fingerprint({
+  reading: { status },
+  note,
+}: Pick<Sight, "reading" | "note">): string {
+  if (status === null) return "no answer";
+  const { etcd } = status;
+  const role = etcd?.role === "leader" || etcd?.role === "follower" ? "up" : etcd?.role;
+  const slots = status.slots.map(({ name, version, state, isBooted, isNext }) =>
+    [
+      `slot ${name}`,
+      version ?? "?",
+      state,
+      ...(isBooted ? ["booted"] : []),
+      ...(isNext ? ["next"] : []),
+    ].join(" "),
+  );
+  return [
+    `machine ${status.machineId}`,
+    `version ${status.version}`,
+    ...slots.sort(),
+    ...(etcd === null ? [] : [`etcd ${role} of ${etcd.voters ?? "?"}`]),
+    ...(status.needsReboot ? ["needs a reboot"] : []),
+    ...(isOpen(note) || note?.phase === "failed"
+      ? [`update to ${note?.version} ${note?.phase}`]
+      : []),
+  ].join("; ");
+}
+
+/** Says why the driver can't update a host of this kind; "" if it can. */
+function unsupported(status: HostStatus, version: string): string {
+  const { system, slots } = status;
+  if (system === "sysupdate") return "systemd-sysupdate is not supported";
+  if (system === "packages" || system === "unknown") {
+    return version === ""
+      ? ""
+      : "it has no slots to install into; without --to it is only rebooted";
+  }
+  if (version === "") return `it is updated by ${system}, so --to must name the release`;
+  if (bootedSlot(status) === undefined) return "its booted slot is unknown";
+  const needsTwo = system === "rauc" || system === "flatcar";
+  return needsTwo && slots.length !== 2 ? `it has ${slots.length} root slots, not 2` : "";
+}
+
+/** Says why the driver must not begin to update a host; null if it may. */
+export function hostRefusal({ config }: DriverState, { name, status }: Tracked): Ending | null {
+  if (status === null) return null;
+  const detail = unsupported(status, config.version);
+  if (detail !== "") return { outcome: "refused", cause: "unsupported", host: name, detail };
+  const agent = status.agents.find(({ reboots }) => reboots);
+  if (agent === undefined) return null;
+  const reboots = `${agent.name} reboots it by itself; switch that off for the rollout`;
+  return { outcome: "refused", cause: "agent", host: name, detail: reboots };
+}
+
+/** Says why the driver must not begin, after its first look at all hosts; null if it may. */
+export function refusal(state: DriverState): Ending | null {
+  const { config, hosts } = state;
+  const rehearsed = new Map(config.rehearsed.map((entry) => [entry.host, entry.fingerprint]));
+  for (const { name, status, note } of hosts) {
+    const reading = status === null ? { name, status, error: "" } : { name, status };
+    const found = fingerprint({ reading, note }).split("; ");
+    const expected = rehearsed.get(name)?.split("; ") ?? found;
+    const only = (parts: string[], others: string[]) =>
+      parts.filter((part) => !others.includes(part)).join("; ") || "nothing of that";
+    if (found.join() === expected.join()) continue;
+    const detail = `rehearsed with: ${only(expected, found)}. Now: ${only(found, expected)}`;
+    return { outcome: "refused", cause: "differs", host: name, detail };
+  }
+  // Members that are down may return, but those that are not in the list will never be seen.
+  const isSettled = hosts.every(({ status }) => status !== null && status.etcd?.role !== "down");
+  const isWhole = isSettled && hosts.every(({ status }) => status?.etcd?.role !== "no-leader");
+  const checksQuorum =
+    config.policy.keepsQuorum && isWhole && !hosts.some(({ note }) => isOpen(note));
+  for (const host of hosts.filter((each) => standingOf(state, each) === "todo")) {
+    const refused = hostRefusal(state, host);
+    if (refused !== null) return refused;
+    const detail = checksQuorum ? quorumProblem(hosts, host, () => false) : "";
+    if (detail !== "") return { outcome: "refused", cause: "quorum", host: host.name, detail };
+  }
+  return null;
+}

@@ -1,0 +1,110 @@
+import type { HostStatus } from "../status/index.js";
+import { fence, sawClaim } from "./claims.js";
+import type { ChangeResult, Note, Sight } from "./events.js";
+import { bootedSlot, type Context, failureOf, isOpen, type Tracked, wait } from "./state.js";
+import { tellFailure } from "./steps.js";
+
+export function looked(context: Context, host: Tracked, { reading, claim, note }: Sight): void {
+  const { state, now } = context;
+  host.pending = null;
+  host.checked = 0;
+  host.problem = "";
+  if (reading.status === null) {
+    // The other answers have aged while this one was awaited.
+    if (host.silence === null) for (const other of state.hosts) other.survey = null;
+    host.silence = { since: host.silence?.since ?? host.askedAt, error: reading.error };
+    host.healthySince = null;
+    const isRebooting = host.leftBoot === host.status?.bootId;
+    if (isRebooting) wait(context, host, "reboot", "it is rebooting");
+    else wait(context, host, "answer", reading.error);
+  } else {
+    const { status } = reading;
+    sawClaim(context, host, claim);
+    if (host.status?.bootId !== status.bootId || host.note?.phase !== note?.phase) {
+      if (host.status !== null && note !== null) tellProgress(context, host, status, note);
+      host.phaseSince = now;
+      host.stuckSince = null;
+      host.healthySince = null;
+      host.waiting = null;
+    }
+    if (!isOpen(note)) host.stuckSince = null;
+    if (host.silence !== null) host.waiting = null;
+    host.silence = null;
+    host.isChanged = false;
+    host.status = status;
+    host.note = note;
+    const failure = failureOf(state, host);
+    if (failure !== null) tellFailure(context, host, state.config.version, failure);
+  }
+  host.lookNo = host.askedNo;
+}
+
+/** Reports what has changed since the last look. */
+function tellProgress({ out, now }: Context, host: Tracked, status: HostStatus, note: Note): void {
+  const took = host.stepAt === null ? null : now - host.stepAt;
+  const running = {
+    host: host.name,
+    version: status.version,
+    slot: bootedSlot(status)?.name ?? "",
+  };
+  if (host.status?.bootId !== status.bootId && isOpen(note)) {
+    const isOwn = host.leftBoot === host.status?.bootId;
+    out.facts.push({ kind: "rollout.booted", ...running, took: isOwn ? took : null });
+  }
+  if (host.note?.phase === note.phase) return;
+  if (note.phase === "installed" && note.from !== "") {
+    const slot = status.slots.find(({ isNext }) => isNext)?.name ?? "";
+    out.facts.push({ kind: "rollout.installed", ...running, version: note.version, slot, took });
+  } else if (note.phase === "confirmed") {
+    const { healthySince, phaseSince } = host;
+    const isTimed = took !== null && healthySince !== null;
+    const until = isTimed ? Math.max(0, healthySince - phaseSince) : null;
+    out.facts.push({ kind: "rollout.updated", ...running, took: until });
+  } else if (note.phase === "failed" && note.from !== "" && running.slot === note.from) {
+    out.facts.push({ kind: "rollout.returned", ...running });
+  }
+}
+
+/** A reply is only a hint: the next look shows what has happened. */
+export function changed(
+  context: Context,
+  host: Tracked,
+  result: ChangeResult,
+  error: string,
+): void {
+  const { state, now } = context;
+  const request = host.pending;
+  host.pending = null;
+  if (request === "release") {
+    host.claim = null;
+    return;
+  }
+  if (request === "claim" && result === "ok") {
+    // No real claim has this beat, so it marks a host that must be looked at again.
+    host.claim = {
+      driver: state.config.driver,
+      beat: 0,
+      expires: state.config.policy.claimExpires,
+    };
+  }
+  const isQuick = result === "ok" && request !== "reboot";
+  host.dueAt = now + (isQuick ? 0 : state.config.policy.poll);
+  if (request === "reboot" && result !== "ok" && result !== "unknown") host.leftBoot = "";
+  if (result === "stale" || result === "unknown") host.stuckSince ??= now;
+  if (result === "fenced") fence(state, host.name, "another driver took over");
+  if (result !== "failed") return;
+  const version = (isOpen(host.note) ? host.note : null)?.version ?? state.config.version;
+  const detail = request === "install" ? error : `${request} failed: ${error}`;
+  const earlier = host.failure;
+  host.isAbandoned =
+    earlier !== null ||
+    !isOpen(host.note) ||
+    request === "go-back" ||
+    request === "note" ||
+    request === "claim";
+  tellFailure(context, host, version, {
+    cause: request === "install" ? "install-failed" : "step-failed",
+    detail,
+  });
+  if (earlier !== null) host.failure = { ...earlier, detail: `${earlier.detail}; then ${detail}` };
+}

@@ -1,0 +1,243 @@
+import { MILLISECOND, type Micros, SECOND } from "../../kernel/index.js";
+import type { HostStatus, MemberStatus } from "../../status/index.js";
+import { DEFAULT_DRIVER_POLICY, type DriverPolicy, type RolloutConfig } from "../config.js";
+import { rolloutDriver } from "../driver.js";
+import type {
+  Change,
+  ChangeResult,
+  Claim,
+  HostEffect,
+  Note,
+  RolloutEnded,
+  RolloutFact,
+  RolloutStimulus,
+} from "../events.js";
+
+export type Defect = "none" | "panic" | "hang" | "sick" | "damaged";
+
+/** A scripted host with the slots A and B. */
+export class FakeHost {
+  versions: Record<string, string> = { A: "1", B: "0" };
+  bad = new Set(["B"]);
+  booted = "A";
+  next = "A";
+  boots = 0;
+  isUp = true;
+  isChanging = false;
+  role: MemberStatus["role"] | null = "follower";
+  claim: Claim | null = null;
+  note: Note | null = null;
+  overrides: Partial<HostStatus> = {};
+
+  constructor(readonly name: string) {}
+}
+
+/** Hosts and drivers on a clock of their own. Every request takes 10 ms each way. */
+export class FakeHosts {
+  now: Micros = 0;
+  defect: Defect = "none";
+  voters: number;
+  /** What the gates report on a host. */
+  gate: (host: FakeHost) => string = () => "";
+  readonly hosts: FakeHost[];
+  /** Every write, as `h1 install`. */
+  readonly writes: string[] = [];
+  readonly reboots: { readonly host: string; readonly at: Micros; readonly down: number }[] = [];
+  #queue: { at: Micros; run: () => void }[] = [];
+  #drivers = 0;
+
+  constructor(count: number) {
+    this.hosts = Array.from({ length: count }, (_, index) => new FakeHost(`h${index + 1}`));
+    this.voters = count;
+    this.host("h1").role = "leader";
+  }
+
+  host(name: string): FakeHost {
+    return this.hosts.find((host) => host.name === name) as FakeHost;
+  }
+
+  after(delay: Micros, run: () => void): void {
+    const at = this.now + delay;
+    const index = this.#queue.findIndex((event) => event.at > at);
+    this.#queue.splice(index < 0 ? this.#queue.length : index, 0, { at, run });
+  }
+
+  runUntil(isOver: () => boolean): void {
+    while (!isOver()) {
+      const event = this.#queue.shift();
+      if (event === undefined || event.at > 30 * 86_400 * SECOND) throw new Error("it never ends");
+      this.now = event.at;
+      event.run();
+    }
+  }
+
+  /** Starts a driver. */
+  start(policy: Partial<DriverPolicy> = {}, config: Partial<RolloutConfig> = {}) {
+    const state = rolloutDriver.create({
+      ...{ driver: `d${++this.#drivers}`, version: "2", epoch: 0, retry: false, rehearsed: [] },
+      ...{
+        hosts: this.hosts.map(({ name }) => name),
+        policy: { ...DEFAULT_DRIVER_POLICY, ...policy },
+      },
+      ...config,
+    });
+    const timers = new Map<string, number>();
+    const driver = {
+      facts: [] as RolloutFact[],
+      stimuli: 0,
+      /** It is killed after so many stimuli. */
+      lifetime: Infinity,
+      ended: (): RolloutEnded | undefined =>
+        driver.facts.find((fact) => fact.kind === "rollout.ended"),
+      finish: (): RolloutEnded => {
+        this.runUntil(() => driver.ended() !== undefined);
+        return driver.ended() as RolloutEnded;
+      },
+      deliver: (stimulus: RolloutStimulus): void => {
+        if (driver.stimuli >= driver.lifetime) return;
+        driver.stimuli++;
+        rolloutDriver.step(state, stimulus, this.now, {
+          facts: driver.facts,
+          effects: {
+            push: (effect) => {
+              if (!("timer" in effect)) return this.#send(effect, driver.deliver);
+              const { timer } = effect;
+              const armed = (timers.get(timer) ?? 0) + 1;
+              timers.set(timer, armed);
+              if (effect.kind === "cancel-timer") return;
+              this.after(effect.delay, () => {
+                if (timers.get(timer) === armed) driver.deliver({ kind: "timer", timer });
+              });
+            },
+          },
+        });
+      },
+    };
+    driver.deliver({ kind: "start" });
+    return driver;
+  }
+
+  /** Takes a host away for 20 s. */
+  reset(host: FakeHost): void {
+    host.isUp = false;
+    host.isChanging = false;
+    host.boots++;
+    const down = this.hosts.filter((each) => !each.isUp || this.#role(each) === "down").length;
+    this.reboots.push({ host: host.name, at: this.now, down });
+    const isNew = host.versions[host.next] === "2";
+    if (isNew && this.defect === "hang") return;
+    if (isNew && this.defect === "panic") {
+      host.bad.add(host.next);
+      host.next = host.booted;
+    }
+    this.after(20 * SECOND, () => {
+      host.booted = host.next;
+      host.isUp = true;
+      if (host.overrides.needsReboot) host.overrides = { ...host.overrides, needsReboot: false };
+    });
+  }
+
+  #role(host: FakeHost): FakeHost["role"] {
+    const isSick = this.defect === "sick" && host.versions[host.booted] === "2";
+    return isSick && host.role !== null ? "down" : host.role;
+  }
+
+  status(host: FakeHost): HostStatus {
+    const { name, versions } = host;
+    const role = this.#role(host);
+    return {
+      ...{
+        name,
+        machineId: name,
+        bootId: `boot-${host.boots}`,
+        uptime: 0,
+        os: "lab",
+        system: "rauc",
+      },
+      ...{ version: versions[host.booted] ?? "", isInstalling: host.isChanging, installError: "" },
+      ...{ needsReboot: host.next !== host.booted, agents: [], failedUnits: [] },
+      slots: ["A", "B"].map((slot) => ({
+        ...{
+          name: slot,
+          version: versions[slot] ?? null,
+          state: host.bad.has(slot) ? "bad" : "good",
+        },
+        ...{ isBooted: slot === host.booted, isNext: slot === host.next },
+      })),
+      etcd: role === null ? null : { id: name, role, term: 2, voters: this.voters },
+      ...host.overrides,
+    };
+  }
+
+  #send(effect: HostEffect, deliver: (stimulus: RolloutStimulus) => void): void {
+    const host = this.host(effect.host);
+    const { name } = host;
+    const reply = (stimulus: RolloutStimulus) =>
+      this.after(host.isUp ? 10 * MILLISECOND : 3 * SECOND, () => deliver(stimulus));
+    const result = (result: ChangeResult, error = "") =>
+      reply({ kind: "changed", host: name, result, error });
+    this.after(10 * MILLISECOND, () => {
+      const { isUp, claim, note } = host;
+      if (effect.kind === "look") {
+        const silent = {
+          reading: { name, status: null, error: "no route" },
+          claim: null,
+          note: null,
+        };
+        const sight = isUp ? { reading: { name, status: this.status(host) }, claim, note } : silent;
+        return reply({ kind: "looked", ...sight });
+      }
+      if (effect.kind === "check") {
+        return reply({ kind: "checked", host: name, problem: isUp ? this.gate(host) : "no route" });
+      }
+      if (effect.kind === "renew") {
+        if (isUp && claim?.driver === effect.claim.driver) host.claim = effect.claim;
+        return;
+      }
+      if (!isUp) return result("unknown");
+      if (effect.kind === "claim") {
+        if (host.isChanging || claim?.driver !== effect.replaces?.driver) return result("stale");
+        if (claim?.beat !== effect.replaces?.beat) return result("stale");
+        host.claim = effect.claim;
+        this.writes.push(`${name} claim`);
+        return result("ok");
+      }
+      if (claim?.driver !== effect.driver) return result("fenced");
+      if (effect.kind === "change") return this.#change(host, effect, result);
+      host.claim = null;
+      result("ok");
+    });
+  }
+
+  #change(
+    host: FakeHost,
+    change: Change,
+    result: (result: ChangeResult, error?: string) => void,
+  ): void {
+    const { step, bootId } = change;
+    const isSameBoot = () => bootId === `boot-${host.boots}`;
+    if (host.isChanging || !isSameBoot()) {
+      result("stale");
+      return;
+    }
+    this.writes.push(`${host.name} ${step.kind}`);
+    host.note = change.before;
+    host.isChanging = true;
+    if (step.kind === "install") host.bad.add(step.slot);
+    this.after(step.kind === "install" ? 10 * SECOND : 0, () => {
+      if (!isSameBoot()) return result("unknown");
+      host.isChanging = false;
+      if (step.kind === "install" && this.defect === "damaged")
+        return result("failed", "bad signature");
+      if (step.kind === "install") host.versions[step.slot] = step.version;
+      if (step.kind === "go-back") host.bad = new Set(["A", "B"]);
+      if ("slot" in step) {
+        host.bad.delete(step.slot);
+        host.next = step.slot;
+      }
+      host.note = change.after;
+      result("ok");
+      if (step.kind === "reboot") this.after(2 * SECOND, () => isSameBoot() && this.reset(host));
+    });
+  }
+}

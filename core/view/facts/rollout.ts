@@ -1,0 +1,94 @@
+import { formatDuration } from "../time.js";
+import { because, lookUp, type Reader, type Rows } from "./row.js";
+
+const STEPS: Readonly<Record<string, (host: string, version: string, slot: string) => string>> = {
+  install: (host, version, slot) => `${host} began to install ${version}${slot && ` into ${slot}`}`,
+  reboot: (host) => `${host} was told to reboot`,
+  "mark-good": (host, _, slot) => `${host} was told to mark ${slot} good`,
+  "go-back": (host, _, slot) => `${host} was told to boot ${slot} from now on`,
+  note: (host) => `the state of the update was noted on ${host}`,
+};
+
+const AWAITED: Readonly<Record<string, string>> = {
+  answer: "did not answer",
+  install: "waited for an installation",
+  reboot: "waited for its reboot",
+  health: "waited for its health gates",
+  quorum: "waited for the quorum",
+  others: "waited",
+  wave: "waited for its wave",
+  period: "waited for the next period",
+  window: "waited for the reboot window",
+  driver: "was claimed by another driver",
+};
+
+const OUTCOMES: Readonly<Record<string, string>> = {
+  done: "was done",
+  halted: "halted",
+  stopped: "stopped",
+  refused: "was refused",
+};
+
+function took({ text, number }: Reader<"took">): string {
+  return text("took") === "" ? "" : ` after ${formatDuration(number("took"))}`;
+}
+
+function title({ text }: Reader<"version">): string {
+  return text("version") === "" ? "the rolling reboot" : `the rollout of ${text("version")}`;
+}
+
+/** Facts of the controller of `orrery rollout`. They name their host in a field. */
+export const ROLLOUT: Rows<"rollout"> = {
+  "rollout.started": {
+    about: "A driver started a rollout",
+    sentence: (fact) => `${fact.text("driver")} started ${title(fact)}`,
+  },
+  "rollout.took-over": {
+    about: "The claims of another driver have expired",
+    sentence: ({ text }) => `the claims of ${text("driver")} expired, and the driver took over`,
+  },
+  "rollout.step": {
+    about: "The driver sent a host a step of its update",
+    sentence: ({ text }) =>
+      lookUp(STEPS, text("step"))?.(text("host"), text("version"), text("slot")) ??
+      `${text("host")} got the step ${text("step")}`,
+    isMinor: ({ text }) => text("step") === "note" || text("step") === "mark-good",
+  },
+  "rollout.installed": {
+    about: "The driver found the release installed on a host",
+    sentence: (fact) => `${fact.text("host")} had installed ${fact.text("version")}${took(fact)}`,
+  },
+  "rollout.booted": {
+    about: "The driver found that a host has booted",
+    sentence: (fact) => `${fact.text("host")} was back with ${fact.text("version")}${took(fact)}`,
+  },
+  "rollout.updated": {
+    about: "A host passed its health gates, and its update is confirmed",
+    sentence: ({ text }) => `${text("host")} was healthy on ${text("version")}, and is done`,
+  },
+  "rollout.failed": {
+    about: "The release failed on a host",
+    sentence: ({ text }) => `the update of ${text("host")} failed${because(text("detail"))}`,
+  },
+  "rollout.returned": {
+    about: "After a failure, a host runs its old slot",
+    sentence: ({ text }) =>
+      `${text("host")} ran ${text("version")} from its old slot ${text("slot")}`,
+  },
+  "rollout.waiting": {
+    about: "Why a host, or the next one, waits in a rollout",
+    sentence: ({ text, number }) =>
+      `${text("host") || "the next host"} ${lookUp(AWAITED, text("reason")) ?? "waited"}` +
+      (number("delay") > 0 ? ` (${formatDuration(number("delay"))})` : because(text("detail"))),
+    isMinor: ({ text }) => text("reason") === "reboot",
+  },
+  "rollout.ended": {
+    about: "A rollout is done, or was halted, stopped or refused",
+    sentence: (fact) => {
+      const { text, number } = fact;
+      const outcome = lookUp(OUTCOMES, text("outcome")) ?? "ended";
+      const where = text("host") && ` at ${text("host")}`;
+      return `${title(fact)} ${outcome}${where}, with ${number("done")} of ${number("hosts")} hosts done${because(text("detail"))}`;
+    },
+  },
+};

@@ -18,6 +18,7 @@ import { labImage } from "./images.js";
 import { ensureRoot } from "./root.js";
 import { LAB_HOSTS_MAX, type LabHost, type LabSettings, labHost, labPaths } from "./settings.js";
 import { hasProgram, LabError, place, run, whyNoLab } from "./shell.js";
+import { vmCommand, vmDisk, writeVmDisk } from "./vm.js";
 
 /** A host of the lab and its state. */
 export interface LabHostStatus extends LabHost {
@@ -25,7 +26,8 @@ export interface LabHostStatus extends LabHost {
   readonly ssh: boolean;
 }
 
-const BOOT_DEADLINE_MS = 90_000;
+/** A virtual machine without KVM can take minutes. */
+const BOOT_DEADLINE_MS = 300_000;
 
 const KILL_DEADLINE_MS = 30_000;
 
@@ -33,6 +35,8 @@ const KILL_DEADLINE_MS = 30_000;
 export interface LabOptions {
   /** Whether they form an etcd cluster. */
   readonly etcd?: boolean;
+  /** Whether h1 is a virtual machine, with a kernel and GRUB of its own. */
+  readonly vm?: boolean;
 }
 
 /**
@@ -43,7 +47,7 @@ export async function labUp(
   settings: LabSettings,
   count: number,
   say: (line: string) => void,
-  { etcd = false }: LabOptions = {},
+  { etcd = false, vm = false }: LabOptions = {},
 ): Promise<LabHost[]> {
   const reason = whyNoLab();
   if (reason !== null) throw new LabError(reason);
@@ -54,18 +58,21 @@ export async function labUp(
   ensureBridge(settings);
   const hosts = Array.from({ length: count }, (_, i) => labHost(settings, i + 1));
   const paths = labPaths(settings);
-  let image: string | undefined;
-  for (const host of hosts) {
-    const disk = join(paths.host(host.name), "disk");
-    if (!existsSync(disk)) {
-      image ??= labImage(settings, "1").slot;
-      writeSlots(disk, image);
-      writeData(settings, disk, host, etcd ? hosts : []);
-    }
-    labOn(settings, host);
+  const members = etcd ? hosts : [];
+  const diskOf = ({ name }: LabHost) => join(paths.host(name), "disk");
+  const fresh = hosts.filter((host) => !existsSync(diskOf(host)));
+  const newVm = vm && fresh[0] === hosts[0] ? fresh.shift() : undefined;
+  if (newVm !== undefined) writeVmDisk(settings, newVm, members);
+  const image = fresh.length === 0 ? "" : labImage(settings, "1").slot;
+  for (const host of fresh) {
+    writeSlots(diskOf(host), image);
+    writeData(settings, diskOf(host), host, members);
   }
   writeFileSync(paths.hostList, hosts.map(({ name }) => `${name}\n`).join(""));
+  for (const host of hosts) labOn(settings, host);
   await Promise.all(hosts.map((host) => awaitSsh(settings, host)));
+  // As in a container, the first boot counts as good.
+  if (newVm !== undefined) run("ssh", "-F", paths.sshConfig, newVm.name, "rauc status mark-good");
   return hosts;
 }
 
@@ -92,8 +99,11 @@ export async function labKill(settings: LabSettings, name: string): Promise<bool
     spawnSync("ip", ["link", "set", `vb-${container}`, "down"]);
     const nspawn = pidIn(join(folder, "pid"), `--machine=${container}`);
     for (const first of nspawn === null ? [] : readChildren(nspawn)) signal(first);
+    const qemu = pidIn(join(folder, "power.pid"), vmDisk(settings, name));
+    if (qemu !== null) signal(qemu);
     await sleep(50);
   }
+  spawnSync("ip", ["link", "del", `vb-${container}`]);
   return true;
 }
 
@@ -141,33 +151,36 @@ function ensureBridge(settings: LabSettings): void {
 /** Switches on a host of the lab that is off, and returns without waiting for its boot. */
 export function labOn(settings: LabSettings, host: LabHost): void {
   if (isOn(settings, host.name)) return;
-  const paths = labPaths(settings);
-  const folder = paths.host(host.name);
-  mkdirSync(join(folder, "run"), { recursive: true });
+  const folder = labPaths(settings).host(host.name);
   rmSync(join(folder, "off"), { force: true });
-  const network = `[Match]\nName=host0\n[Network]\nAddress=${host.address}/24\nLinkLocalAddressing=no\n`;
-  place(folder, "host0.network", network);
-  place(folder, "firmware", FIRMWARE_SCRIPT);
+  const command = existsSync(vmDisk(settings, host.name)) ? vmCommand : containerCommand;
+  const [program = "", ...words] = command(settings, host);
   const log = openSync(join(folder, "console.log"), "a");
-  const child = spawn(
-    "unshare",
-    [
-      ...["--mount", "bash", join(folder, "firmware"), folder, paths.root, host.container],
-      ...["--quiet", "--register=no", "--keep-unit", "--console=pipe", "--boot"],
-      "--link-journal=no",
-      `--hostname=${host.name}`,
-      `--uuid=${host.machineId}`,
-      `--network-bridge=${settings.bridge}`,
-      `--bind-ro=${join(folder, "host0.network")}:/etc/systemd/network/10-host0.network`,
-    ],
-    { detached: true, stdio: ["ignore", log, log] },
-  );
+  const child = spawn(program, words, { detached: true, stdio: ["ignore", log, log] });
   closeSync(log);
   child.on("error", (error) => {
-    throw new LabError(`cannot run unshare: ${error.message}`);
+    throw new LabError(`cannot run ${program}: ${error.message}`);
   });
   child.unref();
   place(folder, "power.pid", `${child.pid}\n`);
+}
+
+/** Writes the files of a container, and returns the command that runs it. */
+function containerCommand(settings: LabSettings, host: LabHost): string[] {
+  const paths = labPaths(settings);
+  const folder = paths.host(host.name);
+  mkdirSync(join(folder, "run"), { recursive: true });
+  const network = `[Match]\nName=host0\n[Network]\nAddress=${host.address}/24\nLinkLocalAddressing=no\n`;
+  place(folder, "host0.network", network);
+  place(folder, "firmware", FIRMWARE_SCRIPT);
+  return [
+    ...["unshare", "--mount", "bash", join(folder, "firmware"), folder, paths.root, host.container],
+    ...["--quiet", "--register=no", "--keep-unit", "--console=pipe", "--boot", "--link-journal=no"],
+    `--hostname=${host.name}`,
+    `--uuid=${host.machineId}`,
+    `--network-bridge=${settings.bridge}`,
+    `--bind-ro=${join(folder, "host0.network")}:/etc/systemd/network/10-host0.network`,
+  ];
 }
 
 async function awaitSsh(settings: LabSettings, host: LabHost): Promise<void> {

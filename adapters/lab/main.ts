@@ -4,6 +4,7 @@ import { LAB_DEFECTS, type LabDefect, labImage } from "./images.js";
 import { labDown, labKill, labOn, labStatus, labUp } from "./lab.js";
 import { type LabHost, labPaths, labSettings } from "./settings.js";
 import { LabError } from "./shell.js";
+import { vmImage } from "./vm.js";
 
 const settings = labSettings(process.env);
 const paths = labPaths(settings);
@@ -45,7 +46,8 @@ program
   .description("boot the hosts that are not running")
   .option("--hosts <count>", "how many", "3")
   .option("--no-etcd", "don't make new hosts members of an etcd cluster")
-  .action(async (flags: { hosts: string; etcd: boolean }) => {
+  .option("--vm", "run a new h1 under QEMU, with a kernel and GRUB of its own; this takes minutes")
+  .action(async (flags: { hosts: string; etcd: boolean; vm?: true }) => {
     const hosts = await labUp(settings, Number(flags.hosts), say, flags);
     for (const host of hosts) console.log(`${host.name} ${host.address} ${host.machineId}`);
     say(`flags for drive: ${driveFlags(hosts)}`);
@@ -60,8 +62,9 @@ program
   .argument("<version>")
   .addArgument(new Argument("[defect]").choices(Object.keys(LAB_DEFECTS)).default("none"))
   .addHelpText("after", `\nDefects:\n${defects.join("\n")}`)
-  .action((version: string, defect: LabDefect) => {
-    console.log(labImage(settings, version, defect).bundle);
+  .option("--vm", "build it for the virtual machine")
+  .action((version: string, defect: LabDefect, flags: { vm?: true }) => {
+    console.log((flags.vm === true ? vmImage : labImage)(settings, version, defect).bundle);
   });
 
 program

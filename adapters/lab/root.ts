@@ -4,7 +4,7 @@ import { BOOT_STATE_SCRIPT } from "./firmware.js";
 import { LAB_HOSTS_MAX, type LabSettings, labHost, labPaths } from "./settings.js";
 import { link, place, run } from "./shell.js";
 
-export const SUITE = "bookworm";
+const SUITE = "bookworm";
 
 const PACKAGES = [
   ...["systemd", "systemd-sysv", "dbus", "iproute2", "openssh-server", "sudo", "curl"],

@@ -1,0 +1,26 @@
+import type { Entry } from "../entry.js";
+import type { Message, Program } from "../program.js";
+import { quoted, withError } from "./said.js";
+
+function error(match: RegExp, kind: string): Message {
+  const says = (_: unknown, entry: Entry) => {
+    const { program, unit } = entry;
+    return { kind, data: { program, unit, message: quoted(withError(entry)) } };
+  };
+  return { match, says };
+}
+
+/** Errors of the operating system and refusals to start, which read alike in all programs. */
+export const ANY_PROGRAM: Program = {
+  name: "any program",
+  tags: /^/,
+  messages: [
+    // The same error number also stands for exhausted inotify watches, keyrings and cgroups.
+    { match: /(?:inotify|watch|keyring|\/sys\/fs\/cgroup).{0,300}[Nn]o space left on device/ },
+    error(/[Nn]o space left on device/, "host.disk-full"),
+    error(
+      /unable to configure the Docker daemon|[Rr]unning with swap on is not supported|misconfiguration: kubelet cgroup driver|failed to load [Kk]ubelet config file/,
+      "host.settings-rejected",
+    ),
+  ],
+};

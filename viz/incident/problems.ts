@@ -11,6 +11,9 @@ import {
 import { leaseProblems } from "./leases.js";
 import { requestOutages } from "./outages.js";
 import type { Problem, ProblemKind } from "./problem.js";
+import { rebootsInExcerpt } from "./real-host-boots.js";
+import { dependencyProblems } from "./real-host-units.js";
+import { hurdleProblems } from "./real-host-updates.js";
 import { signProblems } from "./signs.js";
 import { spanned } from "./spanned.js";
 import { copyProblems, hostUnitProblems, unitProblems } from "./unit-problems.js";
@@ -25,6 +28,7 @@ const MEASURES: readonly Measure[] = [
   requests,
   clientProblems,
   leaseProblems,
+  dependencyProblems,
   unitProblems,
   hostUnitProblems,
   jointHostProblems,
@@ -37,6 +41,8 @@ const MEASURES: readonly Measure[] = [
   electionProblems,
   hostProblems,
   signProblems,
+  hurdleProblems,
+  rebootsInExcerpt,
 ];
 
 /** Returns everything that went wrong in a log, the most harmful problem first. */

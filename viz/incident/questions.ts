@@ -1,4 +1,7 @@
 import type { Rule, Why } from "./question.js";
+import { byEndOfBoot, byUpdateAgent } from "./real-host-boots.js";
+import { byDependency, byFailureOfUnit } from "./real-host-units.js";
+import { byFailedAttempt } from "./real-host-updates.js";
 import { bySign } from "./signs.js";
 
 /** How a question is answered. */
@@ -11,7 +14,7 @@ interface Answers {
 
 export const QUESTIONS: Readonly<Record<Why, Answers>> = {
   down: {
-    rules: [],
+    rules: [byEndOfBoot],
     missing: (hosts) =>
       `why ${hosts} went down: see the end of \`journalctl -b -1\`, or the console`,
   },
@@ -37,11 +40,11 @@ export const QUESTIONS: Readonly<Record<Why, Answers>> = {
     missing: (hosts) => `why requests to ${hosts} failed: see the log of etcd's leader`,
   },
   unit: {
-    rules: [],
+    rules: [byDependency, byFailureOfUnit],
     missing: (hosts, unit) => `why ${unit} did not run: see \`journalctl -u ${unit}\` on ${hosts}`,
   },
   waits: {
-    rules: [],
+    rules: [byFailedAttempt],
     missing: (hosts) => `what holds up the update of ${hosts}: see the log of the update agent`,
   },
   requests: {
@@ -53,7 +56,7 @@ export const QUESTIONS: Readonly<Record<Why, Answers>> = {
     missing: () => "why the lease was not renewed: see the log of its client",
   },
   error: {
-    rules: [bySign],
+    rules: [bySign, byUpdateAgent],
     missing: (hosts) => `what led to it: see the journal of ${hosts} before that time`,
   },
 };

@@ -32,13 +32,19 @@ export function whyBootEnded(timeline: Timeline, end: LoggedFact): Reason {
   };
   const reason = end.kind === "host.down" ? said(end, "reason") : "";
   const [bug] = around(timeline, end, ["host.kernel-bug"], MINUTE).slice(-1);
-  if (reason === "panic") return answer(`panicked (${said(end, "message")})`, "kernel-panic", bug, end);
+  if (reason === "panic")
+    return answer(`panicked (${said(end, "message")})`, "kernel-panic", bug, end);
   const [up] = facts(timeline, ["host.up"], end.index, { host });
-  if (reason === "unclean") {
-    if (bug !== undefined) return answer("crashed after an error in its kernel", "kernel-panic", bug, end);
-    const [sign] = up === undefined ? [] : around(timeline, up, ["host.unclean-boot"], 0, SHUTDOWN_MAX);
+  if (reason === "crash") {
+    if (bug !== undefined)
+      return answer("crashed after an error in its kernel", "kernel-panic", bug, end);
+    const [sign] =
+      up === undefined ? [] : around(timeline, up, ["host.unclean-boot"], 0, SHUTDOWN_MAX);
     const missing = [`whether ${host} lost power, was reset or panicked: see its console or BMC`];
-    return { ...answer("went down without a shutdown", "unclean-reboot", end, sign ?? up), missing };
+    return {
+      ...answer("went down without a shutdown", "unclean-reboot", end, sign ?? up),
+      missing,
+    };
   }
   const [begun = end] = around(timeline, end, LEAVING, SHUTDOWN_MAX);
   if (begun.kind === "host.powering-off") return answer("was switched off", "switched-off", begun);
@@ -46,7 +52,7 @@ export function whyBootEnded(timeline: Timeline, end: LoggedFact): Reason {
   const staged = around(timeline, begun, ["update.status"], SHUTDOWN_MAX).find(
     (fact) => said(fact, "status") === "UPDATED_NEED_REBOOT",
   );
-  if (isForUpdate(why) || (why === "" && reason !== "unknown" && staged !== undefined))
+  if (isForUpdate(why) || (why === "" && reason !== "unexplained-reboot" && staged !== undefined))
     return answer("rebooted for an update", "reboot-by-update", begun);
   const missing = [`what rebooted ${host}: see the end of \`journalctl -b -1\` there, without -u`];
   const text = why === "" ? "rebooted" : `rebooted (${why})`;
@@ -56,10 +62,12 @@ export function whyBootEnded(timeline: Timeline, end: LoggedFact): Reason {
 /** A reboot for an update is routine. But if an excerpt shows nothing else, it is what the reader asks about. */
 export function rebootsInExcerpt(timeline: Timeline): Problem[] {
   if (!isExcerpt(timeline)) return [];
-  const fact = findFact(factsBack(timeline, ["host.rebooting", "locksmith.state"], timeline.length - 1), (one) =>
-    one.kind === "host.rebooting"
-      ? whyBootEnded(timeline, one).cause !== undefined
-      : said(one, "state") === "login-delay",
+  const fact = findFact(
+    factsBack(timeline, ["host.rebooting", "locksmith.state"], timeline.length - 1),
+    (one) =>
+      one.kind === "host.rebooting"
+        ? whyBootEnded(timeline, one).cause !== undefined
+        : said(one, "state") === "login-delay",
   );
   if (fact === null) return [];
   const { host, at, index } = fact;

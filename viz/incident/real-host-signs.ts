@@ -12,7 +12,10 @@ const NOT_READY_MAX = 10 * MINUTE;
 
 /** Runs have some of the same facts, but their measures find the outage itself. */
 function sign(kind: string, harm: Sign["harm"]): Sign {
-  return { kinds: [kind], harm: (fact, timeline) => (isImported(timeline) ? harm(fact, timeline) : null) };
+  return {
+    kinds: [kind],
+    harm: (fact, timeline) => (isImported(timeline) ? harm(fact, timeline) : null),
+  };
 }
 
 function condition(name: string, harm: Sign["harm"]): Sign {
@@ -22,7 +25,7 @@ function condition(name: string, harm: Sign["harm"]): Sign {
 }
 
 function crash(fact: LoggedFact, timeline: Timeline): Harm | null {
-  if (!["panic", "unclean"].includes(said(fact, "reason"))) return null;
+  if (!["panic", "crash"].includes(said(fact, "reason"))) return null;
   const { text, cause } = whyBootEnded(timeline, fact);
   return { cause: cause?.kind ?? "unknown", text: `${fact.host} ${text}` };
 }

@@ -6,7 +6,6 @@ import type { Problem } from "./problem.js";
 import type { Asked, Rule } from "./question.js";
 import { around, isExcerpt, said } from "./real-host-facts.js";
 import { whyUpdateFailed } from "./real-host-updates.js";
-import type { Reason } from "./reason.js";
 import { rootCause } from "./root-cause.js";
 
 /** How long before the failure of a unit its cause may be. */
@@ -55,31 +54,56 @@ const VERDICTS: readonly ((failure: Failure) => Verdict | false | undefined)[] =
   (failure) => {
     const { fact, near, host } = failure;
     const isKilled = fact.data.signal === "KILL" || fact.data.status === 137;
-    const nameless = near.find((one) => one.kind === "host.out-of-memory" && said(one, "victim") === "");
+    const nameless = near.find(
+      (one) => one.kind === "host.out-of-memory" && said(one, "victim") === "",
+    );
     const kill = own(failure, "host.out-of-memory") ?? (isKilled ? nameless : undefined);
-    const text = kill?.data.limit === true ? "it reached its memory limit" : `${host} ran out of memory`;
+    const text =
+      kill?.data.limit === true ? "it reached its memory limit" : `${host} ran out of memory`;
     if (kill !== undefined) return ["oom-kill", text, kill];
-    return fact.data.result === "oom-kill" && ["oom-kill", "it was killed for lack of memory", fact];
+    return (
+      fact.data.result === "oom-kill" && ["oom-kill", "it was killed for lack of memory", fact]
+    );
   },
   (failure) => {
     const words = failure.near.some(
-      (one) => one.kind === "host.last-words" && one.data.unit === failure.unit && /no space left/i.test(said(one, "message")),
+      (one) =>
+        one.kind === "host.last-words" &&
+        one.data.unit === failure.unit &&
+        /no space left/i.test(said(one, "message")),
     );
-    const full = own(failure, "host.disk-full") ?? failure.near.find(({ kind }) => words && kind === "host.disk-full");
+    const full =
+      own(failure, "host.disk-full") ??
+      failure.near.find(({ kind }) => words && kind === "host.disk-full");
     return full && ["disk-full", `the disk of ${failure.host} was full`, full];
   },
   ({ fact }) => {
     const limit = said(fact, "limit") && ` of ${said(fact, "limit")}`;
-    return fact.data.result === "watchdog" && ["watchdog-timeout", `it missed its watchdog${limit}`, fact];
+    return (
+      fact.data.result === "watchdog" && [
+        "watchdog-timeout",
+        `it missed its watchdog${limit}`,
+        fact,
+      ]
+    );
   },
-  ({ fact }) => fact.data.result === "timeout" && ["start-timeout", "it did not become ready in time", fact],
+  ({ fact }) =>
+    fact.data.result === "timeout" && ["start-timeout", "it did not become ready in time", fact],
   ({ near, unit }) => {
-    const missing = near.find(({ kind }) => kind === "update.engine-missing" && unit.startsWith("locksmith"));
+    const missing = near.find(
+      ({ kind }) => kind === "update.engine-missing" && unit.startsWith("locksmith"),
+    );
     return missing && ["update-engine-not-running", "update_engine did not run", missing];
   },
   (failure) => {
     const refusal = own(failure, "host.settings-rejected");
-    return refusal && ["bad-configuration", `its settings were refused: "${said(refusal, "message")}"`, refusal];
+    return (
+      refusal && [
+        "bad-configuration",
+        `its settings were refused: "${said(refusal, "message")}"`,
+        refusal,
+      ]
+    );
   },
   (failure) => {
     const words = own(failure, "host.last-words");
@@ -90,7 +114,9 @@ const VERDICTS: readonly ((failure: Failure) => Verdict | false | undefined)[] =
   (failure) => {
     const words = own(failure, "host.last-words");
     const cause = Object.entries(WORDS).find(([error]) => error === words?.data.error)?.[1];
-    return cause !== undefined && words && [cause, `it ended with "${said(words, "message")}"`, words];
+    return (
+      cause !== undefined && words && [cause, `it ended with "${said(words, "message")}"`, words]
+    );
   },
 ];
 
@@ -103,7 +129,8 @@ function failuresOf(timeline: Timeline, { host, name, index, to }: Asked): Logge
   const found = last !== null && isFailure(last) ? [last] : [];
   for (const fact of facts(timeline, ["systemd.unit"], index + 1, { host })) {
     if (fact.at > (to ?? timeline.duration)) break;
-    if (isFailure(fact) && (found.length < FAILURES_MAX || fact.data.result === "start-limit-hit")) found.push(fact);
+    if (isFailure(fact) && (found.length < FAILURES_MAX || fact.data.result === "start-limit-hit"))
+      found.push(fact);
   }
   return found;
 }
@@ -118,7 +145,9 @@ export const byFailureOfUnit: Rule = (timeline, question) => {
     return { fact, unit, host, near: around(timeline, fact, EVIDENCE, CAUSE_MAX, SECOND) };
   });
   for (const failure of failures) {
-    const update = failure.near.find(({ kind }) => kind === "update.failed" && /ostree|rauc/.test(unit));
+    const update = failure.near.find(
+      ({ kind }) => kind === "update.failed" && /ostree|rauc/.test(unit),
+    );
     if (update !== undefined) return whyUpdateFailed(update);
     const [kind, text, evidence] = VERDICTS.map((verdict) => verdict(failure)).find(Boolean) || [];
     if (kind === undefined || text === undefined || evidence === undefined) continue;
@@ -133,7 +162,8 @@ export const byFailureOfUnit: Rule = (timeline, question) => {
   const text = signal === "" ? "" : `it was killed by SIG${signal}`;
   return {
     who: [],
-    text: words === undefined || signal === "KILL" ? text : `it ended with "${said(words, "message")}"`,
+    text:
+      words === undefined || signal === "KILL" ? text : `it ended with "${said(words, "message")}"`,
     facts: [words ?? [], first.fact, limit].flat(),
     missing: [
       signal === "KILL"
@@ -161,8 +191,11 @@ export function dependencyProblems(timeline: Timeline): Problem[] {
   if (!isImported(timeline)) return [];
   const groups: LoggedFact[][] = [];
   for (const job of facts(timeline, ["systemd.job"])) {
-    const now = timeline.latest.hosts.find(({ name }) => name === job.host)?.units.get(said(job, "unit"));
-    if (!isUnmet(job) || (now !== undefined && now.since > job.at && now.active !== "failed")) continue;
+    const now = timeline.latest.hosts
+      .find(({ name }) => name === job.host)
+      ?.units.get(said(job, "unit"));
+    if (!isUnmet(job) || (now !== undefined && now.since > job.at && now.active !== "failed"))
+      continue;
     const group = groups.at(-1);
     if (group?.[0]?.host === job.host && job.at - group[0].at <= SECOND) group.push(job);
     else groups.push([job]);

@@ -1,6 +1,13 @@
 import { type Micros, SECOND } from "../../core/kernel/index.js";
 import { formatDuration, listNames, textsOf, withoutPurpose } from "../../core/view/index.js";
-import { factAt, facts, factsBack, findFact, type LoggedFact, type Timeline } from "../timeline/index.js";
+import {
+  factAt,
+  facts,
+  factsBack,
+  findFact,
+  type LoggedFact,
+  type Timeline,
+} from "../timeline/index.js";
 import { isImported } from "./imported.js";
 import type { Problem } from "./problem.js";
 import type { Asked, Rule } from "./question.js";
@@ -30,10 +37,14 @@ const isOneOf =
     kinds.includes(kind);
 
 const isRelease = (fact: LoggedFact): boolean => said(fact, "reason").startsWith("release: ");
-const isWait = ({ kind, data }: LoggedFact): boolean => kind === "lock.waiting" && data.reason !== "window";
+const isWait = ({ kind, data }: LoggedFact): boolean =>
+  kind === "lock.waiting" && data.reason !== "window";
 const isTaken = (fact: LoggedFact): boolean =>
-  /semaphore (?:is at|slots)|lock is taken|lock.*(?:unavailable|held)|failed_lock|code (?:409|423)/i.test(said(fact, "reason"));
-const isLate = ({ data }: LoggedFact): boolean => ["finalize", "boot-space", "rollback"].includes(String(data.step));
+  /semaphore (?:is at|slots)|lock is taken|lock.*(?:unavailable|held)|failed_lock|code (?:409|423)/i.test(
+    said(fact, "reason"),
+  );
+const isLate = ({ data }: LoggedFact): boolean =>
+  ["finalize", "boot-space", "rollback"].includes(String(data.step));
 const isAnswered = ({ kind, data }: LoggedFact): boolean =>
   (kind === "update.checked" && ["noupdate", "update", "deferred"].includes(String(data.result))) ||
   (kind === "update.status" && /AVAILABLE|DOWNLOADING/.test(String(data.status)));
@@ -44,7 +55,8 @@ const HURDLES: readonly Hurdle[] = [
   {
     text: "could not finish its update",
     isAttempt: (fact) => fact.kind === "update.failed" && isLate(fact),
-    isOver: ({ kind, data }) => kind === "host.rebooting" && String(data.reason).startsWith("update"),
+    isOver: ({ kind, data }) =>
+      kind === "host.rebooting" && String(data.reason).startsWith("update"),
     ...{ patience: 0, pause: Number.POSITIVE_INFINITY },
   },
   {
@@ -86,7 +98,8 @@ const HURDLES: readonly Hurdle[] = [
   },
   {
     text: "could not look for updates",
-    isAttempt: (fact) => fact.kind === "update.checked" && fact.data.result !== "http-error" && !isAnswered(fact),
+    isAttempt: (fact) =>
+      fact.kind === "update.checked" && fact.data.result !== "http-error" && !isAnswered(fact),
     isOver: isAnswered,
     ...{ patience: HOUR, pause: 12 * HOUR },
   },
@@ -126,16 +139,26 @@ function streaksIn(timeline: Timeline): Streak[] {
         open.delete(key);
       }
       if (!hurdle.isAttempt(fact)) continue;
-      const going = open.get(key) ?? { hurdle, first: fact, last: fact, telling: fact, attempts: 0, to: null };
+      const going = open.get(key) ?? {
+        hurdle,
+        first: fact,
+        last: fact,
+        telling: fact,
+        attempts: 0,
+        to: null,
+      };
       if (going.attempts++ === 0) streaks.push(going);
       going.last = fact;
-      if (["step", "reason", "message", "pod"].some((field) => said(fact, field) !== "")) going.telling = fact;
+      if (["step", "reason", "message", "pod"].some((field) => said(fact, field) !== ""))
+        going.telling = fact;
       open.set(key, going);
     }
   }
   for (const streak of open.values()) {
     const { last, hurdle, attempts } = streak;
-    const [end = last] = factsBack(timeline, ["log.ended"], timeline.length - 1, { host: last.host });
+    const [end = last] = factsBack(timeline, ["log.ended"], timeline.length - 1, {
+      host: last.host,
+    });
     if (end.at - last.at > hurdle.pause && !(hasGaps && attempts > 1)) streak.to = last.at;
   }
   return streaks.sort((a, b) => HURDLES.indexOf(a.hurdle) - HURDLES.indexOf(b.hurdle));
@@ -143,7 +166,8 @@ function streaksIn(timeline: Timeline): Streak[] {
 
 function isProblem(timeline: Timeline, { hurdle, first, last, attempts, to }: Streak): boolean {
   const lasted = last.at - first.at;
-  if (isExcerpt(timeline)) return to === null || first.kind === "update.failed" || lasted >= hurdle.patience;
+  if (isExcerpt(timeline))
+    return to === null || first.kind === "update.failed" || lasted >= hurdle.patience;
   // In a rollout, a host waits for as long as the others take turns.
   const turn = findFact(factsBack(timeline, ["lock.acquired"], last.index), () => true);
   if (isTaken(last) && turn !== null && last.at - turn.at < hurdle.patience) return false;
@@ -160,7 +184,9 @@ export function hurdleProblems(timeline: Timeline): Problem[] {
     const span = { from: first.at, to };
     const lasted = last.at - first.at < MINUTE ? "" : ` in ${formatDuration(last.at - first.at)}`;
     const text = `${host} ${hurdle.text}${attempts > 1 ? ` (${attempts} attempts${lasted})` : ""}`;
-    const asks = [{ why: "waits" as const, hosts: [host], name: "", index: telling.index, ...span }];
+    const asks = [
+      { why: "waits" as const, hosts: [host], name: "", index: telling.index, ...span },
+    ];
     return { kind: "update", names: [host], ...span, index, spans: [span], text, asks };
   });
   return [...problems, ...standstills(timeline)];
@@ -177,7 +203,8 @@ function standstills(timeline: Timeline): Problem[] {
         ? `the reboot lock was taken${holders && ` by ${holders}`}`
         : kind === "zincati.abandoned"
           ? `${host} gave up the update to ${said(fact, "version")}`
-          : said(fact, "deadEnd") && `${host} runs a release without updates (${said(fact, "deadEnd")})`;
+          : said(fact, "deadEnd") &&
+            `${host} runs a release without updates (${said(fact, "deadEnd")})`;
     const span = { from: at, to: null };
     const asks = [{ why: "waits" as const, hosts: [host], name: "", index, ...span }];
     if (text !== "" && !found.has(text))
@@ -186,7 +213,12 @@ function standstills(timeline: Timeline): Problem[] {
   return [...found.values()];
 }
 
-function reason(kind: string, hosts: readonly string[], text: string, ...shown: LoggedFact[]): Reason {
+function reason(
+  kind: string,
+  hosts: readonly string[],
+  text: string,
+  ...shown: LoggedFact[]
+): Reason {
   return { who: [], text, facts: shown, cause: rootCause(kind, hosts, ...shown) };
 }
 
@@ -216,25 +248,41 @@ export const byFailedAttempt: Rule = (timeline, question) => {
   if (!isImported(timeline)) return null;
   const fact = factAt(timeline, question.index);
   const hosts = [fact.host];
-  const detail = withoutPurpose(said(fact, "reason")) || said(fact, "message") || said(fact, "error");
+  const detail =
+    withoutPurpose(said(fact, "reason")) || said(fact, "message") || said(fact, "error");
   switch (fact.kind) {
     case "update.failed":
       return whyUpdateFailed(fact);
     case "update.checked":
-      return reason("update-server-error", hosts, `the update server gave no valid answer${inBrackets(detail)}`, fact);
+      return reason(
+        "update-server-error",
+        hosts,
+        `the update server gave no valid answer${inBrackets(detail)}`,
+        fact,
+      );
     case "reboot.blocked":
       return reason("reboot-blocked", hosts, `kured was told to wait${inBrackets(detail)}`, fact);
     case "drain.blocked": {
       const pod = said(fact, "pod") || "a pod";
-      const text = fact.data.budget === true ? `a disruption budget refused the eviction of ${pod}` : `pods did not leave${inBrackets(detail)}`;
+      const text =
+        fact.data.budget === true
+          ? `a disruption budget refused the eviction of ${pod}`
+          : `pods did not leave${inBrackets(detail)}`;
       return reason("drain-blocked", hosts, text, fact);
     }
     case "lock.waiting":
       return isTaken(fact) && !isRelease(fact)
         ? whyLockHeld(timeline, question, fact)
-        : reason("lock-service-unreachable", hosts, `the service that keeps the lock did not answer${inBrackets(detail)}`, fact);
+        : reason(
+            "lock-service-unreachable",
+            hosts,
+            `the service that keeps the lock did not answer${inBrackets(detail)}`,
+            fact,
+          );
     case "lock.semaphore": {
-      const missing = ["why the lock was not released: see the holder's journal, with `-o json` for its machine ID"];
+      const missing = [
+        "why the lock was not released: see the holder's journal, with `-o json` for its machine ID",
+      ];
       return { who: [], text: "", facts: [fact], missing };
     }
     default:
@@ -253,7 +301,9 @@ function whyLockHeld(timeline: Timeline, question: Asked, wait: LoggedFact): Rea
   const held = wait.at - Math.min(question.from, took?.at ?? wait.at);
   const hasLog = timeline.latest.hosts.some(({ name }) => name === holder);
   if (holder === undefined || (!hasLog && said(wait, "holder") === "")) {
-    const missing = ["which host held the lock: see `locksmithctl status`, or ask the lock service"];
+    const missing = [
+      "which host held the lock: see `locksmithctl status`, or ask the lock service",
+    ];
     return { ...reason("reboot-lock-held", [wait.host], "another host held it", wait), missing };
   }
   const shown = took?.host === holder ? [took, wait] : [wait];
@@ -265,6 +315,8 @@ function whyLockHeld(timeline: Timeline, question: Asked, wait: LoggedFact): Rea
   }
   if (held < HOLD_MAX) return reason("reboot-lock-held", [holder], `${holder} held it`, ...shown);
   const text = `${holder} held it for at least ${formatDuration(held)}, far longer than a reboot takes`;
-  const missing = [`whether ${holder} still exists and runs: see the list of hosts, and its journal`];
+  const missing = [
+    `whether ${holder} still exists and runs: see the list of hosts, and its journal`,
+  ];
   return { ...reason("stale-reboot-lock", [holder], text, ...shown), missing };
 }

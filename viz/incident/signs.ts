@@ -1,6 +1,7 @@
 import { factAt, facts, type LoggedFact, phraseOf, type Timeline } from "../timeline/index.js";
 import type { Problem } from "./problem.js";
 import type { Rule } from "./question.js";
+import { HOST_SIGNS } from "./real-host-signs.js";
 import { rootCause } from "./root-cause.js";
 
 /** What a harmful fact shows. */
@@ -23,7 +24,7 @@ export interface Sign {
 }
 
 /** The most harmful first. For each fact, the first row that finds harm decides. */
-const SIGNS: readonly Sign[] = [];
+const SIGNS: readonly Sign[] = [...HOST_SIGNS];
 
 function harmOf(timeline: Timeline, fact: LoggedFact): (Harm & { readonly row: number }) | null {
   for (const [row, { kinds, harm }] of SIGNS.entries()) {

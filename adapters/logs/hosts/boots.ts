@@ -1,5 +1,5 @@
 import { SECOND } from "../../../core/kernel/index.js";
-import { type Fields, flagOf, textOf } from "../../../core/view/index.js";
+import { type Fields, textOf } from "../../../core/view/index.js";
 import type { Finding } from "../program.js";
 import { amended, type HostPass } from "./by-host.js";
 
@@ -24,7 +24,7 @@ interface Boot {
 /**
  * Turns the first and last lines of boots and the signs of a shutdown into one `host.up` and one `host.down` for each boot. A boot
  * ended in order if it shows a shutdown. It ended uncleanly if the next one says so, or if the log has the kernel and other
- * programs but no shutdown. A filtered journal shows neither, and the reason is then `unknown`.
+ * programs but no shutdown. A filtered journal shows neither, and the reason is then `unexplained-reboot`.
  */
 export const followBoots: HostPass = (facts) => {
   const out: Finding[] = [];
@@ -43,7 +43,7 @@ export const followBoots: HostPass = (facts) => {
     if (before !== null && !before.hasEnded && last !== null) {
       const isOff = out[before.leaving]?.kind === "host.powering-off";
       const isOrderly = before.leaving >= 0 || before.isStopping;
-      const reason = isOff ? "power-off" : isOrderly ? "reboot" : "unknown";
+      const reason = isOff ? "power-off" : isOrderly ? "reboot" : "unexplained-reboot";
       down = out.push({ ...last, kind: "host.down", data: { reason } }) - 1;
     }
     const up = out.push({ ...fact, kind: "host.up", data: { ...data, boot: ++boots } }) - 1;
@@ -53,7 +53,7 @@ export const followBoots: HostPass = (facts) => {
   };
   const isYoung = (fact: Finding, { up }: Boot) => fact.at - (out[up]?.at ?? 0) < GREETING_MAX;
   const markUnclean = ({ down }: Boot) => {
-    if (read(down, "reason") === "unknown") amend(down, { reason: "unclean" });
+    if (read(down, "reason") === "unexplained-reboot") amend(down, { reason: "crash" });
   };
 
   const [first] = facts;
@@ -69,13 +69,14 @@ export const followBoots: HostPass = (facts) => {
       case "host.up": {
         const up = out[boot.up];
         const hasEnded = boot.hasEnded || boot.leaving >= 0 || last?.kind === "log.boot-ends";
-        const isSame = up?.at === fact.at || (isYoung(fact, boot) && read(boot.up, "kernel") === "");
+        const isSame =
+          up?.at === fact.at || (isYoung(fact, boot) && read(boot.up, "kernel") === "");
         if (hasEnded || !isSame) boot = begin(fact, { kernel: data.kernel });
         else if (up !== undefined) {
           const { running: _, ...known } = up.data;
           out[boot.up] = { ...up, entry: fact.entry, data: { ...known, kernel: data.kernel } };
         }
-        if (flagOf(data, "afterPrograms")) markUnclean(boot);
+        if (data.afterPrograms === true) markUnclean(boot);
         break;
       }
       case "host.down":
@@ -87,7 +88,8 @@ export const followBoots: HostPass = (facts) => {
         const reason = textOf(data, "reason");
         const named = reason === "update" && boot.staged ? `update to ${boot.staged}` : reason;
         if (boot.leaving < 0) boot.leaving = out.push(amended(fact, { reason: named })) - 1;
-        else if (named.length > read(boot.leaving, "reason").length) amend(boot.leaving, { reason: named });
+        else if (named.length > read(boot.leaving, "reason").length)
+          amend(boot.leaving, { reason: named });
         break;
       }
       case "host.stopping":

@@ -1,8 +1,6 @@
 import type { Fields } from "../../../core/view/index.js";
 import type { Finding, Pass } from "../program.js";
 
-
-
 /** Rewrites the facts of one host, which it gets in the order of the host's clock. */
 export type HostPass = (facts: readonly Finding[]) => readonly Finding[];
 
@@ -16,7 +14,10 @@ export function byHost(...steps: readonly HostPass[]): Pass {
       else own.push(fact);
     }
     const facts = [...hosts.values()].flatMap((own) =>
-      steps.reduce<readonly Finding[]>((all, step) => step(all), own.sort((a, b) => a.at - b.at)),
+      steps.reduce<readonly Finding[]>(
+        (all, step) => step(all),
+        own.sort((a, b) => a.at - b.at),
+      ),
     );
     return { ...findings, facts };
   };

@@ -6,7 +6,6 @@ import { followLock, nameKuredNodes, nameMachines } from "./locks.js";
 import { joinKills, joinUpdateErrors } from "./reports.js";
 import { joinCycles, joinFailures, nameUnits } from "./units.js";
 
-
 /** They need the facts in the order of their files, and run before the clocks are aligned. */
 export const HOST_PASSES: readonly Pass[] = [
   nameUnits,

@@ -35,9 +35,13 @@ export const followLock: HostPass = (facts) => {
     const { kind, data, host } = fact;
     if (kind === "locksmith.state" && "strategy" in data) usesLock = data.strategy === "etcd-lock";
     if (kind === "lock.waiting" && data.reason !== "window") usesLock = true;
-    const isLeaving = data.state === "login-delay" || (kind === "host.rebooting" && textOf(data, "reason").startsWith("update"));
+    const isLeaving =
+      data.state === "login-delay" ||
+      (kind === "host.rebooting" && textOf(data, "reason").startsWith("update"));
     const takes = kind === "lock.acquired" || kind === "drain.started" || (usesLock && isLeaving);
-    const releases = kind === "lock.released" || (holds && (kind === "drain.undone" || data.state === "ReportedSteady"));
+    const releases: boolean =
+      kind === "lock.released" ||
+      (holds && (kind === "drain.undone" || data.state === "ReportedSteady"));
     if (takes && !holds) out.push({ ...fact, kind: "lock.acquired", data: { holder: host } });
     if (releases) out.push({ ...fact, kind: "lock.released", data: { holder: host } });
     holds = takes || (holds && !releases);
@@ -61,8 +65,11 @@ export const nameMachines: Pass = (findings) => {
   const named = (id: string) => hosts.get(id) ?? id;
   const facts = findings.facts.map((fact) => {
     const { kind, data, host } = fact;
-    if (kind === "lock.semaphore") return amended(fact, { holders: textsOf(data, "holders").map(named) });
-    return kind.startsWith("fleet.") ? amended(fact, { machine: named(textOf(data, "machine")) || host }) : fact;
+    if (kind === "lock.semaphore")
+      return amended(fact, { holders: textsOf(data, "holders").map(named) });
+    return kind.startsWith("fleet.")
+      ? amended(fact, { machine: named(textOf(data, "machine")) || host })
+      : fact;
   });
   return { ...findings, facts };
 };

@@ -1,5 +1,5 @@
 import { SECOND } from "../../../core/kernel/index.js";
-import { flagOf, textOf } from "../../../core/view/index.js";
+import { textOf } from "../../../core/view/index.js";
 import type { Finding } from "../program.js";
 import { amended, type HostPass } from "./by-host.js";
 
@@ -12,7 +12,7 @@ export const joinKills: HostPass = (facts) => {
     const pids = [before, fact].map((one) => textOf(one?.data ?? {}, "pid"));
     const isSame = pids.includes("") || pids[0] === pids[1];
     if (before !== undefined && isSame && fact.at - before.at <= 5 * SECOND) {
-      const limit = flagOf(before.data, "limit") || flagOf(fact.data, "limit");
+      const limit = before.data.limit === true || fact.data.limit === true;
       const entry = pids[1] === "" ? before.entry : fact.entry;
       out[open] = { ...amended(before, { ...fact.data, limit }), entry };
     } else if (out.push(fact) > 0 && fact.kind === "host.out-of-memory") open = out.length - 1;
@@ -43,7 +43,7 @@ export const joinUpdateErrors: HostPass = (facts) => {
     const failed = isDownloading
       ? { kind: "update.failed", data: { ...data, step: "download" } }
       : { kind: "update.checked", data: { ...data, result: "no-answer" } };
-    const fact = kind === "update.transfer-failed" ? { ...found, ...failed } : found;
+    const fact: Finding = kind === "update.transfer-failed" ? { ...found, ...failed } : found;
     if (fact.kind !== "update.failed" && !isFailedCheck(fact)) {
       if (kind === "update.checked" || kind === "host.up") [open, isDownloading] = [-1, false];
       out.push(fact);
@@ -65,7 +65,11 @@ export const joinUpdateErrors: HostPass = (facts) => {
             : had === "" && before.data.message === undefined));
       const message = textOf(before.data, "message") || textOf(fact.data, "message");
       out[open] = isBetter
-        ? { ...fact, at: before.at, data: { ...fact.data, message: textOf(fact.data, "message") || message } }
+        ? {
+            ...fact,
+            at: before.at,
+            data: { ...fact.data, message: textOf(fact.data, "message") || message },
+          }
         : { ...before, data: { ...fact.data, ...before.data, message } };
       isTransfer = false;
     }

@@ -24,13 +24,18 @@ function isSameEvent(named: Finding, described: Finding): boolean {
   if (named.kind === "systemd.job") return named.data.result === described.data.result;
   if (described.kind === "systemd.job")
     return described.data.result === "failed" && named.data.active === "failed";
-  return described.data.active === "inactive" && (named.data.sub === "auto-restart" || named.data.active === "inactive");
+  return (
+    described.data.active === "inactive" &&
+    (named.data.sub === "auto-restart" || named.data.active === "inactive")
+  );
 }
 
 /** Gives units their names where systemd before version 250 wrote only a description. Without one, that is the name. */
 export const nameUnits: Pass = (findings) => {
   const names = new Map<string, string>();
-  const own = findings.facts.filter(({ kind }) => kind === "systemd.unit" || kind === "systemd.job");
+  const own = findings.facts.filter(
+    ({ kind }) => kind === "systemd.unit" || kind === "systemd.job",
+  );
   for (const [i, fact] of own.entries()) {
     const description = textOf(fact.data, "description");
     if (description === "" || names.has(description)) continue;
@@ -61,7 +66,8 @@ const FAILURE_MAX = 200 * SECOND;
 /** Whether a line begins another failure, although the log lacks the start in between. */
 function isAnother(before: Finding, fact: Finding): boolean {
   const isRepeated = ["code", "limit"].some((field) => field in before.data && field in fact.data);
-  const isLimit = fact.data.result === "start-limit-hit" && before.data.result !== "start-limit-hit";
+  const isLimit =
+    fact.data.result === "start-limit-hit" && before.data.result !== "start-limit-hit";
   return isRepeated || isLimit || fact.at - before.at > FAILURE_MAX;
 }
 
@@ -75,19 +81,23 @@ export const joinFailures: HostPass = (facts) => {
     const isFailedJob = found.kind === "systemd.job" && found.data.result === "failed";
     if (found.kind !== "systemd.unit" && !isFailedJob) {
       const last = out.at(-1);
-      const isRepeated = found.kind === "systemd.job" && last?.kind === found.kind && last.data.unit === unit;
+      const isRepeated =
+        found.kind === "systemd.job" && last?.kind === found.kind && last.data.unit === unit;
       if (!isRepeated) out.push(found);
       continue;
     }
     const failure = { unit, active: "failed", sub: "failed", result: "" };
-    let fact = isFailedJob ? { ...found, kind: "systemd.unit", data: failure } : found;
+    let fact: Finding = isFailedJob ? { ...found, kind: "systemd.unit", data: failure } : found;
     const position = positions.get(unit) ?? -1;
     const before = out[position];
     const [was, is] = [before?.data.active, fact.data.active];
     if (before !== undefined && is === "failed") {
       // A process that ends badly when it is told to stop has done no harm.
-      const isStopped = was === "deactivating" || (was === "inactive" && "code" in before.data && fact.at - before.at <= SECOND);
-      if (isStopped) fact = amended(fact, { active: "inactive", sub: "dead", code: fact.data.code ?? "" });
+      const isStopped =
+        was === "deactivating" ||
+        (was === "inactive" && "code" in before.data && fact.at - before.at <= SECOND);
+      if (isStopped)
+        fact = amended(fact, { active: "inactive", sub: "dead", code: fact.data.code ?? "" });
       else if (was === "failed" && !isAnother(before, fact)) {
         const [first, second] = [textOf(before.data, "result"), textOf(fact.data, "result")];
         const result = DECIDED.includes(first) || second === "" ? first : second;
@@ -95,11 +105,18 @@ export const joinFailures: HostPass = (facts) => {
         continue;
       }
     }
-    if (fact.data.sub === "auto-restart") fact = amended(fact, { result: before?.data.result ?? "" });
-    const isEcho = fact.data.active === "inactive" && (was === "inactive" || was === "failed" || before?.data.sub === "auto-restart");
+    if (fact.data.sub === "auto-restart")
+      fact = amended(fact, { result: before?.data.result ?? "" });
+    const isEcho =
+      fact.data.active === "inactive" &&
+      (was === "inactive" || was === "failed" || before?.data.sub === "auto-restart");
     // Version 219 writes "Starting" after "Started".
-    const isLate = fact.data.sub === "start" && was === "active" && fact.at - (before?.at ?? 0) < SECOND;
-    const isRepeated = fact.data.sub === "auto-restart" && before?.data.sub === "auto-restart" && fact.at - before.at < SECOND;
+    const isLate =
+      fact.data.sub === "start" && was === "active" && fact.at - (before?.at ?? 0) < SECOND;
+    const isRepeated =
+      fact.data.sub === "auto-restart" &&
+      before?.data.sub === "auto-restart" &&
+      fact.at - before.at < SECOND;
     if (!isEcho && !isLate && !isRepeated) positions.set(unit, out.push(fact) - 1);
   }
   return out;
@@ -116,12 +133,19 @@ export const joinCycles: HostPass = (facts) => {
     }
     const before = out[open];
     const isFound = fact.kind === "systemd.cycle-found";
-    const isNew = before === undefined || fact.at - before.at > 5 * SECOND || (isFound && before.data.unit !== "");
-    if (isNew) open = out.push({ ...fact, kind: "systemd.cycle-broken", data: { unit: "", cycle: [] } }) - 1;
+    const isNew =
+      before === undefined ||
+      fact.at - before.at > 5 * SECOND ||
+      (isFound && before.data.unit !== "");
+    if (isNew)
+      open = out.push({ ...fact, kind: "systemd.cycle-broken", data: { unit: "", cycle: [] } }) - 1;
     const joined = out[open] ?? fact;
     const named = textOf(fact.data, "units").match(/[^\s/]+(?=\/)/g) ?? [textOf(fact.data, "unit")];
     const cycle = [...new Set([...textsOf(joined.data, "cycle"), ...named])].slice(0, 50);
-    out[open] = amended(joined, isFound ? { cycle } : { unit: joined.data.unit || textOf(fact.data, "unit") });
+    out[open] = amended(
+      joined,
+      isFound ? { cycle } : { unit: joined.data.unit || textOf(fact.data, "unit") },
+    );
   }
   return out;
 };

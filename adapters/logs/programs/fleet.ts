@@ -11,8 +11,14 @@ export const FLEETD: Program = {
     row(/Engine leadership lost, renewal failed: (?<reason>.*)/, "fleet.engine-lost"),
     row(/Server monitor triggered: (?<reason>.*)/, "fleet.presence-lost"),
     row("Starting server components", "fleet.registered"),
-    row(/(?<![a-z])Scheduled (?:Unit|Job)\((?<unit>[^)]+)\) to Machine\((?<machine>\w+)\)/, "fleet.scheduled"),
-    row(/Unscheduled (?:Unit|Job)\((?<unit>[^)]+)\) from Machine\((?<machine>\w+)\)/, "fleet.unscheduled"),
+    row(
+      /(?<![a-z])Scheduled (?:Unit|Job)\((?<unit>[^)]+)\) to Machine\((?<machine>\w+)\)/,
+      "fleet.scheduled",
+    ),
+    row(
+      /Unscheduled (?:Unit|Job)\((?<unit>[^)]+)\) from Machine\((?<machine>\w+)\)/,
+      "fleet.unscheduled",
+    ),
     row(
       /AgentReconciler completed task: type=(?<task>\w+) job=(?<unit>\S+) reason="(?<reason>[^"]*)/,
       "fleet.task",
@@ -25,6 +31,9 @@ export const FLEETD: Program = {
       /(?:Engine leadership acquisition failed|Unable to determine (?:current lessee|cluster engine version|agent's desired state)|Failed (?:fetching \w+ from Registry|(?:un)?scheduling Unit\S+ \w+ Machine\S+?)): (?<reason>.*(?:timeout reached|deadline exceeded|cluster is unavailable).*)/,
       "fleet.request-failed",
     ),
-    { match: /Establishing etcd connectivity|Failed getting response from|EngineReconciler completed task|(?:Writing|Removing|Triggered|Instructing) systemd/ },
+    {
+      match:
+        /Establishing etcd connectivity|Failed getting response from|EngineReconciler completed task|(?:Writing|Removing|Triggered|Instructing) systemd/,
+    },
   ],
 };

@@ -11,9 +11,16 @@ const first = (text: string): RegExp => new RegExp(`${STAMP}${text}`);
 const REBOOT_MIN = 2_000_000;
 
 /** `afterPrograms` says that the log is not only the kernel's, and so would have shown a shutdown. */
-function booted({ kernel }: Readonly<Record<string, string>>, entry: Entry, context: Context): Said[] {
+function booted(
+  { kernel }: Readonly<Record<string, string>>,
+  entry: Entry,
+  context: Context,
+): Said[] {
   const [last] = [...context.lastWords(), ...context.lastWords({ program: "systemd" })]
-    .filter(({ at, boot, program }) => program !== "" && (boot !== entry.boot || at < entry.at - REBOOT_MIN))
+    .filter(
+      ({ at, boot, program }) =>
+        program !== "" && (boot !== entry.boot || at < entry.at - REBOOT_MIN),
+    )
     .sort((a, b) => b.line - a.line);
   const up = { kind: "host.up", data: { kernel, afterPrograms: last !== undefined } };
   // syslog has no line between boots.
@@ -54,6 +61,12 @@ const OUT_OF_MEMORY: readonly Message[] = [
 export const KERNEL: Program = {
   name: "kernel",
   tags: /^(?:kernel|vmunix)$/,
+  boots: (_, context) => {
+    const last = context.previous();
+    if (last === null) return null;
+    const ends = { kind: "log.boot-ends", data: {}, at: last.at, entry: last };
+    return [ends, { kind: "log.boot-begins", data: {} }];
+  },
   messages: [
     { match: first(String.raw`Linux version (?<kernel>\d\S*)`), says: booted },
     row(/Kernel panic - not syncing: (?<message>.*?)(?: \]---)?$/m, "host.down", {
@@ -78,6 +91,10 @@ export const KERNEL: Program = {
       /corrupted or uncleanly shut down|EXT4-fs \(\S+\): (?:INFO: )?recovery (?:required|complete)|XFS \(\S+\): Starting recovery/,
       "host.unclean-boot",
     ),
-    { match: first(String.raw`(?:Call Trace:|CPU: \d+ |Hardware name: |Command line: | ?(?:\[<\w+>\] )?(?:\? )?[\w.]+\+0x\w+/0x)`) },
+    {
+      match: first(
+        String.raw`(?:Call Trace:|CPU: \d+ |Hardware name: |Command line: | ?(?:\[<\w+>\] )?(?:\? )?[\w.]+\+0x\w+/0x)`,
+      ),
+    },
   ],
 };

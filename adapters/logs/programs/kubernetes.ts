@@ -1,20 +1,12 @@
-import { fieldsOf, textOf } from "../../../core/view/index.js";
+import { textOf } from "../../../core/view/index.js";
 import type { Entry } from "../entry.js";
 import type { Message, Program, Said } from "../program.js";
-import { quoted, withError } from "./said.js";
-
-/** The node that an event is about or comes from; undefined for the lines of a log. */
-function nodeOf({ fields }: Entry): string | undefined {
-  const object = fieldsOf(fields.involvedObject ?? fields.regarding);
-  const source = fieldsOf(fields.source ?? fields.deprecatedSource);
-  const node = textOf(object, "kind") === "Node" ? textOf(object, "name") : textOf(source, "host");
-  return node === "" ? undefined : node;
-}
+import { quoted, row, withError } from "./said.js";
 
 /** A condition of a node begins or ends. */
 function condition(match: Message["match"], name: string, holds = true): Message {
   const says = ({ node }: Readonly<Record<string, string>>, entry: Entry): Said => {
-    const host = nodeOf(entry) ?? (entry.program === "kubelet" ? undefined : node);
+    const host = entry.hostFrom === "line" ? undefined : node;
     const data = { condition: name, holds, message: quoted(withError(entry)) };
     return { kind: "node.condition", data, ...(host && { host }) };
   };
@@ -27,28 +19,30 @@ const becomes = (reason: string): RegExp =>
 const UNITS: Readonly<Record<string, number>> = { h: 3600e6, m: 60e6, s: 1e6 };
 
 /** The kubelet lists the runtime's containers every second, so the trouble began when it last could. */
-function runtimeHung({ ago = "" }: Readonly<Record<string, string>>, entry: Entry): Said | null {
+function runtimeHung({ ago = "" }: Readonly<Record<string, string>>): Said | null {
   const parts = [...ago.matchAll(/([\d.]+)([hms])/g)];
   const stalled = parts.reduce((sum, [, n, unit = ""]) => sum + Number(n) * (UNITS[unit] ?? 0), 0);
   // Before its first listing, the kubelet counts from the year 1.
   if (!(stalled < 365 * 24 * 3600e6)) return null;
-  const host = nodeOf(entry);
   const data = { condition: "RuntimeHung", holds: true, stalled: Math.round(stalled) };
-  return { kind: "node.condition", data, ...(host && { host }) };
+  return { kind: "node.condition", data };
 }
 
 /** The kubelet's log, also inside k3s and RKE2, and the events of Kubernetes by their messages. */
 export const KUBELET: Program = {
   name: "kubelet",
-  tags: /^(?:kubelet|hyperkube|kubenswrapper|k3s|rke2|k0s|microk8s|origin-node|atomic-openshift-node|node-controller|kubernetes|events?$)/,
+  tags: /^(?:kubelet|hyperkube|kubenswrapper|k3s|rke2|k0s|microk8s|origin-node|atomic-openshift-node|node-controller|kubernetes-event)/,
   messages: [
-    { match: /PLEG is not healthy: pleg was last seen active (?<ago>[\d.hms]+) ago/, says: runtimeHung },
+    {
+      match: /PLEG is not healthy: pleg was last seen active (?<ago>[\d.hms]+) ago/,
+      says: runtimeHung,
+    },
     {
       // The kubelet has the reason in `err` since version 1.21.
       match: /^"?Skipping pod synchronization/,
       says: (_, entry) => {
         const groups = /last seen active (?<ago>[\d.hms]+) ago/.exec(withError(entry))?.groups;
-        return groups === undefined ? null : runtimeHung(groups, entry);
+        return groups === undefined ? null : runtimeHung(groups);
       },
     },
     condition(becomes("NodeHasDiskPressure"), "DiskPressure"),
@@ -76,19 +70,19 @@ export const KUBELET: Program = {
         return { kind: "node.condition", data };
       },
     },
-    {
-      match: /System OOM encountered(?:, victim process: (?<victim>[^,]+), pid: (?<pid>\d+))?/,
-      says: ({ victim = "", pid = "" }, entry) => {
-        const host = nodeOf(entry);
-        return { kind: "host.out-of-memory", data: { victim, pid }, ...(host && { host }) };
-      },
-    },
+    row(
+      /System OOM encountered(?:, victim process: (?<victim>[^,]+), pid: (?<pid>\d+))?/,
+      "host.out-of-memory",
+    ),
     {
       match: /Node (?<node>\S+) has been rebooted, boot id/,
-      says: ({ node = "" }, entry) => ({ kind: "node.rebooted", data: {}, host: nodeOf(entry) ?? node }),
+      says: ({ node = "" }) => ({ kind: "node.rebooted", data: {}, host: node }),
     },
     condition(becomes("NodeNotSchedulable"), "Cordoned"),
     condition(becomes("NodeSchedulable"), "Cordoned", false),
-    { match: /status is now: Node|^Starting kubelet|Shutdown manager detected|Updated Node Allocatable|Registered Node/ },
+    {
+      match:
+        /status is now: Node|^Starting kubelet|Shutdown manager detected|Updated Node Allocatable|Registered Node/,
+    },
   ],
 };

@@ -19,7 +19,7 @@ const ERRORS: readonly (readonly [error: string, words: RegExp])[] = [
   ["out-of-memory", /fatal error: runtime: out of memory|OutOfMemoryError/],
   [
     "settings",
-    /unknown (?:flag|option|directive)|unrecognized option|flag provided but not defined|error verifying flags|(?:invalid|bad) (?:\w+ )?(?:configuration|config\b)|syntax error|(?:pars|load|read|validat)\w* (?:\w+ ){0,2}config|config\S* (?:file )?(?:\S+ )?(?:test failed|error|is invalid)|failed to run Kubelet: (?:invalid|unable to load|no client provided)/i,
+    /swap on is not supported|misconfiguration|unknown (?:flag|option|directive)|unrecognized option|flag provided but not defined|error verifying flags|(?:invalid|bad) (?:\w+ )?(?:configuration|config\b)|syntax error|(?:pars|load|read|validat)\w* (?:\w+ ){0,2}config|config\S* (?:file )?(?:\S+ )?(?:test failed|error|is invalid)|failed to run Kubelet: (?:invalid|unable to load|no client provided)/i,
   ],
 ];
 
@@ -39,9 +39,13 @@ function wordsOf(unit: string, { at }: Entry, context: Context): readonly Entry[
 export function lastWords(unit: string, failure: Entry, context: Context): Said[] {
   const complaints = wordsOf(unit, failure, context).filter((entry) => {
     const isRecent = entry.boot === failure.boot && Math.abs(failure.at - entry.at) <= WORDS_MAX;
-    return isRecent && (/^(?:error|fatal)$/.test(entry.level) || COMPLAINT.test(quoted(withError(entry))));
+    return (
+      isRecent &&
+      (/^(?:error|fatal)$/.test(entry.level) || COMPLAINT.test(quoted(withError(entry))))
+    );
   });
-  const errorOf = (entry: Entry) => ERRORS.find(([, words]) => words.test(quoted(withError(entry))))?.[0];
+  const errorOf = (entry: Entry) =>
+    ERRORS.find(([, words]) => words.test(quoted(withError(entry))))?.[0];
   // What follows a fatal error, or one that is known, only reports its effects.
   const entry =
     complaints.findLast(({ level }) => level === "fatal") ??

@@ -10,27 +10,41 @@ export const LOCKSMITHD: Program = {
   name: "locksmithd",
   tags: /^locksmith(?:d|ctl)$/,
   messages: [
-    row(/locksmithd starting .*strategy="?(?<strategy>[\w-]*)/, "locksmith.state", { state: "running" }),
+    row(/locksmithd starting .*strategy="?(?<strategy>[\w-]*)/, "locksmith.state", {
+      state: "running",
+    }),
     {
       match: /CurrentOperation="?UPDATE_STATUS_(?<status>\w+)"? NewVersion=(?<version>\S*)/,
       says: locksmithStatus,
     },
     row(/^Waiting for \S+ to reboot/, "lock.waiting", { reason: "window" }),
-    row(/Failed to (?:acquire|set up) lock: (?<reason>.*?)(?:\. Retrying in \S+)?$/, "lock.waiting"),
+    row(
+      /Failed to (?:acquire|set up) lock: (?<reason>.*?)(?:\. Retrying in \S+)?$/,
+      "lock.waiting",
+    ),
     row(/Error (?:locking|initializing etcd client): (?<reason>.*)/, "lock.waiting"),
     // A host without etcd says so for ever, and holds no lock.
     { match: /Unlocking old locks failed: .* (?:is|are) inactive/ },
     {
       match: /Unlocking old locks failed: (?<error>.*?)(?:\. Retrying in \S+)?$/s,
-      says: ({ error = "" }) => ({ kind: "lock.waiting", data: { reason: `release: ${quoted(error)}` } }),
+      says: ({ error = "" }) => ({
+        kind: "lock.waiting",
+        data: { reason: `release: ${quoted(error)}` },
+      }),
     },
     row("Logins detected, delaying reboot", "locksmith.state", { state: "login-delay" }),
     row("Reboot sent. Going to sleep", "host.rebooting", { reason: "update" }),
     row("Unlocked existing lock for this machine", "lock.released"),
-    quoting(/Cannot get update engine status|Error initializing update1 client/, "update.engine-missing"),
+    quoting(
+      /Cannot get update engine status|Error initializing update1 client/,
+      "update.engine-missing",
+    ),
     row(/^Available: 0$/, "lock.semaphore"),
     row(/^(?<machine>[0-9a-f]{32})$/, "lock.holder"),
-    { match: /reboot window|^Reboot window|window begins at|locksmithd is exiting|^(?:Available|Max): \d+$|^MACHINE ID$/ },
+    {
+      match:
+        /reboot window|^Reboot window|window begins at|locksmithd is exiting|^(?:Available|Max): \d+$|^MACHINE ID$/,
+    },
   ],
 };
 
@@ -53,12 +67,27 @@ export const KURED: Program = {
       "drain.blocked",
       { budget: true },
     ),
-    row(/Cannot evict pod as it would violate the pod's disruption budget/, "drain.blocked", { budget: true }),
-    row(/(?:Error draining|unable to drain node) "?[\w.-]+"?(?:[:,]| due to error:) ?(?<reason>.*)/s, "drain.blocked"),
-    row(/error when (?:evicting|waiting for) pods?[/ ]"(?<pod>[^"]+).*: (?<reason>global timeout reached.*)/, "drain.blocked"),
+    row(/Cannot evict pod as it would violate the pod's disruption budget/, "drain.blocked", {
+      budget: true,
+    }),
+    row(
+      /(?:Error draining|unable to drain node) "?[\w.-]+"?(?:[:,]| due to error:) ?(?<reason>.*)/s,
+      "drain.blocked",
+    ),
+    row(
+      /error when (?:evicting|waiting for) pods?[/ ]"(?<pod>[^"]+).*: (?<reason>global timeout reached.*)/,
+      "drain.blocked",
+    ),
     row(/^node\/(?<node>\S+) drained/, "drain.finished"),
-    row(/^(?:Commanding reboot|Triggering reboot for node|Running command: .*reboot.* for node)/, "host.rebooting", { reason: "update" }),
+    row(
+      /^(?:Commanding reboot|Triggering reboot for node|Running command: .*reboot.* for node)/,
+      "host.rebooting",
+      { reason: "update" },
+    ),
     row(/^Uncordoning node (?<node>\S+)/, "drain.undone"),
-    { match: /^(?:Reboot not required|Waiting for reboot|evicting pod |pod\/\S+ evicted|Kubernetes Reboot Daemon|Lock Annotation|Reboot (?:Sentinel|schedule|command)|Blocking Pod Selectors)/ },
+    {
+      match:
+        /^(?:Reboot not required|Waiting for reboot|evicting pod |pod\/\S+ evicted|Kubernetes Reboot Daemon|Lock Annotation|Reboot (?:Sentinel|schedule|command)|Blocking Pod Selectors)/,
+    },
   ],
 };

@@ -83,7 +83,10 @@ export const SYSTEMD: Program = {
   name: "systemd",
   tags: /^(?:systemd|systemd-shutdown|init|\(.*\))$/,
   messages: [
-    row(/^(?:Reached target|Starting) (?:reboot\.target - )?(?:System )?Reboot\.*$/, "host.rebooting"),
+    row(
+      /^(?:Reached target|Starting) (?:reboot\.target - )?(?:System )?Reboot\.*$/,
+      "host.rebooting",
+    ),
     row(/^Reached target (?:poweroff\.target - )?(?:System )?Power[- ]Off/, "host.powering-off"),
     row(/^(?:Shutting down\.$|Syncing filesystems and block devices)/, "host.stopping"),
     row(/^Stopp(?:ed|ing) (?:target )?(?:multi-user\.target|Multi-User System)/, "host.stopping"),
@@ -113,7 +116,9 @@ export const SYSTEMD: Program = {
     failure(about(String.raw`(?:Unit entered failed state|failed)\.$`), ""),
     failure(new RegExp(`^Unit ${UNIT} entered failed state`), ""),
     state(
-      about(String.raw`(?:Scheduled restart job|(?:Service )?(?:hold-?off time over|RestartSec=\S+ expired))`),
+      about(
+        String.raw`(?:Scheduled restart job|(?:Service )?(?:hold-?off time over|RestartSec=\S+ expired))`,
+      ),
       "activating",
       "auto-restart",
       "",
@@ -121,11 +126,14 @@ export const SYSTEMD: Program = {
     job(titled("Failed to (?:start|mount|listen on)"), "failed"),
     job(titled("Dependency failed for"), "dependency"),
     job(titled("Timed out (?:waiting for device|starting|mounting)"), "timeout"),
-    job(new RegExp(String.raw`Job ${UNIT}/start failed with result '(?<result>dependency|timeout)'`), ""),
+    job(new RegExp(`Job ${UNIT}/start failed with result '(?<result>dependency|timeout)'`), ""),
     job(new RegExp(`Job ${UNIT}/start timed out`), "timeout"),
     row(new RegExp(`Found (?:ordering cycle|dependency) on ${UNIT}/`), "systemd.cycle-found"),
     row(/Found ordering cycle: (?<units>.+)/, "systemd.cycle-found"),
-    row(new RegExp(String.raw`Job ${UNIT}/\S+ deleted to break ordering cycle`), "systemd.cycle-broken"),
+    row(
+      new RegExp(String.raw`Job ${UNIT}/\S+ deleted to break ordering cycle`),
+      "systemd.cycle-broken",
+    ),
     row(new RegExp(`Breaking ordering cycle by deleting job ${UNIT}/`), "systemd.cycle-broken"),
     row(new RegExp(`Ordering cycle found, skipping ${TITLE}`), "systemd.cycle-broken"),
     row(/Unable to break cycle|Transaction order is cyclic/, "systemd.cycle-broken"),
@@ -137,7 +145,11 @@ export const SYSTEMD: Program = {
     ),
     row(/^Reloading(?:\.+$| requested)/, "systemd.reloaded"),
     // A stop that takes too long ends in a kill, which the pass `joinFailures` does not count as a failure.
-    { match: about(String.raw`(?:Consumed |Changed |cgroup is empty|Killing process|(?:State '[\w-]+'|[Ss]top[\w-]*) timed out)`) },
+    {
+      match: about(
+        String.raw`(?:Consumed |Changed |cgroup is empty|Killing process|(?:State '[\w-]+'|[Ss]top[\w-]*) timed out)`,
+      ),
+    },
   ],
 };
 
@@ -146,7 +158,10 @@ export const LOGIND: Program = {
   tags: /^systemd-logind$/,
   messages: [
     row(/^(?:System is rebooting|The system will reboot now)/, "host.rebooting"),
-    row(/^(?:System is (?:powering down|halting)|The system will power off now)/, "host.powering-off"),
+    row(
+      /^(?:System is (?:powering down|halting)|The system will power off now)/,
+      "host.powering-off",
+    ),
     row(/^Power key pressed/, "host.powering-off", { reason: "the power key was pressed" }),
     { match: /^(?:New session|Removed session|Session \w+ logged out|New seat|Watching system)/ },
   ],

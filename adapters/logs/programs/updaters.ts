@@ -72,14 +72,20 @@ export const UPDATE_ENGINE: Program = {
       { result: "invalid" },
     ),
     row(/Omaha request response: .*status="(?<message>error-[\w-]+)"/s, "update.transfer-failed"),
-    { match: /Updating payload state for error code: (?<number>\d+) \((?<name>\w+)/, says: failedWith },
+    {
+      match: /Updating payload state for error code: (?<number>\d+) \((?<name>\w+)/,
+      says: failedWith,
+    },
     failed(/(?<error>Public key verification failed)/, "signature"),
     failed(/(?<error>Postinst command failed with code: \d+)/, "finalize"),
     failed(/(?<error>Rollback detected, still running \S+ after update)/, "rollback"),
     // Both follow an earlier error, and count only if the log lacks it.
     row(/^Update failed\.|Omaha reports an error/, "update.failed", { step: "" }),
     { match: /Update Engine starting|Omaha request|^Request: / },
-    { match: /^(?:ActionProcessor::|Download status|Processing Done|Next update check|Transfer|Setting up |Starting\/Resuming|HTTP response code|\s*<\/?(?:request|response|app|os|ping|event|updatecheck|daystart)\b)/ },
+    {
+      match:
+        /^(?:ActionProcessor::|Download status|Processing Done|Next update check|Transfer|Setting up |Starting\/Resuming|HTTP response code|\s*<\/?(?:request|response|app|os|ping|event|updatecheck|daystart)\b)/,
+    },
   ],
 };
 
@@ -100,7 +106,10 @@ export const ZINCATI: Program = {
     row(/lock[- ]manager pre-reboot (?:failure|rejection)[:,] (?<reason>.+)/s, "lock.waiting"),
     {
       match: /lock[- ]manager steady-state (?:failure|rejection)[:,] (?<error>.+)/s,
-      says: ({ error = "" }) => ({ kind: "lock.waiting", data: { reason: `release: ${quoted(error)}` } }),
+      says: ({ error = "" }) => ({
+        kind: "lock.waiting",
+        data: { reason: `release: ${quoted(error)}` },
+      }),
     },
     row(/failed to check (?:Cincinnati )?for updates: (?<message>.*)/s, "update.checked", {
       result: "http-error",
@@ -109,7 +118,10 @@ export const ZINCATI: Program = {
     failed(/failed to finalize deployment:(?<error>.*)/s, "finalize"),
     row(/target release '(?<version>[^']+)' abandoned/, "zincati.abandoned"),
     row(/detected as dead-end, reason: (?<deadEnd>.+)/, "zincati.waiting", { rule: "no-update" }),
-    { match: /starting update agent|agent running on node|Cincinnati service: |update strategy: |initialization complete|registering as the update driver|not a dead-end/ },
+    {
+      match:
+        /starting update agent|agent running on node|Cincinnati service: |update strategy: |initialization complete|registering as the update driver|not a dead-end/,
+    },
   ],
 };
 
@@ -119,7 +131,10 @@ export const OSTREE: Program = {
   tags: /^(?:rpm-ostreed?|ostree|bootc|zincati)$/,
   messages: [
     failed(/Txn FinalizeDeployment on \S+ failed: (?<error>.*)/s, "finalize"),
-    failed(/Txn (?:Deploy|Upgrade|Rebase|UpdateDeployment|AutomaticUpdateTrigger) on \S+ failed: (?<error>.*)/s, ""),
+    failed(
+      /Txn (?:Deploy|Upgrade|Rebase|UpdateDeployment|AutomaticUpdateTrigger) on \S+ failed: (?<error>.*)/s,
+      "",
+    ),
     failed(/ostree-finalize-staged\.service failed on previous boot: (?<error>.*)/s, "finalize"),
     {
       match: /^\s*error: (?<error>.*)/s,
@@ -127,12 +142,21 @@ export const OSTREE: Program = {
         // ostree itself runs only at shutdown, to write the staged deployment.
         const isKnown = /^(?:rpm-ostreed?|ostree|bootc|zincati)$/.test(entry.program);
         if (!isKnown && !/Installing kernel|ostree/.test(entry.message)) return null;
-        return failed(/^/, entry.program === "ostree" ? "finalize" : "").says?.(groups, entry, context) ?? null;
+        return (
+          failed(/^/, entry.program === "ostree" ? "finalize" : "").says?.(
+            groups,
+            entry,
+            context,
+          ) ?? null
+        );
       },
     },
     status(/Txn Deploy on \S+ successful/, "UPDATED_NEED_REBOOT"),
     row(/Txn FinalizeDeployment on \S+ successful/, "host.rebooting", { reason: "update" }),
-    { match: /^(?:Initiated txn|Txn \w+ on|(?:Unl|L)ocked sysroot|client\(|In idle state|Finalizing staged|Copying \/etc|Bootloader updated)/ },
+    {
+      match:
+        /^(?:Initiated txn|Txn \w+ on|(?:Unl|L)ocked sysroot|client\(|In idle state|Finalizing staged|Copying \/etc|Bootloader updated)/,
+    },
   ],
 };
 
@@ -142,11 +166,17 @@ export const RAUC: Program = {
   tags: /^rauc/,
   messages: [
     status(/installing \S+: started|^Installation \w{8} started/, "DOWNLOADING"),
-    status(/[Ii]nstalling `?\S+ succeeded|^Installation \w{8} succeeded|installing \S+ All slots updated/, "UPDATED_NEED_REBOOT"),
+    status(
+      /[Ii]nstalling `?\S+ succeeded|^Installation \w{8} succeeded|installing \S+ All slots updated/,
+      "UPDATED_NEED_REBOOT",
+    ),
     failed(/(?<error>Failed (?:marking|to mark) slot.*)/, "finalize"),
     failed(/(?:^LastError:|Installation error:|^Installation \w{8} failed:) (?<error>.*)/, ""),
     failed(/(?<error>signature verification failed.*)/, "signature"),
     row(/[Mm]arked slot(?:\(s\))? '?(?<slot>[\w.]+)'? as good/, "update.marked-good"),
-    { match: /^installing \S+: |Booted into |Active slot bootname|^input bundle|Verif(?:ying|ied) .*signature|Reading bundle/ },
+    {
+      match:
+        /^installing \S+: |Booted into |Active slot bootname|^input bundle|Verif(?:ying|ied) .*signature|Reading bundle/,
+    },
   ],
 };

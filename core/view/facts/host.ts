@@ -1,7 +1,8 @@
 import { UNREACHABLE } from "../../status/index.js";
 import { fieldsOf, textOf } from "../fields.js";
 import { printable } from "../words.js";
-import { lookUp, plain, type Rows } from "./row.js";
+import { cycleSentence } from "./real-hosts.js";
+import { because, lookUp, plain, type Rows } from "./row.js";
 
 export { UNREACHABLE };
 
@@ -60,7 +61,7 @@ export const HOST: Rows<"host" | "cloudinit" | "status" | "systemd"> = {
   "host.rebooting": {
     about: "A shutdown began, after which the host boots again",
     line: ({ text }) => text("reason"),
-    sentence: ({ host, text }) => `${host} began to reboot: ${text("reason")}`,
+    sentence: ({ host, text }) => `${host} began to reboot${because(text("reason"))}`,
   },
   "host.settings-rejected": plain("A daemon rejects its settings and exits"),
   "host.slot-chosen": {
@@ -71,7 +72,10 @@ export const HOST: Rows<"host" | "cloudinit" | "status" | "systemd"> = {
     about: "A host booted the kernel of an OS slot",
     line: ({ text }) =>
       `${text("boot") && `boot ${text("boot")}, `}OS ${text("version")}${text("slot") && ` from slot ${text("slot")}`}`,
-    sentence: ({ host, text }) => `${host} booted ${text("version")}`,
+    sentence: ({ host, data, text }) =>
+      data.running === true
+        ? `${host} was running when its log began`
+        : `${host} booted ${text("version") || (data.kernel ? `Linux ${printable(textOf(data, "kernel"))}` : "")}`.trimEnd(),
   },
   "status.missing": {
     about: "A real host gave no status, so its state is unknown until the next `status.seen`",
@@ -84,7 +88,10 @@ export const HOST: Rows<"host" | "cloudinit" | "status" | "systemd"> = {
       printable(["os", "version"].map((key) => textOf(fieldsOf(data.status), key)).join(" ")),
     isMinor: () => true,
   },
-  "systemd.cycle-broken": plain("systemd dropped a job to break an ordering cycle"),
+  "systemd.cycle-broken": {
+    about: "systemd dropped a job to break an ordering cycle",
+    sentence: cycleSentence,
+  },
   "systemd.job": {
     about: "A job of systemd ended",
     line: ({ text }) => `${text("job")} ${text("unit")}: ${text("result")}`,

@@ -67,7 +67,10 @@ export const REAL_HOSTS = {
     sentence: ({ host }) => `${host} found that it had not been shut down`,
   },
   "journal.suppressed": plain("journald dropped messages of a unit that wrote too many"),
-  "node.condition": { about: "A condition of a Kubernetes node changed", sentence: conditionSentence },
+  "node.condition": {
+    about: "A condition of a Kubernetes node changed",
+    sentence: conditionSentence,
+  },
   "node.rebooted": {
     about: "The kubelet found that its node has rebooted",
     sentence: ({ host }) => `${host} had rebooted`,

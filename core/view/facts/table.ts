@@ -6,6 +6,7 @@ import { ETCD } from "./etcd.js";
 import { FLEET } from "./fleet.js";
 import { HOST } from "./host.js";
 import { RAFT } from "./raft.js";
+import { REAL_HOSTS } from "./real-hosts.js";
 import { ROLLOUT } from "./rollout.js";
 import { type MachineFactKind, type Row, readerOf } from "./row.js";
 import { CHECKPOINT, SIMULATOR, VERDICTS } from "./simulator.js";
@@ -21,7 +22,7 @@ const FACTS: Readonly<Record<FactKind, Row>> = {
 };
 
 const ROWS: ReadonlyMap<string, Row> = new Map(
-  Object.entries({ ...FACTS, checkpoint: CHECKPOINT }),
+  Object.entries({ ...REAL_HOSTS, ...FACTS, checkpoint: CHECKPOINT }),
 );
 
 /** What each kind of fact means, in alphabetical order of the kinds. */
@@ -36,9 +37,9 @@ export const FACT_KINDS: readonly string[] = Object.keys(FACT_DESCRIPTIONS).filt
   (kind) => !Object.hasOwn(VERDICTS, kind),
 );
 
-/** Whether a kind has a row. */
+/** Whether a kind has a row, and can occur in a run. */
 export function isBuiltInKind(kind: string): boolean {
-  return ROWS.has(kind);
+  return ROWS.has(kind) && !Object.hasOwn(REAL_HOSTS, kind);
 }
 
 /**

@@ -8,6 +8,7 @@ import {
   releaseProblems,
   updateProblems,
 } from "./host-problems.js";
+import { isImported } from "./imported.js";
 import { leaseProblems } from "./leases.js";
 import { requestOutages } from "./outages.js";
 import type { Problem, ProblemKind } from "./problem.js";
@@ -23,6 +24,12 @@ const SECOND = 1_000_000;
 /** Finds the problems of one sort in a log. */
 type Measure = (timeline: Timeline) => readonly Problem[];
 
+/** Real logs do not show when a host was down or what it waits for, only what it wrote. They have measures of their own. */
+const ofRuns =
+  (measure: Measure): Measure =>
+  (timeline) =>
+    isImported(timeline) ? [] : measure(timeline);
+
 const MEASURES: readonly Measure[] = [
   violations,
   requests,
@@ -31,15 +38,15 @@ const MEASURES: readonly Measure[] = [
   dependencyProblems,
   unitProblems,
   hostUnitProblems,
-  jointHostProblems,
+  ofRuns(jointHostProblems),
   expectations,
   quorumProblems,
   leaderProblems,
   copyProblems,
-  releaseProblems,
-  updateProblems,
+  ofRuns(releaseProblems),
+  ofRuns(updateProblems),
   electionProblems,
-  hostProblems,
+  ofRuns(hostProblems),
   signProblems,
   hurdleProblems,
   rebootsInExcerpt,

@@ -3,7 +3,7 @@ import { factsBack, type LoggedFact, phraseOf, type Timeline } from "../timeline
 import { isImported } from "./imported.js";
 import { whyBootEnded } from "./real-host-boots.js";
 import { around, isExcerpt, said } from "./real-host-facts.js";
-import type { Harm, Sign } from "./signs.js";
+import type { Harm, Sign } from "./sign.js";
 
 const MINUTE = 60 * SECOND;
 

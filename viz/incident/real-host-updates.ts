@@ -168,6 +168,8 @@ function isProblem(timeline: Timeline, { hurdle, first, last, attempts, to }: St
   const lasted = last.at - first.at;
   if (isExcerpt(timeline))
     return to === null || first.kind === "update.failed" || lasted >= hurdle.patience;
+  // A host without etcd says so for ever, and holds no lock.
+  if (/(?:is|are) inactive/.test(said(last, "reason"))) return false;
   // In a rollout, a host waits for as long as the others take turns.
   const turn = findFact(factsBack(timeline, ["lock.acquired"], last.index), () => true);
   if (isTaken(last) && turn !== null && last.at - turn.at < hurdle.patience) return false;
@@ -261,7 +263,7 @@ export const byFailedAttempt: Rule = (timeline, question) => {
         fact,
       );
     case "reboot.blocked":
-      return reason("reboot-blocked", hosts, `kured was told to wait${inBrackets(detail)}`, fact);
+      return reason("reboot-blocked", hosts, `kured was blocked${inBrackets(detail)}`, fact);
     case "drain.blocked": {
       const pod = said(fact, "pod") || "a pod";
       const text =
@@ -276,7 +278,7 @@ export const byFailedAttempt: Rule = (timeline, question) => {
         : reason(
             "lock-service-unreachable",
             hosts,
-            `the service that keeps the lock did not answer${inBrackets(detail)}`,
+            `the service that keeps the lock could not be used${inBrackets(detail)}`,
             fact,
           );
     case "lock.semaphore": {

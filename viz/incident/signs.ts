@@ -3,25 +3,7 @@ import type { Problem } from "./problem.js";
 import type { Rule } from "./question.js";
 import { HOST_SIGNS } from "./real-host-signs.js";
 import { rootCause } from "./root-cause.js";
-
-/** What a harmful fact shows. */
-export interface Harm {
-  /** A kind of `causes.ts`; `unknown` if the fact is only an effect. */
-  readonly cause: string;
-  /** What went wrong, as a main clause. Default: the sentence of the fact. */
-  readonly text?: string;
-  /** Why, as a clause that follows "because". Default: nothing, since the text says it. */
-  readonly because?: string;
-  /** The hosts at fault. Default: the host of the fact. */
-  readonly hosts?: readonly string[];
-}
-
-/** Facts that are a problem even if the log is too short to measure an outage, such as a fatal error. */
-export interface Sign {
-  readonly kinds: readonly string[];
-  /** Returns null if this fact is harmless. */
-  readonly harm: (fact: LoggedFact, timeline: Timeline) => Harm | null;
-}
+import type { Harm, Sign } from "./sign.js";
 
 /** The most harmful first. For each fact, the first row that finds harm decides. */
 const SIGNS: readonly Sign[] = [...HOST_SIGNS];

@@ -23,6 +23,18 @@ export const nameKuredNodes: Pass = (findings) => {
   return { ...findings, facts };
 };
 
+/** Neither its lines nor its path name the host of `dmesg.txt`, and "dmesg ran out of memory" would be nonsense. */
+export const nameLoneHost: Pass = (findings) => {
+  const { facts } = findings;
+  const isLone = facts.every(({ kind, host, entry }) => {
+    const isLabel = entry.hostFrom === "none" && host === entry.host && host === facts[0]?.host;
+    return isLabel && !/^(?:etcd|raft)\./.test(kind);
+  });
+  if (!isLone || facts.length === 0) return findings;
+  const host = "unnamed-host";
+  return { ...findings, hosts: [host], facts: facts.map((fact) => ({ ...fact, host })) };
+};
+
 /**
  * Adds who takes and releases the reboot lock. locksmithd and kured from 1.17 on write no line for it, but reboot or drain
  * only while they hold it.

@@ -24,7 +24,7 @@ export const joinKills: HostPass = (facts) => {
 const ATTEMPT_MAX = 120 * SECOND;
 
 /** Steps that say less than any other: the place where an error showed, not what it was. */
-const VAGUE = ["", "finalize", "write"];
+const VAGUE = ["", "download", "finalize", "write"];
 
 const isFailedCheck = ({ kind, data }: Finding): boolean =>
   kind === "update.checked" && !["noupdate", "update"].includes(textOf(data, "result"));

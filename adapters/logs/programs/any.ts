@@ -19,7 +19,7 @@ export const ANY_PROGRAM: Program = {
     { match: /(?:inotify|watch|keyring|\/sys\/fs\/cgroup).{0,300}[Nn]o space left on device/ },
     error(/[Nn]o space left on device/, "host.disk-full"),
     error(
-      /unable to configure the Docker daemon|[Rr]unning with swap on is not supported|misconfiguration: kubelet cgroup driver|failed to load [Kk]ubelet config file/,
+      /unable to configure the Docker daemon|^(?:Error: )?unknown flag: --|^flag provided but not defined: -/,
       "host.settings-rejected",
     ),
   ],

@@ -2,8 +2,8 @@ import type { Entry } from "../entry.js";
 import type { Context, Message, Program, Said } from "../program.js";
 import { quoting, row } from "./said.js";
 
-/** syslog keeps the kernel's seconds since boot in front of the message. */
-const STAMP = String.raw`^(?:\[ *\d+\.\d+\] )?`;
+/** syslog keeps the seconds since boot in front of the message, and a console may have a prompt before them. */
+const STAMP = String.raw`(?:^|\.\d{6}\] )`;
 
 const first = (text: string): RegExp => new RegExp(`${STAMP}${text}`);
 
@@ -49,9 +49,13 @@ const OUT_OF_MEMORY: readonly Message[] = [
       return { kind: "host.out-of-memory", data: { victim, pid, limit, ...(unit && { unit }) } };
     },
   },
-  row(/killed as a result of limit of|mem_cgroup_out_of_memory\+/, "host.out-of-memory", {
-    limit: true,
-  }),
+  row(
+    /killed as a result of limit of|mem_cgroup_out_of_memory\+|mem_cgroup_oom_synchronize\+/,
+    "host.out-of-memory",
+    {
+      limit: true,
+    },
+  ),
   row(first(String.raw`memory: usage \d+kB, limit (?<limitKb>\d+)kB`), "host.out-of-memory", {
     limit: true,
   }),

@@ -1,6 +1,7 @@
 import { textOf } from "../../../core/view/index.js";
 import type { Entry } from "../entry.js";
 import type { Message, Program, Said } from "../program.js";
+import { errorOf } from "./last-words.js";
 import { quoted, row, withError } from "./said.js";
 
 /** A condition of a node begins or ends. */
@@ -33,6 +34,13 @@ export const KUBELET: Program = {
   name: "kubelet",
   tags: /^(?:kubelet|hyperkube|kubenswrapper|k3s|rke2|k0s|microk8s|origin-node|atomic-openshift-node|node-controller|kubernetes-event)/,
   messages: [
+    {
+      match: /^command failed|[Ff]ailed to run [Kk]ubelet|[Ff]ailed to load [Kk]ubelet config/,
+      says: (_, entry) => {
+        const data = { program: entry.program || "kubelet", message: quoted(withError(entry)) };
+        return errorOf(entry) === "settings" ? { kind: "host.settings-rejected", data } : null;
+      },
+    },
     {
       match: /PLEG is not healthy: pleg was last seen active (?<ago>[\d.hms]+) ago/,
       says: runtimeHung,

@@ -23,6 +23,12 @@ const ERRORS: readonly (readonly [error: string, words: RegExp])[] = [
   ],
 ];
 
+/** What an error shows, such as `settings`; undefined if it is not known. */
+export function errorOf(entry: Entry): string | undefined {
+  const text = quoted(withError(entry));
+  return ERRORS.find(([, words]) => words.test(text))?.[0];
+}
+
 /** The last entries of the process of a unit. The text forms of a journal do not say which unit wrote a line. */
 function wordsOf(unit: string, { at }: Entry, context: Context): readonly Entry[] {
   const name = unit.replace(/[@.].*/, "");
@@ -44,8 +50,6 @@ export function lastWords(unit: string, failure: Entry, context: Context): Said[
       (/^(?:error|fatal)$/.test(entry.level) || COMPLAINT.test(quoted(withError(entry))))
     );
   });
-  const errorOf = (entry: Entry) =>
-    ERRORS.find(([, words]) => words.test(quoted(withError(entry))))?.[0];
   // What follows a fatal error, or one that is known, only reports its effects.
   const entry =
     complaints.findLast(({ level }) => level === "fatal") ??

@@ -22,9 +22,7 @@ export const LOCKSMITHD: Program = {
       /Failed to (?:acquire|set up) lock: (?<reason>.*?)(?:\. Retrying in \S+)?$/,
       "lock.waiting",
     ),
-    row(/Error (?:locking|initializing etcd client): (?<reason>.*)/, "lock.waiting"),
-    // A host without etcd says so for ever, and holds no lock.
-    { match: /Unlocking old locks failed: .* (?:is|are) inactive/ },
+    row(/(?:Error locking|^Error initializing etcd client): (?<reason>.*)/, "lock.waiting"),
     {
       match: /Unlocking old locks failed: (?<error>.*?)(?:\. Retrying in \S+)?$/s,
       says: ({ error = "" }) => ({

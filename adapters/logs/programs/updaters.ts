@@ -58,7 +58,8 @@ export const UPDATE_ENGINE: Program = {
     row(/Omaha Response manifest version = (?<version>\S+)/, "update.status", {
       status: "UPDATE_AVAILABLE",
     }),
-    status("Download status: active", "DOWNLOADING"),
+    status(/Download status: active|^starting transfer of range/, "DOWNLOADING"),
+    row("DownloadAction action failed", "update.failed", { step: "download" }),
     status(/Setup USR-[AB] .*for next boot/, "FINALIZING"),
     status("Update successfully applied, waiting to reboot", "UPDATED_NEED_REBOOT"),
     row(/<app appid="\{?e96281a6[^>]*? version="(?<version>\d[^"]*)" track/, "host.release"),
@@ -130,6 +131,8 @@ export const OSTREE: Program = {
   name: "rpm-ostree",
   tags: /^(?:rpm-ostreed?|ostree|bootc|zincati)$/,
   messages: [
+    failed(/failed to finalize previous deployment(?<error>.*)/s, "finalize"),
+    failed(/error: (?<error>Installing kernel.*)/, "finalize"),
     failed(/Txn FinalizeDeployment on \S+ failed: (?<error>.*)/s, "finalize"),
     failed(
       /Txn (?:Deploy|Upgrade|Rebase|UpdateDeployment|AutomaticUpdateTrigger) on \S+ failed: (?<error>.*)/s,
@@ -141,7 +144,7 @@ export const OSTREE: Program = {
       says: (groups, entry, context) => {
         // ostree itself runs only at shutdown, to write the staged deployment.
         const isKnown = /^(?:rpm-ostreed?|ostree|bootc|zincati)$/.test(entry.program);
-        if (!isKnown && !/Installing kernel|ostree/.test(entry.message)) return null;
+        if (!isKnown && !entry.message.includes("ostree")) return null;
         return (
           failed(/^/, entry.program === "ostree" ? "finalize" : "").says?.(
             groups,

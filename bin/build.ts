@@ -17,7 +17,7 @@ const STARTED = {
 };
 
 /** Packages that few commands load, and that don't work in a bundle or need files of their own. */
-const NEVER_BUNDLED = ["@grpc/*", "bullmq", "dbus-next", "ink", "pg", "react", "ssh2"];
+const NEVER_BUNDLED = ["@grpc/*", "bullmq", "dbus-native", "ink", "pg", "react", "ssh2"];
 
 /** The sources in which simulations spend their time. */
 const SIMULATING = /^(core|sim)\//;

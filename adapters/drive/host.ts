@@ -15,19 +15,19 @@ import {
   type LinkStimulus,
   link,
 } from "../live/index.js";
-import { SshConnection, type SshOptions, type SshTarget } from "../ssh/index.js";
-import { LiveSystemd } from "../systemd/index.js";
+import { destinationText, type SshDestination } from "../ssh/index.js";
+import {
+  connectHost,
+  type DrivenHost,
+  type HostConnection,
+  type OpenSshHost,
+} from "./connection.js";
+import type { Custody } from "./custody.js";
+import { Fence, REMOVE_FENCE } from "./fence.js";
 import type { StartGate } from "./gate.js";
 import { FleetPerformer } from "./perform.js";
 import type { EtcdPort, SystemdPort } from "./ports.js";
 import { withTakeover } from "./takeover.js";
-
-/** A host to run fleet on. */
-export interface DrivenHost {
-  readonly name: string;
-  readonly target: SshTarget;
-  readonly ssh: SshOptions;
-}
 
 /** Settings shared by all hosts. */
 export interface DriveSetting {
@@ -41,11 +41,10 @@ export interface DriveSetting {
   readonly asked: (host: string, effect: FleetEffect) => void;
   /** Called with each fact of a host. */
   readonly heard: (host: string, fact: LinkFact | FleetFact) => void;
-}
-
-interface Connection {
-  readonly ssh: SshConnection;
-  readonly systemd: LiveSystemd;
+  /** Is told which hosts are connected and fenced. `etcd` should be behind its guard. */
+  readonly custody?: Custody;
+  /** Raise a `Fence` with a lease of so many seconds on each host, or remove one that was left there. */
+  readonly fence?: { readonly leaseS: number } | "remove";
 }
 
 interface Fleetd {
@@ -56,21 +55,29 @@ interface Fleetd {
 
 /** Keeps the connection to one host and runs its fleetd, until it is stopped. */
 export class HostSession {
-  readonly #host: DrivenHost;
+  readonly #host: OpenSshHost | DrivenHost;
   readonly #setting: DriveSetting;
   readonly #link: RunningMachine<LinkStimulus>;
-  readonly #closed: () => void;
-  #connection: Connection | null = null;
-  /** Cancels the current attempt to connect. */
+  readonly #closed: (leavesFence: boolean) => void;
+  #connection: HostConnection | null = null;
+  #fence: Fence | null = null;
+  /** Whether the host may have a fence from this session. */
+  #isFenced = false;
+  #stopping = false;
+  /** Closes the current connection, or cancels the attempt to make it. */
   #attempt = new AbortController();
   #fleetd: Fleetd | null = null;
 
-  /** @param closed - called once, when the session has ended */
-  constructor(host: DrivenHost, setting: DriveSetting, closed: () => void) {
+  /** @param closed - called once, when the session has ended. A fence that is left will stop the units. */
+  constructor(
+    host: OpenSshHost | DrivenHost,
+    setting: DriveSetting,
+    closed: (leavesFence: boolean) => void,
+  ) {
     this.#host = host;
     this.#setting = setting;
     this.#closed = closed;
-    const address = `${host.target.user}@${host.target.host}:${host.target.port}`;
+    const address = destinationText(host.target);
     const { world, heard } = setting;
     this.#link = world.run(
       host.name,
@@ -87,6 +94,7 @@ export class HostSession {
    * SIGTERM
    */
   stop(unload: boolean): void {
+    this.#stopping = true;
     this.#link.deliver({ kind: "stop", unload }, null);
   }
 
@@ -94,7 +102,7 @@ export class HostSession {
   drop(): void {
     this.#leaveFleetd();
     this.#link.leave();
-    this.#disconnect();
+    void this.#close();
   }
 
   #perform(effect: LinkEffect, cause: number): void {
@@ -103,65 +111,98 @@ export class HostSession {
         void this.#connect(cause);
         return;
       case "disconnect":
-        this.#disconnect();
+        if (!this.#stopping) this.#disconnect();
         return;
       case "run-fleetd":
         this.#run(effect.machine, cause);
         return;
       case "stop-fleetd":
-        this.#fleetd?.seat.deliver({ kind: "stop", signal: effect.signal }, cause);
+        // With the profile `fixed`, a fleetd that is sent SIGKILL would take its units down with it.
+        if (effect.signal === "SIGKILL") this.#exited(KILLED);
+        else this.#fleetd?.seat.deliver({ kind: "stop", signal: effect.signal }, cause);
         return;
       case "closed":
         this.#leaveFleetd();
         this.#link.leave();
-        this.#closed();
+        void this.#close().then(() => this.#closed(this.#isFenced));
         return;
     }
   }
 
   async #connect(cause: number): Promise<void> {
     const { signal } = this.#attempt;
-    let ssh: SshConnection | null = null;
+    const { gate, custody } = this.#setting;
+    const { name } = this.#host;
     try {
-      ssh = await SshConnection.open(this.#host.target, this.#host.ssh, signal);
-      signal.addEventListener("abort", () => ssh?.destroy("given up"));
-      const systemd = await LiveSystemd.connect(ssh);
-      const [machine = "", boot = ""] = (await ssh.exec(IDENTITY)).split("\n");
-      if (!/^[0-9a-f]{32}$/.test(machine)) throw new Error("the host has no /etc/machine-id");
-      await this.#setting.gate.arrive(this.#host.name);
-      this.#reached({ ssh, systemd }, machine, boot, cause);
+      const connection = await connectHost(this.#host, signal);
+      signal.throwIfAborted();
+      const { machine } = connection;
+      custody?.note(name, machine, "joining");
+      signal.addEventListener("abort", () => custody?.note(name, machine, "lost"));
+      await this.#setFence(connection);
+      await gate.arrive(name);
+      if (!signal.aborted && !this.#stopping) this.#reached(connection, cause);
     } catch (error) {
-      ssh?.close();
-      void this.#setting.gate.arrive(this.#host.name);
-      const reason = error instanceof Error ? error.message : String(error);
-      if (!signal.aborted) this.#link.deliver({ kind: "lost", reason }, cause);
+      void gate.arrive(name);
+      if (!signal.aborted)
+        this.#lost(error instanceof Error ? error.message : String(error), cause);
     }
   }
 
-  #reached(connection: Connection, machine: string, boot: string, cause: number): void {
+  async #setFence({ shell, machine }: HostConnection): Promise<void> {
+    const { fence, fleet, custody } = this.#setting;
+    if (shell === null || fence === undefined) return;
+    if (fence === "remove") {
+      await shell.run(REMOVE_FENCE, { timeoutMs: 120_000, root: true });
+      return;
+    }
+    this.#fence = await Fence.raise(shell, {
+      units: fleet.unitsDirectory,
+      leaseS: fence.leaseS,
+      renewing: (stoppedInMs) => {
+        this.#isFenced = true;
+        custody?.fenced(machine, stoppedInMs);
+      },
+    });
+  }
+
+  #reached(connection: HostConnection, cause: number): void {
+    const { systemd, machine, boot } = connection;
     this.#connection = connection;
     this.#link.deliver({ kind: "reached", machine, boot }, cause);
     const lost = (reason: string): void => {
-      if (this.#connection !== connection) return;
-      this.#connection = null;
-      connection.ssh.destroy(reason);
-      this.#link.deliver({ kind: "lost", reason }, null);
+      if (this.#connection === connection) this.#lost(reason, null);
     };
-    connection.systemd.onGone(lost);
-    connection.ssh.onEnd((end) => lost(end.message));
+    systemd.failures.subscribe((failure) =>
+      this.#link.deliver({ kind: "unit-failed", ...failure }, null),
+    );
+    systemd.onGone(lost);
+    void this.#fence?.ended.then(lost);
   }
 
+  #lost(reason: string, cause: number | null): void {
+    this.#disconnect();
+    this.#link.deliver({ kind: "lost", reason }, cause);
+  }
+
+  /** A fence stays on the host. */
   #disconnect(): void {
     const connection = this.#connection;
     this.#connection = null;
+    this.#fence = null;
     connection?.systemd.close();
-    connection?.ssh.close();
     this.#attempt.abort();
     this.#attempt = new AbortController();
   }
 
+  async #close(): Promise<void> {
+    this.#connection = null;
+    if ((await this.#fence?.release()) === true) this.#isFenced = false;
+    this.#disconnect();
+  }
+
   #run(machineId: string, cause: number): void {
-    const { world, etcd, view, fleet, asked, heard } = this.#setting;
+    const { world, etcd, view, fleet, asked, heard, custody } = this.#setting;
     if (this.#connection === null) return;
     const systemd = view(this.#host.name, this.#connection.systemd);
     const presence = `${fleet.keyPrefix}/machines/${machineId}/object`;
@@ -176,7 +217,11 @@ export class HostSession {
         asked(this.#host.name, effect);
         performer.perform(effect, (stimulus) => seat.deliver(stimulus, seq));
       },
-      (fact) => heard(this.#host.name, fact),
+      (fact) => {
+        if (fact.kind === "fleet.registered")
+          custody?.note(this.#host.name, machineId, "registered");
+        heard(this.#host.name, fact);
+      },
     );
     const changes = systemd.changes.subscribe((status) =>
       seat.deliver({ kind: "unit-changed", status }, null),
@@ -200,10 +245,10 @@ export class HostSession {
   }
 }
 
-/** Prints the machine id and the id of this boot. */
-const IDENTITY = "cat /etc/machine-id /proc/sys/kernel/random/boot_id";
+/** The exit code of a process that SIGKILL has ended. */
+const KILLED = 137;
 
 /** The address that fleetd publishes: the one we connect to, unless that is a name. */
-function addressOf({ host }: SshTarget): string {
+function addressOf({ host }: SshDestination): string {
   return isIP(host) === 0 ? "" : host;
 }

@@ -3,15 +3,21 @@
  *
  * A `HostSession` keeps the SSH connection to a host and runs its fleetd, whose effects go to a real etcd and
  * to the host's systemd. In a dry run an `EtcdShadow` and a `SystemdShadow` take their place: they read the
- * real state and keep all changes to themselves.
+ * real state and keep all changes to themselves. A `Fence` on each host and the `Custody` here keep the units
+ * of a lost host from running twice.
  *
  *     const registry = await client.ask({ op: "get", key: "/_coreos.com/fleet", recursive: true }, 5_000_000);
  *     const etcd: EtcdPort = new EtcdShadow(registry.ok ? registry.node : null, () => clock.now());
  *     new HostSession(host, { world, etcd, ...setting }, () => console.log("stopped"));
  */
+
+export { withChanges } from "./changes.js";
+export type { DrivenHost, OpenSshHost } from "./connection.js";
+export { Custody, type HeldUnit, LOST_HOST_POLICIES, type LostHostPolicy } from "./custody.js";
 export { EtcdShadow } from "./etcd-shadow.js";
 export { StartGate } from "./gate.js";
-export { type DrivenHost, type DriveSetting, HostSession } from "./host.js";
+export { type DriveSetting, HostSession } from "./host.js";
+export { DriverLock, driverKey } from "./lock.js";
 export { FleetPerformer, type FleetWorldEffect } from "./perform.js";
 export { type EtcdPort, isChange, isWrite, type SystemdPort } from "./ports.js";
 export { SystemdShadow } from "./systemd-shadow.js";

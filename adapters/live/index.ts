@@ -29,6 +29,7 @@ export {
   type RecordContent,
   Recorder,
   type RecordSink,
+  type Segments,
   splitKind,
   WORLD_CREATED,
   WORLD_STARTED,
@@ -41,4 +42,5 @@ export {
   Rederiver,
   rederive,
 } from "./rederive.js";
+export { packRoutine } from "./routine.js";
 export { type LiveMachine, LiveWorld, type Perform, type RunningMachine } from "./world.js";

@@ -17,6 +17,13 @@ export interface LinkConfig {
 
 export const LINK_DEFAULTS = { retryMin: SECOND, retryMax: 15 * SECOND } as const;
 
+/** systemd reports that a job (`what` is its request) or a process (`run`) of a unit has failed. */
+interface UnitFailed {
+  readonly unit: string;
+  readonly what: string;
+  readonly result: string;
+}
+
 export type LinkStimulus =
   | { readonly kind: "start" }
   /** Connected. `machine` is the host's /etc/machine-id, `boot` its boot id. */
@@ -25,6 +32,7 @@ export type LinkStimulus =
   | { readonly kind: "lost"; readonly reason: string }
   /** fleetd exited without being stopped. */
   | { readonly kind: "fleetd-exited"; readonly code: number }
+  | ({ readonly kind: "unit-failed" } & UnitFailed)
   | { readonly kind: "stop"; readonly unload: boolean }
   | TimerFired;
 
@@ -45,6 +53,7 @@ export type LinkFact =
   | { readonly kind: "link.up"; readonly machine: string; readonly rebooted: boolean }
   /** The host cannot be reached. Reported once per series of failures. Its presence in etcd now expires. */
   | { readonly kind: "link.down"; readonly reason: string }
+  | ({ readonly kind: "link.unit-failed" } & UnitFailed)
   /** Another machine now has this address. */
   | { readonly kind: "link.replaced"; readonly was: string; readonly machine: string };
 
@@ -105,6 +114,11 @@ export const link: Machine<LinkConfig, LinkState, LinkStimulus, LinkFact, LinkEf
           retry(state, effects);
         }
         return;
+      case "unit-failed": {
+        const { unit, what, result } = stimulus;
+        facts.push({ kind: "link.unit-failed", unit, what, result });
+        return;
+      }
       case "stop":
         stop(state, stimulus.unload, effects);
         return;

@@ -16,6 +16,19 @@ export interface RecordSink {
 export const WORLD_STARTED = "world.started";
 export const WORLD_CREATED = "world.created";
 
+/**
+ * The first record of a file that continues another. Its data, `machines`, has host, name and state of each
+ * machine. The facts that it causes are copies of the latest ones in earlier files.
+ */
+export const WORLD_CONTINUED = "world.continued";
+
+/** The files of a recording that is rotated. */
+export interface Segments {
+  isFull(): boolean;
+  /** Begins a new file. The last one has been closed. */
+  next(): RecordSink;
+}
+
 /** A stimulus, fact or effect of a machine. */
 export interface Kinded {
   readonly kind: string;
@@ -49,14 +62,20 @@ export function splitKind(
   return dot < 0 ? null : { machine: kind.slice(0, dot), kind: kind.slice(dot + 1) };
 }
 
+const LATEST_MAX = 50_000;
+
 /** Numbers records and gives them a time that never decreases. */
 export class Recorder {
-  readonly #sink: RecordSink;
+  #sink: RecordSink;
+  readonly #segments: Segments | undefined;
+  /** The latest fact of each kind about each host and unit, oldest first. */
+  readonly #latest = new Map<string, { readonly fact: RecordContent; readonly host: string }>();
   #seq: number;
   #at: Micros;
 
   /** @param seq - of the first record @param at - time of the first record at the earliest, µs */
-  constructor(sink: RecordSink, seq = 0, at: Micros = 0) {
+  constructor(sink: RecordSink, seq = 0, at: Micros = 0, segments?: Segments) {
+    this.#segments = segments;
     this.#sink = sink;
     this.#seq = seq;
     this.#at = at;
@@ -73,7 +92,25 @@ export class Recorder {
     const seq = this.#seq++;
     const { type, kind, data } = told;
     this.#sink.write({ seq, at: this.#at, host, type, kind, data, cause });
+    if (type === "fact" && this.#segments !== undefined) {
+      const key = JSON.stringify([host, kind, data.unit]);
+      this.#latest.delete(key);
+      this.#latest.set(key, { fact: told, host });
+      if (this.#latest.size > LATEST_MAX)
+        this.#latest.delete(this.#latest.keys().next().value ?? "");
+    }
     return seq;
+  }
+
+  /** Goes on in a new file if this one is full. That file can be read and verified without the others. */
+  rotateIfFull(machines: () => readonly unknown[]): void {
+    if (this.#segments?.isFull() !== true) return;
+    this.end();
+    this.#sink = this.#segments.next();
+    const data = { machines: machines() };
+    const cause = this.write({ type: "stimulus", kind: WORLD_CONTINUED, data }, "", null);
+    for (const { fact, host } of [...this.#latest.values()]) this.write(fact, host, cause);
+    this.flush();
   }
 
   flush(): void {

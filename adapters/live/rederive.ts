@@ -9,9 +9,12 @@ import {
   type Kinded,
   type RecordContent,
   splitKind,
+  WORLD_CONTINUED,
   WORLD_CREATED,
   WORLD_STARTED,
 } from "./record.js";
+import { unpackRoutine, WORLD_ROUTINE } from "./routine.js";
+import { stateFromJson } from "./snapshot.js";
 
 /** A machine whose stimuli come from JSON. */
 type RecordedMachine = Machine<unknown, unknown, Kinded, Kinded, Kinded>;
@@ -97,8 +100,12 @@ export class Rederiver {
   push(record: LogRecord): Divergence | null {
     switch (record.type) {
       case "stimulus":
-        return this.#takeStimulus(record);
+        return record.kind === WORLD_ROUTINE
+          ? this.#takeRoutine(record)
+          : this.#takeStimulus(record);
       case "fact":
+        if (this.#stimulus?.kind === WORLD_CONTINUED && record.cause === this.#stimulus.seq)
+          return null;
         this.#counts.facts++;
         return this.#takeOutcome(record);
       case "effect":
@@ -109,6 +116,20 @@ export class Rederiver {
       case "checkpoint":
         return null;
     }
+  }
+
+  #takeRoutine(pack: LogRecord): Divergence | null {
+    let records: LogRecord[];
+    try {
+      records = unpackRoutine(pack);
+    } catch {
+      return diverge({ ...pack, data: {} }, null, "its records cannot be unpacked");
+    }
+    for (const record of records) {
+      const divergence = this.push(record);
+      if (divergence !== null) return divergence;
+    }
+    return null;
   }
 
   #takeStimulus(record: LogRecord): Divergence | null {
@@ -124,6 +145,7 @@ export class Rederiver {
     const missing = this.#missing(record);
     if (missing !== null) return missing;
     if (record.kind === WORLD_CREATED) return this.#create(record);
+    if (record.kind === WORLD_CONTINUED) return this.#continue(record);
     const name = splitKind(record.kind);
     const seat = name === null ? undefined : this.#seats.get(seatId(record.host, name.machine));
     if (name === null || seat === undefined || !isObject(record.data)) {
@@ -141,6 +163,17 @@ export class Rederiver {
     }
     const state = machine.create(data.config);
     this.#seats.set(seatId(host, machine.name), { machine, state });
+    return null;
+  }
+
+  #continue(record: LogRecord): Divergence | null {
+    const seats = isObject(record.data) ? stateFromJson(record.data.machines) : null;
+    for (const seat of Array.isArray(seats) ? seats.filter(isObject) : []) {
+      const machine = this.#machines.get(String(seat.machine));
+      if (machine === undefined) continue;
+      this.#seats.set(seatId(String(seat.host), machine.name), { machine, state: seat.state });
+    }
+    this.#stimulus = record;
     return null;
   }
 

@@ -1,6 +1,7 @@
 import type { Machine, TimerEffect, TimerFired } from "../../core/kernel/index.js";
 import type { LiveClock } from "./clock.js";
 import { contentOf, type Kinded, type Recorder, WORLD_CREATED, WORLD_STARTED } from "./record.js";
+import { stateToJson } from "./snapshot.js";
 
 /** Carries out an effect. `cause` is its `seq`, for the stimuli that result from it. */
 export type Perform<Effect> = (effect: Effect, cause: number) => void;
@@ -36,6 +37,11 @@ export class LiveWorld {
   readonly #queue: (() => void)[] = [];
   /** Cancels the timers of a machine, for each machine. */
   readonly #timers = new Set<() => void>();
+  readonly #seats = new Set<{
+    readonly host: string;
+    readonly machine: string;
+    readonly state: unknown;
+  }>();
   #draining = false;
   #stopped = false;
 
@@ -111,6 +117,8 @@ export class LiveWorld {
       timers.clear();
     };
     this.#timers.add(cancelAll);
+    const seat = { host, machine: machine.name, state };
+    this.#seats.add(seat);
     let left = false;
     const deliver = (stimulus: Stimulus | TimerFired, cause: number | null): void => {
       this.#enqueue(() => {
@@ -141,6 +149,7 @@ export class LiveWorld {
           : this.#recorder.write(contentOf("effect", machine.name, item.effect), host, seq),
       );
       this.#recorder.flush();
+      this.#recorder.rotateIfFull(() => [...this.#seats].map(stateToJson));
       told.forEach((item, index) => {
         const at = seqs[index] ?? seq;
         if ("fact" in item) heard(item.fact, at);
@@ -153,6 +162,7 @@ export class LiveWorld {
       deliver,
       leave: () => {
         left = true;
+        this.#seats.delete(seat);
         cancelAll();
         this.#timers.delete(cancelAll);
       },

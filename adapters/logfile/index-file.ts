@@ -37,13 +37,13 @@ export class IndexWriter {
   #size = 0;
 
   /** @param kept - bytes to take from the file that exists, whose values keep their places */
-  constructor(path: string, kept = 0) {
+  constructor(path: string, kept = 0, mode = 0o644) {
     if (!isIndex(path)) throw Object.assign(new Error("another file is there"), { code: "EEXIST" });
     removeAbandoned(path);
     this.#path = path;
     this.#draft = `${path}.${process.pid}.tmp`;
     if (kept > 0) copyFileSync(path, this.#draft);
-    this.#descriptor = openSync(this.#draft, kept > 0 ? "r+" : "w+", 0o644);
+    this.#descriptor = openSync(this.#draft, kept > 0 ? "r+" : "w+", mode);
     ftruncateSync(this.#descriptor, kept);
     this.#size = kept;
   }

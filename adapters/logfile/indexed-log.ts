@@ -50,7 +50,8 @@ export function writeIndex<Index>(
   earlier: IndexedPart<Index> | null = null,
 ): void {
   const { kept, blocks: old, records, end } = earlier?.contents ?? startOf(reader);
-  const writer = new IndexWriter(path, kept);
+  // An index repeats what the log says, so it is as private as the log.
+  const writer = new IndexWriter(path, kept, 0o600 | (statSync(reader.path).mode & 0o044));
   try {
     const stamp = stampOf(reader.path);
     const indexer = create(writer.add);

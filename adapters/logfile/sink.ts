@@ -1,6 +1,7 @@
 import {
   closeSync,
   constants,
+  fchmodSync,
   fdatasync,
   fdatasyncSync,
   fstatSync,
@@ -44,10 +45,16 @@ export type IfExists = "refuse" | "overwrite" | "append";
  * a failed start leaves; it counts as missing. Links are followed, and pipes and terminals are written into.
  *
  * @param locked - false leaves the lock out
+ * @param isPrivate - only the owner may read the file (mode 0600), also if it exists
  * @throws the operating system's error, or one with the code `LOCKED`
  */
-export function openSink(path: string, ifExists: IfExists, locked = true): LogSink {
-  const { descriptor, close } = openExclusively(path, ifExists, locked);
+export function openSink(
+  path: string,
+  ifExists: IfExists,
+  locked = true,
+  isPrivate = false,
+): LogSink {
+  const { descriptor, close } = openExclusively(path, ifExists, locked, isPrivate);
   const stat = fstatSync(descriptor);
   const regular = stat.isFile();
   let position = ifExists === "append" ? stat.size : 0;
@@ -87,9 +94,14 @@ interface OpenFile {
 }
 
 /** Opens a file and locks it. Unless it is continued, it is emptied. */
-function openExclusively(path: string, ifExists: IfExists, locked: boolean): OpenFile {
+function openExclusively(
+  path: string,
+  ifExists: IfExists,
+  locked: boolean,
+  isPrivate: boolean,
+): OpenFile {
   for (;;) {
-    const descriptor = openFile(path, ifExists);
+    const descriptor = openFile(path, ifExists, isPrivate ? 0o600 : 0o644);
     let unlock = (): void => {};
     const close = (): void => {
       unlock();
@@ -104,6 +116,7 @@ function openExclusively(path: string, ifExists: IfExists, locked: boolean): Ope
         continue;
       }
       if (ifExists === "refuse" && !isUnstarted(descriptor)) throw fileExists();
+      if (isPrivate) makePrivate(descriptor);
       if (ifExists !== "append") empty(descriptor);
       return { descriptor, close };
     } catch (error) {
@@ -113,13 +126,21 @@ function openExclusively(path: string, ifExists: IfExists, locked: boolean): Ope
   }
 }
 
-function openFile(path: string, ifExists: IfExists): number {
+function openFile(path: string, ifExists: IfExists, mode: number): number {
   if (ifExists === "append") return openSync(path, "r+");
   const status = statSync(path, { throwIfNoEntry: false });
   if (ifExists === "refuse" && status?.isBlockDevice() === true) throw fileExists();
   // A pipe that is also opened for reading would not wait for its reader.
   if (status !== undefined && !status.isFile()) return openSync(path, constants.O_WRONLY);
-  return openSync(path, constants.O_RDWR | constants.O_CREAT, 0o644);
+  return openSync(path, constants.O_RDWR | constants.O_CREAT, mode);
+}
+
+function makePrivate(descriptor: number): void {
+  try {
+    fchmodSync(descriptor, 0o600);
+  } catch {
+    // Some file systems have no modes, and only the owner of a file may change them.
+  }
 }
 
 /** A deleted file can still have a path, such as `/dev/fd/3`. */

@@ -21,6 +21,8 @@ export interface LogWriterOptions {
   readonly sync?: "checkpoints" | "close";
   /** False: do not lock the file, which takes some milliseconds, because no other process knows of it. */
   readonly lock?: boolean;
+  /** Only the owner may read the file (mode 0600). */
+  readonly private?: boolean;
 }
 
 /** How a log is continued. */
@@ -82,7 +84,12 @@ export class LogWriter {
   ): Parsed<LogWriter> {
     let sink: LogSink;
     try {
-      sink = openSink(path, options.overwrite === true ? "overwrite" : "refuse", options.lock);
+      sink = openSink(
+        path,
+        options.overwrite === true ? "overwrite" : "refuse",
+        options.lock,
+        options.private,
+      );
     } catch (error) {
       return { ok: false, diagnostics: [writeProblem(path, error, 0)] };
     }
@@ -115,7 +122,7 @@ export class LogWriter {
   static resume(path: string, options: LogResumeOptions = {}): Parsed<LogWriter> {
     let sink: LogSink;
     try {
-      sink = openSink(path, "append", options.lock);
+      sink = openSink(path, "append", options.lock, options.private);
     } catch (error) {
       return { ok: false, diagnostics: [writeProblem(path, error, 0)] };
     }

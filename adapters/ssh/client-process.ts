@@ -1,11 +1,13 @@
-import { spawn } from "node:child_process";
-import { Duplex } from "node:stream";
+import { type ChildProcess, spawn } from "node:child_process";
+import { Duplex, type Writable } from "node:stream";
 import { SCRIPT_BEGINS, SCRIPT_ENDS_255 } from "./command-line.js";
-import { SshError, sshFailure } from "./error.js";
+import { NO_SSH, SshError, sshFailure } from "./error.js";
 import type { RemoteProcess, RemoteProcessEnd } from "./shell.js";
 
 /** Kept of a script's errors (the end), and of what a login prints before the script. */
 const TEXT_BYTES_MAX = 1 << 20;
+
+const LASTING = "trap '' TERM HUP INT";
 
 const running = new Set<() => void>();
 
@@ -17,27 +19,37 @@ const running = new Set<() => void>();
  * sees its pipes close.
  *
  * @param signal - ends ssh at any time; its reason becomes the error
+ * @param options - a `lasting` ssh ignores SIGTERM, which a service manager sends to all our processes at once
  * @throws SshError if the script did not begin
  */
-export function startSsh(args: readonly string[], signal: AbortSignal): Promise<RemoteProcess> {
+export function startSsh(
+  args: readonly string[],
+  signal: AbortSignal,
+  { lasting, farewell }: { readonly lasting: boolean; readonly farewell?: string | undefined },
+): Promise<RemoteProcess> {
   return new Promise((resolve, reject) => {
     signal.throwIfAborted();
-    const env = { ...process.env, SSH_ASKPASS_REQUIRE: "never" };
-    const child = spawn("ssh", args, { detached: true, env });
-    child.on("error", (error: NodeJS.ErrnoException) => {
-      const missing = "the program ssh is not in PATH; install the OpenSSH client";
-      reject(new SshError(error.code === "ENOENT" ? missing : `cannot run ssh: ${error.message}`));
-    });
-    const { pid, stdin, stdout, stderr } = child;
-    if (pid === undefined) return;
+    const options = { detached: true, env: { ...process.env, SSH_ASKPASS_REQUIRE: "never" } };
+    const child = lasting
+      ? spawn("sh", ["-c", `${LASTING}; exec ssh "$@"`, "sh", ...args], options)
+      : spawn("ssh", args, options);
+    const fail = (error: NodeJS.ErrnoException): void => {
+      const reason = error.code === "ENOENT" ? NO_SSH : `cannot run ssh: ${error.message}`;
+      reject(new SshError(reason));
+    };
+    child.on("error", fail);
+    if (child.pid === undefined) return;
+    const { stdout, stderr } = child;
+    const relay = farewell === undefined ? null : relayTo(child.stdin, farewell).on("error", fail);
+    const stdin = relay?.stdin ?? child.stdin;
     const kill = (): void => {
-      // The group includes the ssh of a jump host.
-      if (child.exitCode === null && child.signalCode === null) process.kill(-pid, "SIGKILL");
+      killGroup(child);
+      if (relay !== null) killGroup(relay);
       // A shared connection holds the other ends of these.
       for (const pipe of [stdin, stdout, stderr]) pipe.destroy();
     };
-    if (running.size === 0) process.on("exit", killAll);
-    running.add(kill);
+    if (running.size === 0 && relay === null) process.on("exit", killAll);
+    if (relay === null) running.add(kill);
     signal.addEventListener("abort", kill);
 
     let errors = "";
@@ -57,6 +69,7 @@ export function startSsh(args: readonly string[], signal: AbortSignal): Promise<
         running.delete(kill);
         if (running.size === 0) process.off("exit", killAll);
         signal.removeEventListener("abort", kill);
+        stdin.destroy();
         stream.push(null);
         const end = signal.aborted ? abortError(signal) : endOf(code, errors, login === null);
         if (end instanceof SshError) reject(end);
@@ -76,6 +89,27 @@ export function startSsh(args: readonly string[], signal: AbortSignal): Promise<
       if (output.length > 0 && !stream.push(output)) stdout.pause();
     });
   });
+}
+
+/** Starts a process that passes its input on, and then adds a line. */
+function relayTo(target: Writable, line: string) {
+  const script = `${LASTING}; cat; printf '\\n%s\\n' "$0"`;
+  const relay = spawn("sh", ["-c", script, line], {
+    detached: true,
+    stdio: ["pipe", target, "ignore"],
+  });
+  target.destroy();
+  return relay;
+}
+
+/** The group of an ssh includes the ssh of its jump host. */
+function killGroup({ pid, exitCode, signalCode }: ChildProcess): void {
+  if (pid === undefined || exitCode !== null || signalCode !== null) return;
+  try {
+    process.kill(-pid, "SIGKILL");
+  } catch {
+    // It has just ended.
+  }
 }
 
 function killAll(): void {

@@ -4,6 +4,8 @@ export class SshError extends Error {}
 /** A host or jump host dropped the connection before the login, as sshd does above `MaxStartups`. */
 export class SshBusy extends SshError {}
 
+export const NO_SSH = "the program ssh is not in PATH; install the OpenSSH client";
+
 /** What ssh or sudo print, and what it means. The first match wins, because later lines are consequences. */
 const CAUSES: readonly (readonly [RegExp, string])[] = [
   [/REVOKED HOST KEY[\s\S]*host key for (\S+) is marked/, "$1 presented a revoked host key"],
@@ -37,11 +39,12 @@ const CAUSES: readonly (readonly [RegExp, string])[] = [
   [/open failed: connect failed: (.*)/, "the jump host cannot connect to it: $1"],
   [/timed out during banner exchange/, "no reply from its SSH server"],
   [/Timeout, server (\S+) not responding/, "$1 stopped replying"],
-  [/^(.*: line \d+: .*|.* line \d+: .*)/m, "invalid configuration of ssh: $1"],
+  [/^(?!\S*sh: )(.* line \d+: .*)/m, "invalid configuration of ssh: $1"],
   [
     /sudo.*(password|authentication) is required/,
     "sudo asks for a password; allow this user NOPASSWD, or log in as root",
   ],
+  [/^sh: .*exec: ssh: not found/, NO_SSH],
   [/sudo: (command )?not found/, "the user is not root, and the host has no sudo"],
 ];
 

@@ -31,5 +31,11 @@ export {
   knownName,
 } from "./known-hosts.js";
 export { OpenSshShell } from "./openssh.js";
-export type { CommandResult, RemoteShell } from "./shell.js";
+export {
+  type CommandResult,
+  collectResult,
+  type RemoteProcess,
+  type RemoteShell,
+  type StreamingShell,
+} from "./shell.js";
 export { type Connect, overStream } from "./through.js";

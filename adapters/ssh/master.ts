@@ -41,7 +41,7 @@ export class ControlMaster {
     const path = ["-o", `ControlPath=${configPath(join(folder, "s"))}`];
     try {
       const all = ["-o", "ControlMaster=yes", ...path, ...args, remoteCommand("cat", false)];
-      const master = await startSsh(all, signal);
+      const master = await startSsh(all, signal, { lasting: true });
       void master.ended.then(() => remove(folder)).then(gone);
       return new ControlMaster(master, path);
     } catch (error) {

@@ -57,13 +57,14 @@ export class OpenSshShell implements RemoteShell, StreamingShell {
     return collectResult(remote, source, timeoutMs, endsAt - performance.now());
   }
 
-  async start(script: string, { timeoutMs, root = false }: ScriptOptions): Promise<RemoteProcess> {
+  async start(script: string, options: ScriptOptions): Promise<RemoteProcess> {
+    const { timeoutMs, root = false, farewell } = options;
     const abort = new AbortController();
     const late = (): void => abort.abort(new SshError(`no reply within ${timeoutMs / 1000} s`));
     const timer = setTimeout(late, timeoutMs);
     this.#aborts.add(abort);
     try {
-      const remote = await this.#start(remoteCommand(script, root), abort.signal);
+      const remote = await this.#start(remoteCommand(script, root), abort.signal, farewell);
       void remote.ended.then(() => this.#aborts.delete(abort));
       return remote;
     } catch (error) {
@@ -80,12 +81,15 @@ export class OpenSshShell implements RemoteShell, StreamingShell {
     await this.#master;
   }
 
-  async #start(command: string, signal: AbortSignal): Promise<RemoteProcess> {
+  async #start(command: string, signal: AbortSignal, farewell?: string): Promise<RemoteProcess> {
     const args = sshArguments(this.#destination, this.#options);
+    // A shared connection may end with this program, before a farewell has passed.
+    const shares = this.#options.shared === true && farewell === undefined;
+    const lasting = shares || farewell !== undefined;
     for (let attempt = 1; ; attempt++) {
       try {
-        const shared = this.#options.shared === true ? await this.#share(args, signal) : [];
-        return await startSsh([...shared, ...args, command], signal);
+        const shared = shares ? await this.#share(args, signal) : [];
+        return await startSsh([...shared, ...args, command], signal, { lasting, farewell });
       } catch (error) {
         if (!(error instanceof SshBusy) || attempt === ATTEMPTS_MAX) throw error;
         await sleep(randomInt(50, 100 << attempt), null, { signal }).catch(() => {

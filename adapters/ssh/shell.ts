@@ -26,6 +26,11 @@ export interface RemoteShell {
 export interface ScriptOptions {
   readonly timeoutMs: number;
   readonly root?: boolean;
+  /**
+   * A last line for the script's input. It is sent however this program ends, even by SIGKILL, but not by
+   * `kill` or `close`. So a script can tell the end of this program from the loss of the connection.
+   */
+  readonly farewell?: string;
 }
 
 /** How a script ended, or why that is not known. */

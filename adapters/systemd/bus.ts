@@ -1,9 +1,5 @@
-import { mkdtemp, rm } from "node:fs/promises";
-import { createServer } from "node:net";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { type Duplex, Transform } from "node:stream";
-import { DBusError, Message, type MessageBus, sessionBus } from "dbus-next";
+import { Duplex } from "node:stream";
+import { createConnection, type DBusConnection, type Message } from "dbus-native";
 import { type Observable, Subject } from "rxjs";
 
 /** A method call, with `signature` and `body` as in D-Bus. */
@@ -37,70 +33,62 @@ export class BusError extends Error {
 export const BUS_GONE = "org.freedesktop.DBus.Error.Disconnected";
 export const BUS_NO_REPLY = "org.freedesktop.DBus.Error.NoReply";
 
+/** Types of messages. */
+const [REPLY, ERROR, SIGNAL] = [2, 3, 4];
+
+/** A method of the bus daemon itself. */
+export function daemonCall(member: string): BusCall {
+  const bus = "org.freedesktop.DBus";
+  return { destination: bus, path: "/org/freedesktop/DBus", interface: bus, member };
+}
+
 /**
- * A connection to a message bus. dbus-next implements the wire format. This class adds time limits for all
+ * A connection to a message bus. dbus-native implements the wire format. This class adds time limits for all
  * calls, an event when the connection ends, and signals without proxies or match rules that pile up.
+ *
+ * In bodies a variant is `{ signature, value }`, a dictionary an object, and a 64-bit number a bigint.
  */
 export class SystemBus {
-  readonly #bus: MessageBus;
+  readonly #stream: Duplex;
+  readonly #connection: DBusConnection;
   readonly #signals = new Subject<BusSignal>();
-  readonly #pending = new Set<(error: BusError) => void>();
+  /** Settles the call with this serial. */
+  readonly #pending = new Map<number, (reply: readonly unknown[] | BusError) => void>();
+  #serial = 0;
   #gone: BusError | null = null;
   readonly #listeners: ((reason: string) => void)[] = [];
 
-  private constructor(bus: MessageBus) {
-    this.#bus = bus;
-    bus.on("error", (error) => this.lost(String(error)));
-    bus.on("message", (message: Message) => {
-      if (SIGNAL !== Number(message.type)) return;
-      const { sender, path, member, body } = message;
-      this.#signals.next({ sender, path, interface: message.interface, member, body });
+  private constructor(stream: Duplex, uid: number) {
+    this.#stream = stream;
+    stream.on("error", (error) => this.lost(error.message));
+    for (const event of ["end", "close"]) {
+      stream.on(event, () => this.lost("the bus closed the connection"));
+    }
+    this.#connection = createConnection({
+      stream: identified(stream, uid),
+      authMethods: ["EXTERNAL"],
+      plainValues: true,
+      variants: "wrap",
+      returnBigInt: true,
     });
+    this.#connection.on("error", (error) => this.lost(error.message));
+    this.#connection.on("message", (message) => this.#receive(message));
   }
 
   /**
    * Connects to a bus over a stream.
    *
-   * dbus-next accepts only an address, not a stream, and authenticates with the uid of this process. On the
-   * other end of an SSH connection our uid is that of the login. So dbus-next connects to a private socket,
-   * in a folder that only this user can enter, and the uid in its first line is replaced by `uid`.
-   *
+   * @param uid - as which the other end of the stream is connected to the bus
    * @throws BusError if the bus does not accept us within `deadlineMs`
    */
   static async over(stream: Duplex, uid: number, deadlineMs: number): Promise<SystemBus> {
-    const folder = await mkdtemp(join(tmpdir(), "orrery-bus-"));
-    const path = join(folder, "bus");
-    const server = createServer();
+    const bus = new SystemBus(stream, uid);
     try {
-      await new Promise<void>((resolve, reject) => {
-        server.once("error", reject);
-        server.listen(path, resolve);
-      });
-      let bus: SystemBus | null = null;
-      let early = "";
-      const ended = (reason: string): void => {
-        early = reason;
-        bus?.lost(reason);
-      };
-      server.once("connection", (socket) => {
-        socket.pipe(identify(uid)).pipe(stream).pipe(socket);
-        socket.on("error", () => stream.destroy());
-        socket.on("close", () => stream.destroy());
-        stream.on("close", () => {
-          ended("the bus closed the connection");
-          socket.destroy();
-        });
-      });
-      stream.on("error", (error) => ended(error.message));
-      bus = new SystemBus(
-        sessionBus({ busAddress: `unix:socket=${path}`, authMethods: ["EXTERNAL"] }),
-      );
-      if (early !== "") bus.lost(early);
-      await bus.#welcome(deadlineMs);
+      await bus.call(daemonCall("Hello"), deadlineMs);
       return bus;
-    } finally {
-      server.close();
-      await rm(folder, { recursive: true, force: true });
+    } catch (error) {
+      bus.close();
+      throw error;
     }
   }
 
@@ -119,83 +107,61 @@ export class SystemBus {
   call(call: BusCall, deadlineMs: number): Promise<readonly unknown[]> {
     return new Promise((resolve, reject) => {
       if (this.#gone !== null) return reject(this.#gone);
-      const settle = (): void => {
-        clearTimeout(timeout);
-        this.#pending.delete(fail);
-      };
-      const fail = (error: BusError): void => {
-        settle();
-        reject(error);
-      };
-      const timeout = setTimeout(
-        () => fail(new BusError(BUS_NO_REPLY, `${call.member}: no reply in ${deadlineMs} ms`)),
-        deadlineMs,
-      );
-      this.#pending.add(fail);
+      const serial = ++this.#serial;
       const { signature = "", body = [] } = call;
-      this.#bus.call(new Message({ ...call, signature, body: [...body] })).then(
-        (reply) => {
-          settle();
-          resolve(reply?.body ?? []);
-        },
-        (error: unknown) => fail(busError(error)),
-      );
+      const content = signature === "" ? {} : { signature, body: [...body] };
+      const { destination, path, member } = call;
+      const target = { destination, path, interface: call.interface, member };
+      this.#connection.message({ type: 1, serial, ...target, ...content });
+      const settle = (reply: readonly unknown[] | BusError): void => {
+        clearTimeout(timeout);
+        this.#pending.delete(serial);
+        if (reply instanceof BusError) reject(reply);
+        else resolve(reply);
+      };
+      const late = (): void =>
+        settle(new BusError(BUS_NO_REPLY, `${member}: no reply in ${deadlineMs} ms`));
+      const timeout = setTimeout(late, deadlineMs);
+      this.#pending.set(serial, settle);
     });
   }
 
   close(): void {
     this.lost("closed here");
-    this.#bus.disconnect();
+    this.#stream.end();
   }
 
   /** Ends the connection. All calls in progress fail with this reason. */
   lost(reason: string): void {
     if (this.#gone !== null) return;
     this.#gone = new BusError(BUS_GONE, reason);
-    for (const fail of [...this.#pending]) fail(this.#gone);
+    for (const settle of [...this.#pending.values()]) settle(this.#gone);
     for (const listener of this.#listeners.splice(0)) listener(reason);
     this.#signals.complete();
   }
 
-  #welcome(deadlineMs: number): Promise<void> {
-    return new Promise((resolve, reject) => {
-      const timeout = setTimeout(() => {
-        this.lost("no reply from D-Bus at login");
-        reject(new BusError(BUS_NO_REPLY, `no reply from D-Bus at login within ${deadlineMs} ms`));
-      }, deadlineMs);
-      this.#bus.on("connect", () => {
-        clearTimeout(timeout);
-        resolve();
-      });
-      this.onGone((reason) => {
-        clearTimeout(timeout);
-        reject(new BusError(BUS_GONE, reason));
-      });
-    });
+  #receive(message: Message): void {
+    const { type, sender = "", path = "", member = "", body = [] } = message;
+    const settle = this.#pending.get(message.replySerial ?? 0);
+    if (type === REPLY) settle?.(body);
+    else if (type === ERROR) settle?.(new BusError(message.errorName ?? "", String(body[0] ?? "")));
+    else if (type === SIGNAL) {
+      this.#signals.next({ sender, path, interface: message.interface ?? "", member, body });
+    }
   }
 }
 
-/** MessageType.SIGNAL. dbus-next declares it as an enum that does not exist at run time in ESM. */
-const SIGNAL = 4;
-
-/** Replaces the uid in `AUTH EXTERNAL …`, the first line a client sends. */
-function identify(uid: number): Transform {
-  let head: string | null = "";
-  return new Transform({
-    transform(chunk: Buffer, _encoding, done) {
-      if (head === null) return done(null, chunk);
-      head += chunk.toString("latin1");
-      if (!head.includes("\r\n")) return done();
-      const id = Buffer.from(String(uid)).toString("hex");
-      const line = head.replace(/AUTH EXTERNAL [0-9a-f]*\r\n/, `AUTH EXTERNAL ${id}\r\n`);
-      head = null;
-      done(null, Buffer.from(line, "latin1"));
+/** Replaces the uid in the line `AUTH EXTERNAL …`, where dbus-native sends that of this process. */
+function identified(stream: Duplex, uid: number): Duplex {
+  const login = `AUTH EXTERNAL ${Buffer.from(String(uid)).toString("hex")}\r\n`;
+  const outer = new Duplex({
+    read: () => {},
+    write(chunk: Buffer, _encoding, done) {
+      const isLogin = chunk.toString("latin1", 0, 13) === "AUTH EXTERNAL";
+      if (stream.writable) stream.write(isLogin ? login : chunk);
+      done();
     },
   });
-}
-
-function busError(error: unknown): BusError {
-  if (error instanceof DBusError) return new BusError(error.type, error.text);
-  const message = error instanceof Error ? error.message : String(error);
-  return new BusError("org.freedesktop.DBus.Error.Failed", message);
+  stream.on("data", (chunk: Buffer) => outer.push(chunk));
+  return outer;
 }

@@ -1,104 +1,59 @@
 import { posix } from "node:path";
-import type { SFTPWrapper } from "ssh2";
+import { Readable } from "node:stream";
+import { collectResult, type StreamingShell, shellWord } from "../ssh/index.js";
 
 /** Size limit of unit files, for reading and writing. systemd refuses lines above 1 MiB. */
 export const UNIT_FILE_BYTES_MAX = 1 << 20;
 
-const NO_SUCH_FILE = 2;
-
-/**
- * Files of a host over SFTP. A file is written under another name and then renamed, so readers see either
- * the old or the new one.
- */
-export class HostFiles {
-  readonly #sftp: SFTPWrapper;
-  #written = 0;
-
-  constructor(sftp: SFTPWrapper) {
-    this.#sftp = sftp;
-  }
-
-  /** Writes a text file, and creates its folder if necessary. */
-  async write(path: string, text: string): Promise<void> {
-    if (Buffer.byteLength(text) > UNIT_FILE_BYTES_MAX) throw new Error(`${path} is too large`);
-    await this.#makeFolder(posix.dirname(path));
-    const temporary = `${path}.orrery-${++this.#written}~`;
-    await settle((done) => this.#sftp.writeFile(temporary, text, { mode: 0o644 }, done));
-    // The rename of SFTP version 3 cannot replace a file. OpenSSH's extension replaces it atomically.
-    await settle((done) => this.#sftp.ext_openssh_rename(temporary, path, done));
-  }
-
+/** The text files of a host. Each method throws an error with a message for users. */
+export interface UnitFiles {
+  /** Writes a file, and creates its folder if necessary. Readers see either the old or the new text. */
+  write(path: string, text: string): Promise<void>;
   /** Removes a file, if it exists. */
-  async remove(path: string): Promise<void> {
-    await ifThere(
-      settle((done) => this.#sftp.unlink(path, done)),
-      undefined,
-    );
-  }
+  remove(path: string): Promise<void>;
+  /** Reads the files of a folder, sorted by name. A missing folder is empty. Unfinished files are skipped. */
+  readFolder(path: string): Promise<{ readonly name: string; readonly text: string }[]>;
+}
 
-  /**
-   * Reads the text files of a folder, sorted by name. A missing folder counts as empty. Folders and
-   * unfinished files are skipped.
-   */
-  async readFolder(path: string): Promise<{ readonly name: string; readonly text: string }[]> {
-    const entries = await ifThere(
-      new Promise<{ filename: string; attrs: { isFile(): boolean; size: number } }[]>(
-        (resolve, reject) => {
-          this.#sftp.readdir(path, (error, list) => {
-            if (error === undefined) resolve(list);
-            else reject(error);
-          });
-        },
-      ),
-      [],
-    );
-    const names = entries
-      .filter(({ filename, attrs }) => attrs.isFile() && !filename.endsWith("~"))
-      .filter(({ attrs }) => attrs.size <= UNIT_FILE_BYTES_MAX)
-      .map(({ filename }) => filename)
-      .sort();
-    const files: { name: string; text: string }[] = [];
-    for (const name of names) {
-      const text = await ifThere(this.#read(posix.join(path, name)), null);
-      if (text !== null) files.push({ name, text });
-    }
-    return files;
-  }
+/** A login waits for systemd, which replies to nothing during a reload. */
+const TIMEOUT_MS = 120_000;
 
-  #read(path: string): Promise<string> {
-    return new Promise((resolve, reject) => {
-      this.#sftp.readFile(path, (error, bytes) => {
-        if (error === undefined) resolve(bytes.toString("utf8"));
-        else reject(error);
+/** Reads and writes files as root, with the programs that every host has. */
+export function filesThrough(shell: StreamingShell): UnitFiles {
+  const run = async (what: string, script: string, input = ""): Promise<string> => {
+    const remote = await shell.start(script, { timeoutMs: TIMEOUT_MS, root: true });
+    const source = Readable.from([Buffer.from(input)]);
+    const { code, stdout, stderr } = await collectResult(remote, source, TIMEOUT_MS);
+    if (code !== 0) throw new Error(`cannot ${what}: ${stderr.trim() || `exit code ${code}`}`);
+    return stdout;
+  };
+  return {
+    async write(path, text) {
+      const bytes = Buffer.byteLength(text);
+      if (bytes > UNIT_FILE_BYTES_MAX) throw new Error(`${path} is too large`);
+      // A lost connection also ends the input, so the size is checked before the file gets its name.
+      const script = `umask 022; f=${shellWord(path)}; t=$f.orrery-$$~
+        mkdir -p ${shellWord(posix.dirname(path))} && cat >"$t" && [ $(wc -c <"$t") = ${bytes} ] &&
+          mv -f "$t" "$f" || { rm -f "$t"; exit 1; }`;
+      await run(`write ${path}`, script, text);
+    },
+    async remove(path) {
+      await run(`remove ${path}`, `rm -f -- ${shellWord(path)}`);
+    },
+    async readFolder(path) {
+      const script = `d=${shellWord(path)}; [ -d "$d" ] || exit 0; cd "$d" || exit
+        for f in * .*; do
+          case $f in *~) continue;; esac
+          [ -f "$f" ] && [ $(wc -c <"$f") -le ${UNIT_FILE_BYTES_MAX} ] || continue
+          printf '%s/' "$f"; base64 <"$f" || exit; printf '\\0'
+        done`;
+      const entries = (await run(`read ${path}`, script)).split("\0").slice(0, -1);
+      const files = entries.map((entry) => {
+        const slash = entry.indexOf("/");
+        const text = Buffer.from(entry.slice(slash + 1), "base64").toString("utf8");
+        return { name: entry.slice(0, slash), text };
       });
-    });
-  }
-
-  async #makeFolder(path: string): Promise<void> {
-    if (path === "/" || path === ".") return;
-    const there = await ifThere(
-      settle((done) => this.#sftp.stat(path, done)).then(() => true),
-      false,
-    );
-    if (there) return;
-    await this.#makeFolder(posix.dirname(path));
-    await settle((done) => this.#sftp.mkdir(path, { mode: 0o755 }, done));
-  }
-}
-
-type Done = (error: Error | null | undefined) => void;
-
-function settle(start: (done: Done) => void): Promise<void> {
-  return new Promise((resolve, reject) => {
-    start((error) => (error === null || error === undefined ? resolve() : reject(error)));
-  });
-}
-
-async function ifThere<T>(work: Promise<T>, otherwise: T): Promise<T> {
-  try {
-    return await work;
-  } catch (error) {
-    if (error instanceof Error && "code" in error && error.code === NO_SUCH_FILE) return otherwise;
-    throw error;
-  }
+      return files.sort((left, right) => (left.name < right.name ? -1 : 1));
+    },
+  };
 }

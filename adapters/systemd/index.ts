@@ -1,7 +1,7 @@
 /**
- * The systemd of a real host, over an SSH connection: D-Bus for its manager, SFTP for unit files.
+ * The systemd of a real host, over SSH: D-Bus for its manager, and a shell for unit files.
  *
- *     const systemd = await LiveSystemd.connect(ssh);
+ *     const systemd = await LiveSystemd.over(new OpenSshShell({ host: "web1" }, { shared: true }));
  *     systemd.changes.subscribe(({ name, activeState }) => console.log(name, activeState));
  *     await systemd.request({ call: "write-unit", unit: "hello.service", text });
  *     const reply = await systemd.request({ call: "start", unit: "hello.service", mode: "replace" });
@@ -17,6 +17,8 @@ export {
   type BusSignal,
   SystemBus,
 } from "./bus.js";
-export { HostFiles, UNIT_FILE_BYTES_MAX } from "./files.js";
+export { UNIT_FILE_BYTES_MAX } from "./files.js";
+export type { UnitFailure } from "./follower.js";
 export { LiveSystemd } from "./manager.js";
+export { HostFiles } from "./sftp-files.js";
 export { readStatus, unitOfPath } from "./status.js";

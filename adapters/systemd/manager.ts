@@ -1,22 +1,42 @@
-import { constants } from "node:os";
 import { posix } from "node:path";
-import { bufferTime, filter, map, type Observable, Subject } from "rxjs";
+import type { Observable } from "rxjs";
 import { unreachable } from "../../core/kernel/index.js";
-import type { SystemdReply, SystemdRequest, UnitStatus } from "../../core/systemd/index.js";
-import type { SshConnection } from "../ssh/index.js";
-import { BusError, type BusSignal, SystemBus } from "./bus.js";
-import { HostFiles } from "./files.js";
-import { readStatus, unitOfPath } from "./status.js";
+import type {
+  KillSignal,
+  SystemdReply,
+  SystemdRequest,
+  UnitStatus,
+} from "../../core/systemd/index.js";
+import { type SshConnection, SshError, type StreamingShell } from "../ssh/index.js";
+import { BusError, daemonCall, SystemBus } from "./bus.js";
+import { filesThrough, type UnitFiles } from "./files.js";
+import { type UnitFailure, UnitFollower } from "./follower.js";
+import { HostFiles } from "./sftp-files.js";
+import { readStatus } from "./status.js";
 
 const SYSTEMD = "org.freedesktop.systemd1";
 const MANAGER_PATH = "/org/freedesktop/systemd1";
 const MANAGER = "org.freedesktop.systemd1.Manager";
 const UNIT_FOLDER = "/run/systemd/system";
 
-/** Time limits in ms. A daemon-reload runs all generators, which can take long on a busy host. */
-const DEADLINE = { connect: 10_000, call: 20_000, reload: 90_000, ping: 10_000 } as const;
+/**
+ * Time limits in ms. systemd replies to no call during a daemon-reload, and gives its generators 90 s. The
+ * bus daemon replies meanwhile.
+ */
+const DEADLINE = { login: 30_000, daemon: 10_000, systemd: 120_000 } as const;
 const PING_EVERY_MS = 5_000;
-const SETTLE_MS = 50;
+
+/** Numbers of Linux, which differ from those of macOS and the BSDs. */
+const SIGNAL_NUMBER: Readonly<Record<KillSignal, number>> = {
+  SIGHUP: 1,
+  SIGINT: 2,
+  SIGQUIT: 3,
+  SIGABRT: 6,
+  SIGKILL: 9,
+  SIGUSR1: 10,
+  SIGUSR2: 12,
+  SIGTERM: 15,
+};
 
 const METHOD = {
   start: "StartUnit",
@@ -28,45 +48,71 @@ const METHOD = {
   "reload-or-try-restart": "ReloadOrTryRestartUnit",
 } as const;
 
-/**
- * The systemd of one host: its manager over D-Bus, and its unit files over SFTP, on one SSH connection.
- * Requests are carried out one at a time, in order.
- */
+/** The systemd of one host: its manager over D-Bus, and its unit files. Requests are carried out in order. */
 export class LiveSystemd {
   readonly #bus: SystemBus;
-  readonly #files: HostFiles;
-  readonly #changes = new Subject<UnitStatus>();
-  /**
-   * Units whose files were read or written here. Other units are ignored, because a host has hundreds, and
-   * a reload reports a change of each.
-   */
-  readonly #followed = new Set<string>();
-  /** The last reported state of each unit. */
-  readonly #told = new Map<string, string>();
+  readonly #files: UnitFiles;
+  readonly #follower: UnitFollower;
   #last: Promise<unknown> = Promise.resolve();
 
-  private constructor(bus: SystemBus, files: HostFiles) {
+  private constructor(bus: SystemBus, files: UnitFiles) {
     this.#bus = bus;
     this.#files = files;
+    // A request by name would load a missing unit, which is again reported as a change, without end.
+    this.#follower = new UnitFollower(bus.signals, async (names) =>
+      statusesOf(await this.#manager("ListUnitsByPatterns", "asas", [[], names])),
+    );
   }
 
-  /** Connects to the host's system bus and subscribes to changes. @throws Error with a message for users */
+  /**
+   * Connects to the host's system bus as root, through `systemd-stdio-bridge`. It needs neither forwarding
+   * nor SFTP, so a restricted key is enough. @throws Error with a message for users
+   */
+  static async over(shell: StreamingShell): Promise<LiveSystemd> {
+    const options = { timeoutMs: DEADLINE.login, root: true };
+    const { stream, ended, kill } = await shell.start("exec systemd-stdio-bridge", options);
+    // The exit of ssh says why the stream ended, so the bus must not notice that first.
+    const end = ended.then((how) =>
+      how instanceof SshError
+        ? how
+        : new Error(`systemd-stdio-bridge ended: ${how.stderr.trim() || `exit code ${how.code}`}`),
+    );
+    void end.then((error) => stream.destroy(error));
+    try {
+      const bus = await SystemBus.over(stream, 0, DEADLINE.daemon);
+      bus.onGone(kill);
+      return await LiveSystemd.#subscribed(bus, filesThrough(shell));
+    } catch (error) {
+      kill();
+      throw error;
+    }
+  }
+
+  /** @deprecated Use `over`. This needs a user who may manage units, SFTP, and the forwarding of sockets. */
   static async connect(ssh: SshConnection): Promise<LiveSystemd> {
     const uid = Number((await ssh.exec("id -u")).trim());
     const stream = await ssh.openSocket("/run/dbus/system_bus_socket");
-    const bus = await SystemBus.over(stream, uid, DEADLINE.connect);
-    const systemd = new LiveSystemd(bus, new HostFiles(await ssh.sftp()));
+    const bus = await SystemBus.over(stream, uid, DEADLINE.daemon);
+    return LiveSystemd.#subscribed(bus, new HostFiles(await ssh.sftp()));
+  }
+
+  static async #subscribed(bus: SystemBus, files: UnitFiles): Promise<LiveSystemd> {
+    const systemd = new LiveSystemd(bus, files);
     systemd.#watchBus();
-    await systemd.#subscribe();
+    const rule = `type='signal',sender='${SYSTEMD}',path_namespace='${MANAGER_PATH}'`;
+    await bus.call({ ...daemonCall("AddMatch"), signature: "s", body: [rule] }, DEADLINE.daemon);
+    await systemd.#manager("Subscribe", "", []);
     return systemd;
   }
 
-  /**
-   * New states of units whose files were read or written here. Several changes within 50 ms are reported as
-   * one.
-   */
+  /** New states of units whose files were read or written here. */
   get changes(): Observable<UnitStatus> {
-    return this.#changes;
+    return this.#follower.changes;
+  }
+
+  /** Failures of these units, and of the jobs that were queued for them here. */
+  get failures(): Observable<UnitFailure> {
+    return this.#follower.failures;
   }
 
   /** Calls the listener once, when the bus is gone or no longer replies. */
@@ -90,7 +136,7 @@ export class LiveSystemd {
       case "write-unit": {
         const path = filePath(request.directory ?? UNIT_FOLDER, request.unit);
         await this.#files.write(path, request.text);
-        this.#followed.add(request.unit);
+        this.#follower.follow(request.unit);
         if (request.link === true)
           await this.#manager("LinkUnitFiles", "asbb", [[path], true, true]);
         return DONE;
@@ -121,7 +167,7 @@ export class LiveSystemd {
           request.force ?? false,
         ]);
       case "daemon-reload":
-        await this.#manager("Reload", "", [], DEADLINE.reload);
+        await this.#manager("Reload", "", []);
         return DONE;
       case "start":
       case "stop":
@@ -130,6 +176,7 @@ export class LiveSystemd {
       case "reload":
       case "reload-or-restart":
       case "reload-or-try-restart": {
+        this.#follower.awaitJob(request.unit, request.call);
         const [path] = await this.#manager(METHOD[request.call], "ss", [
           request.unit,
           request.mode,
@@ -144,7 +191,7 @@ export class LiveSystemd {
         return this.#done("KillUnit", "ssi", [
           request.unit,
           request.who,
-          constants.signals[request.signal],
+          SIGNAL_NUMBER[request.signal],
         ]);
       case "list-units":
         return { ok: true, call: "units", units: await this.#list(request.units) };
@@ -157,7 +204,7 @@ export class LiveSystemd {
 
   async #readUnits(folder: string): Promise<{ readonly name: string; readonly text: string }[]> {
     const files = await this.#files.readFolder(folder);
-    for (const { name } of files) this.#followed.add(name);
+    for (const { name } of files) this.#follower.follow(name);
     return files;
   }
 
@@ -171,8 +218,7 @@ export class LiveSystemd {
       if (!(error instanceof BusError) || error.errorName !== `${SYSTEMD}.NoSuchUnit`) throw error;
     }
     await this.#files.remove(path);
-    this.#followed.delete(unit);
-    this.#told.delete(unit);
+    this.#follower.forget(unit);
     return DONE;
   }
 
@@ -187,117 +233,38 @@ export class LiveSystemd {
   }
 
   async #list(units: readonly string[] | undefined): Promise<UnitStatus[]> {
-    const [rows] =
+    return statusesOf(
       units === undefined
         ? await this.#manager("ListUnits", "", [])
-        : await this.#manager("ListUnitsByNames", "as", [[...units]]);
-    if (!Array.isArray(rows)) throw new Error("systemd returned an invalid list of units");
-    return rows.map(readStatus);
+        : await this.#manager("ListUnitsByNames", "as", [[...units]]),
+    );
   }
 
   #manager(
     member: string,
     signature: string,
     body: readonly unknown[],
-    deadlineMs: number = DEADLINE.call,
   ): Promise<readonly unknown[]> {
     const call = { destination: SYSTEMD, path: MANAGER_PATH, interface: MANAGER, member };
-    return this.#bus.call({ ...call, signature, body }, deadlineMs);
+    return this.#bus.call({ ...call, signature, body }, DEADLINE.systemd);
   }
 
-  async #subscribe(): Promise<void> {
-    // This rule matches UnitNew, UnitRemoved and the PropertiesChanged of units.
-    const rule = `type='signal',sender='${SYSTEMD}',path_namespace='${MANAGER_PATH}'`;
-    const bus = "org.freedesktop.DBus";
-    const path = "/org/freedesktop/DBus";
-    await this.#bus.call(
-      { destination: bus, path, interface: bus, member: "AddMatch", signature: "s", body: [rule] },
-      DEADLINE.call,
-    );
-    await this.#manager("Subscribe", "", []);
-    this.#bus.signals
-      .pipe(
-        map(changedUnit),
-        filter((unit) => unit !== null),
-        filter((unit) => this.#followed.has(unit)),
-        bufferTime(SETTLE_MS),
-        filter((units) => units.length > 0),
-      )
-      .subscribe({
-        next: (units) => void this.#tell(units),
-        complete: () => this.#changes.complete(),
-      });
-  }
-
-  /**
-   * Reads the current state of changed units, because signals contain only parts of it. The request uses
-   * patterns, not names: a request by name loads a missing unit, which is again reported as a change,
-   * without end.
-   */
-  async #tell(units: readonly string[]): Promise<void> {
-    const names = [...new Set(units)].sort();
-    try {
-      const [rows] = await this.#manager("ListUnitsByPatterns", "asas", [[], names]);
-      const loaded = Array.isArray(rows) ? rows.map(readStatus) : [];
-      for (const name of names) {
-        this.#news(loaded.find((status) => status.name === name) ?? unloaded(name));
-      }
-    } catch (error) {
-      if (!(error instanceof BusError)) throw error;
-    }
-  }
-
-  #news(status: UnitStatus): void {
-    const text = JSON.stringify(status);
-    if (this.#told.get(status.name) === text) return;
-    this.#told.set(status.name, text);
-    this.#changes.next(status);
-  }
-
-  /** Ends the connection if a ping gets no reply. TCP can take much longer to notice. */
+  /** Ends the connection if the bus daemon does not reply. TCP can take much longer to notice. */
   #watchBus(): void {
     const timer = setInterval(() => {
-      this.#bus
-        .call(
-          {
-            destination: SYSTEMD,
-            path: MANAGER_PATH,
-            interface: "org.freedesktop.DBus.Peer",
-            member: "Ping",
-          },
-          DEADLINE.ping,
-        )
-        .catch((error: unknown) => {
-          this.#bus.lost(error instanceof Error ? error.message : String(error));
-        });
+      this.#bus.call(daemonCall("GetId"), DEADLINE.daemon).catch(() => {
+        this.#bus.lost(`no reply from its D-Bus within ${DEADLINE.daemon / 1000} s`);
+      });
     }, PING_EVERY_MS);
     this.#bus.onGone(() => clearInterval(timer));
   }
 }
 
-/** The state of a unit that systemd has unloaded: its file exists, but it is not running. */
-function unloaded(name: string): UnitStatus {
-  return {
-    name,
-    description: name,
-    loadState: "loaded",
-    activeState: "inactive",
-    subState: "dead",
-  };
-}
-
 const DONE: SystemdReply = { ok: true, call: "done" };
 
-/** The unit that a signal is about; null for other signals. */
-function changedUnit(signal: BusSignal): string | null {
-  if (signal.interface === MANAGER) {
-    const news = signal.member === "UnitNew" || signal.member === "UnitRemoved";
-    return news && typeof signal.body[0] === "string" ? signal.body[0] : null;
-  }
-  if (signal.member !== "PropertiesChanged") return null;
-  // Units report properties of two interfaces, their own and that of their type. The states are in the
-  // first.
-  return signal.body[0] === `${SYSTEMD}.Unit` ? unitOfPath(signal.path) : null;
+function statusesOf([rows]: readonly unknown[]): UnitStatus[] {
+  if (!Array.isArray(rows)) throw new Error("systemd returned an invalid list of units");
+  return rows.map(readStatus);
 }
 
 /**

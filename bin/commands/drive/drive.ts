@@ -1,16 +1,15 @@
-import { Command } from "commander";
+import { hostname } from "node:os";
+import { Command, Option } from "commander";
 import {
-  type DrivenHost,
-  type DriveSetting,
-  type EtcdPort,
+  DriverLock,
+  driverKey,
   EtcdShadow,
-  HostSession,
-  StartGate,
-  SystemdShadow,
+  LOST_HOST_POLICIES,
+  type LostHostPolicy,
 } from "../../../adapters/drive/index.js";
 import { EtcdV2Client } from "../../../adapters/etcd/index.js";
-import { LiveWorld, Recorder, type RecordSink, realClock } from "../../../adapters/live/index.js";
-import { FLEET_DEFAULTS, type FleetConfig } from "../../../core/fleet/index.js";
+import { packRoutine, Recorder, type RecordSink, realClock } from "../../../adapters/live/index.js";
+import { FLEET_DEFAULTS, type FleetConfig, type FleetProfile } from "../../../core/fleet/index.js";
 import { type Micros, SECOND } from "../../../core/kernel/index.js";
 import { printable } from "../../../core/view/index.js";
 import {
@@ -18,6 +17,7 @@ import {
   guarded,
   LOGIN_HELP,
   loginOption,
+  readCountFlag,
   readDurationFlag,
   readEndpoints,
   readTls,
@@ -28,10 +28,12 @@ import {
   type UserFlag,
 } from "../live-flags.js";
 import { declareOutputs } from "../output/index.js";
-import { openRecording, type Recording } from "../recording.js";
-import { readHosts, readMetadata, readSsh, type SshFlags } from "./flags.js";
-import { DrivePrinter } from "./print.js";
+import { openSegments, type Rotation } from "../recording.js";
+import { readSsh, type SshFlags, sshOptions } from "../ssh-flags.js";
+import { readHosts, readMetadata } from "./flags.js";
 import { probeV2 } from "./probe.js";
+import { isRoutine } from "./routine.js";
+import { type Run, runHosts } from "./run.js";
 
 interface DriveFlags extends TlsFlags, SshFlags, UserFlag {
   readonly etcd?: string;
@@ -40,7 +42,11 @@ interface DriveFlags extends TlsFlags, SshFlags, UserFlag {
   readonly apply?: boolean;
   readonly dryRun?: boolean;
   readonly out?: string;
+  readonly logSize: string;
+  readonly logFiles: string;
   readonly ttl: string;
+  readonly profile: FleetProfile;
+  readonly lostHost: LostHostPolicy;
   readonly for?: string;
   readonly unloadOnExit?: boolean;
   readonly json?: boolean;
@@ -54,39 +60,60 @@ export function driveCommand(): Command {
     )
     .option("--etcd <urls>", "client URLs of members, separated by commas; the v2 API must be on")
     .option(
-      "--host <name=url>",
-      "a host, as NAME=ssh://USER@ADDRESS[:PORT]; can be repeated",
+      "--host <host>",
+      "a host or an alias of ssh, as [NAME=][ssh://][USER@]HOST[:PORT]; can be repeated",
       collect,
       [],
     )
     .option("--dry-run", "print what would be done and why, but change nothing (default)")
     .option("--apply", "change etcd and the hosts")
     .option("--out <file>", "record everything to this log; an existing recording is continued")
+    .option("--log-size <megabytes>", "move the log to FILE.1, FILE.2, … at this size", "50")
+    .option("--log-files <count>", "keep this many files of the log, and delete older ones", "10")
     .option("--for <duration>", "stop after this time (default: 15s, or at ^C with --apply)")
     .option("--json", "print changes as lines of JSON")
     .option("--metadata <key=value>", "fleet metadata of all hosts; can be repeated", collect, [])
     .option("--ttl <duration>", "how long a host counts as alive after its last heartbeat", "30s")
     .option("--unload-on-exit", "stop and remove the units on the hosts at the end")
-    .option("--identity <file>", "SSH private key (default: keys in ~/.ssh, then the SSH agent)")
-    .option("--known-hosts <file>", "SSH host keys (default: ~/.ssh/known_hosts, then /etc/ssh)")
-    .addOption(loginOption());
-  return tlsOptions(command)
+    .addOption(
+      new Option(
+        "--profile <name>",
+        "behave as fleet 1.0, as its documentation says, or without its bugs",
+      )
+        .choices(["faithful", "documented", "fixed"] satisfies FleetProfile[])
+        .default(FLEET_DEFAULTS.profile),
+    )
+    .addOption(
+      new Option(
+        "--lost-host <policy>",
+        "what happens to the units of a host that cannot be reached",
+      )
+        .choices(LOST_HOST_POLICIES)
+        .default("fence"),
+    );
+  return tlsOptions(sshOptions(command).addOption(loginOption()))
     .addHelpText("after", EXAMPLES)
     .action((flags: DriveFlags) => guarded(() => drive(flags)));
 }
 
 const EXAMPLES = `
-The command runs one fleetd per host on this machine and installs nothing on the hosts. Stopping it leaves
-units and keys as they are, and the next start continues from there. Run only one drive per cluster.
+The command runs one fleetd per host on this machine and installs nothing on the hosts. It logs in with ssh, as root
+or as a user with sudo. Stopping it leaves units and keys as they are, and the next start continues from there.
+
+A host that cannot be reached may still run its units. --lost-host chooses:
+  fence  the host stops them by itself after --ttl, and then they move. If this machine fails, all hosts do so
+  keep   they stay there until the host is back, or until drive is started without it
+  move   they move after --ttl, and may run twice
 ${LOGIN_HELP}
 Exit codes:
   0  stopped
-  2  invalid option, etcd can't be reached or has no v2 API (--enable-v2=true), the log cannot be written, or a host
-     never replied in a dry run
+  1  a unit could not be loaded, started or stopped, and that had not changed by the end
+  2  invalid option, etcd can't be reached or has no v2 API (--enable-v2=true), another drive is running, the log
+     cannot be written, or a host was never reached
 
 Examples:
-  orrery drive --etcd http://127.0.0.1:2379 --host h1=ssh://root@10.77.0.11
-  orrery drive --etcd http://127.0.0.1:2379 --host h1=ssh://root@10.77.0.11 --host h2=ssh://root@10.77.0.12 --apply --out drive.orlog
+  orrery drive --etcd http://127.0.0.1:2379 --host web1 --host web2
+  orrery drive --etcd http://127.0.0.1:2379 --host h1=core@10.77.0.11 --jump bastion --apply --out drive.orlog
   orrery fleet --etcd http://127.0.0.1:2379 start web.service`;
 
 async function drive(flags: DriveFlags): Promise<number> {
@@ -97,27 +124,63 @@ async function drive(flags: DriveFlags): Promise<number> {
     refuse("E_FLAG", "--apply", "--dry-run", "only one of the two", "Remove one");
   }
   const endpoints = readEndpoints(flags.etcd);
-  const hosts = readHosts(flags.host, readSsh(flags));
+  const hosts = readHosts(flags.host, readSsh(flags, flags.host.length));
   if (hosts.length === 0) {
     refuse("E_FLAG", "--host", "no host", "at least one", "Add --host NAME=ssh://USER@ADDRESS");
   }
   const fleet = fleetConfig(flags);
   const apply = flags.apply === true;
   const length = flags.for === undefined ? null : readDurationFlag("--for", flags.for);
+  const rotation = {
+    bytes: readCountFlag("--log-size", flags.logSize, 1, 1_000_000) * 1_000_000,
+    files: readCountFlag("--log-files", flags.logFiles, 2, 1_000),
+  };
   const client = new EtcdV2Client({ endpoints, tls: readTls(flags), ...readUser(flags) });
+  const displaced = new AbortController();
+  let lock: DriverLock | null = null;
   try {
     const registry = await probeV2(client, endpoints.join(","), fleet.keyPrefix);
-    const recording = record(flags, endpoints, hosts);
-    const clock = realClock(recording.at);
+    const other = registry?.nodes?.find(({ key }) => key === driverKey(fleet.keyPrefix));
+    if (apply) lock = await lockCluster(client, fleet.keyPrefix, displaced);
+    else if (other !== undefined) console.error(printable(`a drive is running: ${other.value}`));
+    const { recorder, at } = record(flags.out, { etcd: endpoints, hosts }, rotation);
+    const clock = realClock(at);
     const etcd = apply ? client : new EtcdShadow(registry, () => clock.now());
     const limit = length ?? (apply ? null : DRY_RUN_LENGTH);
-    return await runHosts({ recording, clock, etcd, hosts, fleet, apply, limit, flags });
+    const { signal } = displaced;
+    return await runHosts({ ...flags, recorder, clock, etcd, hosts, fleet, apply, limit, signal });
   } finally {
+    await lock?.release();
     client.close();
   }
 }
 
 const DRY_RUN_LENGTH: Micros = 15 * SECOND;
+
+/** @param displaced - aborted if another drive takes the lock @throws FlagError */
+async function lockCluster(
+  client: EtcdV2Client,
+  keyPrefix: string,
+  displaced: AbortController,
+): Promise<DriverLock> {
+  const name = `process ${process.pid} on ${hostname()}, since ${new Date().toISOString()}`;
+  const lock = new DriverLock(client, keyPrefix, name);
+  const holder = await lock
+    .take((other) => displaced.abort(new Error(`another drive has taken the cluster: ${other}`)))
+    .catch(({ message }: Error) => {
+      const advice = "Check that etcd has a leader, and that --user may write there";
+      return refuse("E_CONNECT", "--etcd", message, `that ${keyPrefix} can be written`, advice);
+    });
+  if (holder === null) return lock;
+  const found = `another drive (${printable(holder)})`;
+  return refuse(
+    "E_FLAG",
+    "--apply",
+    found,
+    "only one for a cluster",
+    "Stop it first, or leave out --apply",
+  );
+}
 
 function fleetConfig(flags: DriveFlags): Omit<FleetConfig, "machineId" | "publicIp"> {
   const agentTtl = readDurationFlag("--ttl", flags.ttl);
@@ -126,89 +189,20 @@ function fleetConfig(flags: DriveFlags): Omit<FleetConfig, "machineId" | "public
     refuse("E_FLAG", "--ttl", JSON.stringify(flags.ttl), expected, "The default of fleet is 30s");
   }
   const { publicIp: _, ...defaults } = FLEET_DEFAULTS;
-  return { ...defaults, agentTtl, metadata: readMetadata(flags.metadata) };
+  return { ...defaults, agentTtl, profile: flags.profile, metadata: readMetadata(flags.metadata) };
 }
 
 function record(
-  { out }: DriveFlags,
-  etcd: readonly string[],
-  hosts: readonly DrivenHost[],
-): Recording {
-  if (out === undefined) return { sink: NOWHERE, seq: 0, at: 0 };
+  out: string | undefined,
+  { etcd, hosts }: { readonly etcd: readonly string[]; readonly hosts: Run["hosts"] },
+  rotation: Rotation,
+): { readonly recorder: Recorder; readonly at: Micros } {
+  if (out === undefined) return { recorder: new Recorder(NOWHERE), at: 0 };
   const machines = hosts.map(({ name, target }) => ({ host: name, machine: "link", target }));
-  const origin = { program: "orrery drive", started: new Date().toISOString() };
-  return openRecording(out, { ...origin, etcd, machines }, () => {});
+  const origin = { program: "orrery drive", started: new Date().toISOString(), etcd, machines };
+  const { sink, seq, at, isFull, next } = openSegments(out, origin, rotation);
+  const segments = { isFull, next: () => packRoutine(next(), isRoutine) };
+  return { recorder: new Recorder(packRoutine(sink, isRoutine), seq, at, segments), at };
 }
 
 const NOWHERE: RecordSink = { write: () => {}, flush: () => {}, close: () => {} };
-
-interface Run {
-  readonly recording: Recording;
-  readonly clock: ReturnType<typeof realClock>;
-  readonly etcd: EtcdPort;
-  readonly hosts: readonly DrivenHost[];
-  readonly fleet: Omit<FleetConfig, "machineId" | "publicIp">;
-  readonly apply: boolean;
-  readonly limit: Micros | null;
-  readonly flags: DriveFlags;
-}
-
-function runHosts(run: Run): Promise<number> {
-  const { recording, clock, etcd, hosts, fleet, apply, limit, flags } = run;
-  return new Promise((resolve) => {
-    const recorder = new Recorder(recording.sink, recording.seq, recording.at);
-    const printer = new DrivePrinter({ apply, json: flags.json === true });
-    let code = 0;
-    let open = hosts.length;
-    const done = (): void => {
-      world.stop();
-      for (const undo of undone.splice(0)) undo();
-      printer.summary(hosts.map(({ name }) => name));
-      resolve(code);
-    };
-    const fail = (error: unknown): void => {
-      console.error(error instanceof Error ? printable(error.message) : String(error));
-      code = 2;
-      for (const session of sessions) session.drop();
-      done();
-    };
-    const sessions: HostSession[] = [];
-    const undone: (() => void)[] = [];
-    const world = new LiveWorld(recorder, clock, fail);
-    world.started("orrery drive", new Date());
-    const setting: DriveSetting = {
-      world,
-      etcd,
-      fleet,
-      gate: new StartGate(hosts.map(({ name }) => name)),
-      view: (_host, systemd) => (apply ? systemd : new SystemdShadow(systemd)),
-      asked: (host, effect) => printer.effect(host, effect),
-      heard: (host, fact) => printer.fact(host, fact),
-    };
-    const closed = (): void => {
-      if (--open > 0) return;
-      try {
-        recorder.end();
-      } catch (error) {
-        fail(error);
-        return;
-      }
-      if (!apply && printer.reached < hosts.length) code = 2;
-      done();
-    };
-    let stopping = false;
-    const stop = (): void => {
-      if (stopping) process.exit(130);
-      stopping = true;
-      for (const session of sessions) session.stop(flags.unloadOnExit === true && apply);
-    };
-    if (limit !== null) undone.push(clock.after(limit, stop));
-    for (const signal of SIGNALS) {
-      process.on(signal, stop);
-      undone.push(() => process.off(signal, stop));
-    }
-    for (const host of hosts) sessions.push(new HostSession(host, setting, closed));
-  });
-}
-
-const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;

@@ -1,7 +1,7 @@
-import { isChange, isWrite } from "../../../adapters/drive/index.js";
+import type { HeldUnit } from "../../../adapters/drive/index.js";
 import type { LinkFact } from "../../../adapters/live/index.js";
 import type { V2Request } from "../../../core/etcd/index.js";
-import type { FleetEffect, FleetFact } from "../../../core/fleet/index.js";
+import type { FleetFact } from "../../../core/fleet/index.js";
 import { unreachable } from "../../../core/kernel/index.js";
 import type { SystemdRequest } from "../../../core/systemd/index.js";
 import { printable } from "../../../core/view/index.js";
@@ -12,17 +12,6 @@ interface Change {
   readonly target: "etcd" | "systemd";
   readonly what: string;
   readonly why: string;
-}
-
-/** The change that an effect of fleetd makes; null if it only reads. */
-function changeOf(host: string, effect: FleetEffect, why: string): Change | null {
-  if (effect.kind === "etcd-call" && isWrite(effect.request)) {
-    return { host, target: "etcd", what: showV2(effect.request), why };
-  }
-  if (effect.kind === "systemd-call" && isChange(effect.request)) {
-    return { host, target: "systemd", what: showSystemd(effect.request), why };
-  }
-  return null;
 }
 
 function showV2(request: V2Request): string {
@@ -62,27 +51,6 @@ function shorten(text: string): string {
   return JSON.stringify(text.length > 60 ? `${text.slice(0, 57)}…` : text);
 }
 
-/** The reason for writing a key, where no fact of fleetd gives one. */
-function purposeOf(key: string): string {
-  const found = PURPOSES.find(([pattern]) => pattern.test(key));
-  return found?.[1] ?? "";
-}
-
-const PURPOSES: readonly (readonly [RegExp, string])[] = [
-  [/\/machines\/[^/]+\/object$/, "presence of the machine"],
-  [/\/lease\/engine-leader$/, "engine leadership"],
-  [/\/engine\/version$/, "engine version"],
-  [/\/job-state$/, "heartbeat of a unit that is loaded here"],
-  [/\/states?\/[^/]+(\/[^/]+)?$/, "published state of a unit"],
-];
-
-/** The unit that a change is about, or "" for a daemon-reload. Null if no later fact explains the change. */
-function unitOf(effect: FleetEffect): string | null {
-  if (effect.kind === "systemd-call") return "unit" in effect.request ? effect.request.unit : "";
-  if (effect.kind !== "etcd-call") return null;
-  return /\/job\/([^/]+)\/target$/.exec(effect.request.key)?.[1] ?? null;
-}
-
 /** The line to print for a fact; null if it is not worth one. */
 function newsOf(host: string, fact: FleetFact | LinkFact): string | null {
   switch (fact.kind) {
@@ -92,6 +60,10 @@ function newsOf(host: string, fact: FleetFact | LinkFact): string | null {
       return `${host}: lost (${fact.reason}); its presence in etcd expires unless it reconnects`;
     case "link.replaced":
       return `${host}: is now machine ${fact.machine}; before it was ${fact.was}`;
+    case "link.unit-failed":
+      return fact.what === "run"
+        ? `${host}: ${fact.unit} failed (${fact.result})`
+        : `${host}: the job to ${fact.what} ${fact.unit} ended with "${fact.result}"`;
     case "fleet.registered":
       return `${host}: registered`;
     case "fleet.presence-lost":
@@ -107,7 +79,7 @@ function newsOf(host: string, fact: FleetFact | LinkFact): string | null {
     case "fleet.task":
       return `${host}: ${fact.task} ${fact.unit} (${fact.reason})`;
     case "fleet.task-failed":
-      return `${host}: ${fact.task} ${fact.unit} failed: ${fact.error}`;
+      return `${host}: ${fact.task} ${fact.unit} failed: ${fact.message ?? fact.error}`;
     case "fleet.unit-state":
       return `${host}: ${fact.unit} is ${fact.active} (${fact.sub})`;
     case "fleet.unloaded-all":
@@ -123,7 +95,7 @@ function newsOf(host: string, fact: FleetFact | LinkFact): string | null {
     case "fleet.reloaded":
       return `${host}: reloaded its configuration`;
     case "fleet.exited":
-      return `${host}: fleetd exited with ${fact.code}`;
+      return fact.code === 0 ? null : `${host}: fleetd exited with ${fact.code}`;
     default:
       return unreachable(fact);
   }
@@ -144,11 +116,6 @@ export class DrivePrinter {
     this.#json = json;
   }
 
-  /** Number of hosts that could be reached at least once. */
-  get reached(): number {
-    return this.#reached.size;
-  }
-
   /** Prints a fact, and the changes that it explains. */
   fact(host: string, fact: FleetFact | LinkFact): void {
     if (fact.kind === "link.up") this.#reached.add(host);
@@ -159,30 +126,47 @@ export class DrivePrinter {
     if (news !== null) console.error(printable(news));
   }
 
-  /** Prints the change that an effect makes. Repetitions, such as heartbeats, are only counted. */
-  effect(host: string, effect: FleetEffect): void {
-    const purpose = effect.kind === "etcd-call" ? purposeOf(effect.request.key) : "";
-    const change = changeOf(host, effect, purpose);
-    if (change === null) return;
-    const key = `${host} ${change.what.replace(/ if at index \d+/, "")}`;
+  /** Prints a change of etcd. */
+  etcd(host: string, request: V2Request): void {
+    const unit = /\/job\/([^/]+)\/target$/.exec(request.key)?.[1] ?? null;
+    this.#change({ host, target: "etcd", what: showV2(request), why: "fleet's records" }, unit);
+  }
+
+  /** Prints a change of a host. */
+  systemd(host: string, request: SystemdRequest): void {
+    const unit = "unit" in request ? request.unit : "";
+    this.#change({ host, target: "systemd", what: showSystemd(request), why: "" }, unit);
+  }
+
+  /** Says why a unit does not move. */
+  held({ unit, machine, host, forMs }: HeldUnit): void {
+    const place = host ?? `machine ${machine}, perhaps a host that was not reached`;
+    const until =
+      forMs === null
+        ? "It may still run there; if the host is off, start drive without it"
+        : `It moves in ${Math.ceil(forMs / 1000)} s, when the host's fence has stopped it`;
+    console.error(printable(`${unit} stays on ${place}. ${until}`));
+  }
+
+  /** Repetitions, such as those of a task that fails, are only counted. @param unit - null if no fact will explain it */
+  #change(change: Change, unit: string | null): void {
+    const key = `${change.host} ${change.what.replace(/ if at index \d+/, "")}`;
     if (this.#seen.has(key)) {
       this.#repeats++;
       return;
     }
     this.#seen.add(key);
-    const unit = unitOf(effect);
     if (unit === null) {
       this.#print(change);
       return;
     }
-    const waiting = `${host}/${unit}`;
+    const waiting = `${change.host}/${unit}`;
     this.#unexplained.set(waiting, [...(this.#unexplained.get(waiting) ?? []), change]);
   }
 
-  /** Prints how many changes there were, and which hosts could not be reached. */
-  summary(hosts: readonly string[]): void {
-    const away = hosts.filter((host) => !this.#reached.has(host));
-    if (away.length > 0) console.error(`never reached: ${away.join(", ")}`);
+  /** Prints what went wrong, and how many changes there were. */
+  summary(problems: readonly string[]): void {
+    for (const line of problems) console.error(printable(line));
     for (const key of [...this.#unexplained.keys()]) this.#explain(key, "in progress at the end");
     const count = `${this.#seen.size} changes`;
     const again = this.#repeats === 0 ? "" : `, repeated ${this.#repeats} times`;

@@ -14,8 +14,8 @@ import {
 } from "../../../adapters/ssh/index.js";
 import type { ApiMachine } from "../../../core/fleet/index.js";
 import { printable } from "../../../core/view/index.js";
-import { readSsh } from "../drive/flags.js";
 import { readFileFlag, refuse } from "../live-flags.js";
+import { isLocked } from "../ssh-flags.js";
 import { type FleetFlags, given, readSeconds, readStrict } from "./flags.js";
 
 /** Cannot reach the fleet, because the SSH tunnel host is unreachable. */
@@ -119,8 +119,23 @@ function targetOf(flags: FleetFlags, address: string, port: number): SshTarget |
   return host === undefined ? null : { user, host, port: own === undefined ? port : Number(own) };
 }
 
+/** Private keys and known hosts from the places where ssh(1) looks. The agent is used after the keys. */
+function standardSsh(): Omit<SshOptions, "connectMs"> {
+  const read = (...paths: string[]): Buffer[] =>
+    paths.filter(existsSync).map((path) => readFileSync(path));
+  const own = (name: string): string => join(homedir(), ".ssh", name);
+  const keys = read(own("id_ed25519"), own("id_ecdsa"), own("id_rsa"));
+  const agent = process.env.SSH_AUTH_SOCK ?? "";
+  return {
+    identities: keys.filter((key) => !isLocked(key.toString("latin1"))),
+    knownHosts: read(own("known_hosts"), "/etc/ssh/ssh_known_hosts").map(String),
+    keepaliveMs: 3_000,
+    ...(agent === "" ? {} : { agent }),
+  };
+}
+
 function sshOptions(flags: FleetFlags, forwardAgent: boolean): SshOptions {
-  const standard = readSsh({});
+  const standard = standardSsh();
   const named = given(flags, "knownHostsFile");
   const file = named?.replace(/^~(?=\/)/, homedir()) ?? join(homedir(), ".fleetctl", "known_hosts");
   const own = existsSync(file) ? [readFileFlag("--known-hosts-file", file).toString("utf8")] : [];

@@ -3,6 +3,7 @@ import type { HostAction } from "../systemd/index.js";
 import {
   applySlotFlags,
   bootOutcome,
+  markGood,
   nextBoot,
   otherSlot,
   prioritize,
@@ -14,6 +15,7 @@ import { newContainers } from "./containers.js";
 import { armTimer, type HostStep } from "./context.js";
 import { newSystemd, newUpdateEngine } from "./create.js";
 import { currentDefects, strikesAfter } from "./defects.js";
+import { familyOf, slotRulesOf } from "./family.js";
 import { stockUnitsAtBoot } from "./image.js";
 import { goDown, stopMember } from "./power.js";
 import { stepSystemd } from "./systemdlink.js";
@@ -26,6 +28,9 @@ export function loadSlot(step: HostStep): void {
   if (host.power !== "off") return;
   const choice = nextBoot(host.slots, host.config.plantedBugs);
   if (choice !== null) applySlotFlags(host.slots, choice.changes);
+  if (choice !== null && host.config.agentless !== undefined) {
+    if (slotRulesOf(host.config).countsEveryBoot) host.slots[choice.slot].successful = false;
+  }
   const outcome = bootOutcome(host.slots, choice);
   switch (outcome.boot) {
     case "up":
@@ -61,11 +66,16 @@ export function kernelUp(step: HostStep): void {
   host.power = "up";
   host.boots++;
   if (host.sessions !== undefined) host.sessions = 0;
+  const { agentless } = host.config;
+  // Whoever installs a host confirms its first boot.
+  if (agentless !== undefined && (agentless.marksGood || host.boots === 1)) {
+    markGood(host.slots, host.running, slotRulesOf(host.config));
+  }
   const version = host.slots[host.running].version ?? "";
   out.facts.push({ kind: "host.up", version, slot: host.running, boot: host.boots });
   out.facts.push({ kind: "update.slots", running: host.running, slots: viewSlots(host.slots) });
   const vendor = [
-    ...vendorUnits(host.config.oemConfig !== undefined, host.config.agent?.family),
+    ...vendorUnits(host.config.oemConfig !== undefined, familyOf(host.config)),
     ...(host.config.flatcar ? FLATCAR_UNITS : []),
     ...(host.containers === undefined ? [] : CONTAINER_UNITS),
   ];

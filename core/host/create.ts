@@ -2,6 +2,7 @@ import { createGenerator } from "../kernel/index.js";
 import { type SystemdState, systemd } from "../systemd/index.js";
 import {
   installedSlots,
+  type Slots,
   UPDATE_ENGINE_SLOTS,
   type UpdateState,
   updateEngine,
@@ -19,7 +20,7 @@ export function createHost(config: HostConfig): HostState {
     config,
     power: "off",
     boots: 0,
-    slots: installedSlots(config.osVersion),
+    slots: newSlots(config),
     running: null,
     files: new Map(),
     member: null,
@@ -43,6 +44,11 @@ export function createHost(config: HostConfig): HostState {
     ...(containers === undefined ? {} : { containers }),
     ...(agent === undefined ? {} : { agent }),
   };
+}
+
+function newSlots({ osVersion, firstSlot }: HostConfig): Slots {
+  const slots = installedSlots(osVersion);
+  return firstSlot === "USR-B" ? { "USR-A": slots["USR-B"], "USR-B": slots["USR-A"] } : slots;
 }
 
 /** Returns a systemd without configuration in /etc. */

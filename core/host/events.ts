@@ -21,6 +21,7 @@ import type {
   WriteVerdict,
   zincati,
 } from "../update/index.js";
+import type { SlotCommand } from "./installer.js";
 import type { Packet } from "./packet.js";
 
 /** The machine of a host that a timer belongs to. */
@@ -83,6 +84,10 @@ export type HostStimulus =
    * An operator runs `systemctl reboot` or `update_engine_client -update` on the host, or boots its other slot.
    */
   | { readonly kind: "operator"; readonly action: "reboot" | "rollback" | "attempt-update" }
+  /** A rollout or an operator changes the slots. */
+  | { readonly kind: "slot-command"; readonly command: SlotCommand }
+  /** `systemctl reboot`, with the reason for the log. */
+  | { readonly kind: "reboot"; readonly reason: string }
   /** Users have logged in or out. */
   | { readonly kind: "sessions"; readonly count: number }
   /** For Bottlerocket's updater. The fact `bottlerocket.result` answers it. */
@@ -231,6 +236,15 @@ export type HostFact =
   | { readonly kind: "bottlerocket.result"; readonly id: number; readonly error: string | null }
   /** An operator made the boot loader prefer this slot. */
   | { readonly kind: "host.slot-chosen"; readonly slot: SlotName; readonly version: string }
+  /** Somebody other than the host's updater has changed a slot. `change` is a command, or `write` for its beginning. */
+  | {
+      readonly kind: "host.slot-changed";
+      readonly change: string;
+      readonly slot: SlotName;
+      readonly version: string;
+    }
+  /** An installation that somebody has started on the host has failed. */
+  | { readonly kind: "host.install-failed"; readonly version: string; readonly error: string }
   /** A defect of the running release was triggered. */
   | { readonly kind: "host.defect"; readonly defect: string; readonly unit: string }
   /**

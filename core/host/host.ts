@@ -23,6 +23,7 @@ import {
 import type { HostEffect, HostFact, HostStimulus } from "./events.js";
 import { rpcAnswered, rpcCalled } from "./fleetlink.js";
 import { concludeProbe, isHealthy, probeAnswered } from "./health.js";
+import { commandSlots, endInstall, INSTALL_TIMER, STAGED_TIMER, signalStaged } from "./installer.js";
 import type { MemberOutput } from "./member-output.js";
 import { type Packet, packetBytes } from "./packet.js";
 import { panic } from "./power.js";
@@ -227,6 +228,12 @@ function receive(step: HostStep, stimulus: HostStimulus): void {
     case "updater-command":
       if (step.host.agent !== undefined) commandAgent(step, step.host.agent, stimulus);
       return;
+    case "slot-command":
+      commandSlots(step, stimulus.command);
+      return;
+    case "reboot":
+      shutDown(step, "reboot", stimulus.reason);
+      return;
     case "workload-healthy":
       step.host.isWorkloadHealthy = true;
       if (isHealthy(step.host)) step.inbox.push({ to: "locksmith", stimulus: { kind: "healthy" } });
@@ -354,6 +361,8 @@ function hostTimer(step: HostStep, timer: string): void {
     discoverySilent(step, Number(timer.slice(10)));
   } else if (timer === JOIN_TIMER) joinAgain(step);
   else if (timer === "probe") concludeProbe(step);
+  else if (timer === INSTALL_TIMER) endInstall(step);
+  else if (timer === STAGED_TIMER) signalStaged(step);
   else if (timer === "panic") panic(step);
   else if (timer === CLOUD_INIT_TIMER) cloudInitWaits(step);
 }

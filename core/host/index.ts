@@ -32,6 +32,9 @@ export {
 } from "./daemons/index.js";
 export { lastRaftId, nodeOfPeer, noteRemovedPeer } from "./etcdprocess.js";
 export type { HostEffect, HostFact, HostStimulus, RunProgram, TimerOwner } from "./events.js";
+export { FAMILIES, type Family, familyOf, isAgentless, slotRulesOf } from "./family.js";
+export type { SlotCommand } from "./installer.js";
+export { slotLabel, statusOf, UNKNOWN_VERSION } from "./status.js";
 export { isHealthy } from "./health.js";
 export { completeStep, hostMachine, hostMachineWith, stepFully } from "./host.js";
 export type { MemberOutput } from "./member-output.js";

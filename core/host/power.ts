@@ -28,6 +28,8 @@ export function goDown(
   host.calls.clear();
   host.clients.clear();
   host.probe = null;
+  if (host.installer !== undefined) delete host.installer;
+  if (host.needsReboot !== undefined) delete host.needsReboot;
   if (host.isWorkloadHealthy === true) host.isWorkloadHealthy = false;
   out.facts.push({ kind: "host.down", reason });
   if (reason === "power-off") out.effects.push({ kind: "switched-off" });

@@ -49,6 +49,12 @@ export interface HostConfig {
   readonly flatcar?: true;
   /** Absent on CoreOS and Flatcar, which have update_engine and locksmithd. */
   readonly agent?: HostAgentConfig;
+  /** Present if no program updates the host, so that somebody has to install its releases. */
+  readonly agentless?: HostAgentlessConfig;
+  /** `ID` of os-release, as its status shows it. Absent for that of its family. */
+  readonly osId?: string;
+  /** The slot that a new host has its OS in. Absent for the first. */
+  readonly firstSlot?: SlotName;
   readonly safeguards: HostSafeguards;
   /** Defects of releases, by version. */
   readonly defects: Readonly<Record<string, readonly HostDefect[]>>;
@@ -116,6 +122,27 @@ export interface HostUpdateConfig {
 
 /** Families of operating systems, besides CoreOS, whose updates are modelled. */
 export type OsFamily = "fedora-coreos" | "bottlerocket";
+
+/** Families without an agent. `packages` has no slots to go back to. */
+export type AgentlessFamily = "rauc" | "sysupdate" | "bootc" | "packages";
+
+/** The OS of a host without an agent. */
+export interface HostAgentlessConfig {
+  readonly family: AgentlessFamily;
+  /** Boots that a slot gets until it is marked good. Absent for those of the family. */
+  readonly attempts?: number;
+  /** A unit of the image marks every boot good. */
+  readonly marksGood: boolean;
+}
+
+/** How an installation fails: the image is refused, or the slot is left half written. */
+export type InstallFailure = "damaged-image" | "install-fails";
+
+/** The installation that somebody has started on a host, or why the last one failed. */
+export interface Installer {
+  readonly running: { readonly version: string; readonly failure: InstallFailure | null } | null;
+  readonly error: string;
+}
 
 /** The agent that updates a host of another family than CoreOS. */
 export interface HostAgentConfig {
@@ -291,4 +318,8 @@ export interface HostState {
   containers?: ContainerHost;
   /** Updates the host instead of update_engine. Absent on CoreOS. */
   agent?: UpdateAgent;
+  /** Absent if nobody has started an installation since the boot. */
+  installer?: Installer;
+  /** /run/reboot-required exists. Absent if it doesn't. */
+  needsReboot?: true;
 }

@@ -38,8 +38,8 @@ export function stepUpdate(step: HostStep, stimulus: UpdateStimulus): void {
 }
 
 /** Returns the id of the current boot, by which update_engine tells a reboot from a restart. */
-export function bootId(step: HostStep): string {
-  return `${step.host.config.machineId.slice(0, 24)}${String(step.host.boots).padStart(8, "0")}`;
+export function bootId({ host }: Pick<HostStep, "host">): string {
+  return `${host.config.machineId.slice(0, 24)}${String(host.boots).padStart(8, "0")}`;
 }
 
 /** Delivers the update service's reply, or null after a timeout. */

@@ -1,3 +1,4 @@
+import { type Family, isAgentless } from "./family.js";
 import type { OsFamily } from "./state.js";
 
 /**
@@ -166,20 +167,20 @@ export const agentUnit = (family: OsFamily): string => AGENT_UNITS[family].name;
  * Returns the files in /usr/lib/systemd/system.
  *
  * @param oem - adds those of an image for one provider
- * @param family - absent for CoreOS
  */
 export function vendorUnits(
   oem: boolean,
-  family?: OsFamily,
+  family: Family = "coreos",
 ): { readonly name: string; readonly text: string }[] {
   const units = { ...VENDOR_UNITS, ...(oem ? OEM_UNITS : {}) };
   const all = Object.entries(units).map(([name, text]) => ({ name, text }));
-  if (family === undefined) return all;
-  const agent = AGENT_UNITS[family];
+  if (family === "coreos" || family === "flatcar") return all;
+  const agents = isAgentless(family) ? [] : [AGENT_UNITS[family]];
+  const wanted = agents.map(({ name }) => name).join(" ");
   return all
     .filter(({ name }) => !COREOS_UPDATERS.includes(name))
-    .map(({ name, text }) => ({ name, text: text.replace(COREOS_UPDATERS.join(" "), agent.name) }))
-    .concat(agent);
+    .map(({ name, text }) => ({ name, text: text.replace(COREOS_UPDATERS.join(" "), wanted) }))
+    .concat(agents);
 }
 
 /** On Flatcar, /etc/coreos is a link to this file's folder. Here both files count, and this one wins. */

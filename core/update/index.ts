@@ -111,6 +111,17 @@ export {
   unlock,
 } from "./semaphore.js";
 export { decodeSemaphore, encodeSemaphore } from "./semaphore-json.js";
+export {
+  activate,
+  beginInstall,
+  completeInstall,
+  healthOf,
+  isArmed,
+  markGood,
+  type SlotHealth,
+  type SlotRules,
+  slotWith,
+} from "./slot-rules.js";
 export { updateStats } from "./service/counts.js";
 export { denialKey } from "./service/events.js";
 export { nextPackage, targetOf } from "./service/floors.js";

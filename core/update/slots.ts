@@ -27,6 +27,8 @@ export interface Slot extends SlotFlags {
    * information, so the boot loader cannot know it.
    */
   complete: boolean;
+  /** What commands on the host call it. Absent for the usual name. */
+  label?: string;
 }
 
 /** The disk's two slots. */

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { FAMILIES, type Family } from "../../core/host/index.js";
 import type { DiagnosticCode } from "../../core/kernel/index.js";
 import { readDate, YEARS } from "./date.js";
 import { show } from "./document.js";
@@ -319,6 +320,19 @@ export const name = z
 export const version = z
   .string()
   .regex(/^\d{1,9}(?:\.\d{1,9}){0,3}$/, "a version such as 1010.0.0");
+
+/** Version of an OS release, as hosts report it. Update services order only those that are numbers with dots. */
+export const release = z
+  .string()
+  .regex(/^[^\p{C}\s](?:[^\p{C}]{0,126}[^\p{C}\s])?$/u, "a version such as 1010.0.0");
+
+/** Name of a single host, which may also be a domain name or an address. */
+export const hostName = z
+  .string()
+  .regex(/^[A-Za-z0-9][\w.-]{0,252}$/, "a name of letters, digits, dots, _ and -");
+
+/** The families of operating systems. */
+export const FAMILY_NAMES = Object.keys(FAMILIES) as [Family, ...Family[]];
 
 /** Name of a systemd unit. */
 export const unitName = z

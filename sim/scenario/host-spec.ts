@@ -1,4 +1,4 @@
-import type { OsFamily } from "../../core/host/index.js";
+import type { Family } from "../../core/host/index.js";
 import type { Bytes, Micros, NodeIndex } from "../../core/kernel/index.js";
 import type { RebootGate } from "./reboot-spec.js";
 import type { Span } from "./span.js";
@@ -20,7 +20,15 @@ export interface HostSpec {
   readonly member: boolean;
   readonly osVersion: string;
   /** Absent for CoreOS. */
-  readonly osFamily?: OsFamily | "flatcar";
+  readonly osFamily?: Exclude<Family, "coreos">;
+  /** `ID` of os-release. Absent for that of the family. */
+  readonly osId?: string;
+  /** Boots that a slot gets until it is marked good. Absent for those of the family. */
+  readonly bootAttempts?: number;
+  /** Whether a unit of the image marks every boot good. Absent for the default of the family. */
+  readonly marksGood?: boolean;
+  /** Time that a rollout's installation takes. Absent for the size of the release at the rate of the disk. */
+  readonly install?: Span;
   /** Group of the host at the update service. */
   readonly updateGroup: string;
   readonly metadata: Readonly<Record<string, string>>;

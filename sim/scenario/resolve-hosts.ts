@@ -1,7 +1,9 @@
 import { checkUpdate, classifyUserData, parseCloudConfig } from "../../core/cloudconfig/index.js";
+import { isAgentless } from "../../core/host/index.js";
 import { createGenerator, type Diagnostic, nextUint32 } from "../../core/kernel/index.js";
 import { checkCloudConfig } from "./check-texts.js";
 import type { Path, SourceDocument } from "./document.js";
+import { version } from "./fields.js";
 import type { HostSpec } from "./host-spec.js";
 import type { Includes } from "./include.js";
 import { mergeCloudConfig } from "./merge-cloud-config.js";
@@ -60,6 +62,7 @@ export function resolveHosts(
       );
       return;
     }
+    checkOs(source, [...path, "os"], group, raw);
     const cloudConfig = groupCloudConfig(source, path, group, includes, warnings);
     if (group.oem_config !== undefined) {
       checkCloudConfig(source, [...path, "oem_config"], group.oem_config, null, warnings);
@@ -193,7 +196,7 @@ function addGroup(
       present: group.present,
       member,
       osVersion: group.os.version,
-      ...(group.os.family === "coreos" ? {} : { osFamily: group.os.family }),
+      ...osOf(group),
       updateGroup: group.update_group ?? defaultUpdateGroup(raw.update),
       metadata: group.metadata,
       ...(Object.keys(group.labels).length === 0 ? {} : { labels: group.labels }),
@@ -209,6 +212,32 @@ function addGroup(
       },
     });
   }
+}
+
+function osOf({ os, install }: RawHostGroup): Partial<HostSpec> {
+  return {
+    ...(os.family === "coreos" ? {} : { osFamily: os.family }),
+    ...(os.id === undefined ? {} : { osId: os.id }),
+    ...(os.attempts === undefined ? {} : { bootAttempts: os.attempts }),
+    ...(os.marks_good === undefined ? {} : { marksGood: os.marks_good }),
+    ...(install === undefined ? {} : { install }),
+  };
+}
+
+/** Reports settings of an OS that its family lacks, and a version that the update service cannot order. */
+function checkOs(source: SourceDocument, path: Path, { os }: RawHostGroup, raw: RawScenario): void {
+  const isCounted = os.family === "rauc" || os.family === "sysupdate";
+  for (const key of ["attempts", "marks_good"] as const) {
+    if (isCounted || os[key] === undefined) continue;
+    const found = `${key} for the family ${os.family}`;
+    const expected = "the family rauc or sysupdate";
+    source.report([...path, key], "E_SCENARIO_VALUE", found, expected, "Remove it.", "key");
+  }
+  if (raw.update === undefined || isAgentless(os.family)) return;
+  if (version.safeParse(os.version).success) return;
+  const advice = "The update service compares versions by their numbers.";
+  const expected = "a version such as 1010.0.0";
+  source.report([...path, "version"], "E_SCENARIO_VALUE", `"${os.version}"`, expected, advice);
 }
 
 function reportTwins(source: SourceDocument, hosts: readonly HostSpec[], raw: RawScenario): void {

@@ -265,6 +265,8 @@ export type DefectKind =
   | { readonly kind: "panic-on-boot"; readonly after: Span }
   /** The boot never completes; only an operator can reset the host. */
   | { readonly kind: "hang-on-boot" }
+  /** A rollout cannot install it: the image is refused, or writing it fails. */
+  | { readonly kind: "damaged-image" | "install-fails" }
   /** Links of hosts on this release lose and delay packets. */
   | { readonly kind: "network"; readonly lossPpm: number; readonly delay: Span };
 

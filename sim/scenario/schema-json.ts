@@ -7,7 +7,7 @@ import type { Expectation } from "./expectation.js";
 import type { FaultAllowance, FaultBudget } from "./fault-budget.js";
 import { FAULT_ROWS, faultRow, parametersOf } from "./fault-kinds/index.js";
 import type { Fault, FaultPlan } from "./fault-plan.js";
-import { unionOf } from "./fields.js";
+import { FAMILY_NAMES, unionOf } from "./fields.js";
 import {
   count,
   duration,
@@ -40,7 +40,11 @@ const host = z.strictObject({
   present: z.boolean(),
   member: z.boolean(),
   osVersion: text,
-  osFamily: z.enum(["flatcar", "fedora-coreos", "bottlerocket"]).exactOptional(),
+  osFamily: z.enum(FAMILY_NAMES).exclude(["coreos"]).exactOptional(),
+  osId: text.exactOptional(),
+  bootAttempts: z.int().min(1).max(15).exactOptional(),
+  marksGood: z.boolean().exactOptional(),
+  install: positiveSpan.exactOptional(),
   updateGroup: text,
   metadata: z.record(text, text),
   labels: z.record(text, text).optional(),
@@ -78,6 +82,7 @@ const defect: z.ZodType<Release["defects"][number]> = z.discriminatedUnion("kind
   z.strictObject({ kind: z.literal("exit"), unit: text, ...ending, ...somewhere }),
   z.strictObject({ kind: z.literal("panic-on-boot"), after: positiveSpan, ...somewhere }),
   z.strictObject({ kind: z.literal("hang-on-boot"), ...somewhere }),
+  z.strictObject({ kind: z.literal(["damaged-image", "install-fails"]), ...somewhere }),
   z.strictObject({ kind: z.literal("network"), lossPpm: ppm, delay: positiveSpan, ...somewhere }),
 ]);
 

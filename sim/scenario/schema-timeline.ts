@@ -16,7 +16,7 @@ import {
   openShareSpan,
   text,
   unionOf,
-  version,
+  release,
 } from "./fields.js";
 
 /** One action at one time. */
@@ -82,7 +82,7 @@ export const expectSchema = keys({
     .optional()
     .describe("Kind of log record, such as host.rebooting; needs count, during"),
   of: text.optional().describe("Count only facts about these units (glob)"),
-  hosts_on: version.optional().describe("Hosts that run this OS release"),
+  hosts_on: release.optional().describe("Hosts that run this OS release"),
   count: countOrAll.optional().describe("How many"),
   hosts_down: countSpan.optional().describe("Hosts that have booted before and are not running"),
   members: countSpan.optional().describe("Voting members of the etcd cluster"),

@@ -7,6 +7,8 @@ import {
   driftSpan,
   duration,
   durationSpan,
+  FAMILY_NAMES,
+  hostName,
   keys,
   longText,
   name,
@@ -16,6 +18,7 @@ import {
   positiveDuration,
   positiveDurationSpan,
   rate,
+  release,
   share,
   signedDurationSpan,
   size,
@@ -38,7 +41,7 @@ const labels = z.record(z.string().regex(/^[^\s=,]{1,128}$/, "a word"), text).pr
 
 const hostGroupSchema = keys({
   group: name.optional().describe("Name of a group; its hosts are GROUP-1, GROUP-2, …"),
-  name: name.optional().describe("Name of a single host, instead of group"),
+  name: hostName.optional().describe("Name of a single host, instead of group"),
   count: positiveCountSpan
     .optional()
     .describe("Number of hosts in the group, or a range from which each seed draws it. Default: 1"),
@@ -55,11 +58,22 @@ const hostGroupSchema = keys({
     .describe("Whether the hosts exist from the start; if not, the timeline adds them"),
   member: z.boolean().optional().describe("Whether the hosts are etcd members from the start"),
   os: keys({
-    version: version.describe("OS release the hosts start with"),
+    version: release.describe("OS release the hosts start with"),
     family: z
-      .enum(["coreos", "flatcar", "fedora-coreos", "bottlerocket"])
+      .enum(FAMILY_NAMES)
       .default("coreos")
       .describe("Whose programs update the hosts"),
+    id: text.optional().describe("ID of os-release, for the status. Default: that of the family"),
+    attempts: z
+      .int()
+      .min(1)
+      .max(15)
+      .optional()
+      .describe("rauc and sysupdate: boots that a slot gets until it is marked good. Default: 3"),
+    marks_good: z
+      .boolean()
+      .optional()
+      .describe("Whether the image marks every boot good. Default: not for rauc, but for sysupdate"),
   }).describe("The OS"),
   update_group: text.optional().describe("Group of the update service. Default: update.group"),
   metadata: labels.describe("Metadata of the machines in fleet, by key"),
@@ -75,6 +89,9 @@ const hostGroupSchema = keys({
     .optional()
     .describe("User data of the image's provider, applied before the user's own"),
   boot: durationSpan.prefault("15s..25s").describe("Time from power-on until systemd runs"),
+  install: durationSpan
+    .optional()
+    .describe("Time that a rollout's installation takes. Default: the image at the disk's rate"),
   disk: keys({
     fsync: durationSpan.prefault("1ms..4ms").describe("Duration of one sync"),
     bandwidth: rate.prefault("100MB/s").describe("Write rate for OS images"),
@@ -128,6 +145,12 @@ const defectSchema = z.discriminatedUnion("kind", [
   }),
   keys({ kind: z.literal("hang-on-boot").describe("The boot never completes"), ...somewhere }),
   keys({
+    kind: z
+      .literal(["damaged-image", "install-fails"])
+      .describe("A rollout cannot install it: the image is refused, or writing it fails"),
+    ...somewhere,
+  }),
+  keys({
     kind: z.literal("network").describe("Links of hosts on this release are worse"),
     loss: share.prefault("0%").describe("Share of packets that are lost"),
     delay: durationSpan.prefault("0").describe("Latency added to each packet"),
@@ -136,7 +159,7 @@ const defectSchema = z.discriminatedUnion("kind", [
 ]);
 
 const releaseSchema = keys({
-  version: version.describe("Version of the OS release"),
+  version: release.describe("Version of the OS release"),
   size: size.prefault("300MB").describe("Size of the image"),
   etcd: version.optional().describe("Has no effect: all hosts run etcd.version"),
   defects: z.array(defectSchema).max(100).default([]).describe("What is wrong with the release"),

@@ -1,5 +1,5 @@
 import { parseCloudConfig } from "../../core/cloudconfig/index.js";
-import type { HostConfig, HostDefect, HostPlantedBugs } from "../../core/host/index.js";
+import { type HostConfig, type HostDefect, type HostPlantedBugs, isAgentless } from "../../core/host/index.js";
 import { interned, type Micros } from "../../core/kernel/index.js";
 import { parseGoDuration, zincati } from "../../core/update/index.js";
 import type { Defect, HostSpec, Scenario, Span } from "../scenario/index.js";
@@ -69,6 +69,7 @@ export function hostConfig(
     },
     ...timeZoneOf(scenario, host),
     ...agentOf(scenario, host),
+    ...(host.osId === undefined ? {} : { osId: host.osId }),
     safeguards: {
       rebootHealthGate: safeguards.rebootHealthGate || host.gate !== undefined,
       quorumGate: safeguards.quorumGate,
@@ -109,10 +110,14 @@ function timeZoneOf({ timeZones }: Scenario, host: HostSpec): Pick<HostConfig, "
 function agentOf(
   { releases, timeZones = [], update }: Scenario,
   host: HostSpec,
-): Pick<HostConfig, "agent" | "flatcar"> {
+): Pick<HostConfig, "agent" | "agentless" | "flatcar"> {
   const { osFamily: family } = host;
   if (family === undefined) return {};
   if (family === "flatcar") return { flatcar: true };
+  if (isAgentless(family)) {
+    const { bootAttempts: attempts, marksGood = family !== "rauc" } = host;
+    return { agentless: { family, marksGood, ...(attempts === undefined ? {} : { attempts }) } };
+  }
   const stream = updateGroupOf(host);
   const sizeBytes = Math.max(...releases.map(({ size }) => size));
   const schedule = family === "fedora-coreos" ? scheduleOf(host, timeZones) : null;
@@ -188,7 +193,7 @@ function releaseOf(version: string): string {
   return isAtLeast(version, 3, 5) ? "3.6.16" : "3.4.23";
 }
 
-/** Returns the defects that the host machine applies. The world applies hangs and bad links. */
+/** Returns the defects that the host machine applies. The world applies hangs, failed installations and bad links. */
 function hostDefect(defect: Defect, { date = START }: Scenario): HostDefect[] {
   const from = defect.from === undefined ? {} : { from: date + defect.from };
   switch (defect.kind) {
@@ -216,6 +221,8 @@ function hostDefect(defect: Defect, { date = START }: Scenario): HostDefect[] {
     case "panic-on-boot":
       return [{ kind: "panic-on-boot", after: range(defect.after), ...from }];
     case "hang-on-boot":
+    case "damaged-image":
+    case "install-fails":
     case "network":
       return [];
   }

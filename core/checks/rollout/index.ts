@@ -102,8 +102,10 @@ export const rolloutCheck = defineCheck({
     };
 
     /** Hosts of other OS families are offered every release up to that of their channel. */
+    /** Releases that hosts got from a rollout or from `start`, without the service. */
+    const given = new Set<string>();
     const mayRun = ({ config }: HostState, version: string): boolean => {
-      if (version === config.osVersion) return true;
+      if (version === config.osVersion || given.has(`${config.index} ${version}`)) return true;
       const { agent, machineId } = config;
       if (agent === undefined) return grants.has(`${machineId} ${version}`);
       return groups.get(agent.stream)?.hasOffered(version) === true;
@@ -272,6 +274,10 @@ export const rolloutCheck = defineCheck({
         },
         "update.slots"({ running, slots }, { node }) {
           reports.noteSlots(node, running, slots);
+        },
+        "host.slot-changed"(_, { node }) {
+          const slots = Object.values(hosts[node]?.slots ?? {});
+          for (const { version } of slots) given.add(`${node} ${version}`);
         },
         "update.failed"({ code }, { node }) {
           reports.failed(node, code);

@@ -34,7 +34,8 @@ export const updateCheck = defineCheck({
     const timetable = new Timetable();
     const hosts = nodes.map((node, at) => {
       // Hosts of other OS families don't run update_engine.
-      if (node.config.agent !== undefined) return undefined;
+      if (node.config.agent !== undefined || node.config.agentless !== undefined) return undefined;
+      if (node.config.firstSlot !== undefined) return undefined;
       return {
         disk: new Disk(node.config.osVersion),
         engine: new Engine(at, node, timetable, findings),
@@ -86,6 +87,10 @@ export const updateCheck = defineCheck({
             if (running !== null) host.disk.abandonWrite(running);
           }
           host.engine.stopped(at);
+        },
+        // This check knows only what update_engine does to the slots.
+        "host.slot-changed"(_, { node }) {
+          hosts[node] = undefined;
         },
         "host.slot-chosen"({ slot }, { node }) {
           hosts[node]?.disk.prefer(slot);

@@ -53,6 +53,11 @@ export const HOST: Rows<"host" | "cloudinit" | "status" | "systemd"> = {
     sentence: ({ host, text }) =>
       `${host} ${lookUp(DOWN, text("reason")) ?? `went down (${text("reason")})`}`,
   },
+  "host.install-failed": {
+    about: "An installation that a rollout started has failed",
+    line: ({ text }) => `${text("version")}: ${text("error")}`,
+    sentence: ({ host, text }) => `${host} could not install ${text("version")}: ${text("error")}`,
+  },
   "host.not-modelled": plain("A unit started a program that is not modelled and does nothing"),
   "host.powering-off": {
     about: "A shutdown began, after which the host stays off",
@@ -64,6 +69,11 @@ export const HOST: Rows<"host" | "cloudinit" | "status" | "systemd"> = {
     sentence: ({ host, text }) => `${host} began to reboot${because(text("reason"))}`,
   },
   "host.settings-rejected": plain("A daemon rejects its settings and exits"),
+  "host.slot-changed": {
+    about: "A rollout wrote, marked or activated an OS slot, or `start` set the slots",
+    line: ({ text }) => `${text("change")} ${text("slot")}, ${text("version") || "empty"}`,
+    isMinor: () => true,
+  },
   "host.slot-chosen": {
     about: "An operator made the boot loader prefer an OS slot",
     line: ({ text }) => `${text("slot")}, ${text("version") || "empty"}`,

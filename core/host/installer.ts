@@ -1,0 +1,132 @@
+import { type Micros, unreachable } from "../kernel/index.js";
+import {
+  activate,
+  applySlotFlags,
+  beginInstall,
+  clearFlags,
+  completeInstall,
+  copySlots,
+  isArmed,
+  markGood,
+  otherSlot,
+  type SlotName,
+  type Slots,
+  viewSlots,
+} from "../update/index.js";
+import { armTimer, type HostStep } from "./context.js";
+import { slotRulesOf } from "./family.js";
+import type { InstallFailure } from "./state.js";
+import { startUpdater } from "./updater.js";
+
+/** What somebody does to the slots of a running host, such as `rauc install` or `rauc status mark-good`. */
+export type SlotCommand =
+  /** Writes a release to the slot that does not run, which then boots next. It is ignored while another one runs. */
+  | {
+      readonly do: "install";
+      readonly version: string;
+      readonly takes: Micros;
+      readonly failure: InstallFailure | null;
+    }
+  | { readonly do: "mark-good" | "mark-bad" | "activate"; readonly slot: SlotName }
+  /** Replaces both slots, as if the host had always had these. The running one must keep its version. */
+  | { readonly do: "set"; readonly slots: Slots; readonly needsReboot: boolean };
+
+export const INSTALL_TIMER = "install";
+export const STAGED_TIMER = "staged";
+
+const ERRORS: Readonly<Record<InstallFailure, string>> = {
+  "damaged-image": "signature verification failed",
+  "install-fails": "failed to write the slot: input/output error",
+};
+
+/** Part of an installation's time that checking the image takes. */
+const CHECK_SHARE = 0.1;
+
+/** Carries out a command, if the host is up. */
+export function commandSlots(step: HostStep, command: SlotCommand): void {
+  const { host } = step;
+  const { running, slots, config } = host;
+  if (host.power !== "up" || running === null) return;
+  switch (command.do) {
+    case "install":
+      startInstall(step, running, command);
+      return;
+    case "mark-good":
+      markGood(slots, command.slot, slotRulesOf(config));
+      break;
+    case "mark-bad":
+      applySlotFlags(slots, clearFlags(command.slot));
+      break;
+    case "activate":
+      activate(slots, command.slot, slotRulesOf(config));
+      break;
+    case "set":
+      host.slots = copySlots(command.slots);
+      if (command.needsReboot) host.needsReboot = true;
+      break;
+    default:
+      unreachable(command);
+  }
+  const slot = command.do === "set" ? running : command.slot;
+  slotsChanged(step, running, command.do, slot);
+  if (command.do === "set" && host.updateRunning) startUpdater(step);
+}
+
+function startInstall(
+  step: HostStep,
+  running: SlotName,
+  { version, takes, failure }: SlotCommand & { readonly do: "install" },
+): void {
+  const { host, out } = step;
+  if (host.installer?.running != null) return;
+  host.installer = { running: { version, failure }, error: "" };
+  out.facts.push({ kind: "update.status", status: "DOWNLOADING", version });
+  // A damaged image is refused before anything is written.
+  const isRefused = failure === "damaged-image";
+  if (!isRefused) {
+    beginInstall(host.slots, running, version, slotRulesOf(host.config));
+    slotsChanged(step, running, "write", otherSlot(running));
+  }
+  const delay = Math.ceil(isRefused ? takes * CHECK_SHARE : takes);
+  armTimer(step, "host", { kind: "arm-timer", timer: INSTALL_TIMER, delay });
+}
+
+/** Ends the installation that is under way. */
+export function endInstall(step: HostStep): void {
+  const { host, out } = step;
+  const { running, installer } = host;
+  if (running === null || installer?.running == null) return;
+  const { version, failure } = installer.running;
+  const error = failure === null ? "" : ERRORS[failure];
+  host.installer = { running: null, error };
+  if (failure === null) {
+    completeInstall(host.slots, running, version, slotRulesOf(host.config));
+    slotsChanged(step, running, "install", otherSlot(running));
+  } else out.facts.push({ kind: "host.install-failed", version, error });
+  const status = failure === null ? "UPDATED_NEED_REBOOT" : "IDLE";
+  out.facts.push({ kind: "update.status", status, version });
+}
+
+/** Records a change, and tells the host's own updater, which keeps a copy of the slots. */
+function slotsChanged(step: HostStep, running: SlotName, change: string, slot: SlotName): void {
+  const { host, out } = step;
+  const version = host.slots[slot].version ?? "";
+  out.facts.push({ kind: "host.slot-changed", change, slot, version });
+  out.facts.push({ kind: "update.slots", running, slots: viewSlots(host.slots) });
+  if (!host.updateRunning) return;
+  (host.agent?.state ?? host.update).slots = copySlots(host.slots);
+  if (host.agent !== undefined || host.update.stage !== "none") return;
+  const isStaged = isArmed(host.slots, running) && change !== "mark-bad" && change !== "write";
+  host.update.status = isStaged ? "UPDATED_NEED_REBOOT" : "IDLE";
+  // In a step of its own, because locksmithd may reboot the host at once.
+  if (change === "install" || change === "set") {
+    armTimer(step, "host", { kind: "arm-timer", timer: STAGED_TIMER, delay: 0 });
+  }
+}
+
+/** Tells locksmithd of a release that waits for its reboot. */
+export function signalStaged({ host, inbox }: HostStep): void {
+  const { status } = host.update;
+  if (status !== "UPDATED_NEED_REBOOT") return;
+  inbox.push({ to: "locksmith", stimulus: { kind: "update-status", status } });
+}

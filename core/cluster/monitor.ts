@@ -351,7 +351,8 @@ export class InvariantMonitor {
     seq: number,
   ): void {
     const key = `${invariant} ${hosts.join(",")}`;
-    if (this.#seen.has(key) || !this.#isReported(invariant)) return;
+    // A warm-up runs before time 0.
+    if (at < 0 || this.#seen.has(key) || !this.#isReported(invariant)) return;
     this.#seen.add(key);
     this.violations.push({ invariant, detail, hosts, at, seq });
   }

@@ -16,6 +16,9 @@ export const CLUSTER_INVARIANTS = {
   "etcd-equal-stores": "after a run with clients all etcd members have the same data",
   "cluster-progress":
     "after the faults of a budget hosts are up and etcd elects, serves and catches up",
+  "driver-one-reboot": "a rollout reboots a host once, and once more only to go back",
+  "driver-good-slot": "no step of a rollout leaves a host without a good slot",
+  "start-reached": "the warm-up reaches the state that `start` describes",
   "no-event-storm": "less than a million events happen within a second",
   ...HISTORY_CHECKS,
 } as const;

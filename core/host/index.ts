@@ -66,6 +66,7 @@ export type {
   HostSafeguards,
   HostState,
   HostUpdateConfig,
+  InstallFailure,
   MemberClient,
   OsFamily,
   QuorumProbe,

@@ -24,6 +24,7 @@ import {
 } from "../scenario/index.js";
 import type { World } from "../world/index.js";
 import { describeAction } from "./describe-action.js";
+import { Drivers } from "./drivers.js";
 import { LockExpiry } from "./lock-expiry.js";
 import { type Protocol, RetryingClient } from "./retrying-client.js";
 
@@ -61,18 +62,22 @@ interface Removal {
  * and fleet over the network.
  */
 export class Operator {
+  readonly drivers: Drivers;
   readonly #world: World;
   readonly #removals = new Map<NodeIndex, Removal>();
   readonly #etcd: RetryingClient<ClientRequest, ClientReply>;
   readonly #fleets: RetryingClient<FleetHttpRequest, FleetHttpResponse>;
-  readonly #tools: OperatorTools = {
-    etcd: (session, target, what, then) => this.#run(session, target, what, then),
-    fleet: (session, target, what) => this.#fleets.run(session, target, this.#done(what)),
-    cuts: [],
-  };
+  readonly #tools: OperatorTools;
 
-  constructor(world: World, node: NodeIndex) {
+  constructor(world: World, node: NodeIndex, seed = 0) {
     this.#world = world;
+    this.drivers = new Drivers(world, node, seed);
+    this.#tools = {
+      etcd: (session, target, what, then) => this.#run(session, target, what, then),
+      fleet: (session, target, what) => this.#fleets.run(session, target, this.#done(what)),
+      cuts: [],
+      drivers: this.drivers,
+    };
     this.#etcd = new RetryingClient(world, node, ETCD);
     this.#fleets = new RetryingClient(world, node, FLEET);
     if (world.scenario.lockExpiry !== undefined) {

@@ -106,14 +106,14 @@ function someKey(node: V2Node, glob: string): boolean {
 }
 
 /** Whether a container or etcd replies on a port. Other programs have no ports. */
-function answers({ containers, etcd, member }: HostState, port: number): boolean {
+export function answers({ containers, etcd, member }: HostState, port: number): boolean {
   if (containers !== undefined && answersOn(containers.engine, port)) return true;
   const urls = member?.config.clientUrls ?? [];
   return etcd?.serving === true && urls.some((url) => url.endsWith(`:${port}`));
 }
 
 /** Whether a unit that matches is active, and none has failed. */
-function isActive(host: HostState, glob: string): boolean {
+export function isActive(host: HostState, glob: string): boolean {
   let active = false;
   for (const name of host.systemd.units.keys()) {
     if (!nameMatches(glob, name)) continue;

@@ -86,6 +86,7 @@ const PARTS = [
   "releases",
   "fleet",
   "network",
+  "start",
 ] as const;
 
 /** Lists whose entries are left out one by one. */

@@ -4,6 +4,7 @@ import { type Action, holdsNodes } from "./actions/index.js";
 import type { Fault, FaultPlan } from "./fault-plan.js";
 import { type Scenario, serviceNodes } from "./scenario.js";
 import { faultPlanJson, scenarioJson } from "./schema-json.js";
+import { hostsOfStart } from "./start.js";
 
 /**
  * Reads the scenario in the header of a log. Checks types and ranges, and that all node indexes exist.
@@ -45,6 +46,9 @@ function incoherence(scenario: Scenario): string | null {
   }
   if (timeline.some((entry) => !knows(scenario, actionNodes(entry.action)))) {
     return "an action on an unknown node";
+  }
+  if (scenario.start && hostsOfStart(scenario.start).some((host) => host >= hosts.length)) {
+    return "a start of an unknown host";
   }
   if (faults.kind === "plan" && faults.plan.faults.some((f) => !knows(scenario, nodesOf(f)))) {
     return "a fault on an unknown node";

@@ -17,6 +17,7 @@ export {
   actionRow,
   clusterIds,
   clusterOf,
+  type DriverLaunch,
   findMember,
   holdsNodes,
   inCluster,
@@ -116,6 +117,7 @@ export { settle } from "./settle.js";
 export { eachLink, hostsOn } from "./sides.js";
 export { drawFrom, drawSpan, type Span } from "./span.js";
 export type { LinkDisturbance, Stage } from "./stage.js";
+export type { HostStart, SlotStart, StartSpec } from "./start.js";
 export { zoneTable } from "./time-zone.js";
 export {
   type UpdateChecks,

@@ -18,3 +18,8 @@ export const texts: z.ZodType<readonly string[]> = z.array(text);
 export const textMap: z.ZodType<Readonly<Record<string, string>>> = z.record(text, text);
 /** The host that receives a request; null for any that replies. */
 export const via = node.nullable();
+const offset = z.int().min(-86_400).max(86_400);
+export const zoneTable = z.strictObject({
+  offset,
+  changes: z.array(z.strictObject({ from: z.int(), offset })),
+});

@@ -16,6 +16,7 @@ import { resolveFaults } from "./resolve-faults.js";
 import { resolveHosts } from "./resolve-hosts.js";
 import { resolveOperators } from "./resolve-operators.js";
 import { resolvePlugins, resolveSkipped } from "./resolve-plugins.js";
+import { resolveStart } from "./resolve-start.js";
 import { resolveTimeZones } from "./resolve-time-zones.js";
 import { resolveTimeline } from "./resolve-timeline.js";
 import { resolveUpdate, warnOfUpdateGroups } from "./resolve-update.js";
@@ -195,6 +196,7 @@ function resolve(
     counterfactual: null,
     variants: {},
     ...resolveDraws(source, raw, hosts, clients),
+    ...resolveStart(source, raw, names, safeguards.maxReboots),
   };
 }
 

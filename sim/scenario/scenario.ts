@@ -10,6 +10,7 @@ import type { FaultPlan } from "./fault-plan.js";
 import type { HostSpec } from "./host-spec.js";
 import type { SettingDraw } from "./setting-draw.js";
 import type { Span } from "./span.js";
+import type { StartSpec } from "./start.js";
 import type { UpdateSpec } from "./update-spec.js";
 
 /** UTC at which a run without a date begins: 2017-03-01T00:00:00Z, in µs since 1970. */
@@ -87,6 +88,8 @@ export interface Scenario {
   readonly variants: Readonly<Record<string, Counterfactual>>;
   /** Settings that each seed draws. Absent without any, and after `settle`. */
   readonly draws?: readonly SettingDraw[] | undefined;
+  /** Absent if the run begins with the first boot of new hosts. */
+  readonly start?: StartSpec | undefined;
 }
 
 /** A plugin, in a form that threads and logs can carry. `loadPlugins` loads its code. */

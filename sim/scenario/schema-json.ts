@@ -18,10 +18,12 @@ import {
   ppm,
   span,
   text,
+  zoneTable,
 } from "./json-fields.js";
 import { policyJson as policy } from "./rollout-policy.js";
 import type { ClientSpec, Counterfactual, Release, Scenario, ScenarioChanges } from "./scenario.js";
 import type { Setting } from "./setting-draw.js";
+import { startJson } from "./start.js";
 
 const link = z.strictObject({
   latency: positiveSpan,
@@ -317,12 +319,6 @@ const containers: z.ZodType<ContainersSpec> = z.strictObject({
   ),
 });
 
-const offset = z.int().min(-86_400).max(86_400);
-const zoneTable = z.strictObject({
-  offset,
-  changes: z.array(z.strictObject({ from: z.int(), offset })),
-});
-
 const users: z.ZodType<UsersSpec> = z.strictObject({
   from: micros,
   every: duration,
@@ -442,6 +438,7 @@ const changeable = {
   clients: z.array(client),
   probe: z.strictObject({ every: duration }).nullable(),
   draws: z.array(z.strictObject({ setting, from: positiveSpan })).optional(),
+  start: startJson.optional(),
 };
 
 /** Logs of 0.1 have the changed safeguards beside the expectations. */

@@ -32,6 +32,7 @@ import { faultsSchema } from "./schema-faults.js";
 import { hostRebootSchema, rebootSchema } from "./schema-reboot.js";
 import { expectSchema, operatorSchema, timelineSchema } from "./schema-timeline.js";
 import { updateSchema } from "./schema-update.js";
+import { startSchema } from "./start.js";
 
 const situationNames = Object.keys(SITUATIONS) as [SituationName, ...SituationName[]];
 
@@ -380,6 +381,9 @@ const rareFields = {
     .max(1_000)
     .default([])
     .describe("Names of invariants that are not checked"),
+  start: startSchema
+    .optional()
+    .describe("The state in which the run begins. Default: new hosts boot for the first time"),
 };
 
 /** The same run with changes. `changes.ts` merges them, so this checks only their names. */

@@ -72,6 +72,7 @@ export interface Stage {
   endOutage(node: NodeIndex): void;
   pause(node: NodeIndex): void;
   resume(node: NodeIndex): void;
+  isPaused(node: NodeIndex): boolean;
   /** Cuts (`by` 1) or restores (`by` -1) the links from one set of nodes to another. */
   cut(from: readonly NodeIndex[], to: readonly NodeIndex[], oneWay: boolean, by: 1 | -1): void;
 }

@@ -20,6 +20,9 @@ import { type Agenda, SYNCED, TIMER } from "./agenda.js";
 import type { PowerSupply } from "./power.js";
 import { type TimerSlot, Timers } from "./timers.js";
 
+/** Boots before time 0 are short, because nobody sees them. Members must not tick in step, so they differ. */
+const WARM_UP_BOOT = { low: 0, high: SECOND };
+
 /** The world as the hardware needs it. */
 export interface HardwareWorld extends World {
   readonly services: Services;
@@ -157,7 +160,7 @@ export class Hardware {
       ({ kind, from = 0 }) => kind === "hang-on-boot" && at >= from,
     );
     if (hangs) return;
-    const span = scenario.hosts[node]?.boot ?? { low: 0, high: 0 };
+    const span = (at < 0 ? null : scenario.hosts[node]?.boot) ?? WARM_UP_BOOT;
     this.#world.answer(node, drawSpan(this.#parts.draws.boot, span), { kind: "booted" }, cause);
   }
 }

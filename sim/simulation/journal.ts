@@ -3,6 +3,7 @@ import type { LogRecord, Micros, NodeIndex } from "../../core/kernel/index.js";
 import type { TraceEvent } from "../../core/raft/index.js";
 import { Causes } from "./causes.js";
 import { checkpointOf } from "./checkpoint.js";
+import { Opening } from "./opening.js";
 import type { Intervention, RunObserver, RunSummary } from "./run.js";
 
 /** Numbers the records of a run and passes them to its observer. */
@@ -13,6 +14,8 @@ export class Journal {
   readonly #causes: Causes | null;
   #seq = 0;
   #action = -1;
+  /** Present during a warm-up, whose events are neither numbered nor recorded. */
+  #opening: Opening | null = null;
 
   constructor(observer: RunObserver | undefined) {
     this.#observer = observer;
@@ -28,6 +31,18 @@ export class Journal {
     return this.#action;
   }
 
+  /** Hides all events until `open`. */
+  hide(): void {
+    this.#opening = new Opening();
+  }
+
+  /** Ends a warm-up, and records those of its facts that still hold. */
+  open(): void {
+    const facts = this.#opening?.facts ?? [];
+    this.#opening = null;
+    for (const { host, kind, data } of facts) this.fact(0, host, kind, data, null);
+  }
+
   /** Ends the current action, since the simulation takes its next event. */
   endAction(): void {
     this.#action = -1;
@@ -35,12 +50,14 @@ export class Journal {
 
   /** Numbers a packet. Its stimulus is created only if somebody wants it. */
   packet(at: Micros, host: string, from: NodeIndex, packet: Packet, given: number): number {
+    if (this.#opening !== null) return -1;
     if (this.#causes === null && this.#observer?.stimulus === undefined) return this.#seq++;
     return this.stimulus(at, host, { kind: "packet", from, packet }, given);
   }
 
   /** Numbers a stimulus, observed or not. `given` is the `seq` of its cause, or negative. */
   stimulus(at: Micros, host: string, stimulus: HostStimulus, given: number): number {
+    if (this.#opening !== null) return -1;
     const seq = this.#seq++;
     const cause = given < 0 ? this.#action : given;
     this.#causes?.addStimulus(seq, at, host, stimulus, cause);
@@ -70,6 +87,10 @@ export class Journal {
 
   /** Records a fact of a host, a service or the simulated world. */
   fact(at: Micros, host: string, kind: string, data: unknown, cause: number | null): number {
+    if (this.#opening !== null) {
+      this.#opening.add(host, kind, data);
+      return -1;
+    }
     const seq = this.#seq++;
     this.#record({ seq, at, host, type: "fact", kind, data, cause });
     if (ACTIONS.has(kind)) this.#action = seq;
@@ -78,7 +99,7 @@ export class Journal {
 
   /** The same for a fact of a host. */
   hostFact(at: Micros, host: string, fact: HostFact, cause: number): number {
-    if (this.#skipsHosts) return this.#seq++;
+    if (this.#skipsHosts && this.#opening === null) return this.#seq++;
     const { kind, ...data } = fact;
     return this.fact(at, host, kind, data, cause);
   }

@@ -95,7 +95,9 @@ export class RunMonitor {
 
   /** Records the expectations whose result is known by now. */
   observeExpectations(): void {
-    this.#recordOutcomes(this.#expectations.observe(this.#run.at));
+    const { at } = this.#run;
+    // Expectations are not about the warm-up.
+    if (at >= 0) this.#recordOutcomes(this.#expectations.observe(at));
   }
 
   /** Records the violations of invariants that are new. */

@@ -20,7 +20,7 @@ import {
   unreachable,
 } from "../../core/kernel/index.js";
 import { Clients, NodeOperator, Operator, Probe, RebootGates, Users } from "../actors/index.js";
-import { type FaultPlan, type Scenario, settle } from "../scenario/index.js";
+import { type FaultPlan, type Scenario, type StartSpec, settle } from "../scenario/index.js";
 import { type ConcludedRun, ExpectationMonitor } from "../verdict/index.js";
 import type { Clock, World } from "../world/index.js";
 import {
@@ -38,6 +38,7 @@ import {
 } from "../world/index.js";
 import { Agenda, PACKET, STIMULUS, SYNCED, TASK, TIMER } from "./agenda.js";
 import { defaultInvariants, monitorOptions } from "./checks.js";
+import { FaultSchedule } from "./fault-schedule.js";
 import { Hardware } from "./hardware.js";
 import { Journal } from "./journal.js";
 import { RunMonitor } from "./monitor.js";
@@ -49,6 +50,7 @@ import { reseed } from "./reseed.js";
 import type { Intervention, RunSummary, SimulationOptions } from "./run.js";
 import { HostSteps } from "./steps.js";
 import type { TimerSlot } from "./timers.js";
+import { describeLacks, WarmUp } from "./warm-up.js";
 
 /** Time between two checkpoints in a log. */
 export const CHECKPOINT_INTERVAL: Micros = 10 * SECOND;
@@ -96,7 +98,7 @@ export class Simulation implements World, ConcludedRun {
   readonly #hardware: Hardware;
   readonly #faults: FaultInjector;
   readonly #steps: HostSteps;
-  readonly #active = new Map<number, FaultPlan["faults"][number]>();
+  readonly #schedule: FaultSchedule;
   readonly #power: PowerSupply;
   readonly #paused: Int32Array;
   readonly #deferred: (() => void)[][];
@@ -111,9 +113,6 @@ export class Simulation implements World, ConcludedRun {
     readonly crash: Generator;
   };
 
-  #faultsUntil: Micros = 0;
-  /** Streams between members that are stalled. */
-  #stalls = 0;
   /** Packets delivered to nodes that are not hosts. */
   #packets = 0;
   /** Events taken since `#countedFrom`. */
@@ -150,7 +149,7 @@ export class Simulation implements World, ConcludedRun {
       arrive: (from, to, packet, delay, cause) =>
         this.#agenda.add(delay, PACKET, to, packet, cause, from),
       lose: (from, to, packet) => this.clients.lose(from, to, packet),
-      stalled: (isStalled) => this.#noteStall(isStalled),
+      stalled: (isStalled) => this.#schedule.noteStall(isStalled),
     });
     this.clocks = createClocks(scenario, nodes, stream("clock"));
     const tracing = options.observer?.trace !== undefined;
@@ -170,7 +169,7 @@ export class Simulation implements World, ConcludedRun {
       forget: (node) => this.#forget(node),
     });
     this.services = new Services(this);
-    this.operator = new Operator(this, layout.operator);
+    this.operator = new Operator(this, layout.operator, seed);
     const plugins = combinePlugins(pluginsOf(scenario));
     const mode = options.invariants ?? defaultInvariants(scenario);
     const hasBug = this.hosts.some(({ config }) => config.plantedBugs !== undefined);
@@ -198,6 +197,7 @@ export class Simulation implements World, ConcludedRun {
     this.#nodeOperator =
       nodeOperator === undefined ? null : new NodeOperator(this, nodeOperator, stream("drain"));
     this.#faults = new FaultInjector(this);
+    this.#schedule = new FaultSchedule(this, this.#faults, () => this.#observeCluster());
     this.#steps = new HostSteps(this, {
       agenda: this.#agenda,
       journal: this.#journal,
@@ -208,17 +208,18 @@ export class Simulation implements World, ConcludedRun {
       observe: (node, fact) => this.#observe(node, fact),
     });
     syncClocks(this);
-    for (const fault of plan.faults) this.#scheduleFault(fault);
+    for (const fault of plan.faults) this.#schedule.add(fault);
     for (const entry of scenario.timeline) {
       this.schedule(entry.at, () => this.operator.perform(entry.action));
     }
     for (const time of expectations.checkTimes()) {
       this.schedule(time, () => this.#monitor.observeExpectations());
     }
-    for (const host of scenario.hosts) {
+    for (const host of scenario.start === undefined ? scenario.hosts : []) {
       if (host.present) this.schedule(0, () => this.powerOn(host.index));
     }
     this.#scheduleCheckpoint(CHECKPOINT_INTERVAL);
+    if (scenario.start !== undefined) this.#warmUp(scenario.start);
   }
 
   /** Simulated time, in µs from the start of the run. */
@@ -238,12 +239,12 @@ export class Simulation implements World, ConcludedRun {
 
   /** Active faults, by ID. */
   get activeFaults(): ReadonlyMap<number, FaultPlan["faults"][number]> {
-    return this.#active;
+    return this.#schedule.active;
   }
 
   /** Time at which the last fault ended; 0 if none has. */
   get faultsUntil(): Micros {
-    return this.#faultsUntil;
+    return this.#schedule.until;
   }
 
   /** Applies an intervention immediately. Call `advance` with the present time first. */
@@ -259,10 +260,10 @@ export class Simulation implements World, ConcludedRun {
         return;
       }
       case "fault":
-        this.#scheduleFault(what.fault);
+        this.#schedule.add(what.fault);
         return;
       case "end-fault":
-        this.#endFault(what.id);
+        this.#schedule.end(what.id);
         return;
       case "action":
         this.operator.perform(what.action);
@@ -456,8 +457,7 @@ export class Simulation implements World, ConcludedRun {
   /** Cuts (`by` 1) or restores (`by` -1) the links from one set of nodes to another. */
   cut(from: readonly NodeIndex[], to: readonly NodeIndex[], oneWay: boolean, by: 1 | -1): void {
     this.#faults.cut(from, to, oneWay, by);
-    this.#monitor.observeAvailability();
-    this.#monitor.observeExpectations();
+    this.#observeCluster();
   }
 
   /** Stops the execution of a host until `resume`. Pauses may overlap. */
@@ -476,27 +476,23 @@ export class Simulation implements World, ConcludedRun {
     return (this.#paused[node] as number) > 0;
   }
 
-  #scheduleFault(fault: FaultPlan["faults"][number]): void {
-    this.schedule(fault.at, () => this.#faults.aim(fault, (aimed) => this.#beginFault(aimed)));
-    this.schedule(fault.at + fault.duration, () => this.#endFault(fault.id));
+  /** Runs the time before 0, which neither the log nor the verdict has. The run ends if the start is not reached. */
+  #warmUp(start: StartSpec): void {
+    const warmUp = new WarmUp(this, this.operator, start);
+    this.#journal.hide();
+    this.#agenda.at = -start.warmUp;
+    warmUp.begin();
+    this.advance(-1);
+    this.#agenda.skipTo(0);
+    this.#journal.open();
+    const lacks = warmUp.end(this.#layout.operator);
+    if (lacks.length === 0) return;
+    this.invariants.report("start-reached", describeLacks(lacks, start), [], 0, -1);
+    this.#monitor.reportViolations();
+    this.stop();
   }
 
-  #beginFault(fault: FaultPlan["faults"][number]): void {
-    this.record("", "fault.begin", { id: fault.id, fault }, null);
-    this.#active.set(fault.id, fault);
-    this.#faults.begin(fault);
-    this.#monitor.observeAvailability();
-    this.#monitor.observeExpectations();
-  }
-
-  #endFault(id: number): void {
-    this.#faults.giveUp(id);
-    const fault = this.#active.get(id);
-    if (fault === undefined) return;
-    this.#active.delete(id);
-    this.#faultsUntil = this.at;
-    this.record("", "fault.end", { id }, null);
-    this.#faults.end(fault);
+  #observeCluster(): void {
     this.#monitor.observeAvailability();
     this.#monitor.observeExpectations();
   }
@@ -554,21 +550,6 @@ export class Simulation implements World, ConcludedRun {
     this.#taken = 0;
   }
 
-  /** A stalled stream outlasts the fault that caused it, so checks count all stalls as one more fault. */
-  #noteStall(isStalled: boolean): void {
-    this.#stalls += isStalled ? 1 : -1;
-    if (this.#stalls === (isStalled ? 1 : 0)) {
-      const data = { id: -1, fault: { kind: "stall" } };
-      this.invariants.observeService(isStalled ? "fault.begin" : "fault.end", data, this.at, -1);
-    }
-    this.#faultsUntil = this.at;
-    // Not at once, because a step of a host may be under way.
-    this.schedule(this.at, () => {
-      this.#monitor.observeAvailability();
-      this.#monitor.observeExpectations();
-    });
-  }
-
   #handPacket(node: NodeIndex, from: NodeIndex, sent: Packet, cause: number): void {
     const packet = this.connections.hasSeveralClusters
       ? this.connections.admit(from, node, sent)
@@ -611,6 +592,7 @@ export class Simulation implements World, ConcludedRun {
   #observe(node: number, fact: HostFact): void {
     this.#faults.observe(node, fact);
     this.connections.observe(node, fact);
+    this.operator.drivers.hosts.observe(node, fact.kind);
     this.#gates?.observe(node, fact);
     this.#nodeOperator?.observe(node, fact);
     if (fact.kind === "etcd.stopped" || fact.kind === "host.down") this.#requests?.stopped(node);

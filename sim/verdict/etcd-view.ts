@@ -94,6 +94,13 @@ export class EtcdView {
     return holders;
   }
 
+  /** Returns the value of a key in the v2 store of the most advanced member; null if it has none. */
+  valueOf(key: string): string | null {
+    const root = this.#hosts[this.mostAdvanced()]?.member?.run?.stores.v2.root;
+    const names = key.split("/").filter((name) => name !== "");
+    return names.reduce((node, name) => node?.children?.get(name), root)?.shown.value ?? null;
+  }
+
   #reachesQuorum(node: NodeIndex): boolean {
     if (this.#hosts[node]?.etcd?.serving !== true) return false;
     const voters = this.#votersOf(node);

@@ -123,8 +123,10 @@ function troubleOf({ power, member, etcd, systemd }: HostState): string | null {
 /** Whether something else than a fault may keep the cluster from working. */
 function isExcused({ scenario, network, hosts }: QuietRun, away: ReadonlySet<NodeIndex>): boolean {
   const core = hosts.flatMap((_, node) => (away.has(node) ? [] : [node]));
-  const { timeline, releases } = scenario;
+  const { timeline, releases, start } = scenario;
   return (
+    (start?.down.length ?? 0) > 0 ||
+    start?.hosts.some(({ isEtcdStopped }) => isEtcdStopped) === true ||
     timeline.some(({ action: { kind } }) => actionRow(kind).takesAway?.includes(kind)) ||
     releases.some(({ defects }) => defects.length > 0) ||
     losesDisks(scenario) ||

@@ -70,6 +70,7 @@ export function hostConfig(
     ...timeZoneOf(scenario, host),
     ...agentOf(scenario, host),
     ...(host.osId === undefined ? {} : { osId: host.osId }),
+    ...firstSlotOf(scenario, host),
     safeguards: {
       rebootHealthGate: safeguards.rebootHealthGate || host.gate !== undefined,
       quorumGate: safeguards.quorumGate,
@@ -99,6 +100,11 @@ function directoryOf(scenario: Scenario): HostConfig["directory"] {
     directories.set(scenario, directory);
   }
   return directory;
+}
+
+function firstSlotOf({ start }: Scenario, { index }: HostSpec): Pick<HostConfig, "firstSlot"> {
+  const second = start?.hosts.find(({ host }) => host === index)?.slots[1];
+  return second?.isBooted === true ? { firstSlot: "USR-B" } : {};
 }
 
 function timeZoneOf({ timeZones }: Scenario, host: HostSpec): Pick<HostConfig, "timeZone"> {

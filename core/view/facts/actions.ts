@@ -8,6 +8,7 @@ const ACTIONS: Readonly<Record<string, Words>> = {
   "etcd-delete": ({ text }) => `deleted the etcd key ${text("key")}`,
   "etcd-set": ({ text }) => `set the etcd key ${text("key")} to ${text("value")}`,
   heal: () => "restored the network",
+  "kill-rollout": () => "killed the drivers of the rollout",
   lock: ({ text }) => `took the reboot lock for ${text("host")}`,
   "member-add": ({ text }) => `added the etcd member of ${text("host")}`,
   "member-remove": ({ text }) => `removed the etcd member of ${text("host")}`,
@@ -18,17 +19,23 @@ const ACTIONS: Readonly<Record<string, Words>> = {
   reboot: ({ list }) => `rebooted ${list("hosts")}`,
   "replace-host": ({ text }) => `replaced ${text("host")} with ${text("by")}`,
   rollback: ({ list }) => `booted the other OS slot of ${list("hosts")}`,
+  rollout: ({ text }) =>
+    text("to") === "" ? "began a rolling reboot" : `began a rollout of ${text("to")}`,
   "set-max": ({ text }) => `let ${text("max")} hosts reboot at a time`,
   "set-policy": () => "changed the policy of the update service",
+  "stop-rollout": () => "interrupted the rollout",
   systemctl: ({ list, text }) =>
     `ran \`systemctl ${text("verb")} ${text("unit")}\` on ${list("hosts")}`,
   terminate: ({ list }) => `removed ${list("hosts")} for good`,
   unlock: ({ text }) => `released the reboot lock of ${text("host")}`,
 };
 
+/** Fields of a rollout that are too long for a line. */
+const ROLLOUT_DETAILS = ["do", "policy", "delay", "losePpm", "killedAfter", "againAfter"];
+
 /** An action by its kind and its fields. */
 export function actionLine({ data, text }: Reader): string {
-  return `${text("do")} ${describeFields(data, ["do"])}`.trimEnd();
+  return `${text("do")} ${describeFields(data, text("do") === "rollout" ? ROLLOUT_DETAILS : ["do"])}`.trimEnd();
 }
 
 /** What an operator did, as a sentence in the past tense. */

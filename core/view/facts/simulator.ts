@@ -15,6 +15,11 @@ export const SIMULATOR = {
     about: "An etcd cluster lost or regained its quorum",
     sentence: ({ text }) => `etcd ${text("is") === "lost" ? "lost" : "regained"} its quorum`,
   },
+  "driver.killed": {
+    about: "The driver of a simulated rollout was killed",
+    line: ({ text }) => text("driver"),
+    sentence: ({ text }) => `${text("driver")} of the rollout was killed`,
+  },
   "fault.begin": {
     about: "A fault began",
     line: ({ data, names, text }) => {

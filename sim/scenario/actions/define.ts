@@ -1,9 +1,11 @@
 import type { z } from "zod";
 import type { FleetHttpRequest, FleetHttpResponse } from "../../../core/fleet/index.js";
-import type { Micros } from "../../../core/kernel/index.js";
+import type { Micros, NodeIndex } from "../../../core/kernel/index.js";
+import type { DriverPolicy } from "../../../core/rollout/index.js";
 import type { Path, SourceDocument } from "../document.js";
 import type { Names } from "../names.js";
 import type { Sides } from "../sides.js";
+import type { Span } from "../span.js";
 import type { Stage } from "../stage.js";
 import type { UpdateSpec } from "../update-spec.js";
 import type { Target } from "./clusters.js";
@@ -27,6 +29,23 @@ export interface OperatorTools {
   ): void;
   /** Links that the timeline has cut. */
   readonly cuts: Sides[];
+  readonly drivers: { start(launch: DriverLaunch): void; end(how: "stop" | "kill"): void };
+}
+
+/** What the driver of a rollout is to do, and what happens to it. */
+export interface DriverLaunch {
+  /** The release; "" to only reboot the hosts that need it. */
+  readonly to: string;
+  readonly hosts: readonly NodeIndex[];
+  readonly retry: boolean;
+  readonly policy: DriverPolicy;
+  /** Time that a command on a host takes. */
+  readonly delay: Span;
+  readonly losePpm: number;
+  /** Steps after which it is killed. Each command that changes a host has two: sending it, and waiting for it. */
+  readonly killedAfter?: Span | undefined;
+  /** Time until it is run again, if it was killed or has met another driver. */
+  readonly againAfter?: Span | undefined;
 }
 
 /** A row of the table of actions. `Entry` is how a scenario writes the action `A`. */

@@ -13,7 +13,7 @@
  */
 
 export { clusterIds, clusterOf, inCluster, peerUrl, type Target } from "./clusters.js";
-export type { EntryContext, OperatorTools } from "./define.js";
+export type { DriverLaunch, EntryContext, OperatorTools } from "./define.js";
 export {
   findMember,
   isTransient,

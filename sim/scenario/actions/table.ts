@@ -2,6 +2,7 @@ import type { Micros } from "../../../core/kernel/index.js";
 import * as json from "../json-fields.js";
 import { setCloudConfig } from "./cloud-config.js";
 import type { ActionRow } from "./define.js";
+import { endRollout, rollout } from "./driver.js";
 import { fleetCommand, fleetMetadata } from "./fleet.js";
 import { hostCommand, login, powerOff } from "./hosts.js";
 import { etcdDelete, etcdSet } from "./keys.js";
@@ -39,6 +40,8 @@ const TABLE = [
   partition,
   heal,
   mark,
+  rollout,
+  endRollout,
 ] as const;
 
 type TypesOf<Row> =

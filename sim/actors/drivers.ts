@@ -1,0 +1,178 @@
+import {
+  chance,
+  createGenerator,
+  type Generator,
+  type Micros,
+  type NodeIndex,
+  SECOND,
+} from "../../core/kernel/index.js";
+import {
+  type DriverState,
+  type HostEffect,
+  type RolloutEffect,
+  type RolloutFact,
+  type RolloutStimulus,
+  rolloutDriver,
+} from "../../core/rollout/index.js";
+import { type DriverLaunch, drawFrom, START } from "../scenario/index.js";
+import type { World } from "../world/index.js";
+import { ManagedHosts, type Reply, silence } from "./managed-hosts.js";
+
+/** Time after which SSH gives up on a host that doesn't answer. */
+const NO_ANSWER: Micros = 5 * SECOND;
+
+/** One run of `orrery rollout --apply`. */
+interface Driver {
+  readonly name: string;
+  readonly launch: DriverLaunch;
+  readonly state: DriverState;
+  readonly nodes: ReadonlyMap<string, NodeIndex>;
+  /** The number of each timer's last arming or cancelling. */
+  readonly timers: Map<string, number>;
+  /** Steps until it is killed. */
+  stepsLeft: number;
+}
+
+/**
+ * The drivers of rollouts. Each is the machine that `orrery rollout` runs on real hosts. Its commands take time, may
+ * be lost, and go on without it if it is killed.
+ */
+export class Drivers {
+  readonly hosts: ManagedHosts;
+  readonly #world: World;
+  readonly #draws: Generator;
+  readonly #alive = new Set<Driver>();
+  #started = 0;
+
+  /** @param operator - the node from which drivers reach the hosts */
+  constructor(world: World, operator: NodeIndex, seed: number) {
+    this.#world = world;
+    this.#draws = createGenerator(seed, "drivers");
+    this.hosts = new ManagedHosts(world, operator, this.#draws);
+  }
+
+  start(launch: DriverLaunch): void {
+    const world = this.#world;
+    const { to: version, policy, retry, killedAfter } = launch;
+    const name = `driver-${++this.#started}`;
+    const nodes = new Map(launch.hosts.map((node) => [world.name(node), node]));
+    const epoch = world.scenario.date ?? START;
+    const config = { driver: name, hosts: [...nodes.keys()], version, policy, epoch, retry };
+    const state = rolloutDriver.create({ ...config, rehearsed: [] });
+    const stepsLeft = killedAfter === undefined ? Infinity : drawFrom(this.#draws, killedAfter);
+    const driver: Driver = { name, launch, state, nodes, timers: new Map(), stepsLeft };
+    if (retry) this.hosts.retry();
+    this.#alive.add(driver);
+    this.#step(driver, { kind: "start" });
+  }
+
+  /** Interrupts or kills all drivers. */
+  end(how: "stop" | "kill"): void {
+    for (const driver of [...this.#alive]) {
+      if (how === "kill") this.#kill(driver);
+      else this.#step(driver, { kind: "stop" });
+    }
+  }
+
+  #step(driver: Driver, stimulus: RolloutStimulus): void {
+    if (!this.#alive.has(driver)) return;
+    const world = this.#world;
+    const out = { facts: [] as RolloutFact[], effects: [] as RolloutEffect[] };
+    rolloutDriver.step(driver.state, stimulus, world.at, out);
+    for (const { kind, ...data } of out.facts) {
+      world.record("host" in data && kind !== "rollout.ended" ? data.host : "", kind, data, null);
+    }
+    for (const effect of out.effects) {
+      if (effect.kind === "arm-timer" || effect.kind === "cancel-timer") {
+        const arming = (driver.timers.get(effect.timer) ?? 0) + 1;
+        driver.timers.set(effect.timer, arming);
+        if (effect.kind === "cancel-timer") continue;
+        world.schedule(world.at + effect.delay, () => {
+          const { timer } = effect;
+          if (driver.timers.get(timer) === arming) this.#step(driver, { kind: "timer", timer });
+        });
+        continue;
+      }
+      // A driver may die before it sends a command that changes a host, and before it reads the reply.
+      const isStep = effect.kind !== "look" && effect.kind !== "check" && effect.kind !== "renew";
+      if (isStep && this.#dies(driver)) return;
+      this.#send(driver, effect);
+      if (isStep && this.#dies(driver)) return;
+    }
+    const ended = out.facts.find((fact) => fact.kind === "rollout.ended");
+    if (ended === undefined) return;
+    this.#alive.delete(driver);
+    if (ended.cause === "other-driver") this.#runAgain(driver);
+  }
+
+  #dies(driver: Driver): boolean {
+    if (--driver.stepsLeft > 0) return false;
+    this.#kill(driver);
+    return true;
+  }
+
+  #kill(driver: Driver): void {
+    this.#alive.delete(driver);
+    this.#world.record("", "driver.killed", { driver: driver.name }, null);
+    this.#runAgain(driver);
+  }
+
+  #runAgain({ launch }: Driver): void {
+    if (launch.againAfter === undefined) return;
+    const at = this.#world.at + drawFrom(this.#draws, launch.againAfter);
+    this.#world.schedule(at, () => this.start({ ...launch, retry: false }));
+  }
+
+  /** Half of a command's time passes before the host carries it out, and half after. */
+  #send(driver: Driver, effect: HostEffect): void {
+    const world = this.#world;
+    const { delay, losePpm, to } = driver.launch;
+    const node = driver.nodes.get(effect.host) ?? -1;
+    const half = Math.ceil(drawFrom(this.#draws, delay) / 2);
+    const after = (time: Micros, stimulus: RolloutStimulus | null) => {
+      if (stimulus !== null) world.schedule(world.at + time, () => this.#step(driver, stimulus));
+    };
+    const isLost = () => chance(this.#draws, losePpm >> 1) || !this.hosts.isReachable(node);
+    world.schedule(world.at + half, () => {
+      if (isLost()) {
+        after(this.#refusal(node), unanswered(effect));
+        return;
+      }
+      this.#perform(node, effect, to, (reply) => {
+        if (reply === null || isLost()) after(NO_ANSWER, unanswered(effect));
+        else after(half, reply);
+      });
+    });
+  }
+
+  /** SSH tries to connect again and again, so it notices soon when a host is back. */
+  #refusal(node: NodeIndex): Micros {
+    return this.#world.hosts[node]?.power === "up" ? NO_ANSWER : SECOND;
+  }
+
+  #perform(
+    node: NodeIndex,
+    effect: HostEffect,
+    version: string,
+    reply: (stimulus: RolloutStimulus | null) => void,
+  ): void {
+    const { hosts } = this;
+    const { host } = effect;
+    const changed: Reply = (result, error = "") =>
+      reply(result === "unknown" ? null : { kind: "changed", host, result, error });
+    if (effect.kind === "look") reply({ kind: "looked", ...hosts.look(node) });
+    else if (effect.kind === "check") {
+      reply({ kind: "checked", host, problem: hosts.check(node, effect.gate) });
+    } else if (effect.kind === "change") hosts.change(node, effect, version, changed);
+    else if (effect.kind === "renew") hosts.claim(node, effect);
+    else changed(hosts.claim(node, effect));
+  }
+}
+
+/** Returns what a driver learns if a command gets no reply. */
+function unanswered({ kind, host }: HostEffect): RolloutStimulus | null {
+  if (kind === "renew") return null;
+  if (kind === "look") return { kind: "looked", ...silence(host) };
+  if (kind === "check") return { kind: "checked", host, problem: "no answer" };
+  return { kind: "changed", host, result: "unknown", error: "no answer" };
+}

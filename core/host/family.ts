@@ -31,7 +31,12 @@ export const FAMILIES: Readonly<Record<Family, FamilyRow>> = {
   "fedora-coreos": { ...OSTREE, system: "rpm-ostree", id: "fedora" },
   bottlerocket: { ...GPT, whileWritten: "bad", system: "unknown", id: "bottlerocket" },
   rauc: {
-attempts: 3, countsEveryBoot: true, whileWritten: "bad", system: "rauc", id: "linux", labels: ["rootfs.0", "rootfs.1"],
+    attempts: 3,
+    countsEveryBoot: true,
+    whileWritten: "bad",
+    system: "rauc",
+    id: "linux",
+    labels: ["rootfs.0", "rootfs.1"],
   },
   sysupdate: { ...OSTREE, attempts: 3, system: "sysupdate", id: "linux" },
   bootc: { ...OSTREE, system: "bootc", id: "linux" },

@@ -23,7 +23,13 @@ import {
 import type { HostEffect, HostFact, HostStimulus } from "./events.js";
 import { rpcAnswered, rpcCalled } from "./fleetlink.js";
 import { concludeProbe, isHealthy, probeAnswered } from "./health.js";
-import { commandSlots, endInstall, INSTALL_TIMER, STAGED_TIMER, signalStaged } from "./installer.js";
+import {
+  commandSlots,
+  endInstall,
+  INSTALL_TIMER,
+  STAGED_TIMER,
+  signalStaged,
+} from "./installer.js";
 import type { MemberOutput } from "./member-output.js";
 import { type Packet, packetBytes } from "./packet.js";
 import { panic } from "./power.js";

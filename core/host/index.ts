@@ -33,10 +33,9 @@ export {
 export { lastRaftId, nodeOfPeer, noteRemovedPeer } from "./etcdprocess.js";
 export type { HostEffect, HostFact, HostStimulus, RunProgram, TimerOwner } from "./events.js";
 export { FAMILIES, type Family, familyOf, isAgentless, slotRulesOf } from "./family.js";
-export type { SlotCommand } from "./installer.js";
-export { slotLabel, statusOf, UNKNOWN_VERSION } from "./status.js";
 export { isHealthy } from "./health.js";
 export { completeStep, hostMachine, hostMachineWith, stepFully } from "./host.js";
+export type { SlotCommand } from "./installer.js";
 export type { MemberOutput } from "./member-output.js";
 export {
   type AgentReply,
@@ -72,5 +71,7 @@ export type {
   QuorumProbe,
   UpdateAgent,
 } from "./state.js";
+export { slotLabel, statusOf, storedKey, UNKNOWN_VERSION } from "./status.js";
 export { stockUnit } from "./stock-units.js";
 export { updateGroupOf } from "./update-effects.js";
+export { bootIdOf } from "./updater.js";

@@ -1,21 +1,36 @@
 import type { Micros } from "../kernel/index.js";
-import type { AgentStatus, HostStatus, MemberStatus, SlotStatus } from "../status/index.js";
+import type {
+  AgentStatus,
+  HostStatus,
+  LockStatus,
+  MemberStatus,
+  SlotStatus,
+} from "../status/index.js";
 import { viewUnit } from "../systemd/index.js";
 import {
+  decodeSemaphore,
   fcosGraph,
   healthOf,
   isArmed,
+  isEligible,
   nextBoot,
   SLOT_ORDER,
   type SlotName,
+  semaphoreKey,
 } from "../update/index.js";
 import { FAMILIES, familyOf } from "./family.js";
 import { versionOf } from "./image.js";
 import type { HostState } from "./state.js";
 import { bootId } from "./updater.js";
 
+/** The version of a slot that can boot, but whose release is not known. */
+export const UNKNOWN_VERSION = "unknown";
+
+const WRITING: readonly string[] = ["UPDATE_AVAILABLE", "DOWNLOADING", "VERIFYING", "FINALIZING"];
+
 /**
- * Returns what `orrery status` would see on a simulated host, or null unless it is up.
+ * Returns what `orrery status` would see on a simulated host, or null unless it is up. It shows no more than the real
+ * system's tools do.
  *
  * @param uptime - the time since its boot, which a host doesn't keep
  */
@@ -24,6 +39,12 @@ export function statusOf(host: HostState, uptime: Micros = 0): HostStatus | null
   if (host.power !== "up" || running === null) return null;
   const { system, id } = FAMILIES[familyOf(config)];
   const isUpdating = host.updateRunning && WRITING.includes(host.update.status);
+  const hasSlots = system !== "packages" && system !== "unknown";
+  const slots = hasSlots ? SLOT_ORDER.flatMap((name) => slotOf(host, name)) : [];
+  // Until a boot is marked good the other slot may be next, but nothing waits for a reboot.
+  const isQueued =
+    isArmed(host.slots, running) && (system !== "flatcar" || host.slots[running].successful);
+  const lock = lockOf(host);
   return {
     name: config.name,
     machineId: config.machineId,
@@ -32,74 +53,103 @@ export function statusOf(host: HostState, uptime: Micros = 0): HostStatus | null
     os: config.osId ?? id,
     version: versionOf(host),
     system,
-    slots: system === "packages" ? [] : SLOT_ORDER.flatMap((name) => slotOf(host, name)),
+    slots,
     isInstalling: installer?.running != null || isUpdating,
     installError: installer?.error ?? "",
-    needsReboot: host.needsReboot === true || isArmed(host.slots, running),
+    needsReboot: host.needsReboot === true || isQueued,
     agents: agentsOf(host),
     etcd: memberOf(host),
     failedUnits: [...host.systemd.units.keys()]
       .filter((name) => viewUnit(host.systemd, name)?.activeState === "failed")
       .sort(),
+    ...(lock !== null && { lock }),
+    ...(host.halting !== null && { phase: "stopping" }),
   };
 }
-
-const WRITING: readonly string[] = ["DOWNLOADING", "VERIFYING", "FINALIZING"];
 
 /** Returns what commands on the host call a slot. */
 export function slotLabel({ config, slots }: HostState, name: SlotName): string {
   const { label, version } = slots[name];
-  const fixed = FAMILIES[familyOf(config)].labels?.[SLOT_ORDER.indexOf(name)];
-  return label ?? fixed ?? fcosGraph.commitOf(version ?? name);
+  const { labels, system } = FAMILIES[familyOf(config)];
+  const usual = labels?.[SLOT_ORDER.indexOf(name)] ?? (system === "sysupdate" ? version : null);
+  return label ?? usual ?? fcosGraph.commitOf(version ?? name);
 }
 
 /** Partitions are listed even if they are empty; deployments are not. */
 function slotOf(host: HostState, name: SlotName): SlotStatus[] {
   const slot = host.slots[name];
-  const isPartition = FAMILIES[familyOf(host.config)].labels !== undefined;
-  if (!isPartition && slot.version === null) return [];
+  const { labels, system } = FAMILIES[familyOf(host.config)];
+  if (labels === undefined && slot.version === null) return [];
   const isBooted = name === host.running;
-  return [
-    {
-      name: slotLabel(host, name),
-      version: slot.complete && slot.version !== UNKNOWN_VERSION ? slot.version : null,
-      isBooted,
-      isNext: (nextBoot(host.slots)?.slot ?? null) === name,
-      state: healthOf(slot, isBooted),
-    },
-  ];
+  const next = nextBoot(host.slots)?.slot;
+  const isNext = next === name;
+  const isHidden =
+    system === "flatcar" && !isBooted && host.update.status !== "UPDATED_NEED_REBOOT";
+  const isKnown = slot.complete && slot.version !== UNKNOWN_VERSION && !isHidden;
+  let state = healthOf(slot, isBooted);
+  if (system === "rauc") {
+    // RAUC tells only whether a slot has attempts left.
+    if (isEligible(slot)) state = isNext && !isBooted ? state : "good";
+    else state = isBooted && next === undefined ? "trying" : "bad";
+  } else if (state === "good" && slot.tries > 0) state = "trying";
+  const version = isKnown ? slot.version : null;
+  return [{ name: slotLabel(host, name), version, isBooted, isNext, state }];
 }
-
-/** The version of a slot that can boot, but whose release is not known. */
-export const UNKNOWN_VERSION = "unknown";
 
 function agentsOf({ agent, locksmith, update, updateRunning }: HostState): AgentStatus[] {
-  const found = (name: string, state: string, reboots: boolean): AgentStatus[] => [
-    { name, state, reboots, askedAgo: null },
-  ];
   if (!updateRunning) return [];
+  const usual = { state: "active", reboots: false, askedAgo: null };
   if (agent?.family === "fedora-coreos") {
-    return found("zincati", agent.state.phase.name, agent.state.config.enabled);
+    const { enabled } = agent.state.config;
+    return [
+      { name: "zincati", ...usual, ...(enabled ? { reboots: true } : { state: "disabled" }) },
+    ];
   }
-  if (agent !== undefined) return found("apiserver", "running", agent.state.config.automatic);
-  const strategy = locksmith?.config.strategy ?? "off";
-  return [
-    ...found("update-engine", update.status, false),
-    ...(strategy === "off" ? [] : found("locksmithd", strategy, true)),
-  ];
+  if (agent !== undefined) return [];
+  const state = update.config.enabled ? update.status : "disabled";
+  const engine = { name: "update-engine", ...usual, state };
+  if (locksmith === null || locksmith.config.strategy === "off") return [engine];
+  const { strategy, windowStart, windowLength } = locksmith.config;
+  const window = windowStart !== "" && { window: `${windowStart} for ${windowLength}` };
+  return [engine, { name: "locksmithd", ...usual, reboots: true, strategy, ...window }];
 }
 
-function memberOf({ member, etcd }: HostState): MemberStatus | null {
+function memberOf({ member, etcd, config }: HostState): MemberStatus | null {
   if (member === null) return null;
   const run = etcd?.serving === true ? member.run : null;
   if (run === null) return { id: "", role: "down", term: 0, voters: null };
   const { role, lead, term, tracker } = run.node;
   const voters = tracker.config.incoming;
   const follows = voters.includes(run.id) ? "follower" : "learner";
+  const { version, heartbeat, election } = config.etcd;
   return {
-    id: run.memberId,
+    id: run.memberId.padStart(16, "0"),
     role: role === "leader" ? role : lead === 0 ? "no-leader" : follows,
     term,
     voters: voters.length,
+    cluster: run.clusterId.padStart(16, "0"),
+    ...{ version, heartbeat, election },
+  };
+}
+
+/** Returns a key of the v2 store of a host's member; null if it has none or doesn't run. */
+export function storedKey({ member, etcd }: HostState, key: string) {
+  const root = etcd?.serving === true ? member?.run?.stores.v2.root : undefined;
+  const names = key.split("/").filter((name) => name !== "");
+  return names.reduce((node, name) => node?.children?.get(name), root)?.shown ?? null;
+}
+
+function lockOf(host: HostState): LockStatus | null {
+  const group = host.locksmith?.config.group ?? "";
+  const stored = storedKey(host, semaphoreKey(group));
+  const semaphore = stored === null ? null : decodeSemaphore(stored.value ?? "");
+  if (stored === null || semaphore === null) return null;
+  const { max, holders } = semaphore;
+  return {
+    kind: "locksmith",
+    group,
+    max,
+    holders: holders ?? [],
+    revision: stored.modifiedIndex ?? 0,
   };
 }

@@ -39,7 +39,12 @@ export function stepUpdate(step: HostStep, stimulus: UpdateStimulus): void {
 
 /** Returns the id of the current boot, by which update_engine tells a reboot from a restart. */
 export function bootId({ host }: Pick<HostStep, "host">): string {
-  return `${host.config.machineId.slice(0, 24)}${String(host.boots).padStart(8, "0")}`;
+  return bootIdOf(host.config.machineId, host.boots);
+}
+
+/** Returns the id of a host's boot with this number. */
+export function bootIdOf(machineId: string, boot: number): string {
+  return `${machineId.slice(0, 24)}${String(boot).padStart(8, "0")}`;
 }
 
 /** Delivers the update service's reply, or null after a timeout. */

@@ -111,17 +111,6 @@ export {
   unlock,
 } from "./semaphore.js";
 export { decodeSemaphore, encodeSemaphore } from "./semaphore-json.js";
-export {
-  activate,
-  beginInstall,
-  completeInstall,
-  healthOf,
-  isArmed,
-  markGood,
-  type SlotHealth,
-  type SlotRules,
-  slotWith,
-} from "./slot-rules.js";
 export { updateStats } from "./service/counts.js";
 export { denialKey } from "./service/events.js";
 export { nextPackage, targetOf } from "./service/floors.js";
@@ -178,6 +167,17 @@ export type {
 } from "./service/state.js";
 export { placeOf, type Throttle, turnOf, type Wave } from "./service/turn.js";
 export { compareVersions, parseVersion, type SemanticVersion } from "./service/version.js";
+export {
+  activate,
+  beginInstall,
+  completeInstall,
+  healthOf,
+  isArmed,
+  markGood,
+  type SlotHealth,
+  type SlotRules,
+  slotWith,
+} from "./slot-rules.js";
 export {
   addFlags,
   applySlotFlags,

@@ -26,6 +26,9 @@ export interface SlotRules {
 /** Whether a slot's boot was confirmed, may still be tried, or is skipped by the boot loader. */
 export type SlotHealth = "good" | "trying" | "bad";
 
+/** A deployment that has not booted yet. Its try only shows that, because it never stops being eligible. */
+const STAGED = { tries: 1, successful: true } as const;
+
 /** Returns the health of a slot. A running slot that has used its last attempt is still being tried. */
 export function healthOf(slot: Slot, isRunning: boolean): SlotHealth {
   if (slot.priority > 0 && slot.successful) return "good";
@@ -63,6 +66,7 @@ export function completeInstall(
   // A deployment is named after its content.
   if (rules.whileWritten === "untouched") delete slots[target].label;
   activate(slots, target, rules);
+  if (rules.attempts === 0) Object.assign(slots[target], STAGED);
 }
 
 /** Makes a slot the one that boots next, with all its attempts. */
@@ -91,8 +95,9 @@ export function slotWith(
   const image = { version, complete: version !== null };
   if (health === "bad") return { ...image, priority: 0, tries: 0, successful: false };
   const priority = place.isNext ? 2 : 1;
-  if (health === "good" || attempts === 0) {
+  if (health === "good") {
     return { ...image, priority, tries: countsEveryBoot ? attempts : 0, successful: true };
   }
+  if (attempts === 0) return { ...image, priority, ...STAGED };
   return { ...image, priority, tries: attempts - (place.isRunning ? 1 : 0), successful: false };
 }

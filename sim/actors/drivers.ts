@@ -21,6 +21,9 @@ import { ManagedHosts, type Reply, silence } from "./managed-hosts.js";
 /** Time after which SSH gives up on a host that doesn't answer. */
 const NO_ANSWER: Micros = 5 * SECOND;
 
+/** With `skipsWaits`, a wait is over if nothing has happened for so long. */
+const IDLE: Micros = 30 * SECOND;
+
 /** One run of `orrery rollout --apply`. */
 interface Driver {
   readonly name: string;
@@ -31,6 +34,8 @@ interface Driver {
   readonly timers: Map<string, number>;
   /** Steps until it is killed. */
   stepsLeft: number;
+  /** Commands whose reply it awaits. */
+  awaited: number;
 }
 
 /**
@@ -39,6 +44,8 @@ interface Driver {
  */
 export class Drivers {
   readonly hosts: ManagedHosts;
+  /** Time by which the drivers' clock is ahead, because they have skipped waits. */
+  skipped: Micros = 0;
   readonly #world: World;
   readonly #draws: Generator;
   readonly #alive = new Set<Driver>();
@@ -60,7 +67,7 @@ export class Drivers {
     const config = { driver: name, hosts: [...nodes.keys()], version, policy, epoch, retry };
     const state = rolloutDriver.create({ ...config, rehearsed: [] });
     const stepsLeft = killedAfter === undefined ? Infinity : drawFrom(this.#draws, killedAfter);
-    const driver: Driver = { name, launch, state, nodes, timers: new Map(), stepsLeft };
+    const driver: Driver = { name, launch, state, nodes, timers: new Map(), stepsLeft, awaited: 0 };
     if (retry) this.hosts.retry();
     this.#alive.add(driver);
     this.#step(driver, { kind: "start" });
@@ -78,19 +85,14 @@ export class Drivers {
     if (!this.#alive.has(driver)) return;
     const world = this.#world;
     const out = { facts: [] as RolloutFact[], effects: [] as RolloutEffect[] };
-    rolloutDriver.step(driver.state, stimulus, world.at, out);
+    rolloutDriver.step(driver.state, stimulus, world.at + this.skipped, out);
     for (const { kind, ...data } of out.facts) {
       world.record("host" in data && kind !== "rollout.ended" ? data.host : "", kind, data, null);
     }
     for (const effect of out.effects) {
       if (effect.kind === "arm-timer" || effect.kind === "cancel-timer") {
-        const arming = (driver.timers.get(effect.timer) ?? 0) + 1;
-        driver.timers.set(effect.timer, arming);
-        if (effect.kind === "cancel-timer") continue;
-        world.schedule(world.at + effect.delay, () => {
-          const { timer } = effect;
-          if (driver.timers.get(timer) === arming) this.#step(driver, { kind: "timer", timer });
-        });
+        driver.timers.set(effect.timer, (driver.timers.get(effect.timer) ?? 0) + 1);
+        if (effect.kind === "arm-timer") this.#arm(driver, effect.timer, effect.delay);
         continue;
       }
       // A driver may die before it sends a command that changes a host, and before it reads the reply.
@@ -103,6 +105,21 @@ export class Drivers {
     if (ended === undefined) return;
     this.#alive.delete(driver);
     if (ended.cause === "other-driver") this.#runAgain(driver);
+  }
+
+  #arm(driver: Driver, timer: string, delay: Micros): void {
+    const world = this.#world;
+    const arming = driver.timers.get(timer);
+    const wait = driver.launch.skipsWaits ? Math.min(delay, IDLE) : delay;
+    world.schedule(world.at + wait, () => {
+      if (driver.timers.get(timer) !== arming) return;
+      const left = delay - wait;
+      if (left > 0 && driver.awaited > 0) this.#arm(driver, timer, left);
+      else {
+        this.skipped += left;
+        this.#step(driver, { kind: "timer", timer });
+      }
+    });
   }
 
   #dies(driver: Driver): boolean {
@@ -130,8 +147,13 @@ export class Drivers {
     const node = driver.nodes.get(effect.host) ?? -1;
     const half = Math.ceil(drawFrom(this.#draws, delay) / 2);
     const after = (time: Micros, stimulus: RolloutStimulus | null) => {
-      if (stimulus !== null) world.schedule(world.at + time, () => this.#step(driver, stimulus));
+      if (stimulus === null) return;
+      world.schedule(world.at + time, () => {
+        driver.awaited--;
+        this.#step(driver, stimulus);
+      });
     };
+    if (effect.kind !== "renew") driver.awaited++;
     const isLost = () => chance(this.#draws, losePpm >> 1) || !this.hosts.isReachable(node);
     world.schedule(world.at + half, () => {
       if (isLost()) {

@@ -91,7 +91,10 @@ export class ManagedHosts {
   }
 
   /** Stores, renews or removes a claim. */
-  claim(node: NodeIndex, effect: HostEffect & { kind: "claim" | "renew" | "release" }): ChangeResult {
+  claim(
+    node: NodeIndex,
+    effect: HostEffect & { kind: "claim" | "renew" | "release" },
+  ): ChangeResult {
     const managed = this.#of(node);
     const { claim } = managed;
     if (effect.kind === "claim") {
@@ -212,7 +215,14 @@ export class ManagedHosts {
     let managed = this.#managed.get(node);
     if (managed === undefined) {
       const rebooted = { version: "", into: new Set<string>() };
-      managed = { claim: null, note: null, bootedAt: 0, installing: null, proven: new Set(), rebooted };
+      managed = {
+        claim: null,
+        note: null,
+        bootedAt: 0,
+        installing: null,
+        proven: new Set(),
+        rebooted,
+      };
       this.#managed.set(node, managed);
     }
     return managed;

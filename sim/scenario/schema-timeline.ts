@@ -14,9 +14,9 @@ import {
   oneOrMore,
   openDurationSpan,
   openShareSpan,
+  release,
   text,
   unionOf,
-  release,
 } from "./fields.js";
 
 /** One action at one time. */

@@ -60,10 +60,7 @@ const hostGroupSchema = keys({
   member: z.boolean().optional().describe("Whether the hosts are etcd members from the start"),
   os: keys({
     version: release.describe("OS release the hosts start with"),
-    family: z
-      .enum(FAMILY_NAMES)
-      .default("coreos")
-      .describe("Whose programs update the hosts"),
+    family: z.enum(FAMILY_NAMES).default("coreos").describe("Whose programs update the hosts"),
     id: text.optional().describe("ID of os-release, for the status. Default: that of the family"),
     attempts: z
       .int()
@@ -74,7 +71,9 @@ const hostGroupSchema = keys({
     marks_good: z
       .boolean()
       .optional()
-      .describe("Whether the image marks every boot good. Default: not for rauc, but for sysupdate"),
+      .describe(
+        "Whether the image marks every boot good. Default: not for rauc, but for sysupdate",
+      ),
   }).describe("The OS"),
   update_group: text.optional().describe("Group of the update service. Default: update.group"),
   metadata: labels.describe("Metadata of the machines in fleet, by key"),

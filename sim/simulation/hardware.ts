@@ -58,7 +58,7 @@ export class Hardware {
     this.#parts = parts;
     this.#timers = world.hosts.map(() => new Timers());
     this.#processes = new ProcessTable(world.scenario.processes, parts.draws.process);
-    this.#syncBusyUntil = new Float64Array(world.hosts.length);
+    this.#syncBusyUntil = new Float64Array(world.hosts.length).fill(-Infinity);
   }
 
   /** Called when a timer fires. */
@@ -139,7 +139,7 @@ export class Hardware {
   forget(node: NodeIndex): void {
     this.#timers[node]?.cancelAll();
     this.#processes.clear(node);
-    this.#syncBusyUntil[node] = 0;
+    this.#syncBusyUntil[node] = -Infinity;
   }
 
   /** Starts a disk sync after all earlier ones of the host. */

@@ -85,7 +85,8 @@ export class RunMonitor {
     const run = this.#run;
     for (const { what, is, since, cluster, members } of this.#availability.observe(run.at)) {
       const names = members.map((node) => run.name(node));
-      this.record("", `cluster.${what}`, { is, since, cluster, members: names }, null);
+      const data = { is, since: Math.max(0, since), cluster, members: names };
+      this.record("", `cluster.${what}`, data, null);
     }
     const { checkAt } = this.#availability;
     if (checkAt === null || checkAt <= this.#availabilityCheckAt) return;

@@ -33,11 +33,7 @@ export class Opening {
 
   /** The facts, in the order in which they happened. */
   get facts(): readonly Kept[] {
-    return [...this.#kept.values()].map(({ host, kind, data }) => ({
-      host,
-      kind,
-      data: kind === "cluster.quorum" ? { ...fieldsOf(data), since: 0 } : data,
-    }));
+    return [...this.#kept.values()];
   }
 
   add(host: string, kind: string, data: unknown): void {

@@ -481,6 +481,7 @@ export class Simulation implements World, ConcludedRun {
     const warmUp = new WarmUp(this, this.operator, start);
     this.#journal.hide();
     this.#agenda.at = -start.warmUp;
+    this.#countedFrom = this.at;
     warmUp.begin();
     this.advance(-1);
     this.#agenda.skipTo(0);

@@ -173,7 +173,9 @@ export class WarmUp {
           return [{ kind: "fleet-start", units: [unit], via: null }];
         }
         const target = this.#etcd.valueOf(key);
-        return target === null || target === value ? [] : [{ kind: "etcd-set", key, value, via: null }];
+        return target === null || target === value
+          ? []
+          : [{ kind: "etcd-set", key, value, via: null }];
       },
     };
   }

@@ -1,5 +1,5 @@
 import { clusterIdOf } from "../../core/cluster/index.js";
-import type { HostState } from "../../core/host/index.js";
+import { type HostState, storedKey } from "../../core/host/index.js";
 import type { NodeIndex } from "../../core/kernel/index.js";
 import { decodeSemaphore, semaphoreKey } from "../../core/update/index.js";
 import type { Network } from "../world/index.js";
@@ -96,9 +96,8 @@ export class EtcdView {
 
   /** Returns the value of a key in the v2 store of the most advanced member; null if it has none. */
   valueOf(key: string): string | null {
-    const root = this.#hosts[this.mostAdvanced()]?.member?.run?.stores.v2.root;
-    const names = key.split("/").filter((name) => name !== "");
-    return names.reduce((node, name) => node?.children?.get(name), root)?.shown.value ?? null;
+    const host = this.#hosts[this.mostAdvanced()];
+    return host === undefined ? null : (storedKey(host, key)?.value ?? null);
   }
 
   #reachesQuorum(node: NodeIndex): boolean {

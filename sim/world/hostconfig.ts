@@ -1,5 +1,10 @@
 import { parseCloudConfig } from "../../core/cloudconfig/index.js";
-import { type HostConfig, type HostDefect, type HostPlantedBugs, isAgentless } from "../../core/host/index.js";
+import {
+  type HostConfig,
+  type HostDefect,
+  type HostPlantedBugs,
+  isAgentless,
+} from "../../core/host/index.js";
 import { interned, type Micros } from "../../core/kernel/index.js";
 import { parseGoDuration, zincati } from "../../core/update/index.js";
 import type { Defect, HostSpec, Scenario, Span } from "../scenario/index.js";

@@ -81,8 +81,9 @@ export class Network {
       cuts: 0,
       isStalled: false,
       disturbances: null,
-      busyUntil: 0,
-      lastArrival: 0,
+      // A warm-up runs before time 0.
+      busyUntil: -Infinity,
+      lastArrival: -Infinity,
     };
     const links = this.#links[from] as (Link | undefined)[];
     const position = this.#position(to);

@@ -46,6 +46,8 @@ export interface DriverLaunch {
   readonly killedAfter?: Span | undefined;
   /** Time until it is run again, if it was killed or has met another driver. */
   readonly againAfter?: Span | undefined;
+  /** Long waits for a wave or a window pass only on the driver's clock. Only rehearsals set it. */
+  readonly skipsWaits?: true | undefined;
 }
 
 /** A row of the table of actions. `Entry` is how a scenario writes the action `A`. */

@@ -1,5 +1,9 @@
 import { z } from "zod";
-import { DEFAULT_DRIVER_POLICY, type DriverPolicy, type Gate } from "../../../core/rollout/index.js";
+import {
+  DEFAULT_DRIVER_POLICY,
+  type DriverPolicy,
+  type Gate,
+} from "../../../core/rollout/index.js";
 import { parseWindow } from "../../../core/update/index.js";
 import {
   duration,
@@ -112,6 +116,7 @@ export const rollout = defineAction({
     losePpm: json.ppm,
     killedAfter: json.positiveSpan.optional(),
     againAfter: json.positiveSpan.optional(),
+    skipsWaits: z.literal(true).optional(),
   },
   resolve: (entry, context) => ({
     to: entry.to === undefined ? "" : context.names.release([...context.path, "to"], entry.to),

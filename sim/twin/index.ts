@@ -1,0 +1,20 @@
+/**
+ * The model of real hosts: a scenario that begins as they are, and rehearsals of a rollout on it.
+ *
+ * ```ts
+ * const text = scenarioFrom(readings); // YAML, with a section `start`
+ * for (const line of rehearse(sights, config).lines) console.log(line);
+ * ```
+ */
+export {
+  type Duration,
+  type Durations,
+  durationsOfRollout,
+  type KnownDurations,
+  observed,
+} from "./durations.js";
+export type { KnownHost } from "./layout.js";
+export type { CaseResult, Rehearsal } from "./rehearsal.js";
+export type { CaseName } from "./rehearsal-run.js";
+export { type RehearsalOptions, rehearse } from "./rehearse.js";
+export { type ScenarioFromOptions, scenarioFrom } from "./scenario-from.js";

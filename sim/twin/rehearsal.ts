@@ -1,0 +1,50 @@
+import type { Micros } from "../../core/kernel/index.js";
+import type { RolloutEnded } from "../../core/rollout/index.js";
+import type { Span } from "../scenario/index.js";
+import type { Durations } from "./durations.js";
+import type { CaseName, TrialResult } from "./rehearsal-run.js";
+
+/** One way in which the runs of a case ended. `host` and `detail` are those of the first such run. */
+export interface Ending extends Pick<RolloutEnded, "outcome" | "cause" | "host" | "detail"> {
+  /** What became of hosts that were begun and not updated; null if there are none. */
+  readonly fate: TrialResult["fate"];
+  readonly runs: number;
+}
+
+/** The runs of one case. */
+export interface CaseResult {
+  readonly name: CaseName;
+  /** 0 if the time was over before. */
+  readonly runs: number;
+  /** Runs in which etcd never lost its quorum. */
+  readonly quorumHeld: number;
+  /** The most frequent first. Most runs of `another-host-fails` end before the rollout does, and have none. */
+  readonly endings: readonly Ending[];
+  /** Time until the rollout ended, and number of hosts that it had begun. Null without an ending. */
+  readonly took: Span | null;
+  readonly hosts: Span | null;
+  /** The hosts in the order of the first run. */
+  readonly order: readonly string[];
+  readonly isLeaderLast: boolean;
+  /** How far the first run got, if the time was too short even for that. */
+  readonly partial: { readonly updated: number; readonly took: Micros } | null;
+  /** What must never happen, such as a second reboot, or a model that is not as the hosts are. */
+  readonly violations: readonly string[];
+}
+
+/** The result of `rehearse`. It is plain JSON. */
+export interface Rehearsal {
+  /** "" if hosts are only rebooted. */
+  readonly version: string;
+  /** Why the controller would not begin; null if it would. Nothing is run then. */
+  readonly refusal: RolloutEnded | null;
+  /** Why the hosts could not be modelled; "" if they could. */
+  readonly problem: string;
+  readonly hasEtcd: boolean;
+  readonly leaders: readonly string[];
+  readonly durations: Durations;
+  /** `good` is the first. */
+  readonly cases: readonly CaseResult[];
+  /** The same in sentences. The first line is the answer. */
+  readonly lines: readonly string[];
+}

@@ -1,0 +1,147 @@
+import type { Micros } from "../../core/kernel/index.js";
+import {
+  type RolloutConfig,
+  type RolloutEffect,
+  type RolloutEnded,
+  type RolloutFact,
+  rolloutDriver,
+  type Sight,
+} from "../../core/rollout/index.js";
+import { type KnownDurations, withAssumptions } from "./durations.js";
+import type { CaseResult, Rehearsal } from "./rehearsal.js";
+import { type CaseName, Stand, type Trial, type TrialResult } from "./rehearsal-run.js";
+import { rehearsalLines } from "./sentences.js";
+
+/** Options of `rehearse`. */
+export interface RehearsalOptions {
+  /** Most runs with a good release, and most with another host that fails. Default: 200. */
+  readonly seeds?: number | undefined;
+  /** Real time after which no run goes on; Infinity for no limit. Default: 5,000. */
+  readonly budgetMs?: number | undefined;
+  readonly durations?: KnownDurations | undefined;
+}
+
+/** Runs of each of the other cases: the fastest, the slowest and a random one. */
+const FEW = 3;
+
+/** The share of the time that the first run of the whole rollout may take. */
+const FIRST_SHARE = 0.6;
+
+/**
+ * Runs a rollout on a model of the hosts, with the controller that will drive them: with a good release, and with each
+ * thing that may go wrong. The counts are those of the runs that fitted into the time.
+ *
+ * @param sights - one for each host of `config`
+ */
+export function rehearse(
+  sights: readonly Sight[],
+  config: RolloutConfig,
+  options: RehearsalOptions = {},
+): Rehearsal {
+  const durations = withAssumptions(options.durations);
+  const leaders = sights.flatMap(({ reading: { name, status } }) =>
+    status?.etcd?.role === "leader" ? [name] : [],
+  );
+  const hasEtcd = sights.some(({ reading }) => reading.status?.etcd != null);
+  const refusal = refusalOf(sights, config);
+  const data = { version: config.version, durations, hasEtcd, leaders, refusal };
+  try {
+    const stand = refusal === null ? new Stand(sights, config, durations) : null;
+    const results = stand === null ? [] : runAll(stand, casesOf(config, hasEtcd), options);
+    const cases = [...results].map(([name, runs]) => summarize(name, runs, leaders));
+    return withLines({ ...data, cases, problem: "" });
+  } catch (error) {
+    if (!(error instanceof RangeError)) throw error;
+    return withLines({ ...data, cases: [], problem: error.message });
+  }
+}
+
+function withLines(data: Omit<Rehearsal, "lines">): Rehearsal {
+  return { ...data, lines: rehearsalLines(data) };
+}
+
+/** Shows the controller the real hosts, because the model lacks some reasons to refuse, such as agents. */
+function refusalOf(sights: readonly Sight[], config: RolloutConfig): RolloutEnded | null {
+  const state = rolloutDriver.create({ ...config, rehearsed: [] });
+  const out = { facts: [] as RolloutFact[], effects: [] as RolloutEffect[] };
+  rolloutDriver.step(state, { kind: "start" }, 0, out);
+  for (const sight of sights) rolloutDriver.step(state, { kind: "looked", ...sight }, 0, out);
+  const ended = out.facts.find((fact) => fact.kind === "rollout.ended");
+  return ended?.outcome === "refused" ? ended : null;
+}
+
+function casesOf({ version }: RolloutConfig, hasEtcd: boolean): CaseName[] {
+  if (version === "") return ["no-boot", "another-host-fails"];
+  const etcd = hasEtcd ? (["no-etcd"] as const) : [];
+  return ["no-boot", ...etcd, "damaged-image", "power-cut", "another-host-fails"];
+}
+
+/** Runs the cases in rounds, so that each has a run before any has many. */
+function runAll(
+  stand: Stand,
+  bad: readonly CaseName[],
+  { seeds = 200, budgetMs = 5_000 }: RehearsalOptions,
+): Map<CaseName, TrialResult[]> {
+  const begin = performance.now();
+  const isOver = (share = 1) => performance.now() - begin > budgetMs * share;
+  const first = stand.run({ name: "good", seed: 1, pace: "random" }, () => isOver(FIRST_SHARE));
+  const results = new Map<CaseName, TrialResult[]>([["good", [first]]]);
+  // Nothing can go wrong in a rollout that changes no host.
+  if (first.begun.length === 0 && !first.isCutShort) return results;
+  for (const name of bad) results.set(name, []);
+  for (let round = 0; round < Math.max(seeds, FEW) && !isOver(); round++) {
+    for (const [name, runs] of results) {
+      const isMany = name === "good" || name === "another-host-fails";
+      const isDone = runs.length > round || round >= (isMany ? Math.max(seeds, FEW) : FEW);
+      if (isDone || isOver() || (name === "good" && first.isCutShort)) continue;
+      const pace = name === "another-host-fails" ? "random" : (PACES[round] ?? "random");
+      // One run shows how the rollout ends. The others only have to show whether the quorum holds.
+      const failure = { within: first.busy, watched: round === 0 ? Infinity : stand.hostTime };
+      const trial: Trial = { name, seed: round + 1, pace };
+      const result = stand.run(
+        name === "another-host-fails" ? { ...trial, failure } : trial,
+        isOver,
+      );
+      if (!result.isCutShort) runs.push(result);
+    }
+  }
+  return results;
+}
+
+const PACES = ["random", "fastest", "slowest"] as const;
+
+function summarize(
+  name: CaseName,
+  all: readonly TrialResult[],
+  leaders: readonly string[],
+): CaseResult {
+  const runs = all.filter(({ isCutShort }) => !isCutShort);
+  const whole = runs.filter(({ ended }) => ended !== null);
+  const range = (of: (run: TrialResult) => Micros) =>
+    whole.length === 0
+      ? null
+      : { low: Math.min(...whole.map(of)), high: Math.max(...whole.map(of)) };
+  const endings = new Map<string, CaseResult["endings"][number]>();
+  for (const { ended, fate } of whole) {
+    if (ended === null) continue;
+    const { outcome, cause, host, detail } = ended;
+    const key = `${outcome} ${cause} ${fate}`;
+    const before = endings.get(key) ?? { outcome, cause, host, detail, fate, runs: 0 };
+    endings.set(key, { ...before, runs: before.runs + 1 });
+  }
+  const isLeaderLast = ({ begun }: TrialResult) =>
+    begun.length > 1 && leaders.includes(begun.at(-1) ?? "");
+  const partial = all.find(({ isCutShort }) => isCutShort);
+  return {
+    name,
+    runs: runs.length,
+    quorumHeld: runs.filter(({ hasKeptQuorum }) => hasKeptQuorum).length,
+    endings: [...endings.values()].sort((left, right) => right.runs - left.runs),
+    took: range(({ took }) => took),
+    hosts: range(({ begun }) => begun.length),
+    order: whole[0]?.begun ?? [],
+    isLeaderLast: whole.length > 0 && whole.every(isLeaderLast),
+    partial: partial === undefined ? null : { updated: partial.updated, took: partial.took },
+    violations: [...new Set(all.flatMap(({ violations }) => violations))],
+  };
+}

@@ -17,12 +17,13 @@ import type {
   LocksmithFact,
   PayloadVerdict,
   SlotName,
+  Slots,
   UpdateFact,
   WriteVerdict,
   zincati,
 } from "../update/index.js";
-import type { SlotCommand } from "./installer.js";
 import type { Packet } from "./packet.js";
+import type { InstallFailure } from "./state.js";
 
 /** The machine of a host that a timer belongs to. */
 export type TimerOwner =
@@ -38,6 +39,19 @@ export type TimerOwner =
   | "confd"
   /** All daemons that `defineDaemon` describes. */
   | "daemon";
+
+/** What somebody does to the slots of a running host, such as `rauc install` or `rauc status mark-good`. */
+export type SlotCommand =
+  /** Writes a release to the slot that does not run, which then boots next. It is ignored while another one runs. */
+  | {
+      readonly do: "install";
+      readonly version: string;
+      readonly takes: Micros;
+      readonly failure: InstallFailure | null;
+    }
+  | { readonly do: "mark-good" | "mark-bad" | "activate"; readonly slot: SlotName }
+  /** Replaces both slots, as if the host had always had these. The running one must keep its version. */
+  | { readonly do: "set"; readonly slots: Slots; readonly needsReboot: boolean };
 
 /** Input of a host machine: events in the world, and the world's replies. */
 export type HostStimulus =

@@ -31,11 +31,17 @@ export {
   defineDaemon,
 } from "./daemons/index.js";
 export { lastRaftId, nodeOfPeer, noteRemovedPeer } from "./etcdprocess.js";
-export type { HostEffect, HostFact, HostStimulus, RunProgram, TimerOwner } from "./events.js";
+export type {
+  HostEffect,
+  HostFact,
+  HostStimulus,
+  RunProgram,
+  SlotCommand,
+  TimerOwner,
+} from "./events.js";
 export { FAMILIES, type Family, familyOf, isAgentless, slotRulesOf } from "./family.js";
 export { isHealthy } from "./health.js";
 export { completeStep, hostMachine, hostMachineWith, stepFully } from "./host.js";
-export type { SlotCommand } from "./installer.js";
 export type { MemberOutput } from "./member-output.js";
 export {
   type AgentReply,

@@ -1,4 +1,4 @@
-import { type Micros, unreachable } from "../kernel/index.js";
+import { unreachable } from "../kernel/index.js";
 import {
   activate,
   applySlotFlags,
@@ -10,26 +10,13 @@ import {
   markGood,
   otherSlot,
   type SlotName,
-  type Slots,
   viewSlots,
 } from "../update/index.js";
 import { armTimer, type HostStep } from "./context.js";
+import type { SlotCommand } from "./events.js";
 import { slotRulesOf } from "./family.js";
 import type { InstallFailure } from "./state.js";
 import { startUpdater } from "./updater.js";
-
-/** What somebody does to the slots of a running host, such as `rauc install` or `rauc status mark-good`. */
-export type SlotCommand =
-  /** Writes a release to the slot that does not run, which then boots next. It is ignored while another one runs. */
-  | {
-      readonly do: "install";
-      readonly version: string;
-      readonly takes: Micros;
-      readonly failure: InstallFailure | null;
-    }
-  | { readonly do: "mark-good" | "mark-bad" | "activate"; readonly slot: SlotName }
-  /** Replaces both slots, as if the host had always had these. The running one must keep its version. */
-  | { readonly do: "set"; readonly slots: Slots; readonly needsReboot: boolean };
 
 export const INSTALL_TIMER = "install";
 export const STAGED_TIMER = "staged";

@@ -1,3 +1,5 @@
+import { isIP } from "node:net";
+import { checkServerIdentity } from "node:tls";
 import {
   type ChannelCredentials,
   type ChannelOptions,
@@ -112,7 +114,9 @@ export class EtcdV3Client {
     const { ca = null, key = null, cert = null } = options.tls ?? {};
     this.#credentials = (endpoint) =>
       endpoint.startsWith("https:")
-        ? credentials.createSsl(ca, key, cert)
+        ? credentials.createSsl(ca, key, cert, {
+            checkServerIdentity: (_, found) => checkServerIdentity(hostOf(endpoint), found),
+          })
         : credentials.createInsecure();
   }
 
@@ -262,11 +266,12 @@ export class EtcdV3Client {
   #client(): Client {
     const known = this.#clients[this.#current];
     if (known !== null && known !== undefined) return known;
-    const client = new Client(
-      new URL(this.endpoint).host,
-      this.#credentials(this.endpoint),
-      CHANNEL_OPTIONS,
-    );
+    const { host, protocol } = new URL(this.endpoint);
+    // grpc-js always sends a server name, but TLS allows no IP address as one.
+    const name = { "grpc.ssl_target_name_override": "ip.invalid", "grpc.default_authority": host };
+    const needsName = protocol === "https:" && isIP(hostOf(this.endpoint)) !== 0;
+    const options = { ...CHANNEL_OPTIONS, ...(needsName ? name : {}) };
+    const client = new Client(host, this.#credentials(this.endpoint), options);
     this.#clients[this.#current] = client;
     return client;
   }
@@ -299,4 +304,9 @@ export function isUnreachable(error: unknown): boolean {
 /** The cast is sound because v3-types.ts declares the messages of proto.ts as its loader options produce them. */
 function decoder<Response>(definition: MethodDefinition<object, object>) {
   return (bytes: Buffer): Response => definition.responseDeserialize(bytes) as Response;
+}
+
+/** The name or address in a URL, without the brackets of IPv6. */
+function hostOf(endpoint: string): string {
+  return new URL(endpoint).hostname.replace(/^\[(.*)\]$/, "$1");
 }

@@ -23,4 +23,5 @@ export {
   renderValue,
   revisionOf,
 } from "./render.js";
+export { Secrets } from "./secrets.js";
 export { ObserveV2Performer } from "./v2.js";

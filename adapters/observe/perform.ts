@@ -7,6 +7,7 @@ import {
   type WatchStream,
 } from "../etcd/index.js";
 import { keyBytes, renderChange, renderPair, revisionOf } from "./render.js";
+import { Secrets } from "./secrets.js";
 
 type RangeEffect = Extract<ObserveEffect, { readonly kind: "range" }>;
 type WatchEffect = Extract<ObserveEffect, { readonly kind: "watch" }>;
@@ -30,11 +31,13 @@ export interface ObserveWorld {
 export class ObservePerformer implements ObserveWorld {
   readonly #client: EtcdV3Client;
   readonly #valueLimit: number;
+  readonly #secrets: Secrets;
   #watch: { readonly id: number; readonly stream: WatchStream } | null = null;
   /** Id of a watch that waits for the login. */
   #opening = 0;
 
-  constructor(client: EtcdV3Client, valueLimit: number) {
+  constructor(client: EtcdV3Client, valueLimit: number, secrets = new Secrets()) {
+    this.#secrets = secrets;
     this.#client = client;
     this.#valueLimit = valueLimit;
   }
@@ -79,7 +82,7 @@ export class ObservePerformer implements ObserveWorld {
         cluster: hexOf(response.header.cluster_id),
         endpoint,
         revision: revisionOf(response.header.revision),
-        pairs: response.kvs.map((kv) => renderPair(kv, this.#valueLimit)),
+        pairs: response.kvs.map((kv) => renderPair(kv, this.#valueLimit, this.#secrets)),
         more: response.more,
       });
     } catch (error) {
@@ -135,7 +138,9 @@ export class ObservePerformer implements ObserveWorld {
       if (compacted > 0) answer({ kind: "watch-compacted", id, compactRevision: compacted });
       else answer({ kind: "failed", id, failure: "refused", message: response.cancel_reason });
     } else if (response.events.length > 0) {
-      const changes = response.events.map((event) => renderChange(event, this.#valueLimit));
+      const changes = response.events.map((event) =>
+        renderChange(event, this.#valueLimit, this.#secrets),
+      );
       answer({ kind: "watch-events", id, changes, fragment: response.fragment });
     } else if (!response.created) {
       // In etcd before 3.4.25 a requested progress notification (watch id -1) can overtake events (etcd

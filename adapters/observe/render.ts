@@ -7,6 +7,9 @@ import type {
   ObservedValue,
 } from "../../core/observe/index.js";
 import type { Int64, KeyValue, WatchEvent } from "../etcd/index.js";
+import { Secrets } from "./secrets.js";
+
+const OF_KUBERNETES = new Secrets();
 
 const decoder = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
@@ -61,11 +64,11 @@ function leaseOf(digits: Int64): LeaseHex | null {
 }
 
 /** A key with its value as the log keeps it. */
-export function renderPair(kv: KeyValue, limit: number): ObservedPair {
+export function renderPair(kv: KeyValue, limit: number, secrets = OF_KUBERNETES): ObservedPair {
   const lease = leaseOf(kv.lease);
   return {
     ...renderKey(kv.key),
-    ...renderValue(kv.value, limit),
+    ...(secrets.hide(Buffer.from(kv.key), kv.value) ?? renderValue(kv.value, limit)),
     revision: revisionOf(kv.mod_revision),
     created: revisionOf(kv.create_revision),
     version: revisionOf(kv.version),
@@ -74,18 +77,24 @@ export function renderPair(kv: KeyValue, limit: number): ObservedPair {
 }
 
 /** A watch event as the log keeps it. */
-export function renderChange(event: WatchEvent, limit: number): ObservedChange {
+export function renderChange(
+  event: WatchEvent,
+  limit: number,
+  secrets = OF_KUBERNETES,
+): ObservedChange {
   const { kv, prev_kv } = event;
   const previous =
     prev_kv === null
       ? {}
       : {
           previous: {
-            ...renderValue(prev_kv.value, limit),
+            ...(secrets.hide(Buffer.from(kv.key), prev_kv.value) ??
+              renderValue(prev_kv.value, limit)),
             revision: revisionOf(prev_kv.mod_revision),
           },
         };
-  if (event.type === "PUT") return { type: "put", pair: renderPair(kv, limit), ...previous };
+  if (event.type === "PUT")
+    return { type: "put", pair: renderPair(kv, limit, secrets), ...previous };
   return {
     type: "delete",
     key: renderKey(kv.key),

@@ -4,6 +4,7 @@ import type { ObservedChange, ObservedPair, ObserveStimulus } from "../../core/o
 import type { EtcdV2Client, V2Call } from "../etcd/index.js";
 import type { EtcdObserveEffect, ObserveWorld } from "./perform.js";
 import { renderValue } from "./render.js";
+import { Secrets } from "./secrets.js";
 
 type Answer = (stimulus: ObserveStimulus) => void;
 type Request<Kind extends EtcdObserveEffect["kind"]> = Extract<
@@ -24,12 +25,19 @@ const EVENT_INDEX_CLEARED = 401;
 export class ObserveV2Performer implements ObserveWorld {
   readonly #client: EtcdV2Client;
   readonly #valueLimit: number;
+  readonly #secrets: Secrets;
   /** Keys that exist, because etcd reports the deletion of a directory as one event. */
   readonly #keys: Set<string>;
   #watch: { readonly id: number; call: V2Call | null } | null = null;
 
   /** @param keys - keys that the observer knows from an earlier start */
-  constructor(client: EtcdV2Client, valueLimit: number, keys: Iterable<string> = []) {
+  constructor(
+    client: EtcdV2Client,
+    valueLimit: number,
+    keys: Iterable<string> = [],
+    secrets = new Secrets(),
+  ) {
+    this.#secrets = secrets;
     this.#client = client;
     this.#valueLimit = valueLimit;
     this.#keys = new Set(keys);
@@ -139,7 +147,10 @@ export class ObserveV2Performer implements ObserveWorld {
       (key) => key === node.key || key.startsWith(`${node.key}/`),
     );
     for (const key of gone) this.#keys.delete(key);
-    return gone.sort().map((key) => ({ type: "delete", key: { key }, revision, ...previous }));
+    const how = action === "expire" ? { expired: true as const } : {};
+    return gone
+      .sort()
+      .map((key) => ({ type: "delete", key: { key }, revision, ...how, ...previous }));
   }
 
   #pair(node: V2Node): ObservedPair {
@@ -147,8 +158,9 @@ export class ObserveV2Performer implements ObserveWorld {
     return { key, ...this.#value(node), revision, created, version: 0 };
   }
 
-  #value({ value = "" }: V2Node) {
-    return renderValue(Buffer.from(value), this.#valueLimit);
+  #value({ key, value = "" }: V2Node) {
+    const bytes = Buffer.from(value);
+    return this.#secrets.hide(Buffer.from(key), bytes) ?? renderValue(bytes, this.#valueLimit);
   }
 
   #server(): { readonly cluster: string; readonly endpoint: string } {

@@ -89,10 +89,12 @@ export function readFileFlag(flag: string, path: string): Buffer {
 
 /** Adds the options that {@link readTls} reads. */
 export function tlsOptions(command: Command): Command {
+  const file = (name: string, help: string): Option =>
+    new Option(`--${name} <file>`, `${help} (PEM)`).env(`ETCDCTL_${name.toUpperCase()}`);
   return command
-    .option("--cacert <file>", "certificate authority of etcd's certificate (PEM)")
-    .option("--cert <file>", "client certificate (PEM)")
-    .option("--key <file>", "key of the client certificate (PEM)");
+    .addOption(file("cacert", "certificate authority of etcd's certificate"))
+    .addOption(file("cert", "client certificate"))
+    .addOption(file("key", "key of the client certificate"));
 }
 
 /** Values of the options that {@link tlsOptions} adds. */
@@ -106,7 +108,10 @@ const TLS_FLAGS = { cacert: "--cacert", cert: "--cert", key: "--key" };
 
 /** Reads the TLS files. @param names - the names of the options @throws FlagError */
 export function readTls(flags: TlsFlags, names = TLS_FLAGS): TlsFiles {
-  const { cacert, cert, key } = flags;
+  // A variable that is set but empty names no file.
+  const [cacert, cert, key] = [flags.cacert, flags.cert, flags.key].map(
+    (path) => path || undefined,
+  );
   if ((cert === undefined) !== (key === undefined)) {
     const found = `one of ${names.cert} and ${names.key}`;
     refuse("E_FLAG", names.cert, found, "both or none", "Add the other one");

@@ -12,8 +12,9 @@ import {
   ObservePerformer,
   ObserveV2Performer,
   type ObserveWorld,
+  Secrets,
 } from "../../adapters/observe/index.js";
-import { type Micros, SECOND } from "../../core/kernel/index.js";
+import { type LogHeader, type Micros, SECOND } from "../../core/kernel/index.js";
 import {
   OBSERVER_DEFAULTS,
   type ObserveEffect,
@@ -25,6 +26,7 @@ import {
 } from "../../core/observe/index.js";
 import { printable } from "../../core/view/index.js";
 import {
+  collect,
   guarded,
   LOGIN_HELP,
   loginOption,
@@ -50,6 +52,7 @@ interface ObserveFlags extends TlsFlags, UserFlag {
   readonly for?: string;
   readonly startTimeout: string;
   readonly valueLimit: string;
+  readonly secret: readonly string[];
 }
 
 type Api = "v2" | "v3";
@@ -71,12 +74,19 @@ export function observeCommand(): Command {
     .option("--json", "print each change and event as a line of JSON")
     .option("--start-timeout <duration>", "give up if etcd doesn't reply for this time", "10s")
     .option("--value-limit <bytes>", "cut longer values; their size and hash are recorded", "4096")
+    .option(
+      "--secret <prefix>",
+      "record only a hash of the values of these keys; can be repeated",
+      collect,
+      [],
+    )
     .addOption(loginOption());
   return tlsOptions(command)
     .addHelpText(
       "after",
       `
-The command only reads from etcd. Use orrery replay, log and verify to read the recording.
+The command only reads from etcd. Use orrery replay, log and verify to read the recording. Only you
+can read the file. Of keys with /secrets/ in them, such as the secrets of Kubernetes, it has only a hash of the value.
 
 After a restart or a lost connection, the command also records the changes that it missed. If etcd has already
 compacted them, a record of the kind observe.gap lists the missing revisions.
@@ -86,7 +96,7 @@ under the hosts "v2" and "v2/_coreos.com".
 ${LOGIN_HELP}
 Exit codes:
   0  stopped by ^C, SIGTERM or --for
-  2  invalid option, etcd never replied, or the log cannot be written
+  2  invalid option, etcd never replied or refused one of the APIs, or the log cannot be written
 
 Examples:
   orrery observe --etcd http://127.0.0.1:2379 --out cluster.orlog
@@ -139,12 +149,19 @@ async function observe(flags: ObserveFlags): Promise<number> {
     const machines = sources.map(({ host, prefix }) => {
       return { host, machine: observer.name, config: { ...config, prefix } };
     });
-    const recording = openRecording(flags.out, { ...origin, machines }, (record) => {
-      const divergence = past.push(record);
-      if (divergence !== null) refuseDiverged(flags.out, divergence);
-    });
+    let secrets = flags.secret;
+    const recording = openRecording(
+      flags.out,
+      { ...origin, machines, secrets },
+      (record, header) => {
+        if (secrets === flags.secret) secrets = secretsOf(header, flags);
+        const divergence = past.push(record);
+        if (divergence !== null) refuseDiverged(flags.out, divergence);
+      },
+    );
     refuseOtherPrefix(sources, past, recording, flags.out);
-    return await follow({ recording, past, clients, sources, config, valueLimit, length, flags });
+    const setting = { recording, past, clients, sources, config, valueLimit, length, flags };
+    return await follow({ ...setting, secrets: new Secrets(secrets) });
   } finally {
     clients.v2.close();
     clients.v3.close();
@@ -162,6 +179,21 @@ async function apisOf({ v2, v3 }: Clients): Promise<Api[]> {
     (error: unknown) => !isUnreachable(error),
   );
   return hasV3 ? ["v3", "v2"] : ["v2"];
+}
+
+/** The secret prefixes of a recording that is continued. They stay secret without the option. @throws FlagError */
+function secretsOf({ origin }: LogHeader, { secret, out }: ObserveFlags): string[] {
+  const known = Array.isArray(origin.secrets) ? origin.secrets.map(String) : [];
+  const added = secret.find((prefix) => !known.some((one) => prefix.startsWith(one)));
+  if (added === undefined) return known;
+  const found = `${JSON.stringify(added)}, whose values ${out} may already have`;
+  return refuse(
+    "E_FLAG",
+    "--secret",
+    found,
+    "a prefix with which this recording began",
+    "Write to a new file",
+  );
 }
 
 function refuseDiverged(path: string, { seq, derived }: Divergence): never {
@@ -203,6 +235,7 @@ interface Setting {
   readonly sources: readonly Source[];
   readonly config: ObserverConfig;
   readonly valueLimit: number;
+  readonly secrets: Secrets;
   readonly length: Micros | null;
   readonly flags: ObserveFlags;
 }
@@ -217,6 +250,7 @@ function follow(setting: Setting): Promise<number> {
     const undone: (() => void)[] = [];
     let open = sources.length;
     let stopped = false;
+    let gaveUp = false;
     const done = (code: number): void => {
       world.stop();
       for (const performer of performers) performer.close();
@@ -229,11 +263,12 @@ function follow(setting: Setting): Promise<number> {
     });
     const exited = (code: 0 | 2): void => {
       stopped ||= code === 0;
+      gaveUp ||= code === 2;
       if (--open > 0) return;
       // After giving up the log has no end record: a service manager starts the command again soon.
       if (stopped) recorder.end();
       else recording.sink.close();
-      done(stopped ? 0 : 2);
+      done(gaveUp ? 2 : 0);
     };
     const resumed = sources.some(({ host }) => stateOf(past, host) !== null);
     if (!resumed) world.started(PROGRAM, new Date());
@@ -259,9 +294,12 @@ function follow(setting: Setting): Promise<number> {
   });
 }
 
-function performerOf({ api, host }: Source, { clients, past, valueLimit }: Setting): ObserveWorld {
-  if (api === "v3") return new ObservePerformer(clients.v3, valueLimit);
-  return new ObserveV2Performer(clients.v2, valueLimit, stateOf(past, host)?.keys.keys());
+function performerOf(
+  { api, host }: Source,
+  { clients, past, valueLimit, secrets }: Setting,
+): ObserveWorld {
+  if (api === "v3") return new ObservePerformer(clients.v3, valueLimit, secrets);
+  return new ObserveV2Performer(clients.v2, valueLimit, stateOf(past, host)?.keys.keys(), secrets);
 }
 
 /** Starts a new observer, or the one that an earlier start of the recording left. */
@@ -313,8 +351,8 @@ function asciiJson(value: unknown): string {
 }
 
 function adviceFor(message: string): string {
-  return /user name|authentication|permission/.test(message)
-    ? "Log in with --user as a user who may read these keys."
+  return /user name|authentication|permission|credentials/i.test(message)
+    ? "Log in with --user as a user who may read these keys, or choose the other API with --api."
     : "Check the URL, and that etcd runs and is reachable from here.";
 }
 

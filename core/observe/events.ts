@@ -19,6 +19,8 @@ export interface ObservedValue {
   readonly valueEncoding?: "base64";
   readonly size?: number;
   readonly sha256?: string;
+  /** Of a secret, whose `value` is empty: a hash with a key that the recording does not have. */
+  readonly hmac?: string;
 }
 
 /** A key with its value at a revision, from a range or a put. */
@@ -42,6 +44,8 @@ export type ObservedChange =
       readonly type: "delete";
       readonly key: ObservedKey;
       readonly revision: Revision;
+      /** The key's TTL ran out. Only the v2 API says so. */
+      readonly expired?: true;
       readonly previous?: ObservedValue & { readonly revision: Revision };
     };
 
@@ -147,6 +151,8 @@ export type ObserveFact =
       readonly kind: "observed.delete";
       /** Revision of the delete; with `by: "resync"` the revision at which the key was found missing. */
       readonly revision: Revision;
+      /** Its TTL ran out, so whoever renewed it had stopped some time before. */
+      readonly expired?: true;
       readonly previous?: ObservedValue;
     } & ObservedKey &
       ChangeOrigin)

@@ -174,7 +174,8 @@ function rangePage(state: ObserverState, page: Stimulus<"range-page">, out: Obse
   }
   if (range.present !== null) {
     for (const id of [...state.keys.keys()].sort()) {
-      if (!range.present.has(id)) remove(state, id, range.revision, "resync", undefined, out);
+      if (!range.present.has(id))
+        remove(state, id, range.revision, { by: "resync" }, undefined, out);
     }
   }
   state.revision = range.revision;
@@ -293,7 +294,10 @@ function stop(state: ObserverState, out: ObserveOut): void {
 function record(state: ObserverState, change: ObservedChange, out: ObserveOut): void {
   const previous = change.previous === undefined ? undefined : bareValue(change.previous);
   if (change.type === "put") put(state, change.pair, undefined, previous, out);
-  else remove(state, keyId(change.key), change.revision, undefined, previous, out);
+  else {
+    const how = change.expired === true ? { expired: change.expired } : {};
+    remove(state, keyId(change.key), change.revision, how, previous, out);
+  }
 }
 
 function put(
@@ -317,7 +321,7 @@ function remove(
   state: ObserverState,
   id: string,
   revision: Revision,
-  by: "resync" | undefined,
+  how: { readonly by?: "resync"; readonly expired?: true },
   previous: ObservedValue | undefined,
   out: ObserveOut,
 ): void {
@@ -328,7 +332,7 @@ function remove(
     ...keyOfId(id),
     revision,
     ...(previous === undefined ? {} : { previous }),
-    ...(by === undefined ? {} : { by }),
+    ...how,
   });
 }
 
@@ -336,11 +340,12 @@ function revisionOf(change: ObservedChange): Revision {
   return change.type === "put" ? change.pair.revision : change.revision;
 }
 
-function bareValue({ value, valueEncoding, size, sha256 }: ObservedValue): ObservedValue {
+function bareValue({ value, valueEncoding, size, sha256, hmac }: ObservedValue): ObservedValue {
   return {
     value,
     ...(valueEncoding === undefined ? {} : { valueEncoding }),
     ...(size === undefined ? {} : { size }),
     ...(sha256 === undefined ? {} : { sha256 }),
+    ...(hmac === undefined ? {} : { hmac }),
   };
 }

@@ -107,7 +107,7 @@ const ORDER: Record<string, readonly string[]> = {
     "ssh logfile logs live lab queue",
     "etcd inventory systemd",
     "observe serve drive status",
-    "discovery fleet",
+    "discovery fleet rollout",
   ],
   viz: ["timeline", "explain pictures violation", "incident page", "compare report plan", "tui"],
 };

@@ -4,4 +4,6 @@
  *     const reading = await readStatus(shell, "h1");
  *     console.log(reading.status === null ? reading.error : reading.status.version);
  */
+
+export { withoutSecrets } from "./look.js";
 export { type ReadOptions, readStatus } from "./read.js";

@@ -106,6 +106,11 @@ const COMMANDS: Readonly<Record<string, Entry>> = {
     summary: "record the keys of a running etcd to a log",
     load: async () => (await import("./observe.js")).observeCommand(),
   },
+  rollout: {
+    group: REAL,
+    summary: "rehearse an OS update of your hosts, then carry it out",
+    load: async () => (await import("./rollout/rollout.js")).rolloutCommand(),
+  },
   drive: {
     group: REAL,
     summary: "run fleet's engine and agents on real hosts",

@@ -70,7 +70,7 @@ export type Step =
   | { readonly kind: "reboot" }
   /** Marks the booted slot good. */
   | { readonly kind: "mark-good"; readonly slot: string }
-  /** Makes `slot` good and the next, and the other one bad. It doesn't reboot. */
+  /** Makes `slot` good and the next, and the other one bad if it is booted or armed. It doesn't reboot. */
   | { readonly kind: "go-back"; readonly slot: string }
   /** Only writes the note. */
   | { readonly kind: "note" };
@@ -79,7 +79,7 @@ export type Step =
  * Effect: as one operation that excludes other changes and claims, the host
  *
  * 1. replies `fenced` unless `driver` has the claim, and `stale` unless its boot id is `bootId`,
- * 2. stores the note `before`, carries out the step, and stores `after` if that succeeded.
+ * 2. stores the note `before`, carries out the step, and stores `after` if that succeeded. Null removes the note.
  */
 export interface Change {
   readonly kind: "change";

@@ -22,5 +22,6 @@ export type {
   Sight,
   Step,
 } from "./events.js";
+export { type Preview, preview } from "./preview.js";
 export { fingerprint } from "./refusal.js";
 export type { DriverState } from "./state.js";

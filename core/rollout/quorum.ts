@@ -42,25 +42,29 @@ function isVoter(status: HostStatus | null): status is HostStatus {
 }
 
 /**
- * Says why the quorum needs a host; "" if it doesn't. Members that are not in the list count as down. If the list has more
- * members than the cluster, they are of several clusters, and each one that is down counts against all.
+ * Says why the quorum needs a host; "" if it doesn't. Members that are not in the list count as down. One that doesn't name
+ * its cluster counts against every cluster.
  */
 export function quorumProblem(
   hosts: readonly Tracked[],
   host: Tracked,
   isDown: (other: Tracked) => boolean,
 ): string {
-  if (!isVoter(host.status) || host.status.etcd?.role === "down") return "";
-  const members = hosts.filter(({ status }) => isVoter(status));
-  const voters = host.status.etcd?.voters ?? null;
-  if (voters === null) return "the number of members of etcd is unknown";
+  if (!isVoter(host.status)) return "";
+  const own = host.status.etcd?.cluster;
+  const members = hosts.filter(({ status }) => {
+    const cluster = status?.etcd?.cluster;
+    return isVoter(status) && (own === undefined || cluster === undefined || cluster === own);
+  });
+  const voters = Math.max(...members.map(({ status }) => status?.etcd?.voters ?? 0));
+  if (voters === 0) {
+    return ["the members of etcd are unknown", ...(host.status.unknown ?? [])].join("; ");
+  }
   const down = members.filter(
     (other) =>
       other.name !== host.name && (isDown(other) || !isServing(other.status as HostStatus)),
   );
-  // A host may be in the list under two names.
-  const listed = new Set(members.map(({ name, status }) => status?.etcd?.id || name)).size;
-  const unlisted = Math.max(0, voters - listed);
+  const unlisted = Math.max(0, voters - members.length);
   const left = voters - unlisted - down.length - 1;
   const needed = Math.floor(voters / 2) + 1;
   if (left >= needed) return "";

@@ -1,14 +1,7 @@
-import type { HostStatus } from "../status/index.js";
+import { bootedSlot, type HostStatus } from "../status/index.js";
 import type { Sight } from "./events.js";
 import { quorumProblem } from "./quorum.js";
-import {
-  bootedSlot,
-  type DriverState,
-  type Ending,
-  isOpen,
-  standingOf,
-  type Tracked,
-} from "./state.js";
+import { type DriverState, type Ending, isOpen, standingOf, type Tracked } from "./state.js";
 
 /** What a rehearsal depends on, in words. Who leads and how long a host has run may change. */
 export function fingerprint({
@@ -49,7 +42,8 @@ function unsupported(status: HostStatus, version: string): string {
       : "it has no slots to install into; without --to it is only rebooted";
   }
   if (version === "") return `it is updated by ${system}, so --to must name the release`;
-  if (bootedSlot(status) === undefined) return "its booted slot is unknown";
+  if (bootedSlot(status) === undefined)
+    return status.unknown?.join("; ") ?? "its booted slot is unknown";
   const needsTwo = system === "rauc" || system === "flatcar";
   return needsTwo && slots.length !== 2 ? `it has ${slots.length} root slots, not 2` : "";
 }
@@ -78,6 +72,14 @@ export function refusal(state: DriverState): Ending | null {
     if (found.join() === expected.join()) continue;
     const detail = `rehearsed with: ${only(expected, found)}. Now: ${only(found, expected)}`;
     return { outcome: "refused", cause: "differs", host: name, detail };
+  }
+  const names = new Map<string, string>();
+  for (const { name, status } of hosts) {
+    if (status === null) continue;
+    const twin = names.get(`${status.machineId} ${status.bootId}`);
+    const detail = `it is the same host as ${twin}`;
+    if (twin !== undefined) return { outcome: "refused", cause: "unsupported", host: name, detail };
+    names.set(`${status.machineId} ${status.bootId}`, name);
   }
   // Members that are down may return, but those that are not in the list will never be seen.
   const isSettled = hosts.every(({ status }) => status !== null && status.etcd?.role !== "down");

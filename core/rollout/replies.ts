@@ -1,7 +1,7 @@
-import type { HostStatus } from "../status/index.js";
+import { bootedSlot, type HostStatus } from "../status/index.js";
 import { fence, sawClaim } from "./claims.js";
 import type { ChangeResult, Note, Sight } from "./events.js";
-import { bootedSlot, type Context, failureOf, isOpen, type Tracked, wait } from "./state.js";
+import { type Context, failureOf, isOpen, type Tracked, wait } from "./state.js";
 import { tellFailure } from "./steps.js";
 
 export function looked(context: Context, host: Tracked, { reading, claim, note }: Sight): void {
@@ -9,14 +9,15 @@ export function looked(context: Context, host: Tracked, { reading, claim, note }
   host.pending = null;
   host.checked = 0;
   host.problem = "";
-  if (reading.status === null) {
+  if (reading.status === null || reading.status.phase === "stopping") {
+    const error = reading.status === null ? reading.error : "it is shutting down";
     // The other answers have aged while this one was awaited.
     if (host.silence === null) for (const other of state.hosts) other.survey = null;
-    host.silence = { since: host.silence?.since ?? host.askedAt, error: reading.error };
+    host.silence = { since: host.silence?.since ?? host.askedAt, error };
     host.healthySince = null;
     const isRebooting = host.leftBoot === host.status?.bootId;
-    if (isRebooting) wait(context, host, "reboot", "it is rebooting");
-    else wait(context, host, "answer", reading.error);
+    if (isRebooting) wait(context, host, "reboot", "");
+    else wait(context, host, "answer", error);
   } else {
     const { status } = reading;
     sawClaim(context, host, claim);

@@ -1,5 +1,5 @@
 import type { Micros, Out } from "../kernel/index.js";
-import type { HostStatus, SlotStatus } from "../status/index.js";
+import type { HostStatus } from "../status/index.js";
 import type { RolloutConfig } from "./config.js";
 import type {
   Claim,
@@ -96,13 +96,9 @@ export function track(name: string): Tracked {
   };
 }
 
-export function bootedSlot(status: HostStatus): SlotStatus | undefined {
-  return status.slots.find((slot) => slot.isBooted);
-}
-
 /** Whether a host's member of etcd works. */
 export function isServing({ etcd }: HostStatus): boolean {
-  return etcd !== null && etcd.role !== "down" && etcd.role !== "no-leader";
+  return etcd !== null && ["leader", "follower", "learner"].includes(etcd.role);
 }
 
 /** Whether a note belongs to an update that has not ended. */

@@ -1,8 +1,8 @@
 import { type Micros, SECOND } from "../kernel/index.js";
-import type { HostStatus, SlotStatus } from "../status/index.js";
+import { armedSlot, bootedSlot, type HostStatus, type SlotStatus } from "../status/index.js";
 import type { Failure, Note, Step } from "./events.js";
 import { isAway, isSurveyed, quorumProblem } from "./quorum.js";
-import { bootedSlot, type Context, isServing, isSilent, type Tracked, wait } from "./state.js";
+import { type Context, isServing, isSilent, type Tracked, wait } from "./state.js";
 import { rolloutStart, windowOpensAt } from "./turn.js";
 
 /** A host that still runs so long after its reboot was noted is told again. The boot id makes that safe. */
@@ -99,9 +99,10 @@ export function continueUpdate(
   const subject = { ...context, host, status };
   const hasRebooted = status.bootId !== note.bootId;
   const isOnOldSlot = bootedSlot(status)?.name === note.from;
-  if (status.isInstalling && note.phase === "installing" && !hasRebooted) {
+  if (status.isInstalling || (note.from !== "" && bootedSlot(status) === undefined)) {
     host.stuckSince ??= context.now;
-    wait(context, host, "install", "the installation is running");
+    if (status.isInstalling) wait(context, host, "install", "it is still running");
+    else wait(context, host, "answer", status.unknown?.join("; ") ?? "its slots are unknown");
   } else if (note.failure !== null) goBack(subject, note, note.failure);
   else if (host.failure !== null) fail(subject, note, host.failure);
   else if (!hasRebooted) stage(subject, note);
@@ -124,7 +125,7 @@ function stayOn({ from }: Note): Step {
 function stage(subject: Subject, note: Note): void {
   const { state, status } = subject;
   const { version } = note;
-  const armed = status.slots.find((slot) => slot.isNext && !slot.isBooted);
+  const armed = armedSlot(status);
   const isWanted = state.ending === null && version === state.config.version;
   const hasNewError = status.installError !== "" && status.installError !== note.oldError;
   if (note.phase === "rebooting") reboot(subject, note);
@@ -152,7 +153,7 @@ function reboot(subject: Subject, note: Note): void {
   if (note.phase === phase) {
     host.stuckSince ??= now;
     if (now - Math.max(host.phaseSince, host.stepAt ?? 0) < REBOOT_AGAIN) {
-      wait(subject, host, "reboot", "it is shutting down");
+      wait(subject, host, "reboot", "");
       return;
     }
   }
@@ -166,7 +167,9 @@ function reboot(subject: Subject, note: Note): void {
   if (!isSurveyed(subject, host)) return;
   const survey = host.survey ?? 0;
   const isDown = (other: Tracked) => isAway(other) || other.lookNo < survey;
-  const problem = policy.keepsQuorum ? quorumProblem(state.hosts, host, isDown) : "";
+  // A member that the release has broken gives the quorum nothing. Before that, "down" may be a slow reply.
+  const isLost = note.failure !== null && !isServing(status);
+  const problem = policy.keepsQuorum && !isLost ? quorumProblem(state.hosts, host, isDown) : "";
   const away = state.hosts.filter((other) => isAway(other) && !isSilent(subject, other));
   const others = away.map(({ name }) => name).filter((name) => name !== host.name);
   if (problem !== "") wait(subject, host, "quorum", problem);
@@ -188,7 +191,8 @@ function judge(subject: Subject, note: Note): void {
     fail(subject, note, { cause: "wrong-version", detail: `after its reboot, the host ${found}` });
     return;
   }
-  const problem = healthProblem(subject, note.isMember, true);
+  const isBooting = status.phase === "starting";
+  const problem = isBooting ? "it is still booting" : healthProblem(subject, note.isMember, true);
   if (problem === null) return;
   host.healthySince = problem === "" ? (host.healthySince ?? host.askedAt) : null;
   if (host.healthySince === null) {

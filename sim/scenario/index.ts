@@ -49,6 +49,7 @@ export {
 export type { ContainersSpec, ImageSpec, UsersSpec } from "./containers.js";
 export { coreRules } from "./core-policy.js";
 export { readDate, YEARS } from "./date.js";
+export { parseDriverPolicy } from "./driver-policy.js";
 export type { Expectation, ExpectationKind, MeasureKind, Moment } from "./expectation.js";
 export type { FaultAllowance, FaultBudget } from "./fault-budget.js";
 export { type FaultKind, faultRow, parametersOf } from "./fault-kinds/index.js";

@@ -2,10 +2,10 @@ import { z } from "zod";
 import type { Diagnostic, Micros, Parsed } from "../../core/kernel/index.js";
 import { parseWindow } from "../../core/update/index.js";
 import { SourceDocument } from "./document.js";
-import { count, durationSpan, keys, text } from "./fields.js";
+import { count, durationSpan, keys, oneOrMore, positiveDuration, text } from "./fields.js";
 import { reportIssues } from "./issues.js";
 import type { RolloutPolicy } from "./rollout-policy.js";
-import { rebootSchema } from "./schema-reboot.js";
+import { healthySchema, rebootSchema } from "./schema-reboot.js";
 import { policyFields } from "./schema-update.js";
 import { checkText } from "./text.js";
 import { checkZone } from "./time-zone.js";
@@ -51,6 +51,15 @@ const schema = keys({
     ...rebootSchema.shape,
     strategy: z.enum(["reboot", "etcd-lock", "rolling"]).optional(),
     max_reboots: count.optional(),
+    healthy: keys({
+      ...healthySchema.shape,
+      unit: oneOrMore(text).optional(),
+      port: oneOrMore(z.int().min(1).max(65_535)).optional(),
+      url: oneOrMore(text).optional(),
+      command: oneOrMore(text).optional(),
+    }).optional(),
+    quorum_gate: z.boolean().optional(),
+    blocked_after: positiveDuration.optional(),
   }).prefault({}),
   times: keys({
     download: durationSpan.optional(),
@@ -60,11 +69,20 @@ const schema = keys({
   }).prefault({}),
 });
 
-type Raw = z.output<typeof schema>;
+export type Raw = z.output<typeof schema>;
 type RawPolicy = Omit<Raw["update"], "groups">;
 
 /** Parses a policy file. Problems are returned with their positions. */
 export function parsePolicyFile(written: string, file: string): Parsed<PolicyFile> {
+  return parsePolicy(written, file, resolvePlan);
+}
+
+/** Reads the keys of a policy file. `resolve` gives them their meaning for a plan or for a driver. */
+export function parsePolicy<Policy>(
+  written: string,
+  file: string,
+  resolve: (source: SourceDocument, raw: Raw) => Policy,
+): Parsed<Policy> {
   const checked = checkText(written, file);
   if (!checked.ok) return checked;
   const source = new SourceDocument(written, file);
@@ -80,7 +98,7 @@ export function parsePolicyFile(written: string, file: string): Parsed<PolicyFil
   return { ok: true, value, warnings: [] as readonly Diagnostic[] };
 }
 
-function resolve(source: SourceDocument, raw: Raw): PolicyFile {
+function resolvePlan(source: SourceDocument, raw: Raw): PolicyFile {
   const { family, reboot, times, update, ...top } = raw;
   const { groups, ...common } = update;
   const own = { ...given(top), ...given(common) };
@@ -102,7 +120,7 @@ function resolve(source: SourceDocument, raw: Raw): PolicyFile {
     source.report(["waves"], "E_SCENARIO_VALUE", "a wave with hosts", expected, advice);
   }
   const { healthy } = reboot;
-  if (healthy?.unit ?? healthy?.port ?? healthy?.key) {
+  if (healthy?.unit ?? healthy?.port ?? healthy?.key ?? healthy?.url ?? healthy?.command) {
     leftOut.push(
       "reboot.healthy: hosts are healthy when they have booted, and stay so for its time",
     );
@@ -128,7 +146,7 @@ function resolve(source: SourceDocument, raw: Raw): PolicyFile {
   };
 }
 
-function given<T extends object>(values: T): Partial<T> {
+export function given<T extends object>(values: T): Partial<T> {
   const entries = Object.entries(values).filter(([, value]) => value !== undefined);
   return Object.fromEntries(entries) as Partial<T>;
 }
@@ -156,7 +174,7 @@ function policyOf(raw: Partial<RawPolicy>): RolloutPolicy {
   };
 }
 
-function checkWindow(
+export function checkWindow(
   source: SourceDocument,
   start: string | undefined,
   length: string | undefined,

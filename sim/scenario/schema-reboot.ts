@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { duration, keys, positiveCount, positiveDuration, text } from "./fields.js";
 
-const healthySchema = keys({
+export const healthySchema = keys({
   unit: text.optional().describe("Unit that must be active, by name or glob"),
   port: z.int().min(1).max(65_535).optional().describe("Port on which a container must reply"),
   key: text.optional().describe("Key that must exist in etcd's v2 store, by name or glob"),

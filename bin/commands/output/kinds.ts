@@ -11,6 +11,7 @@ export const BEGINNINGS = {
   asciicast: /^\{"version":2,"width":100,"height":\d+,"title":"(?:[^"\\]|\\.)*"\}\n/,
   trace: /^\{"level":"debug","ts":1000000000,"tag":"trace",/,
   "copy of a log": /^\{"orrery":\d+,"kind":"run","origin":\{"program":"serve",/,
+  rehearsal: /^\{\n {2}"orrery": "rehearsal",\n/,
   file: null,
 } as const satisfies Readonly<Record<string, RegExp | null>>;
 

@@ -230,7 +230,7 @@ export class FakeHosts {
       if (step.kind === "install" && this.defect === "damaged")
         return result("failed", "bad signature");
       if (step.kind === "install") host.versions[step.slot] = step.version;
-      if (step.kind === "go-back") host.bad = new Set(["A", "B"]);
+      if (step.kind === "go-back") host.bad.add(host.next).add(host.booted);
       if ("slot" in step) {
         host.bad.delete(step.slot);
         host.next = step.slot;

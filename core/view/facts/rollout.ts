@@ -56,7 +56,7 @@ export const ROLLOUT: Rows<"rollout"> = {
   },
   "rollout.installed": {
     about: "The driver found the release installed on a host",
-    sentence: (fact) => `${fact.text("host")} had installed ${fact.text("version")}${took(fact)}`,
+    sentence: (fact) => `${fact.text("host")} installed ${fact.text("version")}${took(fact)}`,
   },
   "rollout.booted": {
     about: "The driver found that a host has booted",

@@ -1,0 +1,152 @@
+import { unreachable } from "../../core/kernel/index.js";
+import type { Change, Claim, Gate, Note } from "../../core/rollout/index.js";
+import type { HostStatus } from "../../core/status/index.js";
+import { shellWord } from "../ssh/index.js";
+import { BACKENDS, type Image } from "./backends.js";
+
+/** Begins the line with the result of a script, or with a file of the state folder. */
+export const MARK = "@rollout";
+
+/**
+ * Sets `$d` to a folder that all slots share: the one that was asked for, RAUC's own, or one in `/var` unless that is a part of
+ * a RAUC slot. It is "" if there is none. `$R` is the root folder.
+ */
+export function preamble(stateDir: string | null, root: string): string {
+  const start = `export LC_ALL=C PATH="$PATH:/usr/sbin:/sbin"; R=${shellWord(root)}`;
+  if (stateDir !== null) return `${start}; d=$R${shellWord(stateDir)}\n`;
+  return `${start}; d=$R/var/lib/orrery
+for f in "$R"/etc/rauc/system.conf "$R"/run/rauc/system.conf "$R"/usr/lib/rauc/system.conf; do
+  [ -e "$f" ] || continue
+  own=$(sed -n -e 's,^data-directory *= *\\(/.*\\),\\1,p' -e 's,^statusfile *= *\\(/.*\\)/.*,\\1,p' "$f" | head -n 1)
+  if [ -n "$own" ]; then d=$R$own/orrery
+  elif [ "$(stat -L -c %d "$R/var/lib")" = "$(stat -c %d "$R/")" ] || [ "$(stat -f -c %T "$R/var/lib/")" = tmpfs ]; then d=
+  fi
+  break
+done
+`;
+}
+
+const show = (name: string, file: string) =>
+  `printf '\\n${MARK} ${name} %s\\n' "$(cat "$d/${file}" 2>/dev/null)"`;
+
+/** Reads the note before and after the status, to show whether the two belong together. It writes nothing. */
+export function lookScript(status: string): string {
+  return `printf '${MARK} folder %s\\n' "$d"; ${show("first", "note")}
+(${status}
+)
+${show("note", "note")}; ${show("claim", "claim")}`;
+}
+
+/**
+ * Lock 8 is held during a change, so that nobody takes over in its middle. Lock 9 guards the claim. A script goes on when
+ * its driver is killed, and prints only at its end.
+ */
+const WRITING = `trap '' HUP PIPE; umask 077
+end() { printf '%s\\n${MARK} result %s\\n' "$2" "$1"; exit 0; }
+[ -n "$d" ] || end failed "it has no folder that all slots share"
+command -v flock >/dev/null || end failed "it has no program flock"
+out=$(mkdir -p "$d" "$R/run/orrery" 2>&1) || end failed "$out"
+exec 8>"$R/run/orrery/change.lock" 9>"$R/run/orrery/claim.lock"
+has() { [ "$(cat "$d/$1" 2>/dev/null)" = "$2" ]; }
+holds() { case $(cat "$d/claim" 2>/dev/null) in "$1"*) ;; *) false;; esac; }
+put() {
+  out=$(exec 2>&1; if [ -z "$2" ]; then rm -f "$d/$1"
+    else printf '%s\\n' "$2" >"$d/$1.new" && { sync "$d/$1.new" || sync; } && mv "$d/$1.new" "$d/$1"
+  fi && { sync "$d" || sync; }) || end failed "cannot write $d/$1: $out"
+}
+`;
+
+const claimText = ({ driver, beat, expires }: Claim) =>
+  shellWord(JSON.stringify({ driver, beat, expires }));
+const holds = (driver: string) => `holds ${shellWord(`{"driver":${JSON.stringify(driver)},`)}`;
+const noteText = (note: Note | null) => shellWord(note === null ? "" : JSON.stringify(note));
+
+export function claimScript(claim: Claim, replaces: Claim | null): string {
+  return `${WRITING}flock -n 8 || end stale; flock 9
+has claim ${replaces === null ? "''" : claimText(replaces)} || end stale
+put claim ${claimText(claim)}; end ok`;
+}
+
+/** Renews a claim, or removes it if `claim` is null. */
+export function renewScript(driver: string, claim: Claim | null): string {
+  return `${WRITING}flock 9; ${holds(driver)} || end fenced
+put claim ${claim === null ? "''" : claimText(claim)}; end ok`;
+}
+
+/**
+ * Copies standard input to `$image`. It holds no lock, because it hangs if the driver vanishes. A part of an image is
+ * no failure of the release.
+ */
+function upload({ bytes, sha256 }: Image & { kind: "file" }): string {
+  const kilobytes = Math.ceil(bytes / 1024);
+  return `t=$R/run/orrery
+[ "$(df -Pk "$t" | awk 'END { print $4 }')" -gt ${2 * kilobytes} ] || t=$R/var/tmp
+t=$(mktemp -d "$t/orrery.XXXXXX" 2>&1) || end failed "$t"
+trap 'rm -rf "$t"' EXIT; image=$t/image.raucb
+out=$(cat 2>&1 >"$image") || end failed "cannot store the image: $out"
+[ $(wc -c <"$image") = ${bytes} ] || end stale
+case $(sha256sum "$image" 2>/dev/null) in ${sha256}*|'') ;; *) end failed "the image has changed since the rollout began";; esac
+`;
+}
+
+function commandOf({ step }: Change, status: HostStatus): string {
+  const backend = BACKENDS[status.system];
+  if (step.kind === "note") return "true";
+  if (step.kind === "reboot")
+    return 'systemctl reboot || [ "$(systemctl is-system-running)" = stopping ]';
+  if (backend === undefined) return `echo it has no slots any more >&2; false`;
+  if (step.kind === "install") return backend.install(step.version, step.slot);
+  return step.kind === "mark-good"
+    ? backend.markGood(step.slot)
+    : backend.goBack(step.slot, status);
+}
+
+/** @param seen - the status and the text of the note from which the step was derived */
+export function changeScript(
+  change: Change,
+  seen: { readonly status: HostStatus; readonly note: string },
+  image: Image | null,
+): string {
+  const { driver, bootId, step } = change;
+  const [before, after] = [noteText(change.before), noteText(change.after)];
+  const fence = `${holds(driver)} || end fenced`;
+  const source =
+    image?.kind === "file"
+      ? `${fence}\n${upload(image)}`
+      : `image=${shellWord(image?.reference ?? "")}`;
+  // A shutdown may end the command, which has not failed then.
+  return `${WRITING}${step.kind === "install" ? source : ""}
+flock -n 8 || end stale; flock 9; ${fence}; flock -u 9
+[ "$(cat "$R/proc/sys/kernel/random/boot_id")" = ${shellWord(bootId)} ] && has note ${shellWord(seen.note)} || end stale
+has note ${before} || put note ${before}
+out=$(umask 022; image=$image sh -ec ${shellWord(commandOf(change, seen.status))} 2>&1 </dev/null 8>&- 9>&-) || {
+  [ "$(systemctl is-system-running 2>/dev/null)" = stopping ] && end unknown
+  end failed "$(printf %s "$out" | tail -n 5)"
+}
+has note ${after} || put note ${after}; end ok`;
+}
+
+/** A script that fails unless the gate passes, and the words for that. */
+export function gateScript(gate: Gate): { readonly script: string; readonly problem: string } {
+  switch (gate.kind) {
+    case "unit": {
+      const script = `systemctl is-active -- ${shellWord(gate.unit)}`;
+      return { script, problem: `${gate.unit} is not active` };
+    }
+    case "port": {
+      // 0A is the state LISTEN.
+      const port = gate.port.toString(16).toUpperCase().padStart(4, "0");
+      const script = `grep -qsE ':${port} [0:]+ 0A ' /proc/net/tcp /proc/net/tcp6`;
+      return { script, problem: `nothing listens on port ${gate.port}` };
+    }
+    case "url": {
+      const url = shellWord(gate.url);
+      const script = `if command -v curl >/dev/null; then curl -fsS -m 10 -o /dev/null ${url}; else wget -q -T 10 -O /dev/null ${url}; fi`;
+      return { script, problem: `${gate.url} fails` };
+    }
+    case "command":
+      return { script: gate.command, problem: `the command \`${gate.command}\` fails` };
+    default:
+      return unreachable(gate);
+  }
+}

@@ -1,0 +1,76 @@
+import { LiveWorld, Recorder, realClock } from "../../../adapters/live/index.js";
+import type { DrivenHost, Image } from "../../../adapters/rollout/index.js";
+import {
+  type HostEffect,
+  type RolloutConfig,
+  type RolloutEnded,
+  type RolloutFact,
+  rolloutDriver,
+} from "../../../core/rollout/index.js";
+import { Interruption } from "../interruption.js";
+import { openRecording, type Recording } from "../recording.js";
+import { imageName } from "./image.js";
+import { exitCodeOf, printEnd, printFact } from "./text.js";
+
+const PROGRAM = "orrery rollout";
+
+export function openRolloutLog(
+  path: string,
+  hosts: readonly string[],
+  image: Image | null,
+): Recording {
+  const origin = {
+    program: PROGRAM,
+    started: new Date().toISOString(),
+    hosts,
+    image: imageName(image),
+  };
+  return openRecording(path, origin, () => {});
+}
+
+/** Runs the controller on real hosts. Each effect is in the log before it is carried out. Resolves to the exit code. */
+export async function apply(
+  hosts: readonly DrivenHost[],
+  config: RolloutConfig,
+  recording: Recording,
+  path: string,
+  json: boolean,
+): Promise<number> {
+  const recorder = new Recorder(recording.sink, recording.seq, recording.at);
+  const byName = new Map(hosts.map((host) => [host.name, host]));
+  const interruption = new Interruption();
+  const ended = await new Promise<RolloutEnded>((resolve, reject) => {
+    const world = new LiveWorld(recorder, realClock(recording.at), reject);
+    const perform = (effect: HostEffect, cause: number): void => {
+      byName
+        .get(effect.host)
+        ?.perform(effect)
+        .then((reply) => reply !== null && driver.deliver(reply, cause))
+        .catch((error: unknown) => {
+          world.stop();
+          reject(error);
+        });
+    };
+    const heard = (fact: RolloutFact): void => {
+      if (fact.kind !== "rollout.ended") printFact(fact, json);
+      else {
+        world.stop();
+        resolve(fact);
+      }
+    };
+    world.started(PROGRAM, new Date());
+    const epoch = Date.now() * 1_000 - recording.at;
+    const driver = world.run("", rolloutDriver, { ...config, epoch }, perform, heard);
+    driver.deliver({ kind: "start" }, null);
+    interruption.signal.addEventListener("abort", () => {
+      console.error(
+        "Stopping: hosts that have rebooted are finished first. Another ^C ends at once.",
+      );
+      driver.deliver({ kind: "stop" }, null);
+    });
+  });
+  recorder.end();
+  printEnd(ended, path, json);
+  interruption.finish(false);
+  return ended.cause === "interrupted" ? Number(process.exitCode) : exitCodeOf(ended);
+}

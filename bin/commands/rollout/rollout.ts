@@ -1,0 +1,183 @@
+import { randomBytes } from "node:crypto";
+import { hostname } from "node:os";
+import { Command } from "commander";
+import { DrivenHost } from "../../../adapters/rollout/index.js";
+import {
+  DEFAULT_DRIVER_POLICY,
+  fingerprint,
+  preview,
+  type RolloutConfig,
+  type Sight,
+} from "../../../core/rollout/index.js";
+import { parseDriverPolicy, readText } from "../../../sim/scenario/index.js";
+import {
+  HOSTS_OPTION,
+  type Hosts,
+  type HostsFlags,
+  hostsOptions,
+  readHosts,
+} from "../hosts-flags.js";
+import { guarded, refuse } from "../live-flags.js";
+import { declareOutputs, keepInput } from "../output/index.js";
+import { accept } from "../shared.js";
+import { apply, openRolloutLog } from "./apply.js";
+import { checkImage, readImage } from "./image.js";
+import { readSaved, saveRehearsal } from "./saved.js";
+import { exitCodeOf, printEnd, printSteps } from "./text.js";
+
+interface RolloutFlags extends HostsFlags {
+  readonly to?: string;
+  readonly image?: string;
+  readonly policy?: string;
+  readonly apply?: boolean;
+  readonly out: string;
+  readonly retry?: boolean;
+  readonly save?: string;
+  readonly rehearsed?: string;
+  readonly stateDir?: string;
+  readonly json?: boolean;
+}
+
+/** Up to this number, each host keeps an ssh process for the whole rollout. */
+const SHARED_HOSTS_MAX = 50;
+
+/** `orrery rollout`: rehearses an OS update of real hosts, and carries it out. */
+export function rolloutCommand(): Command {
+  const command = declareOutputs(new Command("rollout"), { out: "recording", save: "rehearsal" })
+    .description("rehearse an OS update of your hosts, and with --apply carry it out")
+    .requiredOption(...HOSTS_OPTION)
+    .option("--to <version>", "release to install (default: only reboot hosts that need it)")
+    .option("--image <source>", "file to copy to each host, or a URL or image that hosts fetch")
+    .option(
+      "--policy <file>",
+      "waves, window, health gates and halt rules (default: one at a time)",
+    )
+    .option("--apply", "change the hosts")
+    .option("--out <file>", "log of --apply; an existing one is continued", "rollout.orlog")
+    .option("--retry", "try again on hosts on which this release has failed")
+    .option("--save <file>", "save what was rehearsed")
+    .option("--rehearsed <file>", "refuse unless hosts, image and policy are as saved there")
+    .option("--state-dir <path>", "folder on the hosts that all slots share (default: found there)")
+    .option("--json", "print lines of JSON: the steps, then each fact");
+  return hostsOptions(command)
+    .addHelpText(
+      "after",
+      `
+Without --apply, nothing is written on any host. Hosts need SSH, and root or sudo without a password.
+
+^C begins no further host, and finishes those that have rebooted. A second ^C ends at once, which is safe too.
+The same command goes on from there, on any computer.
+
+RAUC and plain reboots are tested on real hosts. Flatcar, rpm-ostree and bootc are tested only against their
+documented interfaces.
+
+Exit codes:
+  0  all hosts are done; without --apply, the rollout can begin
+  1  halted: a host failed or is silent, or the quorum stayed in the way
+  2  refused: invalid input, another driver or update agent, or hosts that differ from the rehearsal
+  4  the waves are over, and leave hosts out
+  130, 143  interrupted
+
+Examples:
+  orrery rollout --hosts hosts.txt --to 2 --image os-2.raucb --policy careful.yaml
+  orrery rollout --hosts hosts.txt --to 2 --image os-2.raucb --policy careful.yaml --apply --out change.orlog
+  orrery rollout --hosts debian.txt --apply`,
+    )
+    .action((flags: RolloutFlags) => guarded(() => rollout(flags)));
+}
+
+async function rollout(flags: RolloutFlags): Promise<number> {
+  const { to: version = "", stateDir = null, json = false } = flags;
+  if (flags.to !== undefined && !/^\w[\w.+~:-]*$/.test(version)) {
+    const advice = "Write it as orrery status shows versions";
+    refuse("E_FLAG", "--to", JSON.stringify(version), "a version such as 2 or 4152.2.0", advice);
+  }
+  if (stateDir?.startsWith("/") === false) {
+    refuse(
+      "E_FLAG",
+      "--state-dir",
+      JSON.stringify(stateDir),
+      "an absolute path",
+      "Begin it with /",
+    );
+  }
+  const list = readHosts(flags);
+  const { policy, text } = readPolicy(flags.policy, list);
+  const image = await readImage(flags.image, version);
+  const names = list.hosts.map(({ name }) => name);
+  const subject = { version, image, policy: text, hosts: names, retry: flags.retry === true };
+  const config: RolloutConfig = {
+    ...{ driver: `${hostname()}:${process.pid}:${randomBytes(3).toString("hex")}`, hosts: names },
+    ...{ version, policy, epoch: Date.now() * 1_000, retry: subject.retry },
+    rehearsed: flags.rehearsed === undefined ? [] : readSaved(flags.rehearsed, subject),
+  };
+  const options = {
+    image,
+    stateDir,
+    stepTimeoutMs: Math.min(policy.silentAfter / 1_000, 2 ** 31 - 1),
+  };
+  const hosts = list.hosts.map((host) => {
+    const shell = list.shellOf(host, names.length <= SHARED_HOSTS_MAX);
+    return new DrivenHost(host.name, shell, { ...options, agents: host.agents ?? [] });
+  });
+  try {
+    const sights = await Promise.all(hosts.map((host) => host.look()));
+    const steps = preview(sights, config);
+    checkHosts(hosts, sights);
+    if (steps.ended?.outcome !== "refused") checkImage(image, sights, steps);
+    printSteps(steps, sights, config, json);
+    if (steps.ended !== null && flags.apply !== true) {
+      printEnd(steps.ended, null, json);
+      return exitCodeOf(steps.ended);
+    }
+    const seen = sights.map((sight) => ({
+      host: sight.reading.name,
+      fingerprint: fingerprint(sight),
+    }));
+    if (flags.save !== undefined) saveRehearsal(flags.save, subject, seen);
+    if (flags.apply !== true) {
+      if (!json) console.log("\nNothing was changed. Add --apply to begin.");
+      return 0;
+    }
+    // An update that another driver left goes on by itself, so the hosts have moved since.
+    const isAtRest = steps.hosts.every(
+      ({ standing }) => standing !== "updating" && standing !== "unknown",
+    );
+    const isUnclaimed = sights.every(({ claim }) => claim === null);
+    const rehearsed =
+      flags.rehearsed === undefined && isAtRest && isUnclaimed ? seen : config.rehearsed;
+    const recording = openRolloutLog(flags.out, names, image);
+    return await apply(hosts, { ...config, rehearsed }, recording, flags.out, json);
+  } finally {
+    await Promise.all(hosts.map((host) => host.close()));
+  }
+}
+
+function readPolicy(path: string | undefined, { hosts }: Hosts) {
+  if (path === undefined) return { policy: DEFAULT_DRIVER_POLICY, text: "" };
+  keepInput(path);
+  const text = accept(readText(path, "a policy file"));
+  return {
+    policy: accept(parseDriverPolicy(text, path, { hosts, start: Date.now() * 1_000 })),
+    text,
+  };
+}
+
+/** Refuses what no waiting can repair. */
+function checkHosts(hosts: readonly DrivenHost[], sights: readonly Sight[]): void {
+  const flawed = hosts.find(({ flaw }) => flaw !== "");
+  if (flawed !== undefined) {
+    refuse(
+      "E_CONNECT",
+      flawed.name,
+      `that ${flawed.flaw}`,
+      "a place for the state of its update",
+      "Nothing was changed",
+    );
+  }
+  const [first] = sights;
+  if (first?.reading.status === null && sights.every(({ reading }) => reading.status === null)) {
+    const advice = "Check that ssh reaches the hosts, and that sudo asks for no password";
+    refuse("E_CONNECT", first.reading.name, first.reading.error, "a host that answers", advice);
+  }
+}

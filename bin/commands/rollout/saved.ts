@@ -1,0 +1,75 @@
+import { z } from "zod";
+import type { Image } from "../../../adapters/rollout/index.js";
+import type { RolloutConfig } from "../../../core/rollout/index.js";
+import { readFileFlag, refuse } from "../live-flags.js";
+import { keepInput, saveOutput } from "../output/index.js";
+import { imageName } from "./image.js";
+
+/** What a rehearsal is about, besides the state of the hosts. `policy` is the text of the file. */
+interface Subject {
+  readonly version: string;
+  readonly image: Image | null;
+  readonly policy: string;
+  readonly hosts: readonly string[];
+  readonly retry: boolean;
+}
+
+const schema = z.object({
+  orrery: z.literal("rehearsal"),
+  options: z.record(z.string(), z.string()),
+  hosts: z.array(z.object({ host: z.string(), fingerprint: z.string() })),
+});
+
+function optionsOf({ version, image, policy, hosts, retry }: Subject): Record<string, string> {
+  return {
+    ...{
+      "--to": version,
+      "--image": imageName(image),
+      "--policy": policy.replaceAll("\r\n", "\n"),
+    },
+    ...{ "--hosts": hosts.join(","), "--retry": String(retry) },
+  };
+}
+
+export function saveRehearsal(
+  path: string,
+  subject: Subject,
+  hosts: RolloutConfig["rehearsed"],
+): void {
+  const saved = { orrery: "rehearsal", options: optionsOf(subject), hosts };
+  saveOutput({ path, kind: "rehearsal", content: `${JSON.stringify(saved, null, 2)}\n` });
+}
+
+/** Returns the hosts of a saved rehearsal. @throws FlagError unless it is one of this subject */
+export function readSaved(path: string, subject: Subject): RolloutConfig["rehearsed"] {
+  keepInput(path);
+  const saved = parse(new TextDecoder().decode(readFileFlag("--rehearsed", path)));
+  if (saved === null) {
+    return refuse(
+      "E_FLAG",
+      "--rehearsed",
+      `another kind of file, ${path}`,
+      "a file of --save",
+      "Check the path",
+    );
+  }
+  for (const [flag, value] of Object.entries(optionsOf(subject))) {
+    if (saved.options[flag] === value) continue;
+    refuse(
+      "E_FLAG",
+      flag,
+      `another value than in ${path}`,
+      "what was rehearsed",
+      "Rehearse again with --save",
+    );
+  }
+  return saved.hosts;
+}
+
+function parse(text: string): z.output<typeof schema> | null {
+  try {
+    return schema.parse(JSON.parse(text));
+  } catch {
+    return null;
+  }
+}

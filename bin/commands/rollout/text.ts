@@ -1,0 +1,119 @@
+import { BACKENDS } from "../../../adapters/rollout/index.js";
+import type {
+  EndCause,
+  Preview,
+  RolloutConfig,
+  RolloutEnded,
+  RolloutFact,
+  Sight,
+} from "../../../core/rollout/index.js";
+import {
+  counted,
+  factSentence,
+  HostNames,
+  isMinorFact,
+  printable,
+} from "../../../core/view/index.js";
+import { EXIT } from "../exit.js";
+import { printableJson } from "../terminal-text.js";
+
+const CODES = {
+  done: EXIT.held,
+  halted: EXIT.violated,
+  refused: EXIT.badInput,
+  stopped: 4,
+} as const;
+
+export const exitCodeOf = ({ outcome }: RolloutEnded): number => CODES[outcome];
+
+const RETRY = "The release is not tried again there without --retry.";
+
+const ADVICE: Readonly<Record<EndCause, string>> = {
+  ...{ "install-failed": RETRY, "install-interrupted": RETRY, "wrong-version": RETRY },
+  ...{ "fell-back": RETRY, unhealthy: RETRY, "step-failed": RETRY },
+  silent: "Repair or reset the host, or leave it out. Then the same command goes on.",
+  blocked: "Once that is repaired, the same command goes on.",
+  interrupted: "The same command goes on.",
+  "no-wave": "Add a wave to go on.",
+  unsupported: "Leave the host out with --limit.",
+  agent: "Nothing was changed.",
+  quorum: "List all members in --hosts, or accept an outage with reboot.quorum_gate: false.",
+  differs: "Nothing was changed. Rehearse again.",
+  "other-driver": "Run it again when that driver has ended.",
+};
+
+export function printJson(value: unknown): void {
+  console.log(printableJson(JSON.stringify(value)));
+}
+
+/** Prints the hosts in the order in which they would go. */
+export function printSteps(
+  steps: Preview,
+  sights: readonly Sight[],
+  { version }: RolloutConfig,
+  json: boolean,
+): void {
+  if (json) {
+    printJson({ kind: "steps", version, hosts: steps.hosts });
+    return;
+  }
+  const byName = new Map(sights.map((sight) => [sight.reading.name, sight]));
+  const open = steps.hosts.filter(({ standing }) => standing !== "done").length;
+  const need = version === "" ? "a reboot" : version;
+  console.log(
+    `${open} of ${counted(sights.length, "host")} still ${open === 1 ? "needs" : "need"} ${need}.\n`,
+  );
+  const rows = steps.hosts.map(({ host, steps: text }) => {
+    const { status = null } = byName.get(host)?.reading ?? {};
+    const role = status?.etcd == null ? "" : `etcd ${status.etcd.role}`;
+    return [host, status?.version ?? "", role, text].map(printable);
+  });
+  const widths = [0, 1, 2].map((column) =>
+    Math.max(...rows.map((row) => row[column]?.length ?? 0)),
+  );
+  for (const row of rows) {
+    const cells = row.map((cell, column) => cell.padEnd(widths[column] ?? 0));
+    console.log(`  ${cells.filter((cell) => cell !== "").join("  ")}`);
+  }
+  const drivers = new Set(sights.flatMap(({ claim }) => claim?.driver ?? []));
+  for (const driver of drivers) {
+    console.log(
+      `\nThe driver ${printable(driver)} has claimed hosts. If it is gone, --apply takes over.`,
+    );
+  }
+  for (const system of new Set(sights.flatMap(({ reading }) => reading.status?.system ?? []))) {
+    const tested = BACKENDS[system]?.tested ?? "real hosts";
+    if (tested !== "real hosts")
+      console.log(`\nThe steps for ${system} are tested only against ${tested}.`);
+  }
+}
+
+const NAMES = new HostNames();
+
+/** Prints the progress of `--apply`. */
+export function printFact(fact: RolloutFact, json: boolean): void {
+  const { kind, ...data } = fact;
+  const told = { kind, host: "", data };
+  const time = new Date();
+  if (json) printJson({ time: time.toISOString(), ...fact });
+  else if (!isMinorFact(told, NAMES)) {
+    const gap = kind === "rollout.started" ? "\n" : "";
+    console.log(`${gap}${time.toTimeString().slice(0, 8)}  ${factSentence(told, NAMES)}`);
+  }
+}
+
+/** @param log - null without `--apply` */
+export function printEnd(ended: RolloutEnded, log: string | null, json: boolean): void {
+  if (json) {
+    printFact(ended, true);
+    return;
+  }
+  const { outcome, cause, host, detail, done, hosts } = ended;
+  const count = `${done} of ${counted(hosts, "host")} ${hosts === 1 ? "is" : "are"} done.`;
+  const title = `${outcome.replace(/^./, (first) => first.toUpperCase())}${host && ` at ${host}`}`;
+  const lines =
+    cause === null ? [`Done. ${count}`] : [`${title}: ${detail}.`, `${count} ${ADVICE[cause]}`];
+  if (log !== null)
+    lines.push(outcome === "halted" ? `More: orrery explain ${log}` : `The log is ${log}.`);
+  console.log(`\n${lines.map(printable).join("\n")}`);
+}

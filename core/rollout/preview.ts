@@ -1,0 +1,58 @@
+import { bootedSlot } from "../status/index.js";
+import type { RolloutConfig } from "./config.js";
+import { rolloutDriver } from "./driver.js";
+import type { RolloutEnded, RolloutFact, RolloutStimulus, Sight } from "./events.js";
+import { failureOf, type Standing, standingOf, type Tracked } from "./state.js";
+import { spareSlot } from "./steps.js";
+
+/** What a driver would do to a host if nothing fails. */
+export interface HostPreview {
+  readonly host: string;
+  readonly standing: Standing;
+  /** The steps in words, or why there are none. */
+  readonly steps: string;
+}
+
+export interface Preview {
+  /** In the order in which they would go, if no wave names hosts and the leader stays. */
+  readonly hosts: readonly HostPreview[];
+  /** Null unless the driver would end at once. */
+  readonly ended: RolloutEnded | null;
+}
+
+const ORDER: readonly Standing[] = ["done", "failed", "unknown", "updating", "todo"];
+
+/** Shows the controller one look at each host, and carries out none of its effects. */
+export function preview(sights: readonly Sight[], config: RolloutConfig): Preview {
+  const state = rolloutDriver.create(config);
+  const facts: RolloutFact[] = [];
+  const looks = sights.map((sight): RolloutStimulus => ({ kind: "looked", ...sight }));
+  for (const stimulus of [{ kind: "start" } as const, ...looks]) {
+    rolloutDriver.step(state, stimulus, 0, { facts, effects: [] });
+  }
+  const stepsOf = (host: Tracked): string => {
+    const { status, note } = host;
+    const standing = standingOf(state, host);
+    if (status === null) return `no answer: ${host.silence?.error}`;
+    if (standing === "done") return "nothing to do";
+    if (standing === "failed") return `failed before: ${failureOf(state, host)?.detail}`;
+    if (standing === "updating") return `go on with the update of ${note?.driver} (${note?.phase})`;
+    if (config.version === "") return "reboot, check its health";
+    if (status.version === config.version) return "check its health again";
+    const slot = spareSlot(status)?.name ?? "a new deployment";
+    const kept = bootedSlot(status)?.name.slice(0, 19);
+    return `keep ${kept}, install ${config.version} into ${slot}, reboot, mark it good if healthy`;
+  };
+  const rank = (host: Tracked) =>
+    2 * ORDER.indexOf(standingOf(state, host)) + Number(host.status?.etcd?.role === "leader");
+  return {
+    hosts: [...state.hosts]
+      .sort((left, right) => rank(left) - rank(right))
+      .map((host) => ({
+        host: host.name,
+        standing: standingOf(state, host),
+        steps: stepsOf(host),
+      })),
+    ended: facts.find((fact) => fact.kind === "rollout.ended") ?? null,
+  };
+}

@@ -34,6 +34,18 @@ const claimSchema: z.ZodType<Claim> = z.object({
   expires: z.int().positive(),
 });
 
+const failureSchema = z.object({
+  cause: z.enum([
+    "install-failed",
+    "install-interrupted",
+    "wrong-version",
+    "fell-back",
+    "unhealthy",
+    "step-failed",
+  ]),
+  detail: z.string(),
+});
+
 const noteSchema: z.ZodType<Note> = z.object({
   phase: z.enum([
     "prepared",
@@ -47,19 +59,8 @@ const noteSchema: z.ZodType<Note> = z.object({
   ]),
   ...{ version: z.string(), from: z.string(), bootId: z.string(), driver: z.string() },
   ...{ isMember: z.boolean(), oldError: z.string(), rolloutAt: z.int(), hostAt: z.int() },
-  failure: z
-    .object({
-      cause: z.enum([
-        "install-failed",
-        "install-interrupted",
-        "wrong-version",
-        "fell-back",
-        "unhealthy",
-        "step-failed",
-      ]),
-      detail: z.string(),
-    })
-    .nullable(),
+  failure: failureSchema.nullable(),
+  earlier: z.array(failureSchema.extend({ version: z.string() })).exactOptional(),
 });
 
 interface Options {

@@ -54,6 +54,8 @@ export interface Note {
   readonly rolloutAt: Micros;
   readonly hostAt: Micros;
   readonly failure: Failure | null;
+  /** Other releases that have failed on the host, the latest first. Absent if there is none. */
+  readonly earlier?: readonly (Failure & { readonly version: string })[];
 }
 
 /** One look at a host. Claim and note are null if it has none or doesn't answer. */

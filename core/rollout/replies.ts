@@ -56,7 +56,7 @@ function tellProgress({ out, now }: Context, host: Tracked, status: HostStatus, 
   if (note.phase === "installed" && note.from !== "") {
     const slot = status.slots.find(({ isNext }) => isNext)?.name ?? "";
     out.facts.push({ kind: "rollout.installed", ...running, version: note.version, slot, took });
-  } else if (note.phase === "confirmed") {
+  } else if (note.phase === "confirmed" && note.version === host.note?.version) {
     const { healthySince, phaseSince } = host;
     const isTimed = took !== null && healthySince !== null;
     const until = isTimed ? Math.max(0, healthySince - phaseSince) : null;

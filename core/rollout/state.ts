@@ -124,7 +124,13 @@ export function isSilent({ state, now }: Context, host: Tracked): boolean {
 export function failureOf({ config }: DriverState, host: Tracked): Failure | null {
   const { note } = host;
   if (host.isAbandoned) return host.failure;
-  if (note === null || note.version !== config.version) return null;
+  if (note === null) return null;
+  if (note.version !== config.version) {
+    const earlier = note.earlier?.find(({ version }) => version === config.version);
+    if (earlier === undefined || config.retry || host.status?.version === config.version)
+      return null;
+    return { cause: earlier.cause, detail: earlier.detail };
+  }
   if (config.retry && note.driver !== config.driver) return null;
   return note.failure ?? host.failure;
 }

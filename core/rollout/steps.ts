@@ -8,6 +8,9 @@ import { rolloutStart, windowOpensAt } from "./turn.js";
 /** A host that still runs so long after its reboot was noted is told again. The boot id makes that safe. */
 const REBOOT_AGAIN: Micros = 30 * SECOND;
 
+/** A note remembers so many releases that have failed. */
+const FAILURES_KEPT = 8;
+
 /** A host with a fresh status, while its next step is derived. */
 interface Subject extends Context {
   readonly host: Tracked;
@@ -65,10 +68,15 @@ export function beginUpdate(context: Context, host: Tracked, status: HostStatus)
   const from = version === "" ? "" : (bootedSlot(status)?.name ?? "");
   const old = host.note;
   host.failure = null;
+  const last = old?.failure == null ? [] : [{ version: old.version, ...old.failure }];
+  const earlier = [...last, ...(old?.earlier ?? [])]
+    .filter((failed) => failed.version !== version)
+    .slice(0, FAILURES_KEPT);
   const note: Note = {
     ...{ phase: "prepared", version, from, bootId: status.bootId, driver, failure: null },
     ...{ isMember: status.etcd !== null, oldError: status.installError },
     ...{ rolloutAt: rolloutStart(state), hostAt: epoch + now },
+    ...(earlier.length > 0 && { earlier }),
   };
   const runsRelease = version === "" ? !status.needsReboot : status.version === version;
   if (runsRelease && old !== null) {
@@ -107,7 +115,7 @@ export function continueUpdate(
   else if (host.failure !== null) fail(subject, note, host.failure);
   else if (!hasRebooted) stage(subject, note);
   else if (!isOnOldSlot) judge(subject, note);
-  else if (note.phase === "prepared") change(subject, stayOn(note), note, null);
+  else if (note.phase === "prepared") withdraw(subject, note);
   else if (note.phase === "installing") {
     const detail = "the host lost power or was reset during the installation";
     fail(subject, note, { cause: "install-interrupted", detail });
@@ -121,6 +129,12 @@ function stayOn({ from }: Note): Step {
   return from === "" ? { kind: "note" } : { kind: "go-back", slot: from };
 }
 
+/** Disarms a host that has not rebooted. Its old release is confirmed, because it was marked good at the start. */
+function withdraw(subject: Subject, note: Note): void {
+  const confirmed: Note = { ...note, phase: "confirmed", version: subject.status.version };
+  change(subject, stayOn(note), note, note.earlier === undefined ? null : confirmed);
+}
+
 /** The steps up to the reboot. */
 function stage(subject: Subject, note: Note): void {
   const { state, status } = subject;
@@ -131,7 +145,7 @@ function stage(subject: Subject, note: Note): void {
   if (note.phase === "rebooting") reboot(subject, note);
   else if (note.phase === "installing" && hasNewError) {
     fail(subject, note, { cause: "install-failed", detail: status.installError });
-  } else if (!isWanted) change(subject, stayOn(note), note, null);
+  } else if (!isWanted) withdraw(subject, note);
   else if (note.phase !== "installed") {
     const step: Step = { kind: "install", version, slot: spareSlot(status)?.name ?? "" };
     change(subject, step, { ...note, phase: "installing" }, { ...note, phase: "installed" });

@@ -2,7 +2,7 @@ import { DAY, globMatches, MINUTE, type Micros, type Parsed } from "../../core/k
 import { DEFAULT_DRIVER_POLICY, type DriverPolicy, type Gate } from "../../core/rollout/index.js";
 import { parseWindow, UTC_TABLE } from "../../core/update/index.js";
 import type { Path, SourceDocument } from "./document.js";
-import { checkWindow, given, parsePolicy, type Raw } from "./policy-file.js";
+import { checkWindow, given, type PolicyTimes, parsePolicy, type Raw } from "./policy-file.js";
 import { checkZone, zoneTable } from "./time-zone.js";
 
 /** The rollout to which a policy applies. */
@@ -17,8 +17,11 @@ export function parseDriverPolicy(
   written: string,
   file: string,
   setting: Setting,
-): Parsed<DriverPolicy> {
-  return parsePolicy(written, file, (source, raw) => resolve(source, raw, setting));
+): Parsed<{ readonly policy: DriverPolicy; readonly times: PolicyTimes }> {
+  return parsePolicy(written, file, (source, raw) => ({
+    policy: resolve(source, raw, setting),
+    times: raw.times,
+  }));
 }
 
 function resolve(source: SourceDocument, raw: Raw, { hosts, start }: Setting): DriverPolicy {

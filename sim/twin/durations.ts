@@ -65,8 +65,8 @@ export function durationsOfRollout(
     const fields = fieldsOf(data);
     const host = textOf(fields, "host");
     const timed = TIMED.get(kind);
-    if (type === "effect" && kind === "look") askedAt.set(host, at);
-    else if (type === "stimulus" && kind === "looked") {
+    if (type === "effect" && kind === "rollout.look") askedAt.set(host, at);
+    else if (type === "stimulus" && kind === "rollout.looked") {
       const reading = fieldsOf(fields.reading);
       const since = askedAt.get(textOf(reading, "name"));
       // A look at a host that reboots waits for it.

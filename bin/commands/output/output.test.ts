@@ -8,6 +8,7 @@ import { type AddressInfo, createServer as createSocket } from "node:net";
 import { dirname, join } from "node:path";
 import type { Command } from "commander";
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from "vitest";
+import { SCRIPT_BEGINS } from "../../../adapters/ssh/index.js";
 import { inProcess, startInProcess } from "../../testing/in-process.js";
 import { type Ended, scratch } from "../../testing/program.js";
 import { wholeProgram } from "../program.js";
@@ -76,6 +77,24 @@ const briefly =
   (words: () => string[]): Row["run"] =>
   (output, ...more) =>
     startInProcess(...words(), output, ...more).end("SIGTERM");
+
+const names = file("names.txt", "h\n");
+
+/** Stands in for ssh to a host that needs no reboot. */
+const SSH = `#!/bin/sh
+printf '${SCRIPT_BEGINS}'; printf '${SCRIPT_BEGINS}' >&2
+case $* in *" cat") exec cat;; esac
+printf '@orrery %s\\nb\\n@orrery 0\\n' boot end; printf '@rollout %s\\n' 'folder /d' 'first ' 'note ' 'claim '`;
+
+const rollOut =
+  (...words: string[]): Row["run"] =>
+  (output, ...more) => {
+    fs.writeFileSync(at("ssh"), SSH, { mode: 0o755 });
+    vi.stubEnv("PATH", `${dirname(at("ssh"))}:${process.env.PATH}`);
+    return inProcess("rollout", "--hosts", names, ...words, output, ...more).finally(
+      vi.unstubAllEnvs,
+    );
+  };
 
 const SERVE = ["serve", small, "-q", "--port", "0", "--fleet-port", "0", "--speed", "0"];
 const PAGE = { begins: "<!doctype html>", again: "replaces" } as const;
@@ -160,6 +179,19 @@ const OUTPUTS: Readonly<Record<string, Row>> = {
     begins: LOG,
     again: "continues",
   },
+  "rollout --out": {
+    run: rollOut("--apply", "--out"),
+    input: names,
+    begins: LOG,
+    again: "continues",
+  },
+  "rollout --save": {
+    run: rollOut("--save"),
+    input: names,
+    begins: "{",
+    again: "replaces",
+    result: /Done/,
+  },
 };
 
 beforeAll(() => {
@@ -185,7 +217,7 @@ async function saveServedLog(output: string, ...more: string[]): Promise<Ended> 
 
 /** Options whose value is a path, but no output. `serve --control` has its own tests below. */
 const OTHER_PATHS =
-  /^--(properties|plugin|workload|policy|payload|control|socket|scenario|cacert|cert|key|identity|known-hosts|(etcd-)?(ca|cert|key|known-hosts)-?file)$/;
+  /^--(properties|plugin|workload|policy|payload|control|socket|scenario|cacert|cert|key|identity|known-hosts|hosts|ssh-config|rehearsed|durations|state-dir|(etcd-)?(ca|cert|key|known-hosts)-?file)$/;
 
 test("every option that names an output is in the table", async () => {
   const paths = (command: Command, name: string): string[] => [

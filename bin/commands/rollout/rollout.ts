@@ -3,13 +3,13 @@ import { hostname } from "node:os";
 import { Command } from "commander";
 import { DrivenHost } from "../../../adapters/rollout/index.js";
 import {
-  DEFAULT_DRIVER_POLICY,
   fingerprint,
   preview,
   type RolloutConfig,
   type Sight,
 } from "../../../core/rollout/index.js";
 import { parseDriverPolicy, readText } from "../../../sim/scenario/index.js";
+import { rehearse } from "../../../sim/twin/index.js";
 import {
   HOSTS_OPTION,
   type Hosts,
@@ -17,13 +17,14 @@ import {
   hostsOptions,
   readHosts,
 } from "../hosts-flags.js";
-import { guarded, refuse } from "../live-flags.js";
-import { declareOutputs, keepInput } from "../output/index.js";
+import { guarded, readDurationFlag, refuse } from "../live-flags.js";
+import { declareOutputs } from "../output/index.js";
 import { accept } from "../shared.js";
 import { apply, openRolloutLog } from "./apply.js";
+import { readDurations } from "./durations.js";
 import { checkImage, readImage } from "./image.js";
 import { readSaved, saveRehearsal } from "./saved.js";
-import { exitCodeOf, printEnd, printSteps } from "./text.js";
+import { exitCodeOf, printEnd, printRehearsal, printSteps } from "./text.js";
 
 interface RolloutFlags extends HostsFlags {
   readonly to?: string;
@@ -34,6 +35,8 @@ interface RolloutFlags extends HostsFlags {
   readonly retry?: boolean;
   readonly save?: string;
   readonly rehearsed?: string;
+  readonly durations?: string;
+  readonly rehearseFor: string;
   readonly stateDir?: string;
   readonly json?: boolean;
 }
@@ -55,7 +58,13 @@ export function rolloutCommand(): Command {
     .option("--apply", "change the hosts")
     .option("--out <file>", "log of --apply; an existing one is continued", "rollout.orlog")
     .option("--retry", "try again on hosts on which this release has failed")
+    .option(
+      "--durations <file>",
+      "log of an earlier rollout, for the rehearsal (default: that of --out)",
+    )
+    .option("--rehearse-for <duration>", "most time for the rehearsal", "5s")
     .option("--save <file>", "save what was rehearsed")
+    .option("--overwrite", "let --save replace a file that Orrery did not write")
     .option("--rehearsed <file>", "refuse unless hosts, image and policy are as saved there")
     .option("--state-dir <path>", "folder on the hosts that all slots share (default: found there)")
     .option("--json", "print lines of JSON: the steps, then each fact");
@@ -72,7 +81,7 @@ RAUC and plain reboots are tested on real hosts. Flatcar, rpm-ostree and bootc a
 documented interfaces.
 
 Exit codes:
-  0  all hosts are done; without --apply, the rollout can begin
+  0  all hosts are done; without --apply, each code is that of the rehearsal
   1  halted: a host failed or is silent, or the quorum stayed in the way
   2  refused: invalid input, another driver or update agent, or hosts that differ from the rehearsal
   4  the waves are over, and leave hosts out
@@ -102,7 +111,11 @@ async function rollout(flags: RolloutFlags): Promise<number> {
     );
   }
   const list = readHosts(flags);
-  const { policy, text } = readPolicy(flags.policy, list);
+  const { policy, times, text } = readPolicy(flags.policy, list);
+  const rehearsing = {
+    budgetMs: readDurationFlag("--rehearse-for", flags.rehearseFor) / 1_000,
+    durations: readDurations(flags.durations, times, flags.out),
+  };
   const image = await readImage(flags.image, version);
   const names = list.hosts.map(({ name }) => name);
   const subject = { version, image, policy: text, hosts: names, retry: flags.retry === true };
@@ -124,41 +137,40 @@ async function rollout(flags: RolloutFlags): Promise<number> {
     const sights = await Promise.all(hosts.map((host) => host.look()));
     const steps = preview(sights, config);
     checkHosts(hosts, sights);
-    if (steps.ended?.outcome !== "refused") checkImage(image, sights, steps);
+    checkImage(image, sights, steps);
+    const recording = flags.apply === true ? openRolloutLog(flags.out, names, image) : null;
     printSteps(steps, sights, config, json);
-    if (steps.ended !== null && flags.apply !== true) {
-      printEnd(steps.ended, null, json);
-      return exitCodeOf(steps.ended);
-    }
+    // An update that another driver has left goes on by itself, so a rehearsal would be outdated at once.
+    const isAtRest =
+      sights.every(({ claim }) => claim === null) &&
+      steps.hosts.every(({ standing }) => standing !== "updating");
+    const isDue = recording === null || (isAtRest && flags.rehearsed === undefined);
+    const rehearsal = isDue && steps.ended === null ? rehearse(sights, config, rehearsing) : null;
+    if (rehearsal !== null) printRehearsal(rehearsal, json);
     const seen = sights.map((sight) => ({
       host: sight.reading.name,
       fingerprint: fingerprint(sight),
     }));
-    if (flags.save !== undefined) saveRehearsal(flags.save, subject, seen);
-    if (flags.apply !== true) {
-      if (!json) console.log("\nNothing was changed. Add --apply to begin.");
-      return 0;
+    if (flags.save !== undefined && steps.ended?.outcome !== "refused")
+      saveRehearsal(flags.save, subject, seen);
+    if (recording !== null) {
+      const hasAnswered = sights.every(({ reading }) => reading.status !== null);
+      const rehearsed = isDue && hasAnswered ? seen : config.rehearsed;
+      return await apply(hosts, { ...config, rehearsed }, recording, flags.out, json);
     }
-    // An update that another driver left goes on by itself, so the hosts have moved since.
-    const isAtRest = steps.hosts.every(
-      ({ standing }) => standing !== "updating" && standing !== "unknown",
-    );
-    const isUnclaimed = sights.every(({ claim }) => claim === null);
-    const rehearsed =
-      flags.rehearsed === undefined && isAtRest && isUnclaimed ? seen : config.rehearsed;
-    const recording = openRolloutLog(flags.out, names, image);
-    return await apply(hosts, { ...config, rehearsed }, recording, flags.out, json);
+    if (steps.ended !== null) printEnd(steps.ended, null, json);
+    else if (!json) console.log("\nNothing was changed. Add --apply to begin.");
+    const ending = steps.ended ?? rehearsal?.cases[0]?.endings[0];
+    return ending === undefined ? 0 : exitCodeOf(ending);
   } finally {
     await Promise.all(hosts.map((host) => host.close()));
   }
 }
 
 function readPolicy(path: string | undefined, { hosts }: Hosts) {
-  if (path === undefined) return { policy: DEFAULT_DRIVER_POLICY, text: "" };
-  keepInput(path);
-  const text = accept(readText(path, "a policy file"));
+  const text = path === undefined ? "" : accept(readText(path, "a policy file"));
   return {
-    policy: accept(parseDriverPolicy(text, path, { hosts, start: Date.now() * 1_000 })),
+    ...accept(parseDriverPolicy(text, path ?? "", { hosts, start: Date.now() * 1_000 })),
     text,
   };
 }

@@ -2,7 +2,7 @@ import { z } from "zod";
 import type { Image } from "../../../adapters/rollout/index.js";
 import type { RolloutConfig } from "../../../core/rollout/index.js";
 import { readFileFlag, refuse } from "../live-flags.js";
-import { keepInput, saveOutput } from "../output/index.js";
+import { saveOutput } from "../output/index.js";
 import { imageName } from "./image.js";
 
 /** What a rehearsal is about, besides the state of the hosts. `policy` is the text of the file. */
@@ -42,7 +42,6 @@ export function saveRehearsal(
 
 /** Returns the hosts of a saved rehearsal. @throws FlagError unless it is one of this subject */
 export function readSaved(path: string, subject: Subject): RolloutConfig["rehearsed"] {
-  keepInput(path);
   const saved = parse(new TextDecoder().decode(readFileFlag("--rehearsed", path)));
   if (saved === null) {
     return refuse(

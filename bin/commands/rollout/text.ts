@@ -14,6 +14,7 @@ import {
   isMinorFact,
   printable,
 } from "../../../core/view/index.js";
+import type { Rehearsal } from "../../../sim/twin/index.js";
 import { EXIT } from "../exit.js";
 import { printableJson } from "../terminal-text.js";
 
@@ -24,7 +25,7 @@ const CODES = {
   stopped: 4,
 } as const;
 
-export const exitCodeOf = ({ outcome }: RolloutEnded): number => CODES[outcome];
+export const exitCodeOf = ({ outcome }: Pick<RolloutEnded, "outcome">): number => CODES[outcome];
 
 const RETRY = "The release is not tried again there without --retry.";
 
@@ -42,7 +43,7 @@ const ADVICE: Readonly<Record<EndCause, string>> = {
   "other-driver": "Run it again when that driver has ended.",
 };
 
-export function printJson(value: unknown): void {
+function printJson(value: unknown): void {
   console.log(printableJson(JSON.stringify(value)));
 }
 
@@ -86,6 +87,11 @@ export function printSteps(
     if (tested !== "real hosts")
       console.log(`\nThe steps for ${system} are tested only against ${tested}.`);
   }
+}
+
+export function printRehearsal(rehearsal: Rehearsal, json: boolean): void {
+  if (json) printJson({ kind: "rehearsal", ...rehearsal });
+  else console.log(`\nRehearsal: ${rehearsal.lines.map(printable).join("\n")}`);
 }
 
 const NAMES = new HostNames();

@@ -1,0 +1,200 @@
+import { type Micros, SECOND } from "../../../../core/kernel/index.js";
+import { type Fields, textOf } from "../../../../core/view/index.js";
+import type { Finding } from "../../program.js";
+
+/** Logs with whole seconds may show a line this much too early or too late. */
+const SLACK = 1_200_000;
+
+/** A connection that broke although its peer runs is open again within this time. */
+const RECONNECT_MAX = 1_500_000;
+
+/** A member that stops waits for requests and for a successor, and logs meanwhile. */
+const SHUTDOWN_MAX = 60 * SECOND;
+
+/** etcd's peers give up a silent connection after this time. */
+const READ_TIMEOUT = 5 * SECOND;
+
+/**
+ * Follows one member through the facts, in order of time, and writes its starts, roles and stops. A killed process writes
+ * nothing, and neither does an idle one. So what peers report is only a suspicion, until the member starts again, is reached
+ * again, or the logs end.
+ */
+export class Life {
+  /** Whether anything has shown it running. */
+  hasRun = false;
+  #state: "unknown" | "running" | "stopped" | "added" | "removed" = "unknown";
+  /** Whether the first sign of it was not its start. */
+  #ranBefore = false;
+  #since: Micros = Number.NEGATIVE_INFINITY;
+  #failedAt: Micros = Number.NEGATIVE_INFINITY;
+  /** The first report of each kind since it last showed life. */
+  readonly #reports = new Map<string, Finding>();
+  #role = { role: "follower", term: 0, lead: "" };
+
+  constructor(
+    readonly host: string,
+    readonly hasLog: boolean,
+    readonly isHost: boolean,
+    readonly facts: Finding[],
+  ) {}
+
+  /** Takes a fact of its own log. Returns false if that is only noise of its shutdown. */
+  writes(fact: Finding): boolean {
+    const { kind, at } = fact;
+    if (kind === "etcd.started") {
+      if (!this.#settle() && this.#state === "running") this.#stop(fact, { reason: "", noticed: "at its next start" });
+      this.facts.push(fact);
+      this.#run(at);
+      return true;
+    }
+    if (kind === "etcd.failed") {
+      // A fatal message is followed by a panic, or by a second one.
+      const isStopping = this.#state === "stopped" && this.#failedAt < this.#since && at - this.#since < SLACK;
+      if (at - this.#failedAt < SLACK || isStopping) return false;
+      this.facts.push(fact);
+      this.#stop(fact, { reason: "failed" });
+      this.#failedAt = at;
+      return true;
+    }
+    if (kind === "etcd.stopped") {
+      this.#stop(fact, fact.data);
+      return true;
+    }
+    if (this.#state === "stopped" && at - this.#since < SHUTDOWN_MAX) {
+      if (kind === "etcd.handover") this.facts.push(fact);
+      return false;
+    }
+    if (this.#state === "stopped" || this.#state === "added") this.#start(fact);
+    this.#shows();
+    for (const [how, report] of this.#reports) if (at - report.at > SLACK) this.#reports.delete(how);
+    if (kind === "etcd.role") this.#changeRole(fact);
+    else this.facts.push(fact);
+    return true;
+  }
+
+  /** Takes what systemd says about its unit, or that its host went down. */
+  hostSays(fact: Finding): void {
+    const { kind, data } = fact;
+    if (kind === "host.down") {
+      // The last line of a boot that ended badly may be long before its end.
+      if (/unclean|unknown/.test(textOf(data, "reason"))) this.#reports.set("host", fact);
+      else this.#stop(fact, { reason: data.reason === "panic" ? "crashed" : "stopped" });
+    } else if (data.active === "deactivating") this.#stop(fact, { reason: "stopped" });
+    else if (data.active === "failed" && this.#state !== "stopped") this.#reports.set("unit", fact);
+  }
+
+  /** Takes its addition to the cluster, or its removal. */
+  changes({ kind }: Finding): void {
+    if (kind === "etcd.member-added" && (this.#state !== "running" || !this.hasLog)) this.#state = "added";
+    if (kind === "etcd.member-removed" && !this.hasLog) this.#state = "removed";
+  }
+
+  /** Takes the report of a peer that cannot reach it. */
+  isMissed(fact: Finding): void {
+    const how = textOf(fact.data, "how");
+    const isStarting = this.hasLog && fact.at - this.#since < SLACK;
+    if ((this.#state !== "running" && this.#state !== "unknown") || isStarting) return;
+    if (how !== "refused" && how !== "no-route") this.#shows();
+    if (!this.#reports.has(how)) this.#reports.set(how, fact);
+  }
+
+  /** Takes the report of a peer that has reached it. */
+  isReached(fact: Finding): void {
+    const first = Math.min(...[...this.#reports.values()].map(({ at }) => at));
+    const isBack = !this.hasLog && fact.at - first > RECONNECT_MAX && this.#settle();
+    if (!this.hasLog && (isBack || this.#state === "added" || this.#state === "stopped")) this.#start(fact);
+    if (fact.at - first > SLACK || !this.#reports.has("unit")) this.#reports.clear();
+    if (this.#state !== "stopped") this.#shows();
+  }
+
+  /** Takes the role of a peer that has it as its leader. Without a log of its own, that is how its office is known. */
+  isFollowed(fact: Finding): void {
+    const term = Number(fact.data.term);
+    if (this.hasLog || term <= this.#role.term) return;
+    this.isReached(fact);
+    this.#role = { role: "leader", term, lead: this.host };
+    this.facts.push({ ...fact, host: this.host, data: { ...this.#role, seenBy: fact.host } });
+  }
+
+  /** The logs have ended. */
+  ends(): void {
+    this.#settle();
+  }
+
+  /** The start of a member that was running when the logs began. */
+  wasRunning(first: Finding): Finding[] {
+    const isQuiet = this.#state === "unknown";
+    return this.#ranBefore || isQuiet ? [{ ...first, kind: "etcd.started", data: { running: true } }] : [];
+  }
+
+  #shows(): void {
+    this.hasRun = true;
+    if (this.#state !== "unknown") return;
+    this.#state = "running";
+    this.#ranBefore = true;
+  }
+
+  #run(at: Micros): void {
+    [this.#state, this.#since, this.hasRun] = ["running", at, true];
+    this.#role = { ...this.#role, role: "follower", lead: "" };
+    this.#reports.clear();
+  }
+
+  /** A start whose lines are missing. */
+  #start(sign: Finding): void {
+    this.facts.push({ ...sign, kind: "etcd.started", host: this.host, data: { seenBy: sign.host } });
+    this.#run(sign.at);
+  }
+
+  #stop(sign: Finding, data: Fields, at = sign.at): void {
+    if (this.#state === "stopped") return;
+    if (this.#state === "unknown" && data.reason !== "not-running") this.#shows();
+    const seenBy = sign.host === this.host ? {} : { seenBy: sign.host };
+    this.facts.push({ ...sign, kind: "etcd.stopped", host: this.host, at, data: { ...data, ...seenBy } });
+    [this.#state, this.#since] = ["stopped", at];
+    this.#reports.clear();
+  }
+
+  /** Turns reports that show the end of its process into a stop. Returns whether there were any. */
+  #settle(): boolean {
+    const [unit, host, broken, closed, leaving, refused, silent] = [
+      ...["unit", "host", "broken", "closed", "leaving", "refused", "silent"],
+    ].map((how) => this.#reports.get(how));
+    const sign = unit ?? host ?? broken ?? leaving ?? refused;
+    if (sign === undefined || this.#state === "stopped") return false;
+    const [first = sign] = [broken, closed, leaving, refused].filter((report) => report !== undefined).sort((a, b) => a.at - b.at);
+    if (sign === host) {
+      const noticed = first === host && silent !== undefined ? silent.at - READ_TIMEOUT : first.at;
+      this.#stop(host, { reason: "crashed" }, Math.max(host.at, noticed));
+    } else if (sign === unit) {
+      this.#stop(unit, { reason: "crashed" }, Math.abs(first.at - unit.at) < SLACK ? Math.max(first.at, unit.at) : unit.at);
+    } else if (!this.hasRun) this.#stop(sign, { reason: "not-running" });
+    else {
+      // A member that stops in order closes its streams, and answers for a moment that it knows no peers.
+      const isOrderly = leaving !== undefined || (closed !== undefined && broken === undefined);
+      const reason = isOrderly ? "stopped" : broken === undefined ? "" : "crashed";
+      this.#stop(isOrderly ? first : sign, { reason }, first.at);
+    }
+    return true;
+  }
+
+  /** raft logs a role and a leader in separate lines. */
+  #changeRole(fact: Finding): void {
+    const { data } = fact;
+    const before = this.#role;
+    const given = textOf(data, "role");
+    const kept = before.lead === this.host ? "" : before.lead;
+    const lead = "lead" in data ? textOf(data, "lead") : kept;
+    const role = given || (lead === this.host ? "leader" : lead !== "" || before.role === "leader" ? "follower" : before.role);
+    this.#role = { role, term: Number(data.term), lead };
+    const was = textOf(data, "was") || (lead === before.lead ? "" : before.lead);
+    const isSame = role === before.role && lead === before.lead && this.#role.term === before.term;
+    // Only the line "lost leader" names a leader from before the log.
+    if (isSame && (was === "" || was === this.#lastLead)) return;
+    this.#lastLead = lead || was || this.#lastLead;
+    const more = { ...(was !== "" && { was }), ...(data.elected === true && { elected: true }) };
+    this.facts.push({ ...fact, data: { ...this.#role, ...more } });
+  }
+
+  #lastLead = "";
+}

@@ -1,0 +1,34 @@
+import { SECOND } from "../../../../core/kernel/index.js";
+import { numberOf } from "../../../../core/view/index.js";
+import type { Finding, Pass } from "../../program.js";
+import { IDENTITY, isOfEtcd } from "./row.js";
+
+/** Reading a large database takes a while between the first line of a start and the last. */
+const START_MAX = 120 * SECOND;
+
+/** Makes one `etcd.started` of the lines with which a process begins: its version, its settings and its ID. */
+export const joinStarts: Pass = (findings) => {
+  const facts: Finding[] = [];
+  const open = new Map<string, { readonly place: number; readonly part: number }>();
+  for (const fact of findings.facts) {
+    const stream = `${fact.host}\n${fact.entry.file}`;
+    if (fact.kind !== "etcd.started") {
+      const isPart = [IDENTITY, "etcd.certificate-refused", "etcd.member-added"].includes(fact.kind);
+      if (isOfEtcd(fact) && !isPart) open.delete(stream);
+      facts.push(fact);
+      continue;
+    }
+    const { part: _, ...data } = fact.data;
+    const part = numberOf(fact.data, "part");
+    const last = open.get(stream);
+    const first = last && facts[last.place];
+    const isNext = last !== undefined && (part > last.part || (part === last.part && part > 0));
+    if (isNext && first !== undefined && fact.at - first.at < START_MAX) {
+      // The line that forces a new cluster is the one to show.
+      const entry = data.forced === true ? fact.entry : first.entry;
+      facts[last.place] = { ...first, entry, data: { ...first.data, ...data } };
+      open.set(stream, { place: last.place, part });
+    } else open.set(stream, { place: facts.push({ ...fact, data }) - 1, part });
+  }
+  return { ...findings, facts };
+};

@@ -11,6 +11,10 @@
 
 export { Draft, initialView } from "./draft.js";
 export {
+  CERTIFICATE_PROBLEMS,
+  ETCD_FAILURES,
+  ETCD_UNIT,
+  isClockDifference,
   clientName,
   describe,
   describeFault,

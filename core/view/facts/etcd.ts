@@ -1,4 +1,30 @@
-import { plain, type Rows } from "./row.js";
+import { textOf } from "../fields.js";
+import { printable } from "../words.js";
+import { lookUp, plain, type Reader, type Row, type Rows } from "./row.js";
+
+/** Real logs have the host of a member in `name`. */
+const change = (about: string, did: string): Row<never> => ({
+  about,
+  sentence: ({ host, data }) => {
+    const name = printable(textOf(data, "name"));
+    if (data.initial === true) return `${name} was a member`;
+    return `${name || `member ${printable(textOf(data, "member"))}`} was ${did}${name ? "" : ` on ${host}`}`;
+  },
+  isMinor: ({ data }) => data.initial === true,
+});
+
+/** What the peers of a member in real logs can tell about its end. */
+const SEEN: Readonly<Record<string, string>> = {
+  stopped: "shut down",
+  crashed: "ended without a shutdown",
+  "not-running": "did not run",
+};
+
+function stopSentence({ host, data, text }: Reader<"reason">): string {
+  const [reason, witness] = [text("reason"), printable(textOf(data, "seenBy"))];
+  if (witness !== "") return `etcd ${lookUp(SEEN, reason) ?? "ended"} on ${host}, as ${witness} saw`;
+  return `etcd stopped on ${host}${reason === "stopped" || reason === "" ? "" : ` (${reason})`}`;
+}
 
 /** Facts of etcd's members, of their discovery and of their clients. */
 export const ETCD: Rows<"etcd" | "discovery" | "client" | "explorer"> = {
@@ -20,8 +46,10 @@ export const ETCD: Rows<"etcd" | "discovery" | "client" | "explorer"> = {
   "discovery.waiting": plain("A member waits for more peers to register"),
   "etcd.cluster-mismatch": {
     about: "A member refuses the messages of a member of another cluster",
-    sentence: ({ host, text }) =>
-      `${host}, of cluster ${text("own")}, refused a member of cluster ${text("cluster")}`,
+    sentence: ({ host, data, text }) =>
+      "peer" in data
+        ? `${host} and ${printable(textOf(data, "peer")) || "a peer"} had different cluster IDs`
+        : `${host}, of cluster ${text("own")}, refused a member of cluster ${text("cluster")}`,
   },
   "etcd.handover": {
     about: "A leader that was told to stop asked another member to take over",
@@ -30,9 +58,9 @@ export const ETCD: Rows<"etcd" | "discovery" | "client" | "explorer"> = {
       `${host} asked ${text("to")} to take over as leader before it stops`,
   },
   "etcd.lease-expired": plain("A v3 lease expired, and its keys were deleted"),
-  "etcd.member-added": plain("A member applied the addition of a member"),
+  "etcd.member-added": change("A member applied the addition of a member", "added"),
   "etcd.member-promoted": plain("A member applied the promotion of a learner"),
-  "etcd.member-removed": plain("A member applied the removal of a member"),
+  "etcd.member-removed": change("A member applied the removal of a member", "removed"),
   "etcd.ready": plain("A member has published its name and serves clients"),
   "etcd.restored": plain("A snapshot from disk or from the leader replaced a member's stores"),
   "etcd.role": {
@@ -55,13 +83,15 @@ export const ETCD: Rows<"etcd" | "discovery" | "client" | "explorer"> = {
   "etcd.snapshot": plain("A member took a snapshot"),
   "etcd.started": {
     about: "A member started",
-    sentence: ({ host }) => `etcd started on ${host}`,
+    sentence: ({ host, data }) => {
+      if (data.running === true) return `etcd ran on ${host} when the logs began`;
+      return `etcd started on ${host}${data.forced === true ? " with --force-new-cluster" : ""}`;
+    },
   },
   "etcd.stopped": {
     about: "A member stopped",
     line: ({ text }) => text("reason"),
-    sentence: ({ host, text }) =>
-      `etcd stopped on ${host}${text("reason") === "stopped" ? "" : ` (${text("reason")})`}`,
+    sentence: stopSentence,
     isMinor: ({ text }) => text("reason") === "crashed",
   },
   "explorer.asked": plain("A client that explores etcd's API sent a request"),

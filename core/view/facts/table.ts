@@ -3,6 +3,7 @@ import { HostNames } from "../host-names.js";
 import { describeFields, printable } from "../words.js";
 import { CONTAINERS } from "./containers.js";
 import { ETCD } from "./etcd.js";
+import { ETCD_HEALTH } from "./etcd-health.js";
 import { FLEET } from "./fleet.js";
 import { HOST } from "./host.js";
 import { RAFT } from "./raft.js";
@@ -13,11 +14,11 @@ import { CHECKPOINT, SIMULATOR, VERDICTS } from "./simulator.js";
 import { AGENTS, UPDATE } from "./update.js";
 
 /** The kinds of facts in the log of a run, without those of plugins. */
-export type FactKind = MachineFactKind | keyof typeof SIMULATOR | keyof typeof VERDICTS;
+export type FactKind = MachineFactKind | keyof typeof ETCD_HEALTH | keyof typeof SIMULATOR | keyof typeof VERDICTS;
 
 /** The type makes the compiler report a kind without a row. */
 const FACTS: Readonly<Record<FactKind, Row>> = {
-  ...{ ...HOST, ...RAFT, ...ETCD, ...FLEET, ...CONTAINERS },
+  ...{ ...HOST, ...RAFT, ...ETCD, ...ETCD_HEALTH, ...FLEET, ...CONTAINERS },
   ...{ ...UPDATE, ...AGENTS, ...ROLLOUT, ...SIMULATOR, ...VERDICTS },
 };
 

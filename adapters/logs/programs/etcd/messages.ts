@@ -64,6 +64,7 @@ const PEERS: readonly Message[] = [
     return problem === null ? null : certificate(problem, error, { url: value("from", "remote-addr") });
   }),
   row(/^lost TCP streaming|^peer became inactive|^prober detected unhealthy/, null, link),
+  row(/lost the TCP streaming .* reader/, /peer (?<peer>\w+)/, (value) => linkFacts(value("peer"), "EOF")),
   row("health check for peer ", /peer (?<peer>\w+) (?:could not connect: (?<error>.*))?/, link),
   row("failed to reach the peer", /URL\((?<url>[^)]*)\) of member (?<peer>\w+) \((?<error>.*)/, link),
   row(/failed to (?:dial|read|write) \w+ on /, /(?<error>failed to \w+ (?<peer>\w+) on .*)/, link),

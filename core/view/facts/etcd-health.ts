@@ -1,0 +1,105 @@
+import { type Fields, numberOf } from "../fields.js";
+import { formatDuration } from "../time.js";
+import { lookUp, type Reader, type Row } from "./row.js";
+
+/** The units in which an etcd member runs. */
+export const ETCD_UNIT = /^(?:etcd[23]?|etcd-member|etcd@.*|k3s)(?:\.service)?$/;
+
+/** A member measures the clock of a peer by a probe, so a slow probe looks like a difference of clocks. */
+export const isClockDifference = (data: Fields): boolean =>
+  numberOf(data, "by") > 10 * numberOf(data, "roundTrip");
+
+const LINKS: Readonly<Record<string, (host: string, peer: string) => string>> = {
+  broken: (host, peer) => `the connection of ${host} to ${peer} broke off`,
+  closed: (host, peer) => `the stream from ${peer} to ${host} ended`,
+  leaving: (host, peer) => `${peer} no longer knew ${host}, as in a shutdown`,
+  refused: (host, peer) => `${peer} refused the connection of ${host}`,
+  "no-route": (host, peer) => `${host} could not connect to ${peer}`,
+  silent: (host, peer) => `${host} got no reply from ${peer}`,
+};
+
+/** What keeps a member from running, as a predicate of its host. */
+export const ETCD_FAILURES: Readonly<Record<string, string>> = {
+  "disk-full": "had a full disk",
+  "disk-error": "could not write to its disk",
+  removed: "had been removed from the cluster",
+  bootstrapped: "started without its data, as a new member that the cluster already has",
+  "log-empty": "started without its data, and lacked entries that it had confirmed",
+  damaged: "found its data damaged",
+  "port-in-use": "found its port in use",
+  "address-changed": "no longer had the address of its member",
+  settings: "had invalid settings",
+  discovery: "could not find its cluster by discovery",
+};
+
+/** What is wrong with a certificate. */
+export const CERTIFICATE_PROBLEMS: Readonly<Record<string, string>> = {
+  expired: "an expired certificate",
+  "unknown-authority": "a certificate from an unknown authority",
+  "wrong-name": "a certificate for another address",
+  "wrong-usage": "a certificate that is not for both client and server use",
+};
+
+function certificateSentence({ host, data, text }: Reader): string {
+  const other = text("peer") || text("address") || "a peer";
+  const [judge, owner] = data.isOwn === true ? [other, host] : [host, other];
+  const what = lookUp(CERTIFICATE_PROBLEMS, text("problem")) ?? "its certificate";
+  return `${judge} refused ${owner} for ${what}`;
+}
+
+/** What real members report about their peers, disks and clocks. The model of etcd has no such faults yet. */
+export const ETCD_HEALTH = {
+  "etcd.alarm": {
+    about: "An alarm of the cluster was raised or disarmed",
+    sentence: ({ data, text }) =>
+      `etcd's alarm ${text("alarm")} was ${data.raised === false ? "disarmed" : "raised"}`,
+  },
+  "etcd.certificate-refused": {
+    about: "A TLS connection between members failed because of a certificate",
+    sentence: certificateSentence,
+  },
+  "etcd.clock-ahead": {
+    about: "A member found its clock more than a second ahead of that of a peer",
+    sentence: ({ host, number, text }) =>
+      `the clock of ${host} was ${formatDuration(number("by"))} ahead of that of ${text("peer")}`,
+  },
+  "etcd.failed": {
+    about: "A member ended with an error, or could not start",
+    sentence: ({ host, text }) => {
+      const what = lookUp(ETCD_FAILURES, text("failure"));
+      return what === null ? `etcd failed on ${host}: ${text("error")}` : `${host} ${what}`;
+    },
+  },
+  "etcd.heartbeat-late": {
+    about: "The leader sent a heartbeat late",
+    sentence: ({ host, number }) => `${host} sent a heartbeat ${formatDuration(number("by"))} late`,
+  },
+  "etcd.peer-reached": {
+    about: "A member connected to a peer",
+    sentence: ({ host, text }) => `${host} reached ${text("peer")}`,
+    isMinor: () => true,
+  },
+  "etcd.peer-unreachable": {
+    about: "A member's connection to a peer ended, was refused or timed out",
+    sentence: ({ host, text }) =>
+      lookUp(LINKS, text("how"))?.(host, text("peer")) ?? `${host} did not reach ${text("peer")}`,
+  },
+  "etcd.removed-member-refused": {
+    about: "A member refused the messages of a member that has been removed",
+    sentence: ({ host, text }) => `${host} refused ${text("peer")}, which had been removed`,
+  },
+  "etcd.request-stuck": {
+    about: "A request to a member waited long, or timed out",
+    sentence: ({ host }) => `requests to ${host} got stuck`,
+    isMinor: () => true,
+  },
+  "etcd.slow-sync": {
+    about: "A member's disk took more than a second to sync its log",
+    sentence: ({ host, number }) =>
+      `the disk of ${host} took ${formatDuration(number("took"))} for one sync`,
+  },
+  "etcd.write-refused": {
+    about: "A member refused a write, because the database has reached its quota",
+    sentence: ({ host }) => `${host} refused a write, as the database had reached its quota`,
+  },
+} satisfies Readonly<Record<string, Row>>;

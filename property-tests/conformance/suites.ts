@@ -8,6 +8,7 @@ import { fleetUnits } from "./fleet-units.js";
 import { fleetLock } from "./fleetlock.js";
 import { linearizability } from "./linearizability.js";
 import { locksmith } from "./locksmith.js";
+import { realLogs } from "./logs/suite.js";
 import { nebraska } from "./nebraska.js";
 import { openb } from "./openb.js";
 import { fcosRollouts } from "./plan/fcos.js";
@@ -38,4 +39,5 @@ export const SUITES: readonly Suite[] = [
   fleetAgent,
   fleetUnits,
   linearizability,
+  realLogs,
 ];

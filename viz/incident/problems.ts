@@ -12,6 +12,7 @@ import { isImported } from "./imported.js";
 import { leaseProblems } from "./leases.js";
 import { requestOutages } from "./outages.js";
 import type { Problem, ProblemKind } from "./problem.js";
+import { memberProblems } from "./real-etcd/index.js";
 import { rebootsInExcerpt } from "./real-host-boots.js";
 import { dependencyProblems } from "./real-host-units.js";
 import { hurdleProblems } from "./real-host-updates.js";
@@ -40,12 +41,13 @@ const MEASURES: readonly Measure[] = [
   hostUnitProblems,
   ofRuns(jointHostProblems),
   expectations,
-  quorumProblems,
-  leaderProblems,
+  ofRuns(quorumProblems),
+  ofRuns(leaderProblems),
+  memberProblems,
   copyProblems,
   ofRuns(releaseProblems),
   ofRuns(updateProblems),
-  electionProblems,
+  ofRuns(electionProblems),
   ofRuns(hostProblems),
   signProblems,
   hurdleProblems,

@@ -1,4 +1,5 @@
 import type { Rule, Why } from "./question.js";
+import { APART_RULES, ENDED_RULES, QUORUM_RULES, WARNING_RULES, WRITES_RULES } from "./real-etcd/index.js";
 import { byEndOfBoot, byUpdateAgent } from "./real-host-boots.js";
 import { byDependency, byFailureOfUnit } from "./real-host-units.js";
 import { byFailedAttempt } from "./real-host-updates.js";
@@ -19,24 +20,24 @@ export const QUESTIONS: Readonly<Record<Why, Answers>> = {
       `why ${hosts} went down: see the end of \`journalctl -b -1\`, or the console`,
   },
   ended: {
-    rules: [],
+    rules: [...ENDED_RULES],
     missing: (hosts) => `why etcd did not run on ${hosts}: see the journal there, without -u`,
   },
   apart: {
-    rules: [],
+    rules: [...APART_RULES],
     missing: (hosts) =>
       `what kept ${hosts} from answering: see the logs of etcd and the kernel there`,
   },
   quorum: {
-    rules: [],
+    rules: [...QUORUM_RULES],
     missing: () => "why the quorum was lost: see the logs of all members",
   },
   leader: {
-    rules: [],
+    rules: [...QUORUM_RULES],
     missing: () => "why the leader was lost: see the log of the member that led before",
   },
   writes: {
-    rules: [],
+    rules: [...WRITES_RULES],
     missing: (hosts) => `why requests to ${hosts} failed: see the log of etcd's leader`,
   },
   unit: {
@@ -56,7 +57,7 @@ export const QUESTIONS: Readonly<Record<Why, Answers>> = {
     missing: () => "why the lease was not renewed: see the log of its client",
   },
   error: {
-    rules: [bySign, byUpdateAgent],
+    rules: [...WARNING_RULES, bySign, byUpdateAgent],
     missing: (hosts) => `what led to it: see the journal of ${hosts} before that time`,
   },
 };

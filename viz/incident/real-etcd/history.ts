@@ -165,20 +165,24 @@ export class History {
 
   #readRoles(): void {
     const open = new Map<string, Leaderless>();
+    /** raft logs a campaign just before the role that goes with it. */
+    const begun = new Map<string, LoggedFact>();
     for (const fact of this.all("etcd.role", "etcd.stopped", "raft.election-started")) {
       const { kind, host, data, at } = fact;
-      let span = open.get(host);
-      if (kind === "etcd.stopped" || (kind === "etcd.role" && data.lead !== "")) {
+      const span = open.get(host);
+      const campaign = begun.get(host);
+      begun.delete(host);
+      if (kind === "raft.election-started") {
+        if (span === undefined) begun.set(host, fact);
+        else span.campaigns.push(fact);
+      } else if (kind === "etcd.stopped" || data.lead !== "") {
         if (span !== undefined) [span.to, span.end] = [at, kind === "etcd.role" ? fact : null];
         open.delete(host);
-        continue;
+      } else if (span === undefined) {
+        const time = { host, from: at, to: null, fact, campaigns: campaign === undefined ? [] : [campaign], end: null };
+        this.leaderless.push(time);
+        open.set(host, time);
       }
-      if (span === undefined) {
-        span = { host, from: at, to: null, fact, campaigns: [], end: null };
-        this.leaderless.push(span);
-        open.set(host, span);
-      }
-      if (kind === "raft.election-started") span.campaigns.push(fact);
     }
   }
 }

@@ -11,7 +11,7 @@ export function unplannedDowntimes(history: History): Downtime[] {
   return history.downtimes.filter(({ fact, failures, from, to }) => {
     if (failures.length > 0) return true;
     if (fact.kind === "etcd.member-added") return to === null && history.timeline.duration - from > JOIN_MAX;
-    return to !== from && (to === null || fact.data.reason !== "stopped") || fact.data.noticed !== undefined;
+    return "noticed" in fact.data || (to !== from && (to === null || fact.data.reason !== "stopped"));
   });
 }
 
@@ -28,7 +28,7 @@ export function lonelyTimes(history: History): Leaderless[] {
     if (isStart && end !== null && formed !== undefined && end.at - formed.at < timeout) return false;
     const last = to ?? timeline.duration;
     const shared = outages.reduce((sum, outage) => sum + Math.max(0, Math.min(last, endOf(outage)) - Math.max(from, outage.from)), 0);
-    if (to === null && shared === 0) return fact.kind === "etcd.role" || campaigns.length > 1 || "was" in fact.data || history.leaderless.length > 0;
+    if (to === null && shared === 0) return true;
     // An ordinary election ends within a round trip of the campaign that wins it.
     return last - from - shared > timeout && (campaigns.length > 1 || !isElected(history, end));
   });

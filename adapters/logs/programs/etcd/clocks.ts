@@ -20,7 +20,7 @@ const ZONE_STEP = 900 * SECOND;
 const ZONE_MAX = 26 * 3_600 * SECOND;
 
 /** The difference of two zones that explains an offset; null if none does. */
-function zoneOf(by: Micros): Micros | null {
+export function zoneOf(by: Micros): Micros | null {
   const zone = Math.round(by / ZONE_STEP) * ZONE_STEP;
   return Math.abs(by - zone) < OFFSET_MIN && Math.abs(zone) <= ZONE_MAX ? zone : null;
 }

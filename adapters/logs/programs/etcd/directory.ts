@@ -1,5 +1,6 @@
 import { textOf } from "../../../../core/view/index.js";
 import type { Finding } from "../../program.js";
+import { zoneOf } from "./clocks.js";
 import { isEtcdUnit, isOfEtcd } from "./row.js";
 
 /** The host and port of a URL or an address. */
@@ -121,7 +122,9 @@ export class Directory {
    */
   #nameTheRest(facts: readonly Finding[]): void {
     const members = new Set(facts.filter((fact) => isOfEtcd(fact) || isEtcdUnit(fact)).map(({ host }) => host));
-    const written = new Set(facts.map(({ host }) => host));
+    // Other hosts have facts of other programs, or lines that no table knows.
+    const isOther = ({ kind, data }: Finding) => (kind === "log.ended" ? data.understood === 0 : !/^(?:log\.|host\.up)/.test(kind));
+    const written = new Set(facts.filter(isOther).map(({ host }) => host));
     const named = new Set([...this.#hostOfId.values()]);
     const ids = new Set<string>();
     for (const id of this.#mentions.keys()) {
@@ -146,8 +149,9 @@ export class Directory {
     for (const { kind, data, at } of exits.length === 0 ? [] : facts) {
       const id = textOf(data, "peer");
       if (kind !== "etcd.peer-unreachable" || !ids.has(id)) continue;
-      const near = exits.filter((exit) => choices(id).includes(exit.host) && Math.abs(exit.at - at) < 1_500_000);
-      const [exit] = near.sort((a, b) => Math.abs(a.at - at) - Math.abs(b.at - at));
+      const distance = (exit: Finding) => Math.abs(exit.at - at - (zoneOf(exit.at - at) ?? 0));
+      const near = exits.filter((exit) => choices(id).includes(exit.host) && zoneOf(exit.at - at) !== null);
+      const [exit] = near.sort((a, b) => distance(a) - distance(b));
       if (exit !== undefined) take(id, exit.host);
     }
     for (let before = 0; before !== ids.size; ) {

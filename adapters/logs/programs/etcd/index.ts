@@ -6,8 +6,8 @@ import { alignClocks } from "./clocks.js";
 import { followMembers } from "./members.js";
 import { nameMembers } from "./names.js";
 import { deriveQuorum } from "./quorum.js";
-import { joinStarts } from "./starts.js";
+import { centreRaftLines, joinStarts } from "./starts.js";
 
 export { ETCD } from "./messages.js";
 
-export const ETCD_PASSES: readonly Pass[] = [joinStarts, nameMembers, alignClocks, followMembers, deriveQuorum];
+export const ETCD_PASSES: readonly Pass[] = [joinStarts, centreRaftLines, nameMembers, alignClocks, followMembers, deriveQuorum];

@@ -30,6 +30,10 @@ export class Life {
   /** The first report of each kind since it last showed life. */
   readonly #reports = new Map<string, Finding>();
   #role = { role: "follower", term: 0, lead: "" };
+  #lastLead = "";
+  /** The leader whose message is about to make it a follower. raft logs no leader if that stays the same. */
+  #caller = "";
+  #isReady = false;
 
   constructor(
     readonly host: string,
@@ -67,8 +71,12 @@ export class Life {
     if (this.#state === "stopped" || this.#state === "added") this.#start(fact);
     this.#shows();
     for (const [how, report] of this.#reports) if (at - report.at > SLACK) this.#reports.delete(how);
+    if (kind === "raft.higher-term-received" && /^Msg(?:App|Heartbeat|Snap)$/.test(textOf(fact.data, "message"))) {
+      this.#caller = textOf(fact.data, "from");
+    }
     if (kind === "etcd.role") this.#changeRole(fact);
-    else this.facts.push(fact);
+    else if (kind !== "etcd.ready" || !this.#isReady) this.facts.push(fact);
+    this.#isReady ||= kind === "etcd.ready";
     return true;
   }
 
@@ -77,7 +85,7 @@ export class Life {
     const { kind, data } = fact;
     if (kind === "host.down") {
       // The last line of a boot that ended badly may be long before its end.
-      if (/unclean|unknown/.test(textOf(data, "reason"))) this.#reports.set("host", fact);
+      if (/crash|unexplained/.test(textOf(data, "reason"))) this.#reports.set("host", fact);
       else this.#stop(fact, { reason: data.reason === "panic" ? "crashed" : "stopped" });
     } else if (data.active === "deactivating") this.#stop(fact, { reason: "stopped" });
     else if (data.active === "failed" && this.#state !== "stopped") this.#reports.set("unit", fact);
@@ -137,6 +145,7 @@ export class Life {
   #run(at: Micros): void {
     [this.#state, this.#since, this.hasRun] = ["running", at, true];
     this.#role = { ...this.#role, role: "follower", lead: "" };
+    this.#isReady = false;
     this.#reports.clear();
   }
 
@@ -183,8 +192,8 @@ export class Life {
     const { data } = fact;
     const before = this.#role;
     const given = textOf(data, "role");
-    const kept = before.lead === this.host ? "" : before.lead;
-    const lead = "lead" in data ? textOf(data, "lead") : kept;
+    const lead = "lead" in data ? textOf(data, "lead") : this.#caller;
+    this.#caller = "";
     const role = given || (lead === this.host ? "leader" : lead !== "" || before.role === "leader" ? "follower" : before.role);
     this.#role = { role, term: Number(data.term), lead };
     const was = textOf(data, "was") || (lead === before.lead ? "" : before.lead);
@@ -196,5 +205,4 @@ export class Life {
     this.facts.push({ ...fact, data: { ...this.#role, ...more } });
   }
 
-  #lastLead = "";
-}
+  }

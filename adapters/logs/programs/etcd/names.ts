@@ -46,7 +46,7 @@ export const nameMembers: Pass = (findings) => {
     } else if ("peer" in fact.data) data[field] = "";
     else if (typeof url === "string") data.peer = directory.ofAddress(url)?.name ?? "";
     if (typeof was === "string") data.was = note(was, directory.ofId(was));
-    if (field === "name") data.member = id;
+    if (field === "name") Object.assign(data, { member: id, isHost: directory.ofId(id).isHost });
     if (fact.kind === "etcd.started") data.member = self;
     if (fact.kind === "etcd.certificate-refused" && data.peer === "" && typeof url === "string") {
       data.address = url.replace(/:\d+$/, "");

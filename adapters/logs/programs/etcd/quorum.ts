@@ -66,6 +66,8 @@ class Quorum {
   /** The leader in office. Before the first election of the logs, its name and term may be unknown. */
   #reign: { readonly leader: string; readonly from: Micros } | null;
   #term = 0;
+  /** The terms whose winner logged its election. */
+  readonly #elections: ReadonlySet<number>;
   #outage: Outage | null = null;
   #handoverAt = Number.NEGATIVE_INFINITY;
   #voted = { term: -1, at: 0 };
@@ -78,6 +80,7 @@ class Quorum {
     readonly facts: readonly Finding[],
     readonly timeout: Micros,
   ) {
+    this.#elections = new Set(facts.flatMap(({ data }) => (data.elected === true ? numberOf(data, "term") : [])));
     const named = facts.findIndex(({ kind, data }) => kind === "etcd.role" && (data.lead !== "" || "was" in data));
     const early = named < 0 ? facts : facts.slice(0, named);
     const first = facts[named]?.data ?? {};
@@ -131,6 +134,8 @@ class Quorum {
     const { host, data, at } = fact;
     const [lead, term] = [textOf(data, "lead"), numberOf(data, "term")];
     if (lead === "") {
+      // With whole seconds, the votes for a leader may seem to follow its election.
+      if (this.#term > 0 && at - (this.#reign?.from ?? 0) < OUTAGE_MIN && term <= this.#term) return;
       if (!this.#leaderless.has(host)) this.#leaderless.set(host, at);
       if (this.#reign?.leader !== host || this.#starting.has(host)) return;
       const isAlone = at - this.#steppedDownAt < SECOND;
@@ -139,7 +144,7 @@ class Quorum {
     }
     // After a partition, heartbeats arrive from a leader that has long stepped down.
     if (term < this.#term || (term === this.#term && this.#reign === null)) return;
-    const isWitnessed = data.elected === true || (this.#voted.term === term && at - this.#voted.at < this.timeout);
+    const isWitnessed = this.#elections.has(term) || (this.#voted.term === term && at - this.#voted.at < this.timeout);
     if (term > this.#term) {
       if (isWitnessed && this.#reign !== null) this.#depose(fact, this.#silenceBefore(at));
       // Members that were away don't know how long the others were without a leader.
@@ -201,7 +206,7 @@ class Quorum {
     const election = !lacksVoters && end !== null && end.at - from < ELECTION_MAX * this.timeout;
     const data: Fields = { cluster: this.cluster, members: [...this.#voters].sort() };
     const fact = { kind: "cluster.quorum", host: "" };
-    this.#derived.push({ ...sign, ...fact, at: from, data: { is: "lost", ...data, leader, election } });
+    this.#derived.push({ ...sign, ...fact, at: from, data: { is: "lost", ...data, leader, election, electionTimeoutMs: this.timeout / 1_000 } });
     if (end !== null) this.#derived.push({ ...end, ...fact, data: { is: "held", ...data } });
   }
 }

@@ -1,4 +1,4 @@
-import { SECOND } from "../../../../core/kernel/index.js";
+import { type Micros, SECOND } from "../../../../core/kernel/index.js";
 import { numberOf } from "../../../../core/view/index.js";
 import type { Finding, Pass } from "../../program.js";
 import { IDENTITY, isOfEtcd } from "./row.js";
@@ -31,4 +31,24 @@ export const joinStarts: Pass = (findings) => {
     } else open.set(stream, { place: facts.push({ ...fact, data }) - 1, part });
   }
   return { ...findings, facts };
+};
+
+/**
+ * etcd 3.4 writes the lines of raft with whole seconds, between lines with microseconds. They get the middle of the time in
+ * which they can have been written.
+ */
+export const centreRaftLines: Pass = (findings) => {
+  const next = new Map<string, Micros>();
+  const facts = findings.facts.toReversed().map((fact) => {
+    const { at, entry } = fact;
+    const stream = `${fact.host}\n${entry.file}`;
+    if (!isOfEtcd(fact)) return fact;
+    if (at % SECOND !== 0 || !/^raft\d{4}\//.test(entry.original)) {
+      next.set(stream, at);
+      return fact;
+    }
+    const latest = Math.min(at + SECOND, Math.max(at, next.get(stream) ?? at + SECOND));
+    return { ...fact, at: Math.floor((at + latest) / 2) };
+  });
+  return { ...findings, facts: facts.reverse() };
 };

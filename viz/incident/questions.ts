@@ -1,5 +1,11 @@
 import type { Rule, Why } from "./question.js";
-import { APART_RULES, ENDED_RULES, QUORUM_RULES, WARNING_RULES, WRITES_RULES } from "./real-etcd/index.js";
+import {
+  APART_RULES,
+  ENDED_RULES,
+  QUORUM_RULES,
+  WARNING_RULES,
+  WRITES_RULES,
+} from "./real-etcd/index.js";
 import { byEndOfBoot, byUpdateAgent } from "./real-host-boots.js";
 import { byDependency, byFailureOfUnit } from "./real-host-units.js";
 import { byFailedAttempt } from "./real-host-updates.js";

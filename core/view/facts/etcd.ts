@@ -22,7 +22,8 @@ const SEEN: Readonly<Record<string, string>> = {
 
 function stopSentence({ host, data, text }: Reader<"reason">): string {
   const [reason, witness] = [text("reason"), printable(textOf(data, "seenBy"))];
-  if (witness !== "") return `etcd ${lookUp(SEEN, reason) ?? "ended"} on ${host}, as ${witness} saw`;
+  if (witness !== "")
+    return `etcd ${lookUp(SEEN, reason) ?? "ended"} on ${host}, as ${witness} saw`;
   return `etcd stopped on ${host}${reason === "stopped" || reason === "" ? "" : ` (${reason})`}`;
 }
 

@@ -13,7 +13,12 @@
  * Functions that tell reasons apart by their words stand beside the rows, so that no reader of logs knows these words.
  */
 export { isUnanswered } from "./actions.js";
-export { CERTIFICATE_PROBLEMS, ETCD_FAILURES, ETCD_UNIT, isClockDifference } from "./etcd-health.js";
+export {
+  CERTIFICATE_PROBLEMS,
+  ETCD_FAILURES,
+  ETCD_UNIT,
+  isClockDifference,
+} from "./etcd-health.js";
 export { describeFault, faultSentence } from "./faults.js";
 export { isAgentExit, isDeliberate, isMachineGone, isStoppedOnRequest } from "./fleet.js";
 export {

@@ -14,7 +14,11 @@ import { CHECKPOINT, SIMULATOR, VERDICTS } from "./simulator.js";
 import { AGENTS, UPDATE } from "./update.js";
 
 /** The kinds of facts in the log of a run, without those of plugins. */
-export type FactKind = MachineFactKind | keyof typeof ETCD_HEALTH | keyof typeof SIMULATOR | keyof typeof VERDICTS;
+export type FactKind =
+  | MachineFactKind
+  | keyof typeof ETCD_HEALTH
+  | keyof typeof SIMULATOR
+  | keyof typeof VERDICTS;
 
 /** The type makes the compiler report a kind without a row. */
 const FACTS: Readonly<Record<FactKind, Row>> = {

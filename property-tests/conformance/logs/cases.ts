@@ -14,7 +14,9 @@ export interface Truth {
   readonly actions?: readonly { readonly at: string; readonly what: string }[];
   readonly end?: string;
   readonly electionTimeoutMs?: number;
-  readonly client?: { readonly noQuorum: readonly { readonly from: string; readonly to: string | null }[] };
+  readonly client?: {
+    readonly noQuorum: readonly { readonly from: string; readonly to: string | null }[];
+  };
 }
 
 /** The logs of one incident, by their paths. */
@@ -31,7 +33,9 @@ export function readCases(dataDir: string, part: string): Case[] {
       const folder = join(dataDir, part, name);
       const paths = readdirSync(folder, { recursive: true, encoding: "utf8" }).sort();
       const read = (path: string) => readFileSync(join(folder, path), "utf8");
-      const logs = paths.filter((path) => path !== "truth.json" && statSync(join(folder, path)).isFile());
+      const logs = paths.filter(
+        (path) => path !== "truth.json" && statSync(join(folder, path)).isFile(),
+      );
       const files = Object.fromEntries(logs.map((path) => [path, read(path)]));
       return { name: `${part}/${name}`, truth: JSON.parse(read("truth.json")), files };
     });
@@ -60,7 +64,8 @@ export function withoutHead({ name, truth, files }: Case): Case {
   const fault = later.find(({ what }) => what !== birth?.what)?.at ?? truth.end ?? "";
   const cut = (Date.parse(birth?.at ?? "") + Date.parse(fault)) / 2;
   const tails = Object.entries(files).map(([path, text]) => {
-    const offset = truth.members?.find(({ host }) => host === truth.files?.[path])?.clockOffsetSeconds ?? 0;
+    const offset =
+      truth.members?.find(({ host }) => host === truth.files?.[path])?.clockOffsetSeconds ?? 0;
     const separator = text.startsWith("__CURSOR=") ? "\n\n" : "\n";
     let isKept = false;
     const kept = text.split(separator).filter((line) => {

@@ -15,17 +15,29 @@ const HEAD_LOSS_MAX = 0.05;
 /** `explain` on real logs whose causes are known. */
 export const realLogs: Suite = {
   name: "logs",
-  about: "root causes and times without a quorum from real logs, against what was done to real etcd clusters and public reports",
+  about:
+    "root causes and times without a quorum from real logs, against what was done to real etcd clusters and public reports",
   run(dataDir, report) {
     const has = (part: string) => existsSync(join(dataDir, part)) || void report.skip(part);
     if (has("logs/etcd")) {
       const cases = readCases(dataDir, "logs/etcd");
       const whole = cases.map(explained);
       const share = causes("runs of etcd", whole, RIGHT_MIN.etcd, report);
-      causes("the same without their heads", cases.map(withoutHead).map(explained), share - HEAD_LOSS_MAX, report);
+      causes(
+        "the same without their heads",
+        cases.map(withoutHead).map(explained),
+        share - HEAD_LOSS_MAX,
+        report,
+      );
       periods(whole, report);
     }
-    if (has("logs/public")) causes("public reports", readCases(dataDir, "logs/public").map(explained), RIGHT_MIN.public, report);
+    if (has("logs/public"))
+      causes(
+        "public reports",
+        readCases(dataDir, "logs/public").map(explained),
+        RIGHT_MIN.public,
+        report,
+      );
   },
 };
 
@@ -43,7 +55,10 @@ type Explained = ReturnType<typeof explained>;
 
 /** Adds a case that may differ, as long as the bar holds. */
 function count(report: Report, name: string, expected: string, fault: string): void {
-  if (fault === "") return report.pass();
+  if (fault === "") {
+    report.pass();
+    return;
+  }
   report.fail({ name, input: "", expected, actual: fault }, true);
   report.note(`  ${name}: ${fault}; true: ${expected}`);
 }
@@ -54,14 +69,21 @@ function bar(report: Report, name: string, holds: boolean, expected: string, act
 }
 
 /** Returns the share of right answers. */
-function causes(title: string, cases: readonly Explained[], shareMin: number, report: Report): number {
+function causes(
+  title: string,
+  cases: readonly Explained[],
+  shareMin: number,
+  report: Report,
+): number {
   const verdicts = cases.map(({ name, truth, cause }) => {
     const verdict = judgeCause(truth, cause);
     const fault = verdict === "right" ? "" : `${verdict}: ${cause.kind} on [${cause.hosts}]`;
     count(report, name, `${truth.cause} on [${truth.hosts}]`, fault);
     return verdict;
   });
-  const [right = 0, wrong = 0] = ["right", "false"].map((word) => verdicts.filter((verdict) => verdict === word).length);
+  const [right = 0, wrong = 0] = ["right", "false"].map(
+    (word) => verdicts.filter((verdict) => verdict === word).length,
+  );
   const holds = right >= shareMin * cases.length && wrong <= FALSE_MAX;
   const expected = `${Math.ceil(shareMin * cases.length)} right, at most ${FALSE_MAX} false`;
   bar(report, title, holds, expected, `${right} of ${cases.length} causes right, ${wrong} false`);
@@ -79,5 +101,11 @@ function periods(cases: readonly Explained[], report: Report): void {
     invented += judged.invented.length;
   }
   const expected = `${Math.ceil(RIGHT_MIN.periods * all)} right`;
-  bar(report, "periods without a quorum", right >= RIGHT_MIN.periods * all, expected, `${right} of ${all} right, ${invented} invented`);
+  bar(
+    report,
+    "periods without a quorum",
+    right >= RIGHT_MIN.periods * all,
+    expected,
+    `${right} of ${all} right, ${invented} invented`,
+  );
 }

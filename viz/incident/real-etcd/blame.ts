@@ -9,7 +9,10 @@ import { History } from "./history.js";
 export type MemberRule = (history: History, question: Asked) => Reason | null;
 
 export const rulesOf = (...rules: readonly MemberRule[]): Rule[] =>
-  rules.map((rule) => (timeline: Timeline, question) => (isImported(timeline) ? rule(History.of(timeline), question) : null));
+  rules.map(
+    (rule) => (timeline: Timeline, question) =>
+      isImported(timeline) ? rule(History.of(timeline), question) : null,
+  );
 
 /** Says what some members did, which is a root cause of this kind. */
 export function blame(
@@ -24,7 +27,10 @@ export function blame(
 }
 
 /** The first fact for each key. */
-export function firstOfEach(facts: readonly LoggedFact[], keyOf: (fact: LoggedFact) => string): LoggedFact[] {
+export function firstOfEach(
+  facts: readonly LoggedFact[],
+  keyOf: (fact: LoggedFact) => string,
+): LoggedFact[] {
   const firsts = new Map<string, LoggedFact>();
   for (const fact of facts) if (!firsts.has(keyOf(fact))) firsts.set(keyOf(fact), fact);
   return [...firsts.values()];
@@ -32,4 +38,6 @@ export function firstOfEach(facts: readonly LoggedFact[], keyOf: (fact: LoggedFa
 
 /** Where to look for what a host's log would say. */
 export const logOf = (history: History, host: string): string =>
-  history.logOf(host) === null ? `the log of ${host}, which is missing` : `the whole journal of ${host}`;
+  history.logOf(host) === null
+    ? `the log of ${host}, which is missing`
+    : `the whole journal of ${host}`;

@@ -23,13 +23,23 @@ const CAUSES: ReadonlyMap<string, string> = new Map([
 type EndRule = (history: History, down: Downtime, question: Asked) => Reason | null;
 
 /** What the host of a member logged about the time of its end. */
-const around = (history: History, { host, from }: Downtime, ...kinds: readonly string[]): LoggedFact[] =>
+const around = (
+  history: History,
+  { host, from }: Downtime,
+  ...kinds: readonly string[]
+): LoggedFact[] =>
   history.within({ from, to: from }, 5 * SECOND, ...kinds).filter((fact) => fact.host === host);
 
 /** A member that was serving when it learned of its removal was not started again. Who removed it is in another log. */
 const removedWhileServing: EndRule = (history, { host, fact, failures }) => {
   if (failures.length !== 1 || fact !== failures[0] || fact.data.failure !== "removed") return null;
-  const before = history.within({ from: 0, to: fact.at }, 0, "etcd.started", "etcd.ready", "etcd.role");
+  const before = history.within(
+    { from: 0, to: fact.at },
+    0,
+    "etcd.started",
+    "etcd.ready",
+    "etcd.role",
+  );
   const last = before.findLast((each) => each.host === host && each.data.lead !== "");
   if (last === undefined || last.kind === "etcd.started") return null;
   const missing = [`who removed ${host}: see the logs of the other members`];
@@ -41,27 +51,44 @@ const failed: EndRule = (history, { host, fact, failures }) => {
   if (failure === undefined) return null;
   const word = textOf(failure.data, "failure");
   const isRemoved = word === "removed";
-  const text = isRemoved ? "was started with its old data after its removal" : (ETCD_FAILURES[word] ?? "");
-  const removal = history.all("etcd.member-removed").findLast(({ data }) => isRemoved && data.name === host);
+  const text = isRemoved
+    ? "was started with its old data after its removal"
+    : (ETCD_FAILURES[word] ?? "");
+  const removal = history
+    .all("etcd.member-removed")
+    .findLast(({ data }) => isRemoved && data.name === host);
   const reason = blame(history, CAUSES.get(word) ?? "", [host], text, removal, failure);
   return fact.kind === "etcd.stopped" ? { ...reason, facts: [fact, ...reason.facts] } : reason;
 };
 
 const neverStarted: EndRule = (history, { host, fact }) => {
   if (fact.kind !== "etcd.member-added") return null;
-  const refused = history.within({ from: fact.at, to: null }, 0, "etcd.peer-unreachable").find(({ data }) => data.peer === host);
-  return blame(history, "member-added-not-started", [host], "was added as a member, but not started", fact, refused);
+  const refused = history
+    .within({ from: fact.at, to: null }, 0, "etcd.peer-unreachable")
+    .find(({ data }) => data.peer === host);
+  return blame(
+    history,
+    "member-added-not-started",
+    [host],
+    "was added as a member, but not started",
+    fact,
+    refused,
+  );
 };
 
 const outOfMemory: EndRule = (history, down) => {
   const kill = around(history, down, "host.out-of-memory").find(({ data }) => {
     return /^(?:etcd|k3s|$)/.test(textOf(data, "victim"));
   });
-  return kill === undefined ? null : blame(history, "oom-kill", [down.host], "ran out of memory", kill, down.fact);
+  return kill === undefined
+    ? null
+    : blame(history, "oom-kill", [down.host], "ran out of memory", kill, down.fact);
 };
 
 const diskFailed: EndRule = (history, down) => {
-  const fact = around(history, down, "host.disk-full", "host.disk-error").find(({ data }) => /^etcd/.test(textOf(data, "program")));
+  const fact = around(history, down, "host.disk-full", "host.disk-error").find(({ data }) =>
+    /^etcd/.test(textOf(data, "program")),
+  );
   if (fact === undefined) return null;
   const kind = fact.kind.slice("host.".length);
   return blame(history, kind, [down.host], ETCD_FAILURES[kind] ?? "", fact);
@@ -69,13 +96,27 @@ const diskFailed: EndRule = (history, down) => {
 
 /** A shutdown may take long to reach the host's last line, and the last line of a crash may be long before it. */
 const hostWentDown: EndRule = (history, down, question) => {
-  const span = { from: down.from, to: Math.min(down.to ?? Number.POSITIVE_INFINITY, down.from + 300 * SECOND) };
-  const fact = history.within({ from: 0, to: span.to }, 0, "host.down", "host.up").filter(({ host }) => host === down.host);
+  const span = {
+    from: down.from,
+    to: Math.min(down.to ?? Number.POSITIVE_INFINITY, down.from + 300 * SECOND),
+  };
+  const fact = history
+    .within({ from: 0, to: span.to }, 0, "host.down", "host.up")
+    .filter(({ host }) => host === down.host);
   const last = fact.findLast(({ at }) => at <= down.from);
-  const gone = last?.kind === "host.down" ? last : fact.find(({ kind, at }) => kind === "host.down" && at >= down.from);
-  if (gone === undefined || (gone !== last && down.fact.data.reason !== "stopped" && gone.at - down.from > 5 * SECOND)) return null;
+  const gone =
+    last?.kind === "host.down"
+      ? last
+      : fact.find(({ kind, at }) => kind === "host.down" && at >= down.from);
+  if (
+    gone === undefined ||
+    (gone !== last && down.fact.data.reason !== "stopped" && gone.at - down.from > 5 * SECOND)
+  )
+    return null;
   const reason = question.explain("down", { index: gone.index });
-  return reason.text === "" ? { ...reason, who: [down.host], text: "went down", facts: [gone] } : reason;
+  return reason.text === ""
+    ? { ...reason, who: [down.host], text: "went down", facts: [gone] }
+    : reason;
 };
 
 const unitFailed: EndRule = (history, down, question) => {
@@ -89,35 +130,69 @@ const unitFailed: EndRule = (history, down, question) => {
     return reason?.cause === undefined ? null : reason;
   }
   const reason = blame(history, "member-killed", [down.host], "was killed by SIGKILL", exit);
-  return { ...reason, missing: [`who sent SIGKILL on ${down.host}: see the kernel's log and the audit log there`] };
+  return {
+    ...reason,
+    missing: [`who sent SIGKILL on ${down.host}: see the kernel's log and the audit log there`],
+  };
 };
 
 /** The evidence ends at how the process ended. */
 const ended: EndRule = (history, { host, fact, failures: [failure] }) => {
   const missing = (what: string) => [`${what} on ${host}: see ${logOf(history, host)}`];
   if (failure !== undefined) {
-    return { who: [host], text: `ended with "${textOf(failure.data, "error")}"`, facts: [failure], missing: missing("what led to the error") };
+    return {
+      who: [host],
+      text: `ended with "${textOf(failure.data, "error")}"`,
+      facts: [failure],
+      missing: missing("what led to the error"),
+    };
   }
   const reason = textOf(fact.data, "reason");
   if (reason === "not-running") {
-    return { who: [host], text: "refused all connections", facts: [fact], missing: missing("whether etcd ever ran") };
+    return {
+      who: [host],
+      text: "refused all connections",
+      facts: [fact],
+      missing: missing("whether etcd ever ran"),
+    };
   }
   if (reason === "stopped") {
-    return { ...blame(history, "stopped-from-outside", [host], "was told to stop", fact), missing: missing("who stopped etcd") };
+    return {
+      ...blame(history, "stopped-from-outside", [host], "was told to stop", fact),
+      missing: missing("who stopped etcd"),
+    };
   }
-  const text = reason === "crashed" || "noticed" in fact.data ? "ended without a shutdown" : "ended";
-  return { ...blame(history, "member-down", [host], text, fact), missing: missing("why etcd ended") };
+  const text =
+    reason === "crashed" || "noticed" in fact.data ? "ended without a shutdown" : "ended";
+  return {
+    ...blame(history, "member-down", [host], text, fact),
+    missing: missing("why etcd ended"),
+  };
 };
 
 const onDowntime =
   (rule: EndRule): MemberRule =>
   (history, question) => {
-    const own = history.downtimes.filter((down) => down.host === question.host && touch(down, question));
-    const down = own.find(({ failures }) => failures.length > 0) ?? own.find(({ to }) => to !== question.from) ?? own[0];
+    const own = history.downtimes.filter(
+      (down) => down.host === question.host && touch(down, question),
+    );
+    const down =
+      own.find(({ failures }) => failures.length > 0) ??
+      own.find(({ to }) => to !== question.from) ??
+      own[0];
     return down === undefined ? null : rule(history, down, question);
   };
 
 /** Why did the member of a host not run? */
 export const ENDED_RULES = rulesOf(
-  ...[removedWhileServing, failed, neverStarted, outOfMemory, diskFailed, hostWentDown, unitFailed, ended].map(onDowntime),
+  ...[
+    removedWhileServing,
+    failed,
+    neverStarted,
+    outOfMemory,
+    diskFailed,
+    hostWentDown,
+    unitFailed,
+    ended,
+  ].map(onDowntime),
 );

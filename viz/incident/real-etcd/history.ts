@@ -1,6 +1,12 @@
 import { type Micros, SECOND } from "../../../core/kernel/index.js";
 import { numberOf, textOf } from "../../../core/view/index.js";
-import { compareNames, facts, type LoggedFact, type Span, type Timeline } from "../../timeline/index.js";
+import {
+  compareNames,
+  facts,
+  type LoggedFact,
+  type Span,
+  type Timeline,
+} from "../../timeline/index.js";
 
 /** A time in which a member did not run. Starts that fail before it serves don't end it. */
 export interface Downtime extends Span {
@@ -33,11 +39,15 @@ export const touch = (a: Span, b: Span, gap = 0): boolean =>
   a.from <= endOf(b) + gap && b.from <= endOf(a) + gap;
 
 /** Joins spans that touch into groups, in order of time. */
-export function grouped<Item extends Span>(items: readonly Item[], gap: Micros): (Span & { items: Item[] })[] {
+export function grouped<Item extends Span>(
+  items: readonly Item[],
+  gap: Micros,
+): (Span & { items: Item[] })[] {
   const groups: (Span & { items: Item[] })[] = [];
   for (const item of [...items].sort((a, b) => a.from - b.from)) {
     const last = groups.at(-1);
-    if (last === undefined || !touch(last, item, gap)) groups.push({ from: item.from, to: item.to, items: [item] });
+    if (last === undefined || !touch(last, item, gap))
+      groups.push({ from: item.from, to: item.to, items: [item] });
     else {
       last.items.push(item);
       last.to = last.to === null || item.to === null ? null : Math.max(last.to, item.to);
@@ -49,7 +59,8 @@ export function grouped<Item extends Span>(items: readonly Item[], gap: Micros):
 export const distinct = (names: readonly string[]): string[] =>
   [...new Set(names)].filter((name) => name !== "").sort(compareNames);
 
-export const peerOf = ({ data }: LoggedFact): string => textOf(data, "peer") || textOf(data, "from");
+export const peerOf = ({ data }: LoggedFact): string =>
+  textOf(data, "peer") || textOf(data, "from");
 
 const histories = new WeakMap<Timeline, { readonly length: number; readonly history: History }>();
 
@@ -66,16 +77,29 @@ export class History {
   readonly #logs = new Map<string, Span>();
 
   private constructor(readonly timeline: Timeline) {
-    const timeouts = this.all("etcd.started", "cluster.quorum").map(({ data }) => numberOf(data, "electionTimeoutMs"));
+    const timeouts = this.all("etcd.started", "cluster.quorum").map(({ data }) =>
+      numberOf(data, "electionTimeoutMs"),
+    );
     this.timeout = (timeouts.find((ms) => ms > 0) ?? 1_000) * 1_000;
     for (const { kind, host, at } of this.all("log.began", "log.ended")) {
-      this.#logs.set(host, { from: this.#logs.get(host)?.from ?? at, to: kind === "log.ended" ? at : null });
+      this.#logs.set(host, {
+        from: this.#logs.get(host)?.from ?? at,
+        to: kind === "log.ended" ? at : null,
+      });
     }
     this.#readMembers();
     this.#readRoles();
     for (const fact of this.all("cluster.quorum")) {
-      const open = this.outages.findLast((outage) => outage.fact.data.cluster === fact.data.cluster);
-      if (fact.data.is === "lost") this.outages.push({ from: fact.at, to: null, fact, isElection: fact.data.election === true });
+      const open = this.outages.findLast(
+        (outage) => outage.fact.data.cluster === fact.data.cluster,
+      );
+      if (fact.data.is === "lost")
+        this.outages.push({
+          from: fact.at,
+          to: null,
+          fact,
+          isElection: fact.data.election === true,
+        });
       else if (open !== undefined) open.to = fact.at;
     }
   }
@@ -122,8 +146,11 @@ export class History {
     const begin = (host: string, fact: LoggedFact): Downtime => {
       const before = last.get(host);
       // A start that did not lead to service is part of the downtime before it.
-      const isSame = before !== undefined && !serving.has(host) && fact.at - endOf(before) < LOOP_MAX;
-      const down: Downtime = isSame ? before : { host, from: fact.at, to: null, fact, failures: [] };
+      const isSame =
+        before !== undefined && !serving.has(host) && fact.at - endOf(before) < LOOP_MAX;
+      const down: Downtime = isSame
+        ? before
+        : { host, from: fact.at, to: null, fact, failures: [] };
       if (!isSame) this.downtimes.push(down);
       down.to = null;
       last.set(host, down);
@@ -149,7 +176,8 @@ export class History {
         end(name, at);
       } else if (kind === "etcd.started") {
         end(host, at);
-        if ("seenBy" in data || last.get(host)?.fact.kind === "etcd.member-added") serving.add(host);
+        if ("seenBy" in data || last.get(host)?.fact.kind === "etcd.member-added")
+          serving.add(host);
       } else if (kind === "etcd.ready") serving.add(host);
       else if (kind === "etcd.failed") begin(host, fact).failures.push(fact);
       else if (data.reason !== "failed") begin(host, fact);
@@ -157,7 +185,12 @@ export class History {
     // A member ends when it is removed, perhaps a moment before the others say so.
     for (const down of this.downtimes) {
       const removal = removals.get(down.host);
-      if (removal === undefined || down.from < removal - REMOVAL_MAX || down.fact.kind === "etcd.member-added") continue;
+      if (
+        removal === undefined ||
+        down.from < removal - REMOVAL_MAX ||
+        down.fact.kind === "etcd.member-added"
+      )
+        continue;
       down.failures.splice(0, down.failures.filter(({ at }) => at < removal + REMOVAL_MAX).length);
       if (down.failures.length === 0 && down.from < removal + REMOVAL_MAX) down.to = down.from;
     }
@@ -179,7 +212,14 @@ export class History {
         if (span !== undefined) [span.to, span.end] = [at, kind === "etcd.role" ? fact : null];
         open.delete(host);
       } else if (span === undefined) {
-        const time = { host, from: at, to: null, fact, campaigns: campaign === undefined ? [] : [campaign], end: null };
+        const time = {
+          host,
+          from: at,
+          to: null,
+          fact,
+          campaigns: campaign === undefined ? [] : [campaign],
+          end: null,
+        };
         this.leaderless.push(time);
         open.set(host, time);
       }
@@ -187,7 +227,14 @@ export class History {
   }
 }
 
-const LIFE = ["etcd.started", "etcd.ready", "etcd.failed", "etcd.stopped", "etcd.member-added", "etcd.member-removed"];
+const LIFE = [
+  "etcd.started",
+  "etcd.ready",
+  "etcd.failed",
+  "etcd.stopped",
+  "etcd.member-added",
+  "etcd.member-removed",
+];
 
 /** A member that has run for longer has served, whether or not the log has that line. */
 const LOOP_MAX = 60 * SECOND;

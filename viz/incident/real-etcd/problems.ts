@@ -6,7 +6,20 @@ import type { Problem, ProblemKind } from "../problem.js";
 import type { Why } from "../question.js";
 import { spanned } from "../spanned.js";
 import { type MemberRule, rulesOf } from "./blame.js";
-import { badCertificate, clockReports, clockSkew, corruption, forced, forcedStarts, quota, quotaFacts, removedAttempts, removedMember, slowDisk, wrongCluster } from "./faults.js";
+import {
+  badCertificate,
+  clockReports,
+  clockSkew,
+  corruption,
+  forced,
+  forcedStarts,
+  quota,
+  quotaFacts,
+  removedAttempts,
+  removedMember,
+  slowDisk,
+  wrongCluster,
+} from "./faults.js";
 import { distinct, grouped, History, type Outage, touch } from "./history.js";
 import { type Episode, episodesOf, unplannedDowntimes } from "./symptoms.js";
 
@@ -16,7 +29,9 @@ const WHOLE: Span = { from: 0, to: null };
 export function memberProblems(timeline: Timeline): Problem[] {
   if (!isImported(timeline)) return [];
   const history = History.of(timeline);
-  return [outages, downtimes, episodes, refusedWrites, slowWrites, warnings].flatMap((measure) => measure(history));
+  return [outages, downtimes, episodes, refusedWrites, slowWrites, warnings].flatMap((measure) =>
+    measure(history),
+  );
 }
 
 /** Like `spanned`, but an open end is a lower bound, and a few lines have no duration. */
@@ -31,14 +46,21 @@ function problem(
   const total = spans.reduce((sum, { from, to }) => sum + (to ?? timeline.duration) - from, 0);
   const length = `for ${spans.at(-1)?.to === null ? "at least " : ""}${formatDuration(total)}`;
   const whole = `${text}${total < SECOND ? "" : ` ${length}`}${spans.length > 1 ? `, ${spans.length} times` : ""}`;
-  return spanned(timeline, kind, names, text, spans, ...asks).map((found) => ({ ...found, text: whole }));
+  return spanned(timeline, kind, names, text, spans, ...asks).map((found) => ({
+    ...found,
+    text: whole,
+  }));
 }
 
 /** etcd 2 does not hand its leadership over, so a planned stop of the leader costs an election. */
 function isPlanned(history: History, outage: Outage): boolean {
   const unplanned = unplannedDowntimes(history);
   return history.downtimes.some((down) => {
-    return down.host === outage.fact.data.leader && touch(down, outage, SECOND) && !unplanned.includes(down);
+    return (
+      down.host === outage.fact.data.leader &&
+      touch(down, outage, SECOND) &&
+      !unplanned.includes(down)
+    );
   });
 }
 
@@ -48,28 +70,49 @@ function outages(history: History): Problem[] {
     const own = history.outages.filter(({ fact }) => fact.data.cluster === name);
     const members = distinct(own.flatMap(({ fact }) => textsOf(fact.data, "members")));
     // The etcd of a single host is down whenever its member is.
-    const lost = own.filter(({ isElection, fact }) => !isElection && textsOf(fact.data, "members").length > 1 || forcedStarts(history).length > 0);
-    const elections = own.filter((outage) => outage.isElection && !lost.includes(outage) && !isPlanned(history, outage));
+    const lost = own.filter(
+      ({ isElection, fact }) =>
+        (!isElection && textsOf(fact.data, "members").length > 1) ||
+        forcedStarts(history).length > 0,
+    );
+    const elections = own.filter(
+      (outage) => outage.isElection && !lost.includes(outage) && !isPlanned(history, outage),
+    );
     const etcd = clusters.length > 1 ? `etcd of ${listNames(members)}` : "etcd";
     const spansOf = (list: readonly Span[]) => list.map(({ from, to }) => ({ from, to }));
     return [
-      ...problem(history, "quorum", members, `${etcd} had no quorum`, spansOf(lost), { why: "quorum", name }),
-      ...problem(history, "leader", members, `${etcd} had no leader`, spansOf(elections), { why: "leader", name }),
+      ...problem(history, "quorum", members, `${etcd} had no quorum`, spansOf(lost), {
+        why: "quorum",
+        name,
+      }),
+      ...problem(history, "leader", members, `${etcd} had no leader`, spansOf(elections), {
+        why: "leader",
+        name,
+      }),
     ];
   });
 }
 
 /** One problem for each set of members, with all its times. It tells of the elections that they caused too. */
-function byMembers(history: History, times: readonly (Span & { readonly hosts: readonly string[]; readonly text: string })[], why: Why): Problem[] {
+function byMembers(
+  history: History,
+  times: readonly (Span & { readonly hosts: readonly string[]; readonly text: string })[],
+  why: Why,
+): Problem[] {
   return distinct(times.map(({ text }) => text)).flatMap((text) => {
     const own = times.filter((time) => time.text === text);
     const hosts = own[0]?.hosts ?? [];
     const spans = own.map(({ from, to }) => ({ from, to }));
     const asks = why === "ended" ? hosts.map((host) => ({ why, hosts: [host] })) : [{ why }];
-    const elections = history.outages.filter((outage) => outage.isElection && spans.some((span) => touch(span, outage, history.timeout)));
+    const elections = history.outages.filter(
+      (outage) => outage.isElection && spans.some((span) => touch(span, outage, history.timeout)),
+    );
     const total = elections.reduce((sum, { from, to }) => sum + (to ?? from) - from, 0);
     const also = total === 0 ? "" : `, and the cluster had no leader for ${formatDuration(total)}`;
-    return problem(history, "member", hosts, text, spans, ...asks).map((found) => ({ ...found, text: found.text + also }));
+    return problem(history, "member", hosts, text, spans, ...asks).map((found) => ({
+      ...found,
+      text: found.text + also,
+    }));
   });
 }
 
@@ -89,10 +132,15 @@ const SYMPTOMS: Readonly<Record<Episode["sort"], (hosts: string) => string>> = {
 };
 
 function episodes(history: History): Problem[] {
-  const all = episodesOf(history).map((episode) => ({ ...episode, text: SYMPTOMS[episode.sort](listNames(episode.hosts)) }));
+  const all = episodesOf(history).map((episode) => ({
+    ...episode,
+    text: SYMPTOMS[episode.sort](listNames(episode.hosts)),
+  }));
   // Slow requests are an effect of everything else.
   const downs = unplannedDowntimes(history);
-  const own = all.filter((episode) => episode.sort !== "stuck" || !downs.some((down) => touch(down, episode)));
+  const own = all.filter(
+    (episode) => episode.sort !== "stuck" || !downs.some((down) => touch(down, episode)),
+  );
   return byMembers(history, own, "apart");
 }
 
@@ -102,43 +150,89 @@ function refusedWrites(history: History): Problem[] {
     const last = spans.at(-1);
     if (last?.to === null && data.raised === false) last.to = at;
     // Each member reports the same alarm.
-    else if (data.raised !== false && (last === undefined || (last.to !== null && at - last.to > SECOND))) spans.push({ from: at, to: null });
+    else if (
+      data.raised !== false &&
+      (last === undefined || (last.to !== null && at - last.to > SECOND))
+    )
+      spans.push({ from: at, to: null });
   }
-  return problem(history, "writes", distinct(history.members), "etcd refused writes", spans, { why: "writes" });
+  return problem(history, "writes", distinct(history.members), "etcd refused writes", spans, {
+    why: "writes",
+  });
 }
 
 /** Fewer slow syncs are a warning. */
 const SYNCS_MIN = 3;
 
 function slowWrites(history: History): Problem[] {
-  const syncs = history.all("etcd.slow-sync").map(({ host, at, data }) => ({ host, from: Math.max(0, at - numberOf(data, "took")), to: at }));
+  const syncs = history
+    .all("etcd.slow-sync")
+    .map(({ host, at, data }) => ({
+      host,
+      from: Math.max(0, at - numberOf(data, "took")),
+      to: at,
+    }));
   const times = grouped(syncs, 30 * SECOND);
   const long = times.filter(({ items }) => items.length >= SYNCS_MIN);
   const shown = long.length > 0 ? long : times;
   const hosts = distinct(shown.flatMap(({ items }) => items.map(({ host }) => host)));
   const spans = shown.map(({ from, to }) => ({ from, to }));
-  return problem(history, long.length > 0 ? "writes" : "error", hosts, `etcd wrote slowly on ${listNames(hosts)}`, spans, { why: "writes" });
+  return problem(
+    history,
+    long.length > 0 ? "writes" : "error",
+    hosts,
+    `etcd wrote slowly on ${listNames(hosts)}`,
+    spans,
+    { why: "writes" },
+  );
 }
 
 /** Reports that are a problem even if no member was out of service, the most harmful first. */
-const WARNINGS: readonly { readonly text: string; readonly find: (history: History) => LoggedFact[]; readonly rule?: MemberRule }[] = [
+const WARNINGS: readonly {
+  readonly text: string;
+  readonly find: (history: History) => LoggedFact[];
+  readonly rule?: MemberRule;
+}[] = [
   { text: "etcd's cluster was split", find: forcedStarts, rule: forced },
   {
     text: "etcd raised the alarm CORRUPT",
-    find: (history) => history.all("etcd.alarm").filter(({ data }) => data.alarm === "CORRUPT" && data.raised === true),
+    find: (history) =>
+      history
+        .all("etcd.alarm")
+        .filter(({ data }) => data.alarm === "CORRUPT" && data.raised === true),
     rule: corruption,
   },
-  { text: "etcd's members refused each other", find: (history) => history.all("etcd.cluster-mismatch"), rule: wrongCluster },
-  { text: "TLS connections of etcd failed", find: (history) => history.all("etcd.certificate-refused"), rule: badCertificate },
-  { text: "etcd refused a former member", find: (history) => removedAttempts(history, WHOLE), rule: removedMember },
-  { text: "the clocks of etcd's members differed", find: (history) => clockReports(history, WHOLE), rule: clockSkew },
+  {
+    text: "etcd's members refused each other",
+    find: (history) => history.all("etcd.cluster-mismatch"),
+    rule: wrongCluster,
+  },
+  {
+    text: "TLS connections of etcd failed",
+    find: (history) => history.all("etcd.certificate-refused"),
+    rule: badCertificate,
+  },
+  {
+    text: "etcd refused a former member",
+    find: (history) => removedAttempts(history, WHOLE),
+    rule: removedMember,
+  },
+  {
+    text: "the clocks of etcd's members differed",
+    find: (history) => clockReports(history, WHOLE),
+    rule: clockSkew,
+  },
   { text: "etcd's leader sent heartbeats late", find: lateHeartbeats },
 ];
 
 /** A busy machine makes a heartbeat late now and then. */
 function lateHeartbeats(history: History): LoggedFact[] {
-  const late = history.all("etcd.heartbeat-late").map((fact) => ({ from: fact.at, to: fact.at, fact }));
-  const bursts = grouped(late, 60 * SECOND).filter(({ items }) => grouped(items, SECOND / 2).length >= 3);
+  const late = history
+    .all("etcd.heartbeat-late")
+    .map((fact) => ({ from: fact.at, to: fact.at, fact }));
+  const bursts = grouped(late, 60 * SECOND).filter(
+    ({ items }) => grouped(items, SECOND / 2).length >= 3,
+  );
   return bursts.flatMap(({ items }) => items.map(({ fact }) => fact));
 }
 
@@ -150,12 +244,17 @@ function warnings(history: History): Problem[] {
     const names = distinct(found.map(({ host }) => host));
     const span = { from: first.at, to: last.at };
     const asks = [{ why: "error" as const, hosts: names, name: text, index: first.index, ...span }];
-    return [{ kind: "error" as const, names, ...span, index: first.index, spans: [span], text, asks }];
+    return [
+      { kind: "error" as const, names, ...span, index: first.index, spans: [span], text, asks },
+    ];
   });
 }
 
 /** Why did a warning appear? */
-export const WARNING_RULES = rulesOf((history, question) => WARNINGS.find(({ text }) => text === question.name)?.rule?.(history, question) ?? null);
+export const WARNING_RULES = rulesOf(
+  (history, question) =>
+    WARNINGS.find(({ text }) => text === question.name)?.rule?.(history, question) ?? null,
+);
 
 /** Why did members refuse writes, or serve them slowly? */
 export const WRITES_RULES = rulesOf(quota, slowDisk);

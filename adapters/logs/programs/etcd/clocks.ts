@@ -1,5 +1,10 @@
 import { type Micros, SECOND } from "../../../../core/kernel/index.js";
-import { formatDuration, isClockDifference, numberOf, textOf } from "../../../../core/view/index.js";
+import {
+  formatDuration,
+  isClockDifference,
+  numberOf,
+  textOf,
+} from "../../../../core/view/index.js";
 import type { Finding, Pass } from "../../program.js";
 import { append, isEtcdUnit } from "./row.js";
 
@@ -34,7 +39,8 @@ export const alignClocks: Pass = (findings) => {
     append(pairs, `${other}\n${host}`, { ...sample, host: other, other: host, by: -by });
   }
   const links = [...pairs.values()].flatMap((samples) => offsetOf(samples) ?? []);
-  const agreeing = (host: string) => links.filter((link) => link.host === host && link.by === 0).length;
+  const agreeing = (host: string) =>
+    links.filter((link) => link.host === host && link.by === 0).length;
   const hosts = [...new Set(links.map(({ host }) => host))].sort();
   const offsets = new Map<string, Micros>();
   const assumed = [...findings.assumed];
@@ -67,8 +73,12 @@ function sentenceOf(host: string, base: string, by: Micros): string {
 
 /** The median of the sure samples. The others count only if they show the same time, or a zone. */
 function offsetOf(samples: readonly Sample[]): Sample | null {
-  const sure = samples.filter(({ isSure }) => isSure).sort((a, b) => Math.abs(a.by) - Math.abs(b.by));
-  const zoned = samples.filter(({ by }) => zoneOf(by) !== null).sort((a, b) => Math.abs(a.by) - Math.abs(b.by));
+  const sure = samples
+    .filter(({ isSure }) => isSure)
+    .sort((a, b) => Math.abs(a.by) - Math.abs(b.by));
+  const zoned = samples
+    .filter(({ by }) => zoneOf(by) !== null)
+    .sort((a, b) => Math.abs(a.by) - Math.abs(b.by));
   const sample = sure[(sure.length - 1) >> 1] ?? zoned[0];
   if (sample === undefined) return null;
   // Late votes of a stalled member are not an offset if another moment is the same in both logs.
@@ -109,14 +119,20 @@ function momentOf(fact: Finding): string | null {
   const { kind, host, data } = fact;
   const [from, peer, term] = [textOf(data, "from"), textOf(data, "peer"), textOf(data, "term")];
   // A vote that was counted was cast just before.
-  if (kind === "raft.vote-cast" && data.request === "MsgVote") return `vote ${host} ${from} ${term}`;
+  if (kind === "raft.vote-cast" && data.request === "MsgVote")
+    return `vote ${host} ${from} ${term}`;
   if (kind === "raft.vote-received" && data.response === "MsgVoteResp" && data.granted === true) {
     return `vote ${from} ${host} ${term}`;
   }
   if (kind === "etcd.role" && textOf(data, "lead") !== "") return `leader ${term}`;
-  if (kind === "etcd.member-added" || kind === "etcd.member-removed") return `${kind} ${textOf(data, "name")}`;
+  if (kind === "etcd.member-added" || kind === "etcd.member-removed")
+    return `${kind} ${textOf(data, "name")}`;
   if (kind === "etcd.peer-reached") return `link ${[host, peer].sort().join(" ")}`;
-  if (kind === "etcd.peer-unreachable" && /broken|closed|leaving/.test(textOf(data, "how"))) return `end ${peer}`;
-  const isEnd = kind === "etcd.stopped" || kind === "etcd.failed" || (isEtcdUnit(fact) && data.active === "failed");
+  if (kind === "etcd.peer-unreachable" && /broken|closed|leaving/.test(textOf(data, "how")))
+    return `end ${peer}`;
+  const isEnd =
+    kind === "etcd.stopped" ||
+    kind === "etcd.failed" ||
+    (isEtcdUnit(fact) && data.active === "failed");
   return isEnd ? `end ${host}` : null;
 }

@@ -5,7 +5,8 @@ import { isEtcdUnit, isOfEtcd } from "./row.js";
 
 /** The host and port of a URL or an address. */
 function endpointOf(url: string): { readonly address: string; readonly port: string } {
-  const [, address = "", port = ""] = /^(?:\w+:\/\/)?(\[[^\]]*\]|[^:/]*)(?::(\d+))?/.exec(url) ?? [];
+  const [, address = "", port = ""] =
+    /^(?:\w+:\/\/)?(\[[^\]]*\]|[^:/]*)(?::(\d+))?/.exec(url) ?? [];
   return { address, port };
 }
 
@@ -64,7 +65,8 @@ export class Directory {
       const own = textOf(data, "ownAddress");
       this.#hostOfUrl.set(own, host);
       const dashed = endpointOf(own).address.replaceAll(".", "-");
-      if (/^[\d-]{7,}$/.test(dashed) && host.endsWith(dashed)) prefix = host.slice(0, -dashed.length);
+      if (/^[\d-]{7,}$/.test(dashed) && host.endsWith(dashed))
+        prefix = host.slice(0, -dashed.length);
       if (kind === "etcd.identity") this.#nameOfUrl.set(url, textOf(data, "name"));
       if (peer === "") continue;
       if (url !== "" && (kind === "etcd.member-added" || !this.#urlOfId.has(peer))) {
@@ -113,7 +115,10 @@ export class Directory {
       (this.#isNamedAsHost && name !== "" ? name : undefined) ??
       (this.#addressPrefix !== null && isNumeric ? this.#addressPrefix + dashed : undefined);
     if (host !== undefined) return { name: host, isHost: true };
-    return { name: name || (port === "2380" || port === "" ? address : `${address}:${port}`), isHost: false };
+    return {
+      name: name || (port === "2380" || port === "" ? address : `${address}:${port}`),
+      isHost: false,
+    };
   }
 
   /**
@@ -121,9 +126,12 @@ export class Directory {
    * failed, or the only one that is left.
    */
   #nameTheRest(facts: readonly Finding[]): void {
-    const members = new Set(facts.filter((fact) => isOfEtcd(fact) || isEtcdUnit(fact)).map(({ host }) => host));
+    const members = new Set(
+      facts.filter((fact) => isOfEtcd(fact) || isEtcdUnit(fact)).map(({ host }) => host),
+    );
     // Other hosts have facts of other programs, or lines that no table knows.
-    const isOther = ({ kind, data }: Finding) => (kind === "log.ended" ? data.understood === 0 : !/^(?:log\.|host\.up)/.test(kind));
+    const isOther = ({ kind, data }: Finding) =>
+      kind === "log.ended" ? data.understood === 0 : !/^(?:log\.|host\.up)/.test(kind);
     const written = new Set(facts.filter(isOther).map(({ host }) => host));
     const named = new Set([...this.#hostOfId.values()]);
     const ids = new Set<string>();
@@ -150,7 +158,9 @@ export class Directory {
       const id = textOf(data, "peer");
       if (kind !== "etcd.peer-unreachable" || !ids.has(id)) continue;
       const distance = (exit: Finding) => Math.abs(exit.at - at - (zoneOf(exit.at - at) ?? 0));
-      const near = exits.filter((exit) => choices(id).includes(exit.host) && zoneOf(exit.at - at) !== null);
+      const near = exits.filter(
+        (exit) => choices(id).includes(exit.host) && zoneOf(exit.at - at) !== null,
+      );
       const [exit] = near.sort((a, b) => distance(a) - distance(b));
       if (exit !== undefined) take(id, exit.host);
     }

@@ -10,4 +10,11 @@ import { centreRaftLines, joinStarts } from "./starts.js";
 
 export { ETCD } from "./messages.js";
 
-export const ETCD_PASSES: readonly Pass[] = [joinStarts, centreRaftLines, nameMembers, alignClocks, followMembers, deriveQuorum];
+export const ETCD_PASSES: readonly Pass[] = [
+  joinStarts,
+  centreRaftLines,
+  nameMembers,
+  alignClocks,
+  followMembers,
+  deriveQuorum,
+];

@@ -46,14 +46,16 @@ export class Life {
   writes(fact: Finding): boolean {
     const { kind, at } = fact;
     if (kind === "etcd.started") {
-      if (!this.#settle() && this.#state === "running") this.#stop(fact, { reason: "", noticed: "at its next start" });
+      if (!this.#settle() && this.#state === "running")
+        this.#stop(fact, { reason: "", noticed: "at its next start" });
       this.facts.push(fact);
       this.#run(at);
       return true;
     }
     if (kind === "etcd.failed") {
       // A fatal message is followed by a panic, or by a second one.
-      const isStopping = this.#state === "stopped" && this.#failedAt < this.#since && at - this.#since < SLACK;
+      const isStopping =
+        this.#state === "stopped" && this.#failedAt < this.#since && at - this.#since < SLACK;
       if (at - this.#failedAt < SLACK || isStopping) return false;
       this.facts.push(fact);
       this.#stop(fact, { reason: "failed" });
@@ -70,8 +72,12 @@ export class Life {
     }
     if (this.#state === "stopped" || this.#state === "added") this.#start(fact);
     this.#shows();
-    for (const [how, report] of this.#reports) if (at - report.at > SLACK) this.#reports.delete(how);
-    if (kind === "raft.higher-term-received" && /^Msg(?:App|Heartbeat|Snap)$/.test(textOf(fact.data, "message"))) {
+    for (const [how, report] of this.#reports)
+      if (at - report.at > SLACK) this.#reports.delete(how);
+    if (
+      kind === "raft.higher-term-received" &&
+      /^Msg(?:App|Heartbeat|Snap)$/.test(textOf(fact.data, "message"))
+    ) {
       this.#caller = textOf(fact.data, "from");
     }
     if (kind === "etcd.role") this.#changeRole(fact);
@@ -93,7 +99,8 @@ export class Life {
 
   /** Takes its addition to the cluster, or its removal. */
   changes({ kind }: Finding): void {
-    if (kind === "etcd.member-added" && (this.#state !== "running" || !this.hasLog)) this.#state = "added";
+    if (kind === "etcd.member-added" && (this.#state !== "running" || !this.hasLog))
+      this.#state = "added";
     if (kind === "etcd.member-removed" && !this.hasLog) this.#state = "removed";
   }
 
@@ -110,7 +117,8 @@ export class Life {
   isReached(fact: Finding): void {
     const first = Math.min(...[...this.#reports.values()].map(({ at }) => at));
     const isBack = !this.hasLog && fact.at - first > RECONNECT_MAX && this.#settle();
-    if (!this.hasLog && (isBack || this.#state === "added" || this.#state === "stopped")) this.#start(fact);
+    if (!this.hasLog && (isBack || this.#state === "added" || this.#state === "stopped"))
+      this.#start(fact);
     if (fact.at - first > SLACK || !this.#reports.has("unit")) this.#reports.clear();
     if (this.#state !== "stopped") this.#shows();
   }
@@ -132,7 +140,9 @@ export class Life {
   /** The start of a member that was running when the logs began. */
   wasRunning(first: Finding): Finding[] {
     const isQuiet = this.#state === "unknown";
-    return this.#ranBefore || isQuiet ? [{ ...first, kind: "etcd.started", data: { running: true } }] : [];
+    return this.#ranBefore || isQuiet
+      ? [{ ...first, kind: "etcd.started", data: { running: true } }]
+      : [];
   }
 
   #shows(): void {
@@ -151,7 +161,12 @@ export class Life {
 
   /** A start whose lines are missing. */
   #start(sign: Finding): void {
-    this.facts.push({ ...sign, kind: "etcd.started", host: this.host, data: { seenBy: sign.host } });
+    this.facts.push({
+      ...sign,
+      kind: "etcd.started",
+      host: this.host,
+      data: { seenBy: sign.host },
+    });
     this.#run(sign.at);
   }
 
@@ -159,7 +174,13 @@ export class Life {
     if (this.#state === "stopped") return;
     if (this.#state === "unknown" && data.reason !== "not-running") this.#shows();
     const seenBy = sign.host === this.host ? {} : { seenBy: sign.host };
-    this.facts.push({ ...sign, kind: "etcd.stopped", host: this.host, at, data: { ...data, ...seenBy } });
+    this.facts.push({
+      ...sign,
+      kind: "etcd.stopped",
+      host: this.host,
+      at,
+      data: { ...data, ...seenBy },
+    });
     [this.#state, this.#since] = ["stopped", at];
     this.#reports.clear();
   }
@@ -171,12 +192,18 @@ export class Life {
     ].map((how) => this.#reports.get(how));
     const sign = unit ?? host ?? broken ?? leaving ?? refused;
     if (sign === undefined || this.#state === "stopped") return false;
-    const [first = sign] = [broken, closed, leaving, refused].filter((report) => report !== undefined).sort((a, b) => a.at - b.at);
+    const [first = sign] = [broken, closed, leaving, refused]
+      .filter((report) => report !== undefined)
+      .sort((a, b) => a.at - b.at);
     if (sign === host) {
       const noticed = first === host && silent !== undefined ? silent.at - READ_TIMEOUT : first.at;
       this.#stop(host, { reason: "crashed" }, Math.max(host.at, noticed));
     } else if (sign === unit) {
-      this.#stop(unit, { reason: "crashed" }, Math.abs(first.at - unit.at) < SLACK ? Math.max(first.at, unit.at) : unit.at);
+      this.#stop(
+        unit,
+        { reason: "crashed" },
+        Math.abs(first.at - unit.at) < SLACK ? Math.max(first.at, unit.at) : unit.at,
+      );
     } else if (!this.hasRun) this.#stop(sign, { reason: "not-running" });
     else {
       // A member that stops in order closes its streams, and answers for a moment that it knows no peers.
@@ -194,7 +221,13 @@ export class Life {
     const given = textOf(data, "role");
     const lead = "lead" in data ? textOf(data, "lead") : this.#caller;
     this.#caller = "";
-    const role = given || (lead === this.host ? "leader" : lead !== "" || before.role === "leader" ? "follower" : before.role);
+    const role =
+      given ||
+      (lead === this.host
+        ? "leader"
+        : lead !== "" || before.role === "leader"
+          ? "follower"
+          : before.role);
     this.#role = { role, term: Number(data.term), lead };
     const was = textOf(data, "was") || (lead === before.lead ? "" : before.lead);
     const isSame = role === before.role && lead === before.lead && this.#role.term === before.term;
@@ -204,5 +237,4 @@ export class Life {
     const more = { ...(was !== "" && { was }), ...(data.elected === true && { elected: true }) };
     this.facts.push({ ...fact, data: { ...this.#role, ...more } });
   }
-
-  }
+}

@@ -20,7 +20,8 @@ export const followMembers: Pass = (findings) => {
   const lives = new Map<string, Life>();
   const logged = new Set(sorted.filter(isOfEtcd).map(({ host }) => host));
   for (const { host, data } of known) {
-    if (!lives.has(host)) lives.set(host, new Life(host, logged.has(host), data.isHost === true, facts));
+    if (!lives.has(host))
+      lives.set(host, new Life(host, logged.has(host), data.isHost === true, facts));
   }
   const changes = new Changes(sorted);
   let bornAt: Micros = Number.NEGATIVE_INFINITY;
@@ -49,13 +50,20 @@ export const followMembers: Pass = (findings) => {
   const first = sorted.find(({ host }) => lives.has(host))?.at ?? 0;
   const initial = initialMembers(known, changes).map((fact) => ({ ...fact, at: first }));
   const running = initial.flatMap((fact) => lives.get(fact.host)?.wasRunning(fact) ?? []);
-  const members = initial.filter(({ data }) => data.learner !== true).map(({ host }) => host).sort();
+  const members = initial
+    .filter(({ data }) => data.learner !== true)
+    .map(({ host }) => host)
+    .sort();
   const complete = (fact: Finding): Finding => {
     if (fact.kind !== "etcd.started") return fact;
     const member = textOf(fact.data, "member") || idOf(known, fact.host);
     return { ...fact, data: { ...fact.data, member, members } };
   };
-  const listed = initial.map(({ host, ...fact }) => ({ ...fact, host: "", kind: "etcd.member-added" }));
+  const listed = initial.map(({ host, ...fact }) => ({
+    ...fact,
+    host: "",
+    kind: "etcd.member-added",
+  }));
   return { ...findings, facts: [...listed, ...running, ...facts].map(complete).sort(byTime) };
 };
 
@@ -70,7 +78,14 @@ function initialMembers(known: readonly Finding[], changes: Changes): Finding[] 
     const id = textOf(fact.data, "member") || idOf(known, fact.host);
     if (!changes.isInitial(id, fact.host) || members.has(fact.host)) continue;
     const learner = changes.wasLearner(id, fact.data);
-    const data: Fields = { member: id, name: fact.host, initial: true, isHost: fact.data.isHost, isWhole, learner };
+    const data: Fields = {
+      member: id,
+      name: fact.host,
+      initial: true,
+      isHost: fact.data.isHost,
+      isWhole,
+      learner,
+    };
     members.set(fact.host, { ...fact, data });
   }
   return [...members.values()];
@@ -109,7 +124,9 @@ class Changes {
     const removal = `etcd.member-removed ${id}`;
     if (this.#live.has(removal) && !this.#live.has(`etcd.member-added ${id}`)) return true;
     const isAdded = [...this.#live.values()].some(({ kind, data }) => {
-      return kind === "etcd.member-added" && (data.member === id || (id === "" && data.name === host));
+      return (
+        kind === "etcd.member-added" && (data.member === id || (id === "" && data.name === host))
+      );
     });
     return !isAdded && !this.#replayed.has(removal);
   }

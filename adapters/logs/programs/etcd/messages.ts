@@ -10,16 +10,25 @@ import { durationOf, fact, IDENTITY, itemsOf, row, type Says, type Value } from 
 const REQUESTS: readonly Message[] = [
   { match: /^request stats|trace\[\d+\] |ignored out-of-date read index|resending ReadIndex/ },
   row("waiting for ReadIndex response", null, () => stuck(SECOND / 2)),
-  row(/request .*took too long|apply entries took too long/, /too long [([](?<took>[\d.]+\S*?s)/, (value) => {
-    const took = durationOf(value("took", "took"));
-    return took < SECOND ? null : stuck(took);
-  }),
+  row(
+    /request .*took too long|apply entries took too long/,
+    /too long [([](?<took>[\d.]+\S*?s)/,
+    (value) => {
+      const took = durationOf(value("took", "took"));
+      return took < SECOND ? null : stuck(took);
+    },
+  ),
   row("timed out waiting for read index", null, () => stuck(0)),
   row(/failed to publish local member|publish error: /, null, () => null),
-  row(/failed to apply request|database space exceeded|exceeded backend quota/, null, (value, entry) =>
-    /etcdserver: no space|space exceeded|backend quota/.test(`${entry.message} ${value("", "error")}`)
-      ? fact("etcd.write-refused", { reason: "quota" })
-      : null,
+  row(
+    /failed to apply request|database space exceeded|exceeded backend quota/,
+    null,
+    (value, entry) =>
+      /etcdserver: no space|space exceeded|backend quota/.test(
+        `${entry.message} ${value("", "error")}`,
+      )
+        ? fact("etcd.write-refused", { reason: "quota" })
+        : null,
   ),
 ];
 
@@ -38,7 +47,12 @@ function linkFacts(peer: string, error: string, url = ""): Said[] {
 function certificate(problem: string, error: string, about: Said["data"]): Said {
   const expiredAt = /is after (\d[\w:+-]+)/.exec(error)?.[1];
   const isOwn = error.includes("remote error: ");
-  return fact("etcd.certificate-refused", { ...about, problem, isOwn, ...(expiredAt && { expiredAt }) });
+  return fact("etcd.certificate-refused", {
+    ...about,
+    problem,
+    isOwn,
+    ...(expiredAt && { expiredAt }),
+  });
 }
 
 const link: Says = (value) =>
@@ -49,27 +63,44 @@ const link: Says = (value) =>
   );
 
 const PEERS: readonly Message[] = [
-  row(/ID mismatch/, /(?:\[(?<peer>\w+)\]=|got )(?<other>\w*)(?:, local=| want )(?<own>\w+)/, (value) =>
-    value("own", "local-member-cluster-id") === ""
-      ? null
-      : fact("etcd.cluster-mismatch", {
-          peer: value("peer", "remote-peer-id", "remote-peer-server-name"),
-          cluster: value("other", "remote-peer-cluster-id"),
-          own: value("own", "local-member-cluster-id"),
-        }),
+  row(
+    /ID mismatch/,
+    /(?:\[(?<peer>\w+)\]=|got )(?<other>\w*)(?:, local=| want )(?<own>\w+)/,
+    (value) =>
+      value("own", "local-member-cluster-id") === ""
+        ? null
+        : fact("etcd.cluster-mismatch", {
+            peer: value("peer", "remote-peer-id", "remote-peer-server-name"),
+            cluster: value("other", "remote-peer-cluster-id"),
+            own: value("own", "local-member-cluster-id"),
+          }),
   ),
-  row("rejected connection", /from "(?<from>[^"]*)" \(error "(?<error>.*)/, (value, { message }) => {
-    const error = value("error", "error");
-    const problem = message.includes("client endpoint") ? null : certificateErrorOf(error);
-    return problem === null ? null : certificate(problem, error, { url: value("from", "remote-addr") });
-  }),
+  row(
+    "rejected connection",
+    /from "(?<from>[^"]*)" \(error "(?<error>.*)/,
+    (value, { message }) => {
+      const error = value("error", "error");
+      const problem = message.includes("client endpoint") ? null : certificateErrorOf(error);
+      return problem === null
+        ? null
+        : certificate(problem, error, { url: value("from", "remote-addr") });
+    },
+  ),
   row(/^lost TCP streaming|^peer became inactive|^prober detected unhealthy/, null, link),
-  row(/lost the TCP streaming .* reader/, /peer (?<peer>\w+)/, (value) => linkFacts(value("peer"), "EOF")),
+  row(/lost the TCP streaming .* reader/, /peer (?<peer>\w+)/, (value) =>
+    linkFacts(value("peer"), "EOF"),
+  ),
   row("health check for peer ", /peer (?<peer>\w+) (?:could not connect: (?<error>.*))?/, link),
-  row("failed to reach the peer", /URL\((?<url>[^)]*)\) of member (?<peer>\w+) \((?<error>.*)/, link),
+  row(
+    "failed to reach the peer",
+    /URL\((?<url>[^)]*)\) of member (?<peer>\w+) \((?<error>.*)/,
+    link,
+  ),
   row(/failed to (?:dial|read|write) \w+ on /, /(?<error>failed to \w+ (?<peer>\w+) on .*)/, link),
-  row(/(?:peer|connection with) (?:\w+ )?became active/, /(?:peer|with) (?<peer>\w+) became/, (value) =>
-    fact("etcd.peer-reached", { peer: value("peer", "peer-id") }),
+  row(
+    /(?:peer|connection with) (?:\w+ )?became active/,
+    /(?:peer|with) (?<peer>\w+) became/,
+    (value) => fact("etcd.peer-reached", { peer: value("peer", "peer-id") }),
   ),
   row(
     /rejected (?:the )?stream from .* it was removed|message from removed member/,

@@ -18,8 +18,13 @@ export const MEMBER = "etcd.member";
 /** Replaces the IDs and addresses of members with the names of their hosts. */
 export const nameMembers: Pass = (findings) => {
   const facts = withOwnHosts(findings.facts);
-  const renamed = new Set(findings.facts.flatMap(({ host }, i) => (facts[i]?.host === host ? [] : host)));
-  const hosts = [...findings.hosts.filter((host) => !renamed.has(host)), ...facts.map(({ host }) => host)];
+  const renamed = new Set(
+    findings.facts.flatMap(({ host }, i) => (facts[i]?.host === host ? [] : host)),
+  );
+  const hosts = [
+    ...findings.hosts.filter((host) => !renamed.has(host)),
+    ...facts.map(({ host }) => host),
+  ];
   const directory = new Directory(facts, [...new Set(hosts)]);
   const members = new Map<string, Finding>();
   const named: Finding[] = [];
@@ -30,18 +35,28 @@ export const nameMembers: Pass = (findings) => {
     }
     const note = (id: string, { name, isHost }: Label, more: Fields = {}): string => {
       const known = members.get(`${id} ${name}`) ?? { ...fact, kind: MEMBER, host: name, data: {} };
-      members.set(`${id} ${name}`, { ...known, data: { ...known.data, member: id, isHost, ...more } });
+      members.set(`${id} ${name}`, {
+        ...known,
+        data: { ...known.data, member: id, isHost, ...more },
+      });
       return name;
     };
     const { self: _, peer: __, url, ownAddress, ownName, isWhole, was, ...rest } = fact.data;
     const data: Record<string, unknown> = rest;
     const [self, id] = [textOf(fact.data, "self"), textOf(fact.data, "peer")];
-    note(self, { name: fact.host, isHost: fact.entry.hostFrom !== "none" || !fact.host.startsWith("member ") });
+    note(self, {
+      name: fact.host,
+      isHost: fact.entry.hostFrom !== "none" || !fact.host.startsWith("member "),
+    });
     const field = PEER_FIELDS[fact.kind] ?? (fact.kind.startsWith("raft.") ? "from" : "peer");
-    const isForeign = fact.kind === "etcd.cluster-mismatch" || fact.kind === "etcd.removed-member-refused";
+    const isForeign =
+      fact.kind === "etcd.cluster-mismatch" || fact.kind === "etcd.removed-member-refused";
     if (id !== "") {
       const label = directory.ofId(id);
-      const more = { ...(isWhole === true && { isWhole }), ...(data.learner === true && { learner: true }) };
+      const more = {
+        ...(isWhole === true && { isWhole }),
+        ...(data.learner === true && { learner: true }),
+      };
       data[field] = isForeign ? label.name : note(id, label, more);
     } else if ("peer" in fact.data) data[field] = "";
     else if (typeof url === "string") data.peer = directory.ofAddress(url)?.name ?? "";

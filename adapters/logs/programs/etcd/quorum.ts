@@ -19,9 +19,15 @@ export const deriveQuorum: Pass = (findings) => {
   const ofEtcd = findings.facts.filter(isOfEtcd);
   if (ofEtcd.length === 0) return findings;
   const timeout = electionTimeoutOf(ofEtcd);
-  const derived = [...clustersOf(ofEtcd)].flatMap(([cluster, facts]) => new Quorum(cluster, facts, timeout.micros).derive());
+  const derived = [...clustersOf(ofEtcd)].flatMap(([cluster, facts]) =>
+    new Quorum(cluster, facts, timeout.micros).derive(),
+  );
   const assumed = derived.length > 0 && timeout.assumed !== "" ? [timeout.assumed] : [];
-  return { ...findings, facts: [...findings.facts, ...derived].sort(byTime), assumed: [...findings.assumed, ...assumed] };
+  return {
+    ...findings,
+    facts: [...findings.facts, ...derived].sort(byTime),
+    assumed: [...findings.assumed, ...assumed],
+  };
 };
 
 /** The facts of each cluster. A member with a wrong cluster ID is a member of the others that doesn't take part. */
@@ -80,11 +86,19 @@ class Quorum {
     readonly facts: readonly Finding[],
     readonly timeout: Micros,
   ) {
-    this.#elections = new Set(facts.flatMap(({ data }) => (data.elected === true ? numberOf(data, "term") : [])));
-    const named = facts.findIndex(({ kind, data }) => kind === "etcd.role" && (data.lead !== "" || "was" in data));
+    this.#elections = new Set(
+      facts.flatMap(({ data }) => (data.elected === true ? numberOf(data, "term") : [])),
+    );
+    const named = facts.findIndex(
+      ({ kind, data }) => kind === "etcd.role" && (data.lead !== "" || "was" in data),
+    );
     const early = named < 0 ? facts : facts.slice(0, named);
     const first = facts[named]?.data ?? {};
-    const isBorn = early.some(({ data }) => data.hasData === false) && !early.some(({ data }) => data.hasData === true || data.initial === undefined && "peerUrls" in data);
+    const isBorn =
+      early.some(({ data }) => data.hasData === false) &&
+      !early.some(
+        ({ data }) => data.hasData === true || (data.initial === undefined && "peerUrls" in data),
+      );
     const leader = textOf(first, "was") || (first.elected === true ? "" : textOf(first, "lead"));
     this.#reign = isBorn && !("was" in first) ? null : { leader, from: facts[0]?.at ?? 0 };
   }
@@ -124,10 +138,13 @@ class Quorum {
     else if (kind === "etcd.member-removed") {
       this.#voters.delete(name);
       if (this.#reign?.leader === name) this.#depose(fact, at);
-    } else if (kind === "etcd.handover" || kind === "raft.timeout-now-received") this.#handoverAt = at;
+    } else if (kind === "etcd.handover" || kind === "raft.timeout-now-received")
+      this.#handoverAt = at;
     else if (kind === "raft.quorum-lost") this.#steppedDownAt = at;
-    else if (kind === "raft.vote-cast" && data.request === "MsgVote") this.#voted = { term: numberOf(data, "term"), at };
-    else if (kind === "etcd.request-stuck") this.#stuck = [...this.#stuck.slice(-50), at - numberOf(data, "took")];
+    else if (kind === "raft.vote-cast" && data.request === "MsgVote")
+      this.#voted = { term: numberOf(data, "term"), at };
+    else if (kind === "etcd.request-stuck")
+      this.#stuck = [...this.#stuck.slice(-50), at - numberOf(data, "took")];
   }
 
   #changeRole(fact: Finding): void {
@@ -135,7 +152,8 @@ class Quorum {
     const [lead, term] = [textOf(data, "lead"), numberOf(data, "term")];
     if (lead === "") {
       // With whole seconds, the votes for a leader may seem to follow its election.
-      if (this.#term > 0 && at - (this.#reign?.from ?? 0) < OUTAGE_MIN && term <= this.#term) return;
+      if (this.#term > 0 && at - (this.#reign?.from ?? 0) < OUTAGE_MIN && term <= this.#term)
+        return;
       if (!this.#leaderless.has(host)) this.#leaderless.set(host, at);
       if (this.#reign?.leader !== host || this.#starting.has(host)) return;
       const isAlone = at - this.#steppedDownAt < SECOND;
@@ -144,12 +162,15 @@ class Quorum {
     }
     // After a partition, heartbeats arrive from a leader that has long stepped down.
     if (term < this.#term || (term === this.#term && this.#reign === null)) return;
-    const isWitnessed = this.#elections.has(term) || (this.#voted.term === term && at - this.#voted.at < this.timeout);
+    const isWitnessed =
+      this.#elections.has(term) ||
+      (this.#voted.term === term && at - this.#voted.at < this.timeout);
     if (term > this.#term) {
       if (isWitnessed && this.#reign !== null) this.#depose(fact, this.#silenceBefore(at));
       // Members that were away don't know how long the others were without a leader.
       if (!isWitnessed && this.#outage?.isProven === false) this.#outage = null;
-      if (this.#outage !== null && at - this.#outage.from < ELECTION_MAX * this.timeout) this.#outage.isProven = true;
+      if (this.#outage !== null && at - this.#outage.from < ELECTION_MAX * this.timeout)
+        this.#outage.isProven = true;
       if (isWitnessed) this.#leaderless.clear();
       this.#reign = { leader: lead, from: at };
       this.#term = term;
@@ -177,7 +198,13 @@ class Quorum {
   }
 
   #open(sign: Finding, from: Micros): void {
-    this.#outage ??= { from, sign, leader: this.#reign?.leader ?? "", isProven: false, lacksVoters: false };
+    this.#outage ??= {
+      from,
+      sign,
+      leader: this.#reign?.leader ?? "",
+      isProven: false,
+      lacksVoters: false,
+    };
   }
 
   /** Opens or closes an outage after a fact. */
@@ -186,7 +213,14 @@ class Quorum {
     const count = (isAway: (host: string) => boolean) => [...this.#voters].filter(isAway).length;
     const lacksVoters = 2 * count((host) => this.#down.has(host)) >= size;
     const isLost = 2 * count((host) => this.#down.has(host) || this.#leaderless.has(host)) >= size;
-    if (isLost && fact.kind === "etcd.role" && this.#reign !== null && !lacksVoters && fact.data.lead === "" && !this.#starting.has(fact.host)) {
+    if (
+      isLost &&
+      fact.kind === "etcd.role" &&
+      this.#reign !== null &&
+      !lacksVoters &&
+      fact.data.lead === "" &&
+      !this.#starting.has(fact.host)
+    ) {
       this.#depose(fact, this.#silenceBefore(fact.at));
     } else if (isLost) this.#open(fact, fact.at);
     const outage = this.#outage;
@@ -206,7 +240,12 @@ class Quorum {
     const election = !lacksVoters && end !== null && end.at - from < ELECTION_MAX * this.timeout;
     const data: Fields = { cluster: this.cluster, members: [...this.#voters].sort() };
     const fact = { kind: "cluster.quorum", host: "" };
-    this.#derived.push({ ...sign, ...fact, at: from, data: { is: "lost", ...data, leader, election, electionTimeoutMs: this.timeout / 1_000 } });
+    this.#derived.push({
+      ...sign,
+      ...fact,
+      at: from,
+      data: { is: "lost", ...data, leader, election, electionTimeoutMs: this.timeout / 1_000 },
+    });
     if (end !== null) this.#derived.push({ ...end, ...fact, data: { is: "held", ...data } });
   }
 }

@@ -33,7 +33,13 @@ const REPEATED =
 /** Keeps one of equal facts in a second. */
 function isNews({ kind, data }: Said, at: Micros, memory: Map<string, unknown>): boolean {
   if (!REPEATED.test(kind)) return true;
-  const key = [kind, data.peer, data.how, data.problem, textOf(data, "url").replace(/:\d+$/, "")].join();
+  const key = [
+    kind,
+    data.peer,
+    data.how,
+    data.problem,
+    textOf(data, "url").replace(/:\d+$/, ""),
+  ].join();
   const last = memory.get(key);
   if (typeof last === "number" && Math.abs(at - last) < SECOND) return false;
   memory.set(key, at);

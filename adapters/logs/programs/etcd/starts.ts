@@ -13,7 +13,9 @@ export const joinStarts: Pass = (findings) => {
   for (const fact of findings.facts) {
     const stream = `${fact.host}\n${fact.entry.file}`;
     if (fact.kind !== "etcd.started") {
-      const isPart = [IDENTITY, "etcd.certificate-refused", "etcd.member-added"].includes(fact.kind);
+      const isPart = [IDENTITY, "etcd.certificate-refused", "etcd.member-added"].includes(
+        fact.kind,
+      );
       if (isOfEtcd(fact) && !isPart) open.delete(stream);
       facts.push(fact);
       continue;

@@ -14,12 +14,19 @@ import type { Entry } from "./entry.js";
 import { HostLog, type Timed } from "./host-log.js";
 import type { Match, Matchers } from "./matcher.js";
 import type { Finding, Said } from "./program.js";
+import type { Name } from "./sources/index.js";
 
 /** The beginning of a file shows its direction, year, zone and host before the first message gets its time. */
 const HEAD_MESSAGES = 2_000;
 
 /** A file with its newest line first is turned around in parts of this many characters. */
 const REVERSED_CHARACTERS = 16_000_000;
+
+/** A file without a message in this many lines is no log. */
+const SILENT_LINES = 5_000;
+
+/** Files that may quote messages without being logs. */
+const DOCUMENT = /\.(?:md|rst|html?|ya?ml|json|xml|toml|conf|sh|py|go|[jt]s|rules)$/i;
 
 const HOSTS_MAX = 1_000;
 
@@ -30,8 +37,15 @@ export type Found = (finding: Finding, guess: Guess) => void;
 export class FileReader {
   readonly clock: FileClock;
   readonly hosts = new Map<string, HostLog>();
-  /** Whether a line had the form of a collector or a logger, or a table knew it. */
+  /** What the path says. */
+  readonly place: Place;
+  /** Decided by the head of the file. */
   isLog = false;
+  /** True if the head showed that it is no log. */
+  isDone = false;
+  #lines = 0;
+  /** The facts of the head, which count only if it is a log. */
+  #early: Parameters<Found>[] | null = [];
   readonly #decoder: Decoder;
   readonly #matchers: Matchers;
   readonly #found: Found;
@@ -44,18 +58,17 @@ export class FileReader {
   /** The last host that a line named. */
   #named = "";
 
-  /** @param modified - when the file was last written */
   constructor(
-    readonly file: string,
-    modified: Micros,
+    readonly name: Name,
     options: TimeOptions,
     matchers: Matchers,
     found: Found,
   ) {
-    this.clock = new FileClock(modified, options);
+    this.clock = new FileClock(name.modified, options);
     this.#matchers = matchers;
     this.#found = found;
-    this.#place = placeOf(file);
+    this.place = placeOf(name.file, name.own);
+    this.#place = this.place;
     this.#decoder = new Decoder({
       message: (message) => this.#take(message),
       date: (stamp) => this.clock.date(stamp),
@@ -64,7 +77,14 @@ export class FileReader {
 
   /** Takes the next line, without its end. */
   push(line: string): void {
+    if (this.isDone) return;
     this.#decoder.push(line);
+    if (++this.#lines === SILENT_LINES && this.#order === 0 && this.#waiting.length === 0)
+      this.isDone = true;
+  }
+
+  get isEmpty(): boolean {
+    return this.#decoder.isEmpty;
   }
 
   end(): void {
@@ -73,6 +93,7 @@ export class FileReader {
   }
 
   #take(message: Collected): void {
+    if (this.isDone) return;
     if (this.#direction === "forward") {
       this.#read(message);
       return;
@@ -86,14 +107,37 @@ export class FileReader {
   }
 
   #release(): void {
+    if (this.isDone) return;
     const messages = this.#waiting;
     this.#waiting = [];
     this.#waitingCharacters = 0;
     if (this.#direction === "unknown")
       this.#direction = isReversed(messages) ? "reversed" : "forward";
     if (this.#direction === "reversed") messages.reverse();
-    if (this.#order === 0) this.#learn(messages.slice(0, HEAD_MESSAGES));
-    for (const message of messages) this.#read(message);
+    const early = this.#early;
+    if (early === null) {
+      for (const message of messages) this.#read(message);
+      return;
+    }
+    const head = messages.slice(0, HEAD_MESSAGES);
+    this.#learn(head);
+    for (const message of head) this.#read(message);
+    this.#early = null;
+    this.isLog = this.#looksLikeLog(head);
+    this.isDone = !this.isLog;
+    if (this.isDone) return;
+    for (const [finding, guess] of early) this.#found(finding, guess);
+    for (const message of messages.slice(HEAD_MESSAGES)) this.#read(message);
+  }
+
+  /** Enough messages have the form of a collector or a logger, or are known to a table. */
+  #looksLikeLog(head: readonly Collected[]): boolean {
+    const formed = head.filter(
+      ({ stamp, program, text }) => stamp !== null || program !== "" || readLogger(text) !== null,
+    ).length;
+    if (DOCUMENT.test(this.name.file)) return formed > 0 && formed >= head.length / 2;
+    const understood = [...this.hosts.values()].reduce((sum, log) => sum + log.understood, 0);
+    return formed + understood > 0 && formed + understood >= head.length / 50;
   }
 
   #learn(head: readonly Collected[]): void {
@@ -118,7 +162,7 @@ export class FileReader {
   #read(message: Collected): void {
     if (message.origin !== this.#origin) {
       this.#origin = message.origin;
-      this.#place = placeOf(message.origin || this.file);
+      this.#place = message.origin === "" ? this.place : placeOf(message.origin);
     }
     const matcher =
       message.program === ""
@@ -139,7 +183,7 @@ export class FileReader {
     }
     const match = matcher?.match(logged?.message ?? message.text) ?? null;
     if (match !== null) this.#say(match, log, timed);
-    this.isLog ||= match !== null || logged !== null || message.stamp !== null;
+
     log.add(timed);
   }
 
@@ -153,11 +197,12 @@ export class FileReader {
     )
       this.#named = host;
     const isNamed = this.#named !== "" && (host !== "" || origin === "");
-    const name = isNamed ? this.#named : this.#place.host;
+    const isFull = this.hosts.size >= HOSTS_MAX && !this.hosts.has(this.#place.host);
+    const name = isNamed ? this.#named : (isFull ? this.place : this.#place).host;
     let log = this.hosts.get(name);
     if (log === undefined) {
       log = new HostLog(
-        this.file,
+        this.name.file,
         structuredClone(name),
         isNamed ? "line" : this.#place.hostFrom,
         timed,
@@ -178,7 +223,9 @@ export class FileReader {
     if (said === null) return;
     for (const each of (Array.isArray(said) ? said : [said]) as readonly Said[]) {
       const { kind, data, host = entry.host, at = entry.at } = each;
-      this.#found({ kind, data, host, at, entry: each.entry ?? entry }, timed.guess);
+      const finding = { kind, data, host, at, entry: each.entry ?? entry };
+      if (this.#early === null) this.#found(finding, timed.guess);
+      else this.#early.push([finding, timed.guess]);
     }
   }
 }

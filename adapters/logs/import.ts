@@ -1,25 +1,19 @@
-import { readdirSync, readFileSync, statSync } from "node:fs";
-import { join } from "node:path";
 import { Importer, type ImportOptions } from "./importer.js";
 import type { Imported } from "./records.js";
+import { type Limits, sourcesAt, Unpacker } from "./sources/index.js";
 
-/** Reads files and folders of real logs. */
+/**
+ * Reads real logs from files, folders, gzip and tar archives, and `-` for standard input. What cannot be read is listed in the header,
+ * which has no `files` if nothing could.
+ *
+ * @throws TooLarge if the input is beyond a limit
+ */
 export async function importLogs(
   paths: readonly string[],
-  options: ImportOptions = {},
+  options: ImportOptions & { readonly limits?: Limits } = {},
 ): Promise<Imported> {
   const importer = new Importer(options);
-  for (const path of paths) {
-    const names = statSync(path).isDirectory()
-      ? readdirSync(path, { recursive: true, encoding: "utf8" }).sort()
-      : [""];
-    for (const name of names) {
-      const stat = statSync(join(path, name));
-      if (!stat.isFile()) continue;
-      const reader = importer.open(name || path, stat.mtimeMs * 1_000);
-      for (const line of readFileSync(join(path, name), "utf8").split(/\r?\n/)) reader.push(line);
-      importer.close(reader);
-    }
-  }
+  const unpacker = new Unpacker(importer, options.limits);
+  for (const source of sourcesAt(paths)) await unpacker.read(source);
   return importer.finish();
 }

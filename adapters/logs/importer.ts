@@ -1,84 +1,120 @@
 import type { Micros } from "../../core/kernel/index.js";
-import { placeOf, type TimeOptions } from "./containers/index.js";
+import type { TimeOptions } from "./containers/index.js";
 import { FileReader } from "./file-reader.js";
-import { Matchers } from "./matcher.js";
+import type { HostLog, Timed } from "./host-log.js";
+import { type Matchers, matchersOf } from "./matcher.js";
 import { PASSES } from "./passes.js";
-import type { Finding, Findings, Program } from "./program.js";
+import type { Findings, Program } from "./program.js";
 import { PROGRAMS } from "./programs/table.js";
 import { type Imported, importedOf, type Skipped } from "./records.js";
+import { copiedEntry, FactStore, type Kept } from "./series.js";
+import {
+  aliasesOf,
+  type ReadFile,
+  settledFacts,
+  settleTimes,
+  withoutDuplicates,
+} from "./settle.js";
+import type { FileSink, Name } from "./sources/index.js";
 
 export interface ImportOptions extends TimeOptions {
   /** Tables that are tried before the built-in ones. */
   readonly programs?: readonly Program[];
+  /** From how many facts the repeated ones are thinned. */
+  readonly factsMax?: number;
 }
 
 /** Collects the facts of files, one after the other, and makes one log of them. */
-export class Importer {
-  readonly skipped: Skipped[] = [];
+export class Importer implements FileSink<FileReader> {
   readonly #options: ImportOptions;
   readonly #matchers: Matchers;
-  readonly #facts: Finding[] = [];
-  readonly #hosts = new Set<string>();
-  #offset: Micros = 0;
+  readonly #store: FactStore;
+  readonly #files: ReadFile[] = [];
+  readonly #names = new Set<string>();
+  readonly #skipped: Skipped[] = [];
+  /** The hosts whose file is empty. */
+  readonly #silent: string[] = [];
 
   constructor(options: ImportOptions = {}) {
+    const { programs = [] } = options;
     this.#options = options;
-    this.#matchers = new Matchers([...(options.programs ?? []), ...PROGRAMS]);
+    this.#matchers = matchersOf(programs.length === 0 ? PROGRAMS : [...programs, ...PROGRAMS]);
+    this.#store = new FactStore(options.factsMax);
   }
 
-  get isEmpty(): boolean {
-    return this.#facts.length === 0;
-  }
-
-  /** Begins a file. Its reader goes to `close` after the last line. */
-  open(file: string, modified: Micros): FileReader {
-    return new FileReader(file, modified, this.#options, this.#matchers, (finding) => {
-      this.#facts.push(finding);
-    });
+  open(name: Name): FileReader {
+    // An archive can have a name twice.
+    const file = this.#names.has(name.file) ? `${name.file} (${this.#names.size})` : name.file;
+    this.#names.add(file);
+    return new FileReader({ ...name, file }, this.#options, this.#matchers, (finding, guess) =>
+      this.#store.add(finding, guess),
+    );
   }
 
   close(reader: FileReader): void {
     reader.end();
-    const { file } = reader;
-    const { host, hostFrom } = placeOf(file);
-    if (reader.hosts.size === 0 && hostFrom === "path") this.#hosts.add(host);
+    this.#store.endFile();
+    const { file } = reader.name;
+    const pathHost = reader.place.hostFrom === "path" ? reader.place.host : "";
     if (!reader.isLog) {
-      this.skipped.push({
-        file,
-        reason: reader.hosts.size === 0 ? "it is empty" : "it is not a log",
-      });
+      this.skip(file, reader.isEmpty ? "it is empty" : "it is not a log");
+      if (reader.isEmpty && pathHost !== "" && /\.(?:log|json)$/.test(file))
+        this.#silent.push(pathHost);
       return;
     }
-    this.#offset = reader.clock.shown;
-    for (const log of reader.hosts.values()) {
-      const { host, lines, understood, first, last } = log;
-      this.#hosts.add(host);
-      const began = {
-        kind: "log.began",
-        data: { file },
-        host,
-        at: first.at,
-        entry: log.entryOf(first),
-      };
-      this.#facts.unshift(began);
-      this.#facts.push({
-        kind: "log.ended",
-        data: { file, lines, understood },
-        host,
-        at: last.at,
-        entry: log.entryOf(last),
-      });
-    }
+    const logs = [...reader.hosts.values()];
+    const began = logs.map((log) => mark("log.began", log, log.first, {}));
+    const ended = logs.map((log) =>
+      mark("log.ended", log, log.last, { lines: log.lines, understood: log.understood }),
+    );
+    this.#files.push({ file, pathHost, began, ended, offset: reader.clock.shown });
+  }
+
+  skip(file: string, reason: string): void {
+    this.#skipped.push({ file, reason });
   }
 
   finish(): Imported {
-    const read: Findings = { facts: this.#facts, hosts: [...this.#hosts], assumed: [] };
+    const files = this.#files;
+    const assumed = settleTimes(files);
+    const aliases = aliasesOf(files);
+    for (const [alias, host] of [...aliases].slice(0, 10)) {
+      if (!alias.startsWith(`${host}.`))
+        assumed.push(`the lines of ${alias} are taken as those of ${host}`);
+    }
+    const { dropped } = this.#store;
+    if (dropped > 0)
+      assumed.push(
+        `${dropped} facts that repeat others were left out; the first and last of each burst are kept`,
+      );
+    const facts = withoutDuplicates(settledFacts(files, this.#store.facts(), aliases));
+    const named = facts.filter(({ kind }) => kind === "log.began").map(({ host }) => host);
+    const read: Findings = { facts, hosts: [...new Set([...named, ...this.#silent])], assumed };
+    const [offset = 0, ...others] = new Set(files.map((file) => file.offset));
+    const findings = PASSES.reduce((each, pass) => pass(each), read);
     return importedOf(
-      PASSES.reduce((findings, pass) => pass(findings), read),
-      this.skipped,
-      this.#offset,
+      findings,
+      this.#skipped,
+      others.length === 0 ? offset : (this.#options.offset ?? 0),
     );
   }
+}
+
+function mark(
+  kind: string,
+  log: HostLog,
+  timed: Timed,
+  counts: Readonly<Record<string, number>>,
+): Kept {
+  const { file, host } = log;
+  const finding = {
+    kind,
+    data: { file, ...counts },
+    host,
+    at: timed.at,
+    entry: copiedEntry(log.entryOf(timed)),
+  };
+  return { finding, guess: timed.guess, order: 0, repeats: 0, pause: 0, isCopied: true };
 }
 
 /** Imports texts by their paths, as if they were files written at `modified`. */
@@ -89,7 +125,7 @@ export function importTexts(
 ): Imported {
   const importer = new Importer(options);
   for (const [file, text] of Object.entries(texts)) {
-    const reader = importer.open(file, modified);
+    const reader = importer.open({ file, own: file, modified });
     for (const line of text.split(/\r?\n/)) reader.push(line);
     importer.close(reader);
   }

@@ -1,6 +1,10 @@
 /** Reads the logs of real hosts, such as journals and the logs of etcd, into facts of the simulator's kinds. */
+
+export { offsetOfZone } from "./containers/index.js";
 export type { Entry } from "./entry.js";
 export { importLogs } from "./import.js";
 export { type ImportOptions, importTexts } from "./importer.js";
 export type { Context, Finding, Findings, Message, Pass, Program, Said } from "./program.js";
 export type { Imported, ImportedFile, ImportOrigin, Skipped } from "./records.js";
+export { redacted } from "./redact.js";
+export { TooLarge } from "./sources/index.js";

@@ -1,3 +1,4 @@
+import { LITERAL_MIN, literalsOf } from "./literals.js";
 import type { Message, Program } from "./program.js";
 
 /** The row that matches a message. */
@@ -12,24 +13,76 @@ const MATCHED_MAX = 4_096;
 
 const NO_GROUPS = {};
 
-/** Finds the first row that matches a message, in the tables of several programs. */
+/** The number of places in the index of literals, as a power of two. */
+const INDEX_BITS = 15;
+
+/**
+ * Finds the first row that matches a message, in the tables of several programs. Trying hundreds of rows on each line would take most of
+ * the time. So each row is indexed by four characters that it needs, and one pass over a message finds the few rows that can match.
+ */
 export class Matcher {
   readonly #rows: readonly Match[];
+  /** By the hash of four characters: 0, or a place in `#indexed` from 1. */
+  readonly #index = new Uint16Array(2 ** INDEX_BITS);
+  readonly #indexed: number[][] = [[]];
+  /** The rows without a literal. */
+  readonly #always: number[] = [];
 
   constructor(programs: readonly Program[]) {
     this.#rows = programs.flatMap((program) =>
       program.messages.map((row) => ({ program, row, groups: NO_GROUPS })),
     );
+    for (const [number, { row }] of this.#rows.entries()) {
+      const literals = literalsOf(row.match);
+      if (literals === null) this.#always.push(number);
+      for (const literal of literals ?? []) {
+        const place = placeOf(
+          rarestPart(literal).reduce((gram, each) => shifted(gram, each.charCodeAt(0)), 0),
+        );
+        this.#index[place] ||= this.#indexed.push([]) - 1;
+        this.#indexed[this.#index[place] ?? 0]?.push(number);
+      }
+    }
   }
 
   match(message: string): Match | null {
-    const text = message.slice(0, MATCHED_MAX);
-    for (const candidate of this.#rows) {
-      const match = attempt(candidate, text);
-      if (match !== null) return match;
+    const text = message.length > MATCHED_MAX ? message.slice(0, MATCHED_MAX) : message;
+    const index = this.#index;
+    const numbers = this.#always.slice();
+    for (let i = 0, gram = 0; i < text.length; i++) {
+      gram = shifted(gram, text.charCodeAt(i));
+      const place = index[placeOf(gram)] ?? 0;
+      if (place === 0) continue;
+      for (const number of this.#indexed[place] ?? [])
+        if (!numbers.includes(number)) numbers.push(number);
     }
-    return null;
+    let first: Match | null = null;
+    let firstNumber = this.#rows.length;
+    for (const number of numbers) {
+      const candidate = number < firstNumber ? this.#rows[number] : undefined;
+      const match = candidate === undefined ? null : attempt(candidate, text);
+      if (match !== null) [first, firstNumber] = [match, number];
+    }
+    return first;
   }
+}
+
+/** Appends a character to the last four. Capitals count as small letters. */
+const shifted = (gram: number, code: number): number => (gram << 8) | ((code | 32) & 255);
+
+const placeOf = (gram: number): number => Math.imul(gram, 0x9e3779b1) >>> (32 - INDEX_BITS);
+
+/** The characters of messages, the most frequent first. */
+const FREQUENT = " etraoisndlcmup:-./0123456789fhgbvywk";
+
+function rarestPart(literal: string): string[] {
+  const rarity = (part: readonly string[]): number =>
+    part.reduce((sum, each) => sum + ((FREQUENT.indexOf(each.toLowerCase()) + 40) % 40), 0);
+  const characters = literal.split("");
+  const parts = characters
+    .slice(LITERAL_MIN - 1)
+    .map((_, i) => characters.slice(i, i + LITERAL_MIN));
+  return parts.reduce((best, part) => (rarity(part) > rarity(best) ? part : best));
 }
 
 function attempt(candidate: Match, text: string): Match | null {
@@ -82,4 +135,13 @@ export class Matchers {
     this.#byNames.set(key, matcher);
     return matcher;
   }
+}
+
+const built = new WeakMap<readonly Program[], Matchers>();
+
+/** The matchers of a list of programs, which are built once. */
+export function matchersOf(programs: readonly Program[]): Matchers {
+  const matchers = built.get(programs) ?? new Matchers(programs);
+  built.set(programs, matchers);
+  return matchers;
 }

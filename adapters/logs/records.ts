@@ -7,6 +7,7 @@ import {
 import { numberOf, textOf } from "../../core/view/index.js";
 import type { Entry } from "./entry.js";
 import type { Finding, Findings } from "./program.js";
+import { mapTexts, withoutSecrets } from "./secrets.js";
 
 /** What one file has of one host. Times are those of the log, since `started`. */
 export interface ImportedFile {
@@ -40,6 +41,8 @@ export type ImportOrigin = {
   readonly understood: number;
   readonly skipped: readonly Skipped[];
   readonly assumed: readonly string[];
+  /** Whether names and addresses were replaced. */
+  readonly redacted?: true;
 };
 
 /** Real logs as a log of Orrery. The data of each fact has `source: { file, line, text, original }`. */
@@ -67,7 +70,7 @@ export function importedOf(
       host,
       type: "fact",
       kind,
-      data: { ...data, source: sourceOf(entry) },
+      data: { ...mapTexts(data, withoutSecrets), source: sourceOf(entry) },
       cause: null,
     };
   });
@@ -78,7 +81,7 @@ export function importedOf(
     program: "import",
     started: new Date(start / 1_000).toISOString(),
     zoneMinutes: Math.round(offset / 60e6),
-    hosts: [...new Set(files.map(({ host }) => host))].filter((host) => host !== "").sort(),
+    hosts: hostsOf(sorted),
     files,
     lines: files.reduce((sum, { lines }) => sum + lines, 0),
     understood: files.reduce((sum, { understood }) => sum + understood, 0),
@@ -86,6 +89,16 @@ export function importedOf(
     assumed,
   };
   return { header: { orrery: LOG_VERSION, kind: "recording", origin }, records };
+}
+
+/** A label, such as the name of a pod, is a host only if there is nothing else or something is known of it. */
+function hostsOf(facts: readonly Finding[]): string[] {
+  const ends = facts.filter(({ kind, host }) => kind === "log.ended" && host !== "");
+  const known = ends.filter(
+    ({ data, entry }) =>
+      entry.hostFrom !== "none" || (entry.program !== "kubernetes-event" && data.understood !== 0),
+  );
+  return [...new Set((known.length > 0 ? known : ends).map(({ host }) => host))].sort();
 }
 
 function filesOf(facts: readonly Finding[], since: (at: Micros) => Micros): ImportedFile[] {
@@ -116,5 +129,7 @@ function sourceOf({
   return { file, line, text, original: cut(original) };
 }
 
-const cut = (text: string): string =>
-  text.length > TEXT_MAX ? `${text.slice(0, TEXT_MAX)}…` : text;
+function cut(whole: string): string {
+  const text = withoutSecrets(whole.slice(0, 2 * TEXT_MAX));
+  return text.length > TEXT_MAX ? `${text.slice(0, TEXT_MAX)}…` : text;
+}

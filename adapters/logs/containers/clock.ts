@@ -36,10 +36,9 @@ export class FileClock {
   offset: Micros | null = null;
   /** The zone in which the file is written. */
   shown: Micros = 0;
-  /** Whether the file shows the year, and whether a time lacked it or its zone. */
+  /** Whether the file shows the year. */
   hasYear = false;
-  lackedYear = false;
-  lackedZone = false;
+  #lackedZone = false;
   readonly #options: TimeOptions;
   /** The first line is not later than this. */
   #latest: Micros;
@@ -69,7 +68,7 @@ export class FileClock {
   /** Learns the year and the zone of a collector's time from the logger's time on the same line. */
   learn(outer: Stamp | null, inner: Stamp | null): void {
     if (outer === null || inner === null || outer.lacks === "nothing") return;
-    if (outer.lacks === "date" || inner.lacks === "date" || inner.lacks === "year") return;
+    if (outer.lacks === "date" || outer.lacks === "present" || inner.lacks === "year") return;
     const isKnown = this.hasYear && this.#written !== null && this.offset !== null;
     if (
       isKnown &&
@@ -140,13 +139,17 @@ export class FileClock {
     const { guess } = this;
     if (guess.lacks === "time") this.guess = new Guess();
     if (lacks === "date") return this.#afterBoot(clock);
+    if (lacks === "present") {
+      if (this.#last === null) this.guess.lacks = "present";
+      return this.#latest + clock;
+    }
     if (lacks === "nothing") {
       this.shown = stamp.offset;
       // Lines of several loggers in one file share its zone and year.
-      if (this.#written === null && !this.lackedZone) this.date(stamp);
+      if (this.#written === null && !this.#lackedZone) this.date(stamp);
       return clock;
     }
-    this.lackedZone = true;
+    this.#lackedZone = true;
     this.shown = this.#zone;
     if (this.offset === null && this.#options.offset === undefined) this.guess.isZoneOpen = true;
     if (lacks === "zone") {
@@ -154,7 +157,6 @@ export class FileClock {
       if (this.#written === null) this.date(stamp);
       return clock - this.#zone;
     }
-    this.lackedYear = true;
     if (!this.hasYear && this.#options.year === undefined) this.guess.lacks = "year";
     return this.#withYear(clock) - this.#zone;
   }

@@ -1,4 +1,6 @@
+import { type Blocks, blocksFor } from "./blocks.js";
 import { type Collected, collected } from "./collected.js";
+import { EventTable } from "./events.js";
 import { readPrefix } from "./prefix.js";
 import { inZone, isoStamp, type Stamp } from "./stamp.js";
 
@@ -7,6 +9,10 @@ const MESSAGE_MAX = 65_536;
 
 // biome-ignore lint/suspicious/noControlCharactersInRegex: the escape sequences of terminals
 const COLOUR = /(?:\x1b|#033)\[[\d;?]{0,32}[A-Za-z]/g;
+
+/** A byte order mark, or the NULs that a power cut leaves where lines were. */
+// biome-ignore lint/suspicious/noControlCharactersInRegex: see above
+const LEADING = /^[\x00\ufeff]+/;
 
 const HEADER_TIME = /(\d{4}-\d\d-\d\d \d\d:\d\d:\d\d) ([A-Z]{1,5}|[+-]\d{2,4})\b/g;
 
@@ -22,6 +28,10 @@ export class Decoder {
   readonly #out: Decoded;
   #pending: Collected | null = null;
   #line = 0;
+  #blocks: Blocks | null = null;
+  readonly #events = new EventTable();
+  /** Whether there was nothing yet but empty lines and marks. */
+  isEmpty = true;
   #boot = "";
   #origin = "";
 
@@ -32,16 +42,27 @@ export class Decoder {
   /** Takes the next line, without its end. */
   push(raw: string): void {
     this.#line++;
-    const text = withoutColours(raw);
-    const message = readPrefix(text);
+    const text = withoutColours(raw.charCodeAt(0) % 0xfeff === 0 ? raw.replace(LEADING, "") : raw);
+    if (this.isEmpty) {
+      this.#blocks = blocksFor(text, (message) => this.#add(message));
+      if (this.#blocks === null && this.#mark(text)) return;
+      this.isEmpty = false;
+    }
+    if (this.#blocks !== null) {
+      // In an export, the length of a field can begin with 0.
+      this.#blocks.push(raw.startsWith("\0") ? raw : text, this.#line);
+      return;
+    }
+    const message = readPrefix(text) ?? this.#events.read(text);
     if (message !== null) this.#add(message);
-    else if (text.trim() === "" || this.#mark(text)) return;
+    else if (this.#mark(text)) return;
     else if (this.#pending !== null && /^[ \t]/.test(text))
       this.#extend(this.#pending, `\n${text.trim()}`);
     else this.#add(collected(text));
   }
 
   end(): void {
+    this.#blocks?.end();
     this.#flush();
   }
 
@@ -78,6 +99,7 @@ export class Decoder {
 
   /** Reads a line that journalctl, systemctl or tail writes between the messages. */
   #mark(text: string): boolean {
+    if (text.trim() === "") return true;
     const file = /^==> (.{1,999}) <==$/.exec(text)?.[1];
     if (file !== undefined) this.#origin = file;
     if (/^-- (?:Logs begin|Journal begins) at |^ {1,8}Active: /.test(text)) {
@@ -87,7 +109,7 @@ export class Decoder {
     }
     const boot = /^-- (?:Boot ([0-9a-f]{32})|Reboot) --/.exec(text);
     if (boot !== null) this.#boot = boot[1] ?? `after line ${this.#line}`;
-    return file !== undefined || /^(?:--(?: |$)|░░|lines \d+-\d+|Hint: )/.test(text);
+    return file !== undefined || /^(?:--(?: |$)|░░|lines \d+-\d+|Hint: |```)/.test(text);
   }
 }
 

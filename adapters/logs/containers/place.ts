@@ -37,10 +37,17 @@ const PROGRAM_BEFORE = /^(?:journal(?:ctl)?|syslog|messages|dmesg|console|kubele
 
 /** Extensions, and what logrotate appends. */
 const ENDINGS =
-  /(?:\.(?:log|txt|json|jsonl|ndjson|export|out|err|ya?ml|gz|service|old)|(?<!\.\d{1,3})\.\d{1,2}|[-.]\d{8}(?:-\d{6})?)$/i;
+  /(?:\.(?:log|txt|json|jsonl|ndjson|export|out|err|ya?ml|gz|tar|tgz|service|old)|(?<!\.\d{1,3})\.\d{1,2}|[-.]\d{8}(?:-\d{6})?)$/i;
 
-/** Reads the host and the container from the path of a log. */
-export function placeOf(path: string): Place {
+/** Whether a name is that of a program or of a kind of log, and so of no host. */
+export const isGeneralName = (name: string): boolean => GENERAL.test(name);
+
+/**
+ * Reads the host and the container from the path of a log.
+ *
+ * @param own - the end of the path, whose folders may be named after a host
+ */
+export function placeOf(path: string, own = path): Place {
   for (const pattern of POD_PATHS) {
     const { pod, program = "" } = pattern.exec(path)?.groups ?? {};
     if (pod === undefined) continue;
@@ -50,7 +57,7 @@ export function placeOf(path: string): Place {
       return { host: pod, hostFrom: node === undefined ? "none" : "path", program };
     return { host: node, hostFrom: "path", program };
   }
-  const names = path.split("/").reverse().map(stemOf);
+  const names = own.split("/").reverse().map(stemOf);
   const sosreport = names
     .map((name) => /^sosreport-(.+?)(?:-\d{6,})?-\d{4}-\d\d-\d\d/.exec(name)?.[1])
     .find(Boolean);

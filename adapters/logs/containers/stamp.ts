@@ -8,8 +8,8 @@ export const DAY = 86_400 * SECOND;
 export interface Stamp {
   /** Since 1970. Without a zone as if in UTC, without a year as if in 2000, and without a date since the boot. */
   readonly clock: Micros;
-  /** Each includes those before it. */
-  readonly lacks: "nothing" | "zone" | "year" | "date";
+  /** Each includes those before it. `present`: it is an age, and `clock` is negative. */
+  readonly lacks: "nothing" | "zone" | "year" | "date" | "present";
   /** How far its zone is ahead of UTC, if it names one. */
   readonly offset: Micros;
   /** Whether it has only whole seconds. */

@@ -76,6 +76,11 @@ const COMMANDS: Readonly<Record<string, Entry>> = {
     summary: "say why a cluster broke, or why a host or unit is as it is",
     load: async () => (await import("./explain/explain.js")).explainCommand(),
   },
+  import: {
+    group: LOGS,
+    summary: "read journals and other logs of real hosts into a log",
+    load: async () => (await import("./import/import.js")).importCommand(),
+  },
   diff: {
     group: LOGS,
     summary: "compare two logs, such as runs with and without a safeguard",

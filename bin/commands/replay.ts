@@ -1,5 +1,14 @@
+import { openSync } from "node:fs";
+import { ReadStream } from "node:tty";
 import { Command } from "commander";
 import { openReplay, parseAddress } from "../../viz/tui/index.js";
+import {
+  openRealLogs,
+  orStandardInput,
+  pathToShow,
+  type RealLogFlags,
+  realLogOptions,
+} from "./import/real-logs.js";
 import { commandLine } from "./invocation.js";
 import { logTail } from "./log-tail.js";
 import { notesFile } from "./notes-file.js";
@@ -8,14 +17,15 @@ import { openTimeline } from "./open-timeline.js";
 
 /** `orrery replay FILE`: steps through a log in the terminal. */
 export function replayCommand(): Command {
-  return new Command("replay")
+  const command = new Command("replay")
     .description("step through a log in the terminal; without a terminal, print its report")
     .argument(
-      "<log>",
-      "log file of a run or a recording; FILE#SEQ starts at a record, FILE#@TIME at a time",
+      "[log...]",
+      "a log, or real logs: files, folders, archives, - for standard input; FILE#SEQ starts at a record, FILE#@TIME at a time",
     )
     .option("-f, --follow", "show new records while another command writes the log")
-    .option("--screen-reader", "print plain lines instead of drawing a screen")
+    .option("--screen-reader", "print plain lines instead of drawing a screen");
+  return realLogOptions(command)
     .addHelpText(
       "after",
       `
@@ -37,6 +47,7 @@ INK_SCREEN_READER=true and TERM=dumb have the same effect as --screen-reader.
 
 Examples:
   orrery replay run.orlog
+  orrery replay logs/
   orrery replay run.orlog#1426
   orrery replay --follow served.orlog
   orrery replay run.orlog | less`,
@@ -51,13 +62,37 @@ const NOTICES = {
   damaged: "the log is damaged; this is the part before the damage",
 } as const;
 
-interface ReplayFlags {
+interface ReplayFlags extends RealLogFlags {
   readonly follow?: true;
   readonly screenReader?: true;
 }
 
-async function replay(address: string, flags: ReplayFlags): Promise<void> {
+async function replay(
+  given: readonly string[],
+  flags: ReplayFlags,
+  command: Command,
+): Promise<void> {
+  const [address, ...others] = orStandardInput(given, command);
   const { path, start } = parseAddress(address);
+  const paths = [path, ...others];
+  const shown = {
+    commandLine,
+    ...(start === undefined ? {} : { start }),
+    ...(flags.screenReader === true ? { lines: true } : {}),
+  };
+  const real = await openRealLogs(paths, command);
+  if (real !== null) {
+    if (flags.follow === true)
+      command.error("error: option '-f, --follow' applies only to logs that Orrery writes");
+    const stdin = paths.includes("-") ? keyboard() : null;
+    await openReplay(real, {
+      ...shown,
+      ...pathToShow(paths, flags),
+      ...(stdin === null ? {} : { stdin }),
+    });
+    stdin?.destroy();
+    return;
+  }
   const { timeline, status } = openTimeline(path);
   // Only a screen can show the part before the damage without passing it off as the whole.
   const hasScreen = process.stdin.isTTY === true && process.stdout.isTTY === true;
@@ -68,13 +103,20 @@ async function replay(address: string, flags: ReplayFlags): Promise<void> {
   await openReplay(
     { timeline },
     {
-      ...{ path, commandLine, notice },
+      ...{ ...shown, path, notice },
       notes: notesFile(path),
-      ...(start === undefined ? {} : { start }),
       ...(tail === null ? {} : { tail }),
-      ...(flags.screenReader === true ? { lines: true } : {}),
     },
   );
   const end = tail?.status ?? status;
   if (hasScreen && (tail === null || end?.kind === "damaged")) checkLog(path, end);
+}
+
+/** The terminal, for keys when the logs came through standard input; null if there is none. */
+function keyboard(): ReadStream | null {
+  try {
+    return process.stdout.isTTY ? new ReadStream(openSync("/dev/tty", "r")) : null;
+  } catch {
+    return null;
+  }
 }

@@ -17,6 +17,13 @@ import {
 import { cutShort, Timeline } from "../../viz/timeline/index.js";
 import { wantsColour } from "../../viz/tui/index.js";
 import { fileKind } from "./file-kind.js";
+import {
+  openRealLogs,
+  orStandardInput,
+  pathToShow,
+  type RealLogFlags,
+  realLogOptions,
+} from "./import/real-logs.js";
 import { commandLine } from "./invocation.js";
 import { readDurationFlag } from "./live-flags.js";
 import { loadCodeOf } from "./log-code.js";
@@ -26,7 +33,7 @@ import { declareOutputs, saveOutput, standardStream } from "./output/index.js";
 import { whatIfRuns } from "./report-what-if.js";
 import { openScenario, SEED_MAX, wholeNumber } from "./shared.js";
 
-interface ReportFlags {
+interface ReportFlags extends RealLogFlags {
   /** File for the page. */
   readonly html?: string;
   /** File for the terminal recording. */
@@ -51,7 +58,10 @@ export function reportCommand(): Command {
     .description(
       "say what went wrong in a log and why: as text, as a page, or for an issue tracker",
     )
-    .argument("<log>", "log file of a run or a recording, or a scenario to run first")
+    .argument(
+      "[log...]",
+      "a log, a scenario to run first, or real logs: files, folders, archives, - for standard input",
+    )
     .option("--html <file>", "write a page that explains the incident, to attach to a post-mortem")
     .option("--what-if", "show in the page what would have prevented it, by running it again")
     .addOption(
@@ -69,17 +79,24 @@ export function reportCommand(): Command {
 Examples:
   orrery report run.orlog
   orrery report run.orlog --html incident.html
-  orrery report run.orlog --markdown`,
+  orrery report run.orlog --markdown
+  orrery report logs/ --redact --html incident.html`,
     )
     .action(report);
-  return declareOutputs(command, { html: "page", asciicast: "asciicast" });
+  return declareOutputs(realLogOptions(command), { html: "page", asciicast: "asciicast" });
 }
 
-async function report(path: string, flags: ReportFlags, command: Command): Promise<void> {
+async function report(
+  given: readonly string[],
+  flags: ReportFlags,
+  command: Command,
+): Promise<void> {
   if (flags.whatIf === true && flags.html === undefined) {
     command.error("error: option '--what-if' needs option '--html <file>'");
   }
-  const { timeline, context } = await open(path, flags, command);
+  const paths = orStandardInput(given, command);
+  const [path] = paths;
+  const { timeline, context } = await open(paths, flags, command);
   if (flags.html !== undefined) {
     if (flags.whatIf === true) await loadCodeOf(timeline.header, path);
     const whatIf = flags.whatIf === true ? whatIfRuns(timeline, path, flags.for) : null;
@@ -115,13 +132,21 @@ async function report(path: string, flags: ReportFlags, command: Command): Promi
   }
 }
 
-async function open(path: string, { seed }: ReportFlags, command: Command): Promise<Source> {
-  if (fileKind(path) === "log") {
-    if (seed !== undefined)
-      command.error("error: option '-s, --seed <n>' applies only to scenarios");
-    return readLog(path);
-  }
-  return runScenario(path, seed ?? 1);
+async function open(
+  paths: readonly [string, ...string[]],
+  flags: ReportFlags,
+  command: Command,
+): Promise<Source> {
+  const [path] = paths;
+  const real = await openRealLogs(paths, command);
+  if (real === null && fileKind(path) !== "log") return runScenario(path, flags.seed ?? 1);
+  if (flags.seed !== undefined)
+    command.error("error: option '-s, --seed <n>' applies only to scenarios");
+  if (real === null) return readLog(path);
+  return {
+    timeline: Timeline.of(real.header, real.records),
+    context: { commandLine, ...pathToShow(paths, flags) },
+  };
 }
 
 function readLog(path: string): Source {

@@ -19,6 +19,7 @@ export function verifyCommand(): Command {
       `
 Checks the checksum of each line, then reproduces the log and compares every record. For a run, it executes the
 scenario again with the same seed and faults. For a recording, it replays the recorded inputs.
+Of a log that was imported from real logs, it checks only the checksums.
 If the run had plugins, it runs their modules, which must have the hashes that the log has.
 
 Exit codes:
@@ -38,14 +39,18 @@ async function verify(path: string, flags: { readonly plugin?: readonly string[]
   checkLog(path, reader.verify());
   await loadCodeOf(reader.header, path, flags.plugin);
   if (reader.header.kind === "run") verifyRun(path, reader);
-  else await verifyRecording(path, reader);
+  else if (reader.header.origin.program === "import") {
+    console.log(
+      `${path}: intact; it was imported from real logs, so there is nothing to execute again`,
+    );
+  } else await verifyRecording(path, reader);
 }
 
 function verifyRun(path: string, reader: LogReader): void {
   const origin = originOf(reader, path);
   if (!origin.ok && isOfOtherVersion(reader)) {
     for (const diagnostic of origin.diagnostics) console.error(formatDiagnostic(diagnostic));
-    console.log(`${path}: intact, but this version cannot run its scenario`);
+    console.log(`$path: intact, but this version cannot run its scenario`);
     console.log(`  It was ${describeVersions(reader)}.`);
     process.exitCode = EXIT.otherVersion;
     return;

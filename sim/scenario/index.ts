@@ -49,6 +49,7 @@ export {
 export type { ContainersSpec, ImageSpec, UsersSpec } from "./containers.js";
 export { coreRules } from "./core-policy.js";
 export { readDate, YEARS } from "./date.js";
+export { type Path, SourceDocument } from "./document.js";
 export { parseDriverPolicy } from "./driver-policy.js";
 export type { Expectation, ExpectationKind, MeasureKind, Moment } from "./expectation.js";
 export type { FaultAllowance, FaultBudget } from "./fault-budget.js";
@@ -119,6 +120,7 @@ export { eachLink, hostsOn } from "./sides.js";
 export { drawFrom, drawSpan, type Span } from "./span.js";
 export type { LinkDisturbance, Stage } from "./stage.js";
 export type { HostStart, SlotStart, StartSpec } from "./start.js";
+export { decodeText } from "./text.js";
 export { zoneTable } from "./time-zone.js";
 export {
   type UpdateChecks,

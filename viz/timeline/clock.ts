@@ -19,7 +19,7 @@ export interface Clock {
 const DAY = 86_400 * SECOND;
 const clocks = new WeakMap<LogHeader, Clock>();
 
-/** The clock of a log: recordings show the local time of day, runs the time since they began. */
+/** The clock of a log: recordings show the local time of day, real logs that of their own zone, and runs the time since they began. */
 export function clockOf(header: LogHeader): Clock {
   const known = clocks.get(header) ?? createClock(header);
   clocks.set(header, known);
@@ -36,11 +36,17 @@ function createClock({ kind, origin }: LogHeader): Clock {
       parse: (text) => parseTime(text.replace(/^@/, "")),
     };
   }
-  const dateAt = (at: Micros): Date => new Date(started + Math.floor(at / 1_000));
+  const zoneAt = (at: Micros): number =>
+    typeof origin.zoneMinutes === "number"
+      ? origin.zoneMinutes
+      : -new Date(started + at / 1_000).getTimezoneOffset();
+  /** A date whose fields in UTC are those of the clock. */
+  const dateAt = (at: Micros): Date =>
+    new Date(started + Math.floor(at / 1_000) + zoneAt(at) * 60_000);
   return {
     isWall: true,
     format: (at) => timeOfDay(dateAt(at)),
-    date: (at) => dateText(dateAt(at)),
+    date: (at) => dateText(dateAt(at), zoneAt(at)),
     parse(text) {
       const isOfDay = /^\d{1,2}:\d\d(:\d\d(\.\d+)?)?$/.test(text);
       if (!isOfDay) return parseTime(text.replace(/^@/, ""));
@@ -56,18 +62,20 @@ function createClock({ kind, origin }: LogHeader): Clock {
 }
 
 function sinceMidnight(date: Date): Micros {
-  const seconds = (date.getHours() * 60 + date.getMinutes()) * 60 + date.getSeconds();
-  return seconds * SECOND + date.getMilliseconds() * 1_000;
+  const seconds = (date.getUTCHours() * 60 + date.getUTCMinutes()) * 60 + date.getUTCSeconds();
+  return seconds * SECOND + date.getUTCMilliseconds() * 1_000;
 }
 
 function timeOfDay(date: Date): string {
-  const parts = [date.getHours(), date.getMinutes(), date.getSeconds()].map(two).join(":");
-  return `${parts}.${String(date.getMilliseconds()).padStart(3, "0")}`;
+  const parts = [date.getUTCHours(), date.getUTCMinutes(), date.getUTCSeconds()].map(two).join(":");
+  return `${parts}.${String(date.getUTCMilliseconds()).padStart(3, "0")}`;
 }
 
-function dateText(date: Date): string {
-  const day = [date.getFullYear(), two(date.getMonth() + 1), two(date.getDate())].join("-");
-  const offset = -date.getTimezoneOffset();
+function dateText(date: Date, offset: number): string {
+  const day = [date.getUTCFullYear(), two(date.getUTCMonth() + 1), two(date.getUTCDate())].join(
+    "-",
+  );
+
   const hours = Math.floor(Math.abs(offset) / 60);
   const minutes = Math.abs(offset) % 60;
   const sign = offset < 0 ? "-" : "+";

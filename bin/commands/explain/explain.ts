@@ -1,16 +1,23 @@
-import { statSync } from "node:fs";
 import { Command, Option } from "commander";
+import type { LogHeader, LogRecord } from "../../../core/kernel/index.js";
 import { createSimulation, runHeader } from "../../../sim/campaign/index.js";
 import { explainHost } from "../../../viz/explain/index.js";
 import { chainOf, storyOfUnit } from "../../../viz/incident/index.js";
-import { cutShort, Timeline } from "../../../viz/timeline/index.js";
+import { clockOf, cutShort, Timeline } from "../../../viz/timeline/index.js";
 import { formatOption } from "../data.js";
 import { fileKind } from "../file-kind.js";
+import {
+  openRealLogs,
+  orStandardInput,
+  REAL_LOG_FLAGS,
+  realLogOptions,
+} from "../import/real-logs.js";
 import { commandLine } from "../invocation.js";
 import { readDurationFlag } from "../live-flags.js";
 import { loadCodeOf } from "../log-code.js";
 import { checkLog, openLogFile } from "../open-log.js";
 import { readTimeline } from "../open-timeline.js";
+import { statusOf } from "../output/index.js";
 import {
   choosePlan,
   openScenario,
@@ -23,7 +30,7 @@ import {
 } from "../shared.js";
 import { type AnswerFlags, printAnswer } from "./answer.js";
 import { explainCluster, jsonOfHost, type WhatIfFlags } from "./cluster.js";
-import { hostNamed, parsePlace, some, wrongArgument } from "./place.js";
+import { hostNamed, type Place, parsePlace, some, wrongArgument } from "./place.js";
 import { printHost, printSteps, printStory } from "./print.js";
 
 interface ExplainFlags extends ScenarioFlags, PlanFlags, WhatIfFlags {
@@ -35,10 +42,13 @@ export function explainCommand(): Command {
   const command = new Command("explain")
     .description("say why a cluster broke, or why one of its hosts or units is as it is")
     .argument(
-      "<log>",
-      "a log, or a scenario to run; FILE@TIME explains the state at that time, LOG#SEQ one record",
+      "[log]",
+      "a log, a scenario to run, or real logs: files, folders, archives, - for standard input; FILE@TIME explains the state at that time, LOG#SEQ one record",
     )
-    .argument("[what]", "host/NAME or unit/NAME; without it, the worst problem and a list of all")
+    .argument(
+      "[what...]",
+      "more real logs, then host/NAME or unit/NAME; without that, the worst problem and a list of all",
+    )
     .option("-s, --seed <n>", "random seed for a scenario", wholeNumber(0, SEED_MAX), 1)
     .option("--json", "print the explanation as JSON")
     .addOption(formatOption())
@@ -48,12 +58,14 @@ export function explainCommand(): Command {
         .argParser((text) => readDurationFlag("--for", text))
         .default(60_000_000, "1m"),
     );
-  return planOptions(scenarioOptions(command))
+  return planOptions(scenarioOptions(realLogOptions(command)))
     .addHelpText(
       "after",
       `
 Examples:
   orrery explain run.orlog
+  orrery explain logs/
+  journalctl -o json -a --since -2h | orrery explain
   orrery explain run.orlog@10m
   orrery explain run.orlog unit/web.service
   orrery explain run.orlog#1426
@@ -63,20 +75,29 @@ Examples:
 }
 
 async function explain(
-  address: string,
-  target: string | undefined,
+  first: string | undefined,
+  more: readonly string[],
   options: ExplainFlags,
   command: Command,
 ): Promise<void> {
-  const { path, at, seq } = parsePlace(address);
-  const isLog = fileKind(path) === "log";
-  const isFolder = statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
-  if (isLog || isFolder) refuseScenarioOptions(command);
-  const { timeline, cut } = isFolder
-    ? { timeline: await readRealLogs(path), cut: null }
-    : isLog
-      ? readLog(path, at)
-      : { timeline: await runScenario(path, at, options), cut: null };
+  const target = more.at(-1) !== undefined && isTarget(first ?? "", more) ? more.at(-1) : undefined;
+  const [address] = orStandardInput(first === undefined ? [] : [first], command);
+  const place = parsePlace(address);
+  const { path, seq } = place;
+  const real = await openRealLogs(
+    [path, ...more.slice(0, target === undefined ? undefined : -1)],
+    command,
+  );
+  const isLog = real === null && fileKind(path) === "log";
+  if (isLog || real !== null) refuseScenarioOptions(command);
+  const at =
+    place.time === null ? null : timeIn(real?.header ?? (isLog ? headerOf(path) : null), place);
+  const { timeline, cut } =
+    real !== null
+      ? { timeline: Timeline.of(real.header, upTo(real.records, at)), cut: null }
+      : isLog
+        ? readLog(path, at)
+        : { timeline: await runScenario(path, at, options), cut: null };
   const flags = cut === null ? options : { ...options, cutShort: cut };
   if (cut !== null && flags.json !== true) console.log(`${cut}\n`);
   if (flags.whatIf === true) await loadCodeOf(timeline.header, path);
@@ -90,6 +111,28 @@ async function explain(
     else if (why !== null) printHost(timeline, why);
   }
 }
+
+/** Whether the last argument names a host or a unit. A shell may have made a long list of files of the others. */
+function isTarget(first: string, more: readonly string[]): boolean {
+  const last = more.at(-1) ?? "";
+  const status = statusOf(last);
+  if (status === null) return /^(?:host|unit)\/|^(?!-$)[^/]*(?<!\.(?:log|json|txt|gz))$/.test(last);
+  return status.isDirectory() && more.length === 1 && fileKind(parsePlace(first).path) !== null;
+}
+
+/** In real logs, `@03:11:58` is a time of day. */
+function timeIn(header: LogHeader | null, { at, time }: Place): number | null {
+  return header?.origin.program === "import" ? (clockOf(header).parse(time ?? "") ?? at) : at;
+}
+
+function headerOf(path: string): LogHeader {
+  const reader = openLogFile(path);
+  reader.close();
+  return reader.header;
+}
+
+const upTo = (records: readonly LogRecord[], until: number | null): readonly LogRecord[] =>
+  until === null ? records : records.filter(({ at }) => at <= until);
 
 function explainUnit(timeline: Timeline, target: string, flags: AnswerFlags): void {
   const unit = target.replace(/^unit\//, "");
@@ -126,7 +169,9 @@ function refuseScenarioOptions(command: Command): void {
   const option = command.options.find((candidate) => {
     const name = candidate.attributeName();
     return (
-      !/^(?:json|format|whatIf|for)$/.test(name) && command.getOptionValueSource(name) === "cli"
+      !/^(?:json|format|whatIf|for)$/.test(name) &&
+      !REAL_LOG_FLAGS.some((flag) => flag === name) &&
+      command.getOptionValueSource(name) === "cli"
     );
   });
   if (option !== undefined)
@@ -164,10 +209,4 @@ async function runScenario(
   const simulation = createSimulation(origin, { record: (record) => timeline.append(record) });
   simulation.advance(until ?? scenario.duration);
   return timeline;
-}
-
-async function readRealLogs(path: string): Promise<Timeline> {
-  const { importLogs } = await import("../../../adapters/logs/index.js");
-  const { header, records } = await importLogs([path]);
-  return Timeline.of(header, records);
 }

@@ -6,17 +6,20 @@ import { refuse } from "../shared.js";
 export interface Place {
   readonly path: string;
   readonly at: number | null;
+  /** The time as it is written. */
+  readonly time: string | null;
   readonly seq: number | null;
 }
 
 /** Splits `FILE@TIME` and `FILE#SEQ`, and `FILE#@TIME` as `orrery replay` has it. */
 export function parsePlace(address: string): Place {
   const [, file = "", seq = ""] = /^(.+)#(\d+)$/.exec(address) ?? [];
-  if (file !== "" && !existsSync(address)) return { path: file, at: null, seq: Number(seq) };
+  if (file !== "" && !existsSync(address))
+    return { path: file, at: null, time: null, seq: Number(seq) };
   const [, path = "", time = ""] = /^(.+?)#?@([\w.:µ]+)$/.exec(address) ?? [];
-  if (path === "" || existsSync(address)) return { path: address, at: null, seq: null };
+  if (path === "" || existsSync(address)) return { path: address, at: null, time: null, seq: null };
   const at = parseTime(time);
-  if (at !== null) return { path, at, seq: null };
+  if (at !== null) return { path, at, time, seq: null };
   return wrongArgument(address, `the time ${time}`, "a time such as 12.5s, 10m or 1:30:00", "");
 }
 

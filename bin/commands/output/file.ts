@@ -70,9 +70,9 @@ export function writeFiles(outputs: readonly Output[]): Diagnostic | null {
   process.once("exit", close);
   let current = "";
   try {
-    for (const { path, content } of outputs) {
+    for (const { path, content, isPrivate } of outputs) {
       current = path;
-      const draft = openDraft(path);
+      const draft = openDraft(path, isPrivate === true);
       drafts.set(path, draft);
       if (typeof content !== "function") draft.write(content);
       const problem = typeof content === "function" ? content(draft.write) : null;
@@ -95,7 +95,7 @@ export function writeFiles(outputs: readonly Output[]): Diagnostic | null {
 
 const nothing = (): void => {};
 
-function openDraft(path: string): Draft {
+function openDraft(path: string, isPrivate: boolean): Draft {
   const stream = standardStream(path);
   if (stream !== null) {
     // The stream may keep the bytes for later, and the caller may reuse them.
@@ -112,7 +112,7 @@ function openDraft(path: string): Draft {
   // Renaming would ignore that the file is write-protected.
   if (old !== null) accessSync(target, constants.W_OK);
   try {
-    return draftBeside(target, old);
+    return draftBeside(target, old, isPrivate);
   } catch (error) {
     if (old === null || !hasCode(error, "EACCES", "EPERM", "EROFS")) throw error;
     return draftInMemory(target);
@@ -120,17 +120,17 @@ function openDraft(path: string): Draft {
 }
 
 /** A new file that takes the name, the mode and the owner of the old one. */
-function draftBeside(target: string, old: BigIntStats | null): Draft {
+function draftBeside(target: string, old: BigIntStats | null, isPrivate: boolean): Draft {
   const name = `orrery-${process.pid}-${Math.random().toString(36).slice(2)}.partial`;
   const partial = join(dirname(target), name);
-  const descriptor = openSync(partial, "wx", old === null ? 0o666 : 0o600);
+  const descriptor = openSync(partial, "wx", old === null && !isPrivate ? 0o666 : 0o600);
   return {
     write: (chunk) => writeFileSync(descriptor, chunk),
     finish() {
       fsyncSync(descriptor);
       if (old === null) return;
       try {
-        fchmodSync(descriptor, Number(old.mode & 0o777n));
+        fchmodSync(descriptor, Number(old.mode & (isPrivate ? 0o700n : 0o777n)));
         fchownSync(descriptor, Number(old.uid), Number(old.gid));
       } catch {
         // Only root can give a file away, and some file systems have no modes.

@@ -12,6 +12,7 @@ export const BEGINNINGS = {
   trace: /^\{"level":"debug","ts":1000000000,"tag":"trace",/,
   "copy of a log": /^\{"orrery":\d+,"kind":"run","origin":\{"program":"serve",/,
   rehearsal: /^\{\n {2}"orrery": "rehearsal",\n/,
+  "imported log": /^\{"orrery":\d+,"kind":"recording","origin":\{"program":"import",/,
   file: null,
 } as const satisfies Readonly<Record<string, RegExp | null>>;
 
@@ -21,6 +22,8 @@ export type OutputKind = keyof typeof BEGINNINGS;
 export interface Output {
   readonly path: string;
   readonly kind: OutputKind;
+  /** Whether only its owner may read it. */
+  readonly isPrivate?: boolean;
   /** The bytes, or a function that writes them piece by piece and returns why it gave up, or null. */
   readonly content: Chunk | ((write: (chunk: Chunk) => void) => Diagnostic | null);
 }

@@ -47,6 +47,10 @@ export const SIMULATOR = {
     sentence: ({ host, text }) => `the log of ${host} ends in ${text("file")}`,
     isMinor: () => true,
   },
+  "log.problem": {
+    about: "A line that a table of `--messages` names as a cause",
+    sentence: ({ text }) => text("text"),
+  },
   "network.resumed": {
     about: "A stalled TCP stream between two etcd members flows again",
     line: ({ text }) => `to ${text("to")}`,

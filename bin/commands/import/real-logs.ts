@@ -1,0 +1,224 @@
+import { fstatSync } from "node:fs";
+import { extname } from "node:path";
+import { type Command, InvalidArgumentError } from "commander";
+import { startOfFile } from "../../../adapters/logfile/index.js";
+import type { Imported, ImportOrigin, Skipped } from "../../../adapters/logs/index.js";
+import type { Diagnostic } from "../../../core/kernel/index.js";
+import { counted, printable } from "../../../core/view/index.js";
+import { fileKind } from "../file-kind.js";
+import { checkLog, openLogFile } from "../open-log.js";
+import { statusOf } from "../output/index.js";
+import { scenarioNames } from "../scenarios.js";
+import { collect, refuse } from "../shared.js";
+
+/** Flags of the commands that read real logs. */
+export interface RealLogFlags {
+  readonly year?: number;
+  readonly zone?: string;
+  readonly messages?: readonly string[];
+  readonly redact?: true;
+}
+
+export const REAL_LOG_FLAGS = ["year", "zone", "messages", "redact"] as const;
+
+/** Adds the options of `RealLogFlags`. */
+export function realLogOptions(command: Command): Command {
+  return command
+    .option("--year <year>", "year of the first line of real logs that have none", readYear)
+    .option("--zone <zone>", "time zone of real logs that have none, such as +02:00 or CET")
+    .option("--messages <file>", "a table of your own messages in real logs", collect)
+    .option("--redact", "replace the names, addresses and secrets in real logs");
+}
+
+function readYear(text: string): number {
+  if (/^(?:19[7-9]|2[01]\d)\d$/.test(text)) return Number(text);
+  throw new InvalidArgumentError("Expected a year such as 2024.");
+}
+
+/** The paths, or standard input if there are none and it is a pipe or a file. */
+export function orStandardInput(
+  paths: readonly string[],
+  command: Command,
+): readonly [string, ...string[]] {
+  const [first, ...others] = paths;
+  if (first !== undefined) return [first, ...others];
+  const input = statusOf(0) === null ? null : fstatSync(0);
+  return input === null || input.isCharacterDevice() ? missingArgument(command) : ["-"];
+}
+
+function missingArgument(command: Command): never {
+  return command.error(
+    `error: missing required argument '${command.registeredArguments[0]?.name()}'`,
+  );
+}
+
+/** Whether a path may be real logs, and is not surely a scenario or a log of Orrery. */
+function mayBeReal(path: string): boolean {
+  const status = statusOf(path);
+  if (path === "-" || status?.isDirectory() === true) return !scenarioNames().includes(path);
+  if (status?.isFile() !== true || extname(path) === ".orlog" || fileKind(path) !== null)
+    return false;
+  return !/^\W{0,3}orrery["']?\s*:/m.test(startOfFile(path));
+}
+
+/**
+ * Reads the real logs that the arguments of a command name, and names the files that were skipped. Returns null if they name a scenario or
+ * a log of Orrery, unless that is an imported one to be redacted. Ends the program if nothing can be read.
+ */
+export async function openRealLogs(
+  paths: readonly string[],
+  command: Command,
+): Promise<Imported | null> {
+  const [path = "", ...others] = paths;
+  const flags = command.opts<RealLogFlags>();
+  if (others.length > 0 || mayBeReal(path)) {
+    const imported = await read(paths, flags, command);
+    // The reader of scenarios says better what is wrong with one.
+    const isMeant = others.length > 0 || !/\.ya?ml$/.test(path);
+    if (isMeant || imported.header.origin.files.length > 0)
+      return checked(imported, paths, command);
+  }
+  const given = REAL_LOG_FLAGS.filter((name) => flags[name] !== undefined);
+  if (given.length === 0) return null;
+  const stored = given.join() === "redact" && fileKind(path) === "log" ? readStored(path) : null;
+  if (stored !== null) return checked(stored, paths, command);
+  return command.error(
+    `error: option '--${given[0]}' applies only to real logs, such as a journal`,
+  );
+}
+
+/** As `openRealLogs`, for a command that takes nothing else. */
+export async function importRealLogs(
+  paths: readonly string[],
+  command: Command,
+): Promise<Imported> {
+  return (
+    (await openRealLogs(paths, command)) ?? checked(await read(paths, {}, command), paths, command)
+  );
+}
+
+async function read(
+  paths: readonly string[],
+  flags: RealLogFlags,
+  command: Command,
+): Promise<Imported> {
+  const missing = paths.filter((path) => path !== "-" && statusOf(path) === null);
+  if (missing.length > 0) {
+    refuse(
+      missing.map((path) =>
+        problem("E_FILE_UNREADABLE", path, "no such file", "a file or a folder", "Check the path."),
+      ),
+    );
+  }
+  const { importLogs, offsetOfZone, TooLarge } = await import("../../../adapters/logs/index.js");
+  const { year, zone, messages = [] } = flags;
+  const offset = zone === undefined ? undefined : offsetOfZone(zone.toUpperCase());
+  if (offset === null) {
+    return command.error(
+      `error: option '--zone <zone>' argument '${printable(zone ?? "")}' is invalid. Expected an offset such as +02:00, or UTC.`,
+    );
+  }
+  const programs =
+    messages.length === 0 ? [] : (await import("./messages.js")).readTables(messages);
+  try {
+    return await importLogs(paths, {
+      programs,
+      ...(year !== undefined && { year }),
+      ...(offset !== undefined && { offset }),
+    });
+  } catch (error) {
+    if (!(error instanceof TooLarge)) throw error;
+    const advice = "Unpack the logs of the incident, and give only these.";
+    return refuse([problem("E_FILE_TOO_LARGE", error.file, error.found, error.expected, advice)]);
+  }
+}
+
+/** A log that `orrery import` wrote; null for another one. */
+function readStored(path: string): Imported | null {
+  const reader = openLogFile(path);
+  const { header } = reader;
+  if (header.origin.program !== "import") return null;
+  const records = [...reader.records()];
+  checkLog(path, reader.status);
+  return { header: { ...header, origin: header.origin as ImportOrigin }, records };
+}
+
+/** Skipped files beyond this number are only counted. */
+const NAMED_MAX = 5;
+
+const COLLECT = "Collect logs on each host with `journalctl -o json -a --since -2h > HOST.json`.";
+
+async function checked(
+  read: Imported,
+  paths: readonly string[],
+  command: Command,
+): Promise<Imported> {
+  const { files, skipped } = read.header.origin;
+  const [only, other] = skipped;
+  if (files.length === 0 && command.args.length === 0 && only?.reason === "it is empty")
+    missingArgument(command);
+  if (files.length === 0) {
+    if (other !== undefined) printSkipped(skipped);
+    const isFolder = statusOf(paths[0] ?? "")?.isDirectory() === true;
+    const one =
+      only && `${isFolder ? `only ${only.file}` : "a file"} that was skipped: ${only.reason}`;
+    const found = other === undefined ? (one ?? "no file") : `no log among ${skipped.length} files`;
+    const expected =
+      "a log of Orrery, or real logs such as journals, syslog files and the logs of pods";
+    refuse([
+      problem(
+        "E_IMPORT_EMPTY",
+        paths[0] === "-" ? "stdin" : (paths[0] ?? ""),
+        found,
+        expected,
+        COLLECT,
+      ),
+    ]);
+  }
+  const isRedacted = command.opts<RealLogFlags>().redact === true;
+  const imported = isRedacted
+    ? (await import("../../../adapters/logs/index.js")).redacted(read)
+    : read;
+  printSkipped(imported.header.origin.skipped);
+  return imported;
+}
+
+/** Those that hold logs come first, because the user can do something about them. */
+function printSkipped(skipped: readonly Skipped[]): void {
+  const isPlain = ({ reason }: Skipped): number => Number(/^it is (?:not |empty)/.test(reason));
+  for (const { file, reason } of [...skipped]
+    .sort((a, b) => isPlain(a) - isPlain(b))
+    .slice(0, NAMED_MAX)) {
+    console.error(printable(`skipped ${file}: ${reason}`));
+  }
+  if (skipped.length > NAMED_MAX)
+    console.error(`skipped ${counted(skipped.length - NAMED_MAX, "more file")}`);
+}
+
+function problem(
+  code: Diagnostic["code"],
+  file: string,
+  found: string,
+  expected: string,
+  advice: string,
+): Diagnostic {
+  return {
+    code,
+    severity: "error",
+    position: { file, line: 1, column: 1 },
+    found,
+    expected,
+    advice,
+  };
+}
+
+/** The path by which another command can open the same logs; none if there are several, or if it must not be shown. */
+export function pathToShow(
+  paths: readonly string[],
+  { redact }: RealLogFlags,
+): { readonly path?: string } {
+  const [path = "-", other] = paths;
+  return path === "-" || other !== undefined || redact === true
+    ? {}
+    : { path: path.replace(/(.)\/+$/, "$1") };
+}

@@ -79,8 +79,7 @@ export class Importer implements FileSink<FileReader> {
     const assumed = settleTimes(files);
     const aliases = aliasesOf(files);
     for (const [alias, host] of [...aliases].slice(0, 10)) {
-      if (!alias.startsWith(`${host}.`))
-        assumed.push(`the lines of ${alias} are taken as those of ${host}`);
+      if (!alias.startsWith(`${host}.`)) assumed.push(`the lines of ${alias} are those of ${host}`);
     }
     const { dropped } = this.#store;
     if (dropped > 0)

@@ -45,7 +45,7 @@ export function settleTimes(files: readonly ReadFile[]): string[] {
       if (dated.length > 0) guess.years += nearestYear(endOf(file), end) - yearOf(endOf(file));
       const from =
         dated.length > 0 ? "as in the other files" : "by the date of the file (--year sets it)";
-      note(file, `no year in FILES: ${yearOf(startOf(file))} is assumed, ${from}`);
+      note(file, `the year of FILES is ${yearOf(startOf(file))}, ${from}`);
     }
     if (guess?.isZoneOpen === true) {
       // Logs are collected at about the same time, so their ends are near each other.
@@ -56,7 +56,7 @@ export function settleTimes(files: readonly ReadFile[]): string[] {
         file.offset,
       );
       guess.shift += file.offset - offset;
-      note(file, `no time zone in FILES: ${zoneText(offset)} is assumed (--zone sets it)`);
+      note(file, `the time zone of FILES is ${zoneText(offset)} (--zone sets it)`);
     }
   }
   const placed = files.filter((file) => isDated(file) || guessOf(file)?.lacks === "year");
@@ -69,7 +69,7 @@ export function settleTimes(files: readonly ReadFile[]): string[] {
     else if (guess.lacks === "date") guess.shift += startOf(file) - endOf(file);
     note(
       file,
-      `${what} in FILES: its end is put at ${placed.length > 0 ? "the end of the other logs" : "the date of the file"}`,
+      `the lines of FILES, which have ${what}, end ${placed.length > 0 ? "with the other logs" : "at the date of the file"}`,
     );
   }
   return [...notes].map(([sentence, names]) => {
@@ -85,7 +85,7 @@ const UNPLACED: Readonly<Record<string, string>> = {
 };
 
 /** Labels of files that always belong to one whole host. */
-const OF_ONE_HOST = /^(?:dmesg.*|console|serial|kern(?:el)?|journal.*|syslog|messages)$/i;
+const OF_ONE_HOST = /^(?:dmesg.*|console|serial|kern(?:el)?|journal.*|syslog|messages|status)$/i;
 
 /** Finds the names that mean the same host, and returns the one to use for each of the others. */
 export function aliasesOf(files: readonly ReadFile[]): Map<string, string> {

@@ -35,6 +35,7 @@ const CLIENTS = "clients: [{ group: c, from: 1500ms }]";
 const small = file("small.yaml", scenarioWith(CLIENTS));
 const fails = file("fails.yaml", scenarioWith("expect: [{ leader: exactly-one, at: 1ms }]"));
 const hosts = file("hosts.csv", "name,cpu,memory,version\na,4,8Gi,1.0.0\nb,4,8Gi,1.0.0\n");
+const journal = file("h.log", "Dec 26 12:13:25 h systemd[1]: Started a.service.\n");
 const log = at("small.orlog");
 
 /** Stands in for an etcd without keys, and for a host that doesn't speak SSH. */
@@ -132,6 +133,13 @@ const OUTPUTS: Readonly<Record<string, Row>> = {
     ...PAGE,
     result: /2 hosts/,
   },
+  "import --out": {
+    run: toEnd("import", journal, "--out"),
+    input: journal,
+    begins: LOG,
+    again: "replaces",
+    result: /understood/,
+  },
   "report --html": { run: toEnd("report", log, "--html"), input: log, ...PAGE, result: /\w/ },
   "report --asciicast": {
     run: toEnd("report", log, "--asciicast"),
@@ -217,7 +225,7 @@ async function saveServedLog(output: string, ...more: string[]): Promise<Ended> 
 
 /** Options whose value is a path, but no output. `serve --control` has its own tests below. */
 const OTHER_PATHS =
-  /^--(properties|plugin|workload|policy|payload|control|socket|scenario|cacert|cert|key|identity|known-hosts|hosts|ssh-config|rehearsed|durations|state-dir|(etcd-)?(ca|cert|key|known-hosts)-?file)$/;
+  /^--(messages|properties|plugin|workload|policy|payload|control|socket|scenario|cacert|cert|key|identity|known-hosts|hosts|ssh-config|rehearsed|durations|state-dir|(etcd-)?(ca|cert|key|known-hosts)-?file)$/;
 
 test("every option that names an output is in the table", async () => {
   const paths = (command: Command, name: string): string[] => [

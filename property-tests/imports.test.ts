@@ -88,7 +88,7 @@ const ORDER: Record<string, readonly string[]> = {
     "view",
     "checks",
     "cluster",
-    "trials",
+    "trials compare",
   ],
   "core/etcd": ["api", "lease v2store auth", "mvcc", "storage", "server", "watch", "apply", "rpc"],
   "core/fleet": [
@@ -109,7 +109,7 @@ const ORDER: Record<string, readonly string[]> = {
     "observe serve drive status",
     "discovery fleet rollout",
   ],
-  viz: ["timeline", "explain pictures violation", "incident page", "compare report plan", "tui"],
+  viz: ["timeline", "explain pictures violation", "incident page status", "compare report plan", "tui"],
 };
 
 /** The folder directly below `parent` that a path is in; undefined for files of `parent` itself. */

@@ -3,6 +3,7 @@ import { fleetd } from "../../core/fleet/index.js";
 import type { LogHeader, LogRecord, Machine, Micros } from "../../core/kernel/index.js";
 import { observer } from "../../core/observe/index.js";
 import { rolloutDriver } from "../../core/rollout/index.js";
+import { clusterWatcher, hostWatcher } from "../../core/status/index.js";
 import { link } from "./link.js";
 import {
   contentOf,
@@ -26,6 +27,8 @@ export const LIVE_MACHINES: ReadonlyMap<string, RecordedMachine> = new Map<strin
     [fleetd.name, fleetd],
     [rolloutDriver.name, rolloutDriver],
     [link.name, link],
+    [hostWatcher.name, hostWatcher],
+    [clusterWatcher.name, clusterWatcher],
     [discoveryRegistry.name, discoveryRegistry],
   ],
 );
@@ -73,6 +76,11 @@ export class Rederiver {
 
   constructor(machines: ReadonlyMap<string, RecordedMachine> = LIVE_MACHINES) {
     this.#machines = machines;
+  }
+
+  /** The time of the last stimulus. */
+  get at(): Micros {
+    return this.#stimulus?.at ?? 0;
   }
 
   /** Number of records compared so far. */

@@ -35,6 +35,8 @@ const AGENTS: readonly Agent[] = [
   { unit: "rauc-hawkbit-updater.service", name: "hawkbit", read: () => ({ reboots: true }) },
 ];
 
+const CHECKS_MISSED_MAX = 3;
+
 export const AGENT_UNITS: readonly string[] = AGENTS.map(({ unit }) => unit);
 
 /** Zincati's socket sends its metrics to whoever connects. */
@@ -51,7 +53,10 @@ export function agentsOf(look: Look, units: ReadonlyMap<string, Unit>): AgentSta
     if (unit === undefined || own === null) return [];
     const state = unit.get("ActiveState") ?? "";
     const usual = { name, state, reboots: false, askedAgo: null };
-    if (state === "active" || state === "activating") return [{ ...usual, ...own }];
+    const { askedAgo, asksEvery = Infinity } = own;
+    const isLate = (askedAgo ?? 0) > CHECKS_MISSED_MAX * asksEvery;
+    const late = isLate && { trouble: "it has stopped asking for updates" };
+    if (state === "active" || state === "activating") return [{ ...usual, ...late, ...own }];
     return [{ ...usual, trouble: state === "failed" ? "its unit has failed" : "it is stopped" }];
   });
   const kured = { name: "kured", state: "active", reboots: true, askedAgo: null };

@@ -72,10 +72,10 @@ export function parseStatus(name: string, output: string): HostStatus | null {
     ...(lock !== null && { lock }),
     ...(state === "stopping" && { phase: state }),
     ...((state === "starting" || state === "initializing") && { phase: "starting" }),
+    ...(look.unknown.length > 0 && { unknown: look.unknown }),
     // Without root, the journal has only the user's own lines.
     ...(shutdown !== "" &&
       look.isRoot && { lastShutdown: shutdown.includes("orderly") ? "orderly" : "crash" }),
-    ...(look.unknown.length > 0 && { unknown: look.unknown }),
   };
 }
 
@@ -89,15 +89,16 @@ function uptimeOf(look: Look): Micros {
   return started <= kernel ? kernel - started : kernel;
 }
 
+/** RAUC gives no slots while it installs, and during a shutdown the services that are asked have gone. */
 function completed(status: HostStatus, last: HostStatus | null): HostStatus {
   if (last?.bootId !== status.bootId) return status;
-  const { lastShutdown } = last;
+  const { uptime, etcd, phase, units = [] } = status;
+  if (phase === "stopping") return { ...last, uptime, etcd, phase, units };
+  const { lastShutdown, slots, version, isUnmarked } = last;
   const isBusy = status.isInstalling && status.slots.length === 0;
-  const { unknown, ...known } = status;
   return {
-    ...known,
-    ...(isBusy && { slots: last.slots, version: last.version }),
+    ...status,
+    ...(isBusy && { slots, version, ...(isUnmarked && { isUnmarked }) }),
     ...(lastShutdown !== undefined && { lastShutdown }),
-    ...(unknown !== undefined && { unknown }),
   };
 }

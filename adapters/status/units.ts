@@ -9,7 +9,7 @@ export type Unit = ReadonlyMap<string, string>;
 export const UNIT_PROPERTIES: string = [
   ...["Id", "LoadState", "UnitFileState", "ActiveState", "SubState", "Result", "StatusText"],
   ...["NRestarts", "Restart", "RestartUSec", "LastTriggerUSecMonotonic"],
-  ...["ActiveExitTimestampMonotonic", "ExecMainStartTimestampMonotonic"],
+  ...["ActiveExitTimestampMonotonic", "InactiveExitTimestampMonotonic"],
 ].join(",");
 
 /** The units that exist on the host, by name. */
@@ -36,11 +36,12 @@ export function unitStatus(unit: Unit): UnitStatus {
   const restarts = Number(text("NRestarts")) || 0;
   const restartDelay = ["", "no"].includes(text("Restart")) ? null : spanOf(unit, "RestartUSec");
   const ended = Number(text("ActiveExitTimestampMonotonic"));
-  const restartTook = Number(text("ExecMainStartTimestampMonotonic")) - ended;
+  const restartTook = Number(text("InactiveExitTimestampMonotonic")) - ended;
+  const hasRestarted = restarts > 0 && ended > 0 && !text("SubState").startsWith("auto-restart");
   return {
     ...{ name: text("Id"), active: text("ActiveState"), sub: text("SubState") },
     ...{ result: text("Result"), restarts },
     ...(restartDelay !== null && { restartDelay }),
-    ...(restarts > 0 && ended > 0 && restartTook > 0 && { restartTook }),
+    ...(hasRestarted && restartTook > 0 && { restartTook }),
   };
 }

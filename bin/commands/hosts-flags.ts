@@ -39,7 +39,7 @@ export interface Hosts extends HostList {
 }
 
 /** Reads `--hosts` and the options of {@link hostsOptions}. @throws FlagError */
-export function readHosts(flags: HostsFlags): Hosts {
+export function readHosts(flags: HostsFlags, connectMs = 10_000): Hosts {
   const isInline = /[,@]/.test(flags.hosts) && !existsSync(flags.hosts);
   const read = isInline
     ? readHostList(flags.hosts.replaceAll(",", "\n"), "--hosts")
@@ -56,7 +56,7 @@ export function readHosts(flags: HostsFlags): Hosts {
     shellOf: ({ address, user, port }, shared) =>
       new OpenSshShell(
         { host: address, ...(user !== undefined && { user }), ...(port !== undefined && { port }) },
-        { ...ssh, shared },
+        { ...ssh, shared, connectMs },
       ),
   };
 }

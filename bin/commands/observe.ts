@@ -25,6 +25,7 @@ import {
   observer,
 } from "../../core/observe/index.js";
 import { printable } from "../../core/view/index.js";
+import { HOSTS_OPTION } from "./hosts-flags.js";
 import {
   collect,
   guarded,
@@ -42,9 +43,11 @@ import {
 } from "./live-flags.js";
 import { declareOutputs } from "./output/index.js";
 import { openRecording, type Recording } from "./recording.js";
+import { lookOptions } from "./twin/look-flags.js";
+import { type ObservedHosts, type ObserveHostsFlags, observeHosts } from "./twin/observe-hosts.js";
 
-interface ObserveFlags extends TlsFlags, UserFlag {
-  readonly etcd: string;
+interface ObserveFlags extends TlsFlags, UserFlag, ObserveHostsFlags {
+  readonly etcd?: string;
   readonly api?: Api;
   readonly prefix: string;
   readonly out: string;
@@ -57,11 +60,18 @@ interface ObserveFlags extends TlsFlags, UserFlag {
 
 type Api = "v2" | "v3";
 
-/** `orrery observe`: records the keys of a running etcd to a log. */
+/** `orrery observe`: records real hosts and the keys of a running etcd to a log. */
 export function observeCommand(): Command {
   const command = declareOutputs(new Command("observe"), { out: "recording" })
-    .description("record the keys of a running etcd and their changes to a log")
-    .requiredOption("--etcd <urls>", "client URLs of members, separated by commas")
+    .description(
+      "record real hosts, the keys of a running etcd, or both, and their changes to a log",
+    )
+    .option(...HOSTS_OPTION)
+    .option(
+      "--every <duration>",
+      "time between two looks at a host (default: 2s, more from 40 hosts on)",
+    )
+    .option("--etcd <urls>", "client URLs of members, separated by commas")
     .requiredOption("--out <file>", "log file; an existing recording is continued")
     .addOption(
       new Option(
@@ -81,11 +91,11 @@ export function observeCommand(): Command {
       [],
     )
     .addOption(loginOption());
-  return tlsOptions(command)
+  return lookOptions(tlsOptions(command))
     .addHelpText(
       "after",
       `
-The command only reads from etcd. Use orrery replay, log and verify to read the recording. Only you
+The command only reads. Use orrery explain, report, replay, compare, log and verify on the recording. Only you
 can read the file. Of keys with /secrets/ in them, such as the secrets of Kubernetes, it has only a hash of the value.
 
 After a restart or a lost connection, the command also records the changes that it missed. If etcd has already
@@ -96,9 +106,10 @@ under the hosts "v2" and "v2/_coreos.com".
 ${LOGIN_HELP}
 Exit codes:
   0  stopped by ^C, SIGTERM or --for
-  2  invalid option, etcd never replied or refused one of the APIs, or the log cannot be written
+  2  invalid option, no host answered, etcd never replied or refused one of the APIs, or the log cannot be written
 
 Examples:
+  orrery observe --hosts hosts.txt --unit 'web@*' --out live.orlog
   orrery observe --etcd http://127.0.0.1:2379 --out cluster.orlog
   orrery observe --etcd http://10.0.0.1:2379,http://10.0.0.2:2379 --prefix /config/ --for 10m --out config.orlog
   orrery observe --etcd https://10.0.0.1:2379 --cacert ca.pem --user reader --json --out cluster.orlog | jq .kind`,
@@ -130,19 +141,28 @@ interface Clients {
 }
 
 async function observe(flags: ObserveFlags): Promise<number> {
-  const endpoints = readEndpoints(flags.etcd);
+  if (flags.etcd === undefined && flags.hosts === undefined) {
+    refuse("E_FLAG", "--hosts", "nothing to observe", "--hosts, --etcd or both", "See --help");
+  }
+  const endpoints = flags.etcd === undefined ? [] : readEndpoints(flags.etcd);
   const startTimeout = readDurationFlag("--start-timeout", flags.startTimeout);
   const length = flags.for === undefined ? null : readDurationFlag("--for", flags.for);
   const valueLimit = readCountFlag("--value-limit", flags.valueLimit, 16, 1 << 20);
   const options = { endpoints, tls: readTls(flags), ...readUser(flags) };
-  const clients = { v2: new EtcdV2Client(options), v3: new EtcdV3Client(options) };
+  const clients =
+    endpoints.length === 0
+      ? null
+      : { v2: new EtcdV2Client(options), v3: new EtcdV3Client(options) };
+  let hosts: ObservedHosts | null = null;
   try {
-    const apis = flags.api === undefined ? await apisOf(clients) : [flags.api];
+    const apis =
+      clients === null ? [] : flags.api === undefined ? await apisOf(clients) : [flags.api];
     const sources = apis.flatMap((api) => sourcesOf(api, flags.prefix));
-    if (sources.length === 0) {
+    if (clients !== null && sources.length === 0) {
       const expected = "a prefix that begins with /, as all keys of the v2 API do";
       refuse("E_FLAG", "--prefix", JSON.stringify(flags.prefix), expected, "Add the slash");
     }
+    hosts = await observeHosts(flags);
     const past = new Rederiver();
     const origin = { program: PROGRAM, started: new Date().toISOString(), etcd: endpoints };
     const config = { ...OBSERVER_DEFAULTS, startTimeout };
@@ -152,7 +172,7 @@ async function observe(flags: ObserveFlags): Promise<number> {
     let secrets = flags.secret;
     const recording = openRecording(
       flags.out,
-      { ...origin, machines, secrets },
+      { ...origin, machines, secrets, ...(hosts && { hosts: hosts.names }) },
       (record, header) => {
         if (secrets === flags.secret) secrets = secretsOf(header, flags);
         const divergence = past.push(record);
@@ -161,10 +181,11 @@ async function observe(flags: ObserveFlags): Promise<number> {
     );
     refuseOtherPrefix(sources, past, recording, flags.out);
     const setting = { recording, past, clients, sources, config, valueLimit, length, flags };
-    return await follow({ ...setting, secrets: new Secrets(secrets) });
+    return await follow({ ...setting, hosts, secrets: new Secrets(secrets) });
   } finally {
-    clients.v2.close();
-    clients.v3.close();
+    clients?.v2.close();
+    clients?.v3.close();
+    await hosts?.close();
   }
 }
 
@@ -231,7 +252,8 @@ function isObserverState(state: unknown): state is ObserverState {
 interface Setting {
   readonly recording: Recording;
   readonly past: Rederiver;
-  readonly clients: Clients;
+  readonly clients: Clients | null;
+  readonly hosts: ObservedHosts | null;
   readonly sources: readonly Source[];
   readonly config: ObserverConfig;
   readonly valueLimit: number;
@@ -242,13 +264,13 @@ interface Setting {
 
 /** Runs the observers until they are stopped or all gave up. Resolves to the exit code. */
 function follow(setting: Setting): Promise<number> {
-  const { recording, past, sources, length } = setting;
+  const { recording, past, hosts, sources, length } = setting;
   return new Promise((resolve) => {
     const recorder = new Recorder(recording.sink, recording.seq, recording.at);
     const clock = realClock(recording.at);
     const performers: ObserveWorld[] = [];
     const undone: (() => void)[] = [];
-    let open = sources.length;
+    let open = sources.length + (hosts === null ? 0 : 1);
     let stopped = false;
     let gaveUp = false;
     const done = (code: number): void => {
@@ -278,12 +300,16 @@ function follow(setting: Setting): Promise<number> {
         recorder.write(outcome, untold?.cause.host ?? "", untold?.cause.seq ?? null);
       }
     }
+    hosts?.start(world, recording.seq === 0 ? undefined : past);
     const seats = sources.map((source) => {
       const performer = performerOf(source, setting);
       performers.push(performer);
       return startObserver(source, setting, world, performer, exited);
     });
+    let isWatching = hosts !== null;
     const stop = (): void => {
+      if (isWatching) exited(0);
+      isWatching = false;
       for (const seat of seats) seat.deliver({ kind: "stop" }, null);
     };
     if (length !== null) undone.push(clock.after(length, stop));
@@ -298,6 +324,7 @@ function performerOf(
   { api, host }: Source,
   { clients, past, valueLimit, secrets }: Setting,
 ): ObserveWorld {
+  if (clients === null) throw new Error("keys are followed without a client");
   if (api === "v3") return new ObservePerformer(clients.v3, valueLimit, secrets);
   return new ObserveV2Performer(clients.v2, valueLimit, stateOf(past, host)?.keys.keys(), secrets);
 }

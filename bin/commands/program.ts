@@ -106,9 +106,19 @@ const COMMANDS: Readonly<Record<string, Entry>> = {
     summary: "check that a log is intact and can be reproduced",
     load: async () => (await import("./verify.js")).verifyCommand(),
   },
+  compare: {
+    group: LOGS,
+    summary: "say where a recording left the model, and which setting explains it",
+    load: async () => (await import("./twin/compare.js")).compareCommand(),
+  },
+  status: {
+    group: REAL,
+    summary: "show versions, slots and etcd of real hosts, and why each waits",
+    load: async () => (await import("./twin/status.js")).statusCommand(),
+  },
   observe: {
     group: REAL,
-    summary: "record the keys of a running etcd to a log",
+    summary: "record real hosts, or the keys of a running etcd, to a log",
     load: async () => (await import("./observe.js")).observeCommand(),
   },
   rollout: {

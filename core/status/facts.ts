@@ -6,6 +6,7 @@ import {
   type HostStatus,
   isAnswering,
   isSameReading,
+  isUnconfirmed,
   type MemberStatus,
   type SlotStatus,
 } from "./status.js";
@@ -30,6 +31,12 @@ export type StatusFact = (
       readonly slot: string;
       /** Time since the boot. */
       readonly uptime: Micros;
+      /** Present if it has not booted: it ran before the first look, or answers again. */
+      readonly running?: true;
+      /** Present if it answers again. */
+      readonly again?: true;
+      /** Number of boots that the log has seen. */
+      readonly boot?: number;
     }
   | { readonly kind: "host.down" | "host.rebooting"; readonly reason: string }
   | {
@@ -103,7 +110,14 @@ export function factsBetween(
   }
   if (running === null) {
     const slot = bootedSlot(now)?.name ?? "";
-    facts.push({ kind: "host.up", version: now.version, slot, uptime: now.uptime });
+    facts.push({
+      kind: "host.up",
+      version: now.version,
+      slot,
+      uptime: now.uptime,
+      ...(!hasRebooted && { running: true }),
+      ...(!hasRebooted && last !== null && { again: true }),
+    });
   }
   if (now.phase === "stopping" && running?.phase !== "stopping") {
     facts.push({ kind: "host.rebooting", reason: now.needsReboot ? "update" : "shutdown" });
@@ -122,10 +136,9 @@ function updateFacts(before: HostStatus | null, now: HostStatus): StatusFact[] {
   const booted = bootedSlot(now);
   if (booted !== undefined && JSON.stringify(before?.slots) !== JSON.stringify(now.slots)) {
     facts.push({ kind: "update.slots", running: booted.name, slots: now.slots.map(logged) });
-    const was = before === null ? undefined : bootedSlot(before);
-    if (was?.state === "trying" && booted.state === "good") {
-      facts.push({ kind: "update.marked-good", slot: booted.name });
-    }
+  }
+  if (before !== null && isUnconfirmed(before) && booted?.state === "good" && !isUnconfirmed(now)) {
+    facts.push({ kind: "update.marked-good", slot: booted.name });
   }
   const [was, is] = [before === null ? null : updateStatus(before), updateStatus(now)];
   if (was?.status !== is.status || was.version !== is.version) {

@@ -20,3 +20,21 @@ export {
   type UnitStatus,
   type UpdateSystem,
 } from "./status.js";
+export {
+  type HostState,
+  type Survey,
+  type SurveyedCluster,
+  type SurveyedHost,
+  survey,
+} from "./survey.js";
+export { groupBy, type Warning } from "./warnings.js";
+export {
+  type ClusterFact,
+  type ClusterStimulus,
+  type ClusterWatcherState,
+  clusterWatcher,
+  type HostWatcherState,
+  hostWatcher,
+  type Looked,
+  witnessOf,
+} from "./watcher.js";

@@ -120,6 +120,8 @@ export interface HostStatus {
   readonly units?: readonly UnitStatus[];
   /** The reboot lock that the host uses. Absent if it has none, or could not read it. */
   readonly lock?: LockStatus;
+  /** Present if RAUC's journal of this boot is whole, and has no `mark-good`. */
+  readonly isUnmarked?: true;
   /** What needs the reboot on a host without slots, such as names of packages. */
   readonly rebootFor?: string;
   /** Present while systemd boots or shuts down. */
@@ -141,6 +143,10 @@ export const bootedSlot = ({ slots }: HostStatus): SlotStatus | undefined =>
 /** The slot that the next boot starts, if it is not the running one. */
 export const armedSlot = ({ slots }: HostStatus): SlotStatus | undefined =>
   slots.find(({ isNext, isBooted }) => isNext && !isBooted);
+
+/** Whether the running boot is known not to be marked good. */
+export const isUnconfirmed = (status: HostStatus): boolean =>
+  status.isUnmarked === true || bootedSlot(status)?.state === "trying";
 
 /** Whether a member answers. */
 export const isAnswering = (member: MemberStatus | null | undefined): boolean =>

@@ -1,6 +1,6 @@
 import type { Micros } from "../kernel/index.js";
 import type { Draft } from "./draft.js";
-import { isReboot } from "./facts/index.js";
+import { isReboot, UNREACHABLE } from "./facts/index.js";
 import {
   type Fields,
   fieldsOf,
@@ -49,11 +49,12 @@ export function hostDown(
   const ends = terminatedAt !== null && at >= terminatedAt;
   const planned = kind === "host.rebooting" || before === "rebooting" || isReboot(reason);
   const host = draft.edit(index);
-  if (before === "up") {
+  // Of a host that cannot be reached, a recording learns only later whether it rebooted or crashed.
+  if (before === "up" || (before === "down" && host.reason === UNREACHABLE)) {
     if (planned) draft.cluster.reboots++;
-    else if (kind === "host.down" && !ends) draft.cluster.crashes++;
-    host.since = at;
+    else if (kind === "host.down" && !ends && reason !== UNREACHABLE) draft.cluster.crashes++;
   }
+  if (before === "up") host.since = at;
   host.power = planned ? "rebooting" : "down";
   host.reason = reason || host.reason;
   host.locksmith = "";

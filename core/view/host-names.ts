@@ -11,6 +11,7 @@ const MACHINE_ID = /\b[0-9a-f]{32}\b/g;
 export class HostNames {
   readonly #machines = new Map<string, string>();
   readonly #nodes: string[] = [];
+  readonly #looked = new Set<string>();
 
   /** Reads the names from a header. */
   static of(header: LogHeader): HostNames {
@@ -39,8 +40,19 @@ export class HostNames {
 
   /** Adds the name of the machine that registers in this record, if one does. */
   learnFrom({ type, kind, host, data }: FoldRecord): void {
-    if (kind !== "fleet.registered" || type !== "fact") return;
+    if (type !== "fact") return;
+    if (kind === "status.seen") {
+      const machine = textOf(fieldsOf(fieldsOf(data).status), "machineId");
+      this.learn(machine, host);
+      this.#looked.add(machine);
+    }
+    if (kind !== "fleet.registered") return;
     this.learn(textOf(fieldsOf(data), "machine"), host);
+  }
+
+  /** Whether the log has the status of a machine, which says more than its keys in etcd. */
+  hasStatus(machine: string): boolean {
+    return this.#looked.has(machine);
   }
 
   /** Returns the host with a machine ID, or the ID if it is unknown. */

@@ -37,6 +37,7 @@ function factOfKey(record: FoldRecord, names: HostNames): FoldRecord | null {
   const [folder = "", name = "", last = ""] = key.slice(FLEET.length).split("/");
   switch (`${folder} ${folder === "job" || folder === "machines" ? last : ""}`.trim()) {
     case "machines object": {
+      if (names.hasStatus(name)) return null;
       const host = nameOf(parsed(value === "" ? before : value), name);
       names.learn(name, host);
       if (value === "") return fact("host.down", { reason: GONE }, host);

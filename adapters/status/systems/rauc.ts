@@ -9,7 +9,8 @@ export const rauc: System = {
   test: 'have rauc && any "$R"/etc/rauc/system.conf "$R"/run/rauc/system.conf "$R"/usr/lib/rauc/system.conf',
   // The operation is read first, so that the slots are never those of an installation that is reported as over.
   script: `part rauc-service busctl get-property de.pengutronix.rauc / de.pengutronix.rauc.Installer Operation LastError
-part rauc rauc status --detailed --output-format=json`,
+part rauc rauc status --detailed --output-format=json
+journalctl -q -b -u rauc.service -o cat 2>/dev/null | part rauc-journal grep -iE '^Start|marked slot.* as good'`,
   read(look, release) {
     const [operation, error = ""] = [...look.text("rauc-service").matchAll(/^s "(.*)"$/gm)].map(
       ([, value = ""]) => value.replace(/\\(["'\\])/g, "$1"),
@@ -23,7 +24,16 @@ part rauc rauc status --detailed --output-format=json`,
     const slots = slotsOf(status, release);
     const version = slots.find(({ isBooted }) => isBooted)?.version ?? null;
     const needsReboot = slots.some(({ isNext, isBooted }) => isNext && !isBooted);
-    return { slots, needsReboot, ...service, ...(version !== null && { version }) };
+    const journal = look.text("rauc-journal");
+    const booted = slots.find(({ isBooted }) => isBooted)?.name ?? "";
+    const isUnmarked = /^Start/.test(journal) && !journal.includes(`${booted} as good`);
+    return {
+      slots,
+      needsReboot,
+      ...service,
+      ...(version !== null && { version }),
+      ...(isUnmarked && { isUnmarked }),
+    };
   },
 };
 

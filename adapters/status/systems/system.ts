@@ -3,7 +3,9 @@ import type { Look } from "../look.js";
 
 /** What an update system says about a host. `version` is absent if os-release has to tell it. */
 export type SystemStatus = Pick<HostStatus, "slots" | "needsReboot"> &
-  Partial<Pick<HostStatus, "version" | "isInstalling" | "installError" | "rebootFor">>;
+  Partial<
+    Pick<HostStatus, "version" | "isInstalling" | "installError" | "rebootFor" | "isUnmarked">
+  >;
 
 /** How to recognise and read one update system. */
 export interface System {

@@ -1,5 +1,6 @@
 import { UNREACHABLE } from "../../status/index.js";
 import { fieldsOf, textOf } from "../fields.js";
+import { formatTime } from "../time.js";
 import { printable } from "../words.js";
 import { cycleSentence } from "./real-hosts.js";
 import { because, lookUp, plain, type Rows } from "./row.js";
@@ -84,8 +85,13 @@ export const HOST: Rows<"host" | "cloudinit" | "status" | "systemd"> = {
       `${text("boot") && `boot ${text("boot")}, `}OS ${text("version")}${text("slot") && ` from slot ${text("slot")}`}`,
     sentence: ({ host, data, text }) =>
       data.running === true
-        ? `${host} was running when its log began`
+        ? `${host} ${data.again === true ? "answered again, without a reboot" : "was running when its log began"}`
         : `${host} booted ${text("version") || (data.kernel ? `Linux ${printable(textOf(data, "kernel"))}` : "")}`.trimEnd(),
+  },
+  "status.gap": {
+    about: "No host was observed for a time, so what happened in it is unknown",
+    line: ({ number }) => `since ${formatTime(number("since"))}`,
+    sentence: ({ number }) => `nothing was observed since ${formatTime(number("since"))}`,
   },
   "status.missing": {
     about: "A real host gave no status, so its state is unknown until the next `status.seen`",

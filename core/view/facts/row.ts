@@ -1,7 +1,7 @@
 import type { RegistryFact } from "../../discovery/index.js";
 import type { HostFact } from "../../host/index.js";
 import type { RolloutFact } from "../../rollout/index.js";
-import type { StatusFact } from "../../status/index.js";
+import type { ClusterFact, StatusFact } from "../../status/index.js";
 import type { bottlerocket, fcosGraph, fleetlock, ServiceFact } from "../../update/index.js";
 import type { ExplorerFact, WorkloadFact } from "../../workload/index.js";
 import { type Fields, listOf, numberOf, textOf } from "../fields.js";
@@ -12,6 +12,7 @@ import { listNames, printable } from "../words.js";
 type MachineFact =
   | HostFact
   | StatusFact
+  | ClusterFact
   | ServiceFact
   | fcosGraph.GraphFact
   | fleetlock.FleetLockFact

@@ -1,0 +1,214 @@
+import { holdsLock } from "./facts.js";
+import {
+  armedSlot,
+  type HostReading,
+  type HostStatus,
+  isAnswering,
+  type LockStatus,
+} from "./status.js";
+import { compareVersions, failedVersion, groupBy, hostWarnings, type Warning } from "./warnings.js";
+
+/** `unknown`: the host answers, but its slots could not be read. `behind`: other hosts of its OS run a newer version. */
+export type HostState =
+  | "silent"
+  | "stopping"
+  | "installing"
+  | "waiting"
+  | "failed"
+  | "unknown"
+  | "behind"
+  | "idle";
+
+export interface SurveyedHost {
+  readonly name: string;
+  readonly state: HostState;
+  /** One sentence on why it is in this state; "" if it is idle. */
+  readonly why: string;
+  readonly status: HostStatus | null;
+}
+
+/** An etcd cluster, as its members on the hosts describe it. */
+export interface SurveyedCluster {
+  readonly id: string;
+  /** Null if no member could say. */
+  readonly voters: number | null;
+  /** Hosts whose voting members answer. */
+  readonly answering: readonly string[];
+  readonly leader: string | null;
+  /** How many more members may fail; negative without a quorum. Null if some members were not asked. */
+  readonly margin: number | null;
+}
+
+/** What one look at all hosts shows. */
+export interface Survey {
+  /** `unknown`: there is no warning, but a host is silent or could not be read whole. */
+  readonly verdict: "ok" | "warning" | "unknown";
+  readonly hosts: readonly SurveyedHost[];
+  readonly clusters: readonly SurveyedCluster[];
+  /** With the names of hosts as holders, where they are known. */
+  readonly locks: readonly LockStatus[];
+  readonly warnings: readonly Warning[];
+}
+
+export interface SurveyOptions {
+  /** Locks that no host can read, as kured's. */
+  readonly locks?: readonly LockStatus[];
+  /** Whether the readings are of only a part of the hosts. */
+  readonly isPartial?: boolean;
+}
+
+/** Says what each host waits for, and warns of what will hurt later. */
+export function survey(readings: readonly HostReading[], options: SurveyOptions = {}): Survey {
+  const statuses = readings.flatMap(({ status }) => status ?? []);
+  const silent = readings.flatMap(({ name, status }) => (status === null ? name : []));
+  const names = new Map(statuses.map(({ machineId, name }) => [machineId, name]));
+  const seen = [...statuses.flatMap(({ lock }) => lock ?? []), ...(options.locks ?? [])];
+  const locks = groupBy(seen, lockName)
+    .map(([, same]) => same.reduce((a, b) => (b.revision > a.revision ? b : a)))
+    .map((lock) => ({ ...lock, holders: lock.holders.map((id) => names.get(id) ?? id) }));
+  const clusters = clustersOf(statuses, silent);
+  const warnings = [
+    ...clusters.flatMap(clusterWarnings),
+    ...locks.flatMap((lock) => lockWarnings(lock, statuses, silent, options.isPartial ?? false)),
+    ...hostWarnings(statuses),
+  ];
+  const newest = new Map(
+    groupBy(statuses, ({ os }) => os).map(([os, same]) => [
+      os,
+      same.map(({ version }) => version).reduce((a, b) => (compareVersions(b, a) > 0 ? b : a)),
+    ]),
+  );
+  const hosts = readings.map((reading): SurveyedHost => {
+    const { name, status } = reading;
+    const [state, why] =
+      status === null
+        ? (["silent", reading.error] as const)
+        : stateOf(status, newest.get(status.os) ?? "", locks);
+    return { name, state, why, status };
+  });
+  const isWarned = warnings.some(({ kind }) => kind !== "unknown");
+  const isUnknown = silent.length > 0 || warnings.length > 0;
+  const verdict = isWarned ? "warning" : isUnknown ? "unknown" : "ok";
+  return { verdict, hosts, clusters, locks, warnings };
+}
+
+const lockName = ({ kind, group }: LockStatus): string => `${kind} ${group}`;
+
+function stateOf(
+  status: HostStatus,
+  newest: string,
+  locks: readonly LockStatus[],
+): readonly [HostState, string] {
+  const { needsReboot, installError, unknown = [] } = status;
+  if (status.phase === "stopping") return ["stopping", "it is shutting down"];
+  if (status.isInstalling) return ["installing", "it is writing an update"];
+  if (needsReboot) return ["waiting", `${purposeOf(status)}; ${obstacleOf(status, locks)}`];
+  if (installError !== "") return ["failed", "its last installation failed"];
+  const failed = failedVersion(status);
+  if (failed !== null) return ["failed", `it went back from ${failed}`];
+  const unread = unknown.find((what) => /^(?:slots|updates):/.test(what));
+  if (unread !== undefined) return ["unknown", unread];
+  if (status.system === "packages" || compareVersions(status.version, newest) >= 0) {
+    return ["idle", ""];
+  }
+  const [updater] = status.agents.filter(({ name }) => !REBOOTERS.includes(name));
+  const reason =
+    updater === undefined
+      ? "no agent updates it"
+      : `${updater.name}: ${updater.trouble ?? (updater.state === "disabled" ? "updates are disabled" : "it has found no update")}`;
+  return ["behind", `others run ${newest}; ${reason}`];
+}
+
+/** Agents that install nothing. */
+const REBOOTERS: readonly string[] = ["locksmithd", "kured", "fluo", "sysupdate-reboot"];
+
+function purposeOf(status: HostStatus): string {
+  const next = armedSlot(status) ?? status.slots.find((s) => s.state === "trying" && !s.isBooted);
+  if (next !== undefined) return `needs a reboot into ${next.version ?? next.name}`;
+  return `needs a reboot${status.rebootFor === undefined ? "" : ` for ${status.rebootFor}`}`;
+}
+
+function obstacleOf(status: HostStatus, locks: readonly LockStatus[]): string {
+  const own = status.lock === undefined ? "" : lockName(status.lock);
+  const agent =
+    status.agents.find(({ reboots }) => reboots) ??
+    status.agents.find(({ name }) => REBOOTERS.includes(name) || name === "zincati");
+  if (agent === undefined) return "no agent reboots it";
+  if (!agent.reboots) return `${agent.name}: ${agent.trouble ?? agent.state}`;
+  const lock = locks.find((one) =>
+    agent.name === "kured"
+      ? one.kind === "kured"
+      : agent.strategy === "etcd-lock" && lockName(one) === own,
+  );
+  if (lock?.holders.includes(status.name) || holdsLock(status)) return "it holds the reboot lock";
+  if (lock !== undefined && lock.holders.length >= lock.max) {
+    return lock.max === 0
+      ? "the reboot lock lets no host reboot"
+      : `the reboot lock is held by ${lock.holders.join(", ")}`;
+  }
+  if (agent.window !== undefined)
+    return `${agent.name} reboots only in its window, ${agent.window}`;
+  if (agent.strategy === "etcd-lock" && lock === undefined) return "the reboot lock cannot be read";
+  if (agent.state !== "active") return `${agent.name}: ${agent.state}`;
+  return lock === undefined && agent.name === "kured"
+    ? "kured reboots it, and its lock is unknown"
+    : `${agent.name} reboots it at its next attempt`;
+}
+
+function clustersOf(statuses: readonly HostStatus[], silent: readonly string[]): SurveyedCluster[] {
+  const members = statuses.flatMap(({ name, etcd }) => (etcd === null ? [] : { name, ...etcd }));
+  const down = members.filter(({ role }) => role === "down").map(({ name }) => name);
+  const clusters = groupBy(members.filter(isAnswering), ({ cluster = "" }) => cluster);
+  if (clusters.length === 0 && down.length > 0) {
+    return [{ id: "", voters: null, answering: [], leader: null, margin: null }];
+  }
+  return clusters.map(([id, own]) => {
+    const voters = own.find((member) => member.voters !== null)?.voters ?? null;
+    const answering = own.filter(({ role }) => role !== "learner").map(({ name }) => name);
+    const [leader] = own.filter(({ role }) => role === "leader").sort((a, b) => b.term - a.term);
+    const followed = own.find(({ role }) => role !== "no-leader");
+    const named = followed?.members?.find((member) => member.id === followed.leader)?.name;
+    // A voter that was not heard counts as failed only if a host that is down or silent can be the one.
+    const out = new Set([...down, ...silent]);
+    const isAllAsked = voters !== null && voters - answering.length <= out.size;
+    const margin = isAllAsked ? answering.length - (Math.floor(voters / 2) + 1) : null;
+    const elsewhere = followed === undefined ? null : (named ?? "a member on another host");
+    return { id, voters, answering, leader: leader?.name ?? elsewhere, margin };
+  });
+}
+
+function clusterWarnings({ voters, answering, leader, margin }: SurveyedCluster): Warning[] {
+  const count = `${answering.length} of ${voters} members answer`;
+  if (leader === null) {
+    return margin !== null && margin < 0
+      ? [{ kind: "no-quorum", hosts: [], text: `etcd has no quorum: ${count}` }]
+      : [{ kind: "no-leader", hosts: [], text: "no member of etcd knows a leader" }];
+  }
+  // A single member never has a margin.
+  if (margin === null || margin > 0 || voters === 1) return [];
+  const text = `etcd may lose its quorum with the next reboot of a member: ${count}`;
+  return [{ kind: "no-margin", hosts: [], text }];
+}
+
+function lockWarnings(
+  lock: LockStatus,
+  statuses: readonly HostStatus[],
+  silent: readonly string[],
+  isPartial: boolean,
+): Warning[] {
+  const { kind, holders, max } = lock;
+  const gone = holders.filter((holder) => !statuses.some(({ name }) => name === holder));
+  const warnings = gone.map((holder): Warning => {
+    const unlock = kind === "locksmith" ? `locksmithctl unlock ${holder}` : "remove its annotation";
+    const who = silent.includes(holder)
+      ? "which is silent"
+      : isPartial || (kind === "locksmith" && silent.length > 0)
+        ? "which is none of the hosts that answered"
+        : "which is none of these hosts";
+    const text = `${kind}'s lock is held by ${holder}, ${who}. If it is gone: ${unlock}`;
+    return { kind: "lock-holder-gone", hosts: [], text };
+  });
+  if (holders.length <= max) return warnings;
+  const text = `${kind}'s lock has ${holders.length} holders, and a maximum of ${max}`;
+  return [...warnings, { kind: "lock-overfull", hosts: [], text }];
+}

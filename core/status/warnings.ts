@@ -1,0 +1,123 @@
+import { MINUTE, type Micros } from "../kernel/index.js";
+import { holdsLock } from "./facts.js";
+import { bootedSlot, type HostStatus, isUnconfirmed } from "./status.js";
+
+/** Something that does no harm yet, or that nobody would notice. Hosts with the same text share a warning. */
+export interface Warning {
+  readonly kind:
+    | "no-quorum"
+    | "no-leader"
+    | "no-margin"
+    | "lock-holder-gone"
+    | "lock-not-released"
+    | "lock-overfull"
+    | "same-machine-id"
+    | "member-down"
+    | "never-marked-good"
+    | "booted-slot-bad"
+    | "fell-back"
+    | "install-failed"
+    | "agent"
+    | "failed-units"
+    | "unknown";
+  readonly hosts: readonly string[];
+  readonly text: string;
+}
+
+/** A host that has run this long should have marked its boot good, and released its lock. */
+const SETTLED: Micros = 10 * MINUTE;
+
+/** Compares the numbers in two versions. */
+export function compareVersions(a: string, b: string): number {
+  const [left, right] = [a, b].map((version) => (version.match(/\d+/g) ?? []).map(Number));
+  const length = Math.max(left?.length ?? 0, right?.length ?? 0);
+  const differences = Array.from({ length }, (_, i) => (left?.[i] ?? 0) - (right?.[i] ?? 0));
+  return differences.find((difference) => difference !== 0) ?? 0;
+}
+
+/** The version of a bad slot that is newer than the running one; null if there is none. */
+export function failedVersion({ slots, version, isInstalling }: HostStatus): string | null {
+  const isNewer = (other: string | null) => other !== null && compareVersions(other, version) > 0;
+  const bad = slots.find((slot) => slot.state === "bad" && !slot.isBooted && isNewer(slot.version));
+  return isInstalling ? null : (bad?.version ?? null);
+}
+
+type Texts = string | readonly string[] | false;
+
+const OF_HOST: readonly (readonly [Warning["kind"], (status: HostStatus) => Texts])[] = [
+  [
+    "lock-not-released",
+    (status) =>
+      holdsLock(status) &&
+      !status.needsReboot &&
+      status.uptime > SETTLED &&
+      "the reboot lock is still held, long after the boot. No other host can use this place",
+  ],
+  ["member-down", ({ etcd }) => etcd?.role === "down" && "the etcd member does not answer"],
+  [
+    "never-marked-good",
+    (status) =>
+      isUnconfirmed(status) &&
+      status.uptime > SETTLED &&
+      (status.isUnmarked === true
+        ? "RAUC's journal has no mark-good for this boot. If the boot loader counts attempts, a later reboot falls back"
+        : "this boot was never marked good, so a reboot may fall back"),
+  ],
+  [
+    "booted-slot-bad",
+    (status) =>
+      bootedSlot(status)?.state === "bad" &&
+      "the running slot is marked bad, so a reboot leaves it",
+  ],
+  [
+    "fell-back",
+    (status) => {
+      const version = failedVersion(status);
+      return (
+        version !== null &&
+        `${version} is installed but marked bad, so there is no slot to fall back to`
+      );
+    },
+  ],
+  ["install-failed", ({ installError: e }) => e !== "" && `the last installation failed: ${e}`],
+  [
+    "agent",
+    ({ agents }) => agents.flatMap(({ name, trouble }) => (trouble ? `${name}: ${trouble}` : [])),
+  ],
+  ["failed-units", ({ failedUnits: u }) => u.length > 0 && `failed units: ${u.join(", ")}`],
+  ["unknown", ({ unknown = [] }) => unknown.map((what) => `unknown ${what}`)],
+];
+
+/** The warnings about single hosts, the most urgent kind first. */
+export function hostWarnings(statuses: readonly HostStatus[]): Warning[] {
+  const twins = groupBy(statuses, ({ machineId }) => machineId)
+    .filter(([id, same]) => id !== "" && new Set(same.map(({ bootId }) => bootId)).size > 1)
+    .map(([, same]): Warning => {
+      const text = "they have the same machine ID, so locks and update services see one host";
+      return { kind: "same-machine-id", hosts: same.map(({ name }) => name), text };
+    });
+  const own = OF_HOST.flatMap(([kind, textsOf]) => {
+    const found = statuses.flatMap((status) =>
+      [textsOf(status) || []].flat().map((text) => ({ text, host: status.name })),
+    );
+    return groupBy(found, ({ text }) => text).map(
+      ([text, same]): Warning => ({ kind, hosts: same.map(({ host }) => host), text }),
+    );
+  });
+  return [...twins, ...own];
+}
+
+/** Groups in the order of their first items. */
+export function groupBy<Item>(
+  items: readonly Item[],
+  keyOf: (item: Item) => string,
+): [key: string, items: Item[]][] {
+  const groups = new Map<string, Item[]>();
+  for (const item of items) {
+    const key = keyOf(item);
+    const group = groups.get(key) ?? [];
+    groups.set(key, group);
+    group.push(item);
+  }
+  return [...groups];
+}

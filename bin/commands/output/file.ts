@@ -130,7 +130,7 @@ function draftBeside(target: string, old: BigIntStats | null, isPrivate: boolean
       fsyncSync(descriptor);
       if (old === null) return;
       try {
-        fchmodSync(descriptor, Number(old.mode & (isPrivate ? 0o700n : 0o777n)));
+        fchmodSync(descriptor, Number(old.mode & 0o777n));
         fchownSync(descriptor, Number(old.uid), Number(old.gid));
       } catch {
         // Only root can give a file away, and some file systems have no modes.

@@ -22,7 +22,7 @@ export type OutputKind = keyof typeof BEGINNINGS;
 export interface Output {
   readonly path: string;
   readonly kind: OutputKind;
-  /** Whether only its owner may read it. */
+  /** Whether only its owner may read a new file. */
   readonly isPrivate?: boolean;
   /** The bytes, or a function that writes them piece by piece and returns why it gave up, or null. */
   readonly content: Chunk | ((write: (chunk: Chunk) => void) => Diagnostic | null);

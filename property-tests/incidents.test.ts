@@ -22,13 +22,22 @@ const INCIDENTS: readonly (readonly [name: string, sentence: RegExp])[] = [
   ["update/stories/two-permits", /^etcd had no quorum .* the reboot lock lets 2 hosts reboot/],
   ["etcd-863-replace-without-remove", /^etcd had no quorum .* never removed from the member list/],
   ["service/name-conflict", /^app@1\.service was down .* an old container still had its name/],
-  ["service/registry-outage", /^app@1\.service was down .* spare could not pull .* unreachable/],
+  ["service/registry-outage", /^app@1\.service was down .* could not pull .* registry was down/],
   ["update/stories/dead-lock-holder", /have not rebooted, because core-3 holds the reboot lock/],
-  ["update/stories/unlocked-too-early", /core-3 released the reboot lock before its etcd worked/],
+  [
+    "update/stories/unlocked-too-early",
+    /core-3 crashes on 1010\.0\.0, and core-3 had released the reboot lock/,
+  ],
   ["update/stories/mixed-versions", /the etcd of 1010\.0\.0, .* makes the other members crash/],
   ["update/stories/private-locks", /down at the same time .* each of them keeps a reboot lock/],
-  ["update/stories/broken-after-minutes", /^app\.service failed on web, because 1010\.0\.0 breaks/],
-  ["fleet/history/h01-unloads-everything", /while the clock of etcd jumped/],
+  [
+    "update/stories/broken-after-minutes",
+    /^app\.service was down on web .* it crashes on 1010\.0\.0/,
+  ],
+  [
+    "fleet/history/h01-unloads-everything",
+    /expired fleet.s registration .* \(the clock of etcd jumped/,
+  ],
   ["fleet/history/h12-unit-wedges-agent", /a failed task for app\.service .* blocks fleet on n-1/],
   [
     "service/stale-key",
@@ -38,8 +47,11 @@ const INCIDENTS: readonly (readonly [name: string, sentence: RegExp])[] = [
     "service/etcd-hiccup",
     /^requests of users failed .*etcd had no quorum: core-1 was cut off from/,
   ],
-  ["service/docker-restart", /stopped docker .* Restart=on-failure does not start app@1\.service/],
-  ["service/mass-pull", /never ran, because n-1 to n-6 could not pull example\/website:1/],
+  [
+    "service/docker-restart",
+    /docker\.service, which was restarted .* Restart=on-failure does not start app@1\.service/,
+  ],
+  ["service/mass-pull", /never ran, because they could not pull example\/website:1/],
   ["etcd-855-update-cascade", /^etcd had no quorum .* 349\.0\.0, .* makes the other members crash/],
   [
     "coreos-1838-two-reboots",

@@ -4,6 +4,9 @@ import type { FoldRecord } from "./fold-record.js";
 
 const MACHINE_ID = /\b[0-9a-f]{32}\b/g;
 
+/** The names of services, by their keys in a scenario. */
+const SERVICES = { discovery: "discovery", update: "update", containers: "registry" } as const;
+
 /**
  * Names of hosts. Facts of fleet, locksmith and the update service contain machine IDs, and faults of a
  * scenario contain node numbers. Neither means anything to a reader.
@@ -24,6 +27,11 @@ export class HostNames {
     for (const client of listOf(fieldsOf(fieldsOf(header.origin).scenario), "clients")) {
       if (!isFields(client) || typeof client.node !== "number") continue;
       names.#nodes[client.node] = textOf(client, "name");
+    }
+    const scenario = fieldsOf(fieldsOf(header.origin).scenario);
+    for (const [key, name] of Object.entries(SERVICES)) {
+      const { node } = fieldsOf(scenario[key]);
+      if (typeof node === "number") names.#nodes[node] = name;
     }
     return names;
   }
@@ -60,7 +68,7 @@ export class HostNames {
     return this.#machines.get(machine) ?? machine;
   }
 
-  /** Returns the name of a host or client by its node number in the scenario, and `node 7` for services. */
+  /** Returns the name of a host, client or service by its node number in the scenario, and `node 7` for others. */
   ofNode(index: number): string {
     return this.#nodes[index] ?? `node ${index}`;
   }

@@ -68,6 +68,7 @@ export type { ReadFile } from "./include.js";
 export { nearest } from "./issues.js";
 export { loadScenario, readBeside, readText, unreadable } from "./load.js";
 export { lockGroups } from "./lock-groups.js";
+export { mergeCloudConfig } from "./merge-cloud-config.js";
 export { type ParseOptions, parseScenario } from "./parse.js";
 export { parseFaultPlan } from "./parse-plan.js";
 export { type PolicyFile, type PolicyTimes, parsePolicyFile } from "./policy-file.js";

@@ -1,5 +1,11 @@
 import { MINUTE, type Micros } from "../../core/kernel/index.js";
-import { formatDuration, type HostView, headerHosts, textOf } from "../../core/view/index.js";
+import {
+  formatDuration,
+  type HostView,
+  headerHosts,
+  listNames,
+  textOf,
+} from "../../core/view/index.js";
 import type { LoggedFact } from "../timeline/index.js";
 import type { Explanation } from "./explanation.js";
 import type { Inquiry } from "./inquiry.js";
@@ -95,6 +101,11 @@ export function explainBottlerocket(inquiry: Inquiry, host: HostView): Explanati
   const status = inquiry.last("update.status");
   if (updateStatus === "UPDATED_NEED_REBOOT") {
     const state = `has installed ${updateVersion}, but has not rebooted`;
+    const step = inquiry.last("brupop.step");
+    if (step?.data.step === "staged" && step.seq > (up?.seq ?? -1)) {
+      const next = `The drain began at ${inquiry.time(step.at)}.`;
+      return inquiry.unlessSoon(step, state, "it has not finished its drain", next, status, step);
+    }
     return inquiry.onItsWay(state, SHUTS_DOWN, "", status);
   }
   if (updateStatus === "DOWNLOADING" || updateStatus === "FINALIZING") {
@@ -136,8 +147,32 @@ export function explainBottlerocket(inquiry: Inquiry, host: HostView): Explanati
     case "not-published":
       return inquiry.explain(runs, "its update repository has no version for it", "", decision);
     default:
-      return installing(inquiry, host, decision, textOf(decision.data, "version"));
+      return (
+        waitsForTurn(inquiry, runs) ??
+        installing(inquiry, host, decision, textOf(decision.data, "version"))
+      );
   }
+}
+
+/** The update operator takes one node after the other. Null unless it is busy with others. */
+function waitsForTurn(inquiry: Inquiry, state: string): Explanation | null {
+  const steps = new Map<string, LoggedFact>();
+  for (const step of inquiry.back(["brupop.step"]))
+    if (!steps.has(step.host)) steps.set(step.host, step);
+  const busy = [...steps.values()].filter(
+    ({ host, data }) => host !== inquiry.host && data.step !== "idle",
+  );
+  const [last] = busy;
+  if (last === undefined) return null;
+  const doing = last.data.step === "staged" ? "to be drained and to reboot" : "to become healthy";
+  const why = `the update operator waits for ${listNames(busy.map(({ host }) => host))} ${doing}`;
+  return inquiry.unlessSoon(
+    last,
+    state,
+    why,
+    `It has waited since ${inquiry.time(last.at)}.`,
+    ...busy,
+  );
 }
 
 const SHUTS_DOWN = "it is shutting down";
@@ -162,5 +197,11 @@ function installing(
   target: string,
 ): Explanation {
   const next = since === null ? "" : `It began ${formatDuration(inquiry.at - since.at)} ago.`;
-  return inquiry.onItsWay(`still runs ${version}`, `it is installing ${target}`, next, since);
+  return inquiry.unlessSoon(
+    since,
+    `still runs ${version}`,
+    `it is installing ${target}`,
+    next,
+    since,
+  );
 }

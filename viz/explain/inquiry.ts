@@ -13,6 +13,9 @@ import { type Explanation, inOrder } from "./explanation.js";
 /** Records that are searched. What led to the state of a host is seldom further back, and logs can be very long. */
 const SEARCHED_MAX = 100_000;
 
+/** A download or a drain that takes longer has stalled, µs. */
+const STEP_MAX = 20 * 60_000_000;
+
 /** A question about one host at one time: finds its facts, and words the answer. */
 export class Inquiry {
   readonly timeline: Timeline;
@@ -47,6 +50,11 @@ export class Inquiry {
   /** Like `explain`, for a host that goes on by itself. */
   onItsWay(...words: Parameters<Inquiry["explain"]>): Explanation {
     return { ...this.explain(...words), isStuck: false };
+  }
+
+  /** Like `onItsWay`, but the host is stuck if a step that began with a fact takes too long. */
+  unlessSoon(begun: LoggedFact | null, ...words: Parameters<Inquiry["explain"]>): Explanation {
+    return { ...this.explain(...words), isStuck: this.at - (begun?.at ?? this.at) > STEP_MAX };
   }
 
   /** The last fact of one of these kinds on the host itself. */

@@ -28,7 +28,13 @@ export function explainUpdate(inquiry: Inquiry, host: HostView): Explanation {
   if (updateStatus !== "IDLE" && updateStatus !== "" && status !== null) {
     const since = formatDuration(inquiry.at - status.at);
     const next = `${updateStatus} for ${since}.`;
-    return inquiry.onItsWay(state, `it is installing ${host.updateVersion}`, next, status);
+    return inquiry.unlessSoon(
+      status,
+      state,
+      `it is installing ${host.updateVersion}`,
+      next,
+      status,
+    );
   }
   const checked = inquiry.last("update.checked");
   const denied = inquiry.lastOfService("service.denied");

@@ -15,7 +15,7 @@ export function explain(timeline: Timeline, question: Question): Reason {
 /** @param open - the questions that led to this one, which must not be asked again */
 function answer(timeline: Timeline, question: Question, open: readonly string[]): Reason | null {
   const { why, hosts, name, index } = question;
-  const key = [why, hosts, name, index].join(" ");
+  const key = [why, hosts, name, index, question.from].join(" ");
   if (open.includes(key) || open.length === DEPTH_MAX) return null;
   const next = (other: Why, changes: Partial<Question> = {}): Question => {
     const from = changes.index === undefined ? question.from : timeline.store.at(changes.index);
@@ -35,6 +35,6 @@ function answer(timeline: Timeline, question: Question, open: readonly string[])
 }
 
 function notKnown({ why, hosts, name }: Question): Reason {
-  const missing = QUESTIONS[why].missing(listNames(hosts) || "the hosts", name);
-  return { who: [], text: "", facts: [], missing: [missing] };
+  const missing = QUESTIONS[why].missing?.(listNames(hosts) || "the hosts", name);
+  return { who: [], text: "", facts: [], missing: missing === undefined ? [] : [missing] };
 }

@@ -102,7 +102,9 @@ test("a client that goes on later did not stop its keepalives", () => {
 
 test("a lease that runs out while members are paused is their fault", () => {
   const log = logOf(...lease, pause(21, 0), pause(22, 1), ranOut);
-  expect(storyOf(log).sentence).toMatch(/ran out, because n-1 and n-2 stopped executing$/);
+  expect(storyOf(log).sentence).toMatch(
+    /because etcd had no quorum: n-1 and n-2 stopped executing$/,
+  );
 });
 
 test("leases that nobody renews only limit how long their keys last", () => {

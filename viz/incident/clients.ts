@@ -1,12 +1,4 @@
-import {
-  faultSentence,
-  fieldsOf,
-  listNames,
-  nodeNames,
-  numberOf,
-  printable,
-  textOf,
-} from "../../core/view/index.js";
+import { listNames, numberOf, printable, textOf } from "../../core/view/index.js";
 import {
   compareNames,
   facts,
@@ -14,10 +6,7 @@ import {
   type Span,
   type Timeline,
 } from "../timeline/index.js";
-import { leaderOutages } from "./outages.js";
 import type { Problem } from "./problem.js";
-import { whyNoLeader, whyNoQuorumWithin } from "./quorum.js";
-import { clause, joinReasons, type Reason } from "./reason.js";
 import { spanned } from "./spanned.js";
 
 const SECOND = 1_000_000;
@@ -56,7 +45,10 @@ export function clientProblems(timeline: Timeline): Problem[] {
   return [...problems].flatMap(([text, { members, index, spans }]) => {
     const total = spans.reduce((sum, { from, to }) => sum + (to ?? timeline.duration) - from, 0);
     if (total < SECOND) return [];
-    return spanned(timeline, "clients", members, text, spans).map((one) => ({ ...one, index }));
+    return spanned(timeline, "clients", members, text, spans, { why: "writes" }).map((one) => ({
+      ...one,
+      index,
+    }));
   });
 }
 
@@ -98,60 +90,14 @@ function outages(timeline: Timeline): Outage[] {
   return found;
 }
 
-/** Says why the clients of some members got no reply. What nobody knows a cause for has only the first failures. */
-export function whyClientsFailed(timeline: Timeline, { names, spans, to }: Problem): Reason[] {
-  const [{ from } = { from: 0 }] = spans;
+/** The first failed request to each of some members. */
+export function firstFailures(timeline: Timeline, { names, from }: Problem): LoggedFact[] {
   const shown = new Map<string, LoggedFact>();
   for (const fact of facts(timeline, ["request.failed"])) {
     const isIt = fact.at >= from && names.includes(fact.host);
     if (isIt && !shown.has(fact.host) && shown.size < SHOWN_MAX) shown.set(fact.host, fact);
   }
-  const why = whyNoEtcd(timeline, names, { from, to });
-  return [...(why === null ? [] : [why]), clause("", ...shown.values())];
+  return [...shown.values()];
 }
 
 const SHOWN_MAX = 3;
-
-/** Says why some members did not serve their clients within a time; null if nothing in the log explains it. */
-export function whyNoEtcd(
-  timeline: Timeline,
-  names: readonly string[],
-  { from, to }: Span,
-): Reason | null {
-  const quorum = whyNoQuorumWithin(timeline, { from, to });
-  if (quorum !== null) return quorum;
-  const isWithin = (span: Span) =>
-    span.from <= (to ?? timeline.duration) && (span.to ?? timeline.duration) >= from;
-  const disturbed = whyDisturbed(timeline, names, isWithin);
-  if (disturbed !== null) return disturbed;
-  const lost = leaderOutages(timeline)?.find(isWithin);
-  if (lost === undefined) return null;
-  const index = timeline.seekTime(lost.from);
-  const why = joinReasons([whyNoLeader(timeline, index)]);
-  return { ...why, text: `etcd had no leader: ${why.text}` };
-}
-
-/** Faults that can keep a member from replying although it runs. */
-const DISTURBING: ReadonlySet<string> = new Set(["pause", "partition", "link", "slow-disk"]);
-
-/** The faults that affected some members within a time; null if there were none. */
-function whyDisturbed(
-  timeline: Timeline,
-  names: readonly string[],
-  isWithin: (span: Span) => boolean,
-): Reason | null {
-  const found = timeline.chronicle.faults.filter((fault) => {
-    const isAbout = fault.hosts.some((host) => names.includes(host));
-    return DISTURBING.has(fault.kind) && isAbout && isWithin(fault);
-  });
-  const ids = new Set(found.map(({ id }) => id));
-  const reasons = [...facts(timeline, ["fault.begin"])]
-    .filter(({ data }) => ids.has(textOf(data, "id")))
-    .map((fact): Reason => {
-      const fault = fieldsOf(fact.data.fault);
-      const who = textOf(fault, "kind") === "pause" ? nodeNames(timeline.names, fault, "host") : [];
-      const text = who.length > 0 ? "stopped executing" : faultSentence(fault, timeline.names);
-      return { who, text, facts: [fact] };
-    });
-  return reasons.length === 0 ? null : joinReasons(reasons);
-}

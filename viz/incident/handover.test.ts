@@ -2,8 +2,7 @@ import { expect, test } from "vitest";
 import type { LogRecord } from "../../core/kernel/index.js";
 import { fakeLog } from "../testing/fake-log.js";
 import { Timeline } from "../timeline/index.js";
-import { leaderOutages } from "./index.js";
-import { whyEtcdStopped, whyNoQuorum } from "./quorum.js";
+import { leaderOutages, storyOf } from "./index.js";
 
 type Line = readonly [ms: number, host: string, kind: string, data: object];
 
@@ -40,7 +39,7 @@ const STOP: Line = [
   5000,
   "",
   "operator.action",
-  { do: "systemctl", verb: "stop", unit: "etcd2.service" },
+  { do: "systemctl", verb: "stop", unit: "etcd2.service", hosts: ["a1"] },
 ];
 const HANDOVER: Line = [5000, "a1", "etcd.handover", { to: "a2" }];
 
@@ -54,19 +53,20 @@ test("a handover is no time without a leader, unless it is slow", () => {
 });
 
 test("a stop that waited in vain for a successor is still traced to the operator", () => {
-  const timeline = timelineOf(STOP, HANDOVER, [
-    12_000,
-    "a1",
-    "etcd.stopped",
-    { reason: "stopped" },
-  ]);
-  const { text, facts } = whyEtcdStopped(timeline, "a1", timeline.seekTime(12_000_000));
-  expect(text).toBe("had its etcd stopped by an operator");
-  expect(facts.map(({ kind }) => kind)).toEqual([
-    "operator.action",
-    "etcd.handover",
-    "etcd.stopped",
-  ]);
+  const { sentence, steps } = storyOf(
+    timelineOf(
+      STOP,
+      HANDOVER,
+      [12_000, "a1", "etcd.stopped", { reason: "stopped" }],
+      role(14_000, "a2", "leader", 3),
+    ),
+  );
+  expect(sentence).toBe(
+    "etcd had no leader for 2.0 s, because etcd on the leader a1 was stopped by an operator",
+  );
+  expect(steps.map(({ text }) => text)).toContain(
+    "a1 asked a2 to take over as leader before it stops",
+  );
 });
 
 test("an outage that outlasts its partition is blamed on TCP's backoff", () => {
@@ -77,6 +77,7 @@ test("an outage that outlasts its partition is blamed on TCP's backoff", () => {
     [31_000, "a1", "network.resumed", { to: "a2" }],
     [31_000, "", "cluster.quorum", { is: "held", cluster: "c" }],
   );
-  const { text } = whyNoQuorum(timeline, "c", timeline.seekTime(5_000_000));
-  expect(text).toContain("TCP's backoff kept the members apart for 9.0 s after that");
+  expect(storyOf(timeline).sentence).toContain(
+    "TCP's backoff kept the members apart for 9.0 s after that",
+  );
 });

@@ -20,4 +20,6 @@ export { leaderOutages, quorumOutages, requestOutages } from "./outages.js";
 export type { Problem, ProblemKind, Story, StoryStep } from "./problem.js";
 export { problemsIn } from "./problems.js";
 export type { RootCause } from "./root-cause.js";
-export { stoppedUnits, storyOf, storyOfUnit } from "./story.js";
+export { lengthOf } from "./spanned.js";
+export { stoppedUnits, storyOf, storyOfUnit, unitNames } from "./story.js";
+export { completedUnits, neverScheduled } from "./unit-problems.js";

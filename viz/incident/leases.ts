@@ -1,9 +1,9 @@
 import { formatDuration, listNames, numberOf, textOf, textsOf } from "../../core/view/index.js";
 import { factAt, facts, type LoggedFact, lastFact, type Timeline } from "../timeline/index.js";
-import { whyNoEtcd } from "./clients.js";
-import { whyDown } from "./hosts.js";
 import type { Problem } from "./problem.js";
-import { clause, type Reason } from "./reason.js";
+import type { Asked, Rule } from "./question.js";
+import { clause, joinReasons, type Reason } from "./reason.js";
+import { rootCause } from "./root-cause.js";
 
 const SECOND = 1_000_000;
 
@@ -44,6 +44,7 @@ export function leaseProblems(timeline: Timeline): Problem[] {
     problems.set(about, {
       ...{ kind: "lease", names: keys, from: before?.from ?? at, to: at },
       ...{ index: before?.index ?? index, spans, text },
+      asks: before?.asks ?? [{ why: "lease", hosts: [], name: "", index, from: at, to: at }],
     });
   }
   return [...problems.values()];
@@ -92,7 +93,13 @@ function usesOf(
 }
 
 /** Says why a lease ran out: etcd did not take its keepalives, the member of its client was gone, or the client sent none. */
-export function whyLeaseExpired(timeline: Timeline, { index }: Problem): Reason[] {
+export const leaseExpired: Rule = (timeline, question) => {
+  const reasons = whyExpired(timeline, question);
+  return reasons.length === 0 ? null : joinReasons(reasons);
+};
+
+function whyExpired(timeline: Timeline, question: Asked): Reason[] {
+  const { index } = question;
   const expiry = factAt(timeline, index);
   const use = usesOf(timeline, [expiry]).get(textOf(expiry.data, "lease"));
   if (use === undefined || use.kept < 0) return [];
@@ -102,7 +109,8 @@ export function whyLeaseExpired(timeline: Timeline, { index }: Problem): Reason[
   const ttl = numberOf(expiry.data, "ttl") * SECOND;
   const members = timeline.latest.hosts.map(({ name }) => name);
   // A client that gets no reply gives its lease up, and a new leader extends it.
-  const etcd = whyNoEtcd(timeline, members, {
+  const etcd = question.ask("writes", {
+    hosts: members,
     from: use.isUnanswered ? kept.at - ttl : kept.at,
     to: Math.min(kept.at + ttl, expiry.at),
   });
@@ -111,7 +119,7 @@ export function whyLeaseExpired(timeline: Timeline, { index }: Problem): Reason[
     return fact.host === kept.host && fact.at >= kept.at;
   });
   if (down?.kind === "host.down") {
-    const why = whyDown(timeline, kept.host, index);
+    const why = question.explain("down", { hosts: [kept.host] });
     return [
       { ...why, text: `${why.text}, to which its client was connected` },
       clause("", ...shown),
@@ -121,8 +129,9 @@ export function whyLeaseExpired(timeline: Timeline, { index }: Problem): Reason[
     const text = `etcd stopped on ${kept.host}, to which its client was connected`;
     return [clause(text, ...shown, down)];
   }
-  if (use.late < 0) return [clause("its client sent no more keepalives", ...shown)];
+  const cause = rootCause("client-stopped", [], kept);
+  if (use.late < 0) return [{ ...clause("its client sent no more keepalives", ...shown), cause }];
   const gap = formatDuration(timeline.store.at(use.late) - kept.at);
   const text = `no keepalive reached etcd for ${gap}, until its client sent one too late: it hung, or its connection was cut`;
-  return [clause(text, ...shown)];
+  return [{ ...clause(text, ...shown), cause }];
 }

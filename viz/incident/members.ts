@@ -1,9 +1,9 @@
-import { type HostView, textOf } from "../../core/view/index.js";
+import { type HostView, headerHosts, textOf, textsOf } from "../../core/view/index.js";
 import { facts, type Timeline } from "../timeline/index.js";
 
 /** The voters of an etcd cluster, by the names of their hosts. */
 export interface Members {
-  /** A member whose host never started it counts with its ID. */
+  /** A member whose host never started it counts with its ID, unless the header has a host with its address. */
   readonly voters: readonly string[];
   /** Voters that run. They may still not reach each other. */
   readonly alive: readonly string[];
@@ -19,6 +19,7 @@ export interface Members {
 export function membersAt(timeline: Timeline, cluster: string, index: number): Members {
   const hosts = new Map<string, string>();
   const clusters = new Map<string, string>();
+  const current = new Map<string, string>();
   const voters = new Set<string>();
   const gone = new Set<string>();
   const kinds = [
@@ -31,17 +32,28 @@ export function membersAt(timeline: Timeline, cluster: string, index: number): M
     if (at > index) break;
     const member = textOf(data, "member");
     if (kind === "etcd.started") {
+      current.set(host, member);
       hosts.set(member, host);
       clusters.set(host, textOf(data, "cluster"));
+    }
+    if (kind === "etcd.member-added" && !hosts.has(member)) {
+      const urls = textsOf(data, "peerUrls");
+      const spec = headerHosts(timeline.header).find((one) =>
+        urls.some((url) => url.includes(`//${textOf(one, "address")}:`)),
+      );
+      if (spec !== undefined) hosts.set(member, textOf(spec, "name"));
     }
     if (cluster !== "" && clusters.get(host) !== cluster) continue;
     // New members repeat the whole history of the cluster, but IDs never return.
     if (kind === "etcd.member-removed") gone.add(member);
     else if (data.learner !== true) voters.add(member);
   }
-  const names = [...voters].filter((id) => !gone.has(id)).map((id) => hosts.get(id) ?? id);
+  const ids = [...voters].filter((id) => !gone.has(id));
+  const names = ids.map((id) => hosts.get(id) ?? id);
   const views = new Map(timeline.at(index).hosts.map((host) => [host.name, host]));
-  const alive = names.filter((name) => runsEtcd(views.get(name)));
+  const alive = names.filter(
+    (name, i) => runsEtcd(views.get(name)) && current.get(name) === ids[i],
+  );
   return { voters: names, alive, needed: Math.floor(names.length / 2) + 1 };
 }
 

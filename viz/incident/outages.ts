@@ -1,6 +1,17 @@
+import type { Micros } from "../../core/kernel/index.js";
 import { numberOf, textOf, textsOf } from "../../core/view/index.js";
 import { compareNames, facts, type Span, type Timeline } from "../timeline/index.js";
 import { availability } from "./availability.js";
+import { cached } from "./cached.js";
+import {
+  disturbances,
+  disturbancesWithin,
+  faultOn,
+  isTotal,
+  NOTICED_MIN,
+  separates,
+} from "./disturbances.js";
+import { membersAt } from "./members.js";
 
 /** The times in which an etcd cluster was without its quorum or leader. */
 export interface ClusterOutages {
@@ -11,15 +22,88 @@ export interface ClusterOutages {
 }
 
 /** Returns when each cluster had no quorum. */
-export function quorumOutages(timeline: Timeline): ClusterOutages[] {
-  return outages(timeline, "cluster.quorum");
+export const quorumOutages = cached((timeline): readonly ClusterOutages[] => {
+  const clusters = outages(timeline, "cluster.quorum");
+  for (const frozen of frozenQuorums(timeline)) {
+    const i = clusters.findIndex(({ cluster }) => cluster === frozen.cluster);
+    const known = clusters[i];
+    if (known === undefined) clusters.push(frozen);
+    else clusters[i] = { ...known, spans: merged([...known.spans, ...frozen.spans]) };
+  }
+  return clusters;
+});
+
+/** The voters that a member reaches at a time, itself included; none if it is paused. */
+function reachedBy(
+  timeline: Timeline,
+  host: string,
+  alive: readonly string[],
+  at: Micros,
+): readonly string[] {
+  const cuts = disturbancesWithin(timeline, at, at).filter(isTotal);
+  if (faultOn(timeline, host, at, "pause") !== null) return [];
+  return alive.filter((other) => !cuts.some((one) => separates(one, host, other)));
+}
+
+/** The times in which too many members were paused. `cluster.quorum` counts those as running. */
+function frozenQuorums(timeline: Timeline): ClusterOutages[] {
+  const all = disturbances(timeline);
+  const pauses = all.filter(({ kind }) => kind === "pause");
+  const [formed] = timeline.chronicle.reigns;
+  if (pauses.length === 0 || formed === undefined) return [];
+  const changes = [...facts(timeline, ["etcd.started", "etcd.stopped"])];
+  const edges = [
+    formed.from,
+    ...changes.map(({ at }) => at),
+    ...all.flatMap(({ from, to }) => [from, to ?? from]),
+  ];
+  const times = [...new Set(edges)].filter((at) => at >= formed.from).sort((a, b) => a - b);
+  const ids = new Set(changes.map(({ data }) => textOf(data, "cluster")).filter((id) => id !== ""));
+  return [...ids].flatMap((cluster) => {
+    let members: readonly string[] = [];
+    const lost = times.flatMap((from, i): Span[] => {
+      if (!pauses.some((pause) => pause.from <= from && (pause.to === null || pause.to > from)))
+        return [];
+      const { voters, alive, needed } = membersAt(timeline, cluster, timeline.seekTime(from));
+      if (
+        alive.length < needed ||
+        alive.some((host) => reachedBy(timeline, host, alive, from).length >= needed)
+      )
+        return [];
+      members = [...voters].sort(compareNames);
+      return [{ from, to: times[i + 1] ?? null }];
+    });
+    const spans = merged(lost).filter(
+      ({ from, to }) => (to ?? timeline.duration) - from >= NOTICED_MIN,
+    );
+    return spans.length === 0 ? [] : [{ cluster, members, spans }];
+  });
+}
+
+/** The times in which a leader was paused or cut off, and the others had not yet elected the next. */
+function lostLeaders(timeline: Timeline): Span[] {
+  const { reigns } = timeline.chronicle;
+  return disturbances(timeline)
+    .filter(isTotal)
+    .flatMap(({ from, to }) => {
+      const i = reigns.findLastIndex((reign) => reign.from <= from);
+      const reign = reigns[i];
+      if (reign === undefined || (reign.to !== null && reign.to <= from)) return [];
+      const index = timeline.seekTime(from);
+      const cluster =
+        timeline.at(index).members.find(({ host }) => host === reign.host)?.cluster ?? "";
+      const { alive, needed } = membersAt(timeline, cluster, index);
+      if (reachedBy(timeline, reign.host, alive, from).length >= needed) return [];
+      const end = Math.min(to ?? Number.POSITIVE_INFINITY, reign.to ?? Number.POSITIVE_INFINITY);
+      return [{ from, to: Number.isFinite(end) ? end : null }];
+    });
 }
 
 /**
  * Returns the times without a leader between elections, and those in which a leader had no quorum. Null if etcd started, but
  * never had a leader. The moment in which a stopped leader hands over is no outage.
  */
-export function leaderOutages(timeline: Timeline): Span[] | null {
+export const leaderOutages = cached((timeline): readonly Span[] | null => {
   const { reigns } = timeline.chronicle;
   if (reigns.length === 0 && !facts(timeline, ["etcd.started"]).next().done) return null;
   const handovers = [...facts(timeline, ["etcd.handover"])];
@@ -33,8 +117,8 @@ export function leaderOutages(timeline: Timeline): Span[] | null {
     return isHandover ? [] : [{ from: to, to: next }];
   });
   const cut = outages(timeline, "cluster.leader").flatMap(({ spans }) => spans);
-  return merged([...gaps, ...cut]);
-}
+  return merged([...gaps, ...cut, ...lostLeaders(timeline)]);
+});
 
 /** A handover takes one round of votes. If it takes longer than this, clients notice. */
 const HANDOVER_MAX = 300_000;
@@ -74,7 +158,7 @@ function outages(timeline: Timeline, kind: "cluster.quorum" | "cluster.leader"):
 }
 
 /** The same times without overlaps, in order. */
-function merged(spans: readonly Span[]): Span[] {
+export function merged(spans: readonly Span[]): Span[] {
   const result: Span[] = [];
   for (const { from, to } of [...spans].sort((a, b) => a.from - b.from)) {
     const last = result.at(-1);
@@ -82,4 +166,10 @@ function merged(spans: readonly Span[]): Span[] {
     else if (last.to !== null) last.to = to === null ? null : Math.max(last.to, to);
   }
   return result;
+}
+
+/** Whether two spans have a moment in common. */
+export function overlap(a: Readonly<Span>, b: Readonly<Span>): boolean {
+  const end = ({ to }: Span) => to ?? Number.POSITIVE_INFINITY;
+  return a.from <= end(b) && b.from <= end(a);
 }

@@ -1,13 +1,22 @@
-/** Makes a predicate about one host one about several: `was down` becomes `were down`. */
+/** Makes a predicate about one host or unit one about several: `was down` becomes `were down`. */
 export function pluralOf(predicate: string): string {
   return predicate
-    .replace(/^(?:after it |it )?(was|has|runs)\b/, (all, verb: string) => {
-      return `${all.startsWith("after") ? "after they " : ""}${VERBS[verb] ?? verb}`;
+    .replace(/^(after it |still |)(\w+)\b/, (_, before: string, verb: string) => {
+      return (
+        before.replace("it", "they") +
+        (Object.hasOwn(VERBS, verb) ? VERBS[verb] : verb.replace(REGULAR, "$1"))
+      );
     })
-    .replace(/\bafter it /, "after they ")
-    .replace(/\bhas not\b/g, "have not")
-    .replace(/^still runs\b/, "still run")
-    .replace(/\bits\b/g, "their");
+    .replace(/, but has\b/, ", but have")
+    .replace(/\bits\b(?![^(]*\))/g, "their");
 }
 
-const VERBS: Readonly<Record<string, string>> = { was: "were", has: "have", runs: "run" };
+const VERBS: Readonly<Record<string, string>> = {
+  was: "were",
+  has: "have",
+  is: "are",
+  does: "do",
+  crashes: "crash",
+};
+
+const REGULAR = /^(run|require|wait|exit|reject|conflict|hold|follow)s$/;

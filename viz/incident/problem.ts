@@ -61,6 +61,8 @@ export interface Problem {
   readonly text: string;
   /** The questions whose answers explain it. */
   readonly asks?: readonly Question[];
+  /** The same questions about its other times, the longest first; not all of them if there are many. */
+  readonly otherTimes?: readonly (readonly Question[])[];
 }
 
 /** A moment of a story. */

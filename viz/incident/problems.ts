@@ -1,11 +1,14 @@
 import type { Micros } from "../../core/kernel/index.js";
 import type { Timeline } from "../timeline/index.js";
+import { cached } from "./cached.js";
 import { clientProblems } from "./clients.js";
 import { electionProblems, leaderProblems, quorumProblems } from "./etcd-problems.js";
 import {
+  gateProblems,
   hostProblems,
   jointHostProblems,
   releaseProblems,
+  stalledHostProblems,
   updateProblems,
 } from "./host-problems.js";
 import { isImported } from "./imported.js";
@@ -17,8 +20,15 @@ import { rebootsInExcerpt } from "./real-host-boots.js";
 import { dependencyProblems } from "./real-host-units.js";
 import { hurdleProblems } from "./real-host-updates.js";
 import { signProblems } from "./signs.js";
-import { spanned } from "./spanned.js";
-import { copyProblems, hostUnitProblems, unitProblems } from "./unit-problems.js";
+import { lengthOf, spanned } from "./spanned.js";
+import {
+  cloudConfigProblems,
+  copyProblems,
+  hostUnitProblems,
+  idleQuestions,
+  unitProblems,
+} from "./unit-problems.js";
+import { writeProblems } from "./write-problems.js";
 
 const SECOND = 1_000_000;
 
@@ -49,6 +59,10 @@ const MEASURES: readonly Measure[] = [
   ofRuns(updateProblems),
   ofRuns(electionProblems),
   ofRuns(hostProblems),
+  ofRuns(writeProblems),
+  cloudConfigProblems,
+  gateProblems,
+  stalledHostProblems,
   signProblems,
   hurdleProblems,
   rebootsInExcerpt,
@@ -56,6 +70,10 @@ const MEASURES: readonly Measure[] = [
 
 /** Returns everything that went wrong in a log, the most harmful problem first. */
 export function problemsIn(timeline: Timeline): readonly Problem[] {
+  return ranked(timeline);
+}
+
+const ranked = cached((timeline) => {
   const problems = MEASURES.flatMap((measure) => measure(timeline));
   const length = (problem: Problem) =>
     problem.kind === "error" ? 0 : lengthOf(problem, timeline.duration);
@@ -63,12 +81,7 @@ export function problemsIn(timeline: Timeline): readonly Problem[] {
     .map((problem) => ({ problem, rank: rankOf(problem, problems, timeline.duration) }))
     .sort((a, b) => a.rank - b.rank || length(b.problem) - length(a.problem))
     .map(({ problem }) => problem);
-}
-
-/** How long a problem lasted in all, in a log that ends at `end`. */
-export function lengthOf({ spans }: Pick<Problem, "spans">, end: Micros): Micros {
-  return spans.reduce((sum, { from, to }) => sum + (to ?? end) - from, 0);
-}
+});
 
 /** Kinds by how much they matter while they last, and once they are over. */
 const RANKS: Readonly<Record<ProblemKind, readonly [lasting: number, over: number]>> = {
@@ -92,14 +105,32 @@ const RANKS: Readonly<Record<ProblemKind, readonly [lasting: number, over: numbe
   host: [13, 15],
 };
 
+/** Kinds whose harm grows with their length. */
+const OUTAGES: ReadonlySet<ProblemKind> = new Set([
+  "unit",
+  "quorum",
+  "leader",
+  "writes",
+  "member",
+  "hosts",
+]);
+
+/** An outage that is over ranks behind that of a unit that was this much longer. */
+const DWARFED = 20;
+
 function rankOf(problem: Problem, all: readonly Problem[], end: Micros): number {
   const length = (one: Problem) => lengthOf(one, end);
+  const own = (one: Problem) => RANKS[one.kind][one.to === null ? 0 : 1];
   // A log may end during an election by chance. That matters less than a longer time without a quorum.
-  const isOver =
-    problem.to !== null ||
-    (problem.kind === "leader" &&
-      all.some((other) => other.kind === "quorum" && length(other) > length(problem)));
-  return RANKS[problem.kind][isOver ? 1 : 0];
+  const isByChance =
+    problem.kind === "leader" &&
+    all.some((other) => other.kind === "quorum" && length(other) > length(problem));
+  if (isByChance) return RANKS.leader[1];
+  if (problem.to === null || !OUTAGES.has(problem.kind)) return own(problem);
+  const longer = all
+    .filter(({ kind }) => kind === "unit")
+    .filter((other) => length(other) > DWARFED * length(problem));
+  return Math.max(own(problem), ...longer.map(own));
 }
 
 function violations({ chronicle }: Timeline): Problem[] {
@@ -108,6 +139,14 @@ function violations({ chronicle }: Timeline): Problem[] {
     names: hosts,
     ...{ from: at, to: null, index, spans: [{ from: at, to: null }] },
     text,
+    asks: [...text.matchAll(/ copies of (\S+)/g)].map(([, name = ""]) => ({
+      why: "copies",
+      hosts,
+      name,
+      index,
+      from: at,
+      to: null,
+    })),
   }));
 }
 
@@ -115,15 +154,20 @@ function requests(timeline: Timeline): Problem[] {
   const spans = requestOutages(timeline);
   const total = spans.reduce((sum, { from, to }) => sum + (to ?? timeline.duration) - from, 0);
   if (total < SECOND) return [];
-  return spanned(timeline, "requests", [], "requests of users failed", spans);
+  return spanned(timeline, "requests", [], "requests of users failed", spans, { why: "requests" });
 }
 
-function expectations({ chronicle }: Timeline): Problem[] {
-  const failed = chronicle.expectations.filter(({ kind }) => kind === "expectation.failed");
+function expectations(timeline: Timeline): Problem[] {
+  const failed = timeline.chronicle.expectations.filter(
+    ({ kind }) => kind === "expectation.failed",
+  );
   return failed.map(({ index, at, text }) => ({
     kind: "expectation",
     names: [],
     ...{ from: at, to: at, index, spans: [{ from: at, to: at }] },
     text: `the run did not go as expected: ${text}`,
+    asks: /\bfound 0\b/.test(text)
+      ? idleQuestions(timeline, /\bactive (\S+\.service)\b/.exec(text)?.[1] ?? "", index)
+      : [],
   }));
 }

@@ -6,6 +6,10 @@ import type { Reason } from "./reason.js";
 export type Why =
   /** Why was this host down? */
   | "down"
+  /** Why could these hosts reboot for an update at the same time? */
+  | "together"
+  /** Why was this host up, but out of everybody's reach? */
+  | "stalled"
   /** Why did the etcd member of this host not run? */
   | "ended"
   /** Why were these running members apart from the others, or stalled? */
@@ -18,7 +22,11 @@ export type Why =
   | "writes"
   /** Why did this unit not run on this host? Without a host: on any host of fleet. */
   | "unit"
-  /** Why does this host wait for its update, its drain or its reboot? */
+  /** Why has nothing started this unit again on this host? */
+  | "stays"
+  /** Why did this unit run on several hosts? */
+  | "copies"
+  /** Why does the first of these hosts wait for its update, its drain or its reboot, as the others do? */
   | "waits"
   /** Why did requests of users fail? */
   | "requests"

@@ -1,3 +1,5 @@
+import { isImported } from "./imported.js";
+import { leaseExpired } from "./leases.js";
 import type { Rule, Why } from "./question.js";
 import {
   APART_RULES,
@@ -10,60 +12,83 @@ import { byEndOfBoot, byUpdateAgent } from "./real-host-boots.js";
 import { byDependency, byFailureOfUnit } from "./real-host-units.js";
 import { byFailedAttempt } from "./real-host-updates.js";
 import { bySign } from "./signs.js";
+import { APART, stalled } from "./why-apart.js";
+import { DOWN } from "./why-down.js";
+import { ENDED } from "./why-ended.js";
+import { FLEET_UNIT, movedWhileRunning } from "./why-fleet.js";
+import { LEADER, QUORUM, rebootedTogether, UNSERVED } from "./why-quorum.js";
+import { REQUESTS } from "./why-requests.js";
+import { notRestarted, UNIT } from "./why-unit.js";
+import { ofHost, WAITS } from "./why-waits.js";
+import { overQuota } from "./write-problems.js";
 
 /** How a question is answered. */
 interface Answers {
   /** The first rule that answers decides. Rules for specific evidence come before general ones. */
   readonly rules: readonly Rule[];
-  /** What is not known if no rule answers, and which log would tell. */
-  readonly missing: (hosts: string, name: string) => string;
+  /** What is not known if no rule answers, and which log would tell. Absent if the question only adds to an answer. */
+  readonly missing?: (hosts: string, name: string) => string;
+}
+
+/** These rules rely on facts that real logs lack, such as faults, or conclude from the absence of a fact. */
+function ofRuns(rules: readonly Rule[]): Rule[] {
+  return rules.map(
+    (rule) => (timeline, question) => (isImported(timeline) ? null : rule(timeline, question)),
+  );
 }
 
 export const QUESTIONS: Readonly<Record<Why, Answers>> = {
   down: {
-    rules: [byEndOfBoot],
+    rules: [byEndOfBoot, ...ofRuns(DOWN)],
     missing: (hosts) =>
       `why ${hosts} went down: see the end of \`journalctl -b -1\`, or the console`,
   },
   ended: {
-    rules: [...ENDED_RULES],
+    rules: [...ENDED_RULES, ...ofRuns(ENDED)],
     missing: (hosts) => `why etcd did not run on ${hosts}: see the journal there, without -u`,
   },
   apart: {
-    rules: [...APART_RULES],
+    rules: [...APART_RULES, ...ofRuns(APART)],
     missing: (hosts) =>
       `what kept ${hosts} from answering: see the logs of etcd and the kernel there`,
   },
   quorum: {
-    rules: [...QUORUM_RULES],
+    rules: [...QUORUM_RULES, ...ofRuns(QUORUM)],
     missing: () => "why the quorum was lost: see the logs of all members",
   },
   leader: {
-    rules: [...QUORUM_RULES],
+    rules: [...QUORUM_RULES, ...ofRuns(LEADER)],
     missing: () => "why the leader was lost: see the log of the member that led before",
   },
   writes: {
-    rules: [...WRITES_RULES],
+    rules: [...WRITES_RULES, ...ofRuns([overQuota, ...UNSERVED])],
     missing: (hosts) => `why requests to ${hosts} failed: see the log of etcd's leader`,
   },
   unit: {
-    rules: [byDependency, byFailureOfUnit],
+    rules: [byDependency, byFailureOfUnit, ...ofRuns([...FLEET_UNIT, ...UNIT])],
     missing: (hosts, unit) => `why ${unit} did not run: see \`journalctl -u ${unit}\` on ${hosts}`,
   },
   waits: {
-    rules: [byFailedAttempt],
+    rules: [byFailedAttempt, ...ofRuns(WAITS)],
     missing: (hosts) => `what holds up the update of ${hosts}: see the log of the update agent`,
   },
+  stays: { rules: ofRuns([notRestarted]) },
+  together: { rules: ofRuns([rebootedTogether]) },
+  stalled: { rules: [stalled] },
+  copies: {
+    rules: [movedWhileRunning],
+    missing: (_, unit) => `why fleet moved ${unit}: see the log of the leading fleetd`,
+  },
   requests: {
-    rules: [],
+    rules: [...REQUESTS],
     missing: () => "why the requests failed: see the log of the load balancer",
   },
   lease: {
-    rules: [],
+    rules: [leaseExpired],
     missing: () => "why the lease was not renewed: see the log of its client",
   },
   error: {
-    rules: [...WARNING_RULES, bySign, byUpdateAgent],
+    rules: [...WARNING_RULES, bySign, byUpdateAgent, ...ofRuns([ofHost])],
     missing: (hosts) => `what led to it: see the journal of ${hosts} before that time`,
   },
 };

@@ -13,6 +13,14 @@ function beginningAt(timeline: Timeline, at: Micros): number {
   return store.at(index) === store.at(last) ? index : last;
 }
 
+/** How long a problem lasted in all, in a log that ends at `end`. */
+export function lengthOf({ spans }: Pick<Problem, "spans">, end: Micros): Micros {
+  return spans.reduce((sum, { from, to }) => sum + (to ?? end) - from, 0);
+}
+
+/** Times of a problem, beside the main one, whose cause is looked for. */
+export const OTHER_TIMES_MAX = 7;
+
 /** How much longer than the first a time has to be to be the one that matters. */
 const LONGER = 1.2;
 
@@ -43,8 +51,29 @@ export function spanned(
       to: last.to,
       index,
       spans,
-      text: `${text} for ${formatDuration(total)}${times}`,
-      asks: asks.map((ask) => ({ hosts: names, name: "", index, ...main, ...ask })),
+      text: `${text}${total < 1_000 ? "" : ` for ${formatDuration(total)}`}${times}`,
+      asks: asks.map((ask) => ({
+        hosts: names,
+        name: "",
+        index,
+        from: main.from,
+        to: main.to,
+        ...ask,
+      })),
+      otherTimes: spans
+        .filter((span) => span !== main)
+        .sort((a, b) => length(b) - length(a))
+        .slice(0, OTHER_TIMES_MAX)
+        .map((span) =>
+          asks.map((ask) => ({
+            hosts: names,
+            name: "",
+            index: beginningAt(timeline, span.from),
+            from: span.from,
+            to: span.to,
+            ...ask,
+          })),
+        ),
     },
   ];
 }

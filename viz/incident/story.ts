@@ -1,36 +1,35 @@
 import { formatDuration, listNames, textOf, textsOf } from "../../core/view/index.js";
-import { explainHost } from "../explain/index.js";
 import {
   compareNames,
-  factAt,
   factsBack,
   type LoggedFact,
   lastFact,
-  phraseOf,
   recentDaemonFacts,
-  type Span,
   type Timeline,
 } from "../timeline/index.js";
 import { storyOfViolation } from "../violation/index.js";
 import { explain } from "./ask.js";
 import { nextStep } from "./causes.js";
 import { clientStep } from "./client-steps.js";
-import { whyClientsFailed } from "./clients.js";
-import { whyDown } from "./hosts.js";
-import { isImported, readingOf, sourceOf } from "./imported.js";
-import { whyLeaseExpired } from "./leases.js";
+import { firstFailures } from "./clients.js";
+import { disturbancesWithin } from "./disturbances.js";
+import { readingOf, sourceOf } from "./imported.js";
 import { NOTABLE } from "./notable.js";
-import { quorumOutages } from "./outages.js";
-import { pluralOf } from "./plural.js";
-import type { Problem, Story, StoryStep, ToldCause } from "./problem.js";
+import type { Problem, ProblemKind, Story, StoryStep, ToldCause } from "./problem.js";
 import { problemsIn } from "./problems.js";
-import { whyElections, whyNoLeader, whyNoQuorum } from "./quorum.js";
-import { clause, joinReasons, type Reason } from "./reason.js";
-import { whyRequestsFailed } from "./requests.js";
+import type { Question } from "./question.js";
+import { joinReasons, type Reason } from "./reason.js";
 import { type RootCause, rootCause } from "./root-cause.js";
+import { lengthOf, OTHER_TIMES_MAX } from "./spanned.js";
 import { joinSteps, stepOf } from "./step.js";
-import { whyTogether } from "./together.js";
-import { rootsOf, whyFailedOn, whyStillDown, whyUnitDown } from "./units.js";
+import { lapses } from "./unit-history.js";
+import {
+  completedUnits,
+  hostsOfUnit,
+  idleQuestions,
+  neverScheduled,
+  stopCommand,
+} from "./unit-problems.js";
 
 /** Longest story. */
 const STEPS_MAX = 9;
@@ -38,26 +37,79 @@ const STEPS_MAX = 9;
 /** Says why the worst problem of a log happened, or one that is given. */
 export function storyOf(timeline: Timeline, problem = problemsIn(timeline)[0] ?? null): Story {
   if (problem === null) return withoutProblem(timeline);
-  const violation = problem.kind === "invariant" ? violationStory(timeline, problem) : null;
-  if (violation !== null) return violation;
-  const isReal = isImported(timeline);
-  const reasons = isReal
-    ? (problem.asks ?? []).map((question) => explain(timeline, question))
-    : whyOf(timeline, problem);
-  const why = joinReasons(reasons);
-  const origin = isReal ? null : originOf(timeline, problem, why);
-  const because = why.text === "" ? "" : `, because ${why.text}`;
-  const facts = origin === null ? why.facts : [origin.fact, ...why.facts];
-  const sentence = `${problem.text}${because}${origin?.text ?? ""}`;
+  if (problem.kind === "invariant" && !problem.asks?.length)
+    return violationStory(timeline, problem);
+  const { why, scope } = reasonFor(timeline, problem);
+  const because = why.text === "" ? "" : `${scope} because ${why.text}`;
   const { cause = rootCause("unknown", []), missing = [] } = why;
-  const steps = stepsOf(
-    timeline,
+  const failures = problem.kind === "clients" ? firstFailures(timeline, problem) : [];
+  const shown = [...cause.facts, ...why.facts, ...failures, ...daemonFacts(timeline, problem)];
+  return {
     problem,
-    [...cause.facts, ...facts, ...daemonFacts(timeline, problem)],
-    cause,
-  );
-  const next = nextStep(cause.kind, listNames(cause.hosts), cause.unit ?? "");
-  return { problem, sentence, steps, rootCause: told(cause), next, notKnown: missing };
+    sentence: `${problem.text}${because}`,
+    steps: stepsOf(timeline, problem, shown, cause),
+    rootCause: told(cause),
+    next: nextStep(cause.kind, listNames(cause.hosts), cause.unit ?? ""),
+    notKnown: joinMissing(timeline, missing).slice(0, MISSING_MAX),
+  };
+}
+
+const MISSING_MAX = 3;
+
+/** Joins what is not known about several hosts, if the words are otherwise the same. */
+function joinMissing({ latest }: Timeline, missing: readonly string[]): string[] {
+  const names = new Set(latest.hosts.map(({ name }) => name));
+  const groups = new Map<string, string[]>();
+  for (const text of missing) {
+    const words = text.split(/([\s,]|:\s)/);
+    const host = words.find((word) => names.has(word)) ?? "";
+    const key = host === "" ? text : words.map((word) => (word === host ? "\0" : word)).join("");
+    groups.set(key, [...(groups.get(key) ?? []), host]);
+  }
+  return [...groups].map(([key, hosts]) => key.replaceAll("\0", () => listNames(hosts)));
+}
+
+/** Kinds of problems whose sentence begins with their names. */
+const BEGIN_WITH_NAMES: ReadonlySet<ProblemKind> = new Set([
+  "unit",
+  "member",
+  "setup",
+  "host",
+  "update",
+]);
+
+/** The reason for all times of a problem if they have the same kind of cause; otherwise that for its main time, and `scope` says so. */
+function reasonFor(
+  timeline: Timeline,
+  problem: Problem,
+): { readonly why: Reason; readonly scope: string } {
+  const { kind, names, text, asks = [], otherTimes = [] } = problem;
+  const isSubject = BEGIN_WITH_NAMES.has(kind) && text.startsWith(listNames(names));
+  const answers = (questions: readonly Question[]) =>
+    questions.map((one) => explain(timeline, one));
+  const reasons = answers(asks);
+  // The answers for some of many hosts, which wait for the same, stand for all.
+  const subject = !isSubject
+    ? []
+    : kind === "update"
+      ? asks.flatMap(({ hosts }) => hosts[0] ?? [])
+      : names;
+  const main = joinReasons(reasons, subject);
+  const others = otherTimes.map(answers);
+  const joined = others.map((other) => joinReasons(other, subject));
+  if (joined.every((other) => other.text === main.text && other.cause === undefined))
+    return { why: main, scope: "," };
+  const texts = new Set([...reasons, ...others.flat()].map((reason) => reason.text));
+  const isAlike =
+    joined.every(({ cause }) => cause?.kind === main.cause?.kind) && texts.size <= reasons.length;
+  if (isAlike && otherTimes.length < OTHER_TIMES_MAX)
+    return { why: joinReasons([...reasons, ...others.flat()], subject), scope: "," };
+  if (isAlike && joined.every((other) => main.text.startsWith(other.text)))
+    return { why: main, scope: "," };
+  const [{ from, to } = problem] = asks;
+  const length = (to ?? timeline.duration) - from;
+  const isMost = length > 0.9 * lengthOf(problem, timeline.duration);
+  return { why: main, scope: isMost ? ", mostly" : `; for ${formatDuration(length)} of that` };
 }
 
 function told({ kind, hosts, facts }: RootCause): ToldCause {
@@ -83,126 +135,124 @@ const UNDERSTOOD_MIN = 0.5;
 
 function withoutProblem(timeline: Timeline): Story {
   const reading = readingOf(timeline);
-  if (reading === null) return plainStory("Nothing went wrong");
+  if (reading === null) {
+    const { header, latest } = timeline;
+    const isBlind =
+      header.kind === "recording" && latest.hosts.length === 0 && latest.observed !== null;
+    return isBlind
+      ? plainStory(
+          "The recording shows no hosts or units, so it cannot tell whether anything went wrong",
+          "unknown",
+        )
+      : plainStory("Nothing went wrong");
+  }
   return reading.understood > reading.lines * UNDERSTOOD_MIN
     ? plainStory("These logs show no incident")
     : plainStory("Too few lines were understood to tell whether anything went wrong", "unknown");
 }
+
+/** How long before a problem the facts of daemons are shown. */
+const RECENT_MAX = 120_000_000;
 
 /** What the daemons of plugins did on the hosts of a problem just before it. */
 function daemonFacts(timeline: Timeline, { index, names }: Problem): LoggedFact[] {
   const at = timeline.store.at(index);
   return names
     .flatMap((name) => recentDaemonFacts(timeline, name, index))
-    .filter((fact) => at - fact.at < ORIGIN_MAX);
+    .filter((fact) => at - fact.at < RECENT_MAX);
 }
 
-/** The story of a violated invariant, which joins the histories of all hosts that it concerns. */
-function violationStory(timeline: Timeline, problem: Problem): Story | null {
+/** The story of a violated invariant. Its cause is a mistake in a program, which no fact names. */
+function violationStory(timeline: Timeline, problem: Problem): Story {
+  const notKnown = ["which faults it needs: `orrery check` finds the fewest"];
+  const base = {
+    ...plainStory(problem.text, "unknown"),
+    problem,
+    notKnown: timeline.header.kind === "run" ? notKnown : [],
+  };
   // Other machines write few facts, of which the last ones are enough.
-  if (!/^(?:raft|etcd)-/.test(problem.text)) return null;
-  const story = storyOfViolation(timeline, problem.index);
-  if (story === null) return null;
+  const story = /^(?:raft|etcd)-/.test(problem.text)
+    ? storyOfViolation(timeline, problem.index)
+    : null;
+  if (story === null) {
+    const shown = [
+      ...lastMoments(timeline, problem),
+      ...daemonFacts(timeline, problem),
+      ...disturbancesWithin(timeline, problem.from, problem.from).map(({ fact }) => fact),
+    ];
+    return { ...base, steps: stepsOf(timeline, problem, shown, rootCause("unknown", [])) };
+  }
   const { store } = timeline;
   const steps = story.moments.map(({ seq, at, host, text }): StoryStep => {
     const index = store.indexOfSeq(seq);
-    const isOrigin = index >= 0 && isOriginKind(store.kind(index));
+    const isOrigin = index >= 0 && /^(?:fault\.begin|operator\.action)$/.test(store.kind(index));
     const role = index === problem.index ? "loss" : isOrigin ? "origin" : "step";
     return { index, seq, at, host, text, role };
   });
-  return { ...plainStory(story.sentence, "unknown"), problem, steps };
+  return { ...base, sentence: story.sentence, steps };
 }
-
-const isOriginKind = (kind: string): boolean => /^(?:fault\.begin|operator\.action)$/.test(kind);
 
 /** Says where a unit runs, or why it does not. Null if the log has no unit of that name. */
 export function storyOfUnit(timeline: Timeline, unit: string): Story | null {
-  const found = problemsIn(timeline).find(({ kind, names }) => {
-    return (kind === "unit" || kind === "setup" || kind === "copies") && names.includes(unit);
-  });
+  const found = problemsIn(timeline).find(
+    ({ kind, names }) => /^(?:unit|member|setup|copies)$/.test(kind) && names.includes(unit),
+  );
   if (found !== undefined) return storyOf(timeline, found);
-  const hosts = timeline.latest.hosts.filter(({ units }) => units.has(unit));
   const ran = timeline.latest.units.get(unit);
-  if (hosts.length === 0 && ran === undefined) return null;
-  const active = hosts.filter(({ units }) => units.get(unit)?.active === "active");
-  const where = listNames(active.map(({ name }) => name));
-  if (where !== "") return plainStory(`${unit} runs on ${where}`);
-  if (ran?.wanted !== false) return plainStory(`${unit} does not run`);
-  const kinds = ["operator.action", "fleet.task"];
-  const stop = lastFact(timeline, kinds, timeline.length - 1, ({ data }) => {
-    const isIt = [textOf(data, "unit"), ...textsOf(data, "units")].includes(unit);
-    return isIt && /stop|unload|destroy/i.test(`${textOf(data, "do")}${textOf(data, "task")}`);
-  });
-  const steps = stop === null ? [] : [stepOf(timeline, stop)];
-  return { ...plainStory(`${unit} does not run, because an operator stopped it`), steps };
-}
-
-/** Units that operators have stopped, and that run nowhere. */
-export function stoppedUnits({ latest }: Timeline): readonly string[] {
-  return [...latest.units.values()]
-    .filter(({ activeOn, firstActive, wanted }) => {
-      return !wanted && firstActive !== null && activeOn.length === 0;
-    })
-    .map(({ name }) => name)
-    .sort(compareNames);
-}
-
-function whyOf(timeline: Timeline, problem: Problem): readonly Reason[] {
-  const { kind, names, index } = problem;
-  const [name = ""] = names;
-  switch (kind) {
-    case "quorum": {
-      const all = quorumOutages(timeline);
-      const cluster = all.find(({ members }) => members.join() === names.join());
-      return [whyNoQuorum(timeline, cluster?.cluster ?? "", index)];
-    }
-    case "leader":
-      return [whyNoLeader(timeline, index)];
-    case "elections":
-      return [whyElections(timeline, index)];
-    case "requests":
-      return whyRequestsFailed(timeline, index);
-    case "clients":
-      return whyClientsFailed(timeline, problem);
-    case "lease":
-      return whyLeaseExpired(timeline, problem);
-    case "unit": {
-      const reasons = names.flatMap((unit) => {
-        if (!timeline.chronicle.units.has(unit)) return whyFailedOn(timeline, unit, index);
-        const at = indexOf(timeline, problem, unit);
-        return [...whyUnitDown(timeline, unit, at), ...whyStillDown(timeline, unit, at)];
-      });
-      return rootsOf(reasons);
-    }
-    case "host": {
-      const { text, facts } = whyDown(timeline, name, index);
-      return [clause(`it ${text}`, ...facts)];
-    }
-    case "hosts": {
-      const rule = whyTogether(timeline, names, index);
-      return [
-        ...names.map((host) => whyDown(timeline, host, index)),
-        ...(rule === null ? [] : [rule]),
-      ];
-    }
-    case "release":
-      return [clause("", ...whyDown(timeline, name, index).facts)];
-    case "update":
-      return whyStuck(timeline, problem);
-    case "invariant":
-      return [clause("", ...lastMoments(timeline, problem))];
-    case "writes":
-    case "member":
-    case "error":
-      return (problem.asks ?? []).map((question) => explain(timeline, question));
-    case "copies":
-    case "expectation":
-      return [];
-    case "setup":
-      return whyFailedOn(timeline, name, index);
-    default:
-      return kind satisfies never;
+  if (ran === undefined && hostsOfUnit(timeline, unit).length === 0) return null;
+  const active = timeline.latest.hosts.filter(({ units }) => units.get(unit)?.active === "active");
+  if (active.length > 0)
+    return plainStory(`${unit} runs on ${listNames(active.map(({ name }) => name))}`);
+  const end = timeline.length - 1;
+  if (ran?.wanted === false) {
+    const stop = lastFact(timeline, ["operator.action", "fleet.task"], end, ({ data }) => {
+      const isIt = [textOf(data, "unit"), ...textsOf(data, "units")].includes(unit);
+      return isIt && /stop|unload|destroy/i.test(`${textOf(data, "do")}${textOf(data, "task")}`);
+    });
+    const steps = stop === null ? [] : [stepOf(timeline, stop)];
+    return { ...plainStory(`${unit} does not run, because an operator stopped it`), steps };
   }
+  if (completedUnits(timeline).has(unit) && !stoppedUnits(timeline).includes(unit))
+    return plainStory(`${unit} does not run: it ended without an error`);
+  const asks = idleQuestions(timeline, unit, end);
+  const span = { from: asks[0]?.from ?? timeline.duration, to: null };
+  const idle: Problem = {
+    kind: "unit",
+    names: [unit],
+    ...span,
+    index: asks[0]?.index ?? end,
+    spans: [span],
+    text: `${unit} does not run`,
+    asks,
+  };
+  return { ...storyOf(timeline, idle), problem: null };
+}
+
+/** The names of all units that a log has facts about. */
+export function unitNames(timeline: Timeline): readonly string[] {
+  const { units, hosts } = timeline.latest;
+  const names = [
+    ...units.keys(),
+    ...neverScheduled(timeline).keys(),
+    ...hosts.flatMap((host) => [...host.units.keys()]),
+  ];
+  return [...new Set(names)].filter((name) => !name.endsWith(".target")).sort(compareNames);
+}
+
+/** Units that operators have stopped, and that have not run since. */
+export function stoppedUnits(timeline: Timeline): readonly string[] {
+  const ofFleet = [...timeline.latest.units.values()].filter(
+    ({ activeOn, firstActive, wanted }) => !wanted && firstActive !== null && activeOn.length === 0,
+  );
+  const ofHosts = lapses(timeline).filter(
+    ({ host, unit, fact, to, how }) =>
+      how === "stopped" &&
+      to === null &&
+      stopCommand(timeline, host, unit, fact.index)?.data.verb === "stop",
+  );
+  return [
+    ...new Set([...ofFleet.map(({ name }) => name), ...ofHosts.map(({ unit }) => unit)]),
+  ].sort(compareNames);
 }
 
 /** The last notable facts that concern the hosts of a violation. */
@@ -214,73 +264,6 @@ function lastMoments(timeline: Timeline, { names, index }: Problem): LoggedFact[
     if (names.length === 0 || names.some((name) => text.includes(name))) found.push(fact);
   }
   return found;
-}
-
-/** The record after which a unit of the problem was down, in the outage that the problem is about. */
-function indexOf(timeline: Timeline, { index }: Problem, unit: string): number {
-  const at = timeline.store.at(index);
-  const outages = timeline.chronicle.units.get(unit)?.outages ?? [];
-  const distance = ({ from }: Span) => Math.abs(from - at);
-  const [nearest] = [...outages].sort((a, b) => distance(a) - distance(b));
-  return nearest === undefined ? index : timeline.seekTime(nearest.from);
-}
-
-/** Why a host waits; and if it waits for the lock of a host that is down, why that is. */
-function whyStuck(timeline: Timeline, problem: Problem): readonly Reason[] {
-  const [name = ""] = problem.names;
-  const why = explainHost(timeline, name, timeline.duration);
-  const { store, latest } = timeline;
-  const text = why?.cause ?? "";
-  const facts = (why?.moments ?? []).map(({ seq }) => factAt(timeline, store.indexOfSeq(seq)));
-  const away = latest.hosts.filter(({ name: other, power }) => {
-    return power !== "up" && text.split(/[ ,]+/).includes(other);
-  });
-  const downs = away.map((host) => whyDown(timeline, host.name, timeline.length - 1));
-  const busy = latest.hosts.filter(({ name: other, power }) => {
-    return power === "up" && other !== name && text.startsWith(`${other} holds`);
-  });
-  const holders = busy.flatMap(({ name: other }): Reason[] => {
-    const cause = explainHost(timeline, other, timeline.duration)?.cause ?? "";
-    return cause.startsWith("it ") ? [{ who: [other], text: cause.slice(3), facts: [] }] : [];
-  });
-  const isOne = problem.names.length === 1;
-  return [clause(isOne ? text : pluralOf(text), ...facts), ...downs, ...holders];
-}
-
-/** How long before a problem a fault or an action of the operator may have led to it. */
-const ORIGIN_MAX = 120_000_000;
-
-/** Actions that only set in motion what went wrong later. */
-const ORDINARY = /^(?:fleet-(?:start|load|submit)|attempt-update|publish|mark)$/;
-
-/** The fault or the action just before a problem, for reasons that lead to none. */
-function originOf(
-  timeline: Timeline,
-  { index, kind, names }: Problem,
-  { facts }: Reason,
-): { readonly fact: LoggedFact; readonly text: string } | null {
-  const isOrigin = (fact: LoggedFact) =>
-    kind === "invariant" ? fact.kind === "fault.begin" : isOriginKind(fact.kind);
-  if (kind === "update" || facts.some(isOrigin)) return null;
-  const at = timeline.store.at(index);
-  const open = new Set(timeline.at(index).faults.map(({ id }) => id));
-  const lasts = ({ data }: LoggedFact) => open.has(textOf(data, "id"));
-  const about = [...names, ...facts.map(({ host }) => host)].filter((name) => name !== "");
-  const isAbout = ({ kind: of, data }: LoggedFact) => {
-    const text = JSON.stringify(data);
-    return of === "fault.begin" || facts.length === 0 || about.some((name) => text.includes(name));
-  };
-  const near: LoggedFact[] = [];
-  for (const fact of factsBack(timeline, ["fault.begin", "operator.action"], index)) {
-    if ((at - fact.at < ORIGIN_MAX || lasts(fact)) && isAbout(fact)) near.push(fact);
-  }
-  const fact = near.find(({ kind: of }) => of === "fault.begin") ?? near[0];
-  if (fact === undefined) return null;
-  const phrase = phraseOf(timeline, fact);
-  if (lasts(fact)) return { fact, text: `, while ${phrase}` };
-  if (at === fact.at) return { fact, text: `, when ${phrase}` };
-  const isOrdinary = ORDINARY.test(textOf(fact.data, "do"));
-  return { fact, text: isOrdinary ? "" : `, ${formatDuration(at - fact.at)} after ${phrase}` };
 }
 
 function stepsOf(

@@ -89,7 +89,9 @@ export interface ReportLoss {
    * `requests`: requests of users failed. `clients`: programs that use a served cluster got errors or no reply. `lease`: a
    * lease ran out that such a program had renewed.
    */
-  readonly what: "quorum" | "leader" | "unit" | "requests" | "clients" | "lease";
+  readonly what: "quorum" | "leader" | "unit" | "requests" | "clients" | "lease" | "other";
+  /** What was lost, in words. Only `other` and the units that fleet does not manage have it. */
+  readonly text?: string;
   /**
    * Name of the unit; for `quorum` the members if there are several clusters; for `clients` the members that they use; for
    * `lease` its keys; otherwise "".

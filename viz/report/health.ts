@@ -1,58 +1,80 @@
+import { MINUTE } from "../../core/kernel/index.js";
 import {
-  clientProblems,
   leaderOutages,
-  leaseProblems,
+  lengthOf,
+  type Problem,
+  problemsIn,
   quorumOutages,
-  requestOutages,
+  storyOf,
 } from "../incident/index.js";
 import type { Span, Timeline } from "../timeline/index.js";
-import type { ReportHealth, ReportLoss, ReportProblem, ReportUnit } from "./data.js";
+import type { ReportHealth, ReportLoss } from "./data.js";
 
-/** Problems that mean that a part of the cluster does not work. */
-const FAILURES: ReadonlySet<ReportProblem["kind"]> = new Set(["cloud-config", "settings", "unit"]);
-
-/** Returns what the cluster of a log lost: quorum, leader, requests of users, and units. */
-export function healthOf(
-  timeline: Timeline,
-  units: readonly ReportUnit[],
-  problems: readonly ReportProblem[],
-): ReportHealth {
-  const losses = [
-    ...quorumLosses(timeline),
-    ...leaderLosses(timeline),
-    ...loss(timeline, "requests", "", requestOutages(timeline)),
-    ...[...clientProblems(timeline), ...leaseProblems(timeline)].flatMap(({ kind, names, spans }) =>
-      loss(timeline, kind === "lease" ? kind : "clients", names.join(", "), spans),
-    ),
-    ...units.flatMap((unit) => unitLoss(timeline, unit)),
-  ];
-  const lasts =
-    losses.some(({ since }) => since !== null) || problems.some(({ kind }) => FAILURES.has(kind));
-  return { state: lasts ? "unhealthy" : losses.length === 0 ? "healthy" : "recovered", losses };
+/** Returns what the cluster of a log lost. These are the problems that `orrery explain` explains. */
+export function healthOf(timeline: Timeline): ReportHealth {
+  const problems = problemsIn(timeline).filter((problem) => isLoss(timeline, problem));
+  const losses = problems.flatMap((problem) => lossesOf(timeline, problem));
+  // Without a quorum there is no leader either, which is no problem of its own.
+  const isLeaderless =
+    problems.some(({ kind }) => kind === "quorum") &&
+    !problems.some(({ kind }) => kind === "leader");
+  if (isLeaderless)
+    losses.splice(
+      losses.findLastIndex(({ what }) => what === "quorum") + 1,
+      0,
+      ...leaderLoss(timeline),
+    );
+  const lasts = problems.some(({ to }) => to === null);
+  return { state: lasts ? "unhealthy" : problems.length === 0 ? "healthy" : "recovered", losses };
 }
 
-function quorumLosses(timeline: Timeline): ReportLoss[] {
-  const clusters = quorumOutages(timeline);
-  return clusters.flatMap(({ members, spans }) =>
-    loss(timeline, "quorum", clusters.length > 1 ? members.join(", ") : "", spans),
-  );
+/** A host that waits for longer than this at the end of a run may wait for ever. */
+export const WAIT_MAX = 30 * MINUTE;
+
+/** Invariants and expectations have a verdict of their own, and hosts that wait as they were told to have lost nothing. */
+function isLoss(timeline: Timeline, problem: Problem): boolean {
+  if (problem.kind !== "update")
+    return problem.kind !== "invariant" && problem.kind !== "expectation";
+  if (lengthOf(problem, timeline.duration) < WAIT_MAX) return false;
+  return !["rollout-policy", "reboot-blocked"].includes(storyOf(timeline, problem).rootCause.kind);
 }
 
-function leaderLosses(timeline: Timeline): ReportLoss[] {
+function lossesOf(timeline: Timeline, problem: Problem): ReportLoss[] {
+  const { kind, names, spans, text, to } = problem;
+  const name = names.join(", ");
+  switch (kind) {
+    case "quorum":
+      return loss(timeline, kind, quorumOutages(timeline).length > 1 ? name : "", spans);
+    case "leader":
+      return leaderLoss(timeline);
+    case "requests":
+    case "clients":
+    case "lease":
+      return loss(timeline, kind, name, spans);
+    default: {
+      const ofFleet = kind === "unit" && problem.asks?.[0]?.hosts.length === 0;
+      if (ofFleet) return names.flatMap((unit) => fleetLoss(timeline, unit, problem));
+      const what = kind === "unit" ? kind : "other";
+      return loss(timeline, what, name, spans).map((one) => ({
+        ...one,
+        since: to === null ? (one.since ?? problem.from) : null,
+        text,
+      }));
+    }
+  }
+}
+
+function leaderLoss(timeline: Timeline): ReportLoss[] {
   const spans = leaderOutages(timeline);
   if (spans !== null) return loss(timeline, "leader", "", spans);
   const since = timeline.store.at(timeline.ofKind(-1, "etcd.started", 1));
   return [{ what: "leader", name: "", times: 0, duration: 0, longest: 0, since }];
 }
 
-function unitLoss(timeline: Timeline, unit: ReportUnit): ReportLoss[] {
-  if (!unit.wanted || unit.completed) return [];
-  const { units } = timeline.latest;
-  const isDown = unit.activeOn.length === 0;
-  if (!isDown && unit.downtime === 0) return [];
-  const { downtime: duration, longestOutage: longest, outages: times } = unit;
-  const since = isDown ? (units.get(unit.unit)?.downSince ?? 0) : null;
-  return [{ what: "unit", name: unit.unit, times, duration, longest, since }];
+function fleetLoss(timeline: Timeline, name: string, { to }: Problem): ReportLoss[] {
+  const outages = timeline.chronicle.units.get(name)?.outages ?? [];
+  if (outages.length > 0) return loss(timeline, "unit", name, outages);
+  return [{ what: "unit", name, times: 0, duration: 0, longest: 0, since: to === null ? 0 : null }];
 }
 
 function loss(
@@ -70,7 +92,7 @@ function loss(
       name,
       times: spans.length,
       duration: lengths.reduce((sum, length) => sum + length, 0),
-      longest: Math.max(...lengths),
+      longest: lengths.reduce((most, length) => Math.max(most, length), 0),
       since: last?.to === null ? last.from : null,
     },
   ];

@@ -1,5 +1,4 @@
 import { stockUnit } from "../../core/host/index.js";
-import { MINUTE } from "../../core/kernel/index.js";
 import {
   fieldsOf,
   headerHosts,
@@ -7,12 +6,13 @@ import {
   isUnanswered,
   listOf,
   textOf,
-  textsOf,
   withoutErrorName,
 } from "../../core/view/index.js";
 import { explainStuckHosts, sinceOf } from "../explain/index.js";
+import { problemsIn } from "../incident/index.js";
 import { compareNames, facts, type LoggedFact, type Timeline } from "../timeline/index.js";
 import type { ReportProblem } from "./data.js";
+import { WAIT_MAX } from "./health.js";
 
 /** Problems by their text, with the hosts that have them. */
 class Problems {
@@ -139,12 +139,10 @@ function cloudConfigs(timeline: Timeline, problems: Problems): void {
   }
 }
 
-/** A host that waits for longer than this at the end of a run may wait for ever. */
-const WAIT_MAX = 30 * MINUTE;
-
 /** Running hosts that have waited for an update or for their reboot for long. */
 function stuckUpdates(timeline: Timeline, problems: Problems): void {
   const { duration } = timeline;
+  if (!problemsIn(timeline).some(({ kind }) => kind === "update")) return;
   for (const why of explainStuckHosts(timeline, duration)) {
     const { host } = why;
     const view = timeline.latest.hosts.find(({ name }) => name === host);
@@ -160,6 +158,8 @@ function stuckUpdates(timeline: Timeline, problems: Problems): void {
 
 /** Units that have failed on a running host, and units that fleet could not start there. */
 function failedUnits(timeline: Timeline, problems: Problems): void {
+  // What was switched off or stopped on purpose may be left as failed.
+  const missed = new Set(problemsIn(timeline).flatMap(({ names }) => names));
   const errors = new Map<string, LoggedFact>();
   for (const fact of facts(timeline, ["fleet.task-failed"])) {
     errors.set(`${fact.host} ${textOf(fact.data, "unit")}`, fact);
@@ -167,7 +167,7 @@ function failedUnits(timeline: Timeline, problems: Problems): void {
   for (const { name: host, power, units } of timeline.latest.hosts) {
     if (power !== "up") continue;
     for (const [unit, { active, result }] of units) {
-      if (active !== "failed" || CLOUD_INIT.test(unit)) continue;
+      if (active !== "failed" || !missed.has(unit)) continue;
       problems.add("unit", host, `${unit} has failed${result === "" ? "" : ` (${result})`}`);
     }
   }
@@ -213,18 +213,4 @@ function requiredUnits(timeline: Timeline, unit: string): string[] {
   return [...textOf(file, "text").matchAll(/^\s*(?:Requires|BindsTo|Requisite)\s*=(.*)$/gm)]
     .flatMap(([, names = ""]) => names.split(/\s+/))
     .filter((name) => name !== "" && !name.includes("%"));
-}
-
-/** Returns the units that operators have started and that fleet has never scheduled. */
-export function neverScheduledUnits(timeline: Timeline): string[] {
-  const started = new Set<string>();
-  for (const { data } of facts(timeline, ["operator.action"])) {
-    const action = textOf(data, "do");
-    for (const unit of textsOf(data, "units")) {
-      if (action === "fleet-start") started.add(unit);
-      else if (/^fleet-(?:stop|unload|destroy)$/.test(action)) started.delete(unit);
-    }
-  }
-  const { units } = timeline.latest;
-  return [...started].filter((unit) => !units.has(unit)).sort(compareNames);
 }

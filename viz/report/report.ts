@@ -13,6 +13,7 @@ import {
   textOf,
   textsOf,
 } from "../../core/view/index.js";
+import { completedUnits, neverScheduled } from "../incident/index.js";
 import {
   CHRONICLE_ITEMS_MAX,
   compareNames,
@@ -35,7 +36,7 @@ import type {
 } from "./data.js";
 import { toldFaults } from "./faults.js";
 import { healthOf } from "./health.js";
-import { neverScheduledUnits, problemsOf } from "./problems.js";
+import { problemsOf } from "./problems.js";
 
 /** Returns the report of a log, up to its last record. */
 export function reportOf(timeline: Timeline, context: ReportContext = {}): Report {
@@ -50,7 +51,7 @@ export function reportOf(timeline: Timeline, context: ReportContext = {}): Repor
     term: reign.term,
     ...interval(reign, duration),
   }));
-  const missing = neverScheduledUnits(timeline);
+  const missing = [...neverScheduled(timeline).keys()].sort(compareNames);
   const allUnits = units(timeline, missing);
   const problems = problemsOf(timeline, missing);
   const daemons = daemonEvents(timeline);
@@ -63,7 +64,7 @@ export function reportOf(timeline: Timeline, context: ReportContext = {}): Repor
     scenario: name,
     seed,
     verdict: latest.end?.verdict ?? "incomplete",
-    cluster: healthOf(timeline, allUnits, problems),
+    cluster: healthOf(timeline),
     problems,
     sum: context.sum ?? (latest.end?.sum || null),
     state: latest.end?.hash || null,
@@ -172,10 +173,10 @@ function leaderless(reigns: readonly ReportLeader[], end: Micros): Micros {
 }
 
 /** Returns all units that fleet manages, including those that it has never scheduled. */
-function units(timeline: Timeline, neverScheduled: readonly string[]): ReportUnit[] {
+function units(timeline: Timeline, missing: readonly string[]): ReportUnit[] {
   const { chronicle, latest, duration } = timeline;
   const completed = completedUnits(timeline);
-  const never = neverScheduled.map(
+  const never = missing.map(
     (unit): ReportUnit => ({
       ...{ unit, activeOn: [], wanted: true, completed: false, downtime: 0, outages: 0 },
       ...{ longestOutage: 0, moves: 0, firstActive: null },
@@ -199,18 +200,6 @@ function units(timeline: Timeline, neverScheduled: readonly string[]): ReportUni
     })
     .concat(never)
     .sort((a, b) => compareNames(a.unit, b.unit));
-}
-
-/** Returns the units that have started and ended successfully on some host. */
-function completedUnits(timeline: Timeline): ReadonlySet<string> {
-  const completed = new Set<string>();
-  for (const { host, data } of facts(timeline, ["systemd.job"])) {
-    if (textOf(data, "job") !== "start" || textOf(data, "result") !== "done") continue;
-    const unit = textOf(data, "unit");
-    const now = timeline.latest.hosts.find(({ name }) => name === host)?.units.get(unit);
-    if (now?.active === "inactive" && now.result === "success") completed.add(unit);
-  }
-  return completed;
 }
 
 function hosts(timeline: Timeline): ReportHost[] {

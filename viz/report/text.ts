@@ -114,7 +114,8 @@ const SCENARIO_VERDICTS: Readonly<Record<string, readonly [string, Tone]>> & {
   incomplete: ["INCOMPLETE", "warn"],
 };
 
-function lossText({ what, name, times, duration, longest, since }: ReportLoss): string {
+function lossText({ what, name, times, duration, longest, since, text }: ReportLoss): string {
+  if (what === "other" || text !== undefined) return printable(text ?? name);
   const thing = {
     quorum: name === "" ? "etcd: no quorum" : `etcd (${name}): no quorum`,
     leader: "etcd: no leader",

@@ -5,6 +5,7 @@ import {
   type Problem,
   problemsIn,
   readingOf,
+  type Story,
   stoppedUnits,
   storyOf,
 } from "../../../viz/incident/index.js";
@@ -37,7 +38,7 @@ export function explainCluster(
     const whatIf = isAsked ? { whatIf: tryOthers(timeline, path, first, flags.for) } : {};
     const found = problems.flatMap((problem) => jsonOfProblem(timeline, problem));
     const reading = readingOf(timeline);
-    const all = found.length === 0 && reading !== null ? [jsonOfNothing(timeline)] : found;
+    const all = found.length === 0 && isUncertain(timeline) ? [jsonOfNothing(timeline)] : found;
     printProblems(
       all.map((one, i) => (i === 0 ? { ...one, ...whatIf, ...(reading && { reading }) } : one)),
       timeline.duration,
@@ -45,10 +46,10 @@ export function explainCluster(
     );
     return;
   }
-  const [worst, ...others] = problems;
+  const [worst] = problems;
   const stopped = stoppedUnits(timeline);
   const remark = `Operators have stopped ${listNames(stopped)}.`;
-  if (worst === undefined && isImported(timeline)) {
+  if (worst === undefined && isUncertain(timeline)) {
     printStory(timeline, storyOf(timeline));
     printReading(timeline);
     return;
@@ -64,11 +65,9 @@ export function explainCluster(
   const story = storyOf(timeline, worst);
   printStory(timeline, story);
   if (flags.whatIf === true) printOutcomes(tryOthers(timeline, path, worst, flags.for));
+  const { others, rest } = furtherStories(timeline, story, problems.slice(1));
   if (others.length + stopped.length > 0) console.log("\nalso");
-  for (const other of others.slice(0, OTHERS_MAX)) {
-    console.log(`  ${printable(storyOf(timeline, other).sentence)}.`);
-  }
-  const rest = others.length - OTHERS_MAX;
+  for (const { sentence } of others) console.log(`  ${printable(sentence)}.`);
   if (rest > 0) console.log(`  and ${rest} more (--json has all)`);
   if (stopped.length > 0) console.log(`  ${remark}`);
   const { plugins, store } = timeline;
@@ -79,7 +78,43 @@ export function explainCluster(
   printReading(timeline);
 }
 
-/** The one element of real logs that show no problem. */
+/** Problems that say no more than their cause does. */
+const ECHOES: ReadonlySet<string> = new Set([
+  "host",
+  "hosts",
+  "member",
+  "leader",
+  "elections",
+  "error",
+  "setup",
+]);
+
+/** The stories that add something to the first one, and the number of problems for which there is no room. */
+function furtherStories(
+  timeline: Timeline,
+  first: Story,
+  problems: readonly Problem[],
+): { readonly others: readonly Story[]; readonly rest: number } {
+  const others: Story[] = [];
+  const told = new Set(first.rootCause.evidence.map(({ seq }) => seq));
+  for (const [i, problem] of problems.entries()) {
+    if (others.length === OTHERS_MAX) return { others, rest: problems.length - i };
+    const story = storyOf(timeline, problem);
+    const evidence = story.rootCause.evidence.map(({ seq }) => seq);
+    if (ECHOES.has(problem.kind) && evidence.length > 0 && evidence.every((seq) => told.has(seq)))
+      continue;
+    others.push(story);
+    for (const seq of evidence) told.add(seq);
+  }
+  return { others, rest: 0 };
+}
+
+/** Whether the absence of problems does not mean that nothing went wrong. */
+function isUncertain(timeline: Timeline): boolean {
+  return isImported(timeline) || storyOf(timeline, null).rootCause.kind === "unknown";
+}
+
+/** The one element of such a log. */
 function jsonOfNothing(timeline: Timeline): object {
   const { sentence, rootCause, notKnown } = storyOf(timeline);
   const explanation = {
@@ -106,7 +141,7 @@ function jsonOfProblem(timeline: Timeline, problem: Problem): object[] {
         : [{ ...jsonOfHost(why), kind, names, from, to, steps, rootCause, notKnown }];
     });
   }
-  const cause = sentence.slice(text.length).replace(/^, (?:because )?/, "");
+  const cause = sentence.slice(text.length).replace(/^.*?because /, "");
   const host = kind === "host" ? (names[0] ?? "") : "";
   const explanation = { host, state: text, cause, next, isStuck: false, moments: [] };
   return [{ answer: sentence, ...explanation, kind, names, from, to, steps, rootCause, notKnown }];

@@ -2,7 +2,7 @@ import { Command, Option } from "commander";
 import type { LogHeader, LogRecord } from "../../../core/kernel/index.js";
 import { createSimulation, runHeader } from "../../../sim/campaign/index.js";
 import { explainHost } from "../../../viz/explain/index.js";
-import { chainOf, storyOfUnit } from "../../../viz/incident/index.js";
+import { chainOf, storyOfUnit, unitNames } from "../../../viz/incident/index.js";
 import { clockOf, cutShort, Timeline } from "../../../viz/timeline/index.js";
 import { formatOption } from "../data.js";
 import { fileKind } from "../file-kind.js";
@@ -52,7 +52,7 @@ export function explainCommand(): Command {
     .option("-s, --seed <n>", "random seed for a scenario", wholeNumber(0, SEED_MAX), 1)
     .option("--json", "print the explanation as JSON")
     .addOption(formatOption())
-    .option("--what-if", "also run it again without each fault and with each safeguard")
+    .option("--what-if", "also run it again without each fault or action, and with each safeguard")
     .addOption(
       new Option("--for <time>", "time for --what-if")
         .argParser((text) => readDurationFlag("--for", text))
@@ -138,9 +138,8 @@ function explainUnit(timeline: Timeline, target: string, flags: AnswerFlags): vo
   const unit = target.replace(/^unit\//, "");
   const story = storyOfUnit(timeline, unit);
   if (story === null) {
-    const names = [...timeline.latest.units.keys()];
-    const advice =
-      names.length === 0 ? "No unit of fleet is in the log." : `Units are ${some(names)}.`;
+    const names = unitNames(timeline);
+    const advice = names.length === 0 ? "No unit is in the log." : `Units are ${some(names)}.`;
     wrongArgument(target, `no unit ${unit}`, "unit/NAME with the name of a unit", advice);
   } else if (flags.json === true) printAnswer(story, flags);
   else printStory(timeline, story);

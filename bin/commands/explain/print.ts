@@ -9,12 +9,31 @@ import {
 } from "../../../viz/incident/index.js";
 import { clockOf, type Timeline } from "../../../viz/timeline/index.js";
 
-export function printStory(timeline: Timeline, { sentence, steps, next, notKnown }: Story): void {
+export function printStory(
+  timeline: Timeline,
+  { problem, sentence, steps, next, notKnown }: Story,
+): void {
   console.log(`${printable(sentence)}.`);
   if (steps.length > 0) console.log("");
-  printSteps(timeline, steps);
+  printSteps(
+    timeline,
+    [...steps, ...endOf(timeline, problem)].sort((a, b) => a.at - b.at),
+  );
   if (next !== "") console.log(`  next: ${printable(next)}`);
   for (const missing of notKnown) console.log(`  not known: ${printable(missing)}`);
+}
+
+/** The end of an outage as a last step; nothing if it lasts, or if the problem is no outage. */
+function endOf(timeline: Timeline, problem: Story["problem"]): StoryStep[] {
+  if (
+    problem?.to == null ||
+    problem.to === problem.from ||
+    /^(?:error|release|lease)$/.test(problem.kind)
+  )
+    return [];
+  const index = timeline.seekTime(problem.to);
+  const text = problem.spans.length > 1 ? "the last time was over" : "it was over";
+  return [{ index, seq: timeline.store.seq(index), at: problem.to, host: "", text, role: "step" }];
 }
 
 /** Prints what was assumed about real logs, and how much of them was understood. */

@@ -1,6 +1,6 @@
 import type { Micros } from "../../../core/kernel/index.js";
 import { formatDuration, formatTime, printable } from "../../../core/view/index.js";
-import type { Problem } from "../../../viz/incident/index.js";
+import { lengthOf, type Problem } from "../../../viz/incident/index.js";
 import type { Timeline } from "../../../viz/timeline/index.js";
 import type { Alternative } from "./alternatives.js";
 import { type Certainty, certaintyOf } from "./certainty.js";
@@ -65,10 +65,6 @@ function verdictOf({ kind }: Problem, lasted: Micros, before: Micros): Outcome["
   return lasted < before ? "shortens it" : "makes it worse";
 }
 
-function lengthOf({ spans }: Problem, duration: Micros): Micros {
-  return spans.reduce((sum, { from, to }) => sum + (to ?? duration) - from, 0);
-}
-
 /** Prints what would have prevented a problem. */
 export function printOutcomes({ certainty, outcomes, skipped }: WhatIf): void {
   console.log("\nwhat if");
@@ -79,8 +75,10 @@ export function printOutcomes({ certainty, outcomes, skipped }: WhatIf): void {
     const left = lasted === 0 ? "" : ` (${formatDuration(lasted)})`;
     console.log(`  ${name.padEnd(width)}  ${verdict}${left}: ${printable(about)}`);
   }
-  const others = outcomes.length - telling.length;
-  if (others > 0) console.log(`  ${others} other changes make no difference`);
+  const others = outcomes
+    .filter((one) => !telling.includes(one))
+    .map(({ name }) => name.replaceAll("--safeguard ", ""));
+  if (others.length > 0) console.log(`  no difference: ${others.join(", ")}`);
   if (certainty !== null) console.log(`  ${certaintyText(certainty)}`);
   if (skipped > 0) console.log(`  no time for ${skipped}: give more with --for`);
 }

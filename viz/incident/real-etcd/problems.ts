@@ -165,13 +165,11 @@ function refusedWrites(history: History): Problem[] {
 const SYNCS_MIN = 3;
 
 function slowWrites(history: History): Problem[] {
-  const syncs = history
-    .all("etcd.slow-sync")
-    .map(({ host, at, data }) => ({
-      host,
-      from: Math.max(0, at - numberOf(data, "took")),
-      to: at,
-    }));
+  const syncs = history.all("etcd.slow-sync").map(({ host, at, data }) => ({
+    host,
+    from: Math.max(0, at - numberOf(data, "took")),
+    to: at,
+  }));
   const times = grouped(syncs, 30 * SECOND);
   const long = times.filter(({ items }) => items.length >= SYNCS_MIN);
   const shown = long.length > 0 ? long : times;

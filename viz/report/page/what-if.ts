@@ -9,7 +9,7 @@ import type { Span } from "../../timeline/index.js";
 export interface WhatIfRun {
   /** What the change means. */
   readonly about: string;
-  /** The options of `orrery run` that make it. */
+  /** The options of `orrery run` that make it; empty if it takes a change of the scenario. */
   readonly options: readonly string[];
   /** When the problem was there. Empty if it did not happen. */
   readonly spans: readonly Span[];
@@ -45,7 +45,7 @@ export function whatIfSection(
     tag("li", {}, tag("div", {}, text), strip(shown, Math.max(until, end), until), verdict);
   const rows = changed.map(({ length, run }) => {
     const command = run.options.map(quoteWord).join(" ");
-    const text = `${tag("code", {}, plain(command))} ${plain(run.about)}`;
+    const text = `${command && tag("code", {}, plain(command))} ${plain(run.about)}`;
     const [name, verdict] =
       run.spans.length === 0
         ? ["good", "It does not happen."]
@@ -64,7 +64,7 @@ export function whatIfSection(
     tag(
       "p",
       { class: "faint" },
-      "The same run with one thing changed, by options of <code>orrery run</code>.",
+      "The same run with one thing changed. Options are those of <code>orrery run</code>.",
     ),
     tag("ul", { class: "what-if" }, row("As it was", lasted, spans, end), ...rows),
     tag("p", { class: "faint" }, plain(notes.join(" "))),

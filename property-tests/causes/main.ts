@@ -1,0 +1,61 @@
+import { parseArgs } from "node:util";
+import { integer, runCommand } from "../command-line.js";
+import { drawIncident, scenarioText } from "./incidents.js";
+import { falseAlarm, judgeIncident, type Verdict } from "./judge.js";
+
+const USAGE =
+  "usage: npm run causes -- [--incidents 500] [--harmless 200] [--first-seed 1] [--show SEED]";
+
+function parse() {
+  const { values } = parseArgs({
+    options: {
+      incidents: { type: "string", default: "500" },
+      harmless: { type: "string", default: "200" },
+      "first-seed": { type: "string", default: "1" },
+      show: { type: "string" },
+    },
+  });
+  return {
+    incidents: integer("--incidents", values.incidents, 0),
+    harmless: integer("--harmless", values.harmless, 0),
+    first: integer("--first-seed", values["first-seed"], 0),
+    show: values.show === undefined ? null : integer("--show", values.show, 0),
+  };
+}
+
+/** Tests the causes that `orrery explain` names in generated incidents, and prints each miss. */
+async function run({
+  incidents,
+  harmless,
+  first,
+  show,
+}: ReturnType<typeof parse>): Promise<number> {
+  if (show !== null) {
+    const incident = drawIncident(show, false);
+    console.log(scenarioText(incident, incident.events));
+    return 0;
+  }
+  const counts: Record<Verdict, number> = { right: 0, stays: 0, unknown: 0, false: 0, quiet: 0 };
+  for (let seed = first; seed - first - counts.quiet < incidents; seed++) {
+    const { verdict, sentence } = judgeIncident(seed);
+    counts[verdict]++;
+    if (verdict !== "right" && verdict !== "quiet")
+      console.log(`seed ${seed}: ${verdict}: ${sentence}`);
+  }
+  let alarms = 0;
+  for (let seed = first; seed < first + harmless; seed++) {
+    const sentence = falseAlarm(seed);
+    if (sentence === null) continue;
+    alarms++;
+    console.log(`harmless seed ${seed}: ${sentence}`);
+  }
+  console.log(
+    `${incidents} incidents: ${counts.right} right, ${counts.stays} stay without the cause, ${counts.unknown} unknown, ${counts.false} false`,
+  );
+  console.log(`${harmless} runs without harm: ${alarms} with an incident`);
+  return counts.right >= 0.9 * incidents && counts.false <= 0.01 * incidents && alarms === 0
+    ? 0
+    : 1;
+}
+
+process.exitCode = await runCommand(USAGE, parse, run);

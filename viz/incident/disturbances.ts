@@ -1,0 +1,123 @@
+import { type Micros, SECOND } from "../../core/kernel/index.js";
+import {
+  type Fields,
+  fieldsOf,
+  formatDuration,
+  nodeNames,
+  numberOf,
+  textOf,
+} from "../../core/view/index.js";
+import { facts, type LoggedFact, type Span, type Timeline } from "../timeline/index.js";
+import { cached } from "./cached.js";
+import { defectOf } from "./settings.js";
+
+/** A fault, a partition by an operator, or the network defect of a release, from its beginning to its end. */
+export interface Disturbance extends Span {
+  /** The kind of the fault, or `defect`. */
+  readonly kind: string;
+  /** The fact with which it began. */
+  readonly fact: LoggedFact;
+  /** Its parameters. */
+  readonly fields: Fields;
+  /** Its host, or one side of its links. */
+  readonly hosts: readonly string[];
+  /** The other side; empty if it affects all links of its hosts, or none. */
+  readonly others: readonly string[];
+}
+
+/** All disturbances of a run, in order of their beginning. */
+export const disturbances = cached((timeline): readonly Disturbance[] => {
+  const all: Disturbance[] = [];
+  /** By what ends them. */
+  const open = new Map<string, Disturbance[]>();
+  const begin = (key: string, kind: string, fact: LoggedFact, fields: Fields, from = fact.at) => {
+    const named = (field: string) => nodeNames(timeline.names, fields, field);
+    const hosts = kind === "defect" ? [fact.host] : [...named("host"), ...named("from")];
+    const one: Disturbance = { kind, fact, fields, hosts, others: named("to"), from, to: null };
+    all.push(one);
+    open.set(key, [...(open.get(key) ?? []), one]);
+  };
+  const end = (key: string, at: Micros) => {
+    for (const one of open.get(key) ?? []) one.to = Math.max(at, one.from);
+    open.delete(key);
+  };
+  for (const fact of facts(timeline, [
+    "fault.begin",
+    "fault.end",
+    "operator.action",
+    "host.up",
+    "host.down",
+  ])) {
+    const { kind, data, host, at } = fact;
+    const fault = fieldsOf(data.fault);
+    if (kind === "fault.begin") begin(`#${textOf(data, "id")}`, textOf(fault, "kind"), fact, fault);
+    else if (kind === "fault.end") end(`#${textOf(data, "id")}`, at);
+    else if (kind === "host.down") end(`host ${host}`, at);
+    else if (data.do === "partition")
+      begin("heal", "partition", fact, { ...data, kind: "partition" });
+    else if (data.do === "heal") end("heal", at);
+    else if (kind === "host.up") {
+      const defect = defectOf(timeline, textOf(data, "version"), host, "network");
+      if (defect !== null)
+        begin(`host ${host}`, "defect", fact, defect, Math.max(at, numberOf(defect, "from")));
+    }
+  }
+  return all.filter(({ from, to }) => from <= timeline.duration && from !== to);
+});
+
+/** The disturbances that lasted at some time of a span. */
+export function disturbancesWithin(
+  timeline: Timeline,
+  from: Micros,
+  to: Micros | null,
+): Disturbance[] {
+  return disturbances(timeline).filter(
+    (one) => (to === null || one.from <= to) && (one.to === null || one.to > from),
+  );
+}
+
+/** The fault of some kinds that lasted on a host at a time. */
+export function faultOn(
+  timeline: Timeline,
+  host: string,
+  at: Micros,
+  ...kinds: readonly string[]
+): Disturbance | null {
+  return (
+    disturbancesWithin(timeline, at, at).find(
+      (one) => kinds.includes(one.kind) && one.hosts.includes(host),
+    ) ?? null
+  );
+}
+
+const PPM = 1_000_000;
+
+/** Whether nothing gets through. */
+export const isTotal = ({ kind, fields }: Disturbance): boolean =>
+  kind === "partition" || kind === "pause" || numberOf(fields, "lossPpm") >= PPM;
+
+/** The least and the most that it adds to each packet or sync. */
+export function delayOf({ fields }: Disturbance): { readonly low: Micros; readonly high: Micros } {
+  const delay = fieldsOf(fields.delay);
+  return { low: numberOf(delay, "low"), high: numberOf(delay, "high") };
+}
+
+/** Whether it lies between two nodes. */
+export function separates({ hosts, others }: Disturbance, one: string, other: string): boolean {
+  if (one === other) return false;
+  const isAcross = (a: string, b: string) =>
+    hosts.includes(a) && (others.length === 0 || others.includes(b));
+  return isAcross(one, other) || isAcross(other, one);
+}
+
+/** What the network defect of a release does, such as `loses all packets`. */
+export function defectWords(one: Disturbance): string {
+  const percent = Math.round((numberOf(one.fields, "lossPpm") / PPM) * 100);
+  if (isTotal(one)) return "loses all packets";
+  return percent > 0
+    ? `loses ${percent} % of its packets`
+    : `delays packets by up to ${formatDuration(delayOf(one).high)}`;
+}
+
+/** Shorter times in which a host is paused or without a network are no problem by themselves. */
+export const NOTICED_MIN: Micros = SECOND;

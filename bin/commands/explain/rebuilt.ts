@@ -1,0 +1,41 @@
+import { formatDuration, printable } from "../../../core/view/index.js";
+import { type Rebuilt, rebuild } from "../../../property-tests/rebuild/index.js";
+import type { Problem } from "../../../viz/incident/index.js";
+import type { Timeline } from "../../../viz/timeline/index.js";
+import { saveOutput } from "../output/index.js";
+import { printOutcomes } from "./what-if.js";
+
+/** Flags of `orrery explain` for real logs. */
+export interface RebuildFlags {
+  /** Time for the runs, in µs. */
+  readonly for: number;
+  readonly saveScenario?: string;
+}
+
+/** Rebuilds the outage of real logs in the simulator, and saves the scenario if that is asked for. */
+export function rebuildOutage(timeline: Timeline, problems: readonly Problem[], flags: RebuildFlags): Rebuilt {
+  const outage = problems.find(({ kind }) => kind === "quorum" || kind === "leader");
+  const rebuilt = rebuild(timeline, outage ?? problems[0], Date.now() + flags.for / 1_000);
+  if (flags.saveScenario !== undefined && rebuilt.scenario !== "")
+    saveOutput({ path: flags.saveScenario, kind: "file", content: rebuilt.scenario });
+  return rebuilt;
+}
+
+/** Prints whether the outage came back, and if so, what would have prevented it. */
+export function printRebuilt(rebuilt: Rebuilt, { saveScenario }: RebuildFlags): void {
+  const { refusal, simulated, real, alike, cameBack, outcomes, skipped } = rebuilt;
+  if (refusal !== "") {
+    const unsaved = saveScenario === undefined ? "" : `, so ${saveScenario} was not written`;
+    console.log(`\nnot rebuilt${printable(`${unsaved}: ${refusal}`)}.`);
+    return;
+  }
+  const [least, most] = [Math.min(...simulated), Math.max(...simulated)].map(formatDuration);
+  const lengths = `${least === most ? least : `${least} to ${most}`} without writes, and ${formatDuration(real)} in the logs`;
+  const verdict = cameBack ? "came back" : "did not come back; it was alike";
+  console.log(`\nrebuilt in the simulator from ${printable(rebuilt.faults.join(", "))}`);
+  console.log(`  the outage ${verdict} in ${alike} of ${simulated.length} runs: ${lengths}`);
+  for (const assumed of rebuilt.assumed) console.log(`  ${printable(assumed)}`);
+  if (!cameBack) console.log("  The logs do not show all that happened, so no change was tried.");
+  else if (outcomes.length + skipped > 0) printOutcomes({ outcomes, skipped, certainty: null });
+  if (saveScenario !== undefined) console.log(`\nwrote ${printable(saveScenario)}, which \`orrery run\` takes`);
+}

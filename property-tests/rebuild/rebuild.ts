@@ -1,4 +1,4 @@
-import { type Micros, MINUTE, SECOND } from "../../core/kernel/index.js";
+import { MINUTE, type Micros, SECOND } from "../../core/kernel/index.js";
 import { judge } from "../../sim/campaign/index.js";
 import { parseScenario, type Scenario, variantOf } from "../../sim/scenario/index.js";
 import type { Problem } from "../../viz/incident/index.js";
@@ -53,8 +53,13 @@ const NOTHING: Rebuilt = {
  * @param problem - undefined if the logs show none
  * @param deadline - `Date.now()` after which no change is tried
  */
-export function rebuild(timeline: Timeline, problem: Problem | undefined, deadline: number): Rebuilt {
-  const incident = problem === undefined ? "the logs show no outage" : incidentOf(timeline, problem);
+export function rebuild(
+  timeline: Timeline,
+  problem: Problem | undefined,
+  deadline: number,
+): Rebuilt {
+  const incident =
+    problem === undefined ? "the logs show no outage" : incidentOf(timeline, problem);
   if (typeof incident === "string") return { ...NOTHING, refusal: incident };
   const text = scenarioText(incident);
   const parsed = parseScenario(text, { file: "rebuilt.yaml" });
@@ -64,7 +69,9 @@ export function rebuild(timeline: Timeline, problem: Problem | undefined, deadli
   }
   const real = incident.lasted;
   const simulated = outages(parsed.value, incident);
-  const alike = simulated.filter((one) => one >= OUTAGE_MIN && Math.abs(one - real) <= slackOf(incident)).length;
+  const alike = simulated.filter(
+    (one) => one >= OUTAGE_MIN && Math.abs(one - real) <= slackOf(incident),
+  ).length;
   const cameBack = 2 * alike > simulated.length;
   const variants = cameBack ? Object.entries(parsed.value.variants) : [];
   const outcomes = variants.flatMap(([name, { about }]): Outcome[] => {
@@ -90,7 +97,8 @@ function outages(scenario: Scenario, { lasted }: Incident): Micros[] {
   });
 }
 
-const median = (times: readonly Micros[]): Micros => times.toSorted((a, b) => a - b)[times.length >> 1] ?? 0;
+const median = (times: readonly Micros[]): Micros =>
+  times.toSorted((a, b) => a - b)[times.length >> 1] ?? 0;
 
 function compare(
   changed: readonly Micros[],
@@ -100,6 +108,7 @@ function compare(
   if (changed.every((one) => one < OUTAGE_MIN)) return { lasted: 0, verdict: "prevents it" };
   const [lasted, was] = [median(changed), median(before)];
   // Elections take a random time.
-  if (Math.abs(lasted - was) <= Math.max(electionTimeout, was / 10)) return { lasted, verdict: "changes nothing" };
+  if (Math.abs(lasted - was) <= Math.max(electionTimeout, was / 10))
+    return { lasted, verdict: "changes nothing" };
   return { lasted, verdict: lasted < was ? "shortens it" : "makes it worse" };
 }

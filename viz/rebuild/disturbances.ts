@@ -24,7 +24,12 @@ export function absences(timeline: Timeline, { members }: Outage): Disturbance[]
   return members.flatMap((host) => {
     const found: Disturbance[] = [];
     let hasServed = true;
-    for (const fact of facts(timeline, ["etcd.started", "etcd.stopped", "etcd.role", "etcd.ready"], 0, { host })) {
+    for (const fact of facts(
+      timeline,
+      ["etcd.started", "etcd.stopped", "etcd.role", "etcd.ready"],
+      0,
+      { host },
+    )) {
       const last = found.at(-1);
       if (fact.kind === "etcd.started") {
         if (last?.to === null) found[found.length - 1] = { ...last, to: fact.at };
@@ -34,7 +39,12 @@ export function absences(timeline: Timeline, { members }: Outage): Disturbance[]
         found[found.length - 1] = { ...last, to: null };
       else if (last?.to !== null) {
         const kind = fact.data.reason === "stopped" ? "stop" : "kill";
-        const [boot] = factsBack(timeline, ["host.up", "host.down", "host.rebooting"], timeline.seekTime(fact.at + SECOND), { host });
+        const [boot] = factsBack(
+          timeline,
+          ["host.up", "host.down", "host.rebooting"],
+          timeline.seekTime(fact.at + SECOND),
+          { host },
+        );
         const isOfHost = boot !== undefined && boot.kind !== "host.up";
         const words = isOfHost
           ? `the ${kind === "stop" ? "reboot" : "crash"} of ${host}`
@@ -61,7 +71,8 @@ const FAULTS: ReadonlyMap<string, readonly [Disturbance["kind"], string]> = new 
   ["slow-disk", ["slow-disk", "the slow disk of"]],
 ]);
 
-const isDuring = ({ from, to }: Span, at: Micros): boolean => from <= at && (to === null || at < to);
+const isDuring = ({ from, to }: Span, at: Micros): boolean =>
+  from <= at && (to === null || at < to);
 
 /**
  * The fault that kept running members apart, if the root cause is one. No line says when it began or ended, so its times are
@@ -83,8 +94,12 @@ export function separation(
   const back = Math.min(...spans.map((span) => span.to ?? Number.POSITIVE_INFINITY));
   const leavesQuorum = 2 * (hosts.length + down.length) < members.length;
   // If the others had a quorum and long kept their leader, it was the return that deposed it.
-  const isReturn = leavesQuorum && from < outage.from - 2 * electionTimeout && back <= (outage.to ?? back) + electionTimeout;
-  const healed = outage.to === null ? null : Math.max(from + electionTimeout, outage.to - electionTimeout / 2);
+  const isReturn =
+    leavesQuorum &&
+    from < outage.from - 2 * electionTimeout &&
+    back <= (outage.to ?? back) + electionTimeout;
+  const healed =
+    outage.to === null ? null : Math.max(from + electionTimeout, outage.to - electionTimeout / 2);
   const to = isReturn ? outage.from : !leavesQuorum ? healed : Number.isFinite(back) ? back : null;
   const syncs = [...facts(timeline, ["etcd.slow-sync"])].filter(({ host }) => hosts.includes(host));
   const delay = syncs.reduce((most, { data }) => Math.max(most, numberOf(data, "took")), SECOND);
@@ -100,8 +115,12 @@ function awayAround(timeline: Timeline, host: string, outage: Outage): Span {
     if (textOf(data, "lead") !== "") break;
     lost = at;
   }
-  const back = findFact(facts(timeline, ["etcd.role"], start + 1, { host }), ({ data }) => textOf(data, "lead") !== "");
+  const back = findFact(
+    facts(timeline, ["etcd.role"], start + 1, { host }),
+    ({ data }) => textOf(data, "lead") !== "",
+  );
   // A member notices after one to two election timeouts.
-  const from = lost === null ? outage.from : Math.min(outage.from, lost - 1.5 * outage.electionTimeout);
+  const from =
+    lost === null ? outage.from : Math.min(outage.from, lost - 1.5 * outage.electionTimeout);
   return { from, to: back?.at ?? null };
 }

@@ -1,4 +1,4 @@
-import { type Micros, MINUTE, SECOND } from "../../core/kernel/index.js";
+import { MINUTE, type Micros, SECOND } from "../../core/kernel/index.js";
 import { numberOf, textOf } from "../../core/view/index.js";
 import { type Problem, quorumOutages, storyOf } from "../incident/index.js";
 import { compareNames, facts, type Span, type Timeline } from "../timeline/index.js";
@@ -31,7 +31,8 @@ const OUTAGE_MAX = 10 * MINUTE;
 const MEMBERS_MAX = 9;
 
 /** How much a simulated outage may differ from the real one. The logs show its beginning only within two election timeouts. */
-export const slackOf = ({ electionTimeout, lasted }: Incident): Micros => Math.max(2 * electionTimeout, lasted / 4);
+export const slackOf = ({ electionTimeout, lasted }: Incident): Micros =>
+  Math.max(2 * electionTimeout, lasted / 4);
 
 /** Returns the incident of the longest outage of a problem, or else why it cannot be rebuilt. */
 export function incidentOf(timeline: Timeline, problem: Problem): Incident | string {
@@ -40,8 +41,11 @@ export function incidentOf(timeline: Timeline, problem: Problem): Incident | str
   const length = ({ from, to }: Span) => (to ?? timeline.duration) - from;
   const main = problem.spans.reduce((best, span) => (length(span) > length(best) ? span : best));
   const starts = [...facts(timeline, ["etcd.started"])];
-  const named = problem.kind === "quorum" ? problem.names : (quorumOutages(timeline)[0]?.members ?? []);
-  const members = [...new Set(named.length > 0 ? named : starts.map(({ host }) => host))].sort(compareNames);
+  const named =
+    problem.kind === "quorum" ? problem.names : (quorumOutages(timeline)[0]?.members ?? []);
+  const members = [...new Set(named.length > 0 ? named : starts.map(({ host }) => host))].sort(
+    compareNames,
+  );
   if (members.length === 0 || members.length > MEMBERS_MAX)
     return `the logs show ${members.length} members, and a rebuilt cluster has 1 to ${MEMBERS_MAX}`;
 
@@ -52,20 +56,28 @@ export function incidentOf(timeline: Timeline, problem: Problem): Incident | str
   };
   const ms = (field: string) => numberOf(logged(field), field) * 1_000;
   const electionTimeout = ms("electionTimeoutMs") || SECOND;
-  if (ms("electionTimeoutMs") === 0) assumptions.push("The election timeout is etcd's default of 1 s.");
+  if (ms("electionTimeoutMs") === 0)
+    assumptions.push("The election timeout is etcd's default of 1 s.");
   const version = /^\d+\.\d+/.exec(textOf(logged("version"), "version"))?.[0];
   if (version === undefined) assumptions.push("The version of etcd is 3.5.");
   const roles = [...facts(timeline, ["etcd.role"])];
-  const seen = roles.find(({ data }) => data.role === "pre-candidate") ?? roles.find(({ data }) => data.role === "candidate");
+  const seen =
+    roles.find(({ data }) => data.role === "pre-candidate") ??
+    roles.find(({ data }) => data.role === "candidate");
   const setting = logged("preVote").preVote;
   const hasPreVote =
-    typeof setting === "boolean" ? setting : seen === undefined ? Number(version ?? 3.5) >= 3.5 : seen.data.role === "pre-candidate";
+    typeof setting === "boolean"
+      ? setting
+      : seen === undefined
+        ? Number(version ?? 3.5) >= 3.5
+        : seen.data.role === "pre-candidate";
 
   const outage = { ...main, members, electionTimeout };
   const story = storyOf(timeline, problem);
   const absent = absences(timeline, outage);
   const apart = separation(timeline, outage, story.rootCause, absent);
-  for (const { words } of apart) assumptions.push(`The times of ${words} are inferred from the roles of the members.`);
+  for (const { words } of apart)
+    assumptions.push(`The times of ${words} are inferred from the roles of the members.`);
   const over = Math.min(main.to ?? timeline.duration, main.from + OUTAGE_MAX);
   const disturbances = [...absent, ...apart]
     .filter(({ from, to }) => from < over && (to === null || to > main.from - LEAD))
@@ -74,15 +86,19 @@ export function incidentOf(timeline: Timeline, problem: Problem): Incident | str
   const [first] = disturbances;
   if (first === undefined || first.from > main.from + 2 * electionTimeout) {
     const { kind } = story.rootCause;
-    return kind === "unknown" ? "the logs do not show what began it" : `the simulator has no fault for ${kind}`;
+    return kind === "unknown"
+      ? "the logs do not show what began it"
+      : `the simulator has no fault for ${kind}`;
   }
   const leaders = disturbances.flatMap(({ from }) => {
     const host = timeline.at(timeline.seekTime(from - electionTimeout / 2)).leader?.host;
     return host === undefined || !members.includes(host) ? [] : [{ at: from, host }];
   });
-  if (leaders[0]?.at !== first.from) assumptions.push("Any member may have led when the first fault began.");
+  if (leaders[0]?.at !== first.from)
+    assumptions.push("Any member may have led when the first fault began.");
   // An outage that the logs do not see end is compared up to there, and one that ended gets time to last longer.
-  const end = over === main.to ? over + Math.max(8 * electionTimeout, (over - main.from) / 2) : over;
+  const end =
+    over === main.to ? over + Math.max(8 * electionTimeout, (over - main.from) / 2) : over;
   return {
     ...outage,
     ...{ sentence: story.sentence, version: version ?? "3.5", hasPreVote },

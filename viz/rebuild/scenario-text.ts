@@ -18,9 +18,14 @@ const time = (micros: Micros): string => `${Math.max(1, Math.round(micros / 1_00
 /** Names of scenarios have only small letters, digits and hyphens. */
 function namesOf(members: readonly string[]): ReadonlyMap<string, string> {
   const plain = members.map((host) =>
-    host.toLowerCase().replace(/[^a-z0-9]+/g, "-").slice(0, 50).replace(/^-|-$/g, ""),
+    host
+      .toLowerCase()
+      .replace(/[^a-z0-9]+/g, "-")
+      .slice(0, 50)
+      .replace(/^-|-$/g, ""),
   );
-  const areGood = new Set(plain).size === plain.length && plain.every((name) => /^(?!extra-)[a-z]/.test(name));
+  const areGood =
+    new Set(plain).size === plain.length && plain.every((name) => /^(?!extra-)[a-z]/.test(name));
   return new Map(members.map((host, i) => [host, areGood ? (plain[i] ?? "") : `member-${i + 1}`]));
 }
 
@@ -38,7 +43,12 @@ coreos:
       drop-ins:
         - { name: restart.conf, content: "[Service]\\nRestartSec=100ms\\nStartLimitInterval=0" }
 `;
-  const hosts = names.map((name, i) => ({ name, address: address(i), os: { version: "1.0.0" }, boot: "1s" }));
+  const hosts = names.map((name, i) => ({
+    name,
+    address: address(i),
+    os: { version: "1.0.0" },
+    boot: "1s",
+  }));
   return { hosts, cloud_config: { "*": config } };
 }
 
@@ -51,7 +61,8 @@ function gated({ disturbances, electionTimeout }: Incident): Disturbance[] {
       const healthy = (other.to ?? Number.POSITIVE_INFINITY) + 2 * electionTimeout;
       if (other.from <= from && from < healthy) from = healthy;
     }
-    if (Number.isFinite(from)) all.push({ ...stop, from, to: stop.to === null ? null : stop.to + from - stop.from });
+    if (Number.isFinite(from))
+      all.push({ ...stop, from, to: stop.to === null ? null : stop.to + from - stop.from });
   }
   return all.sort((a, b) => a.from - b.from);
 }
@@ -71,27 +82,35 @@ export function scenarioText(incident: Incident): string {
       action: { do: "move-leader", to: names.get(host) } as Fields,
     }));
     const plan: Fields[] = [];
-    for (const { kind, hosts: real, from, to, delay = 0 } of all.filter((one) => one.from < window.to)) {
+    for (const { kind, hosts: real, from, to, delay = 0 } of all.filter(
+      (one) => one.from < window.to,
+    )) {
       const hosts = named(real);
       const until = Math.min(to ?? window.to, window.to);
       const when = { at: at(from), for: time(until - from) };
       const others = named(members).filter((name) => !hosts.includes(name));
       const systemctl = (verb: string) => ({ do: "systemctl", verb, unit: UNIT, hosts });
       if (kind === "stop") actions.push({ real: from, action: systemctl("stop") });
-      if (kind === "stop" && until < window.to) actions.push({ real: until, action: systemctl("start") });
+      if (kind === "stop" && until < window.to)
+        actions.push({ real: until, action: systemctl("start") });
       const faults: Readonly<Record<Disturbance["kind"], readonly Fields[]>> = {
         stop: [],
         kill: hosts.map((host) => ({ kind: "kill-process", host, unit: UNIT })),
         pause: hosts.map((host) => ({ kind: "pause", host })),
         "slow-disk": hosts.map((host) => ({ kind: "slow-disk", host, delay: time(delay) })),
-        isolate: (others.length === 0 ? hosts : [hosts]).map((isolate) => ({ kind: "partition", isolate })),
+        isolate: (others.length === 0 ? hosts : [hosts]).map((isolate) => ({
+          kind: "partition",
+          isolate,
+        })),
         cut: [{ kind: "partition", between: [hosts.slice(0, 1), hosts.slice(1)] }],
         deafen: [{ kind: "partition", between: [others, hosts], one_way: true }],
         loss: [{ kind: "link", isolate: hosts, loss: LOSS }],
       };
       plan.push(...faults[kind].map((fault) => ({ ...when, ...fault })));
     }
-    const timeline = actions.sort((a, b) => a.real - b.real).map(({ real, action }) => ({ at: at(real), ...action }));
+    const timeline = actions
+      .sort((a, b) => a.real - b.real)
+      .map(({ real, action }) => ({ at: at(real), ...action }));
     return { timeline, faults: { plan } };
   };
 
@@ -101,26 +120,43 @@ export function scenarioText(incident: Incident): string {
     expect: [{ outage: `..${time(SECOND)}`, during }],
   });
   const variants: Record<string, Fields> = {};
-  if (!incident.hasPreVote) variants["pre-vote"] = variant("with --pre-vote", { etcd: { pre_vote: true } });
+  if (!incident.hasPreVote)
+    variants["pre-vote"] = variant("with --pre-vote", { etcd: { pre_vote: true } });
   if (members.length < 5) {
     const extra = Array.from({ length: 5 - members.length }, (_, i) => `extra-${i + 1}`);
     variants["five-members"] = variant("with five members", cluster([...names.values(), ...extra]));
   }
   const waiting = gated(incident);
-  if (waiting.length < disturbances.length || waiting.some((one, i) => one.from !== disturbances[i]?.from)) {
+  if (
+    waiting.length < disturbances.length ||
+    waiting.some((one, i) => one.from !== disturbances[i]?.from)
+  ) {
     const about = "with a lock that lets a member stop or reboot only while all others are healthy";
     variants.lock = variant(about, events(waiting));
   }
   // Without its only fault, nothing happens to a cluster.
-  for (const [i, one] of (disturbances.length > 1 ? disturbances.slice(-WITHOUT_MAX) : []).entries())
-    variants[`without-${i + 1}`] = variant(`without ${one.words}`, events(disturbances.filter((other) => other !== one)));
+  for (const [i, one] of (disturbances.length > 1
+    ? disturbances.slice(-WITHOUT_MAX)
+    : []
+  ).entries())
+    variants[`without-${i + 1}`] = variant(
+      `without ${one.words}`,
+      events(disturbances.filter((other) => other !== one)),
+    );
 
   const slack = slackOf(incident);
   const isLossy = disturbances.some(({ kind }) => kind === "loss");
   const document = new Document(
     {
-      ...{ orrery: 1, name: "rebuilt", about: `Rebuilt from real logs: ${printable(incident.sentence)}.` },
-      assumptions: [...incident.assumptions, ...(isLossy ? [`${LOSS} of the packets are lost.`] : [])].map(printable),
+      ...{
+        orrery: 1,
+        name: "rebuilt",
+        about: `Rebuilt from real logs: ${printable(incident.sentence)}.`,
+      },
+      assumptions: [
+        ...incident.assumptions,
+        ...(isLossy ? [`${LOSS} of the packets are lost.`] : []),
+      ].map(printable),
       duration: at(window.to),
       etcd: {
         ...{ version: incident.version, pre_vote: incident.hasPreVote },
@@ -129,7 +165,9 @@ export function scenarioText(incident: Incident): string {
       ...cluster([...names.values()]),
       probe: { every: "250ms" },
       ...events(disturbances),
-      expect: [{ outage: `${time(Math.max(SECOND, lasted - slack))}..${time(lasted + slack)}`, during }],
+      expect: [
+        { outage: `${time(Math.max(SECOND, lasted - slack))}..${time(lasted + slack)}`, during },
+      ],
       variants,
     },
     { aliasDuplicateObjects: false },
@@ -140,7 +178,8 @@ export function scenarioText(incident: Incident): string {
       for (const item of list.items) if (isMap(item)) item.flow = true;
     },
     Pair: (_, { key, value }) => {
-      if (isScalar(key) && /^(?:etcd|probe)$/.test(String(key.value)) && isMap(value)) value.flow = true;
+      if (isScalar(key) && /^(?:etcd|probe)$/.test(String(key.value)) && isMap(value))
+        value.flow = true;
     },
   });
   return document.toString({ lineWidth: 140 });

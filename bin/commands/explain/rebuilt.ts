@@ -13,7 +13,11 @@ export interface RebuildFlags {
 }
 
 /** Rebuilds the outage of real logs in the simulator, and saves the scenario if that is asked for. */
-export function rebuildOutage(timeline: Timeline, problems: readonly Problem[], flags: RebuildFlags): Rebuilt {
+export function rebuildOutage(
+  timeline: Timeline,
+  problems: readonly Problem[],
+  flags: RebuildFlags,
+): Rebuilt {
   const outage = problems.find(({ kind }) => kind === "quorum" || kind === "leader");
   const rebuilt = rebuild(timeline, outage ?? problems[0], Date.now() + flags.for / 1_000);
   if (flags.saveScenario !== undefined && rebuilt.scenario !== "")
@@ -37,5 +41,6 @@ export function printRebuilt(rebuilt: Rebuilt, { saveScenario }: RebuildFlags): 
   for (const assumed of rebuilt.assumed) console.log(`  ${printable(assumed)}`);
   if (!cameBack) console.log("  The logs do not show all that happened, so no change was tried.");
   else if (outcomes.length + skipped > 0) printOutcomes({ outcomes, skipped, certainty: null });
-  if (saveScenario !== undefined) console.log(`\nwrote ${printable(saveScenario)}, which \`orrery run\` takes`);
+  if (saveScenario !== undefined)
+    console.log(`\nwrote ${printable(saveScenario)}, which \`orrery run\` takes`);
 }

@@ -23,8 +23,8 @@ interface Boot {
 
 /**
  * Turns the first and last lines of boots and the signs of a shutdown into one `host.up` and one `host.down` for each boot. A boot
- * ended in order if it shows a shutdown. It ended uncleanly if the next one says so, or if the log has the kernel and other
- * programs but no shutdown. A filtered journal shows neither, and the reason is then `unexplained-reboot`.
+ * ended in order if it shows a shutdown. It ended uncleanly if the next one says so, or if the log has journald, or the kernel
+ * and other programs, but no shutdown. A filtered journal shows neither, and the reason is then `unexplained-reboot`.
  */
 export const followBoots: HostPass = (facts) => {
   const out: Finding[] = [];
@@ -97,6 +97,8 @@ export const followBoots: HostPass = (facts) => {
       case "journal.started":
         // journald also stops when the initrd ends, and then starts again.
         boot.isStopping = kind !== "journal.started";
+        // A log with journald's start would have had its stop.
+        if (kind === "journal.started" && isYoung(fact, boot)) markUnclean(boot);
         break;
       case "host.unclean-boot":
         markUnclean(boot);

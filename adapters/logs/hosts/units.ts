@@ -75,8 +75,10 @@ function isAnother(before: Finding, fact: Finding): boolean {
 export const joinFailures: HostPass = (facts) => {
   const out: Finding[] = [];
   const positions = new Map<string, number>();
+  let isLeaving = false;
   for (const found of facts) {
     if (found.kind === "host.up") positions.clear();
+    if (/^host\.(?:up|rebooting|powering-off)$/.test(found.kind)) isLeaving = found.kind !== "host.up";
     const unit = textOf(found.data, "unit");
     const isFailedJob = found.kind === "systemd.job" && found.data.result === "failed";
     if (found.kind !== "systemd.unit" && !isFailedJob) {
@@ -88,6 +90,8 @@ export const joinFailures: HostPass = (facts) => {
     }
     const failure = { unit, active: "failed", sub: "failed", result: "" };
     let fact: Finding = isFailedJob ? { ...found, kind: "systemd.unit", data: failure } : found;
+    // A busy mount fails in many an orderly shutdown.
+    if (isLeaving && unit.endsWith(".mount")) continue;
     const position = positions.get(unit) ?? -1;
     const before = out[position];
     const [was, is] = [before?.data.active, fact.data.active];

@@ -176,6 +176,7 @@ export const RAUC: Program = {
     failed(/(?<error>Failed (?:marking|to mark) slot.*)/, "finalize"),
     failed(/(?:^LastError:|Installation error:|^Installation \w{8} failed:) (?<error>.*)/, ""),
     failed(/(?<error>signature verification failed.*)/, "signature"),
+    row(/^installing `.*` failed: \d/, "update.failed", { step: "" }),
     row(/[Mm]arked slot(?:\(s\))? '?(?<slot>[\w.]+)'? as good/, "update.marked-good"),
     {
       match:

@@ -79,6 +79,9 @@ export function incidentOf(timeline: Timeline, problem: Problem): Incident | str
   for (const { words } of apart)
     assumptions.push(`The times of ${words} are inferred from the roles of the members.`);
   const over = Math.min(main.to ?? timeline.duration, main.from + OUTAGE_MAX);
+  const changes = [...facts(timeline, ["etcd.member-added", "etcd.member-removed"])];
+  if (changes.some(({ at, data }) => data.initial !== true && at > main.from - LEAD && at <= over))
+    return "members were added or removed at that time, which is not rebuilt";
   const disturbances = [...absent, ...apart]
     .filter(({ from, to }) => from < over && (to === null || to > main.from - LEAD))
     .map((one) => ({ ...one, from: Math.max(one.from, main.from - LEAD) }))

@@ -111,7 +111,8 @@ export function scenarioText(incident: Incident): string {
     const timeline = actions
       .sort((a, b) => a.real - b.real)
       .map(({ real, action }) => ({ at: at(real), ...action }));
-    return { timeline, faults: { plan } };
+    // In a variant, null removes what the scenario has.
+    return { timeline: timeline.length > 0 ? timeline : null, faults: plan.length > 0 ? { plan } : null };
   };
 
   const during = `${at(window.from - electionTimeout / 2)}..${at(window.to)}`;
@@ -154,6 +155,7 @@ export function scenarioText(incident: Incident): string {
         about: `Rebuilt from real logs: ${printable(incident.sentence)}.`,
       },
       assumptions: [
+        "The network is fast and loses nothing, apart from the faults.",
         ...incident.assumptions,
         ...(isLossy ? [`${LOSS} of the packets are lost.`] : []),
       ].map(printable),
@@ -164,7 +166,7 @@ export function scenarioText(incident: Incident): string {
       },
       ...cluster([...names.values()]),
       probe: { every: "250ms" },
-      ...events(disturbances),
+      ...Object.fromEntries(Object.entries(events(disturbances)).filter(([, part]) => part !== null)),
       expect: [
         { outage: `${time(Math.max(SECOND, lasted - slack))}..${time(lasted + slack)}`, during },
       ],

@@ -47,19 +47,21 @@ const NOTHING: Rebuilt = {
 };
 
 /**
- * Rebuilds the outage of a problem in real logs. It has come back if most seeds have one of about its length. Only then are
+ * Rebuilds the outage of the worst of the problems of real logs that is one. It has come back if most seeds have one of about its length. Only then are
  * the changes tried.
  *
- * @param problem - undefined if the logs show none
  * @param deadline - `Date.now()` after which no change is tried
  */
 export function rebuild(
   timeline: Timeline,
-  problem: Problem | undefined,
+  problems: readonly Problem[],
   deadline: number,
 ): Rebuilt {
+  const problem = problems.find(({ kind }) => kind === "quorum" || kind === "leader");
   const incident =
-    problem === undefined ? "the logs show no outage" : incidentOf(timeline, problem);
+    problem === undefined
+      ? "the logs show no time in which etcd had no quorum or no leader"
+      : incidentOf(timeline, problem);
   if (typeof incident === "string") return { ...NOTHING, refusal: incident };
   const text = scenarioText(incident);
   const parsed = parseScenario(text, { file: "rebuilt.yaml" });

@@ -22,7 +22,7 @@ export interface Incident extends Outage {
   readonly assumptions: readonly string[];
 }
 
-/** What is over earlier than this before an outage has no part in it. What still lasts begins here. */
+/** A fault that began earlier than this before an outage begins here. */
 const LEAD = 2 * MINUTE;
 
 /** Only the beginning of a longer outage is rebuilt. */
@@ -34,10 +34,8 @@ const MEMBERS_MAX = 9;
 export const slackOf = ({ electionTimeout, lasted }: Incident): Micros =>
   Math.max(2 * electionTimeout, lasted / 4);
 
-/** Returns the incident of the longest outage of a problem, or else why it cannot be rebuilt. */
+/** Returns the incident of the longest outage of a problem with the quorum or the leader, or else why it cannot be rebuilt. */
 export function incidentOf(timeline: Timeline, problem: Problem): Incident | string {
-  if (problem.kind !== "quorum" && problem.kind !== "leader")
-    return "only a time in which etcd had no quorum or no leader can be rebuilt";
   const length = ({ from, to }: Span) => (to ?? timeline.duration) - from;
   const main = problem.spans.reduce((best, span) => (length(span) > length(best) ? span : best));
   const starts = [...facts(timeline, ["etcd.started"])];
@@ -82,8 +80,11 @@ export function incidentOf(timeline: Timeline, problem: Problem): Incident | str
   const changes = [...facts(timeline, ["etcd.member-added", "etcd.member-removed"])];
   if (changes.some(({ at, data }) => data.initial !== true && at > main.from - LEAD && at <= over))
     return "members were added or removed at that time, which is not rebuilt";
+  // A member that was back well before the outage, or before the cluster had formed, has no part in it.
+  const formed = Math.min(timeline.chronicle.reigns[0]?.from ?? 0, main.from - 2 * electionTimeout);
+  const recent = Math.max(formed, main.from - 4 * electionTimeout);
   const disturbances = [...absent, ...apart]
-    .filter(({ from, to }) => from < over && (to === null || to > main.from - LEAD))
+    .filter(({ from, to }) => from < over && (to === null || to > recent))
     .map((one) => ({ ...one, from: Math.max(one.from, main.from - LEAD) }))
     .sort((a, b) => a.from - b.from);
   const [first] = disturbances;

@@ -112,7 +112,10 @@ export function scenarioText(incident: Incident): string {
       .sort((a, b) => a.real - b.real)
       .map(({ real, action }) => ({ at: at(real), ...action }));
     // In a variant, null removes what the scenario has.
-    return { timeline: timeline.length > 0 ? timeline : null, faults: plan.length > 0 ? { plan } : null };
+    return {
+      timeline: timeline.length > 0 ? timeline : null,
+      faults: plan.length > 0 ? { plan } : null,
+    };
   };
 
   const during = `${at(window.from - electionTimeout / 2)}..${at(window.to)}`;
@@ -166,7 +169,9 @@ export function scenarioText(incident: Incident): string {
       },
       ...cluster([...names.values()]),
       probe: { every: "250ms" },
-      ...Object.fromEntries(Object.entries(events(disturbances)).filter(([, part]) => part !== null)),
+      ...Object.fromEntries(
+        Object.entries(events(disturbances)).filter(([, part]) => part !== null),
+      ),
       expect: [
         { outage: `${time(Math.max(SECOND, lasted - slack))}..${time(lasted + slack)}`, during },
       ],
@@ -184,5 +189,5 @@ export function scenarioText(incident: Incident): string {
         value.flow = true;
     },
   });
-  return document.toString({ lineWidth: 140 });
+  return document.toString({ lineWidth: 140, blockQuote: "literal" });
 }

@@ -78,7 +78,8 @@ export const joinFailures: HostPass = (facts) => {
   let isLeaving = false;
   for (const found of facts) {
     if (found.kind === "host.up") positions.clear();
-    if (/^host\.(?:up|rebooting|powering-off)$/.test(found.kind)) isLeaving = found.kind !== "host.up";
+    if (/^host\.(?:up|rebooting|powering-off)$/.test(found.kind))
+      isLeaving = found.kind !== "host.up";
     const unit = textOf(found.data, "unit");
     const isFailedJob = found.kind === "systemd.job" && found.data.result === "failed";
     if (found.kind !== "systemd.unit" && !isFailedJob) {

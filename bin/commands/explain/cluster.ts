@@ -12,13 +12,12 @@ import {
 import type { Timeline } from "../../../viz/timeline/index.js";
 import { type AnswerFlags, printProblems } from "./answer.js";
 import { printDaemons, printReading, printStory } from "./print.js";
+import { printRebuilt, type RebuildFlags, rebuildOutage } from "./rebuilt.js";
 import { printOutcomes, tryOthers } from "./what-if.js";
 
 /** Flags of `orrery explain` without a host or unit. */
-export interface WhatIfFlags extends AnswerFlags {
+export interface WhatIfFlags extends AnswerFlags, RebuildFlags {
   readonly whatIf?: true;
-  /** Time for `--what-if`, in µs. */
-  readonly for: number;
 }
 
 /** Problems that are listed below the story of the worst one. */
@@ -32,10 +31,18 @@ export function explainCluster(
   flags: WhatIfFlags,
 ): void {
   const problems = problemsIn(timeline);
+  const isRebuilt =
+    isImported(timeline) && (flags.whatIf === true || flags.saveScenario !== undefined);
+  const rebuilt = isRebuilt ? rebuildOutage(timeline, problems, flags) : null;
   if (flags.json === true) {
     const [first] = problems;
     const isAsked = flags.whatIf === true && first !== undefined;
-    const whatIf = isAsked ? { whatIf: tryOthers(timeline, path, first, flags.for) } : {};
+    const whatIf =
+      rebuilt !== null
+        ? { whatIf: rebuilt }
+        : isAsked
+          ? { whatIf: tryOthers(timeline, path, first, flags.for) }
+          : {};
     const found = problems.flatMap((problem) => jsonOfProblem(timeline, problem));
     const reading = readingOf(timeline);
     const all = found.length === 0 && isUncertain(timeline) ? [jsonOfNothing(timeline)] : found;
@@ -51,6 +58,7 @@ export function explainCluster(
   const remark = `Operators have stopped ${listNames(stopped)}.`;
   if (worst === undefined && isUncertain(timeline)) {
     printStory(timeline, storyOf(timeline));
+    if (rebuilt !== null) printRebuilt(rebuilt, flags);
     printReading(timeline);
     return;
   }
@@ -64,7 +72,8 @@ export function explainCluster(
   }
   const story = storyOf(timeline, worst);
   printStory(timeline, story);
-  if (flags.whatIf === true) printOutcomes(tryOthers(timeline, path, worst, flags.for));
+  if (rebuilt !== null) printRebuilt(rebuilt, flags);
+  else if (flags.whatIf === true) printOutcomes(tryOthers(timeline, path, worst, flags.for));
   const { others, rest } = furtherStories(timeline, story, problems.slice(1));
   if (others.length + stopped.length > 0) console.log("\nalso");
   for (const { sentence } of others) console.log(`  ${printable(sentence)}.`);

@@ -2,7 +2,7 @@ import { Command, Option } from "commander";
 import type { LogHeader, LogRecord } from "../../../core/kernel/index.js";
 import { createSimulation, runHeader } from "../../../sim/campaign/index.js";
 import { explainHost } from "../../../viz/explain/index.js";
-import { chainOf, storyOfUnit, unitNames } from "../../../viz/incident/index.js";
+import { chainOf, isImported, storyOfUnit, unitNames } from "../../../viz/incident/index.js";
 import { clockOf, cutShort, Timeline } from "../../../viz/timeline/index.js";
 import { formatOption } from "../data.js";
 import { fileKind } from "../file-kind.js";
@@ -17,7 +17,7 @@ import { readDurationFlag } from "../live-flags.js";
 import { loadCodeOf } from "../log-code.js";
 import { checkLog, openLogFile } from "../open-log.js";
 import { readTimeline } from "../open-timeline.js";
-import { statusOf } from "../output/index.js";
+import { declareOutputs, statusOf } from "../output/index.js";
 import {
   choosePlan,
   openScenario,
@@ -52,12 +52,20 @@ export function explainCommand(): Command {
     .option("-s, --seed <n>", "random seed for a scenario", wholeNumber(0, SEED_MAX), 1)
     .option("--json", "print the explanation as JSON")
     .addOption(formatOption())
-    .option("--what-if", "also run it again without each fault or action, and with each safeguard")
+    .option(
+      "--what-if",
+      "also run it again without each fault or action, and with each safeguard; an outage in real logs is rebuilt first",
+    )
+    .option(
+      "--save-scenario <file>",
+      "like --what-if for real logs, and write the rebuilt scenario",
+    )
     .addOption(
       new Option("--for <time>", "time for --what-if")
         .argParser((text) => readDurationFlag("--for", text))
         .default(60_000_000, "1m"),
     );
+  declareOutputs(command, { saveScenario: "file" });
   return planOptions(scenarioOptions(realLogOptions(command)))
     .addHelpText(
       "after",
@@ -65,6 +73,7 @@ export function explainCommand(): Command {
 Examples:
   orrery explain run.orlog
   orrery explain logs/
+  orrery explain logs/ --what-if --save-scenario outage.yaml
   journalctl -o json -a --since -2h | orrery explain
   orrery explain run.orlog@10m
   orrery explain run.orlog unit/web.service
@@ -98,6 +107,16 @@ async function explain(
       : isLog
         ? readLog(path, at)
         : { timeline: await runScenario(path, at, options), cut: null };
+  const isWhole = seq === null && target === undefined;
+  if (options.saveScenario !== undefined && !(isImported(timeline) && isWhole)) {
+    const found = isWhole ? "a run or a recording" : "a host, a unit or a record";
+    wrongArgument(
+      path,
+      found,
+      "real logs as a whole, for --save-scenario",
+      "Leave out the option.",
+    );
+  }
   const flags = cut === null ? options : { ...options, cutShort: cut };
   if (cut !== null && flags.json !== true) console.log(`${cut}\n`);
   if (flags.whatIf === true) await loadCodeOf(timeline.header, path);

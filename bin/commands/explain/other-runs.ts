@@ -1,6 +1,6 @@
 import type { Micros } from "../../../core/kernel/index.js";
 import type { RunOrigin } from "../../../sim/campaign/index.js";
-import type { Problem } from "../../../viz/incident/index.js";
+import { isImported, type Problem } from "../../../viz/incident/index.js";
 import type { Timeline } from "../../../viz/timeline/index.js";
 import { originOf } from "../rerun.js";
 import { accept } from "../shared.js";
@@ -35,7 +35,10 @@ export function runOthers(
   if (header.kind !== "run" || header.origin.program === "serve") {
     const found = header.kind === "run" ? "a served cluster" : "a recording";
     const expected = "the log of a run, for --what-if";
-    wrongArgument(path, found, expected, "What real clients and hosts did can't be repeated.");
+    const advice = isImported(timeline)
+      ? "`orrery explain --what-if` rebuilds an outage from real logs."
+      : "What real clients and hosts did can't be repeated.";
+    wrongArgument(path, found, expected, advice);
   }
   const origin = accept(originOf(timeline, path));
   const alternatives = alternativesOf(origin, timeline, problem);

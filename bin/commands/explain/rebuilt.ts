@@ -7,7 +7,7 @@ import { printOutcomes } from "./what-if.js";
 
 /** Flags of `orrery explain` for real logs. */
 export interface RebuildFlags {
-  /** Time for the runs, in µs. */
+  /** Time for `--what-if`, in µs. */
   readonly for: number;
   readonly saveScenario?: string;
 }
@@ -18,8 +18,7 @@ export function rebuildOutage(
   problems: readonly Problem[],
   flags: RebuildFlags,
 ): Rebuilt {
-  const outage = problems.find(({ kind }) => kind === "quorum" || kind === "leader");
-  const rebuilt = rebuild(timeline, outage ?? problems[0], Date.now() + flags.for / 1_000);
+  const rebuilt = rebuild(timeline, problems, Date.now() + flags.for / 1_000);
   if (flags.saveScenario !== undefined && rebuilt.scenario !== "")
     saveOutput({ path: flags.saveScenario, kind: "file", content: rebuilt.scenario });
   return rebuilt;

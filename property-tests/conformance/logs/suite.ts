@@ -1,14 +1,15 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { importTexts } from "../../../adapters/logs/index.js";
-import { quorumOutages, storyOf } from "../../../viz/incident/index.js";
+import { problemsIn, quorumOutages, storyOf } from "../../../viz/incident/index.js";
 import { Timeline } from "../../../viz/timeline/index.js";
+import { rebuild } from "../../rebuild/index.js";
 import type { Report, Suite } from "../suite.js";
 import { type Case, readCases, withoutHead } from "./cases.js";
 import { judgeCause, judgePeriods, type Period } from "./judge.js";
 
 /** Logs don't show every cause, so single cases may differ. The suite fails if a share falls below its bar. */
-const RIGHT_MIN = { etcd: 0.85, public: 0.7, periods: 0.85 };
+const RIGHT_MIN = { etcd: 0.85, public: 0.7, periods: 0.85, rebuilt: 0.7 };
 const FALSE_MAX = 2;
 const HEAD_LOSS_MAX = 0.05;
 
@@ -30,6 +31,7 @@ export const realLogs: Suite = {
         report,
       );
       periods(whole, report);
+      rebuilt(whole, report);
     }
     if (has("logs/public"))
       causes(
@@ -48,7 +50,7 @@ function explained({ name, truth, files }: Case) {
   const outages = quorumOutages(timeline).flatMap(({ spans }) =>
     spans.map(({ from, to }): Period => ({ from: msOf(from), to: to === null ? null : msOf(to) })),
   );
-  return { name, truth, cause: storyOf(timeline).rootCause, outages };
+  return { name, truth, timeline, cause: storyOf(timeline).rootCause, outages };
 }
 
 type Explained = ReturnType<typeof explained>;
@@ -88,6 +90,25 @@ function causes(
   const expected = `${Math.ceil(shareMin * cases.length)} right, at most ${FALSE_MAX} false`;
   bar(report, title, holds, expected, `${right} of ${cases.length} causes right, ${wrong} false`);
   return right / cases.length;
+}
+
+/** Causes that are kills, freezes or partitions. */
+const REBUILT = /killed|-down|frozen|isolated|partition|one-way/;
+
+/** Of these runs, those count in which the client saw an outage, whether or not the logs show it. */
+function rebuilt(cases: readonly Explained[], report: Report): void {
+  const runs = cases.filter(
+    ({ truth }) => REBUILT.test(truth.cause) && truth.client?.noQuorum.length,
+  );
+  const back = runs.filter(({ name, timeline }) => {
+    const { cameBack, refusal, real, simulated } = rebuild(timeline, problemsIn(timeline), 0);
+    const fault = refusal || `${simulated.join(", ")} µs in place of ${real}`;
+    count(report, name, "the outage comes back", cameBack ? "" : fault);
+    return cameBack;
+  });
+  const least = Math.ceil(RIGHT_MIN.rebuilt * runs.length);
+  const actual = `${back.length} of ${runs.length} outages came back`;
+  bar(report, "rebuilt as scenarios", back.length >= least, `${least} come back`, actual);
 }
 
 function periods(cases: readonly Explained[], report: Report): void {

@@ -109,7 +109,13 @@ const ORDER: Record<string, readonly string[]> = {
     "observe serve drive status",
     "discovery fleet rollout",
   ],
-  viz: ["timeline", "explain pictures violation", "incident page status", "compare report plan rebuild rebuild", "tui"],
+  viz: [
+    "timeline",
+    "explain pictures violation",
+    "incident page status",
+    "compare report plan rebuild",
+    "tui",
+  ],
 };
 
 /** The folder directly below `parent` that a path is in; undefined for files of `parent` itself. */

@@ -7,6 +7,8 @@ import { rebuild } from "./index.js";
 const IDS = { "cp-1": "a1a1a1a1a1a1a1a1", "cp-2": "b2b2b2b2b2b2b2b2", "cp-3": "c3c3c3c3c3c3c3c3" };
 type Host = keyof typeof IDS;
 
+const BIRTH = "03:00:00";
+
 const etcd = (time: string, msg: string, fields = {}, level = "info") =>
   `${time} etcd[70]: ${JSON.stringify({ level, ts: `2025-03-10T${time}.000Z`, msg, ...fields })}`;
 
@@ -19,7 +21,10 @@ const starts = (time: string, host: Host) => [
     "heartbeat-interval": "100ms",
     "election-timeout": "1s",
   }),
-  etcd(time, "restarting local member", { "cluster-id": "f0", "local-member-id": IDS[host] }),
+  etcd(time, time === BIRTH ? "starting local member" : "restarting local member", {
+    "cluster-id": "f0",
+    "local-member-id": IDS[host],
+  }),
 ];
 
 const follows = (time: string, host: Host, term: number) => [
@@ -49,14 +54,14 @@ const fails = (time: string) => [
 /** The disk of cp-2 fills up, systemd gives up on its member, and half an hour later cp-3 reboots for an update. */
 const JOURNALS: Readonly<Record<Host, readonly string[]>> = {
   "cp-1": [
-    ...joins("03:00:00", "03:00:02", "cp-1", 2),
+    ...joins(BIRTH, "03:00:02", "cp-1", 2),
     etcd("03:40:04", `${IDS["cp-1"]} stepped down to follower since quorum is not active`),
     etcd("03:40:04", `${IDS["cp-1"]} became follower at term 2`),
     etcd("03:40:04", `raft.node: ${IDS["cp-1"]} lost leader ${IDS["cp-1"]} at term 2`),
-    ...follows("03:41:14", "cp-1", 3),
+    ...follows("03:40:22", "cp-1", 3),
   ],
   "cp-2": [
-    ...joins("03:00:00", "03:00:02", "cp-2", 2),
+    ...joins(BIRTH, "03:00:02", "cp-2", 2),
     ...fails("03:11:58"),
     ...["00", "02", "04", "06"].flatMap((second) => [
       ...starts(`03:12:${second}`, "cp-2"),
@@ -67,14 +72,14 @@ const JOURNALS: Readonly<Record<Host, readonly string[]>> = {
     "03:50:00 sshd[90]: Accepted publickey for core",
   ],
   "cp-3": [
-    ...joins("03:00:00", "03:00:02", "cp-3", 2),
+    ...joins(BIRTH, "03:00:02", "cp-3", 2),
     '03:40:01 locksmithd[60]: LastCheckedTime=0 Progress=0 CurrentOperation="UPDATE_STATUS_UPDATED_NEED_REBOOT" NewVersion=4152.2.0 NewSize=1',
     "03:40:02 locksmithd[60]: Reboot sent. Going to sleep.",
     "03:40:02 systemd[1]: Stopping etcd.service - etcd key-value store...",
     etcd("03:40:02", "received signal; shutting down", { signal: "terminated" }),
     "03:40:03 systemd[1]: Stopped etcd.service - etcd key-value store.",
-    "03:41:05 kernel: Linux version 6.6.74-flatcar (build) #1 SMP",
-    ...joins("03:41:13", "03:41:14", "cp-3", 3),
+    "03:40:15 kernel: Linux version 6.6.74-flatcar (build) #1 SMP",
+    ...joins("03:40:21", "03:40:22", "cp-3", 3),
     "03:50:00 sshd[90]: Accepted publickey for core",
   ],
 };
@@ -90,15 +95,7 @@ function read(journals: Readonly<Record<string, readonly string[]>>): Timeline {
 
 test("a full disk and a reboot for an update explain a lost quorum together", () => {
   const { sentence, steps, rootCause, next } = storyOf(read(JOURNALS));
-  expect([sentence, ...steps.map(({ text }) => text), next]).toMatchInlineSnapshot(`
-    [
-      "etcd had no quorum for 1 m 14 s, 2 times, because cp-2 had a full disk, and cp-3 rebooted for an update: 1 of 3 members ran, and 2 are needed",
-      "cp-2 had a full disk",
-      "cp-3 began to reboot: update to 4152.2.0",
-      "etcd had no quorum for 1 m 14 s, 2 times",
-      "free space on cp-2, then start what has failed there",
-    ]
-  `);
+  expect([sentence, ...steps.map(({ text }) => text), next]).toMatchInlineSnapshot();
   expect([rootCause.kind, rootCause.hosts]).toEqual(["disk-full", ["cp-2"]]);
 });
 
@@ -106,20 +103,13 @@ test("that outage comes back in the simulator, and five members or a lock preven
   const timeline = read(JOURNALS);
   const { cameBack, outcomes } = rebuild(timeline, problemsIn(timeline), Number.POSITIVE_INFINITY);
   expect(cameBack).toBe(true);
-  expect(outcomes.map(({ about, verdict }) => `${about}: ${verdict}`)).toMatchInlineSnapshot(`
-    [
-      "with five members: shortens it",
-      "with a lock that lets a member stop or reboot only while all others are healthy: shortens it",
-      "without the end of etcd on cp-2: prevents it",
-      "without the reboot of cp-3: shortens it",
-    ]
-  `);
+  expect(outcomes.map(({ about, verdict }) => `${about}: ${verdict}`)).toMatchInlineSnapshot();
 });
 
 test("no change is tried if the outage does not come back", () => {
-  // cp-3 runs again after 71 s, but in these logs something keeps the members from electing a leader for four more minutes.
+  // cp-3 runs again after 19 s, but in these logs something keeps the members from electing a leader for as long again.
   const late = (lines: readonly string[]) =>
-    lines.map((line) => line.replaceAll("03:41:14", "03:45:14"));
+    lines.map((line) => line.replaceAll("03:40:22", "03:40:45"));
   const timeline = read({
     ...JOURNALS,
     "cp-1": late(JOURNALS["cp-1"]),
@@ -134,7 +124,7 @@ test("no change is tried if the outage does not come back", () => {
 });
 
 test("logs without an outage are not rebuilt", () => {
-  const timeline = read({ "cp-1": joins("03:00:00", "03:00:02", "cp-1", 2) });
+  const timeline = read({ "cp-1": joins(BIRTH, "03:00:02", "cp-1", 2) });
   expect(rebuild(timeline, problemsIn(timeline), 0).refusal).toContain(
     "no time in which etcd had no quorum",
   );

@@ -1,4 +1,4 @@
-import { MINUTE, type Micros, SECOND } from "../../core/kernel/index.js";
+import { type Micros, SECOND } from "../../core/kernel/index.js";
 import { judge } from "../../sim/campaign/index.js";
 import { parseScenario, type Scenario, variantOf } from "../../sim/scenario/index.js";
 import type { Problem } from "../../viz/incident/index.js";
@@ -91,8 +91,8 @@ export function rebuild(
 }
 
 /** The longest time without a write, for each seed. Chance matters less in a long outage, and its runs cost more. */
-function outages(scenario: Scenario, { lasted }: Incident): Micros[] {
-  return (lasted > MINUTE ? [1, 2, 3] : [1, 2, 3, 4, 5]).map((seed) => {
+function outages(scenario: Scenario, { lasted, electionTimeout }: Incident): Micros[] {
+  return (lasted > 15 * electionTimeout ? [1, 2, 3] : [1, 2, 3, 4, 5]).map((seed) => {
     const { measured, crash } = judge({ scenario, seed, invariants: "cluster" }, false);
     if (crash !== null) throw new Error(crash);
     return measured[0]?.value ?? 0;

@@ -16,14 +16,14 @@ export interface Incident extends Outage {
   readonly lasted: Micros;
   /** In order of time, and cut to the window. */
   readonly disturbances: readonly Disturbance[];
-  /** Who led just before disturbances began. */
+  /** Who led when disturbances began, each with the time at which it should take over. */
   readonly leaders: readonly { readonly at: Micros; readonly host: string }[];
   /** What the logs do not show. */
   readonly assumptions: readonly string[];
 }
 
-/** A fault that began earlier than this before an outage begins here. */
-const LEAD = 2 * MINUTE;
+/** A fault that began more election timeouts than this before an outage begins here. */
+const LEAD = 12;
 
 /** Only the beginning of a longer outage is rebuilt. */
 const OUTAGE_MAX = 10 * MINUTE;
@@ -76,16 +76,17 @@ export function incidentOf(timeline: Timeline, problem: Problem): Incident | str
   const apart = separation(timeline, outage, story.rootCause, absent);
   for (const { words } of apart)
     assumptions.push(`The times of ${words} are inferred from the roles of the members.`);
+  const earliest = main.from - LEAD * electionTimeout;
   const over = Math.min(main.to ?? timeline.duration, main.from + OUTAGE_MAX);
   const changes = [...facts(timeline, ["etcd.member-added", "etcd.member-removed"])];
-  if (changes.some(({ at, data }) => data.initial !== true && at > main.from - LEAD && at <= over))
+  if (changes.some(({ at, data }) => data.initial !== true && at > earliest && at <= over))
     return "members were added or removed at that time, which is not rebuilt";
   // A member that was back well before the outage, or before the cluster had formed, has no part in it.
   const formed = Math.min(timeline.chronicle.reigns[0]?.from ?? 0, main.from - 2 * electionTimeout);
   const recent = Math.max(formed, main.from - 4 * electionTimeout);
   const disturbances = [...absent, ...apart]
     .filter(({ from, to }) => from < over && (to === null || to > recent))
-    .map((one) => ({ ...one, from: Math.max(one.from, main.from - LEAD) }))
+    .map((one) => ({ ...one, from: Math.max(one.from, earliest) }))
     .sort((a, b) => a.from - b.from);
   const [first] = disturbances;
   if (first === undefined || first.from > main.from + 2 * electionTimeout) {
@@ -94,11 +95,19 @@ export function incidentOf(timeline: Timeline, problem: Problem): Incident | str
       ? "the logs do not show what began it"
       : `the simulator has no fault for ${kind}`;
   }
-  const leaders = disturbances.flatMap(({ from }) => {
-    const host = timeline.at(timeline.seekTime(from - electionTimeout / 2)).leader?.host;
-    return host === undefined || !members.includes(host) ? [] : [{ at: from, host }];
-  });
-  if (leaders[0]?.at !== first.from)
+  const leaders: { at: Micros; host: string }[] = [];
+  for (const { from } of disturbances) {
+    const leader = timeline.at(timeline.seekTime(from - electionTimeout / 2)).leader;
+    if (leader === null || !members.includes(leader.host) || leader.host === leaders.at(-1)?.host)
+      continue;
+    // An operator needs some seconds to find the leader and move it.
+    const early = from - 4 * Math.max(SECOND, electionTimeout);
+    leaders.push({
+      at: from === first.from ? early : Math.max(early, leader.since),
+      host: leader.host,
+    });
+  }
+  if ((leaders[0]?.at ?? first.from) >= first.from)
     assumptions.push("Any member may have led when the first fault began.");
   // An outage that the logs do not see end is compared up to there, and one that ended gets time to last longer.
   const end =

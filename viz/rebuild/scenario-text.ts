@@ -41,7 +41,7 @@ coreos:
     - name: ${UNIT}
       command: start
       drop-ins:
-        - { name: restart.conf, content: "[Service]\\nRestartSec=100ms\\nStartLimitInterval=0" }
+        - { name: restart.conf, content: "[Service]\\nRestartSec=100ms\\nStartLimitInterval=0\\nTimeoutStopSec=500ms" }
 `;
   const hosts = names.map((name, i) => ({
     name,
@@ -78,7 +78,7 @@ export function scenarioText(incident: Incident): string {
 
   const events = (all: readonly Disturbance[]): Fields => {
     const actions = incident.leaders.map(({ at: real, host }) => ({
-      real: real - electionTimeout / 2,
+      real,
       action: { do: "move-leader", to: names.get(host) } as Fields,
     }));
     const plan: Fields[] = [];
@@ -118,7 +118,9 @@ export function scenarioText(incident: Incident): string {
     };
   };
 
-  const during = `${at(window.from - electionTimeout / 2)}..${at(window.to)}`;
+  // An election after an earlier fault is not this outage.
+  const watched = Math.max(window.from - electionTimeout / 2, incident.from - 2 * electionTimeout);
+  const during = `${at(watched)}..${at(window.to)}`;
   const variant = (about: string, changes: Fields) => ({
     ...{ about: printable(about), ...changes },
     expect: [{ outage: `..${time(SECOND)}`, during }],

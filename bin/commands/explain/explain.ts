@@ -187,7 +187,7 @@ function refuseScenarioOptions(command: Command): void {
   const option = command.options.find((candidate) => {
     const name = candidate.attributeName();
     return (
-      !/^(?:json|format|whatIf|for)$/.test(name) &&
+      !/^(?:json|format|whatIf|for|saveScenario|overwrite)$/.test(name) &&
       !REAL_LOG_FLAGS.some((flag) => flag === name) &&
       command.getOptionValueSource(name) === "cli"
     );

@@ -95,7 +95,15 @@ function read(journals: Readonly<Record<string, readonly string[]>>): Timeline {
 
 test("a full disk and a reboot for an update explain a lost quorum together", () => {
   const { sentence, steps, rootCause, next } = storyOf(read(JOURNALS));
-  expect([sentence, ...steps.map(({ text }) => text), next]).toMatchInlineSnapshot();
+  expect([sentence, ...steps.map(({ text }) => text), next]).toMatchInlineSnapshot(`
+    [
+      "etcd had no quorum for 20.0 s, because cp-2 had a full disk, and cp-3 rebooted for an update: 1 of 3 members ran, and 2 are needed",
+      "cp-2 had a full disk",
+      "cp-3 began to reboot: update to 4152.2.0",
+      "etcd had no quorum for 20.0 s",
+      "free space on cp-2, then start what has failed there",
+    ]
+  `);
   expect([rootCause.kind, rootCause.hosts]).toEqual(["disk-full", ["cp-2"]]);
 });
 
@@ -103,7 +111,14 @@ test("that outage comes back in the simulator, and five members or a lock preven
   const timeline = read(JOURNALS);
   const { cameBack, outcomes } = rebuild(timeline, problemsIn(timeline), Number.POSITIVE_INFINITY);
   expect(cameBack).toBe(true);
-  expect(outcomes.map(({ about, verdict }) => `${about}: ${verdict}`)).toMatchInlineSnapshot();
+  expect(outcomes.map(({ about, verdict }) => `${about}: ${verdict}`)).toMatchInlineSnapshot(`
+    [
+      "with five members: prevents it",
+      "with a lock that lets a member stop or reboot only while all others are healthy: prevents it",
+      "without the end of etcd on cp-2: prevents it",
+      "without the reboot of cp-3: prevents it",
+    ]
+  `);
 });
 
 test("no change is tried if the outage does not come back", () => {

@@ -99,9 +99,10 @@ test("a full disk and a reboot for an update explain a lost quorum together", ()
     [
       "etcd had no quorum for 20.0 s, because cp-2 had a full disk, and cp-3 rebooted for an update: 1 of 3 members ran, and 2 are needed",
       "cp-2 had a full disk",
+      "systemd gave up on etcd.service on cp-2 after 5 failures",
       "cp-3 began to reboot: update to 4152.2.0",
       "etcd had no quorum for 20.0 s",
-      "free space on cp-2, then start what has failed there",
+      "free space on cp-2, then \`systemctl reset-failed etcd.service; systemctl start etcd.service\`",
     ]
   `);
   expect([rootCause.kind, rootCause.hosts]).toEqual(["disk-full", ["cp-2"]]);

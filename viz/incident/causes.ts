@@ -2,6 +2,8 @@
 interface Cause {
   /** What the operator does next. HOST stands for the hosts of the cause, and UNIT for its unit. */
   readonly next: string;
+  /** Replaces it if the unit is known. */
+  readonly nextForUnit?: string;
   /** Ordinary work, which does harm only together with a fault. */
   readonly isRoutine?: true;
 }
@@ -97,7 +99,10 @@ export const CAUSES: Readonly<Record<string, Cause>> = {
     next: "save the trace from the console or pstore of HOST, and boot the previous release",
   },
   "host-frozen": { next: "check HOST for a paused VM or swapping" },
-  "disk-full": { next: "free space on HOST, then start what has failed there" },
+  "disk-full": {
+    next: "free space on HOST, then start what has failed there",
+    nextForUnit: `free space on HOST, then ${RESTART}`,
+  },
   "disk-error": { next: "check `dmesg` and SMART on HOST, and replace the disk" },
   "disk-pressure": { next: "free space on HOST, for example by removing unused images" },
   "slow-disk": { next: "check the disk of HOST with `iostat -x`; give etcd a disk of its own" },
@@ -158,7 +163,8 @@ export const isRoutine = (kind: string): boolean => causeNamed(kind)?.isRoutine 
 
 /** The operator's next step for a kind of cause; "" if there is none. */
 export function nextStep(kind: string, hosts: string, unit: string): string {
-  return (causeNamed(kind)?.next ?? "").replace(/HOST|UNIT/g, (word) =>
+  const { next = "", nextForUnit = next } = causeNamed(kind) ?? {};
+  return (unit === "" ? next : nextForUnit).replace(/HOST|UNIT/g, (word) =>
     word === "HOST" ? hosts || "the host" : unit || "NAME.service",
   );
 }

@@ -75,6 +75,7 @@ function isAnother(before: Finding, fact: Finding): boolean {
 export const joinFailures: HostPass = (facts) => {
   const out: Finding[] = [];
   const positions = new Map<string, number>();
+  const loops = new Map<string, { readonly failures: number; readonly at: number }>();
   let isLeaving = false;
   for (const found of facts) {
     if (found.kind === "host.up") positions.clear();
@@ -109,6 +110,12 @@ export const joinFailures: HostPass = (facts) => {
         out[position] = amended(before, { ...fact.data, result });
         continue;
       }
+    }
+    if (fact.data.active === "failed") {
+      const loop = loops.get(unit);
+      const failures = loop !== undefined && fact.at - loop.at <= FAILURE_MAX ? loop.failures : 0;
+      if (fact.data.result === "start-limit-hit") fact = amended(fact, { failures });
+      else loops.set(unit, { failures: failures + 1, at: fact.at });
     }
     if (fact.data.sub === "auto-restart")
       fact = amended(fact, { result: before?.data.result ?? "" });

@@ -1,7 +1,7 @@
 import { UNREACHABLE } from "../../status/index.js";
-import { fieldsOf, textOf } from "../fields.js";
+import { fieldsOf, numberOf, textOf } from "../fields.js";
 import { formatTime } from "../time.js";
-import { printable } from "../words.js";
+import { counted, printable } from "../words.js";
 import { cycleSentence } from "./real-hosts.js";
 import { because, lookUp, plain, type Rows } from "./row.js";
 
@@ -122,8 +122,11 @@ export const HOST: Rows<"host" | "cloudinit" | "status" | "systemd"> = {
       const result = ["", "success"].includes(text("result")) ? "" : `, ${text("result")}`;
       return `${text("unit")} ${text("active")} (${text("sub")})${result}`;
     },
-    sentence: ({ host, text }) => {
+    sentence: ({ host, data, text }) => {
       const [unit, active] = [text("unit"), text("active")];
+      const failures = numberOf(data, "failures");
+      if (failures > 0)
+        return `systemd gave up on ${unit} on ${host} after ${counted(failures, "failure")}`;
       const failed = `${unit} failed on ${host} (${text("result")})`;
       if (active === "failed") return failed;
       if (active === "active") return `${unit} ran on ${host}`;

@@ -46,7 +46,8 @@ const removedWhileServing: EndRule = (history, { host, fact, failures }) => {
   return { who: [host], text: "was told that it had been removed", facts: [fact], missing };
 };
 
-const failed: EndRule = (history, { host, fact, failures }) => {
+const failed: EndRule = (history, down) => {
+  const { host, fact, failures } = down;
   const failure = failures.find(({ data }) => CAUSES.has(textOf(data, "failure")));
   if (failure === undefined) return null;
   const word = textOf(failure.data, "failure");
@@ -58,7 +59,13 @@ const failed: EndRule = (history, { host, fact, failures }) => {
     .all("etcd.member-removed")
     .findLast(({ data }) => isRemoved && data.name === host);
   const reason = blame(history, CAUSES.get(word) ?? "", [host], text, removal, failure);
-  return fact.kind === "etcd.stopped" ? { ...reason, facts: [fact, ...reason.facts] } : reason;
+  const limit = history.within(down, 0, "systemd.unit").find((each) => {
+    const isOwn = each.host === host && ETCD_UNIT.test(textOf(each.data, "unit"));
+    return isOwn && each.data.result === "start-limit-hit";
+  });
+  const facts = [fact.kind === "etcd.stopped" ? fact : [], reason.facts, limit ?? []].flat();
+  const unit = limit && { unit: textOf(limit.data, "unit") };
+  return { ...reason, facts, cause: reason.cause && { ...reason.cause, ...unit } };
 };
 
 const neverStarted: EndRule = (history, { host, fact }) => {

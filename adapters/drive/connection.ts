@@ -28,9 +28,11 @@ export interface HostConnection {
   readonly shell: OpenSshShell | null;
   readonly machine: string;
   readonly boot: string;
+  /** The address at which the host was reached, as it sees it; "" if unknown. */
+  readonly address: string;
 }
 
-const IDENTITY = "cat /etc/machine-id /proc/sys/kernel/random/boot_id";
+const IDENTITY = "cat /etc/machine-id /proc/sys/kernel/random/boot_id; echo $SSH_CONNECTION";
 const LOGIN_MS = 30_000;
 
 /** Connects. `signal` closes the connection, at any time. @throws Error with a message for users */
@@ -51,8 +53,8 @@ export async function connectHost(
   return { ...identity, shell, systemd: await LiveSystemd.over(shell) };
 }
 
-function identityOf(text: string): Pick<HostConnection, "machine" | "boot"> {
-  const [machine = "", boot = ""] = text.split("\n");
+function identityOf(text: string): Pick<HostConnection, "machine" | "boot" | "address"> {
+  const [machine = "", boot = "", connection = ""] = text.split("\n");
   if (!/^[0-9a-f]{32}$/.test(machine)) throw new Error("the host has no /etc/machine-id");
-  return { machine, boot };
+  return { machine, boot, address: connection.split(" ")[2] ?? "" };
 }

@@ -212,7 +212,7 @@ export class HostSession {
     const seat: RunningMachine<FleetStimulus> = world.run(
       this.#host.name,
       fleetd,
-      { ...fleet, machineId, publicIp: addressOf(this.#host.target) },
+      { ...fleet, machineId, publicIp: addressOf(this.#host.target, this.#connection) },
       (effect, seq) => {
         asked(this.#host.name, effect);
         performer.perform(effect, (stimulus) => seat.deliver(stimulus, seq));
@@ -248,7 +248,7 @@ export class HostSession {
 /** The exit code of a process that SIGKILL has ended. */
 const KILLED = 137;
 
-/** The address that fleetd publishes: the one we connect to, unless that is a name. */
-function addressOf({ host }: SshDestination): string {
-  return isIP(host) === 0 ? "" : host;
+/** The address that fleetd publishes: the one we connect to, or for a name the one at which we arrived. */
+function addressOf({ host }: SshDestination, { address }: HostConnection): string {
+  return [host, address].find((text) => isIP(text) !== 0) ?? "";
 }

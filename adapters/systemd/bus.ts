@@ -58,11 +58,11 @@ export class SystemBus {
   #gone: BusError | null = null;
   readonly #listeners: ((reason: string) => void)[] = [];
 
-  private constructor(stream: Duplex, uid: number) {
+  private constructor(stream: Duplex, uid: number, why: Promise<string>) {
     this.#stream = stream;
     stream.on("error", (error) => this.lost(error.message));
     for (const event of ["end", "close"]) {
-      stream.on(event, () => this.lost("the bus closed the connection"));
+      stream.on(event, () => void why.then((reason) => this.lost(reason)));
     }
     this.#connection = createConnection({
       stream: identified(stream, uid),
@@ -79,10 +79,16 @@ export class SystemBus {
    * Connects to a bus over a stream.
    *
    * @param uid - as which the other end of the stream is connected to the bus
+   * @param why - says why the stream has ended, once it has
    * @throws BusError if the bus does not accept us within `deadlineMs`
    */
-  static async over(stream: Duplex, uid: number, deadlineMs: number): Promise<SystemBus> {
-    const bus = new SystemBus(stream, uid);
+  static async over(
+    stream: Duplex,
+    uid: number,
+    deadlineMs: number,
+    why = Promise.resolve("the bus closed the connection"),
+  ): Promise<SystemBus> {
+    const bus = new SystemBus(stream, uid, why);
     try {
       await bus.call(daemonCall("Hello"), deadlineMs);
       return bus;

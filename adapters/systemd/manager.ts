@@ -71,15 +71,13 @@ export class LiveSystemd {
   static async over(shell: StreamingShell): Promise<LiveSystemd> {
     const options = { timeoutMs: DEADLINE.login, root: true };
     const { stream, ended, kill } = await shell.start("exec systemd-stdio-bridge", options);
-    // The exit of ssh says why the stream ended, so the bus must not notice that first.
-    const end = ended.then((how) =>
-      how instanceof SshError
-        ? how
-        : new Error(`systemd-stdio-bridge ended: ${how.stderr.trim() || `exit code ${how.code}`}`),
+    const why = ended.then((end) =>
+      end instanceof SshError
+        ? end.message
+        : `its D-Bus is gone: ${end.stderr.trim() || `systemd-stdio-bridge ended with ${end.code}`}`,
     );
-    void end.then((error) => stream.destroy(error));
     try {
-      const bus = await SystemBus.over(stream, 0, DEADLINE.daemon);
+      const bus = await SystemBus.over(stream, 0, DEADLINE.daemon, why);
       bus.onGone(kill);
       return await LiveSystemd.#subscribed(bus, filesThrough(shell));
     } catch (error) {

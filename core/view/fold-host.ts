@@ -1,6 +1,6 @@
 import type { Micros } from "../kernel/index.js";
 import type { Draft } from "./draft.js";
-import { isReboot, UNREACHABLE } from "./facts/index.js";
+import { GONE, isReboot, UNREACHABLE } from "./facts/index.js";
 import {
   type Fields,
   fieldsOf,
@@ -19,6 +19,7 @@ const ROLES: readonly string[] = ["follower", "pre-candidate", "candidate", "lea
 /** Applies `host.up`: the host has booted. */
 export function hostUp(draft: Draft, index: number, fields: Fields, at: Micros): void {
   const host = draft.edit(index);
+  if (fields.rebooted === true && host.reason === UNREACHABLE) draft.cluster.reboots++;
   host.power = "up";
   host.since = at;
   host.reason = "";
@@ -47,12 +48,14 @@ export function hostDown(
   const reason = textOf(fields, "reason");
   const { power: before, terminatedAt } = draft.host(index);
   const ends = terminatedAt !== null && at >= terminatedAt;
+  // A real host that falls silent may be rebooting, cut off or dead.
+  const isUnseen = reason === UNREACHABLE || reason === GONE;
   const planned = kind === "host.rebooting" || before === "rebooting" || isReboot(reason);
   const host = draft.edit(index);
   // Of a host that cannot be reached, a recording learns only later whether it rebooted or crashed.
   if (before === "up" || (before === "down" && host.reason === UNREACHABLE)) {
     if (planned) draft.cluster.reboots++;
-    else if (kind === "host.down" && !ends && reason !== UNREACHABLE) draft.cluster.crashes++;
+    else if (kind === "host.down" && !ends && !isUnseen) draft.cluster.crashes++;
   }
   if (before === "up") host.since = at;
   host.power = planned ? "rebooting" : "down";

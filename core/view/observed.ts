@@ -11,7 +11,10 @@ const LOCK = "/coreos.com/updateengine/rebootlock/semaphore";
  * key that `orrery observe` has recorded. Null for other records.
  */
 export function factOfRecording(record: FoldRecord, names: HostNames): FoldRecord | null {
-  if (record.kind === "link.up") return { ...record, kind: "host.up", data: { version: "" } };
+  if (record.kind === "link.up") {
+    const rebooted = fieldsOf(record.data).rebooted === true;
+    return { ...record, kind: "host.up", data: { version: "", ...(rebooted ? { rebooted } : {}) } };
+  }
   if (record.kind !== "link.down") return factOfKey(record, names);
   if (isAgentExit(textOf(fieldsOf(record.data), "reason"))) return null;
   return { ...record, kind: "host.down", data: { reason: UNREACHABLE } };
@@ -47,7 +50,8 @@ function factOfKey(record: FoldRecord, names: HostNames): FoldRecord | null {
       const state = parsed(value);
       const [active, sub] = [textOf(state, "activeState"), textOf(state, "subState")];
       const data = { unit: name, active: active || "inactive", sub: sub || "dead" };
-      return fact("fleet.unit-state", data, names.ofMachine(last));
+      const how = fields.expired === true ? { expired: true } : {};
+      return fact("fleet.unit-state", { ...data, ...how }, names.ofMachine(last));
     }
     case "job target":
       return value === ""

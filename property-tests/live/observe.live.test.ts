@@ -1,8 +1,13 @@
-import { mkdtempSync, rmSync } from "node:fs";
+import { execFileSync } from "node:child_process";
+import { once } from "node:events";
+import { mkdtempSync, readFileSync, rmSync, statSync } from "node:fs";
+import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect, test } from "vitest";
-import { EtcdV3Client, isUnreachable } from "../../adapters/etcd/index.js";
+import { pipeline } from "node:stream";
+import { createServer } from "node:tls";
+import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { EtcdV2Client, EtcdV3Client, isUnreachable } from "../../adapters/etcd/index.js";
 import type { LogRecord } from "../../core/kernel/index.js";
 import { EtcdServer } from "./etcd-server.js";
 import { whyNot } from "./needs.js";
@@ -228,3 +233,94 @@ test.skipIf(reason !== null)(
     expect(orrery.errorOutput).toContain("within 1 s");
   },
 );
+
+test.skipIf(reason !== null)(
+  "a recording is private, has no secret values, keeps them out when it is continued, and verifies",
+  async () => {
+    const out = join(folder, "secrets.orlog");
+    const v2 = new EtcdV2Client({ endpoints: [etcd.url] });
+    const write = async (round: number): Promise<void> => {
+      for (const key of ["/s/secrets/default/db", "/s/token", "/s/plain"]) {
+        const value = `${key === "/s/plain" ? "public" : "hunter"}${round}`;
+        await change(key, value);
+        await v2.ask({ op: "put", key, value }, 5_000_000);
+      }
+    };
+    const flags = ["observe", "--etcd", etcd.url, "--prefix", "/s/", "--out", out, "--json"];
+    await write(0);
+    for (const [round, more] of [
+      [1, ["--secret", "/s/tok"]],
+      [2, []],
+    ] as const) {
+      const orrery = new Orrery(...flags, ...more);
+      await until(30, "both APIs", () => orrery.errorOutput.split("connected to").length === 3);
+      await write(round);
+      await until(30, "the puts", () => orrery.output.split(`public${round}","rev`).length >= 3);
+      expect(await orrery.end("SIGINT")).toBe(0);
+      expect(orrery.output).not.toContain("hunter");
+    }
+    v2.close();
+    expect(readFileSync(out, "utf8")).not.toContain("hunter");
+    expect(readFileSync(out, "utf8")).toMatch(/"key":"\/s\/token","value":"","hmac":"\w{32}"/);
+    expect(statSync(out).mode & 0o777).toBe(0o600);
+    expect(rederiveFile(out)).toMatchObject({ ok: true });
+    const late = new Orrery(...flags, "--secret", "/s/plain");
+    expect(await late.exit()).toBe(2);
+    expect(late.errorOutput).toContain("may already have");
+  },
+);
+
+test.skipIf(reason !== null)(
+  "TLS to an address takes ETCDCTL_CACERT, prints no warning, and checks the address",
+  async () => {
+    const [key, cert] = [join(folder, "key.pem"), join(folder, "cert.pem")];
+    const request = "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=etcd";
+    const names = ["-addext", "subjectAltName=IP:127.0.0.1", "-keyout", key, "-out", cert];
+    execFileSync("openssl", [...request.split(" "), ...names], { stdio: "ignore" });
+    const tls = {
+      key: readFileSync(key),
+      cert: readFileSync(cert),
+      ALPNProtocols: ["h2", "http/1.1"],
+    };
+    vi.stubEnv("ETCDCTL_CACERT", cert);
+    for (const [address, code] of [
+      ["127.0.0.1", 0],
+      ["127.0.0.2", 2],
+    ] as const) {
+      const front = createServer(tls, (socket) => {
+        pipeline(socket, connect(Number(new URL(etcd.url).port), "127.0.0.1"), socket, () => {});
+      });
+      await once(front.listen(0, address), "listening");
+      const url = `https://${address}:${Object(front.address()).port}`;
+      const out = join(folder, `${address}.orlog`);
+      const limit = code === 0 ? [] : ["--start-timeout", "1s"];
+      const orrery = new Orrery(
+        "observe",
+        "--etcd",
+        url,
+        "--prefix",
+        "none",
+        "--out",
+        out,
+        ...limit,
+      );
+      await orrery.waitForMessage(code === 0 ? "watching for changes" : "E_CONNECT");
+      expect(await (code === 0 ? orrery.end("SIGINT") : orrery.exit())).toBe(code);
+      expect(orrery.errorOutput).not.toContain("DEP0123");
+      front.close();
+    }
+    vi.unstubAllEnvs();
+  },
+);
+
+// Last, because it locks this etcd.
+test.skipIf(reason !== null)("if v3 is denied and v2 answers, the exit code is 2", async () => {
+  for (const words of ["user add root:word", "user grant-role root root", "auth enable"]) {
+    execFileSync("etcdctl", ["--endpoints", etcd.url, ...words.split(" ")], { stdio: "ignore" });
+  }
+  const out = join(folder, "denied.orlog");
+  const orrery = new Orrery("observe", "--etcd", etcd.url, "--start-timeout", "2s", "--out", out);
+  await orrery.waitForMessage("E_CONNECT");
+  await orrery.waitForMessage("v2: connected");
+  expect(await orrery.end("SIGINT")).toBe(2);
+});

@@ -251,10 +251,8 @@ function hosts(report: Report, tone: Toner): string[] {
     right("boots"),
     right("down"),
   ];
-  const head = [`${tone("hosts", "bold")}  ${printable(versions)}`, restarts].filter(
-    (s) => s !== "",
-  );
-  return ["", ...paragraph(head.join("; "), 2), ...table(columns, rows, tone)];
+  const head = [printable(versions), restarts].filter((part) => part !== "").join("; ");
+  return ["", ...paragraph(`${tone("hosts", "bold")}  ${head}`, 2), ...table(columns, rows, tone)];
 }
 
 function faults(report: Report, tone: Toner): string[] {

@@ -70,13 +70,13 @@ describe.skipIf(whyNot("lab") !== null)("as a user with sudo behind a jump host"
     await orrery.waitForMessage("beat.service is active");
     const host = /(\w+): beat.service is active/.exec(orrery.errorOutput)?.[1] ?? "";
     expect(await on(host, `ls ${SLOW_GENERATOR}`)).toBe("");
-    expect(orrery.errorOutput).not.toContain("lost");
+    expect(orrery.errorOutput).not.toContain(": lost");
   });
 
   test("a host that loses only SSH has stopped its unit before another starts it", async () => {
     await until(10, "a beat", () => beats("h1").length + beats("h2").length > 0);
     const [from, to] = beats("h1").length > 0 ? (["h1", "h2"] as const) : (["h2", "h1"] as const);
-    const rule = "ipproto tcp sport 22 blackhole";
+    const rule = "ipproto 6 sport 22 blackhole";
     const block = `sleep 1; ip rule add ${rule}; until [ -e /disk/open ]; do sleep 0.2; done; ip rule del ${rule}`;
     await on(from, `systemd-run sh -c ${shellWord(block)}`);
     await until(60, "the unit to move", () => beats(to).length > 5);

@@ -126,6 +126,11 @@ const COMMANDS: Readonly<Record<string, Entry>> = {
     summary: "rehearse an OS update of your hosts, then carry it out",
     load: async () => (await import("./rollout/rollout.js")).rolloutCommand(),
   },
+  scenario: {
+    group: REAL,
+    summary: "write a scenario that begins as real hosts are",
+    load: async () => (await import("./scenario-from.js")).scenarioCommand(),
+  },
   drive: {
     group: REAL,
     summary: "run fleet's engine and agents on real hosts",

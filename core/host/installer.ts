@@ -26,6 +26,12 @@ const ERRORS: Readonly<Record<InstallFailure, string>> = {
   "install-fails": "failed to write the slot: input/output error",
 };
 
+/** What update_engine knows of a release that it has not downloaded itself. */
+const LOCAL_PAYLOAD = {
+  ...{ urls: [], packageName: "", sizeBytes: 0, sha256: "" },
+  ...{ isDelta: false, disablePayloadBackoff: true, maxFailureCountPerUrl: null },
+};
+
 /** Part of an installation's time that checking the image takes. */
 const CHECK_SHARE = 0.1;
 
@@ -102,9 +108,12 @@ function slotsChanged(step: HostStep, running: SlotName, change: string, slot: S
   out.facts.push({ kind: "update.slots", running, slots: viewSlots(host.slots) });
   if (!host.updateRunning) return;
   (host.agent?.state ?? host.update).slots = copySlots(host.slots);
-  if (host.agent !== undefined || host.update.stage !== "none") return;
-  const isStaged = isArmed(host.slots, running) && change !== "mark-bad" && change !== "write";
+  if (host.agent !== undefined || (host.update.stage !== "none" && change !== "set")) return;
+  const other = host.slots[otherSlot(running)];
+  // Until the running slot is marked good the old one is next, but that is no update.
+  const isStaged = isArmed(host.slots, running) && host.slots[running].successful;
   host.update.status = isStaged ? "UPDATED_NEED_REBOOT" : "IDLE";
+  host.update.manifest = isStaged ? { ...LOCAL_PAYLOAD, version: other.version ?? "" } : null;
   // In a step of its own, because locksmithd may reboot the host at once.
   if (change === "install" || change === "set") {
     armTimer(step, "host", { kind: "arm-timer", timer: STAGED_TIMER, delay: 0 });

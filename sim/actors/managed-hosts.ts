@@ -121,9 +121,9 @@ export class ManagedHosts {
       reply("stale");
       return;
     }
-    managed.note = change.before ?? managed.note;
+    managed.note = change.before;
     const end = (error: string | null) => {
-      if (error === "") managed.note = change.after ?? managed.note;
+      if (error === "") managed.note = change.after;
       if (error === null) reply("unknown");
       else reply(error === "" ? "ok" : "failed", error);
     };
@@ -164,10 +164,12 @@ export class ManagedHosts {
     const host = this.#host(node);
     const slot = SLOT_ORDER.find((name) => slotLabel(host, name) === label);
     if (slot === undefined) return `no slot is named ${label}`;
+    const other = otherSlot(slot);
+    const isOtherUsed = host.running === other || nextBoot(host.slots)?.slot === other;
     this.#command(node, { do: "mark-good", slot });
     if (kind === "go-back") {
       this.#command(node, { do: "activate", slot });
-      this.#command(node, { do: "mark-bad", slot: otherSlot(slot) });
+      if (isOtherUsed) this.#command(node, { do: "mark-bad", slot: other });
     }
     return "";
   }

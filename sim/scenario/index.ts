@@ -121,6 +121,7 @@ export { eachLink, hostsOn } from "./sides.js";
 export { drawFrom, drawSpan, type Span } from "./span.js";
 export type { LinkDisturbance, Stage } from "./stage.js";
 export type { HostStart, SlotStart, StartSpec } from "./start.js";
+export { parseStatusFile, statusJson } from "./status-file.js";
 export { decodeText } from "./text.js";
 export { zoneTable } from "./time-zone.js";
 export {

@@ -2,7 +2,7 @@ import { z } from "zod";
 import type { Micros, NodeIndex } from "../../core/kernel/index.js";
 import type { Note } from "../../core/rollout/index.js";
 import type { SlotHealth } from "../../core/update/index.js";
-import { hosts, keys, oneOrMore, positiveDuration, release, text, unitName } from "./fields.js";
+import { hosts, keys, oneOrMore, positiveDuration, release, text } from "./fields.js";
 import * as json from "./json-fields.js";
 
 /** The state in which a run begins. A hidden warm-up reaches it. */
@@ -69,7 +69,7 @@ export const startSchema = keys({
   lock_holders: oneOrMore(text)
     .default([])
     .describe("Hosts that hold their reboot lock, or machine IDs of hosts that are gone"),
-  units: z.record(unitName, text).default({}).describe("Units of fleet, each with its host"),
+  units: z.record(text, text).default({}).describe("Units of fleet, each with its host"),
   hosts: z.record(text, hostSchema).default({}).describe("Slots and more, by host, group or glob"),
   warm_up: positiveDuration
     .optional()

@@ -12,7 +12,6 @@ import type { Operator } from "../actors/index.js";
 import {
   type Action,
   type HostStart,
-  runsEtcd,
   type SlotStart,
   type StartSpec,
   writeDuration,
@@ -126,10 +125,10 @@ export class WarmUp {
       this.#etcd.leaders().some((node) => away.includes(node))
         ? this.#etcd.voters().find((node) => node >= 0 && !away.includes(node))
         : undefined;
-    const hasEtcd = this.#world.scenario.hosts.some((host) => host.present && runsEtcd(host));
+    const hasEtcd = () => this.#world.hosts.some(({ member }) => member !== null);
     return {
       lack: "etcd has no leader",
-      isReached: () => !hasEtcd || (this.#etcd.leaders().length > 0 && heir() === undefined),
+      isReached: () => !hasEtcd() || (this.#etcd.leaders().length > 0 && heir() === undefined),
       actions: () => {
         const to = heir();
         return to === undefined ? [] : [{ kind: "move-leader", to }];
@@ -140,12 +139,10 @@ export class WarmUp {
   #locked(group: string, holders: readonly string[]): Goal {
     const key = semaphoreKey(group);
     const value = encodeSemaphore(this.#semaphore(holders));
-    // locksmithd releases its host's lock when it starts.
-    const isSettled = ({ config, locksmith }: HostState) =>
-      !holders.includes(config.machineId) || locksmith?.releasing !== true;
+    // locksmithd releases its host's lock soon after it starts, so the value may have to be written again.
     return {
       lack: "the reboot lock was not taken",
-      isReached: () => this.#etcd.valueOf(key) === value && this.#world.hosts.every(isSettled),
+      isReached: () => this.#etcd.valueOf(key) === value,
       actions: () =>
         this.#etcd.leaders().length > 0 ? [{ kind: "etcd-set", key, value, via: null }] : [],
     };

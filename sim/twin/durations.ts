@@ -1,5 +1,5 @@
 import { type LogRecord, MILLISECOND, type Micros, SECOND } from "../../core/kernel/index.js";
-import { fieldsOf, textOf } from "../../core/view/index.js";
+import { fieldsOf, numberOf, textOf } from "../../core/view/index.js";
 import type { Span } from "../scenario/index.js";
 
 /**
@@ -58,12 +58,14 @@ const TIMED: ReadonlyMap<string, DurationKind> = new Map([
 export function durationsOfRollout(
   records: Iterable<Pick<LogRecord, "at" | "type" | "kind" | "data">>,
 ): KnownDurations {
-  let samples: { kind: DurationKind; host: string; took: Micros }[] = [];
-  const failed = new Set<string>();
+  const samples: { kind: DurationKind; took: Micros }[] = [];
+  /** A reboot counts once its host is healthy. */
+  const rebooted = new Map<string, Micros>();
   const askedAt = new Map<string, Micros>();
   for (const { at, type, kind, data } of records) {
     const fields = fieldsOf(data);
     const host = textOf(fields, "host");
+    const took = numberOf(fields, "took", -1);
     const timed = TIMED.get(kind);
     if (type === "effect" && kind === "rollout.look") askedAt.set(host, at);
     else if (type === "stimulus" && kind === "rollout.looked") {
@@ -72,16 +74,19 @@ export function durationsOfRollout(
       // A look at a host that reboots waits for it.
       const isQuick = !/^rebooting/.test(textOf(fieldsOf(fields.note), "phase"));
       if (since !== undefined && reading.status !== null && isQuick) {
-        samples.push({ kind: "command", host: "", took: at - since });
+        samples.push({ kind: "command", took: at - since });
       }
-    } else if (kind === "rollout.failed") failed.add(host);
-    else if (timed !== undefined && typeof fields.took === "number") {
-      samples.push({ kind: timed, host, took: fields.took });
+    } else if (timed === "reboot") rebooted.set(host, took);
+    else if (timed !== undefined) {
+      samples.push({ kind: timed, took });
+      if (timed === "health") samples.push({ kind: "reboot", took: rebooted.get(host) ?? -1 });
+      rebooted.delete(host);
     }
   }
-  samples = samples.filter(({ kind, host }) => kind !== "reboot" || !failed.has(host));
   const of = (wanted: DurationKind) =>
-    observed(samples.filter(({ kind }) => kind === wanted).map(({ took }) => took));
+    observed(
+      samples.filter(({ kind, took }) => kind === wanted && took >= 0).map(({ took }) => took),
+    );
   return {
     install: of("install"),
     reboot: of("reboot"),

@@ -11,9 +11,9 @@ export {
   type Durations,
   durationsOfRollout,
   type KnownDurations,
-  observed,
 } from "./durations.js";
 export type { KnownHost } from "./layout.js";
+export { durationsOfLog, hostsIn } from "./recorded.js";
 export type { CaseResult, Rehearsal } from "./rehearsal.js";
 export type { CaseName } from "./rehearsal-run.js";
 export { type RehearsalOptions, rehearse } from "./rehearse.js";

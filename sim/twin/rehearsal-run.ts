@@ -22,7 +22,6 @@ import {
   type HostStart,
   NO_FAULTS,
   parseScenario,
-  runsEtcd,
   type Scenario,
   type Span,
 } from "../scenario/index.js";
@@ -289,7 +288,7 @@ function failOne(
   const up = simulation.scenario.hosts.filter(
     ({ index }) => simulation.hosts[index]?.power === "up",
   );
-  const members = up.filter(runsEtcd);
+  const members = up.filter(({ index }) => simulation.hosts[index]?.member != null);
   const { index } = pick(draws, members.length > 0 ? members : up);
   const at = drawFrom(draws, { low: 0, high: within });
   simulation.schedule(at, () => simulation.beginOutage(index, 1_000_000, false));

@@ -1,12 +1,5 @@
 import type { Micros } from "../../core/kernel/index.js";
-import {
-  type RolloutConfig,
-  type RolloutEffect,
-  type RolloutEnded,
-  type RolloutFact,
-  rolloutDriver,
-  type Sight,
-} from "../../core/rollout/index.js";
+import { preview, type RolloutConfig, type Sight } from "../../core/rollout/index.js";
 import { type KnownDurations, withAssumptions } from "./durations.js";
 import type { CaseResult, Rehearsal } from "./rehearsal.js";
 import { type CaseName, Stand, type Trial, type TrialResult } from "./rehearsal-run.js";
@@ -43,7 +36,9 @@ export function rehearse(
     status?.etcd?.role === "leader" ? [name] : [],
   );
   const hasEtcd = sights.some(({ reading }) => reading.status?.etcd != null);
-  const refusal = refusalOf(sights, config);
+  // The model lacks some reasons to refuse, such as agents, so the controller sees the real hosts first.
+  const { ended } = preview(sights, { ...config, rehearsed: [] });
+  const refusal = ended?.outcome === "refused" ? ended : null;
   const data = { version: config.version, durations, hasEtcd, leaders, refusal };
   try {
     const stand = refusal === null ? new Stand(sights, config, durations) : null;
@@ -58,16 +53,6 @@ export function rehearse(
 
 function withLines(data: Omit<Rehearsal, "lines">): Rehearsal {
   return { ...data, lines: rehearsalLines(data) };
-}
-
-/** Shows the controller the real hosts, because the model lacks some reasons to refuse, such as agents. */
-function refusalOf(sights: readonly Sight[], config: RolloutConfig): RolloutEnded | null {
-  const state = rolloutDriver.create({ ...config, rehearsed: [] });
-  const out = { facts: [] as RolloutFact[], effects: [] as RolloutEffect[] };
-  rolloutDriver.step(state, { kind: "start" }, 0, out);
-  for (const sight of sights) rolloutDriver.step(state, { kind: "looked", ...sight }, 0, out);
-  const ended = out.facts.find((fact) => fact.kind === "rollout.ended");
-  return ended?.outcome === "refused" ? ended : null;
 }
 
 function casesOf({ version }: RolloutConfig, hasEtcd: boolean): CaseName[] {

@@ -95,6 +95,11 @@ export function scenarioFrom(
       ...(i === 0 ? firstTimes : firstTimes.map((line) => line.replace(/ #.*/, ""))),
     ]),
     ...clusterLines(layout),
+    ...when(
+      statuses.some(({ failedUnits }) => failedUnits.some(isPlainService)),
+      "",
+      FAILING,
+    ),
     ...(withoutAgents ? [] : updateLines(statuses)),
     ...when(max > 1, "", `reboot: { max_reboots: ${max} }`),
     "",
@@ -159,26 +164,36 @@ function hostLines(
   ids.add(id);
   const failed = (status?.failedUnits ?? []).filter(isPlainService);
   const hasLocksmith = family === "flatcar" || family === "coreos";
+  const reboot = hasLocksmith && !withoutAgents ? rebootSettings(status) : null;
+  const units = [
+    // The strategy `off` would mask the unit while it runs, which leaves it failed.
+    ...when(hasLocksmith && reboot === null, "{ name: locksmithd.service, command: stop }"),
+    ...failed.map((name) => `{ name: ${word(name)}, command: start, content: ${FAILS} }`),
+  ];
+  const endpoints = clusters[0]?.members.map(({ address }) => `http://${address}:2379`).join(",");
+  const isClient = reboot !== null && cluster < 0 && endpoints !== undefined;
+  const config = [
+    ...when(isClient, `locksmith: { endpoint: "${endpoints}" }`),
+    ...when(units.length > 0, "units:", ...units.map((unit) => `  - ${unit}`)),
+  ];
   return [
     `  - name: ${word(host.name)}${host.reading === null ? " # a member that is not in the list" : ""}`,
     `    os: { ${os.join(", ")} }`,
     ...when(hasId, `    machine_id: "${id}"`),
     ...when(cluster < 0, "    member: false"),
     ...when(cluster >= 0, `    address: ${host.address}`, `    labels: { etcd: "${cluster + 1}" }`),
-    ...when(hasLocksmith, `    reboot: { ${rebootSettings(withoutAgents ? null : status)} }`),
-    ...when(failed.length > 0, "    cloud_config: |", "      #cloud-config", "      coreos:"),
-    ...when(failed.length > 0, "        units: # these have failed"),
-    ...failed.map(
-      (name) => `          - { name: ${word(name)}, command: start, content: ${FAILS} }`,
-    ),
+    ...when(reboot !== null, `    reboot: { ${reboot} }`),
+    ...when(config.length > 0, "    cloud_config: |", "      #cloud-config", "      coreos:"),
+    ...config.map((line) => `        ${line}`),
   ];
 }
 
-const FAILS = JSON.stringify("[Service]\nExecStart=/bin/false");
+const FAILS = JSON.stringify("[Service]\nExecStart=/bin/fail");
+const FAILING = "processes: { fail: { exits: { after: 10ms, code: 1 } } }";
 
-function rebootSettings(status: HostStatus | null): string {
+function rebootSettings(status: HostStatus | null): string | null {
   const agent = status?.agents.find(({ name, reboots }) => name === "locksmithd" && reboots);
-  if (agent === undefined) return 'strategy: "off"';
+  if (agent === undefined) return null;
   const [, start, length] = /^(.+) for (.+)$/.exec(agent.window ?? "") ?? [];
   const group = status?.lock?.group ?? "";
   return [

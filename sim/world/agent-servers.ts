@@ -148,10 +148,18 @@ function offerOf({ channels, groups, packages }: Application, track: string): Of
   const versions = [...packages.values()]
     .filter(({ channelsBlacklist }) => !channelsBlacklist.includes(channel.id))
     .map(({ version }) => version)
-    .filter((version) => bottlerocket.compareReleases(version, newest) <= 0)
-    .sort(bottlerocket.compareReleases);
+    .filter((version) => compare(version, newest) <= 0)
+    .sort(compare);
   return { versions: policy.updatesEnabled ? versions : [], since: channel.since ?? 0, policy };
 }
+
+/** Fedora CoreOS's versions have four numbers, so they are no semantic versions. */
+function compare(a: string, b: string): number {
+  const { isVersion, compareReleases } = bottlerocket;
+  return isVersion(a) && isVersion(b) ? compareReleases(a, b) : BY_NUMBERS.compare(a, b);
+}
+
+const BY_NUMBERS = new Intl.Collator("en", { numeric: true });
 
 /** All hosts, in ppm. */
 const ALL = 1_000_000;
@@ -195,7 +203,7 @@ const rollout = (version: string, how: fcosGraph.Rollout): fcosGraph.ReleaseUpda
 
 /** Returns the manifest of a group's repository. Hosts above its newest version move down to that. */
 function manifestOf(offer: Offer | null): bottlerocket.Manifest {
-  const versions = offer?.versions ?? [];
+  const versions = offer?.versions.filter(bottlerocket.isVersion) ?? [];
   const maxVersion = versions.at(-1);
   if (offer === null || maxVersion === undefined) return { updates: [], migrations: [] };
   const updates = versions.map((version) => ({

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { MINUTE } from "../../../core/kernel/index.js";
 import {
   DEFAULT_DRIVER_POLICY,
   type DriverPolicy,
@@ -40,7 +41,7 @@ const { max_updates_per_period, waves, throttle, halt } = policyFields;
 
 const policyKeys = {
   max_updates_per_period,
-  period: positiveDuration.optional().describe("Length of that period. Default: 1h"),
+  period: positiveDuration.optional().describe("Length of that period. Default: 1m"),
   update_timeout: positiveDuration
     .optional()
     .describe("When a host that doesn't answer counts as silent. Default: 15m"),
@@ -151,7 +152,7 @@ function resolvePolicy(raw: RawPolicy, context: EntryContext): DriverPolicy {
     }),
     throttle: raw.throttle ?? null,
     maxPerPeriod: raw.max_updates_per_period ?? null,
-    period: raw.period ?? usual.period,
+    period: raw.period ?? MINUTE,
     maxReboots: raw.max_reboots ?? usual.maxReboots,
     window: resolveWindow(raw, context),
     gates: [
@@ -161,7 +162,11 @@ function resolvePolicy(raw: RawPolicy, context: EntryContext): DriverPolicy {
     healthyFor: health.for ?? usual.healthyFor,
     healthyWithin: health.within ?? usual.healthyWithin,
     otherwise: health.otherwise ?? usual.otherwise,
-    halt: raw.halt === undefined ? usual.halt : Object.fromEntries(halts),
+    // A rate replaces the limit of one failure.
+    halt: {
+      ...(raw.halt?.rate === undefined ? usual.halt : { silent: 1 }),
+      ...Object.fromEntries(halts),
+    },
     silentAfter: raw.update_timeout ?? usual.silentAfter,
   };
 }

@@ -1,0 +1,121 @@
+import { expect, test } from "vitest";
+import { DAY, HOUR, SECOND } from "../../core/kernel/index.js";
+import { DEFAULT_DRIVER_POLICY, type Note } from "../../core/rollout/index.js";
+import type { HostStatus } from "../../core/status/index.js";
+import { durationsOfRollout } from "./durations.js";
+import { rehearse } from "./rehearse.js";
+import { configFor, raucHost, sightsOf } from "./testing.js";
+
+const given = (low: number, high: number) =>
+  ({ low: low * SECOND, high: high * SECOND, source: "given" }) as const;
+
+const durations = { install: given(1, 2), reboot: given(2, 4), health: given(0, 1) };
+const QUICK = { seeds: 3, budgetMs: Infinity, durations };
+const policy = { ...DEFAULT_DRIVER_POLICY, healthyWithin: 10 * SECOND, silentAfter: 30 * SECOND };
+
+/** Hosts without etcd, which are cheap to simulate. */
+const plain = (changes: Partial<HostStatus> = {}) =>
+  sightsOf([4, 5].map((n) => raucHost(n, changes)));
+
+test("a rehearsal says how a rollout goes, and where each bad release stops", () => {
+  const sights = sightsOf([1, 2, 3].map((n) => raucHost(n)));
+  const { cases, lines } = rehearse(sights, configFor(sights, { policy }), QUICK);
+  expect(lines[0]).toMatch(
+    /^3 hosts in \d+ to \d+ s, leader last\. Quorum holds in 3 of 3 runs, and in \d of 3 if one more host fails\.$/,
+  );
+  expect(lines[1]).toMatch(
+    /^A release that doesn't boot stops after 1 host, which runs its old slot/,
+  );
+  expect(lines.at(-1)).toBe("Assumed: command 50 to 500 ms.");
+  const endings = cases
+    .slice(1, 5)
+    .map((each) => each.endings.map((e) => `${e.cause} ${e.fate} ${e.runs}`));
+  expect(endings).toEqual([
+    ["fell-back old-slot 3"],
+    ["unhealthy old-slot 3"],
+    ["install-failed old-slot 3"],
+    ["install-interrupted old-slot 3"],
+  ]);
+  expect(cases.flatMap(({ violations }) => violations)).toEqual([]);
+});
+
+test("a host that cannot fall back stays down", () => {
+  const slots = [
+    { name: "sha256:1", version: "1", isBooted: true, isNext: true, state: "good" },
+  ] as const;
+  const sights = plain({ system: "bootc", slots });
+  const { cases } = rehearse(sights, configFor(sights, { policy }), QUICK);
+  expect(cases[1]?.endings).toMatchObject([{ cause: "silent", fate: "down", runs: 3 }]);
+});
+
+test("hosts without slots are rebooted if they need it", () => {
+  const debian = { system: "packages", slots: [] } as const;
+  const sights = sightsOf([raucHost(4, debian), raucHost(5, { ...debian, needsReboot: true })]);
+  const { cases } = rehearse(sights, configFor(sights, { policy, version: "" }), QUICK);
+  expect(cases[0]).toMatchObject({ order: ["h5"], endings: [{ outcome: "done" }] });
+});
+
+test("the wait for a window and a wave counts, without being simulated", () => {
+  const sights = plain();
+  const window = { dayOfWeek: 6, hour: 12, minute: 0, lengthNs: 8 * HOUR * 1_000 };
+  const waves = [
+    { at: 0, share: 500_000 },
+    { at: 3 * DAY, share: 1_000_000 },
+  ];
+  const { cases } = rehearse(
+    sights,
+    configFor(sights, { policy: { ...policy, window, waves } }),
+    QUICK,
+  );
+  // From Thursday to the Saturday after next.
+  expect(Math.round((cases[0]?.took?.high ?? 0) / HOUR)).toBe(9 * 24);
+});
+
+test("a rollout that another driver has left is rehearsed from there", () => {
+  const slots = [
+    { name: "rootfs.0", version: "1", isBooted: false, isNext: false, state: "good" },
+    { name: "rootfs.1", version: "2", isBooted: true, isNext: true, state: "good" },
+  ] as const;
+  const note: Note = {
+    ...{ phase: "failed", version: "2", from: "rootfs.0", bootId: "old", driver: "gone" },
+    ...{ isMember: false, oldError: "", rolloutAt: 0, hostAt: 0 },
+    failure: { cause: "unhealthy", detail: "web.service is not active" },
+  };
+  const [first, second] = sightsOf([raucHost(4, { version: "2", slots }), raucHost(5)]);
+  const sights = first && second ? [{ ...first, note }, second] : [];
+  expect(rehearse(sights, configFor(sights), QUICK).lines).toEqual([
+    "The rollout stops after 0 hosts even with a good release: h4: web.service is not active.",
+  ]);
+});
+
+test("an agent that the model lacks still makes the controller refuse", () => {
+  const sights = plain({
+    agents: [{ name: "kured", state: "active", reboots: true, askedAgo: null }],
+  });
+  expect(rehearse(sights, configFor(sights), QUICK)).toMatchObject({
+    refusal: { cause: "agent" },
+    cases: [],
+  });
+});
+
+test("without time, nothing is claimed", () => {
+  const sights = plain();
+  const { lines, cases } = rehearse(sights, configFor(sights), { budgetMs: 0 });
+  expect(cases.map(({ runs }) => runs)).toEqual([0, 0, 0, 0, 0]);
+  expect(lines[0]).toMatch(/^The whole rollout is unknown/);
+});
+
+test("the boots of a host that fell back are no reboot's duration", () => {
+  const fact = (kind: string, host: string, took?: number) =>
+    ({ at: 0, type: "fact", kind: `rollout.${kind}`, data: { host, took } }) as const;
+  const records = [
+    ...[
+      fact("booted", "h1", 3),
+      fact("updated", "h1", 1),
+      fact("booted", "h2", 5),
+      fact("updated", "h2", 1),
+    ],
+    ...[fact("booted", "h1", 90), fact("failed", "h1")],
+  ];
+  expect(durationsOfRollout(records).reboot).toEqual({ low: 3, high: 5, source: "observed" });
+});

@@ -1,4 +1,5 @@
 import { benchFleet } from "./fleet.js";
+import { benchImport } from "./import.js";
 import { benchLinearizability } from "./linearizability.js";
 import { benchLog } from "./log.js";
 import { benchMvcc } from "./mvcc.js";
@@ -22,6 +23,7 @@ const BENCHES: Readonly<Record<string, () => void | Promise<void>>> = {
   memory: benchDay,
   plan: benchPlan,
   replay: benchReplay,
+  import: benchImport,
   linearizability: benchLinearizability,
 };
 

@@ -16,6 +16,9 @@ const NO_GROUPS = {};
 /** The number of places in the index of literals, as a power of two. */
 const INDEX_BITS = 15;
 
+const SMALL_TABLE = 16;
+const REPEATED_MAX = 64;
+
 /**
  * Finds the first row that matches a message, in the tables of several programs. Trying hundreds of rows on each line would take most of
  * the time. So each row is indexed by four characters that it needs, and one pass over a message finds the few rows that can match.
@@ -27,6 +30,12 @@ export class Matcher {
   readonly #indexed: number[][] = [[]];
   /** The rows without a literal. */
   readonly #always: number[] = [];
+  /** Finds any literal of a small table, faster than the index does. */
+  readonly #any: RegExp | null;
+  /** The rows of the last short messages. Structured loggers repeat the same few. */
+  readonly #recent: (readonly [message: string, match: Match | null] | undefined)[] = Array.from({
+    length: 256,
+  });
 
   constructor(programs: readonly Program[]) {
     this.#rows = programs.flatMap((program) =>
@@ -43,10 +52,27 @@ export class Matcher {
         this.#indexed[this.#index[place] ?? 0]?.push(number);
       }
     }
+    const all = this.#rows.flatMap(({ row }) => literalsOf(row.match) ?? []);
+    const isSmall = this.#always.length === 0 && all.length <= SMALL_TABLE;
+    this.#any = isSmall
+      ? new RegExp(all.map((text) => text.replace(/\W/g, "\\$&")).join("|"), "i")
+      : null;
   }
 
   match(message: string): Match | null {
-    const text = message.length > MATCHED_MAX ? message.slice(0, MATCHED_MAX) : message;
+    const { length } = message;
+    if (length === 0 || length > REPEATED_MAX)
+      return this.#search(length > MATCHED_MAX ? message.slice(0, MATCHED_MAX) : message);
+    const place = (length * 7 + message.charCodeAt(0)) & 255;
+    const recent = this.#recent[place];
+    if (recent?.[0] === message) return recent[1];
+    const match = this.#search(message);
+    this.#recent[place] = [message, match];
+    return match;
+  }
+
+  #search(text: string): Match | null {
+    if (this.#any?.test(text) === false) return null;
     const index = this.#index;
     const numbers = this.#always.slice();
     for (let i = 0, gram = 0; i < text.length; i++) {
@@ -61,7 +87,9 @@ export class Matcher {
     for (const number of numbers) {
       const candidate = number < firstNumber ? this.#rows[number] : undefined;
       const match = candidate === undefined ? null : attempt(candidate, text);
-      if (match !== null) [first, firstNumber] = [match, number];
+      if (match === null) continue;
+      first = match;
+      firstNumber = number;
     }
     return first;
   }

@@ -5,7 +5,7 @@ import type { Entry } from "./entry.js";
 import type { Finding } from "./program.js";
 
 /** With more facts than this, the longest series are thinned. */
-const FACTS_MAX = 30_000;
+const FACTS_MAX = 20_000;
 
 /** With more series than this in one file, numbers in names no longer tell series apart; with twice as many, only kinds do. */
 const SERIES_MAX = 2_000;
@@ -49,7 +49,8 @@ export class FactStore {
   add(finding: Finding, guess: Guess): void {
     const series = this.#seriesOf(finding);
     const { facts, gap } = series;
-    const [before, last] = [facts[facts.length - 2], facts[facts.length - 1]];
+    const before = facts.at(-2);
+    const last = facts.at(-1);
     const pause =
       last === undefined ? Number.MAX_VALUE : Math.abs(finding.at - last.finding.at) || 0;
     const kept = { finding, guess, order: this.#order++, repeats: 0, pause, isCopied: false };

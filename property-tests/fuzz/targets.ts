@@ -40,6 +40,7 @@ import {
 } from "./corpus.js";
 import { askFleetApi, rawBytes } from "./fleet-api.js";
 import { inventoryCorpus, readFuzzedInventory } from "./inventory.js";
+import { explainFuzzedLogs, logsCorpus } from "./logs.js";
 import { checkDiagnostics, gist, promise, size } from "./promises.js";
 import { fleetLockCorpus, graphCorpus, omahaCorpus } from "./update-corpus.js";
 import { askFleetLock, askGraph, askOmaha } from "./update-servers.js";
@@ -315,6 +316,13 @@ const inventory: Target = {
   run: readFuzzedInventory,
 };
 
+const logs: Target = {
+  name: "logs",
+  about: "real logs in all their forms, through to the explanation",
+  corpus: logsCorpus,
+  run: explainFuzzedLogs,
+};
+
 const omaha: Target = {
   name: "omaha",
   about: "requests of hosts to the update service",
@@ -348,6 +356,7 @@ export const TARGETS: readonly Target[] = [
   fleetApi,
   discovery,
   inventory,
+  logs,
   omaha,
   graph,
   fleetLock,

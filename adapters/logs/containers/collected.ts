@@ -65,9 +65,12 @@ export function parseCutObject(text: string): Fields {
 
 const ESCAPES: Readonly<Record<string, string>> = { n: "\n", t: "\t", r: "" };
 
+const OTHER_ESCAPE = /\\[^"]/;
+
 /** Resolves the backslashes in a quoted text of JSON or Go. */
 export function unescaped(text: string): string {
   if (!text.includes("\\")) return text;
+  if (!OTHER_ESCAPE.test(text)) return text.replaceAll('\\"', '"');
   return text.replace(
     /\\(?:u([0-9a-f]{4})|x([0-9a-f]{2})|(.))/gi,
     (_, wide, narrow, other: string) =>

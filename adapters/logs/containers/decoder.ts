@@ -8,7 +8,7 @@ import { inZone, isoStamp, type Stamp } from "./stamp.js";
 const MESSAGE_MAX = 65_536;
 
 // biome-ignore lint/suspicious/noControlCharactersInRegex: the escape sequences of terminals
-const COLOUR = /(?:\x1b|#033)\[[\d;?]{0,32}[A-Za-z]/g;
+const COLOUR = /\x1b\[[\d;?]{0,32}[A-Za-z]/g;
 
 /** A byte order mark, or the NULs that a power cut leaves where lines were. */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: see above
@@ -114,7 +114,7 @@ export class Decoder {
 }
 
 function withoutColours(text: string): string {
-  return text.includes("\x1b") || text.includes("#033[") ? text.replace(COLOUR, "") : text;
+  return text.includes("\x1b") ? text.replace(COLOUR, "") : text;
 }
 
 /** klog writes a value of several lines as `key=<`, indented lines and ` >`. The journal makes an entry of each. */

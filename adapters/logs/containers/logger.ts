@@ -76,7 +76,7 @@ const LOGGERS: readonly Logger[] = [
       const stamp = localStamp(year, month, day, time, fraction);
       const quoted = rest.startsWith('"') ? QUOTED_MESSAGE.exec(rest) : null;
       if (quoted === null) return logged(stamp, level, rest, () => ({ caller }));
-      const fields = () => ({ caller, ...pairsOf(rest.slice(quoted[0].length)) });
+      const fields = () => pairsOf(rest.slice(quoted[0].length), { caller });
       return logged(stamp, level, unescaped(quoted[1] ?? ""), fields);
     },
   },
@@ -91,7 +91,14 @@ const LOGGERS: readonly Logger[] = [
       })),
   },
   {
-    // logrus and others that write logfmt.
+    // logrus, with its keys in the usual order.
+    first: /t/,
+    pattern: /^time="([^"]+)" level=(\w+) msg="([^"\\]*(?:\\.[^"\\]*){0,999})"/,
+    read: ([, time = "", level, message = ""], _, text) =>
+      logged(isoStamp(time), level, unescaped(message), () => pairsOf(text)),
+  },
+  {
+    // Any other logfmt.
     first: /[tl]/,
     pattern: /^(?:time|ts|level)=/,
     read: (_, __, text) => structured(pairsOf(text)),
@@ -118,17 +125,24 @@ const BY_FIRST = Array.from({ length: 128 }, (_, code) =>
 
 /** Takes the time, the level and the fields out of a message; null if it has the form of no known logger. */
 export function readLogger(text: string): Logged | null {
-  for (const { pattern, read } of BY_FIRST[text.charCodeAt(0)] ?? []) {
+  for (const { pattern, read } of BY_FIRST[text.charCodeAt(0) || 0] ?? []) {
     const found = pattern.exec(text);
     if (found !== null) return read(found, text.slice(found[0].length), text);
   }
   return null;
 }
 
-const LEVELS: Readonly<Record<string, Entry["level"]>> = {
-  ...{ t: "debug", d: "debug", i: "info", n: "info", w: "warning" },
-  ...{ e: "error", c: "fatal", f: "fatal", p: "fatal" },
-};
+/** By the first letter. */
+const LEVELS: Entry["level"][] = Array.from({ length: 128 }, () => "");
+for (const [letters, level] of [
+  ["td", "debug"],
+  ["in", "info"],
+  ["w", "warning"],
+  ["e", "error"],
+  ["cfp", "fatal"],
+] as const) {
+  for (const letter of letters + letters.toUpperCase()) LEVELS[letter.charCodeAt(0)] = level;
+}
 
 function logged(
   stamp: Stamp | null,
@@ -136,7 +150,7 @@ function logged(
   message: string,
   fields: Logged["fields"] = null,
 ): Logged {
-  return { stamp, level: LEVELS[level?.[0]?.toLowerCase() ?? ""] ?? "", message, fields };
+  return { stamp, level: LEVELS[level?.charCodeAt(0) || 0] ?? "", message, fields };
 }
 
 const objectOf = (text: string): Fields => parseObject(text) ?? parseCutObject(text);
@@ -153,18 +167,19 @@ function structured(fields: Fields): Logged | null {
   return logged(stamp, textOf(fields, "level"), message, () => fields);
 }
 
-const QUOTED_MESSAGE = /^"((?:[^"\\]|\\.){0,4000})"(?= [\w/.-]{1,64}=|$)/;
+const QUOTED_MESSAGE = /^"([^"\\]*(?:\\.[^"\\]*){0,999})"(?= [\w/.-]{1,64}=|$)/;
 
 /** The closing quote is missing where a pager cut the line. */
 const PAIR =
-  /(?:^| )([\w/.-]{1,64})=(?:"((?:[^"\\]|\\.){0,8000})"?|<\n([\s\S]{0,8000}?)(?:\n ?>|$)|(\S*))/g;
+  /(?:^| )([\w/.-]{1,64})=(?:"([^"\\]*(?:\\.[^"\\]*){0,999})"?|<\n([\s\S]{0,8000}?)(?:\n ?>|$)|(\S*))/g;
 
 /** Reads `key=value key="a value"`, and klog's `key=<` with further lines. */
-function pairsOf(text: string): Fields {
-  return Object.fromEntries(
-    Array.from(text.matchAll(PAIR), ([, key = "", quoted, lines, bare = ""]) => [
-      key,
-      quoted === undefined ? (lines?.trim() ?? bare) : unescaped(quoted),
-    ]),
-  );
+function pairsOf(text: string, fields: Record<string, unknown> = {}): Fields {
+  PAIR.lastIndex = 0;
+  for (let found = PAIR.exec(text); found !== null; found = PAIR.exec(text)) {
+    const quoted = found[2];
+    fields[found[1] ?? ""] =
+      quoted === undefined ? (found[3]?.trim() ?? found[4]) : unescaped(quoted);
+  }
+  return fields;
 }

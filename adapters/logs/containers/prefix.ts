@@ -17,8 +17,9 @@ const PREFIXES: readonly Prefix[] = [
   {
     // journalctl's short and short-precise, and syslog files.
     pattern: /^(?:<\d{1,3}>| )?([^\s<[{]{2,12}) {1,2}(\d\d?) (\d\d:\d\d:\d\d)(?:\.(\d{1,9}))? /,
-    read: ([, month = "", day = "", time = "", fraction], rest) => {
+    read: ([text, month = "", day = "", time = "", fraction], rest) => {
       const stamp = localStamp(undefined, month, day, time, fraction);
+      lastShort = stamp?.isCoarse === true ? { text, stamp } : null;
       return stamp === null ? null : (spoken(rest, stamp) ?? collected(rest, stamp));
     },
   },
@@ -98,10 +99,16 @@ const PREFIXES: readonly Prefix[] = [
   },
 ];
 
+/** The next line is likely to have the same form, and in a busy log the same second. */
 let lastPrefix = PREFIXES[0];
+let lastShort: { readonly text: string; readonly stamp: Stamp } | null = null;
 
 /** Splits a line into what its collector added and the message; null if it has no such prefix. */
 export function readPrefix(line: string): Collected | null {
+  if (lastShort !== null && line.startsWith(lastShort.text)) {
+    const entry = spoken(line.slice(lastShort.text.length), lastShort.stamp);
+    if (entry !== null) return entry;
+  }
   const likely = lastPrefix;
   const entry = likely === undefined ? null : tryPrefix(likely, line);
   if (entry !== null) return entry;
@@ -131,8 +138,11 @@ function spoken(rest: string, stamp: Stamp | null): Collected | null {
   entry.pid = found[3] ?? "";
   if (entry.program === "kernel") entry.text = entry.text.replace(/^\[ {0,8}\d{1,9}\.\d{6}\] /, "");
   // rsyslog writes control characters as octal numbers.
-  if (entry.text.includes("#01"))
-    entry.text = entry.text.replaceAll("#011", "\t").replaceAll("#012", "\n");
+  if (entry.text.includes("#"))
+    entry.text = entry.text
+      .replaceAll("#011", "\t")
+      .replaceAll("#012", "\n")
+      .replaceAll("#033[", "\x1b[");
   return entry;
 }
 

@@ -27,11 +27,23 @@ const ISO =
 
 /** Reads `2026-12-26T12:13:25.25+01:00`, also with slashes or a space, and without fraction or zone. */
 export function isoStamp(text: string): Stamp | null {
-  const found = ISO.exec(text);
-  if (found === null) return null;
+  if (!ISO.test(text)) return null;
   const year = twoDigits(text, 0) * 100 + twoDigits(text, 2);
-  const stamp = stampOf(year, twoDigits(text, 5), twoDigits(text, 8), text, 11, found[1]);
-  return found[2] === undefined ? stamp : inZone(stamp, found[2]);
+  let end = 19;
+  if (text[end] === "." || text[end] === ",")
+    do end++;
+    while (text.charCodeAt(end) >= 48 && text.charCodeAt(end) <= 57);
+  const stamp = stampOf(
+    year,
+    twoDigits(text, 5),
+    twoDigits(text, 8),
+    text,
+    11,
+    text.slice(20, end),
+  );
+  return end === text.length
+    ? stamp
+    : inZone(stamp, text[end] === "Z" ? "Z" : text.slice(end).trim());
 }
 
 /** Reads the parts of a time without zone. `time` is `12:13:25`. */
@@ -42,7 +54,10 @@ export function localStamp(
   time: string,
   fraction?: string,
 ): Stamp | null {
-  const number = /^\d\d$/.test(month) ? Number(month) : monthNamed(month);
+  const number =
+    month.length === 2 && month >= "00" && month <= "12" && month.charCodeAt(1) < 58
+      ? twoDigits(month, 0)
+      : monthNamed(month);
   return stampOf(year === undefined ? null : Number(year), number, Number(day), time, 0, fraction);
 }
 
@@ -59,7 +74,7 @@ export function bootStamp(seconds: string): Stamp {
 
 /** Gives a zone to a time that has a year. A zone that is unknown or ambiguous leaves it as it is. */
 export function inZone(stamp: Stamp | null, zone: string): Stamp | null {
-  const offset = offsetOfZone(zone);
+  const offset = zone === "Z" ? 0 : offsetOfZone(zone);
   if (stamp?.lacks !== "zone" || offset === null) return stamp;
   return { clock: stamp.clock - offset, lacks: "nothing", offset, isCoarse: stamp.isCoarse };
 }

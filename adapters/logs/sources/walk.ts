@@ -1,4 +1,4 @@
-import { createReadStream, readdirSync, type Stats, statSync } from "node:fs";
+import { closeSync, openSync, readdirSync, readSync, type Stats, statSync } from "node:fs";
 import { dirname, join, relative, resolve, sep } from "node:path";
 import type { Micros } from "../../../core/kernel/index.js";
 
@@ -46,11 +46,26 @@ export function* sourcesAt(paths: readonly string[]): Generator<Source> {
           file,
           own,
           modified,
-          bytes: createReadStream(found),
+          bytes: bytesOf(found),
           isAlone: isAlone && !isInside,
         };
       }
     }
+  }
+}
+
+/** Takes less time than a stream, which wakes another thread for each block. */
+async function* bytesOf(path: string): AsyncGenerator<Buffer> {
+  const file = openSync(path, "r");
+  try {
+    for (;;) {
+      const block = Buffer.allocUnsafe(65_536);
+      const length = readSync(file, block);
+      if (length === 0) return;
+      yield block.subarray(0, length);
+    }
+  } finally {
+    closeSync(file);
   }
 }
 

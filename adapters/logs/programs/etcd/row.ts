@@ -18,9 +18,11 @@ export function row(match: string | RegExp, pattern: RegExp | null, says: Says):
     says(_, entry, { memory }) {
       const groups = pattern?.exec(entry.message)?.groups;
       const value: Value = (group, ...fields) =>
-        groups?.[group] ?? fields.map((name) => textOf(entry.fields, name)).find(Boolean) ?? "";
+        groups?.[group] ?? fields.reduce((text, name) => text || textOf(entry.fields, name), "");
+      const all = says(value, entry);
+      if (all === null) return null;
       const self = value("self", "local-member-id");
-      const said = [says(value, entry) ?? []].flat().filter((one) => isNews(one, entry.at, memory));
+      const said = ("kind" in all ? [all] : all).filter((one) => isNews(one, entry.at, memory));
       return self === "" ? said : said.map((one) => ({ ...one, data: { ...one.data, self } }));
     },
   };
@@ -52,7 +54,11 @@ export const fact = (kind: string, data: Fields = {}): Said => ({ kind, data });
 export const IDENTITY = "etcd.identity";
 
 /** A duration as Go prints it; 0 if it is none. */
-export const durationOf = (text: string): Micros => parseTime(text) ?? 0;
+export function durationOf(text: string): Micros {
+  // Most are milliseconds, and a busy member writes very many.
+  if (/^\d+(?:\.\d+)?ms$/.test(text)) return Math.round(Number.parseFloat(text) * 1_000);
+  return parseTime(text) ?? 0;
+}
 
 /** The items of a list of zap, or of a text with commas or spaces. */
 export function itemsOf(text: string, { fields }: Entry, field: string): string[] {

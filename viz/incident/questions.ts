@@ -1,5 +1,6 @@
 import { isImported } from "./imported.js";
 import { leaseExpired } from "./leases.js";
+import { byOwnCause } from "./own-causes.js";
 import type { Rule, Why } from "./question.js";
 import {
   APART_RULES,
@@ -65,7 +66,7 @@ export const QUESTIONS: Readonly<Record<Why, Answers>> = {
     missing: (hosts) => `why requests to ${hosts} failed: see the log of etcd's leader`,
   },
   unit: {
-    rules: [byDependency, byFailureOfUnit, ...ofRuns([...FLEET_UNIT, ...UNIT])],
+    rules: [byOwnCause, byDependency, byFailureOfUnit, ...ofRuns([...FLEET_UNIT, ...UNIT])],
     missing: (hosts, unit) => `why ${unit} did not run: see \`journalctl -u ${unit}\` on ${hosts}`,
   },
   waits: {

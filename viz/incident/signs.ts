@@ -1,19 +1,13 @@
-import { textOf } from "../../core/view/index.js";
 import { factAt, facts, type LoggedFact, phraseOf, type Timeline } from "../timeline/index.js";
+import { OWN_SIGN } from "./own-causes.js";
 import type { Problem } from "./problem.js";
 import type { Rule } from "./question.js";
 import { HOST_SIGNS } from "./real-host-signs.js";
 import { rootCause } from "./root-cause.js";
 import type { Harm, Sign } from "./sign.js";
 
-/** What a user's own table names as a cause. */
-const OWN: Sign = {
-  kinds: ["log.problem"],
-  harm: ({ data }) => ({ cause: textOf(data, "cause") }),
-};
-
 /** The most harmful first. For each fact, the first row that finds harm decides. */
-const SIGNS: readonly Sign[] = [OWN, ...HOST_SIGNS];
+const SIGNS: readonly Sign[] = [OWN_SIGN, ...HOST_SIGNS];
 
 function harmOf(timeline: Timeline, fact: LoggedFact): (Harm & { readonly row: number }) | null {
   for (const [row, { kinds, harm }] of SIGNS.entries()) {

@@ -132,7 +132,7 @@ function messageOf(row: Fields, path: Path, check: Check): Message {
   }
   return {
     match,
-    says(groups, { host, program, message }) {
+    says(groups, { host, program, unit, message }) {
       const values: Fields = {
         host,
         program: program || path[0],
@@ -144,7 +144,8 @@ function messageOf(row: Fields, path: Path, check: Check): Message {
           ? value.replace(VARIABLE, (_, name: string) => textOf(values, name))
           : value;
       const data = Object.entries(template).map(([key, value]) => [key, filled(value)]);
-      return { kind: fact || "log.problem", data: Object.fromEntries(data) };
+      const writer = fact === "" && { program: values.program, unit };
+      return { kind: fact || "log.problem", data: { ...writer, ...Object.fromEntries(data) } };
     },
   };
 }

@@ -233,7 +233,7 @@ function copyInto<Column extends Float64Array | Uint32Array | Uint16Array | Uint
 
 /** A list of texts, stored in large buffers. */
 class Texts {
-  readonly #chunks: Buffer[] = [Buffer.allocUnsafe(CHUNK_BYTES)];
+  readonly #chunks: Buffer[] = [Buffer.allocUnsafe(CHUNK_BYTES / 256)];
   #chunk = new Uint32Array(1024);
   #start = new Uint32Array(1024);
   #size = new Uint32Array(1024);

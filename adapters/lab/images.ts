@@ -11,6 +11,7 @@ export const LAB_DEFECTS = {
   sick: "its etcd doesn't start",
   damaged: "one byte of its bundle has changed since it was signed",
   slow: "its installation pauses for 10 s in the middle of the write, while /run/lab-writing exists",
+  plain: "it has no RAUC, like a host without slots",
 } as const;
 
 export type LabDefect = keyof typeof LAB_DEFECTS;
@@ -83,6 +84,7 @@ function writeRelease(layer: string, version: string, defect: LabDefect): void {
     `ID=lab\nVERSION_ID=${version}\nPRETTY_NAME="Lab ${version}"\n`,
   );
   const units = "etc/systemd/system";
+  if (defect === "plain") place(layer, "usr/bin/rauc", "");
   if (defect === "sick") {
     place(
       layer,

@@ -18,7 +18,7 @@ export type Image =
 
 /**
  * The commands of an update system, for `sh -e` as root. Each names its target, and can be repeated. `status` is of the
- * boot in which they run.
+ * boot in which they run, and `$R` is the root folder.
  */
 interface Backend {
   /** What the commands were tested against. */
@@ -53,7 +53,8 @@ const rauc: Backend = {
     ].join("; "),
 };
 
-const partition = (label: string) => `"$(readlink -f /dev/disk/by-partlabel/${shellWord(label)})"`;
+const partition = (label: string) =>
+  `"$(readlink -f "$R"/dev/disk/by-partlabel/${shellWord(label)})"`;
 
 /** Works through update_engine. Its `-reset_status` doesn't touch the partition table. */
 const flatcar: Backend = {
@@ -67,7 +68,7 @@ const flatcar: Backend = {
       flatcar.markGood(slot),
       ...givenUp(slot, status).map((other) => `cgpt add -P0 -S0 -T0 ${partition(other)}`),
       // The release may have broken update_engine.
-      "update_engine_client -reset_status || true; rm -f /run/reboot-required",
+      'update_engine_client -reset_status || true; rm -f "$R"/run/reboot-required',
     ].join("; "),
 };
 

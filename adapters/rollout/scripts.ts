@@ -119,7 +119,7 @@ export function changeScript(
 flock -n 8 || end stale; flock 9; ${fence}; flock -u 9
 [ "$(cat "$R/proc/sys/kernel/random/boot_id")" = ${shellWord(bootId)} ] && has note ${shellWord(seen.note)} || end stale
 has note ${before} || put note ${before}
-out=$(umask 022; image=$image sh -ec ${shellWord(commandOf(change, seen.status))} 2>&1 </dev/null 8>&- 9>&-) || {
+out=$(umask 022; R=$R image=$image sh -ec ${shellWord(commandOf(change, seen.status))} 2>&1 </dev/null 8>&- 9>&-) || {
   [ "$(systemctl is-system-running 2>/dev/null)" = stopping ] && end unknown
   end failed "$(printf %s "$out" | tail -n 5)"
 }

@@ -132,6 +132,10 @@ export const CAUSES: Readonly<Record<string, Cause>> = {
   // Updates.
   "bad-release": { next: "stop the rollout, and boot the previous release on HOST" },
   "rollout-policy": { next: "change the rollout's policy if the hosts should not wait" },
+  "rollout-blocked": { next: "repair what holds up HOST, then run the same rollout again" },
+  "rollout-interrupted": { next: "run the same rollout again" },
+  "update-step-failed": { next: "read the updater's log on HOST, then roll out with --retry" },
+  "wrong-image": { next: "check that --image has the version of --to" },
   "boot-partition-full": {
     next: "free space in /boot on HOST, for example with `rpm-ostree cleanup -r`",
   },

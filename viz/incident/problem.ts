@@ -31,6 +31,8 @@ export const PROBLEM_KINDS = [
   "copies",
   /** A release or an update does not work: hosts panic, hang or go back. */
   "release",
+  /** `orrery rollout` halted. */
+  "rollout",
   /** Hosts wait for an update or for their reboot. */
   "update",
   /** Members stood for election again and again. */

@@ -19,6 +19,7 @@ import { memberProblems } from "./real-etcd/index.js";
 import { rebootsInExcerpt } from "./real-host-boots.js";
 import { dependencyProblems } from "./real-host-units.js";
 import { hurdleProblems } from "./real-host-updates.js";
+import { rolloutProblems } from "./rollouts.js";
 import { signProblems } from "./signs.js";
 import { lengthOf, spanned } from "./spanned.js";
 import {
@@ -63,6 +64,7 @@ const MEASURES: readonly Measure[] = [
   cloudConfigProblems,
   gateProblems,
   stalledHostProblems,
+  rolloutProblems,
   signProblems,
   hurdleProblems,
   rebootsInExcerpt,
@@ -98,6 +100,7 @@ const RANKS: Readonly<Record<ProblemKind, readonly [lasting: number, over: numbe
   hosts: [7.5, 7.5],
   copies: [8, 8],
   release: [7.4, 7.4],
+  rollout: [4.8, 7.35],
   update: [10, 10],
   elections: [11, 11],
   setup: [12, 12],

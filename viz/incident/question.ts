@@ -28,6 +28,8 @@ export type Why =
   | "copies"
   /** Why does the first of these hosts wait for its update, its drain or its reboot, as the others do? */
   | "waits"
+  /** Why did the rollout of the record end before it was done? */
+  | "rollout"
   /** Why did requests of users fail? */
   | "requests"
   /** Why did the lease of the record run out? */

@@ -12,6 +12,7 @@ import {
 import { byEndOfBoot, byUpdateAgent } from "./real-host-boots.js";
 import { byDependency, byFailureOfUnit } from "./real-host-units.js";
 import { byFailedAttempt } from "./real-host-updates.js";
+import { byEndOfRollout } from "./rollouts.js";
 import { bySign } from "./signs.js";
 import { APART, stalled } from "./why-apart.js";
 import { DOWN } from "./why-down.js";
@@ -80,6 +81,7 @@ export const QUESTIONS: Readonly<Record<Why, Answers>> = {
     rules: [movedWhileRunning],
     missing: (_, unit) => `why fleet moved ${unit}: see the log of the leading fleetd`,
   },
+  rollout: { rules: [byEndOfRollout] },
   requests: {
     rules: [...REQUESTS],
     missing: () => "why the requests failed: see the log of the load balancer",

@@ -1,5 +1,7 @@
 import { LiveWorld, Recorder, realClock } from "../../../adapters/live/index.js";
 import type { DrivenHost, Image } from "../../../adapters/rollout/index.js";
+import { HostRecorder } from "../../../adapters/status/index.js";
+import { MINUTE } from "../../../core/kernel/index.js";
 import {
   type HostEffect,
   type RolloutConfig,
@@ -42,10 +44,14 @@ export async function apply(
   const ended = await new Promise<RolloutEnded>((resolve, reject) => {
     const world = new LiveWorld(recorder, realClock(recording.at), reject);
     const perform = (effect: HostEffect, cause: number): void => {
+      const began = world.clock.now();
       byName
         .get(effect.host)
         ?.perform(effect)
-        .then((reply) => reply !== null && driver.deliver(reply, cause))
+        .then((reply) => {
+          if (reply?.kind === "looked") watcher.saw(reply.reading, began);
+          if (reply !== null) driver.deliver(reply, cause);
+        })
         .catch((error: unknown) => {
           world.stop();
           reject(error);
@@ -59,6 +65,8 @@ export async function apply(
       }
     };
     world.started(PROGRAM, new Date());
+    // The facts about hosts are those of `orrery observe`, so that the same readers understand them.
+    const watcher = new HostRecorder(world, config.hosts, { gapFrom: 5 * MINUTE });
     const epoch = Date.now() * 1_000 - recording.at;
     const driver = world.run("", rolloutDriver, { ...config, epoch }, perform, heard);
     driver.deliver({ kind: "start" }, null);

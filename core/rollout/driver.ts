@@ -2,7 +2,7 @@ import { type Machine, type Micros, unreachable } from "../kernel/index.js";
 import { claimHosts, releaseHosts, renewClaims, watchRivals } from "./claims.js";
 import type { RolloutConfig } from "./config.js";
 import type { RolloutEffect, RolloutFact, RolloutStimulus } from "./events.js";
-import { isSurveyed, quorumProblem } from "./quorum.js";
+import { followLeader, isSurveyed, quorumProblem } from "./quorum.js";
 import { hostRefusal, refusal } from "./refusal.js";
 import { changed, looked } from "./replies.js";
 import {
@@ -140,6 +140,7 @@ function advance(context: Context): void {
       if (isClaimed || state.ending !== null) continueUpdate(context, host, status, note);
     }
     if (isClaimed && state.ending === null) admit(context);
+    followLeader(context);
     watchProgress(context);
     const isOver = isClaimed && state.ending !== null && updating(context).length === 0;
     if (!isOver && !state.isFenced) {

@@ -75,3 +75,13 @@ export function quorumProblem(
   const sum = `etcd needs ${needed} of ${voters} members, and would have ${Math.max(0, left)}`;
   return reasons.length === 0 ? sum : `${sum} (${reasons.join(", ")})`;
 }
+
+/** While a leader is away, looks at the other members until one of them leads. Otherwise the log would show no leader. */
+export function followLeader({ state, now }: Context): void {
+  const members = state.hosts.filter(({ status }) => isVoter(status));
+  const leaders = members.filter(({ status }) => status?.etcd?.role === "leader");
+  if (!leaders.every(isAway) || !members.some((host) => isOpen(host.note) && isAway(host))) return;
+  for (const host of members) {
+    if (host.pending === null) host.dueAt ??= now + state.config.policy.poll;
+  }
+}

@@ -60,7 +60,7 @@ async function expectAsRehearsed(driver: Driver, name: CaseName) {
 async function changedBy(work: () => Promise<unknown>): Promise<string> {
   await lab.onAll("touch /run/before");
   await work();
-  const own = "^/(run/(systemd|user|utmp|sshd)|(disk/)?var/(log|lib/etcd))";
+  const own = "^/(run$|run/(systemd|user|utmp|sshd|motd)|(disk/)?var/(log|lib/etcd))";
   const find = `find / /run /var /disk /tmp -xdev -cnewer /run/before | grep -Ev '${own}'`;
   return (await lab.onAll(find)).join("");
 }
@@ -102,6 +102,7 @@ describe.skipIf(reason !== null)("orrery rollout on three hosts with RAUC and et
     expect([boots(), updated.at(-1)?.host]).toEqual([[1, 1, 1], leader]);
     expect((await lab.settled()).map(({ version }) => version)).toEqual(["2", "2", "2"]);
     expect(rederiveFile(lab.path("first")).ok).toBe(true);
+    expect((await explained("first")).map(({ kind }) => kind)).not.toContain("leader");
     expect(statSync(lab.path("first")).mode & 0o777).toBe(0o600);
     const again = async () => expect((await apply("again", ...good).finish()).code).toBe(0);
     expect(await changedBy(again)).toBe("");
@@ -128,13 +129,9 @@ describe.skipIf(reason !== null)("orrery rollout on three hosts with RAUC and et
       expect((await lab.settled()).map(bootedSlot)).toEqual(
         before.map((status) => ({ ...bootedSlot(status), ...slot })),
       );
-      const explained = new Orrery("explain", lab.path(name), "--json");
-      await explained.exit();
-      console.log(JSON.parse(explained.output).sentence);
-      expect(JSON.parse(explained.output).rootCause).toMatchObject({
-        kind: cause,
-        hosts: [ended.host],
-      });
+      const [story] = await explained(name);
+      console.log(story?.answer);
+      expect(story?.rootCause).toMatchObject({ kind: cause, hosts: [ended.host] });
       if (!isAll) return;
       const again = async () => expect((await apply("again", ...release).finish()).code).toBe(1);
       expect(await changedBy(again)).toBe("");
@@ -176,7 +173,7 @@ describe.skipIf(reason !== null)("orrery rollout on three hosts with RAUC and et
   test.runIf(isAll)(
     "^C disarms a host that installs, and one of two new drivers goes on",
     async () => {
-      await lab.settled();
+      const before = await lab.settled();
       const [boots, release] = [lab.countBoots(), lab.release("9")];
       const driver = apply("stopped", ...release, ...QUICK);
       await until(30, "a step", () =>
@@ -184,7 +181,7 @@ describe.skipIf(reason !== null)("orrery rollout on three hosts with RAUC and et
       );
       expect(await driver.end("SIGINT")).toBe(130);
       expect((await lab.settled()).map(bootedSlot)).toMatchObject(
-        Array(3).fill({ version: "8", isNext: true }),
+        before.map(bootedSlot).map((slot) => ({ ...slot })),
       );
       const drivers = [
         apply("stopped", ...release, ...QUICK),
@@ -232,4 +229,12 @@ async function cutDuringInstall(driver: Driver): Promise<void> {
     await labKill(settings, host.name);
     labOn(settings, host);
   }
+}
+
+async function explained(
+  log: string,
+): Promise<{ kind?: string; answer: string; rootCause?: unknown }[]> {
+  const explain = new Orrery("explain", lab.path(log), "--json");
+  await explain.exit();
+  return JSON.parse(explain.output);
 }

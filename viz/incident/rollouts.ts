@@ -85,7 +85,7 @@ const ENDINGS: readonly (readonly [cause: string, detail: RegExp, kind: string, 
       "HOST lost power or was reset during the installation",
     ],
     ["wrong-version", /^/, "wrong-image", "on HOST, DETAIL"],
-    ["fell-back", /^/, "bad-release", "on HOST, DETAIL"],
+    ["fell-back", /^/, "bad-release", "it did not boot on HOST, which fell back to its old slot"],
     ["unhealthy", /^/, "bad-release", "HOST was not healthy after its reboot: DETAIL"],
     ["step-failed", /^/, "update-step-failed", "on HOST, DETAIL"],
     ["silent", /from its reboot/, "bad-release", "HOST did not return from its reboot"],
@@ -115,7 +115,10 @@ export const byEndOfRollout: Rule = (timeline, question) => {
     if (said(fact, "step") === "install") break;
   }
   const failed = shown.findLast((fact) => fact.kind === "rollout.failed") ?? ended;
-  const own = { who: [], text, facts: shown, cause: rootCause(kind, question.hosts, failed) };
+  const isBack = kind === "bad-release" && shown.some((fact) => fact.kind === "rollout.returned");
+  const next = `read \`journalctl -b -1\` or the console of ${host}, then roll out a repaired release`;
+  const root = { ...rootCause(kind, question.hosts, failed), ...(isBack && { next }) };
+  const own = { who: [], text, facts: shown, cause: root };
   if (cause !== "silent" && cause !== "install-interrupted") return own;
   // A run also shows what the driver could not see.
   const down = findFact(factsBack(timeline, ["host.down"], failed.index, { host }), () => true);

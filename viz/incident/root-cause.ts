@@ -9,6 +9,8 @@ export interface RootCause {
   readonly hosts: readonly string[];
   /** The unit that had it, for the next step. */
   readonly unit?: string;
+  /** The next step, if the usual one for its kind has been taken. */
+  readonly next?: string;
   /** The facts that show it. */
   readonly facts: readonly LoggedFact[];
 }

@@ -49,7 +49,7 @@ export function storyOf(timeline: Timeline, problem = problemsIn(timeline)[0] ??
     sentence: `${problem.text}${because}`,
     steps: stepsOf(timeline, problem, shown, cause),
     rootCause: told(cause),
-    next: nextStep(cause.kind, listNames(cause.hosts), cause.unit ?? ""),
+    next: cause.next ?? nextStep(cause.kind, listNames(cause.hosts), cause.unit ?? ""),
     notKnown: joinMissing(timeline, missing).slice(0, MISSING_MAX),
   };
 }

@@ -76,7 +76,7 @@ export const CAUSES: Readonly<Record<string, Cause>> = {
   "member-isolated": {
     next: "restore the network of HOST; --pre-vote keeps its return from deposing the leader",
   },
-  partition: { next: "restore the network between HOST and the others" },
+  partition: { next: "restore the network that connects HOST to the other members" },
   "partial-partition": { next: "restore the link between HOST; use --pre-vote" },
   "one-way-block": { next: "check the firewall of HOST in both directions (port 2380)" },
   "packet-loss": { next: "check the link of HOST for loss and delay" },

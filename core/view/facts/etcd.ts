@@ -68,7 +68,11 @@ export const ETCD: Rows<"etcd" | "discovery" | "client" | "explorer"> = {
     about: "The role, term or leader of a member changed",
     line: ({ text }) =>
       `${text("role")} in term ${text("term")}${text("lead") && `, leader ${text("lead")}`}`,
-    sentence: ({ host, text }) => {
+    sentence: ({ host, data, text }) => {
+      const was = printable(textOf(data, "was"));
+      if (was !== "" && text("lead") === "") {
+        return was === host ? `${host} stepped down as leader` : `${host} lost the leader ${was}`;
+      }
       const [role, term, lead] = [text("role"), text("term"), text("lead")];
       if (role === "leader") return `${host} became leader of term ${term}`;
       if (role === "candidate") return `${host} stood for election in term ${term}`;

@@ -152,8 +152,16 @@ const cutOff: MemberRule = (history, question) => {
   const votes = history
     .within(time, 0, "raft.vote-cast", "raft.vote-received")
     .filter(({ host }) => host === time.host);
+  // Heartbeats that were held up come from a leader that may have stepped down long ago.
+  const isStale = history.leaderless.some(
+    (next) =>
+      next.host === time.host &&
+      next.from >= endOf(time) &&
+      next.from - endOf(time) < 2 * history.timeout,
+  );
   const hasFound =
     time.end !== null &&
+    !isStale &&
     time.end.data.role !== "leader" &&
     !votes.some(({ data }) => data.term === time.end?.data.term && data.request === "MsgVote");
   const isBack =
@@ -165,14 +173,13 @@ const cutOff: MemberRule = (history, question) => {
     ...times.map(({ fact }) => fact),
     ...firstOfEach(timeouts, ({ host }) => String(question.hosts.includes(host))),
   ];
-  const kind = times.length > 1 ? "partition" : isLed || hasFound ? "member-isolated" : "network";
-  const reason = blame(
-    history,
-    kind,
-    question.hosts,
-    "was cut off from the other members",
-    ...shown,
-  );
+  // A member without a log that gave its vote had no leader either.
+  const voters = votes
+    .filter(({ data, at }) => data.granted === true && at < endOf(time) - history.timeout)
+    .map(peerOf);
+  const side = distinct([...question.hosts, ...voters]);
+  const kind = side.length > 1 ? "partition" : isLed || hasFound ? "member-isolated" : "network";
+  const reason = blame(history, kind, side, "was cut off from the other members", ...shown);
   return { ...reason, facts: [...reason.facts, ...times.flatMap(({ end }) => end ?? [])] };
 };
 
@@ -210,7 +217,7 @@ const unreached: MemberRule = (history, question) => {
     if (dial === undefined)
       return blame(history, "network", hosts, "ran, but its replies did not arrive", ...shown);
     const stuck = stuckTimes(history, question).find((time) => time.host === host)?.fact;
-    const text = "kept its leader, but the others could not connect to it";
+    const text = "took no connections from the others, although its own worked";
     return blame(
       history,
       "one-way-block",

@@ -1,10 +1,10 @@
 import { SECOND } from "../../../core/kernel/index.js";
-import { ETCD_FAILURES, ETCD_UNIT, textOf } from "../../../core/view/index.js";
+import { ETCD_FAILURES, ETCD_UNIT, listNames, textOf } from "../../../core/view/index.js";
 import type { LoggedFact } from "../../timeline/index.js";
 import type { Asked } from "../question.js";
-import type { Reason } from "../reason.js";
-import { blame, logOf, type MemberRule, rulesOf } from "./blame.js";
-import { type Downtime, type History, touch } from "./history.js";
+import { joinReasons, type Reason } from "../reason.js";
+import { blame, type MemberRule, rulesOf } from "./blame.js";
+import { type Downtime, distinct, type History, touch } from "./history.js";
 
 /** The root cause behind each failure of a member. */
 const CAUSES: ReadonlyMap<string, string> = new Map([
@@ -145,7 +145,9 @@ const unitFailed: EndRule = (history, down, question) => {
 
 /** The evidence ends at how the process ended. */
 const ended: EndRule = (history, { host, fact, failures: [failure] }) => {
-  const missing = (what: string) => [`${what} on ${host}: see ${logOf(history, host)}`];
+  const missing = (what: string) => [
+    `${what} on ${host}: see ${history.logOf(host) === null ? "the log there, which is missing" : "the whole journal there"}`,
+  ];
   if (failure !== undefined) {
     return {
       who: [host],
@@ -163,14 +165,21 @@ const ended: EndRule = (history, { host, fact, failures: [failure] }) => {
       missing: missing("whether etcd ever ran"),
     };
   }
+  if (reason === "stopped" && "seenBy" in fact.data) {
+    return {
+      who: [host],
+      text: "shut down",
+      facts: [fact],
+      missing: missing("why etcd stopped, and whether it failed to start,"),
+    };
+  }
   if (reason === "stopped") {
     return {
       ...blame(history, "stopped-from-outside", [host], "was told to stop", fact),
       missing: missing("who stopped etcd"),
     };
   }
-  const text =
-    reason === "crashed" || "noticed" in fact.data ? "ended without a shutdown" : "ended";
+  const text = reason === "crashed" ? "ended without a shutdown" : "ended";
   return {
     ...blame(history, "member-down", [host], text, fact),
     missing: missing("why etcd ended"),
@@ -190,8 +199,32 @@ const onDowntime =
     return down === undefined ? null : rule(history, down, question);
   };
 
+const several: MemberRule = (_, question) => {
+  if (question.hosts.length < 2) return null;
+  return joinEnds(
+    question.hosts,
+    question.hosts.map((host) => question.explain("ended", { hosts: [host] })),
+  );
+};
+
+/** Joins the reasons of several hosts. What is not known of each alike is said once. */
+export function joinEnds(hosts: readonly string[], reasons: readonly Reason[]): Reason {
+  const gaps = new Map<string, string[]>();
+  for (const [i, host] of hosts.entries()) {
+    for (const gap of reasons[i]?.missing ?? []) {
+      const key = gap.replaceAll(host, "\0");
+      gaps.set(key, [...(gaps.get(key) ?? []), host]);
+    }
+  }
+  const missing = [...gaps].map(([gap, names]) =>
+    gap.replaceAll("\0", () => listNames(distinct(names))),
+  );
+  return { ...joinReasons(reasons), missing };
+}
+
 /** Why did the member of a host not run? */
 export const ENDED_RULES = rulesOf(
+  several,
   ...[
     removedWhileServing,
     failed,

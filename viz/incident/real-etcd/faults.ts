@@ -79,10 +79,13 @@ export const wrongCluster: MemberRule = (history, question) => {
   );
   const text =
     odd.length > 0 ? "had another cluster ID than the others" : "they had different cluster IDs";
+  // Each cluster has its own IDs, so a member may also appear under an ID that no log has as its own.
+  const logged = odd.filter((host) => history.logOf(host) !== null);
+  const who = logged.length > 0 ? logged : odd;
   return blame(
     history,
     "cluster-id-mismatch",
-    odd,
+    who,
     text,
     ...(shown.length > 0 ? shown.slice(0, 2) : [first]),
   );

@@ -132,7 +132,9 @@ export class History {
 
   /** Leaves out members whose host the logs don't name. */
   hostsAmong(members: readonly string[]): string[] {
-    return distinct(members).filter((name) => !this.#unnamed.has(name));
+    return distinct(members).filter(
+      (name) => this.members.includes(name) && !this.#unnamed.has(name),
+    );
   }
 
   isDown(host: string, span: Span): boolean {

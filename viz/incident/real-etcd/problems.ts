@@ -36,15 +36,23 @@ export function memberProblems(timeline: Timeline): Problem[] {
 
 /** Like `spanned`, but an open end is a lower bound, and a few lines have no duration. */
 function problem(
-  { timeline }: History,
+  history: History,
   kind: ProblemKind,
   names: readonly string[],
   text: string,
   spans: readonly Span[],
   ...asks: Parameters<typeof spanned>[5][]
 ): Problem[] {
+  const { timeline, downtimes } = history;
+  // The last line before a power cut may be long before it, and an end that nobody saw long before the next start.
+  const marked = (mark: string) =>
+    downtimes.some(
+      ({ from, fact }) => fact.data[mark] === true && spans.some((span) => span.from === from),
+    );
+  const isLonger = spans.at(-1)?.to === null || marked("orEarlier");
+  const bound = marked("orLater") ? "up to " : isLonger ? "at least " : "";
   const total = spans.reduce((sum, { from, to }) => sum + (to ?? timeline.duration) - from, 0);
-  const length = `for ${spans.at(-1)?.to === null ? "at least " : ""}${formatDuration(total)}`;
+  const length = `for ${bound}${formatDuration(total)}`;
   const whole = `${text}${total < SECOND ? "" : ` ${length}`}${spans.length > 1 ? `, ${spans.length} times` : ""}`;
   return spanned(timeline, kind, names, text, spans, ...asks).map((found) => ({
     ...found,
@@ -103,13 +111,13 @@ function byMembers(
     const own = times.filter((time) => time.text === text);
     const hosts = own[0]?.hosts ?? [];
     const spans = own.map(({ from, to }) => ({ from, to }));
-    const asks = why === "ended" ? hosts.map((host) => ({ why, hosts: [host] })) : [{ why }];
+
     const elections = history.outages.filter(
       (outage) => outage.isElection && spans.some((span) => touch(span, outage, history.timeout)),
     );
     const total = elections.reduce((sum, { from, to }) => sum + (to ?? from) - from, 0);
     const also = total === 0 ? "" : `, and the cluster had no leader for ${formatDuration(total)}`;
-    return problem(history, "member", hosts, text, spans, ...asks).map((found) => ({
+    return problem(history, "member", hosts, text, spans, { why }).map((found) => ({
       ...found,
       text: found.text + also,
     }));

@@ -1,21 +1,14 @@
 import { SECOND } from "../../../core/kernel/index.js";
-import { listNames, textOf, textsOf } from "../../../core/view/index.js";
+import { textOf, textsOf } from "../../../core/view/index.js";
 import type { LoggedFact } from "../../timeline/index.js";
 import type { Asked } from "../question.js";
 import { joinReasons, type Reason } from "../reason.js";
 import { jointCause, rootCause } from "../root-cause.js";
 import { heardFrom } from "./apart.js";
 import { blame, firstOfEach, logOf, type MemberRule, rulesOf } from "./blame.js";
+import { joinEnds } from "./ended.js";
 import { badCertificate, forced, slowDisk, wrongCluster } from "./faults.js";
-import {
-  type Downtime,
-  distinct,
-  endOf,
-  type History,
-  type Outage,
-  peerOf,
-  touch,
-} from "./history.js";
+import { type Downtime, endOf, type History, type Outage, peerOf, touch } from "./history.js";
 import { episodesOf, isTimeout } from "./symptoms.js";
 
 /** An outage with the state of its voters. */
@@ -41,7 +34,8 @@ const tooFewRan: LossRule = (history, { outage, voters, downs }, question) => {
   const away = Math.max(0, ...counts);
   if (2 * away < voters.length) return null;
   const reasons = downs.map((down) => whyEnded(question, down));
-  const joined = joinReasons(reasons);
+  const hosts = downs.map(({ host }) => host);
+  const joined = joinEnds(hosts, reasons);
   const left = voters.length - away;
   const needed = Math.floor(voters.length / 2) + 1;
   const text =
@@ -56,7 +50,6 @@ const tooFewRan: LossRule = (history, { outage, voters, downs }, question) => {
   const times = downs.map(({ from }) => from);
   const isRolling = isOrderly && Math.max(...times) - Math.min(...times) > SECOND;
   const kind = isRolling ? "rolling-restart-too-fast" : left === 0 ? "all-down" : "majority-down";
-  const hosts = downs.map(({ host }) => host);
   const cause = rootCause(kind, history.hostsAmong(hosts), ...joined.facts);
   if (!isRolling) return { ...joined, text, cause };
   return {
@@ -64,29 +57,6 @@ const tooFewRan: LossRule = (history, { outage, voters, downs }, question) => {
     text: "was restarted in turn, each before the one before it was back",
     facts: joined.facts,
     cause,
-  };
-};
-
-/** The logs begin with the starts of most members, and nobody had a leader until then. */
-const tooFewStarted: LossRule = (history, { outage, voters }) => {
-  const starts = history
-    .within(outage, 120 * SECOND, "etcd.started")
-    .filter(({ data, at }) => data.hasData === true && at <= endOf(outage));
-  const firsts = firstOfEach(starts, ({ host }) => host).filter(
-    ({ host }) => !history.isDown(host, { from: 0, to: outage.to }),
-  );
-  if (firsts.length < 2 || 2 * firsts.length < voters.length) return null;
-  const hosts = distinct(firsts.map(({ host }) => host));
-  const reason = blame(
-    history,
-    hosts.length === voters.length ? "all-down" : "majority-down",
-    hosts,
-    "had been down",
-    ...firsts,
-  );
-  return {
-    ...reason,
-    missing: [`when and why ${listNames(hosts)} went down: see their logs before that start`],
   };
 };
 
@@ -111,7 +81,7 @@ const deposed: LossRule = (history, { outage }, question) => {
   const episode = episodesOf(history).find(
     (each) => each.hosts.includes(host) && each.from < outage.from && touch(each, outage),
   );
-  if (higher === undefined || episode === undefined || !outage.isElection) return null;
+  if (higher === undefined || episode === undefined) return null;
   const reason = joinReasons([question.explain("apart", episode)]);
   const back = `came back with a higher term, which deposed the leader`;
   return {
@@ -234,7 +204,7 @@ export const QUORUM_RULES = rulesOf(
   forced,
   ...[tooFewRan, leaderEnded].map(onOutage),
   ...[wrongCluster, badCertificate],
-  ...[tooFewStarted, deposed, leaderApart].map(onOutage),
+  ...[deposed, leaderApart].map(onOutage),
   slowDisk,
   onOutage((history, loss, question) =>
     loss.outage.isElection ? null : runningApart(history, loss, question),

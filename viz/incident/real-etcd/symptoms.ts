@@ -12,6 +12,15 @@ import {
   touch,
 } from "./history.js";
 
+function cached<Value>(find: (history: History) => Value): (history: History) => Value {
+  const values = new WeakMap<History, Value>();
+  return (history) => {
+    const value = values.get(history) ?? find(history);
+    values.set(history, value);
+    return value;
+  };
+}
+
 /** A new member has this long to start. */
 const JOIN_MAX = 10 * SECOND;
 
@@ -21,14 +30,14 @@ export function unplannedDowntimes(history: History): Downtime[] {
     if (failures.length > 0) return true;
     if (fact.kind === "etcd.member-added")
       return to === null && history.timeline.duration - from > JOIN_MAX;
-    return (
-      "noticed" in fact.data || (to !== from && (to === null || fact.data.reason !== "stopped"))
-    );
+    return to !== from && (to === null || fact.data.reason !== "stopped");
   });
 }
 
 /** The times in which a member had no leader, although the cluster may have had one. */
-export function lonelyTimes(history: History): Leaderless[] {
+export const lonelyTimes = cached(findLonelyTimes);
+
+function findLonelyTimes(history: History): Leaderless[] {
   const { timeout, outages, timeline } = history;
   const [formed] = history.all("etcd.role").filter(({ data }) => data.lead !== "");
   return history.leaderless.filter(({ fact, from, to, campaigns, end }) => {
@@ -63,11 +72,14 @@ function isElected(history: History, end: LoggedFact | null): boolean {
   );
 }
 
-/** Reports that a running member got no reply from another one. A member that is down answers for itself. */
+/** Reports that a running member got no reply from another one. A member that is down or starting does not count. */
 export function timeoutsIn(history: History, span: Span): LoggedFact[] {
   return history.within(span, 0, "etcd.peer-unreachable").filter((fact) => {
     const before = { from: fact.at - PROBE_MAX, to: fact.at };
-    return isTimeout(fact) && !history.isDown(peerOf(fact), before);
+    if (!isTimeout(fact) || history.isDown(peerOf(fact), before)) return false;
+    return !history
+      .within(before, 0, "etcd.started")
+      .some(({ host, data }) => host === peerOf(fact) && data.running !== true);
   });
 }
 
@@ -118,7 +130,9 @@ export interface Episode extends Span {
 const EPISODE_GAP: Micros = 15 * SECOND;
 
 /** Groups the symptoms by time. The most telling sort says who was affected, since a member that is cut off blames all others. */
-export function episodesOf(history: History): Episode[] {
+export const episodesOf = cached(findEpisodes);
+
+function findEpisodes(history: History): Episode[] {
   const whole = { from: 0, to: null };
   const isExplained = (span: Span) =>
     history.outages.some((outage) => !outage.isElection && touch(outage, span));

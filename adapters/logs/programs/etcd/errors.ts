@@ -38,7 +38,10 @@ const FAILURES = [
   [/out of range \[lastIndex\(\d\)\]/, "log-empty"],
   [/is out of range \[|crc mismatch|wal: (?:file not found|max entry size|snapshot)/, "damaged"],
   [/backend from snapshot|snapshot file doesn't exist|of the backend is missing/, "damaged"],
-  [/freepages: failed|invalid database|already freed|invalid (?:freelist )?page/, "damaged"],
+  [
+    /freepages: failed|invalid database|already freed|Page expected|invalid (?:freelist )?page/,
+    "damaged",
+  ],
   [/read wal error|failed to read WAL|[Cc]heckInitialHashKV|data inconsistency/, "damaged"],
   [/address already in use/, "port-in-use"],
   [/cannot assign requested address|not a member of the etcd cluster/, "address-changed"],

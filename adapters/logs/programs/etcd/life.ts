@@ -11,6 +11,9 @@ const RECONNECT_MAX = 1_500_000;
 /** A member that stops waits for requests and for a successor, and logs meanwhile. */
 const SHUTDOWN_MAX = 60 * SECOND;
 
+/** Members probe an unhealthy peer every five seconds. */
+const PROBE_INTERVAL = 6 * SECOND;
+
 /** etcd's peers give up a silent connection after this time. */
 const READ_TIMEOUT = 5 * SECOND;
 
@@ -34,11 +37,14 @@ export class Life {
   /** The leader whose message is about to make it a follower. raft logs no leader if that stays the same. */
   #caller = "";
   #isReady = false;
+  #hasStopped = false;
+  #unseen: Finding | null = null;
+  #overlooked: Life | null = null;
 
   constructor(
     readonly host: string,
-    readonly hasLog: boolean,
-    readonly isHost: boolean,
+    /** When its own log begins and ends; null if it has none. */
+    readonly log: { readonly from: Micros; readonly to: Micros } | null,
     readonly facts: Finding[],
   ) {}
 
@@ -46,10 +52,7 @@ export class Life {
   writes(fact: Finding): boolean {
     const { kind, at } = fact;
     if (kind === "etcd.started") {
-      if (!this.#settle() && this.#state === "running")
-        this.#stop(fact, { reason: "", noticed: "at its next start" });
-      this.facts.push(fact);
-      this.#run(at);
+      this.#starts(fact);
       return true;
     }
     if (kind === "etcd.failed") {
@@ -72,6 +75,7 @@ export class Life {
     }
     if (this.#state === "stopped" || this.#state === "added") this.#start(fact);
     this.#shows();
+    this.#overlooked = null;
     for (const [how, report] of this.#reports)
       if (at - report.at > SLACK) this.#reports.delete(how);
     if (
@@ -83,7 +87,46 @@ export class Life {
     if (kind === "etcd.role") this.#changeRole(fact);
     else if (kind !== "etcd.ready" || !this.#isReady) this.facts.push(fact);
     this.#isReady ||= kind === "etcd.ready";
+
     return true;
+  }
+
+  /** Whether it has just started with its data, and nothing showed its end. */
+  get isBackUnseen(): boolean {
+    return this.#unseen !== null;
+  }
+
+  /** Takes the start of a peer whose end this member did not report. If it starts too before it writes, it was down by then. */
+  overlooked(peer: Life): void {
+    if (this.#state !== "stopped") this.#overlooked ??= peer;
+  }
+
+  #starts(fact: Finding): void {
+    const peer = this.#overlooked;
+    const witness = peer === null ? null : peer.#unseen;
+    const isUnseen = { reason: "crashed", orEarlier: true };
+    const isExplained = this.#reports.has("unit") || this.#reports.has("host");
+    this.#unseen = null;
+    if (peer !== null && witness !== null && !isExplained && fact.data.hasData === true) {
+      if (!peer.#hasStopped) peer.#stopBefore(witness);
+      this.#stop(fact, isUnseen, witness.at - 1);
+    } else if (!this.#settle() && this.#state !== "stopped" && fact.data.hasData === true) {
+      if (this.#state === "running") this.#stop(fact, isUnseen, fact.at - 1);
+      this.#unseen = fact;
+    }
+    this.facts.push(fact);
+    this.#run(fact.at);
+  }
+
+  /** Its log begins with a start, which turns out to follow an outage. */
+  #stopBefore(start: Finding): void {
+    this.#hasStopped = true;
+    this.facts.push({
+      ...start,
+      kind: "etcd.stopped",
+      at: start.at - 1,
+      data: { reason: "crashed", orEarlier: true },
+    });
   }
 
   /** Takes what systemd says about its unit, or that its host went down. */
@@ -98,16 +141,20 @@ export class Life {
   }
 
   /** Takes its addition to the cluster, or its removal. */
-  changes({ kind }: Finding): void {
-    if (kind === "etcd.member-added" && (this.#state !== "running" || !this.hasLog))
+  changes({ kind, at }: Finding): void {
+    if (kind === "etcd.member-added" && (this.#state !== "running" || !this.#isLogged(at)))
       this.#state = "added";
-    if (kind === "etcd.member-removed" && !this.hasLog) this.#state = "removed";
+    if (kind === "etcd.member-removed" && !this.#isLogged(at)) this.#state = "removed";
   }
 
   /** Takes the report of a peer that cannot reach it. */
   isMissed(fact: Finding): void {
     const how = textOf(fact.data, "how");
-    const isStarting = this.hasLog && fact.at - this.#since < SLACK;
+    // A prober repeats its last error until its next probe.
+    const isStarting =
+      fact.at - this.#since <
+        (how === "refused" && this.#reports.size === 0 ? PROBE_INTERVAL : 0) ||
+      (this.#isLogged(fact.at) && fact.at - this.#since < SLACK);
     if ((this.#state !== "running" && this.#state !== "unknown") || isStarting) return;
     if (how !== "refused" && how !== "no-route") this.#shows();
     if (!this.#reports.has(how)) this.#reports.set(how, fact);
@@ -116,17 +163,21 @@ export class Life {
   /** Takes the report of a peer that has reached it. */
   isReached(fact: Finding): void {
     const first = Math.min(...[...this.#reports.values()].map(({ at }) => at));
-    const isBack = !this.hasLog && fact.at - first > RECONNECT_MAX && this.#settle();
-    if (!this.hasLog && (isBack || this.#state === "added" || this.#state === "stopped"))
-      this.#start(fact);
+    const isLogged = this.#isLogged(fact.at);
+    const isBack = !isLogged && fact.at - first > RECONNECT_MAX && this.#settle();
+    const isPastLog = fact.at > (this.log?.to ?? 0) + PROBE_INTERVAL;
+    const isAway =
+      this.#state === "stopped" ? !isLogged || isPastLog : this.#state === "added" && !isLogged;
+    if (isBack || isAway) this.#start(fact);
     if (fact.at - first > SLACK || !this.#reports.has("unit")) this.#reports.clear();
     if (this.#state !== "stopped") this.#shows();
+    this.#overlooked = null;
   }
 
   /** Takes the role of a peer that has it as its leader. Without a log of its own, that is how its office is known. */
   isFollowed(fact: Finding): void {
     const term = Number(fact.data.term);
-    if (this.hasLog || term <= this.#role.term) return;
+    if (this.#isLogged(fact.at) || term <= this.#role.term) return;
     this.isReached(fact);
     this.#role = { role: "leader", term, lead: this.host };
     this.facts.push({ ...fact, host: this.host, data: { ...this.#role, seenBy: fact.host } });
@@ -145,6 +196,10 @@ export class Life {
       : [];
   }
 
+  #isLogged(at: Micros): boolean {
+    return this.log !== null && at > this.log.from - SLACK;
+  }
+
   #shows(): void {
     this.hasRun = true;
     if (this.#state !== "unknown") return;
@@ -156,6 +211,7 @@ export class Life {
     [this.#state, this.#since, this.hasRun] = ["running", at, true];
     this.#role = { ...this.#role, role: "follower", lead: "" };
     this.#isReady = false;
+    this.#overlooked = null;
     this.#reports.clear();
   }
 
@@ -181,35 +237,33 @@ export class Life {
       at,
       data: { ...data, ...seenBy },
     });
-    [this.#state, this.#since] = ["stopped", at];
+    [this.#state, this.#since, this.#hasStopped] = ["stopped", at, true];
     this.#reports.clear();
   }
 
   /** Turns reports that show the end of its process into a stop. Returns whether there were any. */
   #settle(): boolean {
-    const [unit, host, broken, closed, leaving, refused, silent] = [
-      ...["unit", "host", "broken", "closed", "leaving", "refused", "silent"],
-    ].map((how) => this.#reports.get(how));
-    const sign = unit ?? host ?? broken ?? leaving ?? refused;
+    const first = (...hows: readonly string[]): Finding | undefined =>
+      hows.flatMap((how) => this.#reports.get(how) ?? []).sort((a, b) => a.at - b.at)[0];
+    const [unit, host, broken] = [first("unit"), first("host"), first("broken")];
+    const sign = unit ?? host ?? broken ?? first("leaving", "refused");
     if (sign === undefined || this.#state === "stopped") return false;
-    const [first = sign] = [broken, closed, leaving, refused]
-      .filter((report) => report !== undefined)
-      .sort((a, b) => a.at - b.at);
-    if (sign === host) {
-      const noticed = first === host && silent !== undefined ? silent.at - READ_TIMEOUT : first.at;
-      this.#stop(host, { reason: "crashed" }, Math.max(host.at, noticed));
-    } else if (sign === unit) {
-      this.#stop(
-        unit,
-        { reason: "crashed" },
-        Math.abs(first.at - unit.at) < SLACK ? Math.max(first.at, unit.at) : unit.at,
-      );
+    const noticed = first("broken", "closed", "leaving", "refused");
+    if (sign === unit) {
+      const isFiner = noticed !== undefined && noticed.at > sign.at && noticed.at - sign.at < SLACK;
+      this.#stop(sign, { reason: "crashed" }, isFiner ? noticed.at : sign.at);
+    } else if (sign === host) {
+      const timeout = first("silent", "no-route");
+      const at = noticed?.at ?? (timeout && timeout.at - READ_TIMEOUT);
+      const data = { reason: "crashed", ...(at === undefined && { orLater: true }) };
+      this.#stop(sign, data, Math.max(sign.at, at ?? sign.at));
     } else if (!this.hasRun) this.#stop(sign, { reason: "not-running" });
     else {
       // A member that stops in order closes its streams, and answers for a moment that it knows no peers.
-      const isOrderly = leaving !== undefined || (closed !== undefined && broken === undefined);
+      const isOrderly =
+        first("leaving") !== undefined || (first("closed") !== undefined && broken === undefined);
       const reason = isOrderly ? "stopped" : broken === undefined ? "" : "crashed";
-      this.#stop(isOrderly ? first : sign, { reason }, first.at);
+      this.#stop(sign, { reason }, (noticed ?? sign).at);
     }
     return true;
   }

@@ -18,10 +18,9 @@ export const followMembers: Pass = (findings) => {
   const sorted = findings.facts.filter(({ kind }) => kind !== MEMBER).sort(byTime);
   const facts: Finding[] = [];
   const lives = new Map<string, Life>();
-  const logged = new Set(sorted.filter(isOfEtcd).map(({ host }) => host));
-  for (const { host, data } of known) {
-    if (!lives.has(host))
-      lives.set(host, new Life(host, logged.has(host), data.isHost === true, facts));
+  const logs = logsOf(sorted);
+  for (const { host } of known) {
+    if (!lives.has(host)) lives.set(host, new Life(host, logs.get(host) ?? null, facts));
   }
   const changes = new Changes(sorted);
   let bornAt: Micros = Number.NEGATIVE_INFINITY;
@@ -39,16 +38,19 @@ export const followMembers: Pass = (findings) => {
       facts.push(fact);
       lives.get(textOf(data, "name"))?.changes(fact);
     } else if (life.writes(fact)) {
+      if (kind === "etcd.started" && life.isBackUnseen) {
+        for (const other of lives.values()) if (other !== life) other.overlooked(life);
+      }
       const peer = lives.get(textOf(data, "peer") || textOf(data, "from"));
       const isEarly = at - bornAt < BIRTH_MAX && peer?.hasRun === false;
       if (kind === "etcd.peer-unreachable" && !isEarly) peer?.isMissed(fact);
-      else if (kind === "etcd.peer-reached" || kind === "raft.vote-received") peer?.isReached(fact);
+      else if (SIGNS_OF_PEER.includes(kind)) peer?.isReached(fact);
       else if (kind === "etcd.role") lives.get(textOf(data, "lead"))?.isFollowed(fact);
     }
   }
   for (const life of lives.values()) life.ends();
   const first = sorted.find(({ host }) => lives.has(host))?.at ?? 0;
-  const initial = initialMembers(known, changes).map((fact) => ({ ...fact, at: first }));
+  const initial = initialMembers(known, changes).map((fact) => ({ ...fact, at: first - 2 }));
   const running = initial.flatMap((fact) => lives.get(fact.host)?.wasRunning(fact) ?? []);
   const members = initial
     .filter(({ data }) => data.learner !== true)
@@ -66,6 +68,24 @@ export const followMembers: Pass = (findings) => {
   }));
   return { ...findings, facts: [...listed, ...running, ...facts].map(complete).sort(byTime) };
 };
+
+/** Facts that show that the peer runs, even if it is refused. */
+const SIGNS_OF_PEER = [
+  "etcd.peer-reached",
+  "raft.vote-received",
+  "etcd.certificate-refused",
+  "etcd.cluster-mismatch",
+];
+
+/** The time that the logs of each member cover. */
+function logsOf(sorted: readonly Finding[]): Map<string, { from: Micros; to: Micros }> {
+  const writers = new Set(sorted.filter(isOfEtcd).map(({ host }) => host));
+  const logs = new Map<string, { from: Micros; to: Micros }>();
+  for (const { host, at } of sorted) {
+    if (writers.has(host)) logs.set(host, { from: logs.get(host)?.from ?? at, to: at });
+  }
+  return logs;
+}
 
 const idOf = (known: readonly Finding[], host: string): string =>
   textOf(known.find((fact) => fact.host === host && fact.data.member !== "")?.data ?? {}, "member");

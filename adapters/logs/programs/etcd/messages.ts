@@ -249,6 +249,7 @@ const FATAL = [
   /member \w+ has already been bootstrapped|^(?:\w+: )?the member has been permanently removed/,
   /listen tcp \S+:(?:2379|2380|4001|7001): bind: |\/member\/(?:snap|wal)\S*: (?:no space left|input\/output)/,
   /error verifying flags|couldn't find local name|error validating peerURLs|--initial-cluster (?:has|must)/,
+  /^panic: (?:invalid (?:freelist )?page|page \d+ already freed|assertion failed: Page expected)/,
   /cannot fetch cluster info from peer urls|discovery: (?:cluster is full|duplicate|size key|too many)/,
 ];
 

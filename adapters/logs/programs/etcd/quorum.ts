@@ -74,8 +74,10 @@ class Quorum {
   #term = 0;
   /** The terms whose winner logged its election. */
   readonly #elections: ReadonlySet<number>;
+  /** Handovers and orderly stops. */
+  readonly #farewells: readonly Finding[];
   #outage: Outage | null = null;
-  #handoverAt = Number.NEGATIVE_INFINITY;
+
   #voted = { term: -1, at: 0 };
   #steppedDownAt = Number.NEGATIVE_INFINITY;
   /** When the latest requests that got stuck were made. */
@@ -89,6 +91,13 @@ class Quorum {
     this.#elections = new Set(
       facts.flatMap(({ data }) => (data.elected === true ? numberOf(data, "term") : [])),
     );
+    this.#farewells = facts.filter(({ kind, data }) => {
+      return (
+        kind === "etcd.handover" ||
+        kind === "raft.timeout-now-received" ||
+        (kind === "etcd.stopped" && data.reason === "stopped")
+      );
+    });
     const named = facts.findIndex(
       ({ kind, data }) => kind === "etcd.role" && (data.lead !== "" || "was" in data),
     );
@@ -138,9 +147,7 @@ class Quorum {
     else if (kind === "etcd.member-removed") {
       this.#voters.delete(name);
       if (this.#reign?.leader === name) this.#depose(fact, at);
-    } else if (kind === "etcd.handover" || kind === "raft.timeout-now-received")
-      this.#handoverAt = at;
-    else if (kind === "raft.quorum-lost") this.#steppedDownAt = at;
+    } else if (kind === "raft.quorum-lost") this.#steppedDownAt = at;
     else if (kind === "raft.vote-cast" && data.request === "MsgVote")
       this.#voted = { term: numberOf(data, "term"), at };
     else if (kind === "etcd.request-stuck")
@@ -160,6 +167,9 @@ class Quorum {
       this.#depose(fact, isAlone ? this.#silenceBefore(at, at - this.timeout / 2) : at);
       return;
     }
+    // Terms begin again in a cluster that is restored from a snapshot.
+    if (data.elected === true && term < this.#term && at - (this.#reign?.from ?? 0) > OUTAGE_MIN)
+      this.#term = 0;
     // After a partition, heartbeats arrive from a leader that has long stepped down.
     if (term < this.#term || (term === this.#term && this.#reign === null)) return;
     const isWitnessed =
@@ -169,7 +179,11 @@ class Quorum {
       if (isWitnessed && this.#reign !== null) this.#depose(fact, this.#silenceBefore(at));
       // Members that were away don't know how long the others were without a leader.
       if (!isWitnessed && this.#outage?.isProven === false) this.#outage = null;
-      if (this.#outage !== null && at - this.#outage.from < ELECTION_MAX * this.timeout)
+      if (
+        isWitnessed &&
+        this.#outage !== null &&
+        at - this.#outage.from < ELECTION_MAX * this.timeout
+      )
         this.#outage.isProven = true;
       if (isWitnessed) this.#leaderless.clear();
       this.#reign = { leader: lead, from: at };
@@ -183,13 +197,23 @@ class Quorum {
    * meanwhile narrows that.
    */
   #silenceBefore(at: Micros, latest = at): Micros {
-    if (at - this.#handoverAt < this.timeout) return at;
+    if (this.#isHandover(at)) return at;
     const losses = [...this.#leaderless].filter(([host, since]) => {
       return at - since < 2.5 * this.timeout && !this.#down.has(host) && !this.#starting.has(host);
     });
     const noticed = Math.min(latest, ...losses.map(([, since]) => since));
     const stuck = this.#stuck.filter((made) => made > noticed - 2 * this.timeout);
     return Math.min(noticed - this.timeout, ...stuck);
+  }
+
+  /** A member that only votes sees no handover, but it sees that the old leader shuts down just afterwards. */
+  #isHandover(at: Micros): boolean {
+    return this.#farewells.some(({ kind, host, at: time }) => {
+      return (
+        Math.abs(time - at) < 2 * SECOND &&
+        (kind !== "etcd.stopped" || host === this.#reign?.leader)
+      );
+    });
   }
 
   #depose(sign: Finding, from: Micros): void {

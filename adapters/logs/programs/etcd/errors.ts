@@ -39,7 +39,7 @@ const FAILURES = [
   [/is out of range \[|crc mismatch|wal: (?:file not found|max entry size|snapshot)/, "damaged"],
   [/backend from snapshot|snapshot file doesn't exist|of the backend is missing/, "damaged"],
   [
-    /freepages: failed|invalid database|already freed|Page expected|invalid (?:freelist )?page/,
+    /freepages: failed|invalid database|checksum error|already freed|Page expected|invalid (?:freelist )?page/,
     "damaged",
   ],
   [/read wal error|failed to read WAL|[Cc]heckInitialHashKV|data inconsistency/, "damaged"],

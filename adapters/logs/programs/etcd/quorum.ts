@@ -172,6 +172,8 @@ class Quorum {
       this.#term = 0;
     // After a partition, heartbeats arrive from a leader that has long stepped down.
     if (term < this.#term || (term === this.#term && this.#reign === null)) return;
+    // The line of the winner is the best mark of an election.
+    if (term > this.#term && this.#elections.has(term) && data.elected !== true) return;
     const isWitnessed =
       this.#elections.has(term) ||
       (this.#voted.term === term && at - this.#voted.at < this.timeout);

@@ -27,7 +27,7 @@ export const ETCD_FAILURES: Readonly<Record<string, string>> = {
   "log-empty": "started without its data, and lacked entries that it had confirmed",
   damaged: "found its data damaged",
   "port-in-use": "found its port in use",
-  "address-changed": "no longer had the address of its member",
+  "address-changed": "did not have the address that its member has",
   settings: "had invalid settings",
   discovery: "could not find its cluster by discovery",
 };

@@ -62,6 +62,16 @@ export const distinct = (names: readonly string[]): string[] =>
 export const peerOf = ({ data }: LoggedFact): string =>
   textOf(data, "peer") || textOf(data, "from");
 
+function countBefore(sorted: readonly LoggedFact[], at: Micros): number {
+  let [low, high] = [0, sorted.length];
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if ((sorted[middle]?.at ?? at) < at) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
+
 const histories = new WeakMap<Timeline, { readonly length: number; readonly history: History }>();
 
 /** What the members of a log went through, from the facts that members report themselves. */
@@ -73,6 +83,7 @@ export class History {
   readonly members: string[] = [];
   /** The election timeout. */
   readonly timeout: Micros;
+  readonly #facts = new Map<string, readonly LoggedFact[]>();
   readonly #unnamed = new Set<string>();
   readonly #logs = new Map<string, Span>();
 
@@ -112,17 +123,19 @@ export class History {
     return history;
   }
 
-  all(...kinds: readonly string[]): LoggedFact[] {
-    return [...facts(this.timeline, kinds)];
+  all(...kinds: readonly string[]): readonly LoggedFact[] {
+    const found = this.#facts.get(kinds.join()) ?? [...facts(this.timeline, kinds)];
+    this.#facts.set(kinds.join(), found);
+    return found;
   }
 
   /** The facts of some kinds in a span, widened on both sides by `margin`. */
   within(span: Span, margin: Micros, ...kinds: readonly string[]): LoggedFact[] {
-    const { timeline } = this;
-    const from = span.from - margin;
-    const first = from <= 0 ? 0 : Math.max(0, timeline.seekTime(from - 1));
-    const until = span.to === null ? timeline.length : timeline.seekTime(span.to + margin);
-    return [...facts(timeline, kinds, first, { until })].filter(({ at }) => at >= from);
+    const all = this.all(...kinds);
+    return all.slice(
+      countBefore(all, span.from - margin),
+      countBefore(all, endOf(span) + margin + 1),
+    );
   }
 
   /** When the log of a host begins and ends; null if it has none. */

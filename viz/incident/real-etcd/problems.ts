@@ -60,9 +60,11 @@ function problem(
   }));
 }
 
-/** etcd 2 does not hand its leadership over, so a planned stop of the leader costs an election. */
+/** etcd 2 does not hand its leadership over, and no version does when the leader is removed. Such a planned end costs an election. */
 function isPlanned(history: History, outage: Outage): boolean {
   const unplanned = unplannedDowntimes(history);
+  const removals = history.within(outage, SECOND, "etcd.member-removed");
+  if (removals.some(({ data }) => data.name === outage.fact.data.leader)) return true;
   return history.downtimes.some((down) => {
     return (
       down.host === outage.fact.data.leader &&
@@ -196,7 +198,7 @@ function slowWrites(history: History): Problem[] {
 /** Reports that are a problem even if no member was out of service, the most harmful first. */
 const WARNINGS: readonly {
   readonly text: string;
-  readonly find: (history: History) => LoggedFact[];
+  readonly find: (history: History) => readonly LoggedFact[];
   readonly rule?: MemberRule;
 }[] = [
   { text: "etcd's cluster was split", find: forcedStarts, rule: forced },

@@ -25,7 +25,9 @@ function cached<Value>(find: (history: History) => Value): (history: History) =>
 const JOIN_MAX = 10 * SECOND;
 
 /** Downtimes that nobody planned. A member that is stopped and comes back, or is removed, is maintenance. */
-export function unplannedDowntimes(history: History): Downtime[] {
+export const unplannedDowntimes = cached(findUnplanned);
+
+function findUnplanned(history: History): Downtime[] {
   return history.downtimes.filter(({ fact, failures, from, to }) => {
     if (failures.length > 0) return true;
     if (fact.kind === "etcd.member-added")

@@ -4,7 +4,16 @@ import type { Entry } from "../../entry.js";
 import type { Message, Program, Said } from "../../program.js";
 import { certificateErrorOf, failureOf, linkErrorOf } from "./errors.js";
 import { RAFT_MESSAGES } from "./raft-messages.js";
-import { durationOf, fact, IDENTITY, itemsOf, row, type Says, type Value } from "./row.js";
+import {
+  durationOf,
+  fact,
+  HAS_WRITTEN,
+  IDENTITY,
+  itemsOf,
+  row,
+  type Says,
+  type Value,
+} from "./row.js";
 
 /** Effects, which fill the log in every outage. They show when it began, and that their writer was running. */
 const REQUESTS: readonly Message[] = [
@@ -213,9 +222,6 @@ const MEMBERS: readonly Message[] = [
   row(/^(?:[\w/]+: )?removed member/, /member (?<peer>\w+) from/, (value) =>
     fact("etcd.member-removed", { peer: value("peer", "removed-remote-peer-id") }),
   ),
-  row(/^(?:[\w/]+: )?promote member/, /member (?<peer>\w+) in/, (value) =>
-    fact("etcd.member-promoted", { peer: value("peer", "promoted-member-id") }),
-  ),
 ];
 
 const HEALTH: readonly Message[] = [
@@ -231,7 +237,7 @@ const HEALTH: readonly Message[] = [
 ];
 
 /** "discovery failed" and "server error" end unrelated failures, so the error decides. */
-const failed: Says = (_, { message, fields }) => {
+const failed = ({ message, fields }: Entry): Said => {
   const [first = ""] = message.split("\n", 1);
   const error = textOf(fields, "error") || first.replace(/^(?:etcdmain|etcdserver): /, "");
   return fact("etcd.failed", { failure: failureOf(`${first} ${error}`), error });
@@ -259,7 +265,13 @@ const FAILURES: readonly Message[] = [
     fact("etcd.failed", { failure: "address-changed", error: entry.message }),
     fact(IDENTITY, { ownName: value("name") }),
   ]),
-  row(new RegExp(FATAL.map(({ source }) => source).join("|")), null, failed),
+  row(new RegExp(FATAL.map(({ source }) => source).join("|")), null, (_, entry) => failed(entry)),
+  {
+    // Every Go program panics in these words.
+    match: /^(?:panic|fatal error): (?!.*no space left)/,
+    says: (_, entry, { memory }) =>
+      entry.program.startsWith("etcd") || memory.has(HAS_WRITTEN) ? failed(entry) : null,
+  },
 ];
 
 /** Messages that say nothing about an incident, or nothing that another one doesn't. */
@@ -273,7 +285,7 @@ const ROUTINE = [
   /maximum number of CPUs|detect default host|simple token is not|Deprecated '--logger|(?:peer|client) ?TLS/,
   /already (?:been )?initialized|starting (?:etcd )?server|opened backend db|Recovering WAL|recovered v[23] /,
   /kvstore restored|init daemon|cmux::serve|grpc service status|on single port|bbolt db|Opening db file/,
-  /to purge file|purged(?: file|$)|leadership transfer|configuration change through raft|^bootstrap|^Bootstrapping WAL/,
+  /to purge file|purged(?: file|$)|leadership transfer|promote member|configuration change through raft|^bootstrap|^Bootstrapping WAL/,
   /scheduled compaction|compact tree index|store\.index: compact|storing new hash|compacted [Rr]aft log|defragment/,
   /(?:triggering|saved|sending|sent|receiving|applying) (?:\w+ )?snapshot|start to snapshot|^restor(?:ed|ing) \w+ store/,
   /server is likely overloaded|failed to process Raft message|dropped (?:internal Raft message|Msg)|timed out sending read state/,

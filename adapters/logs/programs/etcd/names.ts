@@ -9,7 +9,6 @@ const PEER_FIELDS: Readonly<Record<string, string>> = {
   "etcd.handover": "to",
   "etcd.member-added": "name",
   "etcd.member-removed": "name",
-  "etcd.member-promoted": "name",
 };
 
 /** Says that a member exists: `host` has it, and `data.member` is its ID. `followMembers` consumes it. */
@@ -28,6 +27,7 @@ export const nameMembers: Pass = (findings) => {
   const directory = new Directory(facts, [...new Set(hosts)]);
   const members = new Map<string, Finding>();
   const named: Finding[] = [];
+  const learners = new Set<string>();
   for (const fact of facts) {
     if (!isOfEtcd(fact)) {
       named.push(fact);
@@ -66,7 +66,15 @@ export const nameMembers: Pass = (findings) => {
     if (fact.kind === "etcd.certificate-refused" && data.peer === "" && typeof url === "string") {
       data.address = url.replace(/:\d+$/, "");
     }
+    // Before 3.6, only raft's list of voters says who is a learner, and no message says who was promoted.
+    const view = `${fact.host} ${id}`;
+    if (fact.kind === "etcd.member-added")
+      data.learner = data.learner === true || learners.has(view);
     if (fact.kind !== IDENTITY) named.push({ ...fact, data });
+    else if (data.learner === true) learners.add(view);
+    else if (isWhole === true && learners.delete(view)) {
+      named.push({ ...fact, kind: "etcd.member-promoted", data: { member: id, name: data.peer } });
+    }
   }
   return { ...findings, facts: [...members.values(), ...named] };
 };

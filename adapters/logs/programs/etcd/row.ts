@@ -21,12 +21,16 @@ export function row(match: string | RegExp, pattern: RegExp | null, says: Says):
         groups?.[group] ?? fields.reduce((text, name) => text || textOf(entry.fields, name), "");
       const all = says(value, entry);
       if (all === null) return null;
+      memory.set(HAS_WRITTEN, true);
       const self = value("self", "local-member-id");
       const said = ("kind" in all ? [all] : all).filter((one) => isNews(one, entry.at, memory));
       return self === "" ? said : said.map((one) => ({ ...one, data: { ...one.data, self } }));
     },
   };
 }
+
+/** A key in the memory of a file: etcd has written to it. */
+export const HAS_WRITTEN = "etcd";
 
 /** Kinds that a member in trouble writes up to a hundred times a second. */
 const REPEATED =

@@ -51,8 +51,11 @@ export const HOST: Rows<"host" | "cloudinit" | "status" | "systemd"> = {
   "host.down": {
     about: "A host lost power, panicked, could not boot or finished its shutdown",
     line: ({ text }) => text("reason"),
-    sentence: ({ host, text }) =>
-      `${host} ${lookUp(DOWN, text("reason")) ?? `went down (${text("reason")})`}`,
+    sentence: ({ host, data, text }) =>
+      // A real log has no line for a crash, so the last line before it is cited.
+      "source" in data && text("reason") === "crash"
+        ? `${host} logged nothing after this, and went down without a shutdown`
+        : `${host} ${lookUp(DOWN, text("reason")) ?? `went down (${text("reason")})`}`,
   },
   "host.install-failed": {
     about: "An installation that a rollout started has failed",

@@ -80,13 +80,11 @@ function outages(history: History): Problem[] {
     const own = history.outages.filter(({ fact }) => fact.data.cluster === name);
     const members = distinct(own.flatMap(({ fact }) => textsOf(fact.data, "members")));
     // The etcd of a single host is down whenever its member is.
-    const lost = own.filter(
-      ({ isElection, fact }) =>
-        (!isElection && textsOf(fact.data, "members").length > 1) ||
-        forcedStarts(history).length > 0,
-    );
+    if (members.length < 2) return [];
+    const isForced = forcedStarts(history).length > 0;
+    const lost = own.filter(({ isElection }) => isForced || !isElection);
     const elections = own.filter(
-      (outage) => outage.isElection && !lost.includes(outage) && !isPlanned(history, outage),
+      (outage) => !isForced && outage.isElection && !isPlanned(history, outage),
     );
     const etcd = clusters.length > 1 ? `etcd of ${listNames(members)}` : "etcd";
     const spansOf = (list: readonly Span[]) => list.map(({ from, to }) => ({ from, to }));

@@ -109,7 +109,8 @@ class Quorum {
         ({ data }) => data.hasData === true || (data.initial === undefined && "peerUrls" in data),
       );
     const leader = textOf(first, "was") || (first.elected === true ? "" : textOf(first, "lead"));
-    this.#reign = isBorn && !("was" in first) ? null : { leader, from: facts[0]?.at ?? 0 };
+    this.#reign =
+      isBorn && !("was" in first) ? null : { leader, from: (facts[0]?.at ?? 0) - 2 * timeout };
   }
 
   derive(): Finding[] {

@@ -19,6 +19,8 @@ export interface Reason {
   readonly missing?: readonly string[];
   /** It only passes on what happened to another unit, so it is left out beside the reason of that unit. */
   readonly isEffect?: boolean;
+  /** It says why something lasted rather than why it began, so it comes last. */
+  readonly isAside?: boolean;
   /** The reasons that it was joined from, if these may still be joined with others. */
   readonly parts?: readonly Reason[];
 }
@@ -51,7 +53,11 @@ const CLAUSES_MAX = 3;
  * @param subject - the names that the sentence begins with, for which the clause has `it` or `they`
  */
 export function joinReasons(all: readonly Reason[], subject: readonly string[] = []): Reason {
-  const reasons = all.flatMap((reason) => reason.parts ?? reason);
+  const parts = all.flatMap((reason) => reason.parts ?? reason);
+  const reasons = [
+    ...parts.filter(({ isAside }) => isAside !== true),
+    ...parts.filter(({ isAside }) => isAside === true),
+  ];
   const groups = new Map<
     string,
     { readonly lead: string; readonly text: string; readonly names: Set<string> }
@@ -84,6 +90,16 @@ export function joinReasons(all: readonly Reason[], subject: readonly string[] =
       .join(" ")
       .replaceAll(" ,", ",");
   });
+  // The same explanation in brackets is given once.
+  for (const [i, words] of clauses.entries()) {
+    const [, head, bracket] = /^(.*?) (\(.{30,}\))$/.exec(words) ?? [];
+    if (
+      head !== undefined &&
+      bracket !== undefined &&
+      clauses.slice(0, i).some((other) => other.endsWith(bracket))
+    )
+      clauses[i] = head;
+  }
   const last = clauses.pop() ?? "";
   const text = clauses.length === 0 ? last : `${clauses.join(", ")}, and ${last}`;
   return {

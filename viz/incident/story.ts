@@ -76,6 +76,7 @@ const BEGIN_WITH_NAMES: ReadonlySet<ProblemKind> = new Set([
   "setup",
   "host",
   "update",
+  "elections",
 ]);
 
 /** The reason for all times of a problem if they have the same kind of cause; otherwise that for its main time, and `scope` says so. */

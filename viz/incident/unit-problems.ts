@@ -341,6 +341,10 @@ interface Loop extends Span {
   readonly lapses: Lapse[];
 }
 
+/** Whether a lapse is due to a failure at its start, rather than to the stop before it. */
+const isOwnFailure = ({ fact, isByJob, failures }: Lapse): boolean =>
+  fact.data.active === "activating" || (isByJob && failures[0]?.data.result !== "timeout");
+
 function loopsOf(timeline: Timeline, all: readonly Lapse[]): Loop[] {
   const loops: Loop[] = [];
   for (const lapse of all) {
@@ -352,10 +356,7 @@ function loopsOf(timeline: Timeline, all: readonly Lapse[]): Loop[] {
         host,
         from,
         to,
-        index: (fact.data.active === "activating" || isImported(timeline)
-          ? (failures[0] ?? fact)
-          : fact
-        ).index,
+        index: (isImported(timeline) || isOwnFailure(lapse) ? (failures[0] ?? fact) : fact).index,
         lapses: [lapse],
       });
     } else {

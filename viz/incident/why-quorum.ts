@@ -228,7 +228,11 @@ const outsiders: Rule = (timeline, question) => {
       removed,
     );
   }
-  return question.ask("apart", { name: "", from: from - electionTimeout(timeline), to: from });
+  const before = from - electionTimeout(timeline);
+  return (
+    question.ask("apart", { name: "", from: before, to: from }) ??
+    question.ask("apart", { name: "", from: before })
+  );
 };
 
 const leaderEnded: Rule = (timeline, question) => {

@@ -743,7 +743,13 @@ export const UNIT: readonly Rule[] = [
 export const notRestarted: Rule = (timeline, { host, name }) => {
   const end = timeline.length - 1;
   const last = stateOf(timeline, host, name, end);
-  const say = (lead: string, text: string): Reason => ({ lead, who: [name], text, facts: [] });
+  const say = (lead: string, text: string): Reason => ({
+    lead,
+    who: [name],
+    text,
+    facts: [],
+    isAside: true,
+  });
   if (
     lapseAt(timeline, host, name, end)?.to !== null ||
     /^activ/.test(textOf(last?.data ?? {}, "active"))

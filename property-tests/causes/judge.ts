@@ -15,8 +15,12 @@ export interface Judged {
   readonly sentence: string;
 }
 
-function run(incident: Incident, events: readonly Event[], seed: number): Timeline {
-  const parsed = parseScenario(scenarioText(incident, events), { file: "incident.yaml" });
+const run = (incident: Incident, events: readonly Event[], seed: number) =>
+  logOf(scenarioText(incident, events), seed);
+
+/** Runs the text of a scenario. @throws Error if it is invalid */
+export function logOf(text: string, seed: number): Timeline {
+  const parsed = parseScenario(text, { file: "incident.yaml" });
   if (!parsed.ok) throw new Error(`seed ${seed}: ${JSON.stringify(parsed)}`);
   const origin = { scenario: parsed.value, seed, plan: drawFaultPlan(parsed.value, seed) };
   const timeline = new Timeline(runHeader(origin));

@@ -216,13 +216,16 @@ function presenceLost(timeline: Timeline, question: Asked, host: string, gone: L
   const ttl = numberOf(fieldsOf(scenarioOf(timeline).fleet), "agentTtl", 30 * SECOND);
   const renewal = lastOn(timeline, host, gone.index, "fleet.presence-lost");
   const lost = renewal !== null && gone.at - renewal.at <= ttl + AFTERMATH ? renewal : null;
-  const step = clockStepAt(timeline, host, gone, ttl);
+
   const span = {
     hosts: [host],
     name: "",
     from: (lost ?? gone).at - (lost === null ? ttl : AFTERMATH),
     to: (lost ?? gone).at,
   };
+  // If fleetd says that it could not renew, clocks do not matter.
+  const hasFailed = lost !== null && question.ask("writes", span) !== null;
+  const step = hasFailed ? undefined : clockStepAt(timeline, host, gone, ttl);
   const why = step === undefined ? question.explain("writes", span) : reasonOf(timeline, step);
   const lead =
     step === undefined

@@ -16,7 +16,13 @@ import {
   lastFact,
   type Timeline,
 } from "../timeline/index.js";
-import { disturbances, disturbancesWithin, isTotal, separates } from "./disturbances.js";
+import {
+  type Disturbance,
+  disturbances,
+  disturbancesWithin,
+  isTotal,
+  separates,
+} from "./disturbances.js";
 import { membersAt, runsEtcd } from "./members.js";
 import { leaderOutages, overlap, quorumOutages } from "./outages.js";
 import type { Asked, Rule } from "./question.js";
@@ -27,55 +33,95 @@ import { reasonOf } from "./why-apart.js";
 import { actionOn, lastOn } from "./why-down.js";
 import { slowWrites } from "./write-problems.js";
 
-/** The members that did not run, and, if the others were enough, what kept those apart. */
-function missingAt(timeline: Timeline, question: Asked, index: number): Reason[] {
+/** A member that does not run, or something that keeps members apart. */
+interface Obstacle {
+  readonly reason: Reason;
+  /** Obstacles with the same origin come and go together. */
+  readonly origin: LoggedFact | null;
+  readonly away?: string;
+  readonly cut?: Disturbance;
+}
+
+const originOf = ({ cause }: Reason): LoggedFact | null =>
+  cause?.facts.find(({ kind }) => kind === "fault.begin" || kind === "operator.action") ??
+  cause?.facts[0] ??
+  null;
+
+function whyAway(timeline: Timeline, question: Asked, host: string, index: number): Reason {
+  const listed = lastFact(
+    timeline,
+    ["etcd.member-added"],
+    index,
+    ({ data }) => data.member === host,
+  );
+  if (listed !== null) {
+    const cause = rootCause("member-added-not-started", [], listed);
+    return {
+      lead: "no host runs the member at",
+      who: textsOf(listed.data, "peerUrls"),
+      text: "",
+      facts: [listed],
+      cause,
+    };
+  }
+  const reason = question.explain("ended", { hosts: [host], index });
+  if (reason.text === "") return { ...reason, who: [host], text: "did not run etcd" };
+  const isReplaced =
+    originOf(reason)?.data.do === "replace-host" && reason.cause?.kind === "switched-off";
+  const text = "was replaced, but never removed from the member list";
+  return isReplaced ? did(host, text, "member-not-removed", ...reason.facts) : reason;
+}
+
+/**
+ * The reasons for which there was no quorum at a record, without those that were not needed for that.
+ *
+ * @param isKept - origins that are named in any case
+ */
+function missingAt(
+  timeline: Timeline,
+  question: Asked,
+  index: number,
+  isKept: (origin: LoggedFact) => boolean,
+): Reason[] {
   const { voters, alive, needed } = membersAt(timeline, question.name, index);
-  const away = voters.filter((name) => !alive.includes(name));
-  const reasons = away.map((host) => question.explain("ended", { hosts: [host], index }));
-  const told = reasons.map((reason, i) => {
-    const host = away[i] ?? "";
-    const listed = lastFact(
-      timeline,
-      ["etcd.member-added"],
-      index,
-      ({ data }) => data.member === host,
-    );
-    if (listed !== null) {
-      const cause = rootCause("member-added-not-started", [], listed);
-      return {
-        lead: "no host runs the member at",
-        who: textsOf(listed.data, "peerUrls"),
-        text: "",
-        facts: [listed],
-        cause,
-      };
-    }
-    if (reason.text === "") return { ...reason, who: [host], text: "did not run etcd" };
-    const isReplaced =
-      reason.cause?.facts[0]?.data.do === "replace-host" && reason.cause.kind === "switched-off";
-    const text = "was replaced, but never removed from the member list";
-    return isReplaced ? did(host, text, "member-not-removed", ...reason.facts) : reason;
-  });
-  const together = whyTogether(timeline, away, index, "etcd.ready");
-  if (alive.length < needed)
-    return [
-      ...told,
-      ...together,
-      ...(together.length > 0 ? [] : unlockedTooEarly(timeline, told, index)),
-    ];
   const at = timeline.store.at(index);
-  const cuts = disturbancesWithin(timeline, at, at).filter((one) => {
-    if (one.kind === "pause") return one.hosts.some((host) => alive.includes(host));
-    return isTotal(one) && alive.some((host) => alive.some((other) => separates(one, host, other)));
-  });
-  // With the members that are away, the quorum may have been lost all the same.
-  const wouldHold = voters.some((host) => {
-    const reached = voters.filter((other) => !cuts.some((one) => separates(one, host, other)));
-    return reached.length >= needed;
-  });
+  const cuts = disturbancesWithin(timeline, at, at).filter(
+    (one) =>
+      isTotal(one) && alive.some((host) => alive.some((other) => separates(one, host, other))),
+  );
+  let obstacles: readonly Obstacle[] = [
+    ...voters
+      .filter((name) => !alive.includes(name))
+      .map((away) => ({ away, reason: whyAway(timeline, question, away, index) })),
+    ...cuts.map((cut) => ({ cut, reason: reasonOf(timeline, cut, voters) })),
+  ].map((one) => ({ ...one, origin: originOf(one.reason) }));
+  const isLost = (some: readonly Obstacle[]) => {
+    const running = voters.filter((name) => !some.some(({ away }) => away === name));
+    const reached = (host: string) =>
+      running.filter(
+        (other) => !some.some(({ cut }) => cut !== undefined && separates(cut, host, other)),
+      );
+    return running.every(
+      (host) =>
+        reached(host).length < needed ||
+        some.some(({ cut }) => cut?.kind === "pause" && cut.hosts.includes(host)),
+    );
+  };
+  const origins = obstacles.flatMap(({ origin }) => origin ?? []).sort((a, b) => a.index - b.index);
+  for (const origin of origins.filter((one) => !isKept(one))) {
+    const rest = obstacles.filter((one) => one.origin?.index !== origin.index);
+    if (isLost(rest)) obstacles = rest;
+  }
+  const reasons = obstacles.map(({ reason }) => reason);
+  const together = whyTogether(
+    timeline,
+    obstacles.flatMap(({ away }) => away ?? []),
+    index,
+    "etcd.ready",
+  );
   return [
-    ...(wouldHold ? [...told, ...together] : []),
-    ...cuts.map((one) => reasonOf(timeline, one, voters)),
+    ...reasons,
+    ...(together.length > 0 ? together : unlockedTooEarly(timeline, reasons, index)),
   ];
 }
 
@@ -90,16 +136,21 @@ function unlockedTooEarly(timeline: Timeline, reasons: readonly Reason[], index:
   return [clause(`${broken} had released the reboot lock all the same`, released)];
 }
 
+/** The share of an outage after which it is asked again what kept the quorum lost. */
+const LATE = 0.75;
+
 /** What took the quorum, and what kept it lost in the end. */
 const tooFewMembers: Rule = (timeline, question) => {
-  const { index, to } = question;
-  const first = missingAt(timeline, question, index);
-  const last = timeline.seekTime((to ?? timeline.duration + 1) - 1);
-  const known = new Set(first.flatMap(({ cause }) => cause?.facts.map((fact) => fact.index) ?? []));
-  const isNew = ({ cause, text }: Reason) =>
-    cause?.facts.some((fact) => !known.has(fact.index)) === true &&
-    (cause.kind !== "bad-release" || !first.some((one) => one.text === text));
-  const later = last > index ? missingAt(timeline, question, last).filter(isNew) : [];
+  const { index, from, to } = question;
+  const first = missingAt(timeline, question, index, ({ at }) => at === from);
+  // What comes in the way only at the very end hardly made the outage longer.
+  const late = timeline.seekTime(from + LATE * ((to ?? timeline.duration) - from));
+  const known = new Set(first.map((reason) => originOf(reason)?.index));
+  const isKnown = (origin: LoggedFact | null) => origin === null || known.has(origin.index);
+  const isNew = (reason: Reason) =>
+    !isKnown(originOf(reason)) &&
+    !first.some(({ text, cause }) => text === reason.text && cause?.kind === "bad-release");
+  const later = late > index ? missingAt(timeline, question, late, isKnown).filter(isNew) : [];
   const reasons = [...first, ...later, ...whyBackoff(timeline, question)];
   if (reasons.length === 0) return null;
   const joined = joinReasons(reasons);
@@ -313,7 +364,7 @@ const leaderMoved: Rule = (timeline, { from, index, hosts }) => {
 const neverFormed: Rule = (timeline, question) => {
   if (timeline.chronicle.reigns.length > 0) return null;
   const index = timeline.length - 1;
-  const reasons = missingAt(timeline, question, index);
+  const reasons = missingAt(timeline, question, index, () => true);
   if (reasons.length > 0) return joinReasons(reasons);
   const [mismatch] = facts(timeline, ["etcd.cluster-mismatch"]);
   if (mismatch === undefined) return null;

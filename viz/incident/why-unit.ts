@@ -19,7 +19,7 @@ import {
   lastFact,
   type Timeline,
 } from "../timeline/index.js";
-import { disturbances, disturbancesWithin } from "./disturbances.js";
+import { disturbances, disturbancesWithin, faultOn } from "./disturbances.js";
 import type { Asked, Rule } from "./question.js";
 import { joinReasons, type Reason } from "./reason.js";
 import { rootCause } from "./root-cause.js";
@@ -114,13 +114,17 @@ const hostDown: Rule = (timeline, question) => {
 
 const killed: Rule = (timeline, question) => {
   const at = timeline.store.at(question.index);
-  const fault = disturbancesWithin(timeline, at, at).find(({ kind, hosts, fields }) => {
-    return (
-      kind === "kill-process" &&
-      hosts.includes(question.host) &&
-      nameMatches(textOf(fields, "unit"), question.name)
-    );
-  });
+  // A paused host gets the signal when it resumes.
+  const pause = faultOn(timeline, question.host, at - 1, "pause");
+  const fault = disturbancesWithin(timeline, pause?.to === at ? pause.from : at, at).find(
+    ({ kind, hosts, fields }) => {
+      return (
+        kind === "kill-process" &&
+        hosts.includes(question.host) &&
+        nameMatches(textOf(fields, "unit"), question.name)
+      );
+    },
+  );
   return fault === undefined ? null : unitDid(question, "was killed", "process-killed", fault.fact);
 };
 

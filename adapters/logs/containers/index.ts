@@ -5,10 +5,8 @@ export { Decoder } from "./decoder.js";
 export { type Logged, readLogger } from "./logger.js";
 export { isGeneralName, type Place, placeOf } from "./place.js";
 export {
-  DAY,
   nearestYear,
   offsetOfZone,
-  type Stamp,
   unixStamp,
   yearOf,
   zoneText,

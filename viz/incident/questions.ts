@@ -9,6 +9,7 @@ import {
   WARNING_RULES,
   WRITES_RULES,
 } from "./real-etcd/index.js";
+import { unseen } from "./real-fleet.js";
 import { byEndOfBoot, byUpdateAgent } from "./real-host-boots.js";
 import { byDependency, byFailureOfUnit } from "./real-host-units.js";
 import { byFailedAttempt } from "./real-host-updates.js";
@@ -67,7 +68,7 @@ export const QUESTIONS: Readonly<Record<Why, Answers>> = {
     missing: (hosts) => `why requests to ${hosts} failed: see the log of etcd's leader`,
   },
   unit: {
-    rules: [byOwnCause, byDependency, byFailureOfUnit, ...ofRuns([...FLEET_UNIT, ...UNIT])],
+    rules: [byOwnCause, byDependency, byFailureOfUnit, ...ofRuns([unseen, ...FLEET_UNIT, ...UNIT])],
     missing: (hosts, unit) => `why ${unit} did not run: see \`journalctl -u ${unit}\` on ${hosts}`,
   },
   waits: {

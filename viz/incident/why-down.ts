@@ -199,6 +199,7 @@ const observed: Rule = (timeline, { host, index }) => {
   const reason = textOf(down?.data ?? {}, "reason");
   if (down === null || !Object.hasOwn(OBSERVED, reason)) return null;
   const missing = [`what happened to ${host}: see its journal`];
+  if (reason === GONE) missing.push(`since when ${host} was silent: up to fleet's TTL earlier`);
   return { who: [host], text: OBSERVED[reason] ?? "", facts: [down], missing };
 };
 

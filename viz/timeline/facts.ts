@@ -67,7 +67,9 @@ function* search(
   const next = (index: number) => store.ofKinds(ids, index, direction);
   for (let i = next(from - direction); i >= 0; i = next(i)) {
     if (until !== undefined && (i - until) * direction > 0) return;
-    if (hostId !== null && store.hostIdAt(i) !== hostId) continue;
+    // A key of etcd is not recorded under the host that it is about.
+    if (hostId !== null && store.hostIdAt(i) !== hostId && !OBSERVED.includes(store.kind(i)))
+      continue;
     const fact = factAt(timeline, i);
     if (kinds.includes(fact.kind) && (host === undefined || fact.host === host)) yield fact;
   }

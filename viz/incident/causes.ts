@@ -47,7 +47,7 @@ export const CAUSES: Readonly<Record<string, Cause>> = {
     next: "wait for `etcdctl endpoint health --cluster` before the next member restarts",
   },
   "member-added-not-started": {
-    next: "start the new member on HOST; add the next one as a learner",
+    next: "start the new member, or remove it; add the next one as a learner",
   },
   "member-not-removed": {
     next: "remove the member of a host before the host, with `etcdctl member remove`",
@@ -77,7 +77,7 @@ export const CAUSES: Readonly<Record<string, Cause>> = {
     next: "restore the network of HOST; --pre-vote keeps its return from deposing the leader",
   },
   partition: { next: "restore the network that connects HOST to the other members" },
-  "partial-partition": { next: "restore the link between HOST; use --pre-vote" },
+  "partial-partition": { next: "restore the link between HOST (port 2380)" },
   "one-way-block": { next: "check the firewall of HOST in both directions (port 2380)" },
   "packet-loss": { next: "check the link of HOST for loss and delay" },
   "member-down-and-member-isolated": {

@@ -59,7 +59,7 @@ export const ETCD: Rows<"etcd" | "discovery" | "client" | "explorer"> = {
       `${host} asked ${text("to")} to take over as leader before it stops`,
   },
   "etcd.lease-expired": plain("A v3 lease expired, and its keys were deleted"),
-  "etcd.member-added": change("A member applied the addition of a member", "added"),
+  "etcd.member-added": change("A member applied the addition of a member", "added as a member"),
   "etcd.member-promoted": plain("A member applied the promotion of a learner"),
   "etcd.member-removed": change("A member applied the removal of a member", "removed"),
   "etcd.ready": plain("A member has published its name and serves clients"),

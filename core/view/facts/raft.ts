@@ -29,7 +29,11 @@ export const RAFT: Rows<"raft"> = {
   "raft.forget-leader-refused": plain(
     "A member kept its leader because reads rely on the leader's lease",
   ),
-  "raft.higher-term-received": plain("A member received a message of a higher term"),
+  "raft.higher-term-received": {
+    about: "A member received a message of a higher term",
+    sentence: ({ host, text }) =>
+      `${host} learned of the higher term ${text("messageTerm")} from ${text("from")}`,
+  },
   "raft.leader-forgotten": plain("A follower forgot its leader on request"),
   "raft.lower-term-ignored": plain("A member ignored a message of a lower term"),
   "raft.peer-unreachable": plain("The leader could not send to a member"),
@@ -115,9 +119,11 @@ export const RAFT: Rows<"raft"> = {
     },
     isMinor: ({ text }) => text("request") !== "MsgVote",
   },
-  "raft.vote-ignored-in-lease": plain(
-    "A member ignored a vote request because it has heard from its leader recently",
-  ),
+  "raft.vote-ignored-in-lease": {
+    about: "A member ignored a vote request because it has heard from its leader recently",
+    sentence: ({ host, text }) =>
+      `${host} still had its leader, and ignored the campaign of ${text("from")}`,
+  },
   "raft.vote-received": plain("A candidate received a vote or a rejection"),
   "raft.vote-rejected": plain("A member rejected a vote request"),
   "raft.vote-requested": plain("A candidate requested a vote"),

@@ -67,7 +67,7 @@ const frozen: MemberRule = (history, question) => {
 const flapping: MemberRule = (history, question) => {
   const times = lonely(history, question.host, question);
   if (question.hosts.length > 1 || times.length < 2) return null;
-  const text = `lost its leader ${times.length} times, and found it again each time`;
+  const text = `lost touch with the others ${times.length} times`;
   const reason = blame(
     history,
     "network",
@@ -75,11 +75,8 @@ const flapping: MemberRule = (history, question) => {
     text,
     ...times.slice(0, 3).map(({ fact }) => fact),
   );
-  const shown = times.every(({ to }) => to !== null)
-    ? reason
-    : { ...reason, text: `lost its leader ${times.length} times` };
   return {
-    ...shown,
+    ...reason,
     missing: [`whether packets were lost or late: see the interface counters of ${question.host}`],
   };
 };

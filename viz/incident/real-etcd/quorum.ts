@@ -54,7 +54,7 @@ const tooFewRan: LossRule = (history, { outage, voters, downs }, question) => {
   if (!isRolling) return { ...joined, text, cause };
   return {
     who: hosts,
-    text: "was restarted in turn, each before the one before it was back",
+    text: "was restarted in turn, without waiting until each was back",
     facts: joined.facts,
     cause,
   };

@@ -66,7 +66,7 @@ export const alignClocks: Pass = (findings) => {
 };
 
 function sentenceOf(host: string, base: string, by: Micros): string {
-  const how = `${formatDuration(Math.abs(by))} ${by > 0 ? "ahead of" : "behind"}`;
+  const how = `${formatDuration(Math.round(Math.abs(by) / 100_000) * 100_000)} ${by > 0 ? "ahead of" : "behind"}`;
   const what = zoneOf(by) === null ? "clock" : "time zone";
   return `the ${what} of ${host} is ${how} that of ${base}, by what both logged; its times were moved`;
 }

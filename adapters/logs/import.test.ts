@@ -10,7 +10,7 @@ import { Matcher } from "./matcher.js";
 import { redacted } from "./redact.js";
 import { withoutSecrets } from "./secrets.js";
 import { LIMITS, TooLarge } from "./sources/index.js";
-import { FORMS, GREETER, greeted, greetings } from "./testing.js";
+import { FORMS, GREETER, greeted, greetings } from "./testing/forms.js";
 
 const root = mkdtempSync(join(tmpdir(), "orrery-logs-"));
 afterAll(() => rmSync(root, { recursive: true }));

@@ -9,17 +9,14 @@
  * ```
  */
 export { chainOf } from "./chain.js";
-export { clientProblems } from "./clients.js";
 export { daemonSteps } from "./daemons.js";
 export { isImported, readingOf, type Source, sourceOf } from "./imported.js";
-export { leaseProblems } from "./leases.js";
 export { memberChanges } from "./member-changes.js";
 export { membersAt } from "./members.js";
 export { NOTABLE } from "./notable.js";
 export { leaderOutages, quorumOutages, requestOutages } from "./outages.js";
 export type { Problem, ProblemKind, Story, StoryStep } from "./problem.js";
 export { problemsIn } from "./problems.js";
-export type { RootCause } from "./root-cause.js";
 export { lengthOf } from "./spanned.js";
 export { stoppedUnits, storyOf, storyOfUnit, unitNames } from "./story.js";
 export { completedUnits, neverScheduled } from "./unit-problems.js";

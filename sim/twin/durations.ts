@@ -61,6 +61,7 @@ export function durationsOfRollout(
   const samples: { kind: DurationKind; took: Micros }[] = [];
   /** A reboot counts once its host is healthy. */
   const rebooted = new Map<string, Micros>();
+  const claimedAt = new Map<string, Micros>();
   const askedAt = new Map<string, Micros>();
   for (const { at, type, kind, data } of records) {
     const fields = fieldsOf(data);
@@ -68,7 +69,11 @@ export function durationsOfRollout(
     const took = numberOf(fields, "took", -1);
     const timed = TIMED.get(kind);
     if (type === "effect" && kind === "rollout.look") askedAt.set(host, at);
-    else if (type === "stimulus" && kind === "rollout.looked") {
+    else if (type === "effect" && kind === "rollout.claim") claimedAt.set(host, at);
+    else if (type === "stimulus" && kind === "rollout.changed") {
+      samples.push({ kind: "command", took: at - (claimedAt.get(host) ?? Infinity) });
+      claimedAt.delete(host);
+    } else if (type === "stimulus" && kind === "rollout.looked") {
       const reading = fieldsOf(fields.reading);
       const since = askedAt.get(textOf(reading, "name"));
       // A look at a host that reboots waits for it.
@@ -84,14 +89,14 @@ export function durationsOfRollout(
     }
   }
   const of = (wanted: DurationKind) =>
-    observed(
-      samples.filter(({ kind, took }) => kind === wanted && took >= 0).map(({ took }) => took),
-    );
+    samples.flatMap(({ kind, took }) => (kind === wanted && took >= 0 ? took : []));
+  // A rollout has so many commands that a few slow ones don't make it slow.
+  const commands = of("command").sort((left, right) => left - right);
   return {
-    install: of("install"),
-    reboot: of("reboot"),
-    health: of("health"),
-    command: of("command"),
+    install: observed(of("install")),
+    reboot: observed(of("reboot")),
+    health: observed(of("health")),
+    command: observed(commands.slice(0, Math.ceil(commands.length * 0.9))),
   };
 }
 

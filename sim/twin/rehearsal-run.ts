@@ -52,6 +52,7 @@ export interface Trial {
 
 /** What a run showed. Hosts have their real names. */
 export interface TrialResult {
+  readonly pace: Pace;
   /** Null if the run was ended before the rollout. */
   readonly ended: RolloutEnded | null;
   /** Whether it ended because the time for rehearsing was over. */
@@ -129,7 +130,7 @@ export class Stand {
     while (!isCutShort && simulation.at < until && simulation.advance(simulation.at + SLICE)) {
       isCutShort = isOver();
     }
-    return { ...this.#resultOf(simulation, facts), isCutShort, hasKeptQuorum };
+    return { ...this.#resultOf(simulation, facts), pace: trial.pace, isCutShort, hasKeptQuorum };
   }
 
   #resultOf(simulation: Simulation, facts: readonly RolloutFact[]) {

@@ -23,6 +23,8 @@ export interface CaseResult {
   /** Time until the rollout ended, and number of hosts that it had begun. Null without an ending. */
   readonly took: Span | null;
   readonly hosts: Span | null;
+  /** Whether `took` has both the fastest and the slowest run. If not, it is only a sample. */
+  readonly isBounded: boolean;
   /** The hosts in the order of the first run. */
   readonly order: readonly string[];
   readonly isLeaderLast: boolean;

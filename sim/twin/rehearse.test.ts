@@ -84,7 +84,7 @@ test("a rollout that another driver has left is rehearsed from there", () => {
   const [first, second] = sightsOf([raucHost(4, { version: "2", slots }), raucHost(5)]);
   const sights = first && second ? [{ ...first, note }, second] : [];
   expect(rehearse(sights, configFor(sights), QUICK).lines).toEqual([
-    "The rollout stops after 0 hosts even with a good release: h4: web.service is not active.",
+    "The rollout changes no host: h4: web.service is not active.",
   ]);
 });
 

@@ -14,9 +14,6 @@ export interface RehearsalOptions {
   readonly durations?: KnownDurations | undefined;
 }
 
-/** Runs of each of the other cases: the fastest, the slowest and a random one. */
-const FEW = 3;
-
 /** The share of the time that the first run of the whole rollout may take. */
 const FIRST_SHARE = 0.6;
 
@@ -61,39 +58,46 @@ function casesOf({ version }: RolloutConfig, hasEtcd: boolean): CaseName[] {
   return ["no-boot", ...etcd, "damaged-image", "power-cut", "another-host-fails"];
 }
 
-/** Runs the cases in rounds, so that each has a run before any has many. */
+/** Runs what fits into the time. */
 function runAll(
   stand: Stand,
   bad: readonly CaseName[],
   { seeds = 200, budgetMs = 5_000 }: RehearsalOptions,
 ): Map<CaseName, TrialResult[]> {
   const begin = performance.now();
-  const isOver = (share = 1) => performance.now() - begin > budgetMs * share;
+  const isOver = (share = 1) => performance.now() - begin >= budgetMs * share;
   const first = stand.run({ name: "good", seed: 1, pace: "random" }, () => isOver(FIRST_SHARE));
   const results = new Map<CaseName, TrialResult[]>([["good", [first]]]);
   // Nothing can go wrong in a rollout that changes no host.
   if (first.begun.length === 0 && !first.isCutShort) return results;
   for (const name of bad) results.set(name, []);
-  for (let round = 0; round < Math.max(seeds, FEW) && !isOver(); round++) {
-    for (const [name, runs] of results) {
-      const isMany = name === "good" || name === "another-host-fails";
-      const isDone = runs.length > round || round >= (isMany ? Math.max(seeds, FEW) : FEW);
-      if (isDone || isOver() || (name === "good" && first.isCutShort)) continue;
-      const pace = name === "another-host-fails" ? "random" : (PACES[round] ?? "random");
-      // One run shows how the rollout ends. The others only have to show whether the quorum holds.
-      const failure = { within: first.busy, watched: round === 0 ? Infinity : stand.hostTime };
-      const trial: Trial = { name, seed: round + 1, pace };
-      const result = stand.run(
-        name === "another-host-fails" ? { ...trial, failure } : trial,
-        isOver,
-      );
-      if (!result.isCutShort) runs.push(result);
-    }
+  for (const trial of trials(bad, Math.max(seeds, 3))) {
+    if (isOver()) break;
+    const isWhole = trial.name === "good" || trial.name === ANOTHER;
+    if (isWhole && first.isCutShort) continue;
+    // One run shows how the rollout ends. The others only have to show whether the quorum holds.
+    const failure = { within: first.busy, watched: trial.seed === 1 ? Infinity : stand.hostTime };
+    const result = stand.run(trial.name === ANOTHER ? { ...trial, failure } : trial, isOver);
+    if (!result.isCutShort) results.get(trial.name)?.push(result);
   }
   return results;
 }
 
-const PACES = ["random", "fastest", "slowest"] as const;
+const ANOTHER = "another-host-fails";
+
+/** The runs after the first one, those that tell most first: each outcome, the ends of each range, and then counts. */
+function* trials(bad: readonly CaseName[], seeds: number): Generator<Trial> {
+  const releases = bad.filter((name) => name !== ANOTHER);
+  for (const name of releases) yield { name, seed: 1, pace: "fastest" };
+  yield { name: "good", seed: 2, pace: "fastest" };
+  yield { name: "good", seed: 3, pace: "slowest" };
+  for (const name of releases) yield { name, seed: 2, pace: "slowest" };
+  for (let seed = 1; seed <= seeds; seed++) {
+    yield { name: ANOTHER, seed, pace: "random" };
+    if (seed > 3) yield { name: "good", seed, pace: "random" };
+    if (seed === 3) for (const name of releases) yield { name, seed, pace: "random" };
+  }
+}
 
 function summarize(
   name: CaseName,
@@ -123,6 +127,7 @@ function summarize(
     quorumHeld: runs.filter(({ hasKeptQuorum }) => hasKeptQuorum).length,
     endings: [...endings.values()].sort((left, right) => right.runs - left.runs),
     took: range(({ took }) => took),
+    isBounded: whole.some(({ pace }) => pace === "slowest"),
     hosts: range(({ begun }) => begun.length),
     order: whole[0]?.begun ?? [],
     isLeaderLast: whole.length > 0 && whole.every(isLeaderLast),

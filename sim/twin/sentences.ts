@@ -48,16 +48,16 @@ export function rehearsalLines(rehearsal: Omit<Rehearsal, "lines">): string[] {
   if (good === undefined) return [`There is no rehearsal: ${problem}.`];
   if (good.hosts?.high === 0) return [answerOf(good), ...good.violations.map(warningOf)];
   const another = bad.find(({ name }) => name === "another-host-fails");
-  const skipped = bad.filter(({ runs }) => runs === 0);
   const subjectOf = ({ name }: CaseResult) =>
     version === "" && name === "no-boot"
       ? "A boot that fails"
       : SUBJECTS[name as keyof typeof SUBJECTS];
+  const skipped = bad.filter(({ runs }) => runs === 0).map((each) => subjectOf(each).toLowerCase());
   const quorum = rehearsal.hasEtcd && good.runs > 0 ? ` ${quorumOf(good, another)}` : "";
   return [
     `${answerOf(good)}${quorum}`,
     ...bad.flatMap((each) => outcomeOf(subjectOf(each), each, rehearsal.hasEtcd)),
-    ...skipped.map((each) => `${subjectOf(each)}: unknown, the time for rehearsing was over.`),
+    ...(skipped.length === 0 ? [] : [`Not rehearsed, for lack of time: ${skipped.join("; ")}.`]),
     ...[...new Set(cases.flatMap(({ violations }) => violations))].map(warningOf),
     ...durationLines(durations, version !== ""),
   ];
@@ -69,19 +69,29 @@ function reasonOf({ host, detail }: Pick<Ending, "host" | "detail">): string {
   return printable(host === "" ? detail : `${host}: ${detail}`);
 }
 
-function answerOf({ endings, hosts, took, partial, runs, isLeaderLast }: CaseResult): string {
+function answerOf({
+  endings,
+  hosts,
+  took,
+  partial,
+  runs,
+  isLeaderLast,
+  isBounded,
+}: CaseResult): string {
   if (partial !== null) {
+    const unknown = "The whole rollout is unknown, because the time for rehearsing was over.";
+    if (partial.updated === 0) return unknown;
     const time = rangeText({ low: partial.took, high: partial.took });
-    const reached = `${counted(partial.updated, "host")} were updated in ${time}`;
-    return `The whole rollout is unknown: the time for rehearsing was over when ${reached}.`;
+    return `${unknown} It had updated ${counted(partial.updated, "host")} in ${time}.`;
   }
   if (hosts === null || took === null) return "The rollout does not end.";
   const other = endings.find(({ outcome }) => outcome !== "done");
   if (other === undefined) {
     if (hosts.high === 0) return "No host needs a change.";
-    return `${hostsText(hosts)} in ${rangeText(took)}${isLeaderLast ? ", leader last" : ""}.`;
+    return `${hostsText(hosts)} in ${isBounded ? "" : "roughly "}${rangeText(took)}${isLeaderLast ? ", leader last" : ""}.`;
   }
   const share = other.runs < runs ? `In ${other.runs} of ${runs} runs, the` : "The";
+  if (hosts.high === 0) return `${share} rollout changes no host: ${reasonOf(other)}.`;
   return `${share} rollout stops after ${hostsText(hosts)} even with a good release: ${reasonOf(other)}.`;
 }
 
@@ -101,9 +111,10 @@ function outcomeOf(subject: string, result: CaseResult, hasEtcd: boolean): strin
     return [`${subject} does not stop the rollout.`];
   const fate = ending.fate === null ? "" : `, which ${FATES[ending.fate][hosts.high > 1 ? 1 : 0]}`;
   const share = others.length === 0 ? "" : ` in ${ending.runs} of ${runs} runs`;
+  const time = result.isBounded ? ` (${rangeText(took)})` : "";
   const lost =
     hasEtcd && quorumHeld < runs ? ` Quorum is lost in ${runs - quorumHeld} of ${runs} runs.` : "";
-  return [`${subject} stops after ${hostsText(hosts)}${fate}${share} (${rangeText(took)}).${lost}`];
+  return [`${subject} stops after ${hostsText(hosts)}${fate}${share}${time}.${lost}`];
 }
 
 const DURATION_NAMES: Readonly<Record<DurationKind, string>> = {

@@ -46,7 +46,9 @@ export class Opening {
     const key = `${kind in OF_HOST ? host : ""} ${kind} ${textOf(fields, subject)}`;
     this.#kept.delete(key);
     const isUsual = fields.is === "held" || fields.active === "inactive";
-    if (!isUsual) this.#kept.set(key, { host, kind, data });
+    // How the warm-up has stopped a host is no part of the run.
+    const told = kind === "host.down" ? { reason: "power-off" } : data;
+    if (!isUsual) this.#kept.set(key, { host, kind, data: told });
   }
 
   #drop(host: string, isOver: (kind: string) => boolean): void {

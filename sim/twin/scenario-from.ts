@@ -1,5 +1,5 @@
 import { FAMILIES, isAgentless, UNKNOWN_VERSION } from "../../core/host/index.js";
-import type { Micros } from "../../core/kernel/index.js";
+import { MINUTE, type Micros, SECOND } from "../../core/kernel/index.js";
 import {
   bootedSlot,
   type HostStatus,
@@ -47,7 +47,7 @@ export const releaseName = (version: string): string =>
 
 const list = (words: readonly string[]): string => `[${words.map(word).join(", ")}]`;
 const namesOf = (hosts: readonly TwinHost[]): string => list(hosts.map(({ name }) => name));
-const span = ({ low, high }: Span): string => `${writeDuration(low)}..${writeDuration(high)}`;
+const span = ({ low, high }: Span): string => `${timeText(low)}..${timeText(high)}`;
 const when = <T>(condition: boolean, ...lines: T[]): T[] => (condition ? lines : []);
 
 /**
@@ -68,9 +68,7 @@ export function scenarioFrom(
   const durations = withAssumptions(options.durations);
   const times = modelTimes(durations);
   const origin = ({ source: from, ...range }: Duration) =>
-    from === "observed"
-      ? `observed: ${span({ low: inMs(range.low), high: inMs(range.high) })}`
-      : from;
+    from === "observed" ? `observed: ${span(range)}` : from;
   const firstTimes = [
     `    boot: ${span(times.boot)} # a reboot takes 1s more; ${origin(durations.reboot)}`,
     `    install: ${span(times.install)} # ${origin(durations.install)}`,
@@ -115,7 +113,13 @@ export function scenarioFrom(
   return `${lines.join("\n")}\n`;
 }
 
-const inMs = (time: Micros): Micros => Math.round(time / 1_000) * 1_000;
+/** Writes `2.9s` instead of `2s900ms`. */
+function timeText(time: Micros): string {
+  if (time < SECOND) return writeDuration(Math.round(time / 1_000) * 1_000);
+  return time < MINUTE
+    ? `${Math.round(time / 100_000) / 10}s`
+    : writeDuration(time - (time % SECOND));
+}
 
 function dateText(date: Micros): string {
   return new Date(date / 1_000).toISOString().slice(0, 16).replace("T", " ");

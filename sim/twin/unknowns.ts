@@ -52,7 +52,7 @@ const OF_STATUS: readonly Rule<HostStatus>[] = [
 ];
 
 /** Says what a scenario assumes, because the statuses don't show it or the simulator lacks it. */
-export function unknowns({ hosts }: Layout, locks: readonly LockStatus[] = []): string[] {
+export function unknowns({ hosts, clusters }: Layout, locks: readonly LockStatus[] = []): string[] {
   const about = (text: string, applies: (host: TwinHost) => boolean) => {
     const names = hosts.filter(applies).map(({ name }) => name);
     return names.length === 0 ? [] : [`${text}: ${listNames(names)}.`];
@@ -64,6 +64,9 @@ export function unknowns({ hosts }: Layout, locks: readonly LockStatus[] = []): 
     ...OF_HOST.flatMap(([applies, text]) => about(text, applies)),
     ...OF_STATUS.flatMap(([applies, text]) =>
       about(text, ({ status }) => status !== null && applies(status)),
+    ),
+    ...about("No member said that it leads, so each seed elects one", (host) =>
+      clusters.some(({ leader, members }) => leader === undefined && members.includes(host)),
     ),
     ...agents.flatMap((name) =>
       about(`${name} is not modelled`, (h) => agentsOf(h).includes(name)),

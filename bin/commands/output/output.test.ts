@@ -9,6 +9,7 @@ import { dirname, join } from "node:path";
 import type { Command } from "commander";
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from "vitest";
 import { SCRIPT_BEGINS } from "../../../adapters/ssh/index.js";
+import { raucHost } from "../../../sim/twin/testing.js";
 import { inProcess, startInProcess } from "../../testing/in-process.js";
 import { type Ended, scratch } from "../../testing/program.js";
 import { wholeProgram } from "../program.js";
@@ -101,6 +102,10 @@ const SERVE = ["serve", small, "-q", "--port", "0", "--fleet-port", "0", "--spee
 const PAGE = { begins: "<!doctype html>", again: "replaces" } as const;
 const LOG = '{"orrery":';
 const key = at("key");
+const statuses = file(
+  "status.json",
+  JSON.stringify({ hosts: [{ name: "h4", status: raucHost(4) }] }),
+);
 
 /** `check` names a folder, so the output that is tried is one of the files in it. */
 const NAME = "failure.yaml";
@@ -186,6 +191,12 @@ const OUTPUTS: Readonly<Record<string, Row>> = {
     input: key,
     begins: LOG,
     again: "continues",
+  },
+  "scenario from --out": {
+    run: toEnd("scenario", "from", statuses, "--out"),
+    input: statuses,
+    begins: "#",
+    again: "refuses",
   },
   "rollout --out": {
     run: rollOut("--apply", "--out"),

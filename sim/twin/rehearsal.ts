@@ -42,6 +42,8 @@ export interface Rehearsal {
   readonly refusal: RolloutEnded | null;
   /** Why the hosts could not be modelled; "" if they could. */
   readonly problem: string;
+  /** Null if all hosts were simulated. Otherwise the cases are about so many `of` all hosts, of which `waiting` need the release. */
+  readonly sample: { readonly hosts: number; readonly of: number; readonly waiting: number } | null;
   readonly hasEtcd: boolean;
   readonly leaders: readonly string[];
   readonly durations: Durations;

@@ -98,6 +98,17 @@ test("an agent that the model lacks still makes the controller refuse", () => {
   });
 });
 
+test("of many hosts a sample is rehearsed, and the answer says so", () => {
+  const sights = sightsOf(Array.from({ length: 600 }, (_, n) => raucHost(n + 4)));
+  const { lines, cases } = rehearse(sights, configFor(sights, { policy }), {
+    ...QUICK,
+    budgetMs: 600_000,
+  });
+  expect(lines[0]).toMatch(/^600 hosts in roughly .*, without waits/);
+  expect(lines[1]).toContain("only 6 of the 600 hosts");
+  expect(cases[1]?.hosts).toEqual({ low: 1, high: 1 });
+});
+
 test("without time, nothing is claimed", () => {
   const sights = plain();
   const { lines, cases } = rehearse(sights, configFor(sights), { budgetMs: 0 });

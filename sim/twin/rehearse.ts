@@ -3,6 +3,7 @@ import { preview, type RolloutConfig, type Sight } from "../../core/rollout/inde
 import { type KnownDurations, withAssumptions } from "./durations.js";
 import type { CaseResult, Rehearsal } from "./rehearsal.js";
 import { type CaseName, Stand, type Trial, type TrialResult } from "./rehearsal-run.js";
+import { sampleOf } from "./sample.js";
 import { rehearsalLines } from "./sentences.js";
 
 /** Options of `rehearse`. */
@@ -36,10 +37,14 @@ export function rehearse(
   // The model lacks some reasons to refuse, such as agents, so the controller sees the real hosts first.
   const { ended } = preview(sights, { ...config, rehearsed: [] });
   const refusal = ended?.outcome === "refused" ? ended : null;
-  const data = { version: config.version, durations, hasEtcd, leaders, refusal };
+  const { seeds = 200, budgetMs = 5_000 } = options;
+  const part = sampleOf(sights, config, budgetMs);
+  const sample = part && { hosts: part.sights.length, of: sights.length, waiting: part.waiting };
+  const data = { version: config.version, durations, hasEtcd, leaders, refusal, sample };
+  const model = part ?? { sights, config };
   try {
-    const stand = refusal === null ? new Stand(sights, config, durations) : null;
-    const results = stand === null ? [] : runAll(stand, casesOf(config, hasEtcd), options);
+    const stand = refusal === null ? new Stand(model.sights, model.config, durations) : null;
+    const results = stand === null ? [] : runAll(stand, casesOf(config, hasEtcd), seeds, budgetMs);
     const cases = [...results].map(([name, runs]) => summarize(name, runs, leaders));
     return withLines({ ...data, cases, problem: "" });
   } catch (error) {
@@ -62,7 +67,8 @@ function casesOf({ version }: RolloutConfig, hasEtcd: boolean): CaseName[] {
 function runAll(
   stand: Stand,
   bad: readonly CaseName[],
-  { seeds = 200, budgetMs = 5_000 }: RehearsalOptions,
+  seeds: number,
+  budgetMs: number,
 ): Map<CaseName, TrialResult[]> {
   const begin = performance.now();
   const isOver = (share = 1) => performance.now() - begin >= budgetMs * share;

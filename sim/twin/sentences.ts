@@ -42,7 +42,7 @@ const hostsText = ({ low, high }: Span): string =>
 
 /** Puts a rehearsal into sentences. */
 export function rehearsalLines(rehearsal: Omit<Rehearsal, "lines">): string[] {
-  const { refusal, problem, cases, version, durations } = rehearsal;
+  const { refusal, problem, cases, version, durations, sample } = rehearsal;
   const [good, ...bad] = cases;
   if (refusal !== null) return [`The rollout would not begin: ${reasonOf(refusal)}.`];
   if (good === undefined) return [`There is no rehearsal: ${problem}.`];
@@ -55,7 +55,8 @@ export function rehearsalLines(rehearsal: Omit<Rehearsal, "lines">): string[] {
   const skipped = bad.filter(({ runs }) => runs === 0).map((each) => subjectOf(each).toLowerCase());
   const quorum = rehearsal.hasEtcd && good.runs > 0 ? ` ${quorumOf(good, another)}` : "";
   return [
-    `${answerOf(good)}${quorum}`,
+    `${estimateOf(good, sample) ?? answerOf(good)}${quorum}`,
+    ...(sample === null ? [] : [sampleLine(sample)]),
     ...bad.flatMap((each) => outcomeOf(subjectOf(each), each, rehearsal.hasEtcd)),
     ...(skipped.length === 0 ? [] : [`Not rehearsed, for lack of time: ${skipped.join("; ")}.`]),
     ...[...new Set(cases.flatMap(({ violations }) => violations))].map(warningOf),
@@ -93,6 +94,22 @@ function answerOf({
   const share = other.runs < runs ? `In ${other.runs} of ${runs} runs, the` : "The";
   if (hosts.high === 0) return `${share} rollout changes no host: ${reasonOf(other)}.`;
   return `${share} rollout stops after ${hostsText(hosts)} even with a good release: ${reasonOf(other)}.`;
+}
+
+/** Scales the time of a sample to all hosts. Null without a sample, or if it is not done in every run. */
+function estimateOf(
+  { hosts, took, endings }: CaseResult,
+  sample: Rehearsal["sample"],
+): string | null {
+  if (sample === null || hosts === null || took === null) return null;
+  if (endings.some(({ outcome }) => outcome !== "done")) return null;
+  const factor = sample.waiting / hosts.high;
+  const time = rangeText({ low: took.low * factor, high: took.high * factor });
+  return `${counted(sample.waiting, "host")} in roughly ${time}, without waits for waves and windows.`;
+}
+
+function sampleLine({ hosts, of }: NonNullable<Rehearsal["sample"]>): string {
+  return `The time was enough for only ${hosts} of the ${of} hosts, among them all members of etcd.`;
 }
 
 function quorumOf(good: CaseResult, another: CaseResult | undefined): string {

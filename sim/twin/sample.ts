@@ -1,0 +1,44 @@
+import { preview, type RolloutConfig, type Sight } from "../../core/rollout/index.js";
+
+/** The part of many hosts that a rehearsal has time for. */
+export interface Sample {
+  readonly sights: readonly Sight[];
+  readonly config: RolloutConfig;
+  /** The number of all hosts that need the release. */
+  readonly waiting: number;
+}
+
+/** Real time that a few runs take, by the square of the number of hosts: each step of the controller looks at all. */
+const COST_MS = 4;
+
+/** A sample has so many hosts that need the release and are no members, or twice as many as may update at once. */
+const OTHERS_MIN = 6;
+
+/**
+ * Returns a sample if there is no time for all hosts, else null. It has every host that may decide how the rollout goes:
+ * members of etcd, and hosts that are silent, have failed or are being updated. Waves, periods and windows are left out,
+ * because their shares would mean other hosts.
+ */
+export function sampleOf(
+  sights: readonly Sight[],
+  config: RolloutConfig,
+  budgetMs: number,
+): Sample | null {
+  if (sights.length ** 2 * COST_MS <= budgetMs) return null;
+  const { hosts } = preview(sights, { ...config, rehearsed: [] });
+  const standings = new Map(hosts.map(({ host, standing }) => [host, standing]));
+  let room = Math.max(OTHERS_MIN, 2 * config.policy.maxReboots);
+  const some = sights.filter(({ reading: { name, status } }) => {
+    const standing = standings.get(name);
+    if (status?.etcd != null || (standing !== "todo" && standing !== "done")) return true;
+    return standing === "todo" && room-- > 0;
+  });
+  if (room >= 0) return null;
+  const unlimited = { waves: [], throttle: null, maxPerPeriod: null, window: null };
+  const names = some.map(({ reading }) => reading.name);
+  return {
+    sights: some,
+    config: { ...config, hosts: names, policy: { ...config.policy, ...unlimited } },
+    waiting: hosts.filter(({ standing }) => standing === "todo" || standing === "updating").length,
+  };
+}

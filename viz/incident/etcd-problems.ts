@@ -50,11 +50,23 @@ export function leaderProblems(timeline: Timeline): Problem[] {
     ];
   }
   const lost = quorumOutages(timeline).flatMap(({ spans }) => spans);
-  const others = outages.filter((span) => !lost.some((other) => overlap(span, other)));
+  const others = outages.filter(
+    (span) => !lost.some((other) => overlap(span, other)) && !isFormation(timeline, span),
+  );
   // Elections are quick when nothing is wrong.
   const total = others.reduce((sum, { from, to }) => sum + (to ?? timeline.duration) - from, 0);
   if (total < SECOND) return [];
   return spanned(timeline, "leader", [], "etcd had no leader", others, { why: "leader" });
+}
+
+/** Members that start early campaign alone, and depose the first leader with their higher terms. That is part of the start. */
+function isFormation(timeline: Timeline, { from, to }: Span): boolean {
+  const first = timeline.chronicle.reigns[0]?.from ?? 0;
+  const timeout = electionTimeout(timeline);
+  if (isImported(timeline) || to === null || from > first + 2 * timeout || to > from + 5 * timeout)
+    return false;
+  const kinds = ["fault.begin", "operator.action", "etcd.stopped"];
+  return facts(timeline, kinds, 0, { until: timeline.seekTime(from) }).next().done === true;
 }
 
 /** Elections that follow each other quickly, or else members that had no leader while the others had one. */

@@ -161,6 +161,13 @@ const operated: Rule = (timeline, question) => {
   );
 };
 
+/** The fault that damages the log of etcd also restarts it. */
+const logDamaged: Rule = (timeline, question) => {
+  const fault = faultOn(timeline, question.host, timeline.store.at(question.index), "damaged-log");
+  if (fault === null || !isEtcdUnit(question.name)) return null;
+  return unitDid(question, "was restarted with a damaged log", "data-corrupt", fault.fact);
+};
+
 const defective: Rule = (timeline, question) => {
   const defect = ofThisStart(
     timeline,
@@ -734,6 +741,7 @@ export const UNIT: readonly Rule[] = [
   operated,
   defective,
   lastWords,
+  logDamaged,
   inCycle,
   dependencyFailed,
   stoppedAlong,

@@ -32,7 +32,6 @@ export {
 } from "./known-hosts.js";
 export { OpenSshShell } from "./openssh.js";
 export {
-  type CommandResult,
   collectResult,
   type RemoteProcess,
   type RemoteShell,

@@ -18,7 +18,6 @@ export {
   SystemBus,
 } from "./bus.js";
 export { UNIT_FILE_BYTES_MAX } from "./files.js";
-export type { UnitFailure } from "./follower.js";
 export { LiveSystemd } from "./manager.js";
 export { HostFiles } from "./sftp-files.js";
 export { readStatus, unitOfPath } from "./status.js";

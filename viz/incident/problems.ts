@@ -48,7 +48,7 @@ const MEASURES: readonly Measure[] = [
   clientProblems,
   leaseProblems,
   dependencyProblems,
-  unitProblems,
+  ofRuns(unitProblems),
   hostUnitProblems,
   ofRuns(jointHostProblems),
   expectations,

@@ -1,5 +1,11 @@
 import { type Micros, SECOND } from "../../core/kernel/index.js";
-import { formatDuration, listNames, textsOf, withoutPurpose } from "../../core/view/index.js";
+import {
+  formatDuration,
+  listNames,
+  printable,
+  textsOf,
+  withoutPurpose,
+} from "../../core/view/index.js";
 import {
   factAt,
   facts,
@@ -306,7 +312,8 @@ function whyLockHeld(timeline: Timeline, question: Asked, wait: LoggedFact): Rea
     const missing = [
       "which host held the lock: see `locksmithctl status`, or ask the lock service",
     ];
-    return { ...reason("reboot-lock-held", [wait.host], "another host held it", wait), missing };
+    const text = `${holder === undefined ? "another host" : `the machine ${printable(holder)}`} held it`;
+    return { ...reason("reboot-lock-held", [wait.host], text, wait), missing };
   }
   const shown = took?.host === holder ? [took, wait] : [wait];
   const kinds = ["drain.blocked", "lock.waiting", "host.rebooting", "host.up", "lock.released"];

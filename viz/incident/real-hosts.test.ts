@@ -249,6 +249,18 @@ test("the noise of a healthy journal is no incident", () => {
   expect(storyOf(timeline).rootCause.kind).toBe("none");
 });
 
+test("a journal that is mostly the lines of other programs shows no incident", () => {
+  const chatter = Array.from({ length: 200 }, () => "02:00:00 app[7]: GET / 200").join("\n");
+  expect(storyOf(read({ h1: `${routine("01")}\n${chatter}` })).rootCause.kind).toBe("none");
+});
+
+test("a unit that fleet schedules on a machine without a log is not said to be down", () => {
+  const timeline = read({
+    h1: "10:00:00 fleetd[9]: INFO engine.go:1: Scheduled Unit(a.service) to Machine(e03b)",
+  });
+  expect(problemsIn(timeline)).toEqual([]);
+});
+
 describe("a host that waits for the reboot lock", () => {
   const waits = (message: string) => `${routine("01")}\n02:00:00 ${message}\n04:00:00 ${message}`;
 

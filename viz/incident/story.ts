@@ -18,6 +18,7 @@ import { NOTABLE } from "./notable.js";
 import type { Problem, ProblemKind, Story, StoryStep, ToldCause } from "./problem.js";
 import { problemsIn } from "./problems.js";
 import type { Question } from "./question.js";
+import { isExcerpt } from "./real-host-facts.js";
 import { joinReasons, type Reason } from "./reason.js";
 import { type RootCause, rootCause } from "./root-cause.js";
 import { lengthOf, OTHER_TIMES_MAX } from "./spanned.js";
@@ -147,7 +148,9 @@ function withoutProblem(timeline: Timeline): Story {
         )
       : plainStory("Nothing went wrong");
   }
-  return reading.understood > reading.lines * UNDERSTOOD_MIN
+  // Most lines of a whole journal are those of other programs, but systemd would have reported their failures.
+  const hasUnits = !isExcerpt(timeline) && timeline.ofKind(-1, "systemd.unit", 1) >= 0;
+  return hasUnits || reading.understood > reading.lines * UNDERSTOOD_MIN
     ? plainStory("These logs show no incident")
     : plainStory("Too few lines were understood to tell whether anything went wrong", "unknown");
 }

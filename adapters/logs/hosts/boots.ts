@@ -97,8 +97,11 @@ export const followBoots: HostPass = (facts) => {
       case "journal.started":
         // journald also stops when the initrd ends, and then starts again.
         boot.isStopping = kind !== "journal.started";
-        // A log with journald's start would have had its stop.
         if (kind === "journal.started" && isYoung(fact, boot)) markUnclean(boot);
+        break;
+      case "journal.opened":
+        // A log with journald's start would have had its stop.
+        if (isYoung(fact, boot)) markUnclean(boot);
         break;
       case "host.unclean-boot":
         markUnclean(boot);

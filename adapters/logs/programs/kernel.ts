@@ -92,7 +92,7 @@ export const KERNEL: Program = {
       "host.disk-error",
     ),
     quoting(
-      /corrupted or uncleanly shut down|EXT4-fs \(\S+\): (?:INFO: )?recovery (?:required|complete)|XFS \(\S+\): Starting recovery/,
+      /corrupted or uncleanly shut down|EXT4-fs \(\S+\): (?:INFO: )?recovery (?:required|complete)|XFS \(\S+\): Starting recovery|Volume was not properly unmounted/,
       "host.unclean-boot",
     ),
     {

@@ -46,11 +46,13 @@ export const KUBELET: Program = {
       says: runtimeHung,
     },
     {
-      // The kubelet has the reason in `err` since version 1.21.
-      match: /^"?Skipping pod synchronization/,
+      // The kubelet has the reason in a field since version 1.21.
+      match: /^"?Skipping pod synchronization|^"?Node became not ready/,
       says: (_, entry) => {
-        const groups = /last seen active (?<ago>[\d.hms]+) ago/.exec(withError(entry))?.groups;
-        return groups === undefined ? null : runtimeHung(groups);
+        const groups = /last seen active (?<ago>[\d.hms]+) ago/.exec(entry.original)?.groups;
+        if (groups !== undefined) return runtimeHung(groups);
+        const data = { condition: "NotReady", holds: true };
+        return entry.message.includes("not ready") ? { kind: "node.condition", data } : null;
       },
     },
     condition(becomes("NodeHasDiskPressure"), "DiskPressure"),
@@ -59,7 +61,7 @@ export const KUBELET: Program = {
     condition(becomes("NodeHasSufficientMemory"), "MemoryPressure", false),
     condition(becomes("NodeNotReady"), "NotReady"),
     condition(becomes("NodeReady"), "NotReady", false),
-    condition(/Node became not ready|Kubelet stopped posting node status/, "NotReady"),
+    condition(/Kubelet stopped posting node status/, "NotReady"),
     condition(
       /(?:[Aa]ttempting to reclaim|must evict pod\(s\) to reclaim|node was low on resource:)"? (?:resourceName=")?\[?(?:ephemeral-storage|nodefs|imagefs|inodes|DiskPressure)|node had condition: \[DiskPressure|kubelet has disk pressure|[Ff]ailed to garbage collect required amount of images/,
       "DiskPressure",

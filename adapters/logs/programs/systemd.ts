@@ -12,7 +12,10 @@ const TITLE = String.raw`(?:${UNIT}(?: - .*?)?|(?<description>.+?))\.{0,3}$`;
 
 /** A message about a unit. The colon came with version 220. */
 const about = (text: string): RegExp => new RegExp(`^${UNIT}:? ${text}`);
-const titled = (verb: string): RegExp => new RegExp(`^${verb} ${TITLE}`);
+
+/** On a console, systemd puts a status such as `[DEPEND]` in front. */
+const titled = (verb: string): RegExp =>
+  new RegExp(String.raw`^(?:\[[A-Z ]{6}\] )?${verb} ${TITLE}`);
 
 /** Logins and containers come and go by the thousand, and their failures harm no service. */
 const PASSING =
@@ -169,15 +172,16 @@ export const LOGIND: Program = {
 
 export const JOURNALD: Program = {
   name: "systemd-journald",
-  tags: /^(?:systemd-journald?|journal|systemd-fsck)$/,
+  tags: /^(?:systemd-journald?|journal|systemd-fsck|fsck.*)$/,
   messages: [
     row(/^Journal stopped/, "journal.stopped"),
     row(/^Journal started/, "journal.started"),
+    row(/^Runtime [Jj]ournal /, "journal.opened"),
     row(/^Suppressed (?<count>\d+) messages from (?<unit>\S+)/, "journal.suppressed"),
     quoting(
       /corrupted or uncleanly shut down|Dirty bit is set|: recovering journal$|was not cleanly unmounted/,
       "host.unclean-boot",
     ),
-    { match: /^(?:Runtime|System|Permanent) [Jj]ournal |^Time spent on flushing|^Received / },
+    { match: /^(?:System|Permanent) [Jj]ournal |^Time spent on flushing|^Received / },
   ],
 };

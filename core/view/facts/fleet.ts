@@ -6,7 +6,10 @@ export const FLEET: Rows<"fleet"> = {
     about: "A machine's engine took the lease and schedules units",
     line: ({ text }) => text("machine"),
   },
-  "fleet.engine-lost": plain("A machine's engine lost the lease"),
+  "fleet.engine-lost": {
+    about: "A machine's engine lost the lease",
+    sentence: ({ host }) => `the engine of fleet on ${host} lost its lease`,
+  },
   "fleet.exited": plain("fleetd exited"),
   "fleet.fenced": plain("An agent stopped its units before its presence expires (profile `fixed`)"),
   "fleet.grpc-serving": plain("An engine serves the registry from memory (`enable_grpc`)"),

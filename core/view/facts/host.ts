@@ -72,7 +72,11 @@ export const HOST: Rows<"host" | "cloudinit" | "status" | "systemd"> = {
     line: ({ text }) => text("reason"),
     sentence: ({ host, text }) => `${host} began to reboot${because(text("reason"))}`,
   },
-  "host.settings-rejected": plain("A daemon rejects its settings and exits"),
+  "host.settings-rejected": {
+    about: "A daemon rejects its settings and exits",
+    sentence: ({ host, text }) =>
+      `${text("program") || text("unit")} on ${host} refused its settings`,
+  },
   "host.slot-changed": {
     about: "A rollout wrote, marked or activated an OS slot, or `start` set the slots",
     line: ({ text }) => `${text("change")} ${text("slot")}, ${text("version") || "empty"}`,
@@ -128,8 +132,9 @@ export const HOST: Rows<"host" | "cloudinit" | "status" | "systemd"> = {
     sentence: ({ host, data, text }) => {
       const [unit, active] = [text("unit"), text("active")];
       const failures = numberOf(data, "failures");
-      if (failures > 0)
+      if (failures > 1)
         return `systemd gave up on ${unit} on ${host} after ${counted(failures, "failure")}`;
+      if (failures === 1) return `systemd gave up on ${unit} on ${host}`;
       const failed = `${unit} failed on ${host} (${text("result")})`;
       if (active === "failed") return failed;
       if (active === "active") return `${unit} ran on ${host}`;

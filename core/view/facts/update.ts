@@ -37,9 +37,18 @@ export const UPDATE: Rows<"lock" | "locksmith" | "service" | "update"> = {
     about: "locksmithd waits for the lock, for its window or for a healthy host",
     line: ({ number, text }) =>
       text("reason") + (text("delay") && ` for ${formatDuration(number("delay"))}`),
-    sentence: ({ host, text }) => `${host} could not reboot: ${text("reason")}`,
+    sentence: ({ host, text }) =>
+      text("reason") === withoutPurpose(text("reason"))
+        ? `${host} could not reboot: ${text("reason")}`
+        : `${host} could not release the reboot lock: ${withoutPurpose(text("reason"))}`,
   },
-  "locksmith.state": plain("The state of locksmithd changed"),
+  "locksmith.state": {
+    about: "The state of locksmithd changed",
+    sentence: ({ host, text }) =>
+      text("state") === "login-delay"
+        ? `locksmithd on ${host} put off the reboot for five minutes, because a user was logged in`
+        : `locksmithd on ${host} entered the state ${text("state")}`,
+  },
   "service.channel": {
     about: "A channel of the update service got a release",
     sentence: ({ text }) => `${text("version")} was published to the channel ${text("channel")}`,
@@ -55,15 +64,22 @@ export const UPDATE: Rows<"lock" | "locksmith" | "service" | "update"> = {
   },
   "service.instance": plain("The status of a host at the update service changed"),
   "service.rollout": plain("A rollout started, finished, failed, halted or was switched on or off"),
-  "update.checked": plain("A host's update check ended"),
-  "update.failed": plain("A host's update failed"),
+  "update.checked": {
+    about: "A host's update check ended",
+    sentence: ({ host, text }) => `the update check of ${host} ended: ${text("result")}`,
+  },
+  "update.failed": {
+    about: "A host's update failed",
+    sentence: ({ host, text }) =>
+      `the update of ${host} failed${text("code") && ` with code ${text("code")}`}`,
+  },
   "update.marked-good": plain("A host marked its running OS slot as good"),
   "update.slots": { about: "The OS slots of a host changed", line: slotsLine },
   "update.status": {
     about: "The status of a host's updater changed",
     line: ({ text }) => `${text("status")} ${text("version")}`.trimEnd(),
     sentence: ({ host, text }) => {
-      const did = lookUp(STATUS, text("status"))?.(text("version"));
+      const did = lookUp(STATUS, text("status"))?.(text("version") || "an update");
       const other = `the updater of ${host}: ${text("status")} ${text("version")}`.trimEnd();
       return did === undefined ? other : `${host} ${did}`;
     },
@@ -82,7 +98,10 @@ export const AGENTS: Rows<"bottlerocket" | "brupop" | "fleetlock" | "graph" | "z
   "fleetlock.refused": plain("The FleetLock server refused a host's reboot"),
   "fleetlock.released": plain("A host released its slot at the FleetLock server"),
   "graph.published": plain("The update graph of a stream changed"),
-  "zincati.abandoned": plain("Zincati gave up a release that it could not deploy"),
+  "zincati.abandoned": {
+    about: "Zincati gave up a release that it could not deploy",
+    sentence: ({ host, text }) => `Zincati on ${host} gave up ${text("version")}`,
+  },
   "zincati.state": plain("The state of Zincati changed"),
   "zincati.waiting": plain("Zincati has a new reason to wait"),
 };

@@ -12,20 +12,23 @@ export interface RebuildFlags {
   readonly saveScenario?: string;
 }
 
+type Saved = Rebuilt & { readonly isSaved: boolean };
+
 /** Rebuilds the outage of real logs in the simulator, and saves the scenario if that is asked for. */
 export function rebuildOutage(
   timeline: Timeline,
   problems: readonly Problem[],
   flags: RebuildFlags,
-): Rebuilt {
+): Saved {
   const rebuilt = rebuild(timeline, problems, Date.now() + flags.for / 1_000);
-  if (flags.saveScenario !== undefined && rebuilt.scenario !== "")
-    saveOutput({ path: flags.saveScenario, kind: "file", content: rebuilt.scenario });
-  return rebuilt;
+  const { saveScenario: path } = flags;
+  const isAsked = path !== undefined && rebuilt.scenario !== "";
+  const isSaved = isAsked && saveOutput({ path, kind: "file", content: rebuilt.scenario });
+  return { ...rebuilt, isSaved };
 }
 
 /** Prints whether the outage came back, and if so, what would have prevented it. */
-export function printRebuilt(rebuilt: Rebuilt, { saveScenario }: RebuildFlags): void {
+export function printRebuilt(rebuilt: Saved, { saveScenario }: RebuildFlags): void {
   const { refusal, simulated, real, alike, cameBack, outcomes, skipped } = rebuilt;
   if (refusal !== "") {
     const unsaved = saveScenario === undefined ? "" : `, so ${saveScenario} was not written`;
@@ -40,6 +43,6 @@ export function printRebuilt(rebuilt: Rebuilt, { saveScenario }: RebuildFlags): 
   for (const assumed of rebuilt.assumed) console.log(`  ${printable(assumed)}`);
   if (!cameBack) console.log("  The logs do not show all that happened, so no change was tried.");
   else if (outcomes.length + skipped > 0) printOutcomes({ outcomes, skipped, certainty: null });
-  if (saveScenario !== undefined)
+  if (saveScenario !== undefined && rebuilt.isSaved)
     console.log(`\nwrote ${printable(saveScenario)}, which \`orrery run\` takes`);
 }

@@ -37,6 +37,20 @@ const small = file("small.yaml", scenarioWith(CLIENTS));
 const fails = file("fails.yaml", scenarioWith("expect: [{ leader: exactly-one, at: 1ms }]"));
 const hosts = file("hosts.csv", "name,cpu,memory,version\na,4,8Gi,1.0.0\nb,4,8Gi,1.0.0\n");
 const journal = file("h.log", "Dec 26 12:13:25 h systemd[1]: Started a.service.\n");
+/** Two of three members stop. */
+const outage = file(
+  "outage.log",
+  [
+    ...["a", "b", "c"].map(
+      (host) =>
+        `20 ${host} etcd[1]: raft.node: ${host.repeat(16)} elected leader ${"a".repeat(16)} at term 2`,
+    ),
+    ...["b", "c"].map((host) => `25 ${host} etcd[1]: received terminated signal, shutting down...`),
+    "28 a sshd[2]: Accepted publickey",
+  ]
+    .map((line) => `Dec 26 12:13:${line}\n`)
+    .join(""),
+);
 const log = at("small.orlog");
 
 /** Stands in for an etcd without keys, and for a host that doesn't speak SSH. */
@@ -137,6 +151,13 @@ const OUTPUTS: Readonly<Record<string, Row>> = {
     input: hosts,
     ...PAGE,
     result: /2 hosts/,
+  },
+  "explain --save-scenario": {
+    run: toEnd("explain", outage, "--for", "1ms", "--save-scenario"),
+    input: outage,
+    begins: "orrery: 1",
+    again: "refuses",
+    result: /no quorum/,
   },
   "import --out": {
     run: toEnd("import", journal, "--out"),

@@ -101,7 +101,13 @@ const disturbed: Rule = (timeline, { hosts, name, index, from, to }) => {
         one.hosts.some((host) => hosts.includes(host)),
     ),
   ];
-  const found = total.length > 0 ? total : partial;
+  // Beside a cut from most peers, one from a few does not matter.
+  const decisive = total.filter((one) =>
+    hosts.some(
+      (host) => 2 * peers.filter((peer) => separates(one, host, peer)).length >= peers.length,
+    ),
+  );
+  const found = [decisive, total].find((some) => some.length > 0) ?? partial;
   return found.length === 0
     ? null
     : joinReasons(found.map((one) => reasonOf(timeline, one, name === "" ? peers : [])));

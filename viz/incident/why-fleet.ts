@@ -362,12 +362,16 @@ export const FLEET_UNIT: readonly Rule[] = [anywhere, stoppedByFleet];
 
 /** The engine gave a unit to another machine, while the first one did not know. */
 export const movedWhileRunning: Rule = (timeline, question) => {
-  const moved = lastFact(
-    timeline,
-    ["fleet.unscheduled"],
-    question.index,
-    ({ data }) => data.unit === question.name,
-  );
+  const { name, index, from } = question;
+  const active = timeline.chronicle.units.get(name)?.active ?? [];
+  // The unit may have moved on since, from a machine that no longer runs it.
+  const moved = lastFact(timeline, ["fleet.unscheduled"], index, ({ data, at }) => {
+    const host = timeline.names.ofMachine(textOf(data, "machine"));
+    return (
+      data.unit === name &&
+      active.some((span) => span.host === host && span.from <= at && (span.to ?? from) >= from)
+    );
+  });
   if (moved === null || !isMachineGone(textOf(moved.data, "reason"))) return null;
   return presenceLost(
     timeline,

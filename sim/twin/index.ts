@@ -7,14 +7,12 @@
  * ```
  */
 export {
-  type Duration,
-  type Durations,
   durationsOfRollout,
   type KnownDurations,
 } from "./durations.js";
 export type { KnownHost } from "./layout.js";
 export { durationsOfLog, hostsIn } from "./recorded.js";
-export type { CaseResult, Rehearsal } from "./rehearsal.js";
+export type { Rehearsal } from "./rehearsal.js";
 export type { CaseName } from "./rehearsal-run.js";
-export { type RehearsalOptions, rehearse } from "./rehearse.js";
+export { rehearse } from "./rehearse.js";
 export { type ScenarioFromOptions, scenarioFrom } from "./scenario-from.js";

@@ -1,4 +1,4 @@
-# One rollout drives hosts with RAUC, Flatcar, Fedora CoreOS and bootc, and reboots those without slots.
+# Rollouts drive hosts with RAUC, Flatcar, Fedora CoreOS and bootc, and reboot those without slots.
 # yaml-language-server: $schema=../schema.json
 orrery: 1
 name: update-driver-families

@@ -9,6 +9,7 @@ import { benchRaft } from "./raft.js";
 import { benchReplay } from "./replay.js";
 import { machine } from "./report.js";
 import { benchDay, benchSimulation } from "./simulation.js";
+import { benchStatus } from "./status.js";
 import { benchWatch } from "./watch.js";
 
 /** `npm run bench [-- NAME …]`: runs the benchmarks, and names the machine. */
@@ -24,6 +25,7 @@ const BENCHES: Readonly<Record<string, () => void | Promise<void>>> = {
   plan: benchPlan,
   replay: benchReplay,
   import: benchImport,
+  status: benchStatus,
   linearizability: benchLinearizability,
 };
 

@@ -114,10 +114,10 @@ function isRefused(look: Look): boolean {
     ],
     [!canReadSettings(look), "needs root"],
     [
-      /certificate|handshake failed|SSL|TLS/.test(output),
+      /certificate|private key|x509|tls: /.test(output),
       "its certificate is not accepted as a client's",
     ],
-    [/user name|permission|auth/i.test(output), "needs a login"],
+    [/user name|permission denied|invalid auth/i.test(output), "needs a login"],
     [look.text("etcd-status") !== "", "it has no v3 API"],
   ];
   const reason = reasons.find(([applies]) => applies)?.[1];

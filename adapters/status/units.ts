@@ -10,6 +10,7 @@ export const UNIT_PROPERTIES: string = [
   ...["Id", "LoadState", "UnitFileState", "ActiveState", "SubState", "Result", "StatusText"],
   ...["NRestarts", "Restart", "RestartUSec", "LastTriggerUSecMonotonic"],
   ...["ActiveExitTimestampMonotonic", "InactiveExitTimestampMonotonic"],
+  ...["ExecMainStartTimestampMonotonic", "ExecStartPre", "RestartSteps"],
 ].join(",");
 
 /** The units that exist on the host, by name. */
@@ -31,12 +32,23 @@ export function spanOf(unit: Unit, property: string): Micros | null {
   return typeof span === "number" && Number.isSafeInteger(span) ? span : null;
 }
 
+/**
+ * When the last start began; 0 if that is unknown. From systemd 254 on, which has `RestartSteps=`, a unit counts as starting
+ * while it waits, so only the start of its main process tells.
+ */
+function restartedAt(unit: Unit): number {
+  const steps = unit.get("RestartSteps");
+  if (steps === undefined) return Number(unit.get("InactiveExitTimestampMonotonic"));
+  const isPlain = steps === "0" && !unit.get("ExecStartPre");
+  return isPlain ? Number(unit.get("ExecMainStartTimestampMonotonic")) : 0;
+}
+
 export function unitStatus(unit: Unit): UnitStatus {
   const text = (property: string) => unit.get(property) ?? "";
   const restarts = Number(text("NRestarts")) || 0;
   const restartDelay = ["", "no"].includes(text("Restart")) ? null : spanOf(unit, "RestartUSec");
   const ended = Number(text("ActiveExitTimestampMonotonic"));
-  const restartTook = Number(text("InactiveExitTimestampMonotonic")) - ended;
+  const restartTook = restartedAt(unit) - ended;
   const hasRestarted = restarts > 0 && ended > 0 && !text("SubState").startsWith("auto-restart");
   return {
     ...{ name: text("Id"), active: text("ActiveState"), sub: text("SubState") },

@@ -79,7 +79,10 @@ function boots(events: readonly Event[]): Duration[] {
       const reasons = downs.map(reasonOf).filter((reason) => reason !== "unreachable");
       // A host that falls back has booted several times.
       const hasFallenBack = staged !== "" && staged !== textOf(fields, "version");
-      const isOrderly = reasons.length > 0 && reasons.every((reason) => reason === "reboot");
+      // Without a journal of the boot before, the update that it waited for explains the reboot.
+      const isPlanned = (reason: string) =>
+        reason === "reboot" || (reason === "unexplained-reboot" && staged !== "");
+      const isOrderly = reasons.length > 0 && reasons.every(isPlanned);
       if (first !== undefined && isOrderly && !hasFallenBack) {
         const kernel = event.at - numberOf(fields, "uptime");
         const start = { from: first.from, to: Math.max(first.from, Math.min(first.to, kernel)) };
@@ -133,9 +136,11 @@ function loggedRestarts(events: readonly Event[]): Duration[] {
   return events.flatMap((event) => {
     if (event.kind === "host.down" || event.kind === "host.rebooting") ended.clear();
     if (event.kind !== "systemd.unit") return [];
-    const [unit, active, sub] = ["unit", "active", "sub"].map((key) => textOf(event.fields, key));
-    const end = ended.get(unit ?? "");
-    if (unit === undefined) return [];
+    const text = (key: string) => textOf(event.fields, key);
+    const [unit, active, sub] = [text("unit"), text("active"), text("sub")];
+    const end = ended.get(unit);
+    // A restart waits for the units that it takes along.
+    if (active === "deactivating") ended.clear();
     if (sub === "auto-restart") {
       // A journal has this line at the end of the wait, and a run at its start.
       ended.set(unit, { event: end?.event ?? event, isWaiting: true });
@@ -228,15 +233,18 @@ function calmIn(events: readonly Event[]): (duration: Duration) => boolean {
     else if (kind === "fault.end") end(id, at);
     else if (kind === "cluster.quorum" && fields.is === "lost") begin(cluster, Math.max(0, from));
     else if (kind === "cluster.quorum") end(cluster, at);
-    else if (kind === "operator.action" && fields.do === "heal") end("operator", at);
+    else if (kind === "operator.action" && fields.do === "systemctl") {
+      periods.push({ from: at, to: at, key: `unit ${textOf(fields, "unit")}` });
+    } else if (kind === "operator.action" && fields.do === "heal") end("operator", at);
     else if (kind === "operator.action" && DISTURBING.test(textOf(fields, "do")))
       begin("operator", at);
   }
-  return ({ kind, at, min, max }) => {
+  return ({ kind, unit, at, min, max }) => {
     const needsQuorum = kind === "election" || kind === "failover" || kind === "rejoin";
+    const matters = (key: string) =>
+      key.startsWith("unit") ? key === `unit ${unit}` : needsQuorum || !key.startsWith("quorum");
     return !periods.some(
-      ({ from, to, key }) =>
-        (needsQuorum || !key.startsWith("quorum")) && from <= at && to >= at - (max ?? min),
+      ({ from, to, key }) => matters(key) && from <= at && to >= at - (max ?? min),
     );
   };
 }

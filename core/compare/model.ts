@@ -33,6 +33,12 @@ export interface Expected extends Range {
 /** For messages, disks and timers that are late. */
 const SLACK: Micros = 250 * MILLISECOND;
 
+/** A simulated host is off for this time in a reboot, before its `boot` begins. */
+const RESET: Micros = SECOND;
+
+/** fleet's engine holds its lease for this many of its intervals. */
+const LEASE_INTERVALS = 5;
+
 /** More split votes in a row than this have a cause. */
 const ROUNDS_MAX = 5;
 
@@ -56,8 +62,9 @@ export function expectedOf(duration: Duration, model: Model): Expected | null {
     case "boot": {
       const value = model.boot(host);
       if (value === null) return null;
-      const range = { low: Math.max(0, value.low - SLACK), high: value.high + SLACK };
-      return { setting: "boot", value, ...range, explains: { low: min, high: max } };
+      const range = { low: value.low + RESET - SLACK, high: value.high + RESET + SLACK };
+      const explains = { low: Math.max(0, min - RESET), high: Math.max(0, max - RESET) };
+      return { setting: "boot", value, ...range, explains };
     }
     case "restart": {
       const value = model.restartDelay(host, unit);
@@ -74,7 +81,8 @@ export function expectedOf(duration: Duration, model: Model): Expected | null {
       // A machine renews its presence after half its TTL. Then the engine has to look, perhaps after an election.
       const late = reconcile + 2 * (model.election?.high ?? SECOND) + SECOND;
       return {
-        ...{ setting: "fleet.agent_ttl", value, high: value.high + late },
+        ...{ setting: "fleet.agent_ttl", value },
+        high: Math.max(value.high, LEASE_INTERVALS * reconcile) + late,
         low: isAbrupt ? Math.max(0, value.low / 2 - SECOND) : 0,
         explains: { low: Math.max(0, min - late), high: isAbrupt ? 2 * (max + SECOND) : Infinity },
       };

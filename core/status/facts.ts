@@ -126,7 +126,7 @@ export function factsBetween(
     ...facts,
     ...updateFacts(running, now),
     ...unitFacts(running, now),
-    ...memberFacts(running?.etcd ?? null, now.etcd),
+    ...memberFacts(running?.etcd ?? null, now),
     ...lockFacts(last, now),
   ];
 }
@@ -189,11 +189,20 @@ function unitsOf(status: HostStatus | null): ReadonlyMap<string, typeof GONE> {
   ]);
 }
 
-function memberFacts(before: MemberStatus | null, now: MemberStatus | null): StatusFact[] {
+/** Why a member no longer answers, in the simulator's words if its unit tells. */
+function stopReason({ etcd, units = [], phase }: HostStatus): string {
+  if (etcd?.role === "unknown") return "unknown";
+  const unit = units.find(({ name }) => /^etcd(?:2|-member)?\.service$/.test(name));
+  if (unit !== undefined && unit.result !== "success") return "crashed";
+  const isStopped = phase === "stopping" || /^(?:inactive|deactivating)$/.test(unit?.active ?? "");
+  return isStopped ? "stopped" : "no answer";
+}
+
+function memberFacts(before: MemberStatus | null, status: HostStatus): StatusFact[] {
+  const now = status.etcd;
   const was = isAnswering(before) ? before : null;
   if (now === null || !isAnswering(now)) {
-    const reason = now?.role === "unknown" ? "unknown" : "no answer";
-    return was === null ? [] : [{ kind: "etcd.stopped", reason }];
+    return was === null ? [] : [{ kind: "etcd.stopped", reason: stopReason(status) }];
   }
   const facts: StatusFact[] = [];
   if (was?.id !== now.id) {

@@ -156,6 +156,8 @@ export interface Report {
   readonly records: number;
   readonly events: number | null;
   readonly duration: Micros;
+  /** The part of it in which a recording looked at no host. Absent if there is none. */
+  readonly unobserved?: Micros;
   readonly wall: Micros | null;
   /** Ratio of simulated to real time, in thousandths; null if the real time is unknown. */
   readonly speed: number | null;

@@ -7,6 +7,7 @@ import {
   fieldsOf,
   isTerminated,
   listOf,
+  numberOf,
   printable,
   roleLabel,
   stagedSlot,
@@ -57,6 +58,8 @@ export function reportOf(timeline: Timeline, context: ReportContext = {}): Repor
   const daemons = daemonEvents(timeline);
   const cut = cutShort(timeline);
   const told = toldFaults(timeline);
+  const gaps = [...facts(timeline, ["status.gap"])];
+  const unobserved = gaps.reduce((sum, { at, data }) => sum + at - numberOf(data, "since"), 0);
   return {
     ...(cut === null ? {} : { cutShort: cut }),
     log: header.kind,
@@ -71,6 +74,7 @@ export function reportOf(timeline: Timeline, context: ReportContext = {}): Repor
     records: timeline.length,
     events: context.events ?? (latest.end?.events || null),
     duration,
+    ...(unobserved > 0 && { unobserved }),
     wall,
     speed: wall === null || wall === 0 ? null : Math.round((duration * 1000) / wall),
     elections: latest.elections,

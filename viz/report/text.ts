@@ -47,7 +47,10 @@ export function summary(report: Report, tone: Toner, width = WIDTH): string[] {
   const real =
     report.wall === null ? "" : `, in ${formatDuration(report.wall)}${ratio(report.speed)}`;
   const events = report.events === null ? "" : `${count(report.events)} events, `;
-  const time = `${formatDuration(report.duration)}${report.log === "run" ? " simulated" : " recorded"}${real}`;
+  const { unobserved } = report;
+  const gaps =
+    unobserved === undefined ? "" : `, of which ${formatDuration(unobserved)} are unknown`;
+  const time = `${formatDuration(report.duration)}${report.log === "run" ? " simulated" : " recorded"}${gaps}${real}`;
   const whole = `${time}; ${events}${count(report.records)} records`;
   return [tone(title, "bold"), whole.length > width ? time : whole];
 }

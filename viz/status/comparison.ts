@@ -19,15 +19,23 @@ export function formatModelComparison(comparison: ModelComparison, source: strin
     ([, same]) => same,
   );
   const compared = durations.filter(({ fits }) => fits !== null).length;
-  const counts = `${counted(compared, "duration")} and ${counted(settings, "setting")}`;
+  const counts = [
+    ...(compared > 0 ? [counted(compared, "duration")] : []),
+    ...(settings > 0 ? [counted(settings, "setting")] : []),
+  ].join(" and ");
   const answers = {
     different: `Reality left the model: ${counted(differences.length, "difference")} from ${source}.`,
-    same: `No difference from ${source}: the invariants hold, and ${counts} fit.`,
+    same: `No difference from ${source}: the invariants hold, and ${counts} ${compared + settings === 1 ? "fits" : "fit"}.`,
     unknown: `Unknown. The invariants hold, but the log has no duration or setting that can be compared with ${source}.`,
   };
   const hasNoModel = durations.some(
     ({ kind, fits }) => fits === null && kind !== "install" && kind !== "rejoin",
   );
+  const notes = [
+    durations.some(({ min, max }) => min !== max) &&
+      "The log has these times only as ranges. One is inside if any part of it is.",
+    hasNoModel && "To compare all of them, give a --scenario that has their settings.",
+  ];
   return joinBlocks([
     paragraph(answers[comparison.verdict]),
     first === undefined ? [] : ["First", ...item(first)],
@@ -36,9 +44,7 @@ export function formatModelComparison(comparison: ModelComparison, source: strin
     durations.length === 0
       ? []
       : table([["DURATION", "COUNT", "SEEN", "MODEL", "RESULT"], ...rows(durations)]),
-    hasNoModel
-      ? paragraph("Durations without a model need a scenario that has their settings: --scenario.")
-      : [],
+    paragraph(notes.filter(Boolean).join(" ")).filter(Boolean),
   ]);
 }
 

@@ -173,7 +173,7 @@ function otherSlot({ slots, system }: HostStatus): string {
   const slot = others.find(({ isNext }) => isNext) ?? others[0];
   if (slot === undefined) return "none";
   const state = slot.isNext ? "next" : slot.state === "trying" ? "staged" : slot.state;
-  return `${slot.version ?? "?"} ${state}`;
+  return slot.version === null ? state : `${slot.version} ${state}`;
 }
 
 /** `h1 to h40, h42, db and 7 more`: names that count up are joined. */

@@ -1,6 +1,7 @@
 import type { LiveWorld, Rederiver } from "../../../adapters/live/index.js";
 import { HostRecorder, pollHosts, readAll } from "../../../adapters/status/index.js";
 import { MILLISECOND, MINUTE } from "../../../core/kernel/index.js";
+import type { ClusterFact, StatusFact } from "../../../core/status/index.js";
 import {
   counted,
   factSentence,
@@ -78,6 +79,9 @@ export async function observeHosts(flags: ObserveHostsFlags): Promise<ObservedHo
   };
 }
 
+/** Kinds that come with every boot, beside one that says more. */
+const REPEATED: readonly string[] = ["etcd.member-added", "update.slots"];
+
 /** Prints facts: with --json all of them to standard output, and the news after the first look to standard error. */
 function printer({ json = false }: ObserveHostsFlags) {
   const names = new HostNames();
@@ -86,11 +90,13 @@ function printer({ json = false }: ObserveHostsFlags) {
     begin: (): void => {
       hasBegun = true;
     },
-    fact: (host: string, fact: { readonly kind: string }): void => {
-      const told = { kind: fact.kind, host, data: fact };
+    fact: (host: string, fact: StatusFact | ClusterFact): void => {
+      const { kind, within: _, ...data } = fact;
+      const told = { kind, host, data };
       names.learnFrom({ ...told, type: "fact", seq: 0, at: 0 });
       if (json) console.log(printableJson(JSON.stringify(host === "" ? fact : { host, ...fact })));
-      if ((hasBegun || fact.kind === "status.missing") && !isMinorFact(told, names)) {
+      const isNews = hasBegun ? !REPEATED.includes(kind) : kind === "status.missing";
+      if (isNews && !isMinorFact(told, names)) {
         console.error(`${new Date().toISOString().slice(11, 19)} ${factSentence(told, names)}`);
       }
     },

@@ -1,0 +1,143 @@
+import { execFileSync } from "node:child_process";
+import { mkdtempSync, readFileSync, rmSync, statSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { labDown, labPaths, labUp, testLabSettings } from "../../adapters/lab/index.js";
+import type { ModelComparison } from "../../core/compare/index.js";
+import type { Survey } from "../../core/status/index.js";
+import { writeJumpConfig } from "./jump-host.js";
+import { whyNot } from "./needs.js";
+import { Orrery, rederiveFile, until } from "./program.js";
+
+const reason = whyNot("lab");
+const settings = testLabSettings(process.env);
+const { sshConfig, hostList } = labPaths(settings);
+let folder: string;
+let jumpConfig: string;
+
+beforeAll(async () => {
+  if (reason !== null) return;
+  await labDown(settings);
+  const [first] = await labUp(settings, 3, () => {}, { etcd: true });
+  folder = mkdtempSync(join(tmpdir(), "orrery-status-"));
+  jumpConfig = writeJumpConfig(settings, { address: first?.address ?? "" }, folder);
+}, 600_000);
+
+afterAll(async () => {
+  if (reason !== null) return;
+  await labDown(settings);
+  rmSync(folder, { recursive: true, force: true });
+});
+
+const on = (host: string, script: string) => execFileSync("ssh", ["-F", sshConfig, host, script]);
+
+async function jsonOf<Result>(...words: readonly string[]): Promise<Result> {
+  const command = new Orrery(...words, "--json");
+  await command.exit();
+  await until(5, `JSON, not: ${command.errorOutput}`, () => command.output.endsWith("\n}\n"));
+  return JSON.parse(command.output) as Result;
+}
+
+/** Records the hosts while `act` runs, and compares the recording. */
+async function observed(
+  name: string,
+  act: (observer: Orrery) => Promise<void>,
+): Promise<ModelComparison> {
+  const log = join(folder, name);
+  const observer = new Orrery(
+    "observe",
+    "--hosts",
+    hostList,
+    "--ssh-config",
+    sshConfig,
+    "--every",
+    "1s",
+    "--out",
+    log,
+    "--json",
+  );
+  try {
+    await observer.waitForMessage("3 of 3 hosts answered");
+    await act(observer);
+  } finally {
+    expect(await observer.end("SIGINT")).toBe(0);
+  }
+  expect(rederiveFile(log).ok).toBe(true);
+  expect(statSync(log).mode & 0o777).toBe(0o600);
+  expect(readFileSync(log, "utf8")).not.toContain("hunter2");
+  return jsonOf("compare", log);
+}
+
+async function crashEtcd(host: string, observer: Orrery): Promise<void> {
+  on(host, "systemctl kill -s KILL etcd");
+  await until(40, "the restart", () => observer.output.includes('"restartTook"'));
+  await observer.waitForMessage(`etcd started on ${host}`);
+}
+
+test.skipIf(reason !== null)(
+  "a user with sudo and a restricted key sees all hosts behind a jump host",
+  async () => {
+    const { verdict, hosts, clusters } = await jsonOf<Survey>(
+      "status",
+      "--hosts",
+      hostList,
+      "--ssh-config",
+      jumpConfig,
+    );
+    expect(verdict).toBe("ok");
+    expect(clusters).toMatchObject([{ voters: 3, margin: 1 }]);
+    // Only root can read the settings of etcd's process.
+    const status = { system: "rauc", version: "1", etcd: { election: 2_000_000 } };
+    expect(hosts).toMatchObject([{ status }, { status }, { status }]);
+  },
+  60_000,
+);
+
+test.skipIf(reason !== null)(
+  "a crash of the leader and a reboot are as the model says",
+  async () => {
+    const { clusters } = await jsonOf<Survey>(
+      "status",
+      "--hosts",
+      hostList,
+      "--ssh-config",
+      sshConfig,
+    );
+    const { verdict, durations } = await observed("clean.orlog", async (observer) => {
+      const leader = clusters[0]?.leader ?? "";
+      await crashEtcd(leader, observer);
+      await observer.waitForMessage("became leader");
+      on(
+        leader,
+        "systemd-run -q --on-active=1ms --timer-property=AccuracySec=1ms systemctl reboot",
+      );
+      await observer.waitForMessage(`${leader} booted 1`);
+    });
+    expect(verdict).toBe("same");
+    expect(durations.map(({ kind }) => kind)).toEqual(
+      expect.arrayContaining(["restart", "election", "boot"]),
+    );
+  },
+  120_000,
+);
+
+test.skipIf(reason !== null)(
+  "a slow stop and another election timeout are named",
+  async () => {
+    const unit =
+      "[Service]\nExecStopPost=/bin/sleep 2\nEnvironment=TOKEN=hunter2\nExecStart=\nExecStart=/usr/bin/env ETCD_ELECTION_TIMEOUT=4000 /usr/bin/etcd";
+    on(
+      "h2",
+      `systemctl is-system-running --wait; d=/run/systemd/system/etcd.service.d; mkdir -p $d; echo '${unit}' >$d/slow.conf; systemctl daemon-reload`,
+    );
+    const { differences } = await observed("planted.orlog", (observer) =>
+      crashEtcd("h2", observer),
+    );
+    expect(differences.map(({ setting }) => setting).sort()).toEqual([
+      "RestartSec= of etcd.service",
+      "etcd.election",
+    ]);
+  },
+  120_000,
+);

@@ -1,0 +1,103 @@
+import { expect, test } from "vitest";
+import { type HostReading, type HostStatus, survey } from "../../core/status/index.js";
+import { idle, member, STAGED, silent, slot } from "../../core/status/testing/statuses.js";
+import { formatSurvey } from "./index.js";
+
+const LOCKSMITH = { name: "locksmithd", state: "active", reboots: true, askedAgo: null };
+const locked = (...holders: string[]): Partial<HostStatus> => ({
+  agents: [{ ...LOCKSMITH, strategy: "etcd-lock" }],
+  lock: { kind: "locksmith", group: "", max: 1, holders, revision: 1 },
+});
+
+const kinds = (...readings: HostReading[]) => survey(readings).warnings.map(({ kind }) => kind);
+
+test("the answer comes first, and each host that waits says why", () => {
+  const readings = [
+    idle("h1", { ...member("leader"), ...locked("id-h3"), ...STAGED }),
+    idle("h2", { ...member("follower"), ...locked("id-h3") }),
+    silent("h3"),
+  ];
+  expect(formatSurvey(survey(readings))).toMatchInlineSnapshot(`
+    "3 hosts: 2 on os 1. 1 is silent, 1 waits for a reboot. 2 warnings.
+    etcd: 2 of 3 members answer, h1 leads, none may fail.
+    locksmith's lock: held by id-h3; 1 host may reboot at once.
+
+    Silent
+    - h3: no reply.
+
+    Warnings
+    - etcd may lose its quorum with the next reboot of a member: 2 of 3 members
+      answer.
+    - locksmith's lock is held by id-h3, which is none of the hosts that answered.
+      If it is gone: locksmithctl unlock id-h3.
+
+    HOST  VERSION  OTHER SLOT  AGENT       ETCD      STATE
+    h1    1        2 next      locksmithd  leader    waiting
+        needs a reboot into 2; the reboot lock is held by id-h3
+    h2    1        0 good      locksmithd  follower  idle
+    "
+  `);
+});
+
+test.each<[Partial<HostStatus>, string]>([
+  [{}, "no agent reboots it"],
+  [locked("id-h"), "it holds the reboot lock"],
+  [locked(), "locksmithd reboots it at its next attempt"],
+  [{ agents: [{ ...LOCKSMITH, strategy: "etcd-lock" }] }, "the reboot lock cannot be read"],
+  [
+    { agents: [{ ...LOCKSMITH, window: "Thu 23:00 for 1h" }] },
+    "only in its window, Thu 23:00 for 1h",
+  ],
+  [
+    { agents: [{ ...LOCKSMITH, reboots: false, trouble: "it is stopped" }] },
+    "locksmithd: it is stopped",
+  ],
+])("a host with a staged release waits: %#", (more, why) => {
+  expect(survey([idle("h", { ...STAGED, ...more })]).hosts[0]?.why).toContain(why);
+});
+
+test("what hurts later is a warning, but not while it is usual", () => {
+  const trying = { slots: [slot("A", "1", { isBooted: true, state: "trying" })] };
+  expect(kinds(idle("h", trying))).toEqual(["never-marked-good"]);
+  expect(kinds(idle("h", { ...trying, ...locked("id-h"), uptime: 1 }))).toEqual([]);
+  expect(kinds(idle("h", locked("id-h")))).toEqual(["lock-not-released"]);
+  expect(kinds(idle("h", locked("id-gone")))).toEqual(["lock-holder-gone"]);
+  expect(kinds(idle("a"), idle("b", { machineId: "id-a" }))).toEqual(["same-machine-id"]);
+  const slots = [
+    slot("A", "1", { isBooted: true, isNext: true }),
+    slot("B", "10", { state: "bad" }),
+  ];
+  expect(kinds(idle("h", { slots }))).toEqual(["fell-back"]);
+});
+
+test("members that were not asked don't count as failed", () => {
+  const [a, b] = [idle("a", member("leader")), idle("b", member("follower"))];
+  expect(kinds(a, b)).toEqual([]);
+  expect(kinds(a, b, silent("c"))).toEqual(["no-margin"]);
+  expect(kinds(idle("a", member("no-leader")), silent("b"), silent("c"))).toEqual(["no-quorum"]);
+});
+
+test("unknown is never ok", () => {
+  expect(survey([idle("a")]).verdict).toBe("ok");
+  expect(survey([idle("a"), silent("b")]).verdict).toBe("unknown");
+  const unread = survey([idle("a", { slots: [], unknown: ["slots: needs root"] })]);
+  expect([unread.verdict, unread.hosts[0]?.state]).toEqual(["unknown", "unknown"]);
+});
+
+test("500 hosts fit on a screen, and the silent ones are named", () => {
+  const readings = Array.from({ length: 500 }, (_, i) => {
+    const name = `worker-${i + 1}.eu-central-1.compute.internal`;
+    return i % 100 === 7 ? silent(name) : idle(name, i < 40 ? STAGED : {});
+  });
+  const text = formatSurvey(survey(readings));
+  expect(text.split("\n").length).toBeLessThan(24);
+  expect(text.split("\n").filter(({ length }) => length > 80)).toEqual([]);
+  for (const { name, status } of readings) if (status === null) expect(text).toContain(name);
+});
+
+test("what a host says cannot control the terminal", () => {
+  const text = formatSurvey(
+    survey([idle("h", { version: "\u001b[2J", installError: "\u009b1m" })]),
+  );
+  expect(text.replaceAll("\n", "")).not.toMatch(/\p{Cc}/u);
+});

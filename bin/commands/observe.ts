@@ -3,6 +3,7 @@ import { EtcdV2Client, EtcdV3Client, isUnreachable } from "../../adapters/etcd/i
 import {
   type Divergence,
   LiveWorld,
+  packRoutine,
   Recorder,
   Rederiver,
   type RunningMachine,
@@ -14,7 +15,7 @@ import {
   type ObserveWorld,
   Secrets,
 } from "../../adapters/observe/index.js";
-import { type LogHeader, type Micros, SECOND } from "../../core/kernel/index.js";
+import { type LogHeader, type LogRecord, type Micros, SECOND } from "../../core/kernel/index.js";
 import {
   OBSERVER_DEFAULTS,
   type ObserveEffect,
@@ -180,8 +181,14 @@ async function observe(flags: ObserveFlags): Promise<number> {
       },
     );
     refuseOtherPrefix(sources, past, recording, flags.out);
-    const setting = { recording, past, clients, sources, config, valueLimit, length, flags };
-    return await follow({ ...setting, hosts, secrets: new Secrets(secrets) });
+    const setting = { past, clients, sources, config, valueLimit, length, flags };
+    const sink = hosts === null ? recording.sink : packRoutine(recording.sink, isIdle);
+    return await follow({
+      ...setting,
+      recording: { ...recording, sink },
+      hosts,
+      secrets: new Secrets(secrets),
+    });
   } finally {
     clients?.v2.close();
     clients?.v3.close();
@@ -190,6 +197,9 @@ async function observe(flags: ObserveFlags): Promise<number> {
 }
 
 const PROGRAM = "orrery observe";
+
+/** The checks that a quiet etcd is still there, which would be most of a recording of idle hosts. */
+const isIdle = ({ kind }: LogRecord): boolean => /^observe\..*(?:timer|progress)/.test(kind);
 
 /** The APIs that have keys. Without a reply it is v3, whose observer waits for etcd. */
 async function apisOf({ v2, v3 }: Clients): Promise<Api[]> {

@@ -24,7 +24,7 @@ export interface Difference {
   readonly text: string;
   /** The setting that would explain it, or the name of the invariant. */
   readonly setting: string;
-  /** The value that the setting would need, as a sentence; "" for an invariant. */
+  /** The value that the setting would need, as a sentence; "" if the text says it. */
   readonly explanation: string;
 }
 
@@ -151,7 +151,7 @@ function settingDifferences({ name, seen, format, modelOf }: Setting): Differenc
     return {
       ...{ kind: "setting", at: event.at, seq: event.seq, hosts, setting: printable(name) },
       text: printable(`${name} is ${format(value)}${where}; the scenario has ${modelled}`),
-      explanation: printable(`${name} would have to be ${format(value)}`),
+      explanation: "",
     };
   });
 }

@@ -85,7 +85,10 @@ const OF_HOST: readonly (readonly [Warning["kind"], (status: HostStatus) => Text
     ({ agents }) => agents.flatMap(({ name, trouble }) => (trouble ? `${name}: ${trouble}` : [])),
   ],
   ["failed-units", ({ failedUnits: u }) => u.length > 0 && `failed units: ${u.join(", ")}`],
-  ["unknown", ({ unknown = [] }) => unknown.map((what) => `unknown ${what}`)],
+  [
+    "unknown",
+    ({ unknown = [] }) => unknown.map((what) => what.replace(/: (.*)/s, " not known ($1)")),
+  ],
 ];
 
 /** The warnings about single hosts, the most urgent kind first. */

@@ -2,12 +2,15 @@ import { printable } from "../../core/view/index.js";
 
 export const WIDTH = 80;
 
+/** A number stays with its unit. */
+const WORD = /\S*\d (?:ms|s|m|h)\b\S*|\S+/g;
+
 /** Breaks a text between words. A word that is too long, such as an ID, stays whole. */
 export function paragraph(text: string, first = "", rest = " ".repeat(first.length)): string[] {
   const lines: string[] = [];
   let line = first;
   let isEmpty = true;
-  for (const word of text.split(/\s+/).map(printable)) {
+  for (const word of (text.match(WORD) ?? []).map(printable)) {
     if (!isEmpty && line.length + 1 + word.length > WIDTH) {
       lines.push(line);
       [line, isEmpty] = [rest, true];

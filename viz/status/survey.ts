@@ -118,7 +118,7 @@ function clusterText({ voters, answering, leader, margin }: SurveyedCluster): st
 
 function lockText({ kind, group, holders, max }: LockStatus): string {
   const held = holders.length === 0 ? "free" : `held by ${listNames(holders)}`;
-  return `${kind}'s lock${group && ` (${group})`}: ${held}; ${counted(max, "host")} may reboot at once.`;
+  return `${kind}'s lock${group && ` (${group})`}: ${held}; at most ${max}.`;
 }
 
 const HEADINGS = ["HOST", "VERSION", "OTHER SLOT", "AGENT", "ETCD", "STATE"];

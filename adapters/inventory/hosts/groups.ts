@@ -65,7 +65,11 @@ export class Groups {
     const members = (key: string): (readonly [string, Field | undefined])[] => {
       const list = Array.isArray(field.value) && key === "hosts" ? field : field.get(key);
       if (!Array.isArray(list.value)) return list.entries();
-      return list.items().map((item) => [String(unwrapped(item.value)), undefined]);
+      return list.items().map((item) => {
+        const name = unwrapped(item.value);
+        if (name == null || isObject(name)) item.refuse("a name", "Check that this is an inventory.", false);
+        return [String(name), undefined];
+      });
     };
     for (const [host, own = hostVariables?.get(host)] of members("hosts")) {
       this.add(name, host, isObject(own?.value) ? own.value : {}, (own ?? field).spot);

@@ -108,6 +108,7 @@ test.each([
   ["h1\n-oProxyCommand", '2: "-oProxyCommand"'],
   ["h1:99999", '1: "99999"'],
   ["root:hunter2@h1", '1: "root:…"'],
+  ['{"items": [{"metadata": {}}]}', "1: an object at items[0]"],
   ["a b c", "1: 3 words"],
   ["a 10.0.0.1\na 10.0.0.2", '2: "a" with a second address'],
   ['a ansible_host="{{ ip }}"', '1: "{{ ip }}"'],

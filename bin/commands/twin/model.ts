@@ -58,15 +58,17 @@ export function modelOf(scenario: Scenario): Model {
   };
 }
 
-/** `RestartSec=` of a unit with its drop-ins; null if the scenario has no such unit. */
+/** `RestartSec=` of a unit with its drop-ins; null if the scenario says nothing about it, because real images have other units. */
 function restartDelayOf(scenario: Scenario, host: HostSpec, unit: string): number | null {
   const names = [unit.replace(/@.*\./, "@."), unit];
   const own = embeddedUnits(host.cloudConfig).filter((one) => names.includes(one.unit));
+  const fleet = scenario.units.filter(({ name }) => names.includes(name));
+  if (fleet.length === 0 && own.every(({ text }) => text === "")) return null;
   const files = [
     ...names.map(stockUnit),
     ...vendorUnits(false).flatMap(({ name, text }) => (names.includes(name) ? text : [])),
     ...own.flatMap(({ dropIn, text }) => (dropIn === null && text !== "" ? text : [])),
-    ...scenario.units.flatMap(({ name, text }) => (names.includes(name) ? text : [])),
+    ...fleet.map(({ text }) => text),
   ];
   const file = files.findLast((text) => text !== null);
   if (file === undefined) return null;

@@ -67,7 +67,8 @@ export class Groups {
       if (!Array.isArray(list.value)) return list.entries();
       return list.items().map((item) => {
         const name = unwrapped(item.value);
-        if (name == null || isObject(name)) item.refuse("a name", "Check that this is an inventory.", false);
+        if (name == null || isObject(name))
+          item.refuse("a name", "Check that this is an inventory.", false);
         return [String(name), undefined];
       });
     };

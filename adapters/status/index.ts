@@ -6,6 +6,6 @@
  */
 
 export { withoutSecrets } from "./look.js";
-export { pollHosts, type Reached, readAll } from "./poll.js";
+export { pollHosts, readAll } from "./poll.js";
 export { type ReadOptions, readStatus } from "./read.js";
 export { HostRecorder } from "./recorder.js";

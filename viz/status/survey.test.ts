@@ -20,7 +20,7 @@ test("the answer comes first, and each host that waits says why", () => {
   expect(formatSurvey(survey(readings))).toMatchInlineSnapshot(`
     "3 hosts: 2 on os 1. 1 is silent, 1 waits for a reboot. 2 warnings.
     etcd: 2 of 3 members answer, h1 leads, none may fail.
-    locksmith's lock: held by id-h3; 1 host may reboot at once.
+    locksmith's lock: held by id-h3; room for 1.
 
     Silent
     - h3: no reply.

@@ -118,7 +118,7 @@ function clusterText({ voters, answering, leader, margin }: SurveyedCluster): st
 
 function lockText({ kind, group, holders, max }: LockStatus): string {
   const held = holders.length === 0 ? "free" : `held by ${listNames(holders)}`;
-  return `${kind}'s lock${group && ` (${group})`}: ${held}; at most ${max}.`;
+  return `${kind}'s lock${group && ` (${group})`}: ${held}; room for ${max}.`;
 }
 
 const HEADINGS = ["HOST", "VERSION", "OTHER SLOT", "AGENT", "ETCD", "STATE"];

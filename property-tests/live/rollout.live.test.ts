@@ -44,7 +44,7 @@ const apply = (log: string, ...words: readonly string[]) =>
 
 /** Rehearses with the durations of the first rollout. */
 const applyRehearsed = (log: string, release: readonly string[]) =>
-  apply(log, ...release, "--durations", lab.path("first"), "--rehearse-for", isAll ? "8s" : "3s");
+  apply(log, ...release, "--durations", lab.path("first"), "--rehearse-for", isAll ? "15s" : "5s");
 
 async function expectAsRehearsed(driver: Driver, name: CaseName) {
   const ended = await driver.finish();

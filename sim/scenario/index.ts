@@ -119,7 +119,7 @@ export type { Setting, SettingDraw } from "./setting-draw.js";
 export { settle } from "./settle.js";
 export { eachLink, hostsOn } from "./sides.js";
 export { drawFrom, drawSpan, type Span } from "./span.js";
-export type { LinkDisturbance, Stage } from "./stage.js";
+export type { Interceptor, LinkDisturbance, Stage, Traffic } from "./stage.js";
 export type { HostStart, SlotStart, StartSpec } from "./start.js";
 export { parseStatusFile, statusJson } from "./status-file.js";
 export { decodeText } from "./text.js";

@@ -32,6 +32,8 @@ export interface Stage {
   readonly connections: {
     /** Resets the connections of a host to etcd's members, and those to its own member. */
     reset(host: NodeIndex): void;
+    /** Lets `interceptor` decide on the requests of users' programs from and to a host. Returns the function that ends this. */
+    intercept(host: NodeIndex, interceptor: Interceptor): () => void;
   };
   readonly disks: {
     /** Adds `delay()` to each sync of a host. Returns the function that ends this. */
@@ -108,3 +110,21 @@ export interface LinkDisturbance {
   /** Whether packets stay in order, so that a late one delays all later ones. */
   readonly ordered: boolean;
 }
+
+/** A moment in a request of a user's program, at which a fault can strike. */
+export interface Traffic {
+  /**
+   * `request`: the client is about to send it. `reply`: the server has handled it, and is about to send the reply.
+   * `watching`: the client has just learned that its watch is created.
+   */
+  readonly phase: "request" | "reply" | "watching";
+  /** `Put`, `Txn`, `Watch` and so on for gRPC, `POST /pay` for HTTP, `data` for other protocols. */
+  readonly method: string;
+  /** Whether it may change something. In the phase `reply` of gRPC: whether it did. */
+  readonly isWrite: boolean;
+  readonly client: NodeIndex;
+  readonly server: NodeIndex;
+}
+
+/** Decides whether the connection goes on, is reset, or is silent for a time. */
+export type Interceptor = (traffic: Traffic) => "pass" | "reset" | Micros;

@@ -1,6 +1,6 @@
 import { type HostFact, lastRaftId, type Packet, packetBytes } from "../../core/host/index.js";
 import { type Generator, type Micros, type NodeIndex, SECOND } from "../../core/kernel/index.js";
-import { isAtLeast } from "../scenario/index.js";
+import { type Interceptor, isAtLeast, type Traffic } from "../scenario/index.js";
 import { type StreamPort, Streams } from "./streams.js";
 import type { World } from "./world.js";
 
@@ -25,8 +25,11 @@ export class Connections {
   readonly streams: Streams | null;
   /** Whether members of different clusters have started. Until then `admit` changes nothing. */
   hasSeveralClusters = false;
+  /** Resets the connections of users' programs from and to a host. Null in a run without programs. */
+  resetPrograms: ((node: NodeIndex) => void) | null = null;
 
   readonly #world: World;
+  readonly #interceptors = new Set<{ readonly node: NodeIndex; readonly decide: Interceptor }>();
   #firstCluster = "";
 
   constructor(world: World, draws: Generator, { arrive, lose, stalled }: ConnectionParts) {
@@ -85,6 +88,7 @@ export class Connections {
     const world = this.#world;
     if (world.hosts[node]?.power !== "up") return;
     this.streams?.close(node, "all");
+    this.resetPrograms?.(node);
     for (const peer of this.#peersOf(node)) {
       this.#tellClosed(node, peer);
       this.#tellClosed(peer, node);
@@ -98,6 +102,23 @@ export class Connections {
         this.#send(server, client, { kind: "etcd-response", call, reply });
       }
     }
+  }
+
+  /** Lets a fault decide on the requests of users' programs from and to a host. Returns the function that ends this. */
+  intercept(node: NodeIndex, decide: Interceptor): () => void {
+    const entry = { node, decide };
+    this.#interceptors.add(entry);
+    return () => void this.#interceptors.delete(entry);
+  }
+
+  /** Returns the decision of the first fault that does not let a request pass. */
+  decide(traffic: Traffic): ReturnType<Interceptor> {
+    for (const { node, decide } of this.#interceptors) {
+      const decision =
+        node === traffic.client || node === traffic.server ? decide(traffic) : "pass";
+      if (decision !== "pass") return decision;
+    }
+    return "pass";
   }
 
   /** The other hosts with a running member of the same cluster. */

@@ -14,7 +14,7 @@ export { isImported, readingOf, type Source, sourceOf } from "./imported.js";
 export { memberChanges } from "./member-changes.js";
 export { membersAt } from "./members.js";
 export { NOTABLE } from "./notable.js";
-export { leaderOutages, quorumOutages, requestOutages } from "./outages.js";
+export { leaderOutages, quorumOutages, requestOutages, unobservedTime } from "./outages.js";
 export type { Problem, ProblemKind, Story, StoryStep } from "./problem.js";
 export { problemsIn } from "./problems.js";
 export { lengthOf } from "./spanned.js";

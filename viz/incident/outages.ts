@@ -142,6 +142,12 @@ export function requestOutages(timeline: Timeline): Span[] {
   return merged(spans);
 }
 
+/** Returns for how long a recording did not observe its hosts. */
+export function unobservedTime(timeline: Timeline): Micros {
+  const gaps = [...facts(timeline, ["status.gap"])];
+  return gaps.reduce((sum, { at, data }) => sum + at - numberOf(data, "since"), 0);
+}
+
 function outages(timeline: Timeline, kind: "cluster.quorum" | "cluster.leader"): ClusterOutages[] {
   const clusters = new Map<string, { members: readonly string[]; readonly spans: Span[] }>();
   for (const { data, at } of availability(timeline, kind)) {

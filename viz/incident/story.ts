@@ -15,6 +15,7 @@ import { firstFailures } from "./clients.js";
 import { disturbancesWithin } from "./disturbances.js";
 import { readingOf, sourceOf } from "./imported.js";
 import { NOTABLE } from "./notable.js";
+import { unobservedTime } from "./outages.js";
 import type { Problem, ProblemKind, Story, StoryStep, ToldCause } from "./problem.js";
 import { problemsIn } from "./problems.js";
 import type { Question } from "./question.js";
@@ -139,6 +140,11 @@ function withoutProblem(timeline: Timeline): Story {
   const reading = readingOf(timeline);
   if (reading === null) {
     const { header, latest } = timeline;
+    const unobserved = unobservedTime(timeline);
+    if (unobserved > 0) {
+      const text = `Nothing went wrong while the hosts were observed, but ${formatDuration(unobserved)} are unknown`;
+      return plainStory(text, "unknown");
+    }
     const isBlind =
       header.kind === "recording" && latest.hosts.length === 0 && latest.observed !== null;
     return isBlind

@@ -7,6 +7,7 @@ import {
   UNREACHABLE,
 } from "../../core/view/index.js";
 import {
+  facts,
   factsBack,
   findFact,
   isRebootOfDaemon,
@@ -17,6 +18,7 @@ import {
 } from "../timeline/index.js";
 import { disturbances } from "./disturbances.js";
 import type { Rule } from "./question.js";
+import { whyBootEnded } from "./real-host-boots.js";
 import { did, type Reason } from "./reason.js";
 import { defectOf } from "./settings.js";
 
@@ -197,7 +199,15 @@ const OBSERVED: Readonly<Record<string, string>> = {
 const observed: Rule = (timeline, { host, index }) => {
   const down = lastOn(timeline, host, index, "host.down");
   const reason = textOf(down?.data ?? {}, "reason");
-  if (down === null || !Object.hasOwn(OBSERVED, reason)) return null;
+  if (down === null) return null;
+  if (/^(?:crash|unexplained-reboot)$/.test(reason)) return whyBootEnded(timeline, down);
+  if (!Object.hasOwn(OBSERVED, reason)) return null;
+  // When a host answers again, its status says how its last boot ended.
+  const [next] = facts(timeline, ["host.up", "host.down"], down.index + 1, { host });
+  if (reason === UNREACHABLE && next?.kind === "host.down" && next.data.reason !== UNREACHABLE) {
+    const ended = whyBootEnded(timeline, next);
+    return { ...ended, facts: [down, ...ended.facts] };
+  }
   const missing = [`what happened to ${host}: see its journal`];
   if (reason === GONE) missing.push(`since when ${host} was silent: up to fleet's TTL earlier`);
   return { who: [host], text: OBSERVED[reason] ?? "", facts: [down], missing };

@@ -21,7 +21,7 @@ import {
 } from "../timeline/index.js";
 import { disturbances, disturbancesWithin, faultOn } from "./disturbances.js";
 import type { Asked, Rule } from "./question.js";
-import { joinReasons, type Reason } from "./reason.js";
+import { ETCD_ON, joinReasons, type Reason } from "./reason.js";
 import { rootCause } from "./root-cause.js";
 import { editsOf, processOf, unitSetting, unitsNamed, unitTexts } from "./settings.js";
 import { lapseAt } from "./unit-history.js";
@@ -287,7 +287,17 @@ function lastEdit(timeline: Timeline, { host, name, index }: Asked): LoggedFact 
 
 function etcdExited(timeline: Timeline, question: Asked, fact: LoggedFact): Reason | null {
   const reason = said(fact, "reason");
-  if (!isEtcdUnit(question.name) || /^(?:stopped|crashed|)$/.test(reason)) return null;
+  if (!isEtcdUnit(question.name) || /^(?:stopped|crashed|unknown|)$/.test(reason)) return null;
+  if (reason === "no answer") {
+    const missing = [`why etcd on ${question.host} did not answer: see the journal there`];
+    return {
+      lead: ETCD_ON,
+      who: [question.host],
+      text: "stopped answering",
+      facts: [fact],
+      missing,
+    };
+  }
   const wiped = /already been bootstrapped|tocommit|out of range/.test(reason)
     ? faultBefore(timeline, question, "crash")
     : null;

@@ -7,14 +7,13 @@ import {
   fieldsOf,
   isTerminated,
   listOf,
-  numberOf,
   printable,
   roleLabel,
   stagedSlot,
   textOf,
   textsOf,
 } from "../../core/view/index.js";
-import { completedUnits, neverScheduled } from "../incident/index.js";
+import { completedUnits, neverScheduled, unobservedTime } from "../incident/index.js";
 import {
   CHRONICLE_ITEMS_MAX,
   compareNames,
@@ -58,8 +57,7 @@ export function reportOf(timeline: Timeline, context: ReportContext = {}): Repor
   const daemons = daemonEvents(timeline);
   const cut = cutShort(timeline);
   const told = toldFaults(timeline);
-  const gaps = [...facts(timeline, ["status.gap"])];
-  const unobserved = gaps.reduce((sum, { at, data }) => sum + at - numberOf(data, "since"), 0);
+  const unobserved = unobservedTime(timeline);
   return {
     ...(cut === null ? {} : { cutShort: cut }),
     log: header.kind,

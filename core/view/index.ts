@@ -9,6 +9,7 @@
  * `fold.ts` has the function from one view and a record to the next, and `facts/` puts records into words.
  */
 
+export { Claims, copyOf, type ProgramNow, type Said, valueSaid } from "./claims.js";
 export { Draft, initialView } from "./draft.js";
 export {
   CERTIFICATE_PROBLEMS,
@@ -43,7 +44,7 @@ export type { FoldRecord } from "./fold-record.js";
 export { downtimeAt } from "./fold-units.js";
 export { HostNames, headerHosts } from "./host-names.js";
 export { LiveView } from "./live-view.js";
-export { type HostNow, type Now, type NowOptions, nowOf } from "./now.js";
+export { claimsOf, type HostNow, type Now, type NowOptions, nowOf, type StoredKey } from "./now.js";
 export { factOfRecording } from "./observed.js";
 export { PluginFacts } from "./plugins.js";
 export { formatDuration, formatTime, parseTime } from "./time.js";

@@ -1,4 +1,5 @@
 import { type Micros, nameMatches, SECOND } from "../kernel/index.js";
+import type { Claims, ProgramNow, Said } from "./claims.js";
 import { isActive } from "./draft.js";
 import { type ClusterView, type HostView, type RoleLabel, roleLabel } from "./view.js";
 
@@ -14,6 +15,19 @@ export interface HostNow {
   readonly etcd: RoleLabel;
   /** systemd's state of each unit that the host has loaded: `active`, `inactive`, `failed`, `activating`, …. */
   readonly units: ReadonlyMap<string, string>;
+}
+
+/** A key of etcd's v3 store. Key and value are read as UTF-8. */
+export interface StoredKey {
+  readonly key: string;
+  readonly value: string;
+  /** The revisions at which it was created and last changed. */
+  readonly created: number;
+  readonly modified: number;
+  /** Number of puts since it was created. */
+  readonly version: number;
+  /** ID of its lease; null if it has none. */
+  readonly lease: string | null;
 }
 
 /** A cluster at one time, in the words of its operators. Properties are functions of it. */
@@ -38,6 +52,12 @@ export interface Now {
   readonly lockHolders: readonly string[];
   /** Kinds of the faults that last, such as `partition`. */
   readonly faults: readonly string[];
+  /** All that your programs have said with `say(what, value)`, in order, also by processes that have ended. */
+  said<Value = unknown>(what: string): Said<Value>[];
+  /** The copies of your programs that run or are paused, each with its latest claims. */
+  readonly programs: ProgramNow[];
+  /** The keys of etcd's v3 store that begin with `prefix`, in order. Logs of runs don't contain them. */
+  stored(prefix?: string): StoredKey[];
 }
 
 /** What a `Now` needs beside the view. */
@@ -46,6 +66,10 @@ export interface NowOptions {
   readonly at?: Micros;
   /** Reads the keys. Default: an error that says that logs have none. */
   readonly keys?: () => ReadonlyMap<string, string>;
+  /** Reads the keys of v3. Default: the same error. */
+  readonly stored?: (prefix: string) => StoredKey[];
+  /** What programs have said. Default: an error. */
+  readonly claims?: Claims;
   /** Called with each unit that `running` is asked for. */
   readonly onUnit?: (unit: string) => void;
 }
@@ -57,7 +81,11 @@ export interface NowOptions {
  */
 export function nowOf(view: ClusterView, options: NowOptions = {}): Now {
   const hosts = () => view.hosts.map(hostNow);
-  return {
+  const claims = (): Claims => {
+    if (options.claims === undefined) throw new Error("this view has no claims of programs");
+    return options.claims;
+  };
+  const now: Now = {
     seconds: Math.max(options.at ?? 0, view.at) / SECOND,
     running(unit) {
       options.onUnit?.(unit);
@@ -82,7 +110,28 @@ export function nowOf(view: ClusterView, options: NowOptions = {}): Now {
     get faults() {
       return view.faults.map(({ kind }) => kind);
     },
+    said<Value>(what: string) {
+      return claims().said(what).slice() as Said<Value>[];
+    },
+    get programs() {
+      return claims().living.map(({ name, latest }) => ({
+        ...Object.fromEntries([...latest].map(([what, { value }]) => [what, value])),
+        name,
+      }));
+    },
+    stored(prefix = "") {
+      if (options.stored === undefined) throw new Error("the log of a run does not contain keys");
+      return options.stored(prefix);
+    },
   };
+  return Object.assign(now, { [CLAIMS]: claims });
+}
+
+const CLAIMS = Symbol.for("orrery.claims");
+
+/** The claims behind a `Now`, for ready-made properties, which also ask since when a copy lives. */
+export function claimsOf(now: Now): Claims {
+  return Reflect.get(now, CLAIMS)();
 }
 
 function activeUnits(host: HostView, pattern: string): string[] {

@@ -38,7 +38,7 @@ export {
   type DaemonStimulus,
   defineDaemon,
 } from "../../core/host/index.js";
-export type { HostNow, Now } from "../../core/view/index.js";
+export type { HostNow, Now, ProgramNow, Said, StoredKey } from "../../core/view/index.js";
 export {
   checkProperties,
   type PropertyFailure,
@@ -56,6 +56,7 @@ export {
   type PropertyOptions,
   property,
 } from "./property.js";
+export { exclusive, linearizable, oneLeader, unique } from "./ready-made.js";
 export { WatchedRun } from "./run.js";
 export type { ClusterOptions, Settings } from "./scenario-file.js";
 export { type Again, againOf, gapsOf, sentenceOf, storyOf } from "./story.js";

@@ -7,6 +7,7 @@ import {
   SECOND,
 } from "../../core/kernel/index.js";
 import {
+  Claims,
   type ClusterView,
   fieldsOf,
   LiveView,
@@ -24,6 +25,8 @@ export interface Broken {
   /** More about it, such as the message of a failed assertion; "" if there is no more to say. */
   readonly detail: string;
   readonly at: Micros;
+  /** Of a ready-made property: the numbers of the records with the claims that contradict each other. */
+  readonly claims?: readonly number[];
 }
 
 /** A property that has not been decided yet. */
@@ -46,6 +49,7 @@ export class PropertyMonitor {
   readonly units = new Map<string, boolean>();
 
   readonly #view: LiveView;
+  readonly #claims: Claims;
   readonly #open: readonly Open[];
   readonly #keys: StoredKeys | null;
   readonly #expected: ReadonlySet<string>;
@@ -61,6 +65,7 @@ export class PropertyMonitor {
     hosts: readonly HostState[] | null = null,
   ) {
     this.#view = new LiveView(header);
+    this.#claims = new Claims((node) => this.#view.names.ofNode(node));
     this.#open = properties.map((property) => ({ property, exceptionSince: null }));
     this.#keys = hosts === null ? null : new StoredKeys(hosts);
     this.#expected = expectedViolations(header);
@@ -71,11 +76,12 @@ export class PropertyMonitor {
     return this.#view.latest;
   }
 
-  /** Whether any host has had a leader of etcd or a machine of fleet, or a unit that a property asks for. */
+  /** Whether any host has had a leader of etcd or a machine of fleet, a program, or a unit that a property asks for. */
   get started(): boolean {
     const { elections, hosts } = this.view;
     return (
       elections > 0 ||
+      this.#claims.hasStarted ||
       hosts.some((host) => host.registered) ||
       [...this.units.values()].includes(true)
     );
@@ -84,6 +90,7 @@ export class PropertyMonitor {
   /** Takes the next record. */
   record(record: LogRecord): void {
     this.#view.append(record);
+    this.#claims.append(record);
     this.#changed = true;
     if (record.type !== "fact" || this.broken !== null) return;
     const fields = fieldsOf(record.data);
@@ -124,6 +131,7 @@ export class PropertyMonitor {
     const keys = this.#keys;
     const now = nowOf(this.view, {
       at,
+      claims: this.#claims,
       onUnit: (unit) => {
         if (!this.units.has(unit)) this.units.set(unit, false);
       },
@@ -134,20 +142,32 @@ export class PropertyMonitor {
               this.#keysRead = keys.changes;
               return keys.read();
             },
+            stored: (prefix) => {
+              this.#keysRead = keys.changes;
+              return keys.under(prefix);
+            },
           }),
     });
     for (const open of this.#open) {
       const { kind, name, within } = open.property;
       if (kind === "eventually" ? !ends : this.reached.has(open.property)) continue;
       const answer = evaluate(open.property, now);
-      const detail = typeof answer === "string" ? answer : "";
       if (kind === "sometimes") {
         if (answer === true) this.reached.add(open.property);
       } else if (answer === (kind !== "never")) open.exceptionSince = null;
       else {
         open.exceptionSince ??= at;
         if (at - open.exceptionSince < within) continue;
-        this.broken = { kind, name, detail, at };
+        this.broken =
+          typeof answer === "object"
+            ? {
+                kind,
+                name,
+                detail: answer.message,
+                at,
+                claims: answer.claims.map(({ seq }) => seq),
+              }
+            : { kind, name, detail: typeof answer === "string" ? answer : "", at };
         return;
       }
     }

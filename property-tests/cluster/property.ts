@@ -1,5 +1,5 @@
 import type { Micros } from "../../core/kernel/index.js";
-import type { Now } from "../../core/view/index.js";
+import type { Now, Said } from "../../core/view/index.js";
 import { readDuration } from "../../sim/scenario/index.js";
 
 /** Says whether something is true of the cluster at one time. */
@@ -35,6 +35,18 @@ export class PropertyMistake extends TypeError {
   override readonly name = "PropertyMistake";
 }
 
+/** The answer of a ready-made property that is false: what broke, and the claims that show it, the latest last. */
+export class Breach extends Error {
+  override readonly name = "Breach";
+
+  constructor(
+    message: string,
+    readonly claims: readonly Said[],
+  ) {
+    super(message);
+  }
+}
+
 /** Creates a property, and throws a `PropertyMistake` if it cannot be one. */
 export function property(
   kind: PropertyKind,
@@ -54,11 +66,19 @@ export function property(
 }
 
 /** Evaluates a property. What it throws, such as a failed assertion, counts as false and is returned as text. */
-export function evaluate({ name, holds }: Property, now: Now): boolean | string {
+export function evaluate({ kind, name, holds }: Property, now: Now): boolean | string | Breach {
   let answer: unknown;
   try {
     answer = holds(now);
   } catch (error) {
+    // By name, because a module of properties may have imported another copy of Orrery.
+    if (error instanceof Error && error.name === "PropertyMistake") {
+      throw new PropertyMistake(`"${name}": ${error.message}`);
+    }
+    if (error instanceof Error && error.name === "Breach") {
+      if (kind !== "never") return error as Breach;
+      throw new PropertyMistake(`"${name}" says what must hold; use it with always, not never`);
+    }
     return error instanceof Error ? `${error.name}: ${error.message}` : String(error);
   }
   if (typeof answer === "boolean") return answer;

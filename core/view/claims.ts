@@ -1,0 +1,108 @@
+import { SECOND } from "../kernel/index.js";
+import { type Fields, fieldsOf, numberOf, textOf } from "./fields.js";
+import type { FoldRecord } from "./fold-record.js";
+
+/** One call of `say(what, value)` by a user's program. */
+export interface Said<Value = unknown> {
+  /** The copy, such as `app-2`. */
+  readonly who: string;
+  readonly what: string;
+  /** As it is after a trip through JSON. */
+  readonly value: Value;
+  /** True time since the start of the run, whatever the clock of its host shows. */
+  readonly seconds: number;
+  /** Number of its record in the log. */
+  readonly seq: number;
+}
+
+/** A living copy of a program: its name, and under each `what` the latest value that this process has said. */
+export interface ProgramNow {
+  readonly name: string;
+  readonly [what: string]: unknown;
+}
+
+/** A process of a copy, from its start to its end. */
+export interface LivingCopy {
+  readonly name: string;
+  readonly host: string;
+  /** Number of the record of its start. */
+  readonly since: number;
+  readonly latest: ReadonlyMap<string, Said>;
+}
+
+/** The copy that a fact `program.…` is about. */
+export function copyOf(host: string, fields: Fields): string {
+  return textOf(fields, "copy") || host;
+}
+
+/** The value of a fact `program.said`. Logs have it as JSON text, because their numbers are integers. */
+export function valueSaid({ value }: Fields): unknown {
+  if (typeof value !== "string") return value;
+  try {
+    return JSON.parse(value);
+  } catch {
+    return value;
+  }
+}
+
+/** What users' programs have said so far, and which of their copies live. */
+export class Claims {
+  readonly #said = new Map<string, Said[]>();
+  readonly #living = new Map<string, LivingCopy & { readonly latest: Map<string, Said> }>();
+  /** Hosts that do not execute, by the IDs of the faults. */
+  readonly #paused = new Map<number, string>();
+  readonly #nameOf: (node: number) => string;
+  /** Whether any copy has started. */
+  hasStarted = false;
+
+  /** @param nameOf - returns the name of a node of the log */
+  constructor(nameOf: (node: number) => string) {
+    this.#nameOf = nameOf;
+  }
+
+  /** Applies the next record. */
+  append({ type, kind, host, data, at, seq }: FoldRecord): void {
+    if (type !== "fact") return;
+    const fields = fieldsOf(data);
+    const name = copyOf(host, fields);
+    if (kind === "program.said") {
+      const what = textOf(fields, "what");
+      const said = { who: name, what, value: valueSaid(fields), seconds: at / SECOND, seq };
+      const earlier = this.#said.get(what);
+      if (earlier === undefined) this.#said.set(what, [said]);
+      else earlier.push(said);
+      this.#living.get(name)?.latest.set(what, said);
+    } else if (kind === "program.started") {
+      this.hasStarted = true;
+      this.#living.set(name, { name, host, since: seq, latest: new Map() });
+    } else if (kind === "program.ended") this.#living.delete(name);
+    else if (kind === "host.down") {
+      for (const copy of this.#living.values()) {
+        if (copy.host === host) this.#living.delete(copy.name);
+      }
+    } else if (kind === "fault.begin" && fieldsOf(fields.fault).kind === "pause") {
+      const node = numberOf(fieldsOf(fields.fault), "host");
+      this.#paused.set(numberOf(fields, "id"), this.#nameOf(node));
+    } else if (kind === "fault.end") this.#paused.delete(numberOf(fields, "id"));
+  }
+
+  /** All that was said under one word, in order. */
+  said(what: string): readonly Said[] {
+    return this.#said.get(what) ?? [];
+  }
+
+  /** The words that were said. */
+  get words(): readonly string[] {
+    return [...this.#said.keys()];
+  }
+
+  /** The copies that run or are paused, by name. */
+  get living(): readonly LivingCopy[] {
+    const copies = [...this.#living.values()];
+    return copies.sort((a, b) => a.name.length - b.name.length || (a.name < b.name ? -1 : 1));
+  }
+
+  isPaused({ host }: LivingCopy): boolean {
+    return [...this.#paused.values()].includes(host);
+  }
+}

@@ -7,6 +7,7 @@ import {
   actionRow,
   clusterIds,
   clusterOf,
+  compactSession,
   findMember,
   inCluster,
   isTransient,
@@ -103,6 +104,11 @@ export class Operator {
     const world = this.#world;
     world.record("", "operator.action", describeAction(action, world), null);
     actionRow(action.kind).perform(action, world, this.#tools);
+  }
+
+  /** Compacts etcd's history up to the present revision. */
+  compact(): void {
+    this.#run(compactSession(), null, "compact");
   }
 
   /**

@@ -17,6 +17,7 @@ export {
   actionRow,
   clusterIds,
   clusterOf,
+  compactSession,
   type DriverLaunch,
   findMember,
   holdsNodes,

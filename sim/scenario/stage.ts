@@ -64,6 +64,8 @@ export interface Stage {
   deliver(node: NodeIndex, stimulus: HostStimulus, cause: number): void;
   /** Records a fact of the simulator, a service or a client. Returns its `seq`. */
   record(host: string, kind: string, data: unknown, cause: number | null): number;
+  /** Calls `listener` with each fact of `record`. Returns the function that ends this. */
+  listen(listener: (host: string, kind: string, data: unknown) => void): () => void;
   powerOn(node: NodeIndex): void;
   powerOff(node: NodeIndex, loseUnsyncedPpm: number, diskLost: boolean): void;
   /** Removes a host for good, with its data. */
@@ -92,8 +94,10 @@ export interface ServicePort {
   setUp(service: "update" | "discovery", up: boolean): void;
 }
 
-/** Operations of the fault `member-change`. */
+/** What faults let an operator do. */
 export interface OperatorPort {
+  /** Compacts etcd's history up to the present revision. */
+  compact(): void;
   /** Removes the host's member from its cluster, deletes the host's data, and leaves the host off. */
   removeMember(host: NodeIndex): void;
   /** Adds the host as a new member once the old one is removed, and switches it on. */

@@ -83,6 +83,7 @@ export class Simulation implements World, ConcludedRun {
   readonly expectations: ExpectationMonitor;
 
   readonly #journal: Journal;
+  readonly #listeners = new Set<(host: string, kind: string, data: unknown) => void>();
   readonly #monitor: RunMonitor;
   readonly #outside: SimulationOptions["outside"];
   /** Null until the first packet from outside. */
@@ -330,7 +331,15 @@ export class Simulation implements World, ConcludedRun {
 
   /** Records a fact of the simulator, a service or a client. Returns its `seq`. */
   record(host: string, kind: string, data: unknown, cause: number | null): number {
-    return this.#monitor.record(host, kind, data, cause);
+    const seq = this.#monitor.record(host, kind, data, cause);
+    for (const listener of this.#listeners) listener(host, kind, data);
+    return seq;
+  }
+
+  /** Calls `listener` with each fact of `record`. Returns the function that ends this. */
+  listen(listener: (host: string, kind: string, data: unknown) => void): () => void {
+    this.#listeners.add(listener);
+    return () => void this.#listeners.delete(listener);
   }
 
   /** Returns the name of a node, as in logs. */

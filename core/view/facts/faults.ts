@@ -8,16 +8,22 @@ const PPM = 1_000_000;
 
 /** What faults did. A kind that is missing here gets a sentence from its fields. */
 const FAULTS: Readonly<Record<string, Words>> = {
+  "break-watches": ({ host }) => `the watches of ${host} broke`,
   "clock-drift": ({ host, number }) =>
     `the clock of ${host} ran ${number("ppm") < 0 ? "slow" : "fast"} by ${Math.abs(number("ppm"))} ppm`,
   "clock-step": ({ host, number }) =>
     `the clock of ${host} jumped by ${formatDuration(Math.abs(number("by")))}`,
   crash: ({ host, data }) => `${host} lost power${data.loseDisk === true ? " and its disk" : ""}`,
   "damaged-log": ({ host }) => `the etcd log of ${host} was damaged`,
+  "delay-writes": ({ host }) => `the writes of ${host} were held back`,
   "discovery-down": () => "the discovery service was down",
+  "isolate-member": ({ host }) => `${host} was cut off from the other members`,
+  "kill-after-write": ({ host, text, data }) =>
+    `${text("unit")} on ${host} was ${data.restart === true ? "restarted, " : ""}to be killed after a write`,
   "kill-process": ({ host, text }) => `${text("unit")} was killed on ${host}`,
   link: ({ data, list, number }) =>
     `the network between ${list("from")} and ${list("to")} ${linkPhrase(number("lossPpm"))}${delayOf(data)}`,
+  "lose-replies": ({ host }) => `the replies to writes of ${host} did not get through`,
   "member-change": ({ host }) => `the etcd member of ${host} was replaced`,
   partition: cutOff,
   pause: ({ host }) => `${host} stopped executing`,

@@ -75,6 +75,15 @@ export function* defragmentSession(): Session {
   return reply.ok ? "defragmented" : "message" in reply ? reply.message : "failed";
 }
 
+/** `etcdctl compact` up to the present revision. */
+export function* compactSession(): Session {
+  const read = yield { op: "kv-range", key: "compact" };
+  if (!read.ok || !("header" in read)) return "failed";
+  const { revision } = read.header;
+  const reply = yield { op: "kv-compact", revision };
+  return reply.ok ? `compacted at ${revision}` : "message" in reply ? reply.message : "failed";
+}
+
 /** `etcdctl move-leader`. A member that is not the leader refuses, and the next one is tried. */
 export function* moveLeaderSession(peerUrl: string): Session {
   const members = membersIn(yield { op: "member-list" });

@@ -1,9 +1,12 @@
+import { z } from "zod";
+import type { HostState } from "../../../core/host/index.js";
 import { createGenerator, nameMatches, pick } from "../../../core/kernel/index.js";
 import { viewUnit } from "../../../core/systemd/index.js";
-import { oneOrMore, unitGlob } from "../fields.js";
+import { fieldsOf } from "../../../core/view/index.js";
+import { countSpan, oneOrMore, unitGlob } from "../fields.js";
 import * as json from "../json-fields.js";
 import { defineFault } from "./define.js";
-import type { Parameter } from "./parameters.js";
+import { amount, option, type Parameter } from "./parameters.js";
 import { HOST } from "./targets.js";
 
 const unit: Parameter<string, readonly string[]> = {
@@ -20,6 +23,19 @@ const unit: Parameter<string, readonly string[]> = {
   write: (name) => (/^[\w:.@-]+$/.test(name) ? name : `"${name}"`),
 };
 
+/** Chooses a unit that matches and runs on this host. */
+function find(
+  fault: { readonly id: number; readonly unit: string },
+  { power, systemd }: HostState,
+): { readonly unit: string } | null {
+  if (power !== "up") return null;
+  const running = [...systemd.units.keys()]
+    .filter((name) => nameMatches(fault.unit, name))
+    .filter((name) => viewUnit(systemd, name)?.subState === "running")
+    .sort();
+  return running.length === 0 ? null : { unit: pick(createGenerator(fault.id, "unit"), running) };
+}
+
 /** SIGKILL to the processes of a unit. They cannot start until the fault ends; then systemd restarts them. */
 export const killProcess = defineFault({
   kind: "kill-process",
@@ -35,17 +51,57 @@ export const killProcess = defineFault({
   mayLast: true,
   silences: true,
   searches: (fault) => /[*?[]/.test(fault.unit),
-  find(fault, { power, systemd }) {
-    if (power !== "up") return null;
-    const running = [...systemd.units.keys()]
-      .filter((name) => nameMatches(fault.unit, name))
-      .filter((name) => viewUnit(systemd, name)?.subState === "running")
-      .sort();
-    return running.length === 0 ? null : { unit: pick(createGenerator(fault.id, "unit"), running) };
-  },
+  find,
   words: (fault, names) => `${fault.unit} on ${names(fault.host)} is killed`,
   begin(fault, world) {
     world.deliver(fault.host, { kind: "hold-unit", unit: fault.unit }, -1);
     return () => world.deliver(fault.host, { kind: "release-unit", unit: fault.unit }, -1);
+  },
+});
+
+const WRITES = "Number of the write after which it is killed";
+
+/** A program dies between two writes that belong together. A kill at a random time hardly ever falls there. */
+export const killAfterWrite = defineFault({
+  kind: "kill-after-write",
+  about: "SIGKILL to a program as soon as etcd has applied one of its writes",
+  on: HOST,
+  parameters: {
+    unit,
+    writes: amount(
+      "writes",
+      z.int().min(1).default(1).describe(WRITES),
+      countSpan.prefault(1).describe(WRITES),
+      String,
+    ),
+    restart: option(
+      "restart",
+      "Whether it is restarted first, so that the writes are its first ones",
+    ),
+  },
+  searches: () => true,
+  find,
+  words: ({ unit, host, writes, restart }, names) =>
+    `${unit} on ${names(host)} is ${restart ? "restarted, and " : ""}killed after ${writes === 1 ? "a write" : `${writes} writes`}`,
+  begin({ host, unit, writes, restart }, world) {
+    let [left, isHeld, isOver] = [Math.max(1, writes), false, false];
+    const hold = (isOn: boolean): void => {
+      if (isOn !== isHeld)
+        world.deliver(host, { kind: isOn ? "hold-unit" : "release-unit", unit }, -1);
+      isHeld = isOn;
+    };
+    hold(restart);
+    hold(false);
+    const stopListening = world.listen((who, kind, data) => {
+      if (kind !== "program.wrote" || who !== world.name(host)) return;
+      if ((fieldsOf(data).unit ?? unit) !== unit || --left !== 0) return;
+      // Not at once, because a step of a host may be under way.
+      world.schedule(world.at, () => hold(!isOver));
+    });
+    return () => {
+      isOver = true;
+      stopListening();
+      hold(false);
+    };
   },
 });

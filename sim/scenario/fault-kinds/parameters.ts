@@ -40,6 +40,12 @@ export function flag(key: string, about: string, aboutBudget: string): Parameter
   };
 }
 
+/** A flag that makes a fault worse, so that shrinking tries without it. */
+export function option(key: string, about: string): Parameter<boolean, number> {
+  const aboutBudget = about.replace(/^Whether/, "Probability that");
+  return { ...flag(key, about, aboutBudget), simpler: (isOn) => (isOn ? [false] : []) };
+}
+
 /** A share in parts per million. */
 export function share(
   key: string,

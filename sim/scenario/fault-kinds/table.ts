@@ -3,11 +3,13 @@ import { clockStep } from "./clock-step.js";
 import { crash } from "./crash.js";
 import { damagedLog } from "./damaged-log.js";
 import type { FaultRow } from "./define.js";
-import { killProcess } from "./kill-process.js";
+import { isolateMember } from "./isolate-member.js";
+import { killAfterWrite, killProcess } from "./kill-process.js";
 import { link } from "./link.js";
 import { memberChange } from "./member-change.js";
 import { partition } from "./partition.js";
 import { pause } from "./pause.js";
+import { breakWatches, delayWrites, loseReplies } from "./requests.js";
 import { resetConnections } from "./reset-connections.js";
 import { discoveryDown, registryDown, updateDown } from "./service-down.js";
 import { slowDisk } from "./slow-disk.js";
@@ -28,6 +30,11 @@ const TABLE = [
   discoveryDown,
   registryDown,
   resetConnections,
+  isolateMember,
+  loseReplies,
+  delayWrites,
+  breakWatches,
+  killAfterWrite,
 ] as const;
 
 type FaultOf<Row> = Row extends FaultRow<infer F> ? F : never;

@@ -1,0 +1,72 @@
+import { MILLISECOND, type Micros, SECOND } from "../../../core/kernel/index.js";
+import { defineFault } from "./define.js";
+import { option } from "./parameters.js";
+import { HOST } from "./targets.js";
+
+/** After a reset, requests pass for this long, so that a retry can succeed. */
+const RESPITE: Micros = 3 * SECOND;
+
+/** The server applies a program's write, but the program does not learn it in time. */
+export const loseReplies = defineFault({
+  kind: "lose-replies",
+  about: "Writes of programs are applied, but their replies wait until the fault ends",
+  on: HOST,
+  parameters: { reset: option("reset", "Whether the connection is reset instead") },
+  words: ({ host, reset }, names) =>
+    reset
+      ? `connections of ${names(host)} are reset between a write and its reply`
+      : `the replies to writes of ${names(host)} are held back`,
+  begin({ host, reset, duration }, world) {
+    const end = world.at + duration;
+    let next = world.at;
+    return world.connections.intercept(host, ({ phase, isWrite }) => {
+      if (phase !== "reply" || !isWrite || world.at < next) return "pass";
+      if (!reset) return end - world.at;
+      next = world.at + RESPITE;
+      return "reset";
+    });
+  },
+});
+
+/** A program's write arrives when what it has read before may no longer be true. */
+export const delayWrites = defineFault({
+  kind: "delay-writes",
+  about: "Writes of programs arrive only when the fault ends",
+  on: HOST,
+  words: ({ host }, names) => `the writes of ${names(host)} are held back`,
+  begin({ host, duration }, world) {
+    const end = world.at + duration;
+    return world.connections.intercept(host, ({ phase, isWrite }) =>
+      phase === "request" && isWrite ? end - world.at : "pass",
+    );
+  },
+});
+
+/** Time for a watch to come back, and before that for a compaction, unless the fault is short. */
+const STEP: Micros = 200 * MILLISECOND;
+
+/** A program's watches are away while keys change, so that it has to catch up. */
+export const breakWatches = defineFault({
+  kind: "break-watches",
+  about: "Connections of programs are reset, and new watches wait until the fault ends",
+  on: HOST,
+  parameters: {
+    compact: option("compact", "Whether etcd's history is compacted just before watches return"),
+    again: option("again", "Whether the first new watch is reset as soon as it is created"),
+  },
+  silences: true,
+  words: ({ host, compact, again }, names) =>
+    `the watches of ${names(host)} ${again ? "break twice" : "break"}${compact ? ", miss a compaction" : ""} and are away`,
+  begin({ host, compact, again, duration }, world) {
+    const step = Math.min(STEP, Math.floor(duration / 3));
+    const back = world.at + duration - step;
+    let resets = again ? 1 : 0;
+    if (compact) world.schedule(back - step, () => world.operator.compact());
+    world.connections.reset(host);
+    return world.connections.intercept(host, ({ phase, method }) => {
+      if (phase === "watching") return resets-- > 0 ? "reset" : "pass";
+      const isAway = phase === "request" && method === "Watch" && world.at < back;
+      return isAway ? back - world.at : "pass";
+    });
+  },
+});

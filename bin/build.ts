@@ -12,6 +12,7 @@ const ROOT = fileURLToPath(new URL("..", import.meta.url));
 const STARTED = {
   // The pool of threads expects it beside its own file.
   "chunks/worker": "sim/campaign/worker.ts",
+  "chunks/programs": "property-tests/programs/thread.ts",
   "chunks/plan-worker": "sim/plan/plan-worker.ts",
   "bench/alone": "bench/alone.ts",
 };

@@ -1,8 +1,9 @@
 import type { InvariantMode } from "../../core/cluster/index.js";
+import type { ProgramFlags } from "./program-flags.js";
 import type { ScenarioFlags } from "./shared.js";
 
 /** Options of `orrery check`. */
-export interface CheckFlags extends ScenarioFlags {
+export interface CheckFlags extends ScenarioFlags, ProgramFlags {
   /** Real time, in µs. */
   readonly for?: number;
   readonly seeds?: number;

@@ -7,6 +7,7 @@ import { checkScenario } from "./check-scenario.js";
 import { checkSuite } from "./check-suite.js";
 import { readDurationFlag } from "./live-flags.js";
 import { declareOutputs } from "./output/index.js";
+import { programOption } from "./program-flags.js";
 import { checkWithProperties, propertiesOption } from "./properties.js";
 import { queueOption } from "./queue.js";
 import {
@@ -58,6 +59,7 @@ export function checkCommand(): Command {
         "every-step in scenarios of up to a minute; in longer ones events, or trials with --for or several scenarios",
       ),
     )
+    .addOption(programOption().conflicts(["out", "queue", "for"]))
     .addOption(propertiesOption());
   return scenarioOptions(command)
     .addHelpText(
@@ -66,6 +68,7 @@ export function checkCommand(): Command {
 Examples:
   orrery check --for 2m
   orrery check first-light --seeds 100
+  orrery check --program worker.js --properties mine.mjs --seeds 100
   orrery check vote-twice --bug raft-vote-not-persisted --out failure
   orrery check etcd-863-replace-without-remove --counterfactual --keep-going`,
     )
@@ -76,6 +79,7 @@ Examples:
       if (out !== undefined && properties !== undefined) {
         command.error("error: option '--out <folder>' cannot be used with '--properties <file>'");
       }
+      if (flags.program !== undefined) return checkWithProperties(path, flags);
       if (properties !== undefined) {
         if (path !== undefined && paths.length === 1) {
           return checkWithProperties(path, { ...flags, properties });

@@ -20,7 +20,7 @@ export async function loadCodeOf(
   const origin = header.kind === "run" ? originOf({ header }, path) : null;
   if (origin?.ok !== true) return;
   const { scenario, invariants } = origin.value;
-  for (const spec of scenario.plugins ?? []) {
+  for (const spec of [...(scenario.plugins ?? []), ...(scenario.programs ?? [])]) {
     const located = locate(spec, path, given);
     if (located.ok) keepInput(located.value);
   }

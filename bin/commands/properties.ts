@@ -16,7 +16,8 @@ import {
 } from "../../property-tests/cluster/index.js";
 import { Interruption, interruptedLine } from "./interruption.js";
 import { commandLine } from "./invocation.js";
-import { openScenario, refuse, type ScenarioFlags } from "./shared.js";
+import { openSubject, type ProgramFlags, subjectWords } from "./program-flags.js";
+import { refuse, type ScenarioFlags } from "./shared.js";
 import { changesOf, choiceOf } from "./suite.js";
 
 /** The option `--properties` of `run` and `check`. */
@@ -60,17 +61,20 @@ function badModule(path: string, found: string): never {
 }
 
 /** Options of `check` that apply to properties. */
-export interface PropertyFlags extends ScenarioFlags {
-  readonly properties: string;
+export interface PropertyFlags extends ScenarioFlags, ProgramFlags {
+  readonly properties?: string;
   readonly seeds?: number;
   readonly from: number;
   readonly json?: true;
 }
 
 /** `orrery check SCENARIO --properties FILE`. All runs are in this thread, since functions cannot be sent to others. */
-export async function checkWithProperties(path: string, flags: PropertyFlags): Promise<void> {
-  const scenario = await openScenario(path, flags);
-  const properties = await loadProperties(flags.properties);
+export async function checkWithProperties(
+  path: string | undefined,
+  flags: PropertyFlags,
+): Promise<void> {
+  const scenario = await openSubject(path, flags);
+  const properties = flags.properties === undefined ? [] : await loadProperties(flags.properties);
   const { from, invariants, seeds = 100 } = flags;
   const isShown = process.stderr.isTTY === true && flags.json !== true;
   const show = (text: string) => isShown && process.stderr.write(`\r\u001b[2K${text}`);
@@ -102,10 +106,16 @@ export async function checkWithProperties(path: string, flags: PropertyFlags): P
   interruption.finish(failure !== null || untested.length > 0);
 }
 
-function reproduction(path: string, flags: PropertyFlags, run: readonly string[]): string {
+function reproduction(
+  path: string | undefined,
+  flags: PropertyFlags,
+  run: readonly string[],
+): string {
   const { properties, invariants } = flags;
   return commandLine(
-    ...["run", path, "--properties", properties, ...run],
+    ...["run", ...subjectWords(path, flags)],
+    ...(properties === undefined ? [] : ["--properties", properties]),
+    ...run,
     ...(invariants === undefined ? [] : ["--invariants", invariants]),
     ...choiceOf(flags),
     ...changesOf(flags),

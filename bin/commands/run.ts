@@ -21,6 +21,7 @@ import { Interruption } from "./interruption.js";
 import { commandLine } from "./invocation.js";
 import { indexLog } from "./open-timeline.js";
 import { failAfterResult, isStream } from "./output/index.js";
+import { openSubject, type ProgramFlags, programOption } from "./program-flags.js";
 import { Progress } from "./progress.js";
 import { loadProperties, propertiesOption, propertyLines } from "./properties.js";
 import { scenarioNames, scenarioSummary } from "./scenarios.js";
@@ -40,7 +41,7 @@ import {
   wholeNumber,
 } from "./shared.js";
 
-interface RunFlags extends ScenarioFlags, PlanFlags, DataFlags {
+interface RunFlags extends ScenarioFlags, PlanFlags, DataFlags, ProgramFlags {
   readonly seed: number;
   readonly out?: string;
   readonly overwrite?: true;
@@ -61,6 +62,7 @@ export function runCommand(): Command {
     .option("-q, --quiet", "hide the progress")
     .option("--verbose", "on a terminal, print the whole report, as in a pipe")
     .addOption(invariantsOption())
+    .addOption(programOption().conflicts("counterfactual"))
     .addOption(propertiesOption());
   return planOptions(scenarioOptions(logOptions(command)))
     .addHelpText(
@@ -76,9 +78,9 @@ Examples:
 }
 
 async function run(path: string | undefined, flags: RunFlags, command: Command): Promise<void> {
-  if (path === undefined) return listScenarios(command);
+  if (path === undefined && flags.program === undefined) return listScenarios(command);
   keepHeapSmall();
-  const scenario = await openScenario(path, flags);
+  const scenario = await openSubject(path, flags);
   const plan = choosePlan(scenario, flags.seed, flags);
   const properties = flags.properties === undefined ? null : await loadProperties(flags.properties);
   const origin: RunOrigin = { scenario, seed: flags.seed, plan, invariants: flags.invariants };
@@ -115,7 +117,7 @@ async function run(path: string | undefined, flags: RunFlags, command: Command):
   const { out: _, ...unsaved } = flags;
   report(timeline, summary, isSaved ? flags : unsaved, wall, log.sum(), command);
   if (flags.counterfactual === true && flags.json !== true && summary.verdict !== "stopped") {
-    await compareWithOriginal(timeline, path, flags);
+    await compareWithOriginal(timeline, path ?? "", flags);
   }
   if (watched !== null && properties !== null) reportProperties(properties, watched, flags);
   if (flags.out !== undefined && isSaved) indexLog(flags.out);

@@ -127,7 +127,12 @@ export function readScenario(argument: string, flags: ScenarioFlags): Scenario {
   keepInput(path);
   const loaded = loadScenario(path, { invariants: Object.keys(INVARIANTS), onInclude: keepInput });
   const other = loaded.ok ? null : wrongKind(path, "scenario");
-  const scenario = variantFor(other === null ? accept(loaded) : refuse([other]), flags);
+  return withFlags(other === null ? accept(loaded) : refuse([other]), flags);
+}
+
+/** Applies the options to a scenario. Ends the program if one is invalid. */
+export function withFlags(given: Scenario, flags: ScenarioFlags): Scenario {
+  const scenario = variantFor(given, flags);
   const bugs = (flags.bug ?? []).map((name) => known(BUGS, "--bug", name));
   let { safeguards } = scenario;
   for (const text of flags.safeguard ?? []) safeguards = withSafeguard(safeguards, text);

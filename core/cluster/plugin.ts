@@ -4,6 +4,7 @@ import {
   type DaemonTable,
   daemonKindOf,
   daemonTable,
+  programKindOf,
 } from "../host/index.js";
 import { type Now, nowOf } from "../view/index.js";
 import { guarded, mistakeOf } from "./guard.js";
@@ -45,8 +46,14 @@ export interface CombinedPlugins {
   readonly invariants: Readonly<Record<string, Invariant>>;
 }
 
-/** @throws PluginError if two daemons or two invariants have the same name */
-export function combinePlugins(plugins: readonly Plugin[]): CombinedPlugins {
+/**
+ * @param programs - the files of users' programs
+ * @throws PluginError if two daemons or two invariants have the same name
+ */
+export function combinePlugins(
+  plugins: readonly Plugin[],
+  programs: readonly { readonly module: string }[] = [],
+): CombinedPlugins {
   const taken = new Set([...daemonTable([]).byName.keys()].map((name) => `daemon ${name}`));
   const take = (what: string): void => {
     if (taken.has(what)) throw new PluginError(`there already is the ${what}`);
@@ -66,6 +73,7 @@ export function combinePlugins(plugins: readonly Plugin[]): CombinedPlugins {
       return daemonKindOf(guarded(daemon, facts));
     }),
   );
+  if (programs.length > 0) kinds.push(programKindOf(programs.map(({ module }) => module)));
   return { daemons: daemonTable(kinds), invariants };
 }
 

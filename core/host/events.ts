@@ -72,6 +72,13 @@ export type HostStimulus =
   | { readonly kind: "disk-synced"; readonly token: number }
   | ProcessExited
   | ProcessReady
+  /** A process of a user's program exits by itself: with `code`, or by `signal`. */
+  | {
+      readonly kind: "program-exit";
+      readonly pid: number;
+      readonly code: number;
+      readonly signal?: string;
+    }
   /** Answers `order`. */
   | {
       readonly kind: "ordered";
@@ -236,6 +243,20 @@ export type HostFact =
       readonly unit: string;
       readonly program: string;
       readonly message: string;
+    }
+  /** A process of a user's program starts. The world runs its code. */
+  | {
+      readonly kind: "program.started";
+      readonly unit: string;
+      readonly pid: number;
+      readonly module: string;
+      readonly args: readonly string[];
+    }
+  | {
+      readonly kind: "program.signalled";
+      readonly unit: string;
+      readonly pid: number;
+      readonly signal: string;
     }
   /** The code of a plugin's daemon has thrown, or has broken a rule for machines. Its process ends. */
   | { readonly kind: "host.daemon-threw"; readonly program: string; readonly message: string }

@@ -163,6 +163,9 @@ function receive(step: HostStep, stimulus: HostStimulus): void {
     case "process-ready":
       step.inbox.push({ to: "systemd", stimulus });
       return;
+    case "program-exit":
+      step.inbox.push({ ...stimulus, to: "exit" });
+      return;
     case "ordered":
       step.inbox.push({ to: "fleet", stimulus });
       return;

@@ -29,6 +29,9 @@ export {
   daemonKindOf,
   daemonTable,
   defineDaemon,
+  type ProgramCommand,
+  programCommandOf,
+  programKindOf,
 } from "./daemons/index.js";
 export { lastRaftId, nodeOfPeer, noteRemovedPeer } from "./etcdprocess.js";
 export type {

@@ -33,6 +33,7 @@ export const DIAGNOSTIC_CODES = {
   E_SCENARIO_DUPLICATE: "the name is used twice",
   E_CLOUD_CONFIG: "the cloud-config of a group is not valid",
   E_UNIT_FILE: "a unit file is not valid",
+  E_PROGRAM: "a program cannot be loaded",
   E_PLUGIN: "a plugin cannot be loaded, or is not valid",
   E_INVENTORY_FORMAT: "the file is none of the inventories that Orrery reads",
   E_INVENTORY_MISSING: "a column or field that the inventory needs is missing",

@@ -64,7 +64,9 @@ const HASH_EVERY = 500;
 export function runnersAgree(scenario: Scenario, seed: number, plan: FaultPlan): Finding {
   const { deliveries, states } = recordDeliveries(scenario, seed, plan);
   const origin = new Simulation({ scenario, seed, plan });
-  const hostMachine = hostMachineWith(combinePlugins(pluginsOf(scenario)).daemons);
+  const hostMachine = hostMachineWith(
+    combinePlugins(pluginsOf(scenario), scenario.programs).daemons,
+  );
   const owned = origin.hosts.map((host) => createHost(host.config));
   const frozen = origin.hosts.map((host) => createHost(host.config));
   for (const [i, { node, stimulus, now }] of deliveries.entries()) {
@@ -97,7 +99,9 @@ export function runnersAgree(scenario: Scenario, seed: number, plan: FaultPlan):
 export function slotsStaySafe(scenario: Scenario, seed: number, plan: FaultPlan): Finding {
   const { deliveries } = recordDeliveries(scenario, seed, plan);
   const origin = new Simulation({ scenario, seed, plan });
-  const hostMachine = hostMachineWith(combinePlugins(pluginsOf(scenario)).daemons);
+  const hostMachine = hostMachineWith(
+    combinePlugins(pluginsOf(scenario), scenario.programs).daemons,
+  );
   const hosts = origin.hosts.map((host) => createHost(host.config));
   for (const [i, { node, stimulus, now }] of deliveries.entries()) {
     const host = hosts[node];

@@ -1,5 +1,6 @@
 import { BUGS, type BugName, nearest, type Scenario } from "../../sim/scenario/index.js";
 import { checkProperties, type PropertyFailure, type PropertyReport, type Seeds } from "./check.js";
+import { type ProgramOptions, programOf } from "./programs.js";
 import {
   type Predicate,
   type Property,
@@ -48,7 +49,7 @@ export class Cluster {
   /** Use `cluster()`. */
   constructor(
     options: ClusterOptions,
-    additions: Additions = { units: [], timeline: [] },
+    additions: Additions = { units: [], timeline: [], programs: [] },
     properties: readonly Property[] = [],
   ) {
     this.#options = options;
@@ -60,6 +61,17 @@ export class Cluster {
   unit(name: string, text: string): Cluster {
     const units = [...this.#additions.units, { name, text }];
     return new Cluster(this.#options, { ...this.#additions, units }, this.#properties);
+  }
+
+  /**
+   * Runs a JavaScript program of your own as a unit, in copies on hosts of their own. docs/programs.md has an example.
+   *
+   * @param unit - such as `worker.service`, whose hosts are `worker-1`, `worker-2`, …
+   * @param file - path or URL of a script, or of a module whose default export is called with `{ name, hosts, say }`
+   */
+  program(unit: string, file: string | URL, options: ProgramOptions = {}): Cluster {
+    const programs = [...this.#additions.programs, programOf(unit, file, options)];
+    return new Cluster(this.#options, { ...this.#additions, programs }, this.#properties);
   }
 
   /**

@@ -1,10 +1,13 @@
 import { existsSync } from "node:fs";
+import { dirname, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parse } from "yaml";
 import { INVARIANTS, type Plugin } from "../../core/cluster/index.js";
 import type { Diagnostic, Parsed } from "../../core/kernel/index.js";
 import {
+  type PluginSpec,
   parseScenario,
+  pluginSpecOf,
   readBeside,
   readDuration,
   readText,
@@ -12,6 +15,8 @@ import {
   writeDuration,
 } from "../../sim/scenario/index.js";
 import { withPlugins } from "../../sim/simulation/index.js";
+import { programFaults } from "./program-faults.js";
+import { type Program, programGroups } from "./programs.js";
 import type { TimelineAction } from "./words.js";
 
 /** Part of a scenario file, with its keys. */
@@ -23,7 +28,7 @@ export interface ClusterOptions {
   readonly hosts?: number;
   /** A scenario file to take instead, or its text. The other options replace its keys. */
   readonly scenario?: string | URL;
-  /** Length of a run, 1m. */
+  /** Length of a run: 1m, and 70s with programs. */
   readonly duration?: string;
   /**
    * `default`: cut and bad links, crashes, killed processes, pauses and slow disks, in the middle half of a run.
@@ -50,6 +55,7 @@ export interface ClusterOptions {
 
 /** What the calls after `cluster()` add to it. */
 export interface Additions {
+  readonly programs: readonly Program[];
   readonly units: readonly { readonly name: string; readonly text: string }[];
   readonly timeline: readonly {
     readonly at: string;
@@ -63,6 +69,7 @@ export interface Additions {
 const MEMBERS_MAX = 5;
 const HOSTS_MAX = 200;
 const DURATION = "1m";
+const DURATION_WITH_PROGRAMS = "70s";
 
 /** A scenario with its text, and the path of its file if the text is that of a file. */
 export interface ScenarioFile {
@@ -94,9 +101,9 @@ function withoutPlugins(
   const base = given === undefined ? null : readGiven(given);
   const isChanged =
     Object.values(changes).some((value) => value !== undefined) ||
-    additions.units.length + additions.timeline.length > 0;
+    additions.units.length + additions.timeline.length + additions.programs.length > 0;
   if (base !== null && !isChanged) return base;
-  const lines = linesOf(rawOf(changes, base), additions);
+  const lines = linesOf(rawOf(changes, base, additions), additions);
   const text = `{\n${lines.map(({ json }) => json).join("\n")}\n}\n`;
   const file = base?.path ?? "cluster";
   const parsed = parseScenario(text, {
@@ -104,8 +111,20 @@ function withoutPlugins(
     ...(isOpen ? {} : { invariants: Object.keys(INVARIANTS) }),
     ...(base?.path == null ? {} : { readFile: readBeside(base.path) }),
   });
-  if (parsed.ok) return { scenario: parsed.value, text, path: null };
+  if (parsed.ok) {
+    const programs = [...(parsed.value.programs ?? []), ...specsOf(additions.programs)];
+    if (programs.length === 0) return { scenario: parsed.value, text, path: null };
+    const paths = JSON.stringify(programs.map(({ module }) => relative(dirname(file), module)));
+    const whole = text.replace(/^"programs": .*\n/m, "").replace("\n", `\n"programs": ${paths},\n`);
+    return { scenario: { ...parsed.value, programs }, text: whole, path: null };
+  }
   throw refusal(parsed.diagnostics, ({ position }) => lines[position.line - 2]?.call ?? file);
+}
+
+/** The files of programs. They may be anywhere, unlike those that a scenario file names. */
+function specsOf(programs: readonly Program[]): PluginSpec[] {
+  const paths = new Set(programs.map(({ path }) => path));
+  return [...paths].map((path) => pluginSpecOf(path, accepted(readText(path, "a program"))));
 }
 
 function readGiven(given: string | URL): ScenarioFile {
@@ -138,29 +157,38 @@ function refusal(
 }
 
 /** Returns the values of the scenario, without what later calls add. `faults` may still be a word. */
-function rawOf(changes: Omit<ClusterOptions, "scenario">, base: ScenarioFile | null): Settings {
+function rawOf(
+  changes: Omit<ClusterOptions, "scenario">,
+  base: ScenarioFile | null,
+  { programs, units }: Additions,
+): Settings {
   const { hosts, ...others } = changes;
   const given = Object.fromEntries(
     Object.entries(others).filter(([, value]) => value !== undefined),
   );
   if (base !== null) {
-    if (hosts === undefined) return { ...(parse(base.text) as Settings), ...given };
+    const raw = parse(base.text) as Settings;
+    const groups = [...(raw.hosts as Settings[]), ...programGroups(programs)];
+    if (hosts === undefined) return { ...raw, hosts: groups, ...given };
     throw new TypeError("cluster: the hosts are those of the scenario; remove the option hosts");
   }
   const count = hosts ?? 3;
   if (!Number.isInteger(count) || count < 1 || count > HOSTS_MAX) {
     throw new TypeError(`cluster: hosts is ${count}; expected a number from 1 to ${HOSTS_MAX}`);
   }
+  // Programs alone don't need fleet, whose requests would take most of the time of a run.
+  const hasFleet = programs.length === 0 || units.length > 0 || changes.fleet !== undefined;
   return {
     orrery: 1,
     name: "cluster",
-    duration: DURATION,
+    duration: programs.length === 0 ? DURATION : DURATION_WITH_PROGRAMS,
+    ...(programs.length === 0 ? {} : { etcd: { version: "3.4" } }),
     faults: "default",
     ...given,
-    hosts: hostGroups(count),
+    hosts: [...hostGroups(count, hasFleet), ...programGroups(programs)],
     network: { transport: "tcp", ...changes.network },
     // Shorter than fleet's default, so that units move within a short run.
-    fleet: { agent_ttl: "3s", ...changes.fleet },
+    fleet: hasFleet ? { agent_ttl: "3s", ...changes.fleet } : undefined,
     safeguards: { fleet_profile: "fixed", ...changes.safeguards },
   };
 }
@@ -172,7 +200,7 @@ interface Line {
 }
 
 /** Writes the scenario with one line for each option and call, so that a diagnostic can name it. */
-function linesOf(raw: Settings, { units, timeline }: Additions): Line[] {
+function linesOf(raw: Settings, { units, timeline, programs }: Additions): Line[] {
   const { units: givenUnits = {}, timeline: givenTimeline = [], faults, duration, ...others } = raw;
   const allUnits = [
     ...Object.entries(givenUnits as Settings).map(([name, value]) => ({
@@ -187,7 +215,14 @@ function linesOf(raw: Settings, { units, timeline }: Additions): Line[] {
     })),
   ];
   const names = allUnits.map(({ name }) => name);
-  const options = { ...others, duration, faults: faultsOf(faults, String(duration), names) };
+  const chosen =
+    faults === "default" && programs.length > 0
+      ? programFaults(
+          readDuration(String(duration)) ?? 0,
+          programs.map(({ unit }) => unit),
+        )
+      : faultsOf(faults, String(duration), names);
+  const options = { ...others, duration, faults: chosen };
   const entries = [
     ...(givenTimeline as Settings[]).map((entry) => ({
       json: JSON.stringify(entry),
@@ -215,14 +250,14 @@ function linesOf(raw: Settings, { units, timeline }: Additions): Line[] {
   ];
 }
 
-function hostGroups(count: number): Settings[] {
+function hostGroups(count: number, hasFleet: boolean): Settings[] {
   const members = Math.min(count, MEMBERS_MAX);
   const peers = Array.from(
     { length: members },
     (_, i) => `host-${i + 1}=http://10.0.0.${i + 1}:2380`,
   );
   const group = { os: { version: "1000.0.0" }, boot: "1s..2s" };
-  const [member, worker] = [cloudConfig(peers, false), cloudConfig(peers, true)];
+  const [member, worker] = [false, true].map((isProxy) => cloudConfig(peers, isProxy, hasFleet));
   return [
     { group: "host", count: members, address: "10.0.0.1", ...group, cloud_config: member },
     ...(count === members
@@ -236,7 +271,7 @@ function hostGroups(count: number): Settings[] {
   ];
 }
 
-function cloudConfig(peers: readonly string[], isProxy: boolean): string {
+function cloudConfig(peers: readonly string[], isProxy: boolean, hasFleet: boolean): string {
   const member = `    initial-advertise-peer-urls: http://$private_ipv4:2380
     advertise-client-urls: http://$private_ipv4:2379
     listen-peer-urls: http://$private_ipv4:2380`;
@@ -246,14 +281,11 @@ coreos:
     initial-cluster: ${peers.join(",")}
     listen-client-urls: http://0.0.0.0:2379
 ${isProxy ? "    proxy: on" : member}
-  fleet:
-    public-ip: $private_ipv4
-  update:
+${hasFleet ? "  fleet:\n    public-ip: $private_ipv4\n" : ""}  update:
     reboot-strategy: off
   units:
     - { name: etcd2.service, command: start }
-    - { name: fleet.service, command: start }
-`;
+${hasFleet ? "    - { name: fleet.service, command: start }\n" : ""}`;
 }
 
 /** Returns the faults as a scenario file has them. */

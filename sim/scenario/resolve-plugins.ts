@@ -11,17 +11,20 @@ export function pluginSpecOf(path: string, text: string): PluginSpec {
   return { module: path.replaceAll(sep, "/"), hash };
 }
 
-/** Reads the modules of a scenario's plugins, without running them. `file` is the scenario's path. */
+/** Reads the modules of a scenario's plugins and programs, without running them. `file` is the scenario's path. */
 export function resolvePlugins(
   raw: RawScenario,
   includes: Includes,
   file: string,
-): Pick<Scenario, "plugins"> {
-  const plugins = raw.plugins.flatMap((name, i) => {
-    const text = includes.file(["plugins", i], name);
-    return text === null ? [] : pluginSpecOf(join(dirname(file), name), text);
-  });
-  return plugins.length === 0 ? {} : { plugins };
+): Pick<Scenario, "plugins" | "programs"> {
+  const read = (key: "plugins" | "programs") => {
+    const specs = raw[key].flatMap((name, i) => {
+      const text = includes.file([key, i], name);
+      return text === null ? [] : pluginSpecOf(join(dirname(file), name), text);
+    });
+    return specs.length === 0 ? {} : { [key]: specs };
+  };
+  return { ...read("plugins"), ...read("programs") };
 }
 
 /** @param known - names of all invariants; without them, any name is accepted */

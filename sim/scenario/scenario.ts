@@ -90,9 +90,11 @@ export interface Scenario {
   readonly draws?: readonly SettingDraw[] | undefined;
   /** Absent if the run begins with the first boot of new hosts. */
   readonly start?: StartSpec | undefined;
+  /** Programs of the user's own, which units run. Their base names differ. Absent without any. */
+  readonly programs?: readonly PluginSpec[] | undefined;
 }
 
-/** A plugin, in a form that threads and logs can carry. `loadPlugins` loads its code. */
+/** A plugin or a program, in a form that threads and logs can carry. `loadPlugins` loads its code. */
 export interface PluginSpec {
   /** Path of its module, as seen from the working directory; "" for a plugin that a program has passed as an object. */
   readonly module: string;

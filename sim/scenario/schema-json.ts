@@ -439,6 +439,7 @@ const changeable = {
   probe: z.strictObject({ every: duration }).nullable(),
   draws: z.array(z.strictObject({ setting, from: positiveSpan })).optional(),
   start: startJson.optional(),
+  programs: z.array(z.strictObject({ module: text, hash: text })).optional(),
 };
 
 /** Logs of 0.1 have the changed safeguards beside the expectations. */

@@ -383,6 +383,13 @@ const rareFields = {
   start: startSchema
     .optional()
     .describe("The state in which the run begins. Default: new hosts boot for the first time"),
+  programs: z
+    .array(text)
+    .max(100)
+    .default([])
+    .describe(
+      "JavaScript programs in the scenario's folder. A unit runs one with ExecStart=/usr/bin/node /any/folder/NAME",
+    ),
 };
 
 /** The same run with changes. `changes.ts` merges them, so this checks only their names. */

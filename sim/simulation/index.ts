@@ -13,6 +13,15 @@
 
 export { defaultInvariants, loadTrials, provideTrials } from "./checks.js";
 export { loadPlugins, pluginsOf, withPlugins } from "./plugins.js";
+export {
+  type ProgramAct,
+  type ProgramReply,
+  type ProgramRequest,
+  type ProgramSetup,
+  type ProgramThreadData,
+  SHARED,
+  type TimedAct,
+} from "./program-protocol.js";
 export { EventQueue } from "./queue.js";
 export {
   type Intervention,

@@ -16,6 +16,7 @@ import {
   readText,
   type Scenario,
 } from "../scenario/index.js";
+import { hasPath, loadProgram, notePath } from "./programs.js";
 
 /** The modules that this thread has loaded. Like Node's own cache of modules, it only grows. */
 const modules = new Map<string, Plugin>();
@@ -61,7 +62,7 @@ const isTaken = (kind: string): boolean =>
 const EXPECTED = "a plugin with daemons, facts and invariants, or some of them";
 
 /**
- * Loads the modules of a scenario's plugins, which runs their code. Call it once before the scenario's first run. Campaigns,
+ * Loads the modules of a scenario's plugins, which runs their code, and of its programs. Call it once before the scenario's first run. Campaigns,
  * `cluster()` and the commands do that themselves.
  *
  * @param locate - returns the path of a module, for scenarios that come from elsewhere
@@ -74,12 +75,13 @@ export async function loadPlugins(
     warnings: [],
   }),
 ): Promise<Parsed<Scenario>> {
-  const { plugins = [] } = scenario;
-  for (const spec of plugins) {
-    if (loaded(spec) !== undefined) continue;
+  const { plugins = [], programs = [] } = scenario;
+  for (const spec of [...plugins, ...programs]) {
+    const isProgram = programs.includes(spec);
+    if (isProgram ? hasPath(spec) : loaded(spec) !== undefined) continue;
     const path = locate(spec);
     if (!path.ok) return path;
-    const problem = await load(spec, path.value);
+    const problem = isProgram ? loadProgram(spec, path.value) : await load(spec, path.value);
     if (problem !== null) return { ok: false, diagnostics: [problem] };
   }
   const problem = plugins.length === 0 ? null : problemOfAll(scenario);
@@ -159,6 +161,7 @@ async function load(spec: PluginSpec, path: string): Promise<Diagnostic | null> 
     );
   }
   modules.set(keyOf(spec), plugin as Plugin);
+  notePath(spec, path);
   return null;
 }
 

@@ -29,6 +29,8 @@ export interface SimulationOptions {
   readonly invariants?: InvariantMode | undefined;
   /** Called with each reply to a packet of `intervene`, synchronously within the step. */
   readonly outside?: (from: NodeIndex, packet: Packet) => void;
+  /** @internal `here`: the caller runs the scenario's programs, and passes what they do to `act`. */
+  readonly hasPrograms?: "here";
 }
 
 /**

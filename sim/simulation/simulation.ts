@@ -46,6 +46,9 @@ import { layOutNodes, type NodeLayout } from "./node-layout.js";
 import { OutsideRequests } from "./outside-requests.js";
 import { pluginsOf } from "./plugins.js";
 import { PowerSupply } from "./power.js";
+import { ProgramActs } from "./program-acts.js";
+import type { ProgramAct } from "./program-protocol.js";
+import { pathsOf } from "./programs.js";
 import { reseed } from "./reseed.js";
 import type { Intervention, RunSummary, SimulationOptions } from "./run.js";
 import { HostSteps } from "./steps.js";
@@ -89,6 +92,8 @@ export class Simulation implements World, ConcludedRun {
   /** Null until the first packet from outside. */
   #requests: OutsideRequests | null = null;
   readonly #agenda = new Agenda();
+  /** Null without programs, and during the warm-up. */
+  readonly #programs: ProgramActs | null = null;
 
   readonly #layout: NodeLayout;
   readonly #probe: Probe | null;
@@ -171,7 +176,7 @@ export class Simulation implements World, ConcludedRun {
     });
     this.services = new Services(this);
     this.operator = new Operator(this, layout.operator, seed);
-    const plugins = combinePlugins(pluginsOf(scenario));
+    const plugins = combinePlugins(pluginsOf(scenario), scenario.programs);
     const mode = options.invariants ?? defaultInvariants(scenario);
     const hasBug = this.hosts.some(({ config }) => config.plantedBugs !== undefined);
     this.invariants = new InvariantMonitor(
@@ -221,6 +226,9 @@ export class Simulation implements World, ConcludedRun {
     }
     this.#scheduleCheckpoint(CHECKPOINT_INTERVAL);
     if (scenario.start !== undefined) this.#warmUp(scenario.start);
+    if (scenario.programs !== undefined && options.hasPrograms !== "here") {
+      this.#programs = new ProgramActs({ scenario, seed, plan, paths: pathsOf(scenario) });
+    }
   }
 
   /** Simulated time, in µs from the start of the run. */
@@ -235,7 +243,13 @@ export class Simulation implements World, ConcludedRun {
 
   /** Time of the next event. */
   get nextAt(): Micros {
-    return this.#agenda.nextAt;
+    const { nextAt } = this.#agenda;
+    return this.#programs === null ? nextAt : Math.min(nextAt, this.#programs.nextAt);
+  }
+
+  /** Whether the run has ended early. */
+  get isStopped(): boolean {
+    return this.#stopped;
   }
 
   /** Active faults, by ID. */
@@ -250,6 +264,7 @@ export class Simulation implements World, ConcludedRun {
 
   /** Applies an intervention immediately. Call `advance` with the present time first. */
   intervene(what: Intervention): void {
+    this.#refuseWithPrograms("take requests, faults or actions from outside");
     const host = what.kind === "packet" ? this.name(what.host) : "";
     const seq = this.#journal.outside(this.at, host, what);
     switch (what.kind) {
@@ -276,6 +291,7 @@ export class Simulation implements World, ConcludedRun {
 
   /** Goes on with other random numbers, as if the run had another seed from now on. Its faults stay the same. */
   reseed(seed: number): void {
+    this.#refuseWithPrograms("change its seed");
     reseed([this.#draws, this.hosts], seed);
   }
 
@@ -290,13 +306,65 @@ export class Simulation implements World, ConcludedRun {
    */
   advance(until: Micros): boolean {
     const end = Math.min(until, this.scenario.duration);
+    if (this.#programs !== null) this.#followPrograms(this.#programs, end);
+    this.#takeEvents(end);
+    return !this.#stopped && end < this.scenario.duration;
+  }
+
+  /** @internal Carries out what a program does. */
+  act(act: ProgramAct): void {
+    this.#journal.endAction();
+    switch (act.kind) {
+      case "send":
+        this.#handPacket(act.node, OUTSIDE, act.packet, -1);
+        return;
+      case "delay":
+        this.network.delay(act.node, act.to, act.bytes, this.at, true);
+        return;
+      case "fact":
+        this.record(act.host, act.fact, act.data, null);
+        return;
+      case "exit": {
+        const { node, ...exit } = act;
+        this.deliver(node, { ...exit, kind: "program-exit" }, -1);
+        return;
+      }
+      case "violation":
+        this.invariants.report(act.invariant, act.detail, [act.node], this.at, -1);
+        this.#monitor.reportViolations();
+        return;
+      default:
+        unreachable(act);
+    }
+  }
+
+  #takeEvents(end: Micros): void {
     while (!this.#stopped) {
       const payload = this.#agenda.take(end);
       if (payload === null) break;
       this.#next(payload);
     }
     if (!this.#stopped) this.#agenda.skipTo(end);
-    return !this.#stopped && end < this.scenario.duration;
+  }
+
+  /** Carries out the acts of programs up to `end`, each after all events of its time. */
+  #followPrograms(programs: ProgramActs, end: Micros): void {
+    while (!this.#stopped) {
+      const next = programs.take(end);
+      if (next === null) break;
+      const [at, events, act] = next;
+      this.#takeEvents(at);
+      if (this.#stopped) return;
+      if (events !== this.events) {
+        throw new Error(`the programs saw ${events} events until ${at} µs, not ${this.events}`);
+      }
+      this.act(act);
+    }
+    if (programs.isOver) this.stop();
+  }
+
+  #refuseWithPrograms(what: string): void {
+    if (this.#programs !== null) throw new RangeError(`a run with programs cannot ${what}`);
   }
 
   /**

@@ -1,0 +1,41 @@
+import { Option } from "commander";
+import { cluster } from "../../property-tests/cluster/index.js";
+import { readText, type Scenario } from "../../sim/scenario/index.js";
+import { keepInput } from "./output/index.js";
+import { accept, loadCode, openScenario, refuse, type ScenarioFlags, withFlags } from "./shared.js";
+
+/** The option that `run` and `check` take in place of a scenario. */
+export interface ProgramFlags {
+  readonly program?: string;
+}
+
+export function programOption(): Option {
+  return new Option(
+    "--program <file>",
+    "in place of a scenario: run this JavaScript program on the hosts app-1 to app-3, beside three etcd members",
+  );
+}
+
+/** Opens the scenario at `path`, or that of `--program`. Ends the program if it can't. */
+export function openSubject(
+  path: string | undefined,
+  flags: ScenarioFlags & ProgramFlags,
+): Promise<Scenario> {
+  const { program } = flags;
+  if (program === undefined) return openScenario(path ?? "", flags);
+  if (path !== undefined) {
+    const position = { file: "--program", line: 1, column: 1 };
+    const [found, expected] = [`also the scenario ${path}`, "a program or a scenario"];
+    const advice = "A scenario names its programs under `programs:`.";
+    refuse([{ code: "E_FLAG", severity: "error", position, found, expected, advice }]);
+  }
+  accept(readText(program, "a program"));
+  keepInput(program);
+  const { scenario } = cluster().program("app.service", program);
+  return loadCode(withFlags(scenario, flags), flags.invariants);
+}
+
+/** The words of a command that say what is run. */
+export function subjectWords(path: string | undefined, { program }: ProgramFlags): string[] {
+  return program === undefined ? [path ?? ""] : ["--program", program];
+}

@@ -1,0 +1,49 @@
+import type { DaemonKind } from "../context.js";
+import type { Daemon } from "../state.js";
+
+const NAME = "user-program";
+
+/** What a host knows of a process of a user's program. Its code runs in the world. */
+export interface ProgramCommand {
+  /** Base name of the program's file. */
+  readonly module: string;
+  /** The arguments after the file. */
+  readonly args: readonly string[];
+}
+
+const baseName = (path: string): string => path.slice(path.lastIndexOf("/") + 1);
+
+/** Executables that run the JavaScript file that follows. */
+const LAUNCHERS: ReadonlySet<string> = new Set(["node", "nodejs", "env", "tsx"]);
+
+/** Returns the row of the table of daemons for users' programs, given the paths of their files. */
+export function programKindOf(paths: readonly string[]): DaemonKind<unknown> {
+  const modules = new Set(paths.map(baseName));
+  const indexIn = (argv: readonly string[]): number => {
+    const index = argv.findIndex((word) => modules.has(baseName(word)));
+    return index === 0 || LAUNCHERS.has(baseName(argv[0] ?? "")) ? index : -1;
+  };
+  return {
+    name: NAME,
+    matches: (_program, _host, { argv }) => indexIn(argv) >= 0,
+    start({ out }, daemon, argv) {
+      const { unit, pid } = daemon;
+      const index = indexIn(argv);
+      const command = { module: baseName(argv[index] ?? ""), args: argv.slice(index + 1) };
+      daemon.machine = { state: command, timers: new Set() };
+      out.facts.push({ kind: "program.started", unit, pid, ...command });
+    },
+    // Only the program's code knows whether it handles a signal. If it doesn't, the world ends the process.
+    signal({ out }, signal, { unit, pid }) {
+      if (signal === "SIGKILL") return false;
+      out.facts.push({ kind: "program.signalled", unit, pid, signal });
+      return true;
+    },
+    stop() {},
+  };
+}
+
+/** Returns the command of a daemon that is a user's program; null for others. */
+export function programCommandOf({ name, machine }: Daemon): ProgramCommand | null {
+  return name === NAME ? (machine?.state as ProgramCommand) : null;
+}

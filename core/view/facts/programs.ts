@@ -1,0 +1,45 @@
+import type { Reader, Row, Rows } from "./row.js";
+
+function ending({ text, number }: Reader): string {
+  switch (text("reason")) {
+    case "exit":
+      return `exited with status ${number("code")}`;
+    case "error":
+      return `ended with an uncaught ${text("error")}`;
+    case "signal":
+      return `was ended by ${text("signal")}`;
+    case "host-down":
+      return "ended with its host";
+    default:
+      return "was killed";
+  }
+}
+
+const said = ({ text }: Reader): string => `${text("what")} ${text("value")}`.trim();
+
+/** Facts of users' programs. */
+export const PROGRAMS: Rows<"program"> &
+  Readonly<Record<"program.said" | "program.printed" | "program.ended", Row>> = {
+  "program.started": {
+    about: "A process of a program of your own started",
+    sentence: ({ host, text }) => `${text("module")} started on ${host}`,
+  },
+  "program.signalled": {
+    about: "A program got a signal that it can handle",
+    sentence: ({ host, text }) => `${text("unit")} on ${host} got ${text("signal")}`,
+  },
+  "program.said": {
+    about: "A program called `say`; `value` is JSON text",
+    line: said,
+    sentence: (fact) => `${fact.host} said ${said(fact)}`,
+  },
+  "program.printed": {
+    about: "A program printed a line",
+    line: ({ text }) => text("text"),
+    sentence: ({ host, text }) => `${host} printed: ${text("text")}`,
+  },
+  "program.ended": {
+    about: "A process of a program ended",
+    sentence: (fact) => `${fact.text("unit")} on ${fact.host} ${ending(fact)}`,
+  },
+};

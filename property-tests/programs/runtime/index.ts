@@ -1,0 +1,15 @@
+/**
+ * Runs users' JavaScript programs as processes of simulated hosts. It replaces globals, so it is only loaded in the
+ * programs' thread. During a turn of a process, time, chance, output and `process` are those of that process:
+ *
+ * ```ts
+ * swap(os, "hostname", (process) => process.host);
+ * ```
+ *
+ * A `Part` adds more, such as the network.
+ */
+export { installRuntime } from "./install.js";
+export type { Extension, Part, Process, ProgramRun } from "./interfaces.js";
+export { placeOf } from "./place.js";
+export { serve } from "./serve.js";
+export { outside, swap, turn } from "./turn.js";

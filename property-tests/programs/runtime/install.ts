@@ -1,0 +1,14 @@
+import { syncBuiltinESMExports } from "node:module";
+import { installChance } from "./chance.js";
+import { installOutput } from "./output.js";
+import { installProcess } from "./process-object.js";
+import { installTime } from "./time.js";
+
+/** Makes time, chance, output and `process` those of the process whose turn it is. */
+export function installRuntime(): void {
+  installTime();
+  installChance();
+  installOutput();
+  installProcess();
+  syncBuiltinESMExports();
+}

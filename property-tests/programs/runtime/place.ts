@@ -1,0 +1,35 @@
+import { dirname, relative, sep } from "node:path";
+import { fileURLToPath } from "node:url";
+
+/** The folder of the runtime's own code: `programs` in the sources, `chunks` when it is built. */
+const OWN = fileURLToPath(new URL(import.meta.url.endsWith(".ts") ? ".." : ".", import.meta.url));
+
+/** Whether a file is the user's own, and not part of a package. */
+export function isUsers(path: string): boolean {
+  return !path.includes(`${sep}node_modules${sep}`) && !path.startsWith(OWN);
+}
+
+/** A line of code. `file` is a path or a URL. */
+export type Line = readonly [file: string, line: number];
+
+/** Names the first line that is the user's, or else of a package, as seen from the program's folder; "" if there is none. */
+export function firstPlace(lines: readonly Line[], program: string): string {
+  const files = lines.flatMap(([file, line]): Line[] => {
+    const path = file.startsWith("file:") ? fileURLToPath(file) : file;
+    return /^(\/|\w:\\)/.test(path) && !path.startsWith(OWN) ? [[path, line]] : [];
+  });
+  const first = files.find(([path]) => isUsers(path)) ?? files[0];
+  if (first === undefined) return "";
+  const path = relative(dirname(program), first[0]).replaceAll(sep, "/");
+  return `${path.replace(/^.*node_modules\//, "")}:${first[1]}`;
+}
+
+/** Returns where an error comes from, such as `worker.js:12`; "" if that is not known. */
+export function placeOf(error: unknown, program: string): string {
+  const stack = error instanceof Error ? (error.stack ?? "") : "";
+  const frames = [...stack.matchAll(/^\s+at (?:async )?(?:.*? \()?(.+?):(\d+):\d+\)?$/gm)];
+  return firstPlace(
+    frames.map(([, file = "", line]) => [file, Number(line)]),
+    program,
+  );
+}

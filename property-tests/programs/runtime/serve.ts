@@ -1,0 +1,66 @@
+import { syncBuiltinESMExports } from "node:module";
+import { getHeapStatistics } from "node:v8";
+import { formatDiagnostic } from "../../../core/kernel/index.js";
+import {
+  loadPlugins,
+  loadTrials,
+  type ProgramReply,
+  type ProgramRequest,
+  type ProgramSetup,
+  type ProgramThreadData,
+  SHARED,
+} from "../../../sim/simulation/index.js";
+import { installRequire } from "./commonjs.js";
+import type { Part } from "./interfaces.js";
+import { forgetSources, Modules } from "./modules.js";
+import type { SimulatedProcess } from "./process.js";
+import { Run } from "./run.js";
+import { turn } from "./turn.js";
+
+/** Packages may keep something of each run. A thread whose heap has grown to this size is replaced. */
+const HEAP_BYTES_MAX = 400_000_000;
+
+async function loadCode({ scenario, paths }: ProgramSetup): Promise<void> {
+  await loadTrials(scenario, "cluster");
+  const loaded = await loadPlugins({ ...scenario, programs: undefined }, ({ module }) => ({
+    ok: true,
+    value: paths[module] ?? module,
+    warnings: [],
+  }));
+  if (!loaded.ok) throw new Error(loaded.diagnostics.map(formatDiagnostic).join("\n"));
+}
+
+/** Answers the requests of the thread that has the simulations. */
+export function serve({ port, shared }: ProgramThreadData, parts: readonly Part[]): void {
+  for (const part of parts) part.install?.();
+  syncBuiltinESMExports();
+  installRequire(parts);
+  const reply = (message: ProgramReply): void => {
+    port.postMessage(message);
+    Atomics.store(shared, SHARED.replied, 1);
+    Atomics.notify(shared, SHARED.replied);
+  };
+  for (const origin of ["uncaughtException", "unhandledRejection"] as const) {
+    process.on(origin, (error: unknown) => {
+      const own = turn.process as SimulatedProcess | null;
+      if (own !== null) own.fail(error, origin);
+      else reply({ acts: [], error: String(Object(error).stack ?? error), isStuck: true });
+    });
+  }
+  let run: Run | null = null;
+  port.on("message", async (request: ProgramRequest) => {
+    if (request.kind === "load") {
+      forgetSources();
+      const failure = await new Modules(request.path, null).link().then(() => null, String);
+      return reply(failure === null ? { acts: [] } : { acts: [], error: failure });
+    }
+    if (request.setup !== null) {
+      run?.abandon();
+      await loadCode(request.setup);
+      run = new Run(request.setup, parts, shared);
+    }
+    run?.advance(request.until, (acts, isStuck) =>
+      reply({ acts, isStuck, isWorn: getHeapStatistics().used_heap_size > HEAP_BYTES_MAX }),
+    );
+  });
+}

@@ -1,0 +1,51 @@
+import type { Process } from "./interfaces.js";
+
+/** Whose turn it is. Only one process runs between two drains of Node's queues, so one variable tells them apart. */
+export const turn: { process: Process | null } = { process: null };
+
+/** Calls `task` as the runtime itself, with the real clock and real I/O. */
+export function outside<T>(task: () => T): T {
+  const { process } = turn;
+  turn.process = null;
+  try {
+    return task();
+  } finally {
+    turn.process = process;
+  }
+}
+
+/** Replaces the function `owner[name]` by `fake` during the turns of processes. `fake` gets the same `this`. */
+export function swap<Arguments extends unknown[]>(
+  owner: object,
+  name: string,
+  fake: (this: never, process: Process, ...given: Arguments) => unknown,
+): void {
+  const real = Reflect.get(owner, name) as ((...given: Arguments) => unknown) | undefined;
+  if (real === undefined) return;
+  function swapped(this: never, ...given: Arguments): unknown {
+    const { process } = turn;
+    return process === null ? real?.apply(this, given) : fake.call(this, process, ...given);
+  }
+  const { prototype: _, ...properties } = Object.getOwnPropertyDescriptors<object>(real);
+  Object.defineProperties(swapped, properties);
+  Object.defineProperty(owner, name, { value: swapped, writable: true, configurable: true });
+}
+
+/** Replaces the property `owner[name]` during the turns of processes. */
+export function replaceValue<Own extends Process>(
+  owner: object,
+  name: string,
+  get: (process: Own) => unknown,
+  set: (process: Own, value: never) => void = () => {},
+): void {
+  let real: unknown = Reflect.get(owner, name);
+  Object.defineProperty(owner, name, {
+    configurable: true,
+    enumerable: true,
+    get: () => (turn.process === null ? real : get(turn.process as Own)),
+    set(value: never) {
+      if (turn.process === null) real = value;
+      else set(turn.process as Own, value);
+    },
+  });
+}

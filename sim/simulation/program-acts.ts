@@ -1,0 +1,67 @@
+import { type Micros, SECOND } from "../../core/kernel/index.js";
+import type { ProgramSetup, TimedAct } from "./program-protocol.js";
+import { programThread } from "./program-thread.js";
+
+/** How far the programs run ahead of the caller's simulation, at most. */
+const SLICE: Micros = 5 * SECOND;
+
+/**
+ * The acts of the programs of a run, in order of time.
+ *
+ * Promises cannot be awaited within `Simulation.advance`. So the programs run in another thread, with a simulation of their
+ * own that has the same seed and faults. Both simulations get the same acts at the same times, and so stay equal.
+ */
+export class ProgramActs {
+  #setup: ProgramSetup;
+  #acts: readonly TimedAct[] = [];
+  #next = 0;
+  /** All acts up to this time have been fetched. */
+  #known: Micros = -1;
+  /** True once a program is in an endless loop. The run ends after the last act. */
+  #isStuck = false;
+
+  constructor(setup: Omit<ProgramSetup, "suspects">) {
+    this.#setup = { ...setup, suspects: [] };
+  }
+
+  /** No act comes before this time. */
+  get nextAt(): Micros {
+    return this.#acts[this.#next]?.[0] ?? this.#known + 1;
+  }
+
+  /** Whether the run cannot go on. */
+  get isOver(): boolean {
+    return this.#isStuck && this.#next === this.#acts.length;
+  }
+
+  /** Takes the next act, if it is due by `until`. */
+  take(until: Micros): TimedAct | null {
+    while (this.#next === this.#acts.length && this.#known < until && !this.#isStuck) this.#fetch();
+    const act = this.#acts[this.#next];
+    if (act === undefined || act[0] > until) return null;
+    this.#next++;
+    return act;
+  }
+
+  #fetch(): void {
+    const known = this.#known;
+    const until = Math.min(Math.max(known, 0) + SLICE, this.#setup.scenario.duration);
+    const thread = programThread(this);
+    // If another run has used the thread meanwhile, this one is repeated from its start.
+    const setup = thread.owner === this ? null : this.#setup;
+    thread.owner = this;
+    const reply = thread.ask({ kind: "run", setup, until });
+    if (typeof reply === "number") {
+      this.#setup = { ...this.#setup, suspects: [...this.#setup.suspects, reply] };
+      return;
+    }
+    if (reply.error !== undefined) {
+      thread.close();
+      throw new Error(reply.error);
+    }
+    this.#acts = setup === null ? reply.acts : reply.acts.filter(([at]) => at > known);
+    this.#next = 0;
+    this.#known = until;
+    this.#isStuck = reply.isStuck === true;
+  }
+}

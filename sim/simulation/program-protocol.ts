@@ -1,0 +1,75 @@
+import type { MessagePort } from "node:worker_threads";
+import type { Packet } from "../../core/host/index.js";
+import type { Micros, NodeIndex } from "../../core/kernel/index.js";
+import type { FaultPlan, Scenario } from "../scenario/index.js";
+
+/** What users' programs do to a simulation. */
+export type ProgramAct =
+  | { readonly kind: "send"; readonly node: NodeIndex; readonly packet: Packet }
+  /** A packet of a program takes up a link, and draws its delay. */
+  | {
+      readonly kind: "delay";
+      readonly node: NodeIndex;
+      readonly to: NodeIndex;
+      readonly bytes: number;
+    }
+  | { readonly kind: "fact"; readonly host: string; readonly fact: string; readonly data: unknown }
+  | {
+      readonly kind: "exit";
+      readonly node: NodeIndex;
+      readonly pid: number;
+      readonly code: number;
+      readonly signal?: string;
+    }
+  | {
+      readonly kind: "violation";
+      readonly node: NodeIndex;
+      readonly invariant: "program-io" | "program-loop";
+      readonly detail: string;
+    };
+
+/** An act, its time, and the number of events before it, which shows that both copies of the simulation agree. */
+export type TimedAct = readonly [at: Micros, events: number, act: ProgramAct];
+
+/** A run for the programs' thread. */
+export interface ProgramSetup {
+  readonly scenario: Scenario;
+  readonly seed: number;
+  readonly plan: FaultPlan;
+  /** Where the modules of plugins and programs are, by their paths in the scenario. */
+  readonly paths: Readonly<Record<string, string>>;
+  /** Numbers of the turns that seemed endless before. They are run with a profiler and a time limit. */
+  readonly suspects: readonly number[];
+}
+
+export type ProgramRequest =
+  /** Loads a program and what it imports, without running it. */
+  | { readonly kind: "load"; readonly path: string }
+  /** Continues the thread's run, or begins another one. */
+  | { readonly kind: "run"; readonly setup: ProgramSetup | null; readonly until: Micros };
+
+export interface ProgramReply {
+  readonly acts: readonly TimedAct[];
+  /** Why the request failed. */
+  readonly error?: string;
+  /** The run cannot go on, and the thread is unusable. */
+  readonly isStuck?: boolean;
+  /** The thread holds much memory, and should be replaced before the next run. */
+  readonly isWorn?: boolean;
+}
+
+/** Indexes of the numbers that both threads share. */
+export const SHARED = {
+  /** 1 once the reply is in the port. */
+  replied: 0,
+  /** Counts the turns of all runs. */
+  progress: 1,
+  /** Number of the present turn in its run; 0 between turns. */
+  turn: 2,
+} as const;
+
+/** The `workerData` of the programs' thread. */
+export interface ProgramThreadData {
+  readonly port: MessagePort;
+  readonly shared: Int32Array;
+}

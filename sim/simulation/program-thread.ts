@@ -1,0 +1,132 @@
+import { createRequire } from "node:module";
+import {
+  MessageChannel,
+  type MessagePort,
+  receiveMessageOnPort,
+  Worker,
+} from "node:worker_threads";
+import {
+  type ProgramReply,
+  type ProgramRequest,
+  type ProgramThreadData,
+  SHARED,
+} from "./program-protocol.js";
+
+/** Real time between two looks at a thread that has not replied, in ms. */
+const LOOK_MS = 250;
+/** After so many looks at the same turn, it seems endless. */
+const TURN_LOOKS = 8;
+/** After so many looks without any turn, the thread has died. */
+const SILENT_LOOKS = 480;
+
+/** Options of Node that say how modules are loaded. A thread refuses many of the others. */
+const WITH_VALUE = /^(--import|--require|-r|--(experimental-)?loader|--conditions|-C)(=|$)/;
+const WITHOUT_VALUE = /^--((no-)?experimental-(strip|transform)-types|preserve-symlinks)$/;
+
+function loaderOptions(): string[] {
+  return process.execArgv.flatMap((option, i, all) => {
+    if (WITH_VALUE.test(option)) return option.includes("=") ? option : [option, all[i + 1] ?? ""];
+    return WITHOUT_VALUE.test(option) ? option : [];
+  });
+}
+
+/** The module that the thread starts with. It loads the compiled file, or with tsx the source, and reports if it can't. */
+function entry(): URL {
+  const isSource = import.meta.url.endsWith(".ts");
+  const file = new URL(
+    isSource ? "../../property-tests/programs/thread.ts" : "./programs.js",
+    import.meta.url,
+  );
+  const tsx = isSource ? createRequire(import.meta.url).resolve("tsx/package.json") : "";
+  const api = JSON.stringify(new URL("dist/esm/api/index.mjs", `file://${tsx || "/"}`).href);
+  const code = `import { workerData } from "node:worker_threads";
+try {
+  ${isSource ? `(await import(${api})).register();` : ""}
+  await import(${JSON.stringify(file.href)});
+} catch (error) {
+  workerData.port.on("message", () => {
+    workerData.port.postMessage({ acts: [], error: String(error?.stack ?? error), isStuck: true });
+    Atomics.store(workerData.shared, ${SHARED.replied}, 1);
+    Atomics.notify(workerData.shared, ${SHARED.replied});
+  });
+}`;
+  return new URL(`data:text/javascript,${encodeURIComponent(code)}`);
+}
+
+/** A program that waits at a breakpoint is in no endless loop. */
+function isDebugged(): boolean {
+  if (!process.features.inspector) return false;
+  const inspector = createRequire(import.meta.url)("node:inspector") as { url(): unknown };
+  return inspector.url() !== undefined;
+}
+
+/**
+ * The thread in which users' programs run. Requests block until it replies, which keeps simulations synchronous. It has its
+ * own globals, and a program's crash is not one of the caller.
+ */
+export class ProgramThread {
+  /** Whose run the thread has. */
+  owner: object | null = null;
+  /** Whether it should be replaced before the next run. */
+  isWorn = false;
+  isClosed = false;
+
+  readonly #worker: Worker;
+  readonly #port: MessagePort;
+  readonly #shared = new Int32Array(new SharedArrayBuffer(4 * Object.keys(SHARED).length));
+
+  constructor() {
+    const { port1, port2 } = new MessageChannel();
+    this.#port = port1;
+    const own = [
+      "--experimental-vm-modules",
+      "--experimental-import-meta-resolve",
+      "--no-warnings",
+    ];
+    this.#worker = new Worker(entry(), {
+      name: "programs",
+      workerData: { port: port2, shared: this.#shared } satisfies ProgramThreadData,
+      transferList: [port2],
+      execArgv: [...loaderOptions(), ...own],
+      resourceLimits: { maxYoungGenerationSizeMb: 64 },
+    });
+    // A request notices that the thread has died, before this event can come.
+    this.#worker.on("error", () => this.close()).unref();
+  }
+
+  /** Returns the reply, or the number of a turn that seems endless. The thread is closed then. */
+  ask(request: ProgramRequest): ProgramReply | number {
+    const shared = this.#shared;
+    Atomics.store(shared, SHARED.replied, 0);
+    this.#port.postMessage(request);
+    let [progress, looks] = [-1, 0];
+    while (Atomics.wait(shared, SHARED.replied, 0, LOOK_MS) === "timed-out") {
+      const now = Atomics.load(shared, SHARED.progress);
+      looks = now === progress ? looks + 1 : 0;
+      progress = now;
+      const turn = Atomics.load(shared, SHARED.turn);
+      if (looks < (turn > 0 ? TURN_LOOKS : SILENT_LOOKS) || isDebugged()) continue;
+      this.close();
+      return turn > 0 ? turn : { acts: [], error: "the thread of the programs does not reply" };
+    }
+    const reply = receiveMessageOnPort(this.#port)?.message as ProgramReply;
+    this.isWorn = reply.isWorn === true;
+    if (reply.isStuck === true) this.close();
+    return reply;
+  }
+
+  close(): void {
+    this.isClosed = true;
+    this.#port.close();
+    void this.#worker.terminate();
+  }
+}
+
+let thread: ProgramThread | null = null;
+
+/** Returns the thread that all runs of the calling thread share. @param owner - who asks; its run is not interrupted */
+export function programThread(owner: object | null): ProgramThread {
+  if (thread?.isWorn === true && thread.owner !== owner) thread.close();
+  if (thread === null || thread.isClosed) thread = new ProgramThread();
+  return thread;
+}

@@ -1,0 +1,56 @@
+import { resolve } from "node:path";
+import { PluginError } from "../../core/cluster/index.js";
+import type { Diagnostic } from "../../core/kernel/index.js";
+import { type PluginSpec, pluginSpecOf, readText, type Scenario } from "../scenario/index.js";
+import { programThread } from "./program-thread.js";
+
+/** Where the modules are that this thread has agreed to run. A scenario alone, which may be from a log, runs no code. */
+const paths = new Map<string, string>();
+
+const keyOf = ({ module, hash }: PluginSpec): string => `${hash} ${module}`;
+
+/** Notes where the module of a plugin is, for the programs' thread. */
+export function notePath(spec: PluginSpec, path: string): void {
+  paths.set(keyOf(spec), resolve(path));
+}
+
+export function hasPath(spec: PluginSpec): boolean {
+  return paths.has(keyOf(spec));
+}
+
+/** Loads a program and its imports in the programs' thread. Returns what is wrong with it, or null. */
+export function loadProgram(spec: PluginSpec, path: string): Diagnostic | null {
+  const refusal = (found: string, expected: string, advice: string): Diagnostic => {
+    const position = { file: path, line: 1, column: 1 };
+    return { code: "E_PROGRAM", severity: "error", position, found, expected, advice };
+  };
+  const text = readText(path, "a program");
+  if (!text.ok) return text.diagnostics[0] ?? null;
+  if (pluginSpecOf(path, text.value).hash !== spec.hash) {
+    const expected = `the one with SHA-256 ${spec.hash}`;
+    return refusal("a program that has changed", expected, "Run the scenario again.");
+  }
+  const reply = programThread(null).ask({ kind: "load", path: resolve(path) });
+  if (typeof reply === "number" || reply.error === undefined) {
+    notePath(spec, path);
+    return null;
+  }
+  const advice = /\.[cm]?tsx?$/.test(path)
+    ? "For TypeScript, use Node 22.18 or later, or a loader: NODE_OPTIONS='--import tsx'."
+    : `Try it with: node ${path}`;
+  return refusal(reply.error, "a program that Node can load", advice);
+}
+
+/** Returns where the programs and plugins of a scenario are. Throws a PluginError if one is not loaded. */
+export function pathsOf({ programs = [], plugins = [] }: Scenario): Record<string, string> {
+  const entries = [...programs, ...plugins].map((spec) => {
+    const path = paths.get(keyOf(spec));
+    if (path !== undefined) return [spec.module, path];
+    throw new PluginError(
+      spec.module === ""
+        ? "beside programs, a plugin must be given by its path, because they run in another thread"
+        : `${spec.module} is not loaded; call \`await loadPlugins(scenario)\` first`,
+    );
+  });
+  return Object.fromEntries(entries);
+}

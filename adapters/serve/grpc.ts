@@ -81,7 +81,7 @@ function withCodec(definition: ServiceDefinition): ServiceDefinition {
 type Encode = (message: Wire) => Buffer;
 
 /** Encodes the responses of a method without zero values, as Go does. */
-function encoderOf(path: string): Encode {
+export function encoderOf(path: string): Encode {
   const method = etcdMethods().get(path);
   const types = methodTypes(path);
   if (method === undefined || types === null) throw new Error(`no method ${path}`);
@@ -89,7 +89,12 @@ function encoderOf(path: string): Encode {
 }
 
 /** Decodes a request message. Throws a `CallFailure` with the error text of Go's gRPC. */
-function read(service: MemberService, path: string, bytes: unknown, stream: boolean): Wire {
+export function readMessage(
+  service: MemberService,
+  path: string,
+  bytes: unknown,
+  stream: boolean,
+): Wire {
   const message = bytes instanceof Buffer ? bytes : Buffer.alloc(0);
   service.checkSize(message.length);
   try {
@@ -129,7 +134,7 @@ function implementation(
     /** Delivers a message of a stream. An invalid message ends the stream. */
     const deliver = (handle: StreamHandle, bytes: unknown): void => {
       try {
-        handle.message(read(service, path, bytes, true));
+        handle.message(readMessage(service, path, bytes, true));
       } catch (error) {
         handle.gone(failureOf(error));
       }
@@ -148,7 +153,7 @@ function implementation(
       handlers[name] = (call: ServerUnaryCall<unknown, Buffer>, done: sendUnaryData<Buffer>) => {
         const context = contextOf(call);
         const answer = async (): Promise<Buffer> => {
-          const request = read(service, path, call.request, false);
+          const request = readMessage(service, path, call.request, false);
           return encode(await service.call(path, request, context));
         };
         answer().then(

@@ -13,13 +13,17 @@
 
 export type { HttpAccess } from "./access.js";
 export { type AskOptions, type Conversation, cannotBeHad, MemberFront } from "./deprecated.js";
+export { encoderOf, readMessage } from "./grpc.js";
 export { Exchange } from "./http.js";
 export type { HttpHandler, HttpServerOptions } from "./http-server.js";
 export { HttpService, LoopbackService } from "./http-service.js";
 export { httpPort, LoopbackPort, type WantedPort } from "./loopback.js";
 export type { MemberCall, MemberCallOptions, MemberPort } from "./port.js";
 export { listenProblem, PortTaken, reservePorts } from "./ports.js";
-export { MemberServer, type MemberServerOptions } from "./server.js";
+export { MemberServer, type MemberServerOptions, memberHttpServer } from "./server.js";
+export { MemberService } from "./service.js";
+export type { CallFailure } from "./status.js";
+export { failureOf, type StreamHandle } from "./stream.js";
 export { cleanPath, escapePath, readTarget } from "./target.js";
 export {
   answerGraph,

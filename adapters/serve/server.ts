@@ -28,7 +28,6 @@ export interface MemberServerOptions {
  * and (before etcd 3.6) the v2 API. Like etcd it detects the protocol from the first bytes of a connection.
  */
 export class MemberServer {
-  readonly #member: MemberPort;
   readonly #service: MemberService;
   readonly #http: HttpServer;
   readonly #port: LoopbackPort;
@@ -36,14 +35,10 @@ export class MemberServer {
   #grpc: GrpcServer | null = null;
 
   constructor(member: MemberPort, port: number, options: MemberServerOptions = {}) {
-    this.#member = member;
     this.#options = options;
     this.#service = new MemberService(member);
     this.#port = new LoopbackPort({ port, orAny: false }, (socket) => this.#connected(socket));
-    this.#http = httpServer(
-      (request, response) => this.#route(new Exchange(request, response)),
-      options,
-    );
+    this.#http = memberHttpServer(member, options);
   }
 
   /** Starts listening. Rejects with `PortTaken` if the port cannot be opened. */
@@ -71,51 +66,61 @@ export class MemberServer {
       else this.#http.emit("connection", connection);
     });
   }
+}
 
-  async #route(exchange: Exchange): Promise<void> {
-    if (exchange.path === null) return exchange.plainError(400, "400 Bad Request");
-    if (exchange.method === "OPTIONS") return exchange.end(200, "");
-    if (exchange.path === "*") return exchange.header("Connection", "close").end(400, "");
-    const isOld = this.#member.state()?.config.profile.line === "3.4";
-    const path = exchange.path.replace(/^\/v3beta\//, "/v3/");
-    const redirect = path === "/v3" ? "/v3/" : cleanPath(path);
-    if (redirect !== null) {
-      // The status follows from the Go release that etcd is built with.
-      const [status, text] = isOld ? [301, "Moved Permanently"] : [307, "Temporary Redirect"];
-      const location = `${escapePath(redirect)}${exchange.url.search}`;
-      const body = `<a href="${location.replace(/&/g, "&amp;")}">${text}</a>.\n\n`;
-      exchange.header("Location", location);
-      if (!["GET", "HEAD"].includes(exchange.method)) return exchange.end(status, "");
-      return exchange.header("Content-Type", "text/html; charset=utf-8").end(status, body);
-    }
-    if (path.startsWith("/v3/")) return gateway(this.#service, exchange, path.slice("/v3/".length));
-    if (isOld && path.startsWith("/v2/")) return this.#routeV2(exchange, path);
-    switch (path) {
-      case "/version":
-        return version(this.#member, exchange);
-      case "/health":
-        return health(this.#member, exchange);
-      case "/metrics": {
-        const state = this.#member.state();
-        exchange.header("Content-Type", "text/plain; version=0.0.4; charset=utf-8");
-        return exchange.end(200, state === null ? "" : metricsText(state));
-      }
-      default:
-        return isOld ? exchange.notFound() : checks(this.#member, exchange, path);
-    }
-  }
+/** The HTTP/1.1 side of a member's client port. It doesn't listen; emit `connection` with each connection. */
+export function memberHttpServer(member: MemberPort, options: MemberServerOptions): HttpServer {
+  const service = new MemberService(member);
+  return httpServer(
+    (request, response) => route(service, new Exchange(request, response)),
+    options,
+  );
+}
 
-  async #routeV2(exchange: Exchange, path: string): Promise<void> {
-    const member = forClient(this.#member, clientOfRequest(exchange.request));
-    const below = (prefix: string): string => path.slice(prefix.length);
-    if (path === "/v2/keys" || path.startsWith("/v2/keys/")) {
-      return v2Keys(member, exchange, below("/v2/keys") || "/");
-    }
-    if (path === "/v2/members" || path.startsWith("/v2/members/")) {
-      return v2Members(member, exchange, below("/v2/members/"));
-    }
-    if (path.startsWith("/v2/stats/")) return v2Stats(member, exchange, below("/v2/stats/"));
-    if (path.startsWith("/v2/auth/")) return v2Auth(member, exchange, below("/v2/auth/"));
-    return path === "/v2/machines" ? v2Machines(member, exchange) : exchange.notFound();
+async function route(service: MemberService, exchange: Exchange): Promise<void> {
+  const { member } = service;
+  if (exchange.path === null) return exchange.plainError(400, "400 Bad Request");
+  if (exchange.method === "OPTIONS") return exchange.end(200, "");
+  if (exchange.path === "*") return exchange.header("Connection", "close").end(400, "");
+  const isOld = member.state()?.config.profile.line === "3.4";
+  const path = exchange.path.replace(/^\/v3beta\//, "/v3/");
+  const redirect = path === "/v3" ? "/v3/" : cleanPath(path);
+  if (redirect !== null) {
+    // The status follows from the Go release that etcd is built with.
+    const [status, text] = isOld ? [301, "Moved Permanently"] : [307, "Temporary Redirect"];
+    const location = `${escapePath(redirect)}${exchange.url.search}`;
+    const body = `<a href="${location.replace(/&/g, "&amp;")}">${text}</a>.\n\n`;
+    exchange.header("Location", location);
+    if (!["GET", "HEAD"].includes(exchange.method)) return exchange.end(status, "");
+    return exchange.header("Content-Type", "text/html; charset=utf-8").end(status, body);
   }
+  if (path.startsWith("/v3/")) return gateway(service, exchange, path.slice("/v3/".length));
+  if (isOld && path.startsWith("/v2/")) return routeV2(member, exchange, path);
+  switch (path) {
+    case "/version":
+      return version(member, exchange);
+    case "/health":
+      return health(member, exchange);
+    case "/metrics": {
+      const state = member.state();
+      exchange.header("Content-Type", "text/plain; version=0.0.4; charset=utf-8");
+      return exchange.end(200, state === null ? "" : metricsText(state));
+    }
+    default:
+      return isOld ? exchange.notFound() : checks(member, exchange, path);
+  }
+}
+
+async function routeV2(port: MemberPort, exchange: Exchange, path: string): Promise<void> {
+  const member = forClient(port, clientOfRequest(exchange.request));
+  const below = (prefix: string): string => path.slice(prefix.length);
+  if (path === "/v2/keys" || path.startsWith("/v2/keys/")) {
+    return v2Keys(member, exchange, below("/v2/keys") || "/");
+  }
+  if (path === "/v2/members" || path.startsWith("/v2/members/")) {
+    return v2Members(member, exchange, below("/v2/members/"));
+  }
+  if (path.startsWith("/v2/stats/")) return v2Stats(member, exchange, below("/v2/stats/"));
+  if (path.startsWith("/v2/auth/")) return v2Auth(member, exchange, below("/v2/auth/"));
+  return path === "/v2/machines" ? v2Machines(member, exchange) : exchange.notFound();
 }

@@ -6,6 +6,7 @@ import { ETCD } from "./etcd.js";
 import { ETCD_HEALTH } from "./etcd-health.js";
 import { FLEET } from "./fleet.js";
 import { HOST } from "./host.js";
+import { PROGRAM_NETWORK } from "./program-network.js";
 import { PROGRAMS } from "./programs.js";
 import { RAFT } from "./raft.js";
 import { REAL_HOSTS } from "./real-hosts.js";
@@ -19,13 +20,22 @@ export type FactKind =
   | MachineFactKind
   | keyof typeof ETCD_HEALTH
   | keyof typeof PROGRAMS
+  | keyof typeof PROGRAM_NETWORK
   | keyof typeof SIMULATOR
   | keyof typeof VERDICTS;
 
 /** The type makes the compiler report a kind without a row. */
 const FACTS: Readonly<Record<FactKind, Row>> = {
   ...{ ...HOST, ...RAFT, ...ETCD, ...ETCD_HEALTH, ...FLEET, ...CONTAINERS },
-  ...{ ...UPDATE, ...AGENTS, ...ROLLOUT, ...PROGRAMS, ...SIMULATOR, ...VERDICTS },
+  ...{
+    ...UPDATE,
+    ...AGENTS,
+    ...ROLLOUT,
+    ...PROGRAMS,
+    ...PROGRAM_NETWORK,
+    ...SIMULATOR,
+    ...VERDICTS,
+  },
 };
 
 const ROWS: ReadonlyMap<string, Row> = new Map(

@@ -1,0 +1,60 @@
+import type { Reader, Row } from "./row.js";
+
+function write({ text, data }: Reader): string {
+  const subject = text("key") || text("lease") || text("upTo");
+  const outcome = data.succeeded === false ? ", whose condition failed" : "";
+  return `${text("op")} ${subject}`.trim() + outcome;
+}
+
+const DISCONNECTED: Readonly<Record<string, string>> = {
+  refused: "was refused",
+  reset: "was reset",
+  timeout: "timed out",
+};
+
+/** Facts about the requests of users' programs. Their host is that of the client. */
+export const PROGRAM_NETWORK = {
+  "program.wrote": {
+    about: "etcd applied a write of a program; `sent` is when the program made the call",
+    line: write,
+    sentence: (fact) => `${fact.text("member")} applied ${fact.host}'s ${write(fact)}`,
+    isMinor: () => true,
+  },
+  "program.read": {
+    about: "A member answered a serializable read of a program, which may be stale",
+    sentence: ({ host, text }) =>
+      `${host} read ${text("key")} from ${text("member")} at revision ${text("revision")}`,
+    isMinor: () => true,
+  },
+  "program.watching": {
+    about: "etcd created a watch of a program",
+    sentence: ({ host, text }) => `${host} began to watch ${text("key")} at ${text("member")}`,
+    isMinor: () => true,
+  },
+  "program.call-failed": {
+    about: "A gRPC call of a program failed",
+    sentence: ({ host, text }) =>
+      `${host}'s ${text("method")} at ${text("member")} failed: ${text("error")}`,
+    isMinor: () => true,
+  },
+  "program.request": {
+    about: "A server answered an HTTP request of a program",
+    sentence: ({ host, text }) =>
+      `${text("server")} answered ${host}'s ${text("method")} ${text("path")} with ${text("status")}`,
+    isMinor: () => true,
+  },
+  "program.disconnected": {
+    about: "A connection of a program was refused or reset, or timed out",
+    sentence: ({ host, text }) =>
+      `${host}'s connection to ${text("peer")} ${DISCONNECTED[text("why")] ?? "failed"}`,
+    isMinor: () => true,
+  },
+  "program.interrupted": {
+    about: "A fault reset or silenced a connection at a moment of a request",
+    sentence: ({ host, text, data }) => {
+      const what = data.silence === undefined ? "was reset" : "fell silent";
+      const when = { request: "before its request", reply: "before the reply to" }[text("phase")];
+      return `${host}'s connection to ${text("peer")} ${what} ${when ?? "right after its"} ${text("method")}`;
+    },
+  },
+} satisfies Readonly<Record<string, Row>>;

@@ -1,0 +1,19 @@
+import type { Part } from "../runtime/index.js";
+import { installFetch } from "./fetch.js";
+import { replaceChannel } from "./grpc-channel.js";
+import { ProgramNetwork } from "./network.js";
+import { installHttp } from "./node-http.js";
+import { installNet } from "./node-net.js";
+import { installRefusals } from "./refusals.js";
+
+/** The network of programs, and the refusal of all other I/O. */
+export const network: Part = {
+  install() {
+    installNet();
+    installHttp();
+    installFetch();
+    installRefusals();
+  },
+  loaded: replaceChannel,
+  begin: (run) => new ProgramNetwork(run),
+};

@@ -1,0 +1,99 @@
+/** I/O that the simulation does not have. It would reach the real machine, or end at a time that does not repeat. */
+import childProcess from "node:child_process";
+import crypto from "node:crypto";
+import dgram from "node:dgram";
+import dns from "node:dns";
+import fs from "node:fs";
+import http2 from "node:http2";
+import tls from "node:tls";
+import threads from "node:worker_threads";
+import zlib from "node:zlib";
+import { swap, turn } from "../runtime/index.js";
+
+const CHANGES_FILES =
+  /^(appendFile|[fl]?chmod|[fl]?chown|copyFile|cp|f?truncate|[fl]?utimes|link|mkdir|mkdtemp|rename|rm|rmdir|symlink|unlink|writeFile|writev?)Sync$/;
+const WRITE_FLAGS = fs.constants.O_WRONLY | fs.constants.O_RDWR | fs.constants.O_CREAT;
+
+/** The names of an object's own methods that match, without its classes. */
+function methodsOf(owner: object, pattern = /^[a-z]/): string[] {
+  return Object.entries(Object.getOwnPropertyDescriptors(owner))
+    .filter(([name, { value }]) => typeof value === "function" && pattern.test(name))
+    .map(([name]) => name)
+    .filter((name) => name !== "constructor");
+}
+
+/** The functions that have a synchronous twin. */
+function asynchronousOf(owner: object): string[] {
+  return methodsOf(owner).filter((name) => `${name}Sync` in owner);
+}
+
+/** Each row: the name in messages, the object, and its functions that are refused. */
+function refused(): (readonly [string, object, readonly string[]])[] {
+  const lookups = /^(lookup|resolve|reverse)/;
+  const resolvers = [dns, dns.promises, dns.Resolver.prototype, dns.promises.Resolver.prototype];
+  const subtle = Object.getPrototypeOf(crypto.webcrypto.subtle);
+  const streams = ["createReadStream", "createWriteStream", "watch", "watchFile", "openAsBlob"];
+  return [
+    ["child_process", childProcess, methodsOf(childProcess)],
+    ["child_process", childProcess.ChildProcess.prototype, ["spawn"]],
+    ["crypto", crypto, asynchronousOf(crypto).filter((name) => !name.startsWith("random"))],
+    ["crypto.subtle", subtle, methodsOf(subtle)],
+    ["dgram", dgram, ["createSocket"]],
+    ["dgram", dgram.Socket.prototype, ["bind", "connect", "send"]],
+    ...resolvers.map((owner) => ["dns", owner, methodsOf(owner, lookups)] as const),
+    ["fs", fs, [...asynchronousOf(fs), ...streams, ...methodsOf(fs, CHANGES_FILES)]],
+    ["fs.realpath", fs.realpath, ["native"]],
+    ["fs.promises", fs.promises, methodsOf(fs.promises)],
+    ["http2", http2, ["connect", "createServer", "createSecureServer"]],
+    ["tls", tls, ["connect", "createServer"]],
+    ["zlib", zlib, [...asynchronousOf(zlib), ...methodsOf(zlib, /^create/)]],
+  ];
+}
+
+/** Makes all other I/O of a process fail the run, before it happens. */
+export function installRefusals(): void {
+  for (const [module, owner, names] of refused()) {
+    for (const name of names) refuseIf(owner, name, `${module}.${name}`, () => true);
+  }
+  // Loggers write to the standard streams in this way.
+  swap(fs, "writeSync", (owner, fd: number, data: string | Uint8Array) => {
+    if (fd !== 1 && fd !== 2) throw owner.refuse("fs.writeSync");
+    (fd === 1 ? process.stdout : process.stderr).write(data);
+    return Buffer.byteLength(data);
+  });
+  refuseIf(fs, "openSync", "fs.openSync for writing", (_, flags = "r") =>
+    typeof flags === "number" ? (flags & WRITE_FLAGS) !== 0 : /[wa+]/.test(String(flags)),
+  );
+  for (const name of ["sign", "verify"]) {
+    const hasCallback = (...given: unknown[]): boolean => typeof given.at(-1) === "function";
+    refuseIf(crypto, name, `crypto.${name} with a callback`, hasCallback);
+  }
+  // The base of all zlib's streams; the synchronous functions don't pass through it.
+  const zlibBase = Object.getPrototypeOf(Object.getPrototypeOf(zlib.Gzip.prototype));
+  refuseIf(zlibBase, "_transform", "a stream of zlib", () => true);
+  refuseClass(threads, "Worker", "worker_threads.Worker");
+  refuseClass(tls, "TLSSocket", "tls.TLSSocket");
+}
+
+function refuseIf(
+  owner: object,
+  name: string,
+  what: string,
+  isRefused: (...given: unknown[]) => boolean,
+): void {
+  const real = Reflect.get(owner, name);
+  swap(owner, name, function (this: unknown, process, ...given: unknown[]) {
+    if (isRefused(...given)) throw process.refuse(what);
+    return real.apply(this, given);
+  });
+}
+
+function refuseClass(owner: object, name: string, what: string): void {
+  const guarded = new Proxy(Reflect.get(owner, name), {
+    construct(real, given, target) {
+      if (turn.process !== null) throw turn.process.refuse(what);
+      return Reflect.construct(real, given, target);
+    },
+  });
+  Reflect.set(owner, name, guarded);
+}

@@ -1,4 +1,5 @@
 import { type Micros, SECOND } from "../../core/kernel/index.js";
+import { EXCERPT_LINES } from "../../core/view/index.js";
 import {
   type Collected,
   Decoder,
@@ -14,6 +15,7 @@ import type { Entry } from "./entry.js";
 import { HostLog, type Timed } from "./host-log.js";
 import type { Match, Matchers } from "./matcher.js";
 import type { Finding, Said } from "./program.js";
+import { isComplaint } from "./programs/last-words.js";
 import type { Name } from "./sources/index.js";
 
 /** The beginning of a file shows its direction, year, zone and host before the first message gets its time. */
@@ -182,8 +184,9 @@ export class FileReader {
       }
     }
     const match = matcher?.match(logged?.message ?? message.text) ?? null;
-    if (match !== null) this.#say(match, log, timed);
-
+    const isRoutine = match !== null && this.#say(match, log, timed);
+    if (this.#order <= EXCERPT_LINES && !isRoutine && isComplaint(log.entryOf(timed)))
+      log.complaint ||= message.line;
     log.add(timed);
   }
 
@@ -212,11 +215,14 @@ export class FileReader {
     return log;
   }
 
-  #say({ program, row, groups }: Match, log: HostLog, timed: Timed): void {
+  /** Returns whether the message is routine. */
+  #say({ program, row, groups }: Match, log: HostLog, timed: Timed): boolean {
     log.understood += timed.message.lines;
-    if (row.says === undefined) return;
+    if (row.says === undefined) return true;
     const entry = log.entryOf(timed);
-    this.#report(row.says(groups, entry, log.contextOf(program)), entry, timed);
+    const said = row.says(groups, entry, log.contextOf(program));
+    this.#report(said, entry, timed);
+    return Array.isArray(said) && said.length === 0;
   }
 
   #report(said: Said | readonly Said[] | null, entry: Entry, timed: Timed): void {

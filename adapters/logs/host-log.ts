@@ -26,6 +26,8 @@ const STACK =
 export class HostLog {
   lines = 0;
   understood = 0;
+  /** The first of its first lines that reports trouble and is not known as routine; 0 if there is none. */
+  complaint = 0;
   first: Timed;
   last: Timed;
   previous: Timed | null = null;

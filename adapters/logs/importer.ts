@@ -64,9 +64,11 @@ export class Importer implements FileSink<FileReader> {
     }
     const logs = [...reader.hosts.values()];
     const began = logs.map((log) => mark("log.began", log, log.first, {}));
-    const ended = logs.map((log) =>
-      mark("log.ended", log, log.last, { lines: log.lines, understood: log.understood }),
-    );
+    const ended = logs.map((log) => {
+      const { lines, understood, complaint } = log;
+      const data = { lines, understood, ...(complaint > 0 && { complaint }) };
+      return mark("log.ended", log, log.last, data);
+    });
     this.#files.push({ file, pathHost, began, ended, offset: reader.clock.shown });
   }
 

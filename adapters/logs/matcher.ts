@@ -123,7 +123,7 @@ function attempt(candidate: Match, text: string): Match | null {
 
 /** Tags under which other programs log: wrappers, shells, and containers by their ID. */
 const WRAPPER =
-  /^(?:|docker|podman|rkt|runc|conmon|env|(?:ba|da)?sh|hyperkube|.*[-_]wrapper|.*\.sh|(?:docker\/)?[0-9a-f]{12,64})$/;
+  /^(?:|docker|dockerd-current|journal|podman|rkt|runc|conmon|env|(?:ba|da)?sh|hyperkube|.*[-_]wrapper|.*\.sh|(?:docker\/)?[0-9a-f]{12,64})$/;
 
 /** The tables for each tag. */
 export class Matchers {

@@ -35,7 +35,7 @@ export interface Context {
 export interface Message {
   /** A text that the message contains, or a pattern. The first row that matches decides. */
   readonly match: string | RegExp;
-  /** Returns the facts of the message. A row without it marks a message as understood and routine. */
+  /** Returns the facts of the message. A row without it marks a message as routine, and so does an empty list. */
   readonly says?: (
     groups: Readonly<Record<string, string>>,
     entry: Entry,

@@ -14,7 +14,7 @@ import {
   incidentPage,
   reportOf,
 } from "../../viz/report/index.js";
-import { cutShort, Timeline } from "../../viz/timeline/index.js";
+import { clockOf, cutShort, Timeline } from "../../viz/timeline/index.js";
 import { wantsColour } from "../../viz/tui/index.js";
 import { fileKind } from "./file-kind.js";
 import {
@@ -128,7 +128,8 @@ async function report(
     say(`${printable(storyOf(timeline).sentence)}.`);
   } else {
     const colour = wantsColour(process.stdout);
-    process.stdout.write(formatReport(reportOf(timeline, context), { colour }));
+    const time = clockOf(timeline.header).format;
+    process.stdout.write(formatReport(reportOf(timeline, context), { colour, time }));
   }
 }
 

@@ -18,6 +18,7 @@ export {
   describeFault,
   ETCD_FAILURES,
   ETCD_UNIT,
+  EXCERPT_LINES,
   FACT_DESCRIPTIONS,
   FACT_KINDS,
   type FactKind,

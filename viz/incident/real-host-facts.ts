@@ -1,10 +1,7 @@
 import type { Micros } from "../../core/kernel/index.js";
-import { printable, textOf } from "../../core/view/index.js";
+import { EXCERPT_LINES, printable, textOf } from "../../core/view/index.js";
 import { facts, factsBack, type LoggedFact, type Timeline } from "../timeline/index.js";
 import { readingOf } from "./imported.js";
-
-/** Logs of up to this many lines were picked by hand. */
-const EXCERPT_LINES = 60;
 
 /** Whether somebody picked these lines. An error that would be noise in a whole journal is then what they ask about. */
 export function isExcerpt(timeline: Timeline): boolean {

@@ -10,6 +10,9 @@ const MINUTE = 60 * SECOND;
 /** A node that is back within this time has only rebooted or restarted its kubelet. */
 const NOT_READY_MAX = 10 * MINUTE;
 
+/** A boot has checked its file systems within this time. */
+const BOOT_MAX = 15 * MINUTE;
+
 /** Runs have some of the same facts, but their measures find the outage itself. */
 function sign(kind: string, harm: Sign["harm"]): Sign {
   return {
@@ -31,9 +34,17 @@ function crash(fact: LoggedFact, timeline: Timeline): Harm | null {
 }
 
 /** A file system may need recovery after an orderly shutdown too. It counts only if the log lacks the boot before. */
-function uncleanBoot({ host, index }: LoggedFact, timeline: Timeline): Harm | null {
+function uncleanBoot(fact: LoggedFact, timeline: Timeline): Harm | null {
+  const { host, index } = fact;
   const [down] = factsBack(timeline, ["host.down"], index, { host });
-  if (down !== undefined) return null;
+  // journald says the same when only its own process was killed.
+  const isRestart = around(timeline, fact, ["host.out-of-memory", "systemd.unit"], MINUTE).some(
+    ({ kind, data }) =>
+      kind === "host.out-of-memory" ||
+      (data.unit === "systemd-journald.service" && data.active === "failed"),
+  );
+  const isEarly = isExcerpt(timeline) || around(timeline, fact, ["log.began"], BOOT_MAX).length > 0;
+  if (down !== undefined || isRestart || !isEarly) return null;
   return { cause: "unclean-reboot", text: `${host} had gone down without a shutdown` };
 }
 
@@ -86,11 +97,19 @@ export const HOST_SIGNS: readonly Sign[] = [
         }
       : null,
   ),
+  sign("log.problem", (fact, timeline) =>
+    isExcerpt(timeline) ? { cause: said(fact, "cause"), hosts: [] } : null,
+  ),
   condition("MemoryPressure", () => ({ cause: "unknown" })),
   condition("NotReady", (fact, timeline) => {
     const later = around(timeline, fact, ["node.condition"], 0, NOT_READY_MAX);
     const isBack = later.some(({ data }) => data.condition === "NotReady" && data.holds === false);
     return isBack && !isExcerpt(timeline) ? null : { cause: "unknown" };
   }),
+  sign("host.down", (fact, timeline) =>
+    isExcerpt(timeline) && fact.data.reason === "unexplained-reboot"
+      ? { cause: "unknown", text: `${fact.host} rebooted, and these lines show no shutdown` }
+      : null,
+  ),
   sign("node.rebooted", (_, timeline) => (isExcerpt(timeline) ? { cause: "unknown" } : null)),
 ];

@@ -1,5 +1,5 @@
 import { SECOND } from "../../core/kernel/index.js";
-import { listNames } from "../../core/view/index.js";
+import { formatDuration, listNames, numberOf } from "../../core/view/index.js";
 import { facts, factsBack, findFact, type LoggedFact, type Timeline } from "../timeline/index.js";
 import { isImported } from "./imported.js";
 import type { Problem } from "./problem.js";
@@ -27,7 +27,7 @@ type Verdict = readonly [cause: string, text: string, evidence: LoggedFact];
 
 const EVIDENCE = [
   ...["host.out-of-memory", "host.disk-full", "host.disk-error", "host.settings-rejected"],
-  ...["host.last-words", "update.engine-missing", "update.failed"],
+  ...["host.last-words", "update.engine-missing", "update.failed", "etcd.slow-sync"],
 ];
 
 /** Whether a fact is about a unit. The kernel and the text forms of the journal name only the program. */
@@ -110,6 +110,15 @@ const VERDICTS: readonly ((failure: Failure) => Verdict | false | undefined)[] =
     const error = failure.near.find(({ kind }) => kind === "host.disk-error");
     const isHit = /input\/output error|read-only file system/i.test(said(words, "message"));
     return isHit && error && ["disk-error", `a disk of ${failure.host} failed`, error];
+  },
+  (failure) => {
+    // k3s and the controllers of Kubernetes end when they cannot renew their lease in etcd.
+    const isLost = /leader ?election lost/.test(said(own(failure, "host.last-words"), "message"));
+    const sync = failure.near.find(({ kind }) => kind === "etcd.slow-sync");
+    const took = formatDuration(numberOf(sync?.data ?? {}, "took"));
+    return (
+      isLost && sync && ["slow-disk", `it lost its lease after a sync of etcd took ${took}`, sync]
+    );
   },
   (failure) => {
     const words = own(failure, "host.last-words");

@@ -322,10 +322,16 @@ function whyLockHeld(timeline: Timeline, question: Asked, wait: LoggedFact): Rea
     const why = question.explain("waits", { hosts: [holder], index: last.index });
     return { ...why, text: `${holder} held it, and ${why.text}`, facts: [...why.facts, ...shown] };
   }
-  if (held < HOLD_MAX) return reason("reboot-lock-held", [holder], `${holder} held it`, ...shown);
-  const text = `${holder} held it for at least ${formatDuration(held)}, far longer than a reboot takes`;
   const missing = [
     `whether ${holder} still exists and runs: see the list of hosts, and its journal`,
   ];
+  if (held < HOLD_MAX) {
+    // Without its log, a holder that reboots looks like one that is gone.
+    const text = `${holder} held it`;
+    return hasLog
+      ? reason("reboot-lock-held", [holder], text, ...shown)
+      : { who: [], text, facts: shown, missing };
+  }
+  const text = `${holder} held it for at least ${formatDuration(held)}, far longer than a reboot takes`;
   return { ...reason("stale-reboot-lock", [holder], text, ...shown), missing };
 }

@@ -213,7 +213,7 @@ describe("no cause is guessed", () => {
     expect([...facts(timeline, ["host.down"])].map(({ data }) => data.reason)).toEqual([
       "unexplained-reboot",
     ]);
-    expect(problemsIn(timeline)).toEqual([]);
+    expect(storyOf(timeline).rootCause.kind).toBe("unknown");
   });
 });
 

@@ -1,6 +1,7 @@
-import { formatDuration, listNames, textOf, textsOf } from "../../core/view/index.js";
+import { formatDuration, listNames, numberOf, textOf, textsOf } from "../../core/view/index.js";
 import {
   compareNames,
+  facts,
   factsBack,
   type LoggedFact,
   lastFact,
@@ -19,7 +20,7 @@ import { unobservedTime } from "./outages.js";
 import type { Problem, ProblemKind, Story, StoryStep, ToldCause } from "./problem.js";
 import { problemsIn } from "./problems.js";
 import type { Question } from "./question.js";
-import { isExcerpt } from "./real-host-facts.js";
+import { isExcerpt, said } from "./real-host-facts.js";
 import { joinReasons, type Reason } from "./reason.js";
 import { type RootCause, rootCause } from "./root-cause.js";
 import { lengthOf, OTHER_TIMES_MAX } from "./spanned.js";
@@ -153,6 +154,17 @@ function withoutProblem(timeline: Timeline): Story {
           "unknown",
         )
       : plainStory("Nothing went wrong");
+  }
+  const end = [...facts(timeline, ["log.ended"])].find(({ data }) => "complaint" in data);
+  if (end !== undefined && isExcerpt(timeline)) {
+    const line = `${said(end, "file")}:${numberOf(end.data, "complaint")}`;
+    return {
+      ...plainStory(
+        "These lines report trouble, but show neither an outage nor a cause",
+        "unknown",
+      ),
+      notKnown: [`what led to ${line}: see the whole journals of all hosts from before that line`],
+    };
   }
   // Most lines of a whole journal are those of other programs, but systemd would have reported their failures.
   const hasUnits = !isExcerpt(timeline) && timeline.ofKind(-1, "systemd.unit", 1) >= 0;

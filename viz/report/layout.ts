@@ -6,6 +6,8 @@ export const ROWS_MAX = 24;
 export interface TextOptions {
   /** Whether to use the colours of a terminal. */
   readonly colour: boolean;
+  /** Formats a time of the log, given in µs. Default: as the time since it began. */
+  readonly time?: (at: number) => string;
 }
 
 export type Tone = "good" | "bad" | "warn" | "dim" | "bold";

@@ -19,22 +19,25 @@ import {
   WIDTH,
 } from "./layout.js";
 
+type Time = (at: Micros) => string;
+
 /** Formats a report as text with at most 100 columns. */
 export function formatReport(report: Report, options: TextOptions): string {
   const tone = tonerOf(options);
+  const { time = formatTime } = options;
   const lines = [
     ...(report.cutShort === undefined ? [] : [tone(report.cutShort, "warn"), ""]),
     ...summary(report, tone),
-    ...verdicts(report, tone),
+    ...verdicts(report, tone, time),
     ...problems(report, tone),
-    ...violations(report, tone),
+    ...violations(report, tone, time),
     ...expectations(report, tone),
-    ...leaders(report, tone),
-    ...units(report, tone),
+    ...leaders(report, tone, time),
+    ...units(report, tone, time),
     ...hosts(report, tone),
-    ...faults(report, tone),
-    ...events("operator", "action", report.operations, tone),
-    ...events("daemons", "fact", report.daemons ?? [], tone),
+    ...faults(report, tone, time),
+    ...events("operator", "action", report.operations, tone, time),
+    ...events("daemons", "fact", report.daemons ?? [], tone, time),
     ...tail(report),
   ];
   return `${lines.join("\n")}\n`;
@@ -65,13 +68,13 @@ function ratio(speed: number | null): string {
 const LOSSES_MAX = 8;
 
 /** The two verdicts: how the cluster fared, and whether the run went as its scenario expected. */
-function verdicts(report: Report, tone: Toner): string[] {
+function verdicts(report: Report, tone: Toner, time: Time): string[] {
   const { losses } = report.cluster;
   const others = losses.length - LOSSES_MAX;
   return [
     "",
     healthVerdict(report, tone),
-    ...losses.slice(0, LOSSES_MAX).flatMap((loss) => paragraph(`  ${lossText(loss)}`, 4)),
+    ...losses.slice(0, LOSSES_MAX).flatMap((loss) => paragraph(`  ${lossText(loss, time)}`, 4)),
     ...(others > 0 ? [`  and ${count(others)} more (--json lists all)`] : []),
     ...(report.log === "run" ? scenarioVerdict(report, tone, Number.POSITIVE_INFINITY) : []),
   ];
@@ -117,7 +120,10 @@ const SCENARIO_VERDICTS: Readonly<Record<string, readonly [string, Tone]>> & {
   incomplete: ["INCOMPLETE", "warn"],
 };
 
-function lossText({ what, name, times, duration, longest, since, text }: ReportLoss): string {
+function lossText(
+  { what, name, times, duration, longest, since, text }: ReportLoss,
+  time: Time,
+): string {
   if (what === "other" || text !== undefined) return printable(text ?? name);
   const thing = {
     quorum: name === "" ? "etcd: no quorum" : `etcd (${name}): no quorum`,
@@ -130,7 +136,7 @@ function lossText({ what, name, times, duration, longest, since, text }: ReportL
   if (what === "lease") return printable(times === 1 ? thing : `${thing} ${times} times`);
   if (times === 0) return printable(what === "unit" ? `${name}: never ran` : `${thing} yet`);
   const total = times === 1 ? "" : `, ${times} times, at most ${formatDuration(longest)}`;
-  const end = since === null ? "" : `; since ${formatTime(since)}`;
+  const end = since === null ? "" : `; since ${time(since)}`;
   return printable(`${thing} for ${formatDuration(duration)}${total}${end}`);
 }
 
@@ -144,20 +150,20 @@ function problems(report: Report, tone: Toner): string[] {
   return ["", tone("problems", "bold"), ...lines, ...rest(report.problems.length)];
 }
 
-function violations(report: Report, tone: Toner): string[] {
+function violations(report: Report, tone: Toner, time: Time): string[] {
   if (report.violations.length === 0) return [];
   const lines = ["", `${tone("invariants", "bold")}  ${tone("violated", "bad")}`];
   for (const violation of report.violations.slice(0, ROWS_MAX)) {
     lines.push(...paragraph(`  ✗ ${violation.text}`, 4).map((line) => tone(line, "bad")));
-    lines.push(...paragraph(`    ${where(violation)}`, 4));
+    lines.push(...paragraph(`    ${where(violation, time)}`, 4));
   }
   const advice = report.isOrrerysFault === true ? paragraph(`  ${SELF_CHECK_ADVICE}`, 2) : [];
   return [...lines, ...rest(report.violations.length), ...advice];
 }
 
-function where(event: ReportEvent): string {
+function where(event: ReportEvent, time: Time): string {
   const hosts = event.hosts.length > 0 ? event.hosts.join(", ") : event.host;
-  return `at ${formatTime(event.at)}, #${event.seq}${hosts === "" ? "" : `, on ${printable(hosts)}`}`;
+  return `at ${time(event.at)}, #${event.seq}${hosts === "" ? "" : `, on ${printable(hosts)}`}`;
 }
 
 /** Logs contain texts such as `1 leaders by 60 s`. */
@@ -179,7 +185,7 @@ function expectations(report: Report, tone: Toner): string[] {
   return [...lines, ...rest(report.expectations.length)];
 }
 
-function leaders(report: Report, tone: Toner): string[] {
+function leaders(report: Report, tone: Toner, time: Time): string[] {
   if (report.reigns.length === 0) return [];
   const gaps =
     report.leaderless === 0 ? "" : `, without a leader for ${formatDuration(report.leaderless)}`;
@@ -187,8 +193,8 @@ function leaders(report: Report, tone: Toner): string[] {
   const rows = report.reigns.map((reign: ReportLeader) => [
     printable(reign.host),
     `term ${reign.term}`,
-    formatTime(reign.from),
-    until(reign.to),
+    time(reign.from),
+    until(reign.to, time),
     formatDuration(reign.duration),
   ]);
   const columns: Column[] = [
@@ -201,7 +207,7 @@ function leaders(report: Report, tone: Toner): string[] {
   return ["", `${tone("leaders", "bold")}  ${head}`, ...table(columns, rows, tone)];
 }
 
-function units(report: Report, tone: Toner): string[] {
+function units(report: Report, tone: Toner, time: Time): string[] {
   if (report.units.length === 0) return [];
   const rows = report.units.map((unit) => [
     printable(unit.unit),
@@ -216,7 +222,7 @@ function units(report: Report, tone: Toner): string[] {
     String(unit.outages),
     lost(unit.longestOutage),
     String(unit.moves),
-    unit.firstActive === null ? "never" : formatTime(unit.firstActive),
+    unit.firstActive === null ? "never" : time(unit.firstActive),
   ]);
   const columns = [
     left("unit"),
@@ -258,11 +264,11 @@ function hosts(report: Report, tone: Toner): string[] {
   return ["", ...paragraph(`${tone("hosts", "bold")}  ${head}`, 2), ...table(columns, rows, tone)];
 }
 
-function faults(report: Report, tone: Toner): string[] {
+function faults(report: Report, tone: Toner, time: Time): string[] {
   if (report.faults.length === 0) return [];
   const rows = report.faults.map((fault: ReportFault) => [
-    formatTime(fault.from),
-    until(fault.to),
+    time(fault.from),
+    until(fault.to, time),
     formatDuration(fault.duration),
     `#${printable(fault.id)} ${fault.sentence}`,
   ]);
@@ -270,13 +276,15 @@ function faults(report: Report, tone: Toner): string[] {
   return ["", `${tone("faults", "bold")}  ${report.faults.length}`, ...table(columns, rows, tone)];
 }
 
-function events(title: string, column: string, all: readonly ReportEvent[], tone: Toner): string[] {
+function events(
+  title: string,
+  column: string,
+  all: readonly ReportEvent[],
+  tone: Toner,
+  time: Time,
+): string[] {
   if (all.length === 0) return [];
-  const rows = all.map((event) => [
-    formatTime(event.at),
-    `#${event.seq}`,
-    event.sentence ?? event.text,
-  ]);
+  const rows = all.map((event) => [time(event.at), `#${event.seq}`, event.sentence ?? event.text]);
   return ["", tone(title, "bold"), ...table([right("at"), right("seq"), left(column)], rows, tone)];
 }
 
@@ -297,6 +305,6 @@ function lost(time: Micros): string {
   return time === 0 ? "-" : formatDuration(time);
 }
 
-function until(to: Micros | null): string {
-  return to === null ? "end" : formatTime(to);
+function until(to: Micros | null, time: Time): string {
+  return to === null ? "end" : time(to);
 }

@@ -1,6 +1,6 @@
 import type { LogHeader, LogRecord } from "../../core/kernel/index.js";
 import { formatReport, reportOf } from "../report/index.js";
-import { Timeline } from "../timeline/index.js";
+import { clockOf, Timeline } from "../timeline/index.js";
 import { followLog, type LogTail } from "./log-tail.js";
 import { keepNotes, type NoteBook } from "./note-book.js";
 import type { Player } from "./player.js";
@@ -74,7 +74,7 @@ export async function openReplay(
       ...(path === undefined ? {} : { path }),
       ...(commandLine === undefined ? {} : { commandLine }),
     });
-    stdout.write(formatReport(report, { colour }));
+    stdout.write(formatReport(report, { colour, time: clockOf(timeline.header).format }));
     return { mode: "report", seq: null, bookmarks: options.bookmarks ?? [] };
   }
   const show = (options.lines ?? wantsLines()) ? showLines : await loadScreen();

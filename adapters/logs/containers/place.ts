@@ -22,7 +22,7 @@ const STATIC_POD = /^(?:etcd|kube-(?:apiserver|controller-manager|scheduler))-(.
 /** Names of files and folders that say what is in them, but not whose it is. */
 const GENERAL = new RegExp(
   `^(?:${[
-    "var|logs?|tmp|lib|run|pods|containers|rotated|current|previous|old|out|output|std(?:in|out|err)|tail|status|debug|all|merged",
+    "var|logs?|dev|fd|tmp|lib|run|pods|containers|rotated|current|previous|old|out|output|std(?:in|out|err)|tail|status|debug|all|merged",
     "journal(?:d|ctl.*)?|syslog|messages|daemon|kern|kernel|dmesg.*|console|serial|boot|system|systemd|upstart|events?|drain|describe",
     "etcd[23]?|etcd-member|k3s|rke2(?:-server)?|kubelet|crio|containerd|dockerd?|kured|zincati|locksmithd?|update[-_]engine|fleetd?|rauc|rpm-ostreed?",
     "sos_commands|host_service_logs|masters|workers|host-collectors|cluster-resources|namespaces|core|.*_service",

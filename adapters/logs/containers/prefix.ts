@@ -73,6 +73,11 @@ const PREFIXES: readonly Prefix[] = [
     },
   },
   {
+    // A journal whose times were cut off.
+    pattern: /^(?=(?:[a-zA-Z][\w.-]{0,252} )?[a-zA-Z(][\w.()-]{0,127}\[\d{1,10}\]: |kernel: )/,
+    read: (_, line) => spoken(line, null),
+  },
+  {
     // kubectl logs --prefix.
     pattern: /^\[pod\/([\w.-]{1,253})\/([\w.-]{1,253})\] /,
     read: ([, pod, container], rest) => {

@@ -31,9 +31,14 @@ export const FLEETD: Program = {
       /(?:Engine leadership acquisition failed|Unable to determine (?:current lessee|cluster engine version|agent's desired state)|Failed (?:fetching \w+ from Registry|(?:un)?scheduling Unit\S+ \w+ Machine\S+?)): (?<reason>.*(?:timeout reached|deadline exceeded|cluster is unavailable).*)/,
       "fleet.request-failed",
     ),
+    // Before version 0.11, fleet cancels a request at its deadline.
+    row(/Failed getting response from \S+ cancelled/, "fleet.request-failed", {
+      reason: "timeout reached",
+    }),
+    { match: "Failed getting response from", says: () => null },
     {
       match:
-        /Establishing etcd connectivity|Failed getting response from|EngineReconciler completed task|(?:Writing|Removing|Triggered|Instructing) systemd/,
+        /Establishing etcd connectivity|EngineReconciler completed task|(?:Writing|Removing|Triggered|Instructing) systemd/,
     },
   ],
 };

@@ -2,7 +2,7 @@ import { textOf } from "../../../core/view/index.js";
 import type { Entry } from "../entry.js";
 import type { Message, Program, Said } from "../program.js";
 import { errorOf } from "./last-words.js";
-import { quoted, row, withError } from "./said.js";
+import { cause, quoted, row, withError } from "./said.js";
 
 /** A condition of a node begins or ends. */
 function condition(match: Message["match"], name: string, holds = true): Message {
@@ -34,6 +34,12 @@ export const KUBELET: Program = {
   name: "kubelet",
   tags: /^(?:kubelet|hyperkube|kubenswrapper|k3s|rke2|k0s|microk8s|origin-node|atomic-openshift-node|node-controller|kubernetes-event)/,
   messages: [
+    // The kubelet then ends with a misleading error about its bootstrap kubeconfig.
+    cause(
+      /bootstrap client certificate (?:in \S+ )?is expired/,
+      "tls-expired",
+      (host) => `the client certificate of the kubelet on ${host} had expired`,
+    ),
     {
       match: /^command failed|[Ff]ailed to run [Kk]ubelet|[Ff]ailed to load [Kk]ubelet config/,
       says: (_, entry) => {
@@ -63,7 +69,7 @@ export const KUBELET: Program = {
     condition(becomes("NodeReady"), "NotReady", false),
     condition(/Kubelet stopped posting node status/, "NotReady"),
     condition(
-      /(?:[Aa]ttempting to reclaim|must evict pod\(s\) to reclaim|node was low on resource:)"? (?:resourceName=")?\[?(?:ephemeral-storage|nodefs|imagefs|inodes|DiskPressure)|node had condition: \[DiskPressure|kubelet has disk pressure|[Ff]ailed to garbage collect required amount of images/,
+      /(?:[Aa]ttempting to reclaim|must evict pod\(s\) to reclaim|node was low on resource:)"? (?:resourceName=")?\[?(?:ephemeral-storage|nodefs|imagefs|inodes|DiskPressure)|node ha[ds] conditions?: \[DiskPressure|kubelet has disk pressure|[Ff]ailed to garbage collect required amount of images|garbage collection failed: wanted to free/,
       "DiskPressure",
     ),
     condition(
@@ -93,6 +99,11 @@ export const KUBELET: Program = {
     {
       match:
         /status is now: Node|^Starting kubelet|Shutdown manager detected|Updated Node Allocatable|Registered Node/,
+    },
+    // Every start has these, some of them at level error.
+    {
+      match:
+        /^Started kubelet|^Flag --\S+ has been deprecated|Image garbage collection (?:failed once|succeeded)|unable to find data (?:for container|in memory cache)|invalid capacity 0 on image filesystem/,
     },
   ],
 };

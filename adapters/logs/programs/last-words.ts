@@ -9,13 +9,25 @@ const WORDS_MAX = 10 * SECOND;
 const COMPLAINT =
   /error|fail|fatal|panic|emerg|unable|cannot|can't|could not|invalid|unknown|denied|not found|no such|not defined|\bbad\b/i;
 
+/** Words of trouble that does not end a process. */
+const SYMPTOM =
+  /timed? ?out|too long|refused|reject|\blost\b|cancel|exceed|corrupt|killed|not ready|unhealthy|overloaded|election|vote request|warning/i;
+
+/** Whether an entry reports trouble, by its level or its words. */
+export function isComplaint(entry: Entry): boolean {
+  const text = quoted(withError(entry));
+  return (
+    /^(?:warning|error|fatal)$/.test(entry.level) || COMPLAINT.test(text) || SYMPTOM.test(text)
+  );
+}
+
 /** Programs that start the process of a unit under their own name. */
 const LAUNCHER = /^(?:(?:ba)?sh|env|docker|podman|rkt|hyperkube|java|node|python[\d.]*|.*\.sh)$/;
 
 /** What the last words of a process show. The first that matches decides. */
 const ERRORS: readonly (readonly [error: string, words: RegExp])[] = [
   ["port-in-use", /address already in use/i],
-  ["certificate-expired", /certificate has expired/i],
+  ["certificate-expired", /certificate has expired(?!.* is before )/i],
   ["out-of-memory", /fatal error: runtime: out of memory|OutOfMemoryError/],
   [
     "settings",

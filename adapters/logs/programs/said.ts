@@ -34,6 +34,24 @@ export function quoting(match: Message["match"], kind: string, fields: Fields = 
   return { match, says };
 }
 
+/**
+ * A row whose line is a problem with this root cause, like a row of `--messages`.
+ *
+ * @param fields - `isHint` is for an error that healthy hosts have too, and that does not say whose fault it is
+ */
+export function cause(
+  match: Message["match"],
+  kind: string,
+  text: (host: string) => string,
+  fields: Fields = {},
+): Message {
+  const says = (_: unknown, { host, program, unit }: Entry): Said => ({
+    kind: "log.problem",
+    data: { cause: kind, text: text(host), program, unit, ...fields },
+  });
+  return { match, says };
+}
+
 function quotedGroups(groups: Readonly<Record<string, string | undefined>>): Fields {
   return Object.fromEntries(
     Object.entries(groups).flatMap(([name, text]) => (text ? [[name, quoted(text)]] : [])),

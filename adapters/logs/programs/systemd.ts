@@ -94,6 +94,8 @@ export const SYSTEMD: Program = {
     row(/^(?:Shutting down\.$|Syncing filesystems and block devices)/, "host.stopping"),
     row(/^Stopp(?:ed|ing) (?:target )?(?:multi-user\.target|Multi-User System)/, "host.stopping"),
     row(/^(?:Forcibly r|R)ebooting(?::| as result of) (?<reason>.+)/, "host.rebooting"),
+    // The head of `systemctl status` has no time, so the journal's lines below it give the facts.
+    { match: new RegExp(String.raw`^(?:\S{1,3} )?${NAME}(?: - .*)?\nLoaded: `), says: () => null },
     row(/^Time has been changed/, "host.clock-set"),
     { match: /^(?:(?:Reached|Stopped) target|(?:Created|Removed) slice|Listening on|Closed) / },
     { match: /^(?:(?:Unm|M)ount(?:ed|ing)|Found device|Set up automount|Startup finished) / },

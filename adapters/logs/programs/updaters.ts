@@ -144,7 +144,7 @@ export const OSTREE: Program = {
       says: (groups, entry, context) => {
         // ostree itself runs only at shutdown, to write the staged deployment.
         const isKnown = /^(?:rpm-ostreed?|ostree|bootc|zincati)$/.test(entry.program);
-        if (!isKnown && !entry.message.includes("ostree")) return null;
+        if (!isKnown && !/ostree|gpg-verify/.test(entry.message)) return null;
         return (
           failed(/^/, entry.program === "ostree" ? "finalize" : "").says?.(
             groups,

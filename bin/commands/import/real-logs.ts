@@ -56,6 +56,8 @@ function missingArgument(command: Command): never {
 function mayBeReal(path: string): boolean {
   const status = statusOf(path);
   if (path === "-" || status?.isDirectory() === true) return !scenarioNames().includes(path);
+  // A pipe, such as `<(journalctl)`, can be read only once, and scenarios are not read from one.
+  if (status?.isFIFO() === true) return true;
   if (status?.isFile() !== true || extname(path) === ".orlog" || fileKind(path) !== null)
     return false;
   return !/^\W{0,3}orrery["']?\s*:/m.test(startOfFile(path));
@@ -218,7 +220,8 @@ export function pathToShow(
   { redact }: RealLogFlags,
 ): { readonly path?: string } {
   const [path = "-", other] = paths;
-  return path === "-" || other !== undefined || redact === true
+  const isPipe = path === "-" || statusOf(path)?.isFIFO() === true;
+  return isPipe || other !== undefined || redact === true
     ? {}
     : { path: path.replace(/(.)\/+$/, "$1") };
 }

@@ -35,6 +35,7 @@ export const ETCD_FAILURES: Readonly<Record<string, string>> = {
 /** What is wrong with a certificate. */
 export const CERTIFICATE_PROBLEMS: Readonly<Record<string, string>> = {
   expired: "an expired certificate",
+  "not-yet-valid": "a certificate that was not valid yet",
   "unknown-authority": "a certificate from an unknown authority",
   "wrong-name": "a certificate for another address",
   "wrong-usage": "a certificate that is not for both client and server use",

@@ -31,7 +31,7 @@ export {
   withoutErrorName,
 } from "./host.js";
 export { nodeNames } from "./row.js";
-export { clientName } from "./simulator.js";
+export { clientName, EXCERPT_LINES } from "./simulator.js";
 export {
   describe,
   FACT_DESCRIPTIONS,

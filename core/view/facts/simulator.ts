@@ -5,6 +5,9 @@ import { actionLine, actionSentence } from "./actions.js";
 import { describeFault, faultSentence } from "./faults.js";
 import { plain, type Reader, type Row } from "./row.js";
 
+/** Real logs of up to this many lines were picked by hand. */
+export const EXCERPT_LINES = 60;
+
 /** Facts that the simulator records. No machine gives them a type, so their rows define the kinds. */
 export const SIMULATOR = {
   "cluster.leader": {
@@ -48,7 +51,7 @@ export const SIMULATOR = {
     isMinor: () => true,
   },
   "log.problem": {
-    about: "A line that a table of `--messages` names as a cause",
+    about: "A line that a table of messages names as a cause",
     sentence: ({ text }) => text("text"),
   },
   "network.resumed": {

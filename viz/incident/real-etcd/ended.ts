@@ -39,8 +39,15 @@ const removedWhileServing: EndRule = (history, { host, fact, failures }) => {
     "etcd.started",
     "etcd.ready",
     "etcd.role",
+    "etcd.peer-unreachable",
   );
-  const last = before.findLast((each) => each.host === host && each.data.lead !== "");
+  // Only a member that was accepted has connections to lose.
+  const last = before.findLast(({ kind, data, ...each }) => {
+    const wasConnected = data.how === "closed" || data.how === "broken";
+    return (
+      each.host === host && (kind === "etcd.peer-unreachable" ? wasConnected : data.lead !== "")
+    );
+  });
   if (last === undefined || last.kind === "etcd.started") return null;
   const missing = [`who removed ${host}: see the logs of the other members`];
   return { who: [host], text: "was told that it had been removed", facts: [fact], missing };
@@ -52,9 +59,7 @@ const failed: EndRule = (history, down) => {
   if (failure === undefined) return null;
   const word = textOf(failure.data, "failure");
   const isRemoved = word === "removed";
-  const text = isRemoved
-    ? "was started with its old data after its removal"
-    : (ETCD_FAILURES[word] ?? "");
+  const text = isRemoved ? "ran with its old data after its removal" : (ETCD_FAILURES[word] ?? "");
   const removal = history
     .all("etcd.member-removed")
     .findLast(({ data }) => isRemoved && data.name === host);

@@ -128,6 +128,16 @@ export const badCertificate: MemberRule = (history, question) => {
   const proof = shown.find(({ data }) => "expiredAt" in data);
   const since = proof === undefined ? "" : ` (valid until ${textOf(proof.data, "expiredAt")})`;
   const text = owners.length > 0 ? `had ${what}${since}` : `the other side had ${what}${since}`;
+  if (problem === "not-yet-valid") {
+    const missing = [
+      `whose clock is wrong: compare \`date -u\` on ${first.host} and at the issuer`,
+    ];
+    return {
+      ...blame(history, "clock-skew", [], text, ...shown.slice(0, 1)),
+      who: owners,
+      missing,
+    };
+  }
   const kind = problem === "expired" ? "tls-expired" : "tls-wrong-certificate";
   return blame(history, kind, owners, text, ...firstOfEach(shown, judgeOf).slice(0, 3));
 };

@@ -34,8 +34,16 @@ const tooFewRan: LossRule = (history, { outage, voters, downs }, question) => {
   const away = Math.max(0, ...counts);
   if (2 * away < voters.length) return null;
   const reasons = downs.map((down) => whyEnded(question, down));
+  // The others close their connections to a member that they remove, which looks like their end.
+  const removed = reasons.find(
+    ({ cause, facts }) => cause === undefined && facts[0]?.data.failure === "removed",
+  );
+  if (removed !== undefined) return removed;
   const hosts = downs.map(({ host }) => host);
-  const joined = joinEnds(hosts, reasons);
+  const ends = joinEnds(hosts, reasons);
+  const isPartial = history.all("etcd.member-added").some(({ data }) => data.isWhole === false);
+  const more = isPartial ? ["whether etcd has more members: see `etcdctl member list`"] : [];
+  const joined = { ...ends, missing: [...(ends.missing ?? []), ...more] };
   const left = voters.length - away;
   const needed = Math.floor(voters.length / 2) + 1;
   const text =
@@ -49,7 +57,8 @@ const tooFewRan: LossRule = (history, { outage, voters, downs }, question) => {
   const isOrderly = downs.every(({ fact, to }) => fact.data.reason === "stopped" && to !== null);
   const times = downs.map(({ from }) => from);
   const isRolling = isOrderly && Math.max(...times) - Math.min(...times) > SECOND;
-  const kind = isRolling ? "rolling-restart-too-fast" : left === 0 ? "all-down" : "majority-down";
+  const isAll = left === 0 && (!isPartial || voters.length > 2);
+  const kind = isRolling ? "rolling-restart-too-fast" : isAll ? "all-down" : "majority-down";
   const cause = rootCause(kind, history.hostsAmong(hosts), ...joined.facts);
   if (!isRolling) return { ...joined, text, cause };
   return {

@@ -20,6 +20,7 @@ export const linkErrorOf = (error: string): string | null => firstOf(LINKS, erro
 
 /** Go before 1.21 answers every certificate that it refuses with the alert "bad certificate". */
 const CERTIFICATES = [
+  [/not yet valid: current time \S+ is before/, "not-yet-valid"],
   [/certificate has expired|tls: expired certificate/, "expired"],
   [/unknown authority|unknown certificate authority/, "unknown-authority"],
   [/certificate is (?:not )?valid for|does not match any of|contain any IP SANs/, "wrong-name"],
@@ -44,12 +45,21 @@ const FAILURES = [
   ],
   [/read wal error|failed to read WAL|[Cc]heckInitialHashKV|data inconsistency/, "damaged"],
   [/address already in use/, "port-in-use"],
-  [/cannot assign requested address|not a member of the etcd cluster/, "address-changed"],
+  [/not a member of the etcd cluster/, "address-changed"],
   [/error verifying flags|failed to verify flags|flag provided but not defined/, "settings"],
   [/couldn't find local name|--initial-cluster|error validating peerURLs/, "settings"],
   [/conflicting environment variable|multiple discovery or bootstrap flags/, "settings"],
   [/(?:pem|crt|key): (?:no such file|permission denied)|cannot access data directory/, "settings"],
+  // The first is written after a failed bootstrap as after a loss of data, the second after any error.
+  [/has previously registered with|was used, but failed to bootstrap/, ""],
   [/discovery: |discovery token|discovery service/, "discovery"],
 ] as const;
 
-export const failureOf = (error: string): string => firstOf(FAILURES, error) ?? "";
+/**
+ * @param hasData - whether the member found data as it started. If so, it once had the address at which it cannot listen; if not, that
+ *   address is a mistake in its settings.
+ */
+export function failureOf(error: string, hasData: unknown): string {
+  if (!error.includes("cannot assign requested address")) return firstOf(FAILURES, error) ?? "";
+  return hasData === true ? "address-changed" : hasData === false ? "settings" : "";
+}

@@ -164,6 +164,8 @@ export class Life {
   isReached(fact: Finding): void {
     const first = Math.min(...[...this.#reports.values()].map(({ at }) => at));
     const isLogged = this.#isLogged(fact.at);
+    // A reboot is certain. With whole seconds, a peer may reach the new process before the line of its start.
+    if (isLogged && this.#reports.has("host")) this.#settle();
     const isBack = !isLogged && fact.at - first > RECONNECT_MAX && this.#settle();
     const isPastLog = fact.at > (this.log?.to ?? 0) + PROBE_INTERVAL;
     const isAway =
@@ -254,7 +256,9 @@ export class Life {
       this.#stop(sign, { reason: "crashed" }, isFiner ? noticed.at : sign.at);
     } else if (sign === host) {
       const timeout = first("silent", "no-route");
-      const at = noticed?.at ?? (timeout && timeout.at - READ_TIMEOUT);
+      // A stream that times out is also reported as closed.
+      const isSilent = timeout !== undefined && timeout.at - (noticed ?? timeout).at < SECOND / 10;
+      const at = isSilent ? timeout.at - READ_TIMEOUT : noticed?.at;
       const data = { reason: "crashed", ...(at === undefined && { orLater: true }) };
       this.#stop(sign, data, Math.max(sign.at, at ?? sign.at));
     } else if (!this.hasRun) this.#stop(sign, { reason: "not-running" });

@@ -111,6 +111,29 @@ function initialMembers(known: readonly Finding[], changes: Changes): Finding[] 
   return [...members.values()];
 }
 
+/**
+ * The members whose log begins in the middle of a start, each with the line that shows it. A member that serves does not become ready,
+ * is not added itself, and does not see two additions at once.
+ */
+function startsBeforeLog(sorted: readonly Finding[]): Map<string, Finding> {
+  const starts = new Map<string, Finding>();
+  const additions = new Map<string, Finding>();
+  const decided = new Set<string>();
+  for (const fact of sorted) {
+    const { kind, host, data, at } = fact;
+    if (decided.has(host)) continue;
+    if (kind === "etcd.started" || kind === "etcd.ready") decided.add(host);
+    const isAddition = kind === "etcd.member-added";
+    const before = additions.get(host);
+    const isBurst =
+      before !== undefined && before.data.member !== data.member && at - before.at < SECOND / 10;
+    const isReady = kind === "etcd.ready" && before !== undefined && at - before.at < BIRTH_MAX;
+    if (isReady || (isAddition && (data.name === host || isBurst))) starts.set(host, fact);
+    if (isAddition) additions.set(host, fact);
+  }
+  return starts;
+}
+
 /** Tells changes of membership from the history that a member replays between its start and its first service. */
 class Changes {
   /** Whether a member has listed all members. */
@@ -119,7 +142,7 @@ class Changes {
   readonly #replayed = new Set<string>();
 
   constructor(sorted: readonly Finding[]) {
-    const starting = new Map<string, Finding>();
+    const starting = startsBeforeLog(sorted);
     for (const fact of sorted) {
       const { kind, host, data } = fact;
       if (kind === "etcd.started") starting.set(host, fact);

@@ -1,7 +1,7 @@
 import { SECOND } from "../../../../core/kernel/index.js";
 import { textOf } from "../../../../core/view/index.js";
 import type { Entry } from "../../entry.js";
-import type { Message, Program, Said } from "../../program.js";
+import type { Context, Message, Program, Said } from "../../program.js";
 import { certificateErrorOf, failureOf, linkErrorOf } from "./errors.js";
 import { RAFT_MESSAGES } from "./raft-messages.js";
 import {
@@ -89,6 +89,8 @@ const PEERS: readonly Message[] = [
     /from "(?<from>[^"]*)" \(error "(?<error>.*)/,
     (value, { message }) => {
       const error = value("error", "error");
+      // A probe of the port connects and hangs up.
+      if (/^EOF\b/.test(error)) return [];
       const problem = message.includes("client endpoint") ? null : certificateErrorOf(error);
       return problem === null
         ? null
@@ -156,10 +158,18 @@ const SETTINGS: Readonly<Record<string, (text: string) => Said | Said[]>> = {
 const own = (value: Value, entry: Entry, urls: string): Said =>
   fact(IDENTITY, { ownName: value("", "name"), ownAddress: itemsOf("", entry, urls)[0] ?? "" });
 
+/** A key in the memory of a file: whether the last start found data. Absent if the file has no start. */
+const HAS_DATA = "etcd has data";
+
 const LIFE: readonly Message[] = [
-  row(/^Running: $|^Running:$|etcd Version: /, /Version: (?<version>\S+)/, (value) =>
-    start(0, { version: value("version") }),
-  ),
+  row(/^Running: $|^Running:$|etcd Version: /, /Version: (?<version>\S+)/, (value, _, memory) => {
+    memory.set(HAS_DATA, false);
+    return start(0, { version: value("version") });
+  }),
+  row(/already (?:been )?initialized/, null, (_, __, memory) => {
+    memory.set(HAS_DATA, true);
+    return null;
+  }),
   row("starting an etcd server", null, (value, entry) => [
     start(1, {
       ...{ version: value("", "etcd-version"), name: value("", "name") },
@@ -231,21 +241,26 @@ const HEALTH: readonly Message[] = [
   row("failed to send out heartbeat on time", /(?:timeout|exceeded) for (?<by>[^,)]+)/, (value) =>
     fact("etcd.heartbeat-late", { by: durationOf(value("by", "exceeded-duration")) }),
   ),
+  // k3s and RKE2 list the alarms as they start.
+  row(/Errors present on etcd cluster.* alarm:/, /alarm:(?<alarm>[A-Z]+)/, (value) =>
+    fact("etcd.alarm", { alarm: value("alarm"), raised: true }),
+  ),
   row(/alarm (?:\w+ )?(?:raised|disarmed)/, /alarm (?<alarm>[A-Z]+) /, (value, { message }) =>
     fact("etcd.alarm", { alarm: value("alarm", "alarm"), raised: message.includes("raised") }),
   ),
 ];
 
 /** "discovery failed" and "server error" end unrelated failures, so the error decides. */
-const failed = ({ message, fields }: Entry): Said => {
+const failed = ({ message, fields }: Entry, memory: Context["memory"]): Said => {
   const [first = ""] = message.split("\n", 1);
   const error = textOf(fields, "error") || first.replace(/^(?:etcdmain|etcdserver): /, "");
-  return fact("etcd.failed", { failure: failureOf(`${first} ${error}`), error });
+  const failure = failureOf(`${first} ${error}`, memory.get(HAS_DATA));
+  return fact("etcd.failed", { failure, error });
 };
 
 /** Messages with which a member ends. Under systemd, capnslog writes no level, so they are known by their words. */
 const FATAL = [
-  /^(?:discovery failed|server error|listener failed|failed to start etcd$|failed to verify flags)/,
+  /^(?:discovery failed|server error|(?:creating peer )?listener failed|failed to start etcd$|failed to verify flags)/,
   /^failed to (?:commit tx|begin tx|open (?:WAL|database)|(?:create|read|repair) WAL|purge \w+ )/,
   /^failed to (?:save|sync) (?:Raft|hard state|snapshot)|^failed to recover (?:v3 backend|from snap)/,
   /cannot (?:commit tx|begin tx|open database at)|raft save (?:state|snapshot)|(?:open|read|create) wal error/,
@@ -257,7 +272,11 @@ const FATAL = [
   /error verifying flags|couldn't find local name|error validating peerURLs|--initial-cluster (?:has|must)/,
   /^panic: (?:invalid (?:freelist )?page|page \d+ already freed|assertion failed: Page expected)/,
   /cannot fetch cluster info from peer urls|discovery: (?:cluster is full|duplicate|size key|too many)/,
+  /has previously registered with discovery service|was used, but failed to bootstrap the cluster/,
 ];
+
+const anyOf = (patterns: readonly RegExp[]): RegExp =>
+  new RegExp(patterns.map(({ source }) => source).join("|"));
 
 const FAILURES: readonly Message[] = [
   // k3s and RKE2 write this at level info, and never start to serve.
@@ -265,39 +284,46 @@ const FAILURES: readonly Message[] = [
     fact("etcd.failed", { failure: "address-changed", error: entry.message }),
     fact(IDENTITY, { ownName: value("name") }),
   ]),
-  row(new RegExp(FATAL.map(({ source }) => source).join("|")), null, (_, entry) => failed(entry)),
+  row(anyOf(FATAL), null, (_, entry, memory) => failed(entry, memory)),
   {
     // Every Go program panics in these words.
     match: /^(?:panic|fatal error): (?!.*no space left)/,
     says: (_, entry, { memory }) =>
-      entry.program.startsWith("etcd") || memory.has(HAS_WRITTEN) ? failed(entry) : null,
+      entry.program.startsWith("etcd") || memory.has(HAS_WRITTEN) ? failed(entry, memory) : null,
   },
 ];
 
 /** Messages that say nothing about an incident, or nothing that another one doesn't. */
 const ROUTINE = [
   /(?:start|stopp)(?:ed|ing) (?:remote peer|peer |stream|HTTP pipelining|serving peer|\w+ grpc server)/,
-  /TCP streaming connection|(?:added|removed) (?:new )?(?:remote )?peer|set message encoder|became inactive/,
-  /failed to get version|cannot get the version of member|failed to find (?:remote peer|member \w+) in cluster/,
+  /TCP streaming connection|(?:added|removed) (?:new )?(?:remote )?peer|set message encoder/,
   /(?:cluster|storage) version|enabled (?:capabilities|backend quota)|fast-forwarding|election tick advance/,
   /listening for (?:peers|client)|configuring \w+ listeners|serving (?:\w+ )?(?:client|peer|metrics)|now serving peer/,
   /(?:data dir|member dir|snapshot count|advertise client URLs) = |Git SHA: |Go Version: |Go OS\/Arch: /,
   /maximum number of CPUs|detect default host|simple token is not|Deprecated '--logger|(?:peer|client) ?TLS/,
-  /already (?:been )?initialized|starting (?:etcd )?server|opened backend db|Recovering WAL|recovered v[23] /,
+  /starting (?:etcd )?server|opened backend db|Recovering WAL|recovered v[23] /,
   /kvstore restored|init daemon|cmux::serve|grpc service status|on single port|bbolt db|Opening db file/,
   /to purge file|purged(?: file|$)|leadership transfer|promote member|configuration change through raft|^bootstrap|^Bootstrapping WAL/,
   /scheduled compaction|compact tree index|store\.index: compact|storing new hash|compacted [Rr]aft log|defragment/,
   /(?:triggering|saved|sending|sent|receiving|applying) (?:\w+ )?snapshot|start to snapshot|^restor(?:ed|ing) \w+ store/,
+  /serving \/health|\/health OK|created a new WAL segment|segmented wal file|(?:ing|ed) auto-compaction/,
+  /notify systemd for readiness|forgot to set Type=notify|recognized (?:and used )?environment variable/,
+];
+
+/** Signs of trouble whose cause other messages show. */
+const EFFECTS = [
+  /lost (?:the )?TCP streaming|became inactive|failed to get version|cannot get the version of member/,
+  /failed to find (?:remote peer|member \w+) in cluster|data-dir used by this member|\/health error/,
   /server is likely overloaded|failed to process Raft message|dropped (?:internal Raft message|Msg)|timed out sending read state/,
-  /data-dir used by this member|serving \/health|\/health (?:OK|error)|created a new WAL segment|segmented wal file/,
 ];
 
 /** etcd from 2.0 to 3.6 with each of its loggers, also inside k3s and RKE2. Frequent messages come first. */
 export const ETCD: Program = {
   name: "etcd",
-  tags: /^(?:etcd|k3s|rke2)/,
+  tags: /^(?:k3s|rke2)|(?:^|[-_./])etcd/,
   messages: [
     ...[...REQUESTS, ...PEERS, ...RAFT_MESSAGES, ...LIFE, ...MEMBERS, ...HEALTH, ...FAILURES],
-    { match: new RegExp(ROUTINE.map(({ source }) => source).join("|")) },
+    { match: anyOf(EFFECTS), says: () => null },
+    { match: anyOf(ROUTINE) },
   ],
 };

@@ -4,8 +4,10 @@ import { fact, IDENTITY, row, type Says, type Value } from "./row.js";
 /** A row for a message of the raft library, which begins with its writer. ID stands for the peer that it is about. */
 function raft(match: string, rest: string, says: Says): Message {
   const pattern = String.raw`\b(?<self>[0-9a-f]{1,16}) (?:\[[^\]]*\] )?${rest}`;
-  return row(match, new RegExp(pattern.replace("ID", "(?<peer>[0-9a-f]{1,16})")), (value, entry) =>
-    value("self") === "" ? null : says(value, entry),
+  return row(
+    match,
+    new RegExp(pattern.replace("ID", "(?<peer>[0-9a-f]{1,16})")),
+    (value, ...more) => (value("self") === "" ? null : says(value, ...more)),
   );
 }
 

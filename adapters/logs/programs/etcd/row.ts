@@ -1,12 +1,16 @@
 import { type Micros, SECOND } from "../../../../core/kernel/index.js";
 import { ETCD_UNIT, type Fields, parseTime, textOf } from "../../../../core/view/index.js";
 import type { Entry } from "../../entry.js";
-import type { Finding, Message, Said } from "../../program.js";
+import type { Context, Finding, Message, Said } from "../../program.js";
 
 /** Returns a value of a message: a group of the row's pattern, else the first of these fields of zap that it has. */
 export type Value = (group: string, ...fields: readonly string[]) => string;
 
-export type Says = (value: Value, entry: Entry) => Said | readonly Said[] | null;
+export type Says = (
+  value: Value,
+  entry: Entry,
+  memory: Context["memory"],
+) => Said | readonly Said[] | null;
 
 /**
  * A row for a message in the words of zap and of capnslog. zap has the values in fields. capnslog has them in the text,
@@ -19,7 +23,7 @@ export function row(match: string | RegExp, pattern: RegExp | null, says: Says):
       const groups = pattern?.exec(entry.message)?.groups;
       const value: Value = (group, ...fields) =>
         groups?.[group] ?? fields.reduce((text, name) => text || textOf(entry.fields, name), "");
-      const all = says(value, entry);
+      const all = says(value, entry, memory);
       if (all === null) return null;
       memory.set(HAS_WRITTEN, true);
       const self = value("self", "local-member-id");

@@ -17,6 +17,7 @@ export { NOTABLE } from "./notable.js";
 export { leaderOutages, quorumOutages, requestOutages, unobservedTime } from "./outages.js";
 export type { Problem, ProblemKind, Story, StoryStep } from "./problem.js";
 export { problemsIn } from "./problems.js";
+export { withVerdict } from "./programs/index.js";
 export { lengthOf } from "./spanned.js";
 export { stoppedUnits, storyOf, storyOfUnit, unitNames } from "./story.js";
 export { completedUnits, neverScheduled } from "./unit-problems.js";

@@ -5,6 +5,8 @@ import type { Question } from "./question.js";
 
 /** What kind of problem a cluster has, the ones that matter most first. */
 export const PROBLEM_KINDS = [
+  /** A property of the user was violated. */
+  "property",
   /** An invariant was violated. */
   "invariant",
   /** Requests of users failed. */

@@ -15,6 +15,7 @@ import { isImported } from "./imported.js";
 import { leaseProblems } from "./leases.js";
 import { requestOutages } from "./outages.js";
 import type { Problem, ProblemKind } from "./problem.js";
+import { propertyProblems } from "./programs/index.js";
 import { memberProblems } from "./real-etcd/index.js";
 import { rebootsInExcerpt } from "./real-host-boots.js";
 import { dependencyProblems } from "./real-host-units.js";
@@ -43,6 +44,7 @@ const ofRuns =
     isImported(timeline) ? [] : measure(timeline);
 
 const MEASURES: readonly Measure[] = [
+  propertyProblems,
   violations,
   requests,
   clientProblems,
@@ -87,6 +89,7 @@ const ranked = cached((timeline) => {
 
 /** Kinds by how much they matter while they last, and once they are over. */
 const RANKS: Readonly<Record<ProblemKind, readonly [lasting: number, over: number]>> = {
+  property: [-1, -1],
   invariant: [0, 0],
   requests: [1, 2],
   clients: [1, 2],

@@ -19,6 +19,7 @@ import { NOTABLE } from "./notable.js";
 import { unobservedTime } from "./outages.js";
 import type { Problem, ProblemKind, Story, StoryStep, ToldCause } from "./problem.js";
 import { problemsIn } from "./problems.js";
+import { storyOfProperty } from "./programs/index.js";
 import type { Question } from "./question.js";
 import { isExcerpt, said } from "./real-host-facts.js";
 import { joinReasons, type Reason } from "./reason.js";
@@ -40,6 +41,7 @@ const STEPS_MAX = 9;
 /** Says why the worst problem of a log happened, or one that is given. */
 export function storyOf(timeline: Timeline, problem = problemsIn(timeline)[0] ?? null): Story {
   if (problem === null) return withoutProblem(timeline);
+  if (problem.kind === "property") return storyOfProperty(timeline, problem);
   if (problem.kind === "invariant" && !problem.asks?.length)
     return violationStory(timeline, problem);
   const { why, scope } = reasonFor(timeline, problem);

@@ -1,0 +1,60 @@
+import {
+  faultSentence,
+  formatDuration,
+  listNames,
+  numberOf,
+  textOf,
+} from "../../../core/view/index.js";
+import type { Timeline } from "../../timeline/index.js";
+import type { Disturbance } from "../disturbances.js";
+import type { Clause } from "./clause.js";
+
+/** What a fault did to its host, by kind. `length` is ` for 5.0 s`. */
+const WORDS: Readonly<Record<string, (one: Disturbance, length: string) => string>> = {
+  pause: (_, length) => `was paused${length}`,
+  crash: (_, length) => `lost power${length}`,
+  "isolate-member": (_, length) => `was cut off from the other members${length}`,
+  "clock-step": ({ fields }) => {
+    const by = numberOf(fields, "by");
+    return `'s clock jumped ${by < 0 ? "back" : "ahead"} by ${formatDuration(Math.abs(by))}`;
+  },
+  "slow-disk": (_, length) => `'s disk was slow${length}`,
+  "kill-process": ({ fields }) => `'s ${textOf(fields, "unit")} was killed`,
+  "reset-connections": () => "'s connections were reset",
+  "break-watches": (_, length) => `'s watches were away${length}`,
+  "delay-writes": (_, length) => `'s writes were held back${length}`,
+  "lose-replies": ({ fields }, length) =>
+    fields.reset === true
+      ? "'s connection was reset after a write"
+      : `got no replies to writes${length}`,
+  "kill-after-write": ({ fields }) => (fields.restart === true ? "was restarted" : ""),
+};
+
+/** The hosts that a fault is about: of a partition, the smaller side. */
+export function victimsOf({ hosts, others }: Disturbance): readonly string[] {
+  return others.length > 0 && others.length < hosts.length ? others : hosts;
+}
+
+/** What a fault did; nothing if only its effect is worth telling. */
+export function faultClauses(timeline: Timeline, one: Disturbance): Clause[] {
+  const { kind, fact, fields, hosts, others } = one;
+  const end = numberOf(fields, "at") + numberOf(fields, "duration");
+  const length = end > fact.at ? ` for ${formatDuration(end - fact.at)}` : "";
+  const victims = victimsOf(one);
+  const who = listNames(victims);
+  const clause = (subject: string, text: string) =>
+    text === "" ? [] : [{ who: subject, text, facts: [fact] }];
+  if (kind === "partition" && fields.oneWay === true) {
+    return clause("", `no packets got from ${listNames(hosts)} to ${listNames(others)}${length}`);
+  }
+  if (kind === "partition") {
+    const rest = victims === hosts ? others : hosts;
+    const isAlone = hosts.length + others.length >= timeline.latest.hosts.length;
+    const from = isAlone ? "" : ` from ${listNames(rest)}`;
+    return clause(who, `${victims.length === 1 ? "was" : "were"} cut off${from}${length}`);
+  }
+  const words = Object.hasOwn(WORDS, kind) ? WORDS[kind] : undefined;
+  return words === undefined
+    ? clause("", `${faultSentence(fields, timeline.names)}${length}`)
+    : clause(who, words(one, length));
+}

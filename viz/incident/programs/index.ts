@@ -1,0 +1,11 @@
+/**
+ * Why a property of users' programs was violated: the faults, how they reached the program, and what it said then.
+ *
+ * ```ts
+ * const timeline = Timeline.of(withVerdict(header, monitor.broken), records);
+ * storyOf(timeline).sentence;
+ * // 9 was issued twice: app-2 was cut off for 5.0 s, its lease ran out, app-1 took "lock", and …
+ * ```
+ */
+export { propertyProblems, storyOfProperty } from "./story.js";
+export { type PropertyVerdict, withVerdict } from "./violation.js";

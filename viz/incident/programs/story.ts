@@ -1,0 +1,175 @@
+import { type Micros, SECOND } from "../../../core/kernel/index.js";
+import { formatDuration, printable, textOf } from "../../../core/view/index.js";
+import { facts as factsOf, type LoggedFact, type Timeline } from "../../timeline/index.js";
+import { type Disturbance, disturbances } from "../disturbances.js";
+import type { Problem, Story, StoryStep } from "../problem.js";
+import { stepOf } from "../step.js";
+import { type Clause, claimOf, joinClauses, type Scene, shortened, whoOf } from "./clause.js";
+import { EFFECTS } from "./effects.js";
+import { faultClauses, victimsOf } from "./faults.js";
+import { type PropertyVerdict, verdictIn } from "./violation.js";
+
+const KINDS = [
+  ..."started said printed signalled ended wrote read call-failed".split(" "),
+  ..."watching disconnected request interrupted".split(" "),
+]
+  .map((kind) => `program.${kind}`)
+  .concat("etcd.lease-expired", "etcd.role", "operator.done");
+
+/** A plan with more faults was not shrunk, so not all of them matter. */
+const FAULTS_MAX = 3;
+const STEPS_MAX = 16;
+
+/** Longest time between the end of a fault and a violation that is told with it, in a plan that was not shrunk. */
+const AFTERMATH: Micros = 15 * SECOND;
+
+/** The user's property that the run of a log violated. */
+export function propertyProblems(timeline: Timeline): Problem[] {
+  const verdict = verdictIn(timeline.header);
+  if (verdict === null || timeline.length === 0) return [];
+  const { at } = verdict;
+  const claims = blamed(verdict, factsUpTo(timeline, at));
+  const index = claims.at(-1)?.index ?? Math.max(0, timeline.seekTime(at));
+  const names = [...new Set(claims.map(whoOf))];
+  const spans = [{ from: at, to: null }];
+  return [{ kind: "property", names, from: at, to: null, index, spans, text: headline(verdict) }];
+}
+
+/** Tells how faults led to a violated property of programs. It says what happened in which order, and blames no line. */
+export function storyOfProperty(timeline: Timeline, problem: Problem): Story {
+  const verdict = verdictIn(timeline.header);
+  const facts = factsUpTo(timeline, problem.from);
+  const claims = verdict === null ? [] : blamed(verdict, facts);
+  const all = disturbances(timeline).filter(({ from }) => from <= problem.from);
+  const faults = all.length <= FAULTS_MAX ? all : likeliest(all, problem);
+  const from = faults[0]?.from ?? Math.max(0, problem.from - AFTERMATH);
+  const scenes = [problem.names, faults.flatMap(victimsOf), facts.map(whoOf)].map(
+    (names): Scene => ({ timeline, facts, from, suspects: new Set(names) }),
+  );
+  const effects = firstEffect(problem.names.length > 0 ? scenes.slice(0, 2) : scenes);
+  const clauses = [
+    ...faults.flatMap((one) => faultClauses(timeline, one)),
+    ...effects,
+    ...(verdict?.claims?.length ? [] : claimClauses(facts, claims, effects.length > 0, from)),
+  ];
+  const shown = [
+    ...faults.map(({ fact }) => fact),
+    ...clauses.flatMap((one) => one.facts),
+    ...claims,
+  ];
+  const evidence = faults.map(({ fact }) => ({ seq: fact.seq }));
+  return {
+    problem,
+    sentence: clauses.length === 0 ? problem.text : `${problem.text}: ${joinClauses(clauses)}`,
+    steps: stepsOf(timeline, problem, facts, shown, from),
+    rootCause: { kind: "unknown", hosts: [...new Set(faults.flatMap(victimsOf))], evidence },
+    next: "",
+    notKnown:
+      faults === all
+        ? []
+        : [`which of its ${all.length} faults it needs: \`orrery check\` finds the fewest`],
+  };
+}
+
+function factsUpTo(timeline: Timeline, at: Micros): LoggedFact[] {
+  const found: LoggedFact[] = [];
+  for (const fact of factsOf(timeline, KINDS)) {
+    if (fact.at > at) break;
+    if (fact.kind !== "etcd.role" || fact.data.role === "leader") found.push(fact);
+  }
+  return found;
+}
+
+function headline({ kind, name, detail, claims = [] }: PropertyVerdict): string {
+  if (claims.length > 0) return printable(detail);
+  const answer = kind === "never" ? "true" : kind === "eventually" ? "false at the end" : "false";
+  const [thrown = ""] = detail.split("\n", 1);
+  return `"${printable(name)}" was ${answer}${thrown === "" ? "" : ` (${shortened(thrown, 120)})`}`;
+}
+
+/** The claims that broke the property: those that it names, or else the one that was made at that moment. */
+function blamed(
+  { kind, at, claims = [] }: PropertyVerdict,
+  facts: readonly LoggedFact[],
+): LoggedFact[] {
+  const said = facts.filter((fact) => fact.kind === "program.said");
+  if (claims.length > 0) return said.filter(({ seq }) => claims.includes(seq));
+  const last = said.at(-1);
+  return last?.at === at && kind !== "eventually" ? [last] : [];
+}
+
+/** Of many faults, the last ones that affected the blamed copies, or else any host. */
+function likeliest(all: readonly Disturbance[], { names, from }: Problem): Disturbance[] {
+  const near = all.filter(({ to }) => to === null || from - to < AFTERMATH);
+  const own = near.filter((one) => victimsOf(one).some((host) => names.includes(host)));
+  return ([own, near].find(({ length }) => length > 0) ?? all).slice(-FAULTS_MAX);
+}
+
+function firstEffect(scenes: readonly Scene[]): readonly Clause[] {
+  for (const scene of scenes) {
+    for (const effect of EFFECTS) {
+      const clauses = effect(scene);
+      if (clauses.length > 0) return clauses;
+    }
+  }
+  return [];
+}
+
+/** The claim with which a property of the user's own broke, and what another copy had said before. */
+function claimClauses(
+  facts: readonly LoggedFact[],
+  [claim]: readonly LoggedFact[],
+  isExplained: boolean,
+  from: Micros,
+): Clause[] {
+  if (claim === undefined) return [];
+  const who = whoOf(claim);
+  const before = facts.filter(({ kind, index }) => kind === "program.said" && index < claim.index);
+  const { what, value } = claim.data;
+  const same = before.filter(({ data }) => data.what === what && data.value === value);
+  const [twin] = same;
+  if (
+    twin !== undefined &&
+    same.length === 1 &&
+    !/^(?:|\{.*|\[.*)$/.test(textOf(claim.data, "value"))
+  ) {
+    const earlier = whoOf(twin) === who ? "it" : whoOf(twin);
+    const text = `said ${claimOf(claim)}, as ${earlier} had ${formatDuration(claim.at - twin.at)} before`;
+    return [{ who, text, facts: [twin, claim] }];
+  }
+  const other = before.findLast((fact) => fact.data.what !== what && whoOf(fact) !== who);
+  const told = isExplained || other === undefined || other.at < from ? [claim] : [other, claim];
+  return told.map((fact) => ({ who: whoOf(fact), text: `said ${claimOf(fact)}`, facts: [fact] }));
+}
+
+/** The facts of the sentence, and as many of the others as fit: first those of the same copies, the latest first. */
+function stepsOf(
+  timeline: Timeline,
+  { index, text, from: at }: Problem,
+  facts: readonly LoggedFact[],
+  shown: readonly LoggedFact[],
+  from: Micros,
+): StoryStep[] {
+  const kept = new Map(shown.map((fact) => [fact.index, stepOf(timeline, fact)]));
+  const hosts = new Set(shown.map(({ host }) => host));
+  const rest = facts.filter((fact) => fact.at >= from).reverse();
+  const isNear = (fact: LoggedFact) => hosts.has(fact.host) || !fact.kind.startsWith("program.");
+  const counts = new Map<string, number>();
+  for (const fact of [...rest.filter(isNear), ...rest.filter((each) => !isNear(each))]) {
+    if (kept.size >= STEPS_MAX) break;
+    // A program that says the same every second would leave room for nothing else.
+    const sort = `${fact.host} ${fact.kind} ${textOf(fact.data, "what")}${textOf(fact.data, "op")}`;
+    counts.set(sort, (counts.get(sort) ?? 0) + 1);
+    const most = fact.kind === "program.printed" ? 3 : 2;
+    if ((counts.get(sort) ?? 0) <= most) kept.set(fact.index, stepOf(timeline, fact));
+  }
+  const loss: StoryStep = {
+    index,
+    seq: timeline.store.seq(index),
+    at,
+    host: "",
+    text,
+    role: "loss",
+  };
+  return [...[...kept.values()].sort((a, b) => a.index - b.index), loss];
+}

@@ -55,10 +55,11 @@ export {
   type PropertyKind,
   PropertyMistake,
   type PropertyOptions,
+  propertiesOf,
   property,
 } from "./property.js";
 export { exclusive, linearizable, oneLeader, unique } from "./ready-made.js";
-export { WatchedRun } from "./run.js";
+export { runWatched, WatchedRun } from "./run.js";
 export type { ClusterOptions, Settings } from "./scenario-file.js";
-export { type Again, againOf, gapsOf, sentenceOf, storyOf } from "./story.js";
+export { type Again, againOf, gapsOf, headerOf, sentenceOf, storyOf } from "./story.js";
 export type { TimelineAction } from "./words.js";

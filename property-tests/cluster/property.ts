@@ -65,6 +65,22 @@ export function property(
   return { kind, name, holds, within: limit };
 }
 
+/** What a module exports under `always`, `never`, `sometimes` and `eventually`: predicates by their names. */
+type Exported = Readonly<
+  Record<string, Predicate | (PropertyOptions & { readonly holds: Predicate })>
+>;
+
+/** Returns the properties that a module exports. */
+export function propertiesOf(module: Readonly<Record<string, unknown>>): Property[] {
+  return PROPERTY_KINDS.flatMap((kind) =>
+    Object.entries((module[kind] ?? {}) as Exported).map(([name, written]) =>
+      typeof written === "function"
+        ? property(kind, name, written)
+        : property(kind, name, written.holds, written),
+    ),
+  );
+}
+
 /** Evaluates a property. What it throws, such as a failed assertion, counts as false and is returned as text. */
 export function evaluate({ kind, name, holds }: Property, now: Now): boolean | string | Breach {
   let answer: unknown;

@@ -1,26 +1,30 @@
 import { isSelfCheck, SELF_CHECK_ADVICE } from "../../core/cluster/index.js";
-import { nameMatches } from "../../core/kernel/index.js";
+import { type LogHeader, nameMatches } from "../../core/kernel/index.js";
 import {
+  Claims,
   type ClusterView,
   type Fields,
   fieldsOf,
   formatTime,
   nowOf,
+  printable,
 } from "../../core/view/index.js";
-import { createSimulation, runHeader } from "../../sim/campaign/index.js";
+import { createSimulation, type RunOrigin, runHeader } from "../../sim/campaign/index.js";
 import { faultFlag, writeFaultPlan } from "../../sim/faults/index.js";
-import type { Scenario } from "../../sim/scenario/index.js";
-import { Timeline } from "../../viz/timeline/index.js";
+import type { Fault, Scenario } from "../../sim/scenario/index.js";
+import { storyOf as incidentOf, withVerdict } from "../../viz/incident/index.js";
+import { facts, Timeline } from "../../viz/timeline/index.js";
 import type { PropertyFailure, PropertyReport } from "./check.js";
 import { describePlan } from "./fault-words.js";
 import type { Broken } from "./monitor.js";
+import { PROPERTY_KINDS } from "./property.js";
 
 /** Events before the violation that a story tells. */
 const EVENTS_MAX = 10;
 
 /** Facts that say what a cluster does, in contrast to those of protocols. */
 const TELLING =
-  /^(host\.(up|down|rebooting)|etcd\.stopped|fleet\.(scheduled|unscheduled|fenced|presence-lost|unloaded-all)|fault\.|operator\.action|lock\.(acquired|released)|cluster\.)/;
+  /^(host\.(up|down|rebooting)|etcd\.stopped|fleet\.(scheduled|unscheduled|fenced|presence-lost|unloaded-all)|fault\.|operator\.action|lock\.(acquired|released)|cluster\.|program\.(started|said|printed|ended))/;
 
 /** How a run can be repeated, in the words of a test and of `orrery run`. */
 export interface Again {
@@ -43,12 +47,34 @@ export function againOf(scenario: Scenario, { seed, drawn, plan }: PropertyFailu
 /** Tells what a failure is, the state of the cluster at that time, the faults behind it and the events before it. */
 export function storyOf(scenario: Scenario, failure: PropertyFailure): string {
   const { seed, broken, plan, units } = failure;
-  const timeline = new Timeline(runHeader({ scenario, seed, plan }));
-  const simulation = createSimulation(
-    { scenario, seed, plan },
-    { record: (record) => timeline.append(record) },
-  );
+  const origin = { scenario, seed, plan };
+  const timeline = new Timeline(headerOf(origin, broken));
+  const claims = new Claims((node) => timeline.names.ofNode(node));
+  const simulation = createSimulation(origin, {
+    record(record) {
+      timeline.append(record);
+      claims.append(record);
+    },
+  });
   if (broken.kind !== "crash") simulation.advance(broken.at);
+  if (isAboutPrograms(scenario, broken)) {
+    const { sentence, steps } = incidentOf(timeline);
+    return [
+      `${sentence}.`,
+      "",
+      `${sentenceOf(broken)} (seed ${seed})`,
+      ...(broken.detail === "" || broken.claims !== undefined ? [] : [`  ${broken.detail}`]),
+      "",
+      ...faultsOf(scenario, failure, timeline),
+      "",
+      "What happened:",
+      ...steps.flatMap(({ at, text, role }) => (role === "loss" ? [] : `  ${formatTime(at)}  ${text}`)),
+      "",
+      "The cluster at that time:",
+      ...latestClaims(claims),
+      ...stateOf(timeline.latest, units),
+    ].join("\n");
+  }
   return [
     `${sentenceOf(broken)} (seed ${seed})`,
     ...(broken.detail === "" ? [] : [`  ${broken.detail}`]),
@@ -56,7 +82,7 @@ export function storyOf(scenario: Scenario, failure: PropertyFailure): string {
     "The cluster at that time:",
     ...stateOf(timeline.latest, units),
     "",
-    ...faultsOf(scenario, failure),
+    ...faultsOf(scenario, failure, timeline),
     "",
     "What happened before:",
     ...eventsOf(timeline, units),
@@ -64,6 +90,32 @@ export function storyOf(scenario: Scenario, failure: PropertyFailure): string {
       ? ["", SELF_CHECK_ADVICE]
       : []),
   ].join("\n");
+}
+
+function isAboutPrograms({ programs = [] }: Scenario, { kind }: Broken): boolean {
+  return programs.length > 0 && PROPERTY_KINDS.some((each) => each === kind);
+}
+
+/** The header for the log of a run. It names a violated property of programs, so that `explain` can tell its story. */
+export function headerOf(origin: RunOrigin, broken: Broken | null): LogHeader {
+  const header = runHeader(origin);
+  const isTold = broken !== null && isAboutPrograms(origin.scenario, broken);
+  return isTold ? withVerdict(header, broken) : header;
+}
+
+/** Longest line with the claims of a copy. */
+const CLAIMS_MAX = 160;
+
+function latestClaims({ living }: Claims): string[] {
+  return living.map(({ name, latest }) => {
+    const claims = [...latest.values()].map(({ what, value, seconds }) => {
+      const claim = value === undefined ? what : `${what} ${JSON.stringify(value)}`;
+      return `${claim} (${formatTime(Math.round(seconds * 1e6))})`;
+    });
+    const text = claims.length === 0 ? "has said nothing" : `last said ${claims.join(", ")}`;
+    const shown = text.length > CLAIMS_MAX ? `${text.slice(0, CLAIMS_MAX)}…` : text;
+    return printable(`  ${name} ${shown}`);
+  });
 }
 
 /** Says in a sentence what was violated, and when. */
@@ -100,13 +152,16 @@ function stateOf(view: ClusterView, units: readonly string[]): string[] {
   ];
 }
 
-function faultsOf(scenario: Scenario, { plan, drawn, shrunk }: PropertyFailure): string[] {
+function faultsOf(scenario: Scenario, { plan, drawn, shrunk }: PropertyFailure, timeline: Timeline): string[] {
   if (plan.faults.length === 0) return ["It needs no fault."];
+  // An aimed fault finds its host when it begins.
+  const begun = [...facts(timeline, ["fault.begin"])].map(({ data }) => data.fault as Fault);
+  const faults = plan.faults.map((fault) => begun.find(({ id }) => id === fault.id) ?? fault);
   const before = drawn.faults.length;
   const necessary = shrunk?.minimal === true && before > plan.faults.length;
   return [
     necessary ? `Faults (${plan.faults.length} of the seed's ${before} are needed):` : "Faults:",
-    ...describePlan(scenario, plan),
+    ...describePlan(scenario, { faults }),
   ];
 }
 

@@ -6,7 +6,7 @@ import { runCommand } from "../command-line.js";
 import { type Outcome, runSuite, type Suite } from "./suite.js";
 import { SUITES } from "./suites.js";
 
-const USAGE = "usage: npm run conformance -- [SUITE...] [--data DIR] [--json] [--list]";
+const USAGE = "usage: npm run conformance -- [SUITE...] [--data DIR] [--full] [--json] [--list]";
 
 /** Default folder of the reference data. */
 function defaultDataDir(): string {
@@ -65,7 +65,7 @@ async function run({ values, positionals }: ReturnType<typeof parse>): Promise<n
   if (!existsSync(dataDir)) console.error(`no reference data in ${dataDir}`);
   const outcomes: Outcome[] = [];
   for (const suite of chosen) {
-    const outcome = await runSuite(suite, dataDir);
+    const outcome = await runSuite(suite, dataDir, values.full);
     outcomes.push(outcome);
     if (!values.json) console.log(describe(outcome));
   }
@@ -78,6 +78,7 @@ function parse() {
     allowPositionals: true,
     options: {
       data: { type: "string" },
+      full: { type: "boolean", default: false },
       json: { type: "boolean", default: false },
       list: { type: "boolean", default: false },
     },

@@ -7,8 +7,10 @@ export interface Suite {
   /**
    * Runs every case of the reference data in `dataDir`, and reports each to `report`. Skips parts without data with
    * `report.skip`. @throws Error if reference data is invalid
+   *
+   * @param isFull - whether to run all seeds, in a suite that otherwise runs a sample
    */
-  run(dataDir: string, report: Report): void | Promise<void>;
+  run(dataDir: string, report: Report, isFull?: boolean): void | Promise<void>;
 }
 
 /** A case in which the model and the real system differ. */
@@ -49,7 +51,7 @@ export interface Outcome {
 }
 
 /** Runs a suite. An exception counts as a failing case. */
-export async function runSuite(suite: Suite, dataDir: string): Promise<Outcome> {
+export async function runSuite(suite: Suite, dataDir: string, isFull = false): Promise<Outcome> {
   let passed = 0;
   let total = 0;
   let known = 0;
@@ -79,7 +81,7 @@ export async function runSuite(suite: Suite, dataDir: string): Promise<Outcome> 
     },
   };
   try {
-    await suite.run(dataDir, report);
+    await suite.run(dataDir, report, isFull);
   } catch (error) {
     const actual = error instanceof Error ? (error.stack ?? error.message) : String(error);
     report.fail({ name: suite.name, input: "", expected: "the suite to run to its end", actual });

@@ -13,6 +13,7 @@ import { nebraska } from "./nebraska.js";
 import { openb } from "./openb.js";
 import { fcosRollouts } from "./plan/fcos.js";
 import { planLaws } from "./plan/laws.js";
+import { programPairs } from "./programs.js";
 import { raftConfChange } from "./raft-confchange.js";
 import { raftInteraction } from "./raft-interaction.js";
 import { raftQuorum } from "./raft-quorum.js";
@@ -40,4 +41,5 @@ export const SUITES: readonly Suite[] = [
   fleetUnits,
   linearizability,
   realLogs,
+  programPairs,
 ];

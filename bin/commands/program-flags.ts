@@ -1,5 +1,5 @@
 import { Option } from "commander";
-import { cluster } from "../../property-tests/cluster/index.js";
+import { cluster, type Settings } from "../../property-tests/cluster/index.js";
 import { readText, type Scenario } from "../../sim/scenario/index.js";
 import { keepInput } from "./output/index.js";
 import { accept, loadCode, openScenario, refuse, type ScenarioFlags, withFlags } from "./shared.js";
@@ -20,6 +20,7 @@ export function programOption(): Option {
 export function openSubject(
   path: string | undefined,
   flags: ScenarioFlags & ProgramFlags,
+  faults: Settings | "default" = "default",
 ): Promise<Scenario> {
   const { program } = flags;
   if (program === undefined) return openScenario(path ?? "", flags);
@@ -31,7 +32,7 @@ export function openSubject(
   }
   accept(readText(program, "a program"));
   keepInput(program);
-  const { scenario } = cluster().program("app.service", program);
+  const { scenario } = cluster({ faults }).program("app.service", program);
   return loadCode(withFlags(scenario, flags), flags.invariants);
 }
 

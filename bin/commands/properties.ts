@@ -1,19 +1,20 @@
 import { resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { Option } from "commander";
+import { isFields } from "../../core/view/index.js";
 import {
   againOf,
   checkProperties,
   gapsOf,
+  ownBudget,
   PROPERTY_KINDS,
-  type Predicate,
   type Property,
   type PropertyMonitor,
-  type PropertyOptions,
-  property,
+  propertiesOf,
   sentenceOf,
   storyOf,
 } from "../../property-tests/cluster/index.js";
+import type { Scenario } from "../../sim/scenario/index.js";
 import { Interruption, interruptedLine } from "./interruption.js";
 import { commandLine } from "./invocation.js";
 import { openSubject, type ProgramFlags, subjectWords } from "./program-flags.js";
@@ -28,27 +29,47 @@ export function propertiesOption(): Option {
   );
 }
 
-/** What a module exports under `always`, `never`, `sometimes` and `eventually`: predicates by their names. */
-type Exported = Readonly<
-  Record<string, Predicate | (PropertyOptions & { readonly holds: Predicate })>
->;
-
 /** Loads a module of properties. Ends the program if there is none, or if it exports none. */
 export async function loadProperties(path: string): Promise<readonly Property[]> {
   try {
-    const module = (await import(pathToFileURL(resolve(path)).href)) as Record<string, unknown>;
-    const properties = PROPERTY_KINDS.flatMap((kind) =>
-      Object.entries((module[kind] ?? {}) as Exported).map(([name, written]) =>
-        typeof written === "function"
-          ? property(kind, name, written)
-          : property(kind, name, written.holds, written),
-      ),
-    );
+    const module = await importFile(path);
+    const properties = propertiesOf(module);
     if (properties.length > 0) return properties;
     const found = Object.keys(module).join(", ") || "nothing";
     return badModule(path, `a module that exports ${found}`);
   } catch (error) {
     return badModule(path, error instanceof Error ? error.message : String(error));
+  }
+}
+
+function importFile(path: string): Promise<Readonly<Record<string, unknown>>> {
+  return import(pathToFileURL(resolve(path)).href);
+}
+
+/** Opens a scenario or program with its properties. Their module may also export the `faults` of a program. */
+export async function openWithProperties(
+  path: string | undefined,
+  flags: ScenarioFlags & ProgramFlags & { readonly properties?: string },
+): Promise<{ readonly scenario: Scenario; readonly properties: readonly Property[] | null }> {
+  const file = flags.properties;
+  if (file === undefined) return { scenario: await openSubject(path, flags), properties: null };
+  const properties = await loadProperties(file);
+  const { faults } = await importFile(file);
+  if (flags.program === undefined || faults === undefined) {
+    return { scenario: await openSubject(path, flags), properties };
+  }
+  try {
+    if (!isFields(faults))
+      throw new TypeError(`faults: found ${JSON.stringify(faults)}, expected an object.`);
+    return { scenario: await openSubject(path, flags, ownBudget(faults)), properties };
+  } catch (error) {
+    if (!(error instanceof TypeError)) throw error;
+    const position = { file, line: 1, column: 1 };
+    const expected = "an export `faults` with the keys of a budget";
+    const advice = `${error.message} For example: export const faults = { pause: { count: 1, for: "10s" } };`;
+    refuse([
+      { code: "E_FLAG", severity: "error", position, found: "other faults", expected, advice },
+    ]);
   }
 }
 
@@ -73,8 +94,7 @@ export async function checkWithProperties(
   path: string | undefined,
   flags: PropertyFlags,
 ): Promise<void> {
-  const scenario = await openSubject(path, flags);
-  const properties = flags.properties === undefined ? [] : await loadProperties(flags.properties);
+  const { scenario, properties } = await openWithProperties(path, flags);
   const { from, invariants, seeds = 100 } = flags;
   const isShown = process.stderr.isTTY === true && flags.json !== true;
   const show = (text: string) => isShown && process.stderr.write(`\r\u001b[2K${text}`);
@@ -82,7 +102,7 @@ export async function checkWithProperties(
   const { signal } = interruption;
   const report = await checkProperties(
     scenario,
-    properties,
+    properties ?? [],
     { from, invariants, seeds, signal },
     (runs) => show(`${runs} of ${seeds} seeds`),
   );
@@ -97,7 +117,8 @@ export async function checkWithProperties(
     process.stdout.write(`${JSON.stringify(result, null, 2)}\n`);
   } else {
     if (signal.aborted) console.log(interruptedLine(runs, seeds));
-    console.log(`${scenario.name}: ${runs} seeds checked, ${failure === null ? 0 : 1} failed`);
+    const name = flags.program ?? scenario.name;
+    console.log(`${name}: ${runs} seeds checked, ${failure === null ? 0 : 1} failed`);
     for (const [name, count] of Object.entries(reached)) console.log(`  ${name}: in ${count} runs`);
     if (failure !== null) {
       console.log(`\n${storyOf(scenario, failure)}\n\nreproduce:\n  ${reproduce}`);

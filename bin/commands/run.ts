@@ -3,7 +3,12 @@ import { Command, Help } from "commander";
 import { LogWriter } from "../../adapters/logfile/index.js";
 import { LogEncoder, type LogRecord } from "../../core/kernel/index.js";
 import { printable } from "../../core/view/index.js";
-import { type Property, WatchedRun } from "../../property-tests/cluster/index.js";
+import {
+  headerOf,
+  type Property,
+  runWatched,
+  WatchedRun,
+} from "../../property-tests/cluster/index.js";
 import {
   createSimulation,
   keepHeapSmall,
@@ -21,9 +26,9 @@ import { Interruption } from "./interruption.js";
 import { commandLine } from "./invocation.js";
 import { indexLog } from "./open-timeline.js";
 import { failAfterResult, isStream } from "./output/index.js";
-import { openSubject, type ProgramFlags, programOption } from "./program-flags.js";
+import { type ProgramFlags, programOption } from "./program-flags.js";
 import { Progress } from "./progress.js";
-import { loadProperties, propertiesOption, propertyLines } from "./properties.js";
+import { openWithProperties, propertiesOption, propertyLines } from "./properties.js";
 import { scenarioNames, scenarioSummary } from "./scenarios.js";
 import {
   accept,
@@ -80,11 +85,12 @@ Examples:
 async function run(path: string | undefined, flags: RunFlags, command: Command): Promise<void> {
   if (path === undefined && flags.program === undefined) return listScenarios(command);
   keepHeapSmall();
-  const scenario = await openSubject(path, flags);
+  const { scenario, properties } = await openWithProperties(path, flags);
   const plan = choosePlan(scenario, flags.seed, flags);
-  const properties = flags.properties === undefined ? null : await loadProperties(flags.properties);
   const origin: RunOrigin = { scenario, seed: flags.seed, plan, invariants: flags.invariants };
-  const header = runHeader(origin);
+  // The header names a violated property of programs, so that takes a run of its own.
+  const isJudgedFirst = properties !== null && scenario.programs !== undefined;
+  const header = headerOf(origin, isJudgedFirst ? runWatched(origin, properties).broken : null);
   const log = openOutput(flags, header);
   const timeline = new Timeline(header);
   const progress = new Progress(flags.quiet !== true && flags.json !== true);

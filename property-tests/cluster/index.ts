@@ -47,6 +47,7 @@ export {
 } from "./check.js";
 export { type CheckOptions, Cluster, cluster, PropertyViolation } from "./cluster.js";
 export { type Broken, PropertyMonitor } from "./monitor.js";
+export { ownBudget } from "./program-faults.js";
 export type { ProgramOptions } from "./programs.js";
 export {
   PROPERTY_KINDS,

@@ -48,3 +48,8 @@ export function programFaults(
     },
   };
 }
+
+/** Returns the `faults` of a run of 70 s with a user's kinds of faults, by default at the usual times. */
+export function ownBudget(kinds: object): Readonly<Record<string, unknown>> {
+  return { budget: { from: writeDuration(BEGIN), until: "40s", keep: "nothing", ...kinds } };
+}

@@ -68,7 +68,9 @@ export function storyOf(scenario: Scenario, failure: PropertyFailure): string {
       ...faultsOf(scenario, failure, timeline),
       "",
       "What happened:",
-      ...steps.flatMap(({ at, text, role }) => (role === "loss" ? [] : `  ${formatTime(at)}  ${text}`)),
+      ...steps.flatMap(({ at, text, role }) =>
+        role === "loss" ? [] : `  ${formatTime(at)}  ${text}`,
+      ),
       "",
       "The cluster at that time:",
       ...latestClaims(claims),
@@ -152,7 +154,11 @@ function stateOf(view: ClusterView, units: readonly string[]): string[] {
   ];
 }
 
-function faultsOf(scenario: Scenario, { plan, drawn, shrunk }: PropertyFailure, timeline: Timeline): string[] {
+function faultsOf(
+  scenario: Scenario,
+  { plan, drawn, shrunk }: PropertyFailure,
+  timeline: Timeline,
+): string[] {
   if (plan.faults.length === 0) return ["It needs no fault."];
   // An aimed fault finds its host when it begins.
   const begun = [...facts(timeline, ["fault.begin"])].map(({ data }) => data.fault as Fault);

@@ -45,7 +45,9 @@ async function checkPair(name: string, folder: string, report: Report, isFull: b
     cluster().program("app.service", pathToFileURL(join(folder, file))).scenario;
 
   const seeds = isFull ? RIGHT_SEEDS.full : RIGHT_SEEDS.sample;
-  const { failure, untested } = await checkProperties(scenarioOf("right.js"), properties, { seeds });
+  const { failure, untested } = await checkProperties(scenarioOf("right.js"), properties, {
+    seeds,
+  });
   const found = failure && `seed ${failure.seed}: ${sentenceOf(failure.broken)}`;
   const right = found ?? untested[0] ?? "passes";
   report.compare(`${name}/right.js`, () => "", "passes", right);
@@ -59,5 +61,7 @@ async function checkPair(name: string, folder: string, report: Report, isFull: b
   report.compare(`${name}/wrong.js`, () => "", "fails", failed.length > 0 ? "fails" : "passes");
   const rate = isFull ? ` (${failed.length} of ${WRONG_SEEDS} seeds)` : "";
   const first = failed.length === 0 ? "never fails" : `fails in seed ${failed[0]}${rate}`;
-  report.note(`${name}: wrong.js ${first}; right.js ${right === "passes" ? `passes ${seeds} seeds` : right}`);
+  report.note(
+    `${name}: wrong.js ${first}; right.js ${right === "passes" ? `passes ${seeds} seeds` : right}`,
+  );
 }

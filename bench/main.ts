@@ -8,7 +8,7 @@ import { benchQueue } from "./queue.js";
 import { benchRaft } from "./raft.js";
 import { benchReplay } from "./replay.js";
 import { machine } from "./report.js";
-import { benchDay, benchSimulation } from "./simulation.js";
+import { benchDay, benchPrograms, benchSimulation } from "./simulation.js";
 import { benchStatus } from "./status.js";
 import { benchWatch } from "./watch.js";
 
@@ -22,6 +22,7 @@ const BENCHES: Readonly<Record<string, () => void | Promise<void>>> = {
   fleet: benchFleet,
   simulation: benchSimulation,
   memory: benchDay,
+  programs: benchPrograms,
   plan: benchPlan,
   replay: benchReplay,
   import: benchImport,

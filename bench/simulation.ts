@@ -18,7 +18,9 @@ import { figure, print } from "./report.js";
 const root = fileURLToPath(new URL("..", import.meta.url));
 
 /** Runs the built program in a new process, so that earlier benchmarks and the TypeScript loader do not influence it. */
-export const ALONE: Readonly<Record<string, (scenarioFile: string) => void>> = {
+export const ALONE: Readonly<Record<string, (scenarioFile: string) => unknown>> = {
+  programs: async (file) =>
+    (await import("./programs.js")).measurePrograms(join(file, "../../bench/lock-holder.mjs")),
   fleet: (file) => simulate(firstLight(file, 2 * HOUR), 5),
   etcd: (file) => simulate(withoutFleet(firstLight(file, 6 * HOUR)), 5),
   thousand: (file) => simulate(thousandHosts(file), 1),
@@ -34,6 +36,13 @@ export function benchSimulation(): void {
   runAlone("etcd");
   console.log(" 1,000 of its hosts, for 10 minutes from power-on");
   runAlone("thousand");
+}
+
+export function benchPrograms(): void {
+  console.log(
+    "programs: 70 s of three members and three copies, with the default faults; runs per CPU s",
+  );
+  runAlone("programs");
 }
 
 /** Measures the peak memory of one simulated day with its log streamed to disk. */

@@ -10,6 +10,7 @@ import {
   reproduction,
 } from "./check-report.js";
 import { Interruption, interruptedLine } from "./interruption.js";
+import { requireSoundPrograms } from "./program-flags.js";
 import { onQueue } from "./queue.js";
 import { openScenario } from "./shared.js";
 import { changesOf, choiceOf } from "./suite.js";
@@ -20,6 +21,7 @@ const SEEDS = 100;
 /** Runs many seeds of one scenario. */
 export async function checkScenario(path: string, flags: CheckFlags): Promise<void> {
   const scenario = await openScenario(path, flags);
+  requireSoundPrograms(scenario, flags.from);
   const interruption = new Interruption();
   const { signal } = interruption;
   const started = Date.now();

@@ -16,6 +16,7 @@ import {
   reproduction,
 } from "./check-report.js";
 import { Interruption, interruptedLine } from "./interruption.js";
+import { requireSoundPrograms } from "./program-flags.js";
 import { openPackagedSuite, openSuite, type SuiteEntry } from "./suite.js";
 
 const TIME_MS = 120_000;
@@ -27,6 +28,7 @@ export async function checkSuite(paths: readonly string[], flags: CheckFlags): P
   const isPackaged = paths.length === 0;
   const entries: SuiteEntry[] = [];
   const opened = isPackaged ? openPackagedSuite(flags) : await openSuite(paths, flags);
+  if (!isPackaged) for (const { scenario } of opened) requireSoundPrograms(scenario, flags.from);
   const interruption = new Interruption();
   const { signal } = interruption;
   const show = progressLine(flags);

@@ -20,7 +20,8 @@ export interface TestedFailure {
 /** Returns a test for `node --test` that runs `failure.yaml` beside it, and fails if an invariant is broken again. */
 export function testText(tested: TestedFailure): string {
   const { scenario, seed, invariants, names, sentence, variant, isSafer } = tested;
-  const { bugs, safeguards, plugins } = scenario;
+  const { bugs, safeguards } = scenario;
+  const plugins = scenario.plugins ?? scenario.programs;
   const title = names.map((name) => meaningOf(name, scenario) || name).join(", and ");
   const choice =
     variant.variant !== undefined

@@ -54,7 +54,7 @@ function locate(spec: PluginSpec, log: string, given: readonly string[]): Parsed
           "Put that version beside the log, or name it: orrery verify LOG --plugin FILE.",
         ];
   const expected =
-    spec.module === "" ? "a module" : `the run's plugin ${spec.module}, with SHA-256 ${spec.hash}`;
+    spec.module === "" ? "a module" : `the run's module ${spec.module}, with SHA-256 ${spec.hash}`;
   const position = { file: log, line: 1, column: 1 };
   return {
     ok: false,

@@ -1,5 +1,7 @@
+import { basename } from "node:path";
 import { Option } from "commander";
 import { cluster, type Settings } from "../../property-tests/cluster/index.js";
+import { tryPrograms } from "../../sim/campaign/index.js";
 import { readText, type Scenario } from "../../sim/scenario/index.js";
 import { keepInput } from "./output/index.js";
 import { accept, loadCode, openScenario, refuse, type ScenarioFlags, withFlags } from "./shared.js";
@@ -33,10 +35,27 @@ export function openSubject(
   accept(readText(program, "a program"));
   keepInput(program);
   const { scenario } = cluster({ faults }).program("app.service", program);
-  return loadCode(withFlags(scenario, flags), flags.invariants);
+  return loadCode(withFlags({ ...scenario, name: basename(program) }, flags), flags.invariants);
 }
 
 /** The words of a command that say what is run. */
 export function subjectWords(path: string | undefined, { program }: ProgramFlags): string[] {
   return program === undefined ? [path ?? ""] : ["--program", program];
+}
+
+/** Ends the program if a program of the scenario does not run, or does not repeat. */
+export function requireSoundPrograms(scenario: Scenario, seed: number): void {
+  const { difference, untested } = tryPrograms({ scenario, seed });
+  if (difference === null && untested.length === 0) return;
+  console.error(`${scenario.name}: ${difference ?? untested.join("\n")}`);
+  process.exit(1);
+}
+
+/** Ends the program if the scenario has programs, for commands that act on a run from outside. */
+export function refusePrograms({ programs }: Scenario, file: string): void {
+  if (programs === undefined) return;
+  const [found, expected] = ["a scenario with programs", "one without"];
+  const advice = "Programs run with `orrery run` and `orrery check`.";
+  const position = { file, line: 1, column: 1 };
+  refuse([{ code: "E_PROGRAM", severity: "error", position, found, expected, advice }]);
 }

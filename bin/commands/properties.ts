@@ -113,7 +113,15 @@ export async function checkWithProperties(
   const reached = Object.fromEntries([...report.reached].map(([{ name }, count]) => [name, count]));
   if (flags.json === true) {
     const violated = failure === null ? null : { seed: failure.seed, ...failure.broken };
-    const result = { interrupted: signal.aborted, runs, violated, reached, untested, reproduce };
+    const result = {
+      interrupted: signal.aborted,
+      runs,
+      violated,
+      reached,
+      untested,
+      reproduce,
+      difference: report.difference,
+    };
     process.stdout.write(`${JSON.stringify(result, null, 2)}\n`);
   } else {
     if (signal.aborted) console.log(interruptedLine(runs, seeds));

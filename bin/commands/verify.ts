@@ -13,14 +13,18 @@ export function verifyCommand(): Command {
   return new Command("verify")
     .description("check that a log is intact and can be reproduced")
     .argument("<log>", "log file of a run or a recording")
-    .option("--plugin <file>", "a plugin of the run that is not where the log says", collect)
+    .option(
+      "--plugin <file>",
+      "a plugin or program of the run that is not where the log says",
+      collect,
+    )
     .addHelpText(
       "after",
       `
 Checks the checksum of each line, then reproduces the log and compares every record. For a run, it executes the
 scenario again with the same seed and faults. For a recording, it replays the recorded inputs.
 Of a log that was imported from real logs, it checks only the checksums.
-If the run had plugins, it runs their modules, which must have the hashes that the log has.
+If the run had plugins or programs, it runs their modules, which must have the hashes that the log has.
 
 Exit codes:
   0  intact, and all records are the same

@@ -1,4 +1,5 @@
 import { availableParallelism } from "node:os";
+import { basename } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Command, Option } from "commander";
 import { describeProgram, thisProgram } from "../../adapters/logfile/index.js";
@@ -12,17 +13,24 @@ import {
 } from "../../adapters/queue/index.js";
 import { printable } from "../../core/view/index.js";
 import { allocateYoung, Pool } from "../../sim/campaign/index.js";
-import { type Scenario, scenarioFromJson } from "../../sim/scenario/index.js";
+import {
+  type PluginSpec,
+  pluginSpecOf,
+  readText,
+  type Scenario,
+  scenarioFromJson,
+} from "../../sim/scenario/index.js";
 import { diagnosticText } from "./diagnostic.js";
 import { EXIT } from "./exit.js";
 import { guarded, readDurationFlag, refuse } from "./live-flags.js";
 import { flagError, openQueue, QUEUE_VARIABLE, type QueueTask } from "./queue.js";
-import { wholeNumber } from "./shared.js";
+import { accept, collect, wholeNumber } from "./shared.js";
 import { printableLines } from "./terminal-text.js";
 
 interface WorkerFlags {
   readonly workers: number;
   readonly untilIdle?: string;
+  readonly program?: readonly string[];
 }
 
 /** `orrery worker URL`: judges seeds for `orrery check --queue URL`. */
@@ -36,6 +44,11 @@ export function workerCommand(): Command {
         .default(availableParallelism(), "one per CPU"),
     )
     .option("--until-idle <time>", "exit after this time without work (default: at ^C or SIGTERM)")
+    .option(
+      "--program <file>",
+      "a program that scenarios may run; no code comes from the queue (repeatable)",
+      collect,
+    )
     .addHelpText(
       "after",
       `
@@ -65,7 +78,7 @@ const THREADS_IDLE_MS = 60_000;
 
 async function work(
   url = process.env[QUEUE_VARIABLE] ?? "",
-  { workers: threads, untilIdle }: WorkerFlags,
+  { workers: threads, untilIdle, program = [] }: WorkerFlags,
 ): Promise<number> {
   if (url === "") {
     const advice = `Add it, or set ${QUEUE_VARIABLE}`;
@@ -73,12 +86,17 @@ async function work(
   }
   const idleMaxMs =
     untilIdle === undefined ? Infinity : readDurationFlag("--until-idle", untilIdle) / 1_000;
+  const programs = program.map((path) => pluginSpecOf(path, accept(readText(path, "a program"))));
   const stop = new AbortController();
   const { signal } = stop;
   for (const name of ["SIGINT", "SIGTERM"] as const) process.once(name, () => stop.abort());
   const report = new Report();
   try {
-    await serve(await openQueue(url, signal), { threads, idleMaxMs, report });
+    await serve(await openQueue(url, signal), {
+      crew: new Crew(threads, programs),
+      idleMaxMs,
+      report,
+    });
   } catch (error) {
     // Whatever could not be saved returns to the queue when its lock expires.
     if (!(signal.aborted && error instanceof QueueError)) throw flagError("worker", error);
@@ -89,10 +107,10 @@ async function work(
 /** Judges seeds until the database's signal aborts, or the worker has been idle for too long. @throws QueueError */
 async function serve(
   database: QueueDatabase,
-  { threads, idleMaxMs, report }: { threads: number; idleMaxMs: number; report: Report },
+  { crew, idleMaxMs, report }: { crew: Crew; idleMaxMs: number; report: Report },
 ): Promise<void> {
   const { signal } = database.options;
-  const crew = new Crew(threads);
+  const { threads } = crew;
   const worker = await QueueWorker.start<QueueTask>(database, {
     judge: (campaign, range) => crew.judge(campaign, range),
     onSaved: ({ name }, seeds) => report.saved(printable(name), seeds),
@@ -120,10 +138,13 @@ interface CampaignPool {
 /** The threads of a worker. Each campaign has its own as long as it has seeds for this worker. */
 class Crew {
   readonly #pools = new Map<string, CampaignPool>();
-  readonly #threads: number;
+  readonly threads: number;
+  /** The programs that this worker has agreed to run. */
+  readonly #programs: readonly PluginSpec[];
 
-  constructor(threads: number) {
-    this.#threads = threads;
+  constructor(threads: number, programs: readonly PluginSpec[]) {
+    this.threads = threads;
+    this.#programs = programs;
   }
 
   /**
@@ -151,7 +172,7 @@ class Crew {
         );
       }
     };
-    await Promise.all(Array.from({ length: this.#threads }, lane));
+    await Promise.all(Array.from({ length: this.threads }, lane));
     entry.usedAt = Date.now();
     await this.#endIdle();
   }
@@ -161,8 +182,18 @@ class Crew {
     if (!scenario.ok) throw new Error(scenario.diagnostics.map(diagnosticText).join("\n"));
     if (scenario.value.plugins !== undefined)
       throw new Error(`${name} has plugins, which workers do not run`);
-    const pool = new Pool(task.invariants, this.#threads);
-    const entry = { pool, scenario: scenario.value, usedAt: Date.now() };
+    const programs = scenario.value.programs?.map(({ module, hash }) => {
+      const file = basename(module);
+      const own = this.#programs.find(
+        (each) => each.hash === hash && basename(each.module) === file,
+      );
+      if (own !== undefined) return own;
+      throw new Error(
+        `${name} runs ${file} with SHA-256 ${hash}; give this worker that file with --program`,
+      );
+    });
+    const pool = new Pool(task.invariants, this.threads);
+    const entry = { pool, scenario: { ...scenario.value, programs }, usedAt: Date.now() };
     this.#pools.set(id, entry);
     return entry;
   }

@@ -1,5 +1,6 @@
 import { type InvariantMode, PluginError } from "../../core/cluster/index.js";
 import { formatDiagnostic, type Parsed } from "../../core/kernel/index.js";
+import { tryPrograms } from "../../sim/campaign/index.js";
 import {
   drawFaultPlan,
   keepFaults,
@@ -20,6 +21,10 @@ import { runWatched, runWatchedUntil } from "./run.js";
 
 /** Most runs that look for fewer faults. */
 const SHRINK_RUNS_MAX = 150;
+/** The same for an endless loop, which takes seconds in each run. */
+const LOOP_RUNS_MAX = 2;
+
+const NOT_DETERMINISTIC = "a program is not deterministic";
 
 /** Which runs to check. */
 export interface Seeds {
@@ -55,6 +60,8 @@ export interface PropertyReport {
   readonly reached: ReadonlyMap<Property, number>;
   /** What was not tested in any run, in sentences. */
   readonly untested: readonly string[];
+  /** Where two runs of one seed differ, if a program is not deterministic. No other seed is run then. */
+  readonly difference?: string;
 }
 
 /**
@@ -78,6 +85,12 @@ export async function checkProperties(
   if (!loaded.ok) throw new PluginError(loaded.diagnostics.map(formatDiagnostic).join("\n"));
   const from = options.seed ?? options.from ?? 1;
   const seeds = options.seed === undefined ? (options.seeds ?? 100) : 1;
+  const doubts = tryPrograms({ scenario, seed: from, invariants });
+  const refused = (runs: number, difference: string | null): PropertyReport =>
+    difference === null
+      ? { runs, failure: null, reached, untested: doubts.untested }
+      : { runs, failure: null, reached, untested: [NOT_DETERMINISTIC], difference };
+  if (doubts.difference !== null) return refused(0, doubts.difference);
   for (let seed = from; seed < from + seeds; seed++) {
     const drawn = drawFaultPlan(scenario, seed);
     const plan = options.faults === undefined ? drawn : planOf(options.faults, scenario, drawn);
@@ -95,7 +108,11 @@ export async function checkProperties(
     const runs = seed - from + 1;
     onRun(runs);
     await othersContinue();
+    // What a program does wrong, such as I/O, says more than the crash that follows.
+    if (doubts.untested.length > 0 && broken?.kind !== "invariant") return refused(runs, null);
     if (broken === null) continue;
+    const { difference } = tryPrograms({ scenario, seed, plan, invariants });
+    if (difference !== null) return refused(runs, difference);
     const given = options.faults !== undefined;
     const shrunk = given ? null : await shrink(drawn, broken, run);
     const smallest = shrunk?.plan ?? plan;
@@ -132,7 +149,7 @@ async function shrink(
       const found = run(plan).broken;
       return found !== null && found.kind === broken.kind && found.name === broken.name;
     },
-    { runsMax: SHRINK_RUNS_MAX },
+    { runsMax: broken.name === "program-loop" ? LOOP_RUNS_MAX : SHRINK_RUNS_MAX },
   );
 }
 

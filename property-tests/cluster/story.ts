@@ -192,6 +192,7 @@ function isTelling(kind: string, fields: Fields, units: readonly string[]): bool
 }
 
 /** Tells what was not tested. */
-export function gapsOf({ untested }: PropertyReport): string {
+export function gapsOf({ untested, difference }: PropertyReport): string {
+  if (difference !== undefined) return difference;
   return ["The properties were not tested:", ...untested.map((gap) => `  ${gap}`)].join("\n");
 }

@@ -39,3 +39,4 @@ export { writeScenario } from "./scenario-text.js";
 export { type Failure, unshrunkFailure } from "./shrink.js";
 export type { ScenarioSource, ShrunkScenario } from "./shrink-scenario.js";
 export { runSuite, type SuiteOptions, type SuiteResult, type SuiteRow } from "./suite.js";
+export { tryPrograms } from "./try-programs.js";

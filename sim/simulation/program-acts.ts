@@ -5,6 +5,9 @@ import { programThread } from "./program-thread.js";
 /** How far the programs run ahead of the caller's simulation, at most. */
 const SLICE: Micros = 5 * SECOND;
 
+/** How the last run with an endless loop ended. Reports repeat that run, and finding the loop again would take seconds. */
+let lastStuck: { readonly key: string; readonly acts: readonly TimedAct[] } | null = null;
+
 /**
  * The acts of the programs of a run, in order of time.
  *
@@ -20,8 +23,8 @@ export class ProgramActs {
   /** True once a program is in an endless loop. The run ends after the last act. */
   #isStuck = false;
 
-  constructor(setup: Omit<ProgramSetup, "suspects">) {
-    this.#setup = { ...setup, suspects: [] };
+  constructor(setup: Omit<ProgramSetup, "suspects" | "reseeds">) {
+    this.#setup = { ...setup, suspects: [], reseeds: [] };
   }
 
   /** No act comes before this time. */
@@ -43,8 +46,20 @@ export class ProgramActs {
     return act;
   }
 
+  /** Drops the acts after `at`, where the run goes on with another seed. */
+  reseed(at: Micros, seed: number): void {
+    this.#setup = { ...this.#setup, reseeds: [...this.#setup.reseeds, { at, seed }] };
+    [this.#acts, this.#next, this.#known, this.#isStuck] = [[], 0, at, false];
+    programThread(this).owner = null;
+  }
+
   #fetch(): void {
     const known = this.#known;
+    const key = (): string => JSON.stringify([known, { ...this.#setup, suspects: [] }]);
+    if (lastStuck !== null && lastStuck.key === key()) {
+      [this.#acts, this.#next, this.#isStuck] = [lastStuck.acts, 0, true];
+      return;
+    }
     const until = Math.min(Math.max(known, 0) + SLICE, this.#setup.scenario.duration);
     const thread = programThread(this);
     // If another run has used the thread meanwhile, this one is repeated from its start.
@@ -63,5 +78,6 @@ export class ProgramActs {
     this.#next = 0;
     this.#known = until;
     this.#isStuck = reply.isStuck === true;
+    if (this.#isStuck) lastStuck = { key: key(), acts: this.#acts };
   }
 }

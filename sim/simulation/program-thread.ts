@@ -33,12 +33,10 @@ function loaderOptions(): string[] {
 /** The module that the thread starts with. It loads the compiled file, or with tsx the source, and reports if it can't. */
 function entry(): URL {
   const isSource = import.meta.url.endsWith(".ts");
-  const file = new URL(
-    isSource ? "../../property-tests/programs/thread.ts" : "./programs.js",
-    import.meta.url,
-  );
-  const tsx = isSource ? createRequire(import.meta.url).resolve("tsx/package.json") : "";
-  const api = JSON.stringify(new URL("dist/esm/api/index.mjs", `file://${tsx || "/"}`).href);
+  const isBundled = !/\/program-thread\.[jt]s$/.test(import.meta.url);
+  const unbundled = `../../property-tests/programs/thread.${isSource ? "ts" : "js"}`;
+  const file = new URL(isBundled ? "./programs.js" : unbundled, import.meta.url);
+  const api = isSource ? JSON.stringify(import.meta.resolve("tsx/esm/api")) : "";
   const code = `import { workerData } from "node:worker_threads";
 try {
   ${isSource ? `(await import(${api})).register();` : ""}

@@ -264,7 +264,7 @@ export class Simulation implements World, ConcludedRun {
 
   /** Applies an intervention immediately. Call `advance` with the present time first. */
   intervene(what: Intervention): void {
-    this.#refuseWithPrograms("take requests, faults or actions from outside");
+    if (this.#programs !== null) throw new RangeError("a run with programs takes no interventions");
     const host = what.kind === "packet" ? this.name(what.host) : "";
     const seq = this.#journal.outside(this.at, host, what);
     switch (what.kind) {
@@ -291,7 +291,7 @@ export class Simulation implements World, ConcludedRun {
 
   /** Goes on with other random numbers, as if the run had another seed from now on. Its faults stay the same. */
   reseed(seed: number): void {
-    this.#refuseWithPrograms("change its seed");
+    this.#programs?.reseed(this.at, seed);
     reseed([this.#draws, this.hosts], seed);
   }
 
@@ -361,10 +361,6 @@ export class Simulation implements World, ConcludedRun {
       this.act(act);
     }
     if (programs.isOver) this.stop();
-  }
-
-  #refuseWithPrograms(what: string): void {
-    if (this.#programs !== null) throw new RangeError(`a run with programs cannot ${what}`);
   }
 
   /**

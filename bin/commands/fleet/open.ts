@@ -10,6 +10,7 @@ import {
 import { type SshConnection, SshError } from "../../../adapters/ssh/index.js";
 import { MILLISECOND } from "../../../core/kernel/index.js";
 import { readCountFlag, readDurationFlag, readEndpoints, refuse } from "../live-flags.js";
+import { refusePrograms } from "../program-flags.js";
 import { choosePlan, openScenario } from "../shared.js";
 import { type FleetFlags, given, keyPrefix, readFleetTls, readSeconds } from "./flags.js";
 import { simulatedTransport } from "./simulated.js";
@@ -113,6 +114,7 @@ async function openSimulated(path: string, flags: FleetFlags): Promise<FleetTran
     refuse("E_FLAG", `--${name}`, "--scenario too", "one of them", advice);
   }
   const scenario = await openScenario(path, {});
+  refusePrograms(scenario, path);
   const seed = flags.seed === undefined ? 1 : readCountFlag("--seed", flags.seed, 0, 2 ** 40);
   const at = flags.at === undefined ? scenario.duration : readDurationFlag("--at", flags.at);
   const plan = choosePlan(scenario, seed, {});

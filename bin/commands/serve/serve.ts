@@ -8,6 +8,7 @@ import { formatDiagnostic, type LogHeader, type LogRecord } from "../../../core/
 import { formatTime, printable } from "../../../core/view/index.js";
 import type { FaultPlan, Scenario } from "../../../sim/scenario/index.js";
 import { commandLine } from "../invocation.js";
+import { refusePrograms } from "../program-flags.js";
 import {
   accept,
   choosePlan,
@@ -118,6 +119,7 @@ Examples:
 
 async function serve(path: string, flags: ServeFlags): Promise<void> {
   const asked = await openScenario(path, flags);
+  refusePrograms(asked, path);
   checkFlags(asked, flags);
   const plan = choosePlan(asked, flags.seed, flags);
   const scenario = withoutEnd(asked);

@@ -5,7 +5,7 @@ import { requireFile } from "./commonjs.js";
 import { isUsers } from "./place.js";
 import type { SimulatedProcess } from "./process.js";
 import { OWN_VALUES } from "./process-object.js";
-import { readSource, type Source } from "./sources.js";
+import { readSource, type Source, withPlace } from "./sources.js";
 import { outside } from "./turn.js";
 
 type Exports = Readonly<Record<string, unknown>>;
@@ -108,7 +108,15 @@ export class Modules {
   }
 
   async #create(url: string): Promise<vm.Module> {
-    const { format, text } = await kept(sources, url, () => readSource(url));
+    const source = await kept(sources, url, () => readSource(url));
+    try {
+      return this.#compile(url, source);
+    } catch (error) {
+      throw withPlace(error, fileURLToPath(url), source);
+    }
+  }
+
+  #compile(url: string, { format, text }: Source): vm.Module {
     const filename = fileURLToPath(url);
     const main = url === this.#main;
     if (format === "json")

@@ -1,8 +1,26 @@
+import { SourceMap } from "node:module";
 import { dirname, relative, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 
-/** The folder of the runtime's own code: `programs` in the sources, `chunks` when it is built. */
-const OWN = fileURLToPath(new URL(import.meta.url.endsWith(".ts") ? ".." : ".", import.meta.url));
+/** The folder of the runtime's own code: `programs`, or `chunks` in the bundle. */
+const OWN = fileURLToPath(
+  new URL(/\/place\.[jt]s$/.test(import.meta.url) ? ".." : ".", import.meta.url),
+);
+
+/** The source maps of the files that a loader has translated, by URL. */
+const maps = new Map<string, SourceMap>();
+
+/** Keeps the source map at the end of a translated file, if it has one. */
+export function noteSourceMap(url: string, text: string): void {
+  const inline =
+    /sourceMappingURL=data:application\/json;(?:charset=[\w-]+;)?base64,(\S+)\s*$/.exec(text)?.[1];
+  if (inline !== undefined) maps.set(url, new SourceMap(JSON.parse(atob(inline))));
+}
+
+function originalLine(url: string, line: number, column: number): number {
+  const entry = maps.get(url)?.findEntry(line - 1, column - 1);
+  return entry !== undefined && "originalLine" in entry ? entry.originalLine + 1 : line;
+}
 
 /** Whether a file is the user's own, and not part of a package. */
 export function isUsers(path: string): boolean {
@@ -27,9 +45,12 @@ export function firstPlace(lines: readonly Line[], program: string): string {
 /** Returns where an error comes from, such as `worker.js:12`; "" if that is not known. */
 export function placeOf(error: unknown, program: string): string {
   const stack = error instanceof Error ? (error.stack ?? "") : "";
-  const frames = [...stack.matchAll(/^\s+at (?:async )?(?:.*? \()?(.+?):(\d+):\d+\)?$/gm)];
+  const frames = [...stack.matchAll(/^\s+at (?:async )?(?:.*? \()?(.+?):(\d+):(\d+)\)?$/gm)];
   return firstPlace(
-    frames.map(([, file = "", line]) => [file, Number(line)]),
+    frames.map(([, file = "", line, column]) => [
+      file,
+      originalLine(file, Number(line), Number(column)),
+    ]),
     program,
   );
 }

@@ -86,7 +86,7 @@ export class SimulatedProcess implements Process {
       .map(({ address }) => `${address}:2379`);
     this.env = {
       HOSTNAME: this.host,
-      ORRERY_NAME: this.host,
+      NAME: this.host,
       ETCD_ENDPOINTS: this.endpoints.join(),
       ...daemon.environment,
     };

@@ -65,6 +65,7 @@ export class Run implements ProcessRun {
   /** The processes that have tasks which wait for the end of a pause. */
   readonly #paused = new Set<SimulatedProcess>();
   readonly #daemons = new Map<NodeIndex, SimulatedProcess>();
+  #reseeds = 0;
   #turns = 0;
   #turnsBefore = { at: 0, turns: 0 };
   #until: Micros = 0;
@@ -150,8 +151,15 @@ export class Run implements ProcessRun {
 
   /** Runs all tasks up to `until`, and calls `done`. */
   advance(until: Micros, done: Done): void {
-    this.#until = until;
-    this.#done = done;
+    const next = this.#setup.reseeds[this.#reseeds];
+    if (next !== undefined) {
+      this.#until = next.at;
+      this.#done = () => {
+        this.#reseeds++;
+        this.simulation.reseed(next.seed);
+        this.advance(until, done);
+      };
+    } else [this.#until, this.#done] = [until, done];
     this.#continue();
   }
 

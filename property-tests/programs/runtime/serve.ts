@@ -34,7 +34,8 @@ async function loadCode({ scenario, paths }: ProgramSetup): Promise<void> {
 export function serve({ port, shared }: ProgramThreadData, parts: readonly Part[]): void {
   for (const part of parts) part.install?.();
   syncBuiltinESMExports();
-  installRequire(parts);
+  // A turn that loads a large package is in no endless loop.
+  installRequire([...parts, { loaded: () => void Atomics.add(shared, SHARED.progress, 1) }]);
   const reply = (message: ProgramReply): void => {
     port.postMessage(message);
     Atomics.store(shared, SHARED.replied, 1);

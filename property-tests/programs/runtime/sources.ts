@@ -1,8 +1,10 @@
+import { spawnSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import Module from "node:module";
-import { dirname, extname, join } from "node:path";
+import { basename, dirname, extname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { compileFunction } from "node:vm";
+import { noteSourceMap } from "./place.js";
 
 /** A file of the user's, as JavaScript or JSON. */
 export interface Source {
@@ -26,21 +28,39 @@ const AS_TEXT = `({ format, source }) => ({
 })`;
 const HOOK = `(url, context, next) => {
   if (!url.includes("${MARK}")) return next(url, context);
-  const loaded = next(url.replace("${MARK}", ""), context);
+  const loaded = next(url.split("${MARK}")[0], context);
   return loaded instanceof Promise ? loaded.then(${AS_TEXT}) : (${AS_TEXT})(loaded);
 }`;
 
 let isHooked = false;
+/** Makes each URL new, because Node would not read a changed file again. */
+let translations = 0;
+
+/** tsx does not register itself in the threads of Node 20. Without a Node that runs TypeScript, the project's tsx is used. */
+async function registerTsx(url: string): Promise<void> {
+  if (Reflect.get(process.features, "typescript")) return;
+  try {
+    (await import(import.meta.resolve("tsx/esm/api", url))).register();
+    (await import(import.meta.resolve("tsx/cjs/api", url))).register();
+  } catch {
+    // Another loader may know the file.
+  }
+}
 
 /** Asks Node's loaders, the user's among them, for the JavaScript of a file in another language. */
 async function translate(url: string): Promise<Source> {
   if (!isHooked) {
     isHooked = true;
+    await registerTsx(url);
     const hook = `data:text/javascript,${encodeURIComponent(`export const load = ${HOOK}`)}`;
     if (newer.registerHooks === undefined) Module.register(hook);
     else newer.registerHooks({ load: (await import(hook)).load });
   }
-  const { format, text } = (await import(url + MARK)).default as { format: string; text: string };
+  const { format, text } = (await import(`${url}${MARK}${++translations}`)).default as {
+    format: string;
+    text: string;
+  };
+  noteSourceMap(url, text);
   if (format.startsWith("commonjs")) return { format: "commonjs", text };
   if (!format.endsWith("typescript")) return { format: "module", text };
   const mode = Reflect.get(process.features, "typescript") === "transform" ? "transform" : "strip";
@@ -68,6 +88,10 @@ function hasModuleSyntax(text: string): boolean {
 export async function readSource(url: string): Promise<Source> {
   const path = fileURLToPath(url);
   const extension = extname(path);
+  if (!existsSync(path)) {
+    const error = new Error(`Cannot find module '${basename(path)}'`);
+    throw Object.assign(error, { code: "ERR_MODULE_NOT_FOUND" });
+  }
   if (!/^(\.[cm]?js|\.json|)$/.test(extension)) return translate(url);
   const text = readFileSync(path, "utf8").replace(/^\uFEFF/, "");
   if (extension === ".json") return { format: "json", text };
@@ -75,4 +99,13 @@ export async function readSource(url: string): Promise<Source> {
     extension === ".mjs" ||
     (extension !== ".cjs" && (isInModulePackage(path) || hasModuleSyntax(text)));
   return { format: isModule ? "module" : "commonjs", text };
+}
+
+/** Adds the place to a syntax error in a file. Node names it only when it ends because of one. */
+export function withPlace(error: unknown, path: string, { format, text }: Source): unknown {
+  if (!(error instanceof SyntaxError)) return error;
+  const check = ["--check", `--input-type=${format}`];
+  const { stderr } = spawnSync(process.execPath, check, { input: text, encoding: "utf8", env: {} });
+  const line = /^\[stdin\]:(\d+)/m.exec(stderr ?? "")?.[1] ?? 1;
+  return new SyntaxError(`${error.message} (${basename(path)}:${line})`);
 }

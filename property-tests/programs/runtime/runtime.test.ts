@@ -1,0 +1,173 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, expect, test } from "vitest";
+import type { LogRecord } from "../../../core/kernel/index.js";
+import { createSimulation, runCampaign } from "../../../sim/campaign/index.js";
+import { loadScenario, type Scenario } from "../../../sim/scenario/index.js";
+import { loadPlugins } from "../../../sim/simulation/index.js";
+import { type Cluster, cluster, type Settings } from "../../cluster/index.js";
+
+const folder = mkdtempSync(join(tmpdir(), "orrery-"));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+let files = 0;
+
+function file(text: string, name = `program-${++files}.mjs`): string {
+  writeFileSync(join(folder, name), text);
+  return join(folder, name);
+}
+
+const small = (...plan: Settings[]) => cluster({ hosts: 1, duration: "12s", faults: { plan } });
+const one = (path: string, ...plan: Settings[]) =>
+  small(...plan).program("app.service", path, { copies: 1 });
+
+async function started({ scenario }: Pick<Cluster, "scenario">, seed = 1) {
+  expect(await loadPlugins(scenario)).toMatchObject({ ok: true });
+  const facts: LogRecord[] = [];
+  const record = (each: LogRecord) => void facts.push(each);
+  return { facts, simulation: createSimulation({ scenario, seed }, { record }) };
+}
+
+/** Runs a cluster, and returns the fields of its facts by kind, with `who` and `seconds`. */
+async function run(subject: Cluster, seed = 1) {
+  const { facts, simulation } = await started(subject, seed);
+  simulation.advance(subject.scenario.duration);
+  const of = (kind: string): Record<string, unknown>[] =>
+    facts
+      .filter((fact) => fact.kind === kind)
+      .map(({ at, host, data }) => ({ ...(data as object), who: host, seconds: at / 1e6 }));
+  return { of, printed: of("program.printed").map(({ text }) => text) };
+}
+
+const STAY = "setInterval(() => {}, 1000);";
+const DICE = file(`import { randomBytes, randomInt, randomUUID } from "node:crypto";
+  setInterval(() => console.log(Math.random(), randomUUID(), randomInt(1e9), randomBytes(4).toString("hex"),
+    crypto.getRandomValues(new Uint32Array(1))[0]), 700);`);
+
+test("timers and clocks follow simulated time", async () => {
+  const program =
+    file(`import { setInterval as every, setTimeout as sleep } from "node:timers/promises";
+    const [date, clock] = [Date.now(), process.hrtime.bigint()];
+    clearTimeout(+setTimeout(() => console.log("cancelled"), 5));
+    setTimeout(() => console.log("timeout"));
+    setImmediate(() => console.log("immediate"));
+    await sleep(5000, null, { signal: AbortSignal.timeout(2000) }).catch((error) => console.log(error.name));
+    for await (const _ of every(1000)) break;
+    console.log(new Date() - date, performance.now(), process.hrtime.bigint() - clock, new Date().getUTCFullYear());
+    ${STAY}`);
+  const { printed } = await run(one(program));
+  expect(printed).toEqual(["immediate", "timeout", "AbortError", "3000 3000 3000000000n 2017"]);
+});
+
+test("random numbers repeat with the seed, and differ between seeds and copies", async () => {
+  const dice = small().program("app.service", DICE);
+  const { printed } = await run(dice);
+  const other = (await run(dice, 2)).printed;
+  const words = [...printed, ...other].flatMap((line) => String(line).split(" "));
+  expect((await run(dice)).printed).toEqual(printed);
+  expect(words.length).toBeGreaterThan(300);
+  expect(new Set(words).size).toBe(words.length);
+});
+
+test("copies and restarts have their own variables, in both kinds of modules", async () => {
+  file("let n = 0; export const next = () => ++n;", "counter.mjs");
+  file("let n = 0; exports.other = () => ++n;", "counter.cjs");
+  file("exports.late = () => require('./counter.cjs').other();", "late.cjs");
+  const program = file(`import { other } from "./counter.cjs";
+    import { late } from "./late.cjs";
+    const { next } = await import("./counter.mjs");
+    const first = [next(), other()];
+    setTimeout(() => console.log(...first, next(), late()), 2000);`);
+  const { printed } = await run(small().program("app.service", program));
+  expect(printed.length).toBeGreaterThan(6);
+  expect(new Set(printed)).toEqual(new Set(["1 1 2 2"]));
+});
+
+test.each([
+  ["throw new Error('x')", { reason: "error", error: "Error: x (ends.cjs:2)" }],
+  ["Promise.reject(new RangeError('y'))", { reason: "error", error: "RangeError: y (ends.cjs:2)" }],
+  ["try { process.exit(3) } catch { console.log('on') }", { reason: "exit", code: 3 }],
+  ["process.exitCode = 4; setTimeout(console.log, 9, 'on').unref()", { reason: "exit", code: 4 }],
+])("%s ends the process, and systemd restarts it", async (code, ending) => {
+  const { of, printed } = await run(one(file(`setTimeout(() => {\n${code} }, 5000);`, "ends.cjs")));
+  expect(of("program.ended")).toMatchObject([ending]);
+  expect(of("program.started")).toHaveLength(2);
+  expect(printed).toEqual([]);
+});
+
+test("a pause holds a process, and a crash drops it", async () => {
+  const program = file("export default ({ say }) => setInterval(() => say('tick'), 400)");
+  const pause = { at: "3s", for: "3s", kind: "pause", host: "app-1" };
+  const { of } = await run(one(program, pause, { ...pause, at: "8s", for: "1m", kind: "crash" }));
+  const times = of("program.said").map(({ seconds }) => Number(seconds));
+  expect(times.filter((at) => at > 3)).toEqual([6, 6.4, 6.8, 7.2, 7.6]);
+  expect(of("program.ended")).toMatchObject([{ reason: "host-down", seconds: 8 }]);
+});
+
+test("a program gets arguments, environment and SIGTERM", async () => {
+  const program = file(`${STAY}
+    console.log(JSON.stringify([...process.argv.slice(2), process.env.MODE, process.env.PATH]));
+    if (process.env.NAME === "app-1") process.on("SIGTERM", () => setTimeout(() => process.exit(0), 500));`);
+  const options = { copies: 2, args: ["a b", '$X%i"'], environment: { MODE: "50% $on" } };
+  const stop = (host: string) => ({
+    do: "systemctl",
+    verb: "stop",
+    unit: "app.service",
+    hosts: [host],
+  });
+  const subject = small().program("app.service", program, options);
+  const { of, printed } = await run(subject.at("5s", stop("app-1")).at("5s", stop("app-2")));
+  expect(printed[0]).toBe(JSON.stringify([...options.args, "50% $on", null]));
+  expect(of("program.ended")).toMatchObject([
+    { who: "app-2", reason: "signal", signal: "SIGTERM", seconds: 5 },
+    { who: "app-1", reason: "exit", code: 0, seconds: 5.5 },
+  ]);
+});
+
+test("runs that take turns, or change their seed, are the same as alone", async () => {
+  const [alone, left, right] = [
+    await started(one(DICE)),
+    await started(one(DICE)),
+    await started(one(DICE), 2),
+  ];
+  for (const { simulation } of [alone, left]) simulation.advance(3e6);
+  alone.simulation.reseed(7);
+  alone.simulation.advance(12e6);
+  left.simulation.reseed(7);
+  while (left.simulation.advance(left.simulation.at + 1e6))
+    right.simulation.advance(left.simulation.at);
+  expect(left.facts).toEqual(alone.facts);
+});
+
+test("a check names the first difference of a program that is not deterministic", async () => {
+  const program = file(
+    `globalThis.starts ??= 0; console.log("say start", ++globalThis.starts); ${STAY}`,
+  );
+  await expect(one(program).check()).rejects.toThrow(
+    /not deterministic.*said start 1.*said start 2/s,
+  );
+});
+
+test("a check refuses a program that cannot be loaded or only crashes", async () => {
+  await expect(one(file("\nlet = = 1", "typo.mjs")).check()).rejects.toThrow("(typo.mjs:2)");
+  await expect(one(file("nothing()")).check()).rejects.toThrow(/without faults: ReferenceError/);
+});
+
+test("a scenario file names programs, which run in worker threads too", async () => {
+  file("process.env.NAME === 'app-1' && require('node:child_process').execSync('true')", "io.cjs");
+  const text = String(one(join(folder, "io.cjs"))).replace(
+    /"programs": .*/,
+    '"programs": ["io.cjs"],',
+  );
+  const { value: scenario } = loadScenario(file(text, "io.yaml")) as { value: Scenario };
+  expect(() => createSimulation({ scenario, seed: 1 })).toThrow("is not loaded");
+  const result = await runCampaign({ scenario, from: 1, seeds: 1, workers: 1, shrinkRunsMax: 0 });
+  expect(result.failure?.verdict.broken).toEqual(["program-io"]);
+});
+
+test("an endless loop of microtasks ends the run, with its line", async () => {
+  const { of } = await run(one(file("\n\nfor (;;) await null;", "spin.mjs")));
+  const detail = expect.stringContaining("endless loop at spin.mjs:3");
+  expect(of("invariant.violated")).toMatchObject([{ invariant: "program-loop", detail }]);
+});

@@ -1,0 +1,75 @@
+import { basename } from "node:path";
+import type { LogRecord } from "../../core/kernel/index.js";
+import { describe, fieldsOf, formatTime, printable, textOf } from "../../core/view/index.js";
+import { NO_FAULTS } from "../scenario/index.js";
+import { createSimulation, type RunOrigin } from "./run.js";
+
+/** What makes a check of programs worthless, in sentences. */
+export interface ProgramDoubts {
+  /** The first difference between two runs of the same seed; null if there is none. */
+  readonly difference: string | null;
+  /** Programs that never run, or only crash. */
+  readonly untested: readonly string[];
+}
+
+function factsOf(origin: RunOrigin): LogRecord[] {
+  const facts: LogRecord[] = [];
+  const record = (each: LogRecord) => void (each.type === "fact" && facts.push(each));
+  createSimulation(origin, { record }).advance(origin.scenario.duration);
+  return facts;
+}
+
+function lineOf(fact: LogRecord | undefined): string {
+  if (fact === undefined) return "nothing more";
+  const { at, host, kind, data } = fact;
+  return `${formatTime(at)}  ${host}  ${kind} ${describe(kind, data)}`;
+}
+
+function differenceOf(seed: number, first: LogRecord[], second: LogRecord[]): string | null {
+  const key = (fact?: LogRecord) => JSON.stringify([fact?.at, fact?.host, fact?.kind, fact?.data]);
+  const longer = first.length < second.length ? second : first;
+  const index = longer.findIndex((_, i) => key(first[i]) !== key(second[i]));
+  if (index < 0) return null;
+  return [
+    `The program is not deterministic: two runs of seed ${seed} differ, first in this fact.`,
+    `  first run:   ${lineOf(first[index])}`,
+    `  second run:  ${lineOf(second[index])}`,
+    "Look for a value that outlives a process: in a global, or in a variable of a package.",
+  ].join("\n");
+}
+
+/** Returns the error that ended a process of the module last, if none of its processes said anything or exited well. */
+function onlyCrash(facts: readonly LogRecord[], module: string): string | null {
+  const units = new Set<string>();
+  let error: string | null = null;
+  for (const { kind, data } of facts) {
+    const fields = fieldsOf(data);
+    const unit = textOf(fields, "unit");
+    if (kind === "program.started" && fields.module === module) units.add(unit);
+    if (!units.has(unit)) continue;
+    if (kind === "program.said" || (kind === "program.ended" && fields.code === 0)) return null;
+    if (kind === "program.ended" && fields.reason === "error") error = textOf(fields, "error");
+  }
+  return error;
+}
+
+/** Runs one seed twice, to see that the scenario's programs run at all, and that they repeat. */
+export function tryPrograms(origin: RunOrigin): ProgramDoubts {
+  const { programs } = origin.scenario;
+  if (programs === undefined) return { difference: null, untested: [] };
+  const facts = factsOf(origin);
+  const difference = differenceOf(origin.seed, facts, factsOf(origin));
+  const untested = programs.flatMap(({ module: path }) => {
+    const module = basename(path);
+    const starts = ({ kind, data }: LogRecord) =>
+      kind === "program.started" && fieldsOf(data).module === module;
+    if (facts.some(starts) && onlyCrash(facts, module) === null) return [];
+    const calm = factsOf({ ...origin, plan: NO_FAULTS });
+    if (!calm.some(starts)) {
+      return `no unit ran ${module}; start one with ExecStart=/usr/bin/node /opt/${module}`;
+    }
+    const error = onlyCrash(calm, module);
+    return error === null ? [] : `${module} crashes even without faults: ${printable(error)}`;
+  });
+  return { difference, untested };
+}

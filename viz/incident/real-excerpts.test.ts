@@ -65,6 +65,7 @@ test.each([
     `00 etcd[7]: failed to read ${"b".repeat(16)} on stream Message (unexpected EOF)
     00 etcd[7]: the member has been permanently removed from the cluster`,
   ],
+  ["a line copied from a web page", "disk-full", "00 shop[7]: no\u00a0space\u00a0left on device"],
   ["a probe of etcd's port", "none", REJECTED("EOF")],
   [
     "the head of systemctl status",
@@ -74,6 +75,14 @@ test.each([
   ["members that a start lists", "none", `00 ${ADDED("a", "h2")}\n00 ${ADDED("b", "h3")}`],
 ])("%s gives %s", (_, kind, text) => {
   expect(explained(text).rootCause.kind).toBe(kind);
+});
+
+test("events are read below the command that listed them", () => {
+  const { rootCause } = explained(`$ kubectl get events -o yaml
+    kind: Event # the only one
+    involvedObject: { kind: Node, name: w1 }
+    message: "Node w1 status is now: NodeHasDiskPressure"`);
+  expect([rootCause.kind, rootCause.hosts]).toEqual(["disk-pressure", ["w1"]]);
 });
 
 test("an error that no table knows is named by its line", () => {

@@ -25,7 +25,7 @@ export function blocksFor(first: string, emit: Emit): Blocks | null {
     return new JournalFields(emit);
   if (/^(?:[[{]\s*$|\[?\{ ?"(?:apiVersion|kind|items|metadata)" ?:)/.test(first))
     return new JsonItems(emit);
-  return /^(?:---\s*$|(?:apiVersion|kind): \S+\s*$|items:|- apiVersion: )/.test(first)
+  return /^(?:---\s*$|(?:apiVersion|kind): \S+\s*(?:#|$)|items:|- apiVersion: )/.test(first)
     ? new YamlItems(emit)
     : null;
 }

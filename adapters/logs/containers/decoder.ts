@@ -42,8 +42,10 @@ export class Decoder {
   /** Takes the next line, without its end. */
   push(raw: string): void {
     this.#line++;
-    const text = withoutColours(raw.charCodeAt(0) % 0xfeff === 0 ? raw.replace(LEADING, "") : raw);
+    const text = plain(raw.charCodeAt(0) % 0xfeff === 0 ? raw.replace(LEADING, "") : raw);
     if (this.isEmpty) {
+      // A comment, or the command whose output follows.
+      if (/^(?:#|\/\/|\$) /.test(text)) return;
       this.#blocks = blocksFor(text, (message) => this.#add(message));
       if (this.#blocks === null && this.#mark(text)) return;
       this.isEmpty = false;
@@ -93,7 +95,7 @@ export class Decoder {
     this.#pending = null;
     if (message.text.length > MESSAGE_MAX) message.text = message.text.slice(0, MESSAGE_MAX);
     // JSON hides colours from the check of the line.
-    message.text = withoutColours(message.text).trimEnd();
+    message.text = plain(message.text).trimEnd();
     this.#out.message(message);
   }
 
@@ -113,8 +115,10 @@ export class Decoder {
   }
 }
 
-function withoutColours(text: string): string {
-  return text.includes("\x1b") ? text.replace(COLOUR, "") : text;
+/** Removes colours, and replaces the no-break spaces of text that was copied from a web page. */
+function plain(text: string): string {
+  const spaced = text.includes("\u00a0") ? text.replaceAll("\u00a0", " ") : text;
+  return spaced.includes("\x1b") ? spaced.replace(COLOUR, "") : spaced;
 }
 
 /** klog writes a value of several lines as `key=<`, indented lines and ` >`. The journal makes an entry of each. */

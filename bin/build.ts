@@ -25,7 +25,7 @@ const SIMULATING = /^(core|sim)\//;
 
 /** Some packages are CommonJS, and need this when they are bundled. */
 const REQUIRE =
-  'import { createRequire } from "node:module"; const require = createRequire(import.meta.url);';
+  'import { createRequire as requireOfBundle } from "node:module"; const require = requireOfBundle(import.meta.url);';
 
 /**
  * Bundles the program and the modules that others import into a few files, because Node takes a second to load hundreds.

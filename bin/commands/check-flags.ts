@@ -16,6 +16,8 @@ export interface CheckFlags extends ScenarioFlags, ProgramFlags {
   readonly json?: true;
   /** A module of properties. */
   readonly properties?: string;
+  /** A shell command, of which copies run in real time. */
+  readonly exec?: string;
   readonly queue?: string;
   /** The folder for the log, the scenario and the test of the failure. */
   readonly out?: string;

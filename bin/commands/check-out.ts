@@ -2,6 +2,7 @@ import { existsSync, mkdirSync, readFileSync, rmdirSync } from "node:fs";
 import { dirname, join, resolve, sep } from "node:path";
 import { type LogSink, LogWriter, writeProblem } from "../../adapters/logfile/index.js";
 import type { InvariantMode } from "../../core/cluster/index.js";
+import type { LogHeader, LogRecord } from "../../core/kernel/index.js";
 import { printable } from "../../core/view/index.js";
 import {
   createSimulation,
@@ -100,7 +101,7 @@ export function writeFailure(folder: string, written: FailureToWrite): WrittenFa
     ...included,
     { path: files.scenario, kind: "file", content: text },
     { path: files.test, kind: "file", content: test },
-    { path: files.log, kind: "file", content: (write) => writeLog(files.log, run, write) },
+    { path: files.log, kind: "file", content: (write) => writeRun(files.log, run, write) },
   ]);
   if (!isSaved) return null;
   const passesWithoutBugs =
@@ -129,7 +130,7 @@ function hasContent(path: string, content: Uint8Array): boolean {
 }
 
 /** Creates the missing folders of these files, and removes them again if the files cannot be saved. */
-function saveInFolders(outputs: readonly Output[]): boolean {
+export function saveInFolders(outputs: readonly Output[]): boolean {
   const created: string[] = [];
   const create = (folder: string): void => {
     if (existsSync(folder)) return;
@@ -155,8 +156,25 @@ function saveInFolders(outputs: readonly Output[]): boolean {
   return false;
 }
 
-/** @throws the error of `write` */
-function writeLog(path: string, origin: RunOrigin, write: (bytes: Uint8Array) => void): null {
+function writeRun(path: string, origin: RunOrigin, write: (bytes: Uint8Array) => void): null {
+  return writeLog(path, runHeader(origin), write, (record) => {
+    const simulation = createSimulation(origin, { causes: true, record });
+    simulation.advance(origin.scenario.duration);
+    simulation.finish();
+  });
+}
+
+/**
+ * Writes the records that `produce` adds as a log.
+ *
+ * @throws the error of `write`
+ */
+export function writeLog(
+  path: string,
+  header: LogHeader,
+  write: (bytes: Uint8Array) => void,
+  produce: (add: (record: LogRecord) => void) => void,
+): null {
   const errors: unknown[] = [];
   const sink: LogSink = {
     write(bytes) {
@@ -172,13 +190,8 @@ function writeLog(path: string, origin: RunOrigin, write: (bytes: Uint8Array) =>
     truncate() {},
     close() {},
   };
-  const log = accept(LogWriter.to(sink, path, runHeader(origin)));
-  const simulation = createSimulation(origin, {
-    causes: true,
-    record: (record) => void log.write(record),
-  });
-  simulation.advance(origin.scenario.duration);
-  simulation.finish();
+  const log = accept(LogWriter.to(sink, path, header));
+  produce((record) => void log.write(record));
   log.close();
   if (errors.length > 0) throw errors[0];
   return null;

@@ -60,22 +60,38 @@ export function checkCommand(): Command {
       ),
     )
     .addOption(programOption().conflicts(["out", "queue", "for"]))
-    .addOption(propertiesOption());
+    .addOption(propertiesOption())
+    .addOption(
+      new Option(
+        "--exec <command>",
+        "run copies of this shell command against a served cluster in real time, for 2 minutes or --for, and judge their lines 'say WHAT VALUE'; --out keeps only the log",
+      ).conflicts(["program", "queue", "keepGoing", "invariants"]),
+    );
   return scenarioOptions(command)
     .addHelpText(
       "after",
       `
 Examples:
+  orrery check --program worker.js --properties mine.mjs --seeds 100
+  orrery check --exec 'python3 worker.py' --properties mine.mjs --for 5m
   orrery check --for 2m
   orrery check first-light --seeds 100
-  orrery check --program worker.js --properties mine.mjs --seeds 100
   orrery check vote-twice --bug raft-vote-not-persisted --out failure
   orrery check etcd-863-replace-without-remove --counterfactual --keep-going`,
     )
     .action(async (paths: readonly string[], flags: CheckFlags) => {
       allocateYoung();
       const [path] = paths;
-      const { properties, out } = flags;
+      const { properties, out, exec } = flags;
+      if (exec !== undefined) {
+        if (properties === undefined || paths.length > 1 || process.platform === "win32") {
+          return command.error(
+            "error: option '--exec <command>' needs '--properties <file>', at most one scenario, and Linux or macOS",
+          );
+        }
+        const { checkCommandLine } = await import("./exec/index.js");
+        return checkCommandLine(path, { ...flags, exec, properties });
+      }
       if (out !== undefined && properties !== undefined) {
         command.error("error: option '--out <folder>' cannot be used with '--properties <file>'");
       }

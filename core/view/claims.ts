@@ -83,6 +83,8 @@ export class Claims {
     } else if (kind === "fault.begin" && fieldsOf(fields.fault).kind === "pause") {
       const node = numberOf(fieldsOf(fields.fault), "host");
       this.#paused.set(numberOf(fields, "id"), this.#nameOf(node));
+    } else if (kind === "fault.begin" && fieldsOf(fields.fault).kind === "pause-copy") {
+      this.#paused.set(numberOf(fields, "id"), textOf(fieldsOf(fields.fault), "host"));
     } else if (kind === "fault.end") this.#paused.delete(numberOf(fields, "id"));
   }
 

@@ -62,5 +62,6 @@ export {
 export { exclusive, linearizable, oneLeader, unique } from "./ready-made.js";
 export { runWatched, WatchedRun } from "./run.js";
 export type { ClusterOptions, Settings } from "./scenario-file.js";
+export { StoredKeys } from "./stored-keys.js";
 export { type Again, againOf, gapsOf, headerOf, sentenceOf, storyOf } from "./story.js";
 export type { TimelineAction } from "./words.js";

@@ -48,7 +48,9 @@ export type Intervention =
   /** Ends a fault early. */
   | { readonly kind: "end-fault"; readonly id: number }
   /** An operator's action. */
-  | { readonly kind: "action"; readonly action: Action };
+  | { readonly kind: "action"; readonly action: Action }
+  /** Records what happened outside, such as a claim of a real process. It changes no host. */
+  | { readonly kind: "fact"; readonly host: string; readonly fact: string; readonly data: unknown };
 
 /** The result of a run. */
 export interface RunSummary {
@@ -91,6 +93,8 @@ function isIntervention(json: unknown): json is Intervention {
       return "id" in json && typeof json.id === "number";
     case "action":
       return "action" in json;
+    case "fact":
+      return ["host", "fact"].every((name) => typeof Reflect.get(json, name) === "string");
     default:
       return false;
   }

@@ -284,6 +284,9 @@ export class Simulation implements World, ConcludedRun {
       case "action":
         this.operator.perform(what.action);
         return;
+      case "fact":
+        this.#journal.fact(this.at, what.host, what.fact, what.data, seq);
+        return;
       default:
         unreachable(what);
     }

@@ -16,7 +16,7 @@ import {
   runsEtcd,
   type Scenario,
 } from "../../../sim/scenario/index.js";
-import type { RunObserver } from "../../../sim/simulation/index.js";
+import type { RunObserver, SimulationOptions } from "../../../sim/simulation/index.js";
 import { clockOf, UnitJournal } from "../unit-journal.js";
 import { answerExtension } from "./fleet.js";
 import type { ServedService } from "./service-calls.js";
@@ -26,6 +26,7 @@ export interface ServedClusterOptions {
   readonly scenario: Scenario;
   readonly seed: number;
   readonly plan: FaultPlan;
+  readonly invariants?: SimulationOptions["invariants"];
   readonly speed: number;
   /** Client port of each member, by the index of its host. */
   readonly ports: readonly number[];

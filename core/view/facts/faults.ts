@@ -14,12 +14,15 @@ const FAULTS: Readonly<Record<string, Words>> = {
   "clock-step": ({ host, number }) =>
     `the clock of ${host} jumped by ${formatDuration(Math.abs(number("by")))}`,
   crash: ({ host, data }) => `${host} lost power${data.loseDisk === true ? " and its disk" : ""}`,
+  "cut-copy": ({ host }) => `${host} was cut off from etcd`,
   "damaged-log": ({ host }) => `the etcd log of ${host} was damaged`,
   "delay-writes": ({ host }) => `the writes of ${host} were held back`,
   "discovery-down": () => "the discovery service was down",
   "isolate-member": ({ host }) => `${host} was cut off from the other members`,
   "kill-after-write": ({ host, text, data }) =>
     `${text("unit")} on ${host} was ${data.restart === true ? "restarted, " : ""}to be killed after a write`,
+  "drop-replies-to-copy": ({ host }) => `the replies to ${host} were lost`,
+  "kill-copy": ({ host }) => `${host} was killed and stayed down`,
   "kill-process": ({ host, text }) => `${text("unit")} was killed on ${host}`,
   link: ({ data, list, number }) =>
     `the network between ${list("from")} and ${list("to")} ${linkPhrase(number("lossPpm"))}${delayOf(data)}`,
@@ -27,8 +30,10 @@ const FAULTS: Readonly<Record<string, Words>> = {
   "member-change": ({ host }) => `the etcd member of ${host} was replaced`,
   partition: cutOff,
   pause: ({ host }) => `${host} stopped executing`,
+  "pause-copy": ({ host }) => `${host} was paused`,
   "registry-down": () => "the image registry was down",
   "reset-connections": ({ host }) => `the connections of ${host} were reset`,
+  "reset-copy": ({ host }) => `every connection of ${host} was reset`,
   "slow-disk": ({ host, data }) => `the disk of ${host} became slow${delayOf(data)}`,
   "update-down": () => "the update service was down",
 };

@@ -17,7 +17,7 @@ export { encoderOf, readMessage } from "./grpc.js";
 export { Exchange } from "./http.js";
 export type { HttpHandler, HttpServerOptions } from "./http-server.js";
 export { HttpService, LoopbackService } from "./http-service.js";
-export { httpPort, LoopbackPort, type WantedPort } from "./loopback.js";
+export { httpPort, LoopbackPort, resetSocket, type WantedPort } from "./loopback.js";
 export type { MemberCall, MemberCallOptions, MemberPort } from "./port.js";
 export { listenProblem, PortTaken, reservePorts } from "./ports.js";
 export { MemberServer, type MemberServerOptions, memberHttpServer } from "./server.js";

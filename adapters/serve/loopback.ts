@@ -58,7 +58,7 @@ export class LoopbackPort {
     if (server === null) return Promise.resolve();
     this.#server = null;
     const closed = new Promise<void>((resolve) => server.close(() => resolve()));
-    for (const socket of this.#sockets) socket.resetAndDestroy();
+    for (const socket of this.#sockets) resetSocket(socket);
     return closed;
   }
 
@@ -92,6 +92,12 @@ export class LoopbackPort {
     socket.on("error", () => socket.destroy());
     this.#connected(socket);
   }
+}
+
+/** Resets a connection, or closes one that is being opened or shut down: after a reset of that, Node never exits. */
+export function resetSocket(socket: Socket): void {
+  if (socket.connecting || socket.writableEnded || socket.destroyed) socket.destroy();
+  else socket.resetAndDestroy();
 }
 
 /** A port that serves only HTTP/1.1. */

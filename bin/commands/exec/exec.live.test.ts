@@ -54,7 +54,7 @@ test.each([
   ["sleep 60", "no copy said anything"],
   ["echo say hello; sleep 60", "no copy connected"],
 ])("%s is no pass", async (command, message) => {
-  const { code, err } = await orrery(...check(command, "--for", "1s"));
+  const { code, err } = await orrery(...check(command, "--for", "3s"));
   expect([code, err]).toEqual([2, expect.stringContaining(message)]);
 });
 

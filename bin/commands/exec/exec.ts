@@ -2,6 +2,7 @@ import { join } from "node:path";
 import { type Micros, SECOND } from "../../../core/kernel/index.js";
 import { formatDuration, printable } from "../../../core/view/index.js";
 import { type Property, PropertyMistake } from "../../../property-tests/cluster/index.js";
+import { withVerdict } from "../../../viz/incident/index.js";
 import type { CheckFlags } from "../check-flags.js";
 import { saveInFolders, writeLog } from "../check-out.js";
 import { progressLine } from "../check-report.js";
@@ -12,9 +13,7 @@ import { loadProperties } from "../properties.js";
 import { openScenario } from "../shared.js";
 import { changesOf, choiceOf } from "../suite.js";
 import { RealRun } from "./run.js";
-import { storyOf } from "./story.js";
-
-const COPIES = 3;
+import { counted, storyOf } from "./story.js";
 
 /** Time of a check without `--for` and `--seeds`. */
 const TIME: Micros = 120 * SECOND;
@@ -32,7 +31,6 @@ const TTL_MAX: Micros = 120 * SECOND;
 export interface ExecFlags extends CheckFlags {
   readonly exec: string;
   readonly properties: string;
-  readonly copies?: number;
 }
 
 /** Sums over the runs so far. */
@@ -61,7 +59,7 @@ class Totals {
 export async function checkCommandLine(path: string | undefined, flags: ExecFlags): Promise<void> {
   const scenario = await openScenario(path ?? "serve-three", flags);
   const properties = await loadProperties(flags.properties);
-  const { exec: command, copies = COPIES, seeds = Number.POSITIVE_INFINITY } = flags;
+  const { exec: command, seeds = Number.POSITIVE_INFINITY } = flags;
   const interruption = new Interruption();
   const { signal } = interruption;
   const show = progressLine(flags);
@@ -77,7 +75,7 @@ export async function checkCommandLine(path: string | undefined, flags: ExecFlag
       show(
         `seed ${seed}: ${Math.floor(elapsed / SECOND)} of ${Math.round(length / SECOND)} s, ${claims} claims, ${faults?.count} faults`,
       );
-    const options = { command, copies, scenario, properties, seed, length, signal, onTick };
+    const options = { command, scenario, properties, seed, length, signal, onTick };
     run = await RealRun.carryOut({ ...options, ttls: totals.ttls }).catch(refuseMistake);
     totals.add(run);
   } while (left > 0 && totals.runs < seeds && !signal.aborted && isClean(run));
@@ -112,7 +110,7 @@ export async function checkCommandLine(path: string | undefined, flags: ExecFlag
     const lines = [
       ...(violated === null ? [] : [...storyOf(run, violated, seed), ""]),
       ...(signal.aborted ? [interruptedLine(runs - 1)] : []),
-      `${printable(command)}: ${runs} ${runs === 1 ? "run" : "runs"} in ${formatDuration(totals.time)}, ${faults} faults, ${claims} claims, ${verdict}`,
+      `${printable(command)}: ${counted(runs, "run")} in ${formatDuration(totals.time)}, ${counted(faults, "fault")}, ${counted(claims, "claim")}, ${verdict}`,
       ...[...untested, ...(violated === null ? notesOn(totals) : [])].map((line) => `  ${line}`),
       ...(reproduce === null
         ? []
@@ -179,14 +177,14 @@ function againOf(path: string | undefined, flags: ExecFlags, seed: number): stri
   return commandLine(
     ...["check", ...(path === undefined ? [] : [path]), "--exec", flags.exec],
     ...["--properties", flags.properties, "--from", String(seed)],
-    ...(flags.copies === undefined ? [] : ["--copies", String(flags.copies)]),
     ...choiceOf(flags),
     ...changesOf(flags),
   );
 }
 
 /** Returns the path, or null if the log cannot be saved, which is reported after the result. */
-function saveLog({ header, records }: RealRun, path: string): string | null {
+function saveLog({ header: plain, records, monitor }: RealRun, path: string): string | null {
+  const header = monitor.broken === null ? plain : withVerdict(plain, monitor.broken);
   const content = (write: (bytes: Uint8Array) => void) =>
     writeLog(path, header, write, (add) => records.forEach(add));
   return saveInFolders([{ path, kind: "file", content }]) ? path : null;

@@ -1,5 +1,6 @@
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
+import { resetSocket } from "../../../adapters/serve/index.js";
 
 const LOOPBACK = "127.0.0.1";
 
@@ -50,7 +51,7 @@ export class Line {
   /** Resets all connections. Data that was held back is lost. */
   reset(): void {
     this.#held = [];
-    for (const socket of this.#sockets) reset(socket);
+    for (const socket of this.#sockets) resetSocket(socket);
   }
 
   close(): void {
@@ -61,7 +62,7 @@ export class Line {
   #accept(client: Socket, port: number): void {
     this.connections++;
     this.#keep(client);
-    if (this.#state === "refusing") reset(client);
+    if (this.#state === "refusing") resetSocket(client);
     this.#pass("request", () => {
       if (client.destroyed) return;
       const member = connect({ host: LOOPBACK, port, allowHalfOpen: true, noDelay: true });
@@ -85,7 +86,7 @@ export class Line {
       });
     });
     from.on("end", () => this.#pass(direction, () => to.end()));
-    from.on("error", () => this.#pass(direction, () => reset(to)));
+    from.on("error", () => this.#pass(direction, () => resetSocket(to)));
   }
 
   #pass(direction: Direction, task: () => void): void {
@@ -93,10 +94,4 @@ export class Line {
     if (isHeld) this.#held.push({ direction, task });
     else task();
   }
-}
-
-function reset(socket: Socket): void {
-  // Node cannot reset a socket that connects or shuts down.
-  if (socket.connecting || socket.writableEnded || socket.destroyed) socket.destroy();
-  else socket.resetAndDestroy();
 }

@@ -13,6 +13,8 @@ import { Leases } from "./leases.js";
 import { Line } from "./line.js";
 import { ProcessGroups } from "./processes.js";
 
+const COPIES = 3;
+
 const TICK_MS = 50;
 
 /** Longest simulated time for the cluster to start. */
@@ -27,7 +29,6 @@ const EXITS_MAX = 3;
 /** What to run. */
 export interface RealRunOptions {
   readonly command: string;
-  readonly copies: number;
   readonly scenario: Scenario;
   readonly properties: readonly Property[];
   readonly seed: number;
@@ -116,27 +117,27 @@ export class RealRun {
       this.monitor.view.leader !== null &&
       members.every(({ index }) => isServing(simulation.hosts[index]));
     while (!isUp() && simulation.at < START_MAX) simulation.advance(simulation.at + SECOND);
-    this.#from = simulation.at;
     return isUp();
   }
 
   async #watch(groups: ProcessGroups): Promise<void> {
-    const { command, copies, seed, length, signal, onTick } = this.#options;
+    const { command, seed, length, signal, onTick } = this.#options;
     const { world } = this.#cluster;
     this.#cluster.start();
     // The members' ports must be open before the lines take any free ones.
     await sleep(TICK_MS);
-    for (let n = 1; n <= copies; n++) {
+    for (let n = 1; n <= COPIES; n++) {
       const [name, line] = [`app-${n}`, await Line.open(this.#memberPorts)];
       const onFact = (kind: string, data: unknown) => this.#record(name, kind, data);
       this.copies.push(new Copy(name, line, command, groups, onFact));
     }
+    for (const copy of this.copies) copy.start();
+    this.#from = world.simulation.at;
     const window = {
       from: this.#from + Math.min(3 * SECOND, Math.floor(length / 5)),
       until: this.#from + Math.floor((length * 2) / 3),
     };
     this.faults = new Faults(world, this.copies, this.#leases, seed, window);
-    for (const copy of this.copies) copy.start();
     while (this.elapsed < length) {
       await sleep(TICK_MS);
       this.#judge();

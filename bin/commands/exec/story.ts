@@ -20,10 +20,9 @@ const LINES_MAX = { fault: 8, etcd: 8, claim: 10, printed: 6 } as const;
 export function storyOf({ header, records }: RealRun, broken: Broken, seed: number): string[] {
   const { names } = Timeline.of(header, records);
   const facts = records.filter(({ type, at }) => type === "fact" && at <= broken.at);
-  const faults = new Map<number, LogRecord>();
+  const faults = facts.filter(({ kind }) => kind === "fault.begin").length;
   const sorted = facts.flatMap((record) => {
     const sort = sortOf(record);
-    if (record.kind === "fault.begin") faults.set(numberOf(fieldsOf(record.data), "id"), record);
     return sort === null ? [] : [{ sort, record }];
   });
   const told = Object.entries(LINES_MAX)
@@ -44,7 +43,7 @@ export function storyOf({ header, records }: RealRun, broken: Broken, seed: numb
       case "program.printed":
         return textOf(data, "text");
       case "program.ended":
-        return `ended: ${textOf(data, "reason")} ${textOf(data, "code")}${textOf(data, "signal")}`.trimEnd();
+        return factSentence(record, names);
       default:
         return `${host} leads, term ${textOf(data, "term")}`;
     }
@@ -53,7 +52,7 @@ export function storyOf({ header, records }: RealRun, broken: Broken, seed: numb
     `${sentenceOf(broken)} (seed ${seed})`,
     ...(broken.detail === "" ? [] : [`  ${printable(broken.detail)}`]),
     "",
-    `What happened before (${faults.size === 0 ? "no" : faults.size} fault${faults.size === 1 ? "" : "s"} in this run):`,
+    `What happened before (${counted(faults, "fault")} in this run):`,
     ...told.map(({ sort, record }) => {
       const who = sort === "fault" || sort === "etcd" ? sort : record.host;
       return `  ${formatTime(record.at)}  ${who.padEnd(5)}  ${printable(words(record).slice(0, 200))}`;
@@ -68,4 +67,8 @@ function sortOf({ kind, data }: LogRecord): keyof typeof LINES_MAX | null {
   const isElection = kind === "etcd.role" && fieldsOf(data).role === "leader";
   const isLoss = kind === "etcd.lease-expired" && fieldsOf(data).keyCount !== 0;
   return isElection || isLoss ? "etcd" : null;
+}
+
+export function counted(count: number, noun: string): string {
+  return `${count} ${noun}${count === 1 ? "" : "s"}`;
 }

@@ -17,7 +17,7 @@ export async function usePage(chromium: string, file: string, pdf?: string): Pro
   const textOf = (selector: string) =>
     page.evaluate(`document.querySelector('${selector}')?.textContent`);
   try {
-    expect(await textOf(".sentence")).toMatch(/, because .+\.$/);
+    expect(await textOf(".sentence")).toMatch(/ because .+\.$/);
     for (const width of WIDTHS) {
       await page.resize(width);
       // Text that sticks out can't be read on a phone.

@@ -1,6 +1,7 @@
 import type { Micros } from "../../core/kernel/index.js";
 import { EXCERPT_LINES, printable, textOf } from "../../core/view/index.js";
-import { facts, factsBack, type LoggedFact, type Timeline } from "../timeline/index.js";
+import { facts, type LoggedFact, type Timeline } from "../timeline/index.js";
+import { cached } from "./cached.js";
 import { readingOf } from "./imported.js";
 
 /** Whether somebody picked these lines. An error that would be noise in a whole journal is then what they ask about. */
@@ -12,6 +13,12 @@ export function isExcerpt(timeline: Timeline): boolean {
 export const said = (fact: LoggedFact | null | undefined, field: string): string =>
   printable(textOf(fact?.data ?? {}, field));
 
+/** The facts of one host and some kinds, read once. Each fact of a burst asks for its neighbours. */
+const listsOf = cached(() => new Map<string, LoggedFact[]>());
+
+/** Most neighbours on each side of a fact. */
+const AROUND_MAX = 500;
+
 /** The facts of some kinds on the host of a fact, from `before` it to `after` it. The nearest earlier one is first. */
 export function around(
   timeline: Timeline,
@@ -20,9 +27,30 @@ export function around(
   before: Micros,
   after: Micros = 0,
 ): LoggedFact[] {
-  const [first, last] = [at - before - 1, at + after].map((time) => timeline.seekTime(time));
-  return [
-    ...factsBack(timeline, kinds, index, { host, until: Math.max(0, first ?? 0) }),
-    ...facts(timeline, kinds, index + 1, { host, until: last ?? index }),
-  ].filter((fact) => fact.at >= at - before);
+  const lists = listsOf(timeline);
+  const key = [host, ...kinds].join(" ");
+  const all = lists.get(key) ?? [...facts(timeline, kinds, 0, { host })];
+  lists.set(key, all);
+  const next = countWhile(all, (fact) => fact.index <= index);
+  const first = Math.max(
+    countWhile(all, (fact) => fact.at < at - before),
+    next - AROUND_MAX,
+  );
+  const end = Math.min(
+    countWhile(all, (fact) => fact.at <= at + after),
+    next + AROUND_MAX,
+  );
+  return all.slice(first, next).reverse().concat(all.slice(next, end));
+}
+
+/** Counts the facts at the beginning of a list for which a condition holds. It must hold for none of the later ones. */
+function countWhile(all: readonly LoggedFact[], holds: (fact: LoggedFact) => boolean): number {
+  let [low, high] = [0, all.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    const fact = all[middle];
+    if (fact !== undefined && holds(fact)) low = middle + 1;
+    else high = middle;
+  }
+  return low;
 }

@@ -153,7 +153,7 @@ class ServedCall {
     const method = methodOf(path);
     const wrote = method === "Txn" ? hasWritten(message) : mayWrite(method);
     intercept(this.client, "reply", method, wrote);
-    const frame = { kind: "data", id, bytes: encoderOf(path)(message) } as const;
+    const frame = { kind: "data", id, bytes: encode(path, message) } as const;
     const watch = message.created === true ? this.#watches.shift() : undefined;
     if (watch !== undefined) this.#noteWatch(watch, message);
     sendFrame(this.end, watch === undefined ? frame : { ...frame, isCreated: true });
@@ -178,6 +178,14 @@ class ServedCall {
     const { code, details } = failure ?? { code: 0, details: "OK" };
     sendFrame(this.end, { kind: "status", id: this.opened.id, code, details });
   }
+}
+
+const encoders = new Map<string, ReturnType<typeof encoderOf>>();
+
+function encode(path: string, message: Wire): Buffer {
+  const encoder = encoders.get(path) ?? encoderOf(path);
+  encoders.set(path, encoder);
+  return encoder(message);
 }
 
 /** Without a reason, each abort would build an exception with a stack. */

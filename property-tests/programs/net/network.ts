@@ -49,7 +49,7 @@ export class ProgramNetwork implements Extension, Kernels {
     const { hosts } = this.run.simulation.scenario;
     const host = hosts.find((one) => one.address === wanted || one.name.toLowerCase() === wanted);
     if (host !== undefined) return { node: host.index, ip: host.address, port };
-    throw process.refuse(`a connection to ${name}:${port}, which is no simulated host`);
+    throw process.refuse(`the address ${name}:${port}`);
   }
 
   /** Opens a connection to whatever `find` gives when its first segment arrives. */

@@ -60,7 +60,7 @@ function portOf({ port = 0 }: Endpoint): number {
 
 function connect(this: Socket, process: Process, ...given: unknown[]): Socket {
   const [options, callback] = readArguments(given);
-  if (options.path) throw process.refuse(`a connection to the socket ${options.path}`);
+  if (options.path) throw process.refuse(`the socket ${options.path}`);
   const network = ProgramNetwork.of(process);
   const to = network.resolve(process, options.host ?? "localhost", portOf(options));
   if (callback !== undefined) this.once("connect", callback);
@@ -75,7 +75,7 @@ function listen(this: Listening, owner: Process, ...given: unknown[]): Server {
   const [options, callback] = readArguments(given);
   if (this instanceof TlsServer) throw owner.refuse("a server with TLS");
   if (options.path || options.fd !== undefined) {
-    throw owner.refuse(`listening on the socket ${options.path ?? options.fd}`);
+    throw owner.refuse(`the socket ${options.path ?? options.fd}`);
   }
   const network = ProgramNetwork.of(owner);
   const port = portOf(options) || network.freePort();

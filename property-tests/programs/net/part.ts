@@ -1,6 +1,7 @@
 import type { Part } from "../runtime/index.js";
 import { installFetch } from "./fetch.js";
 import { replaceChannel } from "./grpc-channel.js";
+import { installMachine } from "./machine.js";
 import { ProgramNetwork } from "./network.js";
 import { installHttp } from "./node-http.js";
 import { installNet } from "./node-net.js";
@@ -9,6 +10,7 @@ import { installRefusals } from "./refusals.js";
 /** The network of programs, and the refusal of all other I/O. */
 export const network: Part = {
   install() {
+    installMachine();
     installNet();
     installHttp();
     installFetch();

@@ -243,8 +243,8 @@ export class End<Message> {
     const { peer } = this;
     if (peer === null || peer.#state !== "open" || !peer.#isThere()) {
       // A closed end still takes the peer's own close.
-      const isClose = segments.every(({ kind }) => kind === "fin");
-      if (isClose && peer !== null && peer.#isThere()) return;
+      const isKnown = peer === null ? false : peer.#isThere();
+      if (isKnown && segments.every(({ kind }) => kind === "fin")) return;
       const error = this.#isEstablished ? "ECONNRESET" : "ECONNREFUSED";
       if (!this.#bounce(error)) this.#stall(segments, bytes);
       return;

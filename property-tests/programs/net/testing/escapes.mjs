@@ -1,0 +1,46 @@
+// Tries I/O that is refused. The argument is a file and a port on loopback that the test has made.
+import { execFileSync } from "node:child_process";
+import { pbkdf2, subtle } from "node:crypto";
+import { createSocket } from "node:dgram";
+import { lookup } from "node:dns/promises";
+import fs from "node:fs";
+import { readFile } from "node:fs/promises";
+import http2 from "node:http2";
+import https from "node:https";
+import net from "node:net";
+import { Worker } from "node:worker_threads";
+import zlib from "node:zlib";
+
+export default async function main({ name, say }) {
+  if (name !== "app-1") return;
+  const { file, port, socket } = JSON.parse(process.argv[2]);
+  say("read", fs.readFileSync(file, "utf8"));
+  net.connect(port, "127.0.0.1").on("error", (error) => say("loopback", error.code));
+  await new Promise((resolve) => setTimeout(resolve, 100));
+  for (const attempt of [
+    () => fs.writeFileSync(file, "changed"),
+    () => fs.openSync(file, "w"),
+    () => fs.unlink(file, () => {}),
+    () => fs.createWriteStream(file),
+    () => readFile(file),
+    () => execFileSync(process.execPath, ["--version"]),
+    () => new Worker("", { eval: true }),
+    () => lookup("127.0.0.1"),
+    () => createSocket("udp4"),
+    () => net.connect(socket),
+    () => http2.connect(`http://127.0.0.1:${port}`),
+    () => https.get(`https://127.0.0.1:${port}`),
+    () => fetch(`https://127.0.0.1:${port}`),
+    () => pbkdf2("a", "b", 1, 8, "sha256", () => {}),
+    () => subtle.digest("SHA-256", Buffer.alloc(1)),
+    () => zlib.gzip("a", () => {}),
+    () => new zlib.Gzip().write("a"),
+  ]) {
+    try {
+      await attempt();
+      say("allowed", String(attempt));
+    } catch (error) {
+      say("refused", error.message);
+    }
+  }
+}

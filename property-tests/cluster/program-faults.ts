@@ -31,7 +31,7 @@ export function programFaults(
       swarm: true,
       partition: { count: "1..2", for: "1s..20s", one_way: "20%" },
       link: { count: "1..2", for: "1s..20s", loss: "0%..50%", delay: "0..800ms" },
-      crash: { count: "1..2", for: "1s..10s" },
+      crash: { count: "1..2", for: "1s..10s", aim: [...members, "any"] },
       "kill-process": { count: "1..3", for: "1ms..2s", units: running },
       pause: { count: "1..2", for: "500ms..15s", hosts },
       "clock-step": { count: "1..2", for: "5s..20s", by: "-30s..30s", hosts },

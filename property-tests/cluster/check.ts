@@ -1,5 +1,5 @@
 import { type InvariantMode, PluginError } from "../../core/cluster/index.js";
-import { formatDiagnostic, type Parsed } from "../../core/kernel/index.js";
+import { formatDiagnostic, type Micros, type Parsed, SECOND } from "../../core/kernel/index.js";
 import { tryPrograms } from "../../sim/campaign/index.js";
 import {
   drawFaultPlan,
@@ -21,6 +21,10 @@ import { runWatched, runWatchedUntil } from "./run.js";
 
 /** Most runs that look for fewer faults. */
 const SHRINK_RUNS_MAX = 150;
+const PROGRAM_RUNS_MAX = 60;
+
+/** How much later than with all faults the violation of a program may come with fewer. */
+const LATER_MAX: Micros = 10 * SECOND;
 /** The same for an endless loop, which takes seconds in each run. */
 const LOOP_RUNS_MAX = 2;
 
@@ -94,8 +98,8 @@ export async function checkProperties(
   for (let seed = from; seed < from + seeds; seed++) {
     const drawn = drawFaultPlan(scenario, seed);
     const plan = options.faults === undefined ? drawn : planOf(options.faults, scenario, drawn);
-    const run = (candidate: FaultPlan) =>
-      runWatched({ scenario, seed, plan: candidate, invariants }, properties);
+    const run = (candidate: FaultPlan, until?: Micros) =>
+      runWatched({ scenario, seed, plan: candidate, invariants }, properties, until);
     const monitor =
       signal === undefined
         ? run(plan)
@@ -114,7 +118,7 @@ export async function checkProperties(
     const { difference } = tryPrograms({ scenario, seed, plan, invariants });
     if (difference !== null) return refused(runs, difference);
     const given = options.faults !== undefined;
-    const shrunk = given ? null : await shrink(drawn, broken, run);
+    const shrunk = given ? null : await shrink(scenario, drawn, broken, run);
     const smallest = shrunk?.plan ?? plan;
     // A smaller plan may violate it at another time.
     const again = run(smallest).broken ?? broken;
@@ -138,18 +142,22 @@ export async function checkProperties(
 
 /** Looks for the fewest faults that violate the same. */
 async function shrink(
+  { programs }: Scenario,
   drawn: FaultPlan,
   broken: Broken,
-  run: (plan: FaultPlan) => PropertyMonitor,
+  run: (plan: FaultPlan, until?: Micros) => PropertyMonitor,
 ): Promise<Shrunk> {
+  // Runs with programs are slower, so they skip what comes long after the violation.
+  const isSlow = programs !== undefined;
+  const runsMax = isSlow ? PROGRAM_RUNS_MAX : SHRINK_RUNS_MAX;
   return shrinkFaultPlan(
-    drawn,
+    isSlow ? { faults: drawn.faults.filter(({ at }) => at <= broken.at) } : drawn,
     async (plan) => {
       await othersContinue();
-      const found = run(plan).broken;
+      const found = run(plan, isSlow ? broken.at + LATER_MAX : undefined).broken;
       return found !== null && found.kind === broken.kind && found.name === broken.name;
     },
-    { runsMax: broken.name === "program-loop" ? LOOP_RUNS_MAX : SHRINK_RUNS_MAX },
+    { runsMax: broken.name === "program-loop" ? LOOP_RUNS_MAX : runsMax },
   );
 }
 

@@ -38,10 +38,14 @@ export class WatchedRun {
   }
 }
 
-/** Runs a scenario until its end or the first violation. */
-export function runWatched(origin: RunOrigin, properties: readonly Property[]): PropertyMonitor {
+/** Runs a scenario until its end, the first violation, or about the time `until`. */
+export function runWatched(
+  origin: RunOrigin,
+  properties: readonly Property[],
+  until: Micros = Number.POSITIVE_INFINITY,
+): PropertyMonitor {
   const run = new WatchedRun(origin, properties);
-  for (const _ of secondsOf(run));
+  for (const _ of secondsOf(run)) if (run.simulation.at > until) break;
   return run.monitor;
 }
 

@@ -67,7 +67,7 @@ export function storyOf(scenario: Scenario, failure: PropertyFailure): string {
       "",
       ...faultsOf(scenario, failure, timeline),
       "",
-      "What happened:",
+      "What happened, in short:",
       ...steps.flatMap(({ at, text, role }) =>
         role === "loss" ? [] : `  ${formatTime(at)}  ${text}`,
       ),

@@ -22,6 +22,9 @@ export const EFFECTS: readonly Effect[] = [
 /** A write that takes longer has been held up. */
 const LATE = SECOND / 2;
 
+/** gRPC's status code. */
+const DEADLINE_EXCEEDED = 4;
+
 const sentOf = ({ data, at }: LoggedFact): number => numberOf(data, "sent", at);
 const opOf = ({ data }: LoggedFact): string => textOf(data, "op").replace("txn", "transaction");
 const writeOf = (fact: LoggedFact): string => `${opOf(fact)} of ${quoted(keyOf(fact))}`;
@@ -91,10 +94,13 @@ function unknownOutcome(scene: Scene): Clause[] {
     if (applied === undefined) continue;
     const again = own.find((fact) => fact.index > applied.index && keyOf(fact) === keyOf(applied));
     if (again === undefined) continue;
-    const code = textOf(failure.data, "code");
-    const outcome = code === "" ? "its reply was lost" : `failed with ${shortened(code)}`;
+    const isTimeout = numberOf(failure.data, "code") === DEADLINE_EXCEEDED;
+    const outcome =
+      failure.kind === "program.interrupted"
+        ? "was applied without a reply in time"
+        : `${isTimeout ? "timed out" : "returned an error"} but was applied`;
     return [
-      { who, text: `'s ${writeOf(applied)} was applied but ${outcome}`, facts: [applied, failure] },
+      { who, text: `'s ${writeOf(applied)} ${outcome}`, facts: [failure, applied] },
       { who, text: "wrote that key again", facts: [again] },
     ];
   }

@@ -20,6 +20,9 @@ const KINDS = [
 const FAULTS_MAX = 3;
 const STEPS_MAX = 16;
 
+/** A story with fewer moments is filled with those of uninvolved copies. */
+const STEPS_MIN = 8;
+
 /** Longest time between the end of a fault and a violation that is told with it, in a plan that was not shrunk. */
 const AFTERMATH: Micros = 15 * SECOND;
 
@@ -156,7 +159,7 @@ function stepsOf(
   const isNear = (fact: LoggedFact) => hosts.has(fact.host) || !fact.kind.startsWith("program.");
   const counts = new Map<string, number>();
   for (const fact of [...rest.filter(isNear), ...rest.filter((each) => !isNear(each))]) {
-    if (kept.size >= STEPS_MAX) break;
+    if (kept.size >= (isNear(fact) ? STEPS_MAX : STEPS_MIN)) break;
     // A program that says the same every second would leave room for nothing else.
     const sort = `${fact.host} ${fact.kind} ${textOf(fact.data, "what")}${textOf(fact.data, "op")}`;
     counts.set(sort, (counts.get(sort) ?? 0) + 1);

@@ -21,7 +21,7 @@ import { runWatched, runWatchedUntil } from "./run.js";
 
 /** Most runs that look for fewer faults. */
 const SHRINK_RUNS_MAX = 150;
-const PROGRAM_RUNS_MAX = 60;
+const PROGRAM_RUNS_MAX = 50;
 
 /** How much later than with all faults the violation of a program may come with fewer. */
 const LATER_MAX: Micros = 10 * SECOND;
@@ -157,7 +157,10 @@ async function shrink(
       const found = run(plan, isSlow ? broken.at + LATER_MAX : undefined).broken;
       return found !== null && found.kind === broken.kind && found.name === broken.name;
     },
-    { runsMax: broken.name === "program-loop" ? LOOP_RUNS_MAX : runsMax },
+    {
+      runsMax: broken.name === "program-loop" ? LOOP_RUNS_MAX : runsMax,
+      isTimingSensitive: isSlow,
+    },
   );
 }
 

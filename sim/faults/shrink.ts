@@ -11,6 +11,11 @@ export interface ShrinkOptions {
   readonly parallel?: number;
   /** Returns whether the time is over; then no more runs are made. */
   readonly isOver?: () => boolean;
+  /**
+   * Whether the failure depends on what programs happen to do at that moment, which every earlier fault changes. Then
+   * single faults are also tried a little earlier, and the last runs are kept for dropping faults.
+   */
+  readonly isTimingSensitive?: boolean;
   /** Called for each smaller plan that still fails. */
   readonly onSmaller?: (plan: FaultPlan, runs: number) => void;
 }
@@ -41,7 +46,9 @@ export async function shrinkFaultPlan(
 ): Promise<Shrunk> {
   const search = new Search(plan, stillFails, options);
   await search.dropFaults();
-  await search.simplifyFaults();
+  const isSensitive = options.isTimingSensitive === true;
+  if (isSensitive) await search.tryAlone();
+  await search.simplifyFaults(isSensitive ? 2 * search.plan.faults.length : 0);
   // A simpler fault may have made another one unnecessary.
   const minimal = await search.dropEach();
   return {
@@ -138,12 +145,23 @@ class Search {
     return true;
   }
 
-  async simplifyFaults(): Promise<void> {
+  /** Tries each of the last faults alone, at its time, a little earlier, and at the time of the first one. */
+  async tryAlone(): Promise<void> {
+    if (this.plan.faults.length < 2) return;
+    const last = this.plan.faults.slice(-ALONE_MAX).reverse();
+    const moved = EARLIER.flatMap((by) => last.map((fault) => ({ ...fault, at: fault.at - by })));
+    const first = last.map((fault) => ({ ...fault, at: this.plan.faults[0]?.at ?? 0 }));
+    await this.#tryEach([...moved, ...first].filter(({ at }) => at >= 0).map((fault) => [fault]));
+  }
+
+  /** @param reserve - runs to leave */
+  async simplifyFaults(reserve: number): Promise<void> {
+    const isSpent = () => this.#spent || this.runs + reserve >= this.#options.runsMax;
     let changed = true;
-    while (changed && !this.#spent) {
+    while (changed && !isSpent()) {
       changed = false;
       for (const { id } of this.plan.faults) {
-        for (let again = true; again && !this.#spent; ) {
+        for (let again = true; again && !isSpent(); ) {
           again = await this.#simplifyOnce(id);
           changed ||= again;
         }
@@ -161,6 +179,9 @@ class Search {
 }
 
 const SECOND = 1_000_000;
+
+const ALONE_MAX = 3;
+const EARLIER = [0, SECOND, 2 * SECOND];
 
 /** Returns simpler versions of a fault, the simplest first. */
 function plainerFaults(fault: Fault): Fault[] {

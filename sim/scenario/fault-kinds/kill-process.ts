@@ -82,7 +82,7 @@ export const killAfterWrite = defineFault({
   searches: () => true,
   find,
   words: ({ unit, host, writes, restart }, names) =>
-    `${unit} on ${names(host)} is ${restart ? "restarted, and " : ""}killed after ${writes === 1 ? "a write" : `${writes} writes`}`,
+    `${unit} on ${names(host)} is ${restart ? "restarted, and " : ""}killed after ${writes === 1 ? "a write" : `${writes} writes`}; the fault lasts`,
   begin({ host, unit, writes, restart }, world) {
     let [left, isHeld, isOver] = [Math.max(1, writes), false, false];
     const hold = (isOn: boolean): void => {

@@ -215,9 +215,9 @@ function silentWatch(scene: Scene): Clause[] {
 }
 
 /** A fault killed a program between a write and whatever it would have done next. */
-function killedAfterWrite({ timeline, facts, from }: Scene): Clause[] {
+function killedAfterWrite({ timeline, facts, from, suspects }: Scene): Clause[] {
   return disturbances(timeline).flatMap(({ kind, hosts: [host], fact, to }) => {
-    if (kind !== "kill-after-write" || fact.at < from) return [];
+    if (kind !== "kill-after-write" || fact.at < from || !suspects.has(host ?? "")) return [];
     const own = facts.filter((each) => each.host === host && each.index > fact.index);
     const end = own.findLast((each) => each.kind === "program.ended" && each.at < (to ?? Infinity));
     const write = own.findLast((each) => each.kind === "program.wrote" && each.at === end?.at);

@@ -46,9 +46,12 @@ export function storyOfProperty(timeline: Timeline, problem: Problem): Story {
   const all = disturbances(timeline).filter(({ from }) => from <= problem.from);
   const faults = all.length <= FAULTS_MAX ? all : likeliest(all, problem);
   const from = faults[0]?.from ?? Math.max(0, problem.from - AFTERMATH);
-  const scenes = [problem.names, faults.flatMap(victimsOf), facts.map(whoOf)].map(
-    (names): Scene => ({ timeline, facts, from, suspects: new Set(names) }),
-  );
+  const said = verdict?.claims?.length ? [] : claims.flatMap((claim) => twinOf(facts, claim) ?? []);
+  const scenes = [
+    [...problem.names, ...said.map(whoOf)],
+    faults.flatMap(victimsOf),
+    facts.map(whoOf),
+  ].map((names): Scene => ({ timeline, facts, from, suspects: new Set(names) }));
   const effects = firstEffect(problem.names.length > 0 ? scenes.slice(0, 2) : scenes);
   const clauses = [
     ...faults.flatMap((one) => faultClauses(timeline, one)),
@@ -118,6 +121,16 @@ function firstEffect(scenes: readonly Scene[]): readonly Clause[] {
   return [];
 }
 
+/** The only earlier claim with the same word and the same plain value; null if there is none, or if it is routine. */
+function twinOf(facts: readonly LoggedFact[], { index, data }: LoggedFact): LoggedFact | null {
+  if (/^(?:$|[{[])/.test(textOf(data, "value"))) return null;
+  const same = facts.filter((fact) => {
+    const isEarlier = fact.kind === "program.said" && fact.index < index;
+    return isEarlier && fact.data.what === data.what && fact.data.value === data.value;
+  });
+  return same.length === 1 ? (same[0] ?? null) : null;
+}
+
 /** The claim with which a property of the user's own broke, and what another copy had said before. */
 function claimClauses(
   facts: readonly LoggedFact[],
@@ -128,14 +141,9 @@ function claimClauses(
   if (claim === undefined) return [];
   const who = whoOf(claim);
   const before = facts.filter(({ kind, index }) => kind === "program.said" && index < claim.index);
-  const { what, value } = claim.data;
-  const same = before.filter(({ data }) => data.what === what && data.value === value);
-  const [twin] = same;
-  if (
-    twin !== undefined &&
-    same.length === 1 &&
-    !/^(?:|\{.*|\[.*)$/.test(textOf(claim.data, "value"))
-  ) {
+  const { what } = claim.data;
+  const twin = twinOf(facts, claim);
+  if (twin !== null) {
     const earlier = whoOf(twin) === who ? "it" : whoOf(twin);
     const text = `said ${claimOf(claim)}, as ${earlier} had ${formatDuration(claim.at - twin.at)} before`;
     return [{ who, text, facts: [twin, claim] }];

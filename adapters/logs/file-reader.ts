@@ -30,7 +30,9 @@ const SILENT_LINES = 5_000;
 /** Files that may quote messages without being logs. */
 const DOCUMENT = /\.(?:md|rst|html?|ya?ml|json|xml|toml|conf|sh|py|go|[jt]s|rules)$/i;
 
+/** Further hosts of a file count as one. */
 const HOSTS_MAX = 1_000;
+const OTHER_HOSTS = "other-hosts";
 
 /** Receives a fact, with what was guessed for its time. */
 export type Found = (finding: Finding, guess: Guess) => void;
@@ -193,15 +195,10 @@ export class FileReader {
   /** A host is `localhost` early in a boot, and a line without prefix belongs to the host before it. */
   #logOf(timed: Timed): HostLog {
     const { host, origin } = timed.message;
-    if (
-      host !== this.#named &&
-      isName(host) &&
-      (this.hosts.size < HOSTS_MAX || this.hosts.has(host))
-    )
-      this.#named = host;
+    if (host !== this.#named && isName(host)) this.#named = host;
     const isNamed = this.#named !== "" && (host !== "" || origin === "");
-    const isFull = this.hosts.size >= HOSTS_MAX && !this.hosts.has(this.#place.host);
-    const name = isNamed ? this.#named : (isFull ? this.place : this.#place).host;
+    const own = isNamed ? this.#named : this.#place.host;
+    const name = this.hosts.size < HOSTS_MAX || this.hosts.has(own) ? own : OTHER_HOSTS;
     let log = this.hosts.get(name);
     if (log === undefined) {
       log = new HostLog(

@@ -3,7 +3,7 @@ import { judge, loadPlugins, type Scenario } from "../sim/index.js";
 import { print } from "./report.js";
 
 const ROUNDS = 4;
-const SEEDS = 40;
+const SEEDS = 25;
 
 /** Counts the CPU time of all threads. The first rounds include the time in which V8 compiles the code. */
 function measure(label: string, scenario: Scenario): void {

@@ -2,7 +2,7 @@ import { type Micros, SECOND } from "../../core/kernel/index.js";
 import type { ProgramSetup, TimedAct } from "./program-protocol.js";
 import { programThread } from "./program-thread.js";
 
-/** How far the programs run ahead of the caller's simulation, at most. */
+/** Simulated time that one request to the programs' thread covers. */
 const SLICE: Micros = 5 * SECOND;
 
 /** How the last run with an endless loop ended. Reports repeat that run, and finding the loop again would take seconds. */
@@ -50,7 +50,8 @@ export class ProgramActs {
   reseed(at: Micros, seed: number): void {
     this.#setup = { ...this.#setup, reseeds: [...this.#setup.reseeds, { at, seed }] };
     [this.#acts, this.#next, this.#known, this.#isStuck] = [[], 0, at, false];
-    programThread(this).owner = null;
+    // The thread has run ahead with the old seed.
+    programThread(null);
   }
 
   #fetch(): void {
@@ -60,12 +61,13 @@ export class ProgramActs {
       [this.#acts, this.#next, this.#isStuck] = [lastStuck.acts, 0, true];
       return;
     }
-    const until = Math.min(Math.max(known, 0) + SLICE, this.#setup.scenario.duration);
+    const until = this.#sliceAfter(known);
     const thread = programThread(this);
     // If another run has used the thread meanwhile, this one is repeated from its start.
     const setup = thread.owner === this ? null : this.#setup;
     thread.owner = this;
-    const reply = thread.ask({ kind: "run", setup, until });
+    if (!thread.isBusy) thread.post({ kind: "run", setup, until });
+    const reply = thread.wait();
     if (typeof reply === "number") {
       this.#setup = { ...this.#setup, suspects: [...this.#setup.suspects, reply] };
       return;
@@ -79,5 +81,13 @@ export class ProgramActs {
     this.#known = until;
     this.#isStuck = reply.isStuck === true;
     if (this.#isStuck) lastStuck = { key: key(), acts: this.#acts };
+    else if (until < this.#setup.scenario.duration) {
+      // The thread works on the next slice while the caller follows this one.
+      thread.post({ kind: "run", setup: null, until: this.#sliceAfter(until) });
+    }
+  }
+
+  #sliceAfter(known: Micros): Micros {
+    return Math.min(Math.max(known, 0) + SLICE, this.#setup.scenario.duration);
   }
 }

@@ -43,7 +43,7 @@ try {
   await import(${JSON.stringify(file.href)});
 } catch (error) {
   workerData.port.on("message", () => {
-    workerData.port.postMessage({ acts: [], error: String(error?.stack ?? error), isStuck: true });
+    workerData.port.postMessage(JSON.stringify({ acts: [], error: String(error?.stack ?? error), isStuck: true }));
     Atomics.store(workerData.shared, ${SHARED.replied}, 1);
     Atomics.notify(workerData.shared, ${SHARED.replied});
   });
@@ -59,7 +59,7 @@ function isDebugged(): boolean {
 }
 
 /**
- * The thread in which users' programs run. Requests block until it replies, which keeps simulations synchronous. It has its
+ * The thread in which users' programs run. The caller blocks until it replies, which keeps simulations synchronous. It has its
  * own globals, and a program's crash is not one of the caller.
  */
 export class ProgramThread {
@@ -68,6 +68,8 @@ export class ProgramThread {
   /** Whether it should be replaced before the next run. */
   isWorn = false;
   isClosed = false;
+  /** Whether a reply has not been taken yet. */
+  isBusy = false;
 
   readonly #worker: Worker;
   readonly #port: MessagePort;
@@ -92,11 +94,17 @@ export class ProgramThread {
     this.#worker.on("error", () => this.close()).unref();
   }
 
-  /** Returns the reply, or the number of a turn that seems endless. The thread is closed then. */
-  ask(request: ProgramRequest): ProgramReply | number {
-    const shared = this.#shared;
-    Atomics.store(shared, SHARED.replied, 0);
+  /** Begins a request. The reply to the one before must have been taken. */
+  post(request: ProgramRequest): void {
+    Atomics.store(this.#shared, SHARED.replied, 0);
+    this.isBusy = true;
     this.#port.postMessage(request);
+  }
+
+  /** Returns the reply, or the number of a turn that seems endless. The thread is closed then. */
+  wait(): ProgramReply | number {
+    const shared = this.#shared;
+    this.isBusy = false;
     let [progress, looks] = [-1, 0];
     while (Atomics.wait(shared, SHARED.replied, 0, LOOK_MS) === "timed-out") {
       const now = Atomics.load(shared, SHARED.progress);
@@ -107,7 +115,7 @@ export class ProgramThread {
       this.close();
       return turn > 0 ? turn : { acts: [], error: "the thread of the programs does not reply" };
     }
-    const reply = receiveMessageOnPort(this.#port)?.message as ProgramReply;
+    const reply = JSON.parse(receiveMessageOnPort(this.#port)?.message) as ProgramReply;
     this.isWorn = reply.isWorn === true;
     if (reply.isStuck === true) this.close();
     return reply;
@@ -124,7 +132,11 @@ let thread: ProgramThread | null = null;
 
 /** Returns the thread that all runs of the calling thread share. @param owner - who asks; its run is not interrupted */
 export function programThread(owner: object | null): ProgramThread {
-  if (thread?.isWorn === true && thread.owner !== owner) thread.close();
+  if (thread !== null && !thread.isClosed && (owner === null || thread.owner !== owner)) {
+    if (thread.isBusy) thread.wait();
+    thread.owner = null;
+    if (thread.isWorn) thread.close();
+  }
   if (thread === null || thread.isClosed) thread = new ProgramThread();
   return thread;
 }

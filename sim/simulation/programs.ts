@@ -30,7 +30,9 @@ export function loadProgram(spec: PluginSpec, path: string): Diagnostic | null {
     const expected = `the one with SHA-256 ${spec.hash}`;
     return refusal("a program that has changed", expected, "Run the scenario again.");
   }
-  const reply = programThread(null).ask({ kind: "load", path: resolve(path) });
+  const thread = programThread(null);
+  thread.post({ kind: "load", path: resolve(path) });
+  const reply = thread.wait();
   if (typeof reply === "number" || reply.error === undefined) {
     notePath(spec, path);
     return null;

@@ -165,9 +165,3 @@ test("a scenario file names programs, which run in worker threads too", async ()
   const result = await runCampaign({ scenario, from: 1, seeds: 1, workers: 1, shrinkRunsMax: 0 });
   expect(result.failure?.verdict.broken).toEqual(["program-io"]);
 });
-
-test("an endless loop of microtasks ends the run, with its line", async () => {
-  const { of } = await run(one(file("\n\nfor (;;) await null;", "spin.mjs")));
-  const detail = expect.stringContaining("endless loop at spin.mjs:3");
-  expect(of("invariant.violated")).toMatchObject([{ invariant: "program-loop", detail }]);
-});

@@ -37,7 +37,8 @@ export function serve({ port, shared }: ProgramThreadData, parts: readonly Part[
   // A turn that loads a large package is in no endless loop.
   installRequire([...parts, { loaded: () => void Atomics.add(shared, SHARED.progress, 1) }]);
   const reply = (message: ProgramReply): void => {
-    port.postMessage(message);
+    // As text, thousands of small objects take less time than as a structured clone.
+    port.postMessage(JSON.stringify(message));
     Atomics.store(shared, SHARED.replied, 1);
     Atomics.notify(shared, SHARED.replied);
   };

@@ -87,6 +87,7 @@ export class SimulatedProcess implements Process {
     this.env = {
       HOSTNAME: this.host,
       NAME: this.host,
+      ORRERY_NAME: this.host,
       ETCD_ENDPOINTS: this.endpoints.join(),
       ...daemon.environment,
     };

@@ -107,7 +107,7 @@ test("a pause holds a process, and a crash drops it", async () => {
 
 test("a program gets arguments, environment and SIGTERM", async () => {
   const program = file(`${STAY}
-    console.log(JSON.stringify([...process.argv.slice(2), process.env.MODE, process.env.PATH]));
+    console.log(JSON.stringify([...process.argv.slice(2), process.env.MODE, process.env.HOME]));
     if (process.env.NAME === "app-1") process.on("SIGTERM", () => setTimeout(() => process.exit(0), 500));`);
   const options = { copies: 2, args: ["a b", '$X%i"'], environment: { MODE: "50% $on" } };
   const stop = (host: string) => ({

@@ -1,5 +1,6 @@
 import { type InvariantMode, PluginError } from "../../core/cluster/index.js";
 import { formatDiagnostic, type Micros, type Parsed, SECOND } from "../../core/kernel/index.js";
+import { printable } from "../../core/view/index.js";
 import { tryPrograms } from "../../sim/campaign/index.js";
 import {
   drawFaultPlan,
@@ -17,6 +18,7 @@ import {
 import { loadPlugins, loadTrials } from "../../sim/simulation/index.js";
 import type { Broken, PropertyMonitor } from "./monitor.js";
 import type { Property } from "./property.js";
+import { wordOf } from "./ready-made.js";
 import { runWatched, runWatchedUntil } from "./run.js";
 
 /** Most runs that look for fewer faults. */
@@ -82,6 +84,7 @@ export async function checkProperties(
     properties.flatMap((each) => (each.kind === "sometimes" ? [[each, 0]] : [])),
   );
   const units = new Map<string, boolean>();
+  const words = new Set<string>();
   let started = false;
   const { invariants, signal } = options;
   await loadTrials(scenario, invariants);
@@ -108,6 +111,7 @@ export async function checkProperties(
     const { broken } = monitor;
     for (const property of monitor.reached) reached.set(property, (reached.get(property) ?? 0) + 1);
     for (const [unit, found] of monitor.units) units.set(unit, found || units.get(unit) === true);
+    for (const word of monitor.words) words.add(word);
     started ||= monitor.started;
     const runs = seed - from + 1;
     onRun(runs);
@@ -136,7 +140,11 @@ export async function checkProperties(
   const unused = loaded.warnings.map(({ found, advice }) => `there is ${found}. ${advice}`);
   const untested = isOneRun
     ? []
-    : [...unused, ...untestedIn(scenario, { reached, units, started, seeds })];
+    : [
+        ...unused,
+        ...untestedIn(scenario, { reached, units, started, seeds }),
+        ...unsaid(properties, words),
+      ];
   return { runs: seeds, failure: null, reached, untested };
 }
 
@@ -179,6 +187,17 @@ function accepted<T>(parsed: Parsed<T>): T {
   if (parsed.ok) return parsed.value;
   const [problem] = parsed.diagnostics;
   throw new TypeError(`faults: found ${problem?.found}, expected ${problem?.expected}`);
+}
+
+/** Ready-made properties whose word no program has said, as after a typing error. */
+function unsaid(properties: readonly Property[], words: ReadonlySet<string>): string[] {
+  const said = printable([...words].slice(0, 10).join(", ")) || "nothing";
+  return properties.flatMap(({ name, holds }) => {
+    const word = wordOf(holds);
+    return word === null || words.has(word)
+      ? []
+      : `"${name}" waits for say("${word}"), but the programs said ${said}`;
+  });
 }
 
 interface Coverage {

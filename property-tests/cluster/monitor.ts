@@ -87,6 +87,11 @@ export class PropertyMonitor {
     );
   }
 
+  /** The words that programs have said. */
+  get words(): readonly string[] {
+    return this.#claims.words;
+  }
+
   /** Takes the next record. */
   record(record: LogRecord): void {
     this.#view.append(record);

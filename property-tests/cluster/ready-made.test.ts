@@ -51,6 +51,11 @@ test("unique compares values, not the order of their fields", () => {
   expect(judged(unique("id"), ...twice)).toBe('id {"b":2,"a":1} was said twice');
 });
 
+test("a word that nobody says leaves its property untested", async () => {
+  const quiet = cluster({ duration: "8s", faults: "none" }).always("once", unique("isued"));
+  await expect(quiet.check({ seeds: 1 })).rejects.toThrow('"once" waits for say("isued")');
+});
+
 test("a leader counts unless it has resigned, ended or is paused", () => {
   const [first, second] = [says(A, "leads", true), says(B, "leads", true)];
   const pause: Fact = ["", "fault.begin", { id: 1, fault: { kind: "pause", host: 0 } }];

@@ -27,7 +27,7 @@ export function unique(what: string): Predicate {
       }
     }
   });
-  return (now) => check(now.said(what));
+  return reading(what, (now) => check(now.said(what)));
 }
 
 /**
@@ -36,7 +36,7 @@ export function unique(what: string): Predicate {
  */
 export function oneLeader(what = "leads"): Predicate {
   needWords("oneLeader", what);
-  return (now) => {
+  return reading(what, (now) => {
     const claims = claimsOf(now);
     const leaders = claims.living
       .filter((copy) => !claims.isPaused(copy))
@@ -46,7 +46,7 @@ export function oneLeader(what = "leads"): Predicate {
     const [one, other] = leaders;
     if (one === undefined || other === undefined) return true;
     throw new Breach(`${one.who} and ${other.who} led at the same time`, [one, other]);
-  };
+  });
 }
 
 /**
@@ -55,7 +55,7 @@ export function oneLeader(what = "leads"): Predicate {
  */
 export function exclusive(enter = "enter", leave = "leave"): Predicate {
   needWords("exclusive", enter, leave);
-  return (now) => {
+  return reading(enter, (now) => {
     const since = new Map(claimsOf(now).living.map((copy) => [copy.name, copy.since]));
     const inside = new Map<string, Said>();
     for (const claim of inOrder(now.said(enter), now.said(leave))) {
@@ -74,7 +74,7 @@ export function exclusive(enter = "enter", leave = "leave"): Predicate {
       throw new Breach(text, [holder, claim]);
     }
     return true;
-  };
+  });
 }
 
 type Input = CasRegisterInput & { readonly key: string };
@@ -114,12 +114,12 @@ export function linearizable(call = "call", result = "return"): Predicate {
     const text = `${operation} ${outcome}, which no order of the operations explains`;
     throw new Breach(text, [called, returned]);
   });
-  return (now) => {
+  return reading(result, (now) => {
     const results = now.said(result);
     const last = results.at(-1)?.seq ?? -1;
     const calls = now.said(call).filter(({ seq }) => seq < last);
     return check(inOrder(calls, results));
-  };
+  });
 }
 
 function isLinearizable(said: readonly Said[], call: string): boolean {
@@ -197,6 +197,15 @@ function keyOf(value: unknown): string {
 
 function shown(value: unknown): string {
   return printable(JSON.stringify(value) ?? "nothing");
+}
+
+function reading(word: string, holds: Predicate): Predicate {
+  return Object.assign(holds, { word });
+}
+
+/** The word without which a ready-made property tests nothing; null for other properties. */
+export function wordOf(holds: Predicate): string | null {
+  return "word" in holds && typeof holds.word === "string" ? holds.word : null;
 }
 
 function needWords(name: string, ...words: readonly unknown[]): void {

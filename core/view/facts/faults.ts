@@ -20,7 +20,7 @@ const FAULTS: Readonly<Record<string, Words>> = {
   "discovery-down": () => "the discovery service was down",
   "isolate-member": ({ host }) => `${host} was cut off from the other members`,
   "kill-after-write": ({ host, text, data }) =>
-    `${text("unit")} on ${host} was ${data.restart === true ? "restarted, " : ""}to be killed after a write`,
+    `a fault ${data.restart === true ? "restarted" : "watched"} ${text("unit")} on ${host}, to kill it after a write`,
   "drop-replies-to-copy": ({ host }) => `the replies to ${host} were lost`,
   "kill-copy": ({ host }) => `${host} was killed and stayed down`,
   "kill-process": ({ host, text }) => `${text("unit")} was killed on ${host}`,

@@ -1,5 +1,5 @@
 import { type Micros, SECOND } from "../../../core/kernel/index.js";
-import { formatDuration, printable, textOf } from "../../../core/view/index.js";
+import { formatDuration, printable, textOf, textsOf } from "../../../core/view/index.js";
 import { facts as factsOf, type LoggedFact, type Timeline } from "../../timeline/index.js";
 import { type Disturbance, disturbances } from "../disturbances.js";
 import type { Problem, Story, StoryStep } from "../problem.js";
@@ -153,6 +153,14 @@ function claimClauses(
   return told.map((fact) => ({ who: whoOf(fact), text: `said ${claimOf(fact)}`, facts: [fact] }));
 }
 
+function momentOf(timeline: Timeline, fact: LoggedFact): StoryStep {
+  const step = stepOf(timeline, fact);
+  if (fact.kind !== "etcd.lease-expired") return step;
+  const keys = shortened(textsOf(fact.data, "keys").join(", ")) || "no key";
+  const lease = `${textOf(fact.data, "lease")} (${textOf(fact.data, "ttl")} s)`;
+  return { ...step, text: printable(`the lease ${lease} ran out on ${fact.host}, with ${keys}`) };
+}
+
 /** The facts of the sentence, and as many of the others as fit: first those of the same copies, the latest first. */
 function stepsOf(
   timeline: Timeline,
@@ -161,7 +169,7 @@ function stepsOf(
   shown: readonly LoggedFact[],
   from: Micros,
 ): StoryStep[] {
-  const kept = new Map(shown.map((fact) => [fact.index, stepOf(timeline, fact)]));
+  const kept = new Map(shown.map((fact) => [fact.index, momentOf(timeline, fact)]));
   const hosts = new Set(shown.map(({ host }) => host));
   const rest = facts.filter((fact) => fact.at >= from).reverse();
   const isNear = (fact: LoggedFact) => hosts.has(fact.host) || !fact.kind.startsWith("program.");
@@ -172,7 +180,7 @@ function stepsOf(
     const sort = `${fact.host} ${fact.kind} ${textOf(fact.data, "what")}${textOf(fact.data, "op")}`;
     counts.set(sort, (counts.get(sort) ?? 0) + 1);
     const most = fact.kind === "program.printed" ? 3 : 2;
-    if ((counts.get(sort) ?? 0) <= most) kept.set(fact.index, stepOf(timeline, fact));
+    if ((counts.get(sort) ?? 0) <= most) kept.set(fact.index, momentOf(timeline, fact));
   }
   const loss: StoryStep = {
     index,

@@ -106,7 +106,9 @@ export class ProgramThread {
     const shared = this.#shared;
     this.isBusy = false;
     let [progress, looks] = [-1, 0];
-    while (Atomics.wait(shared, SHARED.replied, 0, LOOK_MS) === "timed-out") {
+    while (Atomics.load(shared, SHARED.replied) === 0) {
+      // The notice of the previous reply may come late, and end this wait.
+      if (Atomics.wait(shared, SHARED.replied, 0, LOOK_MS) !== "timed-out") continue;
       const now = Atomics.load(shared, SHARED.progress);
       looks = now === progress ? looks + 1 : 0;
       progress = now;

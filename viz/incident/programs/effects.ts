@@ -1,7 +1,7 @@
 import { SECOND } from "../../../core/kernel/index.js";
 import { counted, formatDuration, numberOf, textOf, textsOf } from "../../../core/view/index.js";
 import type { LoggedFact } from "../../timeline/index.js";
-import { disturbances } from "../disturbances.js";
+import { type Disturbance, disturbances } from "../disturbances.js";
 import { type Clause, keyOf, quoted, type Scene, shortened, whoOf } from "./clause.js";
 
 /** Finds one way in which faults reach a program. Returns no clause if the facts do not show it. */
@@ -9,7 +9,6 @@ type Effect = (scene: Scene) => readonly Clause[];
 
 /** The first one that the facts show is told. */
 export const EFFECTS: readonly Effect[] = [
-  killedAfterWrite,
   lostLease,
   unknownOutcome,
   overtakenWrite,
@@ -57,6 +56,11 @@ function lostLease(scene: Scene): Clause[] {
     );
     if (held === undefined || !suspects.has(whoOf(held))) return [];
     const who = whoOf(held);
+    // The lease of a process that has ended is meant to run out.
+    const end = after(scene, held).find(
+      (fact) => fact.kind === "program.ended" && whoOf(fact) === who,
+    );
+    if (end !== undefined && end.index < expiry.index) return [];
     const changes = after(scene, expiry).filter(isChange);
     const taken = changes.find((fact) => keys.includes(keyOf(fact)));
     const isOthers = taken !== undefined && whoOf(taken) !== who;
@@ -215,9 +219,12 @@ function silentWatch(scene: Scene): Clause[] {
 }
 
 /** A fault killed a program between a write and whatever it would have done next. */
-function killedAfterWrite({ timeline, facts, from, suspects }: Scene): Clause[] {
-  return disturbances(timeline).flatMap(({ kind, hosts: [host], fact, to }) => {
-    if (kind !== "kill-after-write" || fact.at < from || !suspects.has(host ?? "")) return [];
+export function killsAfterWrites(
+  faults: readonly Disturbance[],
+  facts: readonly LoggedFact[],
+): Clause[] {
+  return faults.flatMap(({ kind, hosts: [host], fact, to }) => {
+    if (kind !== "kill-after-write") return [];
     const own = facts.filter((each) => each.host === host && each.index > fact.index);
     const end = own.findLast((each) => each.kind === "program.ended" && each.at < (to ?? Infinity));
     const write = own.findLast((each) => each.kind === "program.wrote" && each.at === end?.at);

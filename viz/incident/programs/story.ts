@@ -5,7 +5,7 @@ import { type Disturbance, disturbances } from "../disturbances.js";
 import type { Problem, Story, StoryStep } from "../problem.js";
 import { stepOf } from "../step.js";
 import { type Clause, claimOf, joinClauses, type Scene, shortened, whoOf } from "./clause.js";
-import { EFFECTS } from "./effects.js";
+import { EFFECTS, killsAfterWrites } from "./effects.js";
 import { faultClauses, victimsOf } from "./faults.js";
 import { type PropertyVerdict, verdictIn } from "./violation.js";
 
@@ -55,6 +55,7 @@ export function storyOfProperty(timeline: Timeline, problem: Problem): Story {
   const effects = firstEffect(problem.names.length > 0 ? scenes.slice(0, 2) : scenes);
   const clauses = [
     ...faults.flatMap((one) => faultClauses(timeline, one)),
+    ...killsAfterWrites(faults, facts),
     ...effects,
     ...(verdict?.claims?.length ? [] : claimClauses(facts, claims, effects.length > 0, from)),
   ];

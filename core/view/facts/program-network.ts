@@ -1,4 +1,4 @@
-import type { Reader, Row } from "./row.js";
+import { lookUp, type Reader, type Row } from "./row.js";
 
 function write({ text, data }: Reader): string {
   const subject = text("key") || text("lease") || text("upTo");
@@ -46,7 +46,7 @@ export const PROGRAM_NETWORK = {
   "program.disconnected": {
     about: "A connection of a program was refused or reset, or timed out",
     sentence: ({ host, text }) =>
-      `${host}'s connection to ${text("peer")} ${DISCONNECTED[text("why")] ?? "failed"}`,
+      `${host}'s connection to ${text("peer")} ${lookUp(DISCONNECTED, text("why")) ?? "failed"}`,
     isMinor: () => true,
   },
   "program.interrupted": {

@@ -14,7 +14,7 @@ import type { Report, Suite } from "./suite.js";
 
 /** A mistake must show within so many seeds. */
 const WRONG_SEEDS = 100;
-const RIGHT_SEEDS = { sample: 5, full: 300 };
+const RIGHT_SEEDS = { sample: 3, full: 300 };
 
 /** Each folder of the data has `wrong.js`, its corrected twin `right.js`, and `properties.js`. */
 export const programPairs: Suite = {

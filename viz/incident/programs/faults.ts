@@ -49,7 +49,8 @@ export function faultClauses(timeline: Timeline, one: Disturbance): Clause[] {
   }
   if (kind === "partition") {
     const rest = victims === hosts ? others : hosts;
-    const isAlone = hosts.length + others.length >= timeline.latest.hosts.length;
+    const isAlone =
+      victims.length === 1 && hosts.length + others.length >= timeline.latest.hosts.length;
     const from = isAlone ? "" : ` from ${listNames(rest)}`;
     return clause(who, `${victims.length === 1 ? "was" : "were"} cut off${from}${length}`);
   }

@@ -2,10 +2,10 @@ import { cpSync, existsSync, mkdtempSync, readdirSync, rmSync, symlinkSync } fro
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
+import { loadPlugins } from "../../sim/simulation/index.js";
 import {
   checkProperties,
   cluster,
-  type Property,
   propertiesOf,
   runWatched,
   sentenceOf,
@@ -53,10 +53,11 @@ async function checkPair(name: string, folder: string, report: Report, isFull: b
   report.compare(`${name}/right.js`, () => "", "passes", right);
 
   const wrong = scenarioOf("wrong.js");
+  await loadPlugins(wrong);
   const failed: number[] = [];
   for (let seed = 1; seed <= WRONG_SEEDS && (isFull || failed.length === 0); seed++) {
     const { broken } = runWatched({ scenario: wrong, seed }, properties);
-    if (properties.some((each: Property) => each.name === broken?.name)) failed.push(seed);
+    if (properties.some((each) => each.name === broken?.name)) failed.push(seed);
   }
   report.compare(`${name}/wrong.js`, () => "", "fails", failed.length > 0 ? "fails" : "passes");
   const rate = isFull ? ` (${failed.length} of ${WRONG_SEEDS} seeds)` : "";

@@ -1,0 +1,33 @@
+import { readFileSync } from "node:fs";
+import { expect, test, vi } from "vitest";
+import { loadPlugins } from "../../sim/index.js";
+import { cluster, propertiesOf, runWatched } from "../cluster/index.js";
+
+vi.mock("orrery", () => import("../cluster/index.js"));
+
+const fileOf = (name: string) => new URL(`../../scenarios/programs/${name}`, import.meta.url);
+
+test.each(["leader", "registration"])(
+  "the default faults find the mistake %s, and the same seed passes its correction",
+  async (name) => {
+    const properties = propertiesOf(await import(fileOf(`${name}/properties.mjs`).pathname));
+    const load = async (file: string) => {
+      const { scenario } = cluster().program("app.service", fileOf(`${name}/${file}`));
+      await loadPlugins(scenario);
+      return (seed: number) => runWatched({ scenario, seed }, properties).broken;
+    };
+    const [wrong, right] = [await load("wrong.mjs"), await load("right.mjs")];
+    const seeds = Array.from({ length: 100 }, (_, i) => i + 1);
+    const seed = seeds.find((each) => wrong(each) !== null) ?? 0;
+    expect(wrong(seed)?.name).toBe(properties[0]?.name);
+    expect(right(seed)).toBeNull();
+  },
+  120_000,
+);
+
+test("the guide shows the shipped example", () => {
+  const guide = readFileSync(new URL("../../docs/programs.md", import.meta.url), "utf8");
+  for (const name of ["lock/wrong.mjs", "lock/properties.mjs"]) {
+    expect(guide).toContain(readFileSync(fileOf(name), "utf8"));
+  }
+});

@@ -46,7 +46,6 @@ export class Copy {
     const env = {
       ...process.env,
       NAME: name,
-      ORRERY_NAME: name,
       ETCD_ENDPOINTS: endpoints,
       ETCDCTL_ENDPOINTS: endpoints,
       // Python would keep its lines until it has 8 kB, since they go to a pipe.

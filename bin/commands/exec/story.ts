@@ -4,7 +4,6 @@ import {
   fieldsOf,
   formatDuration,
   formatTime,
-  listOf,
   numberOf,
   printable,
   textOf,
@@ -36,12 +35,11 @@ export function storyOf({ header, records }: RealRun, broken: Broken, seed: numb
         const duration = numberOf(fieldsOf(data.fault), "duration");
         return `${factSentence(record, names)} for ${formatDuration(duration)}`;
       }
-      case "etcd.lease-expired":
-        return `a lease of ${textOf(data, "ttl")} s ran out, with ${listOf(data, "keys").join(", ")}`;
       case "program.said":
         return `say ${textOf(data, "what")} ${textOf(data, "value")}`.trimEnd();
       case "program.printed":
         return textOf(data, "text");
+      case "etcd.lease-expired":
       case "program.ended":
         return factSentence(record, names);
       default:

@@ -1,4 +1,4 @@
-import { textOf } from "../fields.js";
+import { listOf, textOf } from "../fields.js";
 import { printable } from "../words.js";
 import { lookUp, plain, type Reader, type Row, type Rows } from "./row.js";
 
@@ -58,7 +58,13 @@ export const ETCD: Rows<"etcd" | "discovery" | "client" | "explorer"> = {
     sentence: ({ host, text }) =>
       `${host} asked ${text("to")} to take over as leader before it stops`,
   },
-  "etcd.lease-expired": plain("A v3 lease expired, and its keys were deleted"),
+  "etcd.lease-expired": {
+    about: "A v3 lease expired, and its keys were deleted",
+    sentence: ({ data, text }) => {
+      const keys = printable(listOf(data, "keys").join(", "));
+      return `a lease of ${text("ttl")} s ran out${keys && `, with ${keys}`}`;
+    },
+  },
   "etcd.member-added": change("A member applied the addition of a member", "added as a member"),
   "etcd.member-promoted": plain("A member applied the promotion of a learner"),
   "etcd.member-removed": change("A member applied the removal of a member", "removed"),

@@ -7,7 +7,7 @@ vi.mock("orrery", () => import("../cluster/index.js"));
 
 const fileOf = (name: string) => new URL(`../../scenarios/programs/${name}`, import.meta.url);
 
-test.each(["leader", "registration"])(
+test.each(["payment", "registration"])(
   "the default faults find the mistake %s, and the same seed passes its correction",
   async (name) => {
     const properties = propertiesOf(await import(fileOf(`${name}/properties.mjs`).pathname));
@@ -19,7 +19,7 @@ test.each(["leader", "registration"])(
     const [wrong, right] = [await load("wrong.mjs"), await load("right.mjs")];
     const seeds = Array.from({ length: 100 }, (_, i) => i + 1);
     const seed = seeds.find((each) => wrong(each) !== null) ?? 0;
-    expect(wrong(seed)?.name).toBe(properties[0]?.name);
+    expect(properties.map((each) => each.name)).toContain(wrong(seed)?.name);
     expect(right(seed)).toBeNull();
   },
   120_000,

@@ -90,6 +90,7 @@ export class RealRun {
   static async carryOut(options: RealRunOptions): Promise<RealRun> {
     const run = new RealRun(options, await reservePorts(options.scenario.hosts.map(() => 0)));
     const groups = new ProcessGroups();
+    process.on("uncaughtException", run.#caught);
     try {
       if (run.#boot()) await run.#watch(groups);
       else run.refusal = `etcd does not start in the scenario ${options.scenario.name}`;
@@ -99,6 +100,9 @@ export class RealRun {
       await groups.close();
       for (const { line } of run.copies) line.close();
       await run.#cluster.stop();
+      // The connections report their ends a little later.
+      await sleep(TICK_MS);
+      process.off("uncaughtException", run.#caught);
     }
     run.#cluster.world.simulation.finish();
     return run;
@@ -149,6 +153,13 @@ export class RealRun {
     }
     if (this.claims > 0) this.monitor.finish(world.simulation.at);
   }
+
+  /** Node's HTTP/2 fails an assertion if it ends a connection during a write. That concerns no other connection. */
+  readonly #caught = (error: NodeJS.ErrnoException): void => {
+    const isOfConnection =
+      error.code === "ERR_INTERNAL_ASSERTION" && error.stack?.includes("js_stream_socket") === true;
+    if (!isOfConnection) this.#error ??= error;
+  };
 
   get #isDecided(): boolean {
     return this.monitor.broken !== null || this.refusal !== null || this.#error !== null;

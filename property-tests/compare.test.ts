@@ -123,8 +123,7 @@ function logsOf(scenario: Scenario, seed: number): Record<"run" | "recording", L
 const MODELLED = cluster();
 const MODEL = modelOf(MODELLED);
 
-const compared = ({ header, records }: Log) =>
-  compareWithModel(header, () => records, MODEL);
+const compared = ({ header, records }: Log) => compareWithModel(header, () => records, MODEL);
 
 test.each([1, 2, 3, 4, 5, 6, 7, 8, 9, 10])(
   "seed %i of the model itself has no difference",

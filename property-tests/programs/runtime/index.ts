@@ -10,6 +10,5 @@
  */
 export { installRuntime } from "./install.js";
 export type { Extension, Part, Process, ProgramRun } from "./interfaces.js";
-export { placeOf } from "./place.js";
 export { serve } from "./serve.js";
 export { outside, swap, turn } from "./turn.js";

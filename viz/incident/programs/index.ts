@@ -8,4 +8,4 @@
  * ```
  */
 export { propertyProblems, storyOfProperty } from "./story.js";
-export { type PropertyVerdict, withVerdict } from "./violation.js";
+export { withVerdict } from "./violation.js";

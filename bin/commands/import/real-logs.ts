@@ -122,6 +122,8 @@ async function read(
   }
   const programs =
     messages.length === 0 ? [] : (await import("./messages.js")).readTables(messages);
+  // Otherwise V8 lets the heap grow with the time that the reading takes.
+  (await import("../../../sim/campaign/index.js")).keepHeapSmall();
   try {
     return await importLogs(paths, {
       programs,

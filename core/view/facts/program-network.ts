@@ -53,7 +53,10 @@ export const PROGRAM_NETWORK = {
     about: "A fault reset or silenced a connection at a moment of a request",
     sentence: ({ host, text, data }) => {
       const what = data.silence === undefined ? "was reset" : "fell silent";
-      const when = { request: "before its request", reply: "before the reply to" }[text("phase")];
+      const when = lookUp(
+        { request: "before its request", reply: "before the reply to" },
+        text("phase"),
+      );
       return `${host}'s connection to ${text("peer")} ${what} ${when ?? "right after its"} ${text("method")}`;
     },
   },

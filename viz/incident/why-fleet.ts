@@ -18,9 +18,9 @@ import { rootCause } from "./root-cause.js";
 import { scenarioOf, unitSetting, unitsNamed } from "./settings.js";
 import { lapseAt, lapses } from "./unit-history.js";
 import { neverScheduled } from "./unit-problems.js";
+import { unitDid, unitSuffered, which } from "./unit-reasons.js";
 import { reasonOf } from "./why-apart.js";
 import { lastOn } from "./why-down.js";
-import { unitDid, unitSuffered, which } from "./why-unit.js";
 
 /** The last time that fleet's engine chose a machine for a unit, up to a record. */
 function placement(

@@ -46,9 +46,10 @@ export class DriverLock {
       await sleep(this.#renewMs / 5);
       const held = await this.#read();
       if (!held.ok) continue;
-      const { value = "", modifiedIndex, ttl } = held.node;
+      // etcd leaves out the TTL of a key that has expired, but is not yet deleted.
+      const { value = "", modifiedIndex, expiration } = held.node;
       seen ??= modifiedIndex;
-      if (seen !== modifiedIndex || ttl === undefined) return value;
+      if (seen !== modifiedIndex || expiration === undefined) return value;
     }
     this.#keep(lost);
     return null;

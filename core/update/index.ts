@@ -135,6 +135,7 @@ export {
   ERROR_FLAG_TEST_SERVER,
   EVENT_RESULT,
   EVENT_TYPE,
+  type ExtraFile,
   type OmahaEvent,
   type OmahaManifest,
   type OmahaRelease,

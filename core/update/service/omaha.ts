@@ -71,6 +71,16 @@ export interface OmahaRequest {
   readonly syncer?: "one-release" | "all-releases";
 }
 
+/** A file that a host fetches from the same folder as the payload, such as a system extension. */
+export interface ExtraFile {
+  readonly name: string;
+  readonly sizeBytes: number;
+  /** In base64. */
+  readonly sha1: string;
+  /** In hex, unlike that of the payload. */
+  readonly sha256: string;
+}
+
 export interface OmahaManifest {
   readonly version: string;
   /** URLs of the payload, best first. */
@@ -81,6 +91,7 @@ export interface OmahaManifest {
   readonly sha1?: string;
   /** SHA-256 of the payload, in base64. */
   readonly sha256: string;
+  readonly extraFiles?: readonly ExtraFile[];
   readonly isDelta: boolean;
   readonly disablePayloadBackoff: boolean;
   /** Failed downloads from one URL before the next one is tried. Null for the default, 10. */

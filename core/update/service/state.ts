@@ -152,8 +152,9 @@ export interface Instance {
 /**
  * How the clients of an application report. Flatcar hosts send event 3/2 with each check, which means an update only if it
  * names the version before, and 3/1 before the reboot. Clients of other applications complete an update with either.
+ * The requests of Zincati are translated to those of Flatcar, but its versions have four numbers.
  */
-export type Dialect = "flatcar" | "omaha";
+export type Dialect = "flatcar" | "omaha" | "zincati";
 
 export interface Application {
   readonly id: string;

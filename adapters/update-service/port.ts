@@ -1,0 +1,36 @@
+import type { Observable } from "rxjs";
+import type { Micros } from "../../core/kernel/index.js";
+import type { ZoneTable } from "../../core/update/index.js";
+import type {
+  Answer,
+  Exchanges,
+  Question,
+  ServerFact,
+  ServerState,
+} from "../../core/update-server/index.js";
+
+/** A running update service, as its routes see it. */
+export interface ServicePort {
+  /** Only for reading. Don't keep it, because a failed write replaces it with what is on disk. */
+  readonly state: ServerState;
+  /** The machine's clock. UTC is `state.service.config.epoch` later. */
+  now(): Micros;
+  /**
+   * Steps the machine at once, and resolves when the answer may be sent. Adds the `zone` of a change.
+   *
+   * @throws Unavailable
+   */
+  ask<Kind extends keyof Exchanges>(
+    question: Question<Kind> & { kind: Kind },
+  ): Promise<Answer<Kind>>;
+  /** The machine's facts. Each comes after the answer of its step may be sent. */
+  readonly facts: Observable<ServerFact>;
+  /** Why grants and changes are refused, in a sentence; null if they are not. */
+  readonly problem: string | null;
+}
+
+/** The log cannot be written, so nothing was granted or changed. Routes reply with status 503. */
+export class Unavailable extends Error {}
+
+/** Returns the offsets of a time zone for the years from `start` (UTC); null if there is no such zone. */
+export type ZoneLookup = (name: string, start: Micros) => ZoneTable | null;

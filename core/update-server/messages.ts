@@ -1,0 +1,113 @@
+import type {
+  fcosGraph,
+  fleetlock,
+  OmahaRequest,
+  OmahaResponse,
+  ServiceFact,
+  ZoneTable,
+} from "../update/index.js";
+import type { Arch } from "./catalog.js";
+import type { Change, ChangeResult } from "./change.js";
+import type { HaltReason, RolloutEvent } from "./state.js";
+
+/** What a request says of its host, besides what decides about updates. The caller limits the length of all texts. */
+export interface Contact {
+  readonly arch: Arch;
+  /** "" without one. */
+  readonly alias: string;
+  readonly address: string;
+}
+
+/** The result of a look at the gates and the etcd cluster of a reboot group. */
+export interface Health {
+  /** Each gate that doesn't pass, with the reason. */
+  readonly failing: readonly string[];
+  /** Voting members, and those that are healthy. Null if the group names no cluster, or no member replied. */
+  readonly etcd: { readonly voters: number; readonly healthy: number } | null;
+}
+
+/** The requests that the service answers, and their answers, by kind. */
+export interface Exchanges {
+  readonly omaha: {
+    readonly question: { readonly request: OmahaRequest; readonly contact: Contact };
+    readonly answer: OmahaResponse;
+  };
+  readonly graph: {
+    readonly question: { readonly query: fcosGraph.GraphQuery; readonly address: string };
+    readonly answer: fcosGraph.GraphReply;
+  };
+  readonly "fleet-lock": {
+    /** `health` is null if nobody has looked. A group with gates or etcd then grants no slot. */
+    readonly question: {
+      readonly request: fleetlock.FleetLockRequest;
+      readonly health: Health | null;
+    };
+    readonly answer: fleetlock.FleetLockAnswer;
+  };
+  readonly change: {
+    /** `zone` has the offsets of the time zone that a group's policy names. */
+    readonly question: {
+      readonly change: Change;
+      readonly author: string;
+      readonly zone?: ZoneTable;
+    };
+    readonly answer: ChangeResult;
+  };
+}
+
+export type Question<Kind extends keyof Exchanges = keyof Exchanges> = {
+  readonly [K in Kind]: { readonly kind: K } & Exchanges[K]["question"];
+}[Kind];
+
+export type Answer<Kind extends keyof Exchanges = keyof Exchanges> = Exchanges[Kind]["answer"];
+
+/** The machine has no timers. It needs a `tick` every `TICK`, to count and expire hosts and to notice silence. */
+export type ServerStimulus = Question | { readonly kind: "tick" };
+
+/** Each question has exactly one, as the last output of its step. */
+export interface ServerEffect {
+  readonly kind: "reply";
+  readonly answer: Answer;
+  /** The log must be on disk before the answer is sent. If not, the host's next request repairs the loss of this one. */
+  readonly mustPersist: boolean;
+}
+
+/** `service.denied` is only reported when a host's reason changes. */
+export type ServerFact =
+  | ServiceFact
+  | fleetlock.FleetLockFact
+  /** `text` is that of the activity. */
+  | {
+      readonly kind: "server.changed";
+      readonly change: Change["kind"];
+      readonly author: string;
+      readonly text: string;
+    }
+  /** A host is new, or has another alias or group. `group` is a name. */
+  | {
+      readonly kind: "server.host";
+      readonly host: string;
+      readonly alias: string;
+      readonly group: string;
+      readonly address: string;
+    }
+  | { readonly kind: "server.host-expired"; readonly host: string }
+  /** `code` is update_engine's, and 0 if the host came back with its old version without a report. */
+  | {
+      readonly kind: "server.update-failed";
+      readonly host: string;
+      readonly version: string;
+      readonly code: number;
+    }
+  /** Only reported when a host's reason changes. */
+  | { readonly kind: "server.reboot-refused"; readonly host: string; readonly reason: string }
+  /** `group` is a name. `author` is null if the service did it. */
+  | {
+      readonly kind: "server.rollout";
+      readonly rollout: number;
+      readonly group: string;
+      readonly version: string;
+      readonly event: RolloutEvent;
+      readonly reason: HaltReason | null;
+      readonly author: string | null;
+    };

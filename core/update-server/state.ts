@@ -1,0 +1,202 @@
+import type { Micros } from "../kernel/index.js";
+import type {
+  DenialReason,
+  HaltCause,
+  InstanceStatus,
+  ServiceProfile,
+  ServiceState,
+} from "../update/index.js";
+import type {
+  AppSpec,
+  Arch,
+  ChannelSpec,
+  GroupSpec,
+  RebootGroupSpec,
+  ReleaseSpec,
+  ServerSettings,
+} from "./catalog.js";
+import type { Change, ForecastBand } from "./change.js";
+
+export interface ServerConfig {
+  readonly profile: ServiceProfile;
+  /** UTC time at which the machine's clock showed 0, in µs since 1970. */
+  readonly epoch: Micros;
+}
+
+/**
+ * `service` decides about updates. The rest is what people want to know about that, under the same ids. All times are those of
+ * the machine's clock.
+ */
+export interface ServerState {
+  readonly service: ServiceState;
+  settings: ServerSettings;
+  readonly apps: Map<string, AppRecord>;
+  /** By number, the oldest first. Old ones that have ended are dropped. */
+  readonly rollouts: Map<number, Rollout>;
+  rolloutCount: number;
+  readonly rebootGroups: Map<string, RebootGroup>;
+  /** Requests for which there is no group, the oldest first. */
+  readonly strays: Map<string, Stray>;
+  /** The latest entries, the oldest first. */
+  readonly activity: Activity[];
+  /** Number of the last entry that the webhook has got. */
+  notified: number;
+}
+
+interface Created {
+  readonly createdAt: Micros;
+}
+
+export interface AppRecord extends Created {
+  spec: AppSpec;
+  readonly releases: Map<string, ReleaseRecord>;
+  readonly channels: Map<string, ChannelRecord>;
+  readonly groups: Map<string, GroupRecord>;
+  readonly hosts: Map<string, HostRecord>;
+}
+
+export interface ReleaseRecord extends Created {
+  spec: ReleaseSpec;
+  readonly createdBy: string;
+  /** Null while it waits for approval. */
+  approvedBy: string | null;
+}
+
+/** Its release is that of the service's channel. */
+export interface ChannelRecord extends Created {
+  spec: ChannelSpec;
+  /** By the id of the release. */
+  readonly floors: Map<string, Created & { readonly reason: string }>;
+}
+
+/** Its channel and its policy are those of the service's group. */
+export interface GroupRecord extends Created {
+  spec: Omit<GroupSpec, "channelId" | "policy">;
+  /** Number of the rollout of its channel's release; null if that has none. */
+  rollout: number | null;
+  /** The last release whose rollout was done. The group returns to it after an abort. */
+  provenRelease: string | null;
+  /** The oldest first. There is one for each change, and older ones are thinned out. */
+  readonly censuses: Census[];
+  /** How long the latest updates took from the grant to the installation, and from there to the next check with the release. */
+  readonly observed: { readonly install: Micros[]; readonly reboot: Micros[] };
+}
+
+/** The hosts of a group that were heard of within a day. */
+export interface Census {
+  readonly at: Micros;
+  /** The newest version first. Beyond the most common ones, the rest counts as version "". */
+  readonly versions: readonly (readonly [version: string, hosts: number])[];
+  /** The same hosts by status and version. */
+  readonly statuses: readonly (readonly [InstanceStatus | null, version: string, hosts: number])[];
+}
+
+export interface HostRecord extends Created {
+  /** "" without one. */
+  alias: string;
+  /** An operator chose the alias, so the one that the host sends is ignored. */
+  isRenamed: boolean;
+  address: string;
+  /** Time of its last request. The service's `lastCheck` may be five minutes older. */
+  heardAt: Micros;
+  /** Why its last check was denied. */
+  denial: DenialReason | null;
+  /** Why its last request for a reboot was refused. */
+  refusal: string | null;
+  /** How often Zincati has reported its start. */
+  boots: number;
+  /** See `historyOf`. */
+  history: string;
+}
+
+/** A change of what the service knows of a host. */
+export interface HostEvent {
+  /** Rounded down to a second. */
+  readonly at: Micros;
+  /** Null if only the version changed, or the host is new. */
+  readonly status: InstanceStatus | null;
+  /** The version that is on its way; without a status, the one that the host runs. */
+  readonly version: string;
+  /** 0 if the host reported none. */
+  readonly errorCode: number;
+}
+
+/**
+ * - `paused`, `halted`: no host gets the release, and the time of the waves stands still
+ * - `done`: every host runs the release, or it has failed there. New hosts still get it
+ * - `aborted`: the group is back at its last proven release, but no host is downgraded
+ * - `replaced`: the channel got another release first
+ */
+export type RolloutStatus = "running" | "paused" | "halted" | "done" | "aborted" | "replaced";
+
+/** A halt rule; without rules the `first-failure`; or in safe mode updates that `timed-out`. */
+export type HaltReason = HaltCause | "first-failure" | "timed-out";
+
+/** The way of one release to the hosts of one group. */
+export interface Rollout {
+  readonly id: number;
+  readonly appId: string;
+  readonly groupId: string;
+  readonly releaseId: string;
+  readonly version: string;
+  readonly author: string;
+  readonly startedAt: Micros;
+  status: RolloutStatus;
+  /** When it got the status. */
+  statusAt: Micros;
+  haltReason: HaltReason | null;
+  /** When a host last got further, or the rollout was resumed. */
+  progressAt: Micros;
+  /** Until this time, a rule of the policy keeps a host waiting as planned. */
+  plannedUntil: Micros;
+  /** It runs, but no host has got further for a long time, and no rule says that this is planned. */
+  isStalled: boolean;
+  /** Hosts that ran the release, or a newer one, at the start. */
+  readonly doneBefore: number;
+  /** The oldest first. There is one for each change, and older ones are thinned out. */
+  readonly progress: Progress[];
+  band: ForecastBand | null;
+}
+
+/** Where a host stands with the release of its group. A `silent` host has not been heard of for a day. */
+export type Standing = "done" | "updating" | "failed" | "waiting" | "silent";
+
+export type Progress = { readonly at: Micros } & Readonly<Record<Standing, number>>;
+
+export interface RebootGroup {
+  spec: RebootGroupSpec;
+  /** The hosts that have a slot, and since when. */
+  readonly holders: Map<string, Micros>;
+}
+
+/** Hosts that asked for an application, track and processor for which there is no group. */
+export interface Stray {
+  readonly appId: string;
+  readonly track: string;
+  readonly arch: Arch;
+  /** Of the last request. */
+  readonly host: string;
+  readonly at: Micros;
+  readonly requests: number;
+}
+
+/** What happens to a rollout. */
+export type RolloutEvent = Exclude<RolloutStatus, "running"> | "started" | "resumed" | "stalled";
+
+/** Something that people want to be told. */
+export interface Activity {
+  /** Counts from 1. */
+  readonly id: number;
+  readonly at: Micros;
+  readonly kind: Change["kind"] | `rollout-${RolloutEvent}` | "update-failed";
+  /** Null if the service did it. */
+  readonly author: string | null;
+  /** A clause without the author, such as "published 2.0.0 to the channel stable". */
+  readonly text: string;
+  readonly appId?: string;
+  readonly groupId?: string;
+  readonly channelId?: string;
+  readonly rollout?: number;
+  readonly version?: string;
+  readonly host?: string;
+}

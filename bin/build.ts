@@ -3,6 +3,7 @@ import { basename, join, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { buildSync } from "esbuild";
 import { thisProgram } from "../adapters/logfile/index.js";
+import { bundleDashboard } from "../viz/dashboard/index.js";
 import { enclose } from "./enclose.js";
 import { markInternal } from "./public-api.js";
 
@@ -53,6 +54,7 @@ export function bundle(folder: string, packages: "bundle" | "external" = "extern
     define: {
       ORRERY_PROGRAM: JSON.stringify(thisProgram()),
       ORRERY_INCIDENT_SCRIPT: JSON.stringify(incidentScript()),
+      ORRERY_DASHBOARD: JSON.stringify(JSON.stringify(bundleDashboard())),
     },
     logLevel: "warning",
   });

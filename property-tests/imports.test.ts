@@ -123,7 +123,7 @@ const ORDER: Record<string, readonly string[]> = {
     "timeline",
     "explain pictures violation",
     "incident page status",
-    "compare report plan rebuild",
+    "compare report plan rebuild dashboard",
     "tui",
   ],
 };

@@ -18,6 +18,9 @@ declare module "vitest" {
 
 const ROOT = fileURLToPath(new URL("../..", import.meta.url));
 
+/** The sources of the web interface, which `dashboardAssets` bundles when a test needs them. */
+const BROWSER = "viz/dashboard/browser";
+
 /**
  * Builds the package outside the tree, once for all tests, and deletes it when they are done. Types are not checked,
  * because `npm run typecheck` does that.
@@ -30,6 +33,7 @@ export default function setup(project: TestProject): () => void {
     symlinkSync(join(ROOT, "node_modules"), join(folder, "node_modules"), "junction");
     symlinkSync(join(ROOT, "scenarios"), join(folder, "scenarios"), "junction");
     compile(folder);
+    symlinkSync(join(ROOT, BROWSER), join(folder, BROWSER), "junction");
     project.onTestsRerun(() => compile(folder));
   }
   if (project.name === "program" || project.name === "live") {

@@ -17,3 +17,4 @@ export {
   tickText,
   timeTicks,
 } from "./plot.js";
+export { COLOURS } from "./style.js";

@@ -1,5 +1,5 @@
-/** The look of all pages: light or dark as the reader's system, from 360 px wide, and on paper. */
-export const STYLE = `
+/** The colours of all pages, as variables of CSS: light or dark as the reader's system. */
+export const COLOURS = `
 :root {
   color-scheme: light dark;
   --ink: #18212d; --faint: #566273; --rule: #dde2e8; --paper: #fff; --panel: #f4f6f8; --bad: #c2312a; --good: #12795a;
@@ -14,7 +14,10 @@ export const STYLE = `
     --c0: #6ea4f0; --c1: #f29350; --c2: #3cc196; --c3: #cf83e6; --c4: #d9b33a; --c5: #f0709f; --c6: #3cbcc8; --c7: #9aa5b4;
   }
 }
-* { box-sizing: border-box; }
+`;
+
+/** The look of all pages that are one file: from 360 px wide, and on paper. */
+export const STYLE = `${COLOURS}* { box-sizing: border-box; }
 body {
   margin: 0 auto; max-width: 72rem; padding: 2rem 1.5rem 4.5rem; background: var(--paper); color: var(--ink);
   font: 16px/1.5 system-ui, -apple-system, "Segoe UI", Roboto, "DejaVu Sans", sans-serif; overflow-wrap: anywhere;

@@ -1,6 +1,7 @@
 import type { LogHeader } from "../kernel/index.js";
 import { type Fields, fieldsOf, isFields, listOf, textOf } from "./fields.js";
 import type { FoldRecord } from "./fold-record.js";
+import { printable } from "./words.js";
 
 const MACHINE_ID = /\b[0-9a-f]{32}\b/g;
 
@@ -53,6 +54,10 @@ export class HostNames {
       const machine = textOf(fieldsOf(fieldsOf(data).status), "machineId");
       this.learn(machine, host);
       this.#looked.add(machine);
+    }
+    if (kind === "server.host") {
+      const machine = textOf(fieldsOf(data), "host");
+      this.learn(machine, printable(textOf(fieldsOf(data), "alias") || machine));
     }
     if (kind !== "fleet.registered") return;
     this.learn(textOf(fieldsOf(data), "machine"), host);

@@ -25,6 +25,7 @@ export {
   factSentence,
   faultSentence,
   GONE,
+  haltRuleText,
   isClockDifference,
   isForUpdate,
   isLimitReached,
@@ -37,6 +38,7 @@ export {
   nodeNames,
   UNREACHABLE,
   UPDATE_AGENT,
+  updateErrorText,
   withoutErrorName,
   withoutPurpose,
 } from "./facts/index.js";

@@ -43,3 +43,4 @@ export {
 } from "./table.js";
 export { UPDATE_AGENT } from "./troubles.js";
 export { isLimitReached, isLockTaken, withoutPurpose } from "./update.js";
+export { haltRuleText, updateErrorText } from "./update-server.js";

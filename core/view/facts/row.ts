@@ -4,6 +4,7 @@ import type { HostFact } from "../../host/index.js";
 import type { RolloutFact } from "../../rollout/index.js";
 import type { ClusterFact, StatusFact } from "../../status/index.js";
 import type { bottlerocket, fcosGraph, fleetlock, ServiceFact } from "../../update/index.js";
+import type { ServerFact } from "../../update-server/index.js";
 import type { ExplorerFact, WorkloadFact } from "../../workload/index.js";
 import { type Fields, listOf, numberOf, textOf } from "../fields.js";
 import type { HostNames } from "../host-names.js";
@@ -15,6 +16,7 @@ type MachineFact =
   | StatusFact
   | ClusterFact
   | ServiceFact
+  | ServerFact
   | fcosGraph.GraphFact
   | fleetlock.FleetLockFact
   | bottlerocket.OperatorFact

@@ -15,10 +15,11 @@ import { ROLLOUT } from "./rollout.js";
 import { type MachineFactKind, type Row, readerOf } from "./row.js";
 import { CHECKPOINT, SIMULATOR, VERDICTS } from "./simulator.js";
 import { AGENTS, UPDATE } from "./update.js";
+import { UPDATE_SERVER } from "./update-server.js";
 
 /** The kinds of facts in the log of a run, without those of plugins. */
 export type FactKind =
-  | MachineFactKind
+  | Exclude<MachineFactKind, keyof typeof UPDATE_SERVER>
   | keyof typeof ETCD_HEALTH
   | keyof typeof PROGRAMS
   | keyof typeof PROGRAM_NETWORK
@@ -40,8 +41,11 @@ const FACTS: Readonly<Record<FactKind, Row>> = {
   },
 };
 
+/** No run has these, so plugins may use their kinds. */
+const OUTSIDE_RUNS: Readonly<Record<string, Row>> = { ...REAL_HOSTS, ...UPDATE_SERVER };
+
 const ROWS: ReadonlyMap<string, Row> = new Map(
-  Object.entries({ ...REAL_HOSTS, ...FACTS, checkpoint: CHECKPOINT }),
+  Object.entries({ ...OUTSIDE_RUNS, ...FACTS, checkpoint: CHECKPOINT }),
 );
 
 /** What each kind of fact means, in alphabetical order of the kinds. */
@@ -58,7 +62,7 @@ export const FACT_KINDS: readonly string[] = Object.keys(FACT_DESCRIPTIONS).filt
 
 /** Whether a kind has a row, and can occur in a run. */
 export function isBuiltInKind(kind: string): boolean {
-  return ROWS.has(kind) && !Object.hasOwn(REAL_HOSTS, kind);
+  return ROWS.has(kind) && !Object.hasOwn(OUTSIDE_RUNS, kind);
 }
 
 /**

@@ -1,0 +1,96 @@
+import { ERROR_CODE, ERROR_FLAG_TEST_SERVER } from "../../update/index.js";
+import { textOf } from "../fields.js";
+import { printable } from "../words.js";
+import { because, lookUp, type Reader, type Rows } from "./row.js";
+
+/** Source: `ActionExitCode` in update_engine's action_processor.h. */
+const ERRORS: readonly (readonly [codes: readonly number[], text: string])[] = [
+  [[1], "update_engine reported a general error"],
+  [[2, 30, 31, 37], "the update check failed"],
+  [[3, ERROR_CODE.omahaResponseInvalid], "the service's reply was of no use to the host"],
+  [[4], "the running slot could not be copied"],
+  [[ERROR_CODE.postinstallRunner], "the post-install step failed"],
+  [[6], "the new slot could not be made bootable"],
+  [[7, 8], "the other slot could not be opened"],
+  [[ERROR_CODE.downloadTransfer], "the download failed"],
+  [[ERROR_CODE.payloadHashMismatch, 27, 29], "the payload had the wrong hash"],
+  [[ERROR_CODE.payloadSizeMismatch], "the payload had the wrong size"],
+  [[ERROR_CODE.payloadVerification], "the payload could not be verified"],
+  [[14, 28], "the payload could not be written to the other slot"],
+  [[ERROR_CODE.newRootfsVerification], "the written slot had the wrong hash"],
+  [[ERROR_CODE.newKernelVerification], "the written kernel had the wrong hash"],
+  [[17, 22], "the payload had no signature"],
+  [[18, 24, 25, 26], "the payload's signature was not valid"],
+  [[21, 23], "the file was no payload for update_engine"],
+  [[35, 36, 40], "the host put off the update"],
+  [[ERROR_CODE.rolledBack], "the host went back to its old version"],
+];
+
+/** Says what an error code of update_engine means, as a clause with the code. 0 is a rollback that the host didn't report. */
+export function updateErrorText(reported: number): string {
+  const code = reported % ERROR_FLAG_TEST_SERVER;
+  if (code === 0) return "the host came back with its old version";
+  const status = code - ERROR_CODE.httpBase;
+  if (status >= 100 && status < 600) return `the download failed with HTTP status ${status}`;
+  const text = ERRORS.find(([codes]) => codes.includes(code))?.[1];
+  return text === undefined ? `the host reported error ${code}` : `${text} (error ${code})`;
+}
+
+const HALT_RULES: Readonly<Record<string, string>> = {
+  failures: "the halt rule for failures",
+  rate: "the halt rule for the rate of failures",
+  silent: "the halt rule for silent hosts",
+  "first-failure": "the rule that the first update must succeed",
+  "timed-out": "safe mode's limit of updates that time out",
+};
+
+/** Names the rule that has halted a rollout. */
+export function haltRuleText(reason: string): string {
+  return lookUp(HALT_RULES, reason) ?? `the rule ${printable(reason)}`;
+}
+
+/** A field as it is. A host chooses its id, which must not rename a version or a group with the same text. */
+const plainly = ({ data }: Reader<never>, field: string): string => printable(textOf(data, field));
+
+function rolloutSentence(fact: Reader<never>): string {
+  const [event, author] = [plainly(fact, "event"), plainly(fact, "author")];
+  const title = `the rollout of ${plainly(fact, "version")} to ${plainly(fact, "group")}`;
+  if (event === "halted") return `${haltRuleText(plainly(fact, "reason"))} halted ${title}`;
+  if (event === "stalled") return `${title} stalled`;
+  if (event === "done") return `${title} was done`;
+  return author === "" ? `${title} was ${event}` : `${author} ${event} ${title}`;
+}
+
+/** A row whose line is its sentence, because the records of the service have no host. */
+function told<Field extends string>(about: string, sentence: (fact: Reader<Field>) => string) {
+  return { about, line: sentence, sentence };
+}
+
+/** Facts that only the log of `orrery update-service` has. They name their host in a field, by its machine ID. */
+export const UPDATE_SERVER: Rows<"server"> = {
+  "server.changed": told(
+    "Somebody changed the update service",
+    (fact) => `${plainly(fact, "author")} ${plainly(fact, "text")}`,
+  ),
+  "server.host": told(
+    "A host is new, or has another alias or group",
+    (fact) => `${fact.text("host")} was in the group ${plainly(fact, "group")}`,
+  ),
+  "server.host-expired": told(
+    "The service forgot a host that had been silent for too long",
+    ({ text }) => `${text("host")} was forgotten, because it had been silent for too long`,
+  ),
+  "server.reboot-refused": told(
+    "The service has a new reason to refuse a host's reboot",
+    (fact) => `${fact.text("host")} was refused its reboot${because(plainly(fact, "reason"))}`,
+  ),
+  "server.rollout": told(
+    "A rollout started, stalled or ended, or was halted, paused or resumed",
+    rolloutSentence,
+  ),
+  "server.update-failed": told(
+    "A release failed on a host",
+    (fact) =>
+      `${plainly(fact, "version")} failed on ${fact.text("host")}: ${updateErrorText(fact.number("code"))}`,
+  ),
+};

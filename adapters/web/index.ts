@@ -1,2 +1,14 @@
-/** Serves the web interface, and decides who may read and change what is behind it. */
+/**
+ * Serves the web interface, and decides who may read and change what is behind it.
+ *
+ *     const tokens = memoryToken({ name: "me", role: "admin" });
+ *     const listen = { host: "127.0.0.1", port: 0 };
+ *     const server = await serveWeb({ source, assets, listen, tokens, onError: console.error });
+ *     console.log(`${server.url}/#token=${tokens.token}`);
+ */
+export type { Asset } from "./app.js";
+export { HttpProblem } from "./problem.js";
+export { clientAddress, Networks, type TrustedProxy } from "./proxy.js";
+export { type Certificate, serveWeb, type WebOptions, type WebServer } from "./server.js";
 export type { DashboardSource } from "./source.js";
+export { memoryToken, TOKEN_NAME, TokenFolder } from "./tokens.js";

@@ -1,0 +1,87 @@
+import { type Request, type RequestHandler, type Response, Router } from "express";
+import { DASHBOARD_ROUTES, type Identity } from "../../core/dashboard/index.js";
+import { HttpProblem, problemOf } from "./problem.js";
+import type { RecentViews } from "./recent.js";
+import {
+  controlWords,
+  forecastQuestion,
+  hostQuery,
+  oneHostQuery,
+  payloadQuery,
+  read,
+  readChange,
+  rolloutQuery,
+} from "./schemas.js";
+import type { DashboardSource } from "./source.js";
+
+/** The connection of a forecast is silent while it is computed. */
+const FORECAST_MS_MAX = 600_000;
+
+type Route = readonly [method: "get" | "post", handler: RequestHandler];
+
+function missing(what: string): never {
+  throw new HttpProblem(404, `There is no ${what}.`);
+}
+
+const identityOf = (response: Response): Identity => response.locals.identity;
+
+/** The routes of the page. They expect a guard before them, which puts an `Identity` into `locals.identity`. */
+export function dashboardRoutes(source: DashboardSource, recent: RecentViews): Router {
+  const view = (project: (query: Request["query"]) => unknown): Route => [
+    "get",
+    ({ url, query }, response) => {
+      response.type("json").send(recent.json(url, () => project(query)));
+    },
+  ];
+  const reply = (
+    method: Route[0],
+    answer: (request: Request, response: Response) => unknown,
+  ): Route => [method, async (request, response) => response.json(await answer(request, response))];
+
+  const routes: Record<keyof typeof DASHBOARD_ROUTES, Route> = {
+    identity: reply("get", (_, response) => identityOf(response)),
+    overview: view(() => source.overview()),
+    rollout: view((query) => {
+      const { id } = read(rolloutQuery, query);
+      return source.rollout(id) ?? missing(`rollout ${id}`);
+    }),
+    hosts: view((query) => source.hosts(read(hostQuery, query))),
+    host: view((query) => {
+      const { appId, id } = read(oneHostQuery, query);
+      return source.host(appId, id) ?? missing(`host ${JSON.stringify(id)}`);
+    }),
+    payloads: reply("get", async ({ query }) => {
+      const { path } = read(payloadQuery, query);
+      if (path === undefined) return (await source.payloads?.list()) ?? [];
+      return (await source.payloads?.describe(path)) ?? missing(`payload ${JSON.stringify(path)}`);
+    }),
+    forecast: reply("post", async ({ body }, response) => {
+      const question = read(forecastQuestion, body);
+      const gone = new AbortController();
+      response.setTimeout(FORECAST_MS_MAX).on("close", () => {
+        if (!response.writableEnded) gone.abort();
+      });
+      const answer = await (source.forecast?.(question, gone.signal) ?? missing("planner here"));
+      if ("ok" in answer) throw problemOf(answer);
+      return answer;
+    }),
+    change: reply("post", async ({ body }, response) => {
+      const result = await source.change(readChange(body), identityOf(response).name);
+      if (!result.ok) throw problemOf(result);
+      return {};
+    }),
+    control: reply("post", async ({ body }) => {
+      const { words } = read(controlWords, body);
+      const { ok, text } = await (source.control?.(words) ?? missing("simulated cluster here"));
+      if (!ok) throw new HttpProblem(400, text);
+      return { text };
+    }),
+  };
+
+  const router = Router();
+  for (const name of Object.keys(routes) as (keyof typeof routes)[]) {
+    const [method, handler] = routes[name];
+    router[method](`/${DASHBOARD_ROUTES[name]}`, handler);
+  }
+  return router;
+}

@@ -15,14 +15,14 @@ export interface Asset {
 
 export interface AppOptions extends Trust {
   readonly source: DashboardSource;
-  /** By their paths, without a leading slash. `index.html` is the page. */
+  /** By their paths. `/` is the page. */
   readonly assets: ReadonlyMap<string, Asset>;
   /** Routes that need no token, and only read. */
   readonly open?: RequestHandler | undefined;
   /** Routes below `/api`. Viewers may read, and admins may do everything. The `Identity` is in `locals.identity`. */
   readonly api?: RequestHandler | undefined;
   /** Gets the errors that are defects. The client only learns that there was one. */
-  readonly onError: (error: unknown) => void;
+  readonly onError: (error: unknown, request: string) => void;
 }
 
 const BODY_BYTES_MAX = 1 << 20;
@@ -60,7 +60,7 @@ export function webApp(options: AppOptions): Express {
     next(isRead(request) ? null : foreignOrigin(options, request));
   });
   app.use((request, response, next) => {
-    const asset = assets.get(request.path.slice(1) || "index.html");
+    const asset = assets.get(request.path);
     if (asset === undefined || !isRead(request)) return next();
     response.type(asset.type).send(asset.body);
   });
@@ -103,7 +103,8 @@ export function sendError(
 ): void {
   const problem = explained(error);
   const isAbandoned = error instanceof Error && error.name === "AbortError";
-  if (problem === null && !isAbandoned) onError(error);
+  if (problem === null && !isAbandoned)
+    onError(error, `${response.req.method} ${response.req.url}`);
   if (response.headersSent) return void response.destroy();
   const { status, message } = problem ?? {
     status: 500,

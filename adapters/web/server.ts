@@ -80,7 +80,7 @@ export async function serveWeb(options: WebOptions): Promise<WebServer> {
     socket.on("close", () => sockets.delete(socket));
   });
   await once(server.listen({ ...listen, backlog: BACKLOG }), "listening");
-  server.on("error", onError);
+  server.on("error", (error) => onError(error, "a connection"));
   const { address, port } = server.address() as AddressInfo;
   isLocal = isLoopback(address);
   const host = address.includes(":") ? `[${address}]` : address;

@@ -10,6 +10,7 @@ import {
   type WebServer,
 } from "../../../adapters/web/index.js";
 import { printable } from "../../../core/view/index.js";
+import { dashboardAssets } from "../../../viz/dashboard/index.js";
 import { FlagError, readFileFlag, refuse } from "../live-flags.js";
 import { reportError } from "../serve/report.js";
 
@@ -112,7 +113,7 @@ export async function listenAt(
   { flags, listen, tls }: Place,
   options: Omit<WebOptions, "listen" | "tls" | "assets" | "onError">,
 ): Promise<WebServer> {
-  const assets = new Map();
+  const assets = dashboardAssets();
   const server = await serveWeb({ ...options, listen, tls, assets, onError: reportError }).catch(
     (error: NodeJS.ErrnoException) => {
       if (error.syscall === undefined) throw error;

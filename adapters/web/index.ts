@@ -7,8 +7,10 @@
  *     console.log(`${server.url}/#token=${tokens.token}`);
  */
 export type { Asset } from "./app.js";
-export { HttpProblem } from "./problem.js";
+export * as fields from "./fields.js";
+export { HttpProblem, problemOf } from "./problem.js";
 export { clientAddress, Networks, type TrustedProxy } from "./proxy.js";
+export { read } from "./read.js";
 export { type Certificate, serveWeb, type WebOptions, type WebServer } from "./server.js";
 export type { DashboardSource } from "./source.js";
 export { memoryToken, TOKEN_NAME, TokenFolder } from "./tokens.js";

@@ -1,6 +1,7 @@
 import { type Request, type RequestHandler, type Response, Router } from "express";
 import { DASHBOARD_ROUTES, type Identity } from "../../core/dashboard/index.js";
 import { HttpProblem, problemOf } from "./problem.js";
+import { read } from "./read.js";
 import type { RecentViews } from "./recent.js";
 import {
   controlWords,
@@ -8,7 +9,6 @@ import {
   hostQuery,
   oneHostQuery,
   payloadQuery,
-  read,
   readChange,
   rolloutQuery,
 } from "./schemas.js";

@@ -2,44 +2,28 @@ import * as z from "zod";
 import type { ForecastQuestion, HostQuery } from "../../core/dashboard/index.js";
 import type { RolloutPolicy } from "../../core/update/index.js";
 import { ARCHES, type Change } from "../../core/update-server/index.js";
-import { HttpProblem } from "./problem.js";
+import {
+  bytes,
+  count,
+  description,
+  digits,
+  duration,
+  flag,
+  id,
+  list,
+  name,
+  parameter,
+  payloadFolder,
+  share,
+  text,
+  webUrl,
+  whole,
+} from "./fields.js";
+import { read } from "./read.js";
 
-// These check shapes and sizes. The machine checks whether a change makes sense. Each message says what was expected.
+// These check shapes and sizes. The machine checks whether a change makes sense.
 
-function text(max: number, min = 0): z.ZodString {
-  const error = `a text of ${min === 0 ? "at most" : `${min} to`} ${max} characters`;
-  return z.string({ error }).min(min, { error }).max(max, { error });
-}
-
-function whole(min: number, max: number, unit = ""): z.ZodInt {
-  const error = `a whole number from ${min} to ${max}${unit}`;
-  return z.int({ error }).min(min, { error }).max(max, { error });
-}
-
-function list<Item extends z.ZodType>(item: Item, max: number): z.ZodArray<Item> {
-  const error = `a list of at most ${max} items`;
-  return z.array(item, { error }).max(max, { error });
-}
-
-function isWebUrl(url: string): boolean {
-  return /^https?:\/\/[^\s\p{Cc}]+$/iu.test(url) && URL.canParse(url);
-}
-
-/** Without a scheme or a host. */
-const PATH = /^(?!\/\/)[^:\\\p{Cc}]*$/u;
-
-const TEN_YEARS = 3_653 * 86_400 * 1_000_000;
-
-const id = text(256, 1);
-const name = text(256, 1);
-const description = text(4_096);
-const flag = z.boolean({ error: "true or false" });
 const arch = z.enum(ARCHES);
-const count = whole(0, 2 ** 31 - 1);
-const bytes = whole(0, Number.MAX_SAFE_INTEGER);
-const duration = whole(0, TEN_YEARS, " (microseconds)");
-const share = whole(0, 1_000_000, " (parts per million)");
-const webUrl = text(2_048).refine(isWebUrl, { error: "a URL with http:// or https://" });
 
 // A misspelt rule must not be dropped, so policies may have no other fields.
 const policy: z.ZodType<RolloutPolicy> = z.strictObject({
@@ -78,9 +62,7 @@ const release = z.object({
   version: name,
   arch,
   description,
-  url: text(2_048).refine((url) => isWebUrl(url) || PATH.test(url), {
-    error: "a URL with http:// or https://, or the path of a payload of this service",
-  }),
+  url: payloadFolder,
   filename: text(256),
   sizeBytes: bytes,
   sha1: text(128),
@@ -172,13 +154,6 @@ export const forecastQuestion: z.ZodType<ForecastQuestion> = z.strictObject({
     .optional(),
 });
 
-/** A parameter of a query. An empty one counts as missing. */
-const parameter = <Value extends z.ZodType>(value: Value) =>
-  z.preprocess((given) => (given === "" ? undefined : given), value);
-
-const digits = <Value extends z.ZodType>(value: Value) =>
-  parameter(z.preprocess((given) => (/^\d+$/.test(String(given)) ? Number(given) : given), value));
-
 export const hostQuery: z.ZodType<HostQuery> = z.object({
   appId: parameter(id.optional()),
   groupId: parameter(id.optional()),
@@ -192,36 +167,3 @@ export const rolloutQuery = z.object({ id: digits(count) });
 export const oneHostQuery = z.object({ appId: id, id });
 export const payloadQuery = z.object({ path: text(2_048).optional() });
 export const controlWords = z.object({ words: list(text(1_024), 64) });
-
-const ISSUES_MAX = 5;
-const FOUND_LENGTH_MAX = 80;
-
-/** Checks a body or a query. @throws HttpProblem that says what was found and expected, and where */
-export function read<T>(schema: z.ZodType<T>, given: unknown): T {
-  const result = schema.safeParse(given, { reportInput: true, error: expectation });
-  if (result.success) return result.data;
-  const sentences = result.error.issues.slice(0, ISSUES_MAX).map(({ path, input, ...issue }) => {
-    const found =
-      issue.code === "unrecognized_keys" ? `the field ${shown(issue.keys[0])}` : shown(input);
-    const place = path.length === 0 ? "The request" : z.core.toDotPath(path);
-    return `${place}: found ${found}; expected ${issue.message}.`;
-  });
-  throw new HttpProblem(400, [...new Set(sentences)].join(" "));
-}
-
-/** For the schemas that have no message of their own. */
-function expectation(issue: z.core.$ZodRawIssue): string {
-  if (issue.code === "invalid_value") return `one of ${issue.values.join(", ")}`;
-  if (issue.inst instanceof z.ZodObject && issue.code === "unrecognized_keys") {
-    return `only ${Object.keys(issue.inst.shape).join(", ")}`;
-  }
-  return "an object";
-}
-
-function shown(value: unknown): string {
-  if (value === undefined) return "nothing";
-  if (Array.isArray(value)) return `a list of ${value.length}`;
-  if (typeof value === "object" && value !== null) return "an object";
-  const json = JSON.stringify(value);
-  return json.length > FOUND_LENGTH_MAX ? `${json.slice(0, FOUND_LENGTH_MAX)}…` : json;
-}

@@ -15,6 +15,7 @@ const STARTED = {
   "chunks/worker": "sim/campaign/worker.ts",
   "chunks/programs": "property-tests/programs/thread.ts",
   "chunks/plan-worker": "sim/plan/plan-worker.ts",
+  "chunks/service-worker": "sim/plan/service-worker.ts",
   "bench/alone": "bench/alone.ts",
 };
 

@@ -24,7 +24,7 @@ export interface ForecastQuestion {
 export interface Assumptions {
   /** From the grant until the release is installed. */
   readonly install: readonly [low: Micros, high: Micros];
-  /** From then until the host runs it, with the wait for its reboot. */
+  /** From then until the host reports that it runs it, with the wait for its reboot. */
   readonly reboot: readonly [low: Micros, high: Micros];
   /** How long a bad release runs on the first host before somebody notices. */
   readonly foundAfter: Micros;

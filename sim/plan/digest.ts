@@ -1,7 +1,7 @@
 import { createGenerator, type Micros, nextUint32 } from "../../core/kernel/index.js";
 import type { Trouble } from "../../core/plan/index.js";
 import { previousPeriod, zoneOf } from "../../core/update/index.js";
-import type { Future, HostWait } from "./future.js";
+import type { Future, HostWait } from "./course.js";
 import { epochOf, windowOf } from "./reboots.js";
 import { PUBLISHED_AT, type RolloutPlan } from "./rollout-plan.js";
 

@@ -33,6 +33,8 @@ export interface Family {
   readonly hasPolicy: boolean;
   /** Messages between the host and the service from the grant to the end of the installation. */
   readonly messages: number;
+  /** The mean of `nextCheck`. */
+  readonly interval: Micros;
   start(host: number, seed: number): Engine;
   /** Returns how long after its publication a host may have the release at the earliest; null for never. */
   turnOf(host: number, seed: number, engine: Engine): Micros | null;
@@ -83,18 +85,20 @@ const MANIFEST: OmahaManifest = {
   maxFailureCountPerUrl: null,
 };
 
-function coreos({ groups, hosts, version }: RolloutPlan): Family {
+function coreos({ groups, hosts, outset, version }: RolloutPlan): Family {
+  const checks = outset?.checks;
   return {
     hasPolicy: true,
     // The host reports the beginning and the end of the download, and the installation.
     messages: 7,
+    interval: checks ? Math.round((checks.every[0] + checks.every[1]) / 2) : 45 * MINUTE,
     start: startEngine,
     turnOf(host, seed) {
       const group = groups[hosts[host]?.group ?? 0];
       return group === undefined ? null : turnOf(group.policy, machineIdOf(host, seed), version);
     },
     firstCheck: ({ generator, schedule }) => firstCheckDelay(schedule, generator),
-    nextCheck: ({ generator, schedule }) => nextCheckDelay(schedule, generator),
+    nextCheck: ({ generator, schedule }) => nextCheckDelay(schedule, generator, checks),
     downloaded: ({ generator }) => downloadCompleted(createPayloadState(), MANIFEST, 0, generator),
   };
 }
@@ -103,7 +107,7 @@ function coreos({ groups, hosts, version }: RolloutPlan): Family {
 const STEADY_INTERVAL: Micros = 5 * MINUTE;
 
 /** Each host has a wariness, and sees a release once the rollout has come so far. */
-function fedoraCoreos({ groups, hosts, start, version }: RolloutPlan): Family {
+function fedoraCoreos({ groups, hosts, outset, start, version }: RolloutPlan): Family {
   const startSeconds = Math.floor(start / SECOND);
   const nodes = groups.map(({ policy: { throttle } }) => {
     const rollout = {
@@ -119,8 +123,10 @@ function fedoraCoreos({ groups, hosts, start, version }: RolloutPlan): Family {
     return graph.nodes[0];
   });
   return {
-    hasPolicy: false,
+    hasPolicy: outset !== undefined,
     messages: 1,
+    // Zincati adds up to a tenth.
+    interval: STEADY_INTERVAL + STEADY_INTERVAL / 20,
     start: startEngine,
     turnOf(host, _, { generator }) {
       const node = nodes[hosts[host]?.group ?? 0];
@@ -174,6 +180,7 @@ function bottlerocketHosts(plan: RolloutPlan): Family {
   return {
     hasPolicy: false,
     messages: 1,
+    interval: AGENT_INTERVAL,
     start: startEngine,
     turnOf: (_, __, { generator }) => turns[nextBelow(generator, turns.length)] ?? 0,
     firstCheck: () => 0,

@@ -1,5 +1,6 @@
 import { MINUTE } from "../../core/kernel/index.js";
 import type { Assumption, RolloutForecast, WithoutRule } from "../../core/plan/index.js";
+import type { Future, HostWait } from "./course.js";
 import type { Digest } from "./digest.js";
 import {
   exampleOf,
@@ -8,7 +9,7 @@ import {
   plansWithoutRules,
   withoutRule,
 } from "./forecast.js";
-import { type Future, Futures, type HostWait } from "./future.js";
+import { Futures } from "./future.js";
 import { remarksOn } from "./remarks.js";
 import type { PlannedRollout } from "./request.js";
 import type { PlannedSpan, RolloutPlan } from "./rollout-plan.js";

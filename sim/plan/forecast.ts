@@ -12,8 +12,9 @@ import {
   type Wait,
   type WithoutRule,
 } from "../../core/plan/index.js";
+import type { Future, HostWait } from "./course.js";
 import { type Digest, digestOf, type Questions, zonesOf } from "./digest.js";
-import { type Future, Futures, type HostWait } from "./future.js";
+import { Futures } from "./future.js";
 import type { RolloutPlan } from "./rollout-plan.js";
 import { needsOf } from "./versions.js";
 
@@ -188,7 +189,8 @@ function waitsOf(digests: readonly Digest[]): RolloutForecast["waits"] {
     .sort((a, b) => b.ppm - a.ppm || (a.wait < b.wait ? -1 : 1));
 }
 
-function curveOf(digests: readonly Digest[], read: (digest: Digest) => Float64Array): Curve {
+/** Returns the range of each percentile of the hosts' times. */
+export function curveOf(digests: readonly Digest[], read: (digest: Digest) => Float64Array): Curve {
   return Array.from({ length: 101 }, (_, percent) => {
     const { low, middle, high } = rangeOf(digests.map((digest) => read(digest)[percent] ?? 0));
     return { low: finite(low), middle: finite(middle), high: finite(high) };

@@ -1,61 +1,15 @@
 import type { Micros } from "../../core/kernel/index.js";
-import type { Trouble } from "../../core/plan/index.js";
 import type { DenialReason, ServiceConfig } from "../../core/update/index.js";
+import { type Future, type FutureDraft, type HostWait, newFuture } from "./course.js";
 import { type Engine, type Family, familyOf } from "./family.js";
 import { type Answer, GroupLedger } from "./group-ledger.js";
 import { HostQueue } from "./host-queue.js";
 import { drawOutcomes, drawTimes, GOOD, type HostTimes, NO_BOOT } from "./host-times.js";
+import { KnownHosts } from "./known-hosts.js";
 import { epochOf, OwnWindow, type RebootStrategy } from "./reboots.js";
 import { PUBLISHED_AT, type RolloutPlan } from "./rollout-plan.js";
 import { strategyOf } from "./strategy.js";
 import { needsOf } from "./versions.js";
-
-/** What a host waits for before it runs the release. */
-export type HostWait =
-  /** Its next check for updates. */
-  | "check"
-  /** A rule of the update service. */
-  | DenialReason
-  | "install"
-  /** The next reboot window after the installation. */
-  | "window"
-  /** The reboot lock, or the controller. */
-  | "others"
-  /** Its drain; `budget` if one refused an eviction. */
-  | "drain"
-  | "budget"
-  | "reboot"
-  /** It was down before the rollout. */
-  | "down"
-  | "paused"
-  /** Its update has failed. */
-  | "rolled-back"
-  | "no-boot";
-
-/** One possible course of a rollout. Times are since the release was published; Infinity if it doesn't happen. */
-export interface Future {
-  /** From when a host may have the release, as far as waves or a throttle decide. */
-  readonly offered: Float64Array;
-  /** When the service granted a host the release. */
-  readonly granted: Float64Array;
-  readonly installed: Float64Array;
-  /** When its last drain began. */
-  readonly drained: Float64Array;
-  /** When the host went down for its reboot. */
-  readonly down: Float64Array;
-  /** When it was back, with any version. The same array as `up` if updates can't fail. */
-  readonly back: Float64Array;
-  /** When it ran the release. */
-  readonly up: Float64Array;
-  /** What each host waited for last. */
-  readonly waits: readonly (HostWait | null)[];
-  /** How long all hosts together waited for each thing. */
-  readonly waited: ReadonlyMap<HostWait, Micros>;
-  /** Hosts on which the update failed. */
-  readonly failed: number;
-  readonly isHalted: boolean;
-  readonly troubles: readonly Omit<Trouble, "ppm">[];
-}
 
 const GRANTED: Answer = { granted: true };
 const HALTED: Answer = { granted: false, rule: "rollout-halted", until: Number.POSITIVE_INFINITY };
@@ -72,6 +26,8 @@ const SILENT = 4;
  * decisions are those of the machines' own functions, so a future has the same times as the machines themselves.
  */
 export class Futures {
+  /** Events of all futures so far: a measure of work that is the same on every computer. */
+  events = 0;
   readonly #plan: RolloutPlan;
   readonly #ledgers: readonly GroupLedger[];
   /** Whether each host needs the release. */
@@ -80,6 +36,7 @@ export class Futures {
   readonly #reboots: RebootStrategy;
   readonly #window: OwnWindow;
   readonly #family: Family;
+  readonly #known: KnownHosts | null;
   /** Between a denied request and the next one, besides the engine's own delay. */
   readonly #deniedPause: Micros;
   readonly #steps: Uint8Array;
@@ -103,11 +60,12 @@ export class Futures {
     this.#needs = needsOf(plan.hosts, plan.version);
     this.#ledgers = plan.groups.map(({ policy }, group) => {
       const members = plan.hosts.filter((host, i) => host.group === group && this.#needs[i]);
-      return new GroupLedger(service, policy, members.length, size);
+      return new GroupLedger(service, policy, members.length, size, plan.outset);
     });
     this.#queue = new HostQueue(2 * size);
     this.#window = new OwnWindow(plan);
     this.#family = familyOf(plan);
+    this.#known = plan.outset ? new KnownHosts(plan, plan.outset, this.#family) : null;
     this.#reboots = strategyOf(plan, {
       schedule: (host, at) => this.#queue.push(at, 2 * host + 1),
       drain: (host, now) => this.#drain(host, now),
@@ -133,15 +91,19 @@ export class Futures {
     this.#missing = 0;
     this.#queue.clear();
     this.#reboots.clear(this.#times, seed);
+    this.#known?.clear(seed, this.#times, (host, at) => this.#schedule(host, ASK, at));
     for (const ledger of this.#ledgers) ledger.clear();
     for (let host = 0; host < size; host++) if (this.#needs[host]) this.#begin(host, seed);
     const end = PUBLISHED_AT + this.#plan.horizon;
     while (this.#missing > 0) {
       const { time } = this.#queue;
       const own = this.#reboots.time;
-      if (Math.min(time, own) > end) break;
+      const parked = this.#known?.crowd.time ?? Number.POSITIVE_INFINITY;
+      if (Math.min(time, own, parked) > end) break;
+      this.events++;
       const { key } = this.#queue;
-      if (own < time || (own === time && 2 * this.#reboots.host + 1 < key)) {
+      if (parked < time) this.#known?.crowd.next();
+      else if (own < time || (own === time && 2 * this.#reboots.host + 1 < key)) {
         this.#reboots.next();
       } else if (key % 2 === 0) this.#proceed(key / 2, time);
       else {
@@ -160,27 +122,42 @@ export class Futures {
 
   /** Begins with the host's first check at which it can get the release. */
   #begin(host: number, seed: number): void {
-    const { staged, times } = this.#plan;
+    const { outset, staged, times } = this.#plan;
     if (this.#plan.hosts[host]?.isDown) {
       this.#future.waits[host] = "down";
       return;
     }
     this.#missing++;
-    const engine = this.#family.start(host, seed);
+    const engine = this.#known?.engine ?? this.#family.start(host, seed);
     this.#engines[host] = engine;
     if (staged) {
       this.#future.granted[host] = 0;
       this.#schedule(host, INSTALLED, PUBLISHED_AT);
       return;
     }
-    const turn = this.#family.turnOf(host, seed, engine);
+    const known = this.#known;
+    const started = startedAt(this.#times, host);
+    if (known === null) {
+      const turn = this.#family.turnOf(host, seed, engine);
+      this.#awaitTurn(host, turn, started + this.#family.firstCheck(engine) + times.message);
+    } else if (outset?.updating[host]) {
+      if (known.hops[host] === 1) this.#future.granted[host] = 0;
+      known.reports.push(started, host);
+      this.#schedule(host, UP, started);
+    } else this.#awaitTurn(host, known.turnOf(host), known.firstCheck(host));
+  }
+
+  /** Schedules the first check from `check` on at which it is the host's turn. */
+  #awaitTurn(host: number, turn: Micros | null, check: Micros): void {
+    const { times } = this.#plan;
+    const engine = this.#engineOf(host);
     if (turn === null) {
       this.#future.waits[host] = "not-its-turn";
       return;
     }
     this.#future.offered[host] = turn;
     const from = PUBLISHED_AT + turn;
-    let at = startedAt(this.#times, host) + this.#family.firstCheck(engine) + times.message;
+    let at = this.#known?.skip(check, from) ?? check;
     while (at < from) at += 2 * times.message + this.#family.nextCheck(engine);
     this.#wait(host, "not-its-turn", turn);
     this.#wait(host, "check", at - from);
@@ -221,7 +198,7 @@ export class Futures {
   }
 
   #obeyHalt(host: number, now: Micros): void {
-    if (this.#future.isHalted || this.#ledgerOf(host).halted === null) return;
+    if (this.#future.isHalted || !this.#ledgerOf(host).isHalted) return;
     this.#future.isHalted = true;
     this.#reboots.halt?.(now);
   }
@@ -229,33 +206,42 @@ export class Futures {
   #ask(host: number, now: Micros): void {
     const engine = this.#engineOf(host);
     const ledger = this.#ledgerOf(host);
-    const unasked = ledger.halted === null ? GRANTED : HALTED;
+    const unasked = ledger.isHalted ? HALTED : GRANTED;
     const answer = this.#family.hasPolicy ? ledger.ask(host, now) : unasked;
     if (!answer.granted) {
-      const { rule, until } = answer;
-      // Nothing but time can lift some denials, so the host sleeps through the checks in between.
-      const from = ledger.isStuck || ledger.isFinal(rule) ? until : now;
-      if (from === Number.POSITIVE_INFINITY) {
-        this.#queue.pop();
-        this.#future.waits[host] = rule;
-        return;
-      }
-      let at = now;
-      do at += this.#deniedPause + this.#family.nextCheck(engine);
-      while (at < from);
-      this.#wait(host, rule, at - now);
-      this.#queue.replace(at);
+      this.#deny(host, answer.rule, answer.until, now);
       return;
     }
     const { message } = this.#plan.times;
     const download = this.#times.download[host] as number;
     const install = this.#times.install[host] as number;
     this.#family.downloaded(engine);
-    this.#future.granted[host] = now - PUBLISHED_AT;
+    if ((this.#known?.hops[host] ?? 1) === 1) this.#future.granted[host] = now - PUBLISHED_AT;
     const installedAt = now + this.#family.messages * message + download + install;
     this.#wait(host, "install", installedAt - now);
     this.#steps[host] = INSTALLED;
     this.#queue.replace(installedAt);
+    this.#known?.reports.push(installedAt + (this.#times.away[host] as number), host);
+    this.#known?.crowd.leave(host, now);
+  }
+
+  #deny(host: number, rule: DenialReason, until: Micros, now: Micros): void {
+    const ledger = this.#ledgerOf(host);
+    const known = this.#known;
+    // Nothing but time can lift some denials, so the host sleeps through the checks in between.
+    const isFinal = ledger.isStuck || ledger.isFinal(rule);
+    const from = isFinal ? until : Math.min(until, known?.reports.time ?? now);
+    const isCap = rule === "max-updates-per-period" || rule === "max-concurrent";
+    if (from === Number.POSITIVE_INFINITY || (isCap && known?.crowd.parks(host, from))) {
+      this.#queue.pop();
+      this.#future.waits[host] = rule;
+      return;
+    }
+    const engine = this.#engineOf(host);
+    let at = known?.skip(now, from) ?? now;
+    while (at <= now || at < from) at += this.#deniedPause + this.#family.nextCheck(engine);
+    this.#wait(host, rule, at - now);
+    this.#queue.replace(at);
   }
 
   #drain(host: number, now: Micros): void {
@@ -288,6 +274,14 @@ export class Futures {
 
   #backUp(host: number, now: Micros): void {
     const { message } = this.#plan.times;
+    const known = this.#known;
+    known?.reports.pop();
+    if (known !== null && --(known.hops[host] as number) > 0) {
+      // The check that reports a floor also asks for the next release.
+      this.#ledgerOf(host).release(host, now);
+      this.#awaitTurn(host, known.turnOf(host), now);
+      return;
+    }
     this.#future.back[host] = now - PUBLISHED_AT;
     if ((this.#outcomes?.[host] ?? GOOD) === GOOD) this.#future.up[host] = now - PUBLISHED_AT;
     else {
@@ -295,7 +289,7 @@ export class Futures {
       this.#future.waits[host] = "rolled-back";
     }
     this.#missing--;
-    if (this.#plan.staged || !this.#family.hasPolicy) this.#report(host, now);
+    if (known !== null || this.#plan.staged || !this.#family.hasPolicy) this.#report(host, now);
     else {
       const engine = this.#engineOf(host);
       // Until the reboot, the engine went on with pings, each of which drew a number for the next one.
@@ -326,33 +320,6 @@ export class Futures {
   #engineOf(host: number): Engine {
     return this.#engines[host] as Engine;
   }
-}
-
-type FutureDraft = Omit<Future, "failed" | "isHalted" | "troubles"> & {
-  readonly waits: (HostWait | null)[];
-  readonly waited: Map<HostWait, Micros>;
-  failed: number;
-  isHalted: boolean;
-  troubles: Future["troubles"];
-};
-
-function newFuture({ fails, hosts }: RolloutPlan): FutureDraft {
-  const never = () => new Float64Array(hosts.length).fill(Number.POSITIVE_INFINITY);
-  const up = never();
-  return {
-    offered: never(),
-    granted: never(),
-    installed: never(),
-    drained: never(),
-    down: never(),
-    back: fails === undefined ? up : never(),
-    up,
-    waits: new Array<HostWait | null>(hosts.length).fill(null),
-    waited: new Map(),
-    failed: 0,
-    isHalted: false,
-    troubles: [],
-  };
 }
 
 function startedAt({ started }: HostTimes, host: number): Micros {

@@ -2,7 +2,6 @@ import type { Micros } from "../../core/kernel/index.js";
 import {
   type DenialReason,
   type GroupView,
-  type HaltCause,
   haltCauseOf,
   newTrial,
   type RolloutPolicy,
@@ -10,6 +9,8 @@ import {
   type ServiceConfig,
   type UpdateStats,
 } from "../../core/update/index.js";
+import type { Outset } from "./outset.js";
+import { PUBLISHED_AT } from "./rollout-plan.js";
 
 /** What the service answers a host that asks for the release. */
 export type Answer =
@@ -29,8 +30,8 @@ const OPEN = 1;
 const LATE = 2;
 
 /**
- * The updates of one group. It counts what the service counts, for hosts that are never silent for a day and get one
- * update each, and asks the same policy. After a denial it remembers until when all hosts are denied.
+ * The updates of one group. It counts what the service counts, for hosts that are never silent for a day, and asks
+ * the same policy. After a denial it remembers until when all hosts are denied.
  */
 export class GroupLedger implements GroupView {
   readonly #config: ServiceConfig;
@@ -40,6 +41,15 @@ export class GroupLedger implements GroupView {
   readonly #times: Float64Array;
   readonly #hosts: Int32Array;
   #grants = 0;
+  /** Number of each host's last grant, which alone counts; −1 without one. */
+  readonly #latest: Int32Array;
+  /** Hosts whose last grant is younger than the period. */
+  #recent = 0;
+  /** Whether the host that asks is one of them, and takes its own place (profile `fixed`). */
+  #hasOwnPlace = false;
+  readonly #outset: Outset | undefined;
+  /** Hosts with a grant before the start, the oldest first. */
+  readonly #earlier: readonly number[];
   /** State of each host's update, by its number in the plan. */
   readonly #updates: Uint8Array;
   #updating = 0;
@@ -58,37 +68,68 @@ export class GroupLedger implements GroupView {
    * @param size - number of hosts in the group that need the release
    * @param hosts - number of hosts in the plan
    */
-  constructor(config: ServiceConfig, policy: RolloutPolicy, size: number, hosts: number) {
+  constructor(
+    config: ServiceConfig,
+    policy: RolloutPolicy,
+    size: number,
+    hosts: number,
+    outset?: Outset,
+  ) {
     this.#config = config;
     this.#policy = policy;
     this.#size = size;
-    this.#times = new Float64Array(size);
-    this.#hosts = new Int32Array(size);
+    this.#outset = outset;
+    const granted = outset?.granted ?? [];
+    this.#earlier = [...granted.keys()]
+      .filter((host) => Number.isFinite(granted[host]))
+      .sort((a, b) => (granted[a] as number) - (granted[b] as number));
+    const grants = outset?.hops.reduce((sum, hops) => sum + hops, this.#earlier.length) ?? size;
+    this.#times = new Float64Array(grants);
+    this.#hosts = new Int32Array(grants);
+    this.#latest = new Int32Array(hosts);
     this.#updates = new Uint8Array(hosts);
   }
 
   clear(): void {
     this.#grants = this.#updating = this.#late = this.#ended = this.#failed = 0;
     this.#trial = newTrial();
-    this.#recentFrom = this.#punctualFrom = 0;
+    this.#recent = this.#recentFrom = this.#punctualFrom = 0;
     this.#isStopped = false;
     this.#denial = null;
     this.#updates.fill(CLOSED);
+    this.#latest.fill(-1);
+    if (this.#outset !== undefined) this.#restore(this.#outset);
+  }
+
+  #restore({ attempted, granted, trial, updating }: Outset): void {
+    for (const host of this.#earlier) {
+      this.#grant(host, PUBLISHED_AT + (granted[host] as number));
+      if (updating[host] === 0) this.#close(host);
+    }
+    this.#ended = attempted;
+    const { ended, failed, open } = this.#trial;
+    for (let i = 1; i <= trial.ended; i++) ended.add(String(-i));
+    for (let i = 1; i <= trial.failed; i++) failed.add(String(-i));
+    for (let i = 1; i <= trial.silent; i++) open.set(String(-i), Number.NEGATIVE_INFINITY);
+    this.#checkHalt(PUBLISHED_AT);
   }
 
   /** Answers a host whose turn has come. */
   ask(host: number, now: Micros): Answer {
-    if (this.#denial !== null && now < this.#denial.until) return this.#denial;
+    if (this.#denial !== null && now < this.#denial.until && !this.#isRecent(host)) {
+      return this.#denial;
+    }
     const policy = this.#isStopped ? { ...this.#policy, updatesEnabled: false } : this.#policy;
     const question = {
       config: this.#config,
       policy,
       hasFailed: false,
-      isHalted: this.halted !== null,
+      isHalted: this.isHalted,
       turnAt: now,
       group: this,
     };
     this.#age(now);
+    this.#hasOwnPlace = this.#config.profile === "fixed" && this.#isRecent(host);
     const verdict = rolloutPolicy(question, now);
     if (!verdict.allowed) {
       const { earliest, rule } = verdict;
@@ -98,16 +139,22 @@ export class GroupLedger implements GroupView {
       return this.#denial;
     }
     this.#denial = null;
+    this.#grant(host, now);
+    return GRANTED;
+  }
+
+  #grant(host: number, now: Micros): void {
+    if (!this.#isRecent(host)) this.#recent++;
+    this.#latest[host] = this.#grants;
     this.#times[this.#grants] = now;
     this.#hosts[this.#grants++] = host;
     this.#updates[host] = OPEN;
     this.#updating++;
-    return GRANTED;
   }
 
-  /** The rule that has stopped the rollout; null if none has. */
-  get halted(): HaltCause | null {
-    return this.#trial.halted;
+  /** Whether failures or silent hosts have stopped the rollout. */
+  get isHalted(): boolean {
+    return this.#trial.halted !== null;
   }
 
   /** Records that a host has not been heard of since its reboot. */
@@ -127,11 +174,23 @@ export class GroupLedger implements GroupView {
     // An update that was staged has no grant.
     if (this.#updates[host] === CLOSED) return;
     if (!isGood) this.#failed++;
+    this.#ended++;
+    this.release(host, now);
+    // Without halt rules, a running service stops if the first update that ends has failed.
+    const isWary = this.#outset && this.#config.profile === "fixed" && !this.#policy.halt;
+    if (isWary && !isGood && this.#ended === 1) this.#trial.halted = "failures";
+  }
+
+  /** Frees a host's place among the updating hosts. An update to a floor ends with only this. */
+  release(host: number, now: Micros): void {
     this.#age(now);
+    this.#close(host);
+  }
+
+  #close(host: number): void {
     if (this.#updates[host] === LATE) this.#late--;
     else this.#updating--;
     this.#updates[host] = CLOSED;
-    this.#ended++;
     if (this.#denial !== null && !this.isFinal(this.#denial.rule)) this.#denial = null;
   }
 
@@ -152,14 +211,15 @@ export class GroupLedger implements GroupView {
       total: this.#size,
       attempted: this.#ended,
       succeeded: this.#ended - this.#failed,
-      grantedInLastPeriod: this.#grants - this.#recentFrom,
+      grantedInLastPeriod: this.#recent - Number(this.#hasOwnPlace),
       inProgress: this.#updating + (this.#config.profile === "fixed" ? this.#late : 0),
       timedOut: this.#late,
     };
   }
 
   periodFreeAt(max: number): Micros | null {
-    const last = this.#times[this.#grants - max];
+    // This is too early if some of the grants no longer count, which only costs another question.
+    const last = this.#times[this.#recentFrom + this.stats().grantedInLastPeriod - max];
     return max > 0 && last !== undefined ? last + this.#policy.periodInterval : null;
   }
 
@@ -167,7 +227,7 @@ export class GroupLedger implements GroupView {
     if (this.#config.profile === "fixed" || max <= 0) return null;
     let missing = this.#updating - max + 1;
     for (let i = this.#punctualFrom; i < this.#grants; i++) {
-      if (this.#updates[this.#hosts[i] as number] !== OPEN) continue;
+      if (!this.#counts(i) || this.#updates[this.#hosts[i] as number] !== OPEN) continue;
       missing--;
       if (missing === 0) return (this.#times[i] as number) + this.#policy.updateTimeout + 1;
     }
@@ -176,9 +236,17 @@ export class GroupLedger implements GroupView {
 
   #checkHalt(now: Micros): void {
     const { halt, updateTimeout } = this.#policy;
-    if (halt === undefined || this.halted !== null) return;
+    if (halt === undefined || this.isHalted) return;
     this.#trial.halted = haltCauseOf(halt, this.#trial, updateTimeout, now);
-    if (this.halted !== null) this.#denial = null;
+    if (this.isHalted) this.#denial = null;
+  }
+
+  #isRecent(host: number): boolean {
+    return (this.#latest[host] as number) >= this.#recentFrom;
+  }
+
+  #counts(grant: number): boolean {
+    return this.#latest[this.#hosts[grant] as number] === grant;
   }
 
   /** Moves grants whose time has come. */
@@ -188,14 +256,14 @@ export class GroupLedger implements GroupView {
       this.#recentFrom < this.#grants &&
       (this.#times[this.#recentFrom] as number) <= now - periodInterval
     ) {
-      this.#recentFrom++;
+      if (this.#counts(this.#recentFrom++)) this.#recent--;
     }
     while (
       this.#punctualFrom < this.#grants &&
       now - (this.#times[this.#punctualFrom] as number) > updateTimeout
     ) {
-      const host = this.#hosts[this.#punctualFrom++] as number;
-      if (this.#updates[host] !== OPEN) continue;
+      const host = this.#hosts[this.#punctualFrom] as number;
+      if (!this.#counts(this.#punctualFrom++) || this.#updates[host] !== OPEN) continue;
       this.#updates[host] = LATE;
       this.#updating--;
       this.#late++;

@@ -4,12 +4,15 @@
  * - `planRollout`: a plan from an inventory and a policy
  * - `Futures`: executes a plan with the random numbers of a seed
  * - `forecastRollout`: the answer of many futures
+ * - `ServiceForecaster`: the same for a group of a running update service, from its hosts as they are now
  */
+
+export type { Future, HostWait } from "./course.js";
 export type { Digest, Failures, Questions } from "./digest.js";
 export { FINDABLE, type Findable, type Found, findFastest, withValues } from "./find-fastest.js";
 export { digestsOf, type ForecastOptions, HORIZON } from "./forecast.js";
 export { forecastRollout } from "./forecast-rollout.js";
-export { type Future, Futures, type HostWait } from "./future.js";
+export { Futures } from "./future.js";
 export { planRollout, TIME_MAX } from "./plan-rollout.js";
 export type { PlannedRollout, RolloutRequest } from "./request.js";
 export type {
@@ -21,3 +24,4 @@ export type {
   RebootPolicy,
   RolloutPlan,
 } from "./rollout-plan.js";
+export { ServiceForecaster } from "./service-forecaster.js";

@@ -1,8 +1,8 @@
 import { DAY, HOUR, MINUTE, type Micros } from "../../core/kernel/index.js";
+import type { HostWait } from "./course.js";
 import type { Digest } from "./digest.js";
 import { bottlerocketTurns } from "./family.js";
 import type { Forecast } from "./forecast.js";
-import type { HostWait } from "./future.js";
 import { windowOf } from "./reboots.js";
 import type { RolloutPlan } from "./rollout-plan.js";
 

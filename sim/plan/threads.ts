@@ -1,4 +1,4 @@
-import { Worker } from "node:worker_threads";
+import { Worker, type WorkerOptions } from "node:worker_threads";
 import type { Digest, Questions } from "./digest.js";
 import { digestsOf } from "./forecast.js";
 import type { RolloutPlan } from "./rollout-plan.js";
@@ -34,20 +34,19 @@ export async function digestsOnThreads(
 function execute(batch: Batch): Promise<readonly Digest[]> {
   if (batch.count <= 0) return Promise.resolve([]);
   return new Promise((resolve, reject) => {
-    const worker = startWorker(batch);
+    const worker = startWorker("plan-worker", { workerData: batch });
     worker.once("message", resolve);
     worker.once("error", reject);
     worker.once("exit", (code) => reject(new Error(`a thread ended with code ${code}`)));
   });
 }
 
-/** Starts a worker: the compiled file, or with tsx the source. */
-function startWorker(workerData: Batch): Worker {
-  if (!import.meta.url.endsWith(".ts")) {
-    return new Worker(new URL("./plan-worker.js", import.meta.url), { workerData });
-  }
+/** Starts a worker of this folder: the compiled file, or with tsx the source. */
+export function startWorker(name: string, options: WorkerOptions): Worker {
+  const here = import.meta.url;
+  if (!here.endsWith(".ts")) return new Worker(new URL(`./${name}.js`, here), options);
   const loader = JSON.stringify(import.meta.resolve("tsx/esm/api"));
-  const file = JSON.stringify(new URL("./plan-worker.ts", import.meta.url).href);
+  const file = JSON.stringify(new URL(`./${name}.ts`, here).href);
   const code = `import(${loader}).then(({ register }) => { register(); return import(${file}); });`;
-  return new Worker(code, { workerData, eval: true });
+  return new Worker(code, { ...options, eval: true });
 }

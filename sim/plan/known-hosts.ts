@@ -1,0 +1,104 @@
+import { createGenerator, type Micros, nextBelow } from "../../core/kernel/index.js";
+import { type RolloutPolicy, turnOf } from "../../core/update/index.js";
+import { Crowd } from "./crowd.js";
+import type { Engine, Family } from "./family.js";
+import { HostQueue } from "./host-queue.js";
+import { drawFrom, type HostTimes } from "./host-times.js";
+import type { Durations, Outset } from "./outset.js";
+import { PUBLISHED_AT, type RolloutPlan } from "./rollout-plan.js";
+
+/** Draws for a time that has not passed yet. If all have, the host is overdue. */
+const DRAWS_MAX = 50;
+
+/** The sum of so many delays stands for that of any larger number. */
+const DELAYS = 4;
+
+/** The part of a future that depends on an `Outset`. Times are those of the plan's clock. `clear` begins each future. */
+export class KnownHosts {
+  /** All hosts draw from one engine, because nobody knows their real random numbers. */
+  engine!: Engine;
+  crowd!: Crowd;
+  /** Updates that each host has yet to end. */
+  readonly hops: Uint16Array;
+  /** When the updates under way are reported. */
+  readonly reports: HostQueue;
+  readonly #outset: Outset;
+  readonly #policy: RolloutPolicy;
+  readonly #version: string;
+  readonly #family: Family;
+  #turns: Float64Array | null = null;
+
+  constructor({ groups, version }: RolloutPlan, outset: Outset, family: Family) {
+    this.#outset = outset;
+    this.#policy = groups[0]?.policy as RolloutPolicy;
+    this.#version = version;
+    this.#family = family;
+    this.hops = outset.hops.slice();
+    this.reports = new HostQueue(outset.ids.length);
+  }
+
+  /** Draws the hosts' durations into `times`. Of an update under way, `started` is when it is reported. */
+  clear(seed: number, times: HostTimes, check: (host: number, at: Micros) => void): void {
+    const { granted, hops, ids, isVersionKnown, updating, wavesSince } = this.#outset;
+    this.engine = this.#family.start(0, seed);
+    this.hops.set(hops);
+    this.reports.clear();
+    const { generator } = this.engine;
+    this.crowd = new Crowd(this.#policy, this.#family.interval, generator, check);
+    if (this.#turns === null || !isVersionKnown) {
+      const version = isVersionKnown ? this.#version : String(seed);
+      this.#turns = Float64Array.from(ids, (id) =>
+        Math.max(0, wavesSince + (turnOf(this.#policy, id, version) ?? Number.POSITIVE_INFINITY)),
+      );
+    }
+    const install = drawerOf(this.#outset.install, seed, "plan/install");
+    const reboot = drawerOf(this.#outset.reboot, seed, "plan/reboot");
+    for (let host = 0; host < ids.length; host++) {
+      times.install[host] = install();
+      times.away[host] = reboot();
+      if (updating[host] === 0) continue;
+      times.started[host] = this.#after(granted[host] as number, () => install() + reboot());
+    }
+  }
+
+  /** Returns how long after the start a host may have the release; null for never. */
+  turnOf(host: number): Micros | null {
+    const turn = this.#turns?.[host] as number;
+    return Number.isFinite(turn) ? turn : null;
+  }
+
+  /** Returns a host's first check after the start. */
+  firstCheck(host: number): Micros {
+    const last = this.#outset.checked[host] as number;
+    return this.#after(last, () => this.#family.nextCheck(this.engine));
+  }
+
+  /** Skips from a host's check to one shortly before `until`, with the mean and the variance of the delays in between. */
+  skip(at: Micros, until: Micros): Micros {
+    const { interval } = this.#family;
+    const rounds = (until - at) / interval;
+    const checks = Math.floor(rounds - Math.sqrt(rounds) / 4);
+    if (!(checks > DELAYS)) return at;
+    let deviation = 0;
+    for (let i = 0; i < DELAYS; i++) deviation += this.#family.nextCheck(this.engine) - interval;
+    return Math.round(at + checks * interval + deviation * Math.sqrt(checks / DELAYS));
+  }
+
+  /** Draws the end of something that began before the start and has not ended. */
+  #after(since: Micros, draw: () => Micros): Micros {
+    for (let i = 0; i < DRAWS_MAX; i++) {
+      const end = since + draw();
+      if (end >= 0) return PUBLISHED_AT + end;
+    }
+    return PUBLISHED_AT + drawFrom([0, draw()], this.engine.generator);
+  }
+}
+
+/** Each future draws from its own resample (a bootstrap), so few measurements give a wide band. */
+function drawerOf({ samples, span }: Durations, seed: number, stream: string): () => Micros {
+  const generator = createGenerator(seed, stream);
+  if (samples.length === 0) return () => drawFrom(span, generator);
+  const pick = (from: readonly Micros[]) => from[nextBelow(generator, from.length)] as Micros;
+  const resample = samples.map(() => pick(samples));
+  return () => pick(resample);
+}

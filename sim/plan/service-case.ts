@@ -1,0 +1,202 @@
+import type { ForecastQuestion } from "../../core/dashboard/index.js";
+import { DAY, HOUR, type Micros } from "../../core/kernel/index.js";
+import {
+  type Application,
+  type CheckTimes,
+  compareVersions,
+  type Dialect,
+  denialKey,
+  type Group,
+  type Instance,
+  nextPackage,
+  type Package,
+  type RolloutPolicy,
+  type ServiceState,
+  targetOf,
+} from "../../core/update/index.js";
+import type { Refusal, ServerState } from "../../core/update-server/index.js";
+import { zoneTable } from "../scenario/index.js";
+import { HORIZON } from "./forecast.js";
+import type { Outset } from "./outset.js";
+import type { RolloutPlan } from "./rollout-plan.js";
+import { durationsOf, type Source } from "./service-durations.js";
+
+/** A question with a copy of all that its answer depends on. */
+export interface ServiceCase extends Pick<RolloutPlan, "version" | "start" | "profile" | "zones"> {
+  readonly outset: Outset;
+  readonly counts: Readonly<HostCounts>;
+  readonly dialect: Dialect;
+  readonly present: RolloutPolicy;
+  readonly proposed: RolloutPolicy | null;
+  /** The forecast is that of a rollout which is resumed now. */
+  readonly stopped: "paused" | "halted" | null;
+  readonly foundAfter: Micros;
+  readonly sources: { readonly install: Source; readonly reboot: Source };
+}
+
+interface HostCounts {
+  /** Each host of the group is one of these four. The release is not offered again where it has `failed`. */
+  needing: number;
+  done: number;
+  failed: number;
+  silent: number;
+  /** Silent hosts that keep a place among the updating hosts. */
+  stuck: number;
+  /** Hosts that need the release, and have missed several checks, or install another version first. */
+  overdue: number;
+  indirect: number;
+}
+
+/** Stands for a release that is newer than all others. */
+const NEXT_VERSION = `${Number.MAX_SAFE_INTEGER}.0.0`;
+
+/** As in `orrery plan rollout`. */
+const FOUND_AFTER: Micros = 5 * HOUR;
+
+const OVERDUE_AFTER: Micros = 2 * HOUR;
+
+/** Copies what a question needs. This is the only part of a forecast that runs in the service's thread. */
+export function caseOf(
+  state: ServerState,
+  now: Micros,
+  question: ForecastQuestion,
+  checks?: CheckTimes,
+): ServiceCase | Refusal {
+  const { appId, assume = {}, groupId, policy = null } = question;
+  const { service } = state;
+  const app = service.applications.get(appId);
+  const group = app?.groups.get(groupId);
+  const record = state.apps.get(appId)?.groups.get(groupId);
+  if (app === undefined || group === undefined || record === undefined) {
+    const message = `There is no group ${JSON.stringify(groupId)} in the application ${JSON.stringify(appId)}.`;
+    return { ok: false, problem: "not-found", message };
+  }
+  const start = service.config.epoch + now;
+  const zones = [...service.config.zones];
+  if (policy?.officeHours && !zones.some(({ name }) => name === policy.timezone)) {
+    const table = zoneTable(policy.timezone, start, HORIZON);
+    if (table === null) return invalid("time zone", policy.timezone, "one such as Europe/Berlin");
+    zones.push({ name: policy.timezone, table });
+  }
+  if (question.version !== undefined && compareVersions(question.version, "0.0.0") <= 0) {
+    return invalid("version", question.version, "one such as 4081.2.0");
+  }
+  const members: Instance[] = [];
+  for (const each of app.instances.values()) if (each.groupId === groupId) members.push(each);
+  const offered = targetOf(app, group)?.version;
+  let version = question.version ?? offered ?? NEXT_VERSION;
+  let hosts = hostsOf(service, app, group, members, version, now);
+  if (question.version === undefined && hosts.counts.needing === 0) {
+    version = NEXT_VERSION;
+    hosts = hostsOf(service, app, group, members, version, now);
+  }
+  const isOffered = version === offered;
+  const status = isOffered ? state.rollouts.get(record.rollout ?? 0)?.status : undefined;
+  const stopped = status === "paused" || status === "halted" ? status : null;
+  // Resuming a halted rollout clears the counts of its rules.
+  const trial = isOffered && stopped !== "halted" ? group.trials.get(version) : undefined;
+  const heard = [...(trial?.open.values() ?? [])];
+  const { install, reboot, sources } = durationsOf(record.observed, assume, app.dialect, checks);
+  const { counts, ...columns } = hosts;
+  return {
+    version,
+    start,
+    profile: service.config.profile,
+    zones,
+    outset: {
+      ...columns,
+      wavesSince: isOffered ? (app.channels.get(group.channelId ?? "")?.since ?? now) - now : 0,
+      isVersionKnown: version !== NEXT_VERSION,
+      trial: {
+        ended: trial?.ended.size ?? 0,
+        failed: trial?.failed.size ?? 0,
+        silent: heard.filter((at) => now - at > group.policy.updateTimeout).length,
+      },
+      install,
+      reboot,
+      checks,
+    },
+    counts,
+    dialect: app.dialect,
+    present: { ...group.policy, ...(stopped === "halted" && { updatesEnabled: true }) },
+    proposed: policy,
+    stopped,
+    foundAfter: assume.foundAfter ?? FOUND_AFTER,
+    sources,
+  };
+}
+
+function invalid(what: string, found: string, expected: string): Refusal {
+  const message = `Found the ${what} ${JSON.stringify(found)}, but expected ${expected}.`;
+  return { ok: false, problem: "invalid", message };
+}
+
+type Columns = Pick<Outset, "ids" | "hops" | "checked" | "granted" | "updating" | "attempted">;
+
+function hostsOf(
+  service: ServiceState,
+  app: Application,
+  group: Group,
+  members: readonly Instance[],
+  version: string,
+  now: Micros,
+): Columns & { readonly counts: HostCounts } {
+  const size = members.length;
+  const hops = new Uint16Array(size);
+  const checked = new Float64Array(size);
+  const granted = new Float64Array(size).fill(Number.NEGATIVE_INFINITY);
+  const updating = new Uint8Array(size);
+  const counts = { needing: 0, done: 0, failed: 0, silent: 0, stuck: 0, overdue: 0, indirect: 0 };
+  let attempted = 0;
+  const pathFrom = pathsTo(service, app, group, version);
+  const { config, denied } = service;
+  const isFixed = config.profile === "fixed";
+  const mayHaveFailed = new Set([...denied].map((key) => key.slice(0, key.lastIndexOf(" "))));
+  members.forEach((instance, i) => {
+    const { host, lastCheck, lastGranted, lastUpdateVersion, updateInProgress } = instance;
+    const isSilent = now - lastCheck >= DAY;
+    if (isSilent) counts.silent++;
+    if (isSilent && !(isFixed && updateInProgress)) return;
+    checked[i] = lastCheck - now;
+    if (lastUpdateVersion !== null) granted[i] = lastGranted - now;
+    if (lastUpdateVersion === version && !updateInProgress) attempted++;
+    const path = pathFrom(instance.version);
+    if (isSilent) {
+      counts.stuck++;
+      updating[i] = 1;
+    } else if (path.length === 0) counts.done++;
+    else if (mayHaveFailed.has(host) && path.some((hop) => denied.has(denialKey(host, hop)))) {
+      counts.failed++;
+    } else {
+      counts.needing++;
+      updating[i] = Number(updateInProgress);
+      hops[i] = updateInProgress ? 1 + pathFrom(lastUpdateVersion ?? "").length : path.length;
+      if (hops[i] !== 1) counts.indirect++;
+      if (now - lastCheck > OVERDUE_AFTER) counts.overdue++;
+    }
+  });
+  const ids = members.map(({ host }) => host);
+  return { ids, hops, checked, granted, updating, attempted, counts };
+}
+
+/** Returns a function for the versions that a host installs on its way. Groups have few versions, so it remembers them. */
+function pathsTo(
+  { config }: ServiceState,
+  app: Application,
+  group: Group,
+  version: string,
+): (from: string) => readonly string[] {
+  // The release may not exist yet, and only its version matters.
+  const target = { id: "", version } as Package;
+  const known = new Map<string, string[]>();
+  return (from) => {
+    let path = known.get(from);
+    if (path !== undefined) return path;
+    path = [];
+    for (let at = from; compareVersions(at, version) < 0; path.push(at)) {
+      at = nextPackage(config.profile, app, group, target, at).version;
+    }
+    known.set(from, path);
+    return path;
+  };
+}

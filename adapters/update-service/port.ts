@@ -8,6 +8,7 @@ import type {
   ServerFact,
   ServerState,
 } from "../../core/update-server/index.js";
+import { HttpProblem } from "../web/index.js";
 
 /** A running update service, as its routes see it. */
 export interface ServicePort {
@@ -30,7 +31,19 @@ export interface ServicePort {
 }
 
 /** The log cannot be written, so nothing was granted or changed. Routes reply with status 503. */
-export class Unavailable extends Error {}
+export class Unavailable extends HttpProblem {
+  constructor(message: string) {
+    super(503, message);
+  }
+}
 
 /** Returns the offsets of a time zone for the years from `start` (UTC); null if there is no such zone. */
 export type ZoneLookup = (name: string, start: Micros) => ZoneTable | null;
+
+/** Adds the offsets of the time zone that a group's office hours need, because the machine has no such data. */
+export function withZone(question: Question, zones: ZoneLookup, utc: Micros): Question {
+  if (question.kind !== "change" || question.change.kind !== "put-group") return question;
+  const { officeHours, timezone } = question.change.group.policy;
+  const zone = officeHours ? zones(timezone, utc) : null;
+  return zone === null ? question : { ...question, zone };
+}

@@ -1,7 +1,14 @@
 /**
  * The machine of `orrery update-service`. The simulator's `updateService` decides who may update. This machine runs it, and
  * adds what a service for real hosts needs: names, approvals, authors, rollouts, histories, Zincati and reboot slots.
+ *
+ *     const state = updateServer.create({ profile: "fixed", epoch });
+ *     for (const change of firstChanges()) stepInPlace(updateServer, state, { kind: "change", change, author: "me" }, 0);
+ *
+ * Read `state.ts` first, then `server.ts`.
  */
+
+export { FLATCAR_APP_ID } from "../update/index.js";
 export {
   type AppSpec,
   ARCHES,
@@ -13,6 +20,9 @@ export {
   type ServerSettings,
 } from "./catalog.js";
 export type { Change, ChangeResult, ForecastBand, Refusal, RolloutAction } from "./change.js";
+export { isFull, mapOffers } from "./checks.js";
+export { DEFAULT_POLICY, DEFAULT_SETTINGS, FCOS_APP_ID, firstChanges } from "./defaults.js";
+export { historyOf } from "./history.js";
 export type {
   Answer,
   Contact,
@@ -23,6 +33,9 @@ export type {
   ServerFact,
   ServerStimulus,
 } from "./messages.js";
+export { slotRequestOf } from "./reboots.js";
+export { actionsOf } from "./rollouts.js";
+export { updateServer } from "./server.js";
 export type {
   Activity,
   AppRecord,
@@ -43,3 +56,5 @@ export type {
   Standing,
   Stray,
 } from "./state.js";
+export { type GroupSurvey, standingOf, surveyOf } from "./survey.js";
+export { TICK } from "./tick.js";

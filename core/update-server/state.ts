@@ -41,6 +41,10 @@ export interface ServerState {
   readonly activity: Activity[];
   /** Number of the last entry that the webhook has got. */
   notified: number;
+  /** Time of the last tick. */
+  tickedAt: Micros;
+  /** Since when the service has run without a long break. A host's silence before then proves nothing. */
+  listeningSince: Micros;
 }
 
 interface Created {
@@ -74,7 +78,7 @@ export interface GroupRecord extends Created {
   spec: Omit<GroupSpec, "channelId" | "policy">;
   /** Number of the rollout of its channel's release; null if that has none. */
   rollout: number | null;
-  /** The last release whose rollout was done. The group returns to it after an abort. */
+  /** The last earlier release whose rollout was done. The group returns to it after an abort. */
   provenRelease: string | null;
   /** The oldest first. There is one for each change, and older ones are thinned out. */
   readonly censuses: Census[];
@@ -103,8 +107,10 @@ export interface HostRecord extends Created {
   denial: DenialReason | null;
   /** Why its last request for a reboot was refused. */
   refusal: string | null;
-  /** How often Zincati has reported its start. */
+  /** For Zincati, which sends no boot ID: how often the host is thought to have rebooted. */
   boots: number;
+  /** How many grants in a row the host has got without getting further. */
+  offers: number;
   /** See `historyOf`. */
   history: string;
 }
@@ -141,6 +147,8 @@ export interface Rollout {
   readonly version: string;
   readonly author: string;
   readonly startedAt: Micros;
+  /** False once its group has another rollout. */
+  isCurrent: boolean;
   status: RolloutStatus;
   /** When it got the status. */
   statusAt: Micros;

@@ -124,10 +124,11 @@ export {
 } from "./semaphore.js";
 export { decodeSemaphore, encodeSemaphore } from "./semaphore-json.js";
 export { updateStats } from "./service/counts.js";
-export { denialKey } from "./service/events.js";
-export { nextPackage, targetOf } from "./service/floors.js";
+export { checkHalt, denialKey } from "./service/events.js";
+export { nextPackage, pathTo, targetOf, wavesSince } from "./service/floors.js";
 export { type HaltCause, type HaltRules, haltCauseOf, newTrial } from "./service/halt.js";
 export { stateForHash } from "./service/hash.js";
+export { unregister } from "./service/instances.js";
 export { isOfficeHour, nextOfficeHour } from "./service/office-hours.js";
 export {
   ERROR_CODE,
@@ -136,6 +137,7 @@ export {
   EVENT_RESULT,
   EVENT_TYPE,
   type ExtraFile,
+  FLATCAR_APP_ID,
   type OmahaEvent,
   type OmahaManifest,
   type OmahaRelease,
@@ -150,12 +152,13 @@ export {
   type PolicyVerdict,
   rolloutPolicy,
 } from "./service/policy.js";
+export { offerAll } from "./service/reply.js";
 export {
   hasRolledBack,
   /** @deprecated Use `hasRolledBack`. */
   hasRolledBack as cameBack,
 } from "./service/request.js";
-export { updateService } from "./service/service.js";
+export { createApplication, createChannel, createGroup, updateService } from "./service/service.js";
 export type {
   Application,
   ApplicationConfig,
@@ -176,10 +179,17 @@ export type {
   ServiceProfile,
   ServiceState,
   ServiceStimulus,
+  Steering,
   UpdateStats,
 } from "./service/state.js";
 export { placeOf, type Throttle, turnOf, type Wave } from "./service/turn.js";
-export { compareVersions, parseVersion, type SemanticVersion } from "./service/version.js";
+export { peekVerdict } from "./service/verdict.js";
+export {
+  compareVersions,
+  isVersion,
+  parseVersion,
+  type SemanticVersion,
+} from "./service/version.js";
 export {
   activate,
   beginInstall,

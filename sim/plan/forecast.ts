@@ -158,6 +158,7 @@ const WAITS: Readonly<Record<HostWait, Wait>> = {
   "updates-disabled": "disabled",
   "failed-before": "disabled",
   "rollout-halted": "disabled",
+  "rollout-paused": "disabled",
   "max-timed-out": "disabled",
   "outside-office-hours": "office-hours",
   "not-its-turn": "wave",

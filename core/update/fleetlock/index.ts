@@ -12,6 +12,7 @@ export {
   type FleetLockAnswer,
   type FleetLockConfig,
   type FleetLockRequest,
+  failure,
   type Received,
   receive,
   type SlotRequest,

@@ -121,6 +121,7 @@ function countAll(
     timeout: group.policy.updateTimeout,
     at: now,
     newest: Number.MIN_SAFE_INTEGER,
+    seenFrom: Number.MIN_SAFE_INTEGER,
     isUnsorted: false,
     seen: new Map(),
     silent: new Set(),
@@ -199,18 +200,19 @@ function remove(counts: GroupCounts, host: string): void {
 /** Moves hosts whose time has come. */
 function age(counts: GroupCounts, app: Application, fixed: boolean, now: Micros): void {
   counts.at = now;
-  const limits = [
-    [counts.seen, now - DAY],
-    [counts.recent, now - counts.period],
-    [counts.updating, now - counts.timeout - 1],
-  ] as const;
-  for (const [map, last] of limits) {
+  /** Returns the earliest time that is left. */
+  const expire = (map: ReadonlyMap<string, Micros>, last: Micros): Micros => {
     for (const [host, at] of map) {
-      if (at > last) break;
+      if (at > last) return at;
       const instance = app.instances.get(host);
       if (instance !== undefined) place(counts, instance, fixed, now);
     }
-  }
+    return last;
+  };
+  // To find its first entry, a map passes the deleted ones. `seen` may have as many as the group has hosts.
+  if (counts.seenFrom <= now - DAY) counts.seenFrom = expire(counts.seen, now - DAY);
+  expire(counts.recent, now - counts.period);
+  expire(counts.updating, now - counts.timeout - 1);
 }
 
 /**

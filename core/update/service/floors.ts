@@ -1,3 +1,4 @@
+import type { Micros } from "../../kernel/index.js";
 import type { Application, Channel, Group, Package, ServiceProfile } from "./state.js";
 import { compareReleases, compareVersions } from "./version.js";
 
@@ -10,9 +11,16 @@ export interface Hop {
   readonly isFloor: boolean;
 }
 
-/** Returns the package that a group's channel points to. */
+/** Returns the package that a group's channel points to, unless the group is pinned to another one. */
 export function targetOf(app: Application, group: Group): Package | null {
-  return app.packages.get(channelOf(app, group)?.packageId ?? "") ?? null;
+  const pinned = group.steering?.pinned;
+  const id = pinned === undefined ? channelOf(app, group)?.packageId : pinned;
+  return app.packages.get(id ?? "") ?? null;
+}
+
+/** Returns the time from which a group's waves and its throttle count. */
+export function wavesSince(app: Application, group: Group, now: Micros): Micros {
+  return group.steering?.since ?? channelOf(app, group)?.since ?? now;
 }
 
 /**

@@ -11,7 +11,7 @@ import type {
   ServiceFact,
   ServiceState,
 } from "./state.js";
-import { parseVersion } from "./version.js";
+import { isVersion } from "./version.js";
 
 export type ServiceOut = Out<ServiceFact, ServiceEffect>;
 
@@ -40,7 +40,7 @@ export function register(
   out: ServiceOut,
 ): Registration | null {
   const { machineId: host, version } = request;
-  if (parseVersion(version) === null) return null;
+  if (!isVersion(app.dialect, version)) return null;
   const faithful = state.config.profile === "faithful";
   const known = app.instances.get(host);
   if (known === undefined) {
@@ -68,6 +68,13 @@ export function register(
   }
   if (hasChanged) out.facts.push(instanceFact(known));
   return { instance: known, isOverlooked };
+}
+
+/** Removes a host. Its update, if it has one, says nothing about the version. */
+export function unregister(app: Application, instance: Instance): void {
+  closeTrial(app, instance, null);
+  uncount(app, instance);
+  app.instances.delete(instance.host);
 }
 
 function newInstance(host: string, groupId: string, version: string, lastCheck: Micros): Instance {

@@ -4,6 +4,9 @@
  * omaha_request_action.cc.
  */
 
+/** The application id of Container Linux and Flatcar. */
+export const FLATCAR_APP_ID = "e96281a6-d1af-4bde-9a0a-97b76e56dc57";
+
 /** Event types that a CoreOS host sends (eventtype). */
 export const EVENT_TYPE = {
   updateComplete: 3,

@@ -16,11 +16,17 @@ export function setChannel(
     channel.packageId = packageId;
     channel.since = since;
     for (const group of app.groups.values()) {
-      if (group.channelId === channel.id) group.trials.clear();
+      if (group.channelId === channel.id) beginAnew(group);
     }
   }
   const version = app.packages.get(packageId ?? "")?.version ?? "";
   out.facts.push({ kind: "service.channel", channel: channel.id, version });
+}
+
+/** Forgets the course of a group's last rollout. */
+export function beginAnew(group: Group): void {
+  group.trials.clear();
+  delete group.steering;
 }
 
 export function setPolicy(group: Group, policy: RolloutPolicy, now: Micros): void {
@@ -78,9 +84,10 @@ function testedSinceOf(app: Application, channel: Channel, source: Channel): Mic
   const current = app.packages.get(channel.packageId ?? "");
   if (current !== undefined && compareVersions(next.version, current.version) <= 0) return null;
   let since = source.since;
-  for (const { channelId, policy, resumedAt, trials } of app.groups.values()) {
+  for (const { channelId, policy, resumedAt, steering, trials } of app.groups.values()) {
     if (channelId !== source.id) continue;
     if (!policy.updatesEnabled || (trials.get(next.version)?.halted ?? null) !== null) return null;
+    if (steering?.isPaused === true || steering?.pinned !== undefined) return null;
     if (since !== null && resumedAt > since) since = resumedAt;
   }
   return since;

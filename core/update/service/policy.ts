@@ -12,6 +12,7 @@ export interface PolicyCase {
   /** Whether the version has failed on this host. */
   readonly hasFailed: boolean;
   readonly isHalted: boolean;
+  readonly isPaused?: boolean;
   /** When the waves or the throttle let the host pass; null for never. */
   readonly turnAt: Micros | null;
   readonly group: GroupView;
@@ -40,6 +41,7 @@ export function rolloutPolicy(question: PolicyCase, now: Micros): PolicyVerdict 
   if (!policy.updatesEnabled) return denied("updates-disabled", null);
   if (question.hasFailed) return denied("failed-before", null);
   if (question.isHalted) return denied("rollout-halted", null);
+  if (question.isPaused === true) return denied("rollout-paused", null);
   if (turnAt === null || turnAt > now) return denied("not-its-turn", turnAt);
   if (policy.officeHours && !isOfficeHour(config, policy, now)) {
     return denied("outside-office-hours", nextOfficeHour(config, policy, now));

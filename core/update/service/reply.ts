@@ -21,6 +21,7 @@ const DENIAL_STATUS: Readonly<Record<DenialReason, string | null>> = {
   "max-timed-out": "error-maxTimedOutUpdatesLimitReached",
   "failed-before": null,
   "rollout-halted": null,
+  "rollout-paused": null,
   "not-its-turn": null,
 };
 

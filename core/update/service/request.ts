@@ -1,6 +1,5 @@
 import type { Micros } from "../../kernel/index.js";
-import { viewGroup } from "./counts.js";
-import { checkHalt, completed, denialKey, registerEvent, rolledBack } from "./events.js";
+import { checkHalt, completed, registerEvent, rolledBack } from "./events.js";
 import { type Hop, isBlacklisted, nextPackage, pathTo, targetOf } from "./floors.js";
 import { heard } from "./halt.js";
 import {
@@ -13,7 +12,6 @@ import {
 } from "./instances.js";
 import type { OmahaRequest } from "./omaha.js";
 import { setUpdates } from "./operator.js";
-import { rolloutPolicy } from "./policy.js";
 import { deny, offer, offerAll, respond } from "./reply.js";
 import type {
   Application,
@@ -25,7 +23,7 @@ import type {
   ServiceConfig,
   ServiceState,
 } from "./state.js";
-import { turnOf } from "./turn.js";
+import { verdictOf } from "./verdict.js";
 import { compareVersions } from "./version.js";
 
 /** Handles one `<app>`: first its events, then the ping, then the update check. */
@@ -199,29 +197,12 @@ function isAllowed(
   out: ServiceOut,
 ): boolean {
   const { app, group, request, id, now } = context;
-  const { config, denied } = state;
-  const { policy } = group;
-  const { host } = instance;
-  const fixed = config.profile === "fixed";
+  const fixed = state.config.profile === "fixed";
   const versions = hops.map(({ item }) => item.version);
-  const turn = turnOf(policy, host, target.version);
-  const since = app.channels.get(group.channelId ?? "")?.since ?? now;
-  const verdict = rolloutPolicy(
-    {
-      config,
-      policy,
-      hasFailed:
-        (fixed || policy.remembersFailures === true) &&
-        versions.some((version) => denied.has(denialKey(host, version))),
-      isHalted:
-        !config.plantedBugs?.["update-halt-ignored"] &&
-        versions.some((version) => checkHalt(group, version, now, out)),
-      turnAt: turnAt(config, turn, since),
-      // With `fixed`, a host that asks again takes its own place.
-      group: viewGroup(state, app, group, fixed ? host : null, now),
-    },
-    now,
-  );
+  const isHalted =
+    !state.config.plantedBugs?.["update-halt-ignored"] &&
+    versions.some((version) => checkHalt(group, version, now, out));
+  const verdict = verdictOf(state, context, instance.host, { versions, target, isHalted });
   if (verdict.allowed) return true;
   const { rule, earliest } = verdict;
   if (rule === "max-timed-out") setUpdates(app, group, false, now, out);
@@ -231,11 +212,6 @@ function isAllowed(
     setStatus(state, app, instance, "OnHold", now, out);
   deny(state, id, request, rule, earliest, out);
   return false;
-}
-
-function turnAt({ plantedBugs }: ServiceConfig, turn: Micros | null, since: Micros): Micros | null {
-  if (plantedBugs?.["update-waves-ignored"]) return since;
-  return turn === null ? null : since + turn;
 }
 
 function decide(

@@ -1,9 +1,12 @@
 import { type Machine, unreachable } from "../../kernel/index.js";
-import { promote, setChannel, setPolicy, setUpdates } from "./operator.js";
+import { beginAnew, promote, setChannel, setPolicy, setUpdates } from "./operator.js";
 import { grantDue, requested } from "./request.js";
 import type {
   Application,
   ApplicationConfig,
+  Channel,
+  Group,
+  GroupConfig,
   ServiceConfig,
   ServiceEffect,
   ServiceFact,
@@ -53,8 +56,7 @@ export const updateService: Machine<
       }
       case "add-channel": {
         const { channelId: id, packageId } = stimulus;
-        const rest = { since: null, floors: [], follows: null, promotionAt: null };
-        state.applications.get(stimulus.appId)?.channels.set(id, { id, packageId, ...rest });
+        state.applications.get(stimulus.appId)?.channels.set(id, createChannel({ id, packageId }));
         break;
       }
       case "add-package":
@@ -69,7 +71,7 @@ export const updateService: Machine<
         const group = state.applications.get(stimulus.appId)?.groups.get(stimulus.groupId);
         if (group === undefined || group.channelId === stimulus.channelId) break;
         group.channelId = stimulus.channelId;
-        group.trials.clear();
+        beginAnew(group);
         break;
       }
       case "set-updates": {
@@ -84,6 +86,19 @@ export const updateService: Machine<
         if (group !== undefined) setPolicy(group, stimulus.policy, now);
         break;
       }
+      case "steer-group": {
+        const group = state.applications.get(stimulus.appId)?.groups.get(stimulus.groupId);
+        if (group === undefined) break;
+        if (group.steering?.pinned !== stimulus.steering.pinned) group.trials.clear();
+        group.steering = stimulus.steering;
+        break;
+      }
+      case "add-zone": {
+        const { name, table } = stimulus;
+        const others = state.config.zones.filter((zone) => zone.name !== name);
+        state.config = { ...state.config, zones: [...others, { name, table }] };
+        break;
+      }
       default:
         unreachable(stimulus);
     }
@@ -91,38 +106,30 @@ export const updateService: Machine<
   },
 };
 
-function createApplication(config: ApplicationConfig): Application {
+export function createApplication(config: ApplicationConfig): Application {
   return {
     id: config.id,
     dialect: config.dialect ?? "flatcar",
     packages: new Map(config.packages.map((item) => [item.id, item])),
-    channels: new Map(
-      config.channels.map(({ id, packageId, floors, follows }) => [
-        id,
-        {
-          id,
-          packageId,
-          since: null,
-          floors: [...(floors ?? [])],
-          follows: follows ?? null,
-          promotionAt: null,
-        },
-      ]),
-    ),
-    groups: new Map(
-      config.groups.map(({ policy, ...group }) => [
-        group.id,
-        {
-          ...group,
-          policy: { ...policy },
-          rolloutInProgress: false,
-          resumedAt: 0,
-          started: new Set<string>(),
-          trials: new Map(),
-          counts: null,
-        },
-      ]),
-    ),
+    channels: new Map(config.channels.map((channel) => [channel.id, createChannel(channel)])),
+    groups: new Map(config.groups.map((group) => [group.id, createGroup(group)])),
     instances: new Map(),
+  };
+}
+
+export function createChannel(config: ApplicationConfig["channels"][number]): Channel {
+  const { id, packageId, floors = [], follows = null } = config;
+  return { id, packageId, since: null, floors: [...floors], follows, promotionAt: null };
+}
+
+export function createGroup({ policy, ...group }: GroupConfig): Group {
+  return {
+    ...group,
+    policy: { ...policy },
+    rolloutInProgress: false,
+    resumedAt: 0,
+    started: new Set(),
+    trials: new Map(),
+    counts: null,
   };
 }

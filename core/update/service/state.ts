@@ -88,6 +88,8 @@ export interface GroupCounts {
   at: Micros;
   /** The latest time in the maps. */
   newest: Micros;
+  /** No time in `seen` is earlier. */
+  seenFrom: Micros;
   /** A host with an older time was added, so the maps are not sorted any more. */
   isUnsorted: boolean;
   /** Hosts that checked in within a day, by that time. */
@@ -119,6 +121,17 @@ export interface Group {
   readonly trials: Map<string, Trial>;
   /** Derived from the instances; null until somebody asks. */
   counts: GroupCounts | null;
+  /** Dropped when the group's channel gets another package. */
+  steering?: Steering;
+}
+
+/** How an operator has changed the course of a group's rollout. */
+export interface Steering {
+  readonly isPaused: boolean;
+  /** The waves and the throttle count from this time, instead of the channel's. */
+  readonly since: Micros;
+  /** The package that the group is offered instead of the channel's; null for none. */
+  readonly pinned?: string | null;
 }
 
 export type InstanceStatus =
@@ -226,7 +239,7 @@ export interface PendingGrant {
 }
 
 export interface ServiceState {
-  readonly config: ServiceConfig;
+  config: ServiceConfig;
   readonly applications: Map<string, Application>;
   pending: PendingGrant[];
   /** Pairs `host version` that are not granted again, because the version has failed there. */
@@ -249,6 +262,7 @@ export type DenialReason =
   | "failed-before"
   /** A halt rule has stopped the rollout of the version. */
   | "rollout-halted"
+  | "rollout-paused"
   /** The host comes later in the waves, or with the throttle. */
   | "not-its-turn";
 
@@ -296,7 +310,15 @@ export type ServiceStimulus =
       readonly appId: string;
       readonly groupId: string;
       readonly policy: RolloutPolicy;
-    };
+    }
+  | {
+      readonly kind: "steer-group";
+      readonly appId: string;
+      readonly groupId: string;
+      readonly steering: Steering;
+    }
+  /** Adds a time zone for office hours, or replaces the one with the same name. */
+  | { readonly kind: "add-zone"; readonly name: string; readonly table: ZoneTable };
 
 export type ServiceEffect =
   | { readonly kind: "omaha-response"; readonly id: number; readonly response: OmahaResponse }

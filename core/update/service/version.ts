@@ -1,3 +1,6 @@
+import { remembered } from "../../kernel/index.js";
+import type { Dialect } from "./state.js";
+
 /** A semantic version (semver 2.0.0). Parsed strictly, as in Nebraska's library. */
 export interface SemanticVersion {
   readonly major: number;
@@ -26,17 +29,32 @@ export function parseVersion(text: string): SemanticVersion | null {
 
 const ZERO: SemanticVersion = { major: 0, minor: 0, patch: 0, prerelease: [] };
 
+/** A version of Fedora CoreOS, such as 41.20250105.3.0. */
+const FOUR_NUMBERS = /^(\d+\.\d+\.\d+)\.(\d{1,9})$/;
+
+const readVersion = remembered((text: string): SemanticVersion & { readonly revision: number } => {
+  const [, first = text, revision = 0] = FOUR_NUMBERS.exec(text) ?? [];
+  return { ...(parseVersion(first) ?? ZERO), revision: Number(revision) };
+}, 4_096);
+
+/** Whether the clients of an application may have this version. */
+export function isVersion(dialect: Dialect, text: string): boolean {
+  const first = dialect === "zincati" ? FOUR_NUMBERS.exec(text)?.[1] : undefined;
+  return parseVersion(first ?? text) !== null;
+}
+
 /**
- * Compares two versions: the result is below, equal to or above 0. As in Nebraska, an invalid
+ * Compares two versions, which may have a fourth number: the result is below, equal to or above 0. As in Nebraska, an invalid
  * version counts as 0.0.0.
  */
 export function compareVersions(a: string, b: string): number {
-  const x = parseVersion(a) ?? ZERO;
-  const y = parseVersion(b) ?? ZERO;
+  const x = readVersion(a);
+  const y = readVersion(b);
   return (
     x.major - y.major ||
     x.minor - y.minor ||
     x.patch - y.patch ||
+    x.revision - y.revision ||
     comparePrerelease(x.prerelease, y.prerelease)
   );
 }

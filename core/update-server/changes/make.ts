@@ -1,0 +1,38 @@
+import type { Change, ChangeResult } from "../change.js";
+import type { Exchanges } from "../messages.js";
+import { syncRollouts } from "../rollouts.js";
+import { addActivity, appScope, type Step } from "../step.js";
+import { CHANNELS } from "./channels.js";
+import { GROUPS } from "./groups.js";
+import { OPERATIONS } from "./operations.js";
+import { RELEASES } from "./releases.js";
+import { type ChangeStep, Refused, type Rows, type Told } from "./row.js";
+
+const ROWS: Rows<Change["kind"]> = { ...GROUPS, ...RELEASES, ...CHANNELS, ...OPERATIONS };
+
+/** Makes all of a change, or nothing of it. */
+export function makeChange(
+  step: Step,
+  { change, author, zone }: Exchanges["change"]["question"],
+): ChangeResult {
+  const row = ROWS[change.kind] as (step: ChangeStep, change: Change) => Told;
+  let told: Told;
+  try {
+    told = row({ ...step, author, zone }, change);
+  } catch (error) {
+    if (!(error instanceof Refused)) throw error;
+    return { ok: false, problem: error.problem, message: error.message };
+  }
+  const scope = "appId" in change ? appScope(step.state, change.appId) : undefined;
+  if (told !== null) {
+    step.facts.push({ kind: "server.changed", change: change.kind, author, text: told.text });
+    addActivity(step, {
+      kind: change.kind,
+      author,
+      ...(scope && { appId: scope.app.id }),
+      ...told,
+    });
+  }
+  if (scope !== undefined) syncRollouts(step, scope, author);
+  return { ok: true };
+}

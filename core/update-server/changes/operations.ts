@@ -1,0 +1,105 @@
+import { forgetFailures, forgetHosts, hostRecord, introduce } from "../hosts.js";
+import { actionsOf, steer } from "../rollouts.js";
+import { groupScope, type Step } from "../step.js";
+import { admit, expectValid, findApp, missing, type Rows, refuse } from "./row.js";
+
+const REBOOT_GROUPS_MAX = 200;
+
+function findHost(step: Step, { appId, host }: { readonly appId: string; readonly host: string }) {
+  const scope = findApp(step, appId);
+  const instance = scope.app.instances.get(host) ?? missing("host", host);
+  const record = hostRecord(step, scope, host);
+  return { scope, instance, record, host, name: record.alias || host };
+}
+
+/** Changes of rollouts, hosts and reboot slots, and the service's own. */
+export const OPERATIONS: Rows<
+  | "steer-rollout"
+  | `${"rename" | "forget" | "retry"}-host`
+  | `${"put" | "delete"}-reboot-group`
+  | "free-slot"
+  | "configure"
+  | "set-forecast"
+  | "mark-notified"
+> = {
+  "steer-rollout"(step, { rollout: id, action }) {
+    const rollout = step.state.rollouts.get(id) ?? missing("rollout", id);
+    const scope = groupScope(findApp(step, rollout.appId), rollout.groupId);
+    const actions = actionsOf(rollout);
+    if (scope === undefined || !actions.includes(action)) {
+      const advice =
+        actions.length === 0
+          ? "Publish a release to begin a new one"
+          : `You can ${actions.join(" or ")} it`;
+      refuse(
+        "conflict",
+        `Cannot ${action} rollout ${id}, because it is ${rollout.status}. ${advice}.`,
+      );
+    }
+    steer(step, scope, rollout, action, step.author);
+    return null;
+  },
+
+  "rename-host"(step, change) {
+    const { scope, instance, record, host, name } = findHost(step, change);
+    record.alias = change.alias;
+    record.isRenamed = change.alias !== "";
+    introduce(step, scope, instance);
+    return { text: `renamed the host ${name} to ${change.alias || host}`, host };
+  },
+
+  "forget-host"(step, change) {
+    const { scope, instance, host, name } = findHost(step, change);
+    forgetHosts(step.state, scope, [instance]);
+    return { text: `forgot the host ${name}`, host };
+  },
+
+  "retry-host"(step, change) {
+    const { host, name } = findHost(step, change);
+    forgetFailures(step.state, new Set([host]));
+    return { text: `let the host ${name} try again`, host };
+  },
+
+  "put-reboot-group"({ state: { rebootGroups } }, { group: spec }) {
+    const { name } = spec;
+    expectValid(/^[a-zA-Z0-9.-]+$/.test(name), "name", name, "letters, digits, dots and dashes");
+    for (const url of [...spec.gates, ...spec.etcd]) {
+      if (/^\w+:\/\/[^/]*@/.test(url))
+        refuse("invalid", "A URL has a user or a password, which viewers could read. Remove them.");
+    }
+    const verb = admit(rebootGroups, name, "reboot groups", REBOOT_GROUPS_MAX);
+    rebootGroups.set(name, { holders: new Map(), ...rebootGroups.get(name), spec });
+    return { text: `${verb} the reboot group ${name}` };
+  },
+
+  "delete-reboot-group"({ state: { rebootGroups } }, { name }) {
+    const { holders } = rebootGroups.get(name) ?? missing("reboot group", name);
+    if (holders.size > 0)
+      refuse("conflict", `Hosts hold slots of ${name}. Wait for them, or free the slots.`);
+    rebootGroups.delete(name);
+    return { text: `deleted the reboot group ${name}` };
+  },
+
+  "free-slot"({ state, facts }, { name, host }) {
+    const { holders } = state.rebootGroups.get(name) ?? missing("reboot group", name);
+    if (!holders.delete(host)) missing("slot of the host", host);
+    facts.push({ kind: "fleetlock.released", group: name, host });
+    return { text: `freed the slot of ${host} in the reboot group ${name}`, host };
+  },
+
+  configure({ state }, { settings }) {
+    state.settings = settings;
+    return null;
+  },
+
+  "set-forecast"({ state }, { rollout: id, band }) {
+    const rollout = state.rollouts.get(id) ?? missing("rollout", id);
+    rollout.band = band;
+    return null;
+  },
+
+  "mark-notified"({ state }, { activity }) {
+    state.notified = Math.max(state.notified, activity);
+    return null;
+  },
+};

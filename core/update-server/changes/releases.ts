@@ -1,0 +1,95 @@
+import { type Dialect, isVersion } from "../../update/index.js";
+import type { ReleaseSpec } from "../catalog.js";
+import type { ChannelRecord, ReleaseRecord } from "../state.js";
+import { type AppScope, groupScopes } from "../step.js";
+import { admit, expectValid, findApp, missing, others, type Rows, refuse } from "./row.js";
+
+const RELEASES_MAX = 2_000;
+const VERSION_LENGTH_MAX = 64;
+
+export function findRelease({ records }: AppScope, id: string): ReleaseRecord {
+  return records.releases.get(id) ?? missing("release", id);
+}
+
+/** Returns the channels that offer a release, as their own or as a floor. */
+function channelsWith({ app, records }: AppScope, releaseId: string): ChannelRecord[] {
+  return [...records.channels.values()].filter(
+    ({ spec, floors }) =>
+      floors.has(releaseId) || app.channels.get(spec.id)?.packageId === releaseId,
+  );
+}
+
+function checkRelease(dialect: Dialect, release: ReleaseSpec): void {
+  const { version, commit = "", image = "", sha256, url } = release;
+  const example = dialect === "zincati" ? "41.20250105.3.0" : "4152.2.0";
+  const isValid = isVersion(dialect, version) && version.length <= VERSION_LENGTH_MAX;
+  expectValid(isValid, "version", version, `a version such as ${example}`);
+  if (dialect === "zincati") {
+    expectValid(commit + image !== "", "image", image, "an image as NAME@sha256:…, or a commit");
+    return;
+  }
+  expectValid(url !== "", "url", url, "the folder of the payload");
+  // Every host would download the payload and then reject it.
+  const isHex = dialect === "flatcar" && /^[0-9a-f]{64}$/i.test(sha256);
+  expectValid(
+    !isHex,
+    "sha256",
+    sha256,
+    "base64, as from `openssl dgst -sha256 -binary FILE | base64`",
+  );
+}
+
+export const RELEASES: Rows<"put-release" | "approve-release" | "delete-release"> = {
+  "put-release"(step, { appId, release: spec, isApproved }) {
+    const scope = findApp(step, appId);
+    const { releases } = scope.records;
+    const { id, version, arch, filename, sizeBytes, sha256, channelsBlacklist } = spec;
+    const verb = admit(releases, id, "releases", RELEASES_MAX);
+    checkRelease(scope.app.dialect, spec);
+    if (others(releases, id).some((other) => other.version === version && other.arch === arch)) {
+      refuse("conflict", `There is a release ${version} for ${arch} already. Change that one.`);
+    }
+    const before = releases.get(id);
+    for (const { spec: channel } of channelsWith(scope, id)) {
+      const isSame = before?.spec.arch === arch && before.spec.version === version;
+      if (isSame && !channelsBlacklist.includes(channel.id)) continue;
+      const rule = isSame ? "it cannot be barred from it" : "its version and processor must stay";
+      refuse("conflict", `The channel ${channel.name} offers this release, so ${rule}.`);
+    }
+    const approvedBy = before?.approvedBy ?? (isApproved ? step.author : null);
+    releases.set(id, { createdAt: step.now, createdBy: step.author, ...before, spec, approvedBy });
+    const item = { id, version, urls: [spec.url], filename, sizeBytes, sha256, channelsBlacklist };
+    step.order({ kind: "add-package", appId, package: { ...item, disablePayloadBackoff: true } });
+    const waits = approvedBy === null ? ", which waits for approval" : "";
+    return { text: `${verb} the release ${version}${waits}`, version };
+  },
+
+  "approve-release"(step, { appId, releaseId }) {
+    const release = findRelease(findApp(step, appId), releaseId);
+    if (release.approvedBy !== null) return null;
+    release.approvedBy = step.author;
+    const { version } = release.spec;
+    return { text: `approved the release ${version}`, version };
+  },
+
+  "delete-release"(step, { appId, releaseId }) {
+    const scope = findApp(step, appId);
+    const { version } = findRelease(scope, releaseId).spec;
+    const channels = channelsWith(scope, releaseId);
+    const floorOf = channels.find(({ floors }) => floors.has(releaseId))?.spec.name;
+    if (floorOf !== undefined) {
+      refuse(
+        "conflict",
+        `${version} is a floor of the channel ${floorOf}. Remove the floor first.`,
+      );
+    }
+    for (const { spec } of channels)
+      step.order({ kind: "set-channel", appId, channelId: spec.id, packageId: null });
+    for (const { record } of groupScopes(scope)) {
+      if (record.provenRelease === releaseId) record.provenRelease = null;
+    }
+    scope.records.releases.delete(releaseId);
+    scope.app.packages.delete(releaseId);
+    return { text: `deleted the release ${version}`, version };
+  },
+};

@@ -1,0 +1,200 @@
+import type { Micros } from "../kernel/index.js";
+import { type Instance, type ServiceFact, unregister } from "../update/index.js";
+import { historyOf, packHistory } from "./history.js";
+import { halted, watchRollouts } from "./rollouts.js";
+import type { HostEvent, HostRecord, ServerState } from "./state.js";
+import {
+  type AppScope,
+  addActivity,
+  type GroupScope,
+  groupScope,
+  rolloutOf,
+  type Step,
+} from "./step.js";
+
+/** Durations that a group remembers for forecasts. */
+const OBSERVED_MAX = 200;
+
+/** Up to so many hosts are counted after each update. With more, the end of a rollout is noticed at the next tick. */
+const COUNTED_AT_ONCE = 500;
+
+/** Returns the record of a host that the service has registered. Adds it if it is new. */
+export function hostRecord({ now }: Step, { records }: AppScope, host: string): HostRecord {
+  if (!records.hosts.has(host)) {
+    records.hosts.set(host, {
+      createdAt: now,
+      alias: "",
+      isRenamed: false,
+      address: "",
+      heardAt: now,
+      denial: null,
+      refusal: null,
+      boots: 0,
+      offers: 0,
+      history: "",
+    });
+  }
+  return records.hosts.get(host) as HostRecord;
+}
+
+/** Says in the log what a host is called and where it belongs. */
+export function introduce(step: Step, scope: AppScope, { host, groupId }: Instance): void {
+  const { alias, address } = hostRecord(step, scope, host);
+  const group = scope.records.groups.get(groupId)?.spec.name ?? "";
+  step.facts.push({ kind: "server.host", host, alias, group, address });
+}
+
+/** Removes hosts with all that is known of them. Their reboot slots stay taken, because they may be down. */
+export function forgetHosts(
+  state: ServerState,
+  { app, records }: AppScope,
+  instances: readonly Instance[],
+): void {
+  for (const instance of instances) {
+    unregister(app, instance);
+    records.hosts.delete(instance.host);
+  }
+  if (instances.length > 0) forgetFailures(state, new Set(instances.map(({ host }) => host)));
+}
+
+export function forgetFailures({ service }: ServerState, hosts: ReadonlySet<string>): void {
+  for (const key of service.denied) {
+    if (hosts.has(key.slice(0, key.lastIndexOf(" ")))) service.denied.delete(key);
+  }
+}
+
+/**
+ * Keeps the books for the facts of one step of the service that no operator caused, and passes on those that are news.
+ *
+ * @param errorCode - what the host reported in that step; 0 if nothing
+ */
+export function follow(
+  step: Step,
+  scope: AppScope,
+  facts: readonly ServiceFact[],
+  errorCode = 0,
+): void {
+  let hasEnded = false;
+  for (const fact of facts) {
+    if (fact.kind === "service.channel") step.facts.push(fact);
+    else if (fact.kind === "service.rollout") followRollout(step, scope, fact);
+    else {
+      const instance = scope.app.instances.get(fact.host);
+      const inGroup = instance && groupScope(scope, instance.groupId);
+      if (instance === undefined || inGroup === undefined) continue;
+      followHost(step, inGroup, instance, fact, errorCode);
+      hasEnded ||= "status" in fact && (fact.status === "Complete" || fact.status === "Error");
+    }
+  }
+  if (hasEnded && scope.app.instances.size <= COUNTED_AT_ONCE) watchRollouts(step, scope);
+}
+
+/** These facts are not passed on, because `server.rollout` takes their place. */
+function followRollout(
+  step: Step,
+  scope: AppScope,
+  fact: Extract<ServiceFact, { kind: "service.rollout" }>,
+): void {
+  const inGroup = groupScope(scope, fact.group);
+  if (inGroup === undefined) return;
+  if (fact.rollout === "halted") halted(step, inGroup, fact.cause);
+  // Each profile has one reason to disable a group.
+  const isFixed = step.state.service.config.profile === "fixed";
+  if (fact.rollout === "disabled") halted(step, inGroup, isFixed ? "first-failure" : "timed-out");
+}
+
+function followHost(
+  step: Step,
+  scope: GroupScope,
+  instance: Instance,
+  fact: Extract<ServiceFact, { host: string }>,
+  errorCode: number,
+): void {
+  const host = hostRecord(step, scope, fact.host);
+  if (fact.kind === "service.denied") {
+    const rollout = rolloutOf(step.state, scope);
+    if (rollout !== undefined)
+      rollout.plannedUntil = Math.max(rollout.plannedUntil, fact.earliest ?? 0);
+    if (host.denial !== fact.reason) step.facts.push(fact);
+    host.denial = fact.reason;
+    return;
+  }
+  step.facts.push(fact);
+  if (fact.kind === "service.granted") {
+    host.denial = null;
+    host.offers += 1;
+    return;
+  }
+  const history = historyOf(host);
+  const event = eventOf(history, instance, fact);
+  if (event === null) return;
+  const next = { ...event, at: step.now, errorCode: event.status === "Error" ? errorCode : 0 };
+  host.history = packHistory([...history, next]);
+  host.offers = next.status === "UpdateGranted" ? 1 : 0;
+  if (next.status === "Error") failed(step, scope, fact.host, next);
+  if (next.status === "Installed" || next.status === "Complete")
+    advanced(step, scope, history, next);
+}
+
+/** Returns what a fact adds to a host's history; null if nothing. */
+function eventOf(
+  history: readonly HostEvent[],
+  { lastUpdateVersion, updateInProgress }: Instance,
+  { status, version }: Extract<ServiceFact, { kind: "service.instance" }>,
+): Pick<HostEvent, "status" | "version"> | null {
+  const last = history.findLast((event) => event.status !== null);
+  const granted = lastUpdateVersion ?? version;
+  if (status === "UpdateGranted" && updateInProgress && granted !== last?.version)
+    return { status, version: granted };
+  if (status !== "none" && status !== last?.status) {
+    // The same step may have granted the next release already.
+    const own = status === "UpdateGranted" ? granted : (last?.version ?? granted);
+    const isIdle = status === "Complete" || status === "OnHold" || status === "Undefined";
+    return { status, version: isIdle ? version : own };
+  }
+  const running = history.findLast((event) => event.status === null || event.status === "Complete");
+  const isKnown = version === running?.version || (version === last?.version && status !== "Error");
+  return isKnown ? null : { status: null, version };
+}
+
+function failed(
+  step: Step,
+  scope: GroupScope,
+  host: string,
+  { version, errorCode }: HostEvent,
+): void {
+  step.facts.push({ kind: "server.update-failed", host, version, code: errorCode });
+  const { app, group, record } = scope;
+  addActivity(step, {
+    kind: "update-failed",
+    author: null,
+    text: `${version} failed on ${hostRecord(step, scope, host).alias || host}`,
+    appId: app.id,
+    groupId: group.id,
+    ...(record.rollout !== null && { rollout: record.rollout }),
+    version,
+    host,
+  });
+}
+
+function advanced(
+  step: Step,
+  scope: GroupScope,
+  history: readonly HostEvent[],
+  { at, status }: HostEvent,
+): void {
+  const rollout = rolloutOf(step.state, scope);
+  if (rollout !== undefined) {
+    rollout.progressAt = at;
+    rollout.isStalled = false;
+  }
+  const { install, reboot } = scope.record.observed;
+  const grant = history.findLast((event) => event.status === "UpdateGranted");
+  const last = history.at(-1);
+  if (status === "Installed" && grant !== undefined) observe(install, at - grant.at);
+  if (status === "Complete" && last?.status === "Installed") observe(reboot, at - last.at);
+}
+
+function observe(durations: Micros[], duration: Micros): void {
+  if (durations.push(duration) > OBSERVED_MAX) durations.shift();
+}

@@ -1,0 +1,99 @@
+import { fleetlock, type Instance } from "../update/index.js";
+import { hostRecord } from "./hosts.js";
+import type { Health } from "./messages.js";
+import type { RebootGroup, ServerState } from "./state.js";
+import { appScopes, type GroupScope, groupScope, type Step } from "./step.js";
+import { reportStaged } from "./zincati.js";
+
+const DONE: fleetlock.FleetLockAnswer = { status: 200, body: "" };
+
+/** Reads a FleetLock request. A valid one names a reboot group of the service. */
+export function slotRequestOf(
+  state: ServerState,
+  request: fleetlock.FleetLockRequest,
+): fleetlock.Received {
+  const groups = new Map([...state.rebootGroups].map(([name, { spec }]) => [name, spec.slots]));
+  return fleetlock.receive({ profile: "fixed", groups }, request);
+}
+
+/** Answers a FleetLock request. Its host need not get its updates from this service. */
+export function answerFleetLock(
+  step: Step,
+  request: fleetlock.FleetLockRequest,
+  health: Health | null,
+): fleetlock.FleetLockAnswer {
+  const { state, facts } = step;
+  const received = slotRequestOf(state, request);
+  if (!received.valid) return received.answer;
+  const { purpose, group: name, id: host } = received.request;
+  const group = state.rebootGroups.get(name) as RebootGroup;
+  if (purpose === "unlock") {
+    if (group.holders.delete(host)) facts.push({ kind: "fleetlock.released", group: name, host });
+    return DONE;
+  }
+  const known = findHost(state, host);
+  if (known?.scope.app.dialect === "zincati") reportStaged(step, known.scope, known.instance);
+  const record = known && hostRecord(step, known.scope, host);
+  // A holder that asks again has not rebooted yet, so it is judged again. It keeps its slot either way.
+  const reason = (known && releaseProblem(state, known)) ?? slotProblem(group, host, health);
+  if (reason !== null && reason !== record?.refusal)
+    facts.push({ kind: "server.reboot-refused", host, reason });
+  if (record !== undefined) record.refusal = reason;
+  if (reason !== null) return fleetlock.failure(409, "failed_lock", reason);
+  if (group.holders.has(host)) return DONE;
+  group.holders.set(host, step.now);
+  if (record !== undefined) record.boots += 1;
+  facts.push({ kind: "fleetlock.granted", group: name, host });
+  return DONE;
+}
+
+interface KnownHost {
+  readonly scope: GroupScope;
+  readonly instance: Instance;
+}
+
+function findHost(state: ServerState, host: string): KnownHost | undefined {
+  return appScopes(state).flatMap((inApp) => {
+    const instance = inApp.app.instances.get(host);
+    const scope = instance && groupScope(inApp, instance.groupId);
+    return instance && scope ? [{ scope, instance }] : [];
+  })[0];
+}
+
+/** A host must not reboot into a release whose rollout was stopped. */
+function releaseProblem(state: ServerState, { scope, instance }: KnownHost): string | null {
+  if (!instance.updateInProgress) return null;
+  const own = [...state.rollouts.values()].filter(
+    ({ appId, groupId }) => appId === scope.app.id && groupId === scope.group.id,
+  );
+  const ofRelease = own.findLast(({ version }) => version === instance.lastUpdateVersion);
+  if (ofRelease?.status === "aborted") return `the rollout of ${ofRelease.version} was aborted`;
+  if (ofRelease?.haltReason != null) return `the rollout of ${ofRelease.version} has halted`;
+  // The host may be on its way through a floor.
+  const { status, version } = own.at(-1) ?? {};
+  return status === "paused" || status === "halted"
+    ? `the rollout of ${version} is ${status}`
+    : null;
+}
+
+function slotProblem(
+  { spec, holders }: RebootGroup,
+  host: string,
+  health: Health | null,
+): string | null {
+  const others = holders.size - (holders.has(host) ? 1 : 0);
+  if (others >= spec.slots && !holders.has(host))
+    return `the reboot group ${spec.name} has no free slot`;
+  if (spec.gates.length + spec.etcd.length === 0) return null;
+  if (health === null) return "the health of its reboot group is unknown";
+  if (health.failing.length > 0) return `a health gate fails: ${health.failing.join("; ")}`;
+  if (spec.etcd.length === 0) return null;
+  if (health.etcd === null) return "no member of etcd replies, so the quorum is unknown";
+  // FleetLock doesn't say which member a host is. So each holder counts as one that is healthy and about to go.
+  const { voters, healthy } = health.etcd;
+  const left = Math.max(0, healthy - others - 1);
+  const needed = Math.floor(voters / 2) + 1;
+  return left >= needed
+    ? null
+    : `etcd needs ${needed} of ${voters} members, and might have only ${left}`;
+}

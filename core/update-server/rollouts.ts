@@ -1,0 +1,267 @@
+import { DAY, HOUR, type Micros } from "../kernel/index.js";
+import {
+  type Group,
+  type Package,
+  type Steering,
+  updateStats,
+  wavesSince,
+} from "../update/index.js";
+import type { RolloutAction } from "./change.js";
+import type { HaltReason, Rollout, RolloutEvent, RolloutStatus } from "./state.js";
+import {
+  type AppScope,
+  addActivity,
+  type GroupScope,
+  groupScopes,
+  rolloutOf,
+  type Step,
+} from "./step.js";
+import { addPoint, type GroupSurvey, surveyOf } from "./survey.js";
+
+/** Rollouts that are kept after their group has got another one. */
+const PAST_MAX = 100;
+
+/** Within this time, every host checks. */
+export const CHECK_ROUND: Micros = HOUR;
+
+/** Longer than any wave. */
+const AGES: Micros = 3_653 * DAY;
+
+const ACTIONS: Readonly<Record<RolloutStatus, readonly RolloutAction[]>> = {
+  running: ["pause", "abort"],
+  paused: ["resume", "abort"],
+  halted: ["resume", "abort"],
+  // New hosts still get its release.
+  done: ["pause", "abort"],
+  aborted: [],
+  replaced: [],
+};
+
+/** Returns what an operator can do to a rollout now. */
+export function actionsOf({ isCurrent, status }: Rollout): readonly RolloutAction[] {
+  return isCurrent ? ACTIONS[status] : [];
+}
+
+/**
+ * Makes the rollouts of an application agree with the service: a new release begins one, and one is stopped exactly while
+ * the service denies its release to all hosts.
+ */
+export function syncRollouts(step: Step, scope: AppScope, author: string): void {
+  const { app } = scope;
+  let survey: Map<string, GroupSurvey> | undefined;
+  for (const inGroup of groupScopes(scope)) {
+    const { group } = inGroup;
+    const release = app.packages.get(app.channels.get(group.channelId ?? "")?.packageId ?? "");
+    const before = rolloutOf(step.state, inGroup);
+    if (before?.releaseId !== release?.id || before?.version !== release?.version) {
+      retire(step, inGroup, author);
+      if (release === undefined) continue;
+      survey ??= surveyOf(step.state.service, app, step.now);
+      begin(step, inGroup, release, survey.get(group.id) as GroupSurvey, author);
+    }
+    const rollout = rolloutOf(step.state, inGroup);
+    if (rollout === undefined) continue;
+    if (rollout.status === "running" && isBlocked(group))
+      report(step, inGroup, rollout, "paused", author);
+    else if (ACTIONS[rollout.status].includes("resume") && !isBlocked(group)) {
+      // The waves stood still, so that they don't all open at once now.
+      const since = wavesSince(app, group, step.now) + step.now - rollout.statusAt;
+      if (group.policy.waves ?? group.policy.throttle) steerGroup(step, inGroup, { since });
+      rollout.haltReason = null;
+      rollout.progressAt = step.now;
+      report(step, inGroup, rollout, "resumed", author);
+    }
+  }
+}
+
+/** Whether the service denies a group's release to all hosts. */
+export function isBlocked({ policy, steering, trials }: Group): boolean {
+  if (!policy.updatesEnabled || steering?.isPaused === true) return true;
+  return policy.halt !== undefined && [...trials.values()].some(({ halted }) => halted !== null);
+}
+
+function begin(
+  step: Step,
+  scope: GroupScope,
+  release: Package,
+  { counts }: GroupSurvey,
+  author: string,
+): void {
+  const { state, now } = step;
+  const { app, group, record } = scope;
+  // The channel may have had the release before the group followed it.
+  if (wavesSince(app, group, now) !== now) steerGroup(step, scope, { since: now });
+  state.rolloutCount += 1;
+  const rollout: Rollout = {
+    id: state.rolloutCount,
+    appId: app.id,
+    groupId: group.id,
+    releaseId: release.id,
+    version: release.version,
+    author,
+    startedAt: now,
+    isCurrent: true,
+    status: "running",
+    statusAt: now,
+    haltReason: null,
+    progressAt: now,
+    plannedUntil: now,
+    isStalled: false,
+    doneBefore: counts.done,
+    progress: [{ at: now, ...counts }],
+    band: null,
+  };
+  state.rollouts.set(rollout.id, rollout);
+  record.rollout = rollout.id;
+  report(step, scope, rollout, "started", author);
+}
+
+/** Takes a group's rollout from it. */
+export function retire(step: Step, scope: GroupScope, author: string): void {
+  const { rollouts } = step.state;
+  const rollout = rolloutOf(step.state, scope);
+  if (rollout === undefined) return;
+  if (rollout.status === "done") scope.record.provenRelease = rollout.releaseId;
+  else if (rollout.status !== "aborted") {
+    liftHalt(step, scope, rollout);
+    report(step, scope, rollout, "replaced", author);
+  }
+  if (scope.group.steering !== undefined) steerGroup(step, scope, { since: step.now });
+  rollout.isCurrent = false;
+  scope.record.rollout = null;
+  const past = [...rollouts.values()].filter(({ isCurrent }) => !isCurrent);
+  for (const { id } of past.slice(0, -PAST_MAX)) rollouts.delete(id);
+}
+
+/** A first failure disables the group's updates, but it says nothing about another release. */
+function liftHalt(step: Step, scope: GroupScope, { haltReason }: Rollout): void {
+  if (haltReason === "first-failure") enableUpdates(step, scope);
+}
+
+function enableUpdates(step: Step, { app, group }: GroupScope): void {
+  step.order({ kind: "set-updates", appId: app.id, groupId: group.id, enabled: true });
+}
+
+function steerGroup(step: Step, { app, group }: GroupScope, wanted: Partial<Steering>): void {
+  const steering = { isPaused: false, since: wavesSince(app, group, step.now), ...wanted };
+  step.order({ kind: "steer-group", appId: app.id, groupId: group.id, steering });
+}
+
+/** Carries out one of the rollout's `actionsOf`. */
+export function steer(
+  step: Step,
+  scope: GroupScope,
+  rollout: Rollout,
+  action: RolloutAction,
+  author: string,
+): void {
+  if (action === "pause") {
+    steerGroup(step, scope, { isPaused: true });
+    report(step, scope, rollout, "paused", author);
+  } else if (action === "resume") {
+    steerGroup(step, scope, { isPaused: false });
+    // The halt rules then count from zero. After a mere pause they go on.
+    if (isBlocked(scope.group)) enableUpdates(step, scope);
+    syncRollouts(step, scope, author);
+  } else {
+    recordProgress(step, scope);
+    const { record } = scope;
+    if (record.provenRelease === rollout.releaseId) record.provenRelease = null;
+    steerGroup(step, scope, { pinned: record.provenRelease, since: step.now - AGES });
+    liftHalt(step, scope, rollout);
+    report(step, scope, rollout, "aborted", author);
+  }
+}
+
+/** Records that the service has stopped a group's rollout by itself. */
+export function halted(step: Step, scope: GroupScope, reason: HaltReason): void {
+  const rollout = rolloutOf(step.state, scope);
+  if (rollout === undefined || rollout.status === "halted" || rollout.status === "aborted") return;
+  if (rollout.status === "paused") {
+    // `statusAt` is about to lose the beginning of the pause.
+    const since = wavesSince(scope.app, scope.group, step.now) + step.now - rollout.statusAt;
+    steerGroup(step, scope, { isPaused: true, since });
+  }
+  rollout.haltReason = reason;
+  report(step, scope, rollout, "halted", null);
+}
+
+/** Counts the hosts of an application, and adds that to the series of its groups and of their open rollouts. */
+export function recordProgress({ state, now }: Step, scope: AppScope): void {
+  const survey = surveyOf(state.service, scope.app, now);
+  for (const inGroup of groupScopes(scope)) {
+    const { census, counts } = survey.get(inGroup.group.id) as GroupSurvey;
+    addPoint(inGroup.record.censuses, census);
+    const rollout = rolloutOf(state, inGroup);
+    if (rollout === undefined || rollout.status === "aborted" || rollout.status === "done")
+      continue;
+    addPoint(rollout.progress, { at: now, ...counts });
+  }
+}
+
+/** Records the progress of an application's rollouts, and notices those that are done or have stalled. */
+export function watchRollouts(step: Step, scope: AppScope): void {
+  const { state, now } = step;
+  recordProgress(step, scope);
+  for (const inGroup of groupScopes(scope)) {
+    const rollout = rolloutOf(state, inGroup);
+    const counts = rollout?.progress.at(-1);
+    if (rollout?.status !== "running" || counts === undefined) continue;
+    const { done, updating, waiting, failed, silent } = counts;
+    const hasHeardAll = silent === 0 || now - state.listeningSince > CHECK_ROUND;
+    const hasWorked = done > (failed > 0 ? rollout.doneBefore : 0);
+    if (updating + waiting === 0 && hasWorked && hasHeardAll)
+      report(step, inGroup, rollout, "done", null);
+    else if (updating + waiting + failed + silent === 0) rollout.progressAt = now;
+    else if (!rollout.isStalled && now > stallsAt(step, inGroup, rollout)) {
+      report(step, inGroup, rollout, "stalled", null);
+    }
+  }
+}
+
+function stallsAt({ state, now }: Step, { app, group }: GroupScope, rollout: Rollout): Micros {
+  // A later wave doesn't excuse updates that have timed out.
+  const isLate = updateStats(state.service, app, group, now).timedOut > 0;
+  const from = Math.max(
+    rollout.progressAt,
+    state.listeningSince,
+    isLate ? 0 : rollout.plannedUntil,
+  );
+  return from + CHECK_ROUND + group.policy.updateTimeout;
+}
+
+/** How the activity tells of the events that have no author. */
+const OWN_EVENTS: Readonly<Partial<Record<RolloutEvent, string>>> = {
+  halted: "has halted",
+  stalled: "has stalled",
+  done: "is done",
+};
+
+function report(
+  step: Step,
+  { record }: GroupScope,
+  rollout: Rollout,
+  event: RolloutEvent,
+  author: string | null,
+): void {
+  rollout.isStalled = event === "stalled";
+  if (event !== "stalled") {
+    rollout.status = event === "started" || event === "resumed" ? "running" : event;
+    rollout.statusAt = step.now;
+  }
+  const { id, appId, groupId, version } = rollout;
+  const group = record.spec.name;
+  const reason = event === "halted" ? rollout.haltReason : null;
+  step.facts.push({ kind: "server.rollout", rollout: id, group, version, event, reason, author });
+  const title = `the rollout of ${version} to ${group}`;
+  const text = author === null ? `${title} ${OWN_EVENTS[event]}` : `${event} ${title}`;
+  addActivity(step, {
+    kind: `rollout-${event}`,
+    author,
+    text,
+    appId,
+    groupId,
+    rollout: id,
+    version,
+  });
+}

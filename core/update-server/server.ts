@@ -1,0 +1,76 @@
+import { type Machine, unreachable } from "../kernel/index.js";
+import { type ServiceStimulus, updateService } from "../update/index.js";
+import { makeChange } from "./changes/index.js";
+import { answerOmaha } from "./checks.js";
+import { DEFAULT_SETTINGS } from "./defaults.js";
+import type { Answer, Question, ServerEffect, ServerFact, ServerStimulus } from "./messages.js";
+import { answerFleetLock } from "./reboots.js";
+import type { ServerConfig, ServerState } from "./state.js";
+import type { Step } from "./step.js";
+import { tick } from "./tick.js";
+import { answerGraph } from "./zincati.js";
+
+/** The update service for real hosts. It answers each question in the same step. */
+export const updateServer: Machine<
+  ServerConfig,
+  ServerState,
+  ServerStimulus,
+  ServerFact,
+  ServerEffect
+> = {
+  name: "server",
+
+  create: ({ profile, epoch }) => ({
+    service: updateService.create({ profile, epoch, applications: [], grantLatency: 0, zones: [] }),
+    settings: DEFAULT_SETTINGS,
+    apps: new Map(),
+    rollouts: new Map(),
+    rolloutCount: 0,
+    rebootGroups: new Map(),
+    strays: new Map(),
+    activity: [],
+    notified: 0,
+    tickedAt: 0,
+    listeningSince: 0,
+  }),
+
+  step(state, stimulus, now, out) {
+    const facts: ServerFact[] = [];
+    // The facts of an order are dropped, because the change reports the same with names and an author.
+    const order = (ordered: ServiceStimulus): void =>
+      updateService.step(state.service, ordered, now, { facts: [], effects: [] });
+    const step = { state, now, facts, order };
+    const answer = stimulus.kind === "tick" ? tick(step) : answerOf(step, stimulus);
+    for (const fact of facts) out.facts.push(fact);
+    if (answer === undefined) return;
+    // A repeated request for a slot has no fact, but the first one may not be on disk yet.
+    const isSlot = stimulus.kind === "fleet-lock" && "status" in answer && answer.status === 200;
+    const mustPersist = stimulus.kind === "change" || isSlot || !facts.every(isRepairable);
+    out.effects.push({ kind: "reply", answer, mustPersist });
+  },
+};
+
+function answerOf(step: Step, question: Question): Answer {
+  switch (question.kind) {
+    case "omaha":
+      return answerOmaha(step, question.request, question.contact);
+    case "graph":
+      return answerGraph(step, question.query, question.address);
+    case "fleet-lock":
+      return answerFleetLock(step, question.request, question.health);
+    case "change":
+      return makeChange(step, question);
+    default:
+      return unreachable(question);
+  }
+}
+
+/** Whether the host's next request would cause the same fact, if this one were lost. */
+function isRepairable(fact: ServerFact): boolean {
+  if (fact.kind === "service.instance") return fact.status === "none" || fact.status === "OnHold";
+  return (
+    fact.kind === "service.denied" ||
+    fact.kind === "server.host" ||
+    fact.kind === "server.reboot-refused"
+  );
+}

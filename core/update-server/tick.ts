@@ -1,0 +1,51 @@
+import { DAY, MINUTE, type Micros } from "../kernel/index.js";
+import { checkHalt, type ServiceFact } from "../update/index.js";
+import { follow, forgetHosts } from "./hosts.js";
+import { CHECK_ROUND, watchRollouts } from "./rollouts.js";
+import { type AppScope, appScopes, type Step } from "./step.js";
+
+/** The time between two ticks. */
+export const TICK: Micros = MINUTE;
+
+/** Without a tick for this long, the service was down. */
+const BREAK: Micros = 10 * TICK;
+
+/** Does what no request causes: it notices silence, expires hosts and counts them. */
+export function tick(step: Step): void {
+  const { state, now } = step;
+  if (now - state.tickedAt > BREAK) returnFromBreak(step);
+  state.tickedAt = now;
+  for (const [key, { at }] of state.strays) if (now - at > DAY) state.strays.delete(key);
+  for (const scope of appScopes(state)) {
+    const facts: ServiceFact[] = [];
+    for (const group of scope.app.groups.values()) {
+      for (const version of group.trials.keys())
+        checkHalt(group, version, now, { facts, effects: [] });
+    }
+    follow(step, scope, facts);
+    if (now - state.listeningSince > CHECK_ROUND) expire(step, scope);
+    watchRollouts(step, scope);
+  }
+}
+
+/** Hosts could not reach the service, so the halt rule for silence gives them their time again. */
+function returnFromBreak({ state, now }: Step): void {
+  state.listeningSince = now;
+  const groups = appScopes(state).flatMap(({ app }) => [...app.groups.values()]);
+  for (const { open } of groups.flatMap(({ trials }) => [...trials.values()])) {
+    for (const host of open.keys()) open.set(host, now);
+  }
+}
+
+function expire({ state, now, facts }: Step, scope: AppScope): void {
+  const gone: string[] = [];
+  scope.records.hosts.forEach(({ heardAt }, host) => {
+    if (now - heardAt > state.settings.expireAfter) gone.push(host);
+  });
+  for (const host of gone) facts.push({ kind: "server.host-expired", host });
+  forgetHosts(
+    state,
+    scope,
+    gone.flatMap((host) => scope.app.instances.get(host) ?? []),
+  );
+}

@@ -68,8 +68,12 @@ export function webApp(options: AppOptions): Express {
   const guarded = [guard(options, recent), express.json({ limit: BODY_BYTES_MAX })];
   app.use("/ui", guarded, dashboardRoutes(source, recent));
   if (api !== undefined) app.use("/api", guarded, api);
-  app.use(({ method, path }) => {
-    throw new HttpProblem(404, `There is no route ${method} ${path}.`);
+  app.use((request) => {
+    const { method, path } = request;
+    throw (
+      foreignOrigin(options, request) ??
+      new HttpProblem(404, `There is no route ${method} ${path}.`)
+    );
   });
   const fail: ErrorRequestHandler = (error, _request, response, _next) => {
     sendError(response, error, onError);

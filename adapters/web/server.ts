@@ -4,7 +4,7 @@ import { createServer as createTlsServer } from "node:https";
 import type { AddressInfo, Socket } from "node:net";
 import { type AppOptions, sendError, webApp } from "./app.js";
 import { isLoopback } from "./proxy.js";
-import { foreignName, isRead } from "./trust.js";
+import { foreignName } from "./trust.js";
 
 /** A certificate with its chain, and its key, in PEM. */
 export interface Certificate {
@@ -59,9 +59,10 @@ export async function serveWeb(options: WebOptions): Promise<WebServer> {
       // On a network, hosts may use any name. On loopback, only a browser on this machine would use a foreign one.
       const problem = isLocal ? foreignName(options, request) : null;
       if (problem !== null) throw problem;
-      // No web page may pose as a host. Browsers send Origin with every write.
-      const isPageWrite = request.headers.origin !== undefined && !isRead(request);
-      if (before === undefined || isPageWrite) app(request, response);
+      // No web page may pose as a host. Browsers send Origin with every write, but Zincati gets its grant by GET.
+      const { origin, "sec-fetch-site": site = "none" } = request.headers;
+      const isPage = origin !== undefined || (site !== "none" && site !== "same-origin");
+      if (before === undefined || isPage) app(request, response);
       else before(request, response, () => app(request, response));
     } catch (error) {
       sendError(response, error, onError);

@@ -1,8 +1,8 @@
 import { createHash, randomBytes, timingSafeEqual } from "node:crypto";
 import {
-  chownSync,
   closeSync,
   fsyncSync,
+  lchownSync,
   linkSync,
   mkdirSync,
   openSync,
@@ -73,8 +73,10 @@ export class TokenFolder implements Tokens {
   identify(token: string): Identity | null {
     const mtimeMs = statSync(this.#path, { throwIfNoEntry: false })?.mtimeMs ?? 0;
     if (this.#known?.mtimeMs === mtimeMs) return ownerOf(token, this.#known.tokens);
-    const { tokens } = this.list();
-    this.#known = Date.now() - mtimeMs > MTIME_STEP_MS ? { mtimeMs, tokens } : null;
+    const { tokens, damaged } = this.list();
+    // A file may be readable again without a change of the folder, for example when descriptors are free again.
+    const isSettled = damaged.length === 0 && Date.now() - mtimeMs > MTIME_STEP_MS;
+    this.#known = isSettled ? { mtimeMs, tokens } : null;
     return ownerOf(token, tokens);
   }
 
@@ -107,10 +109,10 @@ export class TokenFolder implements Tokens {
     try {
       writeFileSync(draft, `${JSON.stringify({ role, sha256, created })}\n`, { mode: 0o600 });
       sync(draft);
-      // After `sudo`, the user of the service must still be able to read it.
+      // After `sudo`, the user of the service must still be able to read it. That user may have put a link here.
       if (process.getuid?.() === 0) {
         const { uid, gid } = statSync(dirname(this.#path));
-        for (const path of [this.#path, draft]) chownSync(path, uid, gid);
+        for (const path of [this.#path, draft]) lchownSync(path, uid, gid);
       }
       linkSync(draft, file);
     } catch (error) {

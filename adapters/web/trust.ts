@@ -61,7 +61,9 @@ export function identify(trust: Trust, request: IncomingMessage): Identity {
 export function foreignBody({ method, headers }: IncomingMessage): HttpProblem | null {
   const type = headers["content-type"] ?? "";
   const hasBody = Number(headers["content-length"]) > 0 || "transfer-encoding" in headers;
-  if (/^application\/json *(;|$)/i.test(type) || (method !== "POST" && !hasBody)) return null;
+  // A form always has a type, even without fields. `curl -X POST` has none.
+  const isForm = method === "POST" && type !== "";
+  if (/^application\/json *(;|$)/i.test(type) || (!hasBody && !isForm)) return null;
   const found = type === "" ? "no content type" : `the content type ${JSON.stringify(type)}`;
   return new HttpProblem(415, `Found ${found}; expected "Content-Type: application/json".`);
 }

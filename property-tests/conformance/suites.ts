@@ -13,7 +13,7 @@ import { kured } from "./kured.js";
 import { linearizability } from "./linearizability.js";
 import { locksmith } from "./locksmith.js";
 import { realLogs } from "./logs/suite.js";
-import { nebraska } from "./nebraska.js";
+import { nebraska } from "./nebraska/model.js";
 import { openb } from "./openb.js";
 import { fcosRollouts } from "./plan/fcos.js";
 import { planLaws } from "./plan/laws.js";

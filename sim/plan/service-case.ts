@@ -8,13 +8,15 @@ import {
   denialKey,
   type Group,
   type Instance,
+  isVersion,
   nextPackage,
   type Package,
   type RolloutPolicy,
   type ServiceState,
   targetOf,
+  wavesSince,
 } from "../../core/update/index.js";
-import type { Refusal, ServerState } from "../../core/update-server/index.js";
+import type { Refusal, Rollout, ServerState } from "../../core/update-server/index.js";
 import { zoneTable } from "../scenario/index.js";
 import { HORIZON } from "./forecast.js";
 import type { Outset } from "./outset.js";
@@ -78,7 +80,7 @@ export function caseOf(
     if (table === null) return invalid("time zone", policy.timezone, "one such as Europe/Berlin");
     zones.push({ name: policy.timezone, table });
   }
-  if (question.version !== undefined && compareVersions(question.version, "0.0.0") <= 0) {
+  if (question.version !== undefined && !isVersion(app.dialect, question.version)) {
     return invalid("version", question.version, "one such as 4081.2.0");
   }
   const members: Instance[] = [];
@@ -90,12 +92,8 @@ export function caseOf(
     version = NEXT_VERSION;
     hosts = hostsOf(service, app, group, members, version, now);
   }
-  const isOffered = version === offered;
-  const status = isOffered ? state.rollouts.get(record.rollout ?? 0)?.status : undefined;
-  const stopped = status === "paused" || status === "halted" ? status : null;
-  // Resuming a halted rollout clears the counts of its rules.
-  const trial = isOffered && stopped !== "halted" ? group.trials.get(version) : undefined;
-  const heard = [...(trial?.open.values() ?? [])];
+  const rollout = state.rollouts.get(record.rollout ?? 0);
+  const { present, stopped, ...progress } = progressOf(app, group, rollout, version, now);
   const { install, reboot, sources } = durationsOf(record.observed, assume, app.dialect, checks);
   const { counts, ...columns } = hosts;
   return {
@@ -105,24 +103,52 @@ export function caseOf(
     zones,
     outset: {
       ...columns,
-      wavesSince: isOffered ? (app.channels.get(group.channelId ?? "")?.since ?? now) - now : 0,
+      ...progress,
       isVersionKnown: version !== NEXT_VERSION,
-      trial: {
-        ended: trial?.ended.size ?? 0,
-        failed: trial?.failed.size ?? 0,
-        silent: heard.filter((at) => now - at > group.policy.updateTimeout).length,
-      },
       install,
       reboot,
       checks,
     },
     counts,
     dialect: app.dialect,
-    present: { ...group.policy, ...(stopped === "halted" && { updatesEnabled: true }) },
+    present,
     proposed: policy,
     stopped,
     foundAfter: assume.foundAfter ?? FOUND_AFTER,
     sources,
+  };
+}
+
+/** Says how far the rollout of a version is. One that the group is not offered begins now. */
+function progressOf(
+  app: Application,
+  group: Group,
+  rollout: Rollout | undefined,
+  version: string,
+  now: Micros,
+): Pick<ServiceCase, "present" | "stopped"> & Pick<Outset, "wavesSince" | "trial"> {
+  const isOffered = version === targetOf(app, group)?.version;
+  const status = isOffered ? rollout?.status : undefined;
+  const isStill = status === "paused" || status === "halted";
+  // A rollout that only its policy pauses is shown with that policy.
+  const stopped = isStill && (status === "halted" || group.steering?.isPaused) ? status : null;
+  const wavesUntil = isStill ? (rollout?.statusAt ?? now) : now;
+  // Both resuming and another release undo the stop after a first failure.
+  const isEnabled =
+    stopped !== null || (rollout?.status === "halted" && rollout.haltReason === "first-failure");
+  // Resuming a halted rollout, or enabling updates, clears the counts of the halt rules.
+  const keepsTrial = isOffered && stopped !== "halted" && group.policy.updatesEnabled;
+  const trial = keepsTrial ? group.trials.get(version) : undefined;
+  const heard = [...(trial?.open.values() ?? [])];
+  return {
+    wavesSince: isOffered ? wavesSince(app, group, now) - wavesUntil : 0,
+    trial: {
+      ended: trial?.ended.size ?? 0,
+      failed: trial?.failed.size ?? 0,
+      silent: heard.filter((at) => now - at > group.policy.updateTimeout).length,
+    },
+    present: { ...group.policy, ...(isEnabled && { updatesEnabled: true }) },
+    stopped,
   };
 }
 

@@ -35,7 +35,7 @@ export function sentenceOf(asked: ServiceCase, done: Range | null, missing: Rang
   if (counts.needing === 0) return `No host is waiting for ${release}.`;
   const condition = stopped === null ? "" : `, if the ${stopped} rollout is resumed now`;
   if (done === null) {
-    return `${between([missing.low, missing.high], String)} of ${hosts(counts.needing)} will not get ${release} within a year${condition}.`;
+    return `${between([missing.low, missing.high], String)} of ${hosts(counts.needing)} will not get ${release} within a year.`;
   }
   const who = counted(counts.needing, counts.done > 0 ? "more host" : "host");
   const band = time(done.low) === time(done.high) ? "" : ` (${between([done.low, done.high])})`;
@@ -83,7 +83,7 @@ export function limitsOf(
   const { install, reboot } = asked.outset;
   const longest = install.span[1] + reboot.span[1];
   return sentences(
-    (policy.safeMode || policy.halt?.silent !== undefined) &&
+    ((policy.safeMode && asked.profile === "faithful") || policy.halt?.silent !== undefined) &&
       longest > policy.updateTimeout &&
       `An update can take longer than the timeout of ${time(policy.updateTimeout)}, so a good release may be halted.`,
     ...costly.map(
@@ -134,7 +134,7 @@ export function notesOf(asked: ServiceCase, futures: number): string[] {
       `Left out: ${hosts(counts.failed)} on which the release or a floor has failed.`,
     counts.silent > 0 && `Left out: ${hosts(counts.silent)} without a request for a day.`,
     counts.stuck > 0 &&
-      `${hosts(counts.stuck)} went silent during an update, and will count as updating until forgotten.`,
+      `${hosts(counts.stuck)} went silent during an update, and will count as updating and keep the rollout open until forgotten.`,
     counts.overdue > 0 &&
       `Assumed to return soon: ${hosts(counts.overdue)} without a request for over two hours.`,
     futures < FUTURES_ENOUGH

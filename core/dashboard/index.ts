@@ -1,7 +1,14 @@
 /**
  * What the web interface shows, as plain JSON, and what it asks. A real update service, a simulated cluster and a driven
  * rollout all answer with these types.
+ *
+ *     const { hosts } = hostPage(state, { standing: "waiting", offset: 0, limit: 100 }, now);
+ *     for (const { name, sentence } of hosts) console.log(name, sentence);
+ *
+ * The projections of a service change nothing of its state but the cache `Group.counts`.
  */
+
+export { hostPage, hostView } from "./hosts.js";
 export type {
   AppView,
   Button,
@@ -32,3 +39,5 @@ export {
   type Identity,
   type Outlook,
 } from "./questions.js";
+export { rolloutView } from "./rollouts.js";
+export { serviceOverview } from "./service.js";

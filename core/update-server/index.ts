@@ -56,5 +56,14 @@ export type {
   Standing,
   Stray,
 } from "./state.js";
+export {
+  type AppScope,
+  appScope,
+  appScopes,
+  type GroupScope,
+  groupScope,
+  groupScopes,
+  rolloutOf,
+} from "./step.js";
 export { type GroupSurvey, standingOf, surveyOf } from "./survey.js";
 export { TICK } from "./tick.js";

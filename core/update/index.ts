@@ -123,7 +123,7 @@ export {
   unlock,
 } from "./semaphore.js";
 export { decodeSemaphore, encodeSemaphore } from "./semaphore-json.js";
-export { updateStats } from "./service/counts.js";
+export { updateStats, viewGroup } from "./service/counts.js";
 export { checkHalt, denialKey } from "./service/events.js";
 export { nextPackage, pathTo, targetOf, wavesSince } from "./service/floors.js";
 export { type HaltCause, type HaltRules, haltCauseOf, newTrial } from "./service/halt.js";

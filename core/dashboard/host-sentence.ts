@@ -1,0 +1,160 @@
+import { DAY, type Micros } from "../kernel/index.js";
+import {
+  compareVersions,
+  denialKey,
+  type Instance,
+  type InstanceStatus,
+  nextPackage,
+  type Package,
+  peekVerdict,
+  targetOf,
+} from "../update/index.js";
+import {
+  type GroupScope,
+  type HostRecord,
+  historyOf,
+  rolloutOf,
+  type Standing,
+} from "../update-server/index.js";
+import { updateErrorText } from "../view/index.js";
+import type { Moment } from "./moment.js";
+import { waveFinder, wavesOf } from "./waves.js";
+import { type Denial, limitText, spanText } from "./words.js";
+
+/** A host with its group. */
+export interface HostScope extends GroupScope {
+  readonly instance: Instance;
+  readonly host: HostRecord;
+}
+
+/** A text, and until when it holds on the service's clock, if that is known. */
+type Said = readonly [text: string, until?: Micros | null];
+
+/** What a host does or why it waits, by its standing. */
+export const HOST_SENTENCES: Readonly<
+  Record<Standing, (moment: Moment, scope: HostScope) => Said>
+> = {
+  done(_, { app, group, instance: { version }, host }) {
+    const offered = targetOf(app, group)?.version ?? version;
+    const runs =
+      compareVersions(version, offered) === 0
+        ? `Runs ${version}, the release of its group`
+        : `Runs ${version}, which is newer than its group's ${offered}; no host is downgraded`;
+    return [
+      host.refusal === null ? runs : `${runs}; its reboot was refused, because ${host.refusal}`,
+    ];
+  },
+  updating: (moment, scope) => [stageText(moment, scope) + delayText(moment, scope)],
+  silent: ({ state }) => [
+    `Has not checked for a day or more, so its state is unknown; it is forgotten after ${spanText(state.settings.expireAfter)} of silence`,
+  ],
+  waiting: pending,
+  failed: pending,
+};
+
+const STAGES: Readonly<Partial<Record<InstanceStatus, (version: string) => string>>> = {
+  Downloading: (version) => `Is downloading ${version}`,
+  // Nebraska ignores the report of the installation, so this may be the last one before the reboot.
+  Downloaded: (version) => `Has downloaded ${version}, and is yet to report that it runs it`,
+  Installed: (version) =>
+    `Has installed ${version}, and waits for its reboot or its first check after that`,
+};
+
+function stageText({ state }: Moment, { instance, host }: HostScope): string {
+  const version = instance.lastUpdateVersion ?? "";
+  if (host.refusal !== null)
+    return `Waits to reboot into ${version}; it was refused a slot, because ${host.refusal}`;
+  for (const [name, { holders }] of instance.status === "Installed" ? state.rebootGroups : []) {
+    if (holders.has(instance.host))
+      return `Has installed ${version}, and has a slot of the reboot group ${name} to reboot`;
+  }
+  const stage = instance.status === null ? undefined : STAGES[instance.status];
+  return stage?.(version) ?? `Was granted ${version}, and has reported no progress yet`;
+}
+
+function delayText({ state, now }: Moment, { group, instance, host }: HostScope): string {
+  const { updateTimeout } = group.policy;
+  if (now - instance.lastGranted <= updateTimeout) return "";
+  const late =
+    now - host.heardAt >= DAY
+      ? "it has been silent for a day or more"
+      : `it is past the update timeout of ${spanText(updateTimeout)}`;
+  const keepsPlace = state.service.config.profile === "fixed";
+  return `; ${late}${keepsPlace ? ", and counts as updating until it reports or is forgotten" : ""}`;
+}
+
+/** For a host that is not updating, and doesn't run its group's release. */
+function pending(moment: Moment, scope: HostScope): Said {
+  const { state, now } = moment;
+  const { app, group, instance, host } = scope;
+  const target = targetOf(app, group);
+  if (target === null) return [`Is offered no release, because ${noReleaseText(moment, scope)}`];
+  const next = nextPackage(state.service.config.profile, app, group, target, instance.version);
+  const wanted =
+    next === target ? next.version : `${next.version} (a floor before ${target.version})`;
+  const obstacle = obstacleOf(scope, next);
+  if (obstacle !== null) return [`Is not offered ${wanted}, because ${obstacle}`];
+  const verdict = peekVerdict(state.service, app, group, instance, now);
+  const isBarred =
+    state.service.denied.has(denialKey(instance.host, next.version)) && remembers(moment, scope);
+  const hasFailed = instance.status === "Error" && instance.lastUpdateVersion === next.version;
+  const failure = isBarred || hasFailed ? failureText(host, next.version) : null;
+  if (isBarred) return [`${failure}; it is not offered this release again`];
+  if (verdict.allowed) {
+    return [
+      failure === null
+        ? `May have ${wanted}, and waits for its next check`
+        : `${failure}; it may try again at its next check`,
+    ];
+  }
+  const waits = failure === null ? `Waits for ${wanted}` : `${failure}; it waits to try again`;
+  return [`${waits}, because ${denialText(moment, scope, target, verdict)}`, verdict.earliest];
+}
+
+function remembers({ state }: Moment, { group }: GroupScope): boolean {
+  return state.service.config.profile === "fixed" || group.policy.remembersFailures === true;
+}
+
+function noReleaseText({ state }: Moment, scope: GroupScope): string {
+  const rollout = rolloutOf(state, scope);
+  if (rollout?.status === "aborted") return `the rollout of ${rollout.version} was aborted`;
+  const channel = scope.records.channels.get(scope.group.channelId ?? "");
+  return channel === undefined
+    ? "its group follows no channel"
+    : `nothing is published to the channel ${channel.spec.name}`;
+}
+
+/** Says what keeps a release from a host before the policy is asked; null if nothing does. */
+function obstacleOf({ app, group, records, host }: HostScope, next: Package): string | null {
+  if (next.channelsBlacklist.includes(group.channelId ?? ""))
+    return "it is barred from the channel";
+  const release = records.releases.get(next.id);
+  if (app.dialect !== "zincati" || host.denial !== "no-package" || release === undefined)
+    return null;
+  // A check from before the release was published is denied for the same reason.
+  const { commit, image } = release.spec;
+  const since = app.channels.get(group.channelId ?? "")?.since ?? 0;
+  if ((commit && image) || host.heardAt <= since) return null;
+  return `the host boots ${image ? "an OSTree commit" : "a container image"}, and the release names none`;
+}
+
+/** Says why a version has failed on a host, if its history still has that. */
+export function failureText(host: HostRecord, version: string): string {
+  const error = historyOf(host).findLast((at) => at.status === "Error" && at.version === version);
+  const failed = `The update to ${version} failed`;
+  return error === undefined ? failed : `${failed}: ${updateErrorText(error.errorCode)}`;
+}
+
+function denialText(moment: Moment, scope: HostScope, target: Package, denial: Denial): string {
+  if (denial.rule !== "not-its-turn") {
+    // Without halt rules, the service halts a rollout by switching updates off.
+    const isHalt =
+      denial.rule === "updates-disabled" && rolloutOf(moment.state, scope)?.status === "halted";
+    return limitText(moment, scope, isHalt ? { ...denial, rule: "rollout-halted" } : denial);
+  }
+  if (denial.earliest === null) return "no wave of the policy includes it";
+  const waves = wavesOf(scope.group.policy);
+  if (waves.length === 0) return "the throttle has not reached it yet";
+  const index = waveFinder(waves, target.version)(scope.instance.host);
+  return `it is in wave ${index + 1} of ${waves.length}, which is not open yet`;
+}

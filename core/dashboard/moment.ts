@@ -1,0 +1,17 @@
+import type { Micros } from "../kernel/index.js";
+import type { ServerState } from "../update-server/index.js";
+
+/** A service at one time of its clock. `epoch` is what turns its times into instants. */
+export interface Moment {
+  readonly state: ServerState;
+  readonly now: Micros;
+  readonly epoch: Micros;
+}
+
+/** Returns copies whose times are instants. */
+export function dated<Item extends { readonly at: Micros }>(
+  { epoch }: Moment,
+  items: readonly Item[],
+): Item[] {
+  return items.map((item) => ({ ...item, at: epoch + item.at }));
+}

@@ -1,0 +1,56 @@
+const isDigit = (code: number): boolean => code >= 48 && code <= 57;
+
+/** Orders names by their code units, but a shorter number before a longer one: `web-2` comes before `web-10`. */
+export function compareNames(a: string, b: string): number {
+  const shared = Math.min(a.length, b.length);
+  let at = 0;
+  while (at < shared && a.charCodeAt(at) === b.charCodeAt(at)) at++;
+  if (at === shared) return a.length - b.length;
+  const left = a.charCodeAt(at);
+  const right = b.charCodeAt(at);
+  const isInNumber = (isDigit(left) && isDigit(right)) || (at > 0 && isDigit(a.charCodeAt(at - 1)));
+  return (isInNumber ? endOfNumber(a, at) - endOfNumber(b, at) : 0) || left - right;
+}
+
+function endOfNumber(text: string, from: number): number {
+  let at = from;
+  while (at < text.length && isDigit(text.charCodeAt(at))) at++;
+  return at;
+}
+
+/** Hosts choose their names, so they could make every pivot a bad one. After so many, the rest is sorted. */
+const ROUNDS_MAX = 40;
+
+/**
+ * Returns the indexes of the names that come from place `from` to before `to`. Equal names keep their order. It is a
+ * quicksort that skips what is not on the page, so it takes linear time.
+ */
+export function pageOfNames(names: readonly string[], from: number, to: number): number[] {
+  const order = new Uint32Array(names.length);
+  for (let i = 0; i < order.length; i++) order[i] = i;
+  const at = (place: number): number => order[place] as number;
+  const compare = (a: number, b: number): number =>
+    compareNames(names[a] as string, names[b] as string) || a - b;
+  const sort = (low: number, high: number, round: number): void => {
+    if (low >= high || high < from || low >= to) return;
+    if (round === ROUNDS_MAX) {
+      order.subarray(low, high + 1).sort(compare);
+      return;
+    }
+    const pivot = at((low + high) >>> 1);
+    let left = low;
+    let right = high;
+    while (left <= right) {
+      while (compare(at(left), pivot) < 0) left++;
+      while (compare(at(right), pivot) > 0) right--;
+      if (left > right) break;
+      const moved = at(left);
+      order[left++] = at(right);
+      order[right--] = moved;
+    }
+    sort(low, right, round + 1);
+    sort(left, high, round + 1);
+  };
+  sort(0, order.length - 1, 0);
+  return [...order.subarray(from, to)];
+}

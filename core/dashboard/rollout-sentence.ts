@@ -1,0 +1,133 @@
+import { MINUTE } from "../kernel/index.js";
+import { rolloutPolicy, targetOf, updateStats, viewGroup, wavesSince } from "../update/index.js";
+import type { GroupScope, HaltReason, Rollout, RolloutStatus } from "../update-server/index.js";
+import { counted } from "../view/index.js";
+import type { Moment } from "./moment.js";
+import type { Counts } from "./overview.js";
+import { wavesOf } from "./waves.js";
+import { limitText, spanText } from "./words.js";
+
+/** A rollout with its group, and where its hosts stand. */
+export interface RolloutScope extends GroupScope {
+  readonly rollout: Rollout;
+  readonly counts: Counts;
+}
+
+/** All hosts, in ppm. */
+const ALL = 1_000_000;
+
+/** Says how far a rollout is, or why it has stopped and what to do. */
+export function rolloutSentence(moment: Moment, scope: RolloutScope): string {
+  const sentences = SENTENCES[scope.rollout.status](moment, scope);
+  return sentences.flatMap((sentence) => (sentence === null ? [] : `${sentence}.`)).join(" ");
+}
+
+const SENTENCES: Readonly<
+  Record<RolloutStatus, (moment: Moment, scope: RolloutScope) => readonly (string | null)[]>
+> = {
+  running: (moment, scope) =>
+    scope.rollout.isStalled
+      ? [
+          `No host has got further for ${minutesText(moment.now - scope.rollout.progressAt)}`,
+          tally(scope),
+          stallAdvice(moment, scope),
+        ]
+      : [tally(scope), waitText(moment, scope)],
+  paused: (_, scope) => [
+    scope.group.policy.updatesEnabled
+      ? "Paused, so no further host gets the release"
+      : "Paused, because the group's policy has updates switched off",
+    tally(scope),
+    "Resume or abort it",
+  ],
+  halted: (_, scope) => [
+    `Halted, because ${HALTS[scope.rollout.haltReason ?? "failures"]}`,
+    tally(scope),
+    "Look at these hosts; then abort the rollout, or resume it if the release is not at fault",
+  ],
+  done: (_, scope) => [scope.rollout.isCurrent ? tally(scope) : `Done ${pastTally(scope)}`],
+  aborted(_, scope) {
+    const aborted = `Aborted ${pastTally(scope)}`;
+    if (!scope.rollout.isCurrent) return [aborted];
+    const offered = targetOf(scope.app, scope.group)?.version ?? "no release";
+    return [
+      aborted,
+      `The group is offered ${offered}, and no host is downgraded`,
+      "Publish a release to begin a new rollout",
+    ];
+  },
+  replaced: (_, scope) => [`Replaced ${pastTally(scope)}`],
+};
+
+/** Without the limits, because the policy may have changed since. */
+const HALTS: Readonly<Record<HaltReason, string>> = {
+  failures: "the number of failed hosts reached the policy's limit",
+  rate: "the share of failed hosts reached the policy's limit",
+  silent: "too many hosts fell silent while they were updating",
+  "first-failure": "the first update failed",
+  "timed-out": "too many hosts exceeded the update timeout in safe mode",
+};
+
+const minutesText = (span: number): string => spanText(Math.ceil(span / MINUTE) * MINUTE);
+
+const totalOf = (counts: Counts): number => Object.values(counts).reduce((a, b) => a + b);
+
+function tally({ counts, rollout: { version } }: RolloutScope): string {
+  const { done, updating, failed, waiting, silent } = counts;
+  const total = totalOf(counts);
+  if (total === 0) return "The group has no hosts yet";
+  const others = [
+    updating > 0 && counted(updating, "is updating", "are updating"),
+    failed > 0 && counted(failed, "has failed", "have failed"),
+    waiting > 0 && counted(waiting, "waits", "wait"),
+    silent > 0 && counted(silent, "is silent", "are silent"),
+  ].filter((part) => part !== false);
+  const runs = `${done} of ${counted(total, "host")} ${done === 1 ? "runs" : "run"} ${version} or newer`;
+  return others.length === 0 ? runs : `${runs}; ${others.join(", ")}`;
+}
+
+function pastTally({ counts, rollout: { version } }: RolloutScope): string {
+  const failed = counts.failed > 0 ? `; it had failed on ${counts.failed}` : "";
+  return `with ${counts.done} of ${counted(totalOf(counts), "host")} on ${version} or newer${failed}`;
+}
+
+/** Says what in the policy keeps hosts waiting; null if nothing does. */
+function waitText(moment: Moment, scope: RolloutScope): string | null {
+  const { state, now } = moment;
+  const { app, group, counts } = scope;
+  if (counts.waiting === 0) return null;
+  const { policy } = group;
+  const anyHost = { hasFailed: false, isHalted: false, turnAt: now };
+  const view = viewGroup(state.service, app, group, null, now);
+  const verdict = rolloutPolicy(
+    { config: state.service.config, policy, group: view, ...anyHost },
+    now,
+  );
+  if (!verdict.allowed)
+    return `No update can begin now, because ${limitText(moment, scope, verdict)}`;
+  const age = now - wavesSince(app, group, now);
+  const waves = wavesOf(policy);
+  const next = waves.find(({ at }) => at > age);
+  if (next !== undefined)
+    return `Wave ${waves.indexOf(next) + 1} of ${waves.length} opens in ${minutesText(next.at - age)}`;
+  if (waves.length > 0) {
+    const isForAll = waves.some(({ share, machines }) => share >= ALL && machines === undefined);
+    return isForAll ? null : "No wave is for all hosts. Add one to the policy to reach the rest";
+  }
+  const { over = 0, from = ALL } = policy.throttle ?? {};
+  return over > age && from < ALL
+    ? `The throttle reaches all hosts in ${minutesText(over - age)}`
+    : null;
+}
+
+function stallAdvice(moment: Moment, scope: RolloutScope): string {
+  const { app, group, counts } = scope;
+  const { timedOut } = updateStats(moment.state.service, app, group, moment.now);
+  if (timedOut > 0) {
+    const late = counted(timedOut, "update is", "updates are");
+    return `${late} past the timeout. See whether the updating hosts can reboot, and forget those that are gone`;
+  }
+  if (counts.failed > 0 && counts.waiting === 0)
+    return "Look at the failed hosts; then abort the rollout, or let them try again";
+  return waitText(moment, scope) ?? "See why the other hosts wait, and whether they still check";
+}

@@ -28,11 +28,14 @@ export { cleanPath, escapePath, readTarget } from "./target.js";
 export {
   answerGraph,
   answerOmaha,
+  type Element,
   type Payload,
   Payloads,
+  parseXml,
   payloadFrom,
   RebootSlots,
   type UpdatePort,
   UpdateServer,
+  writeElement,
 } from "./updates/index.js";
 export { type V2Port, v2KeysOf } from "./v2-keys.js";

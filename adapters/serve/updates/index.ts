@@ -13,3 +13,4 @@ export { answerOmaha } from "./omaha.js";
 export { type Payload, Payloads, payloadFrom } from "./payloads.js";
 export { RebootSlots } from "./reboot-slots.js";
 export { type UpdatePort, UpdateServer } from "./server.js";
+export { type Element, parseXml, writeElement } from "./xml.js";

@@ -1,0 +1,9 @@
+/**
+ * The API for scripts: that of Nebraska 30a488d8, and routes for rollouts and approvals.
+ *
+ *     await serveWeb({ ...options, api: adminApi(port) });
+ *     // curl -H "Authorization: Bearer $TOKEN" http://127.0.0.1:8000/api/apps
+ */
+
+export { ROLLOUT_STATUSES, rolloutJson } from "./rollouts.js";
+export { adminApi } from "./router.js";

@@ -1,0 +1,152 @@
+import { randomUUID } from "node:crypto";
+import * as z from "zod";
+import { compareVersions } from "../../../core/update/index.js";
+import { ARCHES, type ReleaseRecord, type ReleaseSpec } from "../../../core/update-server/index.js";
+import { fields } from "../../web/index.js";
+import { type App, type Call, type Json, lookUp, type Route } from "./call.js";
+import { anyText, arch, orEmpty } from "./values.js";
+
+const error = 'a number of bytes in quotes, such as "1024"';
+const size = orEmpty(z.string({ error }).regex(/^\d{0,15}$/, { error }), "").transform(Number);
+const hash = orEmpty(fields.text(128), "");
+
+const extraFile = z.object({ name: fields.name, size, hash, hash256: hash }).transform((file) => ({
+  name: file.name,
+  sizeBytes: file.size,
+  sha1: file.hash,
+  sha256: file.hash256,
+}));
+
+const config = z.object({
+  version: fields.name,
+  arch,
+  type: fields.count,
+  description: orEmpty(fields.description, ""),
+  url: fields.payloadFolder,
+  filename: anyText,
+  size,
+  hash,
+  flatcar_action: z.object({ sha256: hash }).nullish(),
+  extra_files: orEmpty(fields.list(extraFile, 256), []),
+  channels_blacklist: orEmpty(fields.list(fields.id, 256), []),
+  // Nebraska has none of these.
+  approved: fields.flag.optional(),
+  commit: fields.text(128).exactOptional(),
+  image: fields.text(1_024).exactOptional(),
+});
+
+const filter = z.object({ searchVersion: anyText, approved: z.enum(["true", "false"]).optional() });
+
+/** The path of a package. */
+export const PACKAGE = "/apps/:app/packages/:package";
+
+/** Releases, which Nebraska calls packages. */
+export const PACKAGES: readonly Route[] = [
+  ["get", "/apps/:app/packages", list],
+  ["post", "/apps/:app/packages", (call) => put(call, null)],
+  ["get", PACKAGE, (call) => packageJson(call, call.app(), releaseOf(call))],
+  ["put", PACKAGE, (call) => put(call, releaseOf(call).spec)],
+  ["delete", PACKAGE, (call) => call.change({ kind: "delete-release", ...idsOf(call) })],
+  ["post", `${PACKAGE}/approve`, approve],
+];
+
+function idsOf(call: Call): { readonly appId: string; readonly releaseId: string } {
+  return { appId: call.app().id, releaseId: call.part("package") };
+}
+
+/** @throws HttpProblem */
+export function releaseOf(call: Call, id: string = call.part("package")): ReleaseRecord {
+  return lookUp(call.app().releases, "package", id);
+}
+
+/** All releases, the highest version first. */
+export function newestReleases({ releases }: App): ReleaseRecord[] {
+  return [...releases.values()].sort((left, right) =>
+    compareVersions(right.spec.version, left.spec.version),
+  );
+}
+
+/** Nebraska's `package`. */
+export function packageJson(call: Call, app: App, release: ReleaseRecord): Json {
+  const { spec, createdAt, approvedBy } = release;
+  const { id, type, version, url, filename, description, sha256, commit, image } = spec;
+  const created = { created_ts: call.time(createdAt) };
+  const action = {
+    id,
+    event: "postinstall",
+    chromeos_version: "",
+    sha256,
+    needs_admin: false,
+    is_delta: false,
+    disable_payload_backoff: app.service.packages.get(id)?.disablePayloadBackoff ?? true,
+    metadata_signature_rsa: "",
+    metadata_size: "",
+    deadline: "",
+    ...created,
+  };
+  return {
+    id,
+    type,
+    version,
+    url,
+    filename,
+    description,
+    size: String(spec.sizeBytes),
+    hash: spec.sha1,
+    ...created,
+    channels_blacklist: spec.channelsBlacklist,
+    application_id: app.id,
+    ...(sha256 !== "" && { flatcar_action: action }),
+    arch: ARCHES.indexOf(spec.arch),
+    extra_files: spec.extraFiles.map((file, index) => ({
+      id: index + 1,
+      package_id: id,
+      name: file.name,
+      size: String(file.sizeBytes),
+      hash: file.sha1,
+      hash256: file.sha256,
+      ...created,
+    })),
+    floor_reason: null,
+    approved: approvedBy !== null,
+    approved_by: approvedBy,
+    found_on: spec.foundOn ?? null,
+    commit,
+    image,
+  };
+}
+
+function list(call: Call): Json {
+  const app = call.app();
+  const { searchVersion, approved } = call.query(filter);
+  const found = newestReleases(app)
+    .filter(({ spec }) => spec.version.toLowerCase().includes(searchVersion.toLowerCase()))
+    .filter(({ approvedBy }) => approved === undefined || approved === String(approvedBy !== null));
+  return call.page("packages", found, (release) => packageJson(call, app, release));
+}
+
+/** As in Nebraska, a package keeps its processor, and also its SHA-256 if the request has no action. */
+async function put(call: Call, old: ReleaseSpec | null): Promise<Json> {
+  const appId = call.app().id;
+  const { size, hash, flatcar_action, extra_files, channels_blacklist, approved, ...given } =
+    call.body(config);
+  const release: ReleaseSpec = {
+    ...old,
+    ...given,
+    id: old?.id ?? randomUUID(),
+    arch: old?.arch ?? given.arch,
+    sizeBytes: size,
+    sha1: hash,
+    sha256: flatcar_action?.sha256 ?? old?.sha256 ?? "",
+    extraFiles: extra_files,
+    channelsBlacklist: channels_blacklist,
+  };
+  // Nebraska's scripts publish a package right after they have added it. An edit is no approval.
+  await call.change({ kind: "put-release", appId, release, isApproved: approved ?? old === null });
+  return packageJson(call, call.app(), releaseOf(call, release.id));
+}
+
+async function approve(call: Call): Promise<Json> {
+  await call.change({ kind: "approve-release", ...idsOf(call) });
+  return packageJson(call, call.app(), releaseOf(call));
+}

@@ -1,0 +1,80 @@
+import * as z from "zod";
+import {
+  actionsOf,
+  type Rollout,
+  type RolloutAction,
+  type RolloutStatus,
+  type ServerState,
+} from "../../../core/update-server/index.js";
+import { fields } from "../../web/index.js";
+import { utcOf } from "../utc.js";
+import { type Call, type Json, missing, type Route } from "./call.js";
+import { anyText } from "./values.js";
+
+/** Every status that a rollout can have. */
+export const ROLLOUT_STATUSES: readonly RolloutStatus[] = [
+  "running",
+  "paused",
+  "halted",
+  "done",
+  "aborted",
+  "replaced",
+];
+
+const filter = z.object({
+  appIDorProductID: anyText,
+  groupID: anyText,
+  status: fields.parameter(z.enum(ROLLOUT_STATUSES).optional()),
+});
+
+/** Rollouts, which Nebraska doesn't have. */
+export const ROLLOUTS: readonly Route[] = [
+  ["get", "/rollouts", list],
+  ["get", "/rollouts/:rollout", (call) => rolloutJson(call.state, rolloutOf(call))],
+  ["post", "/rollouts/:rollout/pause", (call) => steer(call, "pause")],
+  ["post", "/rollouts/:rollout/resume", (call) => steer(call, "resume")],
+  ["post", "/rollouts/:rollout/abort", (call) => steer(call, "abort")],
+];
+
+/** A rollout as scripts and the webhook get it. */
+export function rolloutJson(state: ServerState, rollout: Rollout): Json {
+  const app = state.apps.get(rollout.appId);
+  const { at, ...hosts } = rollout.progress.at(-1) ?? {};
+  return {
+    id: rollout.id,
+    application_id: rollout.appId,
+    application_name: app?.spec.name ?? "",
+    group_id: rollout.groupId,
+    group_name: app?.groups.get(rollout.groupId)?.spec.name ?? "",
+    package_id: rollout.releaseId,
+    version: rollout.version,
+    author: rollout.author,
+    created_ts: utcOf(state, rollout.startedAt),
+    status: rollout.status,
+    status_ts: utcOf(state, rollout.statusAt),
+    halt_reason: rollout.haltReason,
+    stalled: rollout.isStalled,
+    hosts: at === undefined ? null : hosts,
+    actions: actionsOf(rollout),
+  };
+}
+
+function rolloutOf(call: Call): Rollout {
+  const id = call.part("rollout");
+  return call.state.rollouts.get(Number(id)) ?? missing("rollout", id);
+}
+
+function list(call: Call): Json {
+  const { appIDorProductID, groupID, status } = call.query(filter);
+  const appId = appIDorProductID && call.app(appIDorProductID).id;
+  const found = [...call.state.rollouts.values()]
+    .filter((rollout) => appId === "" || rollout.appId === appId)
+    .filter((rollout) => groupID === "" || rollout.groupId === groupID)
+    .filter((rollout) => status === undefined || rollout.status === status);
+  return call.page("rollouts", found.reverse(), (rollout) => rolloutJson(call.state, rollout));
+}
+
+async function steer(call: Call, action: RolloutAction): Promise<Json> {
+  await call.change({ kind: "steer-rollout", rollout: rolloutOf(call).id, action });
+  return rolloutJson(call.state, rolloutOf(call));
+}

@@ -1,0 +1,26 @@
+import { Router } from "express";
+import type { ServicePort } from "../port.js";
+import { ACTIVITY } from "./activity.js";
+import { APPS } from "./apps.js";
+import { Call } from "./call.js";
+import { CHANNELS } from "./channels.js";
+import { GROUPS } from "./groups.js";
+import { INSTANCES } from "./instances.js";
+import { PACKAGES } from "./packages.js";
+import { ROLLOUTS } from "./rollouts.js";
+import { STATISTICS } from "./statistics.js";
+
+const ROUTES = [APPS, GROUPS, STATISTICS, CHANNELS, PACKAGES, INSTANCES, ACTIVITY, ROLLOUTS].flat();
+
+/** The routes below `/api`. They check no access, so use them only as the `api` of `serveWeb`. */
+export function adminApi(port: ServicePort): Router {
+  const router = Router();
+  for (const [method, path, answer] of ROUTES) {
+    router[method](path, async (request, response) => {
+      const body = await answer(new Call(port, request, response.locals.identity.name));
+      if (body === undefined) response.status(204).end();
+      else response.json(body);
+    });
+  }
+  return router;
+}

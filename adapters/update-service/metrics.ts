@@ -1,0 +1,172 @@
+import { Router } from "express";
+import { Counter, Gauge, Registry } from "prom-client";
+import { SECOND } from "../../core/kernel/index.js";
+import type {
+  AppRecord,
+  Census,
+  RebootGroup,
+  Rollout,
+  ServerFact,
+} from "../../core/update-server/index.js";
+import { ROLLOUT_STATUSES } from "./admin/index.js";
+import type { Errand } from "./errand.js";
+import type { ServicePort } from "./port.js";
+
+// A scrape never visits the hosts, but reads what the machine counted at its last tick. Of the labels, hosts choose only
+// `version`, and a census keeps only the most common ones.
+
+const PREFIX = "orrery_update_";
+
+/** Samples with the same labels are added up. */
+type Sample = readonly [value: number, ...labels: string[]];
+
+interface Metric {
+  readonly help: string;
+  readonly labelNames: readonly string[];
+  samples(port: ServicePort): readonly Sample[];
+}
+
+/** Makes metrics that have samples for each of some objects, whose labels come first. */
+function per<T>(
+  names: readonly string[],
+  objects: (port: ServicePort) => (readonly [T | undefined, ...string[]])[],
+) {
+  return (
+    help: string,
+    more: readonly string[],
+    samples: (object: T) => readonly Sample[],
+  ): Metric => ({
+    help,
+    labelNames: [...names, ...more],
+    samples: (port) =>
+      objects(port).flatMap(([object, ...first]) =>
+        object === undefined
+          ? []
+          : samples(object).map(([value, ...rest]): Sample => [value, ...first, ...rest]),
+      ),
+  });
+}
+
+const groupsOf = ({ state }: ServicePort) =>
+  [...state.apps.values()].flatMap(({ spec, groups }) =>
+    [...groups.values()].map((group) => [group, spec.name, group.spec.name] as const),
+  );
+
+const perService = per<ServicePort>([], (port) => [[port]]);
+const perApp = per<AppRecord>(["application"], ({ state }) =>
+  [...state.apps.values()].map((app) => [app, app.spec.name]),
+);
+const perCensus = per<Census>(["application", "group"], (port) =>
+  groupsOf(port).map(([{ censuses }, ...labels]) => [censuses.at(-1), ...labels]),
+);
+const perRollout = per<Rollout>(["application", "group"], (port) =>
+  groupsOf(port).map(([{ rollout }, ...labels]) => [
+    port.state.rollouts.get(rollout ?? -1),
+    ...labels,
+  ]),
+);
+const perRebootGroup = per<RebootGroup>(["reboot_group"], ({ state }) =>
+  [...state.rebootGroups].map(([name, group]) => [group, name]),
+);
+
+const GAUGES: Readonly<Record<string, Metric>> = {
+  writable: perService("1 if the log can be written.", [], ({ problem }) => [
+    [Number(problem === null)],
+  ]),
+  hosts_max: perService("Limit of registered hosts.", [], ({ state }) => [
+    [state.settings.hostsMax],
+  ]),
+  hosts_registered: perApp("Hosts that have not expired.", [], ({ hosts }) => [[hosts.size]]),
+  releases_waiting: perApp("Releases that wait for approval.", [], ({ releases }) => [
+    [[...releases.values()].filter(({ approvedBy }) => approvedBy === null).length],
+  ]),
+  hosts: perCensus("Hosts heard of within a day.", ["version"], ({ versions }) =>
+    versions.map(([version, hosts]) => [hosts, version || "other"]),
+  ),
+  rollout_status: perRollout(
+    "1 for the status of the latest rollout.",
+    ["version", "status"],
+    ({ version, status }) =>
+      ROLLOUT_STATUSES.map((each) => [Number(each === status), version, each]),
+  ),
+  rollout_stalled: perRollout("1 if the latest rollout has stalled.", [], ({ isStalled }) => [
+    [Number(isStalled)],
+  ]),
+  rollout_hosts: perRollout("Hosts of the latest rollout.", ["standing"], ({ progress }) =>
+    Object.entries<number>(progress.at(-1) ?? {})
+      .filter(([key]) => key !== "at")
+      .map(([standing, hosts]) => [hosts, standing]),
+  ),
+  reboot_slots: perRebootGroup("Slots for reboots.", [], ({ spec }) => [[spec.slots]]),
+  reboot_slots_held: perRebootGroup("Slots that hosts hold.", [], ({ holders }) => [
+    [holders.size],
+  ]),
+};
+
+const COUNTERS: readonly (readonly [ServerFact["kind"], name: string, help: string])[] = [
+  ["service.granted", "grants_total", "Updates that were granted."],
+  ["server.update-failed", "failures_total", "Updates that failed."],
+  ["server.host-expired", "hosts_expired_total", "Hosts that were forgotten after a long silence."],
+];
+
+/**
+ * `/metrics` for Prometheus, and `/health`.
+ *
+ * @param errands - the webhook and the upstream server, by name, as far as they are in use
+ */
+export function monitoring(
+  port: ServicePort,
+  errands: Readonly<Record<string, Errand | null | undefined>> = {},
+): Router {
+  const registry = new Registry();
+  const registers = [registry];
+  const add = (
+    Type: typeof Gauge | typeof Counter,
+    name: string,
+    { samples, ...about }: Metric,
+  ): void => {
+    const collect = (): void => {
+      metric.reset();
+      for (const [value, ...labels] of samples(port)) metric.labels(...labels).inc(value);
+    };
+    const metric = new Type({ name, ...about, registers, collect });
+  };
+  const failing = perService("1 if the last call to another server failed.", ["peer"], () =>
+    Object.entries(errands).flatMap(([name, errand]): Sample[] =>
+      errand ? [[Number(errand.problem !== null), name]] : [],
+    ),
+  );
+  for (const [name, metric] of Object.entries({ ...GAUGES, peer_failing: failing }))
+    add(Gauge, PREFIX + name, metric);
+  // prom-client's own metrics of the process would start a timer of 10 ms that cannot be stopped.
+  add(
+    Gauge,
+    "process_resident_memory_bytes",
+    perService("Resident memory.", [], () => [[process.memoryUsage.rss()]]),
+  );
+  add(
+    Counter,
+    "process_cpu_seconds_total",
+    perService("User and system time.", [], () =>
+      Object.values(process.cpuUsage()).map((time) => [time / SECOND]),
+    ),
+  );
+  const counters = new Map(
+    COUNTERS.map(([kind, name, help]) => [
+      kind,
+      new Counter({ name: PREFIX + name, help, registers }),
+    ]),
+  );
+  port.facts.subscribe(({ kind }) => counters.get(kind)?.inc());
+  return Router()
+    .get("/metrics", async (_, response) => {
+      response.type(registry.contentType).end(await registry.metrics());
+    })
+    .get("/health", (_, response) => {
+      const { problem } = port;
+      response
+        .status(problem === null ? 200 : 503)
+        .type("text")
+        .send(problem ?? "OK");
+    });
+}

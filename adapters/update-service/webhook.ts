@@ -1,0 +1,83 @@
+import type { Activity, ServerState } from "../../core/update-server/index.js";
+import { rolloutJson } from "./admin/index.js";
+import { type Errand, post, Repeated, reasonOf } from "./errand.js";
+import type { ServicePort } from "./port.js";
+import { utcOf } from "./utc.js";
+
+interface WebhookOptions {
+  readonly url: string | URL;
+  /** The address of the web interface, without a token. */
+  readonly pageUrl: string | URL;
+  /** The wait before the first retry. */
+  readonly retryMs?: number;
+}
+
+const RETRY_MS_MAX = 300_000;
+
+const ALERTS: ReadonlySet<Activity["kind"]> = new Set(["rollout-halted", "rollout-stalled"]);
+
+/** Posts each halt and stall of a rollout, in order and at least once. The log records how far it has got. */
+export function notifyWebhook(
+  port: ServicePort,
+  { url, pageUrl, retryMs = 1_000 }: WebhookOptions,
+): Errand {
+  /** If the log cannot be written, only the mark is tried again. */
+  let sent: Activity | undefined;
+  const errand = new Repeated({ retryMs, intervalMs: RETRY_MS_MAX }, async (closed) => {
+    for (
+      let alert = nextAlert(port.state);
+      alert !== undefined && !closed.aborted;
+      alert = nextAlert(port.state)
+    ) {
+      // After a failed write, another entry can get the same number.
+      if (alert.id === sent?.id && alert.at === sent.at) {
+        const change = { kind: "mark-notified", activity: alert.id } as const;
+        const result = await port.ask({ kind: "change", change, author: "webhook" });
+        if (!result.ok) throw new Error(result.message);
+        continue;
+      }
+      await post(url, "application/json", messageOf(port.state, alert, pageUrl), closed).catch(
+        (error) => {
+          throw new Error(
+            `Cannot notify the webhook at ${new URL(url).host}: ${reasonOf(error)}. The service keeps trying.`,
+          );
+        },
+      );
+      sent = alert;
+    }
+  });
+  const facts = port.facts.subscribe(({ kind }) => {
+    if (kind === "server.rollout") errand.wake();
+  });
+  return {
+    get problem() {
+      return errand.problem;
+    },
+    close() {
+      facts.unsubscribe();
+      errand.close();
+    },
+  };
+}
+
+function nextAlert({ activity, notified }: ServerState): Activity | undefined {
+  return activity.find(({ id, kind }) => id > notified && ALERTS.has(kind));
+}
+
+function messageOf(state: ServerState, alert: Activity, pageUrl: string | URL): string {
+  const rollout = state.rollouts.get(alert.rollout ?? -1);
+  const url = new URL(`#/rollouts/${alert.rollout}`, pageUrl).href;
+  // Chat servers would read `<…>` as a link or a mention.
+  const clause = alert.text
+    .replaceAll("&", "&amp;")
+    .replaceAll("<", "&lt;")
+    .replaceAll(">", "&gt;");
+  return JSON.stringify({
+    id: alert.id,
+    event: alert.kind,
+    created_ts: utcOf(state, alert.at),
+    text: `Orrery: ${clause}. ${url}`,
+    url,
+    rollout: rollout === undefined ? null : rolloutJson(state, rollout),
+  });
+}

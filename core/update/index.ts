@@ -151,6 +151,7 @@ export {
   type PolicyCase,
   type PolicyVerdict,
   rolloutPolicy,
+  UNCOUNTED_UPDATES,
 } from "./service/policy.js";
 export { offerAll } from "./service/reply.js";
 export {

@@ -3,7 +3,7 @@ import { isOfficeHour, nextOfficeHour } from "./office-hours.js";
 import type { DenialReason, RolloutPolicy, ServiceConfig, UpdateStats } from "./state.js";
 
 /** A group with a cap this large is not counted, unless it is in safe mode. */
-const UNCOUNTED_UPDATES = 900_000;
+export const UNCOUNTED_UPDATES = 900_000;
 
 /** What a policy decides on, besides itself. */
 export interface PolicyCase {

@@ -1,3 +1,9 @@
 import { createRoot } from "react-dom/client";
+import { App } from "./app.js";
+import { takeTokenFromAddress } from "./client.js";
 
-createRoot(document.getElementById("page") ?? document.body).render(<h1>Orrery</h1>);
+takeTokenFromAddress();
+addEventListener("hashchange", () => {
+  if (takeTokenFromAddress()) location.reload();
+});
+createRoot(document.getElementById("page") ?? document.body).render(<App />);

@@ -1,0 +1,283 @@
+import { type ReactNode, useEffect, useRef, useState } from "react";
+import type { GroupView } from "../../../../core/dashboard/index.js";
+import { HOUR } from "../../../../core/kernel/index.js";
+import { type RolloutPolicy, UNCOUNTED_UPDATES } from "../../../../core/update/index.js";
+import type { GroupSpec } from "../../../../core/update-server/index.js";
+import { Dialog, Opener, type Submit } from "../parts/dialog.js";
+import { Choice, Duration, Field, textIn } from "../parts/fields.js";
+import { Empty, Notice } from "../parts/layout.js";
+import { useSession } from "../session.js";
+import { hostsText, PERCENT, readDuration } from "../words.js";
+import { Forecast } from "./forecast.js";
+
+/** A group without what the server has added to it. */
+export function specOf({ id, name, description, track, channelId, policy }: GroupSpec): GroupSpec {
+  return { id, name, description, track, channelId, policy };
+}
+
+interface PolicyProps {
+  readonly appId: string;
+  readonly group: GroupView;
+  /** The release that is about to be published. */
+  readonly version?: string;
+}
+
+/** Edits a policy beside its forecast. A viewer can try one, but not save it. */
+export function EditPolicy(props: PolicyProps): ReactNode {
+  const { can, overview } = useSession();
+  if (!can("put-group") && !overview.hasForecasts) return null;
+  return (
+    <Opener
+      label={can("put-group") ? "Edit policy" : "Try a policy"}
+      about={`for ${props.group.name}`}
+    >
+      <PolicyDialog {...props} />
+    </Opener>
+  );
+}
+
+function PolicyDialog({ appId, group, version }: PolicyProps): ReactNode {
+  const { can } = useSession();
+  const [initial] = useState(group.policy);
+  /** A text says what is wrong with the form. */
+  const [draft, setDraft] = useState<RolloutPolicy | string>();
+  const fields = useRef<HTMLFieldSetElement>(null);
+  // An edit may add or remove fields, so the form is read after it was rendered.
+  const [edits, setEdits] = useState(0);
+  useEffect(() => {
+    const form = fields.current?.form;
+    if (edits === 0 || !form) return;
+    const wrong = fields.current?.querySelector<HTMLInputElement>("input:invalid");
+    setDraft(
+      wrong
+        ? `${wrong.labels?.[0]?.textContent}: ${wrong.validationMessage}`
+        : policyIn(new FormData(form), initial),
+    );
+  }, [edits, initial]);
+  const onEdit = () => setEdits(edits + 1);
+  const submit: Submit = {
+    label: "Save policy",
+    done: `Saved the policy of ${group.name}.`,
+    changes: (form) => [
+      { kind: "put-group", appId, group: { ...specOf(group), policy: policyIn(form, initial) } },
+    ],
+  };
+  const isWrong = typeof draft === "string";
+  return (
+    <Dialog
+      title={`Policy of ${group.name}`}
+      hasForecast
+      submit={can("put-group") ? submit : undefined}
+    >
+      {JSON.stringify(group.policy) !== JSON.stringify(initial) && (
+        <Notice tone="warn">
+          The policy has changed since you opened this form. Saving replaces that change.
+        </Notice>
+      )}
+      <div className="beside">
+        <fieldset ref={fields} aria-label="Rules" onChange={onEdit}>
+          <Field
+            type="checkbox"
+            label="Updates are enabled"
+            name="enabled"
+            defaultChecked={initial.updatesEnabled}
+          />
+          <Order policy={initial} onEdit={onEdit} />
+          <Limits policy={initial} />
+        </fieldset>
+        <div className="panel">
+          <h3>Forecast</h3>
+          {isWrong && <Empty>{draft}</Empty>}
+          <div hidden={isWrong}>
+            <Forecast
+              appId={appId}
+              group={group}
+              version={version}
+              policy={isWrong ? undefined : draft}
+            />
+          </div>
+        </div>
+      </div>
+    </Dialog>
+  );
+}
+
+const SHARE = { type: "number", min: 0, max: 100, step: "any" };
+
+const FIRST_WAVES: NonNullable<RolloutPolicy["waves"]> = [
+  { at: 0, share: 10 * PERCENT },
+  { at: 4 * HOUR, share: 100 * PERCENT },
+];
+
+function Order({ policy, onEdit }: { policy: RolloutPolicy; onEdit: () => void }): ReactNode {
+  const { waves = FIRST_WAVES, throttle = { over: 6 * HOUR, from: 5 * PERCENT } } = policy;
+  const [order, setOrder] = useState(policy.waves ? "waves" : policy.throttle ? "throttle" : "");
+  // A row's id is its index in the policy, or beyond the last if the row is new.
+  const [rows, setRows] = useState(waves.map((wave, id) => ({ ...wave, id })));
+  const replace = (changed: typeof rows) => {
+    setRows(changed);
+    onEdit();
+  };
+  const added = {
+    id: Math.max(waves.length, (rows.at(-1)?.id ?? 0) + 1),
+    at: 2 * (rows.at(-1)?.at || HOUR),
+    share: 100 * PERCENT,
+  };
+  return (
+    <>
+      <Choice
+        label="Hosts get a release"
+        name="order"
+        value={order}
+        onChange={({ target }) => setOrder(target.value)}
+        options={[
+          ["", "as they ask for it"],
+          ["waves", "in waves"],
+          ["throttle", "gradually"],
+        ]}
+      />
+      {order === "throttle" && (
+        <div className="fields">
+          <Field
+            {...SHARE}
+            required
+            label="% of hosts at once"
+            name="from"
+            defaultValue={throttle.from / PERCENT}
+          />
+          <Duration label="All hosts after" name="over" initial={throttle.over} />
+        </div>
+      )}
+      {order === "waves" &&
+        rows.map(({ id, at, share, machines }, index) => (
+          <div className="fields" key={id}>
+            <input type="hidden" name="wave" value={id} />
+            <Duration label={`Wave ${index + 1} after`} name={`at${id}`} initial={at} />
+            <Field
+              {...SHARE}
+              required
+              label={machines ? `% of ${hostsText(machines.length)}` : "Up to % of hosts"}
+              name={`share${id}`}
+              defaultValue={share / PERCENT}
+            />
+            <button
+              type="button"
+              aria-label={`Remove wave ${index + 1}`}
+              disabled={rows.length === 1}
+              onClick={() => replace(rows.toSpliced(index, 1))}
+            >
+              Remove
+            </button>
+          </div>
+        ))}
+      {order === "waves" && (
+        <button type="button" onClick={() => replace([...rows, added])}>
+          Add wave
+        </button>
+      )}
+    </>
+  );
+}
+
+function Limits({ policy }: { policy: RolloutPolicy }): ReactNode {
+  const { halt = {}, maxUpdatesPerPeriod: max } = policy;
+  const count = { type: "number", min: 0, placeholder: "no limit" };
+  return (
+    <>
+      <div className="fields">
+        <Field
+          {...count}
+          label="Updates at most"
+          name="max"
+          defaultValue={max < UNCOUNTED_UPDATES ? max : ""}
+        />
+        <Duration label="Per period of" name="period" initial={policy.periodInterval} />
+        <Duration label="Update timeout" name="timeout" initial={policy.updateTimeout} />
+      </div>
+      <fieldset>
+        <legend>Halt the rollout at</legend>
+        <div className="fields">
+          <Field
+            {...count}
+            placeholder="no rule"
+            label="Failed hosts"
+            name="failures"
+            defaultValue={halt.failures}
+          />
+          <Field
+            {...SHARE}
+            placeholder="no rule"
+            label="% failed"
+            name="rate"
+            defaultValue={halt.rate && halt.rate / PERCENT}
+          />
+          <Field
+            {...count}
+            placeholder="no rule"
+            label="Silent hosts"
+            name="silent"
+            defaultValue={halt.silent}
+          />
+        </div>
+      </fieldset>
+      <Field
+        type="checkbox"
+        label="Safe mode"
+        hint="One host goes first. Updates that time out stop the rollout."
+        name="safe"
+        defaultChecked={policy.safeMode}
+      />
+      <Field
+        type="checkbox"
+        label="Office hours only"
+        hint="Monday to Friday, 9:00 to 17:00."
+        name="office"
+        defaultChecked={policy.officeHours}
+      />
+      <Choice
+        label="Time zone of the office"
+        name="zone"
+        defaultValue={policy.timezone || "UTC"}
+        options={[
+          ...new Set([policy.timezone || "UTC", "UTC", ...Intl.supportedValuesOf("timeZone")]),
+        ]}
+      />
+    </>
+  );
+}
+
+/** Reads a valid form. What the form doesn't show is kept from `initial`. */
+function policyIn(form: FormData, initial: RolloutPolicy): RolloutPolicy {
+  const { waves, throttle: _, halt, ...kept } = initial;
+  const has = (name: string) => textIn(form, name) !== "";
+  const count = (name: string) => Number(textIn(form, name));
+  const share = (name: string) => Math.round(count(name) * PERCENT);
+  const duration = (name: string) => readDuration(textIn(form, name)) ?? 0;
+  const wave = (id: number) => ({
+    ...waves?.[id],
+    at: duration(`at${id}`),
+    share: share(`share${id}`),
+  });
+  const rules = {
+    ...(has("failures") && { failures: count("failures") }),
+    ...(has("rate") && { rate: share("rate") }),
+    ...(has("silent") && { silent: count("silent") }),
+  };
+  // An empty set of rules never halts, but without a set the first failure may.
+  const hasRules = Object.keys(rules).length > 0 || JSON.stringify(halt) === "{}";
+  return {
+    ...kept,
+    updatesEnabled: has("enabled"),
+    safeMode: has("safe"),
+    officeHours: has("office"),
+    timezone: textIn(form, "zone"),
+    maxUpdatesPerPeriod: has("max")
+      ? count("max")
+      : Math.max(UNCOUNTED_UPDATES, kept.maxUpdatesPerPeriod),
+    periodInterval: duration("period"),
+    updateTimeout: duration("timeout"),
+    ...(has("wave") && { waves: form.getAll("wave").map(Number).map(wave) }),
+    ...(has("over") && { throttle: { over: duration("over"), from: share("from") } }),
+    ...(hasRules && { halt: rules }),
+  };
+}

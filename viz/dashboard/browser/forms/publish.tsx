@@ -1,0 +1,102 @@
+import { sum } from "d3";
+import { type ReactNode, useState } from "react";
+import type { AppView, ChannelView, ReleaseView } from "../../../../core/dashboard/index.js";
+import { addressOf } from "../address.js";
+import { Dialog, type Submit } from "../parts/dialog.js";
+import { Choice } from "../parts/fields.js";
+import { Empty, Notice } from "../parts/layout.js";
+import { PolicyFacts } from "../parts/policy.js";
+import { useSession } from "../session.js";
+import { openRollouts } from "../verdict.js";
+import { channelName, hostsText, totalOf, versionOf } from "../words.js";
+import { Forecast } from "./forecast.js";
+import { EditPolicy } from "./policy.js";
+
+/** Whether a channel may offer a release. */
+export function fits(release: ReleaseView, channel: ChannelView): boolean {
+  const isOfArch = release.arch === channel.arch || release.arch === "all";
+  return isOfArch && !release.channelsBlacklist.includes(channel.id);
+}
+
+/** Publishes a release to a channel, after a forecast for each of the channel's groups. */
+export function PublishDialog({ app, release }: { app: AppView; release: ReleaseView }): ReactNode {
+  const { overview } = useSession();
+  const groupsOf = (id: string) => app.groups.filter((group) => group.channelId === id);
+  const hostsOf = (id: string) => sum(groupsOf(id), ({ counts }) => totalOf(counts));
+  const channels = app.channels.filter((channel) => fits(release, channel));
+  // A channel is only suggested if no other could be meant.
+  const [only, second] = channels.filter(
+    ({ id, releaseId }) => hostsOf(id) > 0 && releaseId !== release.id,
+  );
+  const [channelId, setChannelId] = useState(only && !second ? only.id : "");
+  const present = channels.find(({ id }) => id === channelId)?.releaseId;
+  const isOlder = app.releases
+    .slice(0, app.releases.indexOf(release))
+    .some(({ id }) => id === present);
+  const ids = { appId: app.id, releaseId: release.id };
+  const isApproved = release.approvedBy !== null;
+  const submit: Submit = {
+    label: isApproved ? "Start rollout" : "Approve and start rollout",
+    done: `Published ${release.version}.`,
+    next: addressOf(""),
+    changes: () => [
+      ...(isApproved ? [] : [{ kind: "approve-release", ...ids } as const]),
+      { kind: "publish", channelId, ...ids },
+    ],
+  };
+  const options = channels.map((channel): [string, string] => [
+    channel.id,
+    `${channelName(app, channel)}: ${hostsText(hostsOf(channel.id))}, has ${versionOf(app, channel.releaseId) ?? "no release"}`,
+  ]);
+  const groups = groupsOf(channelId);
+  const replaced = openRollouts(overview.rollouts).filter(
+    ({ id, version }) =>
+      version !== release.version && groups.some(({ rollout }) => rollout === id),
+  );
+  return (
+    <Dialog title={`Publish ${release.version}`} hasForecast submit={submit}>
+      <Choice
+        label="Channel"
+        required
+        value={channelId}
+        onChange={({ target }) => setChannelId(target.value)}
+        options={[["", "Choose a channel"], ...options]}
+      />
+      {channels.length === 0 && (
+        <Notice tone="warn">No channel may offer this release. Add one for {release.arch}.</Notice>
+      )}
+      {isOlder && (
+        <Notice tone="warn">
+          The channel has the newer release {versionOf(app, present)}. Hosts that run it are not
+          downgraded.
+        </Notice>
+      )}
+      {replaced.map(({ id, version, group, status }) => (
+        <Notice key={id} tone="warn">
+          This replaces the {status} rollout of {version} to {group}.
+        </Notice>
+      ))}
+      {groups.length === 0 && (
+        <Empty>
+          {channelId === ""
+            ? "Choose a channel to see what will happen."
+            : "No group follows this channel, so no host will get the release."}
+        </Empty>
+      )}
+      {groups.map((group) => (
+        <section key={group.id} className="beside">
+          <div>
+            <h3>
+              {group.name} <small>{hostsText(totalOf(group.counts))}</small>
+            </h3>
+            <PolicyFacts policy={group.policy} />
+            <EditPolicy appId={app.id} group={group} version={release.version} />
+          </div>
+          <div className="panel">
+            <Forecast appId={app.id} group={group} version={release.version} />
+          </div>
+        </section>
+      ))}
+    </Dialog>
+  );
+}

@@ -1,0 +1,201 @@
+import { type ReactNode, useState } from "react";
+import type { AppView, FoundPayload, ReleaseView } from "../../../../core/dashboard/index.js";
+import type { ExtraFile } from "../../../../core/update/index.js";
+import type { Change, ReleaseSpec } from "../../../../core/update-server/index.js";
+import { pathOf } from "../client.js";
+import { Dialog } from "../parts/dialog.js";
+import { Choice, Field, Lines, linesIn, newId, textIn } from "../parts/fields.js";
+import { Notice } from "../parts/layout.js";
+import { useAnswer } from "../polling.js";
+import { useSession } from "../session.js";
+import { channelName } from "../words.js";
+import { ArchChoice, archIn } from "./catalog.js";
+
+/** Adds a release, or edits one. */
+export function ReleaseDialog({
+  app,
+  release,
+}: {
+  app: AppView;
+  release?: ReleaseView;
+}): ReactNode {
+  const { can, overview } = useSession();
+  const [id] = useState(release?.id ?? newId);
+  const isReal = overview.mode === "service";
+  const asksApproval = can("approve-release") && release === undefined;
+  const changes = (form: FormData): Change[] => {
+    if (form.has("payload") && !form.has("url"))
+      throw new Error("The payload has not been read yet.");
+    const spec: ReleaseSpec = {
+      type: app.dialect === "flatcar" ? 1 : 4,
+      ...payloadIn(form),
+      ...release,
+      ...(form.has("url") && payloadIn(form)),
+      ...(form.has("commit") && { commit: textIn(form, "commit"), image: textIn(form, "image") }),
+      id,
+      version: textIn(form, "version"),
+      arch: archIn(form),
+      description: textIn(form, "description"),
+      channelsBlacklist: form.getAll("barred").map(String),
+    };
+    return [
+      {
+        kind: "put-release",
+        appId: app.id,
+        release: spec,
+        isApproved: form.has("approved") || !can("approve-release"),
+      },
+    ];
+  };
+  return (
+    <Dialog
+      title={release ? `Release ${release.version}` : `Add a release of ${app.name}`}
+      submit={{
+        label: "Save release",
+        changes,
+        done: release
+          ? "Saved the release."
+          : "Added the release. No host gets it until you publish it.",
+      }}
+    >
+      <div className="fields">
+        <Field
+          label="Version"
+          name="version"
+          required
+          defaultValue={release?.version}
+          readOnly={release !== undefined}
+        />
+        <ArchChoice initial={release?.arch ?? app.releases[0]?.arch ?? app.channels[0]?.arch} />
+      </div>
+      {isReal && app.dialect !== "zincati" && <Payload app={app} release={release} />}
+      {isReal && app.dialect === "zincati" && (
+        <>
+          <Field label="Image" name="image" hint="NAME@sha256:…" defaultValue={release?.image} />
+          <Field
+            label="OSTree commit"
+            name="commit"
+            hint="For hosts that don't update from images."
+            defaultValue={release?.commit}
+          />
+        </>
+      )}
+      <Field label="Description" name="description" defaultValue={release?.description} />
+      <details>
+        <summary>Channels that must not offer it</summary>
+        {app.channels.map((channel) => (
+          <Field
+            key={channel.id}
+            type="checkbox"
+            label={channelName(app, channel)}
+            name="barred"
+            value={channel.id}
+            defaultChecked={release?.channelsBlacklist.includes(channel.id)}
+          />
+        ))}
+      </details>
+      {asksApproval && <Field type="checkbox" label="Approve it now" name="approved" />}
+    </Dialog>
+  );
+}
+
+function Payload({ app, release }: { app: AppView; release: ReleaseView | undefined }): ReactNode {
+  const paths = useAnswer<readonly string[]>(pathOf("payloads")).value ?? [];
+  const [path, setPath] = useState("");
+  const found = useAnswer<FoundPayload>(path === "" ? null : pathOf("payloads", { path }));
+  const payload = path === "" ? release : found.isCurrent && !found.error ? found.value : null;
+  const isFlatcar = app.dialect === "flatcar";
+  const extras = payload?.extraFiles.map(
+    (file) => `${file.name} ${file.sizeBytes} ${file.sha1 || "-"} ${file.sha256 || "-"}`,
+  );
+  return (
+    <>
+      <Choice
+        label="Payload"
+        name="payload"
+        value={path}
+        onChange={({ target }) => setPath(target.value)}
+        options={[["", "Enter it by hand"], ...paths]}
+        hint="Files in the service's payload folder are listed here, and their hashes are filled in."
+      />
+      {payload === null && (
+        <Notice tone="plain">
+          {(found.isCurrent && found.error?.message) || "Computing the hashes…"}
+        </Notice>
+      )}
+      {payload !== null && (
+        <div key={path}>
+          <Field label="URL of the folder" name="url" required defaultValue={payload?.url} />
+          <div className="fields">
+            <Field
+              label="File name"
+              name="filename"
+              required
+              defaultValue={payload?.filename ?? (isFlatcar ? "flatcar_production_update.gz" : "")}
+            />
+            <Field
+              label="Size in bytes"
+              name="size"
+              type="number"
+              min={0}
+              required
+              defaultValue={payload?.sizeBytes}
+            />
+          </div>
+          <div className="fields">
+            <Field
+              label="SHA-256"
+              name="sha256"
+              placeholder="hex or base64"
+              required={isFlatcar}
+              defaultValue={payload?.sha256}
+            />
+            <Field label="SHA-1" name="sha1" placeholder="optional" defaultValue={payload?.sha1} />
+          </div>
+          <details open={Boolean(extras?.length)}>
+            <summary>Extra files</summary>
+            <Lines
+              label="One a line: name, size, SHA-1 and SHA-256 (in hex)"
+              name="extras"
+              defaultValue={extras?.join("\n")}
+            />
+          </details>
+        </div>
+      )}
+    </>
+  );
+}
+
+/** Hosts want base64, but `sha256sum` prints hex. */
+function inBase64(hash: string, bytes: number): string {
+  if (hash.length === 2 * bytes && /^[\da-f]+$/i.test(hash)) {
+    return btoa(hash.replace(/../g, (pair) => String.fromCharCode(Number.parseInt(pair, 16))));
+  }
+  const length = 4 * Math.ceil(bytes / 3);
+  if (hash === "" || (hash.length === length && /^[a-z\d+/]+=$/i.test(hash))) return hash;
+  throw new Error(
+    `Found the hash "${hash}"; expected ${2 * bytes} hex digits, or ${length} characters of base64.`,
+  );
+}
+
+function extraFile(line: string): ExtraFile {
+  const words = /^(.+?)\s+(\d+)\s+(?:-|(\S+))\s+(?:-|([\da-f]{64}))$/.exec(line);
+  if (words === null)
+    throw new Error(
+      `Found the extra file "${line}"; expected its name, size, SHA-1 and SHA-256 (in hex).`,
+    );
+  const [, name = "", size, sha1 = "", sha256 = ""] = words;
+  return { name, sizeBytes: Number(size), sha1: inBase64(sha1, 20), sha256 };
+}
+
+function payloadIn(form: FormData): FoundPayload {
+  return {
+    // Hosts append the file's name without a slash.
+    url: textIn(form, "url").replace(/[^/]$/, "$&/"),
+    filename: textIn(form, "filename"),
+    sizeBytes: Number(textIn(form, "size")),
+    sha1: inBase64(textIn(form, "sha1"), 20),
+    sha256: inBase64(textIn(form, "sha256"), 32),
+    extraFiles: linesIn(form, "extras").map(extraFile),
+  };
+}

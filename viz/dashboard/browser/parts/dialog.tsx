@@ -1,0 +1,172 @@
+import {
+  createContext,
+  type ReactNode,
+  useContext,
+  useEffect,
+  useId,
+  useRef,
+  useState,
+} from "react";
+import { createPortal } from "react-dom";
+import type { Change } from "../../../../core/update-server/index.js";
+import { messageOf } from "../client.js";
+import { useSession, write } from "../session.js";
+import { keepFocus, Notice } from "./layout.js";
+
+/** What a dialog calls when it has closed. */
+export const OnClose = createContext<() => void>(() => undefined);
+
+interface ButtonProps {
+  readonly label: string;
+  /** Tells a screen reader which of several such buttons this is. */
+  readonly about?: string | undefined;
+  readonly look?: "primary" | "danger" | undefined;
+}
+
+function Button({ label, about, look, ...rest }: ButtonProps & { onClick: () => void }): ReactNode {
+  return (
+    <button type="button" className={look} aria-label={about && `${label} ${about}`} {...rest}>
+      {label}
+    </button>
+  );
+}
+
+/** A button that opens the dialog in it. It is missing if the user cannot make the change that it `needs`. */
+export function Opener({
+  needs,
+  children,
+  ...button
+}: ButtonProps & { needs?: Change["kind"]; children: ReactNode }): ReactNode {
+  const { can } = useSession();
+  const [isOpen, setOpen] = useState(false);
+  if (needs !== undefined && !can(needs)) return null;
+  return (
+    <OnClose value={() => setOpen(false)}>
+      <Button {...button} onClick={() => setOpen(true)} />
+      {isOpen && children}
+    </OnClose>
+  );
+}
+
+/** Runs one action at a time, and reports its result. */
+export function useAction(
+  onFailure?: (message: string) => void,
+): [boolean, (action: () => Promise<string>) => void] {
+  const { report } = useSession();
+  const [isBusy, setBusy] = useState(false);
+  const fail = onFailure ?? ((message) => report(message, true));
+  const run = async (action: () => Promise<string>) => {
+    if (isBusy) return;
+    setBusy(true);
+    await action().then(report, (error) => fail(messageOf(error)));
+    setBusy(false);
+    keepFocus();
+  };
+  return [isBusy, run];
+}
+
+export interface Submit extends Omit<ButtonProps, "about"> {
+  /** They are made in their order, up to the first that is refused. @throws Error for the user */
+  changes(form: FormData): readonly Change[];
+  /** The sentence that reports the success. */
+  readonly done: string;
+  /** The address to go to afterwards. */
+  readonly next?: string | undefined;
+}
+
+interface DialogProps {
+  readonly title: string;
+  readonly submit?: Submit | undefined;
+  /** It is wide, and Enter in a field doesn't submit it before the forecast was read. */
+  readonly hasForecast?: boolean;
+  readonly children: ReactNode;
+}
+
+/** A modal form. The browser keeps the focus in it, closes it on Escape, and gives the focus back. */
+export function Dialog({ title, submit, hasForecast = false, children }: DialogProps): ReactNode {
+  const onClose = useContext(OnClose);
+  const dialog = useRef<HTMLDialogElement>(null);
+  const id = useId();
+  const [problem, setProblem] = useState<string | null>(null);
+  const [isBusy, run] = useAction(setProblem);
+  useEffect(() => {
+    dialog.current?.showModal();
+    return keepFocus;
+  }, []);
+  const send = async ({ changes, done, next }: Submit, form: FormData) => {
+    setProblem(null);
+    for (const change of changes(form)) await write("change", change);
+    dialog.current?.close();
+    if (next !== undefined) location.hash = next;
+    return done;
+  };
+  // React passes the events of a dialog on to the dialog that has opened it.
+  return createPortal(
+    <dialog
+      ref={dialog}
+      aria-labelledby={id}
+      className={hasForecast ? "wide" : undefined}
+      onClose={({ target }) => target === dialog.current && onClose()}
+    >
+      <form
+        onSubmit={(event) => {
+          event.preventDefault();
+          event.stopPropagation();
+          if (submit !== undefined) run(() => send(submit, new FormData(event.currentTarget)));
+        }}
+        onKeyDown={(event) => {
+          const isInField =
+            event.target instanceof Element && event.target.matches("input, select");
+          if (hasForecast && isInField && event.key === "Enter") event.preventDefault();
+        }}
+      >
+        <h2 id={id}>{title}</h2>
+        {children}
+        <div className="actions end">
+          {problem !== null && <Notice tone="bad">{problem}</Notice>}
+          <button type="button" onClick={() => dialog.current?.close()}>
+            {submit ? "Cancel" : "Close"}
+          </button>
+          {submit && (
+            <button type="submit" className={submit.look ?? "primary"} aria-disabled={isBusy}>
+              {submit.label}
+            </button>
+          )}
+        </div>
+      </form>
+    </dialog>,
+    document.body,
+  );
+}
+
+interface ChangeProps extends ButtonProps, Pick<Submit, "done" | "next"> {
+  readonly change: Change;
+  /** The consequences. With them, the button asks before it makes the change. */
+  readonly children?: ReactNode;
+}
+
+/** A button for one change. It is missing if the user cannot make that. */
+export function ChangeButton({ change, done, next, children, ...button }: ChangeProps): ReactNode {
+  const { can } = useSession();
+  const [isBusy, run] = useAction();
+  if (!can(change.kind)) return null;
+  if (!children) {
+    return (
+      <Button
+        {...button}
+        aria-disabled={isBusy}
+        onClick={() => run(() => write("change", change).then(() => done))}
+      />
+    );
+  }
+  return (
+    <Opener {...button}>
+      <Dialog
+        title={`${button.label} ${button.about}?`}
+        submit={{ ...button, done, next, changes: () => [change] }}
+      >
+        <p>{children}</p>
+      </Dialog>
+    </Opener>
+  );
+}

@@ -1,0 +1,153 @@
+import { Fragment, type ReactNode } from "react";
+import { addressOf } from "../address.js";
+import type { Reply } from "../polling.js";
+import type { Tone } from "../verdict.js";
+
+export function focusScreen(): void {
+  document.querySelector("main")?.focus({ preventScroll: true });
+}
+
+/** Call it when the element with the focus may be gone. */
+export function keepFocus(): void {
+  requestAnimationFrame(() => document.activeElement === document.body && focusScreen());
+}
+
+interface Titled {
+  readonly title: ReactNode;
+  readonly actions?: ReactNode;
+  readonly children?: ReactNode;
+}
+
+/** The top of a screen: its subject, the answer, and what can be done. */
+export function Heading({ title, actions, children }: Titled): ReactNode {
+  return (
+    <div className="heading">
+      <div className="grow">
+        <h1>{title}</h1>
+        {children}
+      </div>
+      <div className="actions">{actions}</div>
+    </div>
+  );
+}
+
+export function Section({ title, actions, children }: Titled): ReactNode {
+  return (
+    <section>
+      <div className="row">
+        <h2 className="grow">{title}</h2>
+        <div className="actions">{actions}</div>
+      </div>
+      {children}
+    </section>
+  );
+}
+
+export function Badge({ tone, children }: { tone: Tone; children: ReactNode }): ReactNode {
+  return <span className={`badge ${tone}`}>{children}</span>;
+}
+
+export function Notice({ tone, children }: { tone: Tone; children: ReactNode }): ReactNode {
+  return (
+    <p className={`notice ${tone}`} role={tone === "bad" ? "alert" : undefined}>
+      {children}
+    </p>
+  );
+}
+
+/** Stands where a list would be, and says how to fill it. */
+export function Empty({ children }: { children: ReactNode }): ReactNode {
+  return <div className="empty">{children}</div>;
+}
+
+export function Missing({ what }: { what: string }): ReactNode {
+  return (
+    <Heading title={`There is no such ${what}`}>
+      <p>
+        It may have been removed, or the address is wrong.{" "}
+        <a href={addressOf("")}>Go to the overview</a>.
+      </p>
+    </Heading>
+  );
+}
+
+interface LoadedProps<T> {
+  readonly reply: Reply<T>;
+  readonly what: string;
+  readonly children: (value: T) => ReactNode;
+}
+
+/** Shows an answer of the server, or why there is none. */
+export function Loaded<T>({ reply: { value, error }, what, children }: LoadedProps<T>): ReactNode {
+  if (error?.status === 404) return <Missing what={what} />;
+  return (
+    <>
+      {error !== null && (
+        <Notice tone="warn">
+          Cannot read the {what}. {error.message}
+        </Notice>
+      )}
+      {value !== null ? children(value) : error === null && <p className="faint">Loading…</p>}
+    </>
+  );
+}
+
+/** Names and values. Those without a value are skipped. */
+export function Facts({ of }: { of: Readonly<Record<string, ReactNode>> }): ReactNode {
+  return (
+    <dl>
+      {Object.entries(of)
+        .filter(([, value]) => value)
+        .map(([name, value]) => (
+          <Fragment key={name}>
+            <dt>{name}</dt>
+            <dd>{value}</dd>
+          </Fragment>
+        ))}
+    </dl>
+  );
+}
+
+interface TableProps<Row> {
+  readonly rows: readonly Row[];
+  readonly keyOf: (row: Row, index: number) => string | number;
+  /** By their headings. The first names the row. `false` leaves a column out. */
+  readonly columns: Readonly<Record<string, false | ((row: Row, index: number) => ReactNode)>>;
+  readonly empty?: ReactNode;
+}
+
+/** On a narrow screen, each row becomes a block. */
+export function Table<Row>({ rows, keyOf, columns, empty }: TableProps<Row>): ReactNode {
+  if (rows.length === 0) return empty && <Empty>{empty}</Empty>;
+  const shown = Object.entries(columns).flatMap(([name, cell]) => (cell ? { name, cell } : []));
+  return (
+    <table className="list">
+      <thead>
+        <tr>
+          {shown.map(({ name }) => (
+            <th key={name} scope="col" data-name={name}>
+              {name}
+            </th>
+          ))}
+        </tr>
+      </thead>
+      <tbody>
+        {rows.map((row, index) => (
+          <tr key={keyOf(row, index)}>
+            {shown.map(({ name, cell }, column) =>
+              column === 0 ? (
+                <th key={name} scope="row">
+                  {cell(row, index)}
+                </th>
+              ) : (
+                <td key={name} data-name={name}>
+                  <div>{cell(row, index)}</div>
+                </td>
+              ),
+            )}
+          </tr>
+        ))}
+      </tbody>
+    </table>
+  );
+}

@@ -1,0 +1,40 @@
+import type { ReactNode } from "react";
+import { type RolloutPolicy, UNCOUNTED_UPDATES } from "../../../../core/update/index.js";
+import { counted } from "../../../../core/view/index.js";
+import { durationText, hostsText, shareText } from "../words.js";
+import { Badge, Facts } from "./layout.js";
+
+/** A policy in words. */
+export function PolicyFacts({ policy }: { policy: RolloutPolicy }): ReactNode {
+  const { waves, throttle, halt = {}, maxUpdatesPerPeriod: max } = policy;
+  const rules = [
+    halt.failures !== undefined && counted(halt.failures, "failed host"),
+    halt.rate !== undefined && `${shareText(halt.rate)} failed updates`,
+    halt.silent !== undefined && counted(halt.silent, "silent host"),
+  ];
+  const steps = waves?.map(({ at, share, machines }) => {
+    const of = machines ? ` of ${counted(machines.length, "named host")}` : "";
+    return `${shareText(share)}${of} ${at === 0 ? "at once" : `after ${durationText(at)}`}`;
+  });
+  return (
+    <Facts
+      of={{
+        Updates: !policy.updatesEnabled && <Badge tone="warn">disabled</Badge>,
+        Waves: steps?.join(", "),
+        Throttle:
+          !waves &&
+          throttle &&
+          `${shareText(throttle.from)} at once, all after ${durationText(throttle.over)}`,
+        Rate:
+          max < UNCOUNTED_UPDATES
+            ? `at most ${hostsText(max)} at a time and per ${durationText(policy.periodInterval)}`
+            : "no limit",
+        "Halt rules": rules.filter(Boolean).join(", or ") || "none",
+        "Update timeout": durationText(policy.updateTimeout),
+        "Safe mode": policy.safeMode && "one host goes first",
+        "Office hours":
+          policy.officeHours && `Monday to Friday, 9:00 to 17:00 (${policy.timezone})`,
+      }}
+    />
+  );
+}

@@ -1,0 +1,36 @@
+import { timeFormat, utcFormat } from "d3";
+import type { ReactNode } from "react";
+import type { Instant } from "../../../../core/dashboard/index.js";
+import { DAY, MINUTE } from "../../../../core/kernel/index.js";
+import { useSession } from "../session.js";
+import { roughly } from "../words.js";
+
+export function dateText(at: Instant, isUtc: boolean, form = "%a %-d %b, %H:%M"): string {
+  return (isUtc ? utcFormat : timeFormat)(form)(new Date(at / 1_000));
+}
+
+export function zoneName(at: Instant, isUtc: boolean): string {
+  const parts = new Intl.DateTimeFormat("en", { timeZoneName: "short" }).formatToParts(at / 1_000);
+  return isUtc ? "UTC" : (parts.find(({ type }) => type === "timeZoneName")?.value ?? "");
+}
+
+interface TimeProps {
+  readonly at: Instant;
+  readonly form?: "date" | "exact" | "distance" | "both";
+}
+
+/** A time. Distances are from the server's clock, which may be simulated. */
+export function Time({ at, form = "date" }: TimeProps): ReactNode {
+  const { overview, isUtc } = useSession();
+  const gap = Math.abs(at - overview.now);
+  const date = dateText(at, isUtc, gap > 180 * DAY ? "%-d %b %Y, %H:%M" : undefined);
+  const past = gap < MINUTE ? "just now" : `${roughly(gap)} ago`;
+  const distance = at > overview.now ? `in\u00a0${roughly(gap)}` : past;
+  const exact = dateText(at, isUtc, "%-d %b, %H:%M:%S");
+  const iso = new Date(at / 1_000).toISOString();
+  return (
+    <time dateTime={iso} title={iso}>
+      {{ date, exact, distance, both: `${date} (${distance})` }[form]}
+    </time>
+  );
+}

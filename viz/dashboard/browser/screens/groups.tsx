@@ -1,0 +1,225 @@
+import type { ReactNode } from "react";
+import type { AppView, GroupView } from "../../../../core/dashboard/index.js";
+import { DAY } from "../../../../core/kernel/index.js";
+import { addressOf, useAddress } from "../address.js";
+import { VersionsChart } from "../charts/versions.js";
+import { GroupDialog } from "../forms/catalog.js";
+import { EditPolicy } from "../forms/policy.js";
+import { CountsBar } from "../parts/counts.js";
+import { ChangeButton, Opener } from "../parts/dialog.js";
+import { Badge, Empty, Facts, Heading, Missing, Section, Table } from "../parts/layout.js";
+import { PolicyFacts } from "../parts/policy.js";
+import { Time } from "../parts/time.js";
+import { useSession } from "../session.js";
+import { channelName, hostsText, numberText, readDuration, totalOf } from "../words.js";
+import { NoHosts } from "./hosts.js";
+import { RolloutTable } from "./rollouts.js";
+
+const disabled = ({ policy }: GroupView) =>
+  !policy.updatesEnabled && <Badge tone="warn">updates disabled</Badge>;
+const link = (app: AppView, group: GroupView) => (
+  <>
+    <a href={addressOf("group", { app: app.id, id: group.id })}>{group.name}</a> {disabled(group)}
+  </>
+);
+const summary = ({ counts, version }: GroupView) =>
+  `${hostsText(totalOf(counts))}, offered ${version ?? "no release"}`;
+const counts = (app: AppView, group: GroupView) => (
+  <CountsBar counts={group.counts} filter={{ app: app.id, group: group.id }} />
+);
+
+function channelOf(app: AppView, group: GroupView): string {
+  const channel = app.channels.find(({ id }) => id === group.channelId);
+  return channel === undefined ? "none" : channelName(app, channel);
+}
+
+export function GroupCard({ app, group }: { app: AppView; group: GroupView }): ReactNode {
+  const troubles = (["failed", "silent"] as const).filter((standing) => group.counts[standing] > 0);
+  return (
+    <article className="card">
+      <div className="row">
+        <h3 className="grow">{link(app, group)}</h3>
+        <span className="faint">{summary(group)}</span>
+        {troubles.map((standing) => (
+          <a
+            key={standing}
+            className="badge warn"
+            href={addressOf("hosts", { app: app.id, group: group.id, standing })}
+          >
+            {numberText(group.counts[standing])} {standing}
+          </a>
+        ))}
+      </div>
+      <VersionsChart app={app} group={group} height={110} span={7 * DAY} />
+    </article>
+  );
+}
+
+export function GroupsScreen(): ReactNode {
+  const { apps } = useSession().overview;
+  return (
+    <>
+      <Heading title="Groups">
+        <p className="faint">
+          A group follows a channel under a policy. Hosts choose their group by its track.
+        </p>
+      </Heading>
+      <Strays />
+      {apps.length === 0 && (
+        <Empty>
+          Groups belong to an <a href={addressOf("releases")}>application</a>, and there is none.
+        </Empty>
+      )}
+      {apps.map((app) => (
+        <Section
+          key={app.id}
+          title={app.name}
+          actions={
+            <Opener label="Add group" about={`to ${app.name}`} needs="put-channel">
+              <GroupDialog app={app} />
+            </Opener>
+          }
+        >
+          <Table
+            rows={app.groups}
+            keyOf={({ id }) => id}
+            empty="No groups. Hosts of this application get no updates until there is one."
+            columns={{
+              Group: (group) => link(app, group),
+              Track: ({ track }) => <code>{track}</code>,
+              Channel: (group) => channelOf(app, group),
+              Release: ({ version }) => version ?? "none",
+              Hosts: (group) => counts(app, group),
+            }}
+          />
+        </Section>
+      ))}
+    </>
+  );
+}
+
+function Strays(): ReactNode {
+  const {
+    overview: { strays, apps },
+    can,
+  } = useSession();
+  if (strays.length === 0) return null;
+  const appOf = (appId: string) => apps.find(({ id }) => id === appId);
+  return (
+    <Section title="Requests without a group">
+      <p className="faint">
+        These hosts get no updates. Correct their configuration, or add the group that they ask for.
+      </p>
+      <Table
+        rows={strays}
+        keyOf={({ appId, track, arch }) => `${appId} ${track} ${arch}`}
+        columns={{
+          Track: ({ track }) => <code>{track || '""'}</code>,
+          Application: ({ appId }) => appOf(appId)?.name ?? `${appId} (unknown)`,
+          Processor: ({ arch }) => arch,
+          Requests: ({ requests }) => numberText(requests),
+          "Last host": ({ host }) => host,
+          "Last heard": ({ at }) => <Time at={at} form="distance" />,
+          Actions:
+            can("put-channel") &&
+            (({ appId, track }) => {
+              const app = appOf(appId);
+              return (
+                app && (
+                  <Opener label="Add group" about={`for ${track}`}>
+                    <GroupDialog app={app} track={track} />
+                  </Opener>
+                )
+              );
+            }),
+        }}
+      />
+    </Section>
+  );
+}
+
+const SPANS = ["1h", "1d", "7d", "30d"];
+
+export function GroupScreen(): ReactNode {
+  const { apps, rollouts, mode } = useSession().overview;
+  const { query, amend } = useAddress();
+  const { span = "7d" } = query;
+  const app = apps.find(({ id }) => id === query.app);
+  const group = app?.groups.find(({ id }) => id === query.id);
+  if (app === undefined || group === undefined) return <Missing what="group" />;
+  const actions = (
+    <>
+      <Opener label="Edit group" needs="put-group">
+        <GroupDialog app={app} group={group} />
+      </Opener>
+      <ChangeButton
+        label="Delete"
+        about={`the group ${group.name}`}
+        look="danger"
+        change={{ kind: "delete-group", appId: app.id, groupId: group.id }}
+        done="Deleted the group."
+        next={addressOf("groups")}
+      >
+        The service forgets {hostsText(totalOf(group.counts))}, which get no more updates. This
+        cannot be undone.
+      </ChangeButton>
+    </>
+  );
+  const spans = SPANS.map((one) => (
+    <button
+      key={one}
+      type="button"
+      aria-pressed={one === span}
+      onClick={() => amend({ span: one })}
+    >
+      {one}
+    </button>
+  ));
+  return (
+    <>
+      <Heading
+        title={
+          <>
+            {group.name} {disabled(group)}
+          </>
+        }
+        actions={actions}
+      >
+        <p className="answer">{summary(group)}.</p>
+        <p className="faint">{group.description}</p>
+      </Heading>
+      {totalOf(group.counts) > 0 ? (
+        counts(app, group)
+      ) : (
+        <NoHosts track={group.track || group.id} isFlatcar={app.dialect === "flatcar"} />
+      )}
+      <Section title="Versions" actions={spans}>
+        <VersionsChart app={app} group={group} height={220} span={readDuration(span) ?? 7 * DAY} />
+      </Section>
+      {mode !== "driver" && (
+        <div className="cards">
+          <Section title="Policy" actions={<EditPolicy appId={app.id} group={group} />}>
+            <PolicyFacts policy={group.policy} />
+          </Section>
+          <Section title="Source of releases">
+            <Facts
+              of={{
+                Application: <a href={addressOf("releases", { app: app.id })}>{app.name}</a>,
+                Channel: channelOf(app, group),
+                Track: <code>{group.track}</code>,
+                "Group id": <code>{group.id}</code>,
+              }}
+            />
+          </Section>
+        </div>
+      )}
+      <Section title="Rollouts">
+        <RolloutTable
+          rollouts={rollouts.filter(
+            ({ appId, groupId }) => appId === app.id && groupId === group.id,
+          )}
+        />
+      </Section>
+    </>
+  );
+}

@@ -1,0 +1,205 @@
+import { format, greatest, sum } from "d3";
+import { type ReactNode, useState } from "react";
+import type { AppView, ReleaseView } from "../../../../core/dashboard/index.js";
+import { useAddress } from "../address.js";
+import { AppDialog, ChannelDialog, FloorsDialog } from "../forms/catalog.js";
+import { PublishDialog } from "../forms/publish.js";
+import { ReleaseDialog } from "../forms/release.js";
+import { ChangeButton, Opener } from "../parts/dialog.js";
+import { Badge, Empty, Heading, Missing, Section, Table } from "../parts/layout.js";
+import { Time } from "../parts/time.js";
+import { useSession } from "../session.js";
+import { channelName, totalOf, versionOf } from "../words.js";
+
+const FIRST_RELEASES = 10;
+
+export function ReleasesScreen(): ReactNode {
+  const { apps } = useSession().overview;
+  const { query, amend } = useAddress();
+  const [largest] = useState(
+    greatest(apps, ({ groups }) => sum(groups, ({ counts }) => totalOf(counts)))?.id,
+  );
+  const app = apps.find(({ id }) => id === (query.app ?? largest)) ?? apps[0];
+  if (query.app !== undefined && query.app !== app?.id) return <Missing what="application" />;
+  const actions = (
+    <>
+      {app && (
+        <Opener key={app.id} label="Edit application" needs="put-app">
+          <AppDialog app={app} />
+        </Opener>
+      )}
+      <Opener label="Add application" needs="put-app">
+        <AppDialog />
+      </Opener>
+    </>
+  );
+  return (
+    <>
+      <Heading title="Releases" actions={actions}>
+        <p className="faint">
+          Publishing a release to a channel starts a rollout in each of the channel's groups.
+        </p>
+      </Heading>
+      {apps.length > 1 && (
+        <div className="actions">
+          {apps.map(({ id, name }) => (
+            <button
+              key={id}
+              type="button"
+              aria-pressed={id === app?.id}
+              onClick={() => amend({ app: id })}
+            >
+              {name}
+            </button>
+          ))}
+        </div>
+      )}
+      {app ? (
+        <div key={app.id}>
+          <Releases app={app} />
+          <Channels app={app} />
+        </div>
+      ) : (
+        <Empty>Releases belong to an application, and there is none.</Empty>
+      )}
+    </>
+  );
+}
+
+function Releases({ app }: { app: AppView }): ReactNode {
+  const { can } = useSession();
+  const [showsAll, setShowsAll] = useState(false);
+  const channelsOf = ({ id }: ReleaseView) =>
+    app.channels.filter(({ releaseId }) => releaseId === id);
+  const rows = app.releases.filter(
+    (one, index) =>
+      showsAll || index < FIRST_RELEASES || one.approvedBy === null || channelsOf(one).length > 0,
+  );
+  return (
+    <Section
+      title={app.name}
+      actions={
+        <Opener label="Add release" look="primary" needs="put-release">
+          <ReleaseDialog app={app} />
+        </Opener>
+      }
+    >
+      <Table
+        rows={rows}
+        keyOf={({ id }) => id}
+        empty="No releases yet. An admin adds them here, by hand or from the service's payload folder."
+        columns={{
+          Version: ({ version, description }) => (
+            <>
+              {version} <small>{description}</small>
+            </>
+          ),
+          Payload: ({ arch, sizeBytes }) =>
+            sizeBytes > 0
+              ? `${arch}, ${format(".3~s")(sizeBytes).replace(/\D?$/, "\u00a0$&B")}`
+              : arch,
+          Approval: ({ approvedBy }) =>
+            approvedBy === null ? (
+              <Badge tone="warn">waits for approval</Badge>
+            ) : (
+              `by ${approvedBy}`
+            ),
+          Channels: (release) =>
+            channelsOf(release)
+              .map(({ name }) => name)
+              .join(", ") || "none",
+          Added: ({ createdAt, createdBy, foundOn }) => (
+            <>
+              <Time at={createdAt} />{" "}
+              <small>
+                by {createdBy}
+                {foundOn && `, from ${foundOn}`}
+              </small>
+            </>
+          ),
+          Actions: can("publish") && ((release) => <ReleaseActions app={app} release={release} />),
+        }}
+      />
+      {rows.length < app.releases.length && (
+        <p>
+          <button type="button" onClick={() => setShowsAll(true)}>
+            Show all {app.releases.length} releases
+          </button>
+        </p>
+      )}
+    </Section>
+  );
+}
+
+function ReleaseActions({ app, release }: { app: AppView; release: ReleaseView }): ReactNode {
+  const ids = { appId: app.id, releaseId: release.id };
+  const about = release.arch === "all" ? release.version : `${release.version} for ${release.arch}`;
+  return (
+    <>
+      {release.approvedBy === null && (
+        <ChangeButton
+          label="Approve"
+          about={about}
+          change={{ kind: "approve-release", ...ids }}
+          done={`Approved ${about}. It can be published now.`}
+        />
+      )}
+      <Opener label="Publish" about={about} needs="publish">
+        <PublishDialog app={app} release={release} />
+      </Opener>
+      <Opener label="Edit" about={about} needs="put-release">
+        <ReleaseDialog app={app} release={release} />
+      </Opener>
+      <ChangeButton
+        label="Delete"
+        about={about}
+        look="danger"
+        change={{ kind: "delete-release", ...ids }}
+        done={`Deleted ${about}.`}
+      >
+        Channels that have this release will offer nothing. Hosts keep the version that they run.
+      </ChangeButton>
+    </>
+  );
+}
+
+function Channels({ app }: { app: AppView }): ReactNode {
+  const { can } = useSession();
+  return (
+    <Section
+      title="Channels"
+      actions={
+        <Opener label="Add channel" needs="put-channel">
+          <ChannelDialog app={app} />
+        </Opener>
+      }
+    >
+      <Table
+        rows={app.channels}
+        keyOf={({ id }) => id}
+        empty="No channels. A channel points to the release that its groups are offered."
+        columns={{
+          Channel: (channel) => channelName(app, channel),
+          Release: ({ releaseId }) => versionOf(app, releaseId) ?? "none",
+          Floors: ({ floors }) => floors.map((id) => versionOf(app, id)).join(", ") || "none",
+          Groups: ({ id }) =>
+            app.groups
+              .flatMap(({ channelId, name }) => (channelId === id ? name : []))
+              .join(", ") || "none",
+          Actions:
+            (can("set-floor") || can("put-channel")) &&
+            ((channel) => (
+              <>
+                <Opener label="Floors" about={`of ${channelName(app, channel)}`} needs="set-floor">
+                  <FloorsDialog app={app} channel={channel} />
+                </Opener>
+                <Opener label="Edit" about={channelName(app, channel)} needs="put-channel">
+                  <ChannelDialog app={app} channel={channel} />
+                </Opener>
+              </>
+            )),
+        }}
+      />
+    </Section>
+  );
+}

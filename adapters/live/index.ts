@@ -43,4 +43,5 @@ export {
   rederive,
 } from "./rederive.js";
 export { packRoutine } from "./routine.js";
+export { stateFromJson, stateToJson } from "./snapshot.js";
 export { type LiveMachine, LiveWorld, type Perform, type RunningMachine } from "./world.js";

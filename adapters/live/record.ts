@@ -81,6 +81,11 @@ export class Recorder {
     this.#at = at;
   }
 
+  /** `seq` of the next record. */
+  get seq(): number {
+    return this.#seq;
+  }
+
   /** Sets the time of the next records, and returns it. */
   advance(now: Micros): Micros {
     if (now > this.#at) this.#at = now;

@@ -93,6 +93,11 @@ export class Rederiver {
     return this.#seats.get(seatId(host, machine))?.state;
   }
 
+  /** Begins with a machine whose state was stored outside the log. The next records change `state` in place. */
+  restore(host: string, machine: RecordedMachine, state: unknown): void {
+    this.#seats.set(seatId(host, machine.name), { machine, state });
+  }
+
   /**
    * Facts and effects of the last stimulus that are not in the log, because the program was killed before
    * it wrote them.
@@ -124,6 +129,15 @@ export class Rederiver {
       case "checkpoint":
         return null;
     }
+  }
+
+  /** Compares records up to the first difference. */
+  pushAll(records: Iterable<LogRecord>): Rederived {
+    for (const record of records) {
+      const divergence = this.push(record);
+      if (divergence !== null) return { ok: false, divergence, ...this.counts };
+    }
+    return { ok: true, ...this.counts };
   }
 
   #takeRoutine(pack: LogRecord): Divergence | null {
@@ -231,12 +245,7 @@ export function rederive(
   records: Iterable<LogRecord>,
   machines: ReadonlyMap<string, RecordedMachine> = LIVE_MACHINES,
 ): Rederived {
-  const rederiver = new Rederiver(machines);
-  for (const record of records) {
-    const divergence = rederiver.push(record);
-    if (divergence !== null) return { ok: false, divergence, ...rederiver.counts };
-  }
-  return { ok: true, ...rederiver.counts };
+  return new Rederiver(machines).pushAll(records);
 }
 
 const seatId = (host: string, machine: string): string => `${machine}/${host}`;

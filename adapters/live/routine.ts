@@ -28,23 +28,29 @@ type Row = readonly [
  * Packs steps whose records are all routine into records of the kind {@link WORLD_ROUTINE}. Nothing is left
  * out. A step is what lies between two calls of `flush`. Any other step is passed on at once, after the
  * routine before it.
+ *
+ * @param recordsMin - fewer records in a row are passed on as they are, because a small pack costs time and saves nothing
  */
 export function packRoutine(
   sink: RecordSink,
   isRoutine: (record: LogRecord) => boolean,
+  recordsMin = 1,
 ): RecordSink {
   let step: LogRecord[] = [];
   let rows: string[] = [];
   let bytes = 0;
-  let first: LogRecord | null = null;
+  /** The first records of the pack. */
+  let first: LogRecord[] = [];
   let last = { seq: 0, at: 0 };
   const writePack = (): void => {
-    if (first === null) return;
-    const params = { [constants.BROTLI_PARAM_QUALITY]: 6 };
-    const brotli = brotliCompressSync(`[${rows.join(",")}]`, { params }).toString("base64");
-    const data = { records: rows.length, brotli };
-    sink.write({ ...last, host: "", type: "stimulus", kind: WORLD_ROUTINE, data, cause: null });
-    [rows, bytes, first, last] = [[], 0, null, { seq: 0, at: 0 }];
+    if (rows.length < recordsMin) for (const record of first) sink.write(record);
+    else {
+      const params = { [constants.BROTLI_PARAM_QUALITY]: 6 };
+      const brotli = brotliCompressSync(`[${rows.join(",")}]`, { params }).toString("base64");
+      const data = { records: rows.length, brotli };
+      sink.write({ ...last, host: "", type: "stimulus", kind: WORLD_ROUTINE, data, cause: null });
+    }
+    [rows, bytes, first, last] = [[], 0, [], { seq: 0, at: 0 }];
   };
   const add = (record: LogRecord): void => {
     const { seq, at, host, type, kind, data, cause } = record;
@@ -60,7 +66,7 @@ export function packRoutine(
     ] satisfies Row);
     rows.push(row);
     bytes += row.length;
-    first ??= record;
+    if (first.length < recordsMin) first.push(record);
     last = { seq, at };
   };
   const endStep = (): void => {
@@ -68,7 +74,7 @@ export function packRoutine(
     step = [];
     if (records.every(isRoutine)) {
       for (const record of records) add(record);
-      if (bytes >= PACK_BYTES_MAX || last.at - (first?.at ?? 0) >= SPAN_MAX) writePack();
+      if (bytes >= PACK_BYTES_MAX || last.at - (first[0]?.at ?? 0) >= SPAN_MAX) writePack();
       return;
     }
     writePack();

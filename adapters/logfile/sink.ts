@@ -167,7 +167,8 @@ function isUnstarted(descriptor: number): boolean {
   return !text.includes("\n") && isTornLine(null, text);
 }
 
-function syncFolder(path: string): void {
+/** Makes the names in a folder survive a power loss. */
+export function syncFolder(path: string): void {
   try {
     const descriptor = openSync(path, "r");
     try {

@@ -26,16 +26,21 @@ export type { CallFailure } from "./status.js";
 export { failureOf, type StreamHandle } from "./stream.js";
 export { cleanPath, escapePath, readTarget } from "./target.js";
 export {
+  type AnsweredApp,
   answerGraph,
   answerOmaha,
   type Element,
+  isKnown,
   type Payload,
   Payloads,
   parseXml,
   payloadFrom,
   RebootSlots,
+  readOmahaRequest,
   type UpdatePort,
   UpdateServer,
   writeElement,
+  writeOmahaResponse,
+  XML_HEADER,
 } from "./updates/index.js";
 export { type V2Port, v2KeysOf } from "./v2-keys.js";

@@ -1,7 +1,15 @@
 /** The update service for real hosts: its log, its routes for hosts and scripts, and its upstream server. */
 
 export { adminApi } from "./admin/index.js";
+export { type HostRouteOptions, hostRoutes, PayloadFolder } from "./hosts/index.js";
 export { monitoring } from "./metrics.js";
 export { type ServicePort, Unavailable, type ZoneLookup } from "./port.js";
+export {
+  DataProblem,
+  readServiceState,
+  rederiverFor,
+  SERVICE_PROGRAM,
+  StoredService,
+} from "./store/index.js";
 export { followUpstream } from "./upstream/index.js";
 export { notifyWebhook } from "./webhook.js";

@@ -7,6 +7,7 @@
  *     console.log(`${server.url}/#token=${tokens.token}`);
  */
 export type { Asset } from "./app.js";
+export { sendError } from "./app.js";
 export * as fields from "./fields.js";
 export { HttpProblem, problemOf } from "./problem.js";
 export { clientAddress, Networks, type TrustedProxy } from "./proxy.js";

@@ -1,6 +1,7 @@
 import { Command } from "commander";
-import { rederive } from "../../adapters/live/index.js";
+import { Rederiver } from "../../adapters/live/index.js";
 import type { LogReader } from "../../adapters/logfile/index.js";
+import { rederiverFor, SERVICE_PROGRAM } from "../../adapters/update-service/index.js";
 import { formatDiagnostic, type LogRecord } from "../../core/kernel/index.js";
 import { formatTime, printable } from "../../core/view/index.js";
 import { loadCodeOf } from "./log-code.js";
@@ -54,7 +55,7 @@ function verifyRun(path: string, reader: LogReader): void {
   const origin = originOf(reader, path);
   if (!origin.ok && isOfOtherVersion(reader)) {
     for (const diagnostic of origin.diagnostics) console.error(formatDiagnostic(diagnostic));
-    console.log(`$path: intact, but this version cannot run its scenario`);
+    console.log(`${path}: intact, but this version cannot run its scenario`);
     console.log(`  It was ${describeVersions(reader)}.`);
     process.exitCode = EXIT.otherVersion;
     return;
@@ -112,7 +113,15 @@ function printDifference({ recorded, executed }: NonNullable<Rerun["divergence"]
 }
 
 async function verifyRecording(path: string, reader: LogReader): Promise<void> {
-  const result = await rederive(reader.header, reader.records());
+  const isOfService = reader.header.origin.program === SERVICE_PROGRAM;
+  const rederiver = isOfService ? rederiverFor(reader) : new Rederiver();
+  if (rederiver === null) {
+    console.log(
+      `${path}: intact, but it cannot be executed again without its snapshot in ../snapshots`,
+    );
+    return;
+  }
+  const result = rederiver.pushAll(reader.records());
   const { stimuli, facts, effects } = result;
   if (result.ok) {
     console.log(

@@ -94,11 +94,15 @@ export function addStray(
   if (strays.size > STRAYS_MAX) strays.delete(strays.keys().next().value ?? "");
 }
 
-/** Whether the service has as many hosts as it may. */
-export function isFull({ apps, settings }: ServerState): boolean {
+export function hostCount({ apps }: ServerState): number {
   let hosts = 0;
   for (const app of apps.values()) hosts += app.hosts.size;
-  return hosts >= settings.hostsMax;
+  return hosts;
+}
+
+/** Whether the service has as many hosts as it may. */
+export function isFull(state: ServerState): boolean {
+  return hostCount(state) >= state.settings.hostsMax;
 }
 
 /** Lets the service answer a host of a group, and keeps the books. */

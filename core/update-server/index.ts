@@ -20,7 +20,7 @@ export {
   type ServerSettings,
 } from "./catalog.js";
 export type { Change, ChangeResult, ForecastBand, Refusal, RolloutAction } from "./change.js";
-export { isFull, mapOffers } from "./checks.js";
+export { hostCount, isFull, mapOffers } from "./checks.js";
 export { DEFAULT_POLICY, DEFAULT_SETTINGS, FCOS_APP_ID, firstChanges } from "./defaults.js";
 export { historyOf } from "./history.js";
 export type {

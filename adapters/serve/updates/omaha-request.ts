@@ -1,4 +1,5 @@
 import type { OmahaEvent, OmahaRequest } from "../../../core/update/index.js";
+import type { Arch } from "../../../core/update-server/index.js";
 import { type Element, parseXml } from "./xml.js";
 
 /** One `<app>` of a request. */
@@ -6,7 +7,18 @@ export interface AppRequest {
   /** The application's id as the client wrote it; the reply repeats it. */
   readonly appId: string;
   readonly request: OmahaRequest;
+  readonly arch: Arch;
+  /** "" without one. */
+  readonly alias: string;
 }
+
+/** By the board of CoreOS, or by Omaha's name. Nebraska takes every other host for amd64. */
+const ARCH_NAMES: ReadonlyMap<string | undefined, Arch> = new Map([
+  ["amd64-usr", "amd64"],
+  ["arm64-usr", "aarch64"],
+  ["arm", "aarch64"],
+  ["x86", "x86"],
+]);
 
 /** Groups that CoreOS hosts name by the id they had at CoreUpdate. */
 const OLD_GROUPS: ReadonlyMap<string, string> = new Map([
@@ -67,7 +79,10 @@ function readApp(root: Element, app: Element): AppRequest {
     updateCheck,
     ...(isSyncer && updateCheck && { syncer: takesAll ? "all-releases" : "one-release" }),
   };
-  return { appId: text("appid"), request };
+  const os = root.children.find(({ name }) => name === "os");
+  const arch =
+    ARCH_NAMES.get(text("board")) ?? ARCH_NAMES.get(os?.attributes.get("arch")) ?? "amd64";
+  return { appId: text("appid"), request, arch, alias: text("machinealias") };
 }
 
 function readEvent({ attributes }: Element): OmahaEvent {

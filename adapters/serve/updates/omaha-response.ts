@@ -75,6 +75,13 @@ function writeManifest(manifest: OmahaManifest | OmahaRelease): string {
     size: sizeBytes,
     required: true,
   };
+  const extras = (manifest.extraFiles ?? []).map((extra) => ({
+    name: extra.name,
+    hash: extra.sha1 || null,
+    hash_sha256: extra.sha256 || null,
+    size: extra.sizeBytes,
+    required: false,
+  }));
   return writeElement(
     "manifest",
     {
@@ -83,7 +90,7 @@ function writeManifest(manifest: OmahaManifest | OmahaRelease): string {
       floor_reason: isFloor ? "Required intermediate version" : null,
       is_target: ("isTarget" in manifest && manifest.isTarget) || null,
     },
-    writeElement("packages", {}, writeElement("package", file)),
+    writeElement("packages", {}, ...[file, ...extras].map((each) => writeElement("package", each))),
     writeElement(
       "actions",
       {},

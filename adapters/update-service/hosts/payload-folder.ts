@@ -1,0 +1,90 @@
+import { readdir, realpath, stat } from "node:fs/promises";
+import { join, posix, sep } from "node:path";
+import { Router } from "express";
+import type { FoundPayload } from "../../../core/dashboard/index.js";
+import type { ExtraFile } from "../../../core/update/index.js";
+import { payloadFrom } from "../../serve/index.js";
+import { HttpProblem } from "../../web/index.js";
+
+/** Flatcar's names for the files that go with a payload: the platform's tools, and system extensions. */
+const EXTRA_FILE = /^(oem|flatcar)-[a-z][\w.-]*\.gz$/;
+
+const LISTED_MAX = 2_000;
+
+/** Returns the URL from which a host downloads the files of a release. @param base - of the service, without a slash at the end */
+export function codebaseOf(url: string, filename: string, base: string): string {
+  const whole = /^[a-z][\w+.-]*:/i.test(url)
+    ? url
+    : `${base}/payloads/${url.replace(/^\/?(payloads(\/|$))?/, "")}`;
+  // update_engine appends the name of the file as it is.
+  return filename === "" || whole.endsWith("/") || whole.includes("?") ? whole : `${whole}/`;
+}
+
+/** The files that the service serves below `/payloads/`. Hidden files, and links that lead out of the folder, don't count. */
+export class PayloadFolder {
+  constructor(readonly path: string) {}
+
+  /** Returns the real path of a file; null if there is no such file in the folder. */
+  async #find(relative: string): Promise<string | null> {
+    if (relative.split(/[/\\]/).some((part) => part.startsWith("."))) return null;
+    try {
+      const [root, file] = await Promise.all([
+        realpath(this.path),
+        realpath(join(this.path, relative)),
+      ]);
+      return file.startsWith(root + sep) && (await stat(file)).isFile() ? file : null;
+    } catch {
+      return null;
+    }
+  }
+
+  /** Returns the paths of the payloads, without their extra files. */
+  async list(): Promise<string[]> {
+    const names = await readdir(this.path, { recursive: true }).catch(() => []);
+    const paths = names
+      .map((name) => name.replaceAll(sep, "/"))
+      .filter((path) => !EXTRA_FILE.test(posix.basename(path)));
+    const some = paths.sort().slice(-LISTED_MAX);
+    const files = await Promise.all(some.map((path) => this.#find(path)));
+    return some.filter((_, i) => files[i] !== null);
+  }
+
+  /** Hashes a payload and the extra files beside it. */
+  async describe(path: string): Promise<FoundPayload | null> {
+    const file = await this.#find(path);
+    if (file === null) return null;
+    const { dir, base: filename } = posix.parse(path);
+    const extraFiles: ExtraFile[] = [];
+    for (const name of (await readdir(join(this.path, dir))).sort()) {
+      const extra =
+        EXTRA_FILE.test(name) && name !== filename ? await this.#find(posix.join(dir, name)) : null;
+      if (extra === null) continue;
+      const { sizeBytes, sha1, sha256 } = await hashed(extra, name);
+      extraFiles.push({
+        name,
+        sizeBytes,
+        sha1,
+        sha256: Buffer.from(sha256, "base64").toString("hex"),
+      });
+    }
+    const { sizeBytes, sha1, sha256 } = await hashed(file, filename);
+    const url = posix.join("/payloads", ...dir.split("/").map(encodeURIComponent), "/");
+    return { url, filename, sizeBytes, sha1, sha256, extraFiles };
+  }
+
+  /** Serves the files, with ranges. */
+  routes(): Router {
+    return Router().get("/payloads/*parts", async ({ params }, response) => {
+      const file = await this.#find([params.parts].flat().join("/"));
+      if (file === null) throw new HttpProblem(404, "There is no such payload.");
+      // No file may become a page of the interface's origin. The folder itself may lie in a hidden one.
+      response.type("application/octet-stream").sendFile(file, { dotfiles: "allow" });
+    });
+  }
+}
+
+function hashed(file: string, name: string): ReturnType<typeof payloadFrom> {
+  return payloadFrom(file).catch(({ code }: NodeJS.ErrnoException) => {
+    throw new HttpProblem(409, `${name} cannot be read (${code}). Check its permissions.`);
+  });
+}

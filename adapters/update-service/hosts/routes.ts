@@ -1,0 +1,223 @@
+import type { IncomingMessage, ServerResponse } from "node:http";
+import { fcosGraph, type fleetlock } from "../../../core/update/index.js";
+import {
+  type Health,
+  mapOffers,
+  type RebootGroupSpec,
+  slotRequestOf,
+} from "../../../core/update-server/index.js";
+import type { TlsFiles } from "../../etcd/index.js";
+import {
+  type AnsweredApp,
+  isKnown,
+  readOmahaRequest,
+  writeOmahaResponse,
+  XML_HEADER,
+} from "../../serve/index.js";
+import {
+  clientAddress,
+  HttpProblem,
+  sendError,
+  type TrustedProxy,
+  type WebOptions,
+} from "../../web/index.js";
+import type { ServicePort } from "../port.js";
+import { bodyOf } from "./body.js";
+import { lookAt } from "./health.js";
+import { codebaseOf } from "./payload-folder.js";
+import { RateLimit } from "./rate-limit.js";
+
+export interface HostRouteOptions {
+  readonly proxy?: TrustedProxy | undefined;
+  /** Where hosts download the service's own payloads. Default: the address that they asked. */
+  readonly publicUrl?: URL | undefined;
+  /** Requests per second from one address. Default: no limit. */
+  readonly rate?: number | undefined;
+  /** For the etcd clusters of reboot groups. */
+  readonly etcdTls?: TlsFiles;
+  readonly onError?: WebOptions["onError"];
+}
+
+/** The first is Nebraska's. */
+const OMAHA_BYTES_MAX = 64 * 1024;
+const LOCK_BYTES_MAX = 1024;
+const APPS_MAX = 8;
+const EVENTS_MAX = 16;
+const TEXT_MAX = 128;
+const IMAGE_MAX = 512;
+
+interface Context extends HostRouteOptions {
+  readonly port: ServicePort;
+  /** Looks that are under way. Requests share them, so that many hosts cannot flood a gate. */
+  readonly looks: Map<RebootGroupSpec, Promise<Health>>;
+}
+
+interface Asked {
+  readonly request: IncomingMessage;
+  readonly path: string;
+  readonly address: string;
+}
+
+interface Route {
+  readonly method: string;
+  readonly type: string;
+  answer(
+    context: Context,
+    asked: Asked,
+  ): Promise<{ readonly status: number; readonly body: string }>;
+}
+
+const OMAHA: Route = { method: "POST", type: "text/xml", answer: omaha };
+const FLEET_LOCK: Route = { method: "POST", type: "application/json", answer: fleetLock };
+
+const ROUTES: ReadonlyMap<string, Route> = new Map([
+  ["/v1/update", OMAHA],
+  ["/v1/update/", OMAHA],
+  ["/v1/graph", { method: "GET", type: "application/json", answer: graph }],
+  ["/v1/pre-reboot", FLEET_LOCK],
+  ["/v1/steady-state", FLEET_LOCK],
+]);
+
+/** Returns the handler of hosts' requests. It passes other paths on. */
+export function hostRoutes(
+  port: ServicePort,
+  options: HostRouteOptions = {},
+): NonNullable<WebOptions["before"]> {
+  const context = { ...options, port, looks: new Map() };
+  const limit = options.rate === undefined ? null : new RateLimit(options.rate);
+  const serve = async (
+    route: Route,
+    path: string,
+    request: IncomingMessage,
+    response: ServerResponse,
+  ): Promise<void> => {
+    if (request.method !== route.method) {
+      response.setHeader("Allow", route.method);
+      throw new HttpProblem(
+        405,
+        `Found ${request.method}; expected ${route.method}. This address is for hosts.`,
+      );
+    }
+    const address = clientAddress(options.proxy, request);
+    const waitSeconds = limit?.waitOf(address, performance.now()) ?? 0;
+    if (waitSeconds > 0) {
+      response.setHeader("Retry-After", waitSeconds);
+      throw new HttpProblem(429, `${address} sends more than ${options.rate} requests per second.`);
+    }
+    const { status, body } = await route.answer(context, { request, path, address });
+    response.writeHead(status, {
+      "Content-Type": route.type,
+      "Content-Length": Buffer.byteLength(body),
+      "Cache-Control": "no-store",
+    });
+    response.end(body);
+  };
+  return (request, response, next) => {
+    const [path = ""] = (request.url ?? "").split("?", 1);
+    const route = ROUTES.get(path);
+    if (route === undefined) return next();
+    serve(route, path, request, response).catch((error) =>
+      sendError(response, error, options.onError ?? console.error),
+    );
+  };
+}
+
+function checkCount(found: number, max: number, what: string): void {
+  if (found > max) throw new HttpProblem(400, `Found ${found} ${what}; expected at most ${max}.`);
+}
+
+function checkTexts(texts: object, max = TEXT_MAX): void {
+  for (const [name, text] of Object.entries(texts)) {
+    if (typeof text === "string" && text.length > max)
+      checkCount(text.length, max, `characters in ${name}`);
+  }
+}
+
+async function wholeBody(request: IncomingMessage, bytesMax: number): Promise<Buffer> {
+  const body = await bodyOf(request, bytesMax);
+  if (body === null)
+    throw new HttpProblem(400, `Expected a whole body of at most ${bytesMax} bytes.`);
+  return body;
+}
+
+async function omaha(
+  { port, publicUrl }: Context,
+  { request, address }: Asked,
+): ReturnType<Route["answer"]> {
+  const apps = readOmahaRequest(await wholeBody(request, OMAHA_BYTES_MAX));
+  if (apps === null) return { status: 200, body: XML_HEADER };
+  checkCount(apps.length, APPS_MAX, "applications");
+  for (const app of apps) {
+    checkCount(app.request.events.length, EVENTS_MAX, "events");
+    checkTexts(app.request);
+    for (const event of app.request.events) {
+      checkTexts(event);
+      const isWhole = [event.type, event.result, event.errorCode].every(Number.isSafeInteger);
+      if (!isWhole) throw new HttpProblem(400, "A number of an event is too large.");
+    }
+  }
+  const scheme = "encrypted" in request.socket ? "https" : "http";
+  const base = publicUrl?.href.replace(/\/$/, "") ?? `${scheme}://${request.headers.host}`;
+  const answered: AnsweredApp[] = [];
+  for (const app of apps) {
+    const contact = { arch: app.arch, alias: app.alias.slice(0, TEXT_MAX), address };
+    const answer = await port.ask({ kind: "omaha", request: app.request, contact });
+    const response = mapOffers(answer, ({ urls, packageName }) => ({
+      urls: urls.map((url) => codebaseOf(url, packageName, base)),
+    }));
+    answered.push({ app, response });
+    if (!isKnown({ app, response })) break;
+  }
+  return { status: 200, body: writeOmahaResponse(answered) };
+}
+
+async function graph(
+  { port }: Context,
+  { request, path, address }: Asked,
+): ReturnType<Route["answer"]> {
+  // This GET takes a grant, and any web page can make a browser send one. Only the user agent always shows that.
+  const { origin, "sec-fetch-site": site, "user-agent": agent } = request.headers;
+  if (origin !== undefined || site !== undefined || agent?.startsWith("Mozilla/")) {
+    throw new HttpProblem(403, "The update graph is for hosts, not for browsers.");
+  }
+  const query = fcosGraph.readGraphQuery(new URLSearchParams(request.url?.slice(path.length)));
+  const { os_checksum, ...rest } = query ?? {};
+  checkTexts(rest);
+  checkTexts({ os_checksum }, IMAGE_MAX);
+  const reply = query && (await port.ask({ kind: "graph", query, address }));
+  if (reply?.ok) return fcosGraph.graphResponse(reply);
+  throw new HttpProblem(
+    400,
+    "Expected stream, basearch, node_uuid, os_version and os_checksum once each, as Zincati sends them.",
+  );
+}
+
+async function fleetLock(context: Context, asked: Asked): ReturnType<Route["answer"]> {
+  const body = (await wholeBody(asked.request, LOCK_BYTES_MAX)).toString("latin1");
+  const protocol = asked.request.headers["fleet-lock-protocol"]?.toString() ?? null;
+  const request = { path: asked.path, protocol, body };
+  const received = slotRequestOf(context.port.state, request);
+  if (!received.valid) return received.answer;
+  checkTexts({ id: received.request.id });
+  return context.port.ask({
+    kind: "fleet-lock",
+    request,
+    health: await healthFor(context, received.request),
+  });
+}
+
+/** Returns a fresh look at the host's reboot group; null if the answer doesn't depend on one. */
+async function healthFor(
+  { port, looks, etcdTls = {} }: Context,
+  { purpose, group, id }: fleetlock.SlotRequest,
+): Promise<Health | null> {
+  const known = port.state.rebootGroups.get(group);
+  if (known === undefined || purpose === "unlock") return null;
+  const { spec, holders } = known;
+  if (holders.size >= spec.slots && !holders.has(id)) return null;
+  const look = looks.get(spec) ?? lookAt(spec, etcdTls).finally(() => looks.delete(spec));
+  looks.set(spec, look);
+  const health = await look;
+  // An operator may have added a gate in the meantime.
+  return port.state.rebootGroups.get(group)?.spec === spec ? health : null;
+}

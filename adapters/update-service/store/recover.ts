@@ -1,0 +1,149 @@
+import { dirname, resolve } from "node:path";
+import { type Diagnostic, MILLISECOND, type Micros } from "../../../core/kernel/index.js";
+import { type ServerState, updateServer } from "../../../core/update-server/index.js";
+import { Rederiver } from "../../live/index.js";
+import { type LogReader, logProblem, openLog } from "../../logfile/index.js";
+import { accept, DataFolder, DataProblem, SERVICE_PROGRAM } from "./folder.js";
+import { readSnapshot, type Snapshot } from "./snapshot.js";
+
+/** What is on disk. */
+export interface Recovered extends Snapshot {
+  /** The number of the log file to write next, and whether it exists. */
+  readonly file: number;
+  readonly isBegun: boolean;
+  /** The records of the last step that a kill kept out of the log. */
+  readonly untold: Rederiver["untold"];
+  /** Steps since the snapshot. */
+  readonly steps: number;
+  /** Damaged snapshots, which the log has made up for. */
+  readonly skipped: readonly string[];
+}
+
+/** The state before the first record. @param epoch - UTC, in whole milliseconds */
+export function firstSnapshot(epoch: Micros): Snapshot {
+  return { state: updateServer.create({ profile: "fixed", epoch }), seq: 0, at: 0 };
+}
+
+const epochOf = ({ header }: LogReader): Micros =>
+  Date.parse(String(header.origin.started)) * MILLISECOND;
+
+const RESTORE = "Restore the folder from a backup.";
+
+/** Reads a folder without changing it. Returns null if no service has run in it. @throws DataProblem */
+export function recover(folder: DataFolder): Recovered | null {
+  const skipped: string[] = [];
+  const snapshots = folder.numbers("snapshots");
+  let known: Recovered | null = null;
+  const fresh = { isBegun: false, untold: null, steps: 0, skipped };
+  for (const file of snapshots.toReversed()) {
+    const snapshot = readSnapshot(folder.file("snapshots", file));
+    if (snapshot === null) skipped.push(folder.file("snapshots", file));
+    else {
+      known = { ...snapshot, ...fresh, file };
+      break;
+    }
+  }
+  const last = Math.max(folder.numbers("log").at(-1) ?? 0, (snapshots.at(-1) ?? 0) - 1);
+  for (let file = known?.file ?? 1; file <= last; file++) {
+    const path = folder.file("log", file);
+    const opened = openLog(path);
+    const [problem] = opened.ok ? [] : opened.diagnostics;
+    const isNewest = file === last && (snapshots.at(-1) ?? 0) <= file;
+    // A kill has left the file without its header.
+    if (problem?.code === "E_LOG_TRUNCATED" && isNewest) break;
+    if (problem?.code === "E_FILE_UNREADABLE") {
+      const expected = "this part of the log, because there is no intact snapshot after it";
+      throw new DataProblem({
+        ...problem,
+        expected,
+        advice: `Check its permissions. If it is lost: ${RESTORE}`,
+      });
+    }
+    const reader = accept(opened);
+    try {
+      known = replay(reader, known ?? { ...firstSnapshot(epochOf(reader)), ...fresh, file });
+    } finally {
+      reader.close();
+    }
+    if (known.isBegun && !isNewest) {
+      throw DataProblem.at(
+        path,
+        "E_LOG_DAMAGED",
+        "a file that is cut short",
+        "its end record, because later files follow",
+        RESTORE,
+      );
+    }
+  }
+  return known;
+}
+
+function rederiverOf({ state }: Snapshot): Rederiver {
+  const rederiver = new Rederiver();
+  rederiver.restore("", updateServer, state);
+  return rederiver;
+}
+
+/** Steps the state through one file. The machine must give the answers that hosts got. */
+function replay(reader: LogReader, before: Recovered): Recovered {
+  const { path } = reader;
+  const { program, firstSeq } = reader.header.origin;
+  if (
+    program !== SERVICE_PROGRAM ||
+    firstSeq !== before.seq ||
+    epochOf(reader) !== before.state.service.config.epoch
+  ) {
+    const advice = "Don't mix the files of two folders, or of two backups.";
+    throw DataProblem.at(
+      path,
+      "E_LOG_HEADER",
+      "another log",
+      "the next part of this service's log",
+      advice,
+    );
+  }
+  const rederiver = rederiverOf(before);
+  const result = rederiver.pushAll(reader.records());
+  if (!result.ok) {
+    const { seq, recorded, derived } = result.divergence;
+    const advice = `Start the version that wrote it (${reader.createdBy?.version}), and stop it with SIGTERM. It then leaves a snapshot.`;
+    throw DataProblem.at(
+      path,
+      "E_LOG_VERSION",
+      `${recorded} at seq ${seq}`,
+      `what this version decides: ${derived}`,
+      advice,
+    );
+  }
+  const status = reader.status ?? reader.verify();
+  if (status.kind === "damaged") {
+    const advice = `${RESTORE} Or give up all later records: cut the file to ${status.place.offset} bytes, and move newer files away.`;
+    throw new DataProblem({ ...(logProblem(path, status) as Diagnostic), advice });
+  }
+  const isBegun = status.kind === "truncated";
+  return {
+    ...before,
+    seq: Math.max(before.seq, status.place.seq + 1),
+    at: Math.max(before.at, status.place.at),
+    file: before.file + (isBegun ? 0 : 1),
+    isBegun,
+    untold: rederiver.untold,
+    steps: before.steps + result.stimuli,
+  };
+}
+
+/** Reads the state of a service, which may be running, and the time of its last record. Null if there is none. @throws DataProblem */
+export function readServiceState(
+  path: string,
+): { readonly state: ServerState; readonly at: Micros } | null {
+  return recover(new DataFolder(path));
+}
+
+/** Returns what checks one file of a service's log; null if the file needs a snapshot that is not in its place. */
+export function rederiverFor(reader: LogReader): Rederiver | null {
+  const file = Number(reader.header.origin.file);
+  const folder = new DataFolder(dirname(dirname(resolve(reader.path))));
+  const snapshot =
+    file === 1 ? firstSnapshot(epochOf(reader)) : readSnapshot(folder.file("snapshots", file));
+  return snapshot && rederiverOf(snapshot);
+}

@@ -1,0 +1,133 @@
+import { readFileSync } from "node:fs";
+import { open, rename, rm, writeFile } from "node:fs/promises";
+import { dirname, join } from "node:path";
+import { Readable } from "node:stream";
+import { createGzip, gunzipSync } from "node:zlib";
+import { interned, type Micros } from "../../../core/kernel/index.js";
+import type { Instance } from "../../../core/update/index.js";
+import type { HostRecord, ServerState } from "../../../core/update-server/index.js";
+import { stateFromJson, stateToJson } from "../../live/index.js";
+import { syncFolder } from "../../logfile/index.js";
+import { DataProblem } from "./folder.js";
+
+// A snapshot is JSON lines in gzip, which has a checksum. The first line is the state without its hosts. Each other line has
+// some hosts of one application, so that neither side needs one huge text.
+
+const FORMAT = 1;
+const HOSTS_PER_LINE = 200;
+
+/** A state, and the place in the log where it holds. */
+export interface Snapshot {
+  readonly state: ServerState;
+  /** Of the next record. */
+  readonly seq: number;
+  readonly at: Micros;
+}
+
+function rowOf(instance: Instance, record: HostRecord) {
+  const { host, groupId, status, version, lastCheck, lastUpdateVersion, lastGranted } = instance;
+  const { createdAt, alias, isRenamed, address, heardAt, denial, refusal, boots, offers } = record;
+  return [
+    [host, groupId, status, version, lastCheck, lastUpdateVersion, lastGranted],
+    [instance.updateInProgress, instance.grantBootId],
+    [createdAt, alias, isRenamed, address, heardAt, denial, refusal, boots, offers, record.history],
+  ] as const;
+}
+
+type Row = ReturnType<typeof rowOf>;
+
+function hostOf(row: Row): readonly [Instance, HostRecord] {
+  const [host, group, status, version, lastCheck, lastUpdateVersion, lastGranted] = row[0];
+  const [updateInProgress, grantBootId] = row[1];
+  const [createdAt, alias, isRenamed, address, heardAt, denial, refusal, boots, offers, history] =
+    row[2];
+  return [
+    {
+      host,
+      groupId: interned(group),
+      status,
+      version,
+      lastCheck,
+      lastUpdateVersion,
+      lastGranted,
+      updateInProgress,
+      grantBootId,
+    },
+    { createdAt, alias, isRenamed, address, heardAt, denial, refusal, boots, offers, history },
+  ];
+}
+
+function mapValues<Value>(
+  map: ReadonlyMap<string, Value>,
+  fieldsOf: (value: Value) => Partial<Value>,
+): Map<string, Value> {
+  return new Map([...map].map(([key, value]) => [key, { ...value, ...fieldsOf(value) }]));
+}
+
+/** Copies a state into the lines of a snapshot. The counts of groups are left out, because they follow from the hosts. */
+export function encodeSnapshot({ state, seq, at }: Snapshot): Buffer[] {
+  const line = (value: unknown): Buffer => Buffer.from(`${JSON.stringify(value)}\n`);
+  const applications = mapValues(state.service.applications, ({ groups }) => ({
+    instances: new Map(),
+    groups: mapValues(groups, () => ({ counts: null })),
+  }));
+  const apps = mapValues(state.apps, () => ({ hosts: new Map() }));
+  const rest = stateToJson({ ...state, apps, service: { ...state.service, applications } });
+  const lines = [line({ format: FORMAT, seq, at, state: rest })];
+  for (const { id, instances } of state.service.applications.values()) {
+    const records = state.apps.get(id)?.hosts;
+    const rows: Row[] = [];
+    for (const instance of instances.values()) {
+      rows.push(rowOf(instance, records?.get(instance.host) as HostRecord));
+      if (rows.length === HOSTS_PER_LINE) lines.push(line([id, rows.splice(0)]));
+    }
+    lines.push(line([id, rows]));
+  }
+  return lines;
+}
+
+/** Writes a snapshot whole or not at all. Only one may be written at a time. */
+export async function writeSnapshot(path: string, lines: readonly Buffer[]): Promise<void> {
+  const draft = join(dirname(path), ".draft");
+  const file = await open(draft, "w", 0o600);
+  try {
+    await writeFile(file, Readable.from(lines).pipe(createGzip({ level: 1, chunkSize: 1 << 18 })));
+    await file.sync();
+    await rename(draft, path);
+    syncFolder(dirname(path));
+  } finally {
+    await file.close();
+    await rm(draft, { force: true });
+  }
+}
+
+/** Returns null if the file is missing or damaged. @throws DataProblem if a newer version wrote it */
+export function readSnapshot(path: string): Snapshot | null {
+  try {
+    const bytes = gunzipSync(readFileSync(path));
+    let offset = 0;
+    const nextLine = () => {
+      const start = offset;
+      offset = bytes.indexOf(0x0a, start) + 1;
+      return JSON.parse(bytes.toString("utf8", start, offset));
+    };
+    const { format, seq, at, state: rest } = nextLine();
+    if (format > FORMAT) {
+      const advice = "Use the version of Orrery that wrote it, or a newer one.";
+      throw DataProblem.at(path, "E_LOG_VERSION", `format ${format}`, `format ${FORMAT}`, advice);
+    }
+    if (format !== FORMAT) return null;
+    const state = stateFromJson(rest) as ServerState;
+    while (offset < bytes.length) {
+      const [appId, rows]: [string, Row[]] = nextLine();
+      for (const [instance, record] of rows.map(hostOf)) {
+        state.service.applications.get(appId)?.instances.set(instance.host, instance);
+        state.apps.get(appId)?.hosts.set(instance.host, record);
+      }
+    }
+    return { state, seq, at };
+  } catch (error) {
+    if (error instanceof DataProblem) throw error;
+    return null;
+  }
+}

@@ -12,6 +12,7 @@ export * as fields from "./fields.js";
 export { HttpProblem, problemOf } from "./problem.js";
 export { clientAddress, Networks, type TrustedProxy } from "./proxy.js";
 export { read } from "./read.js";
+export { OPERATOR_CHANGES } from "./schemas.js";
 export { type Certificate, serveWeb, type WebOptions, type WebServer } from "./server.js";
 export type { DashboardSource } from "./source.js";
 export { memoryToken, TOKEN_NAME, TokenFolder } from "./tokens.js";

@@ -131,6 +131,8 @@ const CHANGES = {
 
 const kindOfChange = z.object({ kind: z.object(CHANGES).keyof() });
 
+export const OPERATOR_CHANGES: readonly OperatorChange["kind"][] = kindOfChange.shape.kind.options;
+
 /** @throws HttpProblem */
 export function readChange(body: unknown): OperatorChange {
   return read<OperatorChange>(CHANGES[read(kindOfChange, body).kind], body);

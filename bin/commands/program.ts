@@ -126,6 +126,11 @@ const COMMANDS: Readonly<Record<string, Entry>> = {
     summary: "rehearse an OS update of your hosts, then carry it out",
     load: async () => (await import("./rollout/rollout.js")).rolloutCommand(),
   },
+  "update-service": {
+    group: REAL,
+    summary: "run an update service for your hosts, with a web interface",
+    load: async () => (await import("./update-service/command.js")).updateServiceCommand(),
+  },
   scenario: {
     group: REAL,
     summary: "write a scenario that begins as real hosts are",

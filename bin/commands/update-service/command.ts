@@ -1,0 +1,74 @@
+import { Command, Option } from "commander";
+import { DAY } from "../../../core/kernel/index.js";
+import { DEFAULT_SETTINGS } from "../../../core/update-server/index.js";
+import { collect, guarded } from "../live-flags.js";
+import { readOptions, type ServiceFlags } from "./options.js";
+import { runService } from "./run.js";
+import { tokenCommand } from "./token.js";
+
+const HELP = `
+The first start prints an admin token. Files in the data folder's payloads/ are served to hosts.
+SIGHUP reads the certificate again. Stop the service with ^C or SIGTERM.
+
+Examples:
+  orrery update-service --data ./updates
+  orrery update-service --data ./updates --listen 0.0.0.0:8443 --tls-cert cert.pem --tls-key key.pem
+  orrery update-service token add grafana --role viewer --data ./updates
+
+Exit codes: 0 stopped; 2 bad option, address in use, or the data folder cannot be used.`;
+
+/** `orrery update-service`: tells real hosts when to update and when to reboot. */
+export function updateServiceCommand(): Command {
+  const { expireAfter, hostsMax } = DEFAULT_SETTINGS;
+  return new Command("update-service")
+    .description("run an update service with a web interface, for Flatcar and Fedora CoreOS")
+    .enablePositionalOptions()
+    .option("--data <folder>", "folder of the log, the tokens and the payloads (required)")
+    .option("--listen <address>", "HOST:PORT, or PORT on 127.0.0.1 (0: any free port)", "8000")
+    .option("--url <url>", "address under which hosts and people reach the service")
+    .option("--tls-cert <file>", "serve over TLS with this certificate (PEM)")
+    .option("--tls-key <file>", "key of --tls-cert (PEM)")
+    .option(
+      "--proxy <network>",
+      "trust the headers of a reverse proxy at this address",
+      collect,
+      [],
+    )
+    .option("--proxy-user-header <name>", "header in which the proxy names the user")
+    .option(
+      "--proxy-admin <user>",
+      "a user of the proxy who is an admin, and no viewer",
+      collect,
+      [],
+    )
+    .option("--upstream <url>", "look for new releases at this Omaha server")
+    .option("--upstream-every <duration>", "time between two looks", "1h")
+    .addOption(
+      new Option("--upstream-releases <mode>", "what to do with a new release")
+        .choices(["wait", "approve", "publish"])
+        .default("wait"),
+    )
+    .addOption(
+      new Option("--webhook <url>", "post to this URL when a rollout halts or stalls").env(
+        "ORRERY_WEBHOOK",
+      ),
+    )
+    .option("--etcd-cacert <file>", "certificate authority of the etcd of reboot groups (PEM)")
+    .option("--etcd-cert <file>", "client certificate for that etcd (PEM)")
+    .option("--etcd-key <file>", "key of --etcd-cert (PEM)")
+    .option(
+      "--expire-after <duration>",
+      "forget hosts that are silent for so long",
+      `${expireAfter / DAY}d`,
+    )
+    .option("--max-hosts <n>", "register no more hosts than this", String(hostsMax))
+    .option("--max-rate <n>", "requests of hosts per second from one address (0: no limit)", "1000")
+    .option("--keep <size>", "delete the oldest parts of the log beyond this size", "2GB")
+    .addOption(
+      new Option("--speed <n>", "scale the clock, for simulated hosts").default("1").hideHelp(),
+    )
+    .addOption(new Option("--snapshot-after <n>", "checks between two snapshots").hideHelp())
+    .addCommand(tokenCommand())
+    .addHelpText("after", HELP)
+    .action((flags: ServiceFlags) => guarded(() => runService(readOptions(flags))));
+}

@@ -1,0 +1,168 @@
+import { Networks, type TrustedProxy } from "../../../adapters/web/index.js";
+import { DAY, HOUR, MILLISECOND, type Micros, SECOND } from "../../../core/kernel/index.js";
+import { readSize } from "../../../sim/scenario/index.js";
+import { readCountFlag, readDurationFlag, readTls, refuse } from "../live-flags.js";
+import { readPlace } from "../web/listen.js";
+
+export interface ServiceFlags {
+  readonly data?: string;
+  readonly listen: string;
+  readonly url?: string;
+  readonly tlsCert?: string;
+  readonly tlsKey?: string;
+  readonly proxy: readonly string[];
+  readonly proxyUserHeader?: string;
+  readonly proxyAdmin: readonly string[];
+  readonly upstream?: string;
+  readonly upstreamEvery: string;
+  readonly upstreamReleases: "wait" | "approve" | "publish";
+  readonly webhook?: string;
+  readonly etcdCacert?: string;
+  readonly etcdCert?: string;
+  readonly etcdKey?: string;
+  readonly expireAfter: string;
+  readonly maxHosts: string;
+  readonly maxRate: string;
+  readonly keep: string;
+  readonly speed: string;
+  readonly snapshotAfter?: string;
+}
+
+export type ServiceOptions = Readonly<ReturnType<typeof readOptions>>;
+
+const ETCD_FLAGS = { cacert: "--etcd-cacert", cert: "--etcd-cert", key: "--etcd-key" };
+
+/** Checks all options before anything is created. @throws FlagError */
+export function readOptions(flags: ServiceFlags) {
+  const { etcdCacert: cacert = "", etcdCert: cert = "", etcdKey: key = "", snapshotAfter } = flags;
+  const speed = readCountFlag("--speed", flags.speed, 1, 10_000);
+  const upstream = readUrl("--upstream", flags.upstream);
+  const every = readSpan("--upstream-every", flags.upstreamEvery, [SECOND, 7 * DAY], "1s to 7d");
+  return {
+    data: readData(flags),
+    place: readPlace({
+      listen: { flag: "--listen", value: flags.listen },
+      cert: { flag: "--tls-cert", value: flags.tlsCert },
+      key: { flag: "--tls-key", value: flags.tlsKey },
+    }),
+    publicUrl: readPublicUrl(flags.url),
+    proxy: readProxy(flags),
+    upstream: upstream && {
+      url: upstream,
+      intervalMs: every / MILLISECOND,
+      mode: flags.upstreamReleases,
+    },
+    webhook: readUrl("--webhook", flags.webhook),
+    etcdTls: readTls({ cacert, cert, key }, ETCD_FLAGS),
+    rate: readCountFlag("--max-rate", flags.maxRate, 0, 1_000_000) * speed || undefined,
+    settings: {
+      // A host would expire between two of its checks, and lose its place.
+      expireAfter: readSpan(
+        "--expire-after",
+        flags.expireAfter,
+        [2 * HOUR, 3_650 * DAY],
+        "2h to 3650d",
+      ),
+      hostsMax: readCountFlag("--max-hosts", flags.maxHosts, 1, 1_000_000),
+    },
+    store: {
+      speed,
+      keepBytes:
+        readSize(flags.keep) ??
+        refuse("E_FLAG", "--keep", JSON.stringify(flags.keep), "a size", "Write 500MB or 2GB"),
+      ...(snapshotAfter !== undefined && {
+        snapshotAfter: readCountFlag("--snapshot-after", snapshotAfter, 1, 1_000_000),
+      }),
+    },
+  };
+}
+
+/** @throws FlagError */
+export function readData({ data }: Pick<ServiceFlags, "data">): string {
+  return (
+    data ||
+    refuse("E_FLAG", "--data", "no folder", "the folder of the service", "Add --data ./updates")
+  );
+}
+
+function readSpan(
+  flag: string,
+  text: string,
+  [low, high]: readonly [Micros, Micros],
+  range: string,
+): Micros {
+  const duration = readDurationFlag(flag, text);
+  if (duration >= low && duration <= high) return duration;
+  return refuse(
+    "E_FLAG",
+    flag,
+    JSON.stringify(text),
+    `a duration from ${range}`,
+    "Omit it for the default",
+  );
+}
+
+function readUrl(flag: string, text: string | undefined): URL | undefined {
+  if (!text) return undefined;
+  if (/^https?:\/\//i.test(text) && URL.canParse(text)) return new URL(text);
+  return refuse("E_FLAG", flag, JSON.stringify(text), "a URL", "Begin it with https:// or http://");
+}
+
+function readPublicUrl(text: string | undefined): URL | undefined {
+  const url = readUrl("--url", text);
+  if (url === undefined || url.href === url.origin + url.pathname) return url;
+  return refuse(
+    "E_FLAG",
+    "--url",
+    "a user, a query or a fragment",
+    "an address such as https://updates.example.com",
+    "Remove it",
+  );
+}
+
+function readProxy({
+  proxy,
+  proxyUserHeader: header,
+  proxyAdmin: admins,
+}: ServiceFlags): TrustedProxy | undefined {
+  if (header === undefined && admins.length > 0) {
+    refuse(
+      "E_FLAG",
+      "--proxy-admin",
+      "no --proxy-user-header",
+      "the header that names users",
+      "Add it, such as X-Forwarded-User",
+    );
+  }
+  if (header !== undefined && proxy.length === 0) {
+    refuse(
+      "E_FLAG",
+      "--proxy-user-header",
+      "no --proxy",
+      "the address that may send this header",
+      "Add it, such as --proxy 127.0.0.1",
+    );
+  }
+  if (header !== undefined && !/^[\w-]+$/.test(header)) {
+    refuse(
+      "E_FLAG",
+      "--proxy-user-header",
+      JSON.stringify(header),
+      "the name of a header",
+      "Write X-Forwarded-User",
+    );
+  }
+  const from = new Networks();
+  for (const network of proxy) {
+    if (from.add(network)) continue;
+    refuse(
+      "E_FLAG",
+      "--proxy",
+      JSON.stringify(network),
+      "an IP address or a network",
+      "Write 127.0.0.1 or 10.0.0.0/24",
+    );
+  }
+  const login = header === undefined ? null : { header: header.toLowerCase(), admins };
+  return proxy.length === 0 ? undefined : { from, login };
+}

@@ -1,0 +1,160 @@
+import { once } from "node:events";
+import { mkdirSync } from "node:fs";
+import { join } from "node:path";
+import { isDeepStrictEqual } from "node:util";
+import { Router } from "express";
+import {
+  adminApi,
+  DataProblem,
+  followUpstream,
+  hostRoutes,
+  monitoring,
+  notifyWebhook,
+  PayloadFolder,
+  type ServicePort,
+  StoredService,
+} from "../../../adapters/update-service/index.js";
+import type { WebServer } from "../../../adapters/web/index.js";
+import { DAY } from "../../../core/kernel/index.js";
+import { FLATCAR_APP_ID, firstChanges } from "../../../core/update-server/index.js";
+import { printable } from "../../../core/view/index.js";
+import { ServiceForecaster } from "../../../sim/plan/index.js";
+import { zoneTable } from "../../../sim/scenario/index.js";
+import { EXIT } from "../exit.js";
+import { Interruption } from "../interruption.js";
+import { FlagError } from "../live-flags.js";
+import { reportError, surviveErrors } from "../serve/report.js";
+import { listenAt, renewCertificate } from "../web/listen.js";
+import type { ServiceOptions } from "./options.js";
+import { keepBands, ownChange, type Service, sourceOf, troublesOf } from "./source.js";
+import { inDataFolder, tokensOf } from "./token.js";
+
+/** A group's time zone is known for so long after its policy was saved. */
+const ZONE_SPAN = 3_653 * DAY;
+
+const UPKEEP_MS = 1_000;
+
+const say = (text: string): void => console.error(printable(text));
+
+/** Runs the service until it gets a signal. @throws FlagError */
+export async function runService(options: ServiceOptions): Promise<number> {
+  const { signal } = new Interruption();
+  const stopped = once(signal, "abort");
+  const port = openStore(options);
+  const payloads = new PayloadFolder(join(options.data, "payloads"));
+  const service: Service = { port, payloads, forecaster: new ServiceForecaster(), errands: {} };
+  let server: WebServer | undefined;
+  try {
+    inDataFolder(options.data, () => mkdirSync(payloads.path, { recursive: true }));
+    await prepare(port, options);
+    server = await listen(service, options);
+    const url = options.publicUrl?.href.replace(/\/$/, "") ?? server.url;
+    greet(port, options, server, url);
+    surviveErrors();
+    const stop = startErrands(service, options, url);
+    await stopped;
+    stop();
+    return EXIT.held;
+  } finally {
+    service.forecaster.close();
+    await server?.close();
+    await port.close();
+  }
+}
+
+function openStore({ data, store }: ServiceOptions): StoredService {
+  const onLost = (error: unknown): never => {
+    say(error instanceof Error ? error.message : String(error));
+    process.exit(EXIT.badInput);
+  };
+  const zones = (name: string, start: number) => zoneTable(name, start, ZONE_SPAN);
+  try {
+    return inDataFolder(
+      data,
+      () => new StoredService(data, { ...store, zones, warn: say, onLost }),
+    );
+  } catch (error) {
+    throw error instanceof DataProblem ? new FlagError(error.diagnostic) : error;
+  }
+}
+
+/** Gives a new service its catalog, in one write, and each one the settings of this start. */
+async function prepare(port: ServicePort, { settings }: ServiceOptions): Promise<void> {
+  const changes = port.state.activity.length === 0 ? firstChanges() : [];
+  if (!isDeepStrictEqual(port.state.settings, settings))
+    changes.push({ kind: "configure", settings });
+  await Promise.all(changes.map((change) => ownChange(port, change)));
+}
+
+async function listen(service: Service, options: ServiceOptions): Promise<WebServer> {
+  const { port, payloads, errands } = service;
+  const { place, proxy, publicUrl, rate, etcdTls } = options;
+  const server = await listenAt(place, {
+    proxy,
+    publicUrl,
+    tokens: tokensOf(options.data),
+    source: sourceOf(service),
+    before: hostRoutes(port, { proxy, publicUrl, rate, etcdTls, onError: reportError }),
+    open: Router().use(monitoring(port, errands), payloads.routes()),
+    api: adminApi(port),
+  });
+  if (place.tls !== undefined) process.on("SIGHUP", () => renewCertificate(server, place));
+  return server;
+}
+
+function greet(
+  { state }: ServicePort,
+  { data, publicUrl }: ServiceOptions,
+  server: WebServer,
+  url: string,
+): void {
+  const tokens = tokensOf(data);
+  const token = inDataFolder(data, () =>
+    tokens.exists ? null : tokens.add({ name: "admin", role: "admin" }),
+  );
+  const [group] = state.apps.get(FLATCAR_APP_ID)?.groups.values() ?? [];
+  const lines = [
+    `listening on   ${server.url}`,
+    `web interface  ${url}/${token === null ? "" : `#token=${token}`}`,
+    token === null
+      ? "admin token    was shown at the first start; 'orrery update-service token add' makes another"
+      : `admin token    ${token} (shown only now)`,
+    "",
+    "For /etc/flatcar/update.conf:",
+    `SERVER=${url}/v1/update/`,
+    `GROUP=${group?.spec.track ?? "stable"}`,
+  ];
+  if (server.isLoopback && publicUrl === undefined)
+    lines.push("", "Only this machine can connect. For hosts, add --listen 0.0.0.0:8000.");
+  console.log(lines.map(printable).join("\n"));
+}
+
+/** Starts what runs beside the requests. Returns the function that stops it. */
+function startErrands(service: Service, options: ServiceOptions, url: string): () => void {
+  const { port, errands } = service;
+  const { webhook, upstream } = options;
+  if (webhook !== undefined)
+    errands.webhook = notifyWebhook(port, { url: webhook, pageUrl: `${url}/` });
+  if (upstream !== undefined) errands.upstream = followUpstream(port, upstream);
+  const subscription = keepBands(service);
+  subscription.add(
+    port.facts.subscribe((fact) => {
+      if (fact.kind === "server.changed") say(`${fact.author} ${fact.text}`);
+      if (fact.kind === "server.rollout")
+        say(`rollout ${fact.rollout} of ${fact.version} to ${fact.group}: ${fact.event}`);
+    }),
+  );
+  let known: readonly string[] = [];
+  const timer = setInterval(() => {
+    const troubles = troublesOf(service);
+    for (const trouble of troubles) if (!known.includes(trouble)) say(trouble);
+    known = troubles;
+    // The disk may have been full at the start.
+    void prepare(port, options);
+  }, UPKEEP_MS);
+  return () => {
+    clearInterval(timer);
+    subscription.unsubscribe();
+    for (const errand of Object.values(errands)) errand.close();
+  };
+}

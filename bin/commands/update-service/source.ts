@@ -1,0 +1,73 @@
+import type { Subscription } from "rxjs";
+import {
+  type PayloadFolder,
+  type ServicePort,
+  Unavailable,
+} from "../../../adapters/update-service/index.js";
+import { type DashboardSource, OPERATOR_CHANGES } from "../../../adapters/web/index.js";
+import { hostPage, hostView, rolloutView, serviceOverview } from "../../../core/dashboard/index.js";
+import { type Change, isFull } from "../../../core/update-server/index.js";
+import type { ServiceForecaster } from "../../../sim/plan/index.js";
+
+/** The parts of a running service. */
+export interface Service {
+  readonly port: ServicePort;
+  readonly forecaster: ServiceForecaster;
+  readonly payloads: PayloadFolder;
+  /** The webhook and the upstream, as far as they run. */
+  readonly errands: Record<string, { readonly problem: string | null; close(): void }>;
+}
+
+/** Returns what is wrong besides the log, in sentences. */
+export function troublesOf({ port, errands }: Service): string[] {
+  const { hostsMax } = port.state.settings;
+  const full = `The limit of ${hostsMax} hosts is reached, so new ones get no update. Raise --max-hosts.`;
+  return [
+    ...(isFull(port.state) ? [full] : []),
+    ...Object.values(errands).flatMap(({ problem }) => problem ?? []),
+  ];
+}
+
+/** Returns what the web interface shows of a service. */
+export function sourceOf(service: Service): DashboardSource {
+  const { port, forecaster, payloads } = service;
+  return {
+    overview: () => ({
+      mode: "service",
+      title: "Update service",
+      changes: OPERATOR_CHANGES,
+      hasForecasts: true,
+      problems: [...(port.problem === null ? [] : [port.problem]), ...troublesOf(service)],
+      ...serviceOverview(port.state, port.now()),
+    }),
+    rollout: (id) => rolloutView(port.state, id, port.now()),
+    hosts: (query) => hostPage(port.state, query, port.now()),
+    host: (appId, id) => hostView(port.state, appId, id, port.now()),
+    change: (change, author) => port.ask({ kind: "change", change, author }),
+    forecast: (question, signal) => forecaster.forecast(port.state, port.now(), question, signal),
+    payloads,
+  };
+}
+
+/** Makes a change of the service's own. Returns false if the log cannot be written. */
+export async function ownChange(port: ServicePort, change: Change): Promise<boolean> {
+  try {
+    return (await port.ask({ kind: "change", change, author: "orrery" })).ok;
+  } catch (error) {
+    if (error instanceof Unavailable) return false;
+    throw error;
+  }
+}
+
+/** Stores the planner's forecast with each rollout when it first runs, so that its progress can be compared with it. */
+export function keepBands({ port, forecaster }: Service): Subscription {
+  const forecast = async (rollout: number): Promise<void> => {
+    if (port.state.rollouts.get(rollout)?.band !== null) return;
+    const band = await forecaster.band(port.state, port.now(), rollout);
+    if (band !== null) await ownChange(port, { kind: "set-forecast", rollout, band });
+  };
+  for (const id of port.state.rollouts.keys()) void forecast(id);
+  return port.facts.subscribe((fact) => {
+    if (fact.kind === "server.rollout") void forecast(fact.rollout);
+  });
+}

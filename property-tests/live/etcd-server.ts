@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { reservePorts } from "../../adapters/serve/index.js";
+import { freeze } from "./freeze.js";
 
 /** Options of a real etcd member. */
 export interface EtcdServerOptions {
@@ -120,7 +121,8 @@ export class EtcdServer {
 
   /** Pauses (SIGSTOP) or resumes the process. A paused member keeps its connections, but does not respond. */
   freeze(frozen: boolean): void {
-    this.#child?.kill(frozen ? "SIGSTOP" : "SIGCONT");
+    if (frozen && this.#child !== null) freeze(this.#child);
+    else this.#child?.kill("SIGCONT");
   }
 
   async remove(): Promise<void> {

@@ -16,6 +16,7 @@ import { fromBytes } from "../../core/go/index.js";
 import { EtcdServer } from "./etcd-server.js";
 import { exchange, transportTo } from "./fleet-api.js";
 import { buildFleet } from "./fleetctl.js";
+import { freeze } from "./freeze.js";
 
 /** A call of the real registry, in the format of the Go program. */
 export interface MuxCommand {
@@ -135,7 +136,8 @@ export class RealMux {
 
   /** Pauses (SIGSTOP) or resumes the process. While paused, its TCP connections stay open but it does not respond. */
   freeze(frozen: boolean): void {
-    this.#child.kill(frozen ? "SIGSTOP" : "SIGCONT");
+    if (frozen) freeze(this.#child);
+    else this.#child.kill("SIGCONT");
   }
 
   async stop(): Promise<void> {

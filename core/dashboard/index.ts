@@ -8,6 +8,7 @@
  * The projections of a service change nothing of its state but the cache `Group.counts`.
  */
 
+export { DrivenRollout } from "./driven.js";
 export { hostPage, hostView } from "./hosts.js";
 export type {
   AppView,

@@ -12,6 +12,7 @@ import {
   type Ending,
   failureOf,
   isHeld,
+  isPaused,
   isReady,
   isServing,
   isSilent,
@@ -22,6 +23,7 @@ import {
   wait,
   windDown,
 } from "./state.js";
+import { steer } from "./steer.js";
 import { beginUpdate, continueUpdate } from "./steps.js";
 import { turns } from "./turn.js";
 
@@ -89,6 +91,9 @@ function receive(context: Context, stimulus: RolloutStimulus): void {
         detail: "it was told to stop",
       });
       return;
+    case "steer":
+      steer(context, stimulus);
+      return;
     case "timer":
       if (stimulus.timer === "wake") state.wakeAt = null;
       else {
@@ -135,7 +140,7 @@ function advance(context: Context): void {
   const { state } = context;
   windDown(context, haltedBy(context, false));
   if (!state.isFenced && watchRivals(context)) {
-    state.isFenced = state.ending?.cause === "interrupted";
+    state.isFenced = ["interrupted", "aborted"].includes(state.ending?.cause ?? "");
     if (!state.isFenced) return;
   }
   if (!state.isFenced) {
@@ -232,6 +237,7 @@ function admit(context: Context): void {
     windDown(context, haltedBy(context, true) ?? skipped[0] ?? (first === undefined ? done : rest));
     return;
   }
+  if (isPaused(state)) return;
   if (first.at > now) {
     state.turnAt = first.at;
     for (const host of todo) host.survey = null;
@@ -267,6 +273,7 @@ function watchProgress(context: Context): void {
   const isHeldUp = ({ waiting }: Tracked) => reasons.includes(waiting?.reason ?? "");
   const isMoving =
     state.turnAt !== null ||
+    (isPaused(state) && updating(context).length === 0) ||
     state.hosts.some((host) => host.silence !== null && !isSilent(context, host)) ||
     updating(context).some((host) => isHeld(state, host) && !isHeldUp(host));
   state.blockedSince = isMoving ? null : (state.blockedSince ?? now);

@@ -166,10 +166,20 @@ export type RolloutEffect = HostEffect | NodeEffect | TimerEffect;
  */
 export type ChangeResult = "ok" | "failed" | "fenced" | "stale" | "unknown";
 
+/**
+ * What an operator asks for. As after `stop`, a pause and an abort begin no further host, disarm those that have not
+ * rebooted, and finish the others. In a pause the driver keeps its claims, and the time of the waves stands still.
+ */
+export interface Steer {
+  readonly action: "pause" | "resume" | "abort";
+  readonly author: string;
+}
+
 export type RolloutStimulus =
   | { readonly kind: "start" }
   /** Begin no further host, finish those that have rebooted, and end. */
   | { readonly kind: "stop" }
+  | ({ readonly kind: "steer" } & Steer)
   | ({ readonly kind: "looked" } & Sight)
   /** `problem` is "" if the gate passed. */
   | { readonly kind: "checked"; readonly host: string; readonly problem: string }
@@ -192,6 +202,7 @@ export type EndCause =
   | "silent"
   | "blocked"
   | "interrupted"
+  | "aborted"
   | "no-wave"
   | "unsupported"
   | "agent"
@@ -242,6 +253,7 @@ export type RolloutFact =
       readonly hosts: readonly string[];
     }
   | { readonly kind: "rollout.took-over"; readonly driver: string }
+  | ({ readonly kind: "rollout.steered"; readonly version: string } & Steer)
   | ({ readonly kind: "rollout.step"; readonly step: Step["kind"] } & OfHost)
   | ({ readonly kind: "rollout.installed"; readonly took: Micros | null } & OfHost)
   /** `took`: from the reboot to the first answer of the new boot. */

@@ -26,7 +26,11 @@ export type {
   RolloutStimulus,
   Sight,
   Step,
+  WaitReason,
 } from "./events.js";
 export { type Preview, preview } from "./preview.js";
+export { type Place, queueOf } from "./queue.js";
 export { fingerprint } from "./refusal.js";
-export type { DriverState } from "./state.js";
+export { type DriverState, failureOf, isPaused, isSilent, standingOf } from "./state.js";
+export { steeringOf } from "./steer.js";
+export { wavesStart } from "./turn.js";

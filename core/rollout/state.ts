@@ -55,6 +55,8 @@ export interface Tracked {
   /** Whether the way back failed too, so that no step is left. */
   isAbandoned: boolean;
   waiting: { readonly reason: WaitReason; readonly detail: string } | null;
+  /** A pause has begun to disarm it. That is finished even after a resume, because its drain is void. */
+  isWithdrawn?: true;
   /** Absent unless the driver drains nodes. */
   readonly node?: TrackedNode;
 }
@@ -95,6 +97,8 @@ export interface DriverState {
   blockedSince: Micros | null;
   /** When the timer `wake` expires. */
   wakeAt: Micros | null;
+  /** Since when it is paused, and how long the earlier pauses took. Absent until the first one. */
+  pause?: { readonly since: Micros | null; readonly earlier: Micros };
 }
 
 /** The arguments of one step of the machine. */
@@ -125,6 +129,10 @@ export function isOpen(note: Note | null): boolean {
   return note !== null && note.phase !== "confirmed" && note.phase !== "failed";
 }
 
+export function isPaused({ pause, ending }: DriverState): boolean {
+  return pause?.since != null && ending === null;
+}
+
 export function isHeld({ config }: DriverState, host: Tracked): boolean {
   return host.claim?.driver === config.driver;
 }
@@ -134,7 +142,7 @@ export function isReady(host: Tracked): boolean {
   return host.pending === null && host.dueAt === null && host.silence === null;
 }
 
-export function isSilent({ state, now }: Context, host: Tracked): boolean {
+export function isSilent({ state, now }: Omit<Context, "out">, host: Tracked): boolean {
   const since = Math.min(host.silence?.since ?? now, host.stuckSince ?? now);
   return now - since >= state.config.policy.silentAfter;
 }

@@ -4,7 +4,7 @@ import { change, type Subject } from "./change.js";
 import { isDrained, nodeProblem, uncordoned } from "./drain.js";
 import type { Failure, Note, Step } from "./events.js";
 import { isAway, isSurveyed, quorumProblem } from "./quorum.js";
-import { type Context, isServing, isSilent, type Tracked, wait } from "./state.js";
+import { type Context, isPaused, isServing, isSilent, type Tracked, wait } from "./state.js";
 import { rolloutStart, windowOpensAt } from "./turn.js";
 
 /** A host that still runs so long after its reboot was noted is told again. The boot id makes that safe. */
@@ -41,6 +41,7 @@ export function beginUpdate(context: Context, host: Tracked, status: HostStatus)
   const from = version === "" ? "" : (bootedSlot(status)?.name ?? "");
   const old = host.note;
   host.failure = null;
+  delete host.isWithdrawn;
   const last = old?.failure == null ? [] : [{ version: old.version, ...old.failure }];
   const earlier = [...last, ...(old?.earlier ?? [])]
     .filter((failed) => failed.version !== version)
@@ -117,8 +118,12 @@ function stage(subject: Subject, note: Note): void {
   const { state, host, status } = subject;
   const { version } = note;
   const armed = armedSlot(status);
+  if (isPaused(state)) host.isWithdrawn = true;
   const isWanted =
-    state.ending === null && host.node?.gaveUp == null && version === state.config.version;
+    state.ending === null &&
+    !host.isWithdrawn &&
+    host.node?.gaveUp == null &&
+    version === state.config.version;
   const hasNewError = status.installError !== "" && status.installError !== note.oldError;
   if (note.phase === "rebooting") reboot(subject, note);
   else if (note.phase === "installing" && hasNewError) {

@@ -1,5 +1,5 @@
 import type { Micros } from "../kernel/index.js";
-import { durationToStartNs, zoneOf } from "../update/index.js";
+import { durationToStartNs, type Wave, zoneOf } from "../update/index.js";
 import type { WaitReason } from "./events.js";
 import { type Context, type DriverState, isOpen, standingOf, type Tracked } from "./state.js";
 
@@ -22,6 +22,17 @@ export function rolloutStart({ config, hosts, startedAt }: DriverState): Micros 
   return start;
 }
 
+/** The time from which the waves count, on the machine's clock. Pauses of this driver move it. */
+export function wavesStart(state: DriverState, now: Micros): Micros {
+  const { since = null, earlier = 0 } = state.pause ?? {};
+  return rolloutStart(state) - state.config.epoch + earlier + (now - (since ?? now));
+}
+
+/** How many of its hosts a wave lets begin, with those of earlier waves. */
+export function placesOf({ hosts }: DriverState, { share, machines }: Wave): number {
+  return Math.ceil((share * (machines ?? hosts).length) / ALL);
+}
+
 /** The first time from `at` on that is inside the reboot window. */
 export function windowOpensAt({ config }: DriverState, at: Micros): Micros {
   const { window, zone } = config.policy;
@@ -34,15 +45,15 @@ export function windowOpensAt({ config }: DriverState, at: Micros): Micros {
  * Returns the turn of hosts that have not begun. Shares count hosts instead of hashing their names as the update service
  * does, so that a small wave has a host, and the leader can be last.
  */
-export function turns({ state, now }: Context): (host: Tracked) => Turn {
+export function turns({ state, now }: Omit<Context, "out">): (host: Tracked) => Turn {
   const { policy, epoch, version } = state.config;
   const begun = state.hosts.filter(
     (host) => !["todo", "unknown"].includes(standingOf(state, host)),
   );
-  const start = rolloutStart(state) - epoch;
-  const open = policy.waves.filter(({ share, machines }) => {
-    const count = begun.filter(({ name }) => machines?.includes(name) ?? true).length;
-    return count < Math.ceil((share * (machines ?? state.hosts).length) / ALL);
+  const start = wavesStart(state, now);
+  const open = policy.waves.filter((wave) => {
+    const count = begun.filter(({ name }) => wave.machines?.includes(name) ?? true).length;
+    return count < placesOf(state, wave);
   });
   const waveAge = ({ name }: Tracked): Micros => {
     if (policy.waves.length > 0) {

@@ -6,6 +6,8 @@
  * for (const line of rehearse(sights, config).lines) console.log(line);
  * ```
  */
+
+export { bandOf } from "./band.js";
 export {
   durationsOfRollout,
   type KnownDurations,

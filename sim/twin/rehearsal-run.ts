@@ -63,6 +63,8 @@ export interface TrialResult {
   /** Hosts on which an installation or a reboot began, in this order. */
   readonly begun: readonly string[];
   readonly updated: number;
+  /** When each of them was done. */
+  readonly doneAt: readonly Micros[];
   /** What became of the hosts that were begun and not updated. */
   readonly fate: "old-slot" | "new-slot" | "down" | null;
   readonly hasKeptQuorum: boolean;
@@ -110,6 +112,7 @@ export class Stand {
   run(trial: Trial, isOver: () => boolean): TrialResult {
     const scenario = this.#scenarioFor(trial);
     const facts: (RolloutFact & { readonly at: Micros })[] = [];
+    const doneAt: Micros[] = [];
     let hasKeptQuorum = true;
     let simulation: Simulation | null = null;
     const record = ({ kind, data, at }: LogRecord): void => {
@@ -120,6 +123,7 @@ export class Stand {
         this.#cutPower(simulation, simulation.nodeNamed(fact.host), trial.pace);
       }
       facts.push(fact);
+      if (kind === "rollout.updated") doneAt.push(at + simulation.operator.drivers.skipped);
       if (kind === "rollout.ended") simulation.stop();
     };
     const observer = { record, skipsHosts: true };
@@ -130,7 +134,13 @@ export class Stand {
     while (!isCutShort && simulation.at < until && simulation.advance(simulation.at + SLICE)) {
       isCutShort = isOver();
     }
-    return { ...this.#resultOf(simulation, facts), pace: trial.pace, isCutShort, hasKeptQuorum };
+    return {
+      ...this.#resultOf(simulation, facts),
+      pace: trial.pace,
+      doneAt,
+      isCutShort,
+      hasKeptQuorum,
+    };
   }
 
   #resultOf(simulation: Simulation, facts: readonly RolloutFact[]) {

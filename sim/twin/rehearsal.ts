@@ -1,4 +1,5 @@
 import type { Micros } from "../../core/kernel/index.js";
+import type { Range } from "../../core/plan/index.js";
 import type { RolloutEnded } from "../../core/rollout/index.js";
 import type { Span } from "../scenario/index.js";
 import type { Durations } from "./durations.js";
@@ -25,6 +26,8 @@ export interface CaseResult {
   readonly hosts: Span | null;
   /** Whether `took` has both the fastest and the slowest run. If not, it is only a sample. */
   readonly isBounded: boolean;
+  /** When the first host was done, the second, and so on: at the earliest, in the median, and at the latest. */
+  readonly course: readonly Range[];
   /** The hosts in the order of the first run. */
   readonly order: readonly string[];
   readonly isLeaderLast: boolean;

@@ -2,6 +2,8 @@ import { expect, test } from "vitest";
 import { DAY, HOUR, SECOND } from "../../core/kernel/index.js";
 import { DEFAULT_DRIVER_POLICY, type Note } from "../../core/rollout/index.js";
 import type { HostStatus } from "../../core/status/index.js";
+import type { ForecastBand } from "../../core/update-server/index.js";
+import { bandOf } from "./band.js";
 import { durationsOfRollout } from "./durations.js";
 import { rehearse } from "./rehearse.js";
 import { configFor, raucHost, sightsOf } from "./testing.js";
@@ -62,13 +64,16 @@ test("the wait for a window and a wave counts, without being simulated", () => {
     { at: 0, share: 500_000 },
     { at: 3 * DAY, share: 1_000_000 },
   ];
-  const { cases } = rehearse(
+  const rehearsal = rehearse(
     sights,
     configFor(sights, { policy: { ...policy, window, waves } }),
     QUICK,
   );
   // From Thursday to the Saturday after next.
-  expect(Math.round((cases[0]?.took?.high ?? 0) / HOUR)).toBe(9 * 24);
+  expect(Math.round((rehearsal.cases[0]?.took?.high ?? 0) / HOUR)).toBe(9 * 24);
+  const { running } = bandOf(rehearsal, policy) as ForecastBand;
+  const days = [0, 1, 50, 51, 100].map((percent) => (running[percent]?.middle ?? NaN) / DAY);
+  expect(days.map(Math.round)).toEqual([0, 2, 2, 9, 9]);
 });
 
 test("a rollout that another driver has left is rehearsed from there", () => {
@@ -100,10 +105,13 @@ test("an agent that the model lacks still makes the controller refuse", () => {
 
 test("of many hosts a sample is rehearsed, and the answer says so", () => {
   const sights = sightsOf(Array.from({ length: 600 }, (_, n) => raucHost(n + 4)));
-  const { lines, cases } = rehearse(sights, configFor(sights, { policy }), {
+  const rehearsal = rehearse(sights, configFor(sights, { policy }), {
     ...QUICK,
     budgetMs: 600_000,
   });
+  const { lines, cases } = rehearsal;
+  expect(bandOf(rehearsal, policy)).toMatchObject({ hosts: 600 });
+  expect(bandOf(rehearsal, { ...policy, maxPerPeriod: 1 })).toContain("too short");
   expect(lines[0]).toMatch(/^600 hosts in roughly .*, without waits/);
   expect(lines[1]).toContain("only 6 of the 600 hosts");
   expect(cases[1]?.hosts).toEqual({ low: 1, high: 1 });

@@ -135,6 +135,10 @@ function summarize(
     took: range(({ took }) => took),
     isBounded: whole.some(({ pace }) => pace === "slowest"),
     hosts: range(({ begun }) => begun.length),
+    course: Array.from({ length: range(({ doneAt }) => doneAt.length)?.low ?? 0 }, (_, index) => {
+      const times = whole.map(({ doneAt }) => doneAt[index] ?? 0).sort((a, b) => a - b);
+      return { low: times[0] ?? 0, middle: times[times.length >> 1] ?? 0, high: times.at(-1) ?? 0 };
+    }),
     order: whole[0]?.begun ?? [],
     isLeaderLast: whole.length > 0 && whole.every(isLeaderLast),
     partial: partial === undefined ? null : { updated: partial.updated, took: partial.took },

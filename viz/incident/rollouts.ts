@@ -37,8 +37,15 @@ export function rolloutProblems(timeline: Timeline): Problem[] {
     const [host, verb] = [said(fact, "host"), VERBS.get(said(fact, "outcome"))];
     const title = version === "" ? "the rolling reboot" : `the rollout of ${version}`;
     const count = `with ${said(fact, "done")} of ${said(fact, "hosts")} hosts done`;
+    const steered = [...facts(timeline, ["rollout.steered"])].findLast(
+      (each) => each.index > fact.index && said(each, "version") === version,
+    );
+    const isPaused = steered !== undefined && said(steered, "action") === "pause";
+    const pause = isPaused ? `: ${said(steered, "author")} had paused it` : "";
     const text =
-      verb === undefined ? `${title} had not ended when the log did` : `${title} ${verb} ${count}`;
+      verb === undefined
+        ? `${title} had not ended when the log did${pause}`
+        : `${title} ${verb} ${count}`;
     // A later release replaces this one.
     const next = isDone ? done : all.find((other) => other.index > (own.at(-1)?.index ?? 0));
     const span = { from: fact.at, to: next?.at ?? null };
@@ -92,6 +99,7 @@ const ENDINGS: readonly (readonly [cause: string, detail: RegExp, kind: string, 
     ["silent", /^/, "unknown", "HOST was silent (DETAIL)"],
     ["blocked", /^/, "rollout-blocked", "HOST could not go: DETAIL"],
     ["interrupted", /^/, "rollout-interrupted", "an operator interrupted it"],
+    ["aborted", /^/, "rollout-interrupted", "DETAIL"],
     ["no-wave", /^/, "rollout-policy", "DETAIL"],
     ["agent", /^/, "reboots-not-coordinated", "on HOST, DETAIL"],
   ];

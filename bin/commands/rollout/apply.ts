@@ -13,6 +13,7 @@ import {
 import { Interruption } from "../interruption.js";
 import { openRecording, type Recording } from "../recording.js";
 import { imageName } from "./image.js";
+import type { RolloutPage } from "./page.js";
 import { exitCodeOf, printEnd, printFact } from "./text.js";
 
 const PROGRAM = "orrery rollout";
@@ -39,12 +40,19 @@ export async function apply(
   recording: Recording,
   path: string,
   json: boolean,
+  page: RolloutPage | null = null,
 ): Promise<number> {
   const recorder = new Recorder(recording.sink, recording.seq, recording.at);
   const byName = new Map(hosts.map((host) => [host.name, host]));
   const interruption = new Interruption();
   const ended = await new Promise<RolloutEnded>((resolve, reject) => {
-    const world = new LiveWorld(recorder, realClock(recording.at), reject);
+    let failure: unknown = null;
+    const fail = (error: unknown): void => {
+      failure = error;
+      world.stop();
+      reject(error);
+    };
+    const world = new LiveWorld(recorder, realClock(recording.at), fail);
     const perform = (effect: HostEffect | NodeEffect, cause: number): void => {
       const began = world.clock.now();
       const replied =
@@ -54,10 +62,7 @@ export async function apply(
           if (reply?.kind === "looked") watcher.saw(reply.reading, began);
           if (reply !== null) driver.deliver(reply, cause);
         })
-        .catch((error: unknown) => {
-          world.stop();
-          reject(error);
-        });
+        .catch(fail);
     };
     const heard = (fact: RolloutFact): void => {
       if (fact.kind !== "rollout.ended") printFact(fact, json);
@@ -70,8 +75,16 @@ export async function apply(
     // The facts about hosts are those of `orrery observe`, so that the same readers understand them.
     const watcher = new HostRecorder(world, config.hosts, { gapFrom: 5 * MINUTE });
     const epoch = Date.now() * 1_000 - recording.at;
-    const driver = world.run("", rolloutDriver, { ...config, epoch }, perform, heard);
+    const machine = page?.machine ?? rolloutDriver;
+    const driver = world.run("", machine, { ...config, epoch }, perform, heard);
     driver.deliver({ kind: "start" }, null);
+    page?.attach({
+      now: () => world.clock.now(),
+      deliver(stimulus) {
+        driver.deliver(stimulus, null);
+        if (failure !== null) throw failure;
+      },
+    });
     interruption.signal.addEventListener("abort", () => {
       console.error(
         "Stopping: hosts that have rebooted are finished first. Another ^C ends at once.",
@@ -82,5 +95,6 @@ export async function apply(
   recorder.end();
   printEnd(ended, path, json);
   interruption.finish(false);
+  if (!interruption.signal.aborted) await page?.linger();
   return ended.cause === "interrupted" ? Number(process.exitCode) : exitCodeOf(ended);
 }

@@ -22,14 +22,16 @@ import { guarded, readDurationFlag, refuse } from "../live-flags.js";
 import { checkContext } from "../nodes.js";
 import { declareOutputs } from "../output/index.js";
 import { accept } from "../shared.js";
+import { type WebFlags, webOptions } from "../web/flags.js";
 import { apply, openRolloutLog } from "./apply.js";
 import { drainsDue, forecastDrains, mayHang, printDrains } from "./drains.js";
 import { readDurations } from "./durations.js";
 import { checkImage, readImage } from "./image.js";
+import { openPage, type RolloutPage } from "./page.js";
 import { readSaved, saveRehearsal } from "./saved.js";
 import { exitCodeOf, printEnd, printRehearsal, printSteps } from "./text.js";
 
-interface RolloutFlags extends HostsFlags {
+interface RolloutFlags extends HostsFlags, WebFlags {
   readonly to?: string;
   readonly image?: string;
   readonly policy?: string;
@@ -76,7 +78,7 @@ export function rolloutCommand(): Command {
     .option("--rehearsed <file>", "refuse unless hosts, image and policy are as saved there")
     .option("--state-dir <path>", "folder on the hosts that all slots share (default: found there)")
     .option("--json", "print lines of JSON: the steps, then each fact");
-  return hostsOptions(command)
+  return hostsOptions(webOptions(command, "the progress of --apply"))
     .addHelpText(
       "after",
       `
@@ -95,13 +97,13 @@ Exit codes:
   0  all hosts are done; without --apply, each code is that of the rehearsal
   1  halted: a host failed or is silent, or the quorum or a drain stayed in the way
   2  refused: invalid input, another driver or update agent, or hosts that differ from the rehearsal
-  4  the waves are over, and leave hosts out
+  4  aborted in the web interface, or the waves are over and leave hosts out
   130, 143  interrupted
 
 Examples:
   orrery rollout --hosts hosts.txt --to 2 --image os-2.raucb --policy careful.yaml
   orrery rollout --hosts hosts.txt --to 2 --image os-2.raucb --policy careful.yaml --apply --out change.orlog
-  orrery rollout --hosts debian.txt --apply
+  orrery rollout --hosts debian.txt --apply --web
   orrery rollout --hosts nodes.json --context prod --policy careful.yaml`,
     )
     .action((flags: RolloutFlags) => guarded(() => rollout(flags)));
@@ -121,6 +123,10 @@ async function rollout(flags: RolloutFlags): Promise<number> {
       "an absolute path",
       "Begin it with /",
     );
+  }
+  if (flags.web && flags.apply !== true) {
+    const advice = "Add --apply, or rehearse without --web";
+    refuse("E_FLAG", "--web", "no --apply", "a rollout to show", advice);
   }
   checkContext(context);
   const list = readHosts(flags);
@@ -148,6 +154,7 @@ async function rollout(flags: RolloutFlags): Promise<number> {
     const shell = list.shellOf(host, names.length <= SHARED_HOSTS_MAX);
     return new DrivenHost(host.name, shell, { ...options, agents: host.agents ?? [] });
   });
+  let page: RolloutPage | null = null;
   try {
     const sights = await Promise.all(hosts.map((host) => host.look()));
     checkHosts(hosts, sights);
@@ -162,7 +169,9 @@ async function rollout(flags: RolloutFlags): Promise<number> {
       sights.every(({ claim }) => claim === null) &&
       steps.hosts.every(({ standing }) => standing !== "updating");
     const isDue = recording === null || (isAtRest && flags.rehearsed === undefined);
-    const rehearsal = isDue && steps.ended === null ? rehearse(sights, config, rehearsing) : null;
+    const isWanted = isDue || (isAtRest && flags.web);
+    const rehearsal =
+      isWanted && steps.ended === null ? rehearse(sights, config, rehearsing) : null;
     if (rehearsal !== null) printRehearsal(rehearsal, json);
     const due = drains === null || steps.ended !== null ? null : drainsDue(drains, steps);
     if (due !== null) printDrains(due, drain, json);
@@ -176,7 +185,8 @@ async function rollout(flags: RolloutFlags): Promise<number> {
       const hasAnswered = sights.every(({ reading }) => reading.status !== null);
       const rehearsed = isDue && hasAnswered ? seen : config.rehearsed;
       const nodes = context === undefined ? null : new DrivenNodes(kubectlFor(context), drain);
-      return await apply(hosts, nodes, { ...config, rehearsed }, recording, flags.out, json);
+      if (flags.web) page = await openPage(config, rehearsal, flags);
+      return await apply(hosts, nodes, { ...config, rehearsed }, recording, flags.out, json, page);
     }
     if (steps.ended !== null) printEnd(steps.ended, null, json);
     else if (!json) console.log("\nNothing was changed. Add --apply to begin.");
@@ -184,6 +194,7 @@ async function rollout(flags: RolloutFlags): Promise<number> {
     const ending = steps.ended ?? rehearsal?.cases[0]?.endings[0];
     return ending === undefined ? 0 : exitCodeOf(ending);
   } finally {
+    await page?.close();
     await Promise.all(hosts.map((host) => host.close()));
   }
 }

@@ -35,6 +35,7 @@ const ADVICE: Readonly<Record<EndCause, string>> = {
   silent: "Repair or reset the host, or leave it out. Then the same command goes on.",
   blocked: "Once that is repaired, the same command goes on.",
   interrupted: "The same command goes on.",
+  aborted: "No host was downgraded. The same command goes on.",
   "no-wave": "Add a wave to go on.",
   unsupported: "Leave the host out with --limit.",
   agent: "Nothing was changed.",

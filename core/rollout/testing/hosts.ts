@@ -38,6 +38,7 @@ export class FakeHosts {
   now: Micros = 0;
   defect: Defect = "none";
   voters: number;
+  machine = rolloutDriver;
   /** What the gates report on a host. */
   gate: (host: FakeHost) => string = () => "";
   readonly hosts: FakeHost[];
@@ -98,7 +99,7 @@ export class FakeHosts {
       deliver: (stimulus: RolloutStimulus): void => {
         if (driver.stimuli >= driver.lifetime) return;
         driver.stimuli++;
-        rolloutDriver.step(state, stimulus, this.now, {
+        this.machine.step(state, stimulus, this.now, {
           facts: driver.facts,
           effects: {
             push: (effect) => {

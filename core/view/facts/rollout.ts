@@ -54,6 +54,11 @@ export const ROLLOUT: Rows<"rollout"> = {
     about: "The claims of another driver have expired",
     sentence: ({ text }) => `the claims of ${text("driver")} expired, and the driver took over`,
   },
+  "rollout.steered": {
+    about: "An operator paused, resumed or aborted a driver's rollout",
+    sentence: (fact) =>
+      `${fact.text("author")} ${fact.text("action").replace(/e?$/, "ed")} ${title(fact)}`,
+  },
   "rollout.step": {
     about: "The driver sent a host a step of its update",
     sentence: ({ text }) =>

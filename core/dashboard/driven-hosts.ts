@@ -1,0 +1,106 @@
+import type { Micros } from "../kernel/index.js";
+import {
+  type DriverState,
+  failureOf,
+  isPaused,
+  isSilent,
+  type Note,
+  type Place,
+  standingOf,
+  type WaitReason,
+} from "../rollout/index.js";
+import type { Standing } from "../update-server/index.js";
+import { listNames } from "../view/index.js";
+
+type Host = Place["host"];
+
+/** Where a host of a driven rollout stands. One that doesn't answer is silent, unless its update explains that. */
+export function drivenStanding(state: DriverState, host: Host, now: Micros): Standing {
+  const standing = standingOf(state, host);
+  if (failureOf(state, host) !== null) return "failed";
+  if (standing === "updating") return isSilent({ state, now }, host) ? "silent" : standing;
+  if (host.silence !== null) return "silent";
+  return standing === "done" ? standing : "waiting";
+}
+
+const WAITS: Readonly<Record<WaitReason, string>> = {
+  answer: "Does not answer",
+  install: "Waits for an installation",
+  reboot: "Reboots",
+  health: "Waits for its health gates",
+  quorum: "Waits for the quorum",
+  others: "Waits",
+  wave: "Waits for its wave",
+  period: "Waits for the next period",
+  window: "Waits for the reboot window",
+  driver: "Waits",
+  drain: "Waits for the drain of its node",
+  node: "Waits for Kubernetes",
+};
+
+const PHASES: Readonly<Partial<Record<Note["phase"], string>>> = {
+  installing: "Installs the release",
+  installed: "Is about to reboot",
+  rebooting: "Reboots, and then its health is checked",
+};
+
+/** What a host does, and until when on the driver's clock. */
+type Doing = readonly [sentence: string, until?: Micros | null];
+
+/** Says what each host of a queue does, or why it waits. */
+export function doings(
+  state: DriverState,
+  queue: readonly Place[],
+  now: Micros,
+): (place: Place) => Doing {
+  const busy = state.hosts
+    .filter((host) => standingOf(state, host) === "updating" || host.silence !== null)
+    .filter((host) => !isSilent({ state, now }, host))
+    .map(({ name }) => name);
+  const next = queue.find(({ turn }) => turn !== null)?.host;
+  return ({ host, turn }) => {
+    const [standing, failure] = [standingOf(state, host), failureOf(state, host)];
+    if (failure !== null) {
+      const after = standing === "updating" ? ", and is on its way back" : "";
+      return [`Has failed${after}: ${failure.detail}`];
+    }
+    if (drivenStanding(state, host, now) === "silent") {
+      return [host.silence ? `${WAITS.answer}: ${host.silence.error}` : "Its step does not end"];
+    }
+    if (standing === "unknown") return ["Has not answered yet"];
+    if (standing === "done")
+      return [state.config.version === "" ? "Needs no reboot" : `Runs ${state.config.version}`];
+    if (turn === null) return updateOf(state, host);
+    if (host.node?.gaveUp != null) return [`Is left out, because ${host.node.gaveUp}`];
+    if (state.ending?.host === host.name) return [`Is not updated: ${state.ending.detail}`];
+    if (state.ending !== null) return ["Is not updated, because the rollout has stopped"];
+    if (isPaused(state)) return ["Waits, because the rollout is paused"];
+    if (turn.at === Infinity) return ["Is left out, because no wave has a place for it"];
+    if (turn.at > now) {
+      // A period or a throttle only says when the next host may begin.
+      const isOwn = turn.reason !== "period" && state.config.policy.throttle === null;
+      return [WAITS[turn.reason], isOwn || host === next ? turn.at : null];
+    }
+    if (host.waiting !== null) return updateOf(state, host);
+    if (host.status?.etcd?.role === "leader" && (host !== next || busy.length > 0))
+      return ["Waits for the other hosts, because it leads etcd"];
+    if (busy.length < state.config.policy.maxReboots) return ["Waits for its turn"];
+    const limit = `only ${state.config.policy.maxReboots} may update at a time`;
+    return [`Waits for ${listNames(busy)}, because ${limit}`];
+  };
+}
+
+function updateOf(state: DriverState, host: Host): Doing {
+  const { waiting, pending, note, healthySince } = host;
+  if (state.stage === "ended") return ["Was left in the middle of its update"];
+  if (pending === "go-back") return ["Is being disarmed"];
+  if (waiting === null) {
+    const phase = pending === "install" ? "installing" : (note?.phase ?? "prepared");
+    return [PHASES[phase] ?? "Begins its update"];
+  }
+  const { reason, detail } = waiting;
+  const gap = WAITS[reason] === "Waits" ? " " : ": ";
+  const provenAt = healthySince === null ? null : healthySince + state.config.policy.healthyFor;
+  const until = reason === "window" ? host.dueAt : reason === "health" ? provenAt : null;
+  return [WAITS[reason] + (detail && gap + detail), until];
+}

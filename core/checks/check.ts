@@ -43,6 +43,14 @@ export interface RolloutOrder {
   readonly policy: RolloutRules;
   /** Whether an operator has just enabled or disabled updates; null if neither. */
   readonly enabled: boolean | null;
+  /** How an operator has just steered the rollout. It holds until the group gets another channel, or that another release. */
+  readonly steering?: {
+    readonly isPaused: boolean;
+    /** The waves count from this time. */
+    readonly since: Micros;
+    /** The version that is offered instead of the channel's; "" for none, and null for the channel's. */
+    readonly pinned: string | null;
+  };
   /** Releases that no host may skip. */
   readonly floors?: readonly string[];
   /** What the clock of the service shows when the run begins, in µs since 1970. */

@@ -45,9 +45,7 @@ export const HOST_SENTENCES: Readonly<
     ];
   },
   updating: (moment, scope) => [stageText(moment, scope) + delayText(moment, scope)],
-  silent: ({ state }) => [
-    `Has not checked for a day or more, so its state is unknown; it is forgotten after ${spanText(state.settings.expireAfter)} of silence`,
-  ],
+  silent: () => ["Has not checked for a day or more, so its state is unknown"],
   waiting: pending,
   failed: pending,
 };

@@ -33,6 +33,7 @@ export type {
   ServerFact,
   ServerStimulus,
 } from "./messages.js";
+export { MIRRORED_CHANGES, ServiceMirror } from "./mirror.js";
 export { slotRequestOf } from "./reboots.js";
 export { actionsOf } from "./rollouts.js";
 export { updateServer } from "./server.js";

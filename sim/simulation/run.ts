@@ -3,6 +3,7 @@ import type { InvariantMode, Violation } from "../../core/cluster/index.js";
 import type { Packet } from "../../core/host/index.js";
 import type { LogRecord, Micros, NodeIndex } from "../../core/kernel/index.js";
 import type { TraceEvent } from "../../core/raft/index.js";
+import type { ServiceStimulus } from "../../core/update/index.js";
 import type { Action, Fault, FaultPlan, Scenario } from "../scenario/index.js";
 
 /** Receives the records of a run, in the order of the log. */
@@ -49,6 +50,8 @@ export type Intervention =
   | { readonly kind: "end-fault"; readonly id: number }
   /** An operator's action. */
   | { readonly kind: "action"; readonly action: Action }
+  /** An operator's order to the update service. Its times are those of the service's clock. */
+  | { readonly kind: "update"; readonly stimulus: ServiceStimulus }
   /** Records what happened outside, such as a claim of a real process. It changes no host. */
   | { readonly kind: "fact"; readonly host: string; readonly fact: string; readonly data: unknown };
 
@@ -93,6 +96,8 @@ function isIntervention(json: unknown): json is Intervention {
       return "id" in json && typeof json.id === "number";
     case "action":
       return "action" in json;
+    case "update":
+      return "stimulus" in json;
     case "fact":
       return ["host", "fact"].every((name) => typeof Reflect.get(json, name) === "string");
     default:

@@ -319,6 +319,9 @@ export class Simulation implements World, ConcludedRun {
       case "action":
         this.operator.perform(what.action);
         return;
+      case "update":
+        this.services.order(what.stimulus, seq);
+        return;
       case "fact":
         this.#journal.fact(this.at, what.host, what.fact, what.data, seq);
         return;

@@ -12,11 +12,13 @@ import {
   fcosGraph,
   fleetlock,
   type RolloutPolicy,
+  targetOf,
+  wavesSince,
 } from "../../core/update/index.js";
 
 /** A release that hosts of a group may have, and how it reaches them. */
 interface Offer {
-  /** From old to new; the last one is that of the group's channel. Empty if updates are disabled. */
+  /** From old to new; the last one is that of the group's channel. Empty if updates are disabled or paused. */
   readonly versions: readonly string[];
   /** Releases that no host may skip. */
   readonly floors: readonly string[];
@@ -141,10 +143,11 @@ export class AgentServers {
   }
 }
 
-function offerOf({ channels, groups, packages }: Application, track: string): Offer | null {
+function offerOf(application: Application, track: string): Offer | null {
+  const { channels, groups, packages } = application;
   const group = [...groups.values()].find((each) => each.track === track);
   const channel = channels.get(group?.channelId ?? "");
-  const newest = packages.get(channel?.packageId ?? "")?.version;
+  const newest = group && targetOf(application, group)?.version;
   if (group === undefined || channel === undefined || newest === undefined) return null;
   const { policy } = group;
   const versions = [...packages.values()]
@@ -152,8 +155,9 @@ function offerOf({ channels, groups, packages }: Application, track: string): Of
     .map(({ version }) => version)
     .filter((version) => compare(version, newest) <= 0)
     .sort(compare);
-  const { floors, since } = channel;
-  return { versions: policy.updatesEnabled ? versions : [], floors, since: since ?? 0, policy };
+  const isOpen = policy.updatesEnabled && group.steering?.isPaused !== true;
+  const since = wavesSince(application, group, 0);
+  return { versions: isOpen ? versions : [], floors: channel.floors, since, policy };
 }
 
 /** Fedora CoreOS's versions have four numbers, so they are no semantic versions. */

@@ -30,16 +30,10 @@ import {
   stateForHash,
   updateService,
 } from "../../core/update/index.js";
-import {
-  coreRules,
-  haltRule,
-  type PolicyChange,
-  type Scenario,
-  updateGroups,
-} from "../scenario/index.js";
+import { coreRules, type PolicyChange, type Scenario, updateGroups } from "../scenario/index.js";
 import { type AgentServerFact, AgentServers, isForAgents } from "./agent-servers.js";
-import { plantedBugs } from "./hostconfig.js";
 import { OsImages } from "./os-images.js";
+import { changedPolicy, serviceConfig } from "./update-config.js";
 import type { World } from "./world.js";
 
 /** Time that a service needs to process a request. */
@@ -65,7 +59,13 @@ interface PendingRequest {
 /** What the operators have set for an update group. */
 interface Order {
   readonly channel: string;
-  readonly policy: NonNullable<Scenario["update"]>["policy"];
+  readonly policy: RolloutPolicy;
+}
+
+/** Sees each step of the update service. It must not change the run. */
+interface UpdateWatcher {
+  before(stimulus: ServiceStimulus): void;
+  after(stimulus: ServiceStimulus, facts: readonly ServiceFact[]): void;
 }
 
 /** The update service and the discovery service. */
@@ -85,6 +85,7 @@ export class Services {
   readonly #orders = new Map<string, Order>();
   /** The release of each channel, and since when. */
   readonly #published = new Map<string, { readonly version: string; readonly since: Micros }>();
+  #watcher: UpdateWatcher | null = null;
 
   constructor(world: World) {
     this.#world = world;
@@ -181,20 +182,54 @@ export class Services {
       this.#published.set(channel, { version, since: 0 });
     }
     for (const { group, channel, policy } of updateGroups(update)) {
-      this.#orders.set(group, { channel, policy });
+      const first = changedPolicy(this.#world.scenario, coreRules(policy), policy);
+      this.#orders.set(group, { channel, policy: first });
       this.#show(group, policy.enabled);
     }
   }
 
   /** Points a channel at a release. */
   publish(channel: string, version: string): void {
-    if (this.#published.get(channel)?.version !== version) {
-      this.#published.set(channel, { version, since: this.#world.at });
+    this.order({ kind: "set-channel", appId: APP_ID, channelId: channel, packageId: version }, -1);
+  }
+
+  /** @internal Shows the steps of the update service to one watcher. */
+  watchUpdates(watcher: UpdateWatcher): void {
+    this.#watcher = watcher;
+  }
+
+  /** @internal Delivers an operator's stimulus to the update service, and tells the checks what it asks for. */
+  order(stimulus: ServiceStimulus, cause: number): void {
+    const { at, scenario } = this.#world;
+    const app = this.#update?.applications.get(APP_ID);
+    if (app === undefined || scenario.update === null) return;
+    const versionOf = (id: string | null): string => app.packages.get(id ?? "")?.version ?? "";
+    const amend = (group: string, fields: Partial<Order>, enabled: boolean | null): void => {
+      const order = this.#orders.get(group);
+      if (order !== undefined) this.#orders.set(group, { ...order, ...fields });
+      this.#show(group, enabled);
+    };
+    if (stimulus.kind === "set-channel") {
+      const version = versionOf(stimulus.packageId);
+      if (this.#published.get(stimulus.channelId)?.version !== version)
+        this.#published.set(stimulus.channelId, { version, since: at });
+    } else if (stimulus.kind === "set-group-channel") {
+      amend(stimulus.groupId, { channel: stimulus.channelId ?? "" }, null);
+    } else if (stimulus.kind === "set-updates") {
+      amend(stimulus.groupId, {}, stimulus.enabled);
+    } else if (stimulus.kind === "set-policy") {
+      const { groupId, policy } = stimulus;
+      const isSwitched = policy.updatesEnabled !== app.groups.get(groupId)?.policy.updatesEnabled;
+      amend(groupId, { policy }, isSwitched ? policy.updatesEnabled : null);
+    } else if (stimulus.kind === "steer-group") {
+      const { isPaused, since, pinned } = stimulus.steering;
+      this.#show(stimulus.groupId, null, {
+        isPaused,
+        since: since - (this.#now(scenario.update.node) - at),
+        pinned: pinned === undefined ? null : versionOf(pinned),
+      });
     }
-    this.#stepUpdate(
-      { kind: "set-channel", appId: APP_ID, channelId: channel, packageId: version },
-      -1,
-    );
+    this.#stepUpdate(stimulus, cause);
   }
 
   /** Lets a channel never offer a release. */
@@ -231,17 +266,8 @@ export class Services {
   setPolicy(change: PolicyChange, name = this.#world.scenario.update?.group ?? ""): void {
     const group = this.#update?.applications.get(APP_ID)?.groups.get(name);
     if (group === undefined) return;
-    const { policy } = group;
-    const changed: RolloutPolicy = {
-      ...policy,
-      updatesEnabled: change.enabled ?? policy.updatesEnabled,
-      safeMode: change.safeMode ?? policy.safeMode,
-      officeHours: change.officeHours ?? policy.officeHours,
-      maxUpdatesPerPeriod: change.maxUpdatesPerPeriod ?? policy.maxUpdatesPerPeriod,
-      periodInterval: change.period ?? policy.periodInterval,
-      updateTimeout: change.updateTimeout ?? policy.updateTimeout,
-      ...furtherRules(this.#world.scenario, change),
-    };
+    const { scenario } = this.#world;
+    const changed = changedPolicy(scenario, group.policy, change);
     const groupId = group.id;
     // Enabling updates also ends a halt, which leaves them enabled.
     const isHalted = [...group.trials.values()].some(({ halted }) => halted !== null);
@@ -251,8 +277,7 @@ export class Services {
     }
     const order = this.#orders.get(name);
     if (order === undefined) return;
-    const given = Object.entries(change).filter(([, value]) => value !== null);
-    this.#orders.set(name, { ...order, policy: { ...order.policy, ...Object.fromEntries(given) } });
+    this.#orders.set(name, { ...order, policy: changedPolicy(scenario, order.policy, change) });
     this.#show(name, change.enabled);
   }
 
@@ -267,28 +292,21 @@ export class Services {
    *
    * @param enabled - whether updates are enabled or disabled now; null if neither
    */
-  #show(group: string, enabled: boolean | null): void {
+  #show(group: string, enabled: boolean | null, steering?: RolloutOrder["steering"]): void {
     const { scenario, at, invariants } = this.#world;
     const order = this.#orders.get(group);
     if (order === undefined || scenario.update === null) return;
-    const { channel, policy } = order;
-    const zone = scenario.timeZones?.find(({ name }) => name === policy.timezone)?.table ?? null;
-    const isUtc = (policy.timezone ?? "UTC") === "UTC";
+    const { channel } = order;
+    const { updatesEnabled: _, timezone, periodInterval: period, ...rules } = order.policy;
+    const zone = this.#update?.config.zones.find(({ name }) => name === timezone)?.table ?? null;
     const shown: RolloutOrder = {
       kind: "operator.rollout",
       profile: scenario.safeguards.updateProfile ?? "faithful",
       group,
       channel,
       ...(this.#published.get(channel) ?? { version: "", since: 0 }),
-      policy: {
-        maxUpdatesPerPeriod: policy.maxUpdatesPerPeriod,
-        period: policy.period,
-        updateTimeout: policy.updateTimeout,
-        safeMode: policy.safeMode,
-        officeHours: policy.officeHours,
-        ...(isUtc ? {} : { zone }),
-        ...furtherRules(scenario, policy),
-      },
+      policy: { ...rules, period, ...(timezone === "UTC" ? {} : { zone }) },
+      ...(steering === undefined ? {} : { steering }),
       enabled,
       floors: scenario.update.floors ?? [],
       epoch: this.#now(scenario.update.node) - at,
@@ -308,7 +326,9 @@ export class Services {
     if (state === null || node === undefined) return;
     const out: Outcome<ServiceFact, ServiceEffect> = { facts: [], effects: [] };
     const now = this.#now(node);
+    this.#watcher?.before(stimulus);
     updateService.step(state, stimulus, now, out);
+    this.#watcher?.after(stimulus, out.facts);
     // The log has times of the run, not of the service's clock.
     const offset = now - this.#world.at;
     const facts = out.facts.map((fact) =>
@@ -410,67 +430,4 @@ export class Services {
       this.#world.record(host, kind, data, cause < 0 ? null : cause);
     }
   }
-}
-
-/** Returns the rules of a policy that Nebraska does not have, as far as they are set. */
-function furtherRules({ hosts }: Scenario, policy: PolicyChange) {
-  const { timezone, waves, throttle, halt, remembersFailures } = policy;
-  return {
-    ...(timezone == null ? {} : { timezone }),
-    ...(waves == null
-      ? {}
-      : {
-          waves: waves.map(({ at, sharePpm, hosts: only }) => ({
-            at,
-            share: sharePpm,
-            ...(only === undefined
-              ? {}
-              : { machines: only.flatMap((node) => hosts[node]?.machineId ?? []) }),
-          })),
-        }),
-    ...(throttle == null ? {} : { throttle: { over: throttle.over, from: throttle.fromPpm } }),
-    ...(halt == null ? {} : { halt: haltRule(halt) }),
-    ...(remembersFailures == null ? {} : { remembersFailures }),
-  };
-}
-
-function serviceConfig(scenario: Scenario): Parameters<typeof updateService.create>[0] {
-  const { update, releases } = scenario;
-  if (update === null) throw new Error("no update service in this scenario");
-  return {
-    profile: scenario.safeguards.updateProfile ?? "faithful",
-    ...plantedBugs(scenario),
-    grantLatency: update.grantDelay ?? 0,
-    epoch: 0,
-    zones: scenario.timeZones ?? [],
-    applications: [
-      {
-        id: APP_ID,
-        packages: releases.map((release) => ({
-          id: release.version,
-          version: release.version,
-          urls: ["http://update.invalid/"],
-          filename: "update.gz",
-          sizeBytes: release.size,
-          sha256: "",
-          disablePayloadBackoff: true,
-          channelsBlacklist: [],
-        })),
-        channels: update.channels.map(({ channel, version }) => ({
-          id: channel,
-          packageId: version === "" ? null : version,
-          ...(update.floors === undefined ? {} : { floors: update.floors }),
-        })),
-        groups: updateGroups(update).map(({ group, channel, policy }) => ({
-          id: group,
-          track: group,
-          channelId: channel,
-          policy: {
-            ...coreRules(policy),
-            ...furtherRules(scenario, policy),
-          },
-        })),
-      },
-    ],
-  };
 }

@@ -26,7 +26,10 @@ export function answerGraph({ service, now }: ServiceView, query: fcosGraph.Grap
       compareVersions(a.version, b.version),
     );
     const group = [...(app?.groups.values() ?? [])].find((each) => each.channelId === channel.id);
-    const rollout = group === undefined ? null : rolloutOf(group, channel.since ?? 0, now);
+    const rollout =
+      group === undefined
+        ? null
+        : rolloutOf(group, group.steering?.since ?? channel.since ?? 0, now);
     const releases = packages.map(({ id, version }) => ({
       version,
       metadata: {
@@ -63,9 +66,13 @@ function releaseFor(version: string, query: fcosGraph.GraphQuery): fcosGraph.Rel
 }
 
 /** Returns a group's policy as a rollout; null if it offers nothing. */
-function rolloutOf({ policy }: Group, since: Micros, now: Micros): fcosGraph.Rollout | null {
+function rolloutOf(
+  { policy, steering }: Group,
+  since: Micros,
+  now: Micros,
+): fcosGraph.Rollout | null {
   const { throttle, updatesEnabled, waves } = policy;
-  if (!updatesEnabled) return null;
+  if (!updatesEnabled || steering?.isPaused === true || steering?.pinned !== undefined) return null;
   if (throttle !== undefined) {
     return {
       start_epoch: Math.floor(since / SECOND),

@@ -30,7 +30,7 @@ export interface ControlAnswer {
 }
 
 /** For each outage command: whether the scenario has the service, and the service's name. */
-const SERVICES = {
+export const SERVICES = {
   "discovery-down": ({ discovery }: Scenario) => [discovery !== null, "discovery service"],
   "registry-down": ({ containers }: Scenario) => [containers !== undefined, "registry of images"],
   "update-down": ({ update }: Scenario) => [update !== null, "update service"],
@@ -221,7 +221,7 @@ export class Control {
     const duration = durationOf(flags, lasts);
     const id = this.#nextFault++;
     this.#world.begin(kind, id, duration);
-    return `${this.#describe(kind)} (${id})`;
+    return `${this.describe(kind)} (${id})`;
   }
 
   #endKind(words: readonly string[], kind: FaultKind["kind"], otherwise: string): string {
@@ -276,7 +276,7 @@ export class Control {
       return `${host.config.name.padEnd(12)} ${this.#options.addressOf(node)}  ${what}${figures}${paused}${cut}`;
     });
     const faults = [...simulation.activeFaults.values()].map(
-      (fault) => `fault ${fault.id}: ${this.#describe(fault)}`,
+      (fault) => `fault ${fault.id}: ${this.describe(fault)}`,
     );
     const { lostMs, speed } = this.#world;
     const lag = lostMs > 0 ? `, ${lostMs} ms behind real time` : "";
@@ -287,7 +287,8 @@ export class Control {
     return [pace, ...lines, ...faults, ...broken].join("\n");
   }
 
-  #describe(fault: FaultKind): string {
+  /** Names a fault and its hosts. */
+  describe(fault: FaultKind): string {
     switch (fault.kind) {
       case "partition":
         return `partition ${this.#names(fault.from)} ${fault.oneWay ? ">" : "|"} ${this.#names(fault.to)}`;

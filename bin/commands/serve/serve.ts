@@ -8,6 +8,7 @@ import { formatDiagnostic, type LogHeader, type LogRecord } from "../../../core/
 import { formatTime, printable } from "../../../core/view/index.js";
 import type { FaultPlan, Scenario } from "../../../sim/scenario/index.js";
 import { commandLine } from "../invocation.js";
+import { FlagError } from "../live-flags.js";
 import { refusePrograms } from "../program-flags.js";
 import {
   accept,
@@ -24,6 +25,7 @@ import {
   scenarioOptions,
   wholeNumber,
 } from "../shared.js";
+import { openDashboard, type WebFlags, webOptions } from "../web/flags.js";
 import { PORT_STEP, ServedCluster, withoutEnd } from "./cluster.js";
 import { Control, SPEED_MAX } from "./control.js";
 import {
@@ -38,7 +40,7 @@ import { Refusal } from "./refusal.js";
 import { reportError, surviveErrors } from "./report.js";
 import { saveLog } from "./save-log.js";
 
-interface ServeFlags extends ScenarioFlags, PlanFlags {
+interface ServeFlags extends ScenarioFlags, PlanFlags, WebFlags {
   readonly seed: number;
   readonly speed: number;
   readonly port: number;
@@ -53,6 +55,9 @@ interface ServeFlags extends ScenarioFlags, PlanFlags {
   readonly overwrite?: true;
   readonly quiet?: true;
 }
+
+/** The default speed of a scenario with updates in a browser, where a reboot then takes a second. */
+const WEB_SPEED = 20;
 
 /** `orrery serve SCENARIO`: runs a simulated cluster in real time for real clients. */
 export function serveCommand(): Command {
@@ -98,7 +103,7 @@ export function serveCommand(): Command {
     )
     .option("--host-whitelist <names>", "accept HTTP requests to these host names as well", collect)
     .option("-q, --quiet", "print only the addresses");
-  return planOptions(scenarioOptions(logOptions(command)))
+  return planOptions(scenarioOptions(logOptions(webOptions(command, "the cluster"))))
     .addHelpText(
       "after",
       `
@@ -107,22 +112,27 @@ All ports are on 127.0.0.1, so only programs on this machine can connect. Web pa
 origin with --cors; etcd itself allows all by default.
 With --out, every reply waits until the log is synced to disk. Replies are slower, but a crash loses no
 acknowledged write.
+With --web, a scenario that has an update service runs at --speed ${WEB_SPEED} unless you give another one.
 
 Examples:
   orrery serve serve-three
   etcdctl --endpoints 127.0.0.1:2379,127.0.0.1:2389,127.0.0.1:2399 put greeting hello
   orrery ctl partition n1 --for 20s
+  orrery serve update/groups --web
   orrery serve first-light --speed 10 --out served.orlog && orrery verify served.orlog`,
     )
     .action(serve);
 }
 
-async function serve(path: string, flags: ServeFlags): Promise<void> {
+async function serve(path: string, flags: ServeFlags, command: Command): Promise<void> {
   const asked = await openScenario(path, flags);
   refusePrograms(asked, path);
   checkFlags(asked, flags);
   const plan = choosePlan(asked, flags.seed, flags);
   const scenario = withoutEnd(asked);
+  const showsUpdates = flags.web === true && scenario.update !== null;
+  const speed =
+    showsUpdates && command.getOptionValueSource("speed") === "default" ? WEB_SPEED : flags.speed;
   if ((asked.quietTime ?? "simulate") !== "simulate") {
     console.error("note: quiet_time is ignored, because a served cluster never sleeps");
   }
@@ -142,7 +152,7 @@ async function serve(path: string, flags: ServeFlags): Promise<void> {
     scenario,
     seed: flags.seed,
     plan,
-    speed: flags.speed,
+    speed,
     ports,
     ...(flags.fleetPort === undefined ? {} : { fleetPort: flags.fleetPort }),
     ...(flags.discoveryPort === undefined ? {} : { discoveryPort: flags.discoveryPort }),
@@ -173,7 +183,9 @@ async function serve(path: string, flags: ServeFlags): Promise<void> {
       causes: log !== null,
       record: (record) => {
         if ((log?.write(record) ?? null) !== null) void stop(EXIT.badInput);
-        const line = lineOf(record);
+        // The page shows the hosts, and their lines would push its link out of the terminal.
+        const line =
+          flags.web === true && record.kind !== "invariant.violated" ? null : lineOf(record);
         if (line !== null) say(`${formatTime(record.at)}  ${printable(line)}`);
       },
     },
@@ -229,13 +241,21 @@ async function serve(path: string, flags: ServeFlags): Promise<void> {
   if (process.platform !== "win32") chmodSync(socket, CONTROL_MODE);
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(signal, () => void stop());
   surviveErrors();
-  console.log(`${scenario.name}, seed ${flags.seed}, speed ${flags.speed}`);
+  console.log(`${scenario.name}, seed ${flags.seed}, speed ${speed}`);
   for (const { index, name } of scenario.hosts)
     console.log(`  ${name}  http://${addressOf(index)}`);
   console.log(
     `  etcdctl --endpoints ${scenario.hosts.map(({ index }) => addressOf(index)).join(",")}`,
   );
   console.log(`  ${commandLine("ctl", "--socket", socket, "status")}`);
+  if (flags.web === true) {
+    const { SimulatedSource } = await import("./web-source.js");
+    await openDashboard(new SimulatedSource(world, control), flags).catch((error: unknown) => {
+      if (!(error instanceof FlagError)) throw error;
+      console.error(error.message);
+      return stop(EXIT.badInput);
+    });
+  }
   cluster.start();
 }
 

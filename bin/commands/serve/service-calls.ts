@@ -62,7 +62,10 @@ export class ServiceCalls {
     return {
       omaha: (request) => this.#askForUpdate(node, request),
       view: () => ({ service, now: simulation.clocks[node]?.read(simulation.at) ?? simulation.at }),
-      isRelease: (version) => service.applications.get(APP_ID)?.packages.has(version) === true,
+      isRelease: (version) =>
+        [...(service.applications.get(APP_ID)?.packages.values() ?? [])].some(
+          (item) => item.version === version,
+        ),
     };
   }
 

@@ -145,21 +145,24 @@ export class ServedWorld {
     return Math.round(this.#lost);
   }
 
+  /** Runs a task at the current time, which stands still meanwhile. Returns null if the cluster is not running. */
+  atOnce<Result>(task: (simulation: Simulation) => Result): Result | null {
+    if (this.#stopped) return null;
+    this.#catchUp();
+    this.#pumpSoon();
+    return task(this.simulation);
+  }
+
   /** Applies an intervention at the current time. */
   intervene(what: Intervention): void {
-    if (this.#stopped) return;
-    this.#catchUp();
-    this.simulation.intervene(what);
-    this.#pumpSoon();
+    this.atOnce((simulation) => simulation.intervene(what));
   }
 
   /** Injects a fault at the current time. */
   begin(kind: FaultKind, id: number, duration: Micros): void {
-    if (this.#stopped) return;
-    this.#catchUp();
-    const { at } = this.simulation;
-    this.simulation.intervene({ kind: "fault", fault: { ...kind, id, at, duration } });
-    this.#pumpSoon();
+    this.atOnce((simulation) =>
+      simulation.intervene({ kind: "fault", fault: { ...kind, id, at: simulation.at, duration } }),
+    );
   }
 
   /**
@@ -329,6 +332,8 @@ export class ServedWorld {
     const { simulation } = this;
     const began = now();
     const target = this.#from + Math.floor((began - this.#realFrom) * 1_000 * this.#speed);
+    // An intervention may have left events that are due at once. They come before the next one, also if the time stands.
+    simulation.advance(simulation.at);
     while (simulation.at < target && now() - began < SLICE_MS) {
       simulation.advance(Math.min(target, simulation.at + STEP));
     }

@@ -11,7 +11,10 @@ export class UpdateGroup {
   readonly outcomes = new Outcomes();
   rules: RolloutRules;
   channel: string;
-  /** The release of its channel, and since when. */
+  /** The release of its channel. */
+  #published: string;
+  #steering: RolloutOrder["steering"];
+  /** The release that it is offered, and since when. */
   offered: string;
   offeredAt: Micros;
   /** All releases that the group's channel has had. */
@@ -42,9 +45,10 @@ export class UpdateGroup {
     this.name = order.group;
     this.rules = order.policy;
     this.channel = order.channel;
+    this.#published = order.version;
     this.offered = order.version;
     this.offeredAt = order.since;
-    this.order(order);
+    this.order(order, order.since);
   }
 
   /** Whether a host must not get a version again on which it has failed. */
@@ -53,17 +57,19 @@ export class UpdateGroup {
   }
 
   /** The operators give an order. */
-  order({ policy, enabled, channel, version, since }: RolloutOrder): void {
+  order({ policy, enabled, channel, version, since, steering }: RolloutOrder, at: Micros): void {
     // The service begins with a minute at least.
     const isFirst = policy.updateTimeout === this.#firstTimeout;
     const updateTimeout = isFirst ? Math.max(policy.updateTimeout, MINUTE) : policy.updateTimeout;
     this.rules = { ...policy, updateTimeout };
     if (channel !== this.channel) {
       this.channel = channel;
-      this.#offers.add(this.offered);
-      this.offered = version;
-      this.offeredAt = since;
-      this.outcomes.clear();
+      this.#follow(version, since);
+    }
+    if (steering !== undefined) {
+      if (steering.pinned !== (this.#steering?.pinned ?? null))
+        this.#offer(steering.pinned ?? this.#published, at);
+      this.#steering = steering;
     }
     if (enabled === true && (!this.isEnabled || this.outcomes.isHalted)) this.outcomes.clear();
     this.isEnabled = enabled ?? this.isEnabled;
@@ -92,7 +98,16 @@ export class UpdateGroup {
 
   /** The channel gets a release. */
   publish(version: string, at: Micros): void {
-    if (version === this.offered) return;
+    if (version !== this.#published) this.#follow(version, at);
+  }
+
+  #follow(version: string, since: Micros): void {
+    this.#published = version;
+    this.#steering = undefined;
+    this.#offer(version, since);
+  }
+
+  #offer(version: string, at: Micros): void {
     this.#offers.add(this.offered);
     this.offered = version;
     this.offeredAt = at;
@@ -117,11 +132,12 @@ export class UpdateGroup {
     const { offered, rules } = this;
     const isOffice = hasOfficeHour(rules, this.#epoch + at);
     const hasFailed = this.remembersFailures && this.#ledger.hasFailed(host, offered);
-    const turn = isItsTurn(rules, host, offered, at - this.offeredAt);
+    const turn = isItsTurn(rules, host, offered, at - (this.#steering?.since ?? this.offeredAt));
     const cases = this.halts(at, contact).flatMap((isHalted) =>
       (turn === null ? [true, false] : [turn]).map((isTurn) => ({
         hasFailed,
         isHalted,
+        isPaused: this.#steering?.isPaused === true,
         isItsTurn: isTurn,
       })),
     );

@@ -27,6 +27,7 @@ const OTHER_REASONS: ReadonlySet<DenialReason> = new Set([
 const SILENT_REASONS: ReadonlySet<DenialReason> = new Set([
   "failed-before",
   "rollout-halted",
+  "rollout-paused",
   "not-its-turn",
 ]);
 
@@ -147,11 +148,11 @@ export const rolloutCheck = defineCheck({
 
     return {
       on: {
-        "operator.rollout"(order) {
+        "operator.rollout"(order, { at }) {
           ledger.isFixed = order.profile === "fixed";
           const group = groups.get(order.group);
           if (group === undefined) groups.set(order.group, new UpdateGroup(order, ledger));
-          else group.order(order);
+          else group.order(order, at);
         },
         "operator.action"({ do: action, channel, version }) {
           if (action !== "skip" || channel === undefined || version === undefined) return;

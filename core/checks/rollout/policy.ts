@@ -26,6 +26,8 @@ export interface HostCase {
   readonly hasFailed: boolean;
   /** A halt rule stops the rollout of the version. */
   readonly isHalted: boolean;
+  /** An operator has paused the rollout. */
+  readonly isPaused?: boolean;
   /** The waves or the throttle let the host pass. */
   readonly isItsTurn: boolean;
 }
@@ -46,6 +48,7 @@ export function refusalOf(
   if (!isEnabled) return "updates-disabled";
   if (host.hasFailed) return "failed-before";
   if (host.isHalted) return "rollout-halted";
+  if (host.isPaused === true) return "rollout-paused";
   if (!host.isItsTurn) return "not-its-turn";
   if (rules.officeHours && !isOffice) return "outside-office-hours";
   if (rules.maxUpdatesPerPeriod >= UNCOUNTED && !rules.safeMode) return null;

@@ -58,6 +58,12 @@ const FIGURES: readonly Figures[] = [
     commands: ["bench -- log replay"],
   },
   {
+    title: "Service",
+    about:
+      "`orrery update-service` with 100,000 hosts, on kept connections without TLS. The floor is a `node:http` server that only parses the same XML.",
+    commands: ["bench -- service"],
+  },
+  {
     title: "Conformance",
     about: "Cases of the real systems' test data that the models answer alike.",
     commands: ["conformance"],

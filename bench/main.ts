@@ -9,6 +9,7 @@ import { benchQuiet } from "./quiet.js";
 import { benchRaft } from "./raft.js";
 import { benchReplay } from "./replay.js";
 import { machine } from "./report.js";
+import { benchService } from "./service.js";
 import { benchDay, benchPrograms, benchSimulation } from "./simulation.js";
 import { benchStatus } from "./status.js";
 import { benchWatch } from "./watch.js";
@@ -28,6 +29,7 @@ const BENCHES: Readonly<Record<string, () => void | Promise<void>>> = {
   plan: benchPlan,
   replay: benchReplay,
   import: benchImport,
+  service: benchService,
   status: benchStatus,
   linearizability: benchLinearizability,
 };

@@ -1,4 +1,3 @@
-import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
@@ -14,6 +13,7 @@ import {
   start,
 } from "../testing/program.js";
 import { orrery } from "../testing/reused.js";
+import { whyNoSmallDisk } from "../testing/small-disk.js";
 
 const scratched = scratch();
 const { folder, at, file } = scratched;
@@ -144,17 +144,6 @@ const ON_SMALL_DISK = [
   ...["--mount", "sh", "-c"],
   'mount -t tmpfs -o size=96k tmpfs "$0" && "$@"; code=$?; cp "$0"/x.orlog "$0".orlog; exit $code',
 ];
-
-/** Says in a line why no small disk can be had, or null. */
-function whyNoSmallDisk(path: string): string | null {
-  mkdirSync(path);
-  try {
-    execFileSync("unshare", ["--mount", "mount", "-t", "tmpfs", "tmpfs", path], { stdio: "pipe" });
-    return null;
-  } catch {
-    return "mounting a small disk is not permitted here";
-  }
-}
 
 function sha256(path: string): string {
   return createHash("sha256").update(readFileSync(path)).digest("hex");

@@ -11,7 +11,9 @@ import type { HaltReason, Rollout, RolloutEvent, RolloutStatus } from "./state.j
 import {
   type AppScope,
   addActivity,
+  appScope,
   type GroupScope,
+  groupScope,
   groupScopes,
   rolloutOf,
   type Step,
@@ -184,6 +186,18 @@ export function halted(step: Step, scope: GroupScope, reason: HaltReason): void 
   }
   rollout.haltReason = reason;
   report(step, scope, rollout, "halted", null);
+}
+
+/**
+ * A halt rule stops only the version that has failed, which may be a floor, and only while the policy has the rule. This stops
+ * the whole rollout until an operator resumes it.
+ */
+export function holdHalted(step: Step, id: number): void {
+  const { appId = "", groupId = "" } = step.state.rollouts.get(id) ?? {};
+  const inApp = appScope(step.state, appId);
+  const scope = inApp && groupScope(inApp, groupId);
+  // Nebraska's own halts disable the group, and scripts end them by enabling it.
+  if (scope?.group.policy.updatesEnabled) steerGroup(step, scope, { isPaused: true });
 }
 
 /** Counts the hosts of an application, and adds that to the series of its groups and of their open rollouts. */

@@ -5,6 +5,7 @@ import { answerOmaha } from "./checks.js";
 import { DEFAULT_SETTINGS } from "./defaults.js";
 import type { Answer, Question, ServerEffect, ServerFact, ServerStimulus } from "./messages.js";
 import { answerFleetLock } from "./reboots.js";
+import { holdHalted } from "./rollouts.js";
 import type { ServerConfig, ServerState } from "./state.js";
 import type { Step } from "./step.js";
 import { tick } from "./tick.js";
@@ -41,7 +42,10 @@ export const updateServer: Machine<
       updateService.step(state.service, ordered, now, { facts: [], effects: [] });
     const step = { state, now, facts, order };
     const answer = stimulus.kind === "tick" ? tick(step) : answerOf(step, stimulus);
-    for (const fact of facts) out.facts.push(fact);
+    for (const fact of facts) {
+      if (fact.kind === "server.rollout" && fact.event === "halted") holdHalted(step, fact.rollout);
+      out.facts.push(fact);
+    }
     if (answer === undefined) return;
     // A repeated request for a slot has no fact, but the first one may not be on disk yet.
     const isSlot = stimulus.kind === "fleet-lock" && "status" in answer && answer.status === 200;

@@ -83,6 +83,8 @@ export class StoredService implements ServicePort {
       setInterval(() => this.#tick(), TICK / MILLISECOND / speed),
       setInterval(() => this.#keepUp(), UPKEEP_MS),
     ];
+    // A kill came between the end of a file and its snapshot.
+    if (!this.#position.isBegun && this.#work > 0) this.#saveSnapshot();
     this.#keepUp();
   }
 
@@ -192,8 +194,13 @@ export class StoredService implements ServicePort {
       return false;
     }
     this.#segment = null;
+    this.#saveSnapshot();
+    return true;
+  }
+
+  #saveSnapshot(): void {
     this.#work = 0;
-    const path = this.#folder.file("snapshots", file + 1);
+    const path = this.#folder.file("snapshots", this.#position.file);
     this.#saving = writeSnapshot(path, encodeSnapshot(this.#position))
       .then(() => this.#folder.prune(this.#options.keepBytes))
       .catch((error) => {
@@ -205,7 +212,6 @@ export class StoredService implements ServicePort {
       .finally(() => {
         this.#saving = null;
       });
-    return true;
   }
 
   #rollBack(segment: Segment, error: unknown): void {

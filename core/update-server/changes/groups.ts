@@ -70,7 +70,7 @@ function changeGroup(step: ChangeStep, scope: GroupScope, { channelId, policy }:
   // The next denials say what the new policy plans.
   if (rollout !== undefined) rollout.plannedUntil = Math.min(rollout.plannedUntil, step.now);
   if (channelId === group.channelId) return;
-  const before = { ...group.steering, since: wavesSince(app, group, step.now) };
+  const steering = group.steering ?? { isPaused: false, since: wavesSince(app, group, step.now) };
   step.order({ kind: "set-group-channel", ...ids, channelId });
   if (rollout === undefined || app.channels.get(channelId ?? "")?.packageId !== rollout.releaseId) {
     // A release of another channel, and perhaps of another processor, is nothing to return to.
@@ -79,8 +79,7 @@ function changeGroup(step: ChangeStep, scope: GroupScope, { channelId, policy }:
     return;
   }
   // The release is the same, so its rollout goes on, or stays stopped.
-  const isPaused = before.isPaused === true || rollout.status === "halted";
-  step.order({ kind: "steer-group", ...ids, steering: { ...before, isPaused } });
+  step.order({ kind: "steer-group", ...ids, steering });
 }
 
 function deleteGroup({ state }: Step, scope: GroupScope): void {

@@ -91,6 +91,7 @@ function checkForUpdate(state: ServiceState, context: RequestContext, out: Servi
   }
   const target = targetOf(app, group);
   if (target === null) {
+    freePlace(state, context, instance, out);
     deny(state, id, request, "no-package", null, out);
     return;
   }
@@ -106,16 +107,24 @@ function checkForUpdate(state: ServiceState, context: RequestContext, out: Servi
     (!plantedBugs?.["update-skipped-release"] &&
       hops.some(({ item }) => isBlacklisted(group, item)))
   ) {
-    // A host that checks is not updating.
-    if (profile === "fixed" && instance.updateInProgress) {
-      setStatus(state, app, instance, "Undefined", now, out);
-    }
+    freePlace(state, context, instance, out);
     respond(id, request.appId, "ok", { status: "noupdate" }, out);
     return;
   }
   if (isAllowed(state, context, registration, hops, target, out)) {
     decide(state, context, isOverlooked, hops, out);
   }
+}
+
+/** With `fixed`, a host that checks and has nothing to install is not updating. */
+function freePlace(
+  state: ServiceState,
+  { app, now }: RequestContext,
+  instance: Instance,
+  out: ServiceOut,
+): void {
+  if (state.config.profile !== "fixed" || !instance.updateInProgress) return;
+  setStatus(state, app, instance, "Undefined", now, out);
 }
 
 /** Whether a host on `version` needs no update to `target`. */

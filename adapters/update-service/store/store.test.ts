@@ -1,0 +1,134 @@
+import { cpSync, mkdtempSync, readFileSync, rmSync, truncateSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { gzipSync } from "node:zlib";
+import fc from "fast-check";
+import { afterAll, expect, test } from "vitest";
+import { stepInPlace } from "../../../core/kernel/index.js";
+import { runs } from "../../../core/kernel/testing/sample.js";
+import {
+  firstChanges,
+  hostCount,
+  type Question,
+  type ServerState,
+  updateServer,
+} from "../../../core/update-server/index.js";
+import { course } from "../../../core/update-server/testing/course.js";
+import { byAda, FLATCAR, omaha } from "../../../core/update-server/testing/questions.js";
+import { openLog } from "../../logfile/index.js";
+import { accept, DataFolder } from "./folder.js";
+import { readServiceState, rederiverFor, StoredService } from "./index.js";
+import { firstSnapshot } from "./recover.js";
+import { encodeSnapshot, readSnapshot } from "./snapshot.js";
+
+const root = mkdtempSync(join(tmpdir(), "orrery-store-"));
+afterAll(() => rmSync(root, { recursive: true, force: true }));
+
+const newFolder = () => new DataFolder(mkdtempSync(join(root, "data-")));
+const bytesOf = (state: ServerState) => Buffer.concat(encodeSnapshot({ state, seq: 0, at: 0 }));
+
+function open({ path }: DataFolder, more = {}) {
+  const onLost = (error: unknown) => expect.unreachable(String(error));
+  return new StoredService(path, { zones: () => null, keepBytes: 1e9, warn() {}, onLost, ...more });
+}
+
+/** Runs a service several times. Each time, one more host gets a grant. */
+async function used(starts: number, more = {}) {
+  const folder = newFolder();
+  for (let start = 0; start < starts; start++) {
+    const service = open(folder, more);
+    const changes = [
+      ...firstChanges(),
+      FLATCAR.policy(),
+      FLATCAR.release("2.0.0"),
+      FLATCAR.publish("2.0.0"),
+    ];
+    if (start === 0) await Promise.all(changes.map((change) => service.ask(byAda(change))));
+    await service.ask(omaha(`host-${start}`, "1.0.0"));
+    await service.close();
+  }
+  return folder;
+}
+
+const hostsIn = ({ path }: DataFolder) => hostCount(readServiceState(path)?.state as ServerState);
+
+function expectVerified(folder: DataFolder) {
+  for (const number of folder.numbers("log")) {
+    const reader = accept(openLog(folder.file("log", number)));
+    expect(rederiverFor(reader)?.pushAll(reader.records())).toMatchObject({ ok: true });
+    reader.close();
+  }
+}
+
+test("a service that is restored from a snapshot goes on like one that never stopped", () => {
+  const file = join(root, "snapshot.gz");
+  const property = fc.property(course, fc.nat(), (steps, cut) => {
+    const { state } = firstSnapshot(0);
+    for (const [stimulus, now] of steps.slice(0, cut % steps.length))
+      stepInPlace(updateServer, state, stimulus, now);
+    writeFileSync(file, gzipSync(bytesOf(state)));
+    const restored = readSnapshot(file)?.state as ServerState;
+    expect(restored.apps).toEqual(state.apps);
+    for (const [stimulus, now] of steps.slice(cut % steps.length)) {
+      const [left, right] = [restored, state].map((each) =>
+        JSON.stringify(stepInPlace(updateServer, each, stimulus, now)),
+      );
+      expect(left).toBe(right);
+    }
+    expect(bytesOf(restored).toString()).toBe(bytesOf(state).toString());
+  });
+  fc.assert(property, { numRuns: runs(200) });
+});
+
+test("a log that is cut anywhere is continued, and can still be verified", async () => {
+  const whole = await used(1);
+  rmSync(whole.file("snapshots", 2));
+  const text = readFileSync(whole.file("log", 1), "latin1");
+  const lineEnds = [...text.matchAll(/\n/g)].map(({ index }) => index + 1);
+  for (const cut of [0, 30, ...lineEnds.slice(-8).flatMap((end) => [end - 9, end])]) {
+    const folder = newFolder();
+    cpSync(whole.path, folder.path, { recursive: true });
+    truncateSync(folder.file("log", 1), cut);
+    await open(folder).close();
+    expectVerified(folder);
+    expect(hostsIn(folder)).toBe(/"server\.omaha".*\n/.test(text.slice(0, cut)) ? 1 : 0);
+  }
+});
+
+test("old files are dropped, and the log still makes up for a damaged snapshot", async () => {
+  const folder = await used(4, { keepBytes: 0 });
+  expect([folder.numbers("log"), folder.numbers("snapshots")]).toEqual([[4], [4, 5]]);
+  expectVerified(folder);
+  truncateSync(folder.file("snapshots", 5), 100);
+  expect(hostsIn(folder)).toBe(4);
+  rmSync(folder.file("snapshots", 4));
+  expect(() => open(folder)).toThrow(/no intact snapshot/);
+});
+
+test("a damaged log, a newer snapshot and a folder in use are refused, and stay as they are", async () => {
+  const folder = await used(1);
+  writeFileSync(folder.file("snapshots", 2), gzipSync('{"format":2}\n'));
+  expect(() => open(folder)).toThrow(/E_LOG_VERSION/);
+  rmSync(folder.file("snapshots", 2));
+  const damaged = readFileSync(folder.file("log", 1), "latin1").replace("host-0", "host-1");
+  writeFileSync(folder.file("log", 1), damaged);
+  expect(() => open(folder)).toThrow(/E_LOG_DAMAGED.*cut the file to \d+ bytes/s);
+  expect(readFileSync(folder.file("log", 1), "latin1")).toBe(damaged);
+  const other = newFolder();
+  const service = open(other);
+  expect(() => open(other)).toThrow(/another update service/);
+  await service.close();
+});
+
+test("a step that throws is undone, with the grants that were not answered yet", async () => {
+  const folder = await used(1);
+  const service = open(folder);
+  const broken = { kind: "omaha" } as Question<"omaha">;
+  const results = await Promise.allSettled([
+    service.ask(omaha("late", "1.0.0")),
+    service.ask(broken),
+  ]);
+  expect(results).toMatchObject([{ reason: { status: 503 } }, { status: "rejected" }]);
+  expect([hostCount(service.state), hostsIn(folder)]).toEqual([1, 1]);
+  await service.close();
+});

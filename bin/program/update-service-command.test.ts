@@ -1,0 +1,48 @@
+import { existsSync, readFileSync } from "node:fs";
+import { expect, onTestFinished, test } from "vitest";
+import { send } from "../../adapters/web/testing/client.js";
+import { FLATCAR } from "../../core/update-server/testing/questions.js";
+import { orrery, PROGRAM, scratch } from "../testing/program.js";
+import { startUpdateService } from "../testing/update-service.js";
+
+const { at } = scratch();
+
+test("a token that is added beside the service signs its changes until it is revoked, and the log verifies", async () => {
+  const data = at("data");
+  const service = await startUpdateService(PROGRAM, data);
+  onTestFinished(async () => void (await service.stop()));
+  expect(service.output()).toContain(`SERVER=${service.url}/v1/update/\nGROUP=stable`);
+  const tokens = (...words: string[]) =>
+    orrery("update-service", "token", ...words, "--data", data);
+  const token = (await tokens("add", "bea", "--role", "admin")).out.trim();
+  const inZone = async (timezone: string) =>
+    (
+      await send(service.url, "POST /ui/change", {
+        token,
+        body: FLATCAR.policy({ officeHours: true, timezone }),
+      })
+    ).status;
+  expect([await inZone("Europe/Berlin"), await inZone("Europe/Atlantis")]).toEqual([200, 400]);
+  await tokens("revoke", "bea");
+  expect(await inZone("UTC")).toBe(401);
+  expect(await service.stop()).toBe(0);
+  const log = `${data}/log/00000001.orlog`;
+  expect(readFileSync(log, "utf8")).toContain('"author":"bea"');
+  expect(readFileSync(`${data}/tokens/admin.json`, "utf8")).not.toContain(service.token);
+  expect(await orrery("verify", log)).toMatchObject({
+    code: 0,
+    out: expect.stringContaining("give the same"),
+  });
+});
+
+test("a header with the user's name needs a proxy, and a wrong option creates nothing", async () => {
+  const ended = await orrery(
+    "update-service",
+    "--data",
+    at("none"),
+    "--proxy-user-header",
+    "X-User",
+  );
+  expect(ended).toMatchObject({ code: 2, err: expect.stringContaining("no --proxy") });
+  expect(existsSync(at("none"))).toBe(false);
+});

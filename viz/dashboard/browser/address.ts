@@ -1,4 +1,5 @@
 import { useSyncExternalStore } from "react";
+import { flushSync } from "react-dom";
 
 export type ScreenName =
   | ""
@@ -25,6 +26,12 @@ export function queryText(query: Query): string {
 /** The address of a screen. It is a fragment, so that the page also works below any path of a proxy. */
 export function addressOf(screen: ScreenName, query: Query = {}): string {
   return `#/${screen}${queryText(query)}`;
+}
+
+export function go(address: string): void {
+  location.hash = address;
+  // The browser's own event comes later, and keys that are typed until then would be lost.
+  flushSync(() => dispatchEvent(new Event("hashchange")));
 }
 
 interface Address {

@@ -1,16 +1,10 @@
 import { type ReactNode, useEffect, useEffectEvent, useRef, useState } from "react";
-import { flushSync } from "react-dom";
-import { addressOf } from "./address.js";
+
+import { addressOf, go } from "./address.js";
 import { Dialog, OnClose } from "./parts/dialog.js";
 import { Facts } from "./parts/layout.js";
 import { tabsOf } from "./screens/table.js";
 import { useSession } from "./session.js";
-
-function go(address: string): void {
-  location.hash = address;
-  // The browser's own event comes later, and keys that are typed until then would be lost.
-  flushSync(() => dispatchEvent(new Event("hashchange")));
-}
 
 function search(): void {
   if (document.getElementsByName("search").length === 0) go(addressOf("hosts"));

@@ -21,11 +21,11 @@ type Received<T> = Omit<Reply<T>, "isCurrent"> & { readonly to: string | null };
 
 const NOTHING: Received<never> = { value: null, error: null, to: null };
 
-const polls = new Set<() => Promise<void>>();
+const polls = new Map<string, () => Promise<void>>();
 
-/** Reads everything on the screen again now. */
-export async function refresh(): Promise<void> {
-  await Promise.all([...polls].map((poll) => poll()));
+/** Reads these paths again now; by default all that are on the screen. */
+export async function refresh(paths = [...polls.keys()]): Promise<void> {
+  await Promise.all(paths.map((path) => polls.get(path)?.()));
 }
 
 /** Reads a path again and again. A hidden tab does so less often, which is enough for its title. */
@@ -46,12 +46,12 @@ export function usePolled<T>(path: string): Reply<T> {
       timer = window.setTimeout(poll, document.hidden ? 20 * POLL_MS : POLL_MS);
     };
     void poll();
-    polls.add(poll);
+    polls.set(path, poll);
     document.addEventListener("visibilitychange", poll);
     return () => {
       latest++;
       clearTimeout(timer);
-      polls.delete(poll);
+      polls.delete(path);
       document.removeEventListener("visibilitychange", poll);
     };
   }, [path]);

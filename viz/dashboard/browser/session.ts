@@ -2,7 +2,6 @@ import { createContext, useContext } from "react";
 import type { Identity, Overview } from "../../../core/dashboard/index.js";
 import type { Change } from "../../../core/update-server/index.js";
 import { pathOf, RequestError, request } from "./client.js";
-import { refresh } from "./polling.js";
 
 /** What every part of the page may use. */
 export interface Session {
@@ -26,7 +25,7 @@ export function useSession(): Session {
 
 const WRITE_MS_MAX = 30_000;
 
-/** Sends a change or a command, and waits until the page shows its result. @throws RequestError */
+/** Sends a change or a command. @throws RequestError */
 export async function write<T>(route: "change" | "control", body: object): Promise<T> {
   try {
     return await request<T>(pathOf(route), JSON.stringify(body), AbortSignal.timeout(WRITE_MS_MAX));
@@ -34,7 +33,5 @@ export async function write<T>(route: "change" | "control", body: object): Promi
     if (!(error instanceof RequestError) || error.status !== 0) throw error;
     const doubt = "It is unknown whether the change was made. Check the activity before you retry.";
     throw new RequestError(0, `${error.message} ${doubt}`);
-  } finally {
-    await refresh();
   }
 }

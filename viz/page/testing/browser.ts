@@ -40,6 +40,11 @@ const FLAGS = [
 const KEYS: Readonly<Record<string, { readonly code: number; readonly text?: string }>> = {
   Tab: { code: 9 },
   Enter: { code: 13, text: "\r" },
+  Backspace: { code: 8 },
+  Escape: { code: 27 },
+  " ": { code: 32, text: " " },
+  Home: { code: 36 },
+  ArrowDown: { code: 40 },
 };
 
 interface Message {
@@ -92,29 +97,37 @@ export class BrowserPage {
   /** Returns the value of an expression in the page. Waits for it if it is a promise. */
   async evaluate(expression: string): Promise<unknown> {
     const how = { returnByValue: true, awaitPromise: true };
-    const { result } = await this.call("Runtime.evaluate", { expression, ...how });
+    const { result, exceptionDetails } = await this.call("Runtime.evaluate", {
+      expression,
+      ...how,
+    });
+    if (exceptionDetails !== undefined) throw new Error(JSON.stringify(exceptionDetails));
     return (result as { readonly value?: unknown }).value;
   }
 
   /** Presses a key by its name in `KeyboardEvent.key`. */
-  async press(key: string): Promise<void> {
-    const { code, text } = KEYS[key] ?? {};
-    const event = { key, ...(code === undefined ? {} : { windowsVirtualKeyCode: code }) };
+  async press(key: string, hasShift = false): Promise<void> {
+    const { code, text = key.length === 1 ? key : undefined } = KEYS[key] ?? {};
+    const event = {
+      key,
+      modifiers: hasShift ? 8 : 0,
+      ...(code === undefined ? {} : { windowsVirtualKeyCode: code }),
+    };
     await this.call("Input.dispatchKeyEvent", { type: "keyDown", ...event, text });
     await this.call("Input.dispatchKeyEvent", { type: "keyUp", ...event });
   }
 
   /** Shows the page as a screen of this width does, in pixels. */
-  async resize(width: number, isDark = false): Promise<void> {
-    const screen = { width, height: 800, deviceScaleFactor: 1, mobile: width < 600 };
+  async resize(width: number, isDark = false, height = 800): Promise<void> {
+    const screen = { width, height, deviceScaleFactor: 1, mobile: width < 600 };
     await this.call("Emulation.setDeviceMetricsOverride", screen);
     const features = [{ name: "prefers-color-scheme", value: isDark ? "dark" : "light" }];
     await this.call("Emulation.setEmulatedMedia", { features });
   }
 
-  /** Returns a picture of the page from its top to its end, as PNG. */
-  async screenshot(): Promise<Buffer> {
-    const { data } = await this.call("Page.captureScreenshot", { captureBeyondViewport: true });
+  /** Returns a picture of the page from its top to its end, or only of the screen, as PNG. */
+  async screenshot(isWhole = true): Promise<Buffer> {
+    const { data } = await this.call("Page.captureScreenshot", { captureBeyondViewport: isWhole });
     return Buffer.from(String(data), "base64");
   }
 
@@ -160,7 +173,8 @@ export class BrowserPage {
     if (method === "Network.requestWillBeSent") {
       this.requests.push((params.request as { readonly url: string }).url);
     }
-    if (method === "Runtime.exceptionThrown" || method === "Log.entryAdded") {
+    const isPrinted = method === "Runtime.consoleAPICalled" && params.type === "error";
+    if (isPrinted || method === "Runtime.exceptionThrown" || method === "Log.entryAdded") {
       this.errors.push(JSON.stringify(params));
     }
   }

@@ -11,7 +11,7 @@ import { hostsText, PERCENT, readDuration } from "../words.js";
 import { Forecast } from "./forecast.js";
 
 /** A group without what the server has added to it. */
-export function specOf({ id, name, description, track, channelId, policy }: GroupSpec): GroupSpec {
+function specOf({ id, name, description, track, channelId, policy }: GroupSpec): GroupSpec {
   return { id, name, description, track, channelId, policy };
 }
 

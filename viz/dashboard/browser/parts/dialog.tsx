@@ -9,7 +9,9 @@ import {
 } from "react";
 import { createPortal } from "react-dom";
 import type { Change } from "../../../../core/update-server/index.js";
-import { messageOf } from "../client.js";
+import { go } from "../address.js";
+import { messageOf, pathOf } from "../client.js";
+import { refresh } from "../polling.js";
 import { useSession, write } from "../session.js";
 import { keepFocus, Notice } from "./layout.js";
 
@@ -59,6 +61,7 @@ export function useAction(
     if (isBusy) return;
     setBusy(true);
     await action().then(report, (error) => fail(messageOf(error)));
+    await refresh();
     setBusy(false);
     keepFocus();
   };
@@ -96,8 +99,10 @@ export function Dialog({ title, submit, hasForecast = false, children }: DialogP
   const send = async ({ changes, done, next }: Submit, form: FormData) => {
     setProblem(null);
     for (const change of changes(form)) await write("change", change);
+    // The next screen may show what was added, and this one what is gone now.
+    if (next !== undefined) await refresh([pathOf("overview")]);
     dialog.current?.close();
-    if (next !== undefined) location.hash = next;
+    if (next !== undefined) go(next);
     return done;
   };
   // React passes the events of a dialog on to the dialog that has opened it.

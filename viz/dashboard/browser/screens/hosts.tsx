@@ -27,13 +27,13 @@ const heard = ({ heardAt }: HostRow) =>
   heardAt === null ? "never" : <Time at={heardAt} form="distance" />;
 const why = ({ sentence, until }: HostRow) => (
   <>
-    {capitalised(sentence)}
+    {capitalised(sentence)}.
     {until !== null && (
       <>
-        , until <Time at={until} form="both" />
+        {" "}
+        Until <Time at={until} form="both" />.
       </>
     )}
-    .
   </>
 );
 

@@ -35,15 +35,16 @@ export function Frame({ overview, identity, lost }: FrameProps): ReactNode {
     document.title = title;
   }, [title]);
 
+  const clock = overview.mode === "simulation" ? "run" : isUtc ? "utc" : "local";
   const session: Session = {
     overview,
     identity,
-    isUtc,
+    clock,
     can: (kind) => identity.role === "admin" && overview.changes.includes(kind),
     report: (text, isFailure = false) => setResult({ text, isFailure }),
   };
   const shown = SCREENS.find(({ name }) => name === screen);
-  const now = `${dateText(overview.now, isUtc, "%a %-d %b, %H:%M:%S")} ${zoneName(overview.now, isUtc)}`;
+  const now = `${dateText(overview.now, clock, "%a %-d %b, %H:%M:%S")} ${zoneName(overview.now, clock)}`;
   const signOut = () => {
     token.set("");
     location.reload();
@@ -80,12 +81,14 @@ export function Frame({ overview, identity, lost }: FrameProps): ReactNode {
       <main tabIndex={-1} className={lost === null ? undefined : "lost"}>
         {lost !== null && (
           <Notice tone="bad">
-            <strong>Connection lost.</strong> {lost} This is the state of {now}. The page keeps
-            trying.
+            <strong>Connection lost.</strong> {lost} This is the state at {now}.{" "}
+            {overview.mode === "driver"
+              ? "The command closes the connection when it ends."
+              : "The page keeps trying."}
           </Notice>
         )}
         {overview.problems.map((problem) => (
-          <Notice key={problem} tone="bad">
+          <Notice key={problem} tone={overview.mode === "service" ? "bad" : "warn"}>
             {problem}
           </Notice>
         ))}
@@ -98,7 +101,12 @@ export function Frame({ overview, identity, lost }: FrameProps): ReactNode {
           Signed in as {identity.name}
           {identity.role === "viewer" && " (read only)"}
         </span>
-        <button type="button" aria-pressed={isUtc} onClick={() => setUtc(!isUtc)}>
+        <button
+          type="button"
+          hidden={clock === "run"}
+          aria-pressed={isUtc}
+          onClick={() => setUtc(!isUtc)}
+        >
           Times in UTC
         </button>
         <Keys />

@@ -3,12 +3,14 @@ import type { Identity, Overview } from "../../../core/dashboard/index.js";
 import type { Change } from "../../../core/update-server/index.js";
 import { pathOf, RequestError, request } from "./client.js";
 
+/** How times are shown: in the reader's zone, in UTC, or since the start of a simulated run. */
+export type Clock = "local" | "utc" | "run";
+
 /** What every part of the page may use. */
 export interface Session {
   readonly overview: Overview;
   readonly identity: Identity;
-  /** Times are shown in UTC, and else in the reader's zone. */
-  readonly isUtc: boolean;
+  readonly clock: Clock;
   /** Whether this user can make such a change here. */
   can(kind: Change["kind"]): boolean;
   /** Shows the result of an action. A failure stays until it is dismissed. */

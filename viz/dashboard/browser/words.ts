@@ -23,11 +23,11 @@ export const totalOf = (counts: Counts): number =>
 const UNITS = [
   [DAY, "d"],
   [HOUR, "h"],
-  [MINUTE, "min"],
+  [MINUTE, "m"],
   [SECOND, "s"],
 ] as const;
 
-/** `1 d 30 min`. `readDuration` gives the same value back, so a form doesn't change what nobody has touched. */
+/** `1 d 30 m`. `readDuration` gives the same value back, so a form doesn't change what nobody has touched. */
 export function durationText(duration: Micros): string {
   let rest = duration;
   const parts = UNITS.flatMap(([size, unit]) => {

@@ -3,7 +3,7 @@ import { type ReactNode, useCallback, useState } from "react";
 import type { Instant } from "../../../../core/dashboard/index.js";
 import { MINUTE } from "../../../../core/kernel/index.js";
 import { dateText } from "../parts/time.js";
-import { useSession } from "../session.js";
+import { type Clock, useSession } from "../session.js";
 import { numberText } from "../words.js";
 
 /** From times and numbers of hosts to pixels. */
@@ -46,7 +46,7 @@ const RULE_LABEL_PIXELS = 48;
 /** Hosts over time. Its key shows the values at the pointer, or where the arrow keys have moved. */
 export function Chart(props: ChartProps): ReactNode {
   const { label, from, hostsMax, height, series, focus, rules = [] } = props;
-  const { isUtc } = useSession();
+  const { clock } = useSession();
   const [width, setWidth] = useState(300);
   const [cursor, setCursor] = useState<number | null>(null);
   const measure = useCallback((element: HTMLDivElement) => {
@@ -59,13 +59,13 @@ export function Chart(props: ChartProps): ReactNode {
   const x = scaleLinear([from, to], [left, width - 1]).clamp(true);
   const y = scaleLinear([0, Math.max(1, hostsMax)], [height - 22, rules.length > 0 ? 20 : 8]);
   const share = scaleLinear([from, to], [0, 1]).clamp(true);
-  const times = (isUtc ? scaleUtc : scaleTime)([from / 1_000, to / 1_000], [0, 1])
+  const times = (clock !== "local" ? scaleUtc : scaleTime)([from / 1_000, to / 1_000], [0, 1])
     .ticks(Math.max(2, width / 120))
     .map((date) => date.getTime() * 1_000)
     .filter((at) => x(at) < width - 24);
   const at = cursor === null ? focus : share.invert(cursor);
   const values = series.map((one) => ({ ...one, text: at === undefined ? "" : one.textAt(at) }));
-  const date = dateText(at ?? from, isUtc);
+  const date = dateText(at ?? from, clock);
   const upright = (time: Instant) => (
     <line className="rule" x1={x(time)} x2={x(time)} y1={y(0)} y2={y(hostsMax) - 4} />
   );
@@ -105,7 +105,7 @@ export function Chart(props: ChartProps): ReactNode {
             ))}
           {times.map((time) => (
             <text key={time} x={x(time)} y={height - 5} textAnchor="middle">
-              {tickText(time, isUtc)}
+              {tickText(time, clock)}
             </text>
           ))}
           {series.map(({ name, colour, draw }) => (
@@ -139,7 +139,8 @@ export function Chart(props: ChartProps): ReactNode {
         {values.map(({ name, colour, text }) => (
           <span key={name}>
             <i style={{ background: colour }} />
-            {name} <b>{text}</b>
+            {name}
+            {text && ":"} <b>{text}</b>
           </span>
         ))}
       </figcaption>
@@ -147,7 +148,7 @@ export function Chart(props: ChartProps): ReactNode {
   );
 }
 
-function tickText(at: Instant, isUtc: boolean): string {
-  const time = dateText(at, isUtc, at % MINUTE === 0 ? "%H:%M" : "%H:%M:%S");
-  return time === "00:00" ? dateText(at, isUtc, "%-d %b") : time;
+function tickText(at: Instant, clock: Clock): string {
+  const time = dateText(at, clock, at % MINUTE === 0 ? "%H:%M" : "%H:%M:%S");
+  return time === "00:00" ? dateText(at, clock, "%-d %b") : time;
 }

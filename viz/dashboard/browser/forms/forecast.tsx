@@ -34,15 +34,15 @@ function figure(
   );
 }
 
-const ROWS: Readonly<Record<string, (outlook: Outlook) => ReactNode>> = {
+const rowsOf = ({ foundAfter }: Assumptions): Record<string, (outlook: Outlook) => ReactNode> => ({
   "Done after": ({ done, band }) =>
     done ? figure(done, roughly) : <strong>{band.hosts === 0 ? "nothing to do" : "never"}</strong>,
-  "Get a bad release before somebody notices": ({ exposed }) =>
+  [`Get a bad release that is noticed after ${roughly(foundAfter)}`]: ({ exposed }) =>
     figure(exposed, hostsText, numberText),
   "Get a failing release before it halts": ({ exposedUntilHalt: hosts }) =>
     hosts ? figure(hosts, hostsText, numberText) : <strong>nothing halts it</strong>,
   "Limited by": ({ limits }) => limits.map((limit) => <p key={limit}>{limit}</p>),
-};
+});
 
 type ForecastProps = Omit<ForecastQuestion, "groupId" | "assume"> & { readonly group: GroupView };
 
@@ -96,7 +96,11 @@ export function Forecast({ group, ...question }: ForecastProps): ReactNode {
   );
 }
 
-function Outlooks({ answer: { present, proposed } }: { answer: ForecastAnswer }): ReactNode {
+function Outlooks({
+  answer: { present, proposed, assumed },
+}: {
+  answer: ForecastAnswer;
+}): ReactNode {
   const { now } = useSession().overview;
   const outlooks = [
     { name: "Present policy", colour: proposed ? "var(--c7)" : "var(--c0)", ...present },
@@ -117,7 +121,7 @@ function Outlooks({ answer: { present, proposed } }: { answer: ForecastAnswer })
           </tr>
         </thead>
         <tbody>
-          {Object.entries(ROWS).map(([heading, cell]) => (
+          {Object.entries(rowsOf(assumed)).map(([heading, cell]) => (
             <tr key={heading}>
               <th scope="row">{heading}</th>
               {outlooks.map((outlook) => (

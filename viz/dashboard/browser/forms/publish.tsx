@@ -55,8 +55,14 @@ export function PublishDialog({ app, release }: { app: AppView; release: Release
   );
   return (
     <Dialog title={`Publish ${release.version}`} hasForecast submit={submit}>
+      {release.description && <p>{release.description}</p>}
       <Choice
         label="Channel"
+        hint={
+          groups.length > 1
+            ? `${groups.length} groups follow it: ${groups.map(({ name }) => name).join(", ")}.`
+            : undefined
+        }
         required
         value={channelId}
         onChange={({ target }) => setChannelId(target.value)}

@@ -20,7 +20,7 @@ export function PolicyFacts({ policy }: { policy: RolloutPolicy }): ReactNode {
     <Facts
       of={{
         Updates: !policy.updatesEnabled && <Badge tone="warn">disabled</Badge>,
-        Waves: steps?.join(", "),
+        Waves: steps?.map((step) => <div key={step}>{step}</div>),
         Throttle:
           !waves &&
           throttle &&

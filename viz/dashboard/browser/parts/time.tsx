@@ -2,16 +2,19 @@ import { timeFormat, utcFormat } from "d3";
 import type { ReactNode } from "react";
 import type { Instant } from "../../../../core/dashboard/index.js";
 import { DAY, MINUTE } from "../../../../core/kernel/index.js";
-import { useSession } from "../session.js";
+import { formatTime } from "../../../../core/view/index.js";
+import { type Clock, useSession } from "../session.js";
 import { roughly } from "../words.js";
 
-export function dateText(at: Instant, isUtc: boolean, form = "%a %-d %b, %H:%M"): string {
-  return (isUtc ? utcFormat : timeFormat)(form)(new Date(at / 1_000));
+export function dateText(at: Instant, clock: Clock, form = "%a %-d %b, %H:%M"): string {
+  if (clock === "run") return formatTime(at).replace(/\.\d+$/, "");
+  return (clock === "utc" ? utcFormat : timeFormat)(form)(new Date(at / 1_000));
 }
 
-export function zoneName(at: Instant, isUtc: boolean): string {
+export function zoneName(at: Instant, clock: Clock): string {
+  if (clock !== "local") return clock === "utc" ? "UTC" : "into the run";
   const parts = new Intl.DateTimeFormat("en", { timeZoneName: "short" }).formatToParts(at / 1_000);
-  return isUtc ? "UTC" : (parts.find(({ type }) => type === "timeZoneName")?.value ?? "");
+  return parts.find(({ type }) => type === "timeZoneName")?.value ?? "";
 }
 
 interface TimeProps {
@@ -21,15 +24,15 @@ interface TimeProps {
 
 /** A time. Distances are from the server's clock, which may be simulated. */
 export function Time({ at, form = "date" }: TimeProps): ReactNode {
-  const { overview, isUtc } = useSession();
+  const { overview, clock } = useSession();
   const gap = Math.abs(at - overview.now);
-  const date = dateText(at, isUtc, gap > 180 * DAY ? "%-d %b %Y, %H:%M" : undefined);
+  const date = dateText(at, clock, gap > 180 * DAY ? "%-d %b %Y, %H:%M" : undefined);
   const past = gap < MINUTE ? "just now" : `${roughly(gap)} ago`;
   const distance = at > overview.now ? `in\u00a0${roughly(gap)}` : past;
-  const exact = dateText(at, isUtc, "%-d %b, %H:%M:%S");
+  const exact = dateText(at, clock, "%-d %b, %H:%M:%S");
   const iso = new Date(at / 1_000).toISOString();
   return (
-    <time dateTime={iso} title={iso}>
+    <time dateTime={iso} title={clock === "run" ? date : iso}>
       {{ date, exact, distance, both: `${date} (${distance})` }[form]}
     </time>
   );

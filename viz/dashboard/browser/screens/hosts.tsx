@@ -31,7 +31,7 @@ const why = ({ sentence, until }: HostRow) => (
     {until !== null && (
       <>
         {" "}
-        Until <Time at={until} form="both" />.
+        At least until <Time at={until} form="both" />.
       </>
     )}
   </>

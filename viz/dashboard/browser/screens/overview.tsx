@@ -10,7 +10,7 @@ import { ActivityList } from "./activity.js";
 import { Cluster } from "./cluster.js";
 import { GroupCard } from "./groups.js";
 import { NoHosts } from "./hosts.js";
-import { RolloutCard } from "./rollouts.js";
+import { RolloutCard, RolloutScreen } from "./rollouts.js";
 
 const ROWS_MAX = 8;
 
@@ -18,6 +18,7 @@ const ROWS_MAX = 8;
 export function OverviewScreen(): ReactNode {
   const { overview } = useSession();
   const { apps, rollouts, cluster, activity, mode, now } = overview;
+  if (mode === "driver" && rollouts[0]) return <RolloutScreen id={rollouts[0].id} />;
   const [verdict, tone] = verdictOf(overview);
   const open = openRollouts(rollouts);
   const shown = open.length > 0 ? open : rollouts.slice(0, 1);
@@ -36,6 +37,19 @@ export function OverviewScreen(): ReactNode {
           </span>
         }
       />
+      {used.length === 0 && <NoHosts />}
+      {used.length > 0 && shown.length === 0 && (
+        <p>
+          To start a rollout, <a href={addressOf("releases")}>publish a release</a>.
+        </p>
+      )}
+      {shown.length > 0 && (
+        <Section title={open.length > 0 ? "Rollouts" : "Last rollout"}>
+          {shown.map((rollout) => (
+            <RolloutCard key={rollout.id} rollout={rollout} />
+          ))}
+        </Section>
+      )}
       {apps.map(({ id, name, releases }) => {
         const versions = new Set(
           releases.flatMap((one) => (one.approvedBy === null ? one.version : [])),
@@ -57,24 +71,11 @@ export function OverviewScreen(): ReactNode {
           <a href={addressOf("groups")}>See their requests</a>
         </Notice>
       )}
-      {used.length === 0 && <NoHosts />}
-      {used.length > 0 && shown.length === 0 && (
-        <p>
-          To start a rollout, <a href={addressOf("releases")}>publish a release</a>.
-        </p>
-      )}
-      {shown.length > 0 && (
-        <Section title={open.length > 0 ? "Rollouts" : "Last rollout"}>
-          {shown.map((rollout) => (
-            <RolloutCard key={rollout.id} rollout={rollout} />
-          ))}
-        </Section>
-      )}
       {used.map(({ app, groups }) => (
         <Section
           key={app.id}
           title={used.length > 1 ? `Versions of ${app.name}` : "Versions"}
-          actions={mode !== "driver" && <a href={addressOf("groups")}>All groups</a>}
+          actions={<a href={addressOf("groups")}>All groups</a>}
         >
           <div className="cards">
             {groups.map((group) => (

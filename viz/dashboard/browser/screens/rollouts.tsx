@@ -46,11 +46,15 @@ const DONE: Readonly<Record<RolloutAction, string>> = {
 /** Only pausing doesn't ask first, because it is urgent and harmless. */
 function Steering({ rollout }: { rollout: RolloutSummary }): ReactNode {
   const { id, status, version, sentence, actions } = rollout;
+  const ending =
+    useSession().overview.mode === "driver"
+      ? "The command ends."
+      : "An aborted rollout cannot be resumed.";
   const about = `the rollout of ${nameOf(rollout)}`;
   const consequences = {
     pause: null,
     resume: `${status === "halted" ? `${sentence} ` : ""}If you resume, more hosts get ${version}.`,
-    abort: `No further host gets ${version}. Hosts that have installed it keep it. An aborted rollout cannot be resumed.`,
+    abort: `No further host gets ${version}. Hosts that have installed it keep it. ${ending}`,
   };
   return actions.map((action) => (
     <ChangeButton
@@ -115,8 +119,9 @@ export function RolloutsScreen(): ReactNode {
   );
 }
 
-export function RolloutScreen(): ReactNode {
-  const reply = usePolled<RolloutView>(pathOf("rollout", { id: useAddress().query.id }));
+export function RolloutScreen({ id }: { id?: number }): ReactNode {
+  const { query } = useAddress();
+  const reply = usePolled<RolloutView>(pathOf("rollout", { id: id ?? query.id }));
   return (
     <Loaded reply={reply} what="rollout">
       {(rollout) => <Rollout rollout={rollout} />}
@@ -140,7 +145,7 @@ function Rollout({ rollout }: { rollout: RolloutView }): ReactNode {
       >
         <p className="answer">{rollout.sentence}</p>
         <p className="faint">
-          Started by {rollout.author} on <Time at={rollout.startedAt} /> in{" "}
+          Started by {rollout.author}, <Time at={rollout.startedAt} />, in{" "}
           <a href={addressOf("group", { app: appId, id: groupId })}>{rollout.group}</a>.
           {rollout.status !== "running" && (
             <>
@@ -187,7 +192,7 @@ function Rollout({ rollout }: { rollout: RolloutView }): ReactNode {
 }
 
 function Progress({ rollout }: { rollout: RolloutView }): ReactNode {
-  const { now } = useSession().overview;
+  const { now, mode } = useSession().overview;
   const { band, startedAt, doneBefore, waves } = rollout;
   const end = isOpen(rollout) ? Math.max(now, startedAt) : rollout.statusAt;
   const samples = [
@@ -205,7 +210,7 @@ function Progress({ rollout }: { rollout: RolloutView }): ReactNode {
   const forecast = band?.hosts
     ? [
         {
-          name: "done by the forecast (5–95 %)",
+          name: mode === "driver" ? "done in the rehearsals" : "done by the forecast (5–95 %)",
           colour: "var(--ink)",
           ...banded(band, startedAt, doneBefore),
         },
@@ -224,8 +229,8 @@ function Progress({ rollout }: { rollout: RolloutView }): ReactNode {
           "By the forecast, some hosts may never get the release."
         ) : (
           <>
-            By the forecast, which knows of no pause, all hosts are done between{" "}
-            <Time at={startedAt + low} /> and <Time at={startedAt + high} />.
+            At the start, all hosts were expected to be done between <Time at={startedAt + low} />{" "}
+            and <Time at={startedAt + high} />.
           </>
         )}
       </p>

@@ -1,4 +1,4 @@
-import type { ReactNode } from "react";
+import type { FunctionComponent } from "react";
 import type { Overview } from "../../../../core/dashboard/index.js";
 import type { ScreenName } from "../address.js";
 import { ActivityScreen } from "./activity.js";
@@ -12,7 +12,7 @@ import { RolloutScreen, RolloutsScreen } from "./rollouts.js";
 
 interface Screen {
   readonly name: ScreenName;
-  readonly View: () => ReactNode;
+  readonly View: FunctionComponent;
   /** The tab of a screen that has none of its own. */
   readonly under?: ScreenName;
 }
@@ -31,7 +31,7 @@ const hasCluster = ({ cluster }: Overview) => cluster !== undefined;
 
 const TABS: readonly Tab[] = [
   { name: "", label: "Overview", key: "o", View: OverviewScreen },
-  { name: "rollouts", label: "Rollouts", key: "r", View: RolloutsScreen },
+  { name: "rollouts", label: "Rollouts", key: "r", View: RolloutsScreen, isShown: hasCatalog },
   { name: "hosts", label: "Hosts", key: "h", View: HostsScreen },
   { name: "groups", label: "Groups", key: "g", View: GroupsScreen, isShown: hasCatalog },
   { name: "releases", label: "Releases", key: "e", View: ReleasesScreen, isShown: hasCatalog },

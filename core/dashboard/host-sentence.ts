@@ -6,8 +6,10 @@ import {
   type InstanceStatus,
   nextPackage,
   type Package,
+  type PolicyVerdict,
   peekVerdict,
   targetOf,
+  UNCOUNTED_UPDATES,
 } from "../update/index.js";
 import {
   type GroupScope,
@@ -83,7 +85,7 @@ function delayText({ state, now }: Moment, { group, instance, host }: HostScope)
 
 /** For a host that is not updating, and doesn't run its group's release. */
 function pending(moment: Moment, scope: HostScope): Said {
-  const { state, now } = moment;
+  const { state } = moment;
   const { app, group, instance, host } = scope;
   const target = targetOf(app, group);
   if (target === null) return [`Is offered no release, because ${noReleaseText(moment, scope)}`];
@@ -92,12 +94,12 @@ function pending(moment: Moment, scope: HostScope): Said {
     next === target ? next.version : `${next.version} (a floor before ${target.version})`;
   const obstacle = obstacleOf(scope, next);
   if (obstacle !== null) return [`Is not offered ${wanted}, because ${obstacle}`];
-  const verdict = peekVerdict(state.service, app, group, instance, now);
   const isBarred =
     state.service.denied.has(denialKey(instance.host, next.version)) && remembers(moment, scope);
   const hasFailed = instance.status === "Error" && instance.lastUpdateVersion === next.version;
   const failure = isBarred || hasFailed ? failureText(host, next.version) : null;
   if (isBarred) return [`${failure}; it is not offered this release again`];
+  const verdict = verdictOf(moment, scope);
   if (verdict.allowed) {
     return [
       failure === null
@@ -107,6 +109,24 @@ function pending(moment: Moment, scope: HostScope): Said {
   }
   const waits = failure === null ? `Waits for ${wanted}` : `${failure}; it waits to try again`;
   return [`${waits}, because ${denialText(moment, scope, target, verdict)}`, verdict.earliest];
+}
+
+/** `peekVerdict`. To find when a limit ends may take a walk over all recent grants, so the hosts of a page share that. */
+function verdictOf(
+  { state, now, limits }: Moment,
+  { app, group, instance }: HostScope,
+): PolicyVerdict {
+  const peek = (asked = group): PolicyVerdict =>
+    peekVerdict(state.service, app, asked, instance, now);
+  const isCounted =
+    instance.lastUpdateVersion !== null && now - instance.lastGranted < group.policy.periodInterval;
+  if (limits === undefined || isCounted) return peek();
+  const unlimited = { ...group.policy, safeMode: false, maxUpdatesPerPeriod: UNCOUNTED_UPDATES };
+  const own = peek({ ...group, policy: unlimited });
+  if (!own.allowed) return own;
+  const shared = limits.get(group) ?? peek();
+  limits.set(group, shared);
+  return shared;
 }
 
 function remembers({ state }: Moment, { group }: GroupScope): boolean {

@@ -67,17 +67,24 @@ export function hostPage(
         pattern.test(instance.host) ||
         pattern.test(address) ||
         pattern.test(instance.version));
+    // Both maps get and lose their hosts together, so a walk in step saves the lookups.
+    const instances = app.instances.values();
+    const instanceOf = (id: string): Instance | undefined => {
+      const { value } = instances.next();
+      return value?.host === id ? value : app.instances.get(id);
+    };
     records.hosts.forEach(({ alias, address }, id) => {
-      if (isFiltered && !matches(app.instances.get(id), alias, address)) return;
+      if (isFiltered && !matches(instanceOf(id), alias, address)) return;
       names.push(alias || id);
       ids.push(id);
     });
     return ids.length;
   });
+  const moment: Moment = { state, now, epoch, limits: new Map() };
   const hosts = pageOfNames(names, offset, offset + limit).flatMap((index) => {
     const inApp = scopes[ends.findIndex((end) => index < end)];
     const scope = inApp && hostScope(inApp, ids[index] ?? "");
-    return scope === undefined ? [] : [hostRow({ state, now, epoch }, scope)];
+    return scope === undefined ? [] : [hostRow(moment, scope)];
   });
   return { total: ids.length, hosts };
 }

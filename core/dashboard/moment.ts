@@ -1,4 +1,5 @@
 import type { Micros } from "../kernel/index.js";
+import type { Group, PolicyVerdict } from "../update/index.js";
 import type { ServerState } from "../update-server/index.js";
 
 /** A service at one time of its clock. `epoch` is what turns its times into instants. */
@@ -6,6 +7,8 @@ export interface Moment {
   readonly state: ServerState;
   readonly now: Micros;
   readonly epoch: Micros;
+  /** What the limits of each group say to a host that doesn't count towards them, as far as that was asked. */
+  readonly limits?: Map<Group, PolicyVerdict>;
 }
 
 /** Returns copies whose times are instants. */

@@ -21,6 +21,9 @@ function endOfNumber(text: string, from: number): number {
 /** Hosts choose their names, so they could make every pivot a bad one. After so many, the rest is sorted. */
 const ROUNDS_MAX = 40;
 
+/** Names from which a pivot is chosen. */
+const SAMPLES = 256;
+
 /**
  * Returns the indexes of the names that come from place `from` to before `to`. Equal names keep their order. It is a
  * quicksort that skips what is not on the page, so it takes linear time.
@@ -31,13 +34,21 @@ export function pageOfNames(names: readonly string[], from: number, to: number):
   const at = (place: number): number => order[place] as number;
   const compare = (a: number, b: number): number =>
     compareNames(names[a] as string, names[b] as string) || a - b;
+  /** In a long range: a name just beside the page, on the side that has more names to skip. */
+  const pivotOf = (low: number, high: number): number => {
+    const stride = Math.floor((high - low) / SAMPLES);
+    if (stride < 16) return at((low + high) >>> 1);
+    const sample = Array.from({ length: SAMPLES }, (_, i) => at(low + i * stride)).sort(compare);
+    const wanted = from - low > high - to ? (from - low) / stride - 16 : (to - low) / stride + 16;
+    return sample[Math.round(wanted)] ?? (sample[SAMPLES / 2] as number);
+  };
   const sort = (low: number, high: number, round: number): void => {
     if (low >= high || high < from || low >= to) return;
     if (round === ROUNDS_MAX) {
       order.subarray(low, high + 1).sort(compare);
       return;
     }
-    const pivot = at((low + high) >>> 1);
+    const pivot = pivotOf(low, high);
     let left = low;
     let right = high;
     while (left <= right) {

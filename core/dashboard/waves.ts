@@ -13,6 +13,9 @@ export function waveFinder(waves: readonly Wave[], version: string): (host: stri
   const members = waves.map(({ machines }) => machines && new Set(machines));
   return (host) => {
     const place = placeOf(host, version);
-    return waves.findIndex(({ share }, i) => place < share && members[i]?.has(host) !== false);
+    for (let i = 0; i < waves.length; i++) {
+      if (place < (waves[i] as Wave).share && members[i]?.has(host) !== false) return i;
+    }
+    return -1;
   };
 }

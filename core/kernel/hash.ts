@@ -42,6 +42,11 @@ export function hashHex(hash: Hash): string {
   return hex32(finish(hash.x)) + hex32(finish(hash.y));
 }
 
+/** The number that the first 8 digits of `hashHex` show. */
+export function hashNumber(hash: Hash): number {
+  return finish(hash.x);
+}
+
 /** The two hex digits of each byte. Each line of a log needs 16 digits, and `toString(16)` took half of that time. */
 const HEX: readonly string[] = Array.from({ length: 256 }, (_, byte) =>
   byte.toString(16).padStart(2, "0"),

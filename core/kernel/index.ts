@@ -41,7 +41,15 @@ export {
   pick,
 } from "./generator.js";
 export { globMatches, nameMatches } from "./glob.js";
-export { createHash, type Hash, hashHex, hashState, hashText, hashWord } from "./hash.js";
+export {
+  createHash,
+  type Hash,
+  hashHex,
+  hashNumber,
+  hashState,
+  hashText,
+  hashWord,
+} from "./hash.js";
 export {
   type DecodedLine,
   isTornLine,

@@ -13,7 +13,7 @@ import { makeChange } from "./changes/index.js";
 import { addStray } from "./checks.js";
 import { follow, hostRecord } from "./hosts.js";
 import type { Contact, Exchanges, ServerFact } from "./messages.js";
-import { recordProgress, syncRollouts, watchRollouts } from "./rollouts.js";
+import { holdHalted, recordProgress, syncRollouts, watchRollouts } from "./rollouts.js";
 import { updateServer } from "./server.js";
 import type { ServerState } from "./state.js";
 import { type AppScope, appScope, type Step } from "./step.js";
@@ -133,6 +133,11 @@ export class ServiceMirror {
         if (this.#scope.app.groups.get(id)?.steering?.isPaused === true) step.order(stimulus);
       }
       this.#deferred.clear();
+      if (change.kind === "put-group") {
+        // The real service does this at the halt, so that no other policy or channel ends it.
+        const id = this.#scope.records.groups.get(change.group.id)?.rollout ?? 0;
+        if (this.state.rollouts.get(id)?.status === "halted") holdHalted(step, id);
+      }
       return makeChange(step, { ...question, change });
     } finally {
       this.#isChanging = false;

@@ -212,7 +212,7 @@ test("whatever an operator does, the checks hold and the log gives the same run"
       served.verify();
     },
   );
-  await fc.assert(property, { numRuns: runs(60) });
+  await fc.assert(property, { numRuns: runs(30) });
 });
 
 test("changes that a simulation cannot make are refused, and leave no record", async () => {

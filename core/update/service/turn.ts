@@ -1,4 +1,4 @@
-import { createHash, hashHex, hashText, type Micros } from "../../kernel/index.js";
+import { createHash, hashNumber, hashText, type Micros } from "../../kernel/index.js";
 
 /** All hosts of a group, as a share in ppm. */
 const ALL = 1_000_000;
@@ -25,8 +25,10 @@ export interface Throttle {
  */
 export function placeOf(host: string, version: string): number {
   const hash = createHash();
-  hashText(hash, `${version} ${host}`);
-  return Math.floor((Number.parseInt(hashHex(hash).slice(0, 8), 16) * ALL) / 0x1_0000_0000);
+  hashText(hash, version);
+  hashText(hash, " ");
+  hashText(hash, host);
+  return Math.floor((hashNumber(hash) * ALL) / 0x1_0000_0000);
 }
 
 /**

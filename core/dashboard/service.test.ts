@@ -1,0 +1,237 @@
+import fc from "fast-check";
+import { expect, test } from "vitest";
+import { DAY, HOUR, hashState, MINUTE, type Micros, stepInPlace } from "../kernel/index.js";
+import { runs } from "../kernel/testing/sample.js";
+import { type RolloutPolicy, stateForHash, turnOf } from "../update/index.js";
+import {
+  type Change,
+  firstChanges,
+  type RolloutAction,
+  type ServerStimulus,
+  updateServer,
+} from "../update-server/index.js";
+import { course } from "../update-server/testing/course.js";
+import {
+  byAda,
+  FCOS,
+  FLATCAR,
+  fleetLock,
+  graph,
+  omaha,
+} from "../update-server/testing/questions.js";
+import { type HostQuery, hostPage, hostView, rolloutView, serviceOverview } from "./index.js";
+
+/** Thursday, 8 January 1970, at midnight. */
+const EPOCH = 7 * DAY;
+
+const INSTALLED = { type: 3, result: 1 };
+const BAD_HASH = { type: 3, result: 0, errorCode: 10 };
+
+/** A service that has just published 2.0.0 to the hosts a and b, which run 1.0.0. */
+function service(rules: Partial<RolloutPolicy> = {}) {
+  const state = updateServer.create({ profile: "fixed", epoch: EPOCH });
+  let now = 0;
+  const step = (...all: ServerStimulus[]): void => {
+    for (const stimulus of all) stepInPlace(updateServer, state, stimulus, now);
+  };
+  const change = (...all: Change[]): void => step(...all.map(byAda));
+  change(...firstChanges(), FLATCAR.policy(rules), FLATCAR.release("2.0.0"));
+  step(omaha("a", "1.0.0"), omaha("b", "1.0.0"));
+  change(FLATCAR.publish("2.0.0"));
+  return {
+    step,
+    change,
+    steer: (action: RolloutAction) => change({ kind: "steer-rollout", rollout: 1, action }),
+    host: (id: string, { appId } = FLATCAR) => hostView(state, appId, id, now),
+    page: (query: Partial<HostQuery>) => hostPage(state, { offset: 0, limit: 100, ...query }, now),
+    rollout: () => rolloutView(state, 1, now),
+    overview: () => serviceOverview(state, now),
+    wait(span: Micros): void {
+      now += span;
+      state.tickedAt = now;
+      step({ kind: "tick" });
+    },
+  };
+}
+
+test.each<[string, Partial<RolloutPolicy>, Micros | null]>([
+  ["the group's policy has updates switched off", { updatesEnabled: false }, null],
+  [
+    "it is outside office hours (Monday to Friday, 9:00 to 17:00, UTC)",
+    { officeHours: true },
+    9 * HOUR,
+  ],
+  ["the group is at its limit of 1 update in 15 m", { maxUpdatesPerPeriod: 1 }, 15 * MINUTE],
+  [
+    "the group is at its limit of 1 update at a time",
+    { maxUpdatesPerPeriod: 1, periodInterval: 1 },
+    null,
+  ],
+  [
+    "safe mode allows one update in 15 m until a host has tried the release",
+    { safeMode: true },
+    15 * MINUTE,
+  ],
+  [
+    "it is in wave 2 of 2, which is not open yet",
+    {
+      waves: [
+        { at: HOUR, share: 1e6 },
+        { at: 0, share: 0 },
+      ],
+    },
+    HOUR,
+  ],
+  ["no wave of the policy includes it", { waves: [{ at: 0, share: 1e6, machines: ["a"] }] }, null],
+  [
+    "the throttle has not reached it yet",
+    { throttle: { over: DAY, from: 0 } },
+    turnOf({ throttle: { over: DAY, from: 0 } }, "b", "2.0.0"),
+  ],
+])("a host that has not asked yet waits, because %s", (reason, rules, until) => {
+  const { step, wait, host } = service(rules);
+  step(omaha("a", "1.0.0"));
+  wait(MINUTE);
+  expect(host("b")).toMatchObject({
+    sentence: `Waits for 2.0.0, because ${reason}`,
+    until: until && EPOCH + until,
+  });
+});
+
+test("a denial that no longer holds is not given as the reason", () => {
+  const { step, steer, host } = service();
+  steer("pause");
+  step(omaha("a", "1.0.0"));
+  expect(host("a")?.sentence).toBe("Waits for 2.0.0, because the rollout is paused");
+  steer("resume");
+  expect(host("a")?.sentence).toBe("May have 2.0.0, and waits for its next check");
+});
+
+test("a floor is named as the next release", () => {
+  const { change, host } = service();
+  change(FLATCAR.release("1.5.0"), FLATCAR.floor("1.5.0"));
+  expect(host("a")?.sentence).toContain("1.5.0 (a floor before 2.0.0)");
+});
+
+test("a host that waits days for its reboot has not failed, but stalls the rollout", () => {
+  const { step, wait, host, rollout } = service();
+  step(omaha("a", "1.0.0"), omaha("a", "1.0.0", INSTALLED));
+  wait(2 * DAY);
+  expect(host("a")?.sentence).toMatch(
+    /^Has installed 2.0.0, and waits for its reboot.*silent for a day/,
+  );
+  expect(host("a")?.history.map(({ text }) => text)).toEqual([
+    "Installed 2.0.0",
+    "Was granted 2.0.0",
+    "Checked with 1.0.0",
+  ]);
+  expect(host("b")).toMatchObject({
+    standing: "silent",
+    sentence: expect.stringContaining("unknown"),
+  });
+  expect(rollout()?.sentence).toMatch(
+    /^No host has got further for 2 d\. .* 1 update is past the timeout/,
+  );
+});
+
+test("hosts with Zincati are told of reboot slots and missing payloads", () => {
+  const { change, step, wait, host, overview } = service();
+  change(FCOS.policy(), FCOS.release("2.0.0"), FCOS.publish("2.0.0"));
+  wait(MINUTE);
+  for (const id of ["x", "y"]) step(graph(id, "1.0.0"), fleetLock("pre-reboot", id));
+  step(graph("z", "1.0.0", true));
+  expect(["x", "y", "z"].map((id) => host(id, FCOS)?.sentence)).toEqual([
+    "Has installed 2.0.0, and has a slot of the reboot group default to reboot",
+    "Waits to reboot into 2.0.0; it was refused a slot, because the reboot group default has no free slot",
+    "Is not offered 2.0.0, because the host boots a container image, and the release names none",
+  ]);
+  expect(overview().rebootGroups[0]?.holders).toEqual([
+    { host: "x", name: "x", since: EPOCH + MINUTE },
+  ]);
+});
+
+test("a halt says why and what to do, and its failures outlast the abort", () => {
+  const { step, steer, host, rollout } = service();
+  step(omaha("a", "1.0.0"), omaha("a", "1.0.0", BAD_HASH));
+  const failure = "The update to 2.0.0 failed: the payload had the wrong hash (error 10)";
+  expect(host("a")?.sentence).toBe(`${failure}; it is not offered this release again`);
+  expect(host("a")?.actions).toContain("retry-host");
+  expect(host("b")?.sentence).toBe("Waits for 2.0.0, because the rollout has halted");
+  expect(rollout()?.sentence).toMatch(/^Halted, because the first update failed\. .*abort/);
+  steer("abort");
+  expect(rollout()).toMatchObject({
+    counts: { failed: 1 },
+    failures: [{ id: "a", sentence: failure }],
+  });
+  expect(host("b")?.sentence).toBe(
+    "Is offered no release, because the rollout of 2.0.0 was aborted",
+  );
+});
+
+test("waves count the hosts that they add, and have no time during a pause", () => {
+  const waves = [
+    { at: 0, share: 300_000 },
+    { at: HOUR, share: 1_000_000 },
+  ];
+  const { step, steer, rollout } = service({ waves });
+  const ids = [..."abcdefghijklmnopqrst"];
+  step(...ids.map((id) => omaha(id, "1.0.0")));
+  const early = ids.filter((id) => turnOf({ waves }, id, "2.0.0") === 0).length;
+  expect(rollout()?.waves).toMatchObject([
+    { opensAt: EPOCH, counts: { updating: early, waiting: 0 } },
+    { opensAt: EPOCH + HOUR, counts: { updating: 0, waiting: ids.length - early } },
+  ]);
+  expect(rollout()?.sentence).toContain("Wave 2 of 2 opens in 1 h.");
+  steer("pause");
+  expect(rollout()?.waves.map(({ opensAt }) => opensAt)).toEqual([EPOCH, null]);
+});
+
+test("a search is for plain text in any case, over all applications", () => {
+  const { change, step, page } = service();
+  change({ kind: "rename-host", appId: FLATCAR.appId, host: "a", alias: "web[1]" });
+  step(graph("c", "1.2.0"), omaha("b", "1.0.0"));
+  const ids = (query: Partial<HostQuery>): string =>
+    page(query)
+      .hosts.map(({ id }) => id)
+      .join("");
+  expect(["", "WEB[", ".*", "1.2", "10.0.0.1"].map((search) => ids({ search }))).toEqual([
+    "bca",
+    "a",
+    "",
+    "c",
+    "bca",
+  ]);
+  expect([
+    ids({ standing: "updating" }),
+    ids({ groupId: FCOS.group.id }),
+    ids({ appId: "" }),
+  ]).toEqual(["b", "c", ""]);
+  expect(page({ offset: 1, limit: 1 })).toMatchObject({ total: 3, hosts: [{ id: "c" }] });
+});
+
+// Catches a view that changes a decision, and a shortcut of the list that disagrees with the page of the host.
+test("views agree with each other, and a service that is watched decides as one that is not", () => {
+  fc.assert(
+    fc.property(course, (steps) => {
+      const config = { profile: "fixed", epoch: EPOCH } as const;
+      const [state, unwatched] = [updateServer.create(config), updateServer.create(config)];
+      for (const [stimulus, now] of steps) {
+        const { rollouts } = serviceOverview(state, now);
+        const { hosts } = hostPage(state, { offset: 0, limit: 100 }, now);
+        expect(rollouts.map(({ id }) => rolloutView(state, id, now))).toMatchObject(rollouts);
+        expect(hosts.map(({ appId, id }) => hostView(state, appId, id, now))).toMatchObject(hosts);
+        expect([...rollouts, ...hosts].map(({ sentence }) => sentence).join()).not.toMatch(
+          /undefined|null|NaN|the rule /,
+        );
+        expect(stepInPlace(updateServer, state, stimulus, now)).toEqual(
+          stepInPlace(updateServer, unwatched, stimulus, now),
+        );
+      }
+      const [hash, expected] = [state, unwatched].map((each) =>
+        hashState({ ...each, service: stateForHash(each.service) }),
+      );
+      expect(hash).toBe(expected);
+    }),
+    { numRuns: runs(30) },
+  );
+});

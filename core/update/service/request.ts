@@ -71,7 +71,7 @@ function noteContact({ app, request, now }: RequestContext): void {
 
 /** Nebraska's GetUpdatePackage and GetUpdatePackagesForSyncer, with their checks in order. */
 function checkForUpdate(state: ServiceState, context: RequestContext, out: ServiceOut): void {
-  const { app, group, request, id, now } = context;
+  const { app, group, request, id } = context;
   const { plantedBugs, profile } = state.config;
   const registration = register(state, context, out);
   if (registration === null) {

@@ -6,8 +6,10 @@ import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { afterAll, expect, test } from "vitest";
 import { reservePorts } from "../adapters/serve/index.js";
+import { GROUP } from "../adapters/update-service/testing/served.js";
 import { loadScenario, NO_FAULTS } from "../sim/index.js";
 import { ServedCluster, withoutEnd } from "./commands/serve/cluster.js";
+import { serviceWithRelease } from "./testing/service-with-release.js";
 
 const run = promisify(execFile);
 const path = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
@@ -63,5 +65,17 @@ test.runIf(LIBRARY !== undefined)(
     } finally {
       await cluster.stop();
     }
+  },
+);
+
+test.runIf(LIBRARY !== undefined)(
+  "a host with go-omaha updates from orrery update-service",
+  async () => {
+    const client = await build(LIBRARY ?? "");
+    const { url, api } = await serviceWithRelease(join(folder, "data"));
+    const { stdout } = await run(client, [url, "my-host", "1000.0.0"]);
+    expect(stdout).toBe("offered 1010.0.0\ndownloaded\nomaha: update status noupdate\n");
+    const { application } = await api(`GET ${GROUP}/instances/my-host`);
+    expect(application).toMatchObject({ version: "1010.0.0", status: 4 });
   },
 );

@@ -1,6 +1,5 @@
 import { execFile } from "node:child_process";
 import { createHash } from "node:crypto";
-import { readFileSync } from "node:fs";
 import { promisify } from "node:util";
 import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
@@ -12,6 +11,7 @@ import { NO_FAULTS, parseScenario } from "../sim/index.js";
 import { ServedCluster, withoutEnd } from "./commands/serve/cluster.js";
 import { Control } from "./commands/serve/control.js";
 import { servedAgain } from "./testing/again.js";
+import { check, GRAPH, RECORDED } from "./testing/clients/requests.js";
 
 /** Requests with any bytes. CI runs a sample; `ORRERY_REQUESTS=100000` is the full test. */
 const REQUESTS = Number(process.env.ORRERY_REQUESTS ?? runs(1_000));
@@ -45,28 +45,6 @@ update: { group: stable, channel: stable, version: 1000.0.0 }
 const parsed = parseScenario(SCENARIO, { file: "updates", invariants: Object.keys(INVARIANTS) });
 if (!parsed.ok) throw new Error(JSON.stringify(parsed.diagnostics));
 const scenario = withoutEnd(parsed.value);
-
-/**
- * What a host with Flatcar's client library go-omaha 3f8ee03 sent while it updated: a check, the start and end of the download, the
- * installation, the first boot with the new version, and another check.
- */
-const RECORDED = readFileSync(new URL("testing/clients/go-omaha.txt", import.meta.url), "utf8")
-  .trim()
-  .split("\n\n");
-
-/** What update_engine 0.4.10 sends at each check. */
-function check(machine: string, more = ""): string {
-  return `<?xml version="1.0" encoding="UTF-8"?>
-<request protocol="3.0" version="update_engine-0.4.10" updaterversion="update_engine-0.4.10" installsource="scheduler" ismachine="1">
-    <os version="Chateau" platform="CoreOS" sp="1000.0.0_x86_64"></os>
-    <app appid="{e96281a6-d1af-4bde-9a0a-97b76e56dc57}" version="1000.0.0" track="stable" bootid="{11111111-2222-4333-8444-555555555555}" machineid="${machine}" oem="qemu" oemversion="0.0.1" alephversion="1000.0.0" lang="en-US" board="amd64-usr" hardware_class="" delta_okay="false" >
-        <ping active="1"></ping>
-        <updatecheck></updatecheck>
-        <event eventtype="3" eventresult="2" previousversion=""></event>${more}
-    </app>
-</request>
-`;
-}
 
 describe("the update service of a served cluster", () => {
   const records: LogRecord[] = [];
@@ -170,10 +148,8 @@ describe("the update service of a served cluster", () => {
   });
 
   test("has the update graph for Zincati, with the release that the host runs", async () => {
-    const parameters = "basearch=x86_64&group=default&node_uuid=e0f3745b108f471cbd4883c6fbed8cdd";
-    const host = "os_checksum=d34db33f&os_version=1000.0.0&platform=qemu&stream=stable";
     const edges = async () => {
-      const response = await fetch(at(`/v1/graph?${parameters}&${host}`));
+      const response = await fetch(at(GRAPH));
       const graph = (await response.json()) as { nodes: { payload: string }[]; edges: unknown };
       expect(graph.nodes[0]?.payload).toBe("d34db33f");
       return graph.edges;

@@ -66,7 +66,7 @@ function nextAlert({ activity, notified }: ServerState): Activity | undefined {
 
 function messageOf(state: ServerState, alert: Activity, pageUrl: string | URL): string {
   const rollout = state.rollouts.get(alert.rollout ?? -1);
-  const url = new URL(`#/rollouts/${alert.rollout}`, pageUrl).href;
+  const url = new URL(`#/rollout?id=${alert.rollout}`, pageUrl).href;
   // Chat servers would read `<…>` as a link or a mention.
   const clause = alert.text
     .replaceAll("&", "&amp;")

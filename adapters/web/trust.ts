@@ -26,7 +26,9 @@ export function foreignName({ publicUrl }: Trust, request: IncomingMessage): Htt
   const isLocal = !name.includes(".") || isIP(name) !== 0 || name.endsWith(".localhost");
   if (isLocal || name === publicUrl?.hostname) return null;
   const refused = `Refused a request to the host ${JSON.stringify(name)}, to prevent DNS rebinding.`;
-  return new HttpProblem(421, `${refused} Use the address that the server printed at its start.`);
+  const advice =
+    "Use the address that the server printed; behind a proxy, give update-service its --url.";
+  return new HttpProblem(421, `${refused} ${advice}`);
 }
 
 /** Refuses a request that a browser sends for a page of another origin. Other programs send neither header. */

@@ -13,6 +13,8 @@ import { kured } from "./kured.js";
 import { linearizability } from "./linearizability.js";
 import { locksmith } from "./locksmith.js";
 import { realLogs } from "./logs/suite.js";
+import { nebraskaApi } from "./nebraska/admin-api.js";
+import { nebraskaHttp } from "./nebraska/http.js";
 import { nebraska } from "./nebraska/model.js";
 import { openb } from "./openb.js";
 import { fcosRollouts } from "./plan/fcos.js";
@@ -32,6 +34,8 @@ export const SUITES: readonly Suite[] = [
   etcdIncidents,
   locksmith,
   nebraska,
+  nebraskaHttp,
+  nebraskaApi,
   fcosGraphSuite,
   zincatiSuite,
   fleetLock,

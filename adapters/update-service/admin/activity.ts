@@ -17,9 +17,12 @@ const NUMBERS: Readonly<Partial<Record<Activity["kind"], Numbers>>> = {
   "rollout-halted": { class: 4, severity: ERROR },
   "update-failed": { class: 5, severity: ERROR },
   publish: { class: 6, severity: INFO },
+  "put-channel": { class: 6, severity: INFO },
 };
 
-const numbersOf = ({ kind }: Activity): Numbers => NUMBERS[kind] ?? { class: 0, severity: INFO };
+/** A change of a channel has a version only if it published one. */
+const numbersOf = ({ kind, version }: Activity): Numbers =>
+  (version === undefined ? undefined : NUMBERS[kind]) ?? { class: 0, severity: INFO };
 
 const time = fields.parameter(
   z.iso.datetime({ offset: true, error: "a time such as 2026-01-31T12:00:00Z" }).optional(),

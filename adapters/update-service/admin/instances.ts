@@ -115,6 +115,8 @@ function history(call: Call): Json[] {
     .map(({ status, version, at, errorCode }) => ({
       status: STATUSES.indexOf(status),
       version,
+      // Nebraska's description demands this spelling.
+      verison: version,
       created_ts: call.time(at),
       error_code: status === "Error" ? String(errorCode) : "",
     }));

@@ -50,6 +50,7 @@ export function rolloutJson(state: ServerState, rollout: Rollout): Json {
     version: rollout.version,
     author: rollout.author,
     created_ts: utcOf(state, rollout.startedAt),
+    current: rollout.isCurrent,
     status: rollout.status,
     status_ts: utcOf(state, rollout.statusAt),
     halt_reason: rollout.haltReason,

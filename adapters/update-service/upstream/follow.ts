@@ -95,17 +95,26 @@ function releasesFor({ apps }: ServerState, { arch }: ChannelSpec): ReleaseRecor
   return [...(apps.get(appId)?.releases.values() ?? [])].filter(({ spec }) => spec.arch === arch);
 }
 
-/** The highest version that the channel has or had, or that was found for it. So a withdrawn release is not published again. */
+/** The highest version that the channel has, or that was found for it. */
 function newestKnown(state: ServerState, channel: ChannelSpec): string {
   const app = state.service.applications.get(appId);
-  const published = new Set([app?.channels.get(channel.id)?.packageId]);
-  for (const { groupId, releaseId } of state.rollouts.values()) {
-    if (app?.groups.get(groupId)?.channelId === channel.id) published.add(releaseId);
-  }
+  const current = app?.channels.get(channel.id)?.packageId;
   const versions = releasesFor(state, channel)
-    .filter(({ spec }) => spec.foundOn === channel.name || published.has(spec.id))
+    .filter(({ spec }) => spec.foundOn === channel.name || spec.id === current)
     .map(({ spec }) => spec.version);
   return versions.sort(compareVersions).at(-1) ?? "0.0.0";
+}
+
+/** A release that an operator has withdrawn from the channel, or deleted, must not be published again. */
+function wasRolledOut(
+  { service, rollouts }: ServerState,
+  { id }: ChannelSpec,
+  wanted: string,
+): boolean {
+  const groups = service.applications.get(appId)?.groups;
+  return [...rollouts.values()].some(
+    ({ groupId, version }) => version === wanted && groups?.get(groupId)?.channelId === id,
+  );
 }
 
 function changesFor(
@@ -141,7 +150,7 @@ function changesFor(
   if (offer.floorReason !== null && !isMarked) {
     changes.push({ kind: "set-floor", appId, channelId, releaseId, reason: offer.floorReason });
   }
-  if (offer.isTarget && mode === "publish")
+  if (offer.isTarget && mode === "publish" && !wasRolledOut(state, channel, version))
     changes.push({ kind: "publish", appId, channelId, releaseId });
   return changes;
 }

@@ -13,8 +13,6 @@ import type { Suite } from "../suite.js";
 import {
   type Answer,
   DENIALS,
-  type GroupEnd,
-  logged,
   type Operation,
   play,
   readStories,
@@ -139,13 +137,19 @@ class Server implements StoryServer {
     ];
   }
 
-  groups(): [string, GroupEnd][] {
-    return [...(this.#state.applications.get(APP)?.groups.values() ?? [])].map(
-      ({ id, policy, rolloutInProgress }) => [
-        id,
-        [policy.updatesEnabled ? 1 : 0, rolloutInProgress ? 1 : 0, ...logged(this.#facts, id)],
-      ],
-    );
+  groupState(name: string): [number, number] {
+    const group = this.#state.applications.get(APP)?.groups.get(name);
+    return [Number(group?.policy.updatesEnabled), Number(group?.rolloutInProgress)];
+  }
+
+  logged(group: string): [string, string] {
+    const versions = (event: string): string[] =>
+      this.#facts.flatMap((fact) =>
+        fact.kind === "service.rollout" && fact.group === group && fact.rollout === event
+          ? fact.version
+          : [],
+      );
+    return [[...new Set(versions("started"))].join(" "), versions("finished").join(" ")];
   }
 
   operate(step: Operation): void {

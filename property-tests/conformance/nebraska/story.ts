@@ -1,6 +1,5 @@
 import { type Micros, SECOND } from "../../../core/kernel/index.js";
 import type { OmahaEvent, OmahaRequest, ZoneTable } from "../../../core/update/index.js";
-import type { ServerFact } from "../../../core/update-server/index.js";
 import type { Report } from "../suite.js";
 import { zoneTable } from "../time-zone.js";
 import { witnessFile } from "../witness.js";
@@ -53,12 +52,7 @@ export interface Story {
   };
 }
 
-export type GroupEnd = readonly [
-  enabled: number,
-  isRollingOut: number,
-  started: string,
-  finished: string,
-];
+type GroupEnd = readonly [enabled: number, isRollingOut: number, started: string, finished: string];
 
 /** An administrator uses the server's own API. */
 export type Operation = Exclude<Step, { 1: "race" } | { 1: number }>;
@@ -74,7 +68,9 @@ export interface StoryServer {
   operate(step: Operation): Soon<void>;
   /** As in `Story.end`: the status is first. */
   stateOf(host: number): Soon<readonly unknown[] | null>;
-  groups(): Soon<[string, GroupEnd][]>;
+  groupState(name: string): Soon<[enabled: number, isRollingOut: number]>;
+  /** The versions in Nebraska's log of rollouts. `update-service` has rollouts of its own instead. */
+  logged?(group: string): [started: string, finished: string];
 }
 
 const FILE = "nebraska/stories.jsonl";
@@ -110,11 +106,10 @@ export async function play(story: Story, server: StoryServer, report: Report): P
   }
   const { hosts, groups } = story.end;
   compare("hosts", hosts, await Promise.all(hosts.map((_, host) => server.stateOf(host))));
-  compare(
-    "groups",
-    Object.entries(groups).map(sortVersions),
-    (await server.groups()).map(sortVersions),
-  );
+  for (const [name, [enabled, isRollingOut, ...logged]] of Object.entries(groups)) {
+    compare(`group ${name}`, [enabled, isRollingOut], await server.groupState(name));
+    if (server.logged) compare(`log of ${name}`, sorted(logged), sorted(server.logged(name)));
+  }
   report.compare(
     `${FILE} ${story.id}`,
     () => JSON.stringify(story),
@@ -124,22 +119,8 @@ export async function play(story: Story, server: StoryServer, report: Report): P
 }
 
 /** The database has no order for what it logged at the same time. */
-function sortVersions([name, [enabled, isRollingOut, ...logged]]: [string, GroupEnd]): unknown {
-  return [name, enabled, isRollingOut, ...logged.map((versions) => versions.split(" ").sort())];
-}
-
-/** Returns the versions whose rollout in a group was logged. */
-export function logged(
-  facts: readonly ServerFact[],
-  group: string,
-): [started: string, finished: string] {
-  const versions = (event: string): string[] =>
-    facts.flatMap((fact) =>
-      fact.kind === "service.rollout" && fact.group === group && fact.rollout === event
-        ? fact.version
-        : [],
-    );
-  return [[...new Set(versions("started"))].join(" "), versions("finished").join(" ")];
+function sorted(logged: readonly string[]): string[][] {
+  return logged.map((versions) => versions.split(" ").sort());
 }
 
 /** The stories' words for the status of an application. */

@@ -82,6 +82,7 @@ export {
   type ReportLoss,
   type ReportProblem,
   type ReportReign,
+  type ReportService,
   type ReportStretch,
   type ReportUnit,
   reportOf,

@@ -9,6 +9,7 @@ export {
   readServiceState,
   rederiverFor,
   SERVICE_PROGRAM,
+  ServiceLogReader,
   StoredService,
 } from "./store/index.js";
 export { followUpstream } from "./upstream/index.js";

@@ -6,11 +6,19 @@ import {
   type LogRecord,
   type Micros,
 } from "../../core/kernel/index.js";
-import { describe, formatTime, PluginFacts, parseTime, printable } from "../../core/view/index.js";
+import {
+  describe,
+  formatTime,
+  type HostNames,
+  PluginFacts,
+  parseTime,
+  printable,
+} from "../../core/view/index.js";
 import { historyOfRecords } from "../../core/workload/index.js";
 import { Grep } from "./grep.js";
 import { loadCodeOf } from "./log-code.js";
 import { checkLog, openLogFile } from "./open-log.js";
+import { openServiceLog } from "./open-service.js";
 import { readTimeline } from "./open-timeline.js";
 import { declareOutputs, saveOutput } from "./output/index.js";
 import { describeVersions, isOfOtherVersion, rerun } from "./rerun.js";
@@ -47,7 +55,7 @@ interface LogFlags {
 export function logCommand(): Command {
   const command = new Command("log")
     .description("print the records of a log, or draw them")
-    .argument("<log>", "log file of a run or a recording")
+    .argument("<log>", "log file of a run or a recording, or the data folder of an update service")
     .option("--kind <glob>", "only records of these kinds, such as 'raft.*'")
     .option("--host <glob>", "only records of these hosts, such as 'core-*'")
     .addOption(new Option("--type <type>", "only records of this type").choices(RECORD_TYPES))
@@ -105,7 +113,15 @@ Examples:
   return declareOutputs(command, { svg: "picture", history: "picture", tlaTrace: "trace" });
 }
 
-async function log(path: string, flags: LogFlags): Promise<void> {
+async function log(path: string, flags: LogFlags, command: Command): Promise<void> {
+  const service = await openServiceLog([path], command, true);
+  if (service !== null) {
+    if (flags.why !== undefined)
+      return explainRecord(service.timeline(null, flags.why), path, flags.why);
+    const printer = new Printer(service.header, flags, service.names);
+    for (const record of service.records()) if (!printer.add(record)) break;
+    return printer.end();
+  }
   const reader = openLogFile(path);
   if (flags.svg !== undefined) {
     const { spaceTime } = await pictures();
@@ -121,7 +137,7 @@ async function log(path: string, flags: LogFlags): Promise<void> {
     await loadCodeOf(reader.header, path);
     writeTlaTrace(reader, path, flags.tlaTrace, flags);
   } else if (flags.why !== undefined) {
-    explainRecord(reader, path, flags.why);
+    explainRecord(readTimeline(path).timeline, path, flags.why);
   } else if (flags.stimuli === true && reader.header.kind === "run") {
     checkLog(path, reader.verify());
     await loadCodeOf(reader.header, path);
@@ -200,9 +216,11 @@ class Printer {
   readonly #flags: LogFlags;
   readonly #grep: Grep;
   readonly #plugins: PluginFacts;
+  readonly #names: HostNames | undefined;
   #printed = 0;
 
-  constructor(header: LogHeader, flags: LogFlags) {
+  constructor(header: LogHeader, flags: LogFlags, names?: HostNames) {
+    this.#names = names;
     this.#plugins = new PluginFacts(header);
     this.#flags = flags;
     this.#grep = new Grep(flags.grep ?? null, (line) => this.#print(line));
@@ -213,7 +231,9 @@ class Printer {
     const { to, json } = this.#flags;
     if (to !== undefined && record.at > to) return false;
     if (!passes(record, this.#flags)) return this.#wantsMore();
-    this.#grep.add(json === true ? JSON.stringify(record) : lineOf(record, this.#plugins));
+    this.#grep.add(
+      json === true ? JSON.stringify(record) : lineOf(record, this.#plugins, this.#names),
+    );
     return this.#wantsMore();
   }
 
@@ -240,12 +260,12 @@ function passes(record: LogRecord, flags: LogFlags): boolean {
   return flags.host === undefined || globMatches(flags.host, record.host);
 }
 
-function lineOf(record: LogRecord, plugins: PluginFacts): string {
+function lineOf(record: LogRecord, plugins: PluginFacts, names?: HostNames): string {
   const { seq, at, host, type, kind, data, cause } = record;
   const mark = type === "fact" ? "" : `${type} `;
   const from = cause === null ? "" : `  <- ${cause}`;
   const where = (printable(host) || "-").padEnd(12);
-  const about = plugins.sentence(kind, host, data) ?? describe(kind, data);
+  const about = plugins.sentence(kind, host, data) ?? describe(kind, data, names);
   return `${formatTime(at).padStart(14)} ${String(seq).padStart(8)} ${where} ${mark}${printable(kind).padEnd(24)} ${about}${from}`;
 }
 

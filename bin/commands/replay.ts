@@ -1,4 +1,5 @@
 import { openSync } from "node:fs";
+import { resolve } from "node:path";
 import { ReadStream } from "node:tty";
 import { Command } from "commander";
 import { openReplay, parseAddress } from "../../viz/tui/index.js";
@@ -13,6 +14,7 @@ import { commandLine } from "./invocation.js";
 import { logTail } from "./log-tail.js";
 import { notesFile } from "./notes-file.js";
 import { checkLog, openLogFile } from "./open-log.js";
+import { openServiceLog } from "./open-service.js";
 import { openTimeline } from "./open-timeline.js";
 
 /** `orrery replay FILE`: steps through a log in the terminal. */
@@ -21,7 +23,7 @@ export function replayCommand(): Command {
     .description("step through a log in the terminal; without a terminal, print its report")
     .argument(
       "[log...]",
-      "a log, or real logs: files, folders, archives, - for standard input; FILE#SEQ starts at a record, FILE#@TIME at a time",
+      "a log, the data folder of an update service, or real logs: files, folders, archives, - for standard input; FILE#SEQ starts at a record, FILE#@TIME at a time",
     )
     .option("-f, --follow", "show new records while another command writes the log")
     .option("--screen-reader", "print plain lines instead of drawing a screen");
@@ -80,6 +82,13 @@ async function replay(
     ...(start === undefined ? {} : { start }),
     ...(flags.screenReader === true ? { lines: true } : {}),
   };
+  const service = await openServiceLog(paths, command, start !== undefined);
+  if (service !== null) {
+    const timeline = service.timeline(null, start?.startsWith("#") ? Number(start.slice(1)) : null);
+    const tail = flags.follow === true && { tail: service };
+    await openReplay({ timeline }, { ...shown, ...tail, path, notes: notesFile(resolve(path)) });
+    return;
+  }
   const real = await openRealLogs(paths, command);
   if (real !== null) {
     if (flags.follow === true)

@@ -28,6 +28,7 @@ import { commandLine } from "./invocation.js";
 import { readDurationFlag } from "./live-flags.js";
 import { loadCodeOf } from "./log-code.js";
 import { openLogFile } from "./open-log.js";
+import { openServiceLog } from "./open-service.js";
 import { readTimeline } from "./open-timeline.js";
 import { declareOutputs, saveOutput, standardStream } from "./output/index.js";
 import { whatIfRuns } from "./report-what-if.js";
@@ -60,7 +61,7 @@ export function reportCommand(): Command {
     )
     .argument(
       "[log...]",
-      "a log, a scenario to run first, or real logs: files, folders, archives, - for standard input",
+      "a log, the data folder of an update service, a scenario to run first, or real logs: files, folders, archives, - for standard input",
     )
     .option("--html <file>", "write a page that explains the incident, to attach to a post-mortem")
     .option("--what-if", "show in the page what would have prevented it, by running it again")
@@ -139,6 +140,9 @@ async function open(
   command: Command,
 ): Promise<Source> {
   const [path] = paths;
+  const service = await openServiceLog(paths, command);
+  if (service !== null)
+    return { timeline: service.timeline(), context: { commandLine, ...pathToShow(paths, flags) } };
   const real = await openRealLogs(paths, command);
   if (real === null && fileKind(path) !== "log") return runScenario(path, flags.seed ?? 1);
   if (flags.seed !== undefined)

@@ -1,12 +1,9 @@
-import type { LogReader } from "../../adapters/logfile/index.js";
 import { formatTime, printable } from "../../core/view/index.js";
-import type { Cause } from "../../viz/timeline/index.js";
-import { readTimeline } from "./open-timeline.js";
+import type { Cause, Timeline } from "../../viz/timeline/index.js";
 import { refuse } from "./shared.js";
 
 /** Prints the chain of events that led to a record, and the faults at that time. */
-export function explainRecord(reader: LogReader, path: string, seq: number): void {
-  const { timeline } = readTimeline(path);
+export function explainRecord(timeline: Timeline, path: string, seq: number): void {
   const index = timeline.store.indexOfSeq(seq);
   if (index < 0) {
     const position = { file: path, line: 1, column: 1 };
@@ -30,7 +27,7 @@ export function explainRecord(reader: LogReader, path: string, seq: number): voi
   for (const cause of causes) console.log(line(cause));
   if (missing !== null) {
     const reason =
-      reader.header.orrery === 1 ? "logs of format 1 do not store causes" : "it was too long ago";
+      timeline.header.orrery === 1 ? "logs of format 1 do not store causes" : "it was too long ago";
     console.log(`${" ".repeat(14)} ${String(missing).padStart(8)} is not in the log: ${reason}`);
   }
   const { faults } = timeline.at(index);

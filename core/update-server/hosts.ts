@@ -41,7 +41,15 @@ export function hostRecord({ now }: Step, { records }: AppScope, host: string): 
 export function introduce(step: Step, scope: AppScope, { host, groupId }: Instance): void {
   const { alias, address } = hostRecord(step, scope, host);
   const group = scope.records.groups.get(groupId)?.spec.name ?? "";
-  step.facts.push({ kind: "server.host", host, alias, group, address });
+  step.facts.push({
+    kind: "server.host",
+    host,
+    alias,
+    appId: scope.app.id,
+    groupId,
+    group,
+    address,
+  });
 }
 
 /** Removes hosts with all that is known of them. Their reboot slots stay taken, because they may be down. */

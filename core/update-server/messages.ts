@@ -82,12 +82,18 @@ export type ServerFact =
       readonly change: Change["kind"];
       readonly author: string;
       readonly text: string;
+      /** What the change names, if anything. */
+      readonly appId?: string;
+      readonly groupId?: string;
+      readonly host?: string;
     }
   /** A host is new, or has another alias or group. `group` is a name. */
   | {
       readonly kind: "server.host";
       readonly host: string;
       readonly alias: string;
+      readonly appId: string;
+      readonly groupId: string;
       readonly group: string;
       readonly address: string;
     }
@@ -105,6 +111,8 @@ export type ServerFact =
   | {
       readonly kind: "server.rollout";
       readonly rollout: number;
+      readonly appId: string;
+      readonly groupId: string;
       readonly group: string;
       readonly version: string;
       readonly event: RolloutEvent;

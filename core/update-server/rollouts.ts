@@ -266,7 +266,17 @@ function report(
   const { id, appId, groupId, version } = rollout;
   const group = record.spec.name;
   const reason = event === "halted" ? rollout.haltReason : null;
-  step.facts.push({ kind: "server.rollout", rollout: id, group, version, event, reason, author });
+  step.facts.push({
+    kind: "server.rollout",
+    rollout: id,
+    appId,
+    groupId,
+    group,
+    version,
+    event,
+    reason,
+    author,
+  });
   const title = `the rollout of ${version} to ${group}`;
   const text = author === null ? `${title} ${OWN_EVENTS[event]}` : `${event} ${title}`;
   addActivity(step, {

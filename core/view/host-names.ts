@@ -34,6 +34,8 @@ export class HostNames {
       const { node } = fieldsOf(scenario[key]);
       if (typeof node === "number") names.#nodes[node] = name;
     }
+    for (const host of listOf(fieldsOf(fieldsOf(header.origin).before), "hosts").map(fieldsOf))
+      names.learn(textOf(host, "id"), printable(textOf(host, "name")));
     return names;
   }
 

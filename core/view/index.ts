@@ -59,6 +59,21 @@ export { LiveView } from "./live-view.js";
 export { claimsOf, type HostNow, type Now, type NowOptions, nowOf, type StoredKey } from "./now.js";
 export { factOfRecording } from "./observed.js";
 export { PluginFacts } from "./plugins.js";
+export {
+  FORGET_HOST,
+  groupKeyOf,
+  holdsGrant,
+  isServiceLog,
+  openingOf,
+  type RolloutPhase,
+  SERVED_HOST_FOLDS,
+  SERVICE_PROGRAM,
+  type ServedHost,
+  type ServedRollout,
+  type ServiceOpening,
+  type Since,
+  unknownHost,
+} from "./service.js";
 export { formatDuration, formatTime, parseTime } from "./time.js";
 export {
   type ActiveFault,

@@ -32,8 +32,16 @@ const RULES: Readonly<Record<string, readonly [why: string, next: string]>> = {
     "the rollout of this version was halted",
     "Publish a repaired version, or enable updates again.",
   ],
+  "rollout-paused": ["the rollout is paused", "Resume the rollout."],
   "not-its-turn": ["its turn in the rollout has not come yet", ""],
 };
+
+/** What a reason of the update service means, and what would change it. */
+export function denialRule(reason: string): readonly [why: string, next: string] {
+  return (
+    (Object.hasOwn(RULES, reason) && RULES[reason]) || [`the update service said ${reason}`, ""]
+  );
+}
 
 /** The rule by which the update service denied an update, in words. */
 export function denialOf(
@@ -41,7 +49,7 @@ export function denialOf(
   { data }: LoggedFact,
 ): { readonly why: string; readonly next: string } {
   const reason = textOf(data, "reason");
-  const [why, advice] = RULES[reason] ?? [`the update service said ${reason}`, ""];
+  const [why, advice] = denialRule(reason);
   const { earliest } = data;
   if (typeof earliest !== "number") return { why, next: advice };
   return { why, next: `It may be allowed from ${inquiry.time(earliest)} on. ${advice}`.trimEnd() };

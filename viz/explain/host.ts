@@ -7,19 +7,22 @@ import {
   textOf,
   UPDATE_AGENT,
 } from "../../core/view/index.js";
-import { isRebootOfDaemon, type Timeline } from "../timeline/index.js";
+import { isRebootOfDaemon, Ledger, type Timeline } from "../timeline/index.js";
 import { explainBottlerocket, explainZincati, familyOf } from "./agent.js";
 import type { Explanation } from "./explanation.js";
 import { Inquiry } from "./inquiry.js";
 import { holdupOf } from "./kubernetes.js";
 import { explainReboot } from "./reboot.js";
+import { explainServed } from "./served.js";
 import { explainUpdate } from "./update.js";
 
 /**
  * Says why a host has not updated its OS, or not rebooted into the update, by a moment of the log. Null if the log
- * doesn't know the host.
+ * doesn't know the host. In the log of an update service, `name` is the host's id.
  */
 export function explainHost(timeline: Timeline, name: string, at: Micros): Explanation | null {
+  const ledger = Ledger.of(timeline);
+  if (ledger !== null) return explainServed(timeline, ledger, name, timeline.seekTime(at));
   const view = timeline.at(timeline.seekTime(at));
   const host = view.hosts.find((one) => one.name === name);
   if (host === undefined) return null;

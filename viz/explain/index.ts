@@ -10,3 +10,4 @@
 export { type Explanation, sentenceOf, sinceOf } from "./explanation.js";
 export { explainHost, explainStuckHosts } from "./host.js";
 export { holdupOf } from "./kubernetes.js";
+export { explainServed, servedWords, slotHolders } from "./served.js";

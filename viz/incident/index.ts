@@ -18,6 +18,7 @@ export { leaderOutages, quorumOutages, requestOutages, unobservedTime } from "./
 export type { Problem, ProblemKind, Story, StoryStep } from "./problem.js";
 export { problemsIn } from "./problems.js";
 export { withVerdict } from "./programs/index.js";
+export { hostsBy } from "./service.js";
 export { lengthOf } from "./spanned.js";
 export { stoppedUnits, storyOf, storyOfUnit, unitNames } from "./story.js";
 export { completedUnits, neverScheduled } from "./unit-problems.js";

@@ -33,7 +33,7 @@ export const PROBLEM_KINDS = [
   "copies",
   /** A release or an update does not work: hosts panic, hang or go back. */
   "release",
-  /** `orrery rollout` halted. */
+  /** `orrery rollout` halted, or a rollout of an update service halted or stalled. */
   "rollout",
   /** Hosts wait for an update or for their reboot. */
   "update",

@@ -1,6 +1,6 @@
 import type { Micros } from "../../core/kernel/index.js";
 import { textOf } from "../../core/view/index.js";
-import { factAt, type Timeline } from "../timeline/index.js";
+import { factAt, Ledger, type Timeline } from "../timeline/index.js";
 import { cached } from "./cached.js";
 import { clientProblems } from "./clients.js";
 import { electionProblems, leaderProblems, quorumProblems } from "./etcd-problems.js";
@@ -23,6 +23,7 @@ import { rebootsInExcerpt } from "./real-host-boots.js";
 import { dependencyProblems } from "./real-host-units.js";
 import { hurdleProblems } from "./real-host-updates.js";
 import { rolloutProblems } from "./rollouts.js";
+import { serviceProblems } from "./service.js";
 import { signProblems } from "./signs.js";
 import { lengthOf, spanned } from "./spanned.js";
 import { failedUpdateProblems, hangProblems, setupProblems } from "./trouble-problems.js";
@@ -85,6 +86,8 @@ export function problemsIn(timeline: Timeline): readonly Problem[] {
 }
 
 const ranked = cached((timeline) => {
+  const ledger = Ledger.of(timeline);
+  if (ledger !== null) return serviceProblems(timeline, ledger);
   const problems = MEASURES.flatMap((measure) => measure(timeline));
   const length = (problem: Problem) =>
     problem.kind === "error" ? 0 : lengthOf(problem, timeline.duration);

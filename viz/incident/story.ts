@@ -3,6 +3,7 @@ import {
   compareNames,
   facts,
   factsBack,
+  Ledger,
   type LoggedFact,
   lastFact,
   recentDaemonFacts,
@@ -24,6 +25,7 @@ import type { Question } from "./question.js";
 import { isExcerpt, said } from "./real-host-facts.js";
 import { joinReasons, type Reason } from "./reason.js";
 import { type RootCause, rootCause } from "./root-cause.js";
+import { serviceStory } from "./service.js";
 import { lengthOf, OTHER_TIMES_MAX } from "./spanned.js";
 import { joinSteps, stepOf } from "./step.js";
 import { lapses } from "./unit-history.js";
@@ -40,6 +42,8 @@ const STEPS_MAX = 9;
 
 /** Says why the worst problem of a log happened, or one that is given. */
 export function storyOf(timeline: Timeline, problem = problemsIn(timeline)[0] ?? null): Story {
+  const ledger = Ledger.of(timeline);
+  if (ledger !== null) return serviceStory(ledger, problem);
   if (problem === null) return withoutProblem(timeline);
   if (problem.kind === "property") return storyOfProperty(timeline, problem);
   if (problem.kind === "invariant" && !problem.asks?.length)

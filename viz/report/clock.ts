@@ -33,3 +33,8 @@ function two(value: number): string {
 export function dayText(start: Micros | null, at: Micros): string {
   return start === null ? "" : new Date((start + at) / 1_000).toISOString().slice(0, 10);
 }
+
+/** Day and time, for logs that go on for weeks. */
+export function datedText(start: Micros | null, at: Micros): string {
+  return `${dayText(start, at)} ${clockText(start, at, 0)}`;
+}

@@ -110,9 +110,9 @@ export interface ReportLoss {
 export interface ReportHealth {
   /**
    * `recovered`: nothing is lost at the end. `unhealthy`: something is, or a cloud-config or a unit of a
-   * host has failed.
+   * host has failed. `unknown`: the log is that of an update service, which sees no cluster.
    */
-  readonly state: "healthy" | "recovered" | "unhealthy";
+  readonly state: "healthy" | "recovered" | "unhealthy" | "unknown";
   readonly losses: readonly ReportLoss[];
 }
 
@@ -135,6 +135,8 @@ export interface ReportProblem {
 
 /** The report of a log, which `--json` prints. Times are in µs. */
 export interface Report {
+  /** Only for the log of an update service. */
+  readonly service?: ReportService;
   /** Says that the log ends before its run did; absent if it is whole. */
   readonly cutShort?: string;
   readonly log: "run" | "recording";
@@ -203,4 +205,30 @@ export interface ReportQuiet {
     readonly host: string;
     readonly reason: string;
   }[];
+}
+
+/** What the log of an update service says. Rollouts and changes have the newest first. */
+export interface ReportService {
+  /** A sentence for each problem, the worst first, or one that says that there is none. */
+  readonly answers: readonly string[];
+  /** Null stands for what the log lacks. A start before the log's has a negative time. */
+  readonly rollouts: readonly {
+    readonly id: number;
+    readonly group: string;
+    readonly version: string;
+    readonly author: string | null;
+    readonly startedAt: Micros | null;
+    readonly status: string;
+    readonly statusAt: Micros;
+    readonly counts: Readonly<Record<"done" | "updating" | "failed" | "waiting", number>> | null;
+  }[];
+  /** The hosts at the end, by what they do or wait for. */
+  readonly hosts: readonly { readonly state: string; readonly names: readonly string[] }[];
+  readonly changes: readonly {
+    readonly seq: number;
+    readonly at: Micros;
+    readonly author: string;
+    readonly text: string;
+  }[];
+  readonly notKnown: readonly string[];
 }

@@ -25,6 +25,7 @@ export type {
   ReportLeader as ReportReign,
   ReportLoss,
   ReportProblem,
+  ReportService,
   ReportUnit,
 } from "./data.js";
 export { formatFirstScreen } from "./first-screen.js";
@@ -37,4 +38,5 @@ export {
   type WhatIfRuns,
 } from "./page/index.js";
 export { reportOf } from "./report.js";
+export { countsText, serviceLines, serviceReport } from "./service.js";
 export { formatReport } from "./text.js";

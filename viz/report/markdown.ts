@@ -1,10 +1,11 @@
 import { formatDuration, printable } from "../../core/view/index.js";
 import { problemsIn, storyOf } from "../incident/index.js";
 import type { Timeline } from "../timeline/index.js";
-import { clockText, dayText, startOf } from "./clock.js";
+import { clockText, datedText, dayText, startOf } from "./clock.js";
 import type { ReportContext } from "./data.js";
 import { toldFaults } from "./faults.js";
 import { reportOf } from "./report.js";
+import { serviceLists } from "./service.js";
 
 /** Problems and faults before the others are only counted. */
 const ROWS_MAX = 12;
@@ -17,7 +18,8 @@ export function formatMarkdown(timeline: Timeline, context: ReportContext = {}):
   const hasLines = steps.some(({ source }) => source !== undefined);
   const start = startOf(timeline.header);
   const time = start === null ? "time" : "UTC";
-  const clock = (at: number) => clockText(start, at);
+  const { service } = report;
+  const clock = (at: number) => (service ? datedText : clockText)(start, at);
   const seed = report.seed === null ? "" : `, seed ${escaped(report.seed)}`;
   const length = `${formatDuration(report.duration)} ${start === null ? "simulated" : "recorded"}`;
   const day = start === null ? "" : ` from ${dayText(start, 0)}, ${clockText(start, 0, 0)} UTC`;
@@ -45,8 +47,18 @@ export function formatMarkdown(timeline: Timeline, context: ReportContext = {}):
           steps.length,
         )),
     ...(next === "" ? [] : [`Next: ${escaped(next)}.`, ""]),
-    ...notKnown.flatMap((gap) => [`Not known: ${escaped(gap)}.`, ""]),
+    ...[...new Set([...notKnown, ...(service?.notKnown ?? [])])].flatMap((gap) => [
+      `Not known: ${escaped(gap)}.`,
+      "",
+    ]),
     ...(others.length === 0 ? [] : ["Other problems:", "", ...limited(others), ""]),
+    ...(service ? serviceLists(service, clock, ROWS_MAX) : []).flatMap(({ title, rows }) =>
+      table(
+        [title, ""],
+        rows.map((row) => row.map(escaped)),
+        rows.length,
+      ),
+    ),
     ...(faults.length === 0
       ? []
       : table(

@@ -20,6 +20,7 @@ import {
   cutShort,
   factAt,
   facts,
+  Ledger,
   type Notice,
   phraseOf,
   type Span,
@@ -38,6 +39,7 @@ import { toldFaults } from "./faults.js";
 import { healthOf } from "./health.js";
 import { problemsOf } from "./problems.js";
 import { quietOf } from "./quiet.js";
+import { serviceReport } from "./service.js";
 
 /** Returns the report of a log, up to its last record. */
 export function reportOf(timeline: Timeline, context: ReportContext = {}): Report {
@@ -59,14 +61,16 @@ export function reportOf(timeline: Timeline, context: ReportContext = {}): Repor
   const cut = cutShort(timeline);
   const told = toldFaults(timeline);
   const unobserved = unobservedTime(timeline);
+  const ledger = Ledger.of(timeline);
   return {
+    ...(ledger && { service: serviceReport(timeline, ledger) }),
     ...(cut === null ? {} : { cutShort: cut }),
     log: header.kind,
     path: context.path ?? null,
     scenario: name,
     seed,
     verdict: latest.end?.verdict ?? "incomplete",
-    cluster: healthOf(timeline),
+    cluster: ledger === null ? healthOf(timeline) : { state: "unknown", losses: [] },
     problems,
     sum: context.sum ?? (latest.end?.sum || null),
     state: latest.end?.hash || null,
@@ -96,7 +100,7 @@ export function reportOf(timeline: Timeline, context: ReportContext = {}): Repor
       sentence: phraseOf(timeline, factAt(timeline, notice.index)).replace(/^an operator /, ""),
     })),
     ...(timeline.plugins.kinds.length === 0 ? {} : { daemons: daemons.events }),
-    ...checksOf(timeline),
+    ...(ledger === null ? checksOf(timeline) : { violations: [] }),
     ...quietOf(timeline),
     expectations: chronicle.expectations.map((notice) => ({
       ...event(notice),

@@ -19,6 +19,7 @@ import {
   WIDTH,
 } from "./layout.js";
 import { quietSentences } from "./quiet.js";
+import { serviceLines } from "./service.js";
 
 type Time = (at: Micros) => string;
 
@@ -71,6 +72,19 @@ const LOSSES_MAX = 8;
 
 /** The two verdicts: how the cluster fared, and whether the run went as its scenario expected. */
 function verdicts(report: Report, tone: Toner, time: Time): string[] {
+  const { service } = report;
+  if (service !== undefined) {
+    return [
+      `from ${time(0)} to ${time(report.duration)}`,
+      "",
+      ...service.answers
+        .slice(0, ROWS_MAX)
+        .flatMap((answer) => paragraph(`${printable(answer)}.`, 2)),
+      ...rest(service.answers.length),
+      ...service.notKnown.flatMap((gap) => paragraph(`not known: ${gap}`, 2)),
+      ...serviceLines(service, time, ROWS_MAX, tone),
+    ];
+  }
   const { losses } = report.cluster;
   const others = losses.length - LOSSES_MAX;
   return [
@@ -84,7 +98,7 @@ function verdicts(report: Report, tone: Toner, time: Time): string[] {
 
 /** How the cluster fared. */
 export function healthVerdict({ cluster: { state } }: Report, tone: Toner): string {
-  const colours = { healthy: "good", recovered: "warn", unhealthy: "bad" } as const;
+  const colours = { healthy: "good", recovered: "warn", unhealthy: "bad", unknown: "dim" } as const;
   return `${tone("cluster", "bold")}   ${tone(state.toUpperCase(), colours[state])}`;
 }
 

@@ -1,17 +1,17 @@
 import { type LogHeader, type Micros, SECOND } from "../../core/kernel/index.js";
-import { formatTime, parseTime } from "../../core/view/index.js";
+import { formatTime, isServiceLog, parseTime } from "../../core/view/index.js";
 
 /** How the times of a log are written and read. */
 export interface Clock {
   /** True if the log says when it began, so that times are those of the reader's wall clock. */
   readonly isWall: boolean;
-  /** Formats a time of the log as `0:01:02.345`, or as `14:03:12.345` if `isWall`. */
+  /** Formats a time of the log as `0:01:02.345`, or as `14:03:12.345` if `isWall`. An update service has `12-24 14:03:12`. */
   format(at: Micros): string;
   /** The date and zone, such as `2026-12-24 UTC+1`; "" unless `isWall`. */
   date(at: Micros): string;
   /**
    * Reads a time, such as `12.5s`, `@1m30s` or `1:02:03`, as time of the log. If `isWall`, `14:03:12` without `@`
-   * is the first such time of day in the log. Returns null for anything else.
+   * is the first such time of day in the log, and `2026-12-24T14:03` names the day too. Returns null for anything else.
    */
   parse(text: string): Micros | null;
 }
@@ -26,7 +26,8 @@ export function clockOf(header: LogHeader): Clock {
   return known;
 }
 
-function createClock({ kind, origin }: LogHeader): Clock {
+function createClock(header: LogHeader): Clock {
+  const { kind, origin } = header;
   const started = typeof origin.started === "string" ? Date.parse(origin.started) : Number.NaN;
   if (kind !== "recording" || Number.isNaN(started)) {
     return {
@@ -45,9 +46,14 @@ function createClock({ kind, origin }: LogHeader): Clock {
     new Date(started + Math.floor(at / 1_000) + zoneAt(at) * 60_000);
   return {
     isWall: true,
-    format: (at) => timeOfDay(dateAt(at)),
+    format: (at) => (isServiceLog(header) ? dayAndTime(dateAt(at)) : timeOfDay(dateAt(at))),
     date: (at) => dateText(dateAt(at), zoneAt(at)),
     parse(text) {
+      const dated = /^@?(\d{4}-\d\d-\d\dT[\d:.]+)$/.exec(text)?.[1];
+      if (dated !== undefined) {
+        const inUtc = (Date.parse(`${dated}Z`) - started) * 1_000;
+        return Number.isNaN(inUtc) ? null : inUtc - zoneAt(inUtc) * 60 * SECOND;
+      }
       const isOfDay = /^\d{1,2}:\d\d(:\d\d(\.\d+)?)?$/.test(text);
       if (!isOfDay) return parseTime(text.replace(/^@/, ""));
       const [hours = 0, minutes = 0, seconds = 0] = text.split(":").map(Number);
@@ -69,6 +75,10 @@ function sinceMidnight(date: Date): Micros {
 function timeOfDay(date: Date): string {
   const parts = [date.getUTCHours(), date.getUTCMinutes(), date.getUTCSeconds()].map(two).join(":");
   return `${parts}.${String(date.getUTCMilliseconds()).padStart(3, "0")}`;
+}
+
+function dayAndTime(date: Date): string {
+  return `${two(date.getUTCMonth() + 1)}-${two(date.getUTCDate())} ${timeOfDay(date).slice(0, 8)}`;
 }
 
 function dateText(date: Date, offset: number): string {

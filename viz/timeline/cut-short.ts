@@ -1,3 +1,4 @@
+import { isServiceLog } from "../../core/view/index.js";
 import { clockOf } from "./clock.js";
 import type { Timeline } from "./timeline.js";
 
@@ -6,6 +7,8 @@ import type { Timeline } from "./timeline.js";
  * whole.
  */
 export function cutShort({ header, latest, duration }: Timeline): string | null {
+  // A service has no end. Answers about it say how far its log goes.
+  if (isServiceLog(header)) return null;
   const at = clockOf(header).format(duration).trim();
   const unknown = "The rest is unknown.";
   if (latest.end === null) return `The log is cut short at ${at}: it has no end record. ${unknown}`;

@@ -5,7 +5,10 @@ import {
   applyRecord,
   Draft,
   describe,
+  factSentence,
+  fieldsOf,
   initialView,
+  isServiceLog,
   PluginFacts,
   printable,
 } from "../../core/view/index.js";
@@ -131,6 +134,8 @@ export class Timeline {
   describe(index: number): string {
     const { store, names } = this;
     const [kind, data] = [store.kind(index), store.data(index)];
+    if (isServiceLog(this.header) && store.type(index) === "fact")
+      return factSentence({ kind, host: "", data: fieldsOf(data) }, names);
     const text =
       this.plugins.sentence(kind, store.host(index), data, names) ?? describe(kind, data, names);
     return text.replace(MEMBER_ID, (id) => printable(this.memberName(id)));

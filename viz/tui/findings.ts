@@ -1,5 +1,5 @@
 import type { Micros } from "../../core/kernel/index.js";
-import type { ClusterView, MemberView } from "../../core/view/index.js";
+import { type ClusterView, isServiceLog, type MemberView } from "../../core/view/index.js";
 import {
   type Problem,
   problemsIn,
@@ -62,6 +62,14 @@ export class Findings {
   get isTooLarge(): boolean {
     const { length, latest } = this.#timeline;
     return length * latest.hosts.length > SEARCHED_MAX;
+  }
+
+  /** What can be said of a log without problems. */
+  get allClear(): string {
+    const timeline = this.#timeline;
+    return isServiceLog(timeline.header)
+      ? storyOf(timeline, null).sentence
+      : "nothing went wrong in this log";
   }
 
   /** The worst one first. */

@@ -7,11 +7,10 @@ import { bannerLines } from "./panels/banner.js";
 import { eventLines } from "./panels/events.js";
 import { footLine, helpLines } from "./panels/foot.js";
 import { headerLines } from "./panels/header.js";
-import { hostTableLines } from "./panels/host-table.js";
 import type { Scene } from "./panels/scene.js";
 import { scrubLines } from "./panels/scrub.js";
-import { unitColumns } from "./panels/units.js";
-import { ABOUT, type Draw, VIEWS } from "./panels/views.js";
+import { unitColumns, unitLines } from "./panels/units.js";
+import { ABOUT, type Draw, panelsOf } from "./panels/views.js";
 import type { Panel, UiState } from "./ui-state.js";
 
 export const COLUMNS_MIN = 60;
@@ -87,11 +86,9 @@ function stack(scene: Scene, parts: readonly Part[], width: number, height: numb
 /** One column: hosts, units, events, details. The focused panel gets the remaining rows. */
 function narrowBody(scene: Scene, columns: number, rows: number): Line[] {
   const { ui, view } = scene;
-  const [table, others] = VIEWS[ui.view];
-  const hosts: Draw = (...of) => hostTableLines(table, ...of);
+  const { hosts, hostRows, others } = panelsOf(scene);
   const about = ABOUT[ui.about];
   const heavier = (panel: Panel, weight: number) => (ui.panel === panel ? 4 : weight);
-  const hostRows = table.rows(scene).length + 1;
   if (ui.about !== "record") {
     // A story or a list of changes is read as a whole, so it gets the rows of the units and most of the events.
     const want = about(scene, columns, rows + 100).length;
@@ -102,7 +99,7 @@ function narrowBody(scene: Scene, columns: number, rows: number): Line[] {
     ];
     return stack(scene, parts, columns, rows);
   }
-  const isCompact = ui.view === "hosts";
+  const isCompact = others === unitLines;
   const hasNone = isCompact && view.units.size === 0 && ui.panel !== "units";
   const unitRows = Math.ceil(view.units.size / unitColumns(view.units.keys(), columns)) + 1;
   const otherRows = hasNone ? 0 : isCompact ? unitRows : others(scene, columns, rows).length;
@@ -120,21 +117,19 @@ function narrowBody(scene: Scene, columns: number, rows: number): Line[] {
 /** Two columns: hosts above events on the left, units above details on the right. */
 function wideBody(scene: Scene, columns: number, rows: number): Line[] {
   const { ui, view } = scene;
-  const [table, others] = VIEWS[ui.view];
-  const hosts: Draw = (...of) => hostTableLines(table, ...of);
+  const { hosts, hostRows, others } = panelsOf(scene);
   const gap = 1;
   const left = Math.floor((columns - gap) * 0.58);
   const right = columns - gap - left;
   const heavier = (panel: Panel) => (ui.panel === panel ? 3 : 2);
   // Many hosts leave room for events, unless they have the focus.
   const hostsMax = ui.panel === "hosts" ? rows : Math.ceil(rows * 0.6);
-  const hostRows = Math.min(table.rows(scene).length + 1, hostsMax);
-  const otherRows = ui.view === "hosts" ? view.units.size + 1 : rows;
+  const otherRows = others === unitLines ? view.units.size + 1 : rows;
   return beside(
     stack(
       scene,
       [
-        { draw: hosts, min: 4, want: hostRows, weight: heavier("hosts") },
+        { draw: hosts, min: 4, want: Math.min(hostRows, hostsMax), weight: heavier("hosts") },
         { draw: eventLines, min: 6, want: rows, weight: 2 },
       ],
       left,

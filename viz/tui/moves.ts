@@ -1,6 +1,6 @@
 import type { Micros } from "../../core/kernel/index.js";
 import { formatDuration } from "../../core/view/index.js";
-import { clockOf, type Indexes, type Timeline } from "../timeline/index.js";
+import { clockOf, type Indexes, Ledger, type Timeline } from "../timeline/index.js";
 import type { Matches } from "./filter.js";
 import type { UiState } from "./ui-state.js";
 
@@ -45,7 +45,7 @@ export function stepOnHost(
   matches: Matches,
   direction: 1 | -1,
 ): UiState {
-  const host = timeline.latest.hosts[ui.host]?.name ?? "";
+  const host = selectedHost(ui, timeline);
   let to = timeline.onHost(ui.cursor, host, direction);
   while (to >= 0 && !matches.test(to)) to = timeline.onHost(to, host, direction);
   return jump(ui, timeline, to, `no ${wordFor(direction)} event on ${host}`);
@@ -134,4 +134,10 @@ function timeOf(text: string, timeline: Timeline): Micros | null {
   const percent = /^(\d+(?:\.\d+)?)%$/.exec(text)?.[1];
   if (percent === undefined) return clockOf(timeline.header).parse(text);
   return Math.floor((timeline.duration * Number(percent)) / 100);
+}
+
+/** The name of the selected host; "" without one. */
+export function selectedHost({ host }: UiState, timeline: Timeline): string {
+  const ledger = Ledger.of(timeline);
+  return (ledger?.host(ledger.ids[host] ?? "") ?? timeline.latest.hosts[host])?.name ?? "";
 }

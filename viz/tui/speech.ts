@@ -6,8 +6,9 @@ import type { Matches } from "./filter.js";
 import { sceneOf } from "./frame.js";
 import { KEY_HELP } from "./keys.js";
 import { clusterState, nameAndSeed, quorumState } from "./panels/header.js";
+import { hostDetails } from "./panels/host-details.js";
 import type { Scene } from "./panels/scene.js";
-import { ABOUT, type Draw, VIEWS } from "./panels/views.js";
+import { ABOUT, type Draw, panelsOf, VIEWS } from "./panels/views.js";
 import { noProblem, problemPlace } from "./story-steps.js";
 import type { UiState } from "./ui-state.js";
 
@@ -53,9 +54,9 @@ export function spoken(
   } else if (after.panel !== before.panel) lines.push(...focusText(scene));
   else if (after.host !== before.host) lines.push(hostText(scene, scene.view.hosts[after.host]));
   if (after.view !== before.view) {
-    const [table, others] = VIEWS[after.view];
+    const [table] = VIEWS[after.view];
     lines.push(...table.rows(scene).map((host) => hostText(scene, host)));
-    lines.push(...panelText(others, scene));
+    lines.push(...panelText(panelsOf(scene).others, scene));
   }
   if (after.speed !== before.speed) lines.push(`speed ${after.speed / 1_000}`);
   if (after.playing !== before.playing) lines.push(after.playing ? "playing" : "paused");
@@ -100,7 +101,7 @@ function focusText(scene: Scene): string[] {
     case "hosts":
       return ["hosts:", hostText(scene, scene.view.hosts[ui.host])];
     case "units":
-      return panelText(VIEWS[ui.view][1], scene);
+      return panelText(panelsOf(scene).others, scene);
     case "details":
       return aboutText(scene);
     case "events":
@@ -127,7 +128,7 @@ function panelText(draw: Draw, scene: Scene): string[] {
 
 /** `core-1, up up, os 1000.0.0, …`: the columns of the view that say something. */
 function hostText(scene: Scene, host: HostView | undefined): string {
-  if (host === undefined) return "no host";
+  if (host === undefined) return panelText(hostDetails, scene)[0] ?? "";
   const [name = "", ...rest] = VIEWS[scene.ui.view][0]
     .columns(scene, WIDTH)
     .flatMap((column, i) => {

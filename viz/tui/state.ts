@@ -1,6 +1,7 @@
 import type { Micros } from "../../core/kernel/index.js";
 import { unreachable } from "../../core/kernel/index.js";
 import type { Timeline } from "../timeline/index.js";
+import { Ledger } from "../timeline/index.js";
 import { type Matches, parseFilter, quoted } from "./filter.js";
 import { noteAt, toggleBookmark, toggleChanges, writeNote } from "./marks.js";
 import {
@@ -8,6 +9,7 @@ import {
   jump,
   type Landmark,
   moveTo,
+  selectedHost,
   stepOfKind,
   stepOnHost,
   stepShown,
@@ -106,7 +108,7 @@ export function reduceUi(
       return { ...ui, panel: PANELS[place % PANELS.length] ?? "events", message: "" };
     }
     case "filter-host": {
-      const host = timeline.latest.hosts[ui.host]?.name ?? "";
+      const host = selectedHost(ui, timeline);
       return toggleTerm(ui, `host:^${quoted(host)}$`);
     }
     case "filter-kind":
@@ -164,7 +166,7 @@ function move(ui: UiState, timeline: Timeline, matches: Matches, by: number): Ui
   if (ui.help) return { ...ui, helpScroll: Math.max(0, ui.helpScroll + by) };
   switch (ui.panel) {
     case "hosts": {
-      const last = timeline.latest.hosts.length - 1;
+      const last = (Ledger.of(timeline)?.ids ?? timeline.latest.hosts).length - 1;
       return { ...ui, host: Math.max(0, Math.min(last, ui.host + by)), message: "" };
     }
     case "units": {

@@ -24,10 +24,10 @@ export function nextProblem(ui: UiState, timeline: Timeline, direction: 1 | -1):
 }
 
 /** Says why there is no problem to show. */
-export function noProblem({ isTooLarge }: Findings): string {
+export function noProblem({ isTooLarge, allClear }: Findings): string {
   return isTooLarge
     ? "too large to look for problems here: orrery explain LOG finds them"
-    : "nothing went wrong in this log";
+    : allClear;
 }
 
 /** The position of a problem in a list; -1 if it is not there. The list may be a later one of a growing log. */

@@ -12,8 +12,7 @@ import { dirname, join } from "node:path";
 import { type Diagnostic, formatDiagnostic, type Parsed } from "../../../core/kernel/index.js";
 import { LOCKED, lockFile, syncFolder, writeProblem } from "../../logfile/index.js";
 
-/** `origin.program` of the service's log. */
-export const SERVICE_PROGRAM = "update-service";
+export { SERVICE_PROGRAM } from "../../../core/view/index.js";
 
 /** The data folder cannot be read or written. */
 export class DataProblem extends Error {

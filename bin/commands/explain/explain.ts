@@ -1,9 +1,10 @@
 import { Command, Option } from "commander";
 import type { LogHeader, LogRecord } from "../../../core/kernel/index.js";
+import { isServiceLog } from "../../../core/view/index.js";
 import { createSimulation, runHeader } from "../../../sim/campaign/index.js";
 import { explainHost } from "../../../viz/explain/index.js";
 import { chainOf, isImported, storyOfUnit, unitNames } from "../../../viz/incident/index.js";
-import { clockOf, cutShort, Timeline } from "../../../viz/timeline/index.js";
+import { clockOf, cutShort, Ledger, Timeline } from "../../../viz/timeline/index.js";
 import { formatOption } from "../data.js";
 import { fileKind } from "../file-kind.js";
 import {
@@ -16,6 +17,7 @@ import { commandLine } from "../invocation.js";
 import { readDurationFlag } from "../live-flags.js";
 import { loadCodeOf } from "../log-code.js";
 import { checkLog, openLogFile } from "../open-log.js";
+import { openServiceLog } from "../open-service.js";
 import { readTimeline } from "../open-timeline.js";
 import { declareOutputs, statusOf } from "../output/index.js";
 import {
@@ -43,7 +45,7 @@ export function explainCommand(): Command {
     .description("say why a cluster broke, or why one of its hosts or units is as it is")
     .argument(
       "[log]",
-      "a log, a scenario to run, or real logs: files, folders, archives, - for standard input; FILE@TIME explains the state at that time, LOG#SEQ one record",
+      "a log, the data folder of an update service, a scenario to run, or real logs: files, folders, archives, - for standard input; FILE@TIME explains the state at that time, LOG#SEQ one record",
     )
     .argument(
       "[what...]",
@@ -93,20 +95,23 @@ async function explain(
   const [address] = orStandardInput(first === undefined ? [] : [first], command);
   const place = parsePlace(address);
   const { path, seq } = place;
-  const real = await openRealLogs(
-    [path, ...more.slice(0, target === undefined ? undefined : -1)],
-    command,
-  );
-  const isLog = real === null && fileKind(path) === "log";
+  const paths = [path, ...more.slice(0, target === undefined ? undefined : -1)];
+  const service = await openServiceLog(paths, command, (place.time ?? seq) !== null);
+  const real = service === null ? await openRealLogs(paths, command) : null;
+  const isLog = service !== null || (real === null && fileKind(path) === "log");
   if (isLog || real !== null) refuseScenarioOptions(command);
   const at =
-    place.time === null ? null : timeIn(real?.header ?? (isLog ? headerOf(path) : null), place);
+    place.time === null
+      ? null
+      : timeIn((service ?? real)?.header ?? (isLog ? headerOf(path) : null), place);
   const { timeline, cut } =
-    real !== null
-      ? { timeline: Timeline.of(real.header, upTo(real.records, at)), cut: null }
-      : isLog
-        ? readLog(path, at)
-        : { timeline: await runScenario(path, at, options), cut: null };
+    service !== null
+      ? { timeline: service.timeline(at, seq), cut: null }
+      : real !== null
+        ? { timeline: Timeline.of(real.header, upTo(real.records, at)), cut: null }
+        : isLog
+          ? readLog(path, at)
+          : { timeline: await runScenario(path, at, options), cut: null };
   const isWhole = seq === null && target === undefined;
   if (options.saveScenario !== undefined && !(isImported(timeline) && isWhole)) {
     const found = isWhole ? "a run or a recording" : "a host, a unit or a record";
@@ -120,12 +125,18 @@ async function explain(
   const flags = cut === null ? options : { ...options, cutShort: cut };
   if (cut !== null && flags.json !== true) console.log(`${cut}\n`);
   if (flags.whatIf === true) await loadCodeOf(timeline.header, path);
+  const ledger = Ledger.of(timeline);
+  // Its lists come from the report, whose pictures take long to load.
+  const served = ledger && (await import("./service.js"));
   if (seq !== null) explainRecord(timeline, path, seq, flags);
+  else if (ledger !== null && isWhole && flags.json !== true)
+    served?.explainService(timeline, ledger);
   else if (target === undefined) explainCluster(timeline, path, at, flags);
   else if (target.startsWith("unit/")) explainUnit(timeline, target, flags);
   else {
     const names = timeline.latest.hosts.map(({ name }) => name);
-    const why = explainHost(timeline, hostNamed(target, names), at ?? timeline.duration);
+    const host = (ledger && served?.servedHostNamed(ledger, target)) ?? hostNamed(target, names);
+    const why = explainHost(timeline, host, at ?? timeline.duration);
     if (why !== null && flags.json === true) printAnswer(jsonOfHost(why), flags);
     else if (why !== null) printHost(timeline, why);
   }
@@ -139,9 +150,18 @@ function isTarget(first: string, more: readonly string[]): boolean {
   return status.isDirectory() && more.length === 1 && fileKind(parsePlace(first).path) !== null;
 }
 
-/** In real logs, `@03:11:58` is a time of day. */
-function timeIn(header: LogHeader | null, { at, time }: Place): number | null {
-  return header?.origin.program === "import" ? (clockOf(header).parse(time ?? "") ?? at) : at;
+/** In real logs and that of an update service, `@03:11:58` is a time of day. */
+function timeIn(header: LogHeader | null, { path, at, time }: Place): number {
+  const isWall = header !== null && (header.origin.program === "import" || isServiceLog(header));
+  const found = isWall ? (clockOf(header).parse(time ?? "") ?? at) : at;
+  if (found !== null && found >= 0) return found;
+  const example = isWall ? `${clockOf(header).date(0).slice(0, 10)}T23:59` : "1:30:00";
+  return wrongArgument(
+    path,
+    `the time ${time}`,
+    `a time in the log, such as 10m or ${example}`,
+    "",
+  );
 }
 
 function headerOf(path: string): LogHeader {

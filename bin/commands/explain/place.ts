@@ -16,10 +16,11 @@ export function parsePlace(address: string): Place {
   const [, file = "", seq = ""] = /^(.+)#(\d+)$/.exec(address) ?? [];
   if (file !== "" && !existsSync(address))
     return { path: file, at: null, time: null, seq: Number(seq) };
-  const [, path = "", time = ""] = /^(.+?)#?@([\w.:µ]+)$/.exec(address) ?? [];
+  const [, path = "", time = ""] = /^(.+?)#?@((?:\d{4}-\d\d-)?[\w.:µ]+)$/.exec(address) ?? [];
   if (path === "" || existsSync(address)) return { path: address, at: null, time: null, seq: null };
   const at = parseTime(time);
-  if (at !== null) return { path, at, time, seq: null };
+  // Only the log knows the time of a date.
+  if (at !== null || time.includes("-")) return { path, at, time, seq: null };
   return wrongArgument(address, `the time ${time}`, "a time such as 12.5s, 10m or 1:30:00", "");
 }
 

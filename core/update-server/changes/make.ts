@@ -25,7 +25,15 @@ export function makeChange(
   }
   const scope = "appId" in change ? appScope(step.state, change.appId) : undefined;
   if (told !== null) {
-    step.facts.push({ kind: "server.changed", change: change.kind, author, text: told.text });
+    step.facts.push({
+      kind: "server.changed",
+      change: change.kind,
+      author,
+      text: told.text,
+      ...("appId" in change && { appId: change.appId }),
+      ...("groupId" in change && { groupId: change.groupId }),
+      ...("host" in change && { host: change.host }),
+    });
     addActivity(step, {
       kind: change.kind,
       author,

@@ -3,6 +3,17 @@ import { formatDuration } from "../time.js";
 import { printable } from "../words.js";
 import { because, lookUp, plain, type Reader, type Rows } from "./row.js";
 
+/** A host's status at the update service, as words before the version that it runs. */
+const REPORTS: Readonly<Record<string, string>> = {
+  UpdateGranted: "began to update from",
+  Downloading: "began its download, and still ran",
+  Downloaded: "finished its download, and still ran",
+  Installed: "installed its update, and still ran",
+  Complete: "completed its update to",
+  Error: "failed to update from",
+  OnHold: "was put on hold at",
+};
+
 /** What update_engine did when it entered a status. */
 const STATUS: Readonly<Record<string, (version: string) => string>> = {
   CHECKING_FOR_UPDATE: () => "looked for an update",
@@ -56,13 +67,18 @@ export const UPDATE: Rows<"lock" | "locksmith" | "service" | "update"> = {
   "service.denied": {
     about: "The update service denied a host an update",
     line: ({ text }) => text("host") + because(text("reason")),
+    sentence: ({ text }) => `${text("host")} was denied an update${because(text("reason"))}`,
   },
   "service.granted": {
     about: "The update service granted a host an update",
     line: ({ text }) => `${text("host")} may fetch ${text("version")}`,
     sentence: ({ text }) => `${text("host")} was granted ${text("version")}`,
   },
-  "service.instance": plain("The status of a host at the update service changed"),
+  "service.instance": {
+    about: "The status of a host at the update service changed",
+    sentence: ({ text }) =>
+      `${text("host")} ${lookUp(REPORTS, text("status")) ?? "ran"} ${text("version")}`,
+  },
   "service.rollout": plain("A rollout started, finished, failed, halted or was switched on or off"),
   "update.checked": {
     about: "A host's update check ended",
@@ -94,9 +110,16 @@ export const AGENTS: Rows<"bottlerocket" | "brupop" | "fleetlock" | "graph" | "z
   "bottlerocket.result": plain("Bottlerocket's updater finished a command of the update operator"),
   "brupop.failed": plain("An action of Bottlerocket's update operator failed on a node"),
   "brupop.step": plain("Bottlerocket's update operator moved a node to its next step"),
-  "fleetlock.granted": plain("The FleetLock server let a host reboot"),
+  "fleetlock.granted": {
+    about: "The FleetLock server let a host reboot",
+    sentence: ({ text }) => `${text("host")} got a slot of the reboot group ${text("group")}`,
+  },
   "fleetlock.refused": plain("The FleetLock server refused a host's reboot"),
-  "fleetlock.released": plain("A host released its slot at the FleetLock server"),
+  "fleetlock.released": {
+    about: "A host released its slot at the FleetLock server",
+    sentence: ({ text }) =>
+      `the slot of ${text("host")} in the reboot group ${text("group")} was released`,
+  },
   "graph.published": plain("The update graph of a stream changed"),
   "zincati.abandoned": {
     about: "Zincati gave up a release that it could not deploy",

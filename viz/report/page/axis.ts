@@ -1,5 +1,5 @@
 import type { Micros } from "../../../core/kernel/index.js";
-import { clockText } from "../clock.js";
+import { clockText, dayText } from "../clock.js";
 import type { Range } from "./incident.js";
 
 const SECOND = 1_000_000;
@@ -25,7 +25,11 @@ export function timeTicks([from, to]: Range, start: Micros | null, max: number):
   const origin = start ?? 0;
   const ticks: TimeTick[] = [];
   for (let at = Math.ceil((from + origin) / step) * step - origin; at <= to; at += step) {
-    ticks.push({ at, text: clockText(start, at, step < SECOND ? 3 : 0) });
+    const isMidnight = start !== null && step >= HOUR && (start + at) % (24 * HOUR) === 0;
+    ticks.push({
+      at,
+      text: isMidnight ? dayText(start, at).slice(5) : clockText(start, at, step < SECOND ? 3 : 0),
+    });
   }
   return ticks;
 }

@@ -1,11 +1,13 @@
+import { DAY } from "../../../core/kernel/index.js";
 import { quoteWord } from "../../../core/shell/index.js";
 import { counted, formatDuration } from "../../../core/view/index.js";
 import type { Story, StoryStep } from "../../incident/index.js";
 import { type Html, json, type PageSection, page, plain, tag } from "../../page/index.js";
 import type { Timeline } from "../../timeline/index.js";
-import { clockText, dayText } from "../clock.js";
+import { clockText, datedText, dayText } from "../clock.js";
 import type { Report, ReportContext } from "../data.js";
 import { reportOf } from "../report.js";
+import { serviceLists } from "../service.js";
 import { simplified } from "./bars.js";
 import type { Incident } from "./incident.js";
 import { incidentOf, type TimelineIncident } from "./of-timeline.js";
@@ -47,6 +49,7 @@ export function incidentPage(timeline: Timeline, context: IncidentPageContext = 
   const hasProblem = incident.problems.length > 0;
   const sections: PageSection[] = [
     ...(hasProblem ? [{ id: "story", title: "What led to it", body: storySection(told) }] : []),
+    ...serviceSections(report, incident),
     {
       id: "over-time",
       title: "Over time",
@@ -54,7 +57,7 @@ export function incidentPage(timeline: Timeline, context: IncidentPageContext = 
         buttons(hasProblem),
         tag("div", { id: "overview" }),
         tag("div", PICTURE, picture(sketched(incident), shown)),
-        folded(incident, told.lanesLeftOut),
+        folded(incident, told.lanesLeftOut, report.service ? "hosts" : "hosts and units"),
         versionsKey(incident),
       ].join(""),
     },
@@ -67,7 +70,7 @@ export function incidentPage(timeline: Timeline, context: IncidentPageContext = 
       id: "records",
       title: "Records",
       body: [
-        tag("p", { class: "faint" }, plain(recordsNote(told))),
+        tag("p", { class: "faint" }, plain(recordsNote(told, report))),
         FILTER,
         tag(
           "div",
@@ -100,6 +103,19 @@ export function incidentPage(timeline: Timeline, context: IncidentPageContext = 
     style: INCIDENT_STYLE,
     ...(script === null ? {} : { script }),
   }).replace("<main>", `${dataOf(incident)}${MOMENT}<main>`);
+}
+
+/** Entries of each list of an update service. */
+const LISTED_MAX = 30;
+
+function serviceSections({ service }: Report, { start }: Incident): PageSection[] {
+  const lists = service ? serviceLists(service, (at) => datedText(start, at), LISTED_MAX) : [];
+  return lists.map(({ title, rows }) => {
+    const items = rows.map(
+      ([label, text]) => tag("dt", {}, plain(label)) + tag("dd", {}, plain(text)),
+    );
+    return { id: title.toLowerCase(), title, body: tag("dl", {}, ...items) };
+  });
 }
 
 /** Bars of the picture that readers without scripts see. The script draws all. */
@@ -170,7 +186,10 @@ function lead(story: Story | undefined, report: Report, { start }: Incident): Ht
     start === null
       ? `${length} of simulated time`
       : `${length} from ${dayText(start, 0)}, ${clockText(start, 0, 0)}; all times are UTC`;
-  const hosts = counted(report.hosts.length, "host");
+  const hosts = counted(
+    (report.service?.hosts.flatMap(({ names }) => names) ?? report.hosts).length,
+    "host",
+  );
   const sentence = `${story?.sentence ?? "Nothing went wrong"}.`;
   return [
     report.cutShort === undefined ? "" : tag("p", {}, tag("strong", {}, plain(report.cutShort))),
@@ -180,6 +199,9 @@ function lead(story: Story | undefined, report: Report, { start }: Incident): Ht
       plain(sentence),
     ),
     tag("p", { class: "faint" }, plain([...seed, hosts, time].join(" · "))),
+    ...(report.service?.notKnown ?? []).map((gap) =>
+      tag("p", { class: "faint" }, plain(`Not known: ${gap}.`)),
+    ),
   ].join("");
 }
 
@@ -206,7 +228,8 @@ function storySection({ incident, others, stories }: TimelineIncident): Html {
   ].join("");
 }
 
-function stepsList(steps: readonly StoryStep[], { start }: Incident): Html {
+function stepsList(steps: readonly StoryStep[], { start, end }: Incident): Html {
+  const time = start !== null && end > DAY ? datedText : clockText;
   const items = steps.map(({ at, role, seq, source, text }) =>
     tag(
       "li",
@@ -214,7 +237,7 @@ function stepsList(steps: readonly StoryStep[], { start }: Incident): Html {
       tag(
         "a",
         { href: `#${seq}`, "data-seq": seq },
-        tag("time", {}, plain(clockText(start, at))),
+        tag("time", {}, plain(time(start, at))),
         " ",
         tag("span", {}, plain(text)),
       ),
@@ -225,12 +248,10 @@ function stepsList(steps: readonly StoryStep[], { start }: Incident): Html {
 }
 
 /** Offers the lanes that are folded at first. */
-function folded({ lanes }: Incident, leftOut: number): Html {
+function folded({ lanes }: Incident, leftOut: number, what: string): Html {
   const plainLanes = lanes.filter(({ isPlain }) => isPlain);
   const missing =
-    leftOut === 0
-      ? ""
-      : tag("p", { class: "faint" }, `The picture lacks ${leftOut} more hosts and units.`);
+    leftOut === 0 ? "" : tag("p", { class: "faint" }, `The picture lacks ${leftOut} more ${what}.`);
   if (plainLanes.length === 0) return missing;
   const hosts = plainLanes.filter(({ group }) => group === "host").length;
   const units = plainLanes.length - hosts;
@@ -250,9 +271,10 @@ function versionsKey({ versions }: Incident): Html {
   return tag("div", { class: "key" }, ...items);
 }
 
-function recordsNote({ incident, leftOut }: TimelineIncident): string {
+function recordsNote({ incident, leftOut }: TimelineIncident, { service }: Report): string {
   const count = incident.records.length.toLocaleString("en");
-  if (leftOut === 0) return `All ${count} records of the log, without its periodic checkpoints.`;
+  if (leftOut === 0)
+    return `All ${count} records of the log, without ${service ? "routine requests and replies" : "its periodic checkpoints"}.`;
   const rest = leftOut.toLocaleString("en");
   return `The ${count} records nearest to the moments above. The page lacks ${rest} others, which are in the log.`;
 }

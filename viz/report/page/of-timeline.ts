@@ -1,13 +1,14 @@
 import type { Micros } from "../../../core/kernel/index.js";
 import { printable } from "../../../core/view/index.js";
 import { type Problem, problemsIn, type Story, storyOf } from "../../incident/index.js";
-import type { Timeline } from "../../timeline/index.js";
+import { Ledger, type Timeline } from "../../timeline/index.js";
 import { startOf } from "../clock.js";
 import { toldFaults } from "../faults.js";
 import { clusterLanes } from "./cluster-lanes.js";
 import { hostLanes } from "./host-lanes.js";
 import type { Incident, Lane, Range, ToldProblem } from "./incident.js";
 import { chooseRecords } from "./records.js";
+import { serviceLanes } from "./service-lanes.js";
 import { hostUnitLanes, unitLanes } from "./unit-lanes.js";
 
 /** Problems that are told. The others are only counted. */
@@ -70,7 +71,11 @@ export function incidentOf(timeline: Timeline): TimelineIncident {
     ...specialFirst(units),
     ...specialFirst(ofHosts, units.length === 0 ? FEW : 0),
   ];
-  const lanes = [...clusterLanes(timeline, Math.max(barsMax, 200)), ...shownHosts, ...shownUnits];
+  const ledger = Ledger.of(timeline);
+  const lanes =
+    ledger !== null
+      ? serviceLanes(timeline, ledger, special)
+      : [...clusterLanes(timeline, Math.max(barsMax, 200)), ...shownHosts, ...shownUnits];
   const centres = stories.flatMap(({ steps }) => steps.map(({ index }) => index));
   const { leftOut, names, records } = chooseRecords(
     timeline,
@@ -85,7 +90,10 @@ export function incidentOf(timeline: Timeline): TimelineIncident {
     problems: told.map((problem, i) => toldProblem(problem, stories[i], duration)),
     ...{ records, names },
   };
-  const lanesLeftOut = count + ofHosts.length - shownHosts.length - shownUnits.length;
+  const lanesLeftOut =
+    ledger !== null
+      ? ledger.hosts().length - lanes.filter(({ group }) => group === "host").length
+      : count + ofHosts.length - shownHosts.length - shownUnits.length;
   return { incident, stories, others: problems.length - told.length, leftOut, lanesLeftOut };
 }
 

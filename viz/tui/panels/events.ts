@@ -1,4 +1,4 @@
-import { printable } from "../../../core/view/index.js";
+import { isServiceLog, printable } from "../../../core/view/index.js";
 import type { Timeline } from "../../timeline/index.js";
 import { type Line, lineOf, restyle, type Style, span, toWidth } from "../cells.js";
 import type { Matches } from "../filter.js";
@@ -50,6 +50,8 @@ interface Layout {
 function columnsFor(timeline: Timeline, width: number): Layout {
   const names = timeline.latest.hosts.map((host) => host.name.length);
   const kinds = timeline.store.kinds.map((kind) => kind.length);
+  // The sentences of an update service name their host.
+  if (isServiceLog(timeline.header)) return { host: 0, kind: 20 };
   return {
     host: Math.min(Math.max(4, ...names.slice(0, 1000)), width < 100 ? 8 : 16),
     kind: Math.min(Math.max(8, ...kinds), width < 100 ? 18 : 24),
@@ -94,6 +96,9 @@ const KIND_STYLE: Readonly<Record<string, Style>> = {
   "invariant.violated": "bad",
   "expectation.failed": "bad",
   "update.failed": "bad",
+  "server.update-failed": "bad",
+  "server.rollout": "warn",
+  "server.changed": "accent",
   "host.down": "bad",
   "host.rebooting": "warn",
   "host.powering-off": "warn",

@@ -1,4 +1,5 @@
 import { formatDuration, formatTime, isTerminated, printable } from "../../../core/view/index.js";
+import { Ledger } from "../../timeline/index.js";
 import { type Line, lineOf, type Span, type Style, span, toWidth, widthOf } from "../cells.js";
 import type { Membership } from "../findings.js";
 import type { Scene } from "./scene.js";
@@ -23,7 +24,8 @@ function whatAndWhere(scene: Scene, width: number): Line {
     : ui.playing
       ? span(isNarrow ? "▶" : "▶ playing", "good")
       : span(isNarrow ? "❚❚" : "❚❚ paused", "warn");
-  const date = clock.date(ui.clock);
+  // The times of an update service have their day.
+  const date = clock.date(ui.clock).replace(Ledger.of(timeline) === null ? "" : /^\S+ /, "");
   const right = [
     span(date === "" ? "" : `${date} `, "dim"),
     span(clock.format(ui.clock), "bold"),
@@ -95,6 +97,13 @@ export function quorumState(scene: Scene): Item[] {
 /** The rest of the cluster. The most important items come first, because a narrow screen may lack room for all. */
 export function clusterState(scene: Scene): Item[] {
   const { view, timeline } = scene;
+  const ledger = Ledger.of(timeline);
+  if (ledger !== null) {
+    return [
+      { name: "hosts", value: String(ledger.hosts(view.index).length), style: "plain" },
+      { name: "etcd and units", value: "unknown", style: "dim" },
+    ];
+  }
   const hosts = view.hosts.filter((host) => !isTerminated(host));
   const up = hosts.filter((host) => host.power === "up").length;
   const total = timeline.marks.violations.length;

@@ -82,7 +82,7 @@ function hostLine(
 }
 
 /** The first row to show, so that the selected one is visible in a list of `count` rows. */
-function scrollTo(selected: number, count: number, height: number): number {
+export function scrollTo(selected: number, count: number, height: number): number {
   if (count <= height) return 0;
   const centred = selected - Math.floor(height / 2);
   return Math.max(0, Math.min(count - height, centred));

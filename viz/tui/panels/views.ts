@@ -1,12 +1,14 @@
+import { Ledger } from "../../timeline/index.js";
 import type { Line } from "../cells.js";
 import type { About, View } from "../ui-state.js";
 import { changesLines } from "./changes.js";
 import { detailLines } from "./details.js";
-import type { HostTable } from "./host-table.js";
+import { type HostTable, hostTableLines } from "./host-table.js";
 import { hostsTable } from "./hosts.js";
 import { faultLines, networkTable } from "./network.js";
 import { electionLines, raftTable } from "./raft.js";
 import type { Scene } from "./scene.js";
+import { servedHostLines, servedRolloutLines } from "./service.js";
 import { unitLines } from "./units.js";
 import { rolloutLines, updatesTable } from "./updates.js";
 import { whyLines } from "./why.js";
@@ -21,6 +23,31 @@ export const VIEWS: Readonly<Record<View, readonly [hosts: HostTable, others: Dr
   network: [networkTable, faultLines],
   updates: [updatesTable, rolloutLines],
 };
+
+/** The two panels of the chosen view, and the rows that its hosts need. An update service has only one view. */
+export function panelsOf(scene: Scene): {
+  readonly hosts: Draw;
+  readonly hostRows: number;
+  readonly others: Draw;
+} {
+  const ledger = Ledger.of(scene.timeline);
+  if (ledger !== null) {
+    return {
+      hosts: (...of) => servedHostLines(ledger, ...of),
+      hostRows: Math.min(ledger.ids.length, SERVED_ROWS_MAX) + 1,
+      others: (...of) => servedRolloutLines(ledger, ...of),
+    };
+  }
+  const [table, others] = VIEWS[scene.ui.view];
+  return {
+    hosts: (...of) => hostTableLines(table, ...of),
+    hostRows: table.rows(scene).length + 1,
+    others,
+  };
+}
+
+/** Thousands of hosts must leave room for the events. */
+const SERVED_ROWS_MAX = 8;
 
 /** What the details show. */
 export const ABOUT: Readonly<Record<About, Draw>> = {

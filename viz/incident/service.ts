@@ -1,0 +1,296 @@
+import { HOUR } from "../../core/kernel/index.js";
+import {
+  counted,
+  haltRuleText,
+  listNames,
+  type RolloutPhase,
+  type ServedHost,
+  type ServedRollout,
+  type Since,
+  updateErrorText,
+} from "../../core/view/index.js";
+import { servedWords, slotHolders } from "../explain/index.js";
+import {
+  compareNames,
+  factAt,
+  isFailureOf,
+  type Ledger,
+  servedStanding,
+  type Timeline,
+} from "../timeline/index.js";
+import type { Problem, Story, StoryStep } from "./problem.js";
+import { stepOf } from "./step.js";
+
+/** Hosts whose records a story shows. */
+const SHOWN_MAX = 5;
+
+/** A refused reboot is a problem after this time. */
+const REFUSED_MAX = HOUR;
+
+/** Why something went wrong at an update service. */
+interface Finding {
+  readonly text: string;
+  readonly kind: string;
+  /** Each as of the record that shows it. */
+  readonly hosts: readonly ServedHost[];
+  readonly next: string;
+  readonly missing?: string;
+}
+
+const namesOf = (hosts: readonly ServedHost[]): string[] =>
+  [...new Map(hosts.map(({ id, name }) => [id, name])).values()].sort(compareNames);
+
+/** Groups hosts by a text, the largest group first. */
+export function hostsBy(
+  hosts: readonly ServedHost[],
+  textOf: (host: ServedHost) => string,
+): [string, ServedHost[]][] {
+  const groups = new Map<string, ServedHost[]>();
+  for (const host of hosts) {
+    const text = textOf(host);
+    if (groups.get(text)?.push(host) === undefined) groups.set(text, [host]);
+  }
+  return [...groups].sort(([, left], [, right]) => right.length - left.length);
+}
+
+/** The root cause by the words of the most frequent error. The first row that matches decides. */
+const FAILURES: readonly (readonly [RegExp, kind: string, next: string])[] = [
+  [/download failed/, "update-download-failed", "check that the hosts reach the payload's URL"],
+  [
+    /signature|verified/,
+    "update-signature-invalid",
+    "check that the payload is signed with a key that the hosts trust",
+  ],
+  [
+    /payload had the wrong|no payload/,
+    "wrong-image",
+    "compare the release's size and hashes with its payload",
+  ],
+  [
+    /old version/,
+    "bad-release",
+    "read `journalctl -b -1` on a host that failed, then publish a repaired release",
+  ],
+];
+
+function byFailures(hosts: readonly ServedHost[]): Finding {
+  const groups = hostsBy(hosts, ({ failure }) => updateErrorText(failure?.code ?? 0));
+  const [, kind = "update-step-failed", next = "read the updater's log on a host that failed"] =
+    FAILURES.find(([words]) => words.test(groups[0]?.[0] ?? "")) ?? [];
+  const clauses = groups
+    .slice(0, 3)
+    .map(([error, some]) => `on ${listNames(namesOf(some))} ${error}`);
+  const more = groups.length > 3 ? [`there were ${counted(groups.length - 3, "other error")}`] : [];
+  return { text: [...clauses, ...more].join(", and "), kind, hosts, next };
+}
+
+function byRefusal(ledger: Ledger, host: ServedHost, index: number): Finding {
+  const holders = slotHolders(ledger, host, index);
+  const text = host.refusal?.reason ?? "";
+  if (holders.length === 0)
+    return { text, kind: "reboot-blocked", hosts: [host], next: "remove what blocks the reboot" };
+  const names = listNames(namesOf(holders));
+  const next = `check ${names}, and free the slot of a host that is gone`;
+  return { text: `${text} (held by ${names})`, kind: "reboot-lock-held", hosts: holders, next };
+}
+
+/** Why no host got further. */
+function byStandstill(ledger: Ledger, rollout: ServedRollout, index: number): Finding | null {
+  const all = ledger.hosts(index, rollout.groupKey);
+  const {
+    updating = [],
+    waiting = [],
+    failed = [],
+  } = Object.fromEntries(hostsBy(all, (host) => servedStanding(host, rollout)));
+  const refused = updating.find(({ refusal }) => refusal !== null);
+  if (refused !== undefined) return byRefusal(ledger, refused, index);
+  const [oldest] = updating.sort((left, right) => left.at - right.at);
+  if (oldest !== undefined) {
+    const hosts = updating.filter(({ status }) => status === oldest.status);
+    const what =
+      oldest.status === "Installed"
+        ? "had installed the release, but had not come back with it"
+        : "had begun the update, but had not finished it";
+    return {
+      ...{ text: `${listNames(namesOf(hosts))} ${what}`, kind: "unknown", hosts },
+      next: `look at ${oldest.name}, which was silent longest; forget a host that is gone to free its place`,
+      missing: `what ${oldest.name} did after its last report: see its journal or its console`,
+    };
+  }
+  const [[why, hosts] = ["", []]] = hostsBy(
+    waiting,
+    (host) => servedWords(ledger, host, index)[1] ?? "",
+  );
+  if (hosts.length > 0) {
+    const text = `${listNames(namesOf(hosts))} still waited (${hosts.length > 1 ? "each: " : ""}${why})`;
+    return {
+      text,
+      kind: "unknown",
+      hosts,
+      next: "check that these hosts reach the service, and that the policy has a place for them",
+    };
+  }
+  return failed.length === 0 ? null : byFailures(failed);
+}
+
+/** What a story is made of. */
+interface Trouble extends Pick<Problem, "kind" | "text"> {
+  readonly from: Since;
+  /** Undefined while it lasts. */
+  readonly to: Since | undefined;
+  readonly start?: Since | null;
+  readonly finding: Finding | null;
+}
+
+function troublesOf(ledger: Ledger, rollout: ServedRollout): Trouble[] {
+  const { phases, version, group, groupKey, start } = rollout;
+  const title = `the rollout of ${version} to ${group}`;
+  // Without a snapshot, the groups of hosts are unknown.
+  let failures = ledger.failures.filter(
+    (host) =>
+      [groupKey, ""].includes(host.groupKey) &&
+      isFailureOf(rollout, host) &&
+      (ledger.rolloutOf(groupKey, host.index) ?? (start === null && rollout)) === rollout,
+  );
+  const doneAt = ({ index }: RolloutPhase): string => {
+    const { done, updating, failed, waiting } = ledger.counts(rollout, index);
+    return ledger.isBlind || index < 0
+      ? ""
+      : ` with ${done} of ${counted(done + updating + failed + waiting, "host")} done`;
+  };
+  const troubles = phases.flatMap((from, place): Trouble[] => {
+    const { status, reason, index } = from;
+    if (status !== "halted" && status !== "stalled") return [];
+    const to = phases[place + 1];
+    const what =
+      status === "halted" ? `${haltRuleText(reason)} halted ${title}` : `${title} stalled`;
+    const known = { kind: "rollout", text: what + doneAt(from), from, to, start } as const;
+    if (status === "stalled" || reason === "silent" || reason === "timed-out")
+      return [{ ...known, finding: byStandstill(ledger, rollout, index) }];
+    const own = failures.filter(({ failure }) => (failure?.at ?? 0) <= from.at);
+    failures = failures.filter(({ failure }) => (failure?.at ?? 0) > from.at);
+    return [{ ...known, finding: own.length === 0 ? null : byFailures(own) }];
+  });
+  const [from] = failures;
+  if (from === undefined) return troubles;
+  const noun = troubles.some(({ finding }) => finding?.hosts[0]?.failure) ? "more host" : "host";
+  const text = `${title} failed on ${counted(namesOf(failures).length, noun)}`;
+  const lasts =
+    ledger.rolloutOf(groupKey) === rollout &&
+    phases.at(-1)?.status !== "aborted" &&
+    failures.some(({ id }) => ledger.host(id)?.failure);
+  return [
+    ...troubles,
+    {
+      kind: "release",
+      text,
+      from,
+      to: lasts ? undefined : from,
+      start,
+      finding: byFailures(failures),
+    },
+  ];
+}
+
+/** What no rollout accounts for: hosts may use only the reboot slots, and a file may lack their rollout. */
+function otherTroubles(
+  { duration }: Timeline,
+  ledger: Ledger,
+  told: readonly Trouble[],
+): Trouble[] {
+  const refused = ledger
+    .hosts()
+    .filter(
+      ({ refusal }) =>
+        refusal !== null &&
+        duration - refusal.at > REFUSED_MAX &&
+        !refusal.reason.startsWith("the rollout"),
+    );
+  const reboots = hostsBy(refused, ({ refusal }) => refusal?.reason ?? "").map(
+    ([, hosts]): Trouble => {
+      const first = hosts[0] as ServedHost;
+      const text = `${listNames(namesOf(hosts))} could not reboot for over an hour`;
+      return {
+        kind: "error",
+        text,
+        from: first.refusal ?? first,
+        to: undefined,
+        finding: byRefusal(ledger, first, Infinity),
+      };
+    },
+  );
+  const known = new Set(told.flatMap(({ finding }) => finding?.hosts ?? []));
+  const rest = ledger.failures.filter((host) => host.index >= 0 && !known.has(host));
+  const failed = hostsBy(rest, ({ failure }) => failure?.version ?? "").map(
+    ([version, hosts]): Trouble => {
+      const from = hosts[0] as ServedHost;
+      const text = `${version} failed on ${counted(namesOf(hosts).length, "host")}`;
+      return { kind: "release", text, from, to: from, finding: byFailures(hosts) };
+    },
+  );
+  return [...reboots, ...failed];
+}
+
+function storyOfTrouble(timeline: Timeline, { gap }: Ledger, trouble: Trouble): Story {
+  const { kind, text, from, to, start, finding } = trouble;
+  const { hosts = [], missing = "" } = finding ?? {};
+  const steps = (role: StoryStep["role"], moments: readonly (Since | null | undefined)[]) =>
+    moments.flatMap((each) =>
+      each == null || each.index < 0
+        ? []
+        : { ...stepOf(timeline, factAt(timeline, each.index)), role },
+    );
+  const evidence = steps("origin", hosts.slice(0, SHOWN_MAX));
+  const all = [
+    ...steps("step", [start, hosts[0]?.grant, to]),
+    ...evidence,
+    ...steps("loss", [from]),
+  ];
+  const span = { from: Math.max(0, from.at), to: to?.at ?? null };
+  const names = namesOf(hosts);
+  return {
+    problem: { kind, names, text, ...span, spans: [span], index: Math.max(0, from.index) },
+    sentence: finding === null ? text : `${text}, because ${finding.text}`,
+    steps: [...new Map(all.map((step) => [step.index, step])).values()].sort(
+      (a, b) => a.index - b.index,
+    ),
+    rootCause: {
+      kind: finding?.kind ?? "unknown",
+      hosts: names,
+      evidence: evidence.map(({ seq }) => ({ seq })),
+    },
+    next: finding?.next ?? "",
+    notKnown: [missing, gap].filter((clause) => clause !== ""),
+  };
+}
+
+const STORIES = new WeakMap<Problem, Story>();
+
+/** The problems in the log of an update service: those that last first, halts and stalls before failures, and then the newest. */
+export function serviceProblems(timeline: Timeline, ledger: Ledger): Problem[] {
+  const troubles = ledger.rollouts.flatMap((rollout) => troublesOf(ledger, rollout));
+  const rank = ({ to, kind }: Trouble) => 2 * Number(to !== undefined) + Number(kind !== "rollout");
+  return [...troubles, ...otherTroubles(timeline, ledger, troubles)]
+    .sort((left, right) => rank(left) - rank(right) || right.from.at - left.from.at)
+    .map((trouble) => {
+      const story = storyOfTrouble(timeline, ledger, trouble);
+      const problem = story.problem as Problem;
+      STORIES.set(problem, story);
+      return problem;
+    });
+}
+
+/** The story of one of `serviceProblems`, or of a log without any. */
+export function serviceStory({ gap, isBlind }: Ledger, problem: Problem | null): Story {
+  const sentence = "This log shows no halt, stall or failed update";
+  const rootCause = { kind: isBlind ? "unknown" : "none", hosts: [], evidence: [] };
+  const none = {
+    problem,
+    sentence,
+    steps: [],
+    rootCause,
+    next: "",
+    notKnown: gap === "" ? [] : [gap],
+  };
+  return (problem && STORIES.get(problem)) ?? none;
+}

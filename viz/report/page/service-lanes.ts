@@ -1,0 +1,83 @@
+import { printable, type Since } from "../../../core/view/index.js";
+import { servedWords } from "../../explain/index.js";
+import { type Ledger, phraseOf, servedStanding, type Timeline } from "../../timeline/index.js";
+import { simplified } from "./bars.js";
+import type { Bar, Lane, Tone } from "./incident.js";
+
+const GROUPS_MAX = 20;
+const HOSTS_MAX = 12;
+const BARS_MAX = 80;
+
+/** By the status of a rollout, or the standing of a host. */
+const TONES: ReadonlyMap<string, Tone> = new Map([
+  ["running", "member"],
+  ["updating", "member"],
+  ["done", "active"],
+  ["paused", "warn"],
+  ["stalled", "bad"],
+  ["halted", "bad"],
+  ["failed", "bad"],
+]);
+
+/** The lanes of an update service: its operators, the rollouts of each group, and some hosts, those of `special` first. */
+export function serviceLanes(
+  timeline: Timeline,
+  ledger: Ledger,
+  special: ReadonlySet<string>,
+): Lane[] {
+  const lane = (name: string, group: Lane["group"], bars: readonly Bar[]): Lane => ({
+    name: printable(name),
+    group,
+    bars: simplified(bars, BARS_MAX),
+    isPlain: false,
+  });
+  const barsOf = (all: readonly (Since & { readonly status: string; readonly text: string })[]) =>
+    all
+      .filter(({ text }, i) => text !== all[i - 1]?.text)
+      .map(
+        ({ at, status, text }, i, some): Bar => [
+          Math.max(0, at),
+          some[i + 1]?.at ?? timeline.duration,
+          TONES.get(status) ?? "removed",
+          printable(text),
+        ],
+      )
+      .filter(([from, to], i, some) => to > from || i === some.length - 1);
+  const phasesOf = (key: string) =>
+    ledger.rollouts
+      .filter(({ groupKey }) => groupKey === key)
+      .flatMap(({ phases, version }) =>
+        phases.map((phase) => ({ ...phase, text: `${version} ${phase.status}` })),
+      );
+  const groups = new Map(ledger.rollouts.map(({ groupKey, group }) => [groupKey, group]));
+  const known = ledger.hosts();
+  const byName = new Map(known.map((host) => [host.name, host]));
+  const chosen = new Set([...[...special].flatMap((name) => byName.get(name) ?? []), ...known]);
+  const hosts = [...chosen].slice(0, HOSTS_MAX).map(({ id, name, groupKey }) => {
+    const moments = [...(ledger.histories.get(id) ?? []), ...phasesOf(groupKey)].sort(
+      (a, b) => a.index - b.index,
+    );
+    const states = moments.flatMap(({ index, at }) => {
+      const host = ledger.host(id, index);
+      if (host === undefined) return [];
+      const status = servedStanding(host, ledger.rolloutOf(host.groupKey, index));
+      return {
+        index,
+        at,
+        status,
+        text: servedWords(ledger, host, index).slice(0, 2).join(", because "),
+      };
+    });
+    return lane(name, "host", barsOf(states));
+  });
+  const changes = ledger.changes.map(
+    (fact): Bar => [fact.at, fact.at, "action", phraseOf(timeline, fact)],
+  );
+  return [
+    lane("operator", "cluster", changes),
+    ...[...groups]
+      .slice(-GROUPS_MAX)
+      .map(([key, name]) => lane(name, "cluster", barsOf(phasesOf(key)))),
+    ...hosts,
+  ];
+}

@@ -1,4 +1,4 @@
-import { fieldsOf, formatDuration, printable } from "../../../core/view/index.js";
+import { fieldsOf, formatDuration, isServiceLog, printable } from "../../../core/view/index.js";
 import { sourceOf } from "../../incident/index.js";
 import { type Cause, type Change, diffViews } from "../../timeline/index.js";
 import { type Line, lineOf, type Span, span, toWidth, widthOf } from "../cells.js";
@@ -93,7 +93,10 @@ function causeLines(scene: Scene, index: number, width: number): Line[] {
     lines.push(causeLine(scene, index, first, width));
   }
   if (missing !== null) {
-    lines.push(lineOf([span(` ← #${missing} not stored in this log`, "dim")], width));
+    const where = isServiceLog(scene.timeline.header)
+      ? "a request: see orrery log"
+      : "not stored in this log";
+    lines.push(lineOf([span(` ← #${missing} ${where}`, "dim")], width));
   }
   return lines;
 }

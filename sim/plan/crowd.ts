@@ -6,6 +6,9 @@ import { drawFrom } from "./host-times.js";
 const POLLING_MIN = 100;
 const ROUNDS = 6;
 
+/** So many denials in a future are cheap, so a small group keeps more. */
+const DENIALS = 40_000;
+
 /**
  * The hosts that wait for a cap. 100,000 of them behind a small cap would be denied a billion times, so only some keep their
  * own checks. The others are parked, and check as one Poisson process with the sum of their rates. Each grant takes one host
@@ -27,12 +30,13 @@ export class Crowd {
    */
   constructor(
     { maxUpdatesPerPeriod: cap, periodInterval }: RolloutPolicy,
+    hosts: number,
     interval: Micros,
     generator: Generator,
     check: (host: number, at: Micros) => void,
   ) {
     const perRound = (cap * interval) / Math.max(periodInterval, interval / 10);
-    this.#pollingMax = Math.max(POLLING_MIN, 2 * cap, ROUNDS * perRound);
+    this.#pollingMax = Math.max(POLLING_MIN, 2 * cap, Math.max(ROUNDS, DENIALS / hosts) * perRound);
     this.#interval = interval;
     this.#generator = generator;
     this.#check = check;

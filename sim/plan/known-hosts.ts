@@ -44,7 +44,7 @@ export class KnownHosts {
     this.hops.set(hops);
     this.reports.clear();
     const { generator } = this.engine;
-    this.crowd = new Crowd(this.#policy, this.#family.interval, generator, check);
+    this.crowd = new Crowd(this.#policy, ids.length, this.#family.interval, generator, check);
     if (this.#turns === null || !isVersionKnown) {
       const version = isVersionKnown ? this.#version : String(seed);
       this.#turns = Float64Array.from(ids, (id) =>

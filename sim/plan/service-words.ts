@@ -111,7 +111,7 @@ export function notesOf(asked: ServiceCase, futures: number): string[] {
     const { samples, span } = outset[part];
     const texts = {
       given: "as you have entered",
-      observed: `as in the group's last ${samples.length} updates`,
+      observed: `as in ${samples.length} recent updates of the group`,
       default: "which is a guess, because too few updates were observed",
     };
     return `${between(span)}, ${texts[sources[part]]}`;

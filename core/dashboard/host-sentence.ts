@@ -103,7 +103,7 @@ function pending(moment: Moment, scope: HostScope): Said {
   if (verdict.allowed) {
     return [
       failure === null
-        ? `May have ${wanted}, and waits for its next check`
+        ? `Waits only for its next check; the policy allows it ${wanted} now`
         : `${failure}; it may try again at its next check`,
     ];
   }

@@ -43,7 +43,7 @@ const SENTENCES: Readonly<
   halted: (_, scope) => [
     `Halted, because ${HALTS[scope.rollout.haltReason ?? "failures"]}`,
     tally(scope),
-    "Look at these hosts; then abort the rollout, or resume it if the release is not at fault",
+    `Look at the ${scope.counts.failed > 0 ? "failed" : "updating"} hosts; then abort the rollout, or resume it if the release is not at fault`,
   ],
   done: (_, scope) => [scope.rollout.isCurrent ? tally(scope) : `Done ${pastTally(scope)}`],
   aborted(_, scope) {

@@ -104,7 +104,7 @@ test("a denial that no longer holds is not given as the reason", () => {
   step(omaha("a", "1.0.0"));
   expect(host("a")?.sentence).toBe("Waits for 2.0.0, because the rollout is paused");
   steer("resume");
-  expect(host("a")?.sentence).toBe("May have 2.0.0, and waits for its next check");
+  expect(host("a")?.sentence).toBe("Waits only for its next check; the policy allows it 2.0.0 now");
 });
 
 test("a floor is named as the next release", () => {

@@ -112,6 +112,8 @@ export class ServiceMirror {
       this.#copyCatalog(step.now);
       syncRollouts(step, this.#scope, OPERATOR);
     }
+    // A simulated update may be over before the next tick.
+    if (facts.some(({ kind }) => kind === "service.granted")) recordProgress(step, this.#scope);
   }
 
   /** Counts the hosts if that is due. Call it before reading `state`. */

@@ -6,7 +6,7 @@ import { LogWriter } from "../../../adapters/logfile/index.js";
 import { listenProblem, PortTaken, reservePorts } from "../../../adapters/serve/index.js";
 import { formatDiagnostic, type LogHeader, type LogRecord } from "../../../core/kernel/index.js";
 import { formatTime, printable } from "../../../core/view/index.js";
-import type { FaultPlan, Scenario } from "../../../sim/scenario/index.js";
+import { type FaultPlan, runsEtcd, type Scenario } from "../../../sim/scenario/index.js";
 import { commandLine } from "../invocation.js";
 import { FlagError } from "../live-flags.js";
 import { refusePrograms } from "../program-flags.js";
@@ -242,11 +242,10 @@ async function serve(path: string, flags: ServeFlags, command: Command): Promise
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(signal, () => void stop());
   surviveErrors();
   console.log(`${scenario.name}, seed ${flags.seed}, speed ${speed}`);
-  for (const { index, name } of scenario.hosts)
-    console.log(`  ${name}  http://${addressOf(index)}`);
-  console.log(
-    `  etcdctl --endpoints ${scenario.hosts.map(({ index }) => addressOf(index)).join(",")}`,
-  );
+  const listed = flags.web === true ? scenario.hosts.filter(runsEtcd) : scenario.hosts;
+  for (const { index, name } of listed) console.log(`  ${name}  http://${addressOf(index)}`);
+  if (listed.length > 0)
+    console.log(`  etcdctl --endpoints ${listed.map(({ index }) => addressOf(index)).join(",")}`);
   console.log(`  ${commandLine("ctl", "--socket", socket, "status")}`);
   if (flags.web === true) {
     const { SimulatedSource } = await import("./web-source.js");

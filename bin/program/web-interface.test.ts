@@ -163,10 +163,16 @@ describe.skipIf(isSkipped)("with the keyboard alone", () => {
   });
 
   test("a simulated cluster has its speed and its faults as buttons", async () => {
-    const { child, ended } = start("serve", "update/groups", "--web", "--port", "0");
+    const { child, ended } = start(
+      "serve",
+      "update/groups",
+      "--web",
+      "--port=0",
+      "--update-port=0",
+    );
     onTestFinished(async () => void (child.kill() && (await ended)));
     const link = await new Promise<string>((resolve, reject) => {
-      child.stdout?.on("data", (text: string) => text.match(/http\S+#token=\S+/)?.forEach(resolve));
+      child.stderr?.on("data", (text: string) => text.match(/http\S+#token=\S+/)?.forEach(resolve));
       ended.then(({ err }) => reject(new Error(err)));
     });
     const ada = await open(link);
@@ -174,7 +180,7 @@ describe.skipIf(isSkipped)("with the keyboard alone", () => {
     await ada.sees("is the leader");
     await ada.activates("1×");
     await ada.sees("speed 1:");
-    await ada.activates("Power off");
+    await ada.activates("Cut power");
     await ada.reaches("Power on");
     await ada.review("cluster");
     expect([...ada.findings, ...ada.page.errors]).toEqual([]);

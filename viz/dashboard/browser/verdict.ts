@@ -32,6 +32,7 @@ export function verdictOf({
   apps,
   rollouts,
   problems,
+  mode,
   cluster,
 }: Overview): readonly [string, Tone] {
   if (cluster?.violations.length) return ["An invariant is violated", "bad"];
@@ -54,7 +55,11 @@ export function verdictOf({
   const are = (count: number) => `${hostsText(count)} ${count === 1 ? "is" : "are"}`;
   const all = sum(({ counts }) => totalOf(counts));
   const findings: readonly (readonly [number, (count: number) => string, Tone])[] = [
-    [problems.length, (count) => `The server reports ${counted(count, "problem")}`, "bad"],
+    [
+      mode === "service" ? problems.length : 0,
+      (count) => `The server reports ${counted(count, "problem")}`,
+      "bad",
+    ],
     [sum(({ counts }) => counts.failed), (n) => `The update has failed on ${hostsText(n)}`, "warn"],
     [
       cluster?.hosts.filter(({ power }) => power !== "up").length ?? 0,
@@ -71,6 +76,7 @@ export function verdictOf({
     ],
     [sum(({ counts }) => counts.waiting), (n) => `${are(n)} waiting`, "plain"],
     [all, (n) => `${n === 1 ? "" : "All "}${are(n)} up to date`, "good"],
+    [cluster?.hosts.length ?? 0, (n) => `${are(n)} up`, "plain"],
   ];
   const found = findings.find(([count]) => count > 0);
   return found ? [found[1](found[0]), found[2]] : ["No host has checked for updates yet", "plain"];

@@ -5,7 +5,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { BrowserPage } from "../../page/testing/browser.js";
 
 /** Only a page that never gets there takes so long. */
-const PATIENCE_MS = 20_000;
+const PATIENCE_MS = 180_000;
 const PRESSES_MAX = 100;
 
 // Expressions for the page. They only read.

@@ -29,11 +29,14 @@ export function VersionsChart({ app, group, height, span }: VersionsProps): Reac
   const censuses = group.versions.filter((_, i) => (group.versions[i + 1]?.at ?? to) > to - span);
   const first = censuses.find(({ versions }) => versions.length > 0);
   if (first === undefined) return <Empty>No host has reported its version in this time.</Empty>;
+  const from = Math.max(first.at, to - span);
+  // The present has no width, so it is drawn a little longer.
+  const end = Math.max(from + MINUTE, to + (to - from) / 100);
   const own = versionsIn(censuses);
   const shared = versionsIn(app.groups.flatMap(({ versions }) => versions));
   const order = shared.length <= COLOURS.length ? shared : own;
   const series = stacked(
-    censuses,
+    [...censuses, { ...first, ...censuses.at(-1), at: end }],
     own.map((version) => ({
       name: version || "others",
       colour: `var(--${COLOURS[order.indexOf(version) % COLOURS.length]})`,
@@ -43,8 +46,8 @@ export function VersionsChart({ app, group, height, span }: VersionsProps): Reac
   return (
     <Chart
       label={`Versions in ${group.name} over time`}
-      from={Math.min(Math.max(first.at, to - span), to - MINUTE)}
-      to={to}
+      from={from}
+      to={end}
       focus={to}
       hostsMax={max(censuses, ({ versions }) => sum(versions, ([, hosts]) => hosts)) ?? 0}
       height={height}

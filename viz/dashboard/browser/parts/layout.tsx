@@ -83,9 +83,9 @@ export function Loaded<T>({ reply: { value, error }, what, children }: LoadedPro
   return (
     <>
       {error !== null && (
-        <Notice tone="warn">
+        <p className="notice warn unread">
           Cannot read the {what}. {error.message}
-        </Notice>
+        </p>
       )}
       {value !== null ? children(value) : error === null && <p className="faint">Loading…</p>}
     </>

@@ -31,7 +31,7 @@ function Control({
   );
 }
 
-const SPEEDS = [0, 1, 10, 100, 1_000];
+const SPEEDS = [0, 1, 20, 100, 1_000];
 
 export function Speed(): ReactNode {
   const {
@@ -122,7 +122,7 @@ export function Cluster({
             etcd !== null &&
             ((host) => (host.etcd ? `${host.etcd.role}, term ${host.etcd.term}` : "none")),
           Units: ({ units }) => <Units units={units} />,
-          Actions:
+          Faults:
             identity.role === "admin" &&
             ((host) =>
               host.buttons.map((button) => (

@@ -56,7 +56,7 @@ export function GroupCard({ app, group }: { app: AppView; group: GroupView }): R
 }
 
 export function GroupsScreen(): ReactNode {
-  const { apps } = useSession().overview;
+  const { apps, mode } = useSession().overview;
   return (
     <>
       <Heading title="Groups">
@@ -75,9 +75,11 @@ export function GroupsScreen(): ReactNode {
           key={app.id}
           title={app.name}
           actions={
-            <Opener label="Add group" about={`to ${app.name}`} needs="put-channel">
-              <GroupDialog app={app} />
-            </Opener>
+            mode === "service" && (
+              <Opener label="Add group" about={`to ${app.name}`} needs="put-group">
+                <GroupDialog app={app} />
+              </Opener>
+            )
           }
         >
           <Table
@@ -100,7 +102,7 @@ export function GroupsScreen(): ReactNode {
 
 function Strays(): ReactNode {
   const {
-    overview: { strays, apps },
+    overview: { strays, apps, mode },
     can,
   } = useSession();
   if (strays.length === 0) return null;
@@ -121,7 +123,8 @@ function Strays(): ReactNode {
           "Last host": ({ host }) => host,
           "Last heard": ({ at }) => <Time at={at} form="distance" />,
           Actions:
-            can("put-channel") &&
+            mode === "service" &&
+            can("put-group") &&
             (({ appId, track }) => {
               const app = appOf(appId);
               return (

@@ -68,7 +68,9 @@ export function NoHosts({
   track?: string;
   isFlatcar?: boolean;
 }): ReactNode {
-  const { mode } = useSession().overview;
+  const { mode, apps } = useSession().overview;
+  if (mode === "simulation" && apps.length === 0)
+    return <Empty>This scenario has no update service.</Empty>;
   return (
     <Empty>
       <p>
@@ -219,7 +221,7 @@ export function HostScreen(): ReactNode {
               {[...host.history.entries()].map(([place, { at, text }]) => (
                 <li key={place}>
                   <Time at={at} form="exact" />
-                  <span>{capitalised(text)}</span>
+                  <span>{text}</span>
                 </li>
               ))}
             </ol>

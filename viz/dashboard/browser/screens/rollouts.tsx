@@ -171,7 +171,7 @@ function Rollout({ rollout }: { rollout: RolloutView }): ReactNode {
             keyOf={(_, index) => index}
             columns={{
               Wave: (_, index) => `Wave ${index + 1}`,
-              "Up to": ({ share }) => shareText(Math.round(share / 100) * 100),
+              "Up to": ({ share }) => shareText(Math.ceil(share / 100) * 100),
               Start: ({ opensAt }) =>
                 opensAt === null ? "not scheduled" : <Time at={opensAt} form="both" />,
               Hosts: (wave) => <CountsBar counts={wave.counts} />,

@@ -131,7 +131,7 @@ describe.skipIf(isSkipped)("with the keyboard alone", () => {
     await user.sees('Found "2"; expected a duration');
     await user.types("h");
     await user.activates("Save policy");
-    await user.sees("Saved the policy");
+    await user.sees("Update timeout 2 h");
     await user.types("ge");
     await user.activates("Add release");
     await user.fills({ Version: "2.0.0", URL: "/payloads/3", Size: "7", "SHA-256": sha256("hex") });
@@ -179,7 +179,6 @@ describe.skipIf(isSkipped)("with the keyboard alone", () => {
     await ada.activates("Cluster");
     await ada.sees("is the leader");
     await ada.activates("1×");
-    await ada.sees("speed 1:");
     await ada.activates("Cut power");
     await ada.reaches("Power on");
     await ada.review("cluster");

@@ -43,8 +43,6 @@ const KEYS: Readonly<Record<string, { readonly code: number; readonly text?: str
   Backspace: { code: 8 },
   Escape: { code: 27 },
   " ": { code: 32, text: " " },
-  Home: { code: 36 },
-  ArrowDown: { code: 40 },
 };
 
 interface Message {

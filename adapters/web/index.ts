@@ -6,7 +6,6 @@
  *     const server = await serveWeb({ source, assets, listen, tokens, onError: console.error });
  *     console.log(`${server.url}/#token=${tokens.token}`);
  */
-export type { Asset } from "./app.js";
 export { sendError } from "./app.js";
 export * as fields from "./fields.js";
 export { HttpProblem, problemOf } from "./problem.js";

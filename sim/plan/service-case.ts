@@ -1,3 +1,4 @@
+import { setImmediate as nextTurn } from "node:timers/promises";
 import type { ForecastQuestion } from "../../core/dashboard/index.js";
 import { DAY, HOUR, type Micros } from "../../core/kernel/index.js";
 import {
@@ -57,13 +58,16 @@ const FOUND_AFTER: Micros = 5 * HOUR;
 
 const OVERDUE_AFTER: Micros = 2 * HOUR;
 
+/** Hosts that are copied before the service may answer requests again. A later change of a host counts as made at the start. */
+const HOSTS_PER_TURN = 4_096;
+
 /** Copies what a question needs. This is the only part of a forecast that runs in the service's thread. */
-export function caseOf(
+export async function caseOf(
   state: ServerState,
   now: Micros,
   question: ForecastQuestion,
   checks?: CheckTimes,
-): ServiceCase | Refusal {
+): Promise<ServiceCase | Refusal> {
   const { appId, assume = {}, groupId, policy = null } = question;
   const { service } = state;
   const app = service.applications.get(appId);
@@ -87,10 +91,10 @@ export function caseOf(
   for (const each of app.instances.values()) if (each.groupId === groupId) members.push(each);
   const offered = targetOf(app, group)?.version;
   let version = question.version ?? offered ?? NEXT_VERSION;
-  let hosts = hostsOf(service, app, group, members, version, now);
+  let hosts = await hostsOf(service, app, group, members, version, now);
   if (question.version === undefined && hosts.counts.needing === 0) {
     version = NEXT_VERSION;
-    hosts = hostsOf(service, app, group, members, version, now);
+    hosts = await hostsOf(service, app, group, members, version, now);
   }
   const rollout = state.rollouts.get(record.rollout ?? 0);
   const { present, stopped, ...progress } = progressOf(app, group, rollout, version, now);
@@ -159,14 +163,14 @@ function invalid(what: string, found: string, expected: string): Refusal {
 
 type Columns = Pick<Outset, "ids" | "hops" | "checked" | "granted" | "updating" | "attempted">;
 
-function hostsOf(
+async function hostsOf(
   service: ServiceState,
   app: Application,
   group: Group,
   members: readonly Instance[],
   version: string,
   now: Micros,
-): Columns & { readonly counts: HostCounts } {
+): Promise<Columns & { readonly counts: HostCounts }> {
   const size = members.length;
   const hops = new Uint16Array(size);
   const checked = new Float64Array(size);
@@ -178,13 +182,13 @@ function hostsOf(
   const { config, denied } = service;
   const isFixed = config.profile === "fixed";
   const mayHaveFailed = new Set([...denied].map((key) => key.slice(0, key.lastIndexOf(" "))));
-  members.forEach((instance, i) => {
+  const copy = (instance: Instance, i: number): void => {
     const { host, lastCheck, lastGranted, lastUpdateVersion, updateInProgress } = instance;
     const isSilent = now - lastCheck >= DAY;
     if (isSilent) counts.silent++;
     if (isSilent && !(isFixed && updateInProgress)) return;
-    checked[i] = lastCheck - now;
-    if (lastUpdateVersion !== null) granted[i] = lastGranted - now;
+    checked[i] = Math.min(0, lastCheck - now);
+    if (lastUpdateVersion !== null) granted[i] = Math.min(0, lastGranted - now);
     if (lastUpdateVersion === version && !updateInProgress) attempted++;
     const path = pathFrom(instance.version);
     if (isSilent) {
@@ -200,7 +204,12 @@ function hostsOf(
       if (hops[i] !== 1) counts.indirect++;
       if (now - lastCheck > OVERDUE_AFTER) counts.overdue++;
     }
-  });
+  };
+  for (let from = 0; from < size; from += HOSTS_PER_TURN) {
+    if (size > HOSTS_PER_TURN) await nextTurn();
+    for (let i = from; i < Math.min(size, from + HOSTS_PER_TURN); i++)
+      copy(members[i] as Instance, i);
+  }
   const ids = members.map(({ host }) => host);
   return { ids, hops, checked, granted, updating, attempted, counts };
 }

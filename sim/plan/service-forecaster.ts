@@ -28,7 +28,8 @@ interface Job {
 
 /**
  * Forecasts for a running update service. They are computed one after the other in a thread, which ends when it is idle. The
- * state is only read during a call. A forecast that is cancelled or whose thread fails is a refusal, and no exception.
+ * state is copied at once, that of a large group within a few turns of the event loop.
+ * A forecast that is cancelled or whose thread fails is a refusal, and no exception.
  */
 export class ServiceForecaster {
   readonly #checks: CheckTimes | undefined;
@@ -37,6 +38,8 @@ export class ServiceForecaster {
   #worker: Worker | null = null;
   #idle: NodeJS.Timeout | undefined;
   #isClosed = false;
+  /** At most so many hosts are being copied for questions that are not in the queue yet. */
+  #copying = 0;
 
   /** @param options - `checks` replaces the times at which update_engine checks */
   constructor(options: { readonly checks?: CheckTimes | undefined } = {}) {
@@ -77,12 +80,16 @@ export class ServiceForecaster {
     question: ForecastQuestion,
     signal?: AbortSignal,
   ): Promise<ReturnType<Tasks[Task]> | Refusal> {
-    if (this.#isClosed || signal?.aborted) return CANCELLED;
-    const waiting = this.#jobs.filter((job) => job.task === task);
-    const hosts = waiting.reduce((sum, { asked }) => sum + asked.outset.ids.length, 0);
-    if (waiting.length >= JOBS_MAX[task] || hosts >= HOSTS_MAX) return BUSY;
-    const asked = caseOf(state, now, question, this.#checks);
+    const early = this.#refusal(task, signal, task === "answer" ? this.#copying : 0);
+    if (early !== null) return early;
+    const size = task === "answer" ? (state.apps.get(question.appId)?.hosts.size ?? 0) : 0;
+    this.#copying += size;
+    const asked = await caseOf(state, now, question, this.#checks).finally(() => {
+      this.#copying -= size;
+    });
     if ("ok" in asked) return asked;
+    const late = this.#refusal(task, signal, 0);
+    if (late !== null) return late;
     return new Promise((resolve) => {
       const cancel = (): void => this.#cancel(job, CANCELLED);
       const job: Job = {
@@ -96,6 +103,14 @@ export class ServiceForecaster {
       signal?.addEventListener("abort", cancel);
       if (this.#jobs.push(job) === 1) this.#runFirst();
     });
+  }
+
+  #refusal(task: keyof Tasks, signal: AbortSignal | undefined, copying: number): Refusal | null {
+    if (this.#isClosed || signal?.aborted) return CANCELLED;
+    const waiting = this.#jobs.filter((job) => job.task === task);
+    const hosts = waiting.reduce((sum, { asked }) => sum + asked.outset.ids.length, copying);
+    if (waiting.length >= JOBS_MAX[task] || hosts >= HOSTS_MAX) return BUSY;
+    return null;
   }
 
   #cancel(job: Job, reason: Refusal): void {

@@ -1,5 +1,5 @@
 import type { Micros } from "../kernel/index.js";
-import { type Instance, type ServiceFact, unregister } from "../update/index.js";
+import { type Instance, placeOf, type ServiceFact, unregister } from "../update/index.js";
 import { historyOf, packHistory } from "./history.js";
 import { halted, watchRollouts } from "./rollouts.js";
 import type { HostEvent, HostRecord, ServerState } from "./state.js";
@@ -141,7 +141,7 @@ function followHost(
   host.offers = next.status === "UpdateGranted" ? 1 : 0;
   if (next.status === "Error") failed(step, scope, fact.host, next);
   if (next.status === "Installed" || next.status === "Complete")
-    advanced(step, scope, history, next);
+    advanced(step, scope, fact.host, history, next);
 }
 
 /** Returns what a fact adds to a host's history; null if nothing. */
@@ -188,6 +188,7 @@ function failed(
 function advanced(
   step: Step,
   scope: GroupScope,
+  host: string,
   history: readonly HostEvent[],
   { at, status }: HostEvent,
 ): void {
@@ -199,10 +200,18 @@ function advanced(
   const { install, reboot } = scope.record.observed;
   const grant = history.findLast((event) => event.status === "UpdateGranted");
   const last = history.at(-1);
+  // The last updates to end are the slow ones, so a large group keeps a sample of its whole rollout.
+  const { waiting = 0, updating = 0 } = rollout?.progress[0] ?? {};
+  const isSampled =
+    placeOf(host, `sample ${rollout?.id}`) * (waiting + updating) < OBSERVED_MAX * 1_000_000;
+  const observe = (durations: Micros[], duration: Micros): void => {
+    if (!isSampled && durations.length >= OBSERVED_MAX) return;
+    if (durations.push(duration) > OBSERVED_MAX) durations.shift();
+  };
   if (status === "Installed" && grant !== undefined) observe(install, at - grant.at);
-  if (status === "Complete" && last?.status === "Installed") observe(reboot, at - last.at);
-}
-
-function observe(durations: Micros[], duration: Micros): void {
-  if (durations.push(duration) > OBSERVED_MAX) durations.shift();
+  if (status !== "Complete" || grant === undefined || last === undefined) return;
+  // Without a report of the installation, the last report before it divides the update.
+  const isUnreported = last.status === "Downloaded" || last === grant;
+  if (isUnreported) observe(install, last.at - grant.at);
+  if (isUnreported || last.status === "Installed") observe(reboot, at - last.at);
 }

@@ -1,6 +1,12 @@
 import { parseArgs } from "node:util";
 import { integer, runCommand } from "../command-line.js";
 import { describeEtcd, etcdOracle } from "./etcd.js";
+import {
+  describeForecasts,
+  type ForecastRuns,
+  servedOracle,
+  virtualOracle,
+} from "./forecast/oracle.js";
 import { describeGptReport, gptOracle } from "./gpt.js";
 import { describeKubernetes, kubernetesOracle } from "./kubernetes/oracle.js";
 import { describeReport, raftOracle } from "./raft.js";
@@ -9,13 +15,15 @@ import { THEMES, type Theme } from "./systemd/themes.js";
 
 const USAGE = `usage: npm run oracle -- raft|raft-trace [--scripts N] [--seed S] [--json]
        npm run oracle -- etcd [--ops N] [--version 3.4|3.6] [--seed S] [--json]
+       npm run oracle -- forecast|forecast-virtual [--hosts N] [--speed N] [--seeds N]
+           [--seed S] [--json]
        npm run oracle -- gpt [--edits N] [--seed S] [--json]
        npm run oracle -- kubernetes [--clusters N] [--rollouts N] [--seed S] [--json]
        npm run oracle -- systemd [--sets N [--theme THEME]] [--files N]
            [--calendars N] [--seed S] [--json]
        npm run oracle -- systemd --set NUMBER [--trace] --seed S`;
 
-interface Options {
+interface Options extends ForecastRuns {
   readonly oracle: keyof typeof ORACLES;
   readonly scripts: number;
   readonly ops: number;
@@ -49,6 +57,9 @@ const ORACLES = {
     told(await raftOracle(scripts, seed, "raft-trace"), describeReport),
   etcd: async ({ ops, seed, version }) =>
     told(await etcdOracle(ops, seed, version, (line) => console.error(line)), describeEtcd),
+  forecast: async (chosen) =>
+    told(await servedOracle(chosen, (line) => console.error(line)), describeForecasts),
+  "forecast-virtual": async (chosen) => told(await virtualOracle(chosen), describeForecasts),
   gpt: async ({ edits, seed }) =>
     told(await gptOracle(edits, seed, (line) => console.error(line)), describeGptReport),
   kubernetes: async (chosen) =>
@@ -78,6 +89,9 @@ function options(): Options {
       trace: { type: "boolean", default: false },
       files: { type: "string", default: "600" },
       calendars: { type: "string", default: "2000" },
+      hosts: { type: "string", default: "2000" },
+      speed: { type: "string", default: "300" },
+      seeds: { type: "string", default: "10" },
       seed: { type: "string" },
       json: { type: "boolean", default: false },
     },
@@ -106,6 +120,9 @@ function options(): Options {
     trace: values.trace,
     files: integer("--files", values.files, 0),
     calendars: integer("--calendars", values.calendars, 0),
+    hosts: integer("--hosts", values.hosts, 1),
+    speed: integer("--speed", values.speed, 1),
+    seeds: integer("--seeds", values.seeds, 1),
     seed: integer("--seed", values.seed ?? fresh, 0),
     json,
   };

@@ -3,7 +3,6 @@ import type { ForecastQuestion } from "../../core/dashboard/index.js";
 import { DAY, HOUR, type Micros } from "../../core/kernel/index.js";
 import {
   type Application,
-  type CheckTimes,
   compareVersions,
   type Dialect,
   denialKey,
@@ -22,7 +21,7 @@ import { zoneTable } from "../scenario/index.js";
 import { HORIZON } from "./forecast.js";
 import type { Outset } from "./outset.js";
 import type { RolloutPlan } from "./rollout-plan.js";
-import { durationsOf, type Source } from "./service-durations.js";
+import { durationsOf, type HostHabits, type Source } from "./service-durations.js";
 
 /** A question with a copy of all that its answer depends on. */
 export interface ServiceCase extends Pick<RolloutPlan, "version" | "start" | "profile" | "zones"> {
@@ -66,7 +65,7 @@ export async function caseOf(
   state: ServerState,
   now: Micros,
   question: ForecastQuestion,
-  checks?: CheckTimes,
+  habits: HostHabits,
 ): Promise<ServiceCase | Refusal> {
   const { appId, assume = {}, groupId, policy = null } = question;
   const { service } = state;
@@ -98,7 +97,7 @@ export async function caseOf(
   }
   const rollout = state.rollouts.get(record.rollout ?? 0);
   const { present, stopped, ...progress } = progressOf(app, group, rollout, version, now);
-  const { install, reboot, sources } = durationsOf(record.observed, assume, app.dialect, checks);
+  const { install, reboot, sources } = durationsOf(record.observed, assume, app.dialect, habits);
   const { counts, ...columns } = hosts;
   return {
     version,
@@ -111,7 +110,7 @@ export async function caseOf(
       isVersionKnown: version !== NEXT_VERSION,
       install,
       reboot,
-      checks,
+      checks: habits.checks,
     },
     counts,
     dialect: app.dialect,

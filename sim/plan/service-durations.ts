@@ -11,6 +11,14 @@ export type Source = "given" | "observed" | "default";
 
 type Part = keyof GroupRecord["observed"];
 
+/** What is known of hosts that differ from real ones, as simulated hosts do. */
+export interface HostHabits {
+  /** Replaces the times at which update_engine checks. */
+  readonly checks?: CheckTimes | undefined;
+  /** Replaces the durations that are assumed until updates were observed. */
+  readonly guess?: Pick<Assumptions, Part> | undefined;
+}
+
 /** Fewer measurements say too little about the other hosts. */
 const SAMPLES_MIN = 3;
 
@@ -24,13 +32,14 @@ export function durationsOf(
   observed: GroupRecord["observed"],
   assume: Partial<Assumptions>,
   dialect: Dialect,
-  checks: CheckTimes | undefined,
+  { checks, guess }: HostHabits,
 ): Record<Part, Durations> & { readonly sources: Record<Part, Source> } {
   const choose = (part: Part, fallback: PlannedSpan): readonly [Durations, Source] => {
     const given = assume[part];
     if (given !== undefined) return [{ span: spanOf(given), samples: [] }, "given"];
     const samples = [...observed[part]];
-    if (samples.length < SAMPLES_MIN) return [{ span: fallback, samples: [] }, "default"];
+    if (samples.length < SAMPLES_MIN)
+      return [{ span: guess?.[part] ?? fallback, samples: [] }, "default"];
     return [{ span: spanOf(samples), samples }, "observed"];
   };
   const report: PlannedSpan = dialect === "zincati" ? [0, 0] : (checks?.first ?? FIRST_CHECK);

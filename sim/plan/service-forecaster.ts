@@ -1,9 +1,9 @@
 import type { Worker } from "node:worker_threads";
 import type { ForecastAnswer, ForecastQuestion } from "../../core/dashboard/index.js";
 import type { Micros } from "../../core/kernel/index.js";
-import type { CheckTimes } from "../../core/update/index.js";
 import type { ForecastBand, Refusal, ServerState } from "../../core/update-server/index.js";
 import { caseOf, type ServiceCase } from "./service-case.js";
+import type { HostHabits } from "./service-durations.js";
 import type { Tasks } from "./service-worker.js";
 import { startWorker } from "./threads.js";
 
@@ -32,7 +32,7 @@ interface Job {
  * A forecast that is cancelled or whose thread fails is a refusal, and no exception.
  */
 export class ServiceForecaster {
-  readonly #checks: CheckTimes | undefined;
+  readonly #habits: HostHabits;
   /** The first one is running. */
   readonly #jobs: Job[] = [];
   #worker: Worker | null = null;
@@ -41,9 +41,8 @@ export class ServiceForecaster {
   /** At most so many hosts are being copied for questions that are not in the queue yet. */
   #copying = 0;
 
-  /** @param options - `checks` replaces the times at which update_engine checks */
-  constructor(options: { readonly checks?: CheckTimes | undefined } = {}) {
-    this.#checks = options.checks;
+  constructor(habits: HostHabits = {}) {
+    this.#habits = habits;
   }
 
   /** Says what would happen to the hosts of a group. */
@@ -84,7 +83,7 @@ export class ServiceForecaster {
     if (early !== null) return early;
     const size = task === "answer" ? (state.apps.get(question.appId)?.hosts.size ?? 0) : 0;
     this.#copying += size;
-    const asked = await caseOf(state, now, question, this.#checks).finally(() => {
+    const asked = await caseOf(state, now, question, this.#habits).finally(() => {
       this.#copying -= size;
     });
     if ("ok" in asked) return asked;

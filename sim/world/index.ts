@@ -21,6 +21,7 @@ export { FaultInjector } from "./faults.js";
 export { hostConfig } from "./hostconfig.js";
 export { linkModels } from "./links.js";
 export { type LinkModel, LOST, Network } from "./network.js";
+export { BANDWIDTH } from "./os-images.js";
 export { ProcessTable } from "./processes.js";
 export { ImageRegistry } from "./registry.js";
 export { Services } from "./services.js";

@@ -6,7 +6,7 @@ import type { World } from "./world.js";
 type Download = Extract<HostEffect, { readonly kind: "download" }>;
 
 /** Download rate of a host in bytes per second, if `network.services` has no bandwidth. */
-const BANDWIDTH = 20_000_000;
+export const BANDWIDTH = 20_000_000;
 
 /** Number of parts of a download, with a progress report after each. */
 const PARTS = 4;

@@ -13,7 +13,7 @@ import {
   serviceOverview,
 } from "../../../core/dashboard/index.js";
 import { APP_ID } from "../../../core/host/index.js";
-import { DAY, type Micros } from "../../../core/kernel/index.js";
+import { DAY, type Micros, SECOND } from "../../../core/kernel/index.js";
 import {
   type Change,
   type ChangeResult,
@@ -26,8 +26,9 @@ import {
 } from "../../../core/update-server/index.js";
 import { listNames } from "../../../core/view/index.js";
 import { ServiceForecaster } from "../../../sim/plan/index.js";
-import { START, zoneTable } from "../../../sim/scenario/index.js";
+import { type Scenario, START, zoneTable } from "../../../sim/scenario/index.js";
 import type { Simulation } from "../../../sim/simulation/index.js";
+import { BANDWIDTH } from "../../../sim/world/index.js";
 import { clusterView } from "./cluster-view.js";
 import type { Control, ControlAnswer } from "./control.js";
 import type { ServedWorld } from "./world.js";
@@ -56,14 +57,12 @@ export class SimulatedSource implements DashboardSource {
   readonly #planned = new Set<number>();
 
   constructor(world: ServedWorld, control: Control) {
-    const { date = START, update } = world.simulation.scenario;
-    const { first, every } = update?.checks ?? {};
+    const { scenario } = world.simulation;
+    const { date = START } = scenario;
     this.#world = world;
     this.#control = control;
     this.#date = date;
-    this.#forecaster = new ServiceForecaster({
-      checks: first && every && { first: [first.low, first.high], every: [every.low, every.high] },
-    });
+    this.#forecaster = new ServiceForecaster(habitsOf(scenario));
     this.#mirror = mirrorOf(world.simulation, date, (fact) => {
       if (fact.kind === "server.rollout" && fact.event === "started")
         queueMicrotask(() => void this.#plan(fact.rollout));
@@ -152,6 +151,27 @@ export class SimulatedSource implements DashboardSource {
     rollout.band = await this.#forecaster.band(this.#state, this.#now, id);
     this.#planned.delete(id);
   }
+}
+
+/** When the scenario's hosts check, and how long an update takes if it has the line to itself and waits for no lock. */
+function habitsOf({
+  hosts,
+  network,
+  releases,
+  update,
+}: Scenario): ConstructorParameters<typeof ServiceForecaster>[0] {
+  if (update === null || releases.length === 0) return {};
+  const { first, every } = update.checks;
+  const line = network.services.bandwidth ?? BANDWIDTH;
+  const spanOf = (times: readonly Micros[]) => [Math.min(...times), Math.max(...times)] as const;
+  const installs = hosts.flatMap(({ disk }) =>
+    releases.map(({ size }) => Math.ceil((size / line + size / disk.bandwidth) * SECOND)),
+  );
+  const reboots = hosts.flatMap(({ boot }) => [boot.low + first.low, boot.high + first.high]);
+  return {
+    checks: { first: [first.low, first.high], every: [every.low, every.high] },
+    guess: { install: spanOf(installs), reboot: spanOf(reboots) },
+  };
 }
 
 function mirrorOf(

@@ -4,6 +4,8 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { BrowserPage } from "../../page/testing/browser.js";
 
+const require = createRequire(import.meta.url);
+
 /** Only a page that never gets there takes so long. */
 const PATIENCE_MS = 180_000;
 const PRESSES_MAX = 100;
@@ -89,9 +91,7 @@ export class Operator {
   async review(name: string): Promise<void> {
     const { page } = this;
     if (await page.evaluate(`typeof axe === "undefined"`)) {
-      await page.evaluate(
-        readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8"),
-      );
+      await page.evaluate(readFileSync(require.resolve("axe-core/axe.min.js"), "utf8"));
     }
     this.#reviews++;
     for (const [index, width] of [390, 1280].entries()) {

@@ -1,4 +1,4 @@
-// The floor of `npm run bench -- service`: it parses each request with the service's XML library, and does nothing else.
+// The floor of `npm run bench -- service`: it parses each request with the service's XML library and options, and does nothing else.
 import { createServer } from "node:http";
 import { XMLParser } from "fast-xml-parser";
 
@@ -7,6 +7,9 @@ const parser = new XMLParser({
   ignoreAttributes: false,
   processEntities: false,
   parseTagValue: false,
+  attributeNamePrefix: "",
+  jPath: false,
+  trimValues: false,
 });
 
 const server = createServer((request, response) => {

@@ -6,8 +6,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { omahaXml } from "../adapters/update-service/testing/omaha-xml.js";
+import {
+  type StartedService,
+  startUpdateService,
+} from "../adapters/update-service/testing/process.js";
 import { type Reply, type Sent, send } from "../adapters/web/testing/client.js";
-import { type StartedService, startUpdateService } from "../bin/testing/update-service.js";
 import { DAY } from "../core/kernel/index.js";
 import type { OmahaEvent } from "../core/update/index.js";
 import { FLATCAR, omaha } from "../core/update-server/testing/questions.js";

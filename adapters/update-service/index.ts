@@ -1,9 +1,13 @@
-/** The update service for real hosts: its log, its routes for hosts and scripts, and its upstream server. */
-
+/**
+ * The update service for real hosts: its log, its routes for hosts and scripts, and its upstream server.
+ *
+ *     const port = new StoredService("./updates", options);
+ *     await serveWeb({ ...web, before: hostRoutes(port), api: adminApi(port), open: monitoring(port) });
+ */
 export { adminApi } from "./admin/index.js";
-export { type HostRouteOptions, hostRoutes, PayloadFolder } from "./hosts/index.js";
+export { hostRoutes, PayloadFolder } from "./hosts/index.js";
 export { monitoring } from "./metrics.js";
-export { type ServicePort, Unavailable, type ZoneLookup } from "./port.js";
+export { type ServicePort, Unavailable } from "./port.js";
 export {
   DataProblem,
   readServiceState,

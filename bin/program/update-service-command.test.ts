@@ -1,9 +1,9 @@
 import { existsSync, readFileSync } from "node:fs";
 import { expect, onTestFinished, test } from "vitest";
+import { startUpdateService } from "../../adapters/update-service/testing/process.js";
 import { send } from "../../adapters/web/testing/client.js";
 import { FLATCAR } from "../../core/update-server/testing/questions.js";
 import { orrery, PROGRAM, scratch } from "../testing/program.js";
-import { startUpdateService } from "../testing/update-service.js";
 
 const { at } = scratch();
 

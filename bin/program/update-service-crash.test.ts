@@ -3,6 +3,10 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
 import { readServiceState } from "../../adapters/update-service/index.js";
 import { omahaXml } from "../../adapters/update-service/testing/omaha-xml.js";
+import {
+  type StartedService,
+  startUpdateService,
+} from "../../adapters/update-service/testing/process.js";
 import { send } from "../../adapters/web/testing/client.js";
 import { createGenerator, DAY, nextBelow } from "../../core/kernel/index.js";
 import { runs } from "../../core/kernel/testing/sample.js";
@@ -10,7 +14,6 @@ import type { Change } from "../../core/update-server/index.js";
 import { FLATCAR, fleetLock, omaha } from "../../core/update-server/testing/questions.js";
 import { PROGRAM, scratch, spawned } from "../testing/program.js";
 import { whyNoSmallDisk } from "../testing/small-disk.js";
-import { type StartedService, startUpdateService } from "../testing/update-service.js";
 
 const { at } = scratch();
 const { appId } = FLATCAR;

@@ -2,6 +2,7 @@ import { createHash } from "node:crypto";
 import { mkdirSync } from "node:fs";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { omahaXml } from "../../adapters/update-service/testing/omaha-xml.js";
+import { startUpdateService } from "../../adapters/update-service/testing/process.js";
 import { send } from "../../adapters/web/testing/client.js";
 import type { Overview } from "../../core/dashboard/index.js";
 import { DAY, HOUR, SECOND } from "../../core/kernel/index.js";
@@ -10,7 +11,6 @@ import { FLATCAR, omaha } from "../../core/update-server/testing/questions.js";
 import { Operator } from "../../viz/dashboard/testing/operator.js";
 import { BrowserPage, findChromium } from "../../viz/page/testing/browser.js";
 import { orrery, PROGRAM, scratch, start } from "../testing/program.js";
-import { startUpdateService } from "../testing/update-service.js";
 
 const { at, file } = scratch();
 const chromium = findChromium();

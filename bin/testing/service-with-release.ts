@@ -2,9 +2,12 @@ import { randomBytes } from "node:crypto";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { onTestFinished } from "vitest";
+import {
+  type StartedService,
+  startUpdateService,
+} from "../../adapters/update-service/testing/process.js";
 import { publish, type Script, scriptFor } from "../../adapters/update-service/testing/served.js";
 import { PROGRAM } from "./program.js";
-import { type StartedService, startUpdateService } from "./update-service.js";
 
 /** Runs `orrery update-service` in a new folder until the test ends. */
 export async function serviceForTest(

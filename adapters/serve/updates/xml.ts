@@ -15,12 +15,14 @@ const PARSER = new XMLParser({
   preserveOrder: true,
   ignoreAttributes: false,
   attributeNamePrefix: "",
-  removeNSPrefix: true,
+  jPath: false,
   processEntities: false,
   parseTagValue: false,
   parseAttributeValue: false,
   trimValues: false,
 });
+
+const UTF8 = new TextDecoder("utf-8", { fatal: true });
 
 const ENTITIES: ReadonlyMap<string, string> = new Map([
   ["lt", "<"],
@@ -39,7 +41,7 @@ const ILLEGAL = /[^\t\n\r\u0020-\ud7ff\ue000-\ufffd\u{10000}-\u{10ffff}]/u;
  */
 export function parseXml(bytes: Uint8Array): Element | null {
   try {
-    const text = new TextDecoder("utf-8", { fatal: true }).decode(bytes).trimStart();
+    const text = UTF8.decode(bytes).trimStart();
     if (ILLEGAL.test(text) || XMLValidator.validate(text) !== true) return null;
     const [first, ...rest] = elementsOf(PARSER.parse(text));
     if (first?.name !== DECLARATION) return first ?? null;
@@ -55,21 +57,30 @@ export function parseXml(bytes: Uint8Array): Element | null {
 /** Reads the parser's output: a list of `{ NAME: children, ":@": attributes }`. */
 function elementsOf(nodes: unknown): readonly Element[] {
   if (!Array.isArray(nodes)) return [];
-  return nodes.flatMap((node: unknown): Element[] => {
-    const entries = Object.entries(node ?? {});
-    const [name, children] = entries.find(([key]) => key !== ATTRIBUTES) ?? [];
-    if (name === undefined || name.startsWith("#")) return [];
-    const attributes = entries.find(([key]) => key === ATTRIBUTES)?.[1];
-    const values = Object.entries(attributes ?? {}).map(
-      ([key, value]) => [key, decoded(String(value))] as const,
-    );
-    return [{ name, attributes: new Map(values), children: elementsOf(children) }];
-  });
+  const elements: Element[] = [];
+  for (const node of nodes) {
+    const name = Object.keys(node).find((key) => key !== ATTRIBUTES);
+    if (name === undefined || name.startsWith("#")) continue;
+    const attributes = new Map<string, string>();
+    for (const key in node[ATTRIBUTES]) {
+      if (key === "xmlns" || key.startsWith("xmlns:")) continue;
+      attributes.set(localName(key), decoded(String(node[ATTRIBUTES][key])));
+    }
+    elements.push({ name: localName(name), attributes, children: elementsOf(node[name]) });
+  }
+  return elements;
+}
+
+/** Removes a namespace prefix. The parser's own option for that takes a fifth of its time. */
+function localName(name: string): string {
+  const colon = name.indexOf(":");
+  return colon < 0 || name.includes(":", colon + 1) ? name : name.slice(colon + 1);
 }
 
 /** Decodes the entities of an attribute's value. Throws at an unknown one. */
 function decoded(value: string): string {
   if (value.includes("<")) throw new SyntaxError("unescaped < inside quoted string");
+  if (!value.includes("&")) return value;
   return value.replace(/&([^;]*)(;?)/g, (_, name: string, end: string) => {
     const character = ENTITIES.get(name) ?? characterOf(name);
     if (character === null || end === "") throw new SyntaxError("invalid character entity");
@@ -90,10 +101,11 @@ export function writeElement(
   attributes: Readonly<Record<string, string | number | boolean | null>>,
   ...children: readonly string[]
 ): string {
-  const written = Object.entries(attributes)
-    .filter(([, value]) => value !== null)
-    .map(([key, value]) => ` ${key}="${escaped(String(value))}"`);
-  return `<${name}${written.join("")}>${children.join("")}</${name}>`;
+  let written = "";
+  for (const key in attributes) {
+    if (attributes[key] !== null) written += ` ${key}="${escaped(String(attributes[key]))}"`;
+  }
+  return `<${name}${written}>${children.join("")}</${name}>`;
 }
 
 const ESCAPES: ReadonlyMap<string, string> = new Map([

@@ -37,6 +37,7 @@ const SNAPSHOT_AFTER = 60_000;
 
 /** Ticks and changes may count all hosts. So many of them take as long as a check. */
 const HOSTS_PER_CHECK = 100;
+const FACTS_PER_CHECK = 4;
 
 /** How often the log is synced, or tried again. */
 const UPKEEP_MS = 1_000;
@@ -123,7 +124,10 @@ export class StoredService implements ServicePort {
     const mustPersist = effects[0]?.mustPersist ?? facts.length > 0;
     const persisted = mustPersist ? this.#persist(segment) : null;
     const countsHosts = stimulus.kind === "tick" || stimulus.kind === "change";
-    this.#work += 1 + facts.length + (countsHosts ? hostCount(this.state) / HOSTS_PER_CHECK : 0);
+    this.#work +=
+      1 +
+      facts.length / FACTS_PER_CHECK +
+      (countsHosts ? hostCount(this.state) / HOSTS_PER_CHECK : 0);
     const { snapshotAfter = SNAPSHOT_AFTER } = this.#options;
     if (this.#work >= snapshotAfter && this.#saving === null && this.#endFile()) this.#beginFile();
     if (persisted !== null && !(await persisted)) throw new Unavailable(this.#problem ?? "");

@@ -235,7 +235,8 @@ function freeAt(
     // A host was seen at most `RECENT` before its grant, so no later one leaves before this time.
     if (times.length >= missing && at + Math.min(span, DAY - RECENT) >= latest) break;
     if (host === except) continue;
-    const instance = app.instances.get(host);
+    // A short span ends before the day does. The lookup would dominate after a large limit was lowered.
+    const instance = span < DAY / 2 ? undefined : app.instances.get(host);
     const stays = instance === undefined || (isFixed(state) && instance.updateInProgress);
     const time = Math.min(at + span, stays ? at + span : instance.lastCheck + DAY);
     times.push(time);

@@ -3,7 +3,7 @@ import { Agent, type IncomingMessage, request } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { startUpdateService } from "../../../../bin/testing/update-service.js";
+import { startUpdateService } from "../../../../adapters/update-service/testing/process.js";
 import type { Overview, RolloutSummary } from "../../../../core/dashboard/index.js";
 import { MILLISECOND, type Micros } from "../../../../core/kernel/index.js";
 import { type Comparison, wavesPolicy, wholeRollout } from "../cases.js";

@@ -49,7 +49,6 @@ export function incidentPage(timeline: Timeline, context: IncidentPageContext = 
   const hasProblem = incident.problems.length > 0;
   const sections: PageSection[] = [
     ...(hasProblem ? [{ id: "story", title: "What led to it", body: storySection(told) }] : []),
-    ...serviceSections(report, incident),
     {
       id: "over-time",
       title: "Over time",
@@ -61,6 +60,7 @@ export function incidentPage(timeline: Timeline, context: IncidentPageContext = 
         versionsKey(incident),
       ].join(""),
     },
+    ...serviceSections(report, incident),
     {
       id: "state",
       title: "State",
@@ -229,7 +229,8 @@ function storySection({ incident, others, stories }: TimelineIncident): Html {
 }
 
 function stepsList(steps: readonly StoryStep[], { start, end }: Incident): Html {
-  const time = start !== null && end > DAY ? datedText : clockText;
+  const time = (at: number) =>
+    start !== null && end > DAY ? datedText(start, at).slice(5) : clockText(start, at);
   const items = steps.map(({ at, role, seq, source, text }) =>
     tag(
       "li",
@@ -237,7 +238,7 @@ function stepsList(steps: readonly StoryStep[], { start, end }: Incident): Html 
       tag(
         "a",
         { href: `#${seq}`, "data-seq": seq },
-        tag("time", {}, plain(time(start, at))),
+        tag("time", {}, plain(time(at))),
         " ",
         tag("span", {}, plain(text)),
       ),

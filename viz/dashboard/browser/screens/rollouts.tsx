@@ -48,13 +48,13 @@ function Steering({ rollout }: { rollout: RolloutSummary }): ReactNode {
   const { id, status, version, sentence, actions } = rollout;
   const ending =
     useSession().overview.mode === "driver"
-      ? "The command ends."
-      : "An aborted rollout cannot be resumed.";
+      ? "Hosts that are done keep it, and those that have not rebooted are disarmed. The command ends."
+      : "Hosts that have installed it keep it. An aborted rollout cannot be resumed.";
   const about = `the rollout of ${nameOf(rollout)}`;
   const consequences = {
     pause: null,
     resume: `${status === "halted" ? `${sentence} ` : ""}If you resume, more hosts get ${version}.`,
-    abort: `No further host gets ${version}. Hosts that have installed it keep it. ${ending}`,
+    abort: `No further host gets ${version}. ${ending}`,
   };
   return actions.map((action) => (
     <ChangeButton

@@ -152,3 +152,22 @@ test("the node of a host that is left unhealthy stays cordoned until a later upd
   expect(world.start(POLICY, { drain: DRAIN, retry: true }).finish().outcome).toBe("done");
   expect(world.nodes.cordoned).toEqual([]);
 });
+
+test("a window that opens during the look for an uncordon does not make the node count as drained", () => {
+  const world = blocked();
+  // It is closed for the ten seconds before 00:03.
+  const window = { dayOfWeek: -1, hour: 0, minute: 3, lengthNs: (24 * HOUR - 10 * SECOND) * 1_000 };
+  const perform = world.nodes.perform.bind(world.nodes);
+  let slowLooks = 0;
+  world.nodes.perform = (effect) => {
+    const { request } = effect;
+    if (request.kind === "look" && !request.withPods && world.nodes.cordoned.length > 0) {
+      world.now += 10 * SECOND;
+      slowLooks += 1;
+    }
+    return perform(effect);
+  };
+  start(world, {}, { window });
+  world.runUntil(() => world.now > 4 * MINUTE);
+  expect([world.nodes.undrained, slowLooks]).toEqual([[], 1]);
+});

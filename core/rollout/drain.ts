@@ -26,8 +26,11 @@ function tell({ out }: Context, host: Tracked, node: string, step: string, pod =
 function sightOf(subject: Subject, withPods: boolean): NodeSight | null {
   const { node } = subject.host;
   if (node === undefined) return NO_NODE;
-  if (node.sight === null) ask(subject, { kind: "look", withPods });
-  return node.sight;
+  if (node.sight !== null && (node.withPods || !withPods)) return node.sight;
+  node.sight = null;
+  node.withPods = withPods;
+  ask(subject, { kind: "look", withPods });
+  return null;
 }
 
 /** As `sightOf`, but it also waits while the API doesn't answer. */

@@ -65,6 +65,8 @@ export interface Tracked {
 interface TrackedNode {
   /** Null unless it is fresh. */
   sight: NodeSight | null;
+  /** Whether the last look asked for the pods. If not, the node may have some that `sight` lacks. */
+  withPods?: boolean;
   /** `pods`: the uids of those that have to leave; null until they are listed under the cordon. */
   drain: {
     readonly since: Micros;

@@ -1,6 +1,7 @@
 import { cpSync, mkdtempSync, readFileSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { fileURLToPath } from "node:url";
 import { gzipSync } from "node:zlib";
 import fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
@@ -131,4 +132,26 @@ test("a step that throws is undone, with the grants that were not answered yet",
   expect(results).toMatchObject([{ reason: { status: 503 } }, { status: "rejected" }]);
   expect([hostCount(service.state), hostsIn(folder)]).toEqual([1, 1]);
   await service.close();
+});
+
+// A user's folder looks like this after a kill. Never write it again: a change that breaks this test needs a migration.
+test("a folder in format 1 opens whole", () => {
+  const state = readServiceState(
+    fileURLToPath(new URL("../testing/format-1", import.meta.url)),
+  )?.state;
+  const hosts = [...(state?.service.applications.values() ?? [])].flatMap(({ instances }) => [
+    ...instances.values(),
+  ]);
+  expect(hosts.map(({ host, status }) => `${host} ${status}`)).toEqual([
+    "a Complete",
+    "b Error",
+    "c null",
+    "z Installed",
+  ]);
+  expect([...(state?.rollouts.values() ?? [])].map(({ status }) => status)).toEqual([
+    "halted",
+    "running",
+  ]);
+  expect(state?.rebootGroups.get("default")?.holders.has("z")).toBe(true);
+  expect(state?.activity.at(-1)?.text).toBe("changed the group stable (limit, halt rules)");
 });

@@ -62,6 +62,31 @@ function checkTrack(scope: AppScope, { id, track, channelId }: GroupSpec): void 
   );
 }
 
+/** The parts of a group that decide about updates, in the words of the activity. */
+const PARTS: Readonly<Record<keyof RolloutPolicy | "channelId" | "track", string>> = {
+  track: "track",
+  channelId: "channel",
+  updatesEnabled: "updates on or off",
+  safeMode: "safe mode",
+  officeHours: "office hours",
+  timezone: "time zone",
+  maxUpdatesPerPeriod: "limit",
+  periodInterval: "period",
+  updateTimeout: "timeout",
+  waves: "waves",
+  throttle: "throttle",
+  halt: "halt rules",
+  remembersFailures: "retries",
+};
+
+function changedParts({ group, record }: GroupScope, wanted: GroupSpec): string[] {
+  const before = { ...group.policy, channelId: group.channelId, track: record.spec.track };
+  const after = { ...wanted, ...wanted.policy };
+  return (Object.keys(PARTS) as (keyof typeof PARTS)[])
+    .filter((key) => JSON.stringify(before[key]) !== JSON.stringify(after[key]))
+    .map((key) => PARTS[key]);
+}
+
 function changeGroup(step: ChangeStep, scope: GroupScope, { channelId, policy }: GroupSpec): void {
   const { app, group, record } = scope;
   const ids = { appId: app.id, groupId: group.id };
@@ -147,6 +172,7 @@ export const GROUPS: Rows<"put-app" | "delete-app" | "put-group" | "delete-group
     if (step.zone !== undefined)
       step.order({ kind: "add-zone", name: policy.timezone, table: step.zone });
     const known = groupScope(scope, id);
+    const parts = known === undefined ? "" : changedParts(known, wanted).join(", ");
     if (known === undefined) {
       const observed = { install: [], reboot: [] };
       records.groups.set(id, {
@@ -167,7 +193,7 @@ export const GROUPS: Rows<"put-app" | "delete-app" | "put-group" | "delete-group
       if (stray.appId === appId && groupOf(scope, stray.track, stray.arch))
         step.state.strays.delete(key);
     }
-    return { text: `${verb} the group ${spec.name}`, groupId: id };
+    return { text: `${verb} the group ${spec.name}${parts && ` (${parts})`}`, groupId: id };
   },
 
   "delete-group"(step, { appId, groupId }) {

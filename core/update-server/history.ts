@@ -7,7 +7,8 @@ import type { HostEvent, HostRecord } from "./state.js";
 /** Three updates with all their steps. */
 const EVENTS_MAX = 20;
 
-const STATUSES: readonly HostEvent["status"][] = [
+/** In the order of Nebraska's numbers. Stored histories depend on it. */
+export const STATUSES: readonly HostEvent["status"][] = [
   null,
   "Undefined",
   "UpdateGranted",

@@ -22,7 +22,7 @@ export {
 export type { Change, ChangeResult, ForecastBand, Refusal, RolloutAction } from "./change.js";
 export { hostCount, isFull, mapOffers } from "./checks.js";
 export { DEFAULT_POLICY, DEFAULT_SETTINGS, FCOS_APP_ID, firstChanges } from "./defaults.js";
-export { historyOf } from "./history.js";
+export { historyOf, STATUSES } from "./history.js";
 export type {
   Answer,
   Contact,

@@ -1,10 +1,11 @@
 import { DAY } from "../../../core/kernel/index.js";
 import { compareVersions, type InstanceStatus, targetOf } from "../../../core/update/index.js";
 import type { Census } from "../../../core/update-server/index.js";
+import { STATUSES } from "../../../core/update-server/index.js";
 import { type Call, type Json, lookUp, type Route } from "./call.js";
 import { GROUP, groupOf } from "./groups.js";
 import { recentInstances } from "./instances.js";
-import { lookBack, STATUSES } from "./values.js";
+import { lookBack } from "./values.js";
 
 /** The hosts of a group in numbers. */
 export const STATISTICS: readonly Route[] = [

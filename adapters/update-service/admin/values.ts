@@ -1,21 +1,7 @@
 import * as z from "zod";
 import { DAY, HOUR, MINUTE, type Micros, SECOND } from "../../../core/kernel/index.js";
-import type { InstanceStatus } from "../../../core/update/index.js";
 import { ARCHES } from "../../../core/update-server/index.js";
 import { fields } from "../../web/index.js";
-
-/** In the order of Nebraska's numbers. */
-export const STATUSES: readonly (InstanceStatus | null)[] = [
-  null,
-  "Undefined",
-  "UpdateGranted",
-  "Error",
-  "Complete",
-  "Installed",
-  "Downloaded",
-  "Downloading",
-  "OnHold",
-];
 
 /** Like Go, reads null and a missing field as the empty value. */
 export const orEmpty = <T>(schema: z.ZodType<T>, empty: T): z.ZodType<T> =>

@@ -3,7 +3,7 @@ import { fileURLToPath } from "node:url";
 import { formatDuration } from "../../../core/view/index.js";
 import { ServiceForecaster } from "../../../sim/plan/index.js";
 import { CASES, type Comparison, compareCase } from "./cases.js";
-import { compareServed } from "./testing/served.js";
+import { compareServed } from "./served.js";
 
 const PROGRAM = fileURLToPath(new URL("../../../dist/bin/orrery.js", import.meta.url));
 

@@ -52,12 +52,16 @@ export async function finish(stage: Stage): ReturnType<Stage["rollout"]> {
   throw new Error(`a rollout still runs after ${HOURS_MAX} hours`);
 }
 
-/** Adds the group and the releases, and lets the service observe one rollout. Then the group gets `policy`. */
-export async function prepare(stage: Stage, policy: RolloutPolicy): Promise<void> {
+/** Adds the group and the releases, and lets the service observe one rollout under `earlier`. Then the group gets `policy`. */
+export async function prepare(
+  stage: Stage,
+  policy: RolloutPolicy,
+  earlier: RolloutPolicy = UNLIMITED,
+): Promise<void> {
   const { appId } = GROUP;
   const channel = { id: TRACK, name: TRACK, color: "", arch: "amd64" } as const;
   await stage.change({ kind: "put-channel", appId, channel, releaseId: null });
-  await setPolicy(stage, UNLIMITED);
+  await setPolicy(stage, earlier);
   for (const version of [EARLIER, FLOOR, RELEASE]) {
     const release = {
       id: version,

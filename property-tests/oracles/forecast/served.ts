@@ -3,13 +3,13 @@ import { Agent, type IncomingMessage, request } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { startUpdateService } from "../../../../adapters/update-service/testing/process.js";
-import type { Overview, RolloutSummary } from "../../../../core/dashboard/index.js";
-import { MILLISECOND, type Micros } from "../../../../core/kernel/index.js";
-import { type Comparison, wavesPolicy, wholeRollout } from "../cases.js";
-import { Hosts } from "../hosts.js";
-import { prepare, type Stage } from "../stage.js";
-import { readResponse, writeRequest } from "../xml.js";
+import { startUpdateService } from "../../../adapters/update-service/testing/process.js";
+import type { Overview, RolloutSummary } from "../../../core/dashboard/index.js";
+import { HOUR, MILLISECOND, type Micros } from "../../../core/kernel/index.js";
+import { type Comparison, wavesPolicy, wholeRollout } from "./cases.js";
+import { Hosts } from "./hosts.js";
+import { prepare, type Stage, UNLIMITED } from "./stage.js";
+import { readResponse, writeRequest } from "./xml.js";
 
 /** How well the hosts kept up with the scaled clock. */
 export interface Pace {
@@ -79,7 +79,11 @@ export async function compareServed(
     for (due = hosts.time; due <= end; due = hosts.time) hosts.next();
   }, 2);
   try {
-    await prepare(stage, wavesPolicy(size));
+    // All hosts at once would overload the service on a scaled clock, and it would observe that lag as slow updates.
+    await prepare(stage, wavesPolicy(size), {
+      ...UNLIMITED,
+      throttle: { from: 0, over: 2 * HOUR },
+    });
     const comparison = await wholeRollout(stage);
     lags.sort((a, b) => a - b);
     const at = (share: number): Micros => lags[Math.round(share * (lags.length - 1))] ?? 0;

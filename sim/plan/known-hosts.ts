@@ -27,6 +27,8 @@ export class KnownHosts {
   readonly #version: string;
   readonly #family: Family;
   #turns: Float64Array | null = null;
+  /** How long the operator takes to publish. It only shifts the checks, which come in bunches after a rollout. */
+  #delay: Micros = 0;
 
   constructor({ groups, version }: RolloutPlan, outset: Outset, family: Family) {
     this.#outset = outset;
@@ -44,6 +46,7 @@ export class KnownHosts {
     this.hops.set(hops);
     this.reports.clear();
     const { generator } = this.engine;
+    this.#delay = this.#outset.isPublished ? 0 : drawFrom([0, this.#family.interval], generator);
     this.crowd = new Crowd(this.#policy, ids.length, this.#family.interval, generator, check);
     if (this.#turns === null || !isVersionKnown) {
       const version = isVersionKnown ? this.#version : String(seed);
@@ -70,7 +73,10 @@ export class KnownHosts {
   /** Returns a host's first check after the start. */
   firstCheck(host: number): Micros {
     const last = this.#outset.checked[host] as number;
-    return this.#after(last, () => this.#family.nextCheck(this.engine));
+    const next = (): Micros => this.#family.nextCheck(this.engine);
+    let at = this.#after(last, next) - this.#delay;
+    while (at < PUBLISHED_AT) at += Math.max(1, next());
+    return at;
   }
 
   /** Skips from a host's check to one shortly before `until`, with the mean and the variance of the delays in between. */

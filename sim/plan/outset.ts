@@ -26,6 +26,8 @@ export interface Outset {
   readonly wavesSince: Micros;
   /** If not, the hosts have other places in the waves in each future. */
   readonly isVersionKnown: boolean;
+  /** If not, nobody knows at which moment of the hosts' round of checks it will be. */
+  readonly isPublished: boolean;
   /** Updates to the release that have ended, as safe mode counts them. */
   readonly attempted: number;
   /** The counts of the halt rules. */

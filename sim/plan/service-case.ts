@@ -107,6 +107,7 @@ export async function caseOf(
     outset: {
       ...columns,
       ...progress,
+      isPublished: version === offered,
       isVersionKnown: version !== NEXT_VERSION,
       install,
       reboot,

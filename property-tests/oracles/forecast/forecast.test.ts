@@ -115,9 +115,11 @@ test("Zincati's hosts check every five minutes and obey the policy", async () =>
     assume,
     policy: UNLIMITED,
   });
-  expect(proposed?.done?.low).toBeGreaterThanOrEqual(7 * MINUTE);
+  // The hosts check together, so the release waits for up to one round.
+  expect(proposed?.done?.low).toBeGreaterThanOrEqual(2 * MINUTE);
+  expect(proposed?.done?.high).toBeGreaterThanOrEqual(6.5 * MINUTE);
   expect(proposed?.done?.high).toBeLessThanOrEqual(7.5 * MINUTE);
-  expect(present.done?.low).toBeGreaterThan(22 * MINUTE);
+  expect(present.done?.low).toBeGreaterThan(17 * MINUTE);
 });
 
 test.each([

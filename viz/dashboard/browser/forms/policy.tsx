@@ -223,7 +223,7 @@ function Limits({ policy }: { policy: RolloutPolicy }): ReactNode {
       <Field
         type="checkbox"
         label="Safe mode"
-        hint="One host goes first. Updates that time out stop the rollout."
+        hint="One host goes first, and the others wait for its result."
         name="safe"
         defaultChecked={policy.safeMode}
       />

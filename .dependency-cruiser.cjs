@@ -30,8 +30,9 @@ module.exports = {
     },
     only("core", ["core"], "the core knows no world"),
     only("sim", ["core", "sim"], "a world knows the core"),
-    only("adapters", ["core", "adapters"], "a world knows the core"),
     only("viz", ["core", "viz"], "viz reads logs, never a world"),
+    only("adapters", ["core", "sim", "viz", "adapters"], "adapters connect all of them to Node"),
+    only("bin", ["core", "sim", "viz", "adapters", "bin"], "no product code uses a test tool"),
   ],
   options: {
     doNotFollow: { path: "node_modules" },

@@ -1,4 +1,4 @@
-import { cluster } from "../property-tests/cluster/index.js";
+import { cluster } from "../adapters/cluster/index.js";
 import { judge, loadPlugins, type Scenario } from "../sim/index.js";
 import { print } from "./report.js";
 

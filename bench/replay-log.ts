@@ -37,8 +37,13 @@ export function writeLongLog(path: string, scenarioFile: string, count: number):
   }
   const rounds = Math.ceil(count / round.length);
   writer.write({
-    ...{ seq: rounds * seqs, at: rounds * DURATION, host: "", type: "end", kind: "end" },
-    ...{ data: { verdict: "held" }, cause: null },
+    seq: rounds * seqs,
+    at: rounds * DURATION,
+    host: "",
+    type: "end",
+    kind: "end",
+    data: { verdict: "held" },
+    cause: null,
   });
   if (writer.close() !== null) throw new Error("the log cannot be written");
   return writer.bytes;

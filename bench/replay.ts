@@ -97,7 +97,10 @@ async function play(path: string): Promise<void> {
     { isTTY: true, columns: 200, rows: 50 },
   );
   const stdin = Object.assign(new PassThrough(), {
-    ...{ isTTY: true, setRawMode: () => stdin, ref: () => stdin, unref: () => stdin },
+    isTTY: true,
+    setRawMode: () => stdin,
+    ref: () => stdin,
+    unref: () => stdin,
   });
   const closed = openReplay(
     { timeline },

@@ -7,11 +7,11 @@ import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { EtcdGrpcClient } from "../adapters/etcd/index.js";
 import { reservePorts } from "../adapters/serve/index.js";
+import { ServedCluster, withoutEnd } from "../adapters/served/cluster.js";
 import { EtcdServer } from "../property-tests/live/etcd-server.js";
 import { whyNot } from "../property-tests/live/needs.js";
 import { findRelease } from "../property-tests/oracles/etcd/release.js";
 import { loadScenario, NO_FAULTS } from "../sim/index.js";
-import { ServedCluster, withoutEnd } from "./commands/serve/cluster.js";
 
 /** Clients in other languages see the same of a served cluster as of a real etcd. Each prints what it sees. */
 

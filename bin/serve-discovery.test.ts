@@ -1,10 +1,10 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { reservePorts } from "../adapters/serve/index.js";
+import { ServedCluster, withoutEnd } from "../adapters/served/cluster.js";
+import { Control } from "../adapters/served/control.js";
 import { INVARIANTS } from "../core/cluster/index.js";
 import type { LogRecord } from "../core/kernel/index.js";
 import { NO_FAULTS, parseScenario } from "../sim/index.js";
-import { ServedCluster, withoutEnd } from "./commands/serve/cluster.js";
-import { Control } from "./commands/serve/control.js";
 import { servedAgain } from "./testing/again.js";
 
 const TOKEN = "3e86b59982e49066c5d813af1c2e2579";

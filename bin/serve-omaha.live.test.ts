@@ -6,9 +6,9 @@ import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { afterAll, expect, test } from "vitest";
 import { reservePorts } from "../adapters/serve/index.js";
+import { ServedCluster, withoutEnd } from "../adapters/served/cluster.js";
 import { GROUP } from "../adapters/update-service/testing/served.js";
 import { loadScenario, NO_FAULTS } from "../sim/index.js";
-import { ServedCluster, withoutEnd } from "./commands/serve/cluster.js";
 import { serviceWithRelease } from "./testing/service-with-release.js";
 
 const run = promisify(execFile);

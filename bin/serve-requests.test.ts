@@ -2,9 +2,9 @@ import { connect } from "node:net";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { reservePorts } from "../adapters/serve/index.js";
+import { ServedCluster, withoutEnd } from "../adapters/served/cluster.js";
 import { runs } from "../core/kernel/testing/sample.js";
 import { NO_FAULTS, parseScenario } from "../sim/index.js";
-import { ServedCluster, withoutEnd } from "./commands/serve/cluster.js";
 
 /** Requests to generate. CI runs a sample; `ORRERY_REQUESTS=100000` is the full test. */
 const REQUESTS = Number(process.env.ORRERY_REQUESTS ?? runs(1_000));
@@ -42,38 +42,47 @@ hosts:
 const piece = fc.oneof(
   fc.uint8Array({ maxLength: 12 }).map((bytes) => Buffer.from(bytes).toString("latin1")),
   fc.constantFrom(
-    ...["/", "//", ".", "..", "%", "%2f", "%00", "?", "&", ";", "=", "#", "*", ":", "@", "http://"],
-    ...[
-      "/v2/keys",
-      "/v2/members",
-      "/v2/stats/self",
-      "/v2/auth/users",
-      "/v3/kv/range",
-      "/v3/kv/put",
-    ],
-    ...[
-      "/v3beta/kv/txn",
-      "/health",
-      "/version",
-      "/metrics",
-      "/livez",
-      "/readyz",
-      "/new",
-      "/_config/size",
-    ],
-    ...[
-      `/${TOKEN}`,
-      "/fleet/v1/units",
-      "/fleet/v1/machines",
-      "/orrery/v1/machines",
-      "size",
-      "quorum=true",
-      "/v1/update",
-      "/v1/graph",
-      "basearch=x86_64",
-      "stream=stable",
-      "/v1/pre-reboot",
-    ],
+    "/",
+    "//",
+    ".",
+    "..",
+    "%",
+    "%2f",
+    "%00",
+    "?",
+    "&",
+    ";",
+    "=",
+    "#",
+    "*",
+    ":",
+    "@",
+    "http://",
+    "/v2/keys",
+    "/v2/members",
+    "/v2/stats/self",
+    "/v2/auth/users",
+    "/v3/kv/range",
+    "/v3/kv/put",
+    "/v3beta/kv/txn",
+    "/health",
+    "/version",
+    "/metrics",
+    "/livez",
+    "/readyz",
+    "/new",
+    "/_config/size",
+    `/${TOKEN}`,
+    "/fleet/v1/units",
+    "/fleet/v1/machines",
+    "/orrery/v1/machines",
+    "size",
+    "quorum=true",
+    "/v1/update",
+    "/v1/graph",
+    "basearch=x86_64",
+    "stream=stable",
+    "/v1/pre-reboot",
   ),
 );
 const target = fc

@@ -4,12 +4,12 @@ import { promisify } from "node:util";
 import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { reservePorts } from "../adapters/serve/index.js";
+import { ServedCluster, withoutEnd } from "../adapters/served/cluster.js";
+import { Control } from "../adapters/served/control.js";
 import { INVARIANTS } from "../core/cluster/index.js";
 import type { LogRecord } from "../core/kernel/index.js";
 import { runs } from "../core/kernel/testing/sample.js";
 import { NO_FAULTS, parseScenario } from "../sim/index.js";
-import { ServedCluster, withoutEnd } from "./commands/serve/cluster.js";
-import { Control } from "./commands/serve/control.js";
 import { servedAgain } from "./testing/again.js";
 import { check, GRAPH, RECORDED } from "./testing/clients/requests.js";
 
@@ -210,9 +210,33 @@ describe("the update service of a served cluster", () => {
         Buffer.concat([text.subarray(0, from), bytes, text.subarray(from + length)]),
       );
     const piece = fc.constantFrom(
-      ...["<", ">", "/", "</", "/>", "<!--", "-->", "<![CDATA[", "]]>", "<!DOCTYPE a [", "<?"],
-      ...["<!ENTITY a 'b'>", "&a;", "&#0;", "&amp;", "=", '"', "'", " ", "request", "app", "event"],
-      ...["__proto__", "constructor", "x:", "eventtype", "9".repeat(400)],
+      "<",
+      ">",
+      "/",
+      "</",
+      "/>",
+      "<!--",
+      "-->",
+      "<![CDATA[",
+      "]]>",
+      "<!DOCTYPE a [",
+      "<?",
+      "<!ENTITY a 'b'>",
+      "&a;",
+      "&#0;",
+      "&amp;",
+      "=",
+      '"',
+      "'",
+      " ",
+      "request",
+      "app",
+      "event",
+      "__proto__",
+      "constructor",
+      "x:",
+      "eventtype",
+      "9".repeat(400),
     );
     const pieces = fc.array(piece, { maxLength: 40 }).map((all) => Buffer.from(all.join("")));
     const body = fc.oneof(fc.uint8Array({ maxLength: 99 }), damaged, pieces);

@@ -6,13 +6,13 @@ import fc from "fast-check";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import { EtcdGrpcClient } from "../adapters/etcd/index.js";
 import { reservePorts } from "../adapters/serve/index.js";
+import { ServedCluster, withoutEnd } from "../adapters/served/cluster.js";
+import { Control } from "../adapters/served/control.js";
 import { INVARIANTS } from "../core/cluster/index.js";
 import type { ResponseHeader, WatchResponse } from "../core/etcd/index.js";
 import type { LogRecord } from "../core/kernel/index.js";
 import { runs } from "../core/kernel/testing/sample.js";
 import { loadScenario, NO_FAULTS } from "../sim/index.js";
-import { ServedCluster, withoutEnd } from "./commands/serve/cluster.js";
-import { Control } from "./commands/serve/control.js";
 import { servedAgain } from "./testing/again.js";
 
 const file = fileURLToPath(new URL("../scenarios/serve-three.yaml", import.meta.url));

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { FLEET_RACES, FLEET_TRIALS, tryFleet, tryFleetRace } from "./trials/index.js";
+import { FLEET_RACES, FLEET_TRIALS, tryFleet, tryFleetRace } from "./selfcheck/trials/index.js";
 
 export * from "./cluster/index.js";
 export {
@@ -24,7 +24,7 @@ export {
   tryRace,
   /** @deprecated Only Orrery itself needs its trials. */
   tryRaft,
-} from "./trials/index.js";
+} from "./selfcheck/trials/index.js";
 // Declared as in c63764f, which imported these four and exported them again.
 export {
   /** @deprecated Only Orrery itself needs its trials. */

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { cluster } from "../adapters/cluster/index.js";
 import { translateButane } from "../core/butane/index.js";
 import {
   counterfactual,
@@ -14,7 +15,6 @@ import {
 } from "../sim/index.js";
 import { problemsIn, storyOf } from "../viz/incident/index.js";
 import { Timeline } from "../viz/timeline/index.js";
-import { cluster } from "./cluster/index.js";
 
 const FLATCAR = "variant: flatcar\nversion: 1.1.0\n";
 const FCOS = "variant: fcos\nversion: 1.5.0\n";

@@ -134,7 +134,10 @@ test.each([
     `#cloud-config\ncoreos: ${JSON.stringify({ units: [{ command: "start", ...unit }] })}`;
   const content = "[Service]\nExecStart=/usr/bin/node /opt/holder.mjs";
   const source = {
-    ...{ orrery: 1, name: "lease", duration: "50s", programs: ["holder.mjs"] },
+    orrery: 1,
+    name: "lease",
+    duration: "50s",
+    programs: ["holder.mjs"],
     hosts: [
       {
         name: "etcd",

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { LiveWorld, Recorder, rederive } from "../adapters/live/index.js";
 import { HostRecorder } from "../adapters/status/index.js";
-import { modelOf } from "../bin/commands/twin/model.js";
+import { modelOf } from "../bin/commands/compare/model.js";
 import { compareWithModel } from "../core/compare/index.js";
 import { statusOf } from "../core/host/index.js";
 import {
@@ -20,8 +20,14 @@ import { reportOf } from "../viz/report/index.js";
 import { Timeline } from "../viz/timeline/index.js";
 
 const USUAL = {
-  ...{ count: 3, heartbeat: "200ms", election: "2s", boot: "8s..10s", ttl: "10s", restart: "3" },
-  ...{ maxReboots: 1, lockers: ["n-2"] },
+  count: 3,
+  heartbeat: "200ms",
+  election: "2s",
+  boot: "8s..10s",
+  ttl: "10s",
+  restart: "3",
+  maxReboots: 1,
+  lockers: ["n-2"],
 };
 
 /** A service crashes, a host reboots, and the leader loses power. */

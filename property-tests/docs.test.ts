@@ -4,7 +4,7 @@ import { fileURLToPath } from "node:url";
 import type { Command } from "commander";
 import { expect, test } from "vitest";
 import { wholeProgram } from "../bin/commands/program.js";
-import { scenarioNames } from "../bin/commands/scenarios.js";
+import { scenarioNames } from "../bin/input/scenarios.js";
 import { parseScenario, readBeside } from "../sim/index.js";
 
 const root = resolve(dirname(fileURLToPath(import.meta.url)), "..");
@@ -183,7 +183,7 @@ function examples(): string[] {
   return readdirSync(folder).map((name) =>
     readFileSync(join(folder, name), "utf8")
       .replace(/"\.\.\/\.\.\/(\w+)\/index\.js"/g, '"orrery/$1"')
-      .replaceAll('"../cluster/index.js"', '"orrery"')
+      .replaceAll('"../../adapters/cluster/index.js"', '"orrery"')
       .replaceAll('"../index.js"', '"orrery/property-tests"'),
   );
 }
@@ -201,7 +201,7 @@ test("code in the pages is that of the tested examples", () => {
 
 test("each entry point begins with an example that compiles", () => {
   const sources = examples();
-  const entries = ["core", "sim", "adapters", "viz", "property-tests", "property-tests/cluster"];
+  const entries = ["core", "sim", "adapters", "viz", "property-tests", "adapters/cluster"];
   const untested = entries.filter((entry) => {
     const [comment = ""] = /^\/\*\*[\s\S]*?\*\//.exec(read(`${entry}/index.ts`)) ?? [];
     const [, , code = ""] = [...comment.replace(/^ \* ?/gm, "").matchAll(FENCE)][0] ?? [];

@@ -89,10 +89,11 @@ const ORDER: Record<string, readonly string[]> = {
     "drain-controller update-server",
     "host rollout",
     "view",
-    "checks dashboard",
+    "selfcheck dashboard",
     "cluster",
-    "trials compare",
+    "compare",
   ],
+  "core/selfcheck": ["checks", "trials"],
   "core/etcd": ["api", "lease v2store auth", "mvcc", "storage", "server", "watch", "apply", "rpc"],
   "core/fleet": [
     "unit",
@@ -114,10 +115,14 @@ const ORDER: Record<string, readonly string[]> = {
     "campaign twin",
   ],
   adapters: [
-    "ssh logfile logs live lab queue web",
+    "terminal",
+    "ssh logfile logs live lab queue web rebuild",
     "etcd inventory systemd",
     "observe serve drive status",
-    "discovery fleet rollout update-service",
+    "discovery fleet rollout update-service programs",
+    "served",
+    "served-web cluster",
+    "exec",
   ],
   viz: [
     "timeline",
@@ -181,11 +186,11 @@ test("a folder is entered through its index.ts", () => {
 const ALLOWED: Record<string, readonly string[]> = {
   core: ["core"],
   sim: ["core", "sim"],
-  adapters: ["core", "adapters"],
+  adapters: ["core", "sim", "viz", "adapters"],
   viz: ["core", "viz"],
   "property-tests": ["core", "sim", "adapters", "viz", "property-tests"],
   bench: ["core", "sim", "adapters", "viz", "property-tests", "bench"],
-  bin: ["core", "sim", "adapters", "viz", "property-tests", "bin", "package.json"],
+  bin: ["core", "sim", "adapters", "viz", "bin", "package.json"],
 };
 
 test("between folders, arrows point to core, and viz never reads a world", () => {
@@ -194,6 +199,21 @@ test("between folders, arrows point to core, and viz never reads a world", () =>
     .filter((i) => i.specifier.startsWith("."))
     .filter((i) => !(ALLOWED[top(i.from)] ?? []).includes(top(i.target)));
   expect(wrong.map(show)).toEqual([]);
+});
+
+test("no product code names a file of property-tests, not even in a URL", () => {
+  const offenders = ["core", "sim", "viz", "adapters", "bin"]
+    .flatMap(sources)
+    .filter((file) => !isTest(file))
+    .filter((file) => /["'`][./]*property-tests\//.test(readFileSync(join(root, file), "utf8")));
+  expect(offenders).toEqual([]);
+});
+
+test("no literal is spread into another, which only defeats the formatter", () => {
+  const offenders = Object.keys(ALLOWED)
+    .flatMap(sources)
+    .filter((file) => /\.\.\.\{[^{}]*\}\s*[,}]/.test(readFileSync(join(root, file), "utf8")));
+  expect(offenders).toEqual([]);
 });
 
 test("an index.ts names what it offers", () => {
@@ -252,5 +272,5 @@ test("no command loads the trials before it runs them", () => {
   for (const file of sources("bin/commands")) if (!isTest(file)) visit(file);
   visit("sim/campaign/worker.ts");
   expect(reached).toContain("core/cluster/monitor.ts");
-  expect([...reached].filter((file) => file.startsWith("core/trials/"))).toEqual([]);
+  expect([...reached].filter((file) => file.startsWith("core/selfcheck/trials/"))).toEqual([]);
 });

@@ -64,7 +64,9 @@ function forecast(
   const planned = planRollout({
     inventory: valueIn(readInventory(text, { file: "cluster.json" })),
     policy: valueIn(parsePolicyFile(policy, "policy.yaml")),
-    ...{ version: "", start: START, staged: true },
+    version: "",
+    start: START,
+    staged: true,
     times: { reboot: { low: 20 * MINUTE, high: 20 * MINUTE } },
     ...more,
   });

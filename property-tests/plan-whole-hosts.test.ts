@@ -3,8 +3,8 @@ import { DAY, HOUR, type Micros, SECOND } from "../core/kernel/index.js";
 import { runs } from "../core/kernel/testing/sample.js";
 import {
   createSimulation,
-  Futures,
   NO_FAULTS,
+  PlanRunner,
   parseScenario,
   type Scenario,
 } from "../sim/index.js";
@@ -62,7 +62,7 @@ function planned(seed: number): Micros {
   const plan = openPlan(HOSTS, 30 * SECOND, {
     policy: { maxUpdatesPerPeriod: 1, periodInterval: HOUR, updateTimeout: HOUR },
   });
-  return Math.max(...new Futures(plan).run(seed).up);
+  return Math.max(...new PlanRunner(plan).run(seed).up);
 }
 
 const median = (values: readonly number[]): number =>

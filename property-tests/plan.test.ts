@@ -5,9 +5,9 @@ import { DAY, HOUR, MINUTE, type Micros, SECOND } from "../core/kernel/index.js"
 import { runs } from "../core/kernel/testing/sample.js";
 import { parseWindow, UTC_TABLE } from "../core/update/index.js";
 import {
-  Futures,
   type PlannedGroup,
   type PlannedSpan,
+  PlanRunner,
   type RolloutPlan,
 } from "../sim/plan/index.js";
 import { Machines } from "../sim/plan/testing/machines.js";
@@ -96,7 +96,7 @@ const timesOf = ({ down, granted, up }: Record<"down" | "granted" | "up", Iterab
 test("a planned rollout has the same times as the machines, to the microsecond", () => {
   fc.assert(
     fc.property(plans, fc.nat(), (plan, seed) => {
-      const planned = timesOf(new Futures(plan).run(seed));
+      const planned = timesOf(new PlanRunner(plan).run(seed));
       expect(planned).toEqual(timesOf(new Machines(plan, seed).run()));
     }),
     { numRuns: runs(40) },
@@ -130,8 +130,8 @@ test("without pods, the fast way of rolling reboots has the times of the control
         hosts: drawn.hosts.map((host) => ({ ...host, budgets: [] })),
         reboots: { ...drawn.reboots, strategy: "rolling" },
       };
-      const fast = timesOf(new Futures(plan).run(seed));
-      expect(timesOf(new Futures(withController(plan)).run(seed))).toEqual(fast);
+      const fast = timesOf(new PlanRunner(plan).run(seed));
+      expect(timesOf(new PlanRunner(withController(plan)).run(seed))).toEqual(fast);
     }),
     { numRuns: runs(40) },
   );
@@ -155,6 +155,6 @@ test("a lock that is released four seconds later is noticed", () => {
   };
   const late = { ...locked, times: { ...locked.times, settle: 9 * SECOND } };
   const expected = timesOf(new Machines(locked, 1).run());
-  expect(timesOf(new Futures(locked).run(1))).toEqual(expected);
-  expect(timesOf(new Futures(late).run(1))).not.toEqual(expected);
+  expect(timesOf(new PlanRunner(locked).run(1))).toEqual(expected);
+  expect(timesOf(new PlanRunner(late).run(1))).not.toEqual(expected);
 });

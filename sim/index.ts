@@ -17,7 +17,7 @@
  *
  * @module orrery/sim
  */
-import { TRIALS } from "../core/trials/index.js";
+import { TRIALS } from "../core/selfcheck/trials/index.js";
 import { provideTrials } from "./simulation/index.js";
 
 provideTrials(TRIALS);
@@ -85,7 +85,6 @@ export {
   type ForecastOptions,
   type Found,
   type Future,
-  Futures,
   findFastest,
   forecastRollout,
   HORIZON,
@@ -96,6 +95,9 @@ export {
   type PlannedRollout,
   type PlannedSpan,
   type PlannedTimes,
+  PlanRunner,
+  /** @deprecated Use `PlanRunner`. */
+  PlanRunner as Futures,
   planRollout,
   type Questions,
   type RebootPolicy,

@@ -45,8 +45,10 @@ function joined(known: HostRow, host: HostRow, isNode: boolean, problems: Proble
   return {
     ...host,
     ...known,
-    ...{ group: text("group") ?? "", version: text("version") },
-    ...{ zone: text("zone"), rack: text("rack") },
+    group: text("group") ?? "",
+    version: text("version"),
+    zone: text("zone"),
+    rack: text("rack"),
     isMember: known.isMember || host.isMember,
     isOpen: known.isOpen && (isNode || host.isOpen),
     sizes: sizes.length === 0 ? known.sizes : new Map([...(known.sizes ?? []), ...sizes]),

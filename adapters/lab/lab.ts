@@ -174,8 +174,19 @@ function containerCommand(settings: LabSettings, host: LabHost): string[] {
   place(folder, "host0.network", network);
   place(folder, "firmware", FIRMWARE_SCRIPT);
   return [
-    ...["unshare", "--mount", "bash", join(folder, "firmware"), folder, paths.root, host.container],
-    ...["--quiet", "--register=no", "--keep-unit", "--console=pipe", "--boot", "--link-journal=no"],
+    "unshare",
+    "--mount",
+    "bash",
+    join(folder, "firmware"),
+    folder,
+    paths.root,
+    host.container,
+    "--quiet",
+    "--register=no",
+    "--keep-unit",
+    "--console=pipe",
+    "--boot",
+    "--link-journal=no",
     `--hostname=${host.name}`,
     `--uuid=${host.machineId}`,
     `--network-bridge=${settings.bridge}`,

@@ -7,13 +7,27 @@ import { link, place, run } from "./shell.js";
 const SUITE = "bookworm";
 
 const PACKAGES = [
-  ...["systemd", "systemd-sysv", "dbus", "iproute2", "openssh-server", "sudo", "curl"],
-  ...["etcd-server", "etcd-client", "rauc", "rauc-service"],
+  "systemd",
+  "systemd-sysv",
+  "dbus",
+  "iproute2",
+  "openssh-server",
+  "sudo",
+  "curl",
+  "etcd-server",
+  "etcd-client",
+  "rauc",
+  "rauc-service",
 ];
 
 const MASKED = [
-  ...["apt-daily.timer", "apt-daily-upgrade.timer", "dpkg-db-backup.timer", "fstrim.timer"],
-  ...["e2scrub_all.timer", "e2scrub_reap.service", "systemd-networkd-wait-online.service"],
+  "apt-daily.timer",
+  "apt-daily-upgrade.timer",
+  "dpkg-db-backup.timer",
+  "fstrim.timer",
+  "e2scrub_all.timer",
+  "e2scrub_reap.service",
+  "systemd-networkd-wait-online.service",
 ];
 
 /** RAUC's settings for two slots on these devices. */

@@ -16,8 +16,18 @@ import { hasProgram, LabError, link, place, run } from "./shell.js";
 
 /** In the order in which they load. */
 const MODULES = [
-  ...["virtio_ring", "virtio", "virtio_pci_legacy_dev", "virtio_pci_modern_dev", "virtio_pci"],
-  ...["virtio_blk", "failover", "net_failover", "virtio_net", "squashfs", "overlay", "loop"],
+  "virtio_ring",
+  "virtio",
+  "virtio_pci_legacy_dev",
+  "virtio_pci_modern_dev",
+  "virtio_pci",
+  "virtio_blk",
+  "failover",
+  "net_failover",
+  "virtio_net",
+  "squashfs",
+  "overlay",
+  "loop",
 ];
 
 /** Mounts the slot below a volatile layer. If it ends, the kernel panics. */
@@ -86,9 +96,22 @@ function ensureKit(settings: LabSettings): string {
   shell('cd "$1"; find . | bin/busybox cpio -o -H newc >../initrd.img', initrd);
   run(
     join(kit, "usr/bin/grub-mkimage"),
-    ...["-d", join(kit, "usr/lib/grub/i386-pc"), "-O", "i386-pc", "-p", "(hd0,msdos1)/"],
-    ...["-o", join(kit, "core.img"), "biosdisk", "part_msdos", "ext2", "normal", "linux"],
-    ...["loadenv", "test", "halt"],
+    "-d",
+    join(kit, "usr/lib/grub/i386-pc"),
+    "-O",
+    "i386-pc",
+    "-p",
+    "(hd0,msdos1)/",
+    "-o",
+    join(kit, "core.img"),
+    "biosdisk",
+    "part_msdos",
+    "ext2",
+    "normal",
+    "linux",
+    "loadenv",
+    "test",
+    "halt",
   );
   renameSync(kit, kitOf(settings));
   return kitOf(settings);
@@ -156,10 +179,23 @@ export function vmCommand(settings: LabSettings, host: LabHost): string[] {
     .split(".")
     .map((octet) => Number(octet).toString(16).padStart(2, "0"));
   return [
-    ...["qemu-system-x86_64", "-accel", "tcg", "-m", "1536", "-nodefaults", "-display", "none"],
-    ...["-serial", "stdio", "-device", "virtio-rng-pci"],
-    ...["-drive", `file=${vmDisk(settings, host.name)},format=raw,if=virtio,cache=unsafe`],
-    ...["-netdev", `tap,id=net,ifname=${tap},script=no,downscript=no`],
-    ...["-device", `virtio-net-pci,netdev=net,mac=02:01:${octets.join(":")},romfile=`],
+    "qemu-system-x86_64",
+    "-accel",
+    "tcg",
+    "-m",
+    "1536",
+    "-nodefaults",
+    "-display",
+    "none",
+    "-serial",
+    "stdio",
+    "-device",
+    "virtio-rng-pci",
+    "-drive",
+    `file=${vmDisk(settings, host.name)},format=raw,if=virtio,cache=unsafe`,
+    "-netdev",
+    `tap,id=net,ifname=${tap},script=no,downscript=no`,
+    "-device",
+    `virtio-net-pci,netdev=net,mac=02:01:${octets.join(":")},romfile=`,
   ];
 }

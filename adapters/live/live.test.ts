@@ -117,8 +117,14 @@ test("an effect is in the operating system's hands before it is performed", () =
 test("a stimulus delivered within a step is taken after it, not inside it", () => {
   const kinds = recorded().map(({ kind }) => kind);
   expect(kinds.slice(8)).toEqual([
-    ...["counter.count", "counter.report", "counter.counted", "counter.arm-timer"],
-    ...["counter.count", "counter.counted", "counter.arm-timer", "end"],
+    "counter.count",
+    "counter.report",
+    "counter.counted",
+    "counter.arm-timer",
+    "counter.count",
+    "counter.counted",
+    "counter.arm-timer",
+    "end",
   ]);
 });
 

@@ -69,7 +69,11 @@ export class QueueCampaign<Verdict> {
     const [row] = await database.query<{ turn: number }>(
       `INSERT INTO orrery.campaign (id, name, version, build, task) VALUES ($1, $2, $3, $4, $5)
        ON CONFLICT (id) DO UPDATE SET turn = campaign.turn + 1, active_at = now() RETURNING turn`,
-      ...[id, spec.name, version, build, JSON.stringify(spec.task)],
+      id,
+      spec.name,
+      version,
+      build,
+      JSON.stringify(spec.task),
     );
     const before = await database.query<{ from: string; seeds: string }>(
       `SELECT min(seed) AS "from", count(*) AS seeds
@@ -130,7 +134,8 @@ export class QueueCampaign<Verdict> {
       isFinished
         ? "DELETE FROM orrery.campaign WHERE id = $1 AND turn = $2"
         : "UPDATE orrery.campaign SET turn = turn + 1 WHERE id = $1 AND turn = $2",
-      ...[this.#id, this.#turn],
+      this.#id,
+      this.#turn,
     );
     await this.#database.release(this.#queue);
   }
@@ -186,7 +191,9 @@ export class QueueCampaign<Verdict> {
       `SELECT "from" FROM unnest($2::bigint[], $3::bigint[]) AS chunk ("from", seeds)
        WHERE seeds = (SELECT count(*) FROM orrery.verdict
                       WHERE campaign = $1 AND seed >= "from" AND seed < "from" + seeds)`,
-      ...[this.#id, pending.map(({ from }) => from), pending.map(({ seeds }) => seeds)],
+      this.#id,
+      pending.map(({ from }) => from),
+      pending.map(({ seeds }) => seeds),
     );
     for (const row of complete) {
       const from = Number(row.from);
@@ -200,7 +207,9 @@ export class QueueCampaign<Verdict> {
     const rows = await this.#database.query<{ took_ms: number; verdict: Verdict }>(
       `SELECT took_ms, verdict FROM orrery.verdict
        WHERE campaign = $1 AND seed >= $2 AND seed < $3 ORDER BY seed`,
-      ...[this.#id, from, to],
+      this.#id,
+      from,
+      to,
     );
     if (rows.length < to - from) throw continuedElsewhere();
     const tookMs = rows.reduce((sum, row) => sum + row.took_ms, 0);
@@ -218,7 +227,8 @@ export class QueueCampaign<Verdict> {
     this.#reviewed = Date.now();
     const mine = await this.#database.query(
       "UPDATE orrery.campaign SET active_at = now() WHERE id = $1 AND turn = $2 RETURNING id",
-      ...[this.#id, this.#turn],
+      this.#id,
+      this.#turn,
     );
     if (mine.length === 0) throw continuedElsewhere();
     const chunk = this.#pending.get(from);

@@ -14,10 +14,22 @@ export class QueueError extends Error {
 
 /** Errors of sockets and of PostgreSQL (https://www.postgresql.org/docs/current/errcodes-appendix.html) that pass. */
 const PASSING = new Set([
-  ...["ECONNREFUSED", "ECONNRESET", "EPIPE", "ETIMEDOUT", "EHOSTUNREACH", "ENETUNREACH"],
-  ...["ENOTFOUND", "EAI_AGAIN", "ECONNABORTED", "EADDRNOTAVAIL"],
+  "ECONNREFUSED",
+  "ECONNRESET",
+  "EPIPE",
+  "ETIMEDOUT",
+  "EHOSTUNREACH",
+  "ENETUNREACH",
+  "ENOTFOUND",
+  "EAI_AGAIN",
+  "ECONNABORTED",
+  "EADDRNOTAVAIL",
   // Shut down, crashed, starting up, out of connections, and a standby that is not yet promoted.
-  ...["57P01", "57P02", "57P03", "53300", "25006"],
+  "57P01",
+  "57P02",
+  "57P03",
+  "53300",
+  "25006",
 ]);
 
 /** `pg` reports these without a code. */

@@ -121,7 +121,8 @@ export class QueueWorker<Task> {
     return this.#database.query<ForeignCampaign>(
       `SELECT id, name, version, build FROM orrery.campaign
        WHERE (version, build) <> ($1, $2) AND active_at > now() - interval '15 seconds' ORDER BY id`,
-      ...[version, build],
+      version,
+      build,
     );
   }
 
@@ -215,8 +216,10 @@ export class QueueWorker<Task> {
        SELECT campaign.id, judged.* FROM unnest($2::bigint[], $3::real[], $4::json[]) AS judged,
          (SELECT id FROM orrery.campaign WHERE id = $1 FOR KEY SHARE) AS campaign
        ON CONFLICT DO NOTHING`,
-      ...[campaign, judged.map(({ seed }) => seed)],
-      ...[judged.map(({ tookMs }) => tookMs), judged.map(({ verdict }) => verdict)],
+      campaign,
+      judged.map(({ seed }) => seed),
+      judged.map(({ tookMs }) => tookMs),
+      judged.map(({ verdict }) => verdict),
     );
   }
 
@@ -226,7 +229,9 @@ export class QueueWorker<Task> {
     const [row] = await this.#database.query<{ name: string; task: Task }>(
       `SELECT name, CASE WHEN $3 THEN task END AS task
        FROM orrery.campaign WHERE id = $1 AND turn = $2`,
-      ...[id, turn, known === undefined],
+      id,
+      turn,
+      known === undefined,
     );
     if (row === undefined) {
       this.#campaigns.delete(id);
@@ -246,7 +251,9 @@ export class QueueWorker<Task> {
              WHERE NOT EXISTS (SELECT FROM orrery.verdict AS known
                                WHERE known.campaign = $1 AND known.seed = seed.seed)) AS unjudged
        GROUP BY range ORDER BY 1`,
-      ...[campaign, from, from + seeds - 1],
+      campaign,
+      from,
+      from + seeds - 1,
     );
     return rows.map((row) => ({ from: Number(row.from), seeds: Number(row.seeds) }));
   }

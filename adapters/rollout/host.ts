@@ -4,9 +4,9 @@ import type {
   Claim,
   Gate,
   HostEffect,
+  HostLook,
   Note,
   RolloutStimulus,
-  Sight,
 } from "../../core/rollout/index.js";
 import type { AgentStatus, HostStatus } from "../../core/status/index.js";
 import { type RemoteShell, SshError } from "../ssh/index.js";
@@ -57,8 +57,14 @@ const noteSchema: z.ZodType<Note> = z.object({
     "rebooting-back",
     "failed",
   ]),
-  ...{ version: z.string(), from: z.string(), bootId: z.string(), driver: z.string() },
-  ...{ isMember: z.boolean(), oldError: z.string(), rolloutAt: z.int(), hostAt: z.int() },
+  version: z.string(),
+  from: z.string(),
+  bootId: z.string(),
+  driver: z.string(),
+  isMember: z.boolean(),
+  oldError: z.string(),
+  rolloutAt: z.int(),
+  hostAt: z.int(),
   failure: failureSchema.nullable(),
   earlier: z.array(failureSchema.extend({ version: z.string() })).exactOptional(),
   cordoned: z.string().exactOptional(),
@@ -120,7 +126,7 @@ export class DrivenHost {
   }
 
   /** Reads status, claim and note. It writes nothing on the host. */
-  async look(attempts = 3): Promise<Sight> {
+  async look(attempts = 3): Promise<HostLook> {
     const { name } = this;
     let output = "";
     const run: RemoteShell["run"] = async (script, options) => {
@@ -135,7 +141,7 @@ export class DrivenHost {
       root: this.#options.root,
     };
     const reading = await inTurn(() => readStatus({ run }, name, options));
-    const unread = (error: string): Sight => ({
+    const unread = (error: string): HostLook => ({
       reading: { name, status: null, error },
       claim: null,
       note: null,

@@ -4,8 +4,8 @@ import type {
   DrainPolicy,
   NodeChanged,
   NodeEffect,
+  NodeLook,
   NodePod,
-  NodeSight,
   RolloutStimulus,
 } from "../../core/rollout/index.js";
 import { type HostIdentity, type NodeStatus, nodeOf } from "../../core/status/index.js";
@@ -29,7 +29,11 @@ const nodeSchema = z.object({
 
 const podSchema = z.object({
   metadata: z.object({
-    ...{ name: z.string(), namespace: z.string(), uid: z.string(), labels, annotations: labels },
+    name: z.string(),
+    namespace: z.string(),
+    uid: z.string(),
+    labels,
+    annotations: labels,
     deletionTimestamp: z.string().optional(),
     ownerReferences: z
       .array(z.object({ kind: z.string(), controller: z.boolean().optional() }))
@@ -70,7 +74,8 @@ export async function listNodes(kubectl: Kubectl, name?: string): Promise<NodeSt
     name: metadata.name,
     isReady: conditions.some(({ type, status }) => type === "Ready" && status === "True"),
     isCordoned: spec.unschedulable,
-    ...{ machineId: nodeInfo.machineID, bootId: nodeInfo.bootID },
+    machineId: nodeInfo.machineID,
+    bootId: nodeInfo.bootID,
   }));
 }
 
@@ -97,8 +102,13 @@ export class DrivenNodes {
     }
     const { kind, node } = request;
     const reply: NodeChanged = {
-      ...{ kind: "node-changed", host, node, request: kind },
-      ...{ error: "", evicted: [], refusals: [] },
+      kind: "node-changed",
+      host,
+      node,
+      request: kind,
+      error: "",
+      evicted: [],
+      refusals: [],
     };
     if (request.kind === "evict") return { ...reply, ...(await this.#evict(host, request.pods)) };
     return this.#kubectl([kind, "--", node]).then(
@@ -107,7 +117,7 @@ export class DrivenNodes {
     );
   }
 
-  async #look(host: HostIdentity, withPods: boolean): Promise<NodeSight> {
+  async #look(host: HostIdentity, withPods: boolean): Promise<NodeLook> {
     const known = this.#names.get(host.name);
     const { node, error } = nodeOf(host, await listNodes(this.#kubectl, known));
     if (node === null) {
@@ -183,7 +193,9 @@ function failureOf(error: unknown): KubectlFailure {
 /** The uid spares a replacement with the same name, as a StatefulSet makes it. */
 function evict(kubectl: Kubectl, { metadata: { name, namespace, uid } }: Pod): Promise<string> {
   const eviction = {
-    ...{ apiVersion: "policy/v1", kind: "Eviction", metadata: { name, namespace } },
+    apiVersion: "policy/v1",
+    kind: "Eviction",
+    metadata: { name, namespace },
     deleteOptions: { preconditions: { uid } },
   };
   const path = `/api/v1/namespaces/${namespace}/pods/${name}/eviction`;

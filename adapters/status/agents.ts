@@ -13,7 +13,8 @@ interface Agent {
 
 /** An agent that a timer starts. */
 const timer = (unit: string, name: string, reboots: boolean, asksEvery?: Micros): Agent => ({
-  ...{ unit, name },
+  unit,
+  name,
   read(look, properties) {
     const now = Math.round(Number.parseFloat(look.text("uptime")) * SECOND);
     const last = spanOf(properties, "LastTriggerUSecMonotonic");
@@ -96,7 +97,9 @@ function zincati(look: Look, unit: Unit): Partial<AgentStatus> {
   const strategy = /^zincati_updates_strategy_mode\{strategy="(\w+)"\} 1/m.exec(metrics)?.[1];
   const isDeadEnd = metric("cincinnati_booted_release_is_deadend") === 1;
   return {
-    ...{ state: withoutSecrets(text) || "active", reboots: true, asksEvery: 10 * MINUTE },
+    state: withoutSecrets(text) || "active",
+    reboots: true,
+    asksEvery: 10 * MINUTE,
     askedAgo: look.ago(metric("update_agent_last_refresh_timestamp")),
     ...(strategy !== undefined && { strategy }),
     ...(isDeadEnd && { trouble: "the running release is a dead end, from which no update leads" }),

@@ -93,9 +93,12 @@ export function memberOf(look: Look, isExpected: boolean): MemberStatus | null {
     .sort((a, b) => (a.id < b.id ? -1 : 1));
   const follows = leader === "" ? "no-leader" : status.isLearner === true ? "learner" : "follower";
   return {
-    ...{ id, role: leader === id ? "leader" : follows, term: Number(textOf(status, "raftTerm")) },
+    id,
+    role: leader === id ? "leader" : follows,
+    term: Number(textOf(status, "raftTerm")),
     voters: members.length === 0 ? null : members.filter(({ votes }) => votes).length,
-    ...{ cluster: hexOf(header, "cluster_id"), version: textOf(status, "version") },
+    cluster: hexOf(header, "cluster_id"),
+    version: textOf(status, "version"),
     ...(leader !== "" && { leader }),
     ...(members.length > 0 && { members }),
     ...timeoutsOf(look),
@@ -145,8 +148,10 @@ export function lockOf(look: Look): LockStatus | null {
   try {
     const value = fieldsOf(JSON.parse(textOf(node, "value")));
     return {
-      ...{ kind: "locksmith", group: /\/groups\/(.*)\//.exec(textOf(node, "key"))?.[1] ?? "" },
-      ...{ max: numberOf(value, "max", 1), holders: textsOf(value, "holders") },
+      kind: "locksmith",
+      group: /\/groups\/(.*)\//.exec(textOf(node, "key"))?.[1] ?? "",
+      max: numberOf(value, "max", 1),
+      holders: textsOf(value, "holders"),
       revision: numberOf(node, "modifiedIndex"),
     };
   } catch {

@@ -21,7 +21,9 @@ const ACTIVE = "ActiveState=active\nSubState=running\nResult=success";
 function raucHost(primary: string | null, states: readonly string[], more = {}): MockHost {
   const slots = states.map((boot_status, i) => ({
     [`rootfs.${i}`]: {
-      ...{ bootname: "AB"[i], state: i === 0 ? "booted" : "inactive", boot_status },
+      bootname: "AB"[i],
+      state: i === 0 ? "booted" : "inactive",
+      boot_status,
       slot_status: i === 0 ? {} : { bundle: { version: "2" }, installed: { timestamp: "2030" } },
     },
   }));
@@ -53,7 +55,8 @@ const FLATCAR = {
     "usr/share/flatcar/update.conf": "REBOOT_STRATEGY=reboot\n",
     "etc/flatcar/update.conf":
       'REBOOT_STRATEGY="etcd-lock"\nDOWNLOAD_PASSWORD=hunter2\nLOCKSMITHD_REBOOT_WINDOW_START="Thu 04:00"\nLOCKSMITHD_REBOOT_WINDOW_LENGTH=1h',
-    ...{ "proc/9/comm": "locksmithd\n", "proc/9/cmdline": "locksmithd\0" },
+    "proc/9/comm": "locksmithd\n",
+    "proc/9/cmdline": "locksmithd\0",
     "proc/9/environ": "LOCKSMITHD_GROUP=db\0LOCKSMITHD_ETCD_PASSWORD=hunter2\0",
   },
   programs: {
@@ -98,7 +101,8 @@ test("a deployment that Zincati has locked is not the next, and an agent that no
       "run/zincati/public/metrics.promsock": "",
     },
     programs: {
-      ...{ "rpm-ostree": prints({ deployments, transaction: null }), bootc: "exit 1" },
+      "rpm-ostree": prints({ deployments, transaction: null }),
+      bootc: "exit 1",
       socat: prints(
         `zincati_update_agent_last_refresh_timestamp ${NOW - 3_600}\nzincati_updates_strategy_mode{strategy="periodic"} 1`,
       ),
@@ -129,7 +133,8 @@ test.each([
     status: { staged: null, booted: image("b", "1"), rollback: image("a", "0"), ...more },
   });
   const status = statusOf({
-    ...{ files: { "run/ostree-booted": "" }, programs: { bootc, "rpm-ostree": "exit 1" } },
+    files: { "run/ostree-booted": "" },
+    programs: { bootc, "rpm-ostree": "exit 1" },
     units: { "bootc-fetch-apply-updates.timer": `${ACTIVE}\nLastTriggerUSecMonotonic=1d 250ms` },
   });
   expect(slotsOf(status)).toEqual(slots);
@@ -167,11 +172,9 @@ test.each([
 });
 
 const ETCD = {
-  ...{
-    "proc/7/comm": "etcd\n",
-    "proc/7/environ": "ETCD_HEARTBEAT_INTERVAL=250\0",
-    "proc/7/root/k.pem": "",
-  },
+  "proc/7/comm": "etcd\n",
+  "proc/7/environ": "ETCD_HEARTBEAT_INTERVAL=250\0",
+  "proc/7/root/k.pem": "",
   "proc/7/cmdline":
     "etcd\0--listen-client-urls=https://10.0.0.1:2379\0--cert-file\0/c.pem\0--key-file=/k.pem\0--election-timeout\x002500\0",
 };
@@ -183,8 +186,13 @@ test("the member is asked with its own address and certificates, and its ID keep
   const etcdctl = `case "$*" in *=https://10.0.0.1:2379*--cert=/c.pem*/proc/7/root/k.pem*) ;; *) exit 1;; esac
 case "$*" in *member*) echo '${members}';; *) echo '[{"Status":${status}}]';; esac`;
   expect(statusOf({ files: ETCD, programs: { etcdctl } }).etcd).toMatchObject({
-    ...{ id: "fffffffffffffffe", role: "leader", term: 4, voters: 1, cluster: "00000000000000ff" },
-    ...{ heartbeat: 250_000, election: 2_500_000 },
+    id: "fffffffffffffffe",
+    role: "leader",
+    term: 4,
+    voters: 1,
+    cluster: "00000000000000ff",
+    heartbeat: 250_000,
+    election: 2_500_000,
   });
 });
 

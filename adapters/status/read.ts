@@ -56,9 +56,17 @@ export function parseStatus(name: string, output: string): HostStatus | null {
   const state = look.output("state");
   const shutdown = look.text("shutdown");
   return {
-    ...{ name, machineId: look.text("machine"), bootId: look.text("boot"), uptime: uptimeOf(look) },
-    ...{ os: os.get("ID") ?? "", version: release, system: system?.name ?? "unknown" },
-    ...{ slots: [], isInstalling: false, installError: "", needsReboot: false },
+    name,
+    machineId: look.text("machine"),
+    bootId: look.text("boot"),
+    uptime: uptimeOf(look),
+    os: os.get("ID") ?? "",
+    version: release,
+    system: system?.name ?? "unknown",
+    slots: [],
+    isInstalling: false,
+    installError: "",
+    needsReboot: false,
     ...system?.read(look, release),
     agents,
     etcd: memberOf(

@@ -7,10 +7,22 @@ import { type Look, settingsOf } from "./look.js";
 export type Unit = ReadonlyMap<string, string>;
 
 export const UNIT_PROPERTIES: string = [
-  ...["Id", "LoadState", "UnitFileState", "ActiveState", "SubState", "Result", "StatusText"],
-  ...["NRestarts", "Restart", "RestartUSec", "LastTriggerUSecMonotonic"],
-  ...["ActiveExitTimestampMonotonic", "InactiveExitTimestampMonotonic"],
-  ...["ExecMainStartTimestampMonotonic", "ExecStartPre", "RestartSteps"],
+  "Id",
+  "LoadState",
+  "UnitFileState",
+  "ActiveState",
+  "SubState",
+  "Result",
+  "StatusText",
+  "NRestarts",
+  "Restart",
+  "RestartUSec",
+  "LastTriggerUSecMonotonic",
+  "ActiveExitTimestampMonotonic",
+  "InactiveExitTimestampMonotonic",
+  "ExecMainStartTimestampMonotonic",
+  "ExecStartPre",
+  "RestartSteps",
 ].join(",");
 
 /** The units that exist on the host, by name. */
@@ -51,8 +63,11 @@ export function unitStatus(unit: Unit): UnitStatus {
   const restartTook = restartedAt(unit) - ended;
   const hasRestarted = restarts > 0 && ended > 0 && !text("SubState").startsWith("auto-restart");
   return {
-    ...{ name: text("Id"), active: text("ActiveState"), sub: text("SubState") },
-    ...{ result: text("Result"), restarts },
+    name: text("Id"),
+    active: text("ActiveState"),
+    sub: text("SubState"),
+    result: text("Result"),
+    restarts,
     ...(restartDelay !== null && { restartDelay }),
     ...(hasRestarted && restartTook > 0 && { restartTook }),
   };

@@ -3,7 +3,7 @@ import { beforeAll, describe, expect, test } from "vitest";
 import { drawFaultPlan, judge, loadScenario } from "../../sim/index.js";
 import { inProcess, startInProcess } from "../testing/in-process.js";
 import { scratch, smallScenario } from "../testing/program.js";
-import { tellFailure } from "./check-story.js";
+import { tellFailure } from "./check/story.js";
 
 const { at, file } = scratch();
 const small = file("small.yaml", smallScenario("clients: [{ group: c, from: 4s }]\n", "6s"));

@@ -1,6 +1,6 @@
 import { Command, Help } from "commander";
-import { EXIT } from "./exit.js";
-import { packageVersion } from "./package.js";
+import { EXIT } from "../terminal/exit.js";
+import { packageVersion } from "../terminal/package.js";
 
 const HELP_END = `
 Run 'orrery COMMAND --help' for the options of a command.
@@ -39,12 +39,12 @@ const COMMANDS: Readonly<Record<string, Entry>> = {
   run: {
     group: SIMULATE,
     summary: "run a scenario and report what happened",
-    load: async () => (await import("./run.js")).runCommand(),
+    load: async () => (await import("./run/run.js")).runCommand(),
   },
   check: {
     group: SIMULATE,
     summary: "run scenarios with many seeds and shrink the first failure",
-    load: async () => (await import("./check.js")).checkCommand(),
+    load: async () => (await import("./check/check.js")).checkCommand(),
   },
   plan: {
     group: SIMULATE,
@@ -54,12 +54,12 @@ const COMMANDS: Readonly<Record<string, Entry>> = {
   worker: {
     group: SIMULATE,
     summary: "run seeds for check commands on other machines",
-    load: async () => (await import("./worker.js")).workerCommand(),
+    load: async () => (await import("./worker/worker.js")).workerCommand(),
   },
   bugs: {
     group: SIMULATE,
     summary: "list the deliberate bugs that --bug switches on",
-    load: async () => (await import("./bugs.js")).bugsCommand(),
+    load: async () => (await import("./bugs/bugs.js")).bugsCommand(),
   },
   serve: {
     group: SIMULATE,
@@ -69,7 +69,7 @@ const COMMANDS: Readonly<Record<string, Entry>> = {
   ctl: {
     group: SIMULATE,
     summary: "control a served cluster: partitions, crashes, speed",
-    load: async () => (await import("./serve/ctl.js")).ctlCommand(),
+    load: async () => (await import("./ctl/ctl.js")).ctlCommand(),
   },
   explain: {
     group: LOGS,
@@ -84,42 +84,42 @@ const COMMANDS: Readonly<Record<string, Entry>> = {
   diff: {
     group: LOGS,
     summary: "compare two logs, such as runs with and without a safeguard",
-    load: async () => (await import("./diff.js")).diffCommand(),
+    load: async () => (await import("./diff/diff.js")).diffCommand(),
   },
   report: {
     group: LOGS,
     summary: "say what went wrong in a log: as text, a page or Markdown",
-    load: async () => (await import("./report.js")).reportCommand(),
+    load: async () => (await import("./report/report.js")).reportCommand(),
   },
   replay: {
     group: LOGS,
     summary: "step through a log in the terminal, or print its report",
-    load: async () => (await import("./replay.js")).replayCommand(),
+    load: async () => (await import("./replay/replay.js")).replayCommand(),
   },
   log: {
     group: LOGS,
     summary: "print the records of a log, or draw them",
-    load: async () => (await import("./log.js")).logCommand(),
+    load: async () => (await import("./log/log.js")).logCommand(),
   },
   verify: {
     group: LOGS,
     summary: "check that a log is intact and can be reproduced",
-    load: async () => (await import("./verify.js")).verifyCommand(),
+    load: async () => (await import("./verify/verify.js")).verifyCommand(),
   },
   compare: {
     group: LOGS,
     summary: "say where a recording left the model, and which setting explains it",
-    load: async () => (await import("./twin/compare.js")).compareCommand(),
+    load: async () => (await import("./compare/compare.js")).compareCommand(),
   },
   status: {
     group: REAL,
     summary: "show versions, slots and etcd of real hosts, and why each waits",
-    load: async () => (await import("./twin/status.js")).statusCommand(),
+    load: async () => (await import("./status/status.js")).statusCommand(),
   },
   observe: {
     group: REAL,
     summary: "record real hosts, or the keys of a running etcd, to a log",
-    load: async () => (await import("./observe.js")).observeCommand(),
+    load: async () => (await import("./observe/observe.js")).observeCommand(),
   },
   rollout: {
     group: REAL,
@@ -134,7 +134,7 @@ const COMMANDS: Readonly<Record<string, Entry>> = {
   scenario: {
     group: REAL,
     summary: "write a scenario that begins as real hosts are",
-    load: async () => (await import("./scenario-from.js")).scenarioCommand(),
+    load: async () => (await import("./scenario/scenario.js")).scenarioCommand(),
   },
   drive: {
     group: REAL,
@@ -149,12 +149,12 @@ const COMMANDS: Readonly<Record<string, Entry>> = {
   discovery: {
     group: REAL,
     summary: "run a discovery service for etcd members",
-    load: async () => (await import("./serve/discovery.js")).discoveryCommand(),
+    load: async () => (await import("./discovery/discovery.js")).discoveryCommand(),
   },
   lint: {
     group: OTHER,
     summary: "check cloud-configs, unit files and scenarios for mistakes",
-    load: async () => (await import("./lint.js")).lintCommand(),
+    load: async () => (await import("./lint/lint.js")).lintCommand(),
   },
   completion: {
     group: OTHER,

@@ -141,7 +141,9 @@ test("a full disk ends a run with 2 and leaves a log of whole records", async ({
  * beside the folder. The mount is in a namespace of its own: it goes with the command, however that ends.
  */
 const ON_SMALL_DISK = [
-  ...["--mount", "sh", "-c"],
+  "--mount",
+  "sh",
+  "-c",
   'mount -t tmpfs -o size=96k tmpfs "$0" && "$@"; code=$?; cp "$0"/x.orlog "$0".orlog; exit $code',
 ];
 

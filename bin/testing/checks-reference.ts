@@ -1,4 +1,3 @@
-import { RETIRED_INVARIANTS } from "../../core/checks/index.js";
 import {
   CLUSTER_INVARIANTS,
   FACT_INVARIANTS,
@@ -6,6 +5,7 @@ import {
   isSelfCheck,
   MEANINGS,
 } from "../../core/cluster/index.js";
+import { RETIRED_INVARIANTS } from "../../core/selfcheck/checks/index.js";
 import { FACT_DESCRIPTIONS } from "../../core/view/index.js";
 
 type Row = readonly [name: string, ...cells: string[]];

@@ -123,7 +123,10 @@ function rootVolume({ layout, luks = {} }: BootDevice, isMirrored: boolean): Luk
   const volume = {
     ...(cex?.enabled ? { cex } : { clevis: writtenAt(clevis, ...at) }),
     ...(discard === undefined ? {} : { discard }),
-    ...{ device, label: "luks-root", name: "root", wipeVolume: true },
+    device,
+    label: "luks-root",
+    name: "root",
+    wipeVolume: true,
   };
   return [generated(volume, ...at)];
 }

@@ -369,13 +369,17 @@ test("reboot strategies are valid as for the coreos-cloudinit of the OS version"
   const valid = (rebootStrategy: string, version?: string) =>
     checkUpdate({ rebootStrategy, group: "", server: "" }, version) === null;
   expect(["500.0.0", "1000.0.0", "1745.0.0"].map((version) => valid("false", version))).toEqual([
-    ...[true, false, false],
+    true,
+    false,
+    false,
   ]);
   expect(
     ["500.0.0", "1000.0.0", "1745.0.0"].map((version) => valid("best-effort", version)),
   ).toEqual([true, true, false]);
   expect([valid("best-effort"), valid("etcd-lock"), valid("never", "1000.0.0")]).toEqual([
-    ...[false, true, false],
+    false,
+    true,
+    false,
   ]);
 });
 

@@ -20,7 +20,7 @@ export {
   type RolloutOrder,
   SITUATIONS,
   type SituationName,
-} from "../checks/index.js";
+} from "../selfcheck/checks/index.js";
 export type { CommittedEntry, CommittedLog } from "./committed-log.js";
 export { FACT_INVARIANTS, type LoggedViolation, violationsIn } from "./invariants/index.js";
 export {

@@ -1,10 +1,3 @@
-import {
-  type CheckedFact,
-  CheckRunner,
-  type SituationName,
-  selfChecks,
-  type Trials,
-} from "../checks/index.js";
 import type { HostFact, HostState } from "../host/index.js";
 import { type LogHeader, type Micros, type NodeIndex, SECOND } from "../kernel/index.js";
 import {
@@ -15,6 +8,13 @@ import {
   type RaftLog,
   termAt,
 } from "../raft/index.js";
+import {
+  type CheckedFact,
+  CheckRunner,
+  type SituationName,
+  selfChecks,
+  type Trials,
+} from "../selfcheck/checks/index.js";
 import { EXPLORER_CHECKS } from "../workload/index.js";
 import { CommittedLog } from "./committed-log.js";
 import { FactMonitor, type Invariant } from "./invariants/index.js";

@@ -1,5 +1,5 @@
-import { CHECKED_INVARIANTS } from "../checks/index.js";
 import { RAFT_INVARIANTS } from "../raft/index.js";
+import { CHECKED_INVARIANTS } from "../selfcheck/checks/index.js";
 import { EXPLORER_CHECKS, HISTORY_CHECKS } from "../workload/index.js";
 import { FACT_INVARIANTS } from "./invariants/index.js";
 

@@ -69,7 +69,12 @@ export function compareWithModel(
     // A run knows which faults excuse a violation, and a log doesn't.
     ...(header.kind === "run" ? violationsOfRun(records()) : violationsIn(header, records())).map(
       ({ invariant, detail, hosts, at, seq }): Difference => ({
-        ...{ kind: "invariant", at, seq, hosts, setting: invariant, explanation: "" },
+        kind: "invariant",
+        at,
+        seq,
+        hosts,
+        setting: invariant,
+        explanation: "",
         text: printable(history.names.inText(`${invariant} is violated: ${detail}`)),
       }),
     ),
@@ -84,7 +89,8 @@ export function compareWithModel(
     verdict: differences.length > 0 ? "different" : isCompared ? "same" : "unknown",
     differences,
     durations: timed.map(({ duration, expected, fits }) => ({
-      ...{ ...duration, fits },
+      ...duration,
+      fits,
       expected: expected && { low: expected.low, high: expected.high },
     })),
     settings: settings.length,
@@ -108,7 +114,11 @@ const valuesOf = (seen: readonly Seen<number>[]): Range | null =>
 /** What the scenario doesn't say comes from the log. */
 function completed(scenario: Model | null, seen: SeenSettings): Model {
   return {
-    ...{ voters: null, lockMax: null, fleet: null, boot: () => null, ...scenario },
+    voters: null,
+    lockMax: null,
+    fleet: null,
+    boot: () => null,
+    ...scenario,
     heartbeat: scenario?.heartbeat ?? valuesOf(seen.heartbeat),
     election: scenario?.election ?? valuesOf(seen.election),
     restartDelay: (host, unit) =>
@@ -127,7 +137,10 @@ interface Setting {
 /** The settings that both the log and the scenario have. */
 function settingsOf(seen: SeenSettings, model: Model): Setting[] {
   const time = (name: string, values: Setting["seen"], modelOf: Setting["modelOf"]): Setting => ({
-    ...{ name, seen: values, modelOf, format: formatDuration },
+    name,
+    seen: values,
+    modelOf,
+    format: formatDuration,
   });
   return [
     time("etcd.election", seen.election, () => model.election),
@@ -149,7 +162,11 @@ function settingDifferences({ name, seen, format, modelOf }: Setting): Differenc
     const where = hosts.length === 0 ? "" : ` on ${listNames(hosts)}`;
     const modelled = rangeText(modelOf(event.host) ?? { low: 0, high: 0 }, format);
     return {
-      ...{ kind: "setting", at: event.at, seq: event.seq, hosts, setting: printable(name) },
+      kind: "setting",
+      at: event.at,
+      seq: event.seq,
+      hosts,
+      setting: printable(name),
       text: printable(`${name} is ${format(value)}${where}; the scenario has ${modelled}`),
       explanation: "",
     };
@@ -206,7 +223,11 @@ function durationDifference(duration: Duration, expected: Expected): Difference 
   const { setting, value, explains } = expected;
   const took = rangeText({ low: min, high: max ?? Infinity });
   return {
-    ...{ kind, at, seq, hosts: [host], setting: printable(setting) },
+    kind,
+    at,
+    seq,
+    hosts: [host],
+    setting: printable(setting),
     text: printable(
       `${SUBJECTS[kind](host, unit)} took ${took}; the model takes ${rangeText(expected)}`,
     ),

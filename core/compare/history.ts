@@ -30,10 +30,24 @@ export interface History {
 }
 
 const KINDS: ReadonlySet<string> = new Set([
-  ...["host.up", "host.down", "host.rebooting", "status.seen", "systemd.unit", "update.status"],
-  ...["etcd.started", "etcd.stopped", "etcd.role", "etcd.handover", "cluster.quorum"],
-  ...["fleet.scheduled", "fleet.unscheduled", "fleet.registered", "lock.semaphore"],
-  ...["fault.begin", "fault.end", "operator.action"],
+  "host.up",
+  "host.down",
+  "host.rebooting",
+  "status.seen",
+  "systemd.unit",
+  "update.status",
+  "etcd.started",
+  "etcd.stopped",
+  "etcd.role",
+  "etcd.handover",
+  "cluster.quorum",
+  "fleet.scheduled",
+  "fleet.unscheduled",
+  "fleet.registered",
+  "lock.semaphore",
+  "fault.begin",
+  "fault.end",
+  "operator.action",
 ]);
 
 /** The resolution of the times in text logs, with the delay of the journal. */
@@ -88,7 +102,10 @@ export interface SeenSettings {
 
 export function settingsIn({ events }: History): SeenSettings {
   const seen: SeenSettings = {
-    ...{ heartbeat: [], election: [], voters: [], lockMax: [] },
+    heartbeat: [],
+    election: [],
+    voters: [],
+    lockMax: [],
     restartDelay: new Map(),
   };
   const known = new Set<string>();

@@ -54,7 +54,9 @@ export function expectedOf(duration: Duration, model: Model): Expected | null {
       const timeouts = 2 * Math.min(duration.rounds ?? 1, ROUNDS_MAX);
       const early = 2 * heartbeat.high;
       return {
-        ...{ setting: "etcd.election", value, high: timeouts * value.high + SLACK },
+        setting: "etcd.election",
+        value,
+        high: timeouts * value.high + SLACK,
         low: isAbrupt ? Math.max(0, value.low - early) : 0,
         explains: { low: min / timeouts, high: isAbrupt ? max + early : Infinity },
       };
@@ -81,7 +83,8 @@ export function expectedOf(duration: Duration, model: Model): Expected | null {
       // A machine renews its presence after half its TTL. Then the engine has to look, perhaps after an election.
       const late = reconcile + 2 * (model.election?.high ?? SECOND) + SECOND;
       return {
-        ...{ setting: "fleet.agent_ttl", value },
+        setting: "fleet.agent_ttl",
+        value,
         high: Math.max(value.high, LEASE_INTERVALS * reconcile) + late,
         low: isAbrupt ? Math.max(0, value.low / 2 - SECOND) : 0,
         explains: { low: Math.max(0, min - late), high: isAbrupt ? 2 * (max + SECOND) : Infinity },

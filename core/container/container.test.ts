@@ -22,7 +22,9 @@ test("a client that is killed leaves its container running, and the name in use"
   expect(engine.exitOf(1)).toBe("SIGKILL");
   expect(runningContainers(engine.state)).toEqual(["app1"]);
   expect(engine.facts).toContainEqual({
-    ...{ kind: "container.orphaned", unit: "app.service", name: "app1" },
+    kind: "container.orphaned",
+    unit: "app.service",
+    name: "app1",
   });
   engine.command(2, RUN);
   expect([engine.exitOf(2), engine.refusals()]).toEqual([125, ["name-in-use"]]);
@@ -95,7 +97,10 @@ test("an image that is not there is pulled first: manifest, then at most three l
   for (const id of engine.under("fetch-layer")) engine.tell({ kind: "fetched", id });
   expect(runningContainers(engine.state)).toEqual(["app1"]);
   expect(engine.facts).toContainEqual({
-    ...{ kind: "image.pulled", image: "app:1", bytes: 40, engine: "docker" },
+    kind: "image.pulled",
+    image: "app:1",
+    bytes: 40,
+    engine: "docker",
   });
 });
 

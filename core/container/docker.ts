@@ -40,7 +40,13 @@ export function dockerClient(
   const { command } = line;
   const waits = "daemon";
   const client: DockerClient = {
-    ...{ pid, unit, command, waits, container: "", names: namesOf(command), failed: false },
+    pid,
+    unit,
+    command,
+    waits,
+    container: "",
+    names: namesOf(command),
+    failed: false,
     ...(ends === undefined ? {} : { ends }),
   };
   step.state.clients.set(pid, client);

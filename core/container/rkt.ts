@@ -86,7 +86,11 @@ function imageInStore(step: ContainerStep, pod: Pod, image: Image): void {
   pod.process = process;
   pod.listens = listens;
   out.facts.push({
-    ...{ kind: "container.started", unit, name: pod.image, image: pod.image, engine: "rkt" },
+    kind: "container.started",
+    unit,
+    name: pod.image,
+    image: pod.image,
+    engine: "rkt",
   });
   arm(step, `pod-ready ${pid}`, draw(state, process.readyAfter));
   const { exits } = process;

@@ -6,8 +6,13 @@ import { DrivenRollout } from "./driven.js";
 
 function watch(changes: Partial<DriverPolicy>, defect: Defect = "none") {
   const config = {
-    ...{ driver: "d", hosts: ["h1", "h2", "h3"], version: "2", epoch: DAY, retry: false },
-    ...{ rehearsed: [], policy: { ...DEFAULT_DRIVER_POLICY, ...changes } },
+    driver: "d",
+    hosts: ["h1", "h2", "h3"],
+    version: "2",
+    epoch: DAY,
+    retry: false,
+    rehearsed: [],
+    policy: { ...DEFAULT_DRIVER_POLICY, ...changes },
   };
   const shown = new DrivenRollout(config, "There is no forecast.");
   const world = Object.assign(new FakeHosts(3), { defect, machine: shown.machine });
@@ -36,7 +41,8 @@ test("a host begins when the page has said, also after a pause", () => {
   driver.deliver({ kind: "steer", action: "pause", author: "ada" });
   world.runUntil(() => world.now >= 30 * MINUTE);
   expect(rollout()).toMatchObject({
-    ...{ status: "paused", actions: ["resume", "abort"] },
+    status: "paused",
+    actions: ["resume", "abort"],
     waves: [{ opensAt: DAY, counts: { done: 1 } }, { opensAt: null }, { counts: { waiting: 1 } }],
     activity: [{ author: "ada", text: "paused the rollout" }, { kind: "rollout-started" }],
   });

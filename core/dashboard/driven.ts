@@ -117,9 +117,15 @@ export class DrivenRollout {
     const counts = this.#counts(now);
     const progress = `${counts.done} of ${counted(state.hosts.length, "host")} done.`;
     return {
-      ...{ id: ROLLOUT, ...GROUP, version: config.version || "a reboot", author: config.driver },
+      id: ROLLOUT,
+      ...GROUP,
+      version: config.version || "a reboot",
+      author: config.driver,
       ...(this.#status ?? { status: "running", statusAt: startedAt }),
-      ...{ startedAt, counts, isStalled: false, actions: steeringOf(state) },
+      startedAt,
+      counts,
+      isStalled: false,
+      actions: steeringOf(state),
       sentence: [progress, ...this.#remarks(counts)].join(" "),
     };
   }
@@ -173,7 +179,12 @@ export class DrivenRollout {
       const { name, status } = place.host;
       const [sentence, until = null] = doingOf(place);
       return {
-        ...{ ...GROUP, id: name, name, address: "", version: status?.version ?? "", sentence },
+        ...GROUP,
+        id: name,
+        name,
+        address: "",
+        version: status?.version ?? "",
+        sentence,
         standing: drivenStanding(state, place.host, now),
         heardAt: this.#heard.get(name) ?? null,
         until: until === null ? null : state.config.epoch + until,
@@ -213,20 +224,37 @@ export class DrivenRollout {
   #app(now: Micros): AppView {
     const { policy, version, epoch } = this.#state.config;
     const group: GroupView = {
-      ...{ id: GROUP.groupId, name: GROUP.group, description: "", track: "", channelId: null },
-      ...{ version: version || null, rollout: ROLLOUT, counts: this.#counts(now) },
+      id: GROUP.groupId,
+      name: GROUP.group,
+      description: "",
+      track: "",
+      channelId: null,
+      version: version || null,
+      rollout: ROLLOUT,
+      counts: this.#counts(now),
       versions: [...this.#versions, { at: epoch + now, versions: versionsOf(this.#state) }],
       policy: {
-        ...{ updatesEnabled: true, safeMode: false, officeHours: false, timezone: "" },
-        ...{ periodInterval: policy.period, updateTimeout: policy.silentAfter, halt: policy.halt },
+        updatesEnabled: true,
+        safeMode: false,
+        officeHours: false,
+        timezone: "",
+        periodInterval: policy.period,
+        updateTimeout: policy.silentAfter,
+        halt: policy.halt,
         maxUpdatesPerPeriod: policy.maxPerPeriod ?? this.#state.hosts.length,
         ...(policy.waves.length > 0 && { waves: policy.waves }),
         ...(policy.throttle !== null && { throttle: policy.throttle }),
       },
     };
     return {
-      ...{ id: GROUP.appId, name: "Hosts", description: "", productId: null, dialect: "flatcar" },
-      ...{ releases: [], channels: [], groups: [group] },
+      id: GROUP.appId,
+      name: "Hosts",
+      description: "",
+      productId: null,
+      dialect: "flatcar",
+      releases: [],
+      channels: [],
+      groups: [group],
     };
   }
 

@@ -56,7 +56,14 @@ export function rolloutSummary(
   const { at: _, ...last } = rollout.progress.at(-1) ?? { at: 0, ...noHosts() };
   const counts = isOffered(rollout) ? present : last;
   return {
-    ...{ id, appId, groupId, version, author, status, isStalled, counts },
+    id,
+    appId,
+    groupId,
+    version,
+    author,
+    status,
+    isStalled,
+    counts,
     group: scope.record.spec.name,
     startedAt: moment.epoch + rollout.startedAt,
     statusAt: moment.epoch + rollout.statusAt,

@@ -19,8 +19,12 @@ import {
 /** Nodes a to d. With `isBlocked`, a has a pod whose budget never lets it go. */
 function snapshotOf(isBlocked: boolean, cordoned = "", unready = ""): Snapshot {
   const nodes = [..."abcd"].map((name) => ({
-    ...{ name, labels: {}, taints: [], allocatable: { pods: 9 } },
-    ...{ isCordoned: cordoned === name, isReady: unready !== name },
+    name,
+    labels: {},
+    taints: [],
+    allocatable: { pods: 9 },
+    isCordoned: cordoned === name,
+    isReady: unready !== name,
   }));
   const pod = { ...pendingPod("db", PLAIN_SPEC, 0), node: 0, isReady: true };
   const limit = { kind: "minAvailable", value: 1, isPercent: false } as const;

@@ -81,7 +81,12 @@ function ok(answered: V2Node, action: "get" | "set" | "expire" = "get"): EtcdRep
 }
 
 const error = (errorCode: number): EtcdReply => ({
-  ...{ ok: false, status: 400, errorCode, message: "", cause: "", index: 7 },
+  ok: false,
+  status: 400,
+  errorCode,
+  message: "",
+  cause: "",
+  index: 7,
 });
 
 test("a new host leases a free subnet for a day, unless another host was faster", () => {

@@ -7,7 +7,10 @@ const request = (line: string) => etcdctlRequest(line.split(" "));
 test("command lines of etcdctl become the requests that it makes", () => {
   expect(request("set /a b --ttl 60")).toEqual({ op: "put", key: "/a", value: "b", ttl: 60 });
   expect(request("--peers http://x:4001 set --ttl=60 a b")).toEqual({
-    ...{ op: "put", key: "/a", value: "b", ttl: 60 },
+    op: "put",
+    key: "/a",
+    value: "b",
+    ttl: 60,
   });
   expect(request("mk /a b")).toEqual({ op: "put", key: "/a", value: "b", prevExist: false });
   expect(request("update /a b")).toEqual({ op: "put", key: "/a", value: "b", prevExist: true });

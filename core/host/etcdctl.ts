@@ -56,7 +56,9 @@ export function etcdctlRequest(args: readonly string[]): V2Request | null {
       return { ...dir, prevExist: true };
     case "rm":
       return {
-        ...{ op: "delete", key, ...compare },
+        op: "delete",
+        key,
+        ...compare,
         ...(flags.has("recursive") ? { recursive: true } : {}),
         ...(flags.has("dir") ? { dir: true } : {}),
       };

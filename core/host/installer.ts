@@ -29,8 +29,13 @@ const ERRORS: Readonly<Record<InstallFailure, string>> = {
 
 /** What update_engine knows of a release that it has not downloaded itself. */
 const LOCAL_PAYLOAD = {
-  ...{ urls: [], packageName: "", sizeBytes: 0, sha256: "" },
-  ...{ isDelta: false, disablePayloadBackoff: true, maxFailureCountPerUrl: null },
+  urls: [],
+  packageName: "",
+  sizeBytes: 0,
+  sha256: "",
+  isDelta: false,
+  disablePayloadBackoff: true,
+  maxFailureCountPerUrl: null,
 };
 
 /** Part of an installation's time that checking the image takes. */

@@ -128,7 +128,9 @@ function memberOf({ member, etcd, config }: HostState): MemberStatus | null {
     term,
     voters: voters.length,
     cluster: run.clusterId.padStart(16, "0"),
-    ...{ version, heartbeat, election },
+    version,
+    heartbeat,
+    election,
   };
 }
 

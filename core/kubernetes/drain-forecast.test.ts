@@ -41,7 +41,9 @@ const spec = (app: string, cpu = 1, more: Partial<PodSpec> = {}): PodSpec => ({
 const pods = (of: PodSpec, nodes: number[], owner: number | null = 0): Pod[] =>
   nodes.map((on, i) => ({
     ...pendingPod(`${of.labels.app}-${i}`, of, owner),
-    ...{ node: on, phase: "Running", isReady: true },
+    node: on,
+    phase: "Running",
+    isReady: true,
   }));
 
 const budget = (maxUnavailable: number, more: Partial<Budget> = {}): Budget => ({
@@ -62,7 +64,9 @@ function snapshot(
   kind = "ReplicaSet",
 ): Snapshot {
   const owners = ["web", "other"].map((name) => ({
-    ...{ kind, name, scale: null },
+    kind,
+    name,
+    scale: null,
     isOrdered: kind === "StatefulSet",
   }));
   return { nodes: cpus.map(node), pods: all, owners, budgets, namespaces: [] };

@@ -1,4 +1,4 @@
-import { Ledger, OutOfMemory } from "./memory.js";
+import { MemoryBudget, OutOfMemory } from "./memory.js";
 import type { History, Model } from "./model.js";
 import { Search, type Standing } from "./search.js";
 
@@ -73,8 +73,8 @@ export function checkLinearizable<State, Input, Output>(
 ): CheckResult {
   refuseBadTimes(history);
   const parts = partsOf(model, history);
-  const ledger = new Ledger(options.memoryBytesMax ?? MEMORY_BYTES);
-  const { steps, bound } = searchInTurns(model, history, parts, ledger, options);
+  const memory = new MemoryBudget(options.memoryBytesMax ?? MEMORY_BYTES);
+  const { steps, bound } = searchInTurns(model, history, parts, memory, options);
   const refuted = parts.some((part) => part.standing === "not-linearizable");
   const proved = parts.every((part) => part.standing === "linearizable");
   const verdict = refuted ? "not-linearizable" : proved ? "linearizable" : "unknown";
@@ -117,7 +117,7 @@ function searchInTurns<State, Input, Output>(
   model: Model<State, Input, Output>,
   history: History<Input, Output>,
   parts: readonly Part<State, Input, Output>[],
-  ledger: Ledger,
+  memory: MemoryBudget,
   options: CheckOptions,
 ): { readonly steps: number; readonly bound: CheckResult["bound"] } {
   const stepsMax = options.stepsMax ?? Number.POSITIVE_INFINITY;
@@ -128,7 +128,7 @@ function searchInTurns<State, Input, Output>(
     for (const part of waiting) {
       if (steps >= stepsMax) return { steps, bound: "steps" };
       if (options.shouldStop?.() === true) return { steps, bound: "stopped" };
-      steps += takeTurn(model, history, part, ledger, Math.min(TURN, stepsMax - steps));
+      steps += takeTurn(model, history, part, memory, Math.min(TURN, stepsMax - steps));
       if (part.standing === "out-of-memory") bound = "memory";
       if (part.standing === "not-linearizable") return { steps, bound };
     }
@@ -145,10 +145,10 @@ function takeTurn<State, Input, Output>(
   model: Model<State, Input, Output>,
   history: History<Input, Output>,
   part: Part<State, Input, Output>,
-  ledger: Ledger,
+  memory: MemoryBudget,
   steps: number,
 ): number {
-  const search = part.search ?? begin(model, history, part, ledger);
+  const search = part.search ?? begin(model, history, part, memory);
   if (search === null) {
     part.standing = "out-of-memory";
     return 0;
@@ -163,10 +163,10 @@ function begin<State, Input, Output>(
   model: Model<State, Input, Output>,
   history: History<Input, Output>,
   part: Part<State, Input, Output>,
-  ledger: Ledger,
+  memory: MemoryBudget,
 ): Search<State, Input, Output> | null {
   try {
-    part.search = new Search(model, history, part.members, ledger, false);
+    part.search = new Search(model, history, part.members, memory, false);
     return part.search;
   } catch (error) {
     if (error instanceof OutOfMemory) return null;
@@ -184,9 +184,9 @@ function explain<State, Input, Output>(
   options: CheckOptions,
 ): (readonly number[])[] {
   if (part.standing !== "not-linearizable") return [];
-  const ledger = new Ledger(options.memoryBytesMax ?? MEMORY_BYTES);
+  const memory = new MemoryBudget(options.memoryBytesMax ?? MEMORY_BYTES);
   try {
-    const search = new Search(model, history, part.members, ledger, true);
+    const search = new Search(model, history, part.members, memory, true);
     const stepsMax = options.explainStepsMax ?? EXPLAIN_STEPS;
     while (search.steps < stepsMax && options.shouldStop?.() !== true) {
       if (search.run(TURN) !== "running") break;

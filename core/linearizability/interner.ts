@@ -1,4 +1,4 @@
-import { type Ledger, OutOfMemory, PairMap } from "./memory.js";
+import { type MemoryBudget, OutOfMemory, PairMap } from "./memory.js";
 import type { History, Model } from "./model.js";
 
 /** Result of `next` if the operation is not legal. */
@@ -21,9 +21,9 @@ export class Interner<State, Input, Output> {
     private readonly model: Model<State, Input, Output>,
     private readonly history: History<Input, Output>,
     private readonly example: readonly number[],
-    private readonly ledger: Ledger,
+    private readonly memory: MemoryBudget,
   ) {
-    this.steps = new PairMap(ledger);
+    this.steps = new PairMap(memory);
   }
 
   initial(): number {
@@ -51,7 +51,7 @@ export class Interner<State, Input, Output> {
 
   free(): void {
     this.steps.free();
-    this.ledger.release(this.bytes);
+    this.memory.release(this.bytes);
     this.numbers.clear();
     this.states.length = 0;
   }
@@ -61,7 +61,7 @@ export class Interner<State, Input, Output> {
     const known = this.numbers.get(key);
     if (known !== undefined) return known;
     const bytes = STATE_BYTES + (typeof key === "string" ? 2 * key.length : 0);
-    if (this.states.length >= STATES_MAX || !this.ledger.reserve(bytes)) throw new OutOfMemory();
+    if (this.states.length >= STATES_MAX || !this.memory.reserve(bytes)) throw new OutOfMemory();
     this.bytes += bytes;
     this.states.push(state);
     this.numbers.set(key, this.states.length);

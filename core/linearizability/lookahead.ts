@@ -1,5 +1,5 @@
 import type { Interner } from "./interner.js";
-import { type Ledger, PairMap } from "./memory.js";
+import { type MemoryBudget, PairMap } from "./memory.js";
 import type { Foresight, History, Operation } from "./model.js";
 import { NEVER, type Schedule } from "./schedule.js";
 
@@ -59,7 +59,7 @@ export function lookahead<State, Input, Output>(
   plan: Schedule,
   progress: Progress,
   interner: Interner<State, Input, Output>,
-  ledger: Ledger,
+  memory: MemoryBudget,
 ): Lookahead {
   if (foresight === undefined) return BLIND;
   const operation = (op: number) => operationAt(history, plan.source[op] ?? -1);
@@ -70,7 +70,7 @@ export function lookahead<State, Input, Output>(
     const { input, output } = operation(op);
     return foresight.resets(input, output) ? 1 : 0;
   });
-  const known = new PairMap(ledger);
+  const known = new PairMap(memory);
   const leads = (op: number, state: number): boolean => {
     const kind = plan.kind[op] ?? 0;
     const answer = known.get(state, kind);

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { Ledger, OutOfMemory, PairMap, TupleSet } from "./memory.js";
+import { MemoryBudget, OutOfMemory, PairMap, TupleSet } from "./memory.js";
 
 /** Catches a tuple lost or doubled when the table grows. */
 test("a tuple set behaves like a set of texts", () => {
@@ -9,7 +9,7 @@ test("a tuple set behaves like a set of texts", () => {
   });
   fc.assert(
     fc.property(tuples, (list) => {
-      const set = new TupleSet(3, new Ledger(2 ** 24));
+      const set = new TupleSet(3, new MemoryBudget(2 ** 24));
       const texts = new Set<string>();
       for (const tuple of list) {
         const isNew = !texts.has(tuple.join());
@@ -24,7 +24,7 @@ test("a pair map behaves like a map of texts", () => {
   const pairs = fc.array(fc.tuple(fc.nat(40), fc.nat(40)), { maxLength: 600 });
   fc.assert(
     fc.property(pairs, (list) => {
-      const map = new PairMap(new Ledger(2 ** 24));
+      const map = new PairMap(new MemoryBudget(2 ** 24));
       const texts = new Map<string, number>();
       list.forEach(([first, second], index) => {
         const known = texts.get(`${first} ${second}`) ?? -1;
@@ -39,12 +39,12 @@ test("a pair map behaves like a map of texts", () => {
 
 test("tables that exceed the memory limit fail, and return their memory", () => {
   const bytes = 64 * 12;
-  const ledger = new Ledger(bytes * 4);
-  const set = new TupleSet(3, ledger);
+  const memory = new MemoryBudget(bytes * 4);
+  const set = new TupleSet(3, memory);
   const fill = () => {
     for (let i = 1; i < 1000; i++) set.add(Int32Array.of(i, 0, 0));
   };
   expect(fill).toThrow(OutOfMemory);
   set.free();
-  expect(ledger.reserve(bytes * 4)).toBe(true);
+  expect(memory.reserve(bytes * 4)).toBe(true);
 });

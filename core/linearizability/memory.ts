@@ -1,5 +1,5 @@
 /** The memory limit of one check, over all its partitions. */
-export class Ledger {
+export class MemoryBudget {
   private held = 0;
 
   constructor(private readonly bytesMax: number) {}
@@ -37,7 +37,7 @@ export class TupleSet {
   /** @throws OutOfMemory */
   constructor(
     private readonly width: number,
-    private readonly ledger: Ledger,
+    private readonly memory: MemoryBudget,
   ) {
     this.mask = 63;
     this.table = this.allocate(64);
@@ -64,12 +64,12 @@ export class TupleSet {
 
   /** Returns the memory to the ledger. The set cannot be used afterwards. */
   free(): void {
-    this.ledger.release(this.table.byteLength);
+    this.memory.release(this.table.byteLength);
     this.table = new Int32Array(0);
   }
 
   private allocate(slots: number): Int32Array {
-    if (!this.ledger.reserve(slots * this.width * 4)) throw new OutOfMemory();
+    if (!this.memory.reserve(slots * this.width * 4)) throw new OutOfMemory();
     return new Int32Array(slots * this.width);
   }
 
@@ -84,7 +84,7 @@ export class TupleSet {
       while (table[slot * width] !== EMPTY) slot = (slot + 1) & mask;
       for (let i = 0; i < width; i++) table[slot * width + i] = old[from + i] ?? 0;
     }
-    this.ledger.release(old.byteLength);
+    this.memory.release(old.byteLength);
     this.table = table;
     this.mask = mask;
   }
@@ -97,7 +97,7 @@ export class PairMap {
   private count = 0;
 
   /** @throws OutOfMemory */
-  constructor(private readonly ledger: Ledger) {
+  constructor(private readonly memory: MemoryBudget) {
     this.mask = 63;
     this.table = this.allocate(64);
   }
@@ -122,12 +122,12 @@ export class PairMap {
   }
 
   free(): void {
-    this.ledger.release(this.table.byteLength);
+    this.memory.release(this.table.byteLength);
     this.table = new Int32Array(0);
   }
 
   private allocate(slots: number): Int32Array {
-    if (!this.ledger.reserve(slots * 12)) throw new OutOfMemory();
+    if (!this.memory.reserve(slots * 12)) throw new OutOfMemory();
     return new Int32Array(slots * 3);
   }
 
@@ -139,7 +139,7 @@ export class PairMap {
       const key = old[from] ?? EMPTY;
       if (key !== EMPTY) insertPair(table, slots - 1, key, old[from + 1] ?? 0, old[from + 2] ?? 0);
     }
-    this.ledger.release(old.byteLength);
+    this.memory.release(old.byteLength);
     this.table = table;
     this.mask = slots - 1;
   }

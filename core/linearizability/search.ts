@@ -1,6 +1,6 @@
 import { Interner, NO_STATE } from "./interner.js";
 import { type Lookahead, lookahead, type Progress } from "./lookahead.js";
-import { type Ledger, OutOfMemory, TupleSet } from "./memory.js";
+import { type MemoryBudget, OutOfMemory, TupleSet } from "./memory.js";
 import type { History, Model } from "./model.js";
 import { NEVER, type Schedule, schedule } from "./schedule.js";
 
@@ -64,15 +64,15 @@ export class Search<State, Input, Output> implements Progress {
     model: Model<State, Input, Output>,
     history: History<Input, Output>,
     members: readonly number[],
-    ledger: Ledger,
+    memory: MemoryBudget,
     explain: boolean,
   ) {
     const plan = schedule(model, history, members);
     const n = plan.source.length;
     this.plan = plan;
-    this.interner = new Interner(model, history, plan.example, ledger);
+    this.interner = new Interner(model, history, plan.example, memory);
     this.tuple = new Int32Array(2 + Math.ceil(plan.bits / 32));
-    this.seen = new TupleSet(this.tuple.length, ledger);
+    this.seen = new TupleSet(this.tuple.length, memory);
     this.reads = n;
     this.writes = n + 1;
     this.unreturned = n + 2;
@@ -80,7 +80,7 @@ export class Search<State, Input, Output> implements Progress {
     this.previous = new Int32Array(n + 3);
     this.placed = new Uint8Array(n);
     const foresight = explain ? undefined : model.foresight;
-    this.ahead = lookahead(foresight, history, plan, this, this.interner, ledger);
+    this.ahead = lookahead(foresight, history, plan, this, this.interner, memory);
     this.stack = new Int32Array(n);
     this.stateBefore = new Int32Array(n);
     this.deadlineBefore = new Int32Array(n);

@@ -2,7 +2,7 @@ import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { hashState } from "../kernel/index.js";
 import { runs } from "../kernel/testing/sample.js";
-import { type Event, happen, heal, MODELLED, optionsOf } from "../trials/raft/events.js";
+import { type Event, happen, heal, MODELLED, optionsOf } from "../selfcheck/trials/raft/events.js";
 import {
   crash,
   createGroup,
@@ -16,7 +16,7 @@ import {
   restart,
   settle,
   violationsOf,
-} from "../trials/raft/group.js";
+} from "../selfcheck/trials/raft/group.js";
 import { RaftPanic } from "./index.js";
 
 const event: fc.Arbitrary<Event> = fc.tuple(fc.nat(99), fc.nat(1_000), fc.nat(1_000));

@@ -7,7 +7,7 @@ import {
   type Node,
   perform,
   settle,
-} from "../trials/raft/group.js";
+} from "../selfcheck/trials/raft/group.js";
 import {
   advance,
   append,

@@ -13,7 +13,7 @@ import {
   restart,
   settle,
   takeSnapshot,
-} from "../trials/raft/group.js";
+} from "../selfcheck/trials/raft/group.js";
 import {
   advance,
   bootstrap,

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { createGenerator } from "../kernel/index.js";
-import { createGroup, perform, settle } from "../trials/raft/group.js";
+import { createGroup, perform, settle } from "../selfcheck/trials/raft/group.js";
 import {
   campaign,
   createMemoryStorage,

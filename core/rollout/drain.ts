@@ -1,7 +1,7 @@
 import { type Micros, SECOND } from "../kernel/index.js";
 import { isNodeReady } from "../status/index.js";
 import { change, type Subject } from "./change.js";
-import type { NodeChanged, NodeRequest, NodeSight, Note } from "./events.js";
+import type { NodeChanged, NodeLook, NodeRequest, Note } from "./events.js";
 import { type Context, type Tracked, wait, windDown } from "./state.js";
 
 /** The pause of `kubectl drain` after a refusal. */
@@ -10,7 +10,7 @@ const ASK_AGAIN: Micros = 5 * SECOND;
 /** A message names so many pods. */
 const NAMED = 3;
 
-const NO_NODE: NodeSight = { node: null, error: "", pods: [] };
+const NO_NODE: NodeLook = { node: null, error: "", pods: [] };
 
 function ask({ host, status, out }: Subject, request: NodeRequest): void {
   const { machineId, bootId } = status;
@@ -23,7 +23,7 @@ function tell({ out }: Context, host: Tracked, node: string, step: string, pod =
 }
 
 /** Returns a fresh look at the host's node, or null while that is awaited. */
-function sightOf(subject: Subject, withPods: boolean): NodeSight | null {
+function lookOf(subject: Subject, withPods: boolean): NodeLook | null {
   const { node } = subject.host;
   if (node === undefined) return NO_NODE;
   if (node.sight !== null && (node.withPods || !withPods)) return node.sight;
@@ -34,8 +34,8 @@ function sightOf(subject: Subject, withPods: boolean): NodeSight | null {
 }
 
 /** As `sightOf`, but it also waits while the API doesn't answer. */
-function answerOf(subject: Subject, withPods = false): NodeSight | null {
-  const sight = sightOf(subject, withPods);
+function answerOf(subject: Subject, withPods = false): NodeLook | null {
+  const sight = lookOf(subject, withPods);
   if (sight === null || sight.error === "") return sight;
   wait(subject, subject.host, "node", sight.error, ASK_AGAIN);
   return null;
@@ -56,7 +56,7 @@ export function isDrained(subject: Subject, note: Note): boolean {
   const { host, now, status } = subject;
   const own = host.node;
   if (own === undefined) return true;
-  const seen = sightOf(subject, own.drain?.isOver !== true);
+  const seen = lookOf(subject, own.drain?.isOver !== true);
   if (seen === null) return false;
   // The way back must not depend on a kubelet or an API that the release may have broken.
   if (note.failure !== null && (seen.node === null || !isNodeReady(seen.node, status))) return true;

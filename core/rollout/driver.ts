@@ -40,16 +40,18 @@ export const rolloutDriver: Machine<
 > = {
   name: "rollout",
   create: (config) => ({
-    ...{ config, hosts: config.hosts.map((name) => track(name, config)) },
-    ...{ stage: "new", startedAt: 0, looks: 0, beat: 0 },
-    ...{
-      expired: [],
-      ending: null,
-      isFenced: false,
-      turnAt: null,
-      blockedSince: null,
-      wakeAt: null,
-    },
+    config,
+    hosts: config.hosts.map((name) => track(name, config)),
+    stage: "new",
+    startedAt: 0,
+    looks: 0,
+    beat: 0,
+    expired: [],
+    ending: null,
+    isFenced: false,
+    turnAt: null,
+    blockedSince: null,
+    wakeAt: null,
   }),
   step(state, stimulus, now, out) {
     if (state.stage === "ended" || (state.stage === "new") !== (stimulus.kind === "start")) return;

@@ -61,7 +61,7 @@ export interface Note {
 }
 
 /** One look at a host. Claim and note are null if it has none or doesn't answer. */
-export interface Sight {
+export interface HostLook {
   readonly reading: HostReading;
   readonly claim: Claim | null;
   readonly note: Note | null;
@@ -126,7 +126,7 @@ export interface NodePod {
 }
 
 /** One look at the node of a host. */
-export interface NodeSight extends NodeReading {
+export interface NodeLook extends NodeReading {
   readonly pods: readonly NodePod[];
 }
 
@@ -180,7 +180,7 @@ export type RolloutStimulus =
   /** Begin no further host, finish those that have rebooted, and end. */
   | { readonly kind: "stop" }
   | ({ readonly kind: "steer" } & Steer)
-  | ({ readonly kind: "looked" } & Sight)
+  | ({ readonly kind: "looked" } & HostLook)
   /** `problem` is "" if the gate passed. */
   | { readonly kind: "checked"; readonly host: string; readonly problem: string }
   | {
@@ -189,7 +189,7 @@ export type RolloutStimulus =
       readonly result: ChangeResult;
       readonly error: string;
     }
-  | { readonly kind: "node-looked"; readonly host: string; readonly sight: NodeSight }
+  | { readonly kind: "node-looked"; readonly host: string; readonly sight: NodeLook }
   | NodeChanged
   | TimerFired;
 

@@ -1,7 +1,7 @@
 import { bootedSlot } from "../status/index.js";
 import type { RolloutConfig } from "./config.js";
 import { rolloutDriver } from "./driver.js";
-import type { RolloutEnded, RolloutFact, RolloutStimulus, Sight } from "./events.js";
+import type { HostLook, RolloutEnded, RolloutFact, RolloutStimulus } from "./events.js";
 import { failureOf, type Standing, standingOf, type Tracked } from "./state.js";
 import { spareSlot } from "./steps.js";
 
@@ -28,14 +28,14 @@ const ORDER: readonly Standing[] = ["done", "failed", "unknown", "updating", "to
  * @param drained - the hosts that are nodes of Kubernetes
  */
 export function preview(
-  sights: readonly Sight[],
+  looks: readonly HostLook[],
   config: RolloutConfig,
   drained: readonly string[] = [],
 ): Preview {
   const state = rolloutDriver.create(config);
   const facts: RolloutFact[] = [];
-  const looks = sights.map((sight): RolloutStimulus => ({ kind: "looked", ...sight }));
-  for (const stimulus of [{ kind: "start" } as const, ...looks]) {
+  const stimuli = looks.map((look): RolloutStimulus => ({ kind: "looked", ...look }));
+  for (const stimulus of [{ kind: "start" } as const, ...stimuli]) {
     rolloutDriver.step(state, stimulus, 0, { facts, effects: [] });
   }
   const stepsOf = (host: Tracked): string => {

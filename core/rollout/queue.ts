@@ -12,8 +12,11 @@ export interface Place {
 }
 
 const RANKS: Readonly<Record<Standing, number>> = {
-  ...{ done: 0, failed: 0, updating: 1 },
-  ...{ todo: 2, unknown: 4 },
+  done: 0,
+  failed: 0,
+  updating: 1,
+  todo: 2,
+  unknown: 4,
 };
 
 /** The hosts in the order in which they began, and then in the order in which they are expected to. */

@@ -1,5 +1,5 @@
 import { bootedSlot, type HostStatus } from "../status/index.js";
-import type { Sight } from "./events.js";
+import type { HostLook } from "./events.js";
 import { quorumProblem } from "./quorum.js";
 import { type DriverState, type Ending, isOpen, standingOf, type Tracked } from "./state.js";
 
@@ -7,7 +7,7 @@ import { type DriverState, type Ending, isOpen, standingOf, type Tracked } from 
 export function fingerprint({
   reading: { status },
   note,
-}: Pick<Sight, "reading" | "note">): string {
+}: Pick<HostLook, "reading" | "note">): string {
   if (status === null) return "no answer";
   const { etcd } = status;
   const role = etcd?.role === "leader" || etcd?.role === "follower" ? "up" : etcd?.role;

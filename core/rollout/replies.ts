@@ -1,10 +1,10 @@
 import { bootedSlot, type HostStatus } from "../status/index.js";
 import { fence, sawClaim } from "./claims.js";
-import type { ChangeResult, Note, Sight } from "./events.js";
+import type { ChangeResult, HostLook, Note } from "./events.js";
 import { type Context, failureOf, isOpen, type Tracked, wait } from "./state.js";
 import { tellFailure } from "./steps.js";
 
-export function looked(context: Context, host: Tracked, { reading, claim, note }: Sight): void {
+export function looked(context: Context, host: Tracked, { reading, claim, note }: HostLook): void {
   const { state, now } = context;
   host.pending = null;
   host.checked = 0;

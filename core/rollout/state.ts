@@ -4,7 +4,7 @@ import type { RolloutConfig } from "./config.js";
 import type {
   Claim,
   Failure,
-  NodeSight,
+  NodeLook,
   Note,
   RolloutEffect,
   RolloutEnded,
@@ -64,7 +64,7 @@ export interface Tracked {
 /** What the driver knows of a host's node. */
 interface TrackedNode {
   /** Null unless it is fresh. */
-  sight: NodeSight | null;
+  sight: NodeLook | null;
   /** Whether the last look asked for the pods. If not, the node may have some that `sight` lacks. */
   withPods?: boolean;
   /** `pods`: the uids of those that have to leave; null until they are listed under the cordon. */
@@ -112,11 +112,30 @@ export interface Context {
 
 export function track(name: string, { drain }: RolloutConfig): Tracked {
   return {
-    ...{ name, status: null, claim: null, note: null, pending: null, dueAt: null },
-    ...{ askedNo: 0, askedAt: 0, lookNo: 0, survey: null, silence: null, stuckSince: null },
-    ...{ claimSince: 0, phaseSince: 0, stepAt: null, leftBoot: "", checked: 0, problem: "" },
-    ...{ healthySince: null, failure: null, isAbandoned: false, waiting: null },
-    ...{ isChanged: false, beats: 0 },
+    name,
+    status: null,
+    claim: null,
+    note: null,
+    pending: null,
+    dueAt: null,
+    askedNo: 0,
+    askedAt: 0,
+    lookNo: 0,
+    survey: null,
+    silence: null,
+    stuckSince: null,
+    claimSince: 0,
+    phaseSince: 0,
+    stepAt: null,
+    leftBoot: "",
+    checked: 0,
+    problem: "",
+    healthySince: null,
+    failure: null,
+    isAbandoned: false,
+    waiting: null,
+    isChanged: false,
+    beats: 0,
     ...(drain && { node: { sight: null, drain: null, gaveUp: null } }),
   };
 }

@@ -47,9 +47,16 @@ export function beginUpdate(context: Context, host: Tracked, status: HostStatus)
     .filter((failed) => failed.version !== version)
     .slice(0, FAILURES_KEPT);
   const note: Note = {
-    ...{ phase: "prepared", version, from, bootId: status.bootId, driver, failure: null },
-    ...{ isMember: status.etcd !== null, oldError: status.installError },
-    ...{ rolloutAt: rolloutStart(state), hostAt: epoch + now },
+    phase: "prepared",
+    version,
+    from,
+    bootId: status.bootId,
+    driver,
+    failure: null,
+    isMember: status.etcd !== null,
+    oldError: status.installError,
+    rolloutAt: rolloutStart(state),
+    hostAt: epoch + now,
     ...(earlier.length > 0 && { earlier }),
     // A host that has failed may have kept the cordon.
     ...(old?.cordoned !== undefined && { cordoned: old.cordoned }),

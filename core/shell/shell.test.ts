@@ -70,10 +70,20 @@ test("if, elif, else, until, break and continue behave as in a shell", () => {
   expect(run("if a; then b; fi", { a: [3] })).toEqual(["a", "exit 0"]);
   expect(run("until a; do b; done; c", { a: [1, 0] })).toEqual(["a", "b", "a", "c", "exit 0"]);
   expect(run("while true; do a || break; b; done; c", { a: [0, 1] })).toEqual([
-    ...["a", "b", "a", "c", "exit 0"],
+    "a",
+    "b",
+    "a",
+    "c",
+    "exit 0",
   ]);
   expect(run("while a; do b && continue; c; done", { a: [0, 0, 1], b: [0, 1] })).toEqual([
-    ...["a", "b", "a", "b", "c", "a", "exit 0"],
+    "a",
+    "b",
+    "a",
+    "b",
+    "c",
+    "a",
+    "exit 0",
   ]);
 });
 
@@ -105,35 +115,31 @@ test("unsupported shell syntax is reported by name", () => {
 
 test("whatever a script holds, it is compiled or refused, and comes to its next program or its end", () => {
   const piece = fc.constantFrom(
-    ...[
-      "while ",
-      "do ",
-      "done ",
-      "if ",
-      "then ",
-      "else ",
-      "fi ",
-      "{ ",
-      "} ",
-      "! ",
-      "; ",
-      "&& ",
-      "|| ",
-    ],
-    ...[
-      "true ",
-      "false ",
-      "a ",
-      "'q' ",
-      '"d$X" ',
-      "$X ",
-      "> f ",
-      "break ",
-      "exit 3 ",
-      "set -e ",
-      "\\",
-      "#",
-    ],
+    "while ",
+    "do ",
+    "done ",
+    "if ",
+    "then ",
+    "else ",
+    "fi ",
+    "{ ",
+    "} ",
+    "! ",
+    "; ",
+    "&& ",
+    "|| ",
+    "true ",
+    "false ",
+    "a ",
+    "'q' ",
+    '"d$X" ',
+    "$X ",
+    "> f ",
+    "break ",
+    "exit 3 ",
+    "set -e ",
+    "\\",
+    "#",
   );
   fc.assert(
     fc.property(fc.array(piece, { maxLength: 40 }), (pieces) => {

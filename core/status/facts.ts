@@ -153,8 +153,12 @@ function updateFacts(before: HostStatus | null, now: HostStatus): StatusFact[] {
 function logged({ name, version, isNext, state }: SlotStatus): LoggedSlot {
   const isBad = state === "bad" && !isNext;
   return {
-    ...{ name, version: version ?? "", priority: isNext ? 2 : isBad ? 0 : 1 },
-    ...{ tries: isBad || state === "good" ? 0 : 1, successful: state === "good", complete: true },
+    name,
+    version: version ?? "",
+    priority: isNext ? 2 : isBad ? 0 : 1,
+    tries: isBad || state === "good" ? 0 : 1,
+    successful: state === "good",
+    complete: true,
   };
 }
 

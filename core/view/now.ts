@@ -146,7 +146,10 @@ function activeUnits(host: HostView, pattern: string): string[] {
 function hostNow(host: HostView): HostNow {
   const { name, group, zone, version } = host;
   return {
-    ...{ name, group, zone, version },
+    name,
+    group,
+    zone,
+    version,
     up: host.power === "up",
     etcd: roleLabel(host),
     get units() {

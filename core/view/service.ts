@@ -147,12 +147,10 @@ export function openingOf(state: ServerState, origin: Micros): ServiceOpening {
       );
       hosts.set(id, {
         ...unknownHost(id),
-        ...{
-          name: alias || id,
-          groupKey: groupKeyOf({ appId: app.id, groupId }),
-          version,
-          status: status ?? "none",
-        },
+        name: alias || id,
+        groupKey: groupKeyOf({ appId: app.id, groupId }),
+        version,
+        status: status ?? "none",
         grant:
           lastUpdateVersion === null ? null : { ...since(lastGranted), version: lastUpdateVersion },
         failure:
@@ -175,7 +173,9 @@ export function openingOf(state: ServerState, origin: Micros): ServiceOpening {
       (each) => each.rollout === id && each.kind === `rollout-${status}`,
     );
     return {
-      ...{ id, version, groupKey: groupKeyOf({ appId, groupId }) },
+      id,
+      version,
+      groupKey: groupKeyOf({ appId, groupId }),
       group: state.apps.get(appId)?.groups.get(groupId)?.spec.name ?? "",
       start: { ...since(rollout.startedAt), status: "running", author: rollout.author, reason: "" },
       phases: [

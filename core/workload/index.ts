@@ -35,6 +35,12 @@ export {
   EXPLORER_CHECKS,
   type Exploration,
   type ExploredApi,
+  type ExploredRequest,
+  /** @deprecated Use `ExploredRequest`. */
+  type ExploredRequest as Trial,
+  ExploredRequests,
+  /** @deprecated Use `ExploredRequests`. */
+  ExploredRequests as Trials,
   type ExplorerCheckName,
   type ExplorerConfig,
   type ExplorerFact,
@@ -44,8 +50,6 @@ export {
   explorerClient,
   loginRefusal,
   performV3,
-  type Trial,
-  Trials,
   type V3State,
 } from "./explore/index.js";
 /** @deprecated Use ReceivedWatchResponse. */

@@ -130,7 +130,9 @@ function drawCluster(pick: Choice["pick"], members: readonly string[]): Incident
   };
   const os = { version: "1.0.0" };
   return {
-    ...{ orrery: 1, name: "incident", duration: "100s" },
+    orrery: 1,
+    name: "incident",
+    duration: "100s",
     etcd: {
       version: pick(["3.3", "3.4", "3.5"]),
       heartbeat: "200ms",

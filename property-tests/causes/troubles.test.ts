@@ -109,7 +109,9 @@ test.each([
   [DOCKER, {}],
 ])("%s keeps its port until it is restarted", (settings, unit) => {
   const timeline = run({
-    ...{ ...box(settings), containers, ...plan({ kind: "port-in-use", port: 80, ...unit }) },
+    ...box(settings),
+    containers,
+    ...plan({ kind: "port-in-use", port: 80, ...unit }),
     timeline: [{ at: "30s", do: "systemctl", verb: "restart", unit: "a.service", hosts: "box" }],
   });
   const { problem, rootCause } = storyOf(timeline);
@@ -119,7 +121,8 @@ test.each([
 
 test("a hung process holds up a shutdown until its timeout", () => {
   const timeline = run({
-    ...{ ...box("/opt/a\nTimeoutStopSec=20m"), duration: "25m" },
+    ...box("/opt/a\nTimeoutStopSec=20m"),
+    duration: "25m",
     ...plan({ kind: "hang", unit: "a.service" }),
     timeline: [{ at: "1m", do: "reboot", hosts: "box" }],
   });
@@ -148,7 +151,8 @@ test("a wrong peer certificate does nothing until connections are reset", () => 
 
 test.each(["server", "client"])("a bad %s certificate locks fleet out, but not the peers", (of) => {
   const timeline = run({
-    ...{ ...etcd("fleet.service"), duration: "45s" },
+    ...etcd("fleet.service"),
+    duration: "45s",
     ...plan({ kind: "bad-certificate", host: "e-1", of }),
   });
   const lost = [...facts(timeline, ["fleet.presence-lost"])].map(({ host }) => host);

@@ -2,14 +2,14 @@ import { cpSync, existsSync, mkdtempSync, readdirSync, rmSync, symlinkSync } fro
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import { loadPlugins } from "../../sim/simulation/index.js";
 import {
   checkProperties,
   cluster,
   propertiesOf,
   runWatched,
   sentenceOf,
-} from "../cluster/index.js";
+} from "../../adapters/cluster/index.js";
+import { loadPlugins } from "../../sim/simulation/index.js";
 import type { Report, Suite } from "./suite.js";
 
 /** A mistake must show within so many seeds. */

@@ -40,8 +40,12 @@ class Agent {
 
   constructor(steadySeconds: number) {
     const identity = {
-      ...{ basearch: "x86_64", stream: "stable", platform: "qemu", nodeUuid: "0".repeat(32) },
-      ...{ group: "default", rolloutWariness: 0 },
+      basearch: "x86_64",
+      stream: "stable",
+      platform: "qemu",
+      nodeUuid: "0".repeat(32),
+      group: "default",
+      rolloutWariness: 0,
     };
     this.#state = zincati.zincati.create({
       profile: "faithful",

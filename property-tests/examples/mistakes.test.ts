@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import { expect, test, vi } from "vitest";
+import { cluster, propertiesOf, runWatched } from "../../adapters/cluster/index.js";
 import { loadPlugins } from "../../sim/index.js";
-import { cluster, propertiesOf, runWatched } from "../cluster/index.js";
 
-vi.mock("orrery", () => import("../cluster/index.js"));
+vi.mock("orrery", () => import("../../adapters/cluster/index.js"));
 
 const fileOf = (name: string) => new URL(`../../scenarios/programs/${name}`, import.meta.url);
 

@@ -1,5 +1,5 @@
 import fc from "fast-check";
-import { cluster } from "../cluster/index.js";
+import { cluster } from "../../adapters/cluster/index.js";
 import { faultPlans, holdsInvariants } from "../index.js";
 
 const { scenario } = cluster({ hosts: 3 });

@@ -47,9 +47,15 @@ beforeAll(async () => {
   etcd = await EtcdServer.create();
   folder = mkdtempSync(join(tmpdir(), "orrery-drive-"));
   flags = [
-    ...["--etcd", etcd.url, "--identity", paths.identity, "--known-hosts", paths.knownHosts],
+    "--etcd",
+    etcd.url,
+    "--identity",
+    paths.identity,
+    "--known-hosts",
+    paths.knownHosts,
     ...hosts.flatMap(({ name, address }) => ["--host", `${name}=ssh://root@${address}`]),
-    ...["--ttl", "10s"],
+    "--ttl",
+    "10s",
   ];
   for (const [name, text] of Object.entries(UNITS)) {
     const file = join(folder, name);

@@ -95,8 +95,12 @@ test.skipIf(reason !== null)(
   async () => {
     servers = await EtcdServer.cluster(NAMES);
     orrery = new Orrery(
-      ...["serve", "scenarios/serve-three.yaml", "--port", "0"],
-      ...["--control", join(folder, "control.sock")],
+      "serve",
+      "scenarios/serve-three.yaml",
+      "--port",
+      "0",
+      "--control",
+      join(folder, "control.sock"),
     );
     const served = orrery;
     const serving = () => served.output.split("serves clients").length > 3;

@@ -64,14 +64,13 @@ rollback) : >$S/staged; toggle;;
   flatcar: {
     image: null,
     files: {
-      ...{
-        "s/running": "1",
-        "s/slot": "A",
-        "s/staged": "",
-        "s/A": "1 0 1 1\n",
-        "s/B": "0 0 0 0\n",
-      },
-      ...{ "dev/disk/by-partlabel/USR-A": "", "dev/disk/by-partlabel/USR-B": "" },
+      "s/running": "1",
+      "s/slot": "A",
+      "s/staged": "",
+      "s/A": "1 0 1 1\n",
+      "s/B": "0 0 0 0\n",
+      "dev/disk/by-partlabel/USR-A": "",
+      "dev/disk/by-partlabel/USR-B": "",
     },
     programs: {
       boot: `${PARTITIONS}best=0

@@ -74,11 +74,25 @@ const request = (
 const bytes = (text: string): string => Buffer.from(text).toString("latin1");
 
 const PATHS = [
-  ...["/units", "/state", "/machines", "/", "/units/", "/machines/m1", "/nothing", "/state/a/b"],
-  ...["/state?unitName=a.service", "/state?machineID=m1&unitName=b.service", "/discovery/x"],
-  ...["/units?nextPageToken=ZAABAA==", "/units?nextPageToken=ZAACAA==", "/state?nextPageToken="],
-  ...["/machines?nextPageToken=ZAAAAA==", "/units?nextPageToken=a&nextPageToken=b"],
-  ...["/units?nextPageToken=%zz", "/units?nextPageToken=AAABAA==", "/units?nextPageToken=a+b"],
+  "/units",
+  "/state",
+  "/machines",
+  "/",
+  "/units/",
+  "/machines/m1",
+  "/nothing",
+  "/state/a/b",
+  "/state?unitName=a.service",
+  "/state?machineID=m1&unitName=b.service",
+  "/discovery/x",
+  "/units?nextPageToken=ZAABAA==",
+  "/units?nextPageToken=ZAACAA==",
+  "/state?nextPageToken=",
+  "/machines?nextPageToken=ZAAAAA==",
+  "/units?nextPageToken=a&nextPageToken=b",
+  "/units?nextPageToken=%zz",
+  "/units?nextPageToken=AAABAA==",
+  "/units?nextPageToken=a+b",
 ];
 
 /** Requests to the API. Most of them are valid. */

@@ -23,7 +23,7 @@ const HASH = "1".repeat(40);
 const calls: fc.Arbitrary<Action> = fc
   .tuple(
     fc.constantFrom("ScheduleUnit", "UnscheduleUnit", "UnitHeartbeat", "SaveUnitState"),
-    fc.constantFrom(...["a.service", "b.service", "t@1.service"]),
+    fc.constantFrom("a.service", "b.service", "t@1.service"),
     fc.constantFrom(SELF, "m2"),
   )
   .map(([rpc, unit, machine]): Action => {

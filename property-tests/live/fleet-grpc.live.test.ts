@@ -109,8 +109,18 @@ const present = (id: string, grpc: boolean): V2Request =>
 const behind: fc.Arbitrary<readonly V2Request[]> = fc
   .tuple(
     fc.constantFrom(
-      ...["target", "no-target", "job-state", "target-state", "states", "forget", "create"],
-      ...["half-create", "with-grpc", "without-grpc", "no-machine", "junk"],
+      "target",
+      "no-target",
+      "job-state",
+      "target-state",
+      "states",
+      "forget",
+      "create",
+      "half-create",
+      "with-grpc",
+      "without-grpc",
+      "no-machine",
+      "junk",
     ),
     rpcUnit,
     machine,

@@ -226,7 +226,13 @@ test.skipIf(reason !== null)(
   async () => {
     const out = join(folder, "nobody.orlog");
     const orrery = new Orrery(
-      ...["observe", "--etcd", "http://127.0.0.1:9", "--start-timeout", "1s", "--out", out],
+      "observe",
+      "--etcd",
+      "http://127.0.0.1:9",
+      "--start-timeout",
+      "1s",
+      "--out",
+      out,
     );
     expect(await orrery.exit()).toBe(2);
     expect(orrery.errorOutput).toContain("E_CONNECT");

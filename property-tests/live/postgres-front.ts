@@ -25,9 +25,15 @@ export async function startPooler(url: string): Promise<Front> {
   const folder = mkdtempSync(join(tmpdir(), "orrery-pooler-"));
   chmodSync(folder, 0o755);
   const settings = [
-    ...["[databases]", `postgres = host=127.0.0.1 port=${target}`],
-    ...["[pgbouncer]", "listen_addr = 127.0.0.1", `listen_port = ${port}`, "unix_socket_dir ="],
-    ...["auth_type = scram-sha-256", "auth_file = users.txt", "pool_mode = session"],
+    "[databases]",
+    `postgres = host=127.0.0.1 port=${target}`,
+    "[pgbouncer]",
+    "listen_addr = 127.0.0.1",
+    `listen_port = ${port}`,
+    "unix_socket_dir =",
+    "auth_type = scram-sha-256",
+    "auth_file = users.txt",
+    "pool_mode = session",
   ];
   writeFileSync(join(folder, "pgbouncer.ini"), `${settings.join("\n")}\n`);
   writeFileSync(join(folder, "users.txt"), `"${username}" "${decodeURIComponent(password)}"\n`);

@@ -41,7 +41,10 @@ async function connect(
 ): Promise<QueueDatabase> {
   const onConnection = (message: string) => messages.push(message);
   const database = await QueueDatabase.open({
-    ...{ url, program, onConnection, signal: new AbortController().signal },
+    url,
+    program,
+    onConnection,
+    signal: new AbortController().signal,
   });
   open.push(database);
   return database;

@@ -86,8 +86,13 @@ test("a host obeys only the driver that has its claim, and only in the boot that
   const { host, state } = hostOf(folder, FAKES.bootc as Fake);
   const claim = (driver: string, beat = 1) => ({ driver, beat, expires: 1 });
   const reboot = (driver: string, bootId: string): Change => ({
-    ...{ kind: "change", host: "h", driver, bootId },
-    ...{ step: { kind: "reboot" }, before: null, after: null },
+    kind: "change",
+    host: "h",
+    driver,
+    bootId,
+    step: { kind: "reboot" },
+    before: null,
+    after: null,
   });
   const story: readonly (readonly [HostEffect, string | undefined])[] = [
     [reboot("it's", "b"), "fenced"],

@@ -3,8 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { DrivenNodes, kubectlFor } from "../../adapters/rollout/index.js";
-import { surveyNodes } from "../../bin/commands/nodes.js";
 import { apply, openRolloutLog } from "../../bin/commands/rollout/apply.js";
+import { surveyNodes } from "../../bin/flags/nodes.js";
 import { DEFAULT_DRIVER_POLICY, type DrainPolicy } from "../../core/rollout/index.js";
 import { type Item, item } from "../oracles/kubernetes/api.js";
 import { KubernetesLab } from "../oracles/kubernetes/lab.js";
@@ -84,8 +84,14 @@ test.skipIf(whyNot("kubernetes") !== null)(
 
     const log = join(folder, "log");
     const config = {
-      ...{ driver: "d", hosts: ["h1", "h2"], version: "2", epoch: 0, retry: false, rehearsed: [] },
-      ...{ policy: { ...DEFAULT_DRIVER_POLICY, poll: 200_000 }, drain: DRAIN },
+      driver: "d",
+      hosts: ["h1", "h2"],
+      version: "2",
+      epoch: 0,
+      retry: false,
+      rehearsed: [],
+      policy: { ...DEFAULT_DRIVER_POLICY, poll: 200_000 },
+      drain: DRAIN,
     };
     const nodes = new DrivenNodes(kubectlFor("lab"), DRAIN);
     const exit = apply(hosts, nodes, config, openRolloutLog(log, config.hosts, null), log, false);

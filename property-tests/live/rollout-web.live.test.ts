@@ -18,7 +18,12 @@ test.each(Object.entries(FAKES))(
     const [h1, h2] = [hostOf(folder, fake, "h1"), hostOf(folder, fake, "h2")];
     const waves = [500_000, 1_000_000].map((share, index) => ({ at: index * HOUR, share }));
     const config = {
-      ...{ driver: "d", hosts: ["h1", "h2"], version: "2", epoch: 0, retry: false, rehearsed: [] },
+      driver: "d",
+      hosts: ["h1", "h2"],
+      version: "2",
+      epoch: 0,
+      retry: false,
+      rehearsed: [],
       policy: { ...DEFAULT_DRIVER_POLICY, poll: 10_000, waves },
     };
     const page = await openPage(config, null, {});

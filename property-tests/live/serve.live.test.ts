@@ -32,8 +32,16 @@ beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), "orrery-serve-test-"));
   servers = await EtcdServer.cluster(NAMES);
   orrery = new Orrery(
-    ...["serve", "scenarios/serve-three.yaml", "--port", "0", "--speed", "1"],
-    ...["--control", join(folder, "control.sock"), "--out", join(folder, "served.orlog")],
+    "serve",
+    "scenarios/serve-three.yaml",
+    "--port",
+    "0",
+    "--speed",
+    "1",
+    "--control",
+    join(folder, "control.sock"),
+    "--out",
+    join(folder, "served.orlog"),
   );
   const served = orrery;
   await until(60, "three members to serve", () => served.output.split("serves clients").length > 3);

@@ -266,9 +266,16 @@ function sgdiskFlags(
   const { type, id, firstBlock, lastBlock, attributes, name } = partition;
   return [
     ...gone,
-    ...["-n", `${number}:${firstBlock}:${lastBlock}`, "-t", `${number}:${type}`],
-    ...["-u", `${number}:${id}`, "-c", `${number}:${name}`],
-    ...["-A", `${number}:=:${attributes.toString(16)}`],
+    "-n",
+    `${number}:${firstBlock}:${lastBlock}`,
+    "-t",
+    `${number}:${type}`,
+    "-u",
+    `${number}:${id}`,
+    "-c",
+    `${number}:${name}`,
+    "-A",
+    `${number}:=:${attributes.toString(16)}`,
   ];
 }
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { runs } from "../../core/kernel/testing/sample.js";
-import { tryEngine as tryFleetEngine } from "../../core/trials/fleet/engine.js";
+import { tryEngine as tryFleetEngine } from "../../core/selfcheck/trials/fleet/engine.js";
 import {
   ACCESS_TRIALS,
   ETCD_TRIALS,
@@ -13,7 +13,7 @@ import {
   tryFleetRace,
   tryRace,
   tryRaft,
-} from "../../core/trials/index.js";
+} from "../../core/selfcheck/trials/index.js";
 import { TEST_SEED } from "../testing/seed.js";
 import { tryFleetLock } from "./agents/fleetlock.js";
 import { tryOperator } from "./agents/operator.js";

@@ -45,8 +45,11 @@ export class KubernetesRecords {
     const { nodes, pods } = plane.cluster;
     this.#nodes = new Map(nodes.map(({ name }, node) => [name, node]));
     this.#watches = nodes.map(() => ({
-      ...{ last: -1, lockedAt: null, isDrained: false },
-      ...{ failedAt: null, blocked: "" },
+      last: -1,
+      lockedAt: null,
+      isDrained: false,
+      failedAt: null,
+      blocked: "",
     }));
     for (const id of pods.keys()) this.#count(id);
     plane.listener = (event, id) => this.#ofPod(event, id);

@@ -72,8 +72,12 @@ export class Kubernetes {
     this.#reportViolations = reportViolations;
     this.#apiServers = hosts.some(runsEtcd) ? apiServers : null;
     this.#kubelets = spec.hosts.map((host) => ({
-      ...{ host, boots: null, isDown: false },
-      ...{ silentSince: 0, needsReboot: false, order: null },
+      host,
+      boots: null,
+      isDown: false,
+      silentSince: 0,
+      needsReboot: false,
+      order: null,
     }));
     const plane = startPlane(spec, random, (node) => hosts[spec.hosts[node] ?? -1]?.present);
     this.#plane = plane;
@@ -214,8 +218,11 @@ function startPlane(
 ): ControlPlane {
   const cluster = new Cluster(restoreCluster(spec.cluster));
   const atOnce: Behaviour = {
-    ...{ choice: "emptiest", random, failuresLast: true },
-    ...{ startTime: () => 0, stopTime: () => 0 },
+    choice: "emptiest",
+    random,
+    failuresLast: true,
+    startTime: () => 0,
+    stopTime: () => 0,
   };
   const plane = new ControlPlane(cluster, atOnce);
   for (const node of spec.hosts.keys()) if (!isPresent(node)) plane.setReady(node, false);

@@ -12,8 +12,8 @@ import type {
   Claim,
   Gate,
   HostEffect,
+  HostLook,
   Note,
-  Sight,
 } from "../../core/rollout/index.js";
 import { isEligible, nextBoot, otherSlot, SLOT_ORDER } from "../../core/update/index.js";
 import { defectsOf, drawFrom } from "../scenario/index.js";
@@ -74,7 +74,7 @@ export class ManagedHosts {
     return this.#host(node).power === "up" && !isCut && !this.#world.isPaused(node);
   }
 
-  look(node: NodeIndex): Sight {
+  look(node: NodeIndex): HostLook {
     const { at } = this.#world;
     const { claim, note, bootedAt } = this.#of(node);
     const status = this.isReachable(node) ? statusOf(this.#host(node), at - bootedAt) : null;
@@ -232,6 +232,6 @@ export class ManagedHosts {
 }
 
 /** What a look at a host shows that doesn't answer. */
-export function silence(name: string): Sight {
+export function silence(name: string): HostLook {
   return { reading: { name, status: null, error: "no answer" }, claim: null, note: null };
 }

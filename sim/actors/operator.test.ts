@@ -308,11 +308,20 @@ test("keys written past fleet, metadata and systemctl at a host reach what they 
 
 test("a member that cannot start is removed and returns as a new one", () => {
   const crash: Fault = {
-    ...{ id: 1, kind: "crash", host: 2, at: 20 * SECOND, duration: 2 * SECOND },
-    ...{ loseUnsyncedPpm: 0, loseDisk: true },
+    id: 1,
+    kind: "crash",
+    host: 2,
+    at: 20 * SECOND,
+    duration: 2 * SECOND,
+    loseUnsyncedPpm: 0,
+    loseDisk: true,
   };
   const change: Fault = {
-    ...{ id: 2, kind: "member-change", host: 2, at: 40 * SECOND, duration: 10 * SECOND },
+    id: 2,
+    kind: "member-change",
+    host: 2,
+    at: 40 * SECOND,
+    duration: 10 * SECOND,
     learner: false,
   };
   const { of, simulation } = run({ seconds: 90, faults: [crash, change] });

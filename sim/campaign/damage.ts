@@ -1,5 +1,5 @@
-import { isEarlyWarning } from "../../core/checks/index.js";
 import type { InvariantMode } from "../../core/cluster/index.js";
+import { isEarlyWarning } from "../../core/selfcheck/checks/index.js";
 import type { Scenario } from "../scenario/index.js";
 import type { Runner } from "./pool.js";
 import type { RunVerdict } from "./run.js";

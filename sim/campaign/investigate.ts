@@ -79,7 +79,10 @@ async function investigateWith(
       ? await findDamage(
           pool,
           {
-            ...{ scenario, invariants, runsMax: DAMAGE_RUNS_MAX, isOver: isOver(0.25) },
+            scenario,
+            invariants,
+            runsMax: DAMAGE_RUNS_MAX,
+            isOver: isOver(0.25),
             onRun(runs) {
               searched = runs;
               doing(`looking for damage after the early warning: ${runs} runs`);
@@ -94,13 +97,11 @@ async function investigateWith(
   const smaller = await shrinkScenario(
     pool,
     {
-      ...{
-        source,
-        plan: faults.plan,
-        invariants,
-        runsMax: isShrunk ? SCENARIO_RUNS_MAX : 1,
-        isOver: isOver(1),
-      },
+      source,
+      plan: faults.plan,
+      invariants,
+      runsMax: isShrunk ? SCENARIO_RUNS_MAX : 1,
+      isOver: isOver(1),
       onSmaller: ({ scenario: { hosts }, runs }) =>
         doing(`shrinking the scenario: ${hosts.length} hosts left after ${runs} runs`),
     },
@@ -118,7 +119,9 @@ function shrunk(
   return shrinkFailure(
     pool,
     {
-      ...{ scenario, invariants, isOver },
+      scenario,
+      invariants,
+      isOver,
       onSmaller: ({ faults }, runs) =>
         onProgress?.(`shrinking the damage: ${faults.length} faults left after ${runs} runs`),
     },

@@ -1,4 +1,3 @@
-import { isEarlyWarning, type SituationName } from "../../core/checks/index.js";
 import type { InvariantMode } from "../../core/cluster/index.js";
 import {
   LOG_VERSION,
@@ -7,6 +6,7 @@ import {
   type Micros,
   SECOND,
 } from "../../core/kernel/index.js";
+import { isEarlyWarning, type SituationName } from "../../core/selfcheck/checks/index.js";
 import { drawFaultPlan } from "../faults/index.js";
 import { type FaultPlan, type Scenario, settle } from "../scenario/index.js";
 import type { RunObserver, RunSummary } from "../simulation/index.js";

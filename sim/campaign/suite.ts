@@ -1,7 +1,7 @@
 import { availableParallelism } from "node:os";
-import type { SituationName } from "../../core/checks/index.js";
 import type { InvariantMode } from "../../core/cluster/index.js";
 import type { Micros } from "../../core/kernel/index.js";
+import type { SituationName } from "../../core/selfcheck/checks/index.js";
 import type { FaultPlan, Scenario } from "../scenario/index.js";
 import { Pool, type Runner } from "./pool.js";
 import { type RunVerdict, suiteInvariants } from "./run.js";

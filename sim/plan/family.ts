@@ -85,8 +85,8 @@ const MANIFEST: OmahaManifest = {
   maxFailureCountPerUrl: null,
 };
 
-function coreos({ groups, hosts, outset, version }: RolloutPlan): Family {
-  const checks = outset?.checks;
+function coreos({ groups, hosts, outset: initial, version }: RolloutPlan): Family {
+  const checks = initial?.checks;
   return {
     hasPolicy: true,
     // The host reports the beginning and the end of the download, and the installation.
@@ -107,7 +107,7 @@ function coreos({ groups, hosts, outset, version }: RolloutPlan): Family {
 const STEADY_INTERVAL: Micros = 5 * MINUTE;
 
 /** Each host has a wariness, and sees a release once the rollout has come so far. */
-function fedoraCoreos({ groups, hosts, outset, start, version }: RolloutPlan): Family {
+function fedoraCoreos({ groups, hosts, outset: initial, start, version }: RolloutPlan): Family {
   const startSeconds = Math.floor(start / SECOND);
   const nodes = groups.map(({ policy: { throttle } }) => {
     const rollout = {
@@ -123,7 +123,7 @@ function fedoraCoreos({ groups, hosts, outset, start, version }: RolloutPlan): F
     return graph.nodes[0];
   });
   return {
-    hasPolicy: outset !== undefined,
+    hasPolicy: initial !== undefined,
     messages: 1,
     // Zincati adds up to a tenth.
     interval: STEADY_INTERVAL + STEADY_INTERVAL / 20,

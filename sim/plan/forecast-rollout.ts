@@ -9,7 +9,7 @@ import {
   plansWithoutRules,
   withoutRule,
 } from "./forecast.js";
-import { Futures } from "./future.js";
+import { PlanRunner } from "./future.js";
 import { remarksOn } from "./remarks.js";
 import type { PlannedRollout } from "./request.js";
 import type { PlannedSpan, RolloutPlan } from "./rollout-plan.js";
@@ -51,7 +51,7 @@ export async function forecastRollout(
   const exampleSeed =
     seed +
     Math.max(0, unfinished < 0 ? digests.findIndex(({ missing }) => missing > 0) : unfinished);
-  const again = new Futures(plan);
+  const again = new PlanRunner(plan);
   const example = again.run(exampleSeed);
   return {
     ...forecast,
@@ -96,7 +96,7 @@ function reasonOf({ groups, hosts, reboots }: RolloutPlan, host: number, wait: H
 /** Returns the hosts that don't run the release within the horizon, by the reason. */
 function neverUpdated(
   plan: RolloutPlan,
-  futures: Futures,
+  futures: PlanRunner,
   { down, installed, up, waits }: Future,
 ): RolloutForecast["never"] {
   const found = new Map<string, string[]>();

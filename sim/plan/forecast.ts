@@ -14,7 +14,7 @@ import {
 } from "../../core/plan/index.js";
 import type { Future, HostWait } from "./course.js";
 import { type Digest, digestOf, type Questions, zonesOf } from "./digest.js";
-import { Futures } from "./future.js";
+import { PlanRunner } from "./future.js";
 import type { RolloutPlan } from "./rollout-plan.js";
 import { needsOf } from "./versions.js";
 
@@ -42,7 +42,7 @@ export function digestsOf(
   first: number,
   count: number,
 ): Digest[] {
-  const futures = new Futures(plan);
+  const futures = new PlanRunner(plan);
   const needing = hostsNeeding(plan);
   return Array.from({ length: count }, (_, i) =>
     digestOf(plan, needing, futures.run(first + i), first + i, questions),

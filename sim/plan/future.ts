@@ -25,7 +25,7 @@ const SILENT = 4;
  * Executes a plan without whole machines. A host is a row of numbers, and sleeps until something about it can change. All
  * decisions are those of the machines' own functions, so a future has the same times as the machines themselves.
  */
-export class Futures {
+export class PlanRunner {
   /** Events of all futures so far: a measure of work that is the same on every computer. */
   events = 0;
   readonly #plan: RolloutPlan;
@@ -122,7 +122,7 @@ export class Futures {
 
   /** Begins with the host's first check at which it can get the release. */
   #begin(host: number, seed: number): void {
-    const { outset, staged, times } = this.#plan;
+    const { outset: initial, staged, times } = this.#plan;
     if (this.#plan.hosts[host]?.isDown) {
       this.#future.waits[host] = "down";
       return;
@@ -140,7 +140,7 @@ export class Futures {
     if (known === null) {
       const turn = this.#family.turnOf(host, seed, engine);
       this.#awaitTurn(host, turn, started + this.#family.firstCheck(engine) + times.message);
-    } else if (outset?.updating[host]) {
+    } else if (initial?.updating[host]) {
       if (known.hops[host] === 1) this.#future.granted[host] = 0;
       known.reports.push(started, host);
       this.#schedule(host, UP, started);

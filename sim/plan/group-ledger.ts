@@ -9,7 +9,7 @@ import {
   type ServiceConfig,
   type UpdateStats,
 } from "../../core/update/index.js";
-import type { Outset } from "./outset.js";
+import type { InitialHosts } from "./initial-hosts.js";
 import { PUBLISHED_AT } from "./rollout-plan.js";
 
 /** What the service answers a host that asks for the release. */
@@ -47,7 +47,7 @@ export class GroupLedger implements GroupView {
   #recent = 0;
   /** Whether the host that asks is one of them, and takes its own place (profile `fixed`). */
   #hasOwnPlace = false;
-  readonly #outset: Outset | undefined;
+  readonly #initial: InitialHosts | undefined;
   /** Hosts with a grant before the start, the oldest first. */
   readonly #earlier: readonly number[];
   /** State of each host's update, by its number in the plan. */
@@ -73,17 +73,17 @@ export class GroupLedger implements GroupView {
     policy: RolloutPolicy,
     size: number,
     hosts: number,
-    outset?: Outset,
+    initial?: InitialHosts,
   ) {
     this.#config = config;
     this.#policy = policy;
     this.#size = size;
-    this.#outset = outset;
-    const granted = outset?.granted ?? [];
+    this.#initial = initial;
+    const granted = initial?.granted ?? [];
     this.#earlier = [...granted.keys()]
       .filter((host) => Number.isFinite(granted[host]))
       .sort((a, b) => (granted[a] as number) - (granted[b] as number));
-    const grants = outset?.hops.reduce((sum, hops) => sum + hops, this.#earlier.length) ?? size;
+    const grants = initial?.hops.reduce((sum, hops) => sum + hops, this.#earlier.length) ?? size;
     this.#times = new Float64Array(grants);
     this.#hosts = new Int32Array(grants);
     this.#latest = new Int32Array(hosts);
@@ -98,10 +98,10 @@ export class GroupLedger implements GroupView {
     this.#denial = null;
     this.#updates.fill(CLOSED);
     this.#latest.fill(-1);
-    if (this.#outset !== undefined) this.#restore(this.#outset);
+    if (this.#initial !== undefined) this.#restore(this.#initial);
   }
 
-  #restore({ attempted, granted, trial, updating }: Outset): void {
+  #restore({ attempted, granted, trial, updating }: InitialHosts): void {
     for (const host of this.#earlier) {
       this.#grant(host, PUBLISHED_AT + (granted[host] as number));
       if (updating[host] === 0) this.#close(host);
@@ -177,7 +177,7 @@ export class GroupLedger implements GroupView {
     this.#ended++;
     this.release(host, now);
     // Without halt rules, a running service stops if the first update that ends has failed.
-    const isWary = this.#outset && this.#config.profile === "fixed" && !this.#policy.halt;
+    const isWary = this.#initial && this.#config.profile === "fixed" && !this.#policy.halt;
     if (isWary && !isGood && this.#ended === 1) this.#trial.halted = "failures";
   }
 

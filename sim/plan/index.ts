@@ -2,7 +2,7 @@
  * Rollouts of a release to the hosts of an inventory, many times over, without whole hosts.
  *
  * - `planRollout`: a plan from an inventory and a policy
- * - `Futures`: executes a plan with the random numbers of a seed
+ * - `PlanRunner`: executes a plan with the random numbers of a seed
  * - `forecastRollout`: the answer of many futures
  * - `ServiceForecaster`: the same for a group of a running update service, from its hosts as they are now
  */
@@ -12,7 +12,7 @@ export type { Digest, Failures, Questions } from "./digest.js";
 export { FINDABLE, type Findable, type Found, findFastest, withValues } from "./find-fastest.js";
 export { digestsOf, type ForecastOptions, HORIZON } from "./forecast.js";
 export { forecastRollout } from "./forecast-rollout.js";
-export { Futures } from "./future.js";
+export { PlanRunner } from "./future.js";
 export { planRollout, TIME_MAX } from "./plan-rollout.js";
 export type { PlannedRollout, RolloutRequest } from "./request.js";
 export type {

@@ -4,7 +4,7 @@ import { Crowd } from "./crowd.js";
 import type { Engine, Family } from "./family.js";
 import { HostQueue } from "./host-queue.js";
 import { drawFrom, type HostTimes } from "./host-times.js";
-import type { Durations, Outset } from "./outset.js";
+import type { Durations, InitialHosts } from "./initial-hosts.js";
 import { PUBLISHED_AT, type RolloutPlan } from "./rollout-plan.js";
 
 /** Draws for a time that has not passed yet. If all have, the host is overdue. */
@@ -13,7 +13,7 @@ const DRAWS_MAX = 50;
 /** The sum of so many delays stands for that of any larger number. */
 const DELAYS = 4;
 
-/** The part of a future that depends on an `Outset`. Times are those of the plan's clock. `clear` begins each future. */
+/** The part of a future that depends on `InitialHosts`. Times are those of the plan's clock. `clear` begins each future. */
 export class KnownHosts {
   /** All hosts draw from one engine, because nobody knows their real random numbers. */
   engine!: Engine;
@@ -22,7 +22,7 @@ export class KnownHosts {
   readonly hops: Uint16Array;
   /** When the updates under way are reported. */
   readonly reports: HostQueue;
-  readonly #outset: Outset;
+  readonly #initial: InitialHosts;
   readonly #policy: RolloutPolicy;
   readonly #version: string;
   readonly #family: Family;
@@ -30,23 +30,23 @@ export class KnownHosts {
   /** How long the operator takes to publish. It only shifts the checks, which come in bunches after a rollout. */
   #delay: Micros = 0;
 
-  constructor({ groups, version }: RolloutPlan, outset: Outset, family: Family) {
-    this.#outset = outset;
+  constructor({ groups, version }: RolloutPlan, initial: InitialHosts, family: Family) {
+    this.#initial = initial;
     this.#policy = groups[0]?.policy as RolloutPolicy;
     this.#version = version;
     this.#family = family;
-    this.hops = outset.hops.slice();
-    this.reports = new HostQueue(outset.ids.length);
+    this.hops = initial.hops.slice();
+    this.reports = new HostQueue(initial.ids.length);
   }
 
   /** Draws the hosts' durations into `times`. Of an update under way, `started` is when it is reported. */
   clear(seed: number, times: HostTimes, check: (host: number, at: Micros) => void): void {
-    const { granted, hops, ids, isVersionKnown, updating, wavesSince } = this.#outset;
+    const { granted, hops, ids, isVersionKnown, updating, wavesSince } = this.#initial;
     this.engine = this.#family.start(0, seed);
     this.hops.set(hops);
     this.reports.clear();
     const { generator } = this.engine;
-    this.#delay = this.#outset.isPublished ? 0 : drawFrom([0, this.#family.interval], generator);
+    this.#delay = this.#initial.isPublished ? 0 : drawFrom([0, this.#family.interval], generator);
     this.crowd = new Crowd(this.#policy, ids.length, this.#family.interval, generator, check);
     if (this.#turns === null || !isVersionKnown) {
       const version = isVersionKnown ? this.#version : String(seed);
@@ -54,8 +54,8 @@ export class KnownHosts {
         Math.max(0, wavesSince + (turnOf(this.#policy, id, version) ?? Number.POSITIVE_INFINITY)),
       );
     }
-    const install = drawerOf(this.#outset.install, seed, "plan/install");
-    const reboot = drawerOf(this.#outset.reboot, seed, "plan/reboot");
+    const install = drawerOf(this.#initial.install, seed, "plan/install");
+    const reboot = drawerOf(this.#initial.reboot, seed, "plan/reboot");
     for (let host = 0; host < ids.length; host++) {
       times.install[host] = install();
       times.away[host] = reboot();
@@ -72,7 +72,7 @@ export class KnownHosts {
 
   /** Returns a host's first check after the start. */
   firstCheck(host: number): Micros {
-    const last = this.#outset.checked[host] as number;
+    const last = this.#initial.checked[host] as number;
     const next = (): Micros => this.#family.nextCheck(this.engine);
     let at = this.#after(last, next) - this.#delay;
     while (at < PUBLISHED_AT) at += Math.max(1, next());

@@ -2,7 +2,7 @@ import type { ControllerSettings } from "../../core/drain-controller/index.js";
 import { HOUR, type Micros } from "../../core/kernel/index.js";
 import type { Node, Snapshot } from "../../core/kubernetes/index.js";
 import type { RolloutPolicy, ServiceProfile, ZoneTable } from "../../core/update/index.js";
-import type { Outset } from "./outset.js";
+import type { InitialHosts } from "./initial-hosts.js";
 
 /**
  * The programs that update the hosts: CoreOS's update_engine with a service like Nebraska, Zincati with the graph of Fedora
@@ -36,7 +36,7 @@ export interface RolloutPlan {
   /** Shares of the updates after which a host is back with its old version, or not at all. */
   readonly fails?: { readonly rollbackPpm: number; readonly noBootPpm: number };
   /** The hosts as a running service knows them. Its policy then applies to every family. */
-  readonly outset?: Outset;
+  readonly outset?: InitialHosts;
 }
 
 export interface PlannedDrains {

@@ -5,7 +5,7 @@ import type { ForecastBand } from "../../core/update-server/index.js";
 import type { HostWait } from "./course.js";
 import { type Digest, digestOf } from "./digest.js";
 import { curveOf, HORIZON, hostsNeeding, plansWithoutRules, withoutRule } from "./forecast.js";
-import { Futures } from "./future.js";
+import { PlanRunner } from "./future.js";
 import type { PlannedHost, PlannedSpan, RolloutPlan } from "./rollout-plan.js";
 import type { ServiceCase } from "./service-case.js";
 import { limitsOf, neverText, notesOf, sentenceOf } from "./service-words.js";
@@ -30,13 +30,13 @@ interface Outcome extends Digest {
 
 /** Answers a question. It takes seconds. */
 export function answerOf(asked: ServiceCase): ForecastAnswer {
-  const { foundAfter, outset } = asked;
+  const { foundAfter, initial } = asked;
   const [present, futures] = outlookOf(asked, asked.present);
   const [proposed, others] = asked.proposed ? outlookOf(asked, asked.proposed) : [null, futures];
   return {
     present,
     proposed,
-    assumed: { install: outset.install.span, reboot: outset.reboot.span, foundAfter },
+    assumed: { install: initial.install.span, reboot: initial.reboot.span, foundAfter },
     notes: notesOf(asked, Math.min(futures, others)),
   };
 }
@@ -79,7 +79,7 @@ function outlookOf(asked: ServiceCase, policy: RolloutPolicy): readonly [Outlook
 }
 
 function execute({ foundAfter }: ServiceCase, plan: RolloutPlan, effort: Effort): Outcome[] {
-  const futures = new Futures(plan);
+  const futures = new PlanRunner(plan);
   const needing = hostsNeeding(plan);
   const outcomes: Outcome[] = [];
   for (let seed = 0; seed < effort.max; seed++) {
@@ -100,7 +100,7 @@ function execute({ foundAfter }: ServiceCase, plan: RolloutPlan, effort: Effort)
 }
 
 function planOf(asked: ServiceCase, policy: RolloutPolicy): RolloutPlan {
-  const { dialect, outset, profile, start, version, zones } = asked;
+  const { dialect, initial, profile, start, version, zones } = asked;
   // The outset has all that differs between hosts, and all durations.
   const done: PlannedHost = {
     name: "",
@@ -113,7 +113,7 @@ function planOf(asked: ServiceCase, policy: RolloutPolicy): RolloutPlan {
   const needing: PlannedHost = { ...done, version: null };
   const no: PlannedSpan = [0, 0];
   return {
-    hosts: Array.from(outset.hops, (hops) => (hops === 0 ? done : needing)),
+    hosts: Array.from(initial.hops, (hops) => (hops === 0 ? done : needing)),
     family: dialect === "zincati" ? "fedora-coreos" : "coreos",
     groups: [{ name: "", policy }],
     version,
@@ -125,6 +125,6 @@ function planOf(asked: ServiceCase, policy: RolloutPolicy): RolloutPlan {
     zones,
     budgets: [],
     horizon: HORIZON,
-    outset,
+    outset: initial,
   };
 }

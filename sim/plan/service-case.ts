@@ -19,13 +19,13 @@ import {
 import type { Refusal, Rollout, ServerState } from "../../core/update-server/index.js";
 import { zoneTable } from "../scenario/index.js";
 import { HORIZON } from "./forecast.js";
-import type { Outset } from "./outset.js";
+import type { InitialHosts } from "./initial-hosts.js";
 import type { RolloutPlan } from "./rollout-plan.js";
 import { durationsOf, type HostHabits, type Source } from "./service-durations.js";
 
 /** A question with a copy of all that its answer depends on. */
 export interface ServiceCase extends Pick<RolloutPlan, "version" | "start" | "profile" | "zones"> {
-  readonly outset: Outset;
+  readonly initial: InitialHosts;
   readonly counts: Readonly<HostCounts>;
   readonly dialect: Dialect;
   readonly present: RolloutPolicy;
@@ -104,7 +104,7 @@ export async function caseOf(
     start,
     profile: service.config.profile,
     zones,
-    outset: {
+    initial: {
       ...columns,
       ...progress,
       isPublished: version === offered,
@@ -130,7 +130,7 @@ function progressOf(
   rollout: Rollout | undefined,
   version: string,
   now: Micros,
-): Pick<ServiceCase, "present" | "stopped"> & Pick<Outset, "wavesSince" | "trial"> {
+): Pick<ServiceCase, "present" | "stopped"> & Pick<InitialHosts, "wavesSince" | "trial"> {
   const isOffered = version === targetOf(app, group)?.version;
   const status = isOffered ? rollout?.status : undefined;
   const isStill = status === "paused" || status === "halted";
@@ -161,7 +161,10 @@ function invalid(what: string, found: string, expected: string): Refusal {
   return { ok: false, problem: "invalid", message };
 }
 
-type Columns = Pick<Outset, "ids" | "hops" | "checked" | "granted" | "updating" | "attempted">;
+type Columns = Pick<
+  InitialHosts,
+  "ids" | "hops" | "checked" | "granted" | "updating" | "attempted"
+>;
 
 async function hostsOf(
   service: ServiceState,

@@ -107,7 +107,7 @@ export class ServiceForecaster {
   #refusal(task: keyof Tasks, signal: AbortSignal | undefined, copying: number): Refusal | null {
     if (this.#isClosed || signal?.aborted) return CANCELLED;
     const waiting = this.#jobs.filter((job) => job.task === task);
-    const hosts = waiting.reduce((sum, { asked }) => sum + asked.outset.ids.length, copying);
+    const hosts = waiting.reduce((sum, { asked }) => sum + asked.initial.ids.length, copying);
     if (waiting.length >= JOBS_MAX[task] || hosts >= HOSTS_MAX) return BUSY;
     return null;
   }

@@ -29,9 +29,9 @@ const sentences = (...all: readonly (string | false)[]): string[] =>
 
 /** The answer in one sentence. `missing` counts the hosts that don't run the release at the horizon. */
 export function sentenceOf(asked: ServiceCase, done: Range | null, missing: Range): string {
-  const { counts, outset, stopped, version } = asked;
-  const release = outset.isVersionKnown ? version : "a new release";
-  if (outset.ids.length === 0) return "The group has no hosts yet, so there is no forecast.";
+  const { counts, initial, stopped, version } = asked;
+  const release = initial.isVersionKnown ? version : "a new release";
+  if (initial.ids.length === 0) return "The group has no hosts yet, so there is no forecast.";
   if (counts.needing === 0) return `No host is waiting for ${release}.`;
   const condition = stopped === null ? "" : `, if the ${stopped} rollout is resumed now`;
   if (done === null) {
@@ -80,7 +80,7 @@ export function limitsOf(
   const costly = without
     .filter(({ all }) => all < Math.min(done.low, done.middle * (1 - SHARE_MIN)))
     .sort((a, b) => a.all - b.all);
-  const { install, reboot } = asked.outset;
+  const { install, reboot } = asked.initial;
   const longest = install.span[1] + reboot.span[1];
   return sentences(
     ((policy.safeMode && asked.profile === "faithful") || policy.halt?.silent !== undefined) &&
@@ -100,15 +100,15 @@ const CHECKS: Readonly<Record<Dialect, string>> = {
   zincati: "5 m (Zincati's default)",
 };
 
-function checksText({ dialect, outset: { checks } }: ServiceCase): string {
+function checksText({ dialect, initial: { checks } }: ServiceCase): string {
   return checks && dialect !== "zincati" ? between(checks.every) : CHECKS[dialect];
 }
 
 /** Says what a forecast assumes, and what it leaves out. */
 export function notesOf(asked: ServiceCase, futures: number): string[] {
-  const { counts, foundAfter, outset, present, proposed, sources } = asked;
+  const { counts, foundAfter, initial, present, proposed, sources } = asked;
   const duration = (part: "install" | "reboot"): string => {
-    const { samples, span } = outset[part];
+    const { samples, span } = initial[part];
     const texts = {
       given: "as you have entered",
       observed: `as in ${samples.length} recent updates of the group`,
@@ -125,7 +125,7 @@ export function notesOf(asked: ServiceCase, futures: number): string[] {
       ? `A bad release is assumed to be noticed ${time(foundAfter)} after the first host runs it.`
       : `A bad release is assumed to be noticed ${time(foundAfter)} after the next host runs it. That count includes ${hosts(counts.done)} with this or a newer version.`,
     "The count until a halt assumes that from now on every host rolls back and reports it.",
-    !outset.isVersionKnown &&
+    !initial.isVersionKnown &&
       [present, proposed].some((policy) => policy?.waves ?? policy?.throttle) &&
       "The order of the hosts depends on the version, so it is random here.",
     counts.indirect > 0 &&

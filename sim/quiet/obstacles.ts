@@ -20,8 +20,14 @@ const STEADY_FAULTS = new Set([
 
 /** Daemons that neither watch etcd nor depend on its clock. */
 const CALM_DAEMONS = new Set([
-  ...["etcd", "fleetd", "coreos-cloudinit", "dockerd"],
-  ...["update_engine", "update-agent", "locksmithd", "package-updates"],
+  "etcd",
+  "fleetd",
+  "coreos-cloudinit",
+  "dockerd",
+  "update_engine",
+  "update-agent",
+  "locksmithd",
+  "package-updates",
 ]);
 
 /** What rules out sleep for a whole run. */

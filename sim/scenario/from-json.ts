@@ -3,7 +3,7 @@ import type { Diagnostic, Parsed } from "../../core/kernel/index.js";
 import { type Action, holdsNodes } from "./actions/index.js";
 import type { Fault, FaultPlan } from "./fault-plan.js";
 import { type Scenario, serviceNodes } from "./scenario.js";
-import { faultPlanJson, scenarioJson } from "./schema-json.js";
+import { faultPlanJson, scenarioJson } from "./schema/stored.js";
 import { hostsOfStart } from "./start.js";
 
 /**

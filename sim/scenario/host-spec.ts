@@ -2,7 +2,7 @@ import type { BootSetup, Family, PackageUpdates } from "../../core/host/index.js
 import type { FirstBoot } from "../../core/ignition/index.js";
 import type { Bytes, Micros, NodeIndex } from "../../core/kernel/index.js";
 import type { MethodSettings } from "../../core/update/index.js";
-import type { RebootGate } from "./reboot-spec.js";
+import type { RebootGate } from "./policy/reboot-spec.js";
 import type { Span } from "./span.js";
 
 /** A host, as it is when the run starts. */

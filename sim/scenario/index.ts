@@ -52,10 +52,8 @@ export {
   WORTH_SLEEPING,
 } from "./catalogue.js";
 export type { ContainersSpec, ImageSpec, UsersSpec } from "./containers.js";
-export { coreRules, haltRule } from "./core-policy.js";
 export { readDate, YEARS } from "./date.js";
 export { type Path, SourceDocument } from "./document.js";
-export { parseDriverPolicy } from "./driver-policy.js";
 export type { Expectation, ExpectationKind, MeasureKind, Moment } from "./expectation.js";
 export type { FaultAllowance, FaultBudget } from "./fault-budget.js";
 export { type FaultKind, faultRow, parametersOf } from "./fault-kinds/index.js";
@@ -78,8 +76,11 @@ export { lockGroups } from "./lock-groups.js";
 export { mergeCloudConfig } from "./merge-cloud-config.js";
 export { type ParseOptions, parseScenario } from "./parse.js";
 export { parseFaultPlan } from "./parse-plan.js";
-export { type ControllerPolicy, type HostsAtOnce, WEEKDAYS } from "./policy-controller.js";
-export { type PolicyFile, type PolicyTimes, parsePolicyFile } from "./policy-file.js";
+export { type ControllerPolicy, type HostsAtOnce, WEEKDAYS } from "./policy/controller.js";
+export { coreRules, haltRule } from "./policy/core-policy.js";
+export { parseDriverPolicy } from "./policy/driver-policy.js";
+export { type PolicyFile, type PolicyTimes, parsePolicyFile } from "./policy/file.js";
+export type { PolicyChange, RolloutPolicy } from "./policy/rollout-policy.js";
 export {
   DURATION_MAX,
   type QuantityReader,
@@ -93,10 +94,9 @@ export {
   readSpan,
   writeDuration,
 } from "./quantity.js";
-export { ignitionFormat } from "./resolve-ignition.js";
-export { pluginSpecOf } from "./resolve-plugins.js";
-export { updateGroupOf } from "./resolve-update.js";
-export type { PolicyChange, RolloutPolicy } from "./rollout-policy.js";
+export { ignitionFormat } from "./resolve/ignition.js";
+export { pluginSpecOf } from "./resolve/plugins.js";
+export { updateGroupOf } from "./resolve/update.js";
 export {
   type ClientSpec,
   type Counterfactual,

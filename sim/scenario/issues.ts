@@ -1,7 +1,7 @@
 import type { z } from "zod";
 import type { DiagnosticCode } from "../../core/kernel/index.js";
 import { excerpt, type Path, type SourceDocument, show } from "./document.js";
-import type { FieldProblem } from "./fields.js";
+import type { FieldProblem } from "./schema/fields.js";
 
 type Issue = z.core.$ZodIssue;
 

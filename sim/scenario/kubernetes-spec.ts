@@ -18,7 +18,7 @@ import {
   textMap,
   texts,
   zoneTable,
-} from "./json-fields.js";
+} from "./schema/json-fields.js";
 import type { Span } from "./span.js";
 
 /** A snapshot as JSON. Pods name their spec by its number, because equal pods must share one. */

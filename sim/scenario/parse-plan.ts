@@ -3,10 +3,10 @@ import type { NodeIndex, Parsed } from "../../core/kernel/index.js";
 import { SourceDocument } from "./document.js";
 import type { FaultPlan } from "./fault-plan.js";
 import { reportIssues } from "./issues.js";
-import { Names } from "./names.js";
-import { resolvePlan } from "./resolve-faults.js";
+import { resolvePlan } from "./resolve/faults.js";
+import { Names } from "./resolve/names.js";
 import type { Scenario } from "./scenario.js";
-import { faultSchema } from "./schema-faults.js";
+import { faultSchema } from "./schema/faults.js";
 import { checkText } from "./text.js";
 
 const planSchema = z.array(faultSchema).max(10_000);

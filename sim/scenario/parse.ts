@@ -1,29 +1,28 @@
 import type { Diagnostic, NodeIndex, Parsed } from "../../core/kernel/index.js";
 import { electionDefaults, NO_SAFEGUARDS, type Safeguards } from "./catalogue.js";
-import { type PlacedUnit, unitsOfCloudConfig, warnOfImages } from "./check-programs.js";
-import { checkUnitFile } from "./check-texts.js";
 import { type Path, SourceDocument } from "./document.js";
 import { unitsOfFirstBoot } from "./first-boot.js";
 import { Includes, type ReadFile } from "./include.js";
 import { reportIssues } from "./issues.js";
-import { checkLimits } from "./limits.js";
 import { lockGroups } from "./lock-groups.js";
-import { Names } from "./names.js";
-import { nameClients, resolveClients } from "./resolve-clients.js";
-import { resolveContainers, resolveUsers } from "./resolve-containers.js";
-import { resolveDraws } from "./resolve-draws.js";
-import { resolveExpectations } from "./resolve-expect.js";
-import { resolveFaults } from "./resolve-faults.js";
-import { resolveHosts } from "./resolve-hosts.js";
-import { userDataKey } from "./resolve-ignition.js";
-import { resolveKubernetes } from "./resolve-kubernetes.js";
-import { resolveOperators } from "./resolve-operators.js";
-import { resolvePlugins, resolveSkipped } from "./resolve-plugins.js";
-import { resolveStart } from "./resolve-start.js";
-import { resolveTimeZones } from "./resolve-time-zones.js";
-import { resolveTimeline } from "./resolve-timeline.js";
-import { resolveUpdate, warnOfUpdateGroups } from "./resolve-update.js";
-import { resolveVariants } from "./resolve-variants.js";
+import { type PlacedUnit, unitsOfCloudConfig, warnOfImages } from "./resolve/check-programs.js";
+import { checkUnitFile } from "./resolve/check-texts.js";
+import { nameClients, resolveClients } from "./resolve/clients.js";
+import { resolveContainers, resolveUsers } from "./resolve/containers.js";
+import { resolveDraws } from "./resolve/draws.js";
+import { resolveExpectations } from "./resolve/expect.js";
+import { resolveFaults } from "./resolve/faults.js";
+import { resolveHosts } from "./resolve/hosts.js";
+import { userDataKey } from "./resolve/ignition.js";
+import { resolveKubernetes } from "./resolve/kubernetes.js";
+import { Names } from "./resolve/names.js";
+import { resolveOperators } from "./resolve/operators.js";
+import { resolvePlugins, resolveSkipped } from "./resolve/plugins.js";
+import { resolveStart } from "./resolve/start.js";
+import { resolveTimeZones } from "./resolve/time-zones.js";
+import { resolveTimeline } from "./resolve/timeline.js";
+import { resolveUpdate, warnOfUpdateGroups } from "./resolve/update.js";
+import { resolveVariants } from "./resolve/variants.js";
 import {
   type Defect,
   type DiscoverySpec,
@@ -35,7 +34,8 @@ import {
   type Scenario,
   type UnitSpec,
 } from "./scenario.js";
-import { type RawSafeguards, type RawScenario, scenarioSchema } from "./schema.js";
+import { checkLimits } from "./schema/limits.js";
+import { type RawSafeguards, type RawScenario, scenarioSchema } from "./schema/schema.js";
 import { checkText, FILE_BYTES_MAX } from "./text.js";
 
 /** Options of `parseScenario`. */

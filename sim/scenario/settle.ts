@@ -138,7 +138,10 @@ function withoutHosts(scenario: Scenario, out: ReadonlySet<NodeIndex>): Scenario
   });
   const { discovery, faults } = scenario;
   return {
-    ...{ ...scenario, hosts, clients, faults: onlyOn(faults, kept) },
+    ...scenario,
+    hosts,
+    clients,
+    faults: onlyOn(faults, kept),
     discovery:
       discovery === null
         ? null

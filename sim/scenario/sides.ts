@@ -1,8 +1,8 @@
 import { z } from "zod";
 import type { NodeIndex } from "../../core/kernel/index.js";
 import type { Path, SourceDocument } from "./document.js";
-import { hosts } from "./fields.js";
-import type { Names } from "./names.js";
+import type { Names } from "./resolve/names.js";
+import { hosts } from "./schema/fields.js";
 
 /** The links from one set of nodes to another, and unless `oneWay` also back. */
 export interface Sides {

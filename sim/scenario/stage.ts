@@ -3,7 +3,7 @@ import type { CertificateFlaw, HostState, HostStimulus, Packet } from "../../cor
 import type { Bytes, Micros, NodeIndex } from "../../core/kernel/index.js";
 import type { Safeguards } from "./catalogue.js";
 import type { HostSpec } from "./host-spec.js";
-import type { PolicyChange } from "./rollout-policy.js";
+import type { PolicyChange } from "./policy/rollout-policy.js";
 
 /** The parts of a `Scenario` that faults and actions read. They cannot import it, because it contains them. */
 export interface Setup {

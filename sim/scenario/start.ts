@@ -2,8 +2,8 @@ import { z } from "zod";
 import type { Micros, NodeIndex } from "../../core/kernel/index.js";
 import type { Note } from "../../core/rollout/index.js";
 import type { SlotHealth } from "../../core/update/index.js";
-import { hosts, keys, oneOrMore, positiveDuration, release, text } from "./fields.js";
-import * as json from "./json-fields.js";
+import { hosts, keys, oneOrMore, positiveDuration, release, text } from "./schema/fields.js";
+import * as json from "./schema/json-fields.js";
 
 /** The state in which a run begins. A hidden warm-up reaches it. */
 export interface StartSpec {

@@ -10,16 +10,18 @@ const MARGIN_DAYS = 15;
 
 /** Zones that the platform accepts by these names, but lists by former ones such as Asia/Calcutta. */
 const RENAMED = [
-  ...["Africa/Asmara", "America/Argentina/Buenos_Aires", "America/Argentina/Cordoba"],
-  ...["America/Indiana/Indianapolis", "America/Kentucky/Louisville", "America/Nuuk"],
-  ...[
-    "Asia/Ho_Chi_Minh",
-    "Asia/Kathmandu",
-    "Asia/Kolkata",
-    "Asia/Yangon",
-    "Atlantic/Faroe",
-    "Europe/Kyiv",
-  ],
+  "Africa/Asmara",
+  "America/Argentina/Buenos_Aires",
+  "America/Argentina/Cordoba",
+  "America/Indiana/Indianapolis",
+  "America/Kentucky/Louisville",
+  "America/Nuuk",
+  "Asia/Ho_Chi_Minh",
+  "Asia/Kathmandu",
+  "Asia/Kolkata",
+  "Asia/Yangon",
+  "Atlantic/Faroe",
+  "Europe/Kyiv",
 ];
 
 /** Abbreviations that the platform knows and the tz database doesn't. It would read BST as the time of Bangladesh. */
@@ -81,8 +83,12 @@ function offsets(name: string): ((second: number) => number) | null {
       // The tz database has this name for hosts whose zone was never set.
       timeZone: name === "Factory" ? "UTC" : name,
       hourCycle: "h23",
-      ...{ year: "numeric", month: "numeric", day: "numeric" },
-      ...{ hour: "numeric", minute: "numeric", second: "numeric" },
+      year: "numeric",
+      month: "numeric",
+      day: "numeric",
+      hour: "numeric",
+      minute: "numeric",
+      second: "numeric",
     });
   } catch {
     return null;

@@ -1,5 +1,5 @@
 import type { Micros, NodeIndex } from "../../core/kernel/index.js";
-import type { RolloutPolicy } from "./rollout-policy.js";
+import type { RolloutPolicy } from "./policy/rollout-policy.js";
 import type { Span } from "./span.js";
 
 /** The update service. `group`, `channel` and `policy` are those of its first group. */

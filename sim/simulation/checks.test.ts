@@ -1,7 +1,7 @@
 import { afterEach, expect, test, vi } from "vitest";
-import { rebootLockCheck } from "../../core/checks/reboot-lock/index.js";
 import type { InvariantMode } from "../../core/cluster/index.js";
-import { TRIALS } from "../../core/trials/index.js";
+import { rebootLockCheck } from "../../core/selfcheck/checks/reboot-lock/index.js";
+import { TRIALS } from "../../core/selfcheck/trials/index.js";
 import { formatReport, reportOf } from "../../viz/report/index.js";
 import { Timeline } from "../../viz/timeline/index.js";
 import { affordableInvariants, suiteInvariants } from "../campaign/index.js";

@@ -10,11 +10,11 @@ import {
   SECOND,
 } from "../../core/kernel/index.js";
 import type {
+  HostLook,
   Note,
   RolloutConfig,
   RolloutEnded,
   RolloutFact,
-  Sight,
 } from "../../core/rollout/index.js";
 import {
   type Defect,
@@ -42,7 +42,7 @@ export type CaseName =
 export type Pace = "fastest" | "slowest" | "random";
 
 /** One run of a rehearsal. */
-export interface Trial {
+export interface RehearsalRun {
   readonly name: CaseName;
   readonly seed: number;
   readonly pace: Pace;
@@ -51,7 +51,7 @@ export interface Trial {
 }
 
 /** What a run showed. Hosts have their real names. */
-export interface TrialResult {
+export interface RunResult {
   readonly pace: Pace;
   /** Null if the run was ended before the rollout. */
   readonly ended: RolloutEnded | null;
@@ -84,21 +84,21 @@ coreos:
 const SLICE: Micros = 5 * SECOND;
 
 /** The model of real hosts, on which a rollout is tried. */
-export class Stand {
+export class RehearsalModel {
   readonly #base: Scenario;
-  readonly #sights: readonly Sight[];
+  readonly #looks: readonly HostLook[];
   readonly #config: RolloutConfig;
   readonly #times: ModelTimes;
 
   /** @throws RangeError if the hosts cannot be modelled */
-  constructor(sights: readonly Sight[], config: RolloutConfig, durations: Durations) {
-    const readings = sights.map(({ reading }) => reading);
+  constructor(looks: readonly HostLook[], config: RolloutConfig, durations: Durations) {
+    const readings = looks.map(({ reading }) => reading);
     const text = scenarioFrom(readings, { durations, withoutAgents: true });
     const parsed = parseScenario(text, { file: "the model of the hosts" });
     if (!parsed.ok)
       throw new RangeError(parsed.diagnostics.slice(0, 1).map(formatDiagnostic).join());
     this.#base = parsed.value;
-    this.#sights = sights;
+    this.#looks = looks;
     this.#config = config;
     this.#times = modelTimes(durations);
   }
@@ -109,7 +109,7 @@ export class Stand {
     return install.high + boot.high + health.high + 20 * command.high + 10 * SECOND;
   }
 
-  run(trial: Trial, isOver: () => boolean): TrialResult {
+  run(trial: RehearsalRun, isOver: () => boolean): RunResult {
     const scenario = this.#scenarioFor(trial);
     const facts: (RolloutFact & { readonly at: Micros })[] = [];
     const doneAt: Micros[] = [];
@@ -145,7 +145,7 @@ export class Stand {
 
   #resultOf(simulation: Simulation, facts: readonly RolloutFact[]) {
     const realName = (host: string) =>
-      this.#sights[simulation.nodeNamed(host)]?.reading.name ?? host;
+      this.#looks[simulation.nodeNamed(host)]?.reading.name ?? host;
     const isBegin = (fact: RolloutFact) =>
       fact.kind === "rollout.step" && (fact.step === "install" || fact.step === "reboot");
     const hostsOf = (some: readonly RolloutFact[]) =>
@@ -189,14 +189,14 @@ export class Stand {
     strike();
   }
 
-  #scenarioFor({ name, pace }: Trial): Scenario {
+  #scenarioFor({ name, pace }: RehearsalRun): Scenario {
     const base = this.#base;
     const { policy, retry, epoch } = this.#config;
     const to = this.#config.version === "" ? "" : releaseName(this.#config.version);
     const time = (kind: keyof ModelTimes) => paced(this.#times[kind], pace);
-    const nodes = this.#sights.map((_, node) => node);
+    const nodes = this.#looks.map((_, node) => node);
     const nameOf = (real: string) =>
-      base.hosts[this.#sights.findIndex(({ reading }) => reading.name === real)]?.name ?? real;
+      base.hosts[this.#looks.findIndex(({ reading }) => reading.name === real)]?.name ?? real;
     const waves = policy.waves.map((wave) =>
       wave.machines === undefined ? wave : { ...wave, machines: wave.machines.map(nameOf) },
     );
@@ -261,7 +261,7 @@ export class Stand {
     } as const;
     const usual = { host: node, slots: [slot], needsReboot: false, isEtcdStopped: false };
     const own = start?.hosts.find(({ host }) => host === node) ?? usual;
-    const { note = null, reading } = this.#sights[node] ?? {};
+    const { note = null, reading } = this.#looks[node] ?? {};
     if (note === null) return own;
     const isThisBoot = note.bootId === reading?.status?.bootId;
     const moved: Note = { ...note, bootId: isThisBoot ? bootIdOf(machineId, 1) : "earlier" };
@@ -293,7 +293,7 @@ function defectsFor(name: CaseName, to: string, boot: Span, pace: Pace): Defect[
 function failOne(
   simulation: Simulation,
   seed: number,
-  { within, watched }: NonNullable<Trial["failure"]>,
+  { within, watched }: NonNullable<RehearsalRun["failure"]>,
 ): Micros {
   const draws = createGenerator(seed, "failure");
   const up = simulation.scenario.hosts.filter(

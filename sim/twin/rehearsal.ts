@@ -3,12 +3,12 @@ import type { Range } from "../../core/plan/index.js";
 import type { RolloutEnded } from "../../core/rollout/index.js";
 import type { Span } from "../scenario/index.js";
 import type { Durations } from "./durations.js";
-import type { CaseName, TrialResult } from "./rehearsal-run.js";
+import type { CaseName, RunResult } from "./rehearsal-run.js";
 
 /** One way in which the runs of a case ended. `host` and `detail` are those of the first such run. */
 export interface Ending extends Pick<RolloutEnded, "outcome" | "cause" | "host" | "detail"> {
   /** What became of hosts that were begun and not updated; null if there are none. */
-  readonly fate: TrialResult["fate"];
+  readonly fate: RunResult["fate"];
   readonly runs: number;
 }
 

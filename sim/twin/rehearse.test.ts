@@ -6,7 +6,7 @@ import type { ForecastBand } from "../../core/update-server/index.js";
 import { bandOf } from "./band.js";
 import { durationsOfRollout } from "./durations.js";
 import { rehearse } from "./rehearse.js";
-import { configFor, raucHost, sightsOf } from "./testing.js";
+import { configFor, looksOf, raucHost } from "./testing.js";
 
 const given = (low: number, high: number) =>
   ({ low: low * SECOND, high: high * SECOND, source: "given" }) as const;
@@ -17,11 +17,11 @@ const policy = { ...DEFAULT_DRIVER_POLICY, healthyWithin: 10 * SECOND, silentAft
 
 /** Hosts without etcd, which are cheap to simulate. */
 const plain = (changes: Partial<HostStatus> = {}) =>
-  sightsOf([4, 5].map((n) => raucHost(n, changes)));
+  looksOf([4, 5].map((n) => raucHost(n, changes)));
 
 test("a rehearsal says how a rollout goes, and where each bad release stops", () => {
-  const sights = sightsOf([1, 2, 3].map((n) => raucHost(n)));
-  const { cases, lines } = rehearse(sights, configFor(sights, { policy }), QUICK);
+  const looks = looksOf([1, 2, 3].map((n) => raucHost(n)));
+  const { cases, lines } = rehearse(looks, configFor(looks, { policy }), QUICK);
   expect(lines[0]).toMatch(
     /^3 hosts in \d+ to \d+ s, leader last\. Quorum holds in 3 of 3 runs, and in \d of 3 if one more host fails\.$/,
   );
@@ -45,28 +45,28 @@ test("a host that cannot fall back stays down", () => {
   const slots = [
     { name: "sha256:1", version: "1", isBooted: true, isNext: true, state: "good" },
   ] as const;
-  const sights = plain({ system: "bootc", slots });
-  const { cases } = rehearse(sights, configFor(sights, { policy }), QUICK);
+  const looks = plain({ system: "bootc", slots });
+  const { cases } = rehearse(looks, configFor(looks, { policy }), QUICK);
   expect(cases[1]?.endings).toMatchObject([{ cause: "silent", fate: "down", runs: 3 }]);
 });
 
 test("hosts without slots are rebooted if they need it", () => {
   const debian = { system: "packages", slots: [] } as const;
-  const sights = sightsOf([raucHost(4, debian), raucHost(5, { ...debian, needsReboot: true })]);
-  const { cases } = rehearse(sights, configFor(sights, { policy, version: "" }), QUICK);
+  const looks = looksOf([raucHost(4, debian), raucHost(5, { ...debian, needsReboot: true })]);
+  const { cases } = rehearse(looks, configFor(looks, { policy, version: "" }), QUICK);
   expect(cases[0]).toMatchObject({ order: ["h5"], endings: [{ outcome: "done" }] });
 });
 
 test("the wait for a window and a wave counts, without being simulated", () => {
-  const sights = plain();
+  const looks = plain();
   const window = { dayOfWeek: 6, hour: 12, minute: 0, lengthNs: 8 * HOUR * 1_000 };
   const waves = [
     { at: 0, share: 500_000 },
     { at: 3 * DAY, share: 1_000_000 },
   ];
   const rehearsal = rehearse(
-    sights,
-    configFor(sights, { policy: { ...policy, window, waves } }),
+    looks,
+    configFor(looks, { policy: { ...policy, window, waves } }),
     QUICK,
   );
   // From Thursday to the Saturday after next.
@@ -82,30 +82,37 @@ test("a rollout that another driver has left is rehearsed from there", () => {
     { name: "rootfs.1", version: "2", isBooted: true, isNext: true, state: "good" },
   ] as const;
   const note: Note = {
-    ...{ phase: "failed", version: "2", from: "rootfs.0", bootId: "old", driver: "gone" },
-    ...{ isMember: false, oldError: "", rolloutAt: 0, hostAt: 0 },
+    phase: "failed",
+    version: "2",
+    from: "rootfs.0",
+    bootId: "old",
+    driver: "gone",
+    isMember: false,
+    oldError: "",
+    rolloutAt: 0,
+    hostAt: 0,
     failure: { cause: "unhealthy", detail: "web.service is not active" },
   };
-  const [first, second] = sightsOf([raucHost(4, { version: "2", slots }), raucHost(5)]);
-  const sights = first && second ? [{ ...first, note }, second] : [];
-  expect(rehearse(sights, configFor(sights), QUICK).lines).toEqual([
+  const [first, second] = looksOf([raucHost(4, { version: "2", slots }), raucHost(5)]);
+  const looks = first && second ? [{ ...first, note }, second] : [];
+  expect(rehearse(looks, configFor(looks), QUICK).lines).toEqual([
     "The rollout changes no host: h4: web.service is not active.",
   ]);
 });
 
 test("an agent that the model lacks still makes the controller refuse", () => {
-  const sights = plain({
+  const looks = plain({
     agents: [{ name: "kured", state: "active", reboots: true, askedAgo: null }],
   });
-  expect(rehearse(sights, configFor(sights), QUICK)).toMatchObject({
+  expect(rehearse(looks, configFor(looks), QUICK)).toMatchObject({
     refusal: { cause: "agent" },
     cases: [],
   });
 });
 
 test("of many hosts a sample is rehearsed, and the answer says so", () => {
-  const sights = sightsOf(Array.from({ length: 600 }, (_, n) => raucHost(n + 4)));
-  const rehearsal = rehearse(sights, configFor(sights, { policy }), {
+  const looks = looksOf(Array.from({ length: 600 }, (_, n) => raucHost(n + 4)));
+  const rehearsal = rehearse(looks, configFor(looks, { policy }), {
     ...QUICK,
     budgetMs: 600_000,
   });
@@ -118,8 +125,8 @@ test("of many hosts a sample is rehearsed, and the answer says so", () => {
 });
 
 test("without time, nothing is claimed", () => {
-  const sights = plain();
-  const { lines, cases } = rehearse(sights, configFor(sights), { budgetMs: 0 });
+  const looks = plain();
+  const { lines, cases } = rehearse(looks, configFor(looks), { budgetMs: 0 });
   expect(cases.map(({ runs }) => runs)).toEqual([0, 0, 0, 0, 0]);
   expect(lines[0]).toMatch(/^The whole rollout is unknown/);
 });
@@ -128,13 +135,12 @@ test("the boots of a host that fell back are no reboot's duration", () => {
   const fact = (kind: string, host: string, took?: number) =>
     ({ at: 0, type: "fact", kind: `rollout.${kind}`, data: { host, took } }) as const;
   const records = [
-    ...[
-      fact("booted", "h1", 3),
-      fact("updated", "h1", 1),
-      fact("booted", "h2", 5),
-      fact("updated", "h2", 1),
-    ],
-    ...[fact("booted", "h1", 90), fact("failed", "h1")],
+    fact("booted", "h1", 3),
+    fact("updated", "h1", 1),
+    fact("booted", "h2", 5),
+    fact("updated", "h2", 1),
+    fact("booted", "h1", 90),
+    fact("failed", "h1"),
   ];
   expect(durationsOfRollout(records).reboot).toEqual({ low: 3, high: 5, source: "observed" });
 });

@@ -1,8 +1,13 @@
 import type { Micros } from "../../core/kernel/index.js";
-import { preview, type RolloutConfig, type Sight } from "../../core/rollout/index.js";
+import { type HostLook, preview, type RolloutConfig } from "../../core/rollout/index.js";
 import { type KnownDurations, withAssumptions } from "./durations.js";
 import type { CaseResult, Rehearsal } from "./rehearsal.js";
-import { type CaseName, Stand, type Trial, type TrialResult } from "./rehearsal-run.js";
+import {
+  type CaseName,
+  RehearsalModel,
+  type RehearsalRun,
+  type RunResult,
+} from "./rehearsal-run.js";
 import { sampleOf } from "./sample.js";
 import { rehearsalLines } from "./sentences.js";
 
@@ -25,26 +30,30 @@ const FIRST_SHARE = 0.6;
  * @param sights - one for each host of `config`
  */
 export function rehearse(
-  sights: readonly Sight[],
+  looks: readonly HostLook[],
   config: RolloutConfig,
   options: RehearsalOptions = {},
 ): Rehearsal {
   const durations = withAssumptions(options.durations);
-  const leaders = sights.flatMap(({ reading: { name, status } }) =>
+  const leaders = looks.flatMap(({ reading: { name, status } }) =>
     status?.etcd?.role === "leader" ? [name] : [],
   );
-  const hasEtcd = sights.some(({ reading }) => reading.status?.etcd != null);
+  const hasEtcd = looks.some(({ reading }) => reading.status?.etcd != null);
   // The model lacks some reasons to refuse, such as agents, so the controller sees the real hosts first.
-  const { ended } = preview(sights, { ...config, rehearsed: [] });
+  const { ended } = preview(looks, { ...config, rehearsed: [] });
   const refusal = ended?.outcome === "refused" ? ended : null;
   const { seeds = 200, budgetMs = 5_000 } = options;
-  const part = sampleOf(sights, config, budgetMs);
-  const sample = part && { hosts: part.sights.length, of: sights.length, waiting: part.waiting };
+  const part = sampleOf(looks, config, budgetMs);
+  const sample = part && { hosts: part.looks.length, of: looks.length, waiting: part.waiting };
   const data = { version: config.version, durations, hasEtcd, leaders, refusal, sample };
-  const model = part ?? { sights, config };
+  const model = part ?? { looks, config };
   try {
-    const stand = refusal === null ? new Stand(model.sights, model.config, durations) : null;
-    const results = stand === null ? [] : runAll(stand, casesOf(config, hasEtcd), seeds, budgetMs);
+    const rehearsalModel =
+      refusal === null ? new RehearsalModel(model.looks, model.config, durations) : null;
+    const results =
+      rehearsalModel === null
+        ? []
+        : runAll(rehearsalModel, casesOf(config, hasEtcd), seeds, budgetMs);
     const cases = [...results].map(([name, runs]) => summarize(name, runs, leaders));
     return withLines({ ...data, cases, problem: "" });
   } catch (error) {
@@ -65,15 +74,17 @@ function casesOf({ version }: RolloutConfig, hasEtcd: boolean): CaseName[] {
 
 /** Runs what fits into the time. */
 function runAll(
-  stand: Stand,
+  rehearsalModel: RehearsalModel,
   bad: readonly CaseName[],
   seeds: number,
   budgetMs: number,
-): Map<CaseName, TrialResult[]> {
+): Map<CaseName, RunResult[]> {
   const begin = performance.now();
   const isOver = (share = 1) => performance.now() - begin >= budgetMs * share;
-  const first = stand.run({ name: "good", seed: 1, pace: "random" }, () => isOver(FIRST_SHARE));
-  const results = new Map<CaseName, TrialResult[]>([["good", [first]]]);
+  const first = rehearsalModel.run({ name: "good", seed: 1, pace: "random" }, () =>
+    isOver(FIRST_SHARE),
+  );
+  const results = new Map<CaseName, RunResult[]>([["good", [first]]]);
   // Nothing can go wrong in a rollout that changes no host.
   if (first.begun.length === 0 && !first.isCutShort) return results;
   for (const name of bad) results.set(name, []);
@@ -82,8 +93,14 @@ function runAll(
     const isWhole = trial.name === "good" || trial.name === ANOTHER;
     if (isWhole && first.isCutShort) continue;
     // One run shows how the rollout ends. The others only have to show whether the quorum holds.
-    const failure = { within: first.busy, watched: trial.seed === 1 ? Infinity : stand.hostTime };
-    const result = stand.run(trial.name === ANOTHER ? { ...trial, failure } : trial, isOver);
+    const failure = {
+      within: first.busy,
+      watched: trial.seed === 1 ? Infinity : rehearsalModel.hostTime,
+    };
+    const result = rehearsalModel.run(
+      trial.name === ANOTHER ? { ...trial, failure } : trial,
+      isOver,
+    );
     if (!result.isCutShort) results.get(trial.name)?.push(result);
   }
   return results;
@@ -92,7 +109,7 @@ function runAll(
 const ANOTHER = "another-host-fails";
 
 /** The runs after the first one, those that tell most first: each outcome, the ends of each range, and then counts. */
-function* trials(bad: readonly CaseName[], seeds: number): Generator<Trial> {
+function* trials(bad: readonly CaseName[], seeds: number): Generator<RehearsalRun> {
   const releases = bad.filter((name) => name !== ANOTHER);
   for (const name of releases) yield { name, seed: 1, pace: "fastest" };
   yield { name: "good", seed: 2, pace: "fastest" };
@@ -107,12 +124,12 @@ function* trials(bad: readonly CaseName[], seeds: number): Generator<Trial> {
 
 function summarize(
   name: CaseName,
-  all: readonly TrialResult[],
+  all: readonly RunResult[],
   leaders: readonly string[],
 ): CaseResult {
   const runs = all.filter(({ isCutShort }) => !isCutShort);
   const whole = runs.filter(({ ended }) => ended !== null);
-  const range = (of: (run: TrialResult) => Micros) =>
+  const range = (of: (run: RunResult) => Micros) =>
     whole.length === 0
       ? null
       : { low: Math.min(...whole.map(of)), high: Math.max(...whole.map(of)) };
@@ -124,7 +141,7 @@ function summarize(
     const before = endings.get(key) ?? { outcome, cause, host, detail, fate, runs: 0 };
     endings.set(key, { ...before, runs: before.runs + 1 });
   }
-  const isLeaderLast = ({ begun }: TrialResult) =>
+  const isLeaderLast = ({ begun }: RunResult) =>
     begun.length > 1 && leaders.includes(begun.at(-1) ?? "");
   const partial = all.find(({ isCutShort }) => isCutShort);
   return {

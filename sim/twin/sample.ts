@@ -1,8 +1,8 @@
-import { preview, type RolloutConfig, type Sight } from "../../core/rollout/index.js";
+import { type HostLook, preview, type RolloutConfig } from "../../core/rollout/index.js";
 
 /** The part of many hosts that a rehearsal has time for. */
 export interface Sample {
-  readonly sights: readonly Sight[];
+  readonly looks: readonly HostLook[];
   readonly config: RolloutConfig;
   /** The number of all hosts that need the release. */
   readonly waiting: number;
@@ -20,15 +20,15 @@ const OTHERS_MIN = 6;
  * because their shares would mean other hosts.
  */
 export function sampleOf(
-  sights: readonly Sight[],
+  looks: readonly HostLook[],
   config: RolloutConfig,
   budgetMs: number,
 ): Sample | null {
-  if (sights.length ** 2 * COST_MS <= budgetMs) return null;
-  const { hosts } = preview(sights, { ...config, rehearsed: [] });
+  if (looks.length ** 2 * COST_MS <= budgetMs) return null;
+  const { hosts } = preview(looks, { ...config, rehearsed: [] });
   const standings = new Map(hosts.map(({ host, standing }) => [host, standing]));
   let room = Math.max(OTHERS_MIN, 2 * config.policy.maxReboots);
-  const some = sights.filter(({ reading: { name, status } }) => {
+  const some = looks.filter(({ reading: { name, status } }) => {
     const standing = standings.get(name);
     if (status?.etcd != null || (standing !== "todo" && standing !== "done")) return true;
     return standing === "todo" && room-- > 0;
@@ -37,7 +37,7 @@ export function sampleOf(
   const unlimited = { waves: [], throttle: null, maxPerPeriod: null, window: null };
   const names = some.map(({ reading }) => reading.name);
   return {
-    sights: some,
+    looks: some,
     config: { ...config, hosts: names, policy: { ...config.policy, ...unlimited } },
     waiting: hosts.filter(({ standing }) => standing === "todo" || standing === "updating").length,
   };

@@ -58,7 +58,10 @@ function drawCluster(seed: number): HostReading[] {
       : ({ id: `${n}`, role: n === leader ? "leader" : "follower", term: 7, ...settings } as const);
     const etcd = n < voters ? member : null;
     const status = raucHost(n, {
-      ...{ name, machineId, etcd, failedUnits: often() ? ["backup.service"] : [] },
+      name,
+      machineId,
+      etcd,
+      failedUnits: often() ? ["backup.service"] : [],
       ...drawOs(pick(g, SYSTEMS), { polls, staged: often(), isSecond: often(), flag: often() }),
       ...(holders.length > 0 && etcd !== null && !isOut && { lock }),
     });
@@ -105,13 +108,15 @@ function drawOs(system: HostStatus["system"], traits: Traits): Partial<HostStatu
       const own = { ...locksmithd, strategy: "etcd-lock", window: "Sat 22:00 for 8h" };
       return {
         ...slots(["USR-A", "USR-B"], ["3815.2.0", "3975.2.1"], { ...old, version: null }),
-        ...{ os: "flatcar", agents: flag ? [engine, own] : [engine] },
+        os: "flatcar",
+        agents: flag ? [engine, own] : [engine],
       };
     }
     case "rpm-ostree":
       return {
         ...slots(["9a1f", "03be"], ["41.20241027.3.0", "41.20241109.3.0"], { state: "good" }),
-        ...{ os: "fedora", agents: [{ ...agent, name: "zincati", reboots: polls }] },
+        os: "fedora",
+        agents: [{ ...agent, name: "zincati", reboots: polls }],
       };
     case "bootc":
       return {

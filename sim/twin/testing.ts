@@ -1,4 +1,8 @@
-import { DEFAULT_DRIVER_POLICY, type RolloutConfig, type Sight } from "../../core/rollout/index.js";
+import {
+  DEFAULT_DRIVER_POLICY,
+  type HostLook,
+  type RolloutConfig,
+} from "../../core/rollout/index.js";
 import type { HostStatus } from "../../core/status/index.js";
 
 /** The status of a host with RAUC on version 1, in an etcd cluster of three that h1 leads. */
@@ -25,7 +29,7 @@ export function raucHost(n: number, changes: Partial<HostStatus> = {}): HostStat
   };
 }
 
-export function sightsOf(statuses: readonly HostStatus[]): Sight[] {
+export function looksOf(statuses: readonly HostStatus[]): HostLook[] {
   return statuses.map((status) => ({
     reading: { name: status.name, status },
     claim: null,
@@ -34,12 +38,12 @@ export function sightsOf(statuses: readonly HostStatus[]): Sight[] {
 }
 
 export function configFor(
-  sights: readonly Sight[],
+  looks: readonly HostLook[],
   changes: Partial<RolloutConfig> = {},
 ): RolloutConfig {
   return {
     driver: "test",
-    hosts: sights.map(({ reading }) => reading.name),
+    hosts: looks.map(({ reading }) => reading.name),
     version: "2",
     policy: DEFAULT_DRIVER_POLICY,
     // A Thursday, at noon.

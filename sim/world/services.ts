@@ -1,4 +1,3 @@
-import type { RolloutOrder } from "../../core/checks/index.js";
 import {
   type DiscoveryReply,
   discoveryRegistry,
@@ -20,6 +19,7 @@ import {
   type Outcome,
   unreachable,
 } from "../../core/kernel/index.js";
+import type { RolloutOrder } from "../../core/selfcheck/checks/index.js";
 import {
   type OmahaReply,
   type RolloutPolicy,

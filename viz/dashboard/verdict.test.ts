@@ -10,8 +10,15 @@ function overview(given: Partial<Counts>, ...rollouts: Partial<RolloutSummary>[]
   const ids = { id: 1, appId: "", groupId: "", group: "web", version: "2", author: "" };
   const rollout = { ...ids, startedAt: 0, statusAt: 0, isStalled: false, sentence: "", counts };
   return {
-    ...{ mode: "service", title: "", now: 0, changes: [], hasForecasts: false, problems: [] },
-    ...{ apps: [{ ...app, dialect: "flatcar", groups }], rebootGroups: [], strays: [] },
+    mode: "service",
+    title: "",
+    now: 0,
+    changes: [],
+    hasForecasts: false,
+    problems: [],
+    apps: [{ ...app, dialect: "flatcar", groups }],
+    rebootGroups: [],
+    strays: [],
     rollouts: rollouts.map((more) => ({ ...rollout, status: "running", actions: [], ...more })),
     activity: [],
   };

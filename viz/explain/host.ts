@@ -7,7 +7,7 @@ import {
   textOf,
   UPDATE_AGENT,
 } from "../../core/view/index.js";
-import { isRebootOfDaemon, Ledger, type Timeline } from "../timeline/index.js";
+import { isRebootOfDaemon, ServiceHistory, type Timeline } from "../timeline/index.js";
 import { explainBottlerocket, explainZincati, familyOf } from "./agent.js";
 import type { Explanation } from "./explanation.js";
 import { Inquiry } from "./inquiry.js";
@@ -21,8 +21,8 @@ import { explainUpdate } from "./update.js";
  * doesn't know the host. In the log of an update service, `name` is the host's id.
  */
 export function explainHost(timeline: Timeline, name: string, at: Micros): Explanation | null {
-  const ledger = Ledger.of(timeline);
-  if (ledger !== null) return explainServed(timeline, ledger, name, timeline.seekTime(at));
+  const history = ServiceHistory.of(timeline);
+  if (history !== null) return explainServed(timeline, history, name, timeline.seekTime(at));
   const view = timeline.at(timeline.seekTime(at));
   const host = view.hosts.find((one) => one.name === name);
   if (host === undefined) return null;
@@ -102,7 +102,11 @@ function explainAbsence(inquiry: Inquiry, host: HostView, view: ClusterView): Ex
       familyOf(inquiry, host.name) === "fedora-coreos"
         ? "If that lasts, the version hangs at boot. Somebody has to select the old one in the boot menu."
         : "If that lasts, the version hangs at boot. Switch the host off and on: it then boots its old slot.",
-      ...[staged, reboot, fault, last, ...led],
+      staged,
+      reboot,
+      fault,
+      last,
+      ...led,
     );
     return { ...why, isStuck: true };
   }

@@ -9,8 +9,8 @@ import {
 import {
   clockOf,
   factAt,
-  type Ledger,
   phaseAt,
+  type ServiceHistory,
   servedStanding,
   type Timeline,
 } from "../timeline/index.js";
@@ -45,10 +45,10 @@ function stopText({ version }: ServedRollout, { status, author, reason }: Rollou
 }
 
 /** Says what a host of an update service does after a record, why, and what would change it. */
-export function servedWords(ledger: Ledger, host: ServedHost, index: number): Words {
+export function servedWords(history: ServiceHistory, host: ServedHost, index: number): Words {
   const { version, status, grant, failure, denial, refusal, slot } = host;
   if (host.isGone) return ["was forgotten by the service"];
-  const rollout = ledger.rolloutOf(host.groupKey, index);
+  const rollout = history.rolloutOf(host.groupKey, index);
   const standing = servedStanding(host, rollout);
   if (refusal !== null) return ["may not reboot", refusal.reason];
   if (slot !== null) return [`holds a slot of the reboot group ${slot.group}`];
@@ -84,37 +84,41 @@ export function servedWords(ledger: Ledger, host: ServedHost, index: number): Wo
 }
 
 /** The hosts whose slots keep a host from its reboot. One that was forgotten keeps its slot. */
-export function slotHolders(ledger: Ledger, { refusal }: ServedHost, index: number): ServedHost[] {
+export function slotHolders(
+  history: ServiceHistory,
+  { refusal }: ServedHost,
+  index: number,
+): ServedHost[] {
   const group = /^the reboot group (\S+) has no free slot/.exec(refusal?.reason ?? "")?.[1];
   if (group === undefined) return [];
-  return [...ledger.histories.keys()]
-    .flatMap((id) => ledger.host(id, index) ?? [])
+  return [...history.histories.keys()]
+    .flatMap((id) => history.host(id, index) ?? [])
     .filter(({ slot }) => slot?.group === group);
 }
 
 /** Explains a host of an update service, with its history and the hosts that it waits for. Null if it is not known yet. */
 export function explainServed(
   timeline: Timeline,
-  ledger: Ledger,
+  history: ServiceHistory,
   id: string,
   index: number,
 ): Explanation | null {
-  const host = ledger.host(id, index);
+  const host = history.host(id, index);
   if (host === undefined) return null;
-  const [state, why = "", advice = ""] = servedWords(ledger, host, index);
-  const rollout = ledger.rolloutOf(host.groupKey, index);
+  const [state, why = "", advice = ""] = servedWords(history, host, index);
+  const rollout = history.rolloutOf(host.groupKey, index);
   const denial = why === denialRule(host.denial?.reason ?? "")[0] ? host.denial : null;
   const others = /^max-(concurrent|timed-out)$/.test(denial?.reason ?? "")
-    ? ledger
+    ? history
         .hosts(index, host.groupKey)
         .filter((other) => servedStanding(other, rollout) === "updating")
-    : slotHolders(ledger, host, index);
+    : slotHolders(history, host, index);
   const earliest = denial?.earliest ?? -Infinity;
   const when =
     earliest > timeline.store.at(index)
       ? `It may be allowed from ${clockOf(timeline.header).format(earliest)} on.`
       : "";
-  const own = (ledger.histories.get(id) ?? []).filter((each) => each.index <= index);
+  const own = (history.histories.get(id) ?? []).filter((each) => each.index <= index);
   const phases = rollout?.phases.filter((each) => each.index <= index) ?? [];
   const shown = [...own.slice(-MOMENTS_MAX), ...phases.slice(-3), ...others.slice(0, 3)];
   return {

@@ -145,6 +145,8 @@ function rollback(inquiry: Inquiry, host: HostView): Explanation | null {
     `still runs ${host.version}`,
     `${why} and it went back`,
     "It will install the same version again, unless another one is published.",
-    ...[installed, down, up],
+    installed,
+    down,
+    up,
   );
 }

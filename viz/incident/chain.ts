@@ -1,7 +1,7 @@
 import type { Micros } from "../../core/kernel/index.js";
 import { printable } from "../../core/view/index.js";
 import { factAt, type Timeline } from "../timeline/index.js";
-import type { StoryStep } from "./problem.js";
+import type { StoryStep } from "./problems/problem.js";
 import { stepOf } from "./step.js";
 
 /** Longest chain. The beginning and the end of a longer one say most. */

@@ -1,6 +1,6 @@
 import { clientName, fieldsOf, numberOf, printable, textOf } from "../../core/view/index.js";
 import type { LoggedFact } from "../timeline/index.js";
-import type { StoryStep } from "./problem.js";
+import type { StoryStep } from "./problems/problem.js";
 
 /** A request of a client as a moment of a story; null for any other record. */
 export function clientStep(fact: LoggedFact): StoryStep | null {

@@ -1,5 +1,5 @@
 import { facts, type LoggedFact, type Timeline } from "../timeline/index.js";
-import type { StoryStep } from "./problem.js";
+import type { StoryStep } from "./problems/problem.js";
 import { stepOf } from "./step.js";
 
 /** Facts at the beginning and at the end that are shown. */

@@ -10,15 +10,20 @@
  */
 export { chainOf } from "./chain.js";
 export { daemonSteps } from "./daemons.js";
-export { isImported, readingOf, type Source, sourceOf } from "./imported.js";
 export { memberChanges } from "./member-changes.js";
 export { membersAt } from "./members.js";
 export { NOTABLE } from "./notable.js";
-export { leaderOutages, quorumOutages, requestOutages, unobservedTime } from "./outages.js";
-export type { Problem, ProblemKind, Story, StoryStep } from "./problem.js";
-export { problemsIn } from "./problems.js";
+export {
+  leaderOutages,
+  quorumOutages,
+  requestOutages,
+  unobservedTime,
+} from "./problems/outages.js";
+export type { Problem, ProblemKind, Story, StoryStep } from "./problems/problem.js";
+export { problemsIn } from "./problems/problems.js";
+export { lengthOf } from "./problems/spanned.js";
+export { completedUnits, neverScheduled } from "./problems/units.js";
 export { withVerdict } from "./programs/index.js";
+export { isImported, readingOf, type Source, sourceOf } from "./real/imported.js";
 export { hostsBy } from "./service.js";
-export { lengthOf } from "./spanned.js";
 export { stoppedUnits, storyOf, storyOfUnit, unitNames } from "./story.js";
-export { completedUnits, neverScheduled } from "./unit-problems.js";

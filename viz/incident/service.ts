@@ -14,11 +14,11 @@ import {
   compareNames,
   factAt,
   isFailureOf,
-  type Ledger,
+  type ServiceHistory,
   servedStanding,
   type Timeline,
 } from "../timeline/index.js";
-import type { Problem, Story, StoryStep } from "./problem.js";
+import type { Problem, Story, StoryStep } from "./problems/problem.js";
 import { stepOf } from "./step.js";
 
 /** Hosts whose records a story shows. */
@@ -84,8 +84,8 @@ function byFailures(hosts: readonly ServedHost[]): Finding {
   return { text: [...clauses, ...more].join(", and "), kind, hosts, next };
 }
 
-function byRefusal(ledger: Ledger, host: ServedHost, index: number): Finding {
-  const holders = slotHolders(ledger, host, index);
+function byRefusal(history: ServiceHistory, host: ServedHost, index: number): Finding {
+  const holders = slotHolders(history, host, index);
   const text = host.refusal?.reason ?? "";
   if (holders.length === 0)
     return { text, kind: "reboot-blocked", hosts: [host], next: "remove what blocks the reboot" };
@@ -95,15 +95,19 @@ function byRefusal(ledger: Ledger, host: ServedHost, index: number): Finding {
 }
 
 /** Why no host got further. */
-function byStandstill(ledger: Ledger, rollout: ServedRollout, index: number): Finding | null {
-  const all = ledger.hosts(index, rollout.groupKey);
+function byStandstill(
+  history: ServiceHistory,
+  rollout: ServedRollout,
+  index: number,
+): Finding | null {
+  const all = history.hosts(index, rollout.groupKey);
   const {
     updating = [],
     waiting = [],
     failed = [],
   } = Object.fromEntries(hostsBy(all, (host) => servedStanding(host, rollout)));
   const refused = updating.find(({ refusal }) => refusal !== null);
-  if (refused !== undefined) return byRefusal(ledger, refused, index);
+  if (refused !== undefined) return byRefusal(history, refused, index);
   const [oldest] = updating.sort((left, right) => left.at - right.at);
   if (oldest !== undefined) {
     const hosts = updating.filter(({ status }) => status === oldest.status);
@@ -112,14 +116,16 @@ function byStandstill(ledger: Ledger, rollout: ServedRollout, index: number): Fi
         ? "had installed the release, but had not come back with it"
         : "had begun the update, but had not finished it";
     return {
-      ...{ text: `${listNames(namesOf(hosts))} ${what}`, kind: "unknown", hosts },
+      text: `${listNames(namesOf(hosts))} ${what}`,
+      kind: "unknown",
+      hosts,
       next: `look at ${oldest.name}, which was silent longest; forget a host that is gone to free its place`,
       missing: `what ${oldest.name} did after its last report: see its journal or its console`,
     };
   }
   const [[why, hosts] = ["", []]] = hostsBy(
     waiting,
-    (host) => servedWords(ledger, host, index)[1] ?? "",
+    (host) => servedWords(history, host, index)[1] ?? "",
   );
   if (hosts.length > 0) {
     const text = `${listNames(namesOf(hosts))} still waited (${hosts.length > 1 ? "each: " : ""}${why})`;
@@ -142,19 +148,19 @@ interface Trouble extends Pick<Problem, "kind" | "text"> {
   readonly finding: Finding | null;
 }
 
-function troublesOf(ledger: Ledger, rollout: ServedRollout): Trouble[] {
+function troublesOf(history: ServiceHistory, rollout: ServedRollout): Trouble[] {
   const { phases, version, group, groupKey, start } = rollout;
   const title = `the rollout of ${version} to ${group}`;
   // Without a snapshot, the groups of hosts are unknown.
-  let failures = ledger.failures.filter(
+  let failures = history.failures.filter(
     (host) =>
       [groupKey, ""].includes(host.groupKey) &&
       isFailureOf(rollout, host) &&
-      (ledger.rolloutOf(groupKey, host.index) ?? (start === null && rollout)) === rollout,
+      (history.rolloutOf(groupKey, host.index) ?? (start === null && rollout)) === rollout,
   );
   const doneAt = ({ index }: RolloutPhase): string => {
-    const { done, updating, failed, waiting } = ledger.counts(rollout, index);
-    return ledger.isBlind || index < 0
+    const { done, updating, failed, waiting } = history.counts(rollout, index);
+    return history.isBlind || index < 0
       ? ""
       : ` with ${done} of ${counted(done + updating + failed + waiting, "host")} done`;
   };
@@ -166,7 +172,7 @@ function troublesOf(ledger: Ledger, rollout: ServedRollout): Trouble[] {
       status === "halted" ? `${haltRuleText(reason)} halted ${title}` : `${title} stalled`;
     const known = { kind: "rollout", text: what + doneAt(from), from, to, start } as const;
     if (status === "stalled" || reason === "silent" || reason === "timed-out")
-      return [{ ...known, finding: byStandstill(ledger, rollout, index) }];
+      return [{ ...known, finding: byStandstill(history, rollout, index) }];
     const own = failures.filter(({ failure }) => (failure?.at ?? 0) <= from.at);
     failures = failures.filter(({ failure }) => (failure?.at ?? 0) > from.at);
     return [{ ...known, finding: own.length === 0 ? null : byFailures(own) }];
@@ -176,9 +182,9 @@ function troublesOf(ledger: Ledger, rollout: ServedRollout): Trouble[] {
   const noun = troubles.some(({ finding }) => finding?.hosts[0]?.failure) ? "more host" : "host";
   const text = `${title} failed on ${counted(namesOf(failures).length, noun)}`;
   const lasts =
-    ledger.rolloutOf(groupKey) === rollout &&
+    history.rolloutOf(groupKey) === rollout &&
     phases.at(-1)?.status !== "aborted" &&
-    failures.some(({ id }) => ledger.host(id)?.failure);
+    failures.some(({ id }) => history.host(id)?.failure);
   return [
     ...troubles,
     {
@@ -195,10 +201,10 @@ function troublesOf(ledger: Ledger, rollout: ServedRollout): Trouble[] {
 /** What no rollout accounts for: hosts may use only the reboot slots, and a file may lack their rollout. */
 function otherTroubles(
   { duration }: Timeline,
-  ledger: Ledger,
+  history: ServiceHistory,
   told: readonly Trouble[],
 ): Trouble[] {
-  const refused = ledger
+  const refused = history
     .hosts()
     .filter(
       ({ refusal }) =>
@@ -215,12 +221,12 @@ function otherTroubles(
         text,
         from: first.refusal ?? first,
         to: undefined,
-        finding: byRefusal(ledger, first, Infinity),
+        finding: byRefusal(history, first, Infinity),
       };
     },
   );
   const known = new Set(told.flatMap(({ finding }) => finding?.hosts ?? []));
-  const rest = ledger.failures.filter((host) => host.index >= 0 && !known.has(host));
+  const rest = history.failures.filter((host) => host.index >= 0 && !known.has(host));
   const failed = hostsBy(rest, ({ failure }) => failure?.version ?? "").map(
     ([version, hosts]): Trouble => {
       const from = hosts[0] as ServedHost;
@@ -231,7 +237,7 @@ function otherTroubles(
   return [...reboots, ...failed];
 }
 
-function storyOfTrouble(timeline: Timeline, { gap }: Ledger, trouble: Trouble): Story {
+function storyOfTrouble(timeline: Timeline, { gap }: ServiceHistory, trouble: Trouble): Story {
   const { kind, text, from, to, start, finding } = trouble;
   const { hosts = [], missing = "" } = finding ?? {};
   const steps = (role: StoryStep["role"], moments: readonly (Since | null | undefined)[]) =>
@@ -267,13 +273,13 @@ function storyOfTrouble(timeline: Timeline, { gap }: Ledger, trouble: Trouble): 
 const STORIES = new WeakMap<Problem, Story>();
 
 /** The problems in the log of an update service: those that last first, halts and stalls before failures, and then the newest. */
-export function serviceProblems(timeline: Timeline, ledger: Ledger): Problem[] {
-  const troubles = ledger.rollouts.flatMap((rollout) => troublesOf(ledger, rollout));
+export function serviceProblems(timeline: Timeline, history: ServiceHistory): Problem[] {
+  const troubles = history.rollouts.flatMap((rollout) => troublesOf(history, rollout));
   const rank = ({ to, kind }: Trouble) => 2 * Number(to !== undefined) + Number(kind !== "rollout");
-  return [...troubles, ...otherTroubles(timeline, ledger, troubles)]
+  return [...troubles, ...otherTroubles(timeline, history, troubles)]
     .sort((left, right) => rank(left) - rank(right) || right.from.at - left.from.at)
     .map((trouble) => {
-      const story = storyOfTrouble(timeline, ledger, trouble);
+      const story = storyOfTrouble(timeline, history, trouble);
       const problem = story.problem as Problem;
       STORIES.set(problem, story);
       return problem;
@@ -281,7 +287,7 @@ export function serviceProblems(timeline: Timeline, ledger: Ledger): Problem[] {
 }
 
 /** The story of one of `serviceProblems`, or of a log without any. */
-export function serviceStory({ gap, isBlind }: Ledger, problem: Problem | null): Story {
+export function serviceStory({ gap, isBlind }: ServiceHistory, problem: Problem | null): Story {
   const sentence = "This log shows no halt, stall or failed update";
   const rootCause = { kind: isBlind ? "unknown" : "none", hosts: [], evidence: [] };
   const none = {

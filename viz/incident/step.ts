@@ -1,7 +1,7 @@
 import { listNames, textOf } from "../../core/view/index.js";
 import { compareNames, type LoggedFact, phraseOf, type Timeline } from "../timeline/index.js";
-import { sourceOf } from "./imported.js";
-import type { StoryStep } from "./problem.js";
+import type { StoryStep } from "./problems/problem.js";
+import { sourceOf } from "./real/imported.js";
 
 /** A fact as a moment of a story. */
 export function stepOf(timeline: Timeline, fact: LoggedFact): StoryStep {

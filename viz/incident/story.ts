@@ -3,47 +3,47 @@ import {
   compareNames,
   facts,
   factsBack,
-  Ledger,
   type LoggedFact,
   lastFact,
   recentDaemonFacts,
+  ServiceHistory,
   type Timeline,
 } from "../timeline/index.js";
 import { storyOfViolation } from "../violation/index.js";
-import { explain } from "./ask.js";
-import { nextStep } from "./causes.js";
 import { clientStep } from "./client-steps.js";
-import { firstFailures } from "./clients.js";
 import { disturbancesWithin } from "./disturbances.js";
-import { readingOf, sourceOf } from "./imported.js";
 import { NOTABLE } from "./notable.js";
-import { unobservedTime } from "./outages.js";
-import type { Problem, ProblemKind, Story, StoryStep, ToldCause } from "./problem.js";
-import { problemsIn } from "./problems.js";
-import { storyOfProperty } from "./programs/index.js";
-import type { Question } from "./question.js";
-import { isExcerpt, said } from "./real-host-facts.js";
-import { joinReasons, type Reason } from "./reason.js";
-import { type RootCause, rootCause } from "./root-cause.js";
-import { serviceStory } from "./service.js";
-import { lengthOf, OTHER_TIMES_MAX } from "./spanned.js";
-import { joinSteps, stepOf } from "./step.js";
-import { lapses } from "./unit-history.js";
+import { firstFailures } from "./problems/clients.js";
+import { unobservedTime } from "./problems/outages.js";
+import type { Problem, ProblemKind, Story, StoryStep, ToldCause } from "./problems/problem.js";
+import { problemsIn } from "./problems/problems.js";
+import { lengthOf, OTHER_TIMES_MAX } from "./problems/spanned.js";
 import {
   completedUnits,
   hostsOfUnit,
   idleQuestions,
   neverScheduled,
   stopCommand,
-} from "./unit-problems.js";
+} from "./problems/units.js";
+import { storyOfProperty } from "./programs/index.js";
+import { isExcerpt, said } from "./real/host-facts.js";
+import { readingOf, sourceOf } from "./real/imported.js";
+import { explain } from "./rules/ask.js";
+import { nextStep } from "./rules/causes.js";
+import type { Question } from "./rules/question.js";
+import { joinReasons, type Reason } from "./rules/reason.js";
+import { type RootCause, rootCause } from "./rules/root-cause.js";
+import { serviceStory } from "./service.js";
+import { joinSteps, stepOf } from "./step.js";
+import { lapses } from "./unit-history.js";
 
 /** Longest story. */
 const STEPS_MAX = 9;
 
 /** Says why the worst problem of a log happened, or one that is given. */
 export function storyOf(timeline: Timeline, problem = problemsIn(timeline)[0] ?? null): Story {
-  const ledger = Ledger.of(timeline);
-  if (ledger !== null) return serviceStory(ledger, problem);
+  const history = ServiceHistory.of(timeline);
+  if (history !== null) return serviceStory(history, problem);
   if (problem === null) return withoutProblem(timeline);
   if (problem.kind === "property") return storyOfProperty(timeline, problem);
   if (problem.kind === "invariant" && !problem.asks?.length)

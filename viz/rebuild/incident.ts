@@ -114,10 +114,14 @@ export function incidentOf(timeline: Timeline, problem: Problem): Incident | str
     over === main.to ? over + Math.max(8 * electionTimeout, (over - main.from) / 2) : over;
   return {
     ...outage,
-    ...{ sentence: story.sentence, version: version ?? "3.5", hasPreVote },
+    sentence: story.sentence,
+    version: version ?? "3.5",
+    hasPreVote,
     heartbeat: ms("heartbeatMs") || electionTimeout / 10,
     window: { from: first.from, to: end },
     lasted: over - main.from,
-    ...{ disturbances, leaders, assumptions },
+    disturbances,
+    leaders,
+    assumptions,
   };
 }

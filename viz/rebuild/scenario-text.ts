@@ -122,7 +122,8 @@ export function scenarioText(incident: Incident): string {
   const watched = Math.max(window.from - electionTimeout / 2, incident.from - 2 * electionTimeout);
   const during = `${at(watched)}..${at(window.to)}`;
   const variant = (about: string, changes: Fields) => ({
-    ...{ about: printable(about), ...changes },
+    about: printable(about),
+    ...changes,
     expect: [{ outage: `..${time(SECOND)}`, during }],
   });
   const variants: Record<string, Fields> = {};
@@ -154,11 +155,9 @@ export function scenarioText(incident: Incident): string {
   const isLossy = disturbances.some(({ kind }) => kind === "loss");
   const document = new Document(
     {
-      ...{
-        orrery: 1,
-        name: "rebuilt",
-        about: `Rebuilt from real logs: ${printable(incident.sentence)}.`,
-      },
+      orrery: 1,
+      name: "rebuilt",
+      about: `Rebuilt from real logs: ${printable(incident.sentence)}.`,
       assumptions: [
         "The network is fast and loses nothing, apart from the faults.",
         ...incident.assumptions,
@@ -166,8 +165,10 @@ export function scenarioText(incident: Incident): string {
       ].map(printable),
       duration: at(window.to),
       etcd: {
-        ...{ version: incident.version, pre_vote: incident.hasPreVote },
-        ...{ heartbeat: time(incident.heartbeat), election: time(electionTimeout) },
+        version: incident.version,
+        pre_vote: incident.hasPreVote,
+        heartbeat: time(incident.heartbeat),
+        election: time(electionTimeout),
       },
       ...cluster([...names.values()]),
       probe: { every: "250ms" },

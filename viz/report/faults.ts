@@ -15,7 +15,9 @@ export function toldFaults(timeline: Timeline): ToldFault[] {
     ]),
   );
   return timeline.chronicle.faults.map(({ id, from, hosts, text, to }) => ({
-    ...{ from, to, hosts },
+    from,
+    to,
+    hosts,
     text: phrases.get(`${id} ${from}`) ?? text,
   }));
 }

@@ -21,7 +21,8 @@ test("the first screen fits a terminal, and keeps the verdicts and the commands"
   const timeline = timelineOf({});
   const report = reportOf(timeline, { wall: 310_000, events: 123_456_789 });
   const problems = Array.from({ length: 30 }, () => ({
-    ...{ kind: "unit" as const, hosts: ["a1"] },
+    kind: "unit" as const,
+    hosts: ["a1"],
     text: "a unit has failed ".repeat(9),
   }));
   const commands = [["why", "orrery explain run.orlog"]] as const;
@@ -106,12 +107,19 @@ function reportOfFacts(
   scenario: object = {},
 ) {
   const header: LogHeader = {
-    ...{ orrery: 1, kind: "run" },
+    orrery: 1,
+    kind: "run",
     origin: { program: "run", scenario: { name: "small", hosts: [{ name: "h1" }], ...scenario } },
   };
   const records = [...facts, ["", "mark", {}, 600] as const].map(
     ([host, kind, data, seconds], seq): LogRecord => ({
-      ...{ seq, at: seconds * SECOND, host, type: "fact", kind, data, cause: null },
+      seq,
+      at: seconds * SECOND,
+      host,
+      type: "fact",
+      kind,
+      data,
+      cause: null,
     }),
   );
   return reportOf(Timeline.of(header, records));
@@ -127,8 +135,12 @@ test("a cluster without quorum at the end is unhealthy, whatever the scenario ex
     state: "unhealthy",
     losses: [
       {
-        ...{ what: "quorum", name: "", times: 2, since: 300 * SECOND },
-        ...{ duration: 360 * SECOND, longest: 300 * SECOND },
+        what: "quorum",
+        name: "",
+        times: 2,
+        since: 300 * SECOND,
+        duration: 360 * SECOND,
+        longest: 300 * SECOND,
       },
     ],
   });

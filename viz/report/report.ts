@@ -20,9 +20,9 @@ import {
   cutShort,
   factAt,
   facts,
-  Ledger,
   type Notice,
   phraseOf,
+  ServiceHistory,
   type Span,
   type Timeline,
 } from "../timeline/index.js";
@@ -61,16 +61,16 @@ export function reportOf(timeline: Timeline, context: ReportContext = {}): Repor
   const cut = cutShort(timeline);
   const told = toldFaults(timeline);
   const unobserved = unobservedTime(timeline);
-  const ledger = Ledger.of(timeline);
+  const history = ServiceHistory.of(timeline);
   return {
-    ...(ledger && { service: serviceReport(timeline, ledger) }),
+    ...(history && { service: serviceReport(timeline, history) }),
     ...(cut === null ? {} : { cutShort: cut }),
     log: header.kind,
     path: context.path ?? null,
     scenario: name,
     seed,
     verdict: latest.end?.verdict ?? "incomplete",
-    cluster: ledger === null ? healthOf(timeline) : { state: "unknown", losses: [] },
+    cluster: history === null ? healthOf(timeline) : { state: "unknown", losses: [] },
     problems,
     sum: context.sum ?? (latest.end?.sum || null),
     state: latest.end?.hash || null,
@@ -100,7 +100,7 @@ export function reportOf(timeline: Timeline, context: ReportContext = {}): Repor
       sentence: phraseOf(timeline, factAt(timeline, notice.index)).replace(/^an operator /, ""),
     })),
     ...(timeline.plugins.kinds.length === 0 ? {} : { daemons: daemons.events }),
-    ...(ledger === null ? checksOf(timeline) : { violations: [] }),
+    ...(history === null ? checksOf(timeline) : { violations: [] }),
     ...quietOf(timeline),
     expectations: chronicle.expectations.map((notice) => ({
       ...event(notice),
@@ -186,8 +186,15 @@ function units(timeline: Timeline, missing: readonly string[]): ReportUnit[] {
   const completed = completedUnits(timeline);
   const never = missing.map(
     (unit): ReportUnit => ({
-      ...{ unit, activeOn: [], wanted: true, completed: false, downtime: 0, outages: 0 },
-      ...{ longestOutage: 0, moves: 0, firstActive: null },
+      unit,
+      activeOn: [],
+      wanted: true,
+      completed: false,
+      downtime: 0,
+      outages: 0,
+      longestOutage: 0,
+      moves: 0,
+      firstActive: null,
     }),
   );
   return [...latest.units.values()]

@@ -2,38 +2,43 @@ import type { Micros } from "../../core/kernel/index.js";
 import { counted, listNames, printable, textOf } from "../../core/view/index.js";
 import { servedWords } from "../explain/index.js";
 import { hostsBy, problemsIn, storyOf } from "../incident/index.js";
-import { compareNames, type Ledger, phraseOf, type Timeline } from "../timeline/index.js";
+import { compareNames, phraseOf, type ServiceHistory, type Timeline } from "../timeline/index.js";
 import type { ReportService } from "./data.js";
 import { paragraph, ROWS_MAX, type Toner } from "./layout.js";
 
 /** Returns what the log of an update service says, up to its last record. */
-export function serviceReport(timeline: Timeline, ledger: Ledger): ReportService {
-  const hosts = hostsBy(ledger.hosts(), (host) =>
-    servedWords(ledger, host, Infinity).slice(0, 2).join(", because "),
+export function serviceReport(timeline: Timeline, history: ServiceHistory): ReportService {
+  const hosts = hostsBy(history.hosts(), (host) =>
+    servedWords(history, host, Infinity).slice(0, 2).join(", because "),
   );
   const problems = problemsIn(timeline);
   return {
     answers: (problems.length === 0 ? [null] : problems).map(
       (each) => storyOf(timeline, each).sentence,
     ),
-    rollouts: ledger.rollouts.toReversed().map((rollout) => {
+    rollouts: history.rollouts.toReversed().map((rollout) => {
       const { id, group, version, start, phases } = rollout;
       return {
-        ...{ id, group, version, author: start?.author ?? null, startedAt: start?.at ?? null },
-        ...{ status: phases.at(-1)?.status ?? "", statusAt: phases.at(-1)?.at ?? 0 },
-        counts: ledger.isBlind ? null : ledger.counts(rollout),
+        id,
+        group,
+        version,
+        author: start?.author ?? null,
+        startedAt: start?.at ?? null,
+        status: phases.at(-1)?.status ?? "",
+        statusAt: phases.at(-1)?.at ?? 0,
+        counts: history.isBlind ? null : history.counts(rollout),
       };
     }),
     hosts: hosts.map(([state, some]) => ({
       state,
       names: some.map(({ name }) => name).sort(compareNames),
     })),
-    changes: ledger.changes.toReversed().map((fact) => {
+    changes: history.changes.toReversed().map((fact) => {
       const { seq, at, data } = fact;
       return { seq, at, author: textOf(data, "author"), text: phraseOf(timeline, fact) };
     }),
     notKnown: [
-      ...(ledger.gap === "" ? [] : [ledger.gap]),
+      ...(history.gap === "" ? [] : [history.gap]),
       "how etcd and the units fared, which hosts don't tell an update service",
     ],
   };

@@ -164,8 +164,16 @@ export class Chronicle {
     const { hosts, units, reigns, engines, locks, faults } = this;
     const { violations, expectations, operations, restarts } = this;
     return {
-      ...{ hosts, units, reigns, engines, locks, faults },
-      ...{ violations, expectations, operations, restarts },
+      hosts,
+      units,
+      reigns,
+      engines,
+      locks,
+      faults,
+      violations,
+      expectations,
+      operations,
+      restarts,
       items: this.#items,
       dropped: this.#dropped,
       openLocks: this.#openLocks,

@@ -1,6 +1,6 @@
 import type { Micros } from "../../core/kernel/index.js";
 import { formatDuration } from "../../core/view/index.js";
-import { clockOf, type Indexes, Ledger, type Timeline } from "../timeline/index.js";
+import { clockOf, type Indexes, ServiceHistory, type Timeline } from "../timeline/index.js";
 import type { Matches } from "./filter.js";
 import type { UiState } from "./ui-state.js";
 
@@ -138,6 +138,6 @@ function timeOf(text: string, timeline: Timeline): Micros | null {
 
 /** The name of the selected host; "" without one. */
 export function selectedHost({ host }: UiState, timeline: Timeline): string {
-  const ledger = Ledger.of(timeline);
-  return (ledger?.host(ledger.ids[host] ?? "") ?? timeline.latest.hosts[host])?.name ?? "";
+  const history = ServiceHistory.of(timeline);
+  return (history?.host(history.ids[host] ?? "") ?? timeline.latest.hosts[host])?.name ?? "";
 }

@@ -1,7 +1,7 @@
 import type { Micros } from "../../core/kernel/index.js";
 import { unreachable } from "../../core/kernel/index.js";
 import type { Timeline } from "../timeline/index.js";
-import { Ledger } from "../timeline/index.js";
+import { ServiceHistory } from "../timeline/index.js";
 import { type Matches, parseFilter, quoted } from "./filter.js";
 import { noteAt, toggleBookmark, toggleChanges, writeNote } from "./marks.js";
 import {
@@ -166,7 +166,7 @@ function move(ui: UiState, timeline: Timeline, matches: Matches, by: number): Ui
   if (ui.help) return { ...ui, helpScroll: Math.max(0, ui.helpScroll + by) };
   switch (ui.panel) {
     case "hosts": {
-      const last = (Ledger.of(timeline)?.ids ?? timeline.latest.hosts).length - 1;
+      const last = (ServiceHistory.of(timeline)?.ids ?? timeline.latest.hosts).length - 1;
       return { ...ui, host: Math.max(0, Math.min(last, ui.host + by)), message: "" };
     }
     case "units": {

@@ -20,7 +20,12 @@ function storyOf(...facts: readonly Fact[]) {
   const started = HOSTS.map((host, i): Fact => [host, "etcd.started", { member: ids[i] }]);
   const records = [...started, ...facts].map(
     ([host, kind, data], i): LogRecord => ({
-      ...{ seq: i, at: i * 1_000_000, host, type: "fact", kind, data },
+      seq: i,
+      at: i * 1_000_000,
+      host,
+      type: "fact",
+      kind,
+      data,
       cause: i === 0 ? null : i - 1,
     }),
   );
@@ -41,12 +46,18 @@ const violated = (invariant: string, detail: string, ...hosts: readonly string[]
 
 test("two leaders: the histories of both sides meet in the voter that forgot its vote", () => {
   const story = storyOf(
-    ...[stands("voter-1", 2), counts("voter-1", 1, 2), votes("voter-2", 1, 2)],
-    ...[counts("voter-1", 2, 2), leads("voter-1", 2)],
+    stands("voter-1", 2),
+    counts("voter-1", 1, 2),
+    votes("voter-2", 1, 2),
+    counts("voter-1", 2, 2),
+    leads("voter-1", 2),
     ["voter-2", "host.down", { reason: "power-loss" }],
     ["voter-2", "raft.started", { term: 1 }],
-    ...[stands("voter-3", 2), counts("voter-3", 3, 2), votes("voter-2", 3, 2)],
-    ...[counts("voter-3", 2, 2), leads("voter-3", 2)],
+    stands("voter-3", 2),
+    counts("voter-3", 3, 2),
+    votes("voter-2", 3, 2),
+    counts("voter-3", 2, 2),
+    leads("voter-3", 2),
     violated("raft-election-safety", "two leaders in term 2", "voter-1", "voter-3"),
   );
   expect(story?.sentence).toBe(
@@ -71,7 +82,10 @@ test("a lost entry: the voters had longer logs than the leader that they elected
     return [host, "raft.vote-cast", { request: "MsgVote", from: 3, term: 3, ...logs }];
   };
   const story = storyOf(
-    ...[leads("voter-1", 2), stands("voter-3", 3), voteOf("voter-2", 9), counts("voter-3", 2, 3)],
+    leads("voter-1", 2),
+    stands("voter-3", 3),
+    voteOf("voter-2", 9),
+    counts("voter-3", 2, 3),
     leads("voter-3", 3),
     violated(
       "raft-leader-completeness",
@@ -93,8 +107,10 @@ test("a stale read: somebody knew of a later revision before it began", () => {
     return [host, "client.returned", { call, response: { header: { revision } } }];
   };
   const story = storyOf(
-    ...[asks("app", 1, { op: "kv-put", key: "/k", value: "new" }), gets("app", 1, 5)],
-    ...[asks("reader", 1, { op: "kv-range", key: "/k" }), gets("reader", 1, 4)],
+    asks("app", 1, { op: "kv-put", key: "/k", value: "new" }),
+    gets("app", 1, 5),
+    asks("reader", 1, { op: "kv-range", key: "/k" }),
+    gets("reader", 1, 4),
     violated(
       "etcd-linearizability",
       'no order explains the 2 operations: get("/k") from 5.000 s to 6.000 s returned "old" at ' +
@@ -112,7 +128,8 @@ test("a reboot lock with too many holders, and a unit that runs twice", () => {
     return [host, "lock.semaphore", { semaphore: 0, max: 1, holders }];
   };
   const locked = storyOf(
-    ...[lock("voter-1", "voter-1"), lock("voter-2", "voter-1", "voter-2")],
+    lock("voter-1", "voter-1"),
+    lock("voter-2", "voter-1", "voter-2"),
     violated("reboot-lock-bound", "2 hosts hold the reboot lock, whose maximum is 1", "voter-2"),
   );
   expect(locked?.sentence).toBe(

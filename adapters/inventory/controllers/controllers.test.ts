@@ -96,7 +96,9 @@ test("custom pools come between master and worker, and old nodes first", () => {
 
 test("a Plan without concurrency picks no node, and one without drain doesn't drain", () => {
   const plan = (name: string, spec: object) => ({
-    ...{ apiVersion: "upgrade.cattle.io/v1", kind: "Plan", metadata: { name } },
+    apiVersion: "upgrade.cattle.io/v1",
+    kind: "Plan",
+    metadata: { name },
     spec: { nodeSelector: {}, ...spec },
   });
   const agent = { concurrency: 2, prepare: { args: ["prepare", "server"] } };

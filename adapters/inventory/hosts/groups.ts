@@ -115,7 +115,9 @@ export class Groups {
         return [];
       }
       return {
-        ...{ name, spot, address: text("ansible_host", "ansible_ssh_host", "orrery_address") },
+        name,
+        spot,
+        address: text("ansible_host", "ansible_ssh_host", "orrery_address"),
         user: text("ansible_user", "ansible_ssh_user"),
         port: text("ansible_port", "ansible_ssh_port"),
         groups: members.flatMap(([group, hosts]) => (hosts.has(name) ? group : [])),

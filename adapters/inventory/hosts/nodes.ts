@@ -44,8 +44,12 @@ function hostOf(node: Field): Written {
     agents.push({ name: "kured", state: "reboot in progress", ...agent });
   }
   return {
-    ...{ name, address: best?.get("address").text() ?? name, user: "", port: "" },
-    ...{ groups: groups.sort(), spot: node.get("metadata", "name").spot },
+    name,
+    address: best?.get("address").text() ?? name,
+    user: "",
+    port: "",
+    groups: groups.sort(),
+    spot: node.get("metadata", "name").spot,
     ...(agents.length > 0 && { agents }),
     ...(isSet("reboot-needed") && { needsReboot: true }),
   };

@@ -120,7 +120,10 @@ export class KubernetesReader {
       return { node, image, isPaused, sizes, spot };
     });
     return {
-      ...{ hosts: describeNodes(nodes, labelKeys), pods, budgets, kubernetes },
+      hosts: describeNodes(nodes, labelKeys),
+      pods,
+      budgets,
+      kubernetes,
       leftOut: [...this.#leftOut.lines(), ...(nodes.length === 0 ? [] : this.#strays(problems))],
       ...(gpu === null ? {} : { gpu }),
     };

@@ -10,8 +10,19 @@ import { OSTREE, RAUC, UPDATE_ENGINE, ZINCATI } from "./updaters.js";
 
 /** The programs whose messages Orrery knows. If several have the tag of an entry, the first with a matching row decides. */
 export const PROGRAMS: readonly Program[] = [
-  ...[SYSTEMD, LOGIND, JOURNALD, KERNEL, UPDATE_ENGINE, LOCKSMITHD, ZINCATI, OSTREE, RAUC],
-  ...[ETCD, KURED, FLEETD, KUBELET],
+  SYSTEMD,
+  LOGIND,
+  JOURNALD,
+  KERNEL,
+  UPDATE_ENGINE,
+  LOCKSMITHD,
+  ZINCATI,
+  OSTREE,
+  RAUC,
+  ETCD,
+  KURED,
+  FLEETD,
+  KUBELET,
   // It has all tags, and so comes last.
   ANY_PROGRAM,
 ];

@@ -21,8 +21,11 @@ part cgpt cgpt show "$(rootdev -s -d /usr 2>/dev/null)"`,
     const booted = /\d+$/.exec(look.text("rootdev"))?.[0];
     const partitions = [...look.text("cgpt").matchAll(PARTITION)].map(
       ([, number, name = "", priority, tries, successful]) => ({
-        ...{ name, isBooted: number === booted, priority: Number(priority) },
-        ...{ hasTries: tries !== "0", isGood: successful !== "0" },
+        name,
+        isBooted: number === booted,
+        priority: Number(priority),
+        hasTries: tries !== "0",
+        isGood: successful !== "0",
       }),
     );
     if (!partitions.some(({ isBooted }) => isBooted)) {

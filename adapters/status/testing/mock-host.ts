@@ -34,13 +34,17 @@ export function lookAt({ files = {}, programs = {}, units = {} }: MockHost): str
   };
   const shown = Object.entries(units).map(([name, text]) => `Id=${name}\n${text}`);
   const all = {
-    ...{ id: "echo 0", date: `echo ${NOW}`, uname: "echo 6.1.0-9-amd64" },
+    id: "echo 0",
+    date: `echo ${NOW}`,
+    uname: "echo 6.1.0-9-amd64",
     systemctl: `case $1 in show) ${prints(["Id=x\nLoadState=not-found", ...shown].join("\n\n"))}\n;; is-system-running) echo running;; esac`,
     ...programs,
   };
   const usual = {
-    ...{ "proc/sys/kernel/random/boot_id": "boot\n", "proc/uptime": "90000.25 1.0\n" },
-    ...{ "etc/machine-id": "machine\n", "etc/os-release": 'ID=os\nVERSION_ID="1"\n' },
+    "proc/sys/kernel/random/boot_id": "boot\n",
+    "proc/uptime": "90000.25 1.0\n",
+    "etc/machine-id": "machine\n",
+    "etc/os-release": 'ID=os\nVERSION_ID="1"\n',
   };
   try {
     for (const [path, text] of Object.entries({ ...usual, ...files })) put(path, text);

@@ -1,5 +1,5 @@
 import { Argument, Command } from "commander";
-import { scenarioNames } from "../scenarios.js";
+import { scenarioNames } from "../../input/scenarios.js";
 import { bashScript } from "./bash.js";
 import { fishScript } from "./fish.js";
 import { treeOf } from "./tree.js";

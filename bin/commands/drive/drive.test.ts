@@ -32,7 +32,7 @@ import {
   writeTargetState,
 } from "../../../core/fleet/index.js";
 import { SECOND } from "../../../core/kernel/index.js";
-import { openSegments } from "../recording.js";
+import { openSegments } from "../../flags/recording.js";
 import { DriveOutcome } from "./outcome.js";
 import { isRoutine } from "./routine.js";
 

@@ -26,10 +26,10 @@ import {
   type TlsFlags,
   tlsOptions,
   type UserFlag,
-} from "../live-flags.js";
-import { declareOutputs } from "../output/index.js";
-import { openSegments, type Rotation } from "../recording.js";
-import { readSsh, type SshFlags, sshOptions } from "../ssh-flags.js";
+} from "../../flags/live.js";
+import { openSegments, type Rotation } from "../../flags/recording.js";
+import { readSsh, type SshFlags, sshOptions } from "../../flags/ssh.js";
+import { declareOutputs } from "../../output/index.js";
 import { readHosts, readMetadata } from "./flags.js";
 import { probeV2 } from "./probe.js";
 import { isRoutine } from "./routine.js";

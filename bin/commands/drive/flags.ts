@@ -4,7 +4,7 @@ import {
   readDestination,
   type SshDestination,
 } from "../../../adapters/ssh/index.js";
-import { refuse } from "../live-flags.js";
+import { refuse } from "../../flags/live.js";
 
 /** Reads hosts written as `[NAME=][ssh://][USER@]HOST[:PORT]`. @throws FlagError, also if a host is given twice */
 export function readHosts(texts: readonly string[], openSsh: OpenSshOptions): OpenSshHost[] {

@@ -1,7 +1,7 @@
 import type { EtcdV2Client } from "../../../adapters/etcd/index.js";
 import type { V2Node } from "../../../core/etcd/index.js";
 import { SECOND } from "../../../core/kernel/index.js";
-import { refuse } from "../live-flags.js";
+import { refuse } from "../../flags/live.js";
 
 /** Reads fleet's registry; null if etcd has none yet. @throws FlagError if etcd has no v2 API */
 export async function probeV2(

@@ -11,7 +11,7 @@ import {
 } from "../../../sim/scenario/index.js";
 import { type Problem, storyOf } from "../../../viz/incident/index.js";
 import { facts, phraseOf, type Timeline } from "../../../viz/timeline/index.js";
-import { withSafeguard } from "../shared.js";
+import { withSafeguard } from "../../flags/scenario.js";
 
 /** A run with one thing changed. */
 export interface Alternative {
@@ -26,8 +26,15 @@ export interface Alternative {
 
 /** Safeguards that are tried, as `--safeguard` has them. */
 const TRIED = [
-  ...["reboot_health_gate", "quorum_gate", "mark_good_gate", "remove_before_add"],
-  ...["pre_vote", "check_quorum", "max_reboots=1", "fleet_profile=fixed", "update_profile=fixed"],
+  "reboot_health_gate",
+  "quorum_gate",
+  "mark_good_gate",
+  "remove_before_add",
+  "pre_vote",
+  "check_quorum",
+  "max_reboots=1",
+  "fleet_profile=fixed",
+  "update_profile=fixed",
 ];
 
 /** Faults and actions that are left out, one at a time. */

@@ -1,4 +1,4 @@
-import { type DataFlags, printData } from "../data.js";
+import { type DataFlags, printData } from "../../terminal/data.js";
 
 /** How an answer of `orrery explain` is printed. */
 export interface AnswerFlags extends DataFlags {

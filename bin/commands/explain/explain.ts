@@ -4,22 +4,8 @@ import { isServiceLog } from "../../../core/view/index.js";
 import { createSimulation, runHeader } from "../../../sim/campaign/index.js";
 import { explainHost } from "../../../viz/explain/index.js";
 import { chainOf, isImported, storyOfUnit, unitNames } from "../../../viz/incident/index.js";
-import { clockOf, cutShort, Ledger, Timeline } from "../../../viz/timeline/index.js";
-import { formatOption } from "../data.js";
-import { fileKind } from "../file-kind.js";
-import {
-  openRealLogs,
-  orStandardInput,
-  REAL_LOG_FLAGS,
-  realLogOptions,
-} from "../import/real-logs.js";
-import { commandLine } from "../invocation.js";
-import { readDurationFlag } from "../live-flags.js";
-import { loadCodeOf } from "../log-code.js";
-import { checkLog, openLogFile } from "../open-log.js";
-import { openServiceLog } from "../open-service.js";
-import { readTimeline } from "../open-timeline.js";
-import { declareOutputs, statusOf } from "../output/index.js";
+import { clockOf, cutShort, ServiceHistory, Timeline } from "../../../viz/timeline/index.js";
+import { readDurationFlag } from "../../flags/live.js";
 import {
   choosePlan,
   openScenario,
@@ -29,7 +15,21 @@ import {
   SEED_MAX,
   scenarioOptions,
   wholeNumber,
-} from "../shared.js";
+} from "../../flags/scenario.js";
+import { fileKind } from "../../input/file-kind.js";
+import { loadCodeOf } from "../../input/log-code.js";
+import { checkLog, openLogFile } from "../../input/open-log.js";
+import { openServiceLog } from "../../input/open-service.js";
+import { readTimeline } from "../../input/open-timeline.js";
+import { declareOutputs, statusOf } from "../../output/index.js";
+import { formatOption } from "../../terminal/data.js";
+import { commandLine } from "../../terminal/invocation.js";
+import {
+  openRealLogs,
+  orStandardInput,
+  REAL_LOG_FLAGS,
+  realLogOptions,
+} from "../import/real-logs.js";
 import { type AnswerFlags, printAnswer } from "./answer.js";
 import { explainCluster, jsonOfHost, type WhatIfFlags } from "./cluster.js";
 import { hostNamed, type Place, parsePlace, some, wrongArgument } from "./place.js";
@@ -125,17 +125,17 @@ async function explain(
   const flags = cut === null ? options : { ...options, cutShort: cut };
   if (cut !== null && flags.json !== true) console.log(`${cut}\n`);
   if (flags.whatIf === true) await loadCodeOf(timeline.header, path);
-  const ledger = Ledger.of(timeline);
+  const history = ServiceHistory.of(timeline);
   // Its lists come from the report, whose pictures take long to load.
-  const served = ledger && (await import("./service.js"));
+  const served = history && (await import("./service.js"));
   if (seq !== null) explainRecord(timeline, path, seq, flags);
-  else if (ledger !== null && isWhole && flags.json !== true)
-    served?.explainService(timeline, ledger);
+  else if (history !== null && isWhole && flags.json !== true)
+    served?.explainService(timeline, history);
   else if (target === undefined) explainCluster(timeline, path, at, flags);
   else if (target.startsWith("unit/")) explainUnit(timeline, target, flags);
   else {
     const names = timeline.latest.hosts.map(({ name }) => name);
-    const host = (ledger && served?.servedHostNamed(ledger, target)) ?? hostNamed(target, names);
+    const host = (history && served?.servedHostNamed(history, target)) ?? hostNamed(target, names);
     const why = explainHost(timeline, host, at ?? timeline.duration);
     if (why !== null && flags.json === true) printAnswer(jsonOfHost(why), flags);
     else if (why !== null) printHost(timeline, why);

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { parseTime } from "../../../core/view/index.js";
-import { refuse } from "../shared.js";
+import { refuse } from "../../flags/scenario.js";
 
 /** What is explained, and when. */
 export interface Place {

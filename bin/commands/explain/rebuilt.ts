@@ -1,8 +1,8 @@
+import { type Rebuilt, rebuild } from "../../../adapters/rebuild/index.js";
 import { formatDuration, printable } from "../../../core/view/index.js";
-import { type Rebuilt, rebuild } from "../../../property-tests/rebuild/index.js";
 import type { Problem } from "../../../viz/incident/index.js";
 import type { Timeline } from "../../../viz/timeline/index.js";
-import { saveOutput } from "../output/index.js";
+import { saveOutput } from "../../output/index.js";
 import { printOutcomes } from "./what-if.js";
 
 /** Flags of `orrery explain` for real logs. */

@@ -1,7 +1,7 @@
 import { printable } from "../../../core/view/index.js";
 import { problemsIn, storyOf } from "../../../viz/incident/index.js";
 import { serviceLines, serviceReport } from "../../../viz/report/index.js";
-import { clockOf, type Ledger, type Timeline } from "../../../viz/timeline/index.js";
+import { clockOf, type ServiceHistory, type Timeline } from "../../../viz/timeline/index.js";
 import { hostNamed, some, wrongArgument } from "./place.js";
 import { printStory } from "./print.js";
 
@@ -9,8 +9,8 @@ import { printStory } from "./print.js";
 const ROWS_MAX = 5;
 
 /** Prints the worst problem of an update service, and then its rollouts, hosts and latest changes. */
-export function explainService(timeline: Timeline, ledger: Ledger): void {
-  const service = serviceReport(timeline, ledger);
+export function explainService(timeline: Timeline, history: ServiceHistory): void {
+  const service = serviceReport(timeline, history);
   // The steps say how the problem ended.
   printStory(timeline, {
     ...storyOf(timeline),
@@ -31,10 +31,10 @@ export function explainService(timeline: Timeline, ledger: Ledger): void {
 }
 
 /** Returns the id of the host that an argument names by id or alias. A reinstalled host has its alias under a new id. */
-export function servedHostNamed(ledger: Ledger, target: string): string {
+export function servedHostNamed(history: ServiceHistory, target: string): string {
   const name = target.replace(/^host\//, "");
-  if (ledger.histories.has(name)) return name;
-  const all = ledger.ids.flatMap((id) => ledger.host(id) ?? []);
+  if (history.histories.has(name)) return name;
+  const all = history.ids.flatMap((id) => history.host(id) ?? []);
   const named = all.filter((host) => host.name === name);
   const present = named.filter(({ isGone }) => !isGone).map(({ id }) => id);
   if (present.length > 1)

@@ -10,7 +10,7 @@ import {
   validateOptions,
   validateUnitName,
 } from "../../../core/fleet/index.js";
-import { readInput } from "../input-file.js";
+import { readInput } from "../../input/input-file.js";
 import { unitName, withType } from "./names.js";
 import { type Voice, waitForState } from "./wait.js";
 

@@ -2,7 +2,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { PassThrough } from "node:stream";
 import { afterAll, afterEach, beforeAll, expect, test, vi } from "vitest";
-import { printableStream } from "../terminal-text.js";
+import { printableStream } from "../../../adapters/terminal/text.js";
 import { fleetCommand } from "./fleet.js";
 
 const TEXT = "a\x1b]0;title\x07\x9b2J\u202eb";

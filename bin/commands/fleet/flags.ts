@@ -2,7 +2,7 @@ import { type Command, Option } from "commander";
 import type { TlsFiles } from "../../../adapters/etcd/index.js";
 import type { FleetClient } from "../../../adapters/fleet/index.js";
 import { FLEET_DEFAULTS } from "../../../core/fleet/index.js";
-import { readTls, refuse } from "../live-flags.js";
+import { readTls, refuse } from "../../flags/live.js";
 import type { Voice } from "./wait.js";
 
 /** Flags to select the fleet and the connection, shared by `orrery fleet` and its commands. */

@@ -11,6 +11,7 @@ import {
   Unreachable,
 } from "../../../adapters/fleet/index.js";
 import { reservePorts } from "../../../adapters/serve/index.js";
+import { ServedCluster, withoutEnd } from "../../../adapters/served/cluster.js";
 import { INVARIANTS } from "../../../core/cluster/index.js";
 import {
   type ApiMachine,
@@ -22,7 +23,6 @@ import {
 import type { LogRecord } from "../../../core/kernel/index.js";
 import { loadScenario, NO_FAULTS } from "../../../sim/index.js";
 import { servedAgain } from "../../testing/again.js";
-import { ServedCluster, withoutEnd } from "../serve/cluster.js";
 import { explanationText, pictureThroughApi } from "./explain.js";
 import type { FleetContext } from "./flags.js";
 import { journal } from "./journal.js";
@@ -117,15 +117,28 @@ describe("a list", () => {
         UNIT_FILE_COLUMNS[name]?.(of, false, known),
       );
     expect(cells(unit("[Unit]\nDescription=some description\n"))).toEqual([
-      ...["foo.service", "a0f275d", "some description", "-", "-", "-", "false"],
+      "foo.service",
+      "a0f275d",
+      "some description",
+      "-",
+      "-",
+      "-",
+      "false",
     ]);
     expect(cells(unit(""))[1]).toBe("da39a3e");
     const placed = { desiredState: "launched", currentState: "loaded", machine: id } as const;
     expect(cells(unit("[Service]\n", placed)).slice(2)).toEqual([
-      ...["-", "launched", "loaded", "25f04598.../10.0.0.1", "false"],
+      "-",
+      "launched",
+      "loaded",
+      "25f04598.../10.0.0.1",
+      "false",
     ]);
     expect(cells(unit("[X-Fleet]\nGlobal=yes\n", placed)).slice(3)).toEqual([
-      ...["launched", "-", "global", "true"],
+      "launched",
+      "-",
+      "global",
+      "true",
     ]);
   });
 

@@ -1,8 +1,8 @@
 import { Command, Option } from "commander";
 import { FleetApiError, FleetClient, Unreachable } from "../../../adapters/fleet/index.js";
-import { guarded } from "../live-flags.js";
-import { wholeNumber } from "../shared.js";
-import { printableJson, printableLines } from "../terminal-text.js";
+import { printableJson, printableLines } from "../../../adapters/terminal/index.js";
+import { guarded } from "../../flags/live.js";
+import { wholeNumber } from "../../flags/scenario.js";
 import { fdForward } from "./fd-forward.js";
 import { type FleetContext, type FleetFlags, withFleetFlags } from "./flags.js";
 import { type JournalFlags, journal } from "./journal.js";

@@ -42,8 +42,14 @@ export async function journal(
   }
   const words = [
     ...(sudo === true ? ["sudo"] : []),
-    ...["journalctl", "--unit", name, "--no-pager", "-n", String(lines)],
-    ...["--output", flags.json === true ? "json" : output],
+    "journalctl",
+    "--unit",
+    name,
+    "--no-pager",
+    "-n",
+    String(lines),
+    "--output",
+    flags.json === true ? "json" : output,
     ...(follow === true ? ["-f"] : []),
   ];
   if (flags.json !== true || follow === true) {

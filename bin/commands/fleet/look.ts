@@ -1,4 +1,5 @@
 import { type FleetTransport, Unreachable } from "../../../adapters/fleet/index.js";
+import { printableLines } from "../../../adapters/terminal/index.js";
 import {
   BROKEN,
   explainUnit,
@@ -7,7 +8,6 @@ import {
   type UnitExplanation,
   unitText,
 } from "../../../core/fleet/index.js";
-import { printableLines } from "../terminal-text.js";
 import { causesOf } from "./causes.js";
 import { explanationText, pictureThroughApi } from "./explain.js";
 import { type FleetContext, keyPrefix } from "./flags.js";

@@ -1,4 +1,10 @@
 import { type FleetTransport, Unreachable } from "../../../adapters/fleet/index.js";
+import {
+  answerExtension,
+  clockOf,
+  isServing,
+  UnitJournal,
+} from "../../../adapters/served/index.js";
 import type { ClientReply, EtcdReply } from "../../../core/etcd/index.js";
 import type { FleetHttpResponse } from "../../../core/fleet/index.js";
 import type { Packet } from "../../../core/host/index.js";
@@ -6,9 +12,6 @@ import { MILLISECOND, MINUTE, type Micros, SECOND } from "../../../core/kernel/i
 import { formatTime } from "../../../core/view/index.js";
 import type { FaultPlan, Scenario } from "../../../sim/scenario/index.js";
 import { Simulation } from "../../../sim/simulation/index.js";
-import { answerExtension } from "../serve/fleet.js";
-import { isServing } from "../serve/world.js";
-import { clockOf, UnitJournal } from "../unit-journal.js";
 
 /** The run whose fleet is used. */
 export interface SimulatedFleetOptions {

@@ -14,8 +14,8 @@ import {
 } from "../../../adapters/ssh/index.js";
 import type { ApiMachine } from "../../../core/fleet/index.js";
 import { printable } from "../../../core/view/index.js";
-import { readFileFlag, refuse } from "../live-flags.js";
-import { isLocked } from "../ssh-flags.js";
+import { readFileFlag, refuse } from "../../flags/live.js";
+import { isLocked } from "../../flags/ssh.js";
 import { type FleetFlags, given, readSeconds, readStrict } from "./flags.js";
 
 /** Cannot reach the fleet, because the SSH tunnel host is unreachable. */

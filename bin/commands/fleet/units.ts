@@ -5,7 +5,7 @@ import {
   type JobState,
   type Reason,
 } from "../../../core/fleet/index.js";
-import { commandLine } from "../invocation.js";
+import { commandLine } from "../../terminal/invocation.js";
 import { CommandFailure, type CreatingCommand, createUnits } from "./create.js";
 import { explanationText, pictureThroughApi } from "./explain.js";
 import { isGlobalFile, unitName } from "./names.js";

@@ -4,8 +4,8 @@ import type { Imported } from "../../../adapters/logs/index.js";
 import { LogEncoder } from "../../../core/kernel/index.js";
 import { counted, printable } from "../../../core/view/index.js";
 import { clockOf } from "../../../viz/timeline/index.js";
-import { commandLine } from "../invocation.js";
-import { declareOutputs, saveOutput, standardStream } from "../output/index.js";
+import { declareOutputs, saveOutput, standardStream } from "../../output/index.js";
+import { commandLine } from "../../terminal/invocation.js";
 import { importRealLogs, orStandardInput, realLogOptions } from "./real-logs.js";
 
 interface ImportFlags {

@@ -5,11 +5,11 @@ import { startOfFile } from "../../../adapters/logfile/index.js";
 import type { Imported, ImportOrigin, Skipped } from "../../../adapters/logs/index.js";
 import type { Diagnostic } from "../../../core/kernel/index.js";
 import { counted, printable } from "../../../core/view/index.js";
-import { fileKind } from "../file-kind.js";
-import { checkLog, openLogFile } from "../open-log.js";
-import { statusOf } from "../output/index.js";
-import { scenarioNames } from "../scenarios.js";
-import { collect, refuse } from "../shared.js";
+import { collect, refuse } from "../../flags/scenario.js";
+import { fileKind } from "../../input/file-kind.js";
+import { checkLog, openLogFile } from "../../input/open-log.js";
+import { scenarioNames } from "../../input/scenarios.js";
+import { statusOf } from "../../output/index.js";
 
 /** Flags of the commands that read real logs. */
 export interface RealLogFlags {

@@ -2,10 +2,10 @@ import { basename, dirname, isAbsolute, join, relative, resolve, sep } from "nod
 import { createInterface, type Interface } from "node:readline/promises";
 import { Command, InvalidArgumentError, Option } from "commander";
 import { quoteWord } from "../../../core/shell/index.js";
-import { commandLine } from "../invocation.js";
-import { declareOutputs, isStream, saveOutput } from "../output/index.js";
-import { PACKAGE_FOLDER } from "../package.js";
-import { refuse, wholeNumber } from "../shared.js";
+import { refuse, wholeNumber } from "../../flags/scenario.js";
+import { declareOutputs, isStream, saveOutput } from "../../output/index.js";
+import { commandLine } from "../../terminal/invocation.js";
+import { PACKAGE_FOLDER } from "../../terminal/package.js";
 import { type Answers, FAULTS, SYSTEMS, scenarioText } from "./template.js";
 
 /** Larger clusters take minutes to simulate. */

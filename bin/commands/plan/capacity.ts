@@ -1,9 +1,9 @@
 import { Command, Option } from "commander";
 import { PACKINGS } from "../../../core/capacity/index.js";
-import { formatOption } from "../data.js";
-import { declareOutputs } from "../output/index.js";
-import { type CapacityFlags, manifestPath, planCapacity } from "../plan-capacity.js";
-import { wholeNumber } from "../shared.js";
+import { wholeNumber } from "../../flags/scenario.js";
+import { declareOutputs } from "../../output/index.js";
+import { formatOption } from "../../terminal/data.js";
+import { type CapacityFlags, manifestPath, planCapacity } from "./capacity-answer.js";
 import { type InventoryFlags, inventoryOptions, openInventory, originRows } from "./inventory.js";
 
 /** `orrery plan capacity INVENTORY`. */

@@ -9,9 +9,9 @@ import {
 } from "../../../core/kubernetes/index.js";
 import { nearest } from "../../../sim/scenario/index.js";
 import { drainPage, drainText } from "../../../viz/plan/index.js";
-import { type DataFlags, dataText, formatOption } from "../data.js";
-import { declareOutputs, saveOutput } from "../output/index.js";
-import { EXIT, refuse } from "../shared.js";
+import { EXIT, refuse } from "../../flags/scenario.js";
+import { declareOutputs, saveOutput } from "../../output/index.js";
+import { type DataFlags, dataText, formatOption } from "../../terminal/data.js";
 import { type InventoryFlags, inventoryOptions, openInventory, originRows } from "./inventory.js";
 
 interface DrainFlags extends DataFlags, InventoryFlags {

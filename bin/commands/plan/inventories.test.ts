@@ -4,7 +4,7 @@ import { dirname, join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { listCluster, readInventories, readInventory } from "../../../adapters/inventory/index.js";
 import type { CapacityForecast, Inventory } from "../../../core/capacity/index.js";
-import { type CapacityFlags, manifestPath, planCapacity } from "../plan-capacity.js";
+import { type CapacityFlags, manifestPath, planCapacity } from "./capacity-answer.js";
 import { openInventory, originRows } from "./inventory.js";
 
 const top = mkdtempSync(join(tmpdir(), "orrery-inventories-"));
@@ -20,7 +20,9 @@ function save(name: string, content: string | object): string {
 const HOSTNAME = "kubernetes.io/hostname";
 const list = (...items: object[]): object => ({ apiVersion: "v1", kind: "List", items });
 const node = (name: string, spec = {}): object => ({
-  ...{ apiVersion: "v1", kind: "Node", spec },
+  apiVersion: "v1",
+  kind: "Node",
+  spec,
   metadata: { name, labels: { [HOSTNAME]: name } },
   status: { allocatable: { cpu: "4", memory: "8Gi", pods: "110" } },
 });
@@ -29,11 +31,14 @@ const cores = (cpu: number): object => ({
 });
 const OWNED = { ownerReferences: [{ kind: "ReplicaSet", name: "web", controller: true }] };
 const pod = (name: string, nodeName: string, spec = cores(1), more: object = OWNED): object => ({
-  ...{ apiVersion: "v1", kind: "Pod", spec: { nodeName, ...spec } },
+  apiVersion: "v1",
+  kind: "Pod",
+  spec: { nodeName, ...spec },
   metadata: { name, namespace: "shop", labels: { app: "web" }, ...more },
 });
 const budget = (name: string): object => ({
-  ...{ apiVersion: "policy/v1", kind: "PodDisruptionBudget" },
+  apiVersion: "policy/v1",
+  kind: "PodDisruptionBudget",
   metadata: { name, namespace: "shop" },
   spec: { maxUnavailable: 1, selector: { matchLabels: { app: "web" } } },
 });
@@ -172,7 +177,9 @@ describe("plan capacity --fit FILE", () => {
   const cluster = [node("a"), node("b"), tainted, pod("web-1", "a", cores(3))];
   const deployment = (spec: object): string =>
     save("new.yaml", {
-      ...{ apiVersion: "apps/v1", kind: "Deployment", metadata: { name: "new" } },
+      apiVersion: "apps/v1",
+      kind: "Deployment",
+      metadata: { name: "new" },
       spec: { template: { metadata: { labels: { app: "new" } }, spec: { ...cores(2), ...spec } } },
     });
 

@@ -12,9 +12,16 @@ import {
 import type { Doubt } from "../../../core/capacity/index.js";
 import type { Diagnostic } from "../../../core/kernel/index.js";
 import { unreadable } from "../../../sim/scenario/index.js";
-import { FileTooLarge, isWhole, readInput, readParts, readRest, readStart } from "../input-file.js";
-import { keepInput } from "../output/index.js";
-import { refuse } from "../shared.js";
+import { refuse } from "../../flags/scenario.js";
+import {
+  FileTooLarge,
+  isWhole,
+  readInput,
+  readParts,
+  readRest,
+  readStart,
+} from "../../input/input-file.js";
+import { keepInput } from "../../output/index.js";
 
 export const nameOf = (path: string): string => (path === "-" ? "standard input" : path);
 

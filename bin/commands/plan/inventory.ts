@@ -7,8 +7,8 @@ import {
 } from "../../../adapters/inventory/index.js";
 import { quoteWord } from "../../../core/shell/index.js";
 import { parseScenario } from "../../../sim/scenario/index.js";
-import { packageVersion } from "../package.js";
-import { accept, refuse } from "../shared.js";
+import { accept, refuse } from "../../flags/scenario.js";
+import { packageVersion } from "../../terminal/package.js";
 import { filesOf, nameOf, wholeFile } from "./inventory-files.js";
 
 /** Values of the options that {@link inventoryOptions} adds. */
@@ -76,7 +76,9 @@ export function openInventory(
     refuseFlag("- twice", "one reader of standard input", "Save one of them as a file.");
   }
   const options = {
-    ...{ file: inventoryName(all, flags), as, columns },
+    file: inventoryName(all, flags),
+    as,
+    columns,
     workload: workload === undefined ? undefined : wholeFile(workload),
     scenario: (text: string, file: string) => parseScenario(text, { file }),
   };

@@ -11,7 +11,7 @@ import type { Micros } from "../../../core/kernel/index.js";
 import { UTC_TABLE } from "../../../core/update/index.js";
 import { HORIZON, type RolloutRequest } from "../../../sim/plan/index.js";
 import { parsePolicyFile, readText, zoneTable } from "../../../sim/scenario/index.js";
-import { accept } from "../shared.js";
+import { accept } from "../../flags/scenario.js";
 
 /** A policy and its name in reports. */
 export interface NamedPolicy extends Pick<RolloutRequest, "policy" | "controller" | "doubts"> {

@@ -21,10 +21,10 @@ import {
   YEARS,
 } from "../../../sim/scenario/index.js";
 import { rolloutPage, rolloutText } from "../../../viz/plan/index.js";
-import { type DataFlags, formatOption, printData } from "../data.js";
-import { declareOutputs, saveOutput } from "../output/index.js";
-import { packageVersion } from "../package.js";
-import { EXIT, SEED_MAX, wholeNumber } from "../shared.js";
+import { EXIT, SEED_MAX, wholeNumber } from "../../flags/scenario.js";
+import { declareOutputs, saveOutput } from "../../output/index.js";
+import { type DataFlags, formatOption, printData } from "../../terminal/data.js";
+import { packageVersion } from "../../terminal/package.js";
 import {
   type InventoryFlags,
   inventoryName,

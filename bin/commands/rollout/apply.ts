@@ -10,8 +10,8 @@ import {
   type RolloutFact,
   rolloutDriver,
 } from "../../../core/rollout/index.js";
-import { Interruption } from "../interruption.js";
-import { openRecording, type Recording } from "../recording.js";
+import { openRecording, type Recording } from "../../flags/recording.js";
+import { Interruption } from "../../terminal/interruption.js";
 import { imageName } from "./image.js";
 import type { RolloutPage } from "./page.js";
 import { exitCodeOf, printEnd, printFact } from "./text.js";

@@ -1,9 +1,9 @@
 import type { DrainVerdict } from "../../../core/kubernetes/index.js";
-import type { DrainPolicy, Preview, Sight } from "../../../core/rollout/index.js";
+import type { DrainPolicy, HostLook, Preview } from "../../../core/rollout/index.js";
 import type { SurveyedNode } from "../../../core/status/index.js";
 import { counted, formatDuration, printable } from "../../../core/view/index.js";
-import { refuse } from "../live-flags.js";
-import { surveyNodes } from "../nodes.js";
+import { refuse } from "../../flags/live.js";
+import { surveyNodes } from "../../flags/nodes.js";
 import { printJson } from "./text.js";
 
 type Drain = SurveyedNode & { readonly host: string };
@@ -11,10 +11,10 @@ type Drain = SurveyedNode & { readonly host: string };
 /** Returns the nodes of the hosts. @throws FlagError if one is unknown, or if the context is that of another cluster */
 export async function forecastDrains(
   context: string,
-  sights: readonly Sight[],
+  looks: readonly HostLook[],
   { force, deleteEmptyDirData }: DrainPolicy,
 ): Promise<Map<string, SurveyedNode>> {
-  const readings = sights.map(({ reading }) => reading);
+  const readings = looks.map(({ reading }) => reading);
   const nodes = await surveyNodes(context, readings, { force, deleteEmptyDirData });
   const advice = "Nothing was changed. Check what kubectl get nodes shows with this context";
   for (const [host, { error }] of nodes) {

@@ -1,9 +1,9 @@
 import { openLog } from "../../../adapters/logfile/index.js";
 import type { PolicyTimes } from "../../../sim/scenario/index.js";
 import { durationsOfRollout, type KnownDurations } from "../../../sim/twin/index.js";
-import { refuse } from "../live-flags.js";
-import { openLogFile } from "../open-log.js";
-import { statusOf } from "../output/index.js";
+import { refuse } from "../../flags/live.js";
+import { openLogFile } from "../../input/open-log.js";
+import { statusOf } from "../../output/index.js";
 
 /**
  * The durations for a rehearsal: from the log of `--durations`, else from the policy's `times`, else from the log that

@@ -1,9 +1,9 @@
 import { createHash } from "node:crypto";
 import { createReadStream, existsSync, statSync } from "node:fs";
 import { BACKENDS, type Image } from "../../../adapters/rollout/index.js";
-import type { Preview, Sight } from "../../../core/rollout/index.js";
-import { refuse } from "../live-flags.js";
-import { keepInput } from "../output/index.js";
+import type { HostLook, Preview } from "../../../core/rollout/index.js";
+import { refuse } from "../../flags/live.js";
+import { keepInput } from "../../output/index.js";
 
 /** A URL, or an image in a registry with its tag or digest, perhaps after a transport of ostree. */
 const REFERENCE = /^(?:https?:\/\/\S+|\w[\w.:/-]*(?::[\w.-]+|@sha256:[0-9a-f]{64}))$/;
@@ -36,12 +36,12 @@ export async function readImage(
 const WORDS = { file: "a file", reference: "a URL or reference", none: "no --image" } as const;
 
 /** Refuses an image that a host which needs it can't install. @throws FlagError */
-export function checkImage(image: Image | null, sights: readonly Sight[], steps: Preview): void {
+export function checkImage(image: Image | null, looks: readonly HostLook[], steps: Preview): void {
   if (steps.ended !== null) return;
   const done = new Set(
     steps.hosts.filter(({ standing }) => standing === "done").map(({ host }) => host),
   );
-  for (const { name, status } of sights.map(({ reading }) => reading)) {
+  for (const { name, status } of looks.map(({ reading }) => reading)) {
     const images = status === null || done.has(name) ? undefined : BACKENDS[status.system]?.images;
     if (images === undefined || images.includes(image?.kind ?? null)) continue;
     const expected = `${images.map((kind) => WORDS[kind ?? "none"]).join(" or ")}, because ${name} has ${status?.system}`;

@@ -6,8 +6,8 @@ import type { Micros } from "../../../core/kernel/index.js";
 import type { RolloutConfig, RolloutStimulus, rolloutDriver } from "../../../core/rollout/index.js";
 import type { ChangeResult, Refusal } from "../../../core/update-server/index.js";
 import { bandOf, type Rehearsal } from "../../../sim/twin/index.js";
-import { Interruption } from "../interruption.js";
-import { openDashboard, type WebFlags } from "../web/flags.js";
+import { openDashboard, type WebFlags } from "../../flags/web.js";
+import { Interruption } from "../../terminal/interruption.js";
 
 /** An open page asks again within this time. */
 const LAST_LOOK_MS = 4_000;

@@ -4,25 +4,25 @@ import { Command } from "commander";
 import { DrivenHost, DrivenNodes, kubectlFor } from "../../../adapters/rollout/index.js";
 import {
   fingerprint,
+  type HostLook,
   preview,
   type RolloutConfig,
-  type Sight,
 } from "../../../core/rollout/index.js";
 import { parseDriverPolicy, readText } from "../../../sim/scenario/index.js";
 import { rehearse } from "../../../sim/twin/index.js";
-import { EXIT } from "../exit.js";
 import {
   HOSTS_OPTION,
   type Hosts,
   type HostsFlags,
   hostsOptions,
   readHosts,
-} from "../hosts-flags.js";
-import { guarded, readDurationFlag, refuse } from "../live-flags.js";
-import { checkContext } from "../nodes.js";
-import { declareOutputs } from "../output/index.js";
-import { accept } from "../shared.js";
-import { type WebFlags, webOptions } from "../web/flags.js";
+} from "../../flags/hosts.js";
+import { guarded, readDurationFlag, refuse } from "../../flags/live.js";
+import { checkContext } from "../../flags/nodes.js";
+import { accept } from "../../flags/scenario.js";
+import { type WebFlags, webOptions } from "../../flags/web.js";
+import { declareOutputs } from "../../output/index.js";
+import { EXIT } from "../../terminal/exit.js";
 import { apply, openRolloutLog } from "./apply.js";
 import { drainsDue, forecastDrains, mayHang, printDrains } from "./drains.js";
 import { readDurations } from "./durations.js";
@@ -140,8 +140,12 @@ async function rollout(flags: RolloutFlags): Promise<number> {
   const retry = flags.retry === true;
   const subject = { version, image, policy: text, hosts: names, retry, context };
   const config: RolloutConfig = {
-    ...{ driver: `${hostname()}:${process.pid}:${randomBytes(3).toString("hex")}`, hosts: names },
-    ...{ version, policy, epoch: Date.now() * 1_000, retry },
+    driver: `${hostname()}:${process.pid}:${randomBytes(3).toString("hex")}`,
+    hosts: names,
+    version,
+    policy,
+    epoch: Date.now() * 1_000,
+    retry,
     ...(context !== undefined && { drain }),
     rehearsed: flags.rehearsed === undefined ? [] : readSaved(flags.rehearsed, subject),
   };
@@ -156,33 +160,32 @@ async function rollout(flags: RolloutFlags): Promise<number> {
   });
   let page: RolloutPage | null = null;
   try {
-    const sights = await Promise.all(hosts.map((host) => host.look()));
-    checkHosts(hosts, sights);
-    const drains = context === undefined ? null : await forecastDrains(context, sights, drain);
+    const looks = await Promise.all(hosts.map((host) => host.look()));
+    checkHosts(hosts, looks);
+    const drains = context === undefined ? null : await forecastDrains(context, looks, drain);
     const drained = [...(drains ?? [])].flatMap(([name, { node }]) => (node === null ? [] : name));
-    const steps = preview(sights, config, drained);
-    checkImage(image, sights, steps);
+    const steps = preview(looks, config, drained);
+    checkImage(image, looks, steps);
     const recording = flags.apply === true ? openRolloutLog(flags.out, names, image) : null;
-    printSteps(steps, sights, config, json);
+    printSteps(steps, looks, config, json);
     // An update that another driver has left goes on by itself, so a rehearsal would be outdated at once.
     const isAtRest =
-      sights.every(({ claim }) => claim === null) &&
+      looks.every(({ claim }) => claim === null) &&
       steps.hosts.every(({ standing }) => standing !== "updating");
     const isDue = recording === null || (isAtRest && flags.rehearsed === undefined);
     const isWanted = isDue || (isAtRest && flags.web);
-    const rehearsal =
-      isWanted && steps.ended === null ? rehearse(sights, config, rehearsing) : null;
+    const rehearsal = isWanted && steps.ended === null ? rehearse(looks, config, rehearsing) : null;
     if (rehearsal !== null) printRehearsal(rehearsal, json);
     const due = drains === null || steps.ended !== null ? null : drainsDue(drains, steps);
     if (due !== null) printDrains(due, drain, json);
-    const seen = sights.map((sight) => ({
+    const seen = looks.map((sight) => ({
       host: sight.reading.name,
       fingerprint: fingerprint(sight),
     }));
     if (flags.save !== undefined && steps.ended?.outcome !== "refused")
       saveRehearsal(flags.save, subject, seen);
     if (recording !== null) {
-      const hasAnswered = sights.every(({ reading }) => reading.status !== null);
+      const hasAnswered = looks.every(({ reading }) => reading.status !== null);
       const rehearsed = isDue && hasAnswered ? seen : config.rehearsed;
       const nodes = context === undefined ? null : new DrivenNodes(kubectlFor(context), drain);
       if (flags.web) page = await openPage(config, rehearsal, flags);
@@ -208,7 +211,7 @@ function readPolicy(path: string | undefined, { hosts }: Hosts, drains: boolean)
 }
 
 /** Refuses what no waiting can repair. */
-function checkHosts(hosts: readonly DrivenHost[], sights: readonly Sight[]): void {
+function checkHosts(hosts: readonly DrivenHost[], looks: readonly HostLook[]): void {
   const flawed = hosts.find(({ flaw }) => flaw !== "");
   if (flawed !== undefined) {
     refuse(
@@ -219,8 +222,8 @@ function checkHosts(hosts: readonly DrivenHost[], sights: readonly Sight[]): voi
       "Nothing was changed",
     );
   }
-  const [first] = sights;
-  if (first?.reading.status === null && sights.every(({ reading }) => reading.status === null)) {
+  const [first] = looks;
+  if (first?.reading.status === null && looks.every(({ reading }) => reading.status === null)) {
     const advice = "Check that ssh reaches the hosts, and that sudo asks for no password";
     refuse("E_CONNECT", first.reading.name, first.reading.error, "a host that answers", advice);
   }

@@ -1,8 +1,8 @@
 import { z } from "zod";
 import type { Image } from "../../../adapters/rollout/index.js";
 import type { RolloutConfig } from "../../../core/rollout/index.js";
-import { readFileFlag, refuse } from "../live-flags.js";
-import { saveOutput } from "../output/index.js";
+import { readFileFlag, refuse } from "../../flags/live.js";
+import { saveOutput } from "../../output/index.js";
 import { imageName } from "./image.js";
 
 /** What a rehearsal is about, besides the state of the hosts. `policy` is the text of the file. */
@@ -24,12 +24,12 @@ const schema = z.object({
 function optionsOf(subject: Subject): Record<string, string | undefined> {
   const { version, image, policy, hosts, retry, context } = subject;
   return {
-    ...{
-      "--to": version,
-      "--image": imageName(image),
-      "--policy": policy.replaceAll("\r\n", "\n"),
-    },
-    ...{ "--hosts": hosts.join(","), "--retry": String(retry), "--context": context },
+    "--to": version,
+    "--image": imageName(image),
+    "--policy": policy.replaceAll("\r\n", "\n"),
+    "--hosts": hosts.join(","),
+    "--retry": String(retry),
+    "--context": context,
   };
 }
 

@@ -1,11 +1,12 @@
 import { BACKENDS } from "../../../adapters/rollout/index.js";
+import { printableJson } from "../../../adapters/terminal/index.js";
 import type {
   EndCause,
+  HostLook,
   Preview,
   RolloutConfig,
   RolloutEnded,
   RolloutFact,
-  Sight,
 } from "../../../core/rollout/index.js";
 import {
   counted,
@@ -15,8 +16,7 @@ import {
   printable,
 } from "../../../core/view/index.js";
 import type { Rehearsal } from "../../../sim/twin/index.js";
-import { EXIT } from "../exit.js";
-import { printableJson } from "../terminal-text.js";
+import { EXIT } from "../../terminal/exit.js";
 
 const CODES = {
   done: EXIT.held,
@@ -30,8 +30,12 @@ export const exitCodeOf = ({ outcome }: Pick<RolloutEnded, "outcome">): number =
 const RETRY = "The release is not tried again there without --retry.";
 
 const ADVICE: Readonly<Record<EndCause, string>> = {
-  ...{ "install-failed": RETRY, "install-interrupted": RETRY, "wrong-version": RETRY },
-  ...{ "fell-back": RETRY, unhealthy: RETRY, "step-failed": RETRY },
+  "install-failed": RETRY,
+  "install-interrupted": RETRY,
+  "wrong-version": RETRY,
+  "fell-back": RETRY,
+  unhealthy: RETRY,
+  "step-failed": RETRY,
   silent: "Repair or reset the host, or leave it out. Then the same command goes on.",
   blocked: "Once that is repaired, the same command goes on.",
   interrupted: "The same command goes on.",
@@ -52,7 +56,7 @@ export function printJson(value: unknown): void {
 /** Prints the hosts in the order in which they would go. */
 export function printSteps(
   steps: Preview,
-  sights: readonly Sight[],
+  looks: readonly HostLook[],
   { version }: RolloutConfig,
   json: boolean,
 ): void {
@@ -60,11 +64,11 @@ export function printSteps(
     printJson({ kind: "steps", version, hosts: steps.hosts });
     return;
   }
-  const byName = new Map(sights.map((sight) => [sight.reading.name, sight]));
+  const byName = new Map(looks.map((sight) => [sight.reading.name, sight]));
   const open = steps.hosts.filter(({ standing }) => standing !== "done").length;
   const need = version === "" ? "a reboot" : version;
   console.log(
-    `${open} of ${counted(sights.length, "host")} still ${open === 1 ? "needs" : "need"} ${need}.\n`,
+    `${open} of ${counted(looks.length, "host")} still ${open === 1 ? "needs" : "need"} ${need}.\n`,
   );
   const rows = steps.hosts.map(({ host, steps: text }) => {
     const { status = null } = byName.get(host)?.reading ?? {};
@@ -78,13 +82,13 @@ export function printSteps(
     const cells = row.map((cell, column) => cell.padEnd(widths[column] ?? 0));
     console.log(`  ${cells.filter((cell) => cell !== "").join("  ")}`);
   }
-  const drivers = new Set(sights.flatMap(({ claim }) => claim?.driver ?? []));
+  const drivers = new Set(looks.flatMap(({ claim }) => claim?.driver ?? []));
   for (const driver of drivers) {
     console.log(
       `\nThe driver ${printable(driver)} has claimed hosts. If it is gone, --apply takes over.`,
     );
   }
-  for (const system of new Set(sights.flatMap(({ reading }) => reading.status?.system ?? []))) {
+  for (const system of new Set(looks.flatMap(({ reading }) => reading.status?.system ?? []))) {
     const tested = BACKENDS[system]?.tested ?? "real hosts";
     if (tested !== "real hosts")
       console.log(`\nThe steps for ${system} are tested only against ${tested}.`);

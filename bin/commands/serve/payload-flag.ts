@@ -1,6 +1,6 @@
 import { type Payload, Payloads, payloadFrom } from "../../../adapters/serve/index.js";
+import { Refusal } from "../../../adapters/served/index.js";
 import type { Scenario } from "../../../sim/scenario/index.js";
-import { Refusal } from "./refusal.js";
 
 /** Reads the files of `--payload VERSION=FILE`. @throws Refusal if a version or a file is unknown */
 export async function readPayloads(

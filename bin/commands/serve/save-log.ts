@@ -2,10 +2,10 @@ import { closeSync, mkdtempSync, openSync, readSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import type { LogWriter } from "../../../adapters/logfile/index.js";
+import type { ControlAnswer } from "../../../adapters/served/index.js";
+import { sendControl } from "../../../adapters/served/index.js";
 import { formatDiagnostic } from "../../../core/kernel/index.js";
-import { isStream, writeOutputs } from "../output/index.js";
-import type { ControlAnswer } from "./control.js";
-import { sendControl } from "./control-socket.js";
+import { isStream, writeOutputs } from "../../output/index.js";
 
 /** The server's side of `orrery ctl log FILE`. */
 export function saveLog(

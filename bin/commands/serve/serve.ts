@@ -4,12 +4,25 @@ import { join } from "node:path";
 import { Command, InvalidArgumentError } from "commander";
 import { LogWriter } from "../../../adapters/logfile/index.js";
 import { listenProblem, PortTaken, reservePorts } from "../../../adapters/serve/index.js";
+import {
+  CONTROL_FOLDER,
+  CONTROL_MODE,
+  CONTROL_SOCKET,
+  Control,
+  clearControlPath,
+  listenForControl,
+  PORT_STEP,
+  Refusal,
+  ServedCluster,
+  SPEED_MAX,
+  withoutEnd,
+} from "../../../adapters/served/index.js";
+import { reportError, surviveErrors } from "../../../adapters/terminal/index.js";
 import { formatDiagnostic, type LogHeader, type LogRecord } from "../../../core/kernel/index.js";
 import { formatTime, printable } from "../../../core/view/index.js";
 import { type FaultPlan, runsEtcd, type Scenario } from "../../../sim/scenario/index.js";
-import { commandLine } from "../invocation.js";
-import { FlagError } from "../live-flags.js";
-import { refusePrograms } from "../program-flags.js";
+import { FlagError } from "../../flags/live.js";
+import { refusePrograms } from "../../flags/program.js";
 import {
   accept,
   choosePlan,
@@ -24,20 +37,10 @@ import {
   SEED_MAX,
   scenarioOptions,
   wholeNumber,
-} from "../shared.js";
-import { openDashboard, type WebFlags, webOptions } from "../web/flags.js";
-import { PORT_STEP, ServedCluster, withoutEnd } from "./cluster.js";
-import { Control, SPEED_MAX } from "./control.js";
-import {
-  CONTROL_FOLDER,
-  CONTROL_MODE,
-  CONTROL_SOCKET,
-  clearControlPath,
-  listenForControl,
-} from "./control-socket.js";
+} from "../../flags/scenario.js";
+import { openDashboard, type WebFlags, webOptions } from "../../flags/web.js";
+import { commandLine } from "../../terminal/invocation.js";
 import { readPayloads } from "./payload-flag.js";
-import { Refusal } from "./refusal.js";
-import { reportError, surviveErrors } from "./report.js";
 import { saveLog } from "./save-log.js";
 
 interface ServeFlags extends ScenarioFlags, PlanFlags, WebFlags {
@@ -248,7 +251,7 @@ async function serve(path: string, flags: ServeFlags, command: Command): Promise
     console.log(`  etcdctl --endpoints ${listed.map(({ index }) => addressOf(index)).join(",")}`);
   console.log(`  ${commandLine("ctl", "--socket", socket, "status")}`);
   if (flags.web === true) {
-    const { SimulatedSource } = await import("./web-source.js");
+    const { SimulatedSource } = await import("../../../adapters/served-web/index.js");
     await openDashboard(new SimulatedSource(world, control), flags).catch((error: unknown) => {
       if (!(error instanceof FlagError)) throw error;
       console.error(error.message);

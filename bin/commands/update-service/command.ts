@@ -1,7 +1,7 @@
 import { Command, Option } from "commander";
 import { DAY } from "../../../core/kernel/index.js";
 import { DEFAULT_SETTINGS } from "../../../core/update-server/index.js";
-import { collect, guarded } from "../live-flags.js";
+import { collect, guarded } from "../../flags/live.js";
 import { readOptions, type ServiceFlags } from "./options.js";
 import { runService } from "./run.js";
 import { tokenCommand } from "./token.js";

@@ -1,8 +1,8 @@
 import { Networks, type TrustedProxy } from "../../../adapters/web/index.js";
 import { DAY, HOUR, MILLISECOND, type Micros, SECOND } from "../../../core/kernel/index.js";
 import { readSize } from "../../../sim/scenario/index.js";
-import { readCountFlag, readDurationFlag, readTls, refuse } from "../live-flags.js";
-import { readPlace } from "../web/listen.js";
+import { readPlace } from "../../flags/listen.js";
+import { readCountFlag, readDurationFlag, readTls, refuse } from "../../flags/live.js";
 
 export interface ServiceFlags {
   readonly data?: string;

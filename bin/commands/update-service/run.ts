@@ -3,6 +3,7 @@ import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { Router } from "express";
+import { reportError, surviveErrors } from "../../../adapters/terminal/index.js";
 import {
   adminApi,
   DataProblem,
@@ -20,11 +21,10 @@ import { FLATCAR_APP_ID, firstChanges } from "../../../core/update-server/index.
 import { printable } from "../../../core/view/index.js";
 import { ServiceForecaster } from "../../../sim/plan/index.js";
 import { zoneTable } from "../../../sim/scenario/index.js";
-import { EXIT } from "../exit.js";
-import { Interruption } from "../interruption.js";
-import { FlagError } from "../live-flags.js";
-import { reportError, surviveErrors } from "../serve/report.js";
-import { listenAt, renewCertificate } from "../web/listen.js";
+import { listenAt, renewCertificate } from "../../flags/listen.js";
+import { FlagError } from "../../flags/live.js";
+import { EXIT } from "../../terminal/exit.js";
+import { Interruption } from "../../terminal/interruption.js";
 import type { ServiceOptions } from "./options.js";
 import { keepBands, ownChange, type Service, sourceOf, troublesOf } from "./source.js";
 import { inDataFolder, tokensOf } from "./token.js";

@@ -4,7 +4,7 @@ import { Command, Option } from "commander";
 import { writeProblem } from "../../../adapters/logfile/index.js";
 import { TOKEN_NAME, TokenFolder } from "../../../adapters/web/index.js";
 import type { Identity } from "../../../core/dashboard/index.js";
-import { guarded, refuse } from "../live-flags.js";
+import { guarded, refuse } from "../../flags/live.js";
 import { readData } from "./options.js";
 
 export const tokensOf = (data: string): TokenFolder => new TokenFolder(join(data, "tokens"));

@@ -30,7 +30,7 @@ export interface Turn {
 const FEW = 16;
 
 /** A pass in progress. */
-interface Trial {
+interface OpenPass {
   /** The moved jobs, in order, with their previous machines. */
   readonly moves: [job: number, target: string | null][];
   /** Machines that differ from the registry. */
@@ -68,7 +68,7 @@ export class EngineIndex implements Placement {
   /** Machines whose load may have changed. */
   readonly #stale = new Set<number>();
   readonly #changes = new RoomChanges();
-  #trial: Trial | null = null;
+  #openPass: OpenPass | null = null;
   #rollingBack = false;
   #onTouch: ((job: number) => void) | null = null;
 
@@ -262,7 +262,7 @@ export class EngineIndex implements Placement {
    */
   settle(job: number): void {
     const { unit, target, at } = this.#entry(job);
-    if (target !== unit.machine || (at !== null && this.#trial?.touched.has(at))) return;
+    if (target !== unit.machine || (at !== null && this.#openPass?.touched.has(at))) return;
     this.#suspects.delete(job);
   }
 
@@ -275,7 +275,7 @@ export class EngineIndex implements Placement {
       globalOrder === null || this.#globals.size === 0
         ? null
         : globalRanks([...this.#globals], globalOrder);
-    this.#trial = { moves: [], touched: new Set(), globalOrder: order };
+    this.#openPass = { moves: [], touched: new Set(), globalOrder: order };
   }
 
   /** @param listener - called for each job on a machine that changes; null to stop */
@@ -284,8 +284,8 @@ export class EngineIndex implements Placement {
   }
 
   rollBack(): void {
-    const moves = this.#trial?.moves ?? [];
-    this.#trial = null;
+    const moves = this.#openPass?.moves ?? [];
+    this.#openPass = null;
     this.#onTouch = null;
     this.#rollingBack = true;
     for (let move = moves.pop(); move !== undefined; move = moves.pop()) {
@@ -334,7 +334,7 @@ export class EngineIndex implements Placement {
   unitsOn(machine: number): number[] {
     const { jobs } = this.#orderedRoom(machine);
     const globals = this.#globalsOn(machine);
-    const ranks = this.#trial?.globalOrder ?? null;
+    const ranks = this.#openPass?.globalOrder ?? null;
     if (ranks === null || globals.length < 2) return [...jobs, ...globals];
     const rank = (unit: number): number => ranks.get(unit) ?? 0;
     return [...jobs, ...[...globals].sort((left, right) => rank(left) - rank(right))];
@@ -400,7 +400,7 @@ export class EngineIndex implements Placement {
   }
 
   move(job: number, target: string | null): void {
-    this.#trial?.moves.push([job, this.#entry(job).target]);
+    this.#openPass?.moves.push([job, this.#entry(job).target]);
     this.#leave(job);
     this.#retarget(job, target);
     this.#enter(job);
@@ -419,8 +419,8 @@ export class EngineIndex implements Placement {
     const machine = target === null ? undefined : this.#machines.indexOf(target);
     if (machine === undefined || unit.targetState === "inactive") return;
     // Jobs moved here by this pass come last.
-    const room = this.#trial === null ? this.#room(machine) : this.#orderedRoom(machine);
-    if (this.#trial === null) room.ordered = false;
+    const room = this.#openPass === null ? this.#room(machine) : this.#orderedRoom(machine);
+    if (this.#openPass === null) room.ordered = false;
     room.jobs.add(job);
     entry.at = machine;
     entry.unfitSince = null;
@@ -446,11 +446,11 @@ export class EngineIndex implements Placement {
     this.#stale.add(machine);
     this.#changes.add(machine, 2 * this.#machines.count + 1_024);
     if (this.#rollingBack) return;
-    if (this.#trial === null) {
+    if (this.#openPass === null) {
       this.#suspectMachines.add(machine);
       return;
     }
-    this.#trial.touched.add(machine);
+    this.#openPass.touched.add(machine);
     if (this.#onTouch === null) return;
     // Units without requirements for other units aren't affected.
     if (this.#touchyGlobals === 0 && room.touchy === 0) return;

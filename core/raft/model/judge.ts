@@ -135,6 +135,10 @@ class Judge<D, S> implements NodeJudge, NodeObserver<D, S> {
 
 /** Messages that count only from members of the configuration. */
 const ANSWERS: ReadonlySet<string> = new Set([
-  ...["MsgAppResp", "MsgVoteResp", "MsgPreVoteResp", "MsgHeartbeatResp", "MsgReadIndexResp"],
+  "MsgAppResp",
+  "MsgVoteResp",
+  "MsgPreVoteResp",
+  "MsgHeartbeatResp",
+  "MsgReadIndexResp",
   "MsgUnreachable",
 ]);

@@ -77,11 +77,13 @@ export class FakeHosts {
   /** Starts a driver. */
   start(policy: Partial<DriverPolicy> = {}, config: Partial<RolloutConfig> = {}) {
     const state = rolloutDriver.create({
-      ...{ driver: `d${++this.#drivers}`, version: "2", epoch: 0, retry: false, rehearsed: [] },
-      ...{
-        hosts: this.hosts.map(({ name }) => name),
-        policy: { ...DEFAULT_DRIVER_POLICY, ...policy },
-      },
+      driver: `d${++this.#drivers}`,
+      version: "2",
+      epoch: 0,
+      retry: false,
+      rehearsed: [],
+      hosts: this.hosts.map(({ name }) => name),
+      policy: { ...DEFAULT_DRIVER_POLICY, ...policy },
       ...config,
     });
     const timers = new Map<string, number>();
@@ -157,23 +159,24 @@ export class FakeHosts {
     const { name, versions } = host;
     const role = this.#role(host);
     return {
-      ...{
-        name,
-        machineId: name,
-        bootId: `boot-${host.boots}`,
-        uptime: 0,
-        os: "lab",
-        system: "rauc",
-      },
-      ...{ version: versions[host.booted] ?? "", isInstalling: host.isChanging, installError: "" },
-      ...{ needsReboot: host.next !== host.booted, agents: [], failedUnits: [] },
+      name,
+      machineId: name,
+      bootId: `boot-${host.boots}`,
+      uptime: 0,
+      os: "lab",
+      system: "rauc",
+      version: versions[host.booted] ?? "",
+      isInstalling: host.isChanging,
+      installError: "",
+      needsReboot: host.next !== host.booted,
+      agents: [],
+      failedUnits: [],
       slots: ["A", "B"].map((slot) => ({
-        ...{
-          name: slot,
-          version: versions[slot] ?? null,
-          state: host.bad.has(slot) ? "bad" : "good",
-        },
-        ...{ isBooted: slot === host.booted, isNext: slot === host.next },
+        name: slot,
+        version: versions[slot] ?? null,
+        state: host.bad.has(slot) ? "bad" : "good",
+        isBooted: slot === host.booted,
+        isNext: slot === host.next,
       })),
       etcd: role === null ? null : { id: name, role, term: 2, voters: this.voters },
       ...host.overrides,

@@ -51,7 +51,9 @@ export class FakeNodes {
     if (request.kind === "look") {
       const { isCordoned, bootId } = node;
       const pods = (request.withPods ? node.pods : []).map((name) => ({
-        ...{ name, uid: name, isTerminating: false },
+        name,
+        uid: name,
+        isTerminating: false,
         obstacle: this.barred.has(name) ? `${name} has no controller` : "",
       }));
       const sight =

@@ -6,17 +6,31 @@ export const slot = (
   version: string | null,
   more: Partial<SlotStatus> = {},
 ): SlotStatus => ({
-  ...{ name, version, isBooted: false, isNext: false, state: "good" },
+  name,
+  version,
+  isBooted: false,
+  isNext: false,
+  state: "good",
   ...more,
 });
 
 /** A host that has run version 1 for an hour, and waits for nothing. */
 export function idle(name: string, more: Partial<HostStatus> = {}): HostReading {
   const status: HostStatus = {
-    ...{ name, machineId: `id-${name}`, bootId: `boot-${name}`, uptime: HOUR, os: "os" },
-    ...{ version: "1", system: "rauc", isInstalling: false, installError: "", needsReboot: false },
+    name,
+    machineId: `id-${name}`,
+    bootId: `boot-${name}`,
+    uptime: HOUR,
+    os: "os",
+    version: "1",
+    system: "rauc",
+    isInstalling: false,
+    installError: "",
+    needsReboot: false,
     slots: [slot("A", "1", { isBooted: true, isNext: true }), slot("B", "0")],
-    ...{ agents: [], etcd: null, failedUnits: [] },
+    agents: [],
+    etcd: null,
+    failedUnits: [],
   };
   return { name, status: { ...status, ...more } };
 }

@@ -13,7 +13,7 @@ export interface HaltRules {
 export type HaltCause = keyof HaltRules;
 
 /** What became of the updates of one group to one version. */
-export interface Trial {
+export interface UpdateOutcomes {
   /** Hosts that are updating, by their last request. The oldest is first. */
   readonly open: Map<string, Micros>;
   /** Hosts whose last update has ended, with any result. */
@@ -22,19 +22,19 @@ export interface Trial {
   halted: HaltCause | null;
 }
 
-export function newTrial(): Trial {
+export function newTrial(): UpdateOutcomes {
   return { open: new Map(), ended: new Set(), failed: new Set(), halted: null };
 }
 
 /** Records a request of a host that is updating. */
-export function heard(trial: Trial, host: string, now: Micros): void {
+export function heard(trial: UpdateOutcomes, host: string, now: Micros): void {
   // A new entry is the last one.
   trial.open.delete(host);
   trial.open.set(host, now);
 }
 
 /** Records the end of an update. `null`: the result says nothing about the version. */
-export function ended(trial: Trial, host: string, isGood: boolean | null): void {
+export function ended(trial: UpdateOutcomes, host: string, isGood: boolean | null): void {
   if (!trial.open.delete(host) || isGood === null) return;
   trial.ended.add(host);
   if (isGood) trial.failed.delete(host);
@@ -44,7 +44,7 @@ export function ended(trial: Trial, host: string, isGood: boolean | null): void 
 /** Returns the first rule that stops a rollout; null if it may go on. */
 export function haltCauseOf(
   rules: HaltRules,
-  trial: Trial,
+  trial: UpdateOutcomes,
   updateTimeout: Micros,
   now: Micros,
 ): HaltCause | null {

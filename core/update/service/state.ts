@@ -1,7 +1,7 @@
 import type { ArmTimer, Bugs, Micros, TimerFired } from "../../kernel/index.js";
 import type { UpdateBug } from "../bugs.js";
 import type { ZoneTable } from "../zone.js";
-import type { HaltCause, HaltRules, Trial } from "./halt.js";
+import type { HaltCause, HaltRules, UpdateOutcomes } from "./halt.js";
 import type { OmahaRequest, OmahaResponse } from "./omaha.js";
 import type { Throttle, Wave } from "./turn.js";
 
@@ -118,7 +118,7 @@ export interface Group {
   /** Versions granted since the rollout began. */
   readonly started: Set<string>;
   /** What became of each version that the channel offers. */
-  readonly trials: Map<string, Trial>;
+  readonly trials: Map<string, UpdateOutcomes>;
   /** Derived from the instances; null until somebody asks. */
   counts: GroupCounts | null;
   /** Dropped when the group's channel gets another package. */

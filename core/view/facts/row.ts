@@ -85,7 +85,9 @@ export function plain(about: string): Row<never> {
 
 export function readerOf(host: string, data: Fields, names: HostNames): Reader {
   return {
-    ...{ host: printable(host), data, names },
+    host: printable(host),
+    data,
+    names,
     text: (field) => printable(names.ofMachine(textOf(data, field))),
     number: (field, otherwise) => numberOf(data, field, otherwise),
     list: (field) => listNames(nodeNames(names, data, field)),

@@ -28,17 +28,20 @@ export type FactKind =
 
 /** The type makes the compiler report a kind without a row. */
 const FACTS: Readonly<Record<FactKind, Row>> = {
-  ...{ ...HOST, ...RAFT, ...ETCD, ...ETCD_HEALTH, ...FLEET, ...CONTAINERS },
-  ...{
-    ...UPDATE,
-    ...AGENTS,
-    ...ROLLOUT,
-    ...KUBERNETES,
-    ...PROGRAMS,
-    ...PROGRAM_NETWORK,
-    ...SIMULATOR,
-    ...VERDICTS,
-  },
+  ...HOST,
+  ...RAFT,
+  ...ETCD,
+  ...ETCD_HEALTH,
+  ...FLEET,
+  ...CONTAINERS,
+  ...UPDATE,
+  ...AGENTS,
+  ...ROLLOUT,
+  ...KUBERNETES,
+  ...PROGRAMS,
+  ...PROGRAM_NETWORK,
+  ...SIMULATOR,
+  ...VERDICTS,
 };
 
 /** No run has these, so plugins may use their kinds. */

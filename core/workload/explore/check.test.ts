@@ -12,7 +12,7 @@ import {
 import { createGenerator, MILLISECOND, nextBelow } from "../../kernel/index.js";
 import type { Entry } from "../../raft/index.js";
 import { checkExploration, type Exploration } from "./check.js";
-import { type Trial, Trials } from "./trial.js";
+import { type ExploredRequest, ExploredRequests } from "./explored-request.js";
 import { createV2Knowledge, learnV2, v2RequestFor } from "./v2-requests.js";
 
 const ORIGIN = { member: 1, request: 1 };
@@ -21,7 +21,7 @@ const ORIGIN = { member: 1, request: 1 };
 function explore(seed: number, requests = 800): Exploration {
   const store = createV2Store();
   const generator = createGenerator(seed, "explorer");
-  const trials = new Trials();
+  const trials = new ExploredRequests();
   const log: { entry: Entry<LogData>; at: number }[] = [];
   const known = createV2Knowledge();
   const append = (data: LogData, at: number) => {
@@ -63,19 +63,22 @@ function explore(seed: number, requests = 800): Exploration {
 /** The same run with one reply changed. */
 function withReply(
   exploration: Exploration,
-  isMeant: (trial: Trial) => boolean,
+  isMeant: (explored: ExploredRequest) => boolean,
   change: (reply: Extract<V2Response, { ok: true }>) => object,
 ): Exploration {
   const trials = [...exploration.trials];
-  const index = trials.findLastIndex((trial) => isMeant(trial) && trial.told.length > 0);
-  const trial = trials[index] as Trial;
-  const [first, ...rest] = trial.told;
+  const index = trials.findLastIndex((explored) => isMeant(explored) && explored.told.length > 0);
+  const explored = trials[index] as ExploredRequest;
+  const [first, ...rest] = explored.told;
   const reply = { ...first?.reply, ...change(first?.reply as Extract<V2Response, { ok: true }>) };
-  trials[index] = { ...trial, told: [{ at: first?.at ?? 0, reply: reply as V2Response }, ...rest] };
+  trials[index] = {
+    ...explored,
+    told: [{ at: first?.at ?? 0, reply: reply as V2Response }, ...rest],
+  };
   return { ...exploration, trials };
 }
 
-const isSet = ({ request, told }: Trial) =>
+const isSet = ({ request, told }: ExploredRequest) =>
   request.op === "put" && told[0]?.reply.ok === true && request.prevExist === undefined;
 
 test.each([1, 2, 3])("a v2 store does what the model of its API says (seed %i)", (seed) => {
@@ -101,10 +104,10 @@ test.each<[string, (reply: Extract<V2Response, { ok: true }>) => object]>([
 
 test("a watch that misses a change is found", () => {
   const run = explore(1);
-  const trials = run.trials.map((trial) =>
-    trial.request.op === "watch" && trial.told.length > 1
-      ? { ...trial, told: trial.told.slice(1) }
-      : trial,
+  const trials = run.trials.map((explored) =>
+    explored.request.op === "watch" && explored.told.length > 1
+      ? { ...explored, told: explored.told.slice(1) }
+      : explored,
   );
   expect(checkExploration({ ...run, trials })[0]).toMatchObject({ check: "etcd-v2-watches" });
 });

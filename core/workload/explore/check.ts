@@ -1,7 +1,7 @@
 import type { LogData } from "../../etcd/index.js";
 import { MILLISECOND, type Micros } from "../../kernel/index.js";
 import type { Entry } from "../../raft/index.js";
-import type { Trial } from "./trial.js";
+import type { ExploredRequest } from "./explored-request.js";
 import { wrongReply } from "./v2-check.js";
 import { V2Timeline } from "./v2-timeline.js";
 import { wrongWatch } from "./v2-watch-check.js";
@@ -36,7 +36,7 @@ export interface ExplorerFinding {
 
 /** A run with explorers. All times are those of an exact clock. */
 export interface Exploration {
-  readonly trials: readonly Trial[];
+  readonly trials: readonly ExploredRequest[];
   /** All committed entries in order, and when the first member applied each. */
   readonly log: readonly { readonly entry: Entry<LogData>; readonly at: Micros }[];
   /** When members received snapshots. */
@@ -75,10 +75,10 @@ export function checkExploration(exploration: Exploration): ExplorerFinding[] {
   const silentAfter = (settled ?? Number.POSITIVE_INFINITY) + SETTLED_WITHIN;
   // Requests may get lost when the leader changes.
   const steady = exploration.calm && v3.ledSince < (settled ?? 0);
-  for (const trial of trials) {
-    const { client, member, request, asked, hungUp } = trial;
+  for (const explored of trials) {
+    const { client, member, request, asked, hungUp } = explored;
     const isSilent = hungUp?.why === "timeout" && steady && asked > silentAfter;
-    const finding = isSilent ? SILENT : judge(trial, timeline, v3, exploration);
+    const finding = isSilent ? SILENT : judge(explored, timeline, v3, exploration);
     if (finding === null) continue;
     const detail = `${client}, ${JSON.stringify(request)}: ${finding.detail}`;
     findings.push({ check: finding.check, detail, member });
@@ -89,7 +89,7 @@ export function checkExploration(exploration: Exploration): ExplorerFinding[] {
 }
 
 /** Finds a member whose key space has another hash than that of another one at the same revision. */
-function differentHash(trials: readonly Trial[]): ExplorerFinding | null {
+function differentHash(trials: readonly ExploredRequest[]): ExplorerFinding | null {
   const hashes = new Map<string, number>();
   for (const { member, told } of trials) {
     const reply = told[0]?.reply;
@@ -116,34 +116,34 @@ const SILENT: Judgement = { check: "etcd-silence", detail: "no reply" };
 const SETTLED_WITHIN: Micros = 500 * MILLISECOND;
 
 function judge(
-  trial: Trial,
+  explored: ExploredRequest,
   timeline: V2Timeline,
   v3: V3Timeline,
   { restores, calm }: Exploration,
 ): Judgement | null {
-  const { request, asked, member, hungUp } = trial;
+  const { request, asked, member, hungUp } = explored;
   switch (request.op) {
     case "watch": {
       const until = hungUp?.at ?? Number.POSITIVE_INFINITY;
       const restored = restores.some(
         (one) => one.member === member && one.at >= asked && one.at <= until,
       );
-      const detail = wrongWatch({ ...trial, request }, timeline, { restored, calm });
+      const detail = wrongWatch({ ...explored, request }, timeline, { restored, calm });
       return detail === null ? null : { check: "etcd-v2-watches", detail };
     }
     case "get":
     case "put":
     case "post":
     case "delete": {
-      const detail = wrongReply({ ...trial, request }, timeline);
+      const detail = wrongReply({ ...explored, request }, timeline);
       return detail === null ? null : { check: "etcd-v2-replies", detail };
     }
     case "watch-stream": {
-      const detail = wrongStream(trial, v3, calm);
+      const detail = wrongStream(explored, v3, calm);
       return detail === null ? null : { check: "etcd-v3-watches", detail };
     }
     default: {
-      const detail = wrongV3Reply(trial, request, v3, calm);
+      const detail = wrongV3Reply(explored, request, v3, calm);
       return detail === null ? null : { check: "etcd-v3-replies", detail };
     }
   }

@@ -26,6 +26,6 @@ export {
   type ExplorerState,
   explorerClient,
 } from "./client.js";
+export { type ExploredRequest, ExploredRequests } from "./explored-request.js";
 export type { ExplorerFact } from "./facts.js";
-export { type Trial, Trials } from "./trial.js";
 export { emptyV3, performV3, type V3State } from "./v3-model.js";

@@ -1,6 +1,6 @@
 import type { Revision, V2Node, V2Request, V2Response } from "../../etcd/index.js";
 import { type Micros, SECOND } from "../../kernel/index.js";
-import type { Trial } from "./trial.js";
+import type { ExploredRequest } from "./explored-request.js";
 import {
   below,
   changeV2,
@@ -25,7 +25,11 @@ export interface Exchange {
  * wrong, or null.
  */
 export function wrongReply(
-  { request, asked, told }: Trial & { readonly request: Exclude<V2Request, { op: "watch" }> },
+  {
+    request,
+    asked,
+    told,
+  }: ExploredRequest & { readonly request: Exclude<V2Request, { op: "watch" }> },
   timeline: V2Timeline,
 ): string | null {
   const { moments, clockError } = timeline;

@@ -1,11 +1,13 @@
 import type { Revision, V2Request } from "../../etcd/index.js";
 import { type Micros, SECOND } from "../../kernel/index.js";
-import type { Trial } from "./trial.js";
+import type { ExploredRequest } from "./explored-request.js";
 import { changeMismatch } from "./v2-check.js";
 import { isUnder, type V2Change, type V2Items } from "./v2-model.js";
 import type { V2Timeline } from "./v2-timeline.js";
 
-type WatchTrial = Trial & { readonly request: Extract<V2Request, { readonly op: "watch" }> };
+type WatchTrial = ExploredRequest & {
+  readonly request: Extract<V2Request, { readonly op: "watch" }>;
+};
 
 /** What happened to the member of a watch. */
 export interface WatchCircumstances {

@@ -9,7 +9,7 @@ import { MILLISECOND, MINUTE, type Micros, SECOND } from "../../kernel/index.js"
 import { sameResult } from "../model.js";
 import { inStoreRange } from "../request.js";
 import { DENIED, loginRefusal, NO_USER, refusalFor } from "./auth-model.js";
-import type { Trial } from "./trial.js";
+import type { ExploredRequest } from "./explored-request.js";
 import { performKv, rangeOf, type V3State } from "./v3-model.js";
 import { LAG, type V3Timeline } from "./v3-timeline.js";
 
@@ -30,7 +30,7 @@ const FUTURE = "etcdserver: mvcc: required revision is a future revision";
 
 /** Compares the reply to a request with the store at its place in the log. Returns what is wrong, or null. */
 export function wrongV3Reply(
-  { asked, told, user, loginAt, tokenUsed }: Trial,
+  { asked, told, user, loginAt, tokenUsed }: ExploredRequest,
   request: V3Request,
   timeline: V3Timeline,
   calm: boolean,

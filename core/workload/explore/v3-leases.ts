@@ -1,6 +1,6 @@
 import type { LeaseId } from "../../etcd/index.js";
 import { MILLISECOND, type Micros, SECOND } from "../../kernel/index.js";
-import type { Trial } from "./trial.js";
+import type { ExploredRequest } from "./explored-request.js";
 import type { V3Timeline } from "./v3-timeline.js";
 
 /** The leader looks for expired leases twice a second, and needs a moment to revoke them. */
@@ -30,7 +30,7 @@ const GRANTED_WITHIN: Micros = 100 * MILLISECOND;
 
 /** Finds leases that ended although they were renewed, and those that still exist long after they should have expired. */
 export function wrongLeases(
-  trials: readonly Trial[],
+  trials: readonly ExploredRequest[],
   timeline: V3Timeline,
   { quietFrom, end, clockError, calm, electionTimeout = 0 }: LeaseTimes,
 ): string[] {

@@ -5,7 +5,7 @@ import type { ClientWatch } from "../history.js";
 import { inStoreRange } from "../request.js";
 import { WATCH_CHECKS } from "../watch-checks.js";
 import { refusalFor } from "./auth-model.js";
-import type { Trial } from "./trial.js";
+import type { ExploredRequest } from "./explored-request.js";
 import { LAG, type V3Timeline } from "./v3-timeline.js";
 
 /** A member has applied a change, and its watcher has received it, this long after the first member applied it. */
@@ -18,22 +18,26 @@ const ALL_WATCHES = -1;
  * Checks all watches of a stream: each keeps the guarantees of etcd's API, and in a calm run it has received everything up
  * to shortly before its end. Returns what is wrong, or null.
  */
-export function wrongStream(trial: Trial, timeline: V3Timeline, calm: boolean): string | null {
+export function wrongStream(
+  explored: ExploredRequest,
+  timeline: V3Timeline,
+  calm: boolean,
+): string | null {
   const replay = timeline.replay();
   const compactedBy = (at: Micros): Revision => timeline.at(at).compacted;
-  const created = trial.told.filter(({ reply }) => isCreated(reply));
-  for (const [i, message] of trial.messages.entries()) {
+  const created = explored.told.filter(({ reply }) => isCreated(reply));
+  for (const [i, message] of explored.messages.entries()) {
     if (message.type !== "create") continue;
     // Members reply in the order of the requests.
-    const access = accessTo(trial, message, created[i], timeline);
+    const access = accessTo(explored, message, created[i], timeline);
     if (access === "refused") continue;
     if (access !== "granted") return `watch ${message.watchId}: ${access}`;
-    const watch = watchOf(trial, message);
+    const watch = watchOf(explored, message);
     for (const check of Object.values(WATCH_CHECKS)) {
       const wrong = check(watch, { replay, compactedBy });
       if (wrong !== null) return `watch ${message.watchId}: ${wrong}`;
     }
-    const left = trial.hungUp?.why === "left" ? trial.hungUp.at : null;
+    const left = explored.hungUp?.why === "left" ? explored.hungUp.at : null;
     const missing = calm && left !== null ? missingAt(watch, timeline, left) : null;
     if (missing !== null) return `watch ${message.watchId}: change ${missing} never arrived`;
   }
@@ -46,9 +50,9 @@ function isCreated(reply: ClientReply): boolean {
 
 /** Whether a watch was refused, and had to be. Returns what is wrong if it is not as the user's permissions say. */
 function accessTo(
-  { asked, user }: Trial,
+  { asked, user }: ExploredRequest,
   { key, rangeEnd }: CreateMessage,
-  created: Trial["told"][number] | undefined,
+  created: ExploredRequest["told"][number] | undefined,
   timeline: V3Timeline,
 ): string {
   if (created === undefined || !("header" in created.reply)) return "granted";
@@ -67,7 +71,10 @@ function accessTo(
 
 type CreateMessage = Extract<WatchMessage, { readonly type: "create" }>;
 
-function watchOf({ client, member, asked, told }: Trial, message: CreateMessage): ClientWatch {
+function watchOf(
+  { client, member, asked, told }: ExploredRequest,
+  message: CreateMessage,
+): ClientWatch {
   const { type: _, watchId, ...request } = message;
   const responses: ClientWatch["told"] = [];
   for (const { at, reply } of told) {

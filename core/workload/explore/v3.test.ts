@@ -4,7 +4,7 @@ import { SECOND } from "../../kernel/index.js";
 import type { Entry } from "../../raft/index.js";
 import { changeAccess, DENIED, NO_AUTH, refusalFor } from "./auth-model.js";
 import { checkExploration } from "./check.js";
-import { type Trial, Trials } from "./trial.js";
+import { type ExploredRequest, ExploredRequests } from "./explored-request.js";
 
 const LEASE = "0000000000000007";
 const ORIGIN = { member: 1, request: 1 };
@@ -24,15 +24,20 @@ function entryOf(write: V3Write, i: number): { entry: Entry<LogData>; at: number
   return { entry, at: (i + 0.5) * SECOND };
 }
 
-function findingsFor(trials: readonly Trial[], writes = WRITES, end = 10 * SECOND) {
+function findingsFor(trials: readonly ExploredRequest[], writes = WRITES, end = 10 * SECOND) {
   const log = writes.map(entryOf);
   const calm = { restores: [], calm: true, clockError: 0, quietFrom: 0, ttlMin: 1 };
   return checkExploration({ trials, log, end, ...calm }).map(({ check }) => check);
 }
 
 /** A request at a second, and its reply most of a second later. */
-function exchange(second: number, request: V3Request, revision: number, result: V3Result): Trial[] {
-  const trials = new Trials();
+function exchange(
+  second: number,
+  request: V3Request,
+  revision: number,
+  result: V3Result,
+): ExploredRequest[] {
+  const trials = new ExploredRequests();
   const client = { client: "app", call: second };
   trials.add({ kind: "explorer.asked", ...client, member: "m", request }, second * SECOND);
   const header = { clusterId: "", memberId: "", revision, raftTerm: 1 };

@@ -1,9 +1,9 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { importTexts } from "../../../adapters/logs/index.js";
+import { rebuild } from "../../../adapters/rebuild/index.js";
 import { problemsIn, quorumOutages, storyOf } from "../../../viz/incident/index.js";
 import { Timeline } from "../../../viz/timeline/index.js";
-import { rebuild } from "../../rebuild/index.js";
 import type { Report, Suite } from "../suite.js";
 import { type Case, readCases, withoutHead } from "./cases.js";
 import { judgeCause, judgePeriods, type Period } from "./judge.js";

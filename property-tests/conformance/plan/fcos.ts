@@ -1,5 +1,5 @@
 import { MINUTE, type Micros } from "../../../core/kernel/index.js";
-import { Futures } from "../../../sim/index.js";
+import { PlanRunner } from "../../../sim/index.js";
 import type { Report, Suite } from "../suite.js";
 import { witnessFile } from "../witness.js";
 import { openPlan } from "./staged-plan.js";
@@ -97,7 +97,7 @@ function offersOf(minutes: number, share: number): Float64Array {
   if (times === undefined) {
     const throttle = { over: minutes * MINUTE, from: Math.round(share * 1_000_000) };
     const plan = openPlan(HOSTS, MINUTE, { family: "fedora-coreos", policy: { throttle } });
-    times = new Futures(plan).run(1).offered.slice().sort();
+    times = new PlanRunner(plan).run(1).offered.slice().sort();
     known.set(key, times);
   }
   return times;

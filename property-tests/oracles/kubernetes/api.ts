@@ -35,18 +35,29 @@ export interface Item {
 }
 
 const VERSIONS = {
-  ...{ Node: "v1", Namespace: "v1", Pod: "v1", PersistentVolume: "v1" },
-  ...{ PersistentVolumeClaim: "v1", PodDisruptionBudget: "policy/v1", Job: "batch/v1" },
-  ...{ Deployment: "apps/v1", ReplicaSet: "apps/v1", StatefulSet: "apps/v1", DaemonSet: "apps/v1" },
-  ...{ CustomResourceDefinition: "apiextensions.k8s.io/v1" },
-  ...{ Scalable: "lab.example/v1", Unscalable: "lab.example/v1" },
+  Node: "v1",
+  Namespace: "v1",
+  Pod: "v1",
+  PersistentVolume: "v1",
+  PersistentVolumeClaim: "v1",
+  PodDisruptionBudget: "policy/v1",
+  Job: "batch/v1",
+  Deployment: "apps/v1",
+  ReplicaSet: "apps/v1",
+  StatefulSet: "apps/v1",
+  DaemonSet: "apps/v1",
+  CustomResourceDefinition: "apiextensions.k8s.io/v1",
+  Scalable: "lab.example/v1",
+  Unscalable: "lab.example/v1",
 } as const;
 
 export type Kind = keyof typeof VERSIONS;
 
 /** Returns an object of a kind. */
 export const item = (kind: Kind, metadata: Item["metadata"], rest: object = {}): Item => ({
-  ...{ apiVersion: VERSIONS[kind], kind, metadata },
+  apiVersion: VERSIONS[kind],
+  kind,
+  metadata,
   ...rest,
 });
 

@@ -25,7 +25,9 @@ const node = fc.record({
   }),
   spec: fc.record({ taints: maybe(20, some(taint, 1)), unschedulable: maybe(10, one(true)) }),
   allocatable: fc.record({
-    ...{ cpu: one("2", "3500m", "4"), memory: one("4Gi", "8G"), pods: one("3", "5", "8") },
+    cpu: one("2", "3500m", "4"),
+    memory: one("4Gi", "8G"),
+    pods: one("3", "5", "8"),
     "lab.example/gpu": maybe(60, one("1", "2")),
   }),
 });
@@ -40,14 +42,26 @@ const volume = fc.record({
 });
 
 const pod = (percent: number, cpu: fc.Arbitrary<string>) => ({
-  ...{ namespace, labels: podLabels, spec: podSpec(percent, cpu) },
+  namespace,
+  labels: podLabels,
+  spec: podSpec(percent, cpu),
   claim: maybe(20, one(0, 1)),
 });
 
 /** `rolling`: a Deployment in the middle of a rollout. */
 const OWNERS = [
-  ...["ReplicaSet", "Deployment", "Deployment", "rolling", "rolling", "StatefulSet", "StatefulSet"],
-  ...["DaemonSet", "Job", "Scalable", "Unscalable", "none"],
+  "ReplicaSet",
+  "Deployment",
+  "Deployment",
+  "rolling",
+  "rolling",
+  "StatefulSet",
+  "StatefulSet",
+  "DaemonSet",
+  "Job",
+  "Scalable",
+  "Unscalable",
+  "none",
 ] as const;
 
 const STATES = ["unready", "pending", "terminating", "ended"] as const;

@@ -20,8 +20,13 @@ export function predict(items: readonly Item[]): Promise<RolloutForecast> {
   const policy = parsePolicyFile("reboot: { strategy: rolling }", "policy");
   if (!inventory.ok || !policy.ok) throw new Error(JSON.stringify([inventory, policy]));
   const planned = planRollout({
-    ...{ inventory: inventory.value, policy: policy.value, version: "", staged: true },
-    ...{ start: 0, times: {}, controller: { ...CONTROLLERS.rolling, releaseDelay: 30 * MINUTE } },
+    inventory: inventory.value,
+    policy: policy.value,
+    version: "",
+    staged: true,
+    start: 0,
+    times: {},
+    controller: { ...CONTROLLERS.rolling, releaseDelay: 30 * MINUTE },
   });
   const questions = { foundAfter: HOUR, failures: null, limits: [] };
   return forecastRollout(planned, { policy: "rolling", futures: 200, seed: 1, ...questions }, 1);

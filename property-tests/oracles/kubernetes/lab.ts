@@ -72,13 +72,18 @@ export class KubernetesLab {
     writeFileSync(join(cwd, "tokens"), `${token},admin,1,system:masters\n`);
     const cluster = { server: `https://127.0.0.1:${port}`, "certificate-authority": "crt" };
     this.#write("kubeconfig", {
-      ...{ apiVersion: "v1", kind: "Config", "current-context": "lab" },
-      ...{ clusters: [{ name: "lab", cluster }], users: [{ name: "lab", user: { token } }] },
+      apiVersion: "v1",
+      kind: "Config",
+      "current-context": "lab",
+      clusters: [{ name: "lab", cluster }],
+      users: [{ name: "lab", user: { token } }],
       contexts: [{ name: "lab", context: { cluster: "lab", user: "lab" } }],
     });
     this.env = {
-      ...{ PATH: folders().join(delimiter), KUBECONFIG: join(cwd, "kubeconfig") },
-      ...{ KUBECACHEDIR: join(cwd, "cache"), KUBERC: "off" },
+      PATH: folders().join(delimiter),
+      KUBECONFIG: join(cwd, "kubeconfig"),
+      KUBECACHEDIR: join(cwd, "cache"),
+      KUBERC: "off",
     };
     this.api = new Api(port, token, readFileSync(join(cwd, "crt")));
     this.#etcd = etcd;
@@ -172,9 +177,11 @@ export class KubernetesLab {
     await once(this.#extender.listen(port, "127.0.0.1"), "listening");
     const urlPrefix = `http://127.0.0.1:${port}`;
     this.#write("scheduler", {
-      ...{ apiVersion: "kubescheduler.config.k8s.io/v1", kind: "KubeSchedulerConfiguration" },
+      apiVersion: "kubescheduler.config.k8s.io/v1",
+      kind: "KubeSchedulerConfiguration",
       clientConnection: { kubeconfig: "kubeconfig", qps: 500, burst: 500 },
-      ...{ leaderElection: { leaderElect: false }, percentageOfNodesToScore: 100 },
+      leaderElection: { leaderElect: false },
+      percentageOfNodesToScore: 100,
       podMaxBackoffSeconds: 1,
       extenders: [{ urlPrefix, filterVerb: "filter", nodeCacheCapable: true, httpTimeout: "60s" }],
     });
@@ -221,7 +228,8 @@ export class KubernetesLab {
 
   #spawn(program: string, words: string): void {
     const child = spawn(find(program) ?? program, words.split(/\s+/), {
-      ...{ cwd: this.#folder, env: { ...this.env, GOGC: "400" } },
+      cwd: this.#folder,
+      env: { ...this.env, GOGC: "400" },
       stdio: ["ignore", "ignore", "pipe"],
     });
     let said = "";

@@ -174,7 +174,8 @@ export class Questions {
     lab.listener = null;
     const real = { fits: tried.spec?.nodeName !== undefined, node, victims: [...victims].sort() };
     const own = {
-      ...{ fits, node: found && cluster.node(found.node).name },
+      fits,
+      node: found && cluster.node(found.node).name,
       victims: (found?.victims ?? []).map((id) => cluster.pod(id).name).sort(),
     };
     if (JSON.stringify(real) !== JSON.stringify(own)) {

@@ -7,8 +7,13 @@ import { OWNER, objectsOf, type RunningCluster } from "./workloads.js";
 
 /** Parents come first, so that nothing is created again. */
 const KINDS = [
-  ...["Deployment", "ReplicaSet", "StatefulSet", "DaemonSet"],
-  ...["Pod", "PodDisruptionBudget", "Node"],
+  "Deployment",
+  "ReplicaSet",
+  "StatefulSet",
+  "DaemonSet",
+  "Pod",
+  "PodDisruptionBudget",
+  "Node",
 ] as const;
 
 /** Lets Orrery predict a rollout, then drains and uncordons one node after another with kubectl. @throws Difference */

@@ -29,7 +29,8 @@ export const podLabels = fc.record({
 const requirement = (key: string, values: readonly string[]) =>
   fc.oneof(
     fc.record({
-      ...{ key: one(key), operator: one("In", "In", "NotIn") },
+      key: one(key),
+      operator: one("In", "In", "NotIn"),
       values: fc.subarray([...values], { minLength: 1 }),
     }),
     fc.record({ key: one(key), operator: one("Exists", "Exists", "DoesNotExist") }),
@@ -49,7 +50,8 @@ const nodeRequirement = fc.oneof(
 
 /** `@1` stands for the name of the first node, which is new in each cluster. */
 const nodeName = fc.record({
-  ...{ key: one("metadata.name"), operator: one("In", "NotIn", "NotIn") },
+  key: one("metadata.name"),
+  operator: one("In", "NotIn", "NotIn"),
   values: one(["@1"], ["@2"]),
 });
 
@@ -70,7 +72,8 @@ const toleration = fc.oneof(
   fc.record({ key: one("gpu", "spot"), value: one("", "yes"), effect: maybe(50, effect) }),
   fc.record({
     key: maybe(80, one("gpu", "spot", "node.kubernetes.io/unschedulable")),
-    ...{ operator: one("Exists"), effect: maybe(40, effect) },
+    operator: one("Exists"),
+    effect: maybe(40, effect),
   }),
 );
 
@@ -78,7 +81,8 @@ const topologyKey = one(HOSTNAME, ZONE, ZONE, "rack");
 
 const affinityTerm = fc
   .record({
-    ...{ topologyKey, labelSelector: maybe(95, podSelector) },
+    topologyKey,
+    labelSelector: maybe(95, podSelector),
     namespaces: maybe(20, fc.subarray(Object.keys(NAMESPACES))),
     namespaceSelector: maybe(
       25,
@@ -97,10 +101,14 @@ const policy = maybe(50, one("Honor", "Ignore"));
 
 const spread = fc
   .record({
-    ...{ topologyKey, labelSelector: maybe(95, podSelector), maxSkew: one(1, 1, 2) },
-    ...{ nodeAffinityPolicy: policy, nodeTaintsPolicy: policy },
+    topologyKey,
+    labelSelector: maybe(95, podSelector),
+    maxSkew: one(1, 1, 2),
+    nodeAffinityPolicy: policy,
+    nodeTaintsPolicy: policy,
     whenUnsatisfiable: one("DoNotSchedule", "DoNotSchedule", "DoNotSchedule", "ScheduleAnyway"),
-    ...{ minDomains: maybe(20, one(2, 3, 4)), matchLabelKeys: maybe(25, one(["rev"])) },
+    minDomains: maybe(20, one(2, 3, 4)),
+    matchLabelKeys: maybe(25, one(["rev"])),
   })
   .map(({ minDomains, matchLabelKeys, ...rest }) => ({
     ...rest,
@@ -115,12 +123,16 @@ const amounts = (cpu: fc.Arbitrary<string>) =>
   fc.record({ cpu: maybe(90, cpu), memory: maybe(50, one("256Mi", "1G", "1.5Gi")) });
 
 const port = fc.record({
-  ...{ containerPort: one(80), hostPort: one(80, 80, 443), protocol: maybe(20, one("UDP")) },
+  containerPort: one(80),
+  hostPort: one(80, 80, 443),
+  protocol: maybe(20, one("UDP")),
   hostIP: maybe(40, one("0.0.0.0", "127.0.0.1", "127.0.0.2")),
 });
 
 const container = (name: string, cpu: fc.Arbitrary<string>) => ({
-  ...{ name: one(name), image: one("none"), ports: maybe(15, some(port, 1)) },
+  name: one(name),
+  image: one("none"),
+  ports: maybe(15, some(port, 1)),
   resources: fc.oneof(
     { weight: 4, arbitrary: fc.record({ requests: amounts(cpu) }) },
     fc.record({ limits: amounts(cpu) }),

@@ -27,7 +27,8 @@ function pod(name: string, spec: object, labels: Record<string, string> = { app:
 
 test("a new pod's selector of namespaces is also tried without their labels", () => {
   const term = {
-    ...{ topologyKey: HOSTNAME, labelSelector: {} },
+    topologyKey: HOSTNAME,
+    labelSelector: {},
     namespaceSelector: { matchExpressions: [{ key: "team", operator: "DoesNotExist" }] },
   };
   const affinity = { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] } };

@@ -5,7 +5,7 @@ import {
   nextBetween,
   pick,
 } from "../../../core/kernel/index.js";
-import { Difference, differenceIn } from "../../../core/trials/index.js";
+import { Difference, differenceIn } from "../../../core/selfcheck/trials/index.js";
 import { fleetlock } from "../../../core/update/index.js";
 
 const HOSTS = ["a", "b", "c", "d"] as const;

@@ -10,7 +10,7 @@ import {
   pick,
   SECOND,
 } from "../../../core/kernel/index.js";
-import { Difference, differenceIn } from "../../../core/trials/index.js";
+import { Difference, differenceIn } from "../../../core/selfcheck/trials/index.js";
 import { bottlerocket } from "../../../core/update/index.js";
 
 const [OLD, NEW] = ["1.0.0", "2.0.0"];
@@ -65,8 +65,14 @@ class Trial {
   run(): void {
     for (const name of NAMES) {
       const node: Node = {
-        ...{ name, version: OLD, image: "none", isUpdating: false, isDrained: false },
-        ...{ isHealthy: false, failures: 0, failedAt: 0 },
+        name,
+        version: OLD,
+        image: "none",
+        isUpdating: false,
+        isDrained: false,
+        isHealthy: false,
+        failures: 0,
+        failedAt: 0,
       };
       this.#nodes.set(name, node);
       this.#boot(node);

@@ -1,5 +1,5 @@
 import { afterEach, expect, test, vi } from "vitest";
-import { notices } from "../../../core/trials/testing/notices.js";
+import { notices } from "../../../core/selfcheck/trials/testing/notices.js";
 import { bottlerocket, fleetlock, zincati } from "../../../core/update/index.js";
 import { tryFleetLock } from "./fleetlock.js";
 import { tryOperator } from "./operator.js";

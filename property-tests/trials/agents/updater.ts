@@ -6,7 +6,7 @@ import {
   nextBelow,
   pick,
 } from "../../../core/kernel/index.js";
-import { Difference, differenceIn } from "../../../core/trials/index.js";
+import { Difference, differenceIn } from "../../../core/selfcheck/trials/index.js";
 import { bottlerocket, installedSlots } from "../../../core/update/index.js";
 
 const [OLD, NEW, NEWEST] = ["1.0.0", "2.0.0", "3.0.0"];
@@ -39,7 +39,10 @@ class Trial {
       versionLock: "latest",
       ignoreWaves: false,
     },
-    ...{ epoch: 0, checkInterval: MINUTE, automatic: false, imageBytes: IMAGE_BYTES },
+    epoch: 0,
+    checkInterval: MINUTE,
+    automatic: false,
+    imageBytes: IMAGE_BYTES,
     slots: bottlerocket.BOTTLEROCKET_SLOTS,
   });
   /** The disk. USR-A runs. */
@@ -219,7 +222,10 @@ function manifestOf(
   migrates: boolean,
 ): bottlerocket.Manifest {
   const update = (version: string, variant = "k8s"): bottlerocket.Update => ({
-    ...{ variant, arch: "x86_64", version, maxVersion },
+    variant,
+    arch: "x86_64",
+    version,
+    maxVersion,
     waves: version === NEWEST && isEarly ? [{ seed: 0, at: bottlerocket.instantOf(DAY) }] : [],
     images: { boot: "boot", root: "root", hash: "hash" },
   });

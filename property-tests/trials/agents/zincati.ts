@@ -7,7 +7,7 @@ import {
   nextBelow,
   pick,
 } from "../../../core/kernel/index.js";
-import { Difference, differenceIn } from "../../../core/trials/index.js";
+import { Difference, differenceIn } from "../../../core/selfcheck/trials/index.js";
 import {
   fcosGraph,
   installedSlots,
@@ -235,18 +235,27 @@ function drawConfig(g: Generator): zincati.ZincatiConfig {
   const read = zincati.readSchedule({ window }, [], profile);
   if (!read.ok) throw new Difference(read.error);
   const identity = {
-    ...{ basearch: "x86_64", stream: "stable", platform: "metal" },
-    ...{ nodeUuid: "0".repeat(32), group: "default", rolloutWariness: null },
+    basearch: "x86_64",
+    stream: "stable",
+    platform: "metal",
+    nodeUuid: "0".repeat(32),
+    group: "default",
+    rolloutWariness: null,
   };
   return {
-    ...{ profile, identity, enabled: true, allowDowngrade: nextBelow(g, 2) === 0 },
+    profile,
+    identity,
+    enabled: true,
+    allowDowngrade: nextBelow(g, 2) === 0,
     strategy: pick<zincati.Strategy>(g, [
       { kind: "immediate" },
       { kind: "fleet_lock" },
       { kind: "fleet_lock" },
       { kind: "periodic", schedule: read.schedule },
     ]),
-    ...{ steadyInterval: 5 * MINUTE, epoch: pick(g, [0, 20 * MINUTE]), sizeBytes: SIZE_BYTES },
+    steadyInterval: 5 * MINUTE,
+    epoch: pick(g, [0, 20 * MINUTE]),
+    sizeBytes: SIZE_BYTES,
     seed: nextBelow(g, 1000),
   };
 }

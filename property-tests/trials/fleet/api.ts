@@ -17,7 +17,7 @@ import {
   writeMachine,
 } from "../../../core/fleet/index.js";
 import { createGenerator, type Generator, nextBelow, pick } from "../../../core/kernel/index.js";
-import { Difference, differenceIn } from "../../../core/trials/index.js";
+import { Difference, differenceIn } from "../../../core/selfcheck/trials/index.js";
 
 const REQUESTS = 50;
 const PREFIX = FLEET_DEFAULTS.keyPrefix;

@@ -24,7 +24,7 @@ import {
   pick,
   SECOND,
 } from "../../../core/kernel/index.js";
-import { Difference, differenceIn } from "../../../core/trials/index.js";
+import { Difference, differenceIn } from "../../../core/selfcheck/trials/index.js";
 import { TrialStore } from "./store.js";
 
 const HALF = 500_000;

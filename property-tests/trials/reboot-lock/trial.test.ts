@@ -1,5 +1,5 @@
 import { expect, test, vi } from "vitest";
-import { notices } from "../../../core/trials/testing/notices.js";
+import { notices } from "../../../core/selfcheck/trials/testing/notices.js";
 import { type LocksmithEffect, locksmithd } from "../../../core/update/index.js";
 import { tryLocksmith } from "./trial.js";
 

@@ -1,4 +1,3 @@
-import { readWindow, sinceStart, type Window } from "../../../core/checks/index.js";
 import type { EtcdReply, V2Request } from "../../../core/etcd/index.js";
 import {
   chance,
@@ -12,7 +11,8 @@ import {
   pick,
   SECOND,
 } from "../../../core/kernel/index.js";
-import { Difference, differenceIn } from "../../../core/trials/index.js";
+import { readWindow, sinceStart, type Window } from "../../../core/selfcheck/checks/index.js";
+import { Difference, differenceIn } from "../../../core/selfcheck/trials/index.js";
 import {
   type LocksmithConfig,
   type LocksmithEffect,

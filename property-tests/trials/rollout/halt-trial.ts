@@ -7,7 +7,7 @@ import {
   nextBetween,
   pick,
 } from "../../../core/kernel/index.js";
-import { Difference, differenceIn } from "../../../core/trials/index.js";
+import { Difference, differenceIn } from "../../../core/selfcheck/trials/index.js";
 import {
   ERROR_CODE,
   type HaltRules,
@@ -99,12 +99,14 @@ class Trial {
     const effects: ServiceEffect[] = [];
     const id = ++this.#calls;
     const request = {
-      ...{ appId: "os", version, track: "stable", machineId: host, bootId: String(id) },
-      ...{
-        events: event === null ? [] : [event],
-        ping: event === null,
-        updateCheck: event === null,
-      },
+      appId: "os",
+      version,
+      track: "stable",
+      machineId: host,
+      bootId: String(id),
+      events: event === null ? [] : [event],
+      ping: event === null,
+      updateCheck: event === null,
     };
     this.#now += MINUTE;
     updateService.step(this.#state, { kind: "omaha-request", id, request }, this.#now, {

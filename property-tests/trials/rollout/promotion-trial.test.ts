@@ -1,5 +1,5 @@
 import { expect, test, vi } from "vitest";
-import { notices } from "../../../core/trials/testing/notices.js";
+import { notices } from "../../../core/selfcheck/trials/testing/notices.js";
 import { updateService } from "../../../core/update/index.js";
 import { tryPromotion } from "./promotion-trial.js";
 

@@ -7,7 +7,7 @@ import {
   nextBetween,
   pick,
 } from "../../../core/kernel/index.js";
-import { Difference, differenceIn } from "../../../core/trials/index.js";
+import { Difference, differenceIn } from "../../../core/selfcheck/trials/index.js";
 import {
   type OmahaEvent,
   type ServiceEffect,

@@ -1,4 +1,3 @@
-import { Nebraska, type Orders, type Reply } from "../../../core/checks/index.js";
 import {
   chance,
   createGenerator,
@@ -11,6 +10,7 @@ import {
   pick,
   SECOND,
 } from "../../../core/kernel/index.js";
+import { Nebraska, type Orders, type Reply } from "../../../core/selfcheck/checks/index.js";
 import {
   type OmahaEvent,
   type OmahaRequest,

@@ -1,6 +1,6 @@
 import { expect, test, vi } from "vitest";
+import { notices } from "../../../core/selfcheck/trials/testing/notices.js";
 import { systemd } from "../../../core/systemd/index.js";
-import { notices } from "../../../core/trials/testing/notices.js";
 import { TRIALS, trySystemd } from "./trial.js";
 
 test("a trial notices a systemd that loses its timers in a daemon-reload", () => {

@@ -1,4 +1,3 @@
-import { createSettled, SystemdWatch } from "../../../core/checks/index.js";
 import {
   chance,
   createGenerator,
@@ -8,6 +7,8 @@ import {
   pick,
   SECOND,
 } from "../../../core/kernel/index.js";
+import { createSettled, SystemdWatch } from "../../../core/selfcheck/checks/index.js";
+import { Difference, differenceIn } from "../../../core/selfcheck/trials/index.js";
 import {
   type SystemdEffect,
   type SystemdFact,
@@ -15,7 +16,6 @@ import {
   type SystemdStimulus,
   systemd,
 } from "../../../core/systemd/index.js";
-import { Difference, differenceIn } from "../../../core/trials/index.js";
 import { drawUnits, type Program } from "./trial-units.js";
 
 /** Number of trials. A test runs all of them, because systemd has surprising exceptions to nearly every rule. */

@@ -1,4 +1,3 @@
-import { Disk, PayloadRules } from "../../../core/checks/index.js";
 import {
   chance,
   createGenerator,
@@ -10,7 +9,8 @@ import {
   pick,
   SECOND,
 } from "../../../core/kernel/index.js";
-import { Difference, differenceIn } from "../../../core/trials/index.js";
+import { Disk, PayloadRules } from "../../../core/selfcheck/checks/index.js";
+import { Difference, differenceIn } from "../../../core/selfcheck/trials/index.js";
 import {
   installedSlots,
   type OmahaEvent,

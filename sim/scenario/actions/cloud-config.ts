@@ -1,7 +1,7 @@
 import { USER_DATA } from "../../../core/host/index.js";
-import { hosts, text } from "../fields.js";
-import * as json from "../json-fields.js";
 import { mergeCloudConfig } from "../merge-cloud-config.js";
+import { hosts, text } from "../schema/fields.js";
+import * as json from "../schema/json-fields.js";
 import { defineAction } from "./define.js";
 
 /** Adds to the user data of hosts, and has coreos-cloudinit apply it. */

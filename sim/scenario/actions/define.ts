@@ -4,7 +4,7 @@ import type { FleetHttpRequest, FleetHttpResponse } from "../../../core/fleet/in
 import type { Micros, NodeIndex } from "../../../core/kernel/index.js";
 import type { DriverPolicy } from "../../../core/rollout/index.js";
 import type { Path, SourceDocument } from "../document.js";
-import type { Names } from "../names.js";
+import type { Names } from "../resolve/names.js";
 import type { Sides } from "../sides.js";
 import type { Span } from "../span.js";
 import type { Stage } from "../stage.js";

@@ -19,9 +19,9 @@ import {
   release,
   share,
   text,
-} from "../fields.js";
-import * as json from "../json-fields.js";
-import { policyFields } from "../schema-update.js";
+} from "../schema/fields.js";
+import * as json from "../schema/json-fields.js";
+import { policyFields } from "../schema/update.js";
 import { defineAction, type EntryContext } from "./define.js";
 
 const healthy = keys({

@@ -1,8 +1,8 @@
 import { z } from "zod";
 import { etcdUnitOf } from "../../../core/host/index.js";
 import { viewUnit } from "../../../core/systemd/index.js";
-import { hosts, via } from "../fields.js";
-import * as json from "../json-fields.js";
+import { hosts, via } from "../schema/fields.js";
+import * as json from "../schema/json-fields.js";
 import { defineAction } from "./define.js";
 import { compactSession, disarmSession, downgradeSession } from "./etcd-sessions.js";
 

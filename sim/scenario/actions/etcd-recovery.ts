@@ -3,8 +3,8 @@ import { backupOf, type Member, type StoreImage } from "../../../core/etcd/index
 import { type EtcdChange, etcdUnitOf, type HostState } from "../../../core/host/index.js";
 import { MILLISECOND, MINUTE, type NodeIndex, SECOND } from "../../../core/kernel/index.js";
 import { show } from "../document.js";
-import { hosts, name, text, via } from "../fields.js";
-import * as json from "../json-fields.js";
+import { hosts, name, text, via } from "../schema/fields.js";
+import * as json from "../schema/json-fields.js";
 import type { Stage } from "../stage.js";
 import { clusterOf, peerUrl, type Target } from "./clusters.js";
 import { defineAction, type OperatorTools } from "./define.js";

@@ -5,8 +5,8 @@ import {
   fleetctlApi,
   writeMachineMetadata,
 } from "../../../core/fleet/index.js";
-import { oneOrMore, text, via } from "../fields.js";
-import * as json from "../json-fields.js";
+import { oneOrMore, text, via } from "../schema/fields.js";
+import * as json from "../schema/json-fields.js";
 import type { Setup } from "../stage.js";
 import { clusterOf } from "./clusters.js";
 import { defineAction } from "./define.js";

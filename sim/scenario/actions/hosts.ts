@@ -1,6 +1,6 @@
 import { z } from "zod";
-import { hosts, share } from "../fields.js";
-import * as json from "../json-fields.js";
+import { hosts, share } from "../schema/fields.js";
+import * as json from "../schema/json-fields.js";
 import { defineAction } from "./define.js";
 
 export const powerOff = defineAction({

@@ -1,6 +1,6 @@
 import { z } from "zod";
-import { via } from "../fields.js";
-import * as json from "../json-fields.js";
+import { via } from "../schema/fields.js";
+import * as json from "../schema/json-fields.js";
 import { defineAction } from "./define.js";
 import { keysSession } from "./etcd-sessions.js";
 

@@ -1,5 +1,5 @@
-import { text } from "../fields.js";
-import * as json from "../json-fields.js";
+import { text } from "../schema/fields.js";
+import * as json from "../schema/json-fields.js";
 import { defineAction } from "./define.js";
 
 /** It has no effect besides the record that every action gets. */

@@ -1,5 +1,5 @@
-import { text, via } from "../fields.js";
-import * as json from "../json-fields.js";
+import { text, via } from "../schema/fields.js";
+import * as json from "../schema/json-fields.js";
 import { clusterOf, peerUrl } from "./clusters.js";
 import { defineAction } from "./define.js";
 import { defragmentSession, memberAdd, memberRemove, moveLeaderSession } from "./etcd-sessions.js";

@@ -1,6 +1,6 @@
 import { z } from "zod";
-import { hosts, oneOrMore, text, unitName } from "../fields.js";
-import * as json from "../json-fields.js";
+import { hosts, oneOrMore, text, unitName } from "../schema/fields.js";
+import * as json from "../schema/json-fields.js";
 import { defineAction } from "./define.js";
 
 export const publishPackage = defineAction({

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import * as json from "../json-fields.js";
+import * as json from "../schema/json-fields.js";
 import { hostsOn, ONE_WAY, resolveSides, sideKeys } from "../sides.js";
 import { defineAction } from "./define.js";
 

@@ -1,7 +1,7 @@
 import { z } from "zod";
-import { text, via } from "../fields.js";
-import * as json from "../json-fields.js";
 import { lockGroupOf, lockGroups } from "../lock-groups.js";
+import { text, via } from "../schema/fields.js";
+import * as json from "../schema/json-fields.js";
 import { clusterIds, clusterOf, inCluster } from "./clusters.js";
 import { defineAction, type EntryContext } from "./define.js";
 import { locksmithSession } from "./etcd-sessions.js";

@@ -1,8 +1,8 @@
-import { name, text, version } from "../fields.js";
-import * as json from "../json-fields.js";
-import { resolvePolicyChange } from "../resolve-policy.js";
-import { policyChangeJson } from "../rollout-policy.js";
-import { policyFields } from "../schema-update.js";
+import { resolvePolicyChange } from "../policy/resolve.js";
+import { policyChangeJson } from "../policy/rollout-policy.js";
+import { name, text, version } from "../schema/fields.js";
+import * as json from "../schema/json-fields.js";
+import { policyFields } from "../schema/update.js";
 import { updateGroups } from "../update-spec.js";
 import { defineAction, type EntryContext } from "./define.js";
 

@@ -1,6 +1,6 @@
 import { z } from "zod";
-import { hosts, text } from "../fields.js";
-import * as json from "../json-fields.js";
+import { hosts, text } from "../schema/fields.js";
+import * as json from "../schema/json-fields.js";
 import { defineAction } from "./define.js";
 
 /** Commands of systemctl; `sighup` is `kill --signal=HUP`. */

@@ -1,5 +1,5 @@
 import type { Micros } from "../../../core/kernel/index.js";
-import * as json from "../json-fields.js";
+import * as json from "../schema/json-fields.js";
 import { setCloudConfig } from "./cloud-config.js";
 import type { ActionRow } from "./define.js";
 import { endRollout, rollout } from "./driver.js";

@@ -1,4 +1,4 @@
-import { drift, driftSpan } from "../fields.js";
+import { drift, driftSpan } from "../schema/fields.js";
 import { defineFault } from "./define.js";
 import { amount } from "./parameters.js";
 import { HOST } from "./targets.js";

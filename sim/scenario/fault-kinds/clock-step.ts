@@ -1,7 +1,7 @@
 import type { Micros } from "../../../core/kernel/index.js";
 import { formatDuration } from "../../../core/view/index.js";
-import { signedDuration, signedDurationSpan } from "../fields.js";
 import { writeDuration } from "../quantity.js";
+import { signedDuration, signedDurationSpan } from "../schema/fields.js";
 import { defineFault } from "./define.js";
 import { amount } from "./parameters.js";
 import { HOST } from "./targets.js";

@@ -1,9 +1,9 @@
 import { z } from "zod";
 import type { Trouble } from "../../../core/host/index.js";
 import type { NodeIndex } from "../../../core/kernel/index.js";
-import { oneOrMore, positiveDuration, positiveDurationSpan, unitGlob } from "../fields.js";
-import * as json from "../json-fields.js";
 import { writeDuration } from "../quantity.js";
+import { oneOrMore, positiveDuration, positiveDurationSpan, unitGlob } from "../schema/fields.js";
+import * as json from "../schema/json-fields.js";
 import type { Stage } from "../stage.js";
 import { defineFault } from "./define.js";
 import { amount, flag, oneOf, type Parameter, writeUnit } from "./parameters.js";

@@ -1,5 +1,5 @@
 import { chance, permutation, pick } from "../../../core/kernel/index.js";
-import { durationSpan } from "../fields.js";
+import { durationSpan } from "../schema/fields.js";
 import { eachLink } from "../sides.js";
 import type { Span } from "../span.js";
 import { defineFault } from "./define.js";

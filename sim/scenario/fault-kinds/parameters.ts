@@ -1,9 +1,9 @@
 import { z } from "zod";
 import { chance, type Generator, pick } from "../../../core/kernel/index.js";
 import { formatDuration } from "../../../core/view/index.js";
-import * as yaml from "../fields.js";
-import * as json from "../json-fields.js";
 import { writeDuration } from "../quantity.js";
+import * as yaml from "../schema/fields.js";
+import * as json from "../schema/json-fields.js";
 import { drawFrom, type Span } from "../span.js";
 
 /** A parameter of a fault: a `Value` in a plan, and in a budget the `Range` from which a seed draws it. */

@@ -1,5 +1,5 @@
 import { createGenerator } from "../../../core/kernel/index.js";
-import { positiveDurationSpan } from "../fields.js";
+import { positiveDurationSpan } from "../schema/fields.js";
 import { drawSpan } from "../span.js";
 import { defineFault } from "./define.js";
 import { delay, delayWords } from "./parameters.js";

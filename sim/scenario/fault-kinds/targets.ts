@@ -1,9 +1,9 @@
 import type { z } from "zod";
 import { chance, type Generator, type NodeIndex, pick } from "../../../core/kernel/index.js";
 import type { Path, SourceDocument } from "../document.js";
-import { text } from "../fields.js";
-import * as json from "../json-fields.js";
-import type { Names } from "../names.js";
+import type { Names } from "../resolve/names.js";
+import { text } from "../schema/fields.js";
+import * as json from "../schema/json-fields.js";
 import { ONE_WAY, resolveSides, type Sides, sideKeys } from "../sides.js";
 import type { Setup } from "../stage.js";
 import { flag, type Parameter } from "./parameters.js";

@@ -2,7 +2,7 @@ import { type Micros, SECOND } from "../../../core/kernel/index.js";
 import { formatDuration, printable, textOf, textsOf } from "../../../core/view/index.js";
 import { facts as factsOf, type LoggedFact, type Timeline } from "../../timeline/index.js";
 import { type Disturbance, disturbances } from "../disturbances.js";
-import type { Problem, Story, StoryStep } from "../problem.js";
+import type { Problem, Story, StoryStep } from "../problems/problem.js";
 import { stepOf } from "../step.js";
 import { type Clause, claimOf, joinClauses, type Scene, shortened, whoOf } from "./clause.js";
 import { EFFECTS, killsAfterWrites } from "./effects.js";

@@ -23,7 +23,10 @@ export function verdictIn({ origin }: LogHeader): PropertyVerdict | null {
   if (textOf(fields, "name") === "") return null;
   const claims = listOf(fields, "claims").filter((seq) => typeof seq === "number");
   return {
-    ...{ kind: textOf(fields, "kind"), name: textOf(fields, "name") },
-    ...{ detail: textOf(fields, "detail"), at: numberOf(fields, "at"), claims },
+    kind: textOf(fields, "kind"),
+    name: textOf(fields, "name"),
+    detail: textOf(fields, "detail"),
+    at: numberOf(fields, "at"),
+    claims,
   };
 }

@@ -41,19 +41,17 @@ export function completionBars(forecasts: readonly RolloutForecast[]): Html {
 }
 
 const TICKS: readonly Micros[] = [
-  ...[
-    MINUTE,
-    5 * MINUTE,
-    15 * MINUTE,
-    HOUR,
-    5 * HOUR,
-    DAY,
-    2 * DAY,
-    7 * DAY,
-    28 * DAY,
-    112 * DAY,
-    364 * DAY,
-  ],
+  MINUTE,
+  5 * MINUTE,
+  15 * MINUTE,
+  HOUR,
+  5 * HOUR,
+  DAY,
+  2 * DAY,
+  7 * DAY,
+  28 * DAY,
+  112 * DAY,
+  364 * DAY,
 ];
 
 /** Draws how many hosts run a bad release by the time until it is found, a line for each policy. */

@@ -1,7 +1,7 @@
 import type { Micros } from "../../../core/kernel/index.js";
 import { printable } from "../../../core/view/index.js";
 import { type Problem, problemsIn, type Story, storyOf } from "../../incident/index.js";
-import { Ledger, type Timeline } from "../../timeline/index.js";
+import { ServiceHistory, type Timeline } from "../../timeline/index.js";
 import { startOf } from "../clock.js";
 import { toldFaults } from "../faults.js";
 import { clusterLanes } from "./cluster-lanes.js";
@@ -71,10 +71,10 @@ export function incidentOf(timeline: Timeline): TimelineIncident {
     ...specialFirst(units),
     ...specialFirst(ofHosts, units.length === 0 ? FEW : 0),
   ];
-  const ledger = Ledger.of(timeline);
+  const history = ServiceHistory.of(timeline);
   const lanes =
-    ledger !== null
-      ? serviceLanes(timeline, ledger, special)
+    history !== null
+      ? serviceLanes(timeline, history, special)
       : [...clusterLanes(timeline, Math.max(barsMax, 200)), ...shownHosts, ...shownUnits];
   const centres = stories.flatMap(({ steps }) => steps.map(({ index }) => index));
   const { leftOut, names, records } = chooseRecords(
@@ -88,11 +88,12 @@ export function incidentOf(timeline: Timeline): TimelineIncident {
     lanes,
     versions: versions.map(printable),
     problems: told.map((problem, i) => toldProblem(problem, stories[i], duration)),
-    ...{ records, names },
+    records,
+    names,
   };
   const lanesLeftOut =
-    ledger !== null
-      ? ledger.hosts().length - lanes.filter(({ group }) => group === "host").length
+    history !== null
+      ? history.hosts().length - lanes.filter(({ group }) => group === "host").length
       : count + ofHosts.length - shownHosts.length - shownUnits.length;
   return { incident, stories, others: problems.length - told.length, leftOut, lanesLeftOut };
 }

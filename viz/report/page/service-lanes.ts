@@ -1,6 +1,11 @@
 import { printable, type Since } from "../../../core/view/index.js";
 import { servedWords } from "../../explain/index.js";
-import { type Ledger, phraseOf, servedStanding, type Timeline } from "../../timeline/index.js";
+import {
+  phraseOf,
+  type ServiceHistory,
+  servedStanding,
+  type Timeline,
+} from "../../timeline/index.js";
 import { simplified } from "./bars.js";
 import type { Bar, Lane, Tone } from "./incident.js";
 
@@ -22,7 +27,7 @@ const TONES: ReadonlyMap<string, Tone> = new Map([
 /** The lanes of an update service: its operators, the rollouts of each group, and some hosts, those of `special` first. */
 export function serviceLanes(
   timeline: Timeline,
-  ledger: Ledger,
+  history: ServiceHistory,
   special: ReadonlySet<string>,
 ): Lane[] {
   const lane = (name: string, group: Lane["group"], bars: readonly Bar[]): Lane => ({
@@ -44,33 +49,33 @@ export function serviceLanes(
       )
       .filter(([from, to], i, some) => to > from || i === some.length - 1);
   const phasesOf = (key: string) =>
-    ledger.rollouts
+    history.rollouts
       .filter(({ groupKey }) => groupKey === key)
       .flatMap(({ phases, version }) =>
         phases.map((phase) => ({ ...phase, text: `${version} ${phase.status}` })),
       );
-  const groups = new Map(ledger.rollouts.map(({ groupKey, group }) => [groupKey, group]));
-  const known = ledger.hosts();
+  const groups = new Map(history.rollouts.map(({ groupKey, group }) => [groupKey, group]));
+  const known = history.hosts();
   const byName = new Map(known.map((host) => [host.name, host]));
   const chosen = new Set([...[...special].flatMap((name) => byName.get(name) ?? []), ...known]);
   const hosts = [...chosen].slice(0, HOSTS_MAX).map(({ id, name, groupKey }) => {
-    const moments = [...(ledger.histories.get(id) ?? []), ...phasesOf(groupKey)].sort(
+    const moments = [...(history.histories.get(id) ?? []), ...phasesOf(groupKey)].sort(
       (a, b) => a.index - b.index,
     );
     const states = moments.flatMap(({ index, at }) => {
-      const host = ledger.host(id, index);
+      const host = history.host(id, index);
       if (host === undefined) return [];
-      const status = servedStanding(host, ledger.rolloutOf(host.groupKey, index));
+      const status = servedStanding(host, history.rolloutOf(host.groupKey, index));
       return {
         index,
         at,
         status,
-        text: servedWords(ledger, host, index).slice(0, 2).join(", because "),
+        text: servedWords(history, host, index).slice(0, 2).join(", because "),
       };
     });
     return lane(name, "host", barsOf(states));
   });
-  const changes = ledger.changes.map(
+  const changes = history.changes.map(
     (fact): Bar => [fact.at, fact.at, "action", phraseOf(timeline, fact)],
   );
   return [

@@ -1,5 +1,5 @@
 import { formatDuration, formatTime, isTerminated, printable } from "../../../core/view/index.js";
-import { Ledger } from "../../timeline/index.js";
+import { ServiceHistory } from "../../timeline/index.js";
 import { type Line, lineOf, type Span, type Style, span, toWidth, widthOf } from "../cells.js";
 import type { Membership } from "../findings.js";
 import type { Scene } from "./scene.js";
@@ -25,7 +25,9 @@ function whatAndWhere(scene: Scene, width: number): Line {
       ? span(isNarrow ? "▶" : "▶ playing", "good")
       : span(isNarrow ? "❚❚" : "❚❚ paused", "warn");
   // The times of an update service have their day.
-  const date = clock.date(ui.clock).replace(Ledger.of(timeline) === null ? "" : /^\S+ /, "");
+  const date = clock
+    .date(ui.clock)
+    .replace(ServiceHistory.of(timeline) === null ? "" : /^\S+ /, "");
   const right = [
     span(date === "" ? "" : `${date} `, "dim"),
     span(clock.format(ui.clock), "bold"),
@@ -97,10 +99,10 @@ export function quorumState(scene: Scene): Item[] {
 /** The rest of the cluster. The most important items come first, because a narrow screen may lack room for all. */
 export function clusterState(scene: Scene): Item[] {
   const { view, timeline } = scene;
-  const ledger = Ledger.of(timeline);
-  if (ledger !== null) {
+  const history = ServiceHistory.of(timeline);
+  if (history !== null) {
     return [
-      { name: "hosts", value: String(ledger.hosts(view.index).length), style: "plain" },
+      { name: "hosts", value: String(history.hosts(view.index).length), style: "plain" },
       { name: "etcd and units", value: "unknown", style: "dim" },
     ];
   }

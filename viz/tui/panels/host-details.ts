@@ -7,15 +7,15 @@ import {
   stagedSlot,
   type UnitInstance,
 } from "../../../core/view/index.js";
-import { Ledger } from "../../timeline/index.js";
+import { ServiceHistory } from "../../timeline/index.js";
 import { type Line, lineOf, type Style, span, wrapText } from "../cells.js";
 import type { Scene } from "./scene.js";
 import { servedDetails } from "./service.js";
 
 /** Everything that is known about the selected host, for columns that a narrow table lacks. */
 export function hostDetails(scene: Scene, width: number): Line[] {
-  const ledger = Ledger.of(scene.timeline);
-  if (ledger !== null) return servedDetails(ledger, scene, width);
+  const history = ServiceHistory.of(scene.timeline);
+  if (history !== null) return servedDetails(history, scene, width);
   const host = scene.view.hosts[scene.ui.host];
   if (host === undefined) return [lineOf([span(" no host", "dim")], width)];
   const lines: Line[] = [];

@@ -1,7 +1,7 @@
 import { printable } from "../../../core/view/index.js";
 import { explainServed, sentenceOf, servedWords } from "../../explain/index.js";
 import { countsText } from "../../report/index.js";
-import { type Ledger, phaseAt, servedStanding } from "../../timeline/index.js";
+import { phaseAt, type ServiceHistory, servedStanding } from "../../timeline/index.js";
 import { type Line, lineOf, restyle, type Style, span, toWidth, wrapText } from "../cells.js";
 import { scrollTo } from "./host-table.js";
 import { rule, type Scene } from "./scene.js";
@@ -19,20 +19,23 @@ const STYLES: ReadonlyMap<string, Style> = new Map([
 
 /** The hosts of an update service, each with what it does or waits for. */
 export function servedHostLines(
-  ledger: Ledger,
+  serviceHistory: ServiceHistory,
   scene: Scene,
   width: number,
   height: number,
 ): Line[] {
   const { ui } = scene;
-  const { ids } = ledger;
+  const { ids } = serviceHistory;
   const first = scrollTo(ui.host, ids.length, height - 1);
   const rows = ids.slice(first, first + height - 1).map((id, i) => {
-    const host = ledger.host(id, ui.cursor);
-    const name = toWidth(printable((host ?? ledger.host(id))?.name ?? id), width < 100 ? 12 : 24);
-    const text = host && servedWords(ledger, host, ui.cursor).slice(0, 2).join(": ");
+    const host = serviceHistory.host(id, ui.cursor);
+    const name = toWidth(
+      printable((host ?? serviceHistory.host(id))?.name ?? id),
+      width < 100 ? 12 : 24,
+    );
+    const text = host && servedWords(serviceHistory, host, ui.cursor).slice(0, 2).join(": ");
     const style =
-      host && STYLES.get(servedStanding(host, ledger.rolloutOf(host.groupKey, ui.cursor)));
+      host && STYLES.get(servedStanding(host, serviceHistory.rolloutOf(host.groupKey, ui.cursor)));
     const line = lineOf(
       [span(` ${name} `, "bold"), span(printable(text ?? "not seen yet"), style)],
       width,
@@ -55,19 +58,21 @@ export function servedHostLines(
 
 /** The rollout that each group has at the cursor, the newest first. */
 export function servedRolloutLines(
-  ledger: Ledger,
+  serviceHistory: ServiceHistory,
   scene: Scene,
   width: number,
   height: number,
 ): Line[] {
   const { cursor, unitScroll } = scene.ui;
-  const current = ledger.rollouts
-    .filter((each) => ledger.rolloutOf(each.groupKey, cursor) === each)
+  const current = serviceHistory.rollouts
+    .filter((each) => serviceHistory.rolloutOf(each.groupKey, cursor) === each)
     .reverse();
   const first = Math.max(0, Math.min(unitScroll, current.length - height + 1));
   const rows = current.slice(first, first + height - 1).map((rollout) => {
     const status = printable(phaseAt(rollout, cursor)?.status ?? "");
-    const counts = countsText(ledger.isBlind ? null : ledger.counts(rollout, cursor));
+    const counts = countsText(
+      serviceHistory.isBlind ? null : serviceHistory.counts(rollout, cursor),
+    );
     const title = printable(` ${rollout.version} to ${rollout.group} `);
     return lineOf(
       [span(title, "bold"), span(status, STYLES.get(status)), span(`  ${counts}`)],
@@ -79,11 +84,11 @@ export function servedRolloutLines(
 
 /** The selected host, and its history with the newest record first. */
 export function servedDetails(
-  ledger: Ledger,
+  serviceHistory: ServiceHistory,
   { timeline, ui, clock }: Scene,
   width: number,
 ): Line[] {
-  const why = explainServed(timeline, ledger, ledger.ids[ui.host] ?? "", ui.cursor);
+  const why = explainServed(timeline, serviceHistory, serviceHistory.ids[ui.host] ?? "", ui.cursor);
   const history = (why?.moments ?? []).map(
     ({ at, seq }) => `${clock.format(at)} ${timeline.describe(timeline.store.indexOfSeq(seq))}`,
   );

@@ -1,4 +1,4 @@
-import { Ledger } from "../../timeline/index.js";
+import { ServiceHistory } from "../../timeline/index.js";
 import type { Line } from "../cells.js";
 import type { About, View } from "../ui-state.js";
 import { changesLines } from "./changes.js";
@@ -30,12 +30,12 @@ export function panelsOf(scene: Scene): {
   readonly hostRows: number;
   readonly others: Draw;
 } {
-  const ledger = Ledger.of(scene.timeline);
-  if (ledger !== null) {
+  const history = ServiceHistory.of(scene.timeline);
+  if (history !== null) {
     return {
-      hosts: (...of) => servedHostLines(ledger, ...of),
-      hostRows: Math.min(ledger.ids.length, SERVED_ROWS_MAX) + 1,
-      others: (...of) => servedRolloutLines(ledger, ...of),
+      hosts: (...of) => servedHostLines(history, ...of),
+      hostRows: Math.min(history.ids.length, SERVED_ROWS_MAX) + 1,
+      others: (...of) => servedRolloutLines(history, ...of),
     };
   }
   const [table, others] = VIEWS[scene.ui.view];

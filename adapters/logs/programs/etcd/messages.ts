@@ -172,7 +172,8 @@ const LIFE: readonly Message[] = [
   }),
   row("starting an etcd server", null, (value, entry) => [
     start(1, {
-      ...{ version: value("", "etcd-version"), name: value("", "name") },
+      version: value("", "etcd-version"),
+      name: value("", "name"),
       heartbeatMs: millisOf(value("", "heartbeat-interval")),
       electionTimeoutMs: millisOf(value("", "election-timeout")),
       preVote: entry.fields["pre-vote"],
@@ -223,7 +224,9 @@ const MEMBERS: readonly Message[] = [
       const field = prefix === "added-peer" ? "added-peer-peer-urls" : `${prefix}-urls`;
       const peerUrls = itemsOf(value("urls"), entry, field);
       return fact("etcd.member-added", {
-        ...{ peer: value("peer", `${prefix}-id`), url: peerUrls[0] ?? "", peerUrls },
+        peer: value("peer", `${prefix}-id`),
+        url: peerUrls[0] ?? "",
+        peerUrls,
         learner: entry.fields[`${prefix}-is-learner`] === true,
         ...(isStored && { isStored }),
       });
@@ -322,7 +325,13 @@ export const ETCD: Program = {
   name: "etcd",
   tags: /^(?:k3s|rke2)|(?:^|[-_./])etcd/,
   messages: [
-    ...[...REQUESTS, ...PEERS, ...RAFT_MESSAGES, ...LIFE, ...MEMBERS, ...HEALTH, ...FAILURES],
+    ...REQUESTS,
+    ...PEERS,
+    ...RAFT_MESSAGES,
+    ...LIFE,
+    ...MEMBERS,
+    ...HEALTH,
+    ...FAILURES,
     { match: anyOf(EFFECTS), says: () => null },
     { match: anyOf(ROUTINE) },
   ],

@@ -60,7 +60,9 @@ export const RAFT_MESSAGES: readonly Message[] = [
     String.raw`received an? (?<type>\w+) message with higher term from ID \[term: (?<term>\d+)`,
     (value) =>
       fact("raft.higher-term-received", {
-        ...{ message: value("type"), peer: value("peer"), messageTerm: termOf(value) },
+        message: value("type"),
+        peer: value("peer"),
+        messageTerm: termOf(value),
       }),
   ),
   raft("] cast Msg", answer("cast"), vote("raft.vote-cast")),
@@ -73,7 +75,9 @@ export const RAFT_MESSAGES: readonly Message[] = [
         ? null
         : fact("raft.vote-received", {
             response: value("type").includes("Pre") ? "MsgPreVoteResp" : "MsgVoteResp",
-            ...{ peer: value("peer"), granted: value("no") === "", term: termOf(value) },
+            peer: value("peer"),
+            granted: value("no") === "",
+            term: termOf(value),
           }),
     ),
   ),

@@ -21,15 +21,15 @@ export function restartByStatus(g: Generator): void {
   const [restart, ends] = pick(g, Object.entries(RESTARTS));
   const stage = new Stage({
     [APP]: [
-      ...[
-        "[Unit]",
-        "StartLimitIntervalSec=0",
-        "[Service]",
-        "ExecStartPre=/bin/pre",
-        "ExecStart=/bin/app",
-      ],
-      ...[`Restart=${restart}`, "RestartSec=1"],
-      ...[`RestartPreventExitStatus=${PREVENTS}`, `RestartForceExitStatus=${FORCES}`],
+      "[Unit]",
+      "StartLimitIntervalSec=0",
+      "[Service]",
+      "ExecStartPre=/bin/pre",
+      "ExecStart=/bin/app",
+      `Restart=${restart}`,
+      "RestartSec=1",
+      `RestartPreventExitStatus=${PREVENTS}`,
+      `RestartForceExitStatus=${FORCES}`,
     ],
   });
   stage.ask("start");

@@ -1,5 +1,5 @@
 import { createGenerator, type Generator } from "../../../../core/kernel/index.js";
-import { differenceIn } from "../../../../core/trials/index.js";
+import { differenceIn } from "../../../../core/selfcheck/trials/index.js";
 import { activateByPath, activateBySocket, startOnConditions } from "./activation.js";
 import {
   enableAndReboot,

@@ -1,0 +1,8 @@
+/**
+ * `orrery check --exec COMMAND`: copies of any program against a served cluster, in real time.
+ *
+ *     copy (a process group) ──▶ its own ports (line.ts) ──▶ the members' ports (../served)
+ *       └─ lines on standard output ──▶ facts of the run ──▶ properties
+ */
+export { RealRun } from "./run.js";
+export { counted, storyOf } from "./story.js";

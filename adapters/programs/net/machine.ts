@@ -1,0 +1,41 @@
+import os from "node:os";
+import { swap } from "../runtime/index.js";
+import { LOOPBACK } from "./network.js";
+
+const GIB = 2 ** 30;
+const USED_BYTES = 64 * 2 ** 20;
+
+/** Programs tell each other their addresses and their load. Every simulated host has one interface, and is idle. */
+export function installMachine(): void {
+  const entry = (address: string, internal: boolean) => [
+    {
+      address,
+      netmask: "255.0.0.0",
+      family: "IPv4",
+      mac: "00:00:00:00:00:00",
+      internal,
+      cidr: `${address}/8`,
+    },
+  ];
+  swap(os, "networkInterfaces", ({ address }) => ({
+    lo: entry(LOOPBACK, true),
+    eth0: entry(address, false),
+  }));
+  swap(os, "cpus", ({ run }) => {
+    const times = { user: 0, nice: 0, sys: 0, idle: Math.floor(run.at / 1000), irq: 0 };
+    return [{ model: "simulated", speed: 2_000, times }];
+  });
+  swap(os, "availableParallelism", () => 1);
+  swap(os, "loadavg", () => [0, 0, 0]);
+  swap(os, "totalmem", () => 4 * GIB);
+  swap(os, "freemem", () => 3 * GIB);
+  swap(process, "cpuUsage", () => ({ user: 0, system: 0 }));
+  swap(process.memoryUsage, "rss", () => USED_BYTES);
+  swap(process, "memoryUsage", () => ({
+    rss: USED_BYTES,
+    heapTotal: USED_BYTES,
+    heapUsed: USED_BYTES / 2,
+    external: 0,
+    arrayBuffers: 0,
+  }));
+}

@@ -1,0 +1,42 @@
+import { spawnSync } from "node:child_process";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { afterAll, expect, inject, test } from "vitest";
+
+// These tests start processes or wait for seconds of real time.
+const folder = mkdtempSync(join(tmpdir(), "orrery-"));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+function node(files: Readonly<Record<string, string>>, ...words: string[]) {
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
+  return spawnSync(process.execPath, words, { cwd: folder, encoding: "utf8" });
+}
+
+test("an endless loop of microtasks fails a check, with its line", () => {
+  const files = { "spin.mjs": "\n\nfor (;;) await null;" };
+  const words = ["run", "--program", "spin.mjs", "--faults", "none", "--json"];
+  const { status, stdout } = node(files, inject("program"), ...words);
+  expect(stdout).toContain("endless loop at spin.mjs:3");
+  expect(status).toBe(1);
+});
+
+test("under node --test a program's crash is not the test's, and its globals stay as they are", () => {
+  const orrery = pathToFileURL(join(inject("built"), "dist/adapters/cluster/index.js"));
+  const files = {
+    "crash.mjs": `export default ({ say }) => { say("up"); setTimeout(() => Promise.reject(new Error("x")), 9000); }`,
+    "crash.test.mjs": `import assert from "node:assert";
+      import test from "node:test";
+      import { cluster } from "${orrery}";
+      const before = [setTimeout, Date, Math.random];
+      test("it restarts", async () => {
+        await cluster({ faults: "none" }).program("app.service", "crash.mjs")
+          .sometimes("restarted", (now) => now.said("up").length > 3).check({ seeds: 1 });
+        assert.deepEqual([setTimeout, Date, Math.random], before);
+      });`,
+  };
+  const { status, stdout } = node(files, "--test", "crash.test.mjs");
+  expect(stdout).toMatch(/pass 1/);
+  expect(status).toBe(0);
+});

@@ -1,0 +1,40 @@
+import { Command } from "commander";
+import { printable } from "../../../core/view/index.js";
+import { compareLogs, formatComparison } from "../../../viz/compare/index.js";
+import { cutShort } from "../../../viz/timeline/index.js";
+import { readTimeline } from "../../input/open-timeline.js";
+import { type DataFlags, formatOption, printData } from "../../terminal/data.js";
+
+/** `orrery diff LOG LOG`: compares two logs. */
+export function diffCommand(): Command {
+  return new Command("diff")
+    .description("compare two logs: where they begin to differ, and what each cluster lost")
+    .argument("<log>", "log file of a run or a recording")
+    .argument("<other>", "the log to compare it with")
+    .option("--json", "print the comparison as JSON")
+    .addOption(formatOption())
+    .addHelpText(
+      "after",
+      `
+Examples:
+  orrery run service/stale-key --out a.orlog
+  orrery run service/stale-key --counterfactual --out b.orlog
+  orrery diff a.orlog b.orlog`,
+    )
+    .action(diff);
+}
+
+function diff(path: string, other: string, flags: DataFlags): void {
+  const [one, two] = [readTimeline(path).timeline, readTimeline(other).timeline];
+  const cuts = [
+    { path, sentence: cutShort(one) },
+    { path: other, sentence: cutShort(two) },
+  ].flatMap((log) => (log.sentence === null ? [] : `${printable(log.path)}: ${log.sentence}`));
+  const comparison = compareLogs(one, two);
+  if (flags.json === true) {
+    printData(cuts.length === 0 ? comparison : { cutShort: cuts.join(" "), ...comparison }, flags);
+    return;
+  }
+  if (cuts.length > 0) console.log(`${cuts.join("\n")}\n`);
+  process.stdout.write(formatComparison(comparison, [path, other]));
+}

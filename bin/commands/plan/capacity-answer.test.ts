@@ -1,0 +1,38 @@
+import { expect, test } from "vitest";
+import type { Inventory } from "../../../core/capacity/index.js";
+import { readQuestion } from "./capacity-answer.js";
+
+const inventory: Inventory = {
+  resources: [
+    { name: "cpu", unit: "milli" },
+    { name: "memory", unit: "bytes" },
+  ],
+  hosts: [],
+  pods: [],
+  budgets: [],
+  leftOut: [],
+};
+
+test("sizes are read as Kubernetes writes them", () => {
+  const read = readQuestion(inventory, { fit: "cpu=150m, memory=4Gi", lose: "zone,host,zone" });
+  expect(read).toMatchObject({
+    ok: true,
+    value: { fit: { cpu: 150, memory: 4 * 2 ** 30 }, lose: ["zone", "host"], packing: "best-fit" },
+  });
+});
+
+test.each([
+  [{ fit: "cpus=2" }, '"cpus"', "Did you mean cpu?"],
+  [{ fit: "cpu=-1" }, '"cpu=-1"', "Correct the value."],
+  [{ fit: "cpu=1,cpu=2" }, '"cpu=2"', "Correct the value."],
+  [{ lose: "hosts" }, '"hosts"', "Did you mean host?"],
+  [{ packing: "best" }, '"best"', undefined],
+])("%o is refused with the place and an advice", (flags, found, advice) => {
+  const read = readQuestion(inventory, flags);
+  const [error] = read.ok ? [] : read.diagnostics;
+  expect(error).toMatchObject({
+    code: "E_FLAG",
+    found,
+    ...(advice === undefined ? {} : { advice }),
+  });
+});

@@ -1,0 +1,133 @@
+import { openSync } from "node:fs";
+import { resolve } from "node:path";
+import { ReadStream } from "node:tty";
+import { Command } from "commander";
+import { openReplay, parseAddress } from "../../../viz/tui/index.js";
+import { checkLog, openLogFile } from "../../input/open-log.js";
+import { openServiceLog } from "../../input/open-service.js";
+import { openTimeline } from "../../input/open-timeline.js";
+import { commandLine } from "../../terminal/invocation.js";
+import {
+  openRealLogs,
+  orStandardInput,
+  pathToShow,
+  type RealLogFlags,
+  realLogOptions,
+} from "../import/real-logs.js";
+import { logTail } from "./log-tail.js";
+import { notesFile } from "./notes-file.js";
+
+/** `orrery replay FILE`: steps through a log in the terminal. */
+export function replayCommand(): Command {
+  const command = new Command("replay")
+    .description("step through a log in the terminal; without a terminal, print its report")
+    .argument(
+      "[log...]",
+      "a log, the data folder of an update service, or real logs: files, folders, archives, - for standard input; FILE#SEQ starts at a record, FILE#@TIME at a time",
+    )
+    .option("-f, --follow", "show new records while another command writes the log")
+    .option("--screen-reader", "print plain lines instead of drawing a screen");
+  return realLogOptions(command)
+    .addHelpText(
+      "after",
+      `
+The replay begins at the worst problem, and says why it happened.
+
+Keys:
+  w         why: the moments that led to the problem; up and down go through them
+  p         next problem; with shift the previous one
+  1 2 3 4   show hosts and units, raft, network, updates
+  space     play or pause
+  ← →       previous or next record; [ and ] on the selected host only
+  g         go to a time or a record
+  /         filter the records
+  a         write a note, kept in LOG.notes.json
+  ?         all keys
+  q         quit
+
+INK_SCREEN_READER=true and TERM=dumb have the same effect as --screen-reader.
+
+Examples:
+  orrery replay run.orlog
+  orrery replay logs/
+  orrery replay run.orlog#1426
+  orrery replay --follow served.orlog
+  orrery replay run.orlog | less`,
+    )
+    .action(replay);
+}
+
+/** What the screen says first about a log that ends like this. */
+const NOTICES = {
+  ended: "",
+  truncated: "the log has no end record: the run crashed, or still runs (see --follow)",
+  damaged: "the log is damaged; this is the part before the damage",
+} as const;
+
+interface ReplayFlags extends RealLogFlags {
+  readonly follow?: true;
+  readonly screenReader?: true;
+}
+
+async function replay(
+  given: readonly string[],
+  flags: ReplayFlags,
+  command: Command,
+): Promise<void> {
+  const [address, ...others] = orStandardInput(given, command);
+  const { path, start } = parseAddress(address);
+  const paths = [path, ...others];
+  const shown = {
+    commandLine,
+    ...(start === undefined ? {} : { start }),
+    ...(flags.screenReader === true ? { lines: true } : {}),
+  };
+  const service = await openServiceLog(paths, command, start !== undefined);
+  if (service !== null) {
+    const timeline = service.timeline(null, start?.startsWith("#") ? Number(start.slice(1)) : null);
+    const tail = flags.follow === true && { tail: service };
+    await openReplay({ timeline }, { ...shown, ...tail, path, notes: notesFile(resolve(path)) });
+    return;
+  }
+  const real = await openRealLogs(paths, command);
+  if (real !== null) {
+    if (flags.follow === true)
+      command.error("error: option '-f, --follow' applies only to logs that Orrery writes");
+    const stdin = paths.includes("-") ? keyboard() : null;
+    await openReplay(real, {
+      ...shown,
+      ...pathToShow(paths, flags),
+      ...(stdin === null ? {} : { stdin }),
+    });
+    stdin?.destroy();
+    return;
+  }
+  const { timeline, status } = openTimeline(path);
+  // Only a screen can show the part before the damage without passing it off as the whole.
+  const hasScreen = process.stdin.isTTY === true && process.stdout.isTTY === true;
+  if (!hasScreen) checkLog(path, status);
+  const follows = flags.follow === true && status?.kind === "truncated";
+  const tail = follows ? logTail(openLogFile(path), status) : null;
+  const notice = follows || status === null ? "" : NOTICES[status.kind];
+  await openReplay(
+    { timeline },
+    {
+      ...shown,
+      path,
+      notice,
+      notes: notesFile(path),
+      ...(tail === null ? {} : { tail }),
+    },
+  );
+  const end = tail?.status ?? status;
+  if (hasScreen && (tail === null || end?.kind === "damaged")) checkLog(path, end);
+}
+
+/** The terminal, for keys when the logs came through standard input; null if there is none. */
+function keyboard(): ReadStream | null {
+  try {
+    return process.stdout.isTTY ? new ReadStream(openSync("/dev/tty", "r")) : null;
+  } catch {
+    return null;
+  }
+}

@@ -1,0 +1,23 @@
+import type { Micros } from "../../../core/kernel/index.js";
+import { problemsIn } from "../../../viz/incident/index.js";
+import type { WhatIfRun, WhatIfRuns } from "../../../viz/report/index.js";
+import type { Timeline } from "../../../viz/timeline/index.js";
+import { sameProblems } from "../explain/execute.js";
+import { runOthers } from "../explain/other-runs.js";
+
+/**
+ * Runs the scenario of a log again with one thing changed at a time, and says when the worst problem was there each time.
+ *
+ * @param time - for all runs, in µs
+ * @returns null if nothing went wrong
+ */
+export function whatIfRuns(timeline: Timeline, path: string, time: Micros): WhatIfRuns | null {
+  const [problem] = problemsIn(timeline);
+  if (problem === undefined) return null;
+  const runs: WhatIfRun[] = [];
+  const { skipped } = runOthers(timeline, path, problem, time, ({ about, options }, other) => {
+    const spans = sameProblems(other, problem).flatMap((one) => one.spans);
+    runs.push({ about, options, spans, end: other.duration });
+  });
+  return { runs, skipped };
+}

@@ -1,0 +1,303 @@
+import { dirname } from "node:path/posix";
+import { Command, Help } from "commander";
+import {
+  headerOf,
+  type Property,
+  runWatched,
+  WatchedRun,
+} from "../../../adapters/cluster/index.js";
+import { LogWriter } from "../../../adapters/logfile/index.js";
+import { LogEncoder, type LogRecord } from "../../../core/kernel/index.js";
+import { printable } from "../../../core/view/index.js";
+import {
+  createSimulation,
+  keepHeapSmall,
+  type RunOrigin,
+  runHeader,
+} from "../../../sim/campaign/index.js";
+import { whyNeverQuiet } from "../../../sim/quiet/index.js";
+import { type Scenario, WORTH_SLEEPING } from "../../../sim/scenario/index.js";
+import type { RunObserver, RunSummary } from "../../../sim/simulation/index.js";
+import { compareLogs, formatComparison } from "../../../viz/compare/index.js";
+import { problemsIn, storyOf } from "../../../viz/incident/index.js";
+import {
+  formatFirstScreen,
+  formatReport,
+  type Report,
+  reportOf,
+} from "../../../viz/report/index.js";
+import { Timeline } from "../../../viz/timeline/index.js";
+import { wantsColour } from "../../../viz/tui/index.js";
+import { type ProgramFlags, programOption } from "../../flags/program.js";
+import { openWithProperties, propertiesOption, propertyLines } from "../../flags/properties.js";
+import {
+  accept,
+  choosePlan,
+  EXIT,
+  invariantsOption,
+  logOptions,
+  openScenario,
+  type PlanFlags,
+  planOptions,
+  SCENARIO_ARGUMENT,
+  type ScenarioFlags,
+  SEED_MAX,
+  scenarioOptions,
+  wholeNumber,
+} from "../../flags/scenario.js";
+import { indexLog } from "../../input/open-timeline.js";
+import { scenarioNames, scenarioSummary } from "../../input/scenarios.js";
+import { failAfterResult, isStream } from "../../output/index.js";
+import { type DataFlags, formatOption, printData } from "../../terminal/data.js";
+import { Interruption } from "../../terminal/interruption.js";
+import { commandLine } from "../../terminal/invocation.js";
+import { Progress } from "./progress.js";
+
+interface RunFlags extends ScenarioFlags, PlanFlags, DataFlags, ProgramFlags {
+  readonly seed: number;
+  readonly out?: string;
+  readonly overwrite?: true;
+  readonly quiet?: true;
+  readonly verbose?: true;
+  /** A module of properties. */
+  readonly properties?: string;
+}
+
+/** `orrery run SCENARIO`: runs a scenario once, writes its log and prints a report. */
+export function runCommand(): Command {
+  const command = new Command("run")
+    .description("run a scenario in the simulator and report what happened")
+    .argument("[scenario]", `${SCENARIO_ARGUMENT}; without it, the command lists these`)
+    .option("-s, --seed <n>", "random seed", wholeNumber(0, SEED_MAX), 1)
+    .option("--json", "print the report as JSON")
+    .addOption(formatOption())
+    .option("-q, --quiet", "hide the progress")
+    .option("--verbose", "on a terminal, print the whole report, as in a pipe")
+    .addOption(invariantsOption())
+    .addOption(programOption().conflicts("counterfactual"))
+    .addOption(propertiesOption());
+  return planOptions(scenarioOptions(logOptions(command)))
+    .addHelpText(
+      "after",
+      `
+Examples:
+  orrery run
+  orrery run first-light --seed 42 --out run.orlog && orrery replay run.orlog
+  orrery run etcd-855-update-cascade --counterfactual
+  orrery run first-light --seed 3 --faults 1,2 --bug raft-vote-not-persisted`,
+    )
+    .action(run);
+}
+
+async function run(path: string | undefined, flags: RunFlags, command: Command): Promise<void> {
+  if (path === undefined && flags.program === undefined) return listScenarios(command);
+  keepHeapSmall();
+  const { scenario, properties } = await openWithProperties(path, flags);
+  const plan = choosePlan(scenario, flags.seed, flags);
+  const origin: RunOrigin = { scenario, seed: flags.seed, plan, invariants: flags.invariants };
+  // The header names a violated property of programs, so that takes a run of its own.
+  const isJudgedFirst = properties !== null && scenario.programs !== undefined;
+  const header = headerOf(origin, isJudgedFirst ? runWatched(origin, properties).broken : null);
+  const log = openOutput(flags, header);
+  suggestSleep(scenario);
+  const timeline = new Timeline(header);
+  const progress = new Progress(flags.quiet !== true && flags.json !== true);
+  const started = process.hrtime.bigint();
+  const observer: RunObserver = {
+    causes: flags.out !== undefined,
+    record(record) {
+      log.write(record);
+      timeline.append(record);
+    },
+  };
+  const watched = properties === null ? null : new WatchedRun(origin, properties, observer);
+  const simulation = watched?.simulation ?? createSimulation(origin, observer);
+  const running = watched ?? simulation;
+  const interruption = new Interruption();
+  interruption.signal.addEventListener("abort", () => simulation.stop());
+  for (let more = true; more; ) {
+    const slice = Date.now() + SLICE_MS;
+    while (more && Date.now() < slice) more = running.advance(simulation.at + STEP);
+    if (log.failed() && isFarFromEnd(simulation.at / scenario.duration, started)) simulation.stop();
+    progress.show(simulation.at, scenario.duration, simulation.events);
+    await new Promise((resolve) => setImmediate(resolve));
+  }
+  const summary = simulation.finish();
+  progress.done();
+  interruption.finish(summary.verdict === "violated");
+  // What went into a pipe cannot be replayed or indexed.
+  const isSaved = log.close() && !isStream(flags.out ?? "");
+  const wall = Number((process.hrtime.bigint() - started) / 1000n);
+  const { out: _, ...unsaved } = flags;
+  report(timeline, summary, isSaved ? flags : unsaved, wall, log.sum(), command);
+  if (flags.counterfactual === true && flags.json !== true && summary.verdict !== "stopped") {
+    await compareWithOriginal(timeline, path ?? "", flags);
+  }
+  if (watched !== null && properties !== null) reportProperties(properties, watched, flags);
+  if (flags.out !== undefined && isSaved) indexLog(flags.out);
+}
+
+/** Tells of `quiet_time` before a long run, unless its scenario has chosen a mode or cannot sleep. */
+function suggestSleep(scenario: Scenario): void {
+  const { quietTime, shipped, duration } = scenario;
+  if (
+    quietTime !== undefined ||
+    shipped === true ||
+    duration <= WORTH_SLEEPING ||
+    whyNeverQuiet(scenario) !== null
+  )
+    return;
+  console.error(
+    "hint: this run simulates every heartbeat of etcd and fleet. To skip them while nothing happens,\n" +
+      '      add "quiet_time: skip" to the scenario, or use --quiet-time skip.',
+  );
+}
+
+/** A run that has lost its log goes on to its verdict, unless that would take more than a minute at its speed so far. */
+function isFarFromEnd(share: number, started: bigint): boolean {
+  const seconds = Number(process.hrtime.bigint() - started) / 1e9;
+  return seconds > 1 && seconds * (1 - share) > 60 * share;
+}
+
+/** Runs the scenario without its counterfactual, and prints what differs. */
+async function compareWithOriginal(
+  timeline: Timeline,
+  path: string,
+  flags: RunFlags,
+): Promise<void> {
+  const { counterfactual: _, ...others } = flags;
+  const scenario = await openScenario(path, others);
+  const { seed, invariants } = flags;
+  const origin = { scenario, seed, plan: choosePlan(scenario, seed, others), invariants };
+  const original = new Timeline(runHeader(origin));
+  const simulation = createSimulation(origin, { record: (record) => original.append(record) });
+  simulation.advance(scenario.duration);
+  simulation.finish();
+  const about = scenario.counterfactual?.about ?? "";
+  const text = formatComparison(compareLogs(original, timeline), ["without", "with"]);
+  const title = `counterfactual${about === "" ? "" : `  ${printable(about)}`}`;
+  process.stdout.write(`\n${title}\n${text}`);
+}
+
+/** Reports the properties after the run, and lets a violated one decide the exit code. */
+function reportProperties(
+  properties: readonly Property[],
+  { monitor }: WatchedRun,
+  { json }: RunFlags,
+): void {
+  const text = propertyLines(properties, monitor);
+  if (json === true) process.stderr.write(text);
+  else process.stdout.write(text);
+  if (monitor.broken !== null) process.exitCode = EXIT.violated;
+}
+
+/** Lists the scenarios that come with the package. No option of `run` applies to that. */
+function listScenarios(command: Command): void {
+  const option = command.options.find((candidate) => {
+    return command.getOptionValueSource(candidate.attributeName()) === "cli";
+  });
+  if (option !== undefined) command.error(`error: option '${option.flags}' needs a scenario`);
+  const help = new Help();
+  help.prepareContext({ helpWidth: process.stdout.columns ?? 100 });
+  console.log("Scenarios that come with Orrery:");
+  const all = scenarioNames();
+  for (const folder of [...new Set(all.map(dirname))].sort()) {
+    console.log(folder === "." ? "" : `\n${folder}/`);
+    const names = all.filter((name) => dirname(name) === folder);
+    const width = Math.max(...names.map((name) => name.length));
+    for (const name of names)
+      console.log(help.formatItem(name, width, scenarioSummary(name), help));
+  }
+  console.log(`\nRun one:              ${commandLine("run", "first-light")}`);
+  console.log(`Write your own:       ${commandLine("init")}`);
+}
+
+/** Real time between two checks for signals, in ms. */
+const SLICE_MS = 50;
+
+/** Simulated time between two looks at the real clock, in µs. */
+const STEP = 250_000;
+
+function report(
+  timeline: Timeline,
+  summary: RunSummary,
+  flags: RunFlags,
+  wall: number,
+  sum: string | null,
+  command: Command,
+): void {
+  const { events } = summary;
+  const context = {
+    wall,
+    events,
+    ...(sum === null ? {} : { sum }),
+    commandLine,
+    ...(flags.out === undefined ? {} : { path: flags.out }),
+  };
+  const value = reportOf(timeline, context);
+  const colour = wantsColour(process.stdout);
+  if (flags.json === true) printData(value, flags);
+  else if (flags.verbose === true || process.stdout.isTTY !== true) {
+    process.stdout.write(formatReport(value, { colour }));
+  } else {
+    const [worst = null, ...others] = problemsIn(timeline);
+    const story = storyOf(timeline, worst);
+    const commands = nextCommands(command, value, worst !== null);
+    const screen = { colour, story, others: others.length, commands };
+    process.stdout.write(formatFirstScreen(value, screen));
+  }
+}
+
+/** Commands that say more of a run. Without a log, they repeat it with one more option. */
+function nextCommands(
+  command: Command,
+  { path, replay }: Report,
+  hasProblem: boolean,
+): [purpose: string, command: string][] {
+  if (path !== null && replay !== null) {
+    const why: [string, string][] = hasProblem ? [["why", commandLine("explain", path)]] : [];
+    return [...why, ["replay", replay], ["tables", commandLine("report", path)]];
+  }
+  const words = command.parent?.args ?? [];
+  return [
+    ["keep a log", commandLine(...words, "--out", "run.orlog")],
+    ["tables", commandLine(...words, "--verbose")],
+  ];
+}
+
+interface Output {
+  write(record: LogRecord): void;
+  /** False if the log could not be written to its end. The run is reported all the same. */
+  close(): boolean;
+  failed(): boolean;
+  sum(): string | null;
+}
+
+/** Opens the log file. Without one, only the checksum is computed. */
+function openOutput(flags: RunFlags, header: ReturnType<typeof runHeader>): Output {
+  if (flags.out === undefined) {
+    const encoder = new LogEncoder();
+    encoder.header(header);
+    return {
+      write: (record) => void encoder.record(record),
+      close: () => true,
+      failed: () => false,
+      sum: () => encoder.sum,
+    };
+  }
+  const options = { overwrite: flags.overwrite === true, sync: "close" } as const;
+  const writer = accept(LogWriter.create(flags.out, header, options));
+  let problem: ReturnType<LogWriter["write"]> = null;
+  return {
+    write(record) {
+      problem ??= writer.write(record);
+    },
+    close() {
+      problem ??= writer.close();
+      if (problem !== null) failAfterResult(problem);
+      return problem === null;
+    },
+    failed: () => problem !== null,
+    sum: () => (problem === null ? writer.sum : null),
+  };
+}

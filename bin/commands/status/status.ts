@@ -1,0 +1,87 @@
+import { Command } from "commander";
+import type { ListedHost } from "../../../adapters/inventory/index.js";
+import { readAll } from "../../../adapters/status/index.js";
+import { printableJson } from "../../../adapters/terminal/index.js";
+import { type HostReading, survey } from "../../../core/status/index.js";
+import { formatSurvey } from "../../../viz/status/index.js";
+import { HOSTS_OPTION, type HostsFlags, readHosts } from "../../flags/hosts.js";
+import { guarded } from "../../flags/live.js";
+import { type LookFlags, lookOptions, readLook } from "../../flags/look.js";
+import { checkContext, surveyNodes } from "../../flags/nodes.js";
+import { type DataFlags, dataText, formatOption } from "../../terminal/data.js";
+import { EXIT } from "../../terminal/exit.js";
+
+interface StatusFlags extends HostsFlags, LookFlags, DataFlags {
+  readonly all?: true;
+  readonly context?: string;
+}
+
+/** `orrery status`: looks at real hosts once. */
+export function statusCommand(): Command {
+  const command = new Command("status")
+    .description(
+      "show the version, slots, update agent and etcd role of real hosts, and why each waits",
+    )
+    .requiredOption(...HOSTS_OPTION)
+    .option(
+      "--context <name>",
+      "also show each host's node in this context of kubectl, and what blocks its drain",
+    )
+    .option("--all", "print a row for every host, also if there are more than 20")
+    .option("--json", "print everything that was read as JSON")
+    .addOption(formatOption());
+  return lookOptions(command)
+    .addHelpText(
+      "after",
+      `
+The command runs one script over SSH on each host. It installs and changes nothing.
+
+Exit codes:
+  0  all hosts answered, and there is no warning
+  1  there is a warning, or something is unknown
+  2  invalid input, or no host answered
+
+Examples:
+  orrery status --hosts hosts.txt
+  orrery status --hosts inventory.ini --limit etcd --ssh-user core --jump bastion
+  orrery status --hosts hosts.txt --context prod
+  kubectl get nodes,daemonsets -A -o json | orrery status --hosts -`,
+    )
+    .action((flags: StatusFlags) => guarded(() => status(flags)));
+}
+
+async function status(flags: StatusFlags): Promise<number> {
+  checkContext(flags.context);
+  const { options, connectMs, parallel } = readLook(flags);
+  const { hosts, locks, shellOf } = readHosts(flags, connectMs);
+  const reached = hosts.map((host) => ({ name: host.name, shell: shellOf(host, false) }));
+  let count = 0;
+  const show = (text: string) => process.stderr.isTTY && process.stderr.write(`\r\u001b[2K${text}`);
+  const readings = await readAll(reached, parallel, options, () => {
+    show(`${++count} of ${hosts.length} hosts`);
+  });
+  show("");
+  const annotated = readings.map((reading, i) => withAnnotations(reading, hosts[i]));
+  const nodes =
+    flags.context === undefined ? undefined : await surveyNodes(flags.context, readings);
+  const found = survey(annotated, { locks, nodes, isPartial: flags.limit !== undefined });
+  process.stdout.write(
+    flags.json === true
+      ? `${printableJson(dataText(found, flags))}\n`
+      : formatSurvey(found, flags.all),
+  );
+  if (readings.every((reading) => reading.status === null)) return EXIT.badInput;
+  return found.verdict === "ok" ? EXIT.held : EXIT.violated;
+}
+
+/** Adds what FLUO and kured have noted on a node, which the host itself doesn't know. */
+function withAnnotations(reading: HostReading, host: ListedHost | undefined): HostReading {
+  const { agents = [], needsReboot = false } = host ?? {};
+  if (reading.status === null) {
+    const said = agents.map(({ name, state }) => ` (${name}: ${state})`).join("");
+    return { ...reading, error: reading.error + said };
+  }
+  const own = reading.status.agents.filter(({ name }) => agents.every((one) => one.name !== name));
+  const status = { ...reading.status, agents: [...own, ...agents] };
+  return { name: reading.name, status: needsReboot ? { ...status, needsReboot } : status };
+}

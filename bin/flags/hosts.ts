@@ -1,0 +1,87 @@
+import { existsSync } from "node:fs";
+import type { Command } from "commander";
+import {
+  type HostList,
+  inventoryBytesMax,
+  type ListedHost,
+  readHostList,
+} from "../../adapters/inventory/index.js";
+import { OpenSshShell } from "../../adapters/ssh/index.js";
+import { readInput } from "../input/input-file.js";
+import { keepInput } from "../output/index.js";
+import { diagnosticText } from "../terminal/diagnostic.js";
+import { FlagError, refuse } from "./live.js";
+import { readSsh, type SshFlags, sshOptions } from "./ssh.js";
+
+/** Values of `--hosts`, and of the options that {@link hostsOptions} adds. */
+export interface HostsFlags extends SshFlags {
+  readonly hosts: string;
+  readonly limit?: string;
+}
+
+/** The option `--hosts`, which commands add as required or optional. */
+export const HOSTS_OPTION = [
+  "--hosts <file>",
+  "a list of hosts, an Ansible inventory, or kubectl's nodes as JSON; - for standard input; or h1,h2",
+] as const;
+
+/** Adds the options that choose among the hosts, and say how to reach them. */
+export function hostsOptions(command: Command): Command {
+  return sshOptions(
+    command.option("--limit <names>", "only these hosts and groups, separated by commas"),
+  );
+}
+
+/** The hosts of a command. */
+export interface Hosts extends HostList {
+  /** @param shared - whether all scripts use one connection, as for `OpenSshShell` */
+  shellOf(host: ListedHost, shared: boolean): OpenSshShell;
+}
+
+/** Reads `--hosts` and the options of {@link hostsOptions}. @throws FlagError */
+export function readHosts(flags: HostsFlags, connectMs = 10_000): Hosts {
+  const isInline = /[,@]/.test(flags.hosts) && !existsSync(flags.hosts);
+  const read = isInline
+    ? readHostList(flags.hosts.replaceAll(",", "\n"), "--hosts")
+    : readHostList(readFile(flags.hosts), flags.hosts);
+  const problems = read.ok ? read.warnings : read.diagnostics;
+  const last = read.ok ? undefined : problems.at(-1);
+  for (const problem of problems) if (problem !== last) console.error(diagnosticText(problem));
+  if (!read.ok)
+    throw last === undefined ? new Error("refused without a reason") : new FlagError(last);
+  const hosts = limited(read.value.hosts, flags.limit);
+  const ssh = readSsh(flags, hosts.length);
+  return {
+    hosts,
+    locks: read.value.locks,
+    shellOf: ({ address, user, port }, shared) =>
+      new OpenSshShell(
+        { host: address, ...(user !== undefined && { user }), ...(port !== undefined && { port }) },
+        { ...ssh, shared, connectMs },
+      ),
+  };
+}
+
+function readFile(path: string): Buffer {
+  try {
+    if (path !== "-") keepInput(path);
+    return readInput(path === "-" ? 0 : path, inventoryBytesMax);
+  } catch (error) {
+    const found = error instanceof Error ? error.message : String(error);
+    const advice = "Check the path. Names of hosts need a comma, as in h1,h2 or h1,";
+    return refuse("E_FILE_UNREADABLE", "--hosts", found, "a readable file", advice);
+  }
+}
+
+function limited(hosts: readonly ListedHost[], limit: string | undefined): readonly ListedHost[] {
+  if (limit === undefined) return hosts;
+  const names = limit.split(",").map((name) => name.trim());
+  const has = (host: ListedHost, name: string) => host.name === name || host.groups.includes(name);
+  const missing = names.find((name) => !hosts.some((host) => has(host, name)));
+  if (missing !== undefined) {
+    const groups = [...new Set(hosts.flatMap((host) => host.groups))].sort().slice(0, 20);
+    const advice = groups.length === 0 ? "It has no groups" : `Its groups: ${groups.join(", ")}`;
+    refuse("E_FLAG", "--limit", JSON.stringify(missing), "a host or group of --hosts", advice);
+  }
+  return hosts.filter((host) => names.some((name) => has(host, name)));
+}

@@ -1,0 +1,304 @@
+import { type Command, InvalidArgumentError, Option } from "commander";
+import { INVARIANTS, type InvariantMode, MEANINGS } from "../../core/cluster/index.js";
+import type { Diagnostic, Parsed } from "../../core/kernel/index.js";
+import { drawFaultPlan, keepFaults, readFaultIds } from "../../sim/faults/index.js";
+import {
+  BUGS,
+  counterfactual,
+  type FaultPlan,
+  loadScenario,
+  NO_FAULTS,
+  nearest,
+  parseFaultPlan,
+  QUIET_TIMES,
+  type QuietTimeMode,
+  readDuration,
+  SAFEGUARDS,
+  type Safeguards,
+  type Scenario,
+  variantOf,
+} from "../../sim/scenario/index.js";
+import { defaultInvariants, loadPlugins, loadTrials } from "../../sim/simulation/index.js";
+import { wrongKind } from "../input/file-kind.js";
+import { findScenario } from "../input/scenarios.js";
+import { declareOutputs, keepInput } from "../output/index.js";
+import { diagnosticText } from "../terminal/diagnostic.js";
+import { EXIT } from "../terminal/exit.js";
+
+export { EXIT };
+
+/** Prints the diagnostics and ends the program with the exit code for invalid input. */
+export function refuse(diagnostics: readonly Diagnostic[]): never {
+  for (const diagnostic of diagnostics) console.error(diagnosticText(diagnostic));
+  process.exit(EXIT.badInput);
+}
+
+/** Returns the value and prints its warnings. Without a value, calls {@link refuse}. */
+export function accept<T>(parsed: Parsed<T>): T {
+  if (!parsed.ok) refuse(parsed.diagnostics);
+  for (const warning of parsed.warnings) console.error(diagnosticText(warning));
+  return parsed.value;
+}
+
+/** Parses an option's value as a whole number from `low` to `high`. */
+export function wholeNumber(low: number, high: number): (text: string) => number {
+  return (text) => {
+    const value = Number(text);
+    if (!/^\d+$/.test(text) || !Number.isSafeInteger(value) || value < low || value > high) {
+      throw new InvalidArgumentError(`expected a whole number from ${low} to ${high}.`);
+    }
+    return value;
+  };
+}
+
+/** The largest seed. Hosts' random streams have seeds derived from it, which must be safe integers too. */
+export const SEED_MAX = 2 ** 40;
+
+/** Values of the options that {@link scenarioOptions} adds. */
+export interface ScenarioFlags {
+  readonly safeguard?: readonly string[];
+  readonly bug?: readonly string[];
+  readonly skipInvariant?: readonly string[];
+  readonly quietTime?: QuietTimeMode;
+  readonly invariants?: InvariantMode | undefined;
+  readonly counterfactual?: true;
+  readonly variant?: string;
+}
+
+/** The argument of commands that take a scenario. */
+export const SCENARIO_ARGUMENT = "scenario file, or the name of one that comes with Orrery";
+
+/** Adds the options that change a scenario before it runs. */
+export function scenarioOptions(command: Command): Command {
+  return command
+    .option("--counterfactual", "run the scenario with its safeguards enabled")
+    .addOption(
+      new Option("--variant <name>", "run this variant of the scenario").conflicts(
+        "counterfactual",
+      ),
+    )
+    .option("--safeguard <name[=value]>", "enable a safeguard (disable it with name=off)", collect)
+    .option("--bug <name>", "enable a deliberate bug, which 'orrery bugs' lists", collect)
+    .option("--skip-invariant <name>", "do not check this invariant", collect)
+    .addOption(
+      new Option(
+        "--quiet-time <mode>",
+        "instead of the scenario's quiet_time: skip lets etcd and fleet sleep while nothing happens, unless they are served; audit reports what that would miss",
+      ).choices(QUIET_TIMES),
+    )
+    .addHelpText("after", ({ command: self }) => {
+      return `\n${catalogueHelp(self, "Safeguards:", SAFEGUARDS)}`;
+    });
+}
+
+/** Formats names and meanings as commander formats options. */
+function catalogueHelp(
+  command: Command,
+  heading: string,
+  catalogue: Readonly<Record<string, string>>,
+): string {
+  const help = command.createHelp();
+  help.prepareContext({ helpWidth: command.configureOutput().getOutHelpWidth?.() ?? 80 });
+  const width = Math.max(...Object.keys(catalogue).map((name) => name.length));
+  const items = Object.entries(catalogue).map(([name, meaning]) => {
+    return help.formatItem(name, width, meaning, help);
+  });
+  return [heading, ...items].join("\n");
+}
+
+/** Adds the options for the log of a run. */
+export function logOptions(command: Command): Command {
+  command.option("-o, --out <file>", "write the log to this file");
+  return declareOutputs(command, { out: "log" }, "replace the log file if it exists");
+}
+
+/** Adds the options that choose a run's faults. */
+export function planOptions(command: Command): Command {
+  return command
+    .option(
+      "--faults <ids>",
+      "inject only these faults of the seed's plan, such as 3,7 or 0-4 (none: no faults)",
+    )
+    .addOption(
+      new Option(
+        "--fault-plan <yaml>",
+        "inject these faults instead, written as in a scenario",
+      ).conflicts("faults"),
+    );
+}
+
+/**
+ * Reads a scenario, found as {@link findScenario} does, and applies the options. Ends the program if the scenario or
+ * an option is invalid. {@link loadCode} must follow before it runs.
+ */
+export function readScenario(argument: string, flags: ScenarioFlags): Scenario {
+  const path = accept(findScenario(argument));
+  keepInput(path);
+  const loaded = loadScenario(path, { invariants: Object.keys(INVARIANTS), onInclude: keepInput });
+  const other = loaded.ok ? null : wrongKind(path, "scenario");
+  return withFlags(other === null ? accept(loaded) : refuse([other]), flags);
+}
+
+/** Applies the options to a scenario. Ends the program if one is invalid. */
+export function withFlags(given: Scenario, flags: ScenarioFlags): Scenario {
+  const scenario = variantFor(given, flags);
+  const bugs = (flags.bug ?? []).map((name) => known(BUGS, "--bug", name));
+  let { safeguards } = scenario;
+  for (const text of flags.safeguard ?? []) safeguards = withSafeguard(safeguards, text);
+  const skipped = flags.skipInvariant ?? [];
+  // Plugins may add names, which are checked when they are loaded.
+  if (scenario.plugins === undefined) {
+    for (const name of skipped) known(Object.fromEntries(MEANINGS), "--skip-invariant", name);
+  }
+  const skipInvariants = [...(scenario.skipInvariants ?? []), ...skipped];
+  return {
+    ...scenario,
+    safeguards,
+    bugs: [...new Set([...scenario.bugs, ...bugs])].sort(),
+    ...(skipped.length === 0 ? {} : { skipInvariants }),
+    ...(flags.quietTime === undefined ? {} : { quietTime: flags.quietTime }),
+  };
+}
+
+/** Loads what the runs of a scenario need: its plugins, and the trials if it has them. Ends the program if it can't. */
+export async function loadCode(scenario: Scenario, mode?: InvariantMode): Promise<Scenario> {
+  await loadTrials(scenario, mode);
+  return accept(await loadPlugins(scenario));
+}
+
+/** {@link readScenario}, and then {@link loadCode}. */
+export function openScenario(argument: string, flags: ScenarioFlags): Promise<Scenario> {
+  return loadCode(readScenario(argument, flags), flags.invariants);
+}
+
+/** The scenario itself, its counterfactual, or one of its variants. */
+function variantFor(
+  scenario: Scenario,
+  { counterfactual: other, variant }: ScenarioFlags,
+): Scenario {
+  if (variant !== undefined) {
+    const names = Object.keys(scenario.variants);
+    const expected =
+      names.length === 0 ? "a scenario that has variants" : "a variant of this scenario";
+    return variantOf(scenario, variant) ?? badFlag("--variant", variant, expected, names);
+  }
+  if (other !== true) return scenario;
+  const expected = "a scenario that has a counterfactual";
+  return counterfactual(scenario) ?? badFlag("--counterfactual", scenario.name, expected, []);
+}
+
+/** Applies one `--safeguard`, such as `reboot_health_gate`, `max_reboots=2` or `fleet_profile=fixed`. */
+export function withSafeguard(safeguards: Safeguards, text: string): Safeguards {
+  const [name = "", value] = text.split("=", 2);
+  switch (known(SAFEGUARDS, "--safeguard", name)) {
+    case "fleet_profile":
+      if (value !== "faithful" && value !== "documented" && value !== "fixed") {
+        badFlag("--safeguard", text, "fleet_profile=NAME", ["faithful", "documented", "fixed"]);
+      }
+      return { ...safeguards, fleetProfile: value };
+    case "update_profile":
+      if (value !== "faithful" && value !== "fixed") {
+        badFlag("--safeguard", text, "update_profile=NAME", ["faithful", "fixed"]);
+      }
+      return { ...safeguards, updateProfile: value === "fixed" ? value : undefined };
+    case "max_reboots": {
+      const max = Number(value);
+      if (!Number.isInteger(max) || max < 1 || max > 1000) {
+        badFlag("--safeguard", text, "max_reboots=N with N from 1 to 1000", []);
+      }
+      return { ...safeguards, maxReboots: max };
+    }
+    case "agent_ttl": {
+      const ttl = readDuration(value ?? "");
+      if (ttl === null || ttl <= 0) badFlag("--safeguard", text, "agent_ttl=5m", []);
+      return { ...safeguards, agentTtl: ttl };
+    }
+    case "reboot_health_gate":
+      return { ...safeguards, rebootHealthGate: onOff(text, value) };
+    case "quorum_gate":
+      return { ...safeguards, quorumGate: onOff(text, value) };
+    case "mark_good_gate":
+      return { ...safeguards, markGoodGate: onOff(text, value) };
+    case "remove_before_add":
+      return { ...safeguards, removeBeforeAdd: onOff(text, value) };
+    case "pre_vote":
+      return { ...safeguards, preVote: onOff(text, value) };
+    case "check_quorum":
+      return { ...safeguards, checkQuorum: onOff(text, value) };
+  }
+}
+
+function onOff(text: string, value: string | undefined): boolean {
+  if (value === undefined || value === "on" || value === "true") return true;
+  if (value === "off" || value === "false") return false;
+  badFlag("--safeguard", text, "on or off", []);
+}
+
+function known<Name extends string>(
+  catalogue: Readonly<Record<Name, string>>,
+  flag: string,
+  name: string,
+): Name {
+  const names = Object.keys(catalogue) as Name[];
+  const found = names.find((candidate) => candidate === name);
+  return found ?? badFlag(flag, name, "a known name", names);
+}
+
+function badFlag(flag: string, found: string, expected: string, names: readonly string[]): never {
+  const meant = nearest(found, names);
+  const known = names.length === 0 ? "See --help." : `Known: ${names.join(", ")}.`;
+  const advice = meant === null ? known : `Did you mean ${meant}?`;
+  const position = { file: flag, line: 1, column: 1 };
+  refuse([{ code: "E_FLAG", severity: "error", position, found: `"${found}"`, expected, advice }]);
+}
+
+/** Values of the options that {@link planOptions} adds. */
+export interface PlanFlags {
+  readonly faults?: string;
+  readonly faultPlan?: string;
+}
+
+/** The fault plan of a run: the one drawn from the seed, a part of it, or the one in `--fault-plan`. */
+export function choosePlan(scenario: Scenario, seed: number, flags: PlanFlags): FaultPlan {
+  if (flags.faultPlan !== undefined) {
+    return accept(parseFaultPlan(flags.faultPlan, "--fault-plan", scenario));
+  }
+  const drawn = drawFaultPlan(scenario, seed);
+  if (flags.faults === undefined) return drawn;
+  if (flags.faults === "none") return NO_FAULTS;
+  return accept(keepFaults(drawn, accept(readFaultIds(flags.faults))));
+}
+
+/** Values of `--invariants`: how much a run checks. */
+export const INVARIANT_MODES: readonly InvariantMode[] = [
+  "cluster",
+  "events",
+  "trials",
+  "every-step",
+];
+
+/**
+ * The option `--invariants` of commands that run scenarios.
+ *
+ * @param shipped - what applies without it to the scenarios that come with Orrery, in words
+ */
+export function invariantsOption(shipped = "events"): Option {
+  const description =
+    "how much to check: cluster checks the invariants, events adds self-checks of Orrery's models, trials also tests the " +
+    "models on their own, and every-step also checks raft's full specification after every step (slowest). " +
+    `Default: cluster; with --bug and for scenarios that come with Orrery ${shipped}`;
+  return new Option("--invariants <when>", description).choices(INVARIANT_MODES);
+}
+
+/** The words that make `orrery run` check a scenario in this mode. */
+export function modeWords(
+  scenario: Scenario,
+  mode = defaultInvariants(scenario),
+): readonly string[] {
+  return mode === defaultInvariants(scenario) ? [] : ["--invariants", mode];
+}
+
+/** Collects the values of an option that can be repeated; each may be a comma-separated list. */
+export function collect(value: string, before: readonly string[] = []): string[] {
+  return [...before, ...value.split(",").filter((part) => part !== "")];
+}

@@ -1,0 +1,189 @@
+import { lstatSync, mkdtempSync, rmSync, statSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import {
+  IndexedPart,
+  LogChanged,
+  type LogReader,
+  type LogStatus,
+  removeIndex,
+  writeIndex,
+} from "../../adapters/logfile/index.js";
+import type { LogRecord } from "../../core/kernel/index.js";
+import {
+  StoredRecords,
+  Timeline,
+  type TimelineIndex,
+  TimelineIndexer,
+} from "../../viz/timeline/index.js";
+import { diagnosticText } from "../terminal/diagnostic.js";
+import { EXIT } from "../terminal/exit.js";
+import { checkLog, openLogFile } from "./open-log.js";
+
+/** Smaller logs are read into memory, which takes a second or two. */
+const INDEX_FROM_BYTES = 20e6;
+
+/** After this time, opening a log shows its progress, and says why it will take as long again. */
+const LONG_MS = 1_000;
+
+type Indexed = IndexedPart<TimelineIndex>;
+
+/** A log with the states of its cluster. */
+export interface OpenTimeline {
+  readonly timeline: Timeline;
+  /** How the log ends. */
+  readonly status: LogStatus | null;
+}
+
+/** Opens a log to answer a question about it: as `openTimeline`, but a damaged log is refused, and a cut one announced. */
+export function readTimeline(path: string): OpenTimeline {
+  const opened = openTimeline(path);
+  checkLog(path, opened.status);
+  return opened;
+}
+
+/**
+ * Opens the intact part of a log file given by the user, as `openLogFile` does. A large log stays on disk. Its index is a file beside it,
+ * `LOG.idx`, which is written if it is missing or doesn't fit the log.
+ *
+ * @param indexFrom - size in bytes from which a log gets an index
+ */
+export function openTimeline(path: string, indexFrom = INDEX_FROM_BYTES): OpenTimeline {
+  const reader = openLogFile(path);
+  const indexed = statSync(path).size < indexFrom ? null : openIndex(reader, indexFrom);
+  if (indexed === null) {
+    const timeline = Timeline.of(reader.header, reader.records());
+    return { timeline, status: reader.status };
+  }
+  const timeline = Timeline.stored(reader.header, indexed.index, {
+    record: (index) => recordOf(indexed, index, path),
+    isNear: (index) => indexed.isNear(index),
+    read: (place) => indexed.read(place) ?? endChanged(path, indexOf(path), 1),
+  });
+  for (const record of reader.records(indexed.end)) timeline.append(record);
+  return { timeline, status: reader.status };
+}
+
+/**
+ * Writes the index of a finished log if it is large, so that it opens at once. A small log that has replaced a large one
+ * needs none, so the old one is removed.
+ */
+export function indexLog(path: string, indexFrom = INDEX_FROM_BYTES): void {
+  const { size, isFile } = statOf(path);
+  if (!isFile) return;
+  if (size < indexFrom) {
+    removeIndex(indexOf(path));
+    return;
+  }
+  const reader = openLogFile(path);
+  openIndex(reader, indexFrom)?.close();
+  reader.close();
+}
+
+/** A link can lead to a place such as standard output, which has no folder for an index. */
+function statOf(path: string): { readonly size: number; readonly isFile: boolean } {
+  const stat = lstatSync(path, { throwIfNoEntry: false });
+  return { size: stat?.size ?? 0, isFile: stat?.isFile() === true };
+}
+
+const indexOf = (log: string): string => `${log}.idx`;
+
+/** Opens or writes the index of a log; null if no folder can hold it. */
+function openIndex(reader: LogReader, bytesMax: number): Indexed | null {
+  const beside = indexOf(reader.path);
+  const found = IndexedPart.open<TimelineIndex>(reader, beside);
+  // The rest of a log that has grown is read into memory, so it must be small.
+  if (found !== null && statSync(reader.path).size - found.end.offset <= bytesMax) return found;
+  const started = performance.now();
+  try {
+    return write(reader, beside, found);
+  } catch (error) {
+    const reason = error instanceof Error && "code" in error ? String(error.code) : String(error);
+    const index = writeElsewhere(reader);
+    if (performance.now() - started > LONG_MS) {
+      console.error(`${beside} cannot be written (${reason}), so the log is read again each time`);
+    }
+    return index;
+  } finally {
+    found?.close();
+  }
+}
+
+/** Writes an index that disappears with this process. */
+function writeElsewhere(reader: LogReader): Indexed | null {
+  let folder: string | null = null;
+  try {
+    folder = mkdtempSync(join(tmpdir(), "orrery-index-"));
+    return write(reader, join(folder, "index"));
+  } catch {
+    return null;
+  } finally {
+    // The open file can still be read.
+    if (folder !== null) rmSync(folder, { recursive: true, force: true });
+  }
+}
+
+/** @param earlier - the index at that path, if the log has only grown since */
+function write(reader: LogReader, path: string, earlier: Indexed | null = null): Indexed | null {
+  const progress = new IndexProgress(reader.path);
+  const known = earlier === null ? null : new StoredRecords(earlier.index, earlier);
+  try {
+    const create = (store: ConstructorParameters<typeof TimelineIndexer>[1]) =>
+      new TimelineIndexer(reader.header, store, known);
+    writeIndex(reader, path, create, (bytes) => progress.show(bytes), earlier);
+  } finally {
+    progress.done();
+  }
+  return IndexedPart.open<TimelineIndex>(reader, path);
+}
+
+/** A line on the terminal that says how much of a log has been read. */
+class IndexProgress {
+  readonly #path: string;
+  readonly #size: number;
+  #shown = performance.now();
+  #isDrawn = false;
+
+  constructor(path: string) {
+    this.#path = path;
+    this.#size = statSync(path).size;
+  }
+
+  show(bytes: number): void {
+    if (!process.stderr.isTTY || performance.now() - this.#shown < LONG_MS) return;
+    this.#shown = performance.now();
+    this.#isDrawn = true;
+    const percent = Math.floor((100 * bytes) / Math.max(1, this.#size));
+    process.stderr.write(`\r\u001b[2Kreading ${this.#path} for the first time: ${percent} %`);
+  }
+
+  done(): void {
+    if (this.#isDrawn) process.stderr.write("\r\u001b[2K");
+  }
+}
+
+/** Reads a record. If the log has changed since it was indexed, removes the index and ends the program. */
+function recordOf(indexed: Indexed, index: number, path: string): LogRecord {
+  try {
+    return indexed.record(index);
+  } catch (error) {
+    if (!(error instanceof LogChanged)) throw error;
+    return endChanged(path, path, index + 2);
+  }
+}
+
+/** @param file - the log or its index, whichever has changed since it was opened */
+function endChanged(log: string, file: string, line: number): never {
+  removeIndex(indexOf(log));
+  const text = diagnosticText({
+    code: "E_LOG_DAMAGED",
+    severity: "error",
+    position: { file, line, column: 1 },
+    found: "a file that was changed or damaged after it was first read",
+    expected: "the same content",
+    advice: "Run the command again, which reads the whole log.",
+  });
+  // The screen of a replay is left first; otherwise it would hide the message.
+  process.once("exit", () => console.error(text));
+  return process.exit(EXIT.badInput);
+}

@@ -1,0 +1,276 @@
+import { posix } from "node:path";
+import { isButane, translateButane } from "../../../core/butane/index.js";
+import { utf8 } from "../../../core/cloudconfig/index.js";
+import { FLATCAR_UPDATE_CONF } from "../../../core/host/index.js";
+import {
+  type FirstBoot,
+  formatPath,
+  type IgnitionConfig,
+  isIgnition,
+  isOldIgnition,
+  isRefusal,
+  parseIgnition,
+} from "../../../core/ignition/index.js";
+import type { Diagnostic, Position } from "../../../core/kernel/index.js";
+import { zincati } from "../../../core/update/index.js";
+import { excerpt, type Path, type SourceDocument } from "../document.js";
+import { filesDirOf, provisionHost, type Sources } from "../first-boot.js";
+import type { HostSpec } from "../host-spec.js";
+import type { Includes } from "../include.js";
+import type { RawHostGroup, RawScenario } from "../schema/schema.js";
+
+/** The keys with which a group can give a config. Each also exists with `_file`. */
+const KEYS = ["butane", "ignition", "cloud_config"] as const;
+
+type Format = "butane" | "ignition";
+
+/** Returns the format of user data that is for Ignition; null for all other. */
+export function ignitionFormat(text: string): Format | null {
+  if (isIgnition(text)) return isOldIgnition(text) ? null : "ignition";
+  return isButane(text) ? "butane" : null;
+}
+
+/** Returns the key under which a group has its user data, for positions. */
+export function userDataKey(group: RawHostGroup): string {
+  const all = ["butane", "butane_file", "ignition", "ignition_file"] as const;
+  return all.find((key) => group[key] !== undefined) ?? "cloud_config";
+}
+
+/** A text in a scenario, or in a file that it includes. */
+interface Written {
+  readonly text: string;
+  readonly path: Path;
+  readonly file: string | null;
+}
+
+/** The config of a group, before the scenario's additions. */
+interface GroupConfig {
+  readonly group: RawHostGroup;
+  readonly path: Path;
+  readonly config: IgnitionConfig;
+  readonly family: NonNullable<HostSpec["osFamily"]>;
+  readonly sources: Sources;
+}
+
+/** Reads the Butane and Ignition configs of a scenario, and runs Ignition for its hosts. */
+export class IgnitionConfigs {
+  readonly #source: SourceDocument;
+  readonly #raw: RawScenario;
+  readonly #includes: Includes;
+  readonly #warnings: Diagnostic[];
+  readonly #groups = new Map<string, GroupConfig>();
+  /** By host: indexes of `#additions`. */
+  readonly #added = new Map<number, number[]>();
+  readonly #additions: IgnitionConfig[] = [];
+  readonly #results = new Map<string, FirstBoot>();
+
+  constructor(
+    source: SourceDocument,
+    raw: RawScenario,
+    includes: Includes,
+    warnings: Diagnostic[],
+  ) {
+    this.#source = source;
+    this.#raw = raw;
+    this.#includes = includes;
+    this.#warnings = warnings;
+  }
+
+  /** Reads the config of a group. Returns whether it has one, and so has no cloud-config. */
+  addGroup(at: Path, name: string, group: RawHostGroup): boolean {
+    const [first, second] = KEYS.filter(
+      (key) => (group[key] ?? group[`${key}_file`]) !== undefined,
+    );
+    if (first === undefined) return false;
+    const keyOf = (key: (typeof KEYS)[number]) => (group[key] === undefined ? `${key}_file` : key);
+    if (second !== undefined) {
+      const found = `both ${keyOf(first)} and ${keyOf(second)}`;
+      const advice =
+        "A host has one user data. Add to it with the scenario's butane or cloud_config.";
+      this.#source.report(
+        [...at, keyOf(second)],
+        "E_SCENARIO_DUPLICATE",
+        found,
+        "one of them",
+        advice,
+        "key",
+      );
+      return true;
+    }
+    const file = group[`${first}_file`];
+    const text = this.#includes.text(at, group[first], first, file, `${first}_file`);
+    if (text === null) return true;
+    const format = first === "cloud_config" ? ignitionFormat(text) : first;
+    if (format === null) return false;
+    const path = [...at, keyOf(first)];
+    const read = this.#read({ text, path, file: file ?? null }, format, group.files_dir);
+    if (read === null) return true;
+    // Container Linux never read these configs, so a host without a family gets the one that the config is for.
+    const implied = read.variant === "fcos" ? "fedora-coreos" : "flatcar";
+    const family = group.os.family === "coreos" ? implied : group.os.family;
+    if (family === "bottlerocket") {
+      const advice = "Bottlerocket has no Ignition. Remove the config.";
+      this.#source.report(
+        path,
+        "E_IGNITION",
+        "a config for Bottlerocket",
+        "another os.family",
+        advice,
+      );
+    }
+    const sources = this.#sources([...at, "sources"], group.sources);
+    this.#groups.set(name, { group, path, config: read.config, family, sources });
+    return true;
+  }
+
+  /** Merges a config into those of some hosts. */
+  addTo(hosts: readonly HostSpec[], path: Path, text: string): void {
+    const read = this.#read({ text, path, file: null }, isIgnition(text) ? "ignition" : "butane");
+    const other = hosts.find(({ group }) => !this.#groups.has(group));
+    if (other !== undefined && this.#source.problems.length === 0) {
+      const found = `an addition for ${other.name}, which has no Butane or Ignition config`;
+      this.#source.report(
+        path,
+        "E_IGNITION",
+        found,
+        "hosts with one",
+        "Give its group a butane.",
+        "key",
+      );
+    }
+    if (read === null) return;
+    const number = this.#additions.push(read.config) - 1;
+    for (const { index } of hosts)
+      this.#added.set(index, [...(this.#added.get(index) ?? []), number]);
+  }
+
+  /** Returns a host with what Ignition does at its first boot. */
+  provision(host: HostSpec): HostSpec {
+    const own = this.#groups.get(host.group);
+    if (own === undefined) return host;
+    const added = this.#added.get(host.index) ?? [];
+    const key = `${host.group} ${added}`;
+    const ignition = this.#results.get(key) ?? this.#run(own, added);
+    this.#results.set(key, ignition);
+    return { ...host, osFamily: own.family, ignition };
+  }
+
+  #run({ group, path, config, family, sources }: GroupConfig, added: readonly number[]): FirstBoot {
+    const additions = added.flatMap((number) => this.#additions[number] ?? []);
+    const os = { family, version: group.os.version };
+    const { firstBoot, unknown, devices } = provisionHost(config, os, sources, additions);
+    const position = this.#source.position(path);
+    const warn = (found: string, expected: string, advice: string) =>
+      this.#tell({ severity: "warning", position, found, expected, advice });
+    for (const { url, isConfig } of unknown) {
+      const how = `sources: { ${JSON.stringify(url)}: { file: NAME } }`;
+      const effect = isConfig
+        ? "Without it, what the host runs is unknown."
+        : "Until then the file holds only a comment.";
+      this.#tell({
+        severity: isConfig ? "error" : "warning",
+        position,
+        found: `the remote ${isConfig ? "config" : "file"} ${url}`,
+        expected: "its contents in the scenario",
+        advice: `Add them to the group: ${how}. ${effect}`,
+      });
+    }
+    if (devices.length > 0) {
+      const advice = "The run assumes that they exist, and that Ignition can set them up.";
+      warn(
+        `the devices ${devices.join(", ")}`,
+        "no disks of its own, because they are not modelled",
+        advice,
+      );
+    }
+    for (const file of Object.keys(firstBoot.files)) {
+      if (!/^\/etc\/containers\/systemd\/.*\.(?:container|kube|pod)$/.test(file)) continue;
+      warn(
+        `the quadlet ${file}`,
+        "a unit under systemd.units",
+        "Quadlets are not modelled, so nothing runs it.",
+      );
+    }
+    const fragments = zincati.readFragments(Object.entries(firstBoot.files));
+    const { update } = this.#raw;
+    const asksForLock = fragments.ok && fragments.settings.updates?.strategy === "fleet_lock";
+    if (asksForLock && update !== undefined && update.fleet_lock === undefined) {
+      const advice = "Add update.fleet_lock. Without it the hosts never reboot for an update.";
+      warn("Zincati's strategy fleet_lock", "a scenario with a FleetLock server", advice);
+    }
+    return withoutOverridden(firstBoot, [this.#raw.reboot, group.reboot ?? {}]);
+  }
+
+  #read({ text, path, file }: Written, format: Format, filesDir?: string) {
+    const folder = filesDir ?? posix.dirname(file ?? ".");
+    const read =
+      format === "butane"
+        ? translateButane(text, filesDirOf(this.#includes.reader, folder))
+        : { ...parseIgnition(text), variant: null };
+    const tool = format === "butane" ? "Butane" : "Ignition";
+    for (const message of read.messages) {
+      const { line = 1, column = 1 } = message;
+      const position: Position =
+        file === null ? this.#source.positionWithin(path, line, column) : { file, line, column };
+      const where = message.path === null ? "" : ` at ${formatPath(message.path)}`;
+      const refusal = isOldIgnition(text)
+        ? "Convert it to specification 3, which is the one that Orrery reads."
+        : `Correct it. ${tool} refuses the config.`;
+      this.#tell({
+        severity: isRefusal(message) ? "error" : "warning",
+        position,
+        found: `${message.text.replace(/\s*\n\s*/g, " ")}${where}`,
+        expected: `a config that ${tool} accepts without a message`,
+        advice: isRefusal(message) ? refusal : `${tool} only warns, and so does the run.`,
+      });
+    }
+    return read.config === null ? null : { config: read.config, variant: read.variant };
+  }
+
+  #sources(at: Path, sources: RawHostGroup["sources"] = {}): Sources {
+    const files = filesDirOf(this.#includes.reader);
+    return new Map(
+      Object.entries(sources).map(([url, { text, file, status }]) => {
+        const read = file === undefined ? { text } : files.read(file);
+        if (typeof read !== "string") {
+          return [url, read.text === undefined ? (status ?? "unreachable") : utf8(read.text)];
+        }
+        const advice = "Check the path. It is relative to the scenario's folder.";
+        this.#source.report(
+          [...at, url, "file"],
+          "E_FILE_UNREADABLE",
+          excerpt(read),
+          "a readable file",
+          advice,
+        );
+        return [url, "unreachable"];
+      }),
+    );
+  }
+
+  #tell(diagnostic: Omit<Diagnostic, "code">): void {
+    const list = diagnostic.severity === "error" ? this.#source.problems : this.#warnings;
+    const whole: Diagnostic = { code: "E_IGNITION", ...diagnostic };
+    if (!list.some((each) => JSON.stringify(each) === JSON.stringify(whole))) list.push(whole);
+  }
+}
+
+/** The keys of `reboot` that become locksmithd's environment, with the variables of update.conf that would hide them. */
+const OVERRIDDEN = {
+  group: /^LOCKSMITHD_GROUP=.*\n?/gm,
+  window_start: /^(?:LOCKSMITHD_)?REBOOT_WINDOW_(?:START|LENGTH)=.*\n?/gm,
+} as const;
+
+/** The scenario's `reboot` takes precedence over update.conf, as it does over a cloud-config. */
+function withoutOverridden(
+  firstBoot: FirstBoot,
+  reboots: readonly { readonly group?: unknown; readonly window_start?: unknown }[],
+): FirstBoot {
+  let text = firstBoot.files[FLATCAR_UPDATE_CONF];
+  if (text === undefined) return firstBoot;
+  for (const key of ["group", "window_start"] as const) {
+    if (reboots.some((reboot) => reboot[key] !== undefined))
+      text = text.replace(OVERRIDDEN[key], "");
+  }
+  return { ...firstBoot, files: { ...firstBoot.files, [FLATCAR_UPDATE_CONF]: text } };
+}

@@ -1,0 +1,41 @@
+import { createHash } from "node:crypto";
+import { dirname, join, sep } from "node:path";
+import type { Includes } from "../include.js";
+import type { PluginSpec, Scenario } from "../scenario.js";
+import type { RawScenario } from "../schema/schema.js";
+import type { Names } from "./names.js";
+
+/** Describes the module at `path`, whose content is `text`. Its line ends don't count, because checkouts change them. */
+export function pluginSpecOf(path: string, text: string): PluginSpec {
+  const hash = createHash("sha256").update(text.replaceAll("\r\n", "\n")).digest("hex");
+  return { module: path.replaceAll(sep, "/"), hash };
+}
+
+/** Reads the modules of a scenario's plugins and programs, without running them. `file` is the scenario's path. */
+export function resolvePlugins(
+  raw: RawScenario,
+  includes: Includes,
+  file: string,
+): Pick<Scenario, "plugins" | "programs"> {
+  const read = (key: "plugins" | "programs") => {
+    const specs = raw[key].flatMap((name, i) => {
+      const text = includes.file([key, i], name);
+      return text === null ? [] : pluginSpecOf(join(dirname(file), name), text);
+    });
+    return specs.length === 0 ? {} : { [key]: specs };
+  };
+  return { ...read("plugins"), ...read("programs") };
+}
+
+/** @param known - names of all invariants; without them, any name is accepted */
+export function resolveSkipped(
+  raw: RawScenario,
+  names: Names,
+  known: readonly string[] | undefined,
+): Pick<Scenario, "skipInvariants"> {
+  for (const [i, name] of raw.skip_invariants.entries()) {
+    if (known?.includes(name) === false)
+      names.unknown(["skip_invariants", i], "invariant", name, known);
+  }
+  return raw.skip_invariants.length === 0 ? {} : { skipInvariants: raw.skip_invariants };
+}

@@ -1,0 +1,233 @@
+import {
+  fieldsOf,
+  isTerminated,
+  listNames,
+  listOf,
+  numberOf,
+  textOf,
+} from "../../../core/view/index.js";
+import { explainStuckHosts, sinceOf } from "../../explain/index.js";
+import {
+  compareNames,
+  facts,
+  type LoggedFact,
+  type Span,
+  type Timeline,
+} from "../../timeline/index.js";
+import { disturbances, isTotal, NOTICED_MIN } from "../disturbances.js";
+import { pluralOf } from "../plural.js";
+import { lastOn, versionAt } from "../rules/why-down.js";
+import { scenarioOf, specOf } from "../settings.js";
+import { merged } from "./outages.js";
+import type { Problem } from "./problem.js";
+import { spanned } from "./spanned.js";
+
+const SECOND = 1_000_000;
+
+/** Releases on which hosts panicked, or from which they went back. */
+export function releaseProblems(timeline: Timeline): Problem[] {
+  const bad = new Map<
+    string,
+    { hosts: Set<string>; index: number; at: number; last: number; times: number }
+  >();
+  for (const { host, data, index, at } of facts(timeline, ["host.down"])) {
+    if (textOf(data, "reason") !== "panic") continue;
+    const version = versionAt(timeline, host, index);
+    const found = bad.get(version) ?? { hosts: new Set(), index, at, last: at, times: 0 };
+    bad.set(version, found);
+    found.hosts.add(host);
+    found.last = at;
+    found.times++;
+  }
+  return [...bad].map(([version, { hosts, index, at, last, times }]) => {
+    const names = [...hosts].sort(compareNames);
+    // After a soft reboot the slot counts as good, and a host panics again without installing anything.
+    const isSoft = [...facts(timeline, ["host.rebooting"])].some(
+      ({ data }) => data.method === "soft-reboot",
+    );
+    const again =
+      times > names.length && !isSoft
+        ? `, ${times} times in all, because ${names.length === 1 ? "it" : "they"} installed it again each time`
+        : "";
+    const text = `${listNames(names)} panicked on ${version}${again}`;
+    return {
+      kind: "release",
+      names,
+      from: at,
+      to: last,
+      index,
+      spans: [{ from: at, to: last }],
+      text,
+      asks: [{ why: "error", hosts: names, name: version, index, from: at, to: last }],
+    };
+  });
+}
+
+/** Releases on which hosts were not healthy in time. */
+export function gateProblems(timeline: Timeline): Problem[] {
+  const failed = new Map<string, LoggedFact[]>();
+  for (const fact of facts(timeline, ["gate.failed"])) {
+    const version = versionAt(timeline, fact.host, fact.index);
+    failed.set(version, [...(failed.get(version) ?? []), fact]);
+  }
+  return [...failed].flatMap(([version, [first, ...others]]): Problem[] => {
+    if (first === undefined) return [];
+    const names = [...new Set([first, ...others].map(({ host }) => host))].sort(compareNames);
+    const { index, at: from, data } = first;
+    const span = { from, to: others.at(-1)?.at ?? from };
+    const then = data.otherwise === "rollback" ? "went back" : "halted the rollout";
+    const text = `${listNames(names)} failed the health check on ${version} and ${then}`;
+    const asks = [{ why: "error" as const, hosts: [first.host], name: version, index, ...span }];
+    return [{ kind: "release", names, ...span, index, spans: [span], text, asks }];
+  });
+}
+
+/** Hosts that were up, but paused, or without a network because of their release. */
+export function stalledHostProblems(timeline: Timeline): Problem[] {
+  const found = new Map<
+    string,
+    { readonly host: string; readonly what: string; readonly spans: Span[] }
+  >();
+  for (const one of disturbances(timeline)) {
+    const {
+      kind,
+      hosts: [host = ""],
+      from,
+      to,
+    } = one;
+    if ((kind !== "pause" && kind !== "defect") || (to ?? timeline.duration) - from < NOTICED_MIN)
+      continue;
+    const what =
+      kind === "pause" ? "did not respond" : isTotal(one) ? "had no network" : "had a bad network";
+    const key = `${host} ${what}`;
+    found.set(key, { host, what, spans: [...(found.get(key)?.spans ?? []), { from, to }] });
+  }
+  return [...found.values()].flatMap(({ host, what, spans }) =>
+    spanned(timeline, "host", [host], `${host} ${what}`, merged(spans), { why: "stalled" }),
+  );
+}
+
+/** Running hosts that wait for an update or for their reboot, together if they wait for the same. */
+export function updateProblems(timeline: Timeline): Problem[] {
+  // A scenario without an update service is not about updates.
+  if (scenarioOf(timeline).update === null) return [];
+  const up = new Set(
+    timeline.latest.hosts.filter(({ power }) => power === "up").map(({ name }) => name),
+  );
+  const groups = new Map<
+    string,
+    { readonly names: string[]; readonly from: number; readonly state: string }
+  >();
+  for (const why of explainStuckHosts(timeline, timeline.duration)) {
+    if (!up.has(why.host) || runsNewest(timeline, why.host)) continue;
+    const key = `${why.state} ${why.cause}`;
+    const group = groups.get(key) ?? {
+      names: [],
+      from: sinceOf(why) ?? timeline.duration,
+      state: why.state,
+    };
+    groups.set(key, group);
+    group.names.push(why.host);
+  }
+  return [...groups.values()].map(({ names, from, state }) => {
+    const index = timeline.seekTime(from);
+    const text = `${listNames(names)} ${names.length === 1 ? state : pluralOf(state)}`;
+    const asks = names.slice(0, ASKS_MAX).map((host) => ({
+      why: "waits" as const,
+      hosts: [host, ...names.slice(0, 2).filter((other) => other !== host)],
+      name: "",
+      index,
+      from,
+      to: null,
+    }));
+    return {
+      kind: "update",
+      names,
+      from,
+      to: null,
+      index,
+      spans: [{ from, to: null }],
+      text,
+      asks,
+    };
+  });
+}
+
+/** Hosts of one problem that are asked about. */
+const ASKS_MAX = 50;
+
+/** A host that has booted the last release of the scenario misses no update, whatever keeps it from asking. */
+function runsNewest(timeline: Timeline, host: string): boolean {
+  const releases = listOf(scenarioOf(timeline), "releases").map(
+    (release) => fieldsOf(release).version,
+  );
+  const view = timeline.latest.hosts.find(({ name }) => name === host);
+  return (
+    view?.version === releases.at(-1) &&
+    view?.updateStatus === "IDLE" &&
+    view.boots > 1 &&
+    lastOn(timeline, host, timeline.length - 1, "update.checked")?.data.result === "no-answer"
+  );
+}
+
+/** The longest time in which at least half of the hosts were down, if it was more than one. */
+export function jointHostProblems(timeline: Timeline): Problem[] {
+  const gone = removedHosts(timeline);
+  const hosts = timeline.chronicle.hosts.filter(({ name }) => !gone.has(name));
+  const changes = hosts.flatMap(({ name, powers }) =>
+    powers
+      .filter(({ power }) => power !== "up")
+      .flatMap(({ from, to }) => [
+        { at: from, name, isDown: true },
+        { at: to ?? timeline.duration, name, isDown: false },
+      ]),
+  );
+  changes.sort((a, b) => a.at - b.at);
+  const down = new Set<string>();
+  let best = { names: [""], from: 0, to: 0 };
+  for (const [i, { at, name, isDown }] of changes.entries()) {
+    if (isDown) down.add(name);
+    else down.delete(name);
+    const to = changes[i + 1]?.at ?? timeline.duration;
+    const isMost = down.size > 1 && down.size >= hosts.length / 2;
+    if (isMost && to - at > best.to - best.from) best = { names: [...down], from: at, to };
+  }
+  const { names, from, to } = best;
+  if (to - from < SECOND) return [];
+  const text = `${listNames(names.sort(compareNames))} were down at the same time`;
+  const end = to === timeline.duration ? null : to;
+  return spanned(
+    timeline,
+    "hosts",
+    names,
+    text,
+    [{ from, to: end }],
+    ...names.slice(0, ASKS_MAX).map((host) => ({ why: "down" as const, hosts: [host] })),
+    { why: "together" },
+  );
+}
+
+/** A reboot that takes longer is a problem. Stopping the units may take some minutes. */
+function rebootMax(timeline: Timeline, host: string): number {
+  return numberOf(fieldsOf(specOf(timeline, host).boot), "high", 420 * SECOND) + 180 * SECOND;
+}
+
+/** Hosts that were down, but not for an ordinary reboot. */
+export function hostProblems(timeline: Timeline): Problem[] {
+  const gone = removedHosts(timeline);
+  return timeline.chronicle.hosts.flatMap(({ name, powers }) => {
+    if (gone.has(name)) return [];
+    const spans = powers.filter(({ power, from, to }) => {
+      return (
+        power === "down" ||
+        (power === "rebooting" && (to ?? timeline.duration) - from > rebootMax(timeline, name))
+      );
+    });
+    return spanned(timeline, "host", [name], `${name} was down`, spans, { why: "down" });
+  });
+}
+
+/** Hosts that an operator has removed. They are not down, but gone. */
+function removedHosts({ latest }: Timeline): ReadonlySet<string> {
+  return new Set(latest.hosts.filter(isTerminated).map(({ name }) => name));
+}

@@ -1,0 +1,114 @@
+import type { Micros } from "../../../core/kernel/index.js";
+import type { Span } from "../../timeline/index.js";
+import type { Source } from "../real/imported.js";
+import type { Question } from "../rules/question.js";
+
+/** What kind of problem a cluster has, the ones that matter most first. */
+export const PROBLEM_KINDS = [
+  /** A property of the user was violated. */
+  "property",
+  /** An invariant was violated. */
+  "invariant",
+  /** Requests of users failed. */
+  "requests",
+  /** Requests of programs that used a served cluster failed. */
+  "clients",
+  /** A lease that a client kept alive ran out. */
+  "lease",
+  /** A unit was active nowhere, or never ran. */
+  "unit",
+  /** An etcd cluster had no quorum. */
+  "quorum",
+  /** An etcd cluster had no leader although it had a quorum. */
+  "leader",
+  /** etcd refused writes, or served them slowly. */
+  "writes",
+  /** An etcd member did not run, or was apart from the others. */
+  "member",
+  /** A fact shows harm, such as a fatal error, but the log shows no outage. */
+  "error",
+  /** Several hosts were down at the same time. */
+  "hosts",
+  /** A unit ran on several hosts at a time. */
+  "copies",
+  /** A release or an update does not work: hosts panic, hang or go back. */
+  "release",
+  /** `orrery rollout` halted, or a rollout of an update service halted or stalled. */
+  "rollout",
+  /** Hosts wait for an update or for their reboot. */
+  "update",
+  /** Members stood for election again and again. */
+  "elections",
+  /** Something is set up wrongly: a cloud-config failed, a unit has no file, … */
+  "setup",
+  /** What the scenario expected did not happen. */
+  "expectation",
+  /** A host was down. */
+  "host",
+] as const;
+
+export type ProblemKind = (typeof PROBLEM_KINDS)[number];
+
+/** Something that went wrong, with its beginning and its end. */
+export interface Problem {
+  readonly kind: ProblemKind;
+  /** The units, hosts or members that had it; empty for the cluster as a whole. */
+  readonly names: readonly string[];
+  readonly from: Micros;
+  /** Null if it lasts to the end of the log. */
+  readonly to: Micros | null;
+  /** Index of the record at which it began; of the longest time, if it came and went. */
+  readonly index: number;
+  /** The times of a problem that came and went. */
+  readonly spans: readonly Span[];
+  /** What was wrong, as a main clause: `etcd had no quorum for 20.0 s`. */
+  readonly text: string;
+  /** The questions whose answers explain it. */
+  readonly asks?: readonly Question[];
+  /** The same questions about its other times, the longest first; not all of them if there are many. */
+  readonly otherTimes?: readonly (readonly Question[])[];
+}
+
+/** A moment of a story. */
+export interface StoryStep {
+  /** Index of its record in the log. */
+  readonly index: number;
+  readonly seq: number;
+  readonly at: Micros;
+  /** "" if it concerns no host in particular. */
+  readonly host: string;
+  /** What happened, in words. */
+  readonly text: string;
+  /** `origin`: a fault or an operator began it. `loss`: the problem itself. */
+  readonly role: "origin" | "step" | "loss";
+  /** The line of a real log that shows it. */
+  readonly source?: Source;
+}
+
+/** A root cause as data. */
+export interface ToldCause {
+  /** `unknown` if the evidence ends before a cause; `none` if nothing went wrong. */
+  readonly kind: string;
+  readonly hosts: readonly string[];
+  /** Lines of real logs, or records of a run or recording. */
+  readonly evidence: readonly {
+    readonly seq: number;
+    readonly file?: string;
+    readonly line?: number;
+  }[];
+}
+
+/** Why something broke. */
+export interface Story {
+  /** What is explained; null if nothing went wrong. */
+  readonly problem: Problem | null;
+  /** One sentence with the problem and its cause, without a full stop. */
+  readonly sentence: string;
+  /** What led to the problem, in order of time: at most nine moments. */
+  readonly steps: readonly StoryStep[];
+  readonly rootCause: ToldCause;
+  /** What the operator should do; "" if nothing is known. */
+  readonly next: string;
+  /** What the log does not show, each with the log that would. */
+  readonly notKnown: readonly string[];
+}

@@ -1,0 +1,206 @@
+import type { Micros } from "../../../core/kernel/index.js";
+import { textOf } from "../../../core/view/index.js";
+import { factAt, ServiceHistory, type Timeline } from "../../timeline/index.js";
+import { cached } from "../cached.js";
+import { propertyProblems } from "../programs/index.js";
+import { memberProblems } from "../real/etcd/index.js";
+import { rebootsInExcerpt } from "../real/host-boots.js";
+import { dependencyProblems } from "../real/host-units.js";
+import { retryProblems } from "../real/host-updates.js";
+import { isImported } from "../real/imported.js";
+import type { Question } from "../rules/question.js";
+import { signProblems } from "../rules/signs.js";
+import { lossyRecovery } from "../rules/why-operated.js";
+import { serviceProblems } from "../service.js";
+import { clientProblems } from "./clients.js";
+import { electionProblems, leaderProblems, quorumProblems } from "./etcd.js";
+import {
+  gateProblems,
+  hostProblems,
+  jointHostProblems,
+  releaseProblems,
+  stalledHostProblems,
+  updateProblems,
+} from "./hosts.js";
+import { leaseProblems } from "./leases.js";
+import { requestOutages } from "./outages.js";
+import type { Problem, ProblemKind } from "./problem.js";
+import { rolloutProblems } from "./rollouts.js";
+import { lengthOf, spanned } from "./spanned.js";
+import { failedUpdateProblems, hangProblems, setupProblems } from "./troubles.js";
+import {
+  cloudConfigProblems,
+  copyProblems,
+  hostUnitProblems,
+  idleQuestions,
+  unitProblems,
+} from "./units.js";
+import { writeProblems } from "./writes.js";
+
+const SECOND = 1_000_000;
+
+/** Finds the problems of one sort in a log. */
+type Measure = (timeline: Timeline) => readonly Problem[];
+
+/** Real logs do not show when a host was down or what it waits for, only what it wrote. They have measures of their own. */
+const ofRuns =
+  (measure: Measure): Measure =>
+  (timeline) =>
+    isImported(timeline) ? [] : measure(timeline);
+
+const MEASURES: readonly Measure[] = [
+  propertyProblems,
+  violations,
+  requests,
+  clientProblems,
+  leaseProblems,
+  dependencyProblems,
+  ofRuns(unitProblems),
+  hostUnitProblems,
+  ofRuns(jointHostProblems),
+  expectations,
+  ofRuns(quorumProblems),
+  ofRuns(leaderProblems),
+  memberProblems,
+  copyProblems,
+  ofRuns(releaseProblems),
+  ofRuns(updateProblems),
+  ofRuns(electionProblems),
+  ofRuns(hostProblems),
+  ofRuns(writeProblems),
+  cloudConfigProblems,
+  gateProblems,
+  stalledHostProblems,
+  rolloutProblems,
+  signProblems,
+  retryProblems,
+  rebootsInExcerpt,
+  hangProblems,
+  setupProblems,
+  ofRuns(failedUpdateProblems),
+];
+
+/** Returns everything that went wrong in a log, the most harmful problem first. */
+export function problemsIn(timeline: Timeline): readonly Problem[] {
+  return ranked(timeline);
+}
+
+const ranked = cached((timeline) => {
+  const history = ServiceHistory.of(timeline);
+  if (history !== null) return serviceProblems(timeline, history);
+  const problems = MEASURES.flatMap((measure) => measure(timeline));
+  const length = (problem: Problem) =>
+    problem.kind === "error" ? 0 : lengthOf(problem, timeline.duration);
+  return problems
+    .map((problem) => ({ problem, rank: rankOf(problem, problems, timeline.duration) }))
+    .sort((a, b) => a.rank - b.rank || length(b.problem) - length(a.problem))
+    .map(({ problem }) => problem);
+});
+
+/** Kinds by how much they matter while they last, and once they are over. */
+const RANKS: Readonly<Record<ProblemKind, readonly [lasting: number, over: number]>> = {
+  property: [-1, -1],
+  invariant: [0, 0],
+  requests: [1, 2],
+  clients: [1, 2],
+  lease: [2.5, 2.5],
+  unit: [3, 7],
+  quorum: [4, 6],
+  leader: [5, 14],
+  writes: [4.5, 6.5],
+  member: [7.2, 7.2],
+  error: [7.3, 7.3],
+  hosts: [7.5, 7.5],
+  copies: [8, 8],
+  release: [7.4, 7.4],
+  rollout: [4.8, 7.35],
+  update: [10, 10],
+  elections: [11, 11],
+  setup: [12, 12],
+  expectation: [12.5, 12.5],
+  host: [13, 15],
+};
+
+/** Kinds whose harm grows with their length. */
+const OUTAGES: ReadonlySet<ProblemKind> = new Set([
+  "unit",
+  "quorum",
+  "leader",
+  "writes",
+  "member",
+  "hosts",
+]);
+
+/** An outage that is over ranks behind that of a unit that was this much longer. */
+const DWARFED = 20;
+
+function rankOf(problem: Problem, all: readonly Problem[], end: Micros): number {
+  const length = (one: Problem) => lengthOf(one, end);
+  const own = (one: Problem) => RANKS[one.kind][one.to === null ? 0 : 1];
+  // A log may end during an election by chance. That matters less than a longer time without a quorum.
+  const isByChance =
+    problem.kind === "leader" &&
+    all.some((other) => other.kind === "quorum" && length(other) > length(problem));
+  if (isByChance) return RANKS.leader[1];
+  if (problem.to === null || !OUTAGES.has(problem.kind)) return own(problem);
+  const longer = all
+    .filter(({ kind }) => kind === "unit")
+    .filter((other) => length(other) > DWARFED * length(problem));
+  return Math.max(own(problem), ...longer.map(own));
+}
+
+function violations(timeline: Timeline): Problem[] {
+  return timeline.chronicle.violations.map(({ index, at, text, hosts }) => ({
+    kind: "invariant",
+    names: hosts,
+    from: at,
+    to: null,
+    index,
+    spans: [{ from: at, to: null }],
+    text,
+    asks: askedAbout(timeline, index, text).map((subject) => ({
+      ...subject,
+      hosts,
+      index,
+      from: at,
+      to: null,
+    })),
+  }));
+}
+
+/** The questions that explain the violation of an invariant. */
+function askedAbout(
+  timeline: Timeline,
+  index: number,
+  text: string,
+): Pick<Question, "why" | "name">[] {
+  if (lossyRecovery(timeline, index) !== null) return [{ why: "error", name: "" }];
+  if (textOf(factAt(timeline, index).data, "invariant").startsWith("drain-"))
+    return [{ why: "waits", name: "" }];
+  return [...text.matchAll(/ copies of (\S+)/g)].map(([, name = ""]) => ({ why: "copies", name }));
+}
+
+function requests(timeline: Timeline): Problem[] {
+  const spans = requestOutages(timeline);
+  const total = spans.reduce((sum, { from, to }) => sum + (to ?? timeline.duration) - from, 0);
+  if (total < SECOND) return [];
+  return spanned(timeline, "requests", [], "requests of users failed", spans, { why: "requests" });
+}
+
+function expectations(timeline: Timeline): Problem[] {
+  const failed = timeline.chronicle.expectations.filter(
+    ({ kind }) => kind === "expectation.failed",
+  );
+  return failed.map(({ index, at, text }) => ({
+    kind: "expectation",
+    names: [],
+    from: at,
+    to: at,
+    index,
+    spans: [{ from: at, to: at }],
+    text: `the run did not go as expected: ${text}`,
+    asks: /\bfound 0\b/.test(text)
+      ? idleQuestions(timeline, /\bactive (\S+\.service)\b/.exec(text)?.[1] ?? "", index)
+      : [],
+  }));
+}

@@ -1,0 +1,79 @@
+import type { Micros } from "../../../core/kernel/index.js";
+import { formatDuration } from "../../../core/view/index.js";
+import type { Span, Timeline } from "../../timeline/index.js";
+import type { Question } from "../rules/question.js";
+import type { Problem, ProblemKind } from "./problem.js";
+
+/** The last record of a moment that says what happened, and not what the run expected. */
+function beginningAt(timeline: Timeline, at: Micros): number {
+  const { store } = timeline;
+  const last = timeline.seekTime(at);
+  let index = last;
+  while (index > 0 && /^(?:expectation\.|checkpoint)/.test(store.kind(index))) index--;
+  return store.at(index) === store.at(last) ? index : last;
+}
+
+/** How long a problem lasted in all, in a log that ends at `end`. */
+export function lengthOf({ spans }: Pick<Problem, "spans">, end: Micros): Micros {
+  return spans.reduce((sum, { from, to }) => sum + (to ?? end) - from, 0);
+}
+
+/** Times of a problem, beside the main one, whose cause is looked for. */
+export const OTHER_TIMES_MAX = 7;
+
+/** How much longer than the first a time has to be to be the one that matters. */
+const LONGER = 1.2;
+
+/** One problem for all times in which something was lost. Its questions are about the longest, and by default about `names`. */
+export function spanned(
+  timeline: Timeline,
+  kind: ProblemKind,
+  names: readonly string[],
+  text: string,
+  spans: readonly Span[],
+  ...asks: readonly (Pick<Question, "why"> & Partial<Pick<Question, "hosts" | "name">>)[]
+): Problem[] {
+  const [first] = spans;
+  const last = spans.at(-1);
+  if (first === undefined || last === undefined) return [];
+  const times = spans.length === 1 ? "" : `, ${spans.length} times`;
+  const length = ({ from, to }: Span) => (to ?? timeline.duration) - from;
+  const total = spans.reduce((sum, span) => sum + length(span), 0);
+  const longest = spans.reduce((best, span) => (length(span) > length(best) ? span : best));
+  // Of many short ones that are alike, the first says most.
+  const main = length(longest) > LONGER * length(first) ? longest : first;
+  const index = beginningAt(timeline, main.from);
+  return [
+    {
+      kind,
+      names,
+      from: first.from,
+      to: last.to,
+      index,
+      spans,
+      text: `${text}${total < 1_000 ? "" : ` for ${formatDuration(total)}`}${times}`,
+      asks: asks.map((ask) => ({
+        hosts: names,
+        name: "",
+        index,
+        from: main.from,
+        to: main.to,
+        ...ask,
+      })),
+      otherTimes: spans
+        .filter((span) => span !== main)
+        .sort((a, b) => length(b) - length(a))
+        .slice(0, OTHER_TIMES_MAX)
+        .map((span) =>
+          asks.map((ask) => ({
+            hosts: names,
+            name: "",
+            index: beginningAt(timeline, span.from),
+            from: span.from,
+            to: span.to,
+            ...ask,
+          })),
+        ),
+    },
+  ];
+}

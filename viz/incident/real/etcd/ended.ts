@@ -1,0 +1,243 @@
+import { SECOND } from "../../../../core/kernel/index.js";
+import { ETCD_FAILURES, ETCD_UNIT, listNames, textOf } from "../../../../core/view/index.js";
+import type { LoggedFact } from "../../../timeline/index.js";
+import type { Asked } from "../../rules/question.js";
+import { joinReasons, type Reason } from "../../rules/reason.js";
+import { blame, type MemberRule, rulesOf } from "./blame.js";
+import { type Downtime, distinct, type History, touch } from "./history.js";
+
+/** The root cause behind each failure of a member. */
+const CAUSES: ReadonlyMap<string, string> = new Map([
+  ["disk-full", "disk-full"],
+  ["disk-error", "disk-error"],
+  ["removed", "removed-member-restarted"],
+  ["bootstrapped", "data-dir-wiped"],
+  ["log-empty", "data-dir-wiped"],
+  ["damaged", "data-corrupt"],
+  ["port-in-use", "port-in-use"],
+  ["address-changed", "address-changed"],
+  ["settings", "bad-configuration"],
+  ["discovery", "discovery-failed"],
+]);
+
+type EndRule = (history: History, down: Downtime, question: Asked) => Reason | null;
+
+/** What the host of a member logged about the time of its end. */
+const around = (
+  history: History,
+  { host, from }: Downtime,
+  ...kinds: readonly string[]
+): LoggedFact[] =>
+  history.within({ from, to: from }, 5 * SECOND, ...kinds).filter((fact) => fact.host === host);
+
+/** A member that was serving when it learned of its removal was not started again. Who removed it is in another log. */
+const removedWhileServing: EndRule = (history, { host, fact, failures }) => {
+  if (failures.length !== 1 || fact !== failures[0] || fact.data.failure !== "removed") return null;
+  const before = history.within(
+    { from: 0, to: fact.at },
+    0,
+    "etcd.started",
+    "etcd.ready",
+    "etcd.role",
+    "etcd.peer-unreachable",
+  );
+  // Only a member that was accepted has connections to lose.
+  const last = before.findLast(({ kind, data, ...each }) => {
+    const wasConnected = data.how === "closed" || data.how === "broken";
+    return (
+      each.host === host && (kind === "etcd.peer-unreachable" ? wasConnected : data.lead !== "")
+    );
+  });
+  if (last === undefined || last.kind === "etcd.started") return null;
+  const missing = [`who removed ${host}: see the logs of the other members`];
+  return { who: [host], text: "was told that it had been removed", facts: [fact], missing };
+};
+
+const failed: EndRule = (history, down) => {
+  const { host, fact, failures } = down;
+  const failure = failures.find(({ data }) => CAUSES.has(textOf(data, "failure")));
+  if (failure === undefined) return null;
+  const word = textOf(failure.data, "failure");
+  const isRemoved = word === "removed";
+  const text = isRemoved ? "ran with its old data after its removal" : (ETCD_FAILURES[word] ?? "");
+  const removal = history
+    .all("etcd.member-removed")
+    .findLast(({ data }) => isRemoved && data.name === host);
+  const reason = blame(history, CAUSES.get(word) ?? "", [host], text, removal, failure);
+  const limit = history.within(down, 0, "systemd.unit").find((each) => {
+    const isOwn = each.host === host && ETCD_UNIT.test(textOf(each.data, "unit"));
+    return isOwn && each.data.result === "start-limit-hit";
+  });
+  const facts = [fact.kind === "etcd.stopped" ? fact : [], reason.facts, limit ?? []].flat();
+  const unit = limit && { unit: textOf(limit.data, "unit") };
+  return { ...reason, facts, cause: reason.cause && { ...reason.cause, ...unit } };
+};
+
+const neverStarted: EndRule = (history, { host, fact }) => {
+  if (fact.kind !== "etcd.member-added") return null;
+  const refused = history
+    .within({ from: fact.at, to: null }, 0, "etcd.peer-unreachable")
+    .find(({ data }) => data.peer === host);
+  return blame(
+    history,
+    "member-added-not-started",
+    [host],
+    "was added as a member, but not started",
+    fact,
+    refused,
+  );
+};
+
+const outOfMemory: EndRule = (history, down) => {
+  const kill = around(history, down, "host.out-of-memory").find(({ data }) => {
+    return /^(?:etcd|k3s|$)/.test(textOf(data, "victim"));
+  });
+  return kill === undefined
+    ? null
+    : blame(history, "oom-kill", [down.host], "ran out of memory", kill, down.fact);
+};
+
+const diskFailed: EndRule = (history, down) => {
+  const fact = around(history, down, "host.disk-full", "host.disk-error").find(({ data }) =>
+    /^etcd/.test(textOf(data, "program")),
+  );
+  if (fact === undefined) return null;
+  const kind = fact.kind.slice("host.".length);
+  return blame(history, kind, [down.host], ETCD_FAILURES[kind] ?? "", fact);
+};
+
+/** A shutdown may take long to reach the host's last line, and the last line of a crash may be long before it. */
+const hostWentDown: EndRule = (history, down, question) => {
+  const span = {
+    from: down.from,
+    to: Math.min(down.to ?? Number.POSITIVE_INFINITY, down.from + 300 * SECOND),
+  };
+  const fact = history
+    .within({ from: 0, to: span.to }, 0, "host.down", "host.up")
+    .filter(({ host }) => host === down.host);
+  const last = fact.findLast(({ at }) => at <= down.from);
+  const gone =
+    last?.kind === "host.down"
+      ? last
+      : fact.find(({ kind, at }) => kind === "host.down" && at >= down.from);
+  if (
+    gone === undefined ||
+    (gone !== last && down.fact.data.reason !== "stopped" && gone.at - down.from > 5 * SECOND)
+  )
+    return null;
+  const reason = question.explain("down", { index: gone.index });
+  return reason.text === ""
+    ? { ...reason, who: [down.host], text: "went down", facts: [gone] }
+    : reason;
+};
+
+const unitFailed: EndRule = (history, down, question) => {
+  const exit = around(history, down, "systemd.unit").find(({ data }) => {
+    return data.active === "failed" && ETCD_UNIT.test(textOf(data, "unit"));
+  });
+  if (exit === undefined) return null;
+  const result = textOf(exit.data, "result");
+  if (exit.data.signal !== "KILL" || (result !== "signal" && result !== "")) {
+    const reason = question.ask("unit", { name: textOf(exit.data, "unit"), index: exit.index });
+    return reason?.cause === undefined ? null : reason;
+  }
+  const reason = blame(history, "member-killed", [down.host], "was killed by SIGKILL", exit);
+  return {
+    ...reason,
+    missing: [`who sent SIGKILL on ${down.host}: see the kernel's log and the audit log there`],
+  };
+};
+
+/** The evidence ends at how the process ended. */
+const ended: EndRule = (history, { host, fact, failures: [failure] }) => {
+  const missing = (what: string) => [
+    `${what} on ${host}: see ${history.logOf(host) === null ? "the log there, which is missing" : "the whole journal there"}`,
+  ];
+  if (failure !== undefined) {
+    return {
+      who: [host],
+      text: `ended with "${textOf(failure.data, "error")}"`,
+      facts: [failure],
+      missing: missing("what led to the error"),
+    };
+  }
+  const reason = textOf(fact.data, "reason");
+  if (reason === "not-running") {
+    return {
+      who: [host],
+      text: "refused all connections",
+      facts: [fact],
+      missing: missing("whether etcd ever ran"),
+    };
+  }
+  if (reason === "stopped" && "seenBy" in fact.data) {
+    return {
+      who: [host],
+      text: "shut down",
+      facts: [fact],
+      missing: missing("why etcd stopped, and whether it failed to start,"),
+    };
+  }
+  if (reason === "stopped") {
+    return {
+      ...blame(history, "stopped-from-outside", [host], "was told to stop", fact),
+      missing: missing("who stopped etcd"),
+    };
+  }
+  const text = reason === "crashed" ? "ended without a shutdown" : "ended";
+  return {
+    ...blame(history, "member-down", [host], text, fact),
+    missing: missing("why etcd ended"),
+  };
+};
+
+const onDowntime =
+  (rule: EndRule): MemberRule =>
+  (history, question) => {
+    const own = history.downtimes.filter(
+      (down) => down.host === question.host && touch(down, question),
+    );
+    const down =
+      own.find(({ failures }) => failures.length > 0) ??
+      own.find(({ to }) => to !== question.from) ??
+      own[0];
+    return down === undefined ? null : rule(history, down, question);
+  };
+
+const several: MemberRule = (_, question) => {
+  if (question.hosts.length < 2) return null;
+  return joinEnds(
+    question.hosts,
+    question.hosts.map((host) => question.explain("ended", { hosts: [host] })),
+  );
+};
+
+/** Joins the reasons of several hosts. What is not known of each alike is said once. */
+export function joinEnds(hosts: readonly string[], reasons: readonly Reason[]): Reason {
+  const gaps = new Map<string, string[]>();
+  for (const [i, host] of hosts.entries()) {
+    for (const gap of reasons[i]?.missing ?? []) {
+      const key = gap.replaceAll(host, "\0");
+      gaps.set(key, [...(gaps.get(key) ?? []), host]);
+    }
+  }
+  const missing = [...gaps].map(([gap, names]) =>
+    gap.replaceAll("\0", () => listNames(distinct(names))),
+  );
+  return { ...joinReasons(reasons), missing };
+}
+
+/** Why did the member of a host not run? */
+export const ENDED_RULES = rulesOf(
+  several,
+  ...[
+    removedWhileServing,
+    failed,
+    neverStarted,
+    outOfMemory,
+    diskFailed,
+    hostWentDown,
+    unitFailed,
+    ended,
+  ].map(onDowntime),
+);

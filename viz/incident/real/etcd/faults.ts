@@ -1,0 +1,252 @@
+import { SECOND } from "../../../../core/kernel/index.js";
+import {
+  CERTIFICATE_PROBLEMS,
+  formatDuration,
+  isClockDifference,
+  numberOf,
+  textOf,
+} from "../../../../core/view/index.js";
+import type { LoggedFact, Span } from "../../../timeline/index.js";
+import { blame, firstOfEach, type MemberRule } from "./blame.js";
+import { distinct, type History, peerOf } from "./history.js";
+
+/** Faults that members name in their logs. The loudest member is often not the one that has the fault. */
+
+const near = (history: History, span: Span, ...kinds: readonly string[]): LoggedFact[] =>
+  history.within(span, 2 * history.timeout, ...kinds);
+
+/** The keys with the highest count. */
+function most(keys: readonly string[], count: (key: string) => number): string[] {
+  const highest = Math.max(...keys.map(count));
+  return keys.filter((key) => count(key) === highest);
+}
+
+/** Forcing a new cluster is how one recovers from the loss of a majority. It does harm while the others still run. */
+export function forcedStarts(history: History): LoggedFact[] {
+  return history.all("etcd.started").filter(({ host, data, at }) => {
+    if (data.forced !== true) return false;
+    const isLost = history.outages.some(
+      ({ from, to }) => from < at - history.timeout && (to === null || to > at),
+    );
+    return (
+      !isLost &&
+      history.members.some(
+        (other) => other !== host && !history.isDown(other, { from: at, to: at }),
+      )
+    );
+  });
+}
+
+export const forced: MemberRule = (history, { from, to }) => {
+  const start = forcedStarts(history).find(({ at }) => at > from - 60 * SECOND && at <= (to ?? at));
+  if (start === undefined) return null;
+  const reason = blame(
+    history,
+    "force-new-cluster",
+    [start.host],
+    "was started with --force-new-cluster while the others ran",
+    start,
+  );
+  const ends = history.within({ from: start.at, to: start.at + 60 * SECOND }, 0, "etcd.failed");
+  return { ...reason, facts: [start, ...firstOfEach(ends, ({ host }) => host)] };
+};
+
+/** Both sides complain. The odd ones are those whose cluster has the fewest members. */
+export const wrongCluster: MemberRule = (history, question) => {
+  const reports = near(history, question, "etcd.cluster-mismatch");
+  const [first] = reports;
+  if (first === undefined) return null;
+  const clusters = new Map<string, string>();
+  for (const fact of reports)
+    if (peerOf(fact) !== "") clusters.set(peerOf(fact), textOf(fact.data, "cluster"));
+  for (const { host, data } of reports) clusters.set(host, textOf(data, "own"));
+  // A member that nobody complains about is in the cluster of those who would.
+  const quiet = history.members.filter((member) => !clusters.has(member));
+  const size = (id: string) =>
+    [...clusters.values()].filter((each) => each === id).length +
+    (id === first.data.own ? quiet.length : 0);
+  const ids = distinct(
+    reports.flatMap(({ data }) => [textOf(data, "own"), textOf(data, "cluster")]),
+  );
+  const smallest = most(ids, (id) => -size(id));
+  const odd =
+    smallest.length > 1
+      ? []
+      : [...clusters].flatMap(([host, id]) => (id === smallest[0] ? host : []));
+  const shown = firstOfEach(
+    reports.filter((fact) => peerOf(fact) !== ""),
+    ({ host }) => host,
+  );
+  const text =
+    odd.length > 0 ? "had another cluster ID than the others" : "they had different cluster IDs";
+  // Each cluster has its own IDs, so a member may also appear under an ID that no log has as its own.
+  const logged = odd.filter((host) => history.logOf(host) !== null);
+  const who = logged.length > 0 ? logged : odd;
+  return blame(
+    history,
+    "cluster-id-mismatch",
+    who,
+    text,
+    ...(shown.length > 0 ? shown.slice(0, 2) : [first]),
+  );
+};
+
+/** An x509 error is about the certificate of the peer, and an alert of the peer about the writer's own. */
+export const badCertificate: MemberRule = (history, question) => {
+  const ownerOf = (fact: LoggedFact) => (fact.data.isOwn === true ? fact.host : peerOf(fact));
+  const judgeOf = (fact: LoggedFact) => (fact.data.isOwn === true ? peerOf(fact) : fact.host);
+  const all = near(history, question, "etcd.certificate-refused");
+  // Clients with bad certificates explain nothing about members.
+  const among = all.filter((fact) => peerOf(fact) !== "");
+  const reports = among.length > 0 || question.why !== "error" ? among : all;
+  const clear = reports.filter(({ data }) => data.problem !== "refused");
+  const [first] = clear.length > 0 ? clear : reports;
+  if (first === undefined) return null;
+  if (clear.length === 0) {
+    const missing = [
+      `what is wrong with the certificate of ${first.host}: see the logs of its peers`,
+    ];
+    return {
+      who: [first.host],
+      text: "had a certificate that was refused",
+      facts: [first],
+      missing,
+    };
+  }
+  const problem = textOf(
+    (clear.find(({ data }) => data.problem === "expired") ?? first).data,
+    "problem",
+  );
+  const alike = clear.filter(({ data }) => data.problem === problem);
+  const judges = (owner: string) =>
+    new Set(reports.filter((fact) => ownerOf(fact) === owner).map(judgeOf)).size;
+  // A member that trusts another authority refuses all others, but they outnumber it.
+  const accused = distinct(alike.map(ownerOf));
+  const owners = problem === "expired" ? accused : most(accused, judges);
+  const what = CERTIFICATE_PROBLEMS[problem] ?? "";
+  const shown = alike.filter((fact) => owners.length === 0 || owners.includes(ownerOf(fact)));
+  const proof = shown.find(({ data }) => "expiredAt" in data);
+  const since = proof === undefined ? "" : ` (valid until ${textOf(proof.data, "expiredAt")})`;
+  const text = owners.length > 0 ? `had ${what}${since}` : `the other side had ${what}${since}`;
+  if (problem === "not-yet-valid") {
+    const missing = [
+      `whose clock is wrong: compare \`date -u\` on ${first.host} and at the issuer`,
+    ];
+    return {
+      ...blame(history, "clock-skew", [], text, ...shown.slice(0, 1)),
+      who: owners,
+      missing,
+    };
+  }
+  const kind = problem === "expired" ? "tls-expired" : "tls-wrong-certificate";
+  return blame(history, kind, owners, text, ...firstOfEach(shown, judgeOf).slice(0, 3));
+};
+
+/** "Likely from slow disk" is etcd's guess, which a frozen leader makes too. Only the time of a sync counts. */
+export const slowDisk: MemberRule = (history, question) => {
+  const span = { from: question.from, to: question.to === null ? null : question.to + 10 * SECOND };
+  const syncs = near(history, span, "etcd.slow-sync").filter(({ host }) =>
+    question.hosts.includes(host),
+  );
+  const took = ({ data }: LoggedFact) => numberOf(data, "took");
+  const slowest = firstOfEach(
+    syncs.toSorted((a, b) => took(b) - took(a)),
+    ({ host }) => host,
+  );
+  const [worst] = slowest;
+  // A short delay does not explain a long absence.
+  const total = syncs.reduce((sum, sync) => sum + took(sync), 0);
+  if (worst === undefined || (question.why === "apart" && total < history.timeout)) return null;
+  const text = `had a slow disk: a sync took ${syncs.length > 1 ? "up to " : ""}${formatDuration(took(worst))}`;
+  return blame(
+    history,
+    "slow-disk",
+    distinct(syncs.map(({ host }) => host)),
+    text,
+    ...firstOfEach(syncs, ({ host }) => host),
+    ...slowest.filter((fact) => took(fact) > 1.5 * took(syncs[0] ?? fact)),
+  );
+};
+
+/** The member that raises the alarm is not at fault: all have the same database. */
+export const quota: MemberRule = (history, question) => {
+  const shown = firstOfEach(
+    quotaFacts(history, question).filter(({ data }) => data.raised !== false),
+    ({ kind }) => kind,
+  );
+  if (shown.length === 0) return null;
+  const bytes = history
+    .all("etcd.started")
+    .map(({ data }) => numberOf(data, "quotaBytes"))
+    .findLast((each) => each > 0);
+  const text = `its database had reached its quota${bytes === undefined ? "" : ` of ${Math.round(bytes / 2 ** 20)} MiB`}`;
+  return { ...blame(history, "quota-exceeded", history.members, text, ...shown), who: [] };
+};
+
+export const quotaFacts = (history: History, span: Span): LoggedFact[] =>
+  history
+    .within(span, 0, "etcd.alarm", "etcd.write-refused")
+    .filter(({ kind, data }) => kind !== "etcd.alarm" || data.alarm === "NOSPACE");
+
+export const corruption: MemberRule = (history, question) => {
+  const alarm = near(history, question, "etcd.alarm").find(
+    ({ data }) => data.alarm === "CORRUPT" && data.raised === true,
+  );
+  if (alarm === undefined) return null;
+  const reason = blame(history, "data-corrupt", [], "the data of its members differed", alarm);
+  return {
+    ...reason,
+    missing: ["whose data is damaged: compare `etcdctl endpoint hashkv --cluster`"],
+  };
+};
+
+export const clockReports = (history: History, span: Span): LoggedFact[] =>
+  history.within(span, 0, "etcd.clock-ahead").filter(({ data }) => isClockDifference(data));
+
+/** Only the member that is ahead reports. The odd clock is the one that differs from most others. */
+export const clockSkew: MemberRule = (history, question) => {
+  const reports = firstOfEach(
+    clockReports(history, question),
+    (fact) => `${fact.host} ${peerOf(fact)}`,
+  );
+  const [first] = reports;
+  if (first === undefined) return null;
+  const ends = reports.flatMap((fact) => [fact.host, peerOf(fact)]);
+  const odd = most(distinct(ends), (host) => ends.filter((end) => end === host).length);
+  // A member whose own clock is off reports all its peers.
+  const hosts = reports.length === 1 && history.members.length > 2 ? [peerOf(first)] : odd;
+  const by = formatDuration(numberOf(first.data, "by"));
+  const [only = "", other] = hosts;
+  const isAhead = reports.some(({ host }) => host === only);
+  const text =
+    other === undefined
+      ? `had a clock that was ${by} ${isAhead ? "ahead" : "behind"}`
+      : `had clocks that were ${by} apart`;
+  return blame(history, "clock-skew", hosts, text, ...reports.slice(0, 2));
+};
+
+/** The others refuse a removed member for a moment as it ends. Later, it must have been started again. */
+export function removedAttempts(history: History, span: Span): LoggedFact[] {
+  const removals = history.all("etcd.member-removed");
+  return history.within(span, 0, "etcd.removed-member-refused").filter(({ at }) => {
+    return !removals.some((removal) => Math.abs(at - removal.at) < 3 * SECOND);
+  });
+}
+
+export const removedMember: MemberRule = (history, question) => {
+  const [attempt] = removedAttempts(history, question);
+  if (attempt === undefined) return null;
+  const removal = history
+    .all("etcd.member-removed")
+    .find(({ data }) => data.name === peerOf(attempt));
+  const text = "ran with its old data after its removal";
+  const reason = blame(
+    history,
+    "removed-member-restarted",
+    history.members.filter((name) => name === peerOf(attempt)),
+    text,
+    removal,
+    attempt,
+  );
+  return { ...reason, who: [peerOf(attempt)] };
+};

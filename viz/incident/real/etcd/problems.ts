@@ -1,0 +1,272 @@
+import { SECOND } from "../../../../core/kernel/index.js";
+import {
+  formatDuration,
+  listNames,
+  numberOf,
+  textOf,
+  textsOf,
+} from "../../../../core/view/index.js";
+import type { LoggedFact, Span, Timeline } from "../../../timeline/index.js";
+import type { Problem, ProblemKind } from "../../problems/problem.js";
+import { spanned } from "../../problems/spanned.js";
+import type { Why } from "../../rules/question.js";
+import { isImported } from "../imported.js";
+import { type MemberRule, rulesOf } from "./blame.js";
+import {
+  badCertificate,
+  clockReports,
+  clockSkew,
+  corruption,
+  forced,
+  forcedStarts,
+  quota,
+  quotaFacts,
+  removedAttempts,
+  removedMember,
+  slowDisk,
+  wrongCluster,
+} from "./faults.js";
+import { distinct, grouped, History, type Outage, touch } from "./history.js";
+import { type Episode, episodesOf, unplannedDowntimes } from "./symptoms.js";
+
+const WHOLE: Span = { from: 0, to: null };
+
+/** The problems of etcd that its members' own reports show. */
+export function memberProblems(timeline: Timeline): Problem[] {
+  if (!isImported(timeline)) return [];
+  const history = History.of(timeline);
+  return [outages, downtimes, episodes, refusedWrites, slowWrites, warnings].flatMap((measure) =>
+    measure(history),
+  );
+}
+
+/** Like `spanned`, but an open end is a lower bound, and a few lines have no duration. */
+function problem(
+  history: History,
+  kind: ProblemKind,
+  names: readonly string[],
+  text: string,
+  spans: readonly Span[],
+  ...asks: Parameters<typeof spanned>[5][]
+): Problem[] {
+  const { timeline, downtimes } = history;
+  // The last line before a power cut may be long before it, and an end that nobody saw long before the next start.
+  const marked = (mark: string) =>
+    downtimes.some(
+      ({ from, fact }) => fact.data[mark] === true && spans.some((span) => span.from === from),
+    );
+  const isLonger = spans.at(-1)?.to === null || marked("orEarlier");
+  const bound = marked("orLater") ? "up to " : isLonger ? "at least " : "";
+  const total = spans.reduce((sum, { from, to }) => sum + (to ?? timeline.duration) - from, 0);
+  const length = `for ${bound}${formatDuration(total)}`;
+  const whole = `${text}${total < SECOND ? "" : ` ${length}`}${spans.length > 1 ? `, ${spans.length} times` : ""}`;
+  return spanned(timeline, kind, names, text, spans, ...asks).map((found) => ({
+    ...found,
+    text: whole,
+  }));
+}
+
+/** etcd 2 does not hand its leadership over, and no version does when the leader is removed. Such a planned end costs an election. */
+function isPlanned(history: History, outage: Outage): boolean {
+  const unplanned = unplannedDowntimes(history);
+  const removals = history.within(outage, SECOND, "etcd.member-removed");
+  if (removals.some(({ data }) => data.name === outage.fact.data.leader)) return true;
+  return history.downtimes.some((down) => {
+    return (
+      down.host === outage.fact.data.leader &&
+      touch(down, outage, SECOND) &&
+      !unplanned.includes(down)
+    );
+  });
+}
+
+function outages(history: History): Problem[] {
+  const clusters = [...new Set(history.outages.map(({ fact }) => textOf(fact.data, "cluster")))];
+  return clusters.flatMap((name) => {
+    const own = history.outages.filter(({ fact }) => fact.data.cluster === name);
+    const members = distinct(own.flatMap(({ fact }) => textsOf(fact.data, "members")));
+    // The etcd of a single host is down whenever its member is.
+    if (members.length < 2) return [];
+    const isForced = forcedStarts(history).length > 0;
+    const lost = own.filter(({ isElection }) => isForced || !isElection);
+    const elections = own.filter(
+      (outage) => !isForced && outage.isElection && !isPlanned(history, outage),
+    );
+    const etcd = clusters.length > 1 ? `etcd of ${listNames(members)}` : "etcd";
+    const spansOf = (list: readonly Span[]) => list.map(({ from, to }) => ({ from, to }));
+    return [
+      ...problem(history, "quorum", members, `${etcd} had no quorum`, spansOf(lost), {
+        why: "quorum",
+        name,
+      }),
+      ...problem(history, "leader", members, `${etcd} had no leader`, spansOf(elections), {
+        why: "leader",
+        name,
+      }),
+    ];
+  });
+}
+
+/** One problem for each set of members, with all its times. It tells of the elections that they caused too. */
+function byMembers(
+  history: History,
+  times: readonly (Span & { readonly hosts: readonly string[]; readonly text: string })[],
+  why: Why,
+): Problem[] {
+  return distinct(times.map(({ text }) => text)).flatMap((text) => {
+    const own = times.filter((time) => time.text === text);
+    const hosts = own[0]?.hosts ?? [];
+    const spans = own.map(({ from, to }) => ({ from, to }));
+
+    const elections = history.outages.filter(
+      (outage) => outage.isElection && spans.some((span) => touch(span, outage, history.timeout)),
+    );
+    const total = elections.reduce((sum, { from, to }) => sum + (to ?? from) - from, 0);
+    const also = total === 0 ? "" : `, and the cluster had no leader for ${formatDuration(total)}`;
+    return problem(history, "member", hosts, text, spans, { why }).map((found) => ({
+      ...found,
+      text: found.text + also,
+    }));
+  });
+}
+
+function downtimes(history: History): Problem[] {
+  const times = grouped(unplannedDowntimes(history), 0).map(({ from, to, items }) => {
+    const hosts = distinct(items.map(({ host }) => host));
+    return { from, to, hosts, text: `etcd was down on ${listNames(hosts)}` };
+  });
+  return byMembers(history, times, "ended");
+}
+
+const SYMPTOMS: Readonly<Record<Episode["sort"], (hosts: string) => string>> = {
+  stall: (hosts) => `etcd did not respond on ${hosts}`,
+  leaderless: (hosts) => `etcd could not serve on ${hosts}`,
+  unreached: (hosts) => `etcd was unreachable on ${hosts}`,
+  stuck: (hosts) => `requests to etcd on ${hosts} were slow or failed`,
+};
+
+function episodes(history: History): Problem[] {
+  const all = episodesOf(history).map((episode) => ({
+    ...episode,
+    text: SYMPTOMS[episode.sort](listNames(episode.hosts)),
+  }));
+  // Slow requests are an effect of everything else.
+  const downs = unplannedDowntimes(history);
+  const own = all.filter(
+    (episode) => episode.sort !== "stuck" || !downs.some((down) => touch(down, episode)),
+  );
+  return byMembers(history, own, "apart");
+}
+
+function refusedWrites(history: History): Problem[] {
+  const spans: Span[] = [];
+  for (const { data, at } of quotaFacts(history, WHOLE)) {
+    const last = spans.at(-1);
+    if (last?.to === null && data.raised === false) last.to = at;
+    // Each member reports the same alarm.
+    else if (
+      data.raised !== false &&
+      (last === undefined || (last.to !== null && at - last.to > SECOND))
+    )
+      spans.push({ from: at, to: null });
+  }
+  return problem(history, "writes", distinct(history.members), "etcd refused writes", spans, {
+    why: "writes",
+  });
+}
+
+/** Fewer slow syncs are a warning. */
+const SYNCS_MIN = 3;
+
+function slowWrites(history: History): Problem[] {
+  const syncs = history.all("etcd.slow-sync").map(({ host, at, data }) => ({
+    host,
+    from: Math.max(0, at - numberOf(data, "took")),
+    to: at,
+  }));
+  const times = grouped(syncs, 30 * SECOND);
+  const long = times.filter(({ items }) => items.length >= SYNCS_MIN);
+  const shown = long.length > 0 ? long : times;
+  const hosts = distinct(shown.flatMap(({ items }) => items.map(({ host }) => host)));
+  const spans = shown.map(({ from, to }) => ({ from, to }));
+  return problem(
+    history,
+    long.length > 0 ? "writes" : "error",
+    hosts,
+    `etcd wrote slowly on ${listNames(hosts)}`,
+    spans,
+    { why: "writes" },
+  );
+}
+
+/** Reports that are a problem even if no member was out of service, the most harmful first. */
+const WARNINGS: readonly {
+  readonly text: string;
+  readonly find: (history: History) => readonly LoggedFact[];
+  readonly rule?: MemberRule;
+}[] = [
+  { text: "etcd's cluster was split", find: forcedStarts, rule: forced },
+  {
+    text: "etcd raised the alarm CORRUPT",
+    find: (history) =>
+      history
+        .all("etcd.alarm")
+        .filter(({ data }) => data.alarm === "CORRUPT" && data.raised === true),
+    rule: corruption,
+  },
+  {
+    text: "etcd's members refused each other",
+    find: (history) => history.all("etcd.cluster-mismatch"),
+    rule: wrongCluster,
+  },
+  {
+    text: "TLS connections of etcd failed",
+    find: (history) => history.all("etcd.certificate-refused"),
+    rule: badCertificate,
+  },
+  {
+    text: "etcd refused a former member",
+    find: (history) => removedAttempts(history, WHOLE),
+    rule: removedMember,
+  },
+  {
+    text: "the clocks of etcd's members differed",
+    find: (history) => clockReports(history, WHOLE),
+    rule: clockSkew,
+  },
+  { text: "etcd's leader sent heartbeats late", find: lateHeartbeats },
+];
+
+/** A busy machine makes a heartbeat late now and then. */
+function lateHeartbeats(history: History): LoggedFact[] {
+  const late = history
+    .all("etcd.heartbeat-late")
+    .map((fact) => ({ from: fact.at, to: fact.at, fact }));
+  const bursts = grouped(late, 60 * SECOND).filter(
+    ({ items }) => grouped(items, SECOND / 2).length >= 3,
+  );
+  return bursts.flatMap(({ items }) => items.map(({ fact }) => fact));
+}
+
+function warnings(history: History): Problem[] {
+  return WARNINGS.flatMap(({ text, find }) => {
+    const found = find(history);
+    const [first, last] = [found[0], found.at(-1)];
+    if (first === undefined || last === undefined) return [];
+    const names = distinct(found.map(({ host }) => host));
+    const span = { from: first.at, to: last.at };
+    const asks = [{ why: "error" as const, hosts: names, name: text, index: first.index, ...span }];
+    return [
+      { kind: "error" as const, names, ...span, index: first.index, spans: [span], text, asks },
+    ];
+  });
+}
+
+/** Why did a warning appear? */
+export const WARNING_RULES = rulesOf(
+  (history, question) =>
+    WARNINGS.find(({ text }) => text === question.name)?.rule?.(history, question) ?? null,
+);
+
+/** Why did members refuse writes, or serve them slowly? */
+export const WRITES_RULES = rulesOf(quota, slowDisk);

@@ -1,0 +1,197 @@
+import { type Micros, SECOND } from "../../../../core/kernel/index.js";
+import { numberOf } from "../../../../core/view/index.js";
+import type { LoggedFact, Span } from "../../../timeline/index.js";
+import {
+  type Downtime,
+  distinct,
+  endOf,
+  grouped,
+  type History,
+  type Leaderless,
+  peerOf,
+  touch,
+} from "./history.js";
+
+function cached<Value>(find: (history: History) => Value): (history: History) => Value {
+  const values = new WeakMap<History, Value>();
+  return (history) => {
+    const value = values.get(history) ?? find(history);
+    values.set(history, value);
+    return value;
+  };
+}
+
+/** A new member has this long to start. */
+const JOIN_MAX = 10 * SECOND;
+
+/** Downtimes that nobody planned. A member that is stopped and comes back, or is removed, is maintenance. */
+export const unplannedDowntimes = cached(findUnplanned);
+
+function findUnplanned(history: History): Downtime[] {
+  return history.downtimes.filter(({ fact, failures, from, to }) => {
+    if (failures.length > 0) return true;
+    if (fact.kind === "etcd.member-added")
+      return to === null && history.timeline.duration - from > JOIN_MAX;
+    return to !== from && (to === null || fact.data.reason !== "stopped");
+  });
+}
+
+/** The times in which a member had no leader, although the cluster may have had one. */
+export const lonelyTimes = cached(findLonelyTimes);
+
+function findLonelyTimes(history: History): Leaderless[] {
+  const { timeout, outages, timeline } = history;
+  const [formed] = history.all("etcd.role").filter(({ data }) => data.lead !== "");
+  return history.leaderless.filter(({ fact, from, to, campaigns, end }) => {
+    const isStart = history
+      .within({ from, to: from }, 5 * SECOND, "etcd.started")
+      .some(({ host, data }) => {
+        return host === fact.host && data.running !== true;
+      });
+    if (campaigns.length < (isStart ? 2 : 1)) return false;
+    // The first election of a new cluster waits for its members.
+    if (isStart && end !== null && formed !== undefined && end.at - formed.at < timeout)
+      return false;
+    const last = to ?? timeline.duration;
+    const shared = outages.reduce(
+      (sum, outage) =>
+        sum + Math.max(0, Math.min(last, endOf(outage)) - Math.max(from, outage.from)),
+      0,
+    );
+    if (to === null && shared === 0) return true;
+    // An ordinary election ends within a round trip of the campaign that wins it.
+    return last - from - shared > timeout && (campaigns.length > 1 || !isElected(history, end));
+  });
+}
+
+/** Whether a member has found its leader in an election, and not one that the others had before. */
+function isElected(history: History, end: LoggedFact | null): boolean {
+  if (end === null) return false;
+  const votes = history.within({ from: end.at, to: end.at }, SECOND, "raft.vote-cast");
+  return (
+    end.data.role === "leader" ||
+    votes.some(({ host, data }) => host === end.host && data.term === end.data.term)
+  );
+}
+
+/** Reports that a running member got no reply from another one. A member that is down or starting does not count. */
+export function timeoutsIn(history: History, span: Span): LoggedFact[] {
+  return history.within(span, 0, "etcd.peer-unreachable").filter((fact) => {
+    const before = { from: fact.at - PROBE_MAX, to: fact.at };
+    if (!isTimeout(fact) || history.isDown(peerOf(fact), before)) return false;
+    return !history
+      .within(before, 0, "etcd.started")
+      .some(({ host, data }) => host === peerOf(fact) && data.running !== true);
+  });
+}
+
+export const isTimeout = ({ data }: LoggedFact): boolean =>
+  data.how === "silent" || data.how === "no-route";
+
+/** A probe gives up after this time, so its report may come after the peer is back. */
+const PROBE_MAX = 6 * SECOND;
+
+/** The heartbeats that were so late that the followers had to give up their leader. */
+export const stallsIn = (history: History, span: Span): LoggedFact[] =>
+  history
+    .within(span, 0, "etcd.heartbeat-late")
+    .filter(({ data }) => numberOf(data, "by") > history.timeout);
+
+/** Requests that get stuck for less than this are part of every election and restart. */
+const STUCK_MIN = 10 * SECOND;
+
+/** The times in which the requests of a member were stuck all along. */
+export function stuckTimes(history: History, span: Span): Symptom[] {
+  const stuck = history.within(span, 0, "etcd.request-stuck");
+  return distinct(stuck.map(({ host }) => host)).flatMap((host) => {
+    const own = stuck
+      .filter((fact) => fact.host === host)
+      .map((fact) => ({ from: fact.at, to: fact.at, fact }));
+    return grouped(own, 5 * SECOND).flatMap(({ from, to, items: [first] }) =>
+      first === undefined || (to ?? from) - from < STUCK_MIN
+        ? []
+        : [{ sort: "stuck" as const, host, from, to, fact: first.fact }],
+    );
+  });
+}
+
+/** A sign that a running member took no part in its cluster. */
+interface Symptom extends Span {
+  readonly sort: "stall" | "leaderless" | "unreached" | "stuck";
+  readonly host: string;
+  readonly fact: LoggedFact;
+}
+
+/** A time in which some running members took no part in their cluster. */
+export interface Episode extends Span {
+  readonly sort: Symptom["sort"];
+  readonly hosts: readonly string[];
+}
+
+/** Peers probe each other at least this often while they are unhealthy. */
+const EPISODE_GAP: Micros = 15 * SECOND;
+
+/** Groups the symptoms by time. The most telling sort says who was affected, since a member that is cut off blames all others. */
+export const episodesOf = cached(findEpisodes);
+
+function findEpisodes(history: History): Episode[] {
+  const whole = { from: 0, to: null };
+  const isExplained = (span: Span) =>
+    history.outages.some((outage) => !outage.isElection && touch(outage, span));
+  const symptoms: Symptom[] = [
+    ...stallsIn(history, whole).map((fact): Symptom => {
+      return {
+        sort: "stall",
+        host: fact.host,
+        from: Math.max(0, fact.at - numberOf(fact.data, "by")),
+        to: fact.at,
+        fact,
+      };
+    }),
+    ...lonelyTimes(history).map((span): Symptom => ({ ...span, sort: "leaderless" })),
+    ...timeoutsIn(history, whole).map((fact): Symptom => {
+      return { sort: "unreached", host: peerOf(fact), from: fact.at, to: fact.at, fact };
+    }),
+    ...stuckTimes(history, whole),
+  ].filter((symptom) => symptom.sort === "leaderless" || !isExplained(symptom));
+  return grouped(symptoms, EPISODE_GAP).flatMap(({ items }) => {
+    const sort = SORTS.find((each) => items.some((item) => item.sort === each)) ?? "stuck";
+    const main = items.filter((item) => item.sort === sort);
+    const hosts =
+      sort === "unreached"
+        ? unreachedOf(main.map(({ fact }) => fact))
+        : distinct(main.map(({ host }) => host));
+    const own = sort === "unreached" ? items.filter(({ host }) => hosts.includes(host)) : main;
+    const [span] = grouped(own, Number.POSITIVE_INFINITY);
+    if (span === undefined) return [];
+    return [
+      {
+        sort,
+        hosts,
+        ...(sort === "unreached"
+          ? untilReached(history, hosts, span)
+          : { from: span.from, to: span.to }),
+      },
+    ];
+  });
+}
+
+const SORTS = ["stall", "leaderless", "unreached", "stuck"] as const;
+
+/** The member that is at one end of every link that timed out; else all that were not reached. */
+function unreachedOf(reports: readonly LoggedFact[]): string[] {
+  const peers = distinct(reports.map(peerOf));
+  const common = peers.filter((peer) =>
+    reports.every((fact) => peerOf(fact) === peer || fact.host === peer),
+  );
+  return common.length > 0 ? common : peers;
+}
+
+/** A connection times out some seconds after the last reply, and says when it is back. */
+function untilReached(history: History, hosts: readonly string[], { from, to }: Span): Span {
+  const after = { from: to ?? from, to: (to ?? from) + 2 * EPISODE_GAP };
+  const back = history
+    .within(after, 0, "etcd.peer-reached")
+    .find((fact) => hosts.includes(peerOf(fact)));
+  return { from, to: back?.at ?? to };
+}

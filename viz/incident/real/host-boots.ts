@@ -1,0 +1,98 @@
+import { SECOND } from "../../../core/kernel/index.js";
+import { isForUpdate } from "../../../core/view/index.js";
+import {
+  facts,
+  factsBack,
+  findFact,
+  type LoggedFact,
+  type Timeline,
+} from "../../timeline/index.js";
+import type { Problem } from "../problems/problem.js";
+import type { Rule } from "../rules/question.js";
+import type { Reason } from "../rules/reason.js";
+import { rootCause } from "../rules/root-cause.js";
+import { around, isExcerpt, said } from "./host-facts.js";
+import { isImported } from "./imported.js";
+
+const MINUTE = 60 * SECOND;
+
+/** How long a shutdown may take, and how long before it an agent may have installed the update that it is for. */
+const SHUTDOWN_MAX = 15 * MINUTE;
+
+const LEAVING = ["host.rebooting", "host.powering-off"];
+
+/** Says how the boot of a real host ended, from the lines at its end and at the beginning of the next one. */
+export const byEndOfBoot: Rule = (timeline, { host, index }) => {
+  if (!isImported(timeline)) return null;
+  const [last] = factsBack(timeline, ["host.up", "host.down", ...LEAVING], index, { host });
+  return last === undefined || last.kind === "host.up" ? null : whyBootEnded(timeline, last);
+};
+
+/** @param end - a `host.down`, or the fact with which a shutdown began */
+export function whyBootEnded(timeline: Timeline, end: LoggedFact): Reason {
+  const { host } = end;
+  const answer = (text: string, kind: string, ...shown: (LoggedFact | undefined)[]): Reason => {
+    const known = shown.filter((fact) => fact !== undefined);
+    const cause = kind === "" ? undefined : rootCause(kind, [host], ...known);
+    return { who: [host], text, facts: known, cause };
+  };
+  const reason = end.kind === "host.down" ? said(end, "reason") : "";
+  const [bug] = around(timeline, end, ["host.kernel-bug"], MINUTE).slice(-1);
+  if (reason === "panic")
+    return answer(`panicked (${said(end, "message")})`, "kernel-panic", bug, end);
+  const [up] = facts(timeline, ["host.up"], end.index, { host });
+  if (reason === "crash") {
+    if (bug !== undefined)
+      return answer("crashed after an error in its kernel", "kernel-panic", bug, end);
+    const [sign] =
+      up === undefined ? [] : around(timeline, up, ["host.unclean-boot"], 0, SHUTDOWN_MAX);
+    const missing = [`whether ${host} lost power, was reset or panicked: see its console or BMC`];
+    return {
+      ...answer("went down without a shutdown", "unclean-reboot", end, sign ?? up),
+      missing,
+    };
+  }
+  const [begun = end] = around(timeline, end, LEAVING, SHUTDOWN_MAX);
+  if (begun.kind === "host.powering-off") return answer("was switched off", "switched-off", begun);
+  const why = begun.kind === "host.rebooting" ? said(begun, "reason") : "";
+  const staged = around(timeline, begun, ["update.status"], SHUTDOWN_MAX).find(
+    (fact) => said(fact, "status") === "UPDATED_NEED_REBOOT",
+  );
+  if (isForUpdate(why) || (why === "" && reason !== "unexplained-reboot" && staged !== undefined))
+    return answer("rebooted for an update", "reboot-by-update", begun);
+  const missing = [`what rebooted ${host}: see the end of \`journalctl -b -1\` there, without -u`];
+  const text = why === "" ? "rebooted" : `rebooted (${why})`;
+  return { ...answer(text, "", begun), missing: why === "" ? missing : [] };
+}
+
+/** A reboot for an update is routine. But if an excerpt shows nothing else, it is what the reader asks about. */
+export function rebootsInExcerpt(timeline: Timeline): Problem[] {
+  if (!isExcerpt(timeline)) return [];
+  const fact = findFact(
+    factsBack(timeline, ["host.rebooting", "locksmith.state"], timeline.length - 1),
+    (one) =>
+      one.kind === "host.rebooting"
+        ? whyBootEnded(timeline, one).cause !== undefined
+        : said(one, "state") === "login-delay",
+  );
+  if (fact === null) return [];
+  const { host, at, index } = fact;
+  const span = { from: at, to: at };
+  const text = `${host} ${fact.kind === "host.rebooting" ? "rebooted" : "was about to reboot"}`;
+  const asks = [{ why: "error" as const, hosts: [host], name: "", index, ...span }];
+  return [{ kind: "host", names: [host], ...span, index, spans: [span], text, asks }];
+}
+
+/** Answers for `rebootsInExcerpt`. */
+export const byUpdateAgent: Rule = (timeline, { host, index }) => {
+  const [fact] = facts(timeline, ["host.rebooting", "locksmith.state"], index, { until: index });
+  if (fact === undefined) return null;
+  const staged = findFact(
+    factsBack(timeline, ["update.status"], index, { host }),
+    (one) => said(one, "status") === "UPDATED_NEED_REBOOT",
+  );
+  const version = said(staged, "version") || said(fact, "reason").replace(/^update(?: to )?/, "");
+  const text = `it had installed ${version === "" ? "an update" : `the update to ${version}`}`;
+  const cause = rootCause("reboot-by-update", [host], staged, fact);
+  return { who: [], text, facts: cause.facts, cause };
+};

@@ -1,0 +1,115 @@
+import { SECOND } from "../../../core/kernel/index.js";
+import { factsBack, type LoggedFact, phraseOf, type Timeline } from "../../timeline/index.js";
+import type { Harm, Sign } from "../rules/sign.js";
+import { whyBootEnded } from "./host-boots.js";
+import { around, isExcerpt, said } from "./host-facts.js";
+import { isImported } from "./imported.js";
+
+const MINUTE = 60 * SECOND;
+
+/** A node that is back within this time has only rebooted or restarted its kubelet. */
+const NOT_READY_MAX = 10 * MINUTE;
+
+/** A boot has checked its file systems within this time. */
+const BOOT_MAX = 15 * MINUTE;
+
+/** Runs have some of the same facts, but their measures find the outage itself. */
+function sign(kind: string, harm: Sign["harm"]): Sign {
+  return {
+    kinds: [kind],
+    harm: (fact, timeline) => (isImported(timeline) ? harm(fact, timeline) : null),
+  };
+}
+
+function condition(name: string, harm: Sign["harm"]): Sign {
+  return sign("node.condition", (fact, timeline) =>
+    fact.data.condition === name && fact.data.holds === true ? harm(fact, timeline) : null,
+  );
+}
+
+function crash(fact: LoggedFact, timeline: Timeline): Harm | null {
+  if (!["panic", "crash"].includes(said(fact, "reason"))) return null;
+  const { text, cause } = whyBootEnded(timeline, fact);
+  return { cause: cause?.kind ?? "unknown", text: `${fact.host} ${text}` };
+}
+
+/** A file system may need recovery after an orderly shutdown too. It counts only if the log lacks the boot before. */
+function uncleanBoot(fact: LoggedFact, timeline: Timeline): Harm | null {
+  const { host, index } = fact;
+  const [down] = factsBack(timeline, ["host.down"], index, { host });
+  // journald says the same when only its own process was killed.
+  const isRestart = around(timeline, fact, ["host.out-of-memory", "systemd.unit"], MINUTE).some(
+    ({ kind, data }) =>
+      kind === "host.out-of-memory" ||
+      (data.unit === "systemd-journald.service" && data.active === "failed"),
+  );
+  const isEarly = isExcerpt(timeline) || around(timeline, fact, ["log.began"], BOOT_MAX).length > 0;
+  if (down !== undefined || isRestart || !isEarly) return null;
+  return { cause: "unclean-reboot", text: `${host} had gone down without a shutdown` };
+}
+
+function etcdTimeout(text: string, isMinor: boolean): Sign["harm"] {
+  return (fact, timeline) => {
+    if (isMinor && !isExcerpt(timeline)) return null;
+    const isLate = /time(?:d )?out|deadline|unavailable/i.test(said(fact, "reason"));
+    const harm = { text: `fleet on ${fact.host} ${text}` };
+    return isLate
+      ? { ...harm, cause: "etcd-timeout", because: "etcd did not answer in time" }
+      : { ...harm, cause: "unknown" };
+  };
+}
+
+/** Harmful facts of hosts, the most harmful first. */
+export const HOST_SIGNS: readonly Sign[] = [
+  sign("host.down", crash),
+  sign("host.disk-error", () => ({ cause: "disk-error" })),
+  sign("host.out-of-memory", () => ({ cause: "oom-kill" })),
+  condition("DiskPressure", () => ({ cause: "disk-pressure" })),
+  sign("host.disk-full", (fact) => ({
+    cause: "disk-full",
+    text: `${said(fact, "program") || "a program"} could not write on ${fact.host}`,
+    because: "its disk was full",
+  })),
+  sign("host.kernel-bug", (fact) => ({
+    cause: /lockup/i.test(said(fact, "message")) ? "unknown" : "kernel-panic",
+  })),
+  sign("host.unclean-boot", uncleanBoot),
+  condition("RuntimeHung", (fact, timeline) => ({
+    cause: "container-runtime-hung",
+    text: `the kubelet on ${fact.host} could not manage its pods`,
+    because: phraseOf(timeline, fact).replace(` on ${fact.host}`, ""),
+  })),
+  sign("host.settings-rejected", (fact) => ({
+    cause: "bad-configuration",
+    text: `${said(fact, "unit") || said(fact, "program") || "a program"} did not start on ${fact.host}`,
+    because: `its settings were refused: "${said(fact, "message")}"`,
+  })),
+  sign("systemd.cycle-broken", () => ({ cause: "ordering-cycle" })),
+  sign("fleet.presence-lost", etcdTimeout("could not renew its registration", false)),
+  sign("fleet.engine-lost", etcdTimeout("lost the lease of the engine", true)),
+  sign("fleet.request-failed", etcdTimeout("could not schedule units", true)),
+  sign("update.engine-missing", ({ host }, timeline) =>
+    isExcerpt(timeline)
+      ? {
+          cause: "update-engine-not-running",
+          text: `locksmithd could not start on ${host}`,
+          because: "update_engine did not run",
+        }
+      : null,
+  ),
+  sign("log.problem", (fact, timeline) =>
+    isExcerpt(timeline) ? { cause: said(fact, "cause"), hosts: [] } : null,
+  ),
+  condition("MemoryPressure", () => ({ cause: "unknown" })),
+  condition("NotReady", (fact, timeline) => {
+    const later = around(timeline, fact, ["node.condition"], 0, NOT_READY_MAX);
+    const isBack = later.some(({ data }) => data.condition === "NotReady" && data.holds === false);
+    return isBack && !isExcerpt(timeline) ? null : { cause: "unknown" };
+  }),
+  sign("host.down", (fact, timeline) =>
+    isExcerpt(timeline) && fact.data.reason === "unexplained-reboot"
+      ? { cause: "unknown", text: `${fact.host} rebooted, and these lines show no shutdown` }
+      : null,
+  ),
+  sign("node.rebooted", (_, timeline) => (isExcerpt(timeline) ? { cause: "unknown" } : null)),
+];

@@ -1,0 +1,258 @@
+import { SECOND } from "../../../core/kernel/index.js";
+import { formatDuration, listNames, numberOf } from "../../../core/view/index.js";
+import {
+  facts,
+  factsBack,
+  findFact,
+  type LoggedFact,
+  type Timeline,
+} from "../../timeline/index.js";
+import type { Problem } from "../problems/problem.js";
+import type { Asked, Rule } from "../rules/question.js";
+import { rootCause } from "../rules/root-cause.js";
+import { around, isExcerpt, said } from "./host-facts.js";
+import { whyUpdateFailed } from "./host-updates.js";
+import { isImported } from "./imported.js";
+
+/** How long before the failure of a unit its cause may be. */
+const CAUSE_MAX = 15 * SECOND;
+
+/** Failures of a crash loop that are searched for a cause, since the log may have lost that of the first. */
+const FAILURES_MAX = 20;
+
+/** A failure of a unit, with what happened on its host just before. */
+interface Failure {
+  readonly fact: LoggedFact;
+  readonly unit: string;
+  readonly host: string;
+  readonly near: readonly LoggedFact[];
+}
+
+/** A cause, a clause that follows "because", and the fact that shows it beside the failure. */
+type Verdict = readonly [cause: string, text: string, evidence: LoggedFact];
+
+const EVIDENCE = [
+  "host.out-of-memory",
+  "host.disk-full",
+  "host.disk-error",
+  "host.settings-rejected",
+  "host.last-words",
+  "update.engine-missing",
+  "update.failed",
+  "etcd.slow-sync",
+];
+
+/** Whether a fact is about a unit. The kernel and the text forms of the journal name only the program. */
+function isAbout(fact: LoggedFact, unit: string): boolean {
+  if (said(fact, "unit") !== "") return said(fact, "unit") === unit;
+  const program = (said(fact, "program") || said(fact, "victim")).replaceAll("_", "-");
+  const name = unit.replace(/[@.].*/, "");
+  return program !== "" && (name.startsWith(program) || program.startsWith(name));
+}
+
+function own({ near, unit }: Failure, kind: string): LoggedFact | undefined {
+  return near.find((fact) => fact.kind === kind && isAbout(fact, unit));
+}
+
+/** What the last words of a process show, by their `error`. */
+const WORDS: Readonly<Record<string, string>> = {
+  settings: "bad-configuration",
+  "port-in-use": "port-in-use",
+  "certificate-expired": "tls-expired",
+};
+
+/** Each finds one cause of a failure. The first that does decides. */
+const VERDICTS: readonly ((failure: Failure) => Verdict | false | undefined)[] = [
+  (failure) => {
+    const { fact, near, host } = failure;
+    const isKilled = fact.data.signal === "KILL" || fact.data.status === 137;
+    const nameless = near.find(
+      (one) => one.kind === "host.out-of-memory" && said(one, "victim") === "",
+    );
+    const kill = own(failure, "host.out-of-memory") ?? (isKilled ? nameless : undefined);
+    const text =
+      kill?.data.limit === true ? "it reached its memory limit" : `${host} ran out of memory`;
+    if (kill !== undefined) return ["oom-kill", text, kill];
+    return (
+      fact.data.result === "oom-kill" && ["oom-kill", "it was killed for lack of memory", fact]
+    );
+  },
+  (failure) => {
+    const words = failure.near.some(
+      (one) =>
+        one.kind === "host.last-words" &&
+        one.data.unit === failure.unit &&
+        /no space left/i.test(said(one, "message")),
+    );
+    const full =
+      own(failure, "host.disk-full") ??
+      failure.near.find(({ kind }) => words && kind === "host.disk-full");
+    return full && ["disk-full", `the disk of ${failure.host} was full`, full];
+  },
+  ({ fact }) => {
+    const limit = said(fact, "limit") && ` of ${said(fact, "limit")}`;
+    return (
+      fact.data.result === "watchdog" && [
+        "watchdog-timeout",
+        `it missed its watchdog${limit}`,
+        fact,
+      ]
+    );
+  },
+  ({ fact }) =>
+    fact.data.result === "timeout" && ["start-timeout", "it did not become ready in time", fact],
+  ({ near, unit }) => {
+    const missing = near.find(
+      ({ kind }) => kind === "update.engine-missing" && unit.startsWith("locksmith"),
+    );
+    return missing && ["update-engine-not-running", "update_engine did not run", missing];
+  },
+  (failure) => {
+    const refusal = own(failure, "host.settings-rejected");
+    return (
+      refusal && [
+        "bad-configuration",
+        `its settings were refused: "${said(refusal, "message")}"`,
+        refusal,
+      ]
+    );
+  },
+  (failure) => {
+    const words = own(failure, "host.last-words");
+    const error = failure.near.find(({ kind }) => kind === "host.disk-error");
+    const isHit = /input\/output error|read-only file system/i.test(said(words, "message"));
+    return isHit && error && ["disk-error", `a disk of ${failure.host} failed`, error];
+  },
+  (failure) => {
+    // k3s and the controllers of Kubernetes end when they cannot renew their lease in etcd.
+    const isLost = /leader ?election lost/.test(said(own(failure, "host.last-words"), "message"));
+    const sync = failure.near.find(({ kind }) => kind === "etcd.slow-sync");
+    const took = formatDuration(numberOf(sync?.data ?? {}, "took"));
+    return (
+      isLost && sync && ["slow-disk", `it lost its lease after a sync of etcd took ${took}`, sync]
+    );
+  },
+  (failure) => {
+    const words = own(failure, "host.last-words");
+    const cause = Object.entries(WORDS).find(([error]) => error === words?.data.error)?.[1];
+    return (
+      cause !== undefined && words && [cause, `it ended with "${said(words, "message")}"`, words]
+    );
+  },
+];
+
+/** The failures of a unit from the one at a record on, as long as the question lasts. */
+function failuresOf(timeline: Timeline, { host, name, index, to }: Asked): LoggedFact[] {
+  const isFailure = ({ data }: LoggedFact) => data.unit === name && data.active === "failed";
+  const last = findFact(factsBack(timeline, ["systemd.unit"], index, { host }), ({ data }) => {
+    return data.unit === name && data.sub !== "auto-restart";
+  });
+  const found = last !== null && isFailure(last) ? [last] : [];
+  for (const fact of facts(timeline, ["systemd.unit"], index + 1, { host })) {
+    if (fact.at > (to ?? timeline.duration)) break;
+    if (isFailure(fact) && (found.length < FAILURES_MAX || fact.data.result === "start-limit-hit"))
+      found.push(fact);
+  }
+  return found;
+}
+
+/** Says why a unit failed on a real host. The start limit is only an effect, so the search begins at the first failure. */
+export const byFailureOfUnit: Rule = (timeline, question) => {
+  if (!isImported(timeline)) return null;
+  const { host, name: unit } = question;
+  const all = failuresOf(timeline, question);
+  const limit = all.filter(({ data }) => data.result === "start-limit-hit").slice(0, 1);
+  const failures = all.slice(0, FAILURES_MAX).map((fact): Failure => {
+    return { fact, unit, host, near: around(timeline, fact, EVIDENCE, CAUSE_MAX, SECOND) };
+  });
+  for (const failure of failures) {
+    const update = failure.near.find(
+      ({ kind }) => kind === "update.failed" && /ostree|rauc/.test(unit),
+    );
+    if (update !== undefined) return whyUpdateFailed(update);
+    const [kind, text, evidence] = VERDICTS.map((verdict) => verdict(failure)).find(Boolean) || [];
+    if (kind === undefined || text === undefined || evidence === undefined) continue;
+    const words = evidence === failure.fact ? (own(failure, "host.last-words") ?? []) : [];
+    const cause = { ...rootCause(kind, [host], evidence), unit };
+    return { who: [], text, facts: [evidence, words, failure.fact, limit].flat(), cause };
+  }
+  const [first] = failures;
+  if (first === undefined) return null;
+  const words = failures.map((failure) => own(failure, "host.last-words")).find(Boolean);
+  const signal = said(first.fact, "signal");
+  const text = signal === "" ? "" : `it was killed by SIG${signal}`;
+  return {
+    who: [],
+    text:
+      words === undefined || signal === "KILL" ? text : `it ended with "${said(words, "message")}"`,
+    facts: [words ?? [], first.fact, limit].flat(),
+    missing: [
+      signal === "KILL"
+        ? `what killed ${unit}: see \`journalctl -k\` on ${host}`
+        : `what made ${unit} fail: see \`journalctl -u ${unit}\` on ${host}, before its first failure`,
+    ],
+  };
+};
+
+/** Units without which a host does not serve its cluster. */
+export const isVital = (unit: string): boolean =>
+  /^(?:etcd|kube|k3s|rke2|k0s|docker|containerd|crio|fleet|flannel|local-fs)/.test(unit);
+
+const isUnmet = ({ data }: LoggedFact): boolean => data.result === "dependency";
+
+/** What failed in the moment before a job that required it. systemd does not name it. */
+function requiredBy(timeline: Timeline, job: LoggedFact): LoggedFact | undefined {
+  return around(timeline, job, ["systemd.unit", "systemd.job"], SECOND, SECOND).find(
+    ({ data }) => data.active === "failed" || data.result === "timeout",
+  );
+}
+
+/** Units that never started because of a unit that they require. Those of one moment are one problem. */
+export function dependencyProblems(timeline: Timeline): Problem[] {
+  if (!isImported(timeline)) return [];
+  const groups: LoggedFact[][] = [];
+  for (const job of facts(timeline, ["systemd.job"])) {
+    const now = timeline.latest.hosts
+      .find(({ name }) => name === job.host)
+      ?.units.get(said(job, "unit"));
+    if (!isUnmet(job) || (now !== undefined && now.since > job.at && now.active !== "failed"))
+      continue;
+    const group = groups.at(-1);
+    if (group?.[0]?.host === job.host && job.at - group[0].at <= SECOND) group.push(job);
+    else groups.push([job]);
+  }
+  return groups.flatMap((jobs): Problem[] => {
+    const [first] = jobs;
+    if (first === undefined) return [];
+    const names = [...new Set(jobs.map((job) => said(job, "unit")))];
+    const required = requiredBy(timeline, first);
+    const matters = isExcerpt(timeline) || names.some(isVital);
+    // Distributions ship optional sockets whose dependency never starts.
+    if (!matters && required === undefined) return [];
+    const { host, index } = first;
+    const span = { from: Math.min(first.at, required?.at ?? first.at), to: null };
+    const name = names.find(isVital) ?? names[0] ?? "";
+    const asks = [{ why: "unit" as const, hosts: [host], name, index, ...span }];
+    const text = `${listNames(names)} did not start on ${host}`;
+    return [{ kind: matters ? "unit" : "setup", names, ...span, index, spans: [span], text, asks }];
+  });
+}
+
+/** Says which unit kept another from starting, and why that one failed. */
+export const byDependency: Rule = (timeline, question) => {
+  const { host, name, index } = question;
+  const [job] = facts(timeline, ["systemd.job"], index, { until: index });
+  if (!isImported(timeline) || job === undefined || !isUnmet(job)) return null;
+  const required = requiredBy(timeline, job);
+  const cause = { ...rootCause("dependency-failed", [host], required ?? job), unit: name };
+  if (required === undefined) {
+    const missing = [`which unit that was: see \`systemctl list-dependencies ${name}\` on ${host}`];
+    return { who: [], text: "a required unit failed", facts: [job], cause, missing };
+  }
+  const other = said(required, "unit");
+  if (required.kind === "systemd.job")
+    return { who: [], text: `systemd waited in vain for ${other}`, facts: [required, job], cause };
+  const why = question.explain("unit", { name: other, index: required.index });
+  const text = `the required ${other} failed${why.text && ` (${why.text})`}`;
+  return { ...why, who: [], text, facts: [...why.facts, required, job], cause: why.cause ?? cause };
+};

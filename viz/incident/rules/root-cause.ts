@@ -1,0 +1,38 @@
+import { compareNames, type LoggedFact } from "../../timeline/index.js";
+import { isRoutine } from "./causes.js";
+
+/** Where a chain of "why?" ends: at a fault, an action, a defect or a setting. */
+export interface RootCause {
+  /** Such as `disk-full` or `member-killed`; `unknown` if the evidence ends before that. */
+  readonly kind: string;
+  /** The hosts that had the fault, which need not be those that complained. */
+  readonly hosts: readonly string[];
+  /** The unit that had it, for the next step. */
+  readonly unit?: string;
+  /** The next step, if the usual one for its kind has been taken. */
+  readonly next?: string;
+  /** The facts that show it. */
+  readonly facts: readonly LoggedFact[];
+}
+
+/** Builds a root cause from facts of which some may be missing. */
+export function rootCause(
+  kind: string,
+  hosts: readonly string[],
+  ...facts: readonly (LoggedFact | null)[]
+): RootCause {
+  return { kind, hosts, facts: facts.filter((fact) => fact !== null) };
+}
+
+/**
+ * Returns the cause of something that took several. Its kind is that of the first one that is a fault rather than routine
+ * work, and its hosts are those with that kind. It has the facts of all.
+ */
+export function jointCause(causes: readonly RootCause[]): RootCause | undefined {
+  const known = causes.filter(({ kind }) => kind !== "unknown");
+  const main = known.find(({ kind }) => !isRoutine(kind)) ?? known[0];
+  if (main === undefined) return undefined;
+  const hosts = new Set(known.flatMap(({ kind, hosts }) => (kind === main.kind ? hosts : [])));
+  const facts = new Map(known.flatMap(({ facts }) => facts.map((fact) => [fact.index, fact])));
+  return { ...main, hosts: [...hosts].sort(compareNames), facts: [...facts.values()] };
+}

@@ -1,0 +1,20 @@
+import type { LoggedFact, Timeline } from "../../timeline/index.js";
+
+/** What a harmful fact shows. */
+export interface Harm {
+  /** A kind of `causes.ts`; `unknown` if the fact is only an effect. */
+  readonly cause: string;
+  /** What went wrong, as a main clause. Default: the sentence of the fact. */
+  readonly text?: string;
+  /** Why, as a clause that follows "because". Default: nothing, since the text says it. */
+  readonly because?: string;
+  /** The hosts at fault. Default: the host of the fact. */
+  readonly hosts?: readonly string[];
+}
+
+/** Facts that are a problem even if the log is too short to measure an outage, such as a fatal error. */
+export interface Sign {
+  readonly kinds: readonly string[];
+  /** Returns null if this fact is harmless. */
+  readonly harm: (fact: LoggedFact, timeline: Timeline) => Harm | null;
+}

@@ -1,0 +1,240 @@
+import {
+  GONE,
+  isForUpdate,
+  printable,
+  textOf,
+  textsOf,
+  UNREACHABLE,
+} from "../../../core/view/index.js";
+import {
+  facts,
+  factsBack,
+  findFact,
+  isRebootOfDaemon,
+  type LoggedFact,
+  lastFact,
+  recentDaemonFacts,
+  type Timeline,
+} from "../../timeline/index.js";
+import { disturbances } from "../disturbances.js";
+import { whyBootEnded } from "../real/host-boots.js";
+import { defectOf } from "../settings.js";
+import type { Rule } from "./question.js";
+import { did, type Reason } from "./reason.js";
+
+/** The last fact of some kinds on a host, up to a record. */
+export function lastOn(
+  timeline: Timeline,
+  host: string,
+  index: number,
+  ...kinds: readonly string[]
+): LoggedFact | null {
+  return findFact(factsBack(timeline, kinds, index, { host }), () => true);
+}
+
+/** The last action of an operator on a host, up to a record, whose kind matches. */
+export function actionOn(
+  timeline: Timeline,
+  host: string,
+  index: number,
+  kind: RegExp,
+): LoggedFact | null {
+  return lastFact(timeline, ["operator.action"], index, ({ data }) => {
+    return (
+      kind.test(textOf(data, "do")) &&
+      [textOf(data, "host"), ...textsOf(data, "hosts")].includes(host)
+    );
+  });
+}
+
+/** The OS version that a host ran or tried to boot at a record. */
+export function versionAt(timeline: Timeline, host: string, index: number): string {
+  const kinds = ["host.slot-chosen", "host.up", "update.status"];
+  const last = findFact(factsBack(timeline, kinds, index, { host }), ({ kind, data }) => {
+    return kind !== "update.status" || data.status === "UPDATED_NEED_REBOOT";
+  });
+  const version = textOf(last?.data ?? {}, "version");
+  return version || (timeline.at(index).hosts.find(({ name }) => name === host)?.version ?? "");
+}
+
+/** The action or fact that brought a release to the hosts. */
+export function publication(timeline: Timeline, version: string, index: number): LoggedFact | null {
+  const isIt = ({ data }: LoggedFact) =>
+    version !== "" && data.version === version && data.do !== "skip";
+  return (
+    lastFact(timeline, ["operator.action"], index, isIt) ??
+    lastFact(timeline, ["service.channel"], index, isIt)
+  );
+}
+
+const OPERATED: Readonly<Record<string, string>> = {
+  "power-off": "was switched off by an operator",
+  terminate: "was terminated by an operator",
+  "replace-host": "was replaced by an operator",
+};
+
+/** A fault or an operator cut its power since it last booted. */
+const powerCut: Rule = (timeline, { host, index }) => {
+  const booted = lastOn(timeline, host, index, "host.up")?.index ?? -1;
+  const crash = disturbances(timeline).findLast(({ kind, hosts, fact }) => {
+    return kind === "crash" && hosts.includes(host) && fact.index <= index;
+  });
+  const action = actionOn(timeline, host, index, /^(?:power-off|terminate|replace-host)$/);
+  const isOff = /^power/.test(
+    textOf(lastOn(timeline, host, index, "host.down")?.data ?? {}, "reason"),
+  );
+  // The host that is replaced runs on for a while.
+  const isOperated =
+    action !== null && action.index > booted && (isOff || action.data.do !== "replace-host");
+  if (
+    crash !== undefined &&
+    crash.fact.index > booted &&
+    !(isOperated && action.index < crash.fact.index)
+  ) {
+    return did(host, "lost power", "power-loss", crash.fact);
+  }
+  return isOperated
+    ? did(host, OPERATED[textOf(action.data, "do")] ?? "", "switched-off", action)
+    : null;
+};
+
+/** These faults end with a new member, for which the host starts again with an empty disk. */
+const wipedForNewMember: Rule = (timeline, { host, index }) => {
+  const down = lastOn(timeline, host, index, "host.down");
+  if (down?.data.reason !== "power-loss") return null;
+  const booted = lastOn(timeline, host, down.index, "host.up")?.at ?? 0;
+  const fault = disturbances(timeline).findLast(({ kind, hosts, from, to }) => {
+    return (
+      /^(?:member-change|damaged-log)$/.test(kind) &&
+      hosts.includes(host) &&
+      from <= down.at &&
+      (to === null || to >= booted)
+    );
+  });
+  if (fault === undefined) return null;
+  return fault.kind === "damaged-log"
+    ? did(host, "was wiped to replace its damaged etcd member", "data-corrupt", fault.fact, down)
+    : did(host, "was wiped to replace its etcd member", "member-replaced", fault.fact, down);
+};
+
+/** What the reasons of `host.down` say about the release. */
+const UNBOOTABLE: Readonly<Record<string, (version: string) => string>> = {
+  panic: (version) => (version === "" ? "panicked" : `panicked on ${version}`),
+  "no-bootable-slot": () => "had no OS slot that boots",
+  "broken-image": () => "could not boot the image in its OS slot",
+};
+
+/** Ignition has ended the first boot. */
+const byIgnition: Rule = (timeline, { host, index }) => {
+  const fact = lastOn(timeline, host, index, "host.ignition");
+  if (fact === null || fact.data.result === "applied") return null;
+  const verb = fact.data.result === "failed" ? "failed" : "waits for a source";
+  const text = `never booted, because Ignition ${verb} (${printable(textOf(fact.data, "detail"))})`;
+  return did(host, text, "ignition-failed", fact);
+};
+
+const badRelease: Rule = (timeline, { host, index }) => {
+  const down = lastOn(timeline, host, index, "host.down");
+  if (down === null) return null;
+  const reason = textOf(down.data, "reason");
+  const version = versionAt(timeline, host, down.index);
+  const hangs = defectOf(timeline, version, host, "hang-on-boot") !== null;
+  const text = Object.hasOwn(UNBOOTABLE, reason)
+    ? UNBOOTABLE[reason]?.(version)
+    : hangs && `rebooted into ${version}, which hangs at boot`;
+  if (!text) return null;
+  const kind =
+    reason === "panic" && timeline.header.kind !== "run" ? "kernel-panic" : "bad-release";
+  return did(host, text, kind, publication(timeline, version, down.index), down);
+};
+
+const rebooted: Rule = (timeline, question) => {
+  const { host, index } = question;
+  const down = lastOn(timeline, host, index, "host.down", "host.rebooting");
+  if (down === null || (down.kind === "host.down" && down.data.reason !== "reboot")) return null;
+  const booted = lastOn(timeline, host, down.index, "host.up")?.index ?? -1;
+  const begun = lastOn(timeline, host, down.index, "host.rebooting");
+  if (begun === null || begun.index < booted)
+    return { who: [host], text: "rebooted", facts: [down] };
+  const why = textOf(begun.data, "reason");
+  if (isRebootOfDaemon(timeline, begun)) {
+    const text = `was rebooted by a daemon${why === "" ? "" : ` (${printable(why)})`}`;
+    return did(
+      host,
+      text,
+      "reboot-by-daemon",
+      ...recentDaemonFacts(timeline, host, begun.index),
+      begun,
+    );
+  }
+  if (isForUpdate(why)) return forUpdate(timeline, begun);
+  if (why === "package update") {
+    const update = lastOn(timeline, host, begun.index, "host.packages-updated");
+    const text = "was rebooted by its automatic package update";
+    return did(host, text, "package-update", update, begun);
+  }
+  const gate = lastOn(timeline, host, begun.index, "gate.failed");
+  if (gate?.at === begun.at || why.startsWith("not healthy")) {
+    const version = versionAt(timeline, host, booted);
+    const text = `was not healthy on ${version}, and went back`;
+    return did(host, text, "bad-release", publication(timeline, version, booted), gate, begun);
+  }
+  const action = actionOn(timeline, host, begun.index, /^(?:reboot|rollback)$/);
+  if (why.startsWith("operator") && action !== null) {
+    const text = `was ${action.data.do === "rollback" ? "rolled back" : "rebooted"} by an operator`;
+    return did(host, text, "reboot-by-operator", action);
+  }
+  if (why.startsWith("systemctl "))
+    return did(host, `rebooted (${printable(why)})`, "reboot-by-daemon", begun);
+  const unit = /^\w+Action=.*?(\S+\.[a-z]+)\b/.exec(why)?.[1];
+  const failure =
+    unit === undefined ? null : question.ask("unit", { name: unit, index: begun.index - 1 });
+  const text = why === "" ? "rebooted" : `rebooted (${printable(why)})`;
+  return { ...failure, lead: "", who: [host], text, facts: [...(failure?.facts ?? []), begun] };
+};
+
+function forUpdate(timeline: Timeline, begun: LoggedFact): Reason {
+  const { host, index } = begun;
+  const version =
+    timeline.at(index - 1).hosts.find(({ name }) => name === host)?.updateVersion ?? "";
+  const lock = lastOn(timeline, host, index, "lock.acquired");
+  const text = `rebooted for ${version === "" ? "an update" : `the update to ${version}`}`;
+  const taken = lock?.at === begun.at ? lock : null;
+  const reason = did(host, text, "reboot-by-update", publication(timeline, version, index), begun);
+  return taken === null ? reason : { ...reason, facts: [...reason.facts, taken] };
+}
+
+/** All that a recording shows of a real host. */
+const OBSERVED: Readonly<Record<string, string>> = {
+  [UNREACHABLE]: "could not be reached",
+  [GONE]: "stopped renewing its registration in etcd, so it is down or cut off",
+  "power-loss": "lost power",
+  "power-off": "was switched off",
+};
+
+const observed: Rule = (timeline, { host, index }) => {
+  const down = lastOn(timeline, host, index, "host.down");
+  const reason = textOf(down?.data ?? {}, "reason");
+  if (down === null) return null;
+  if (/^(?:crash|unexplained-reboot)$/.test(reason)) return whyBootEnded(timeline, down);
+  if (!Object.hasOwn(OBSERVED, reason)) return null;
+  // When a host answers again, its status says how its last boot ended.
+  const [next] = facts(timeline, ["host.up", "host.down"], down.index + 1, { host });
+  if (reason === UNREACHABLE && next?.kind === "host.down" && next.data.reason !== UNREACHABLE) {
+    const ended = whyBootEnded(timeline, next);
+    return { ...ended, facts: [down, ...ended.facts] };
+  }
+  const missing = [`what happened to ${host}: see its journal`];
+  if (reason === GONE) missing.push(`since when ${host} was silent: up to fleet's TTL earlier`);
+  return { who: [host], text: OBSERVED[reason] ?? "", facts: [down], missing };
+};
+
+/** Why a host was down. */
+export const DOWN: readonly Rule[] = [
+  byIgnition,
+  powerCut,
+  wipedForNewMember,
+  badRelease,
+  rebooted,
+  observed,
+];

@@ -1,0 +1,320 @@
+import { SECOND } from "../../../core/kernel/index.js";
+import { fieldsOf, numberOf, printable, textOf } from "../../../core/view/index.js";
+import type { LoggedFact, Timeline } from "../../timeline/index.js";
+import { factsBack, findFact } from "../../timeline/index.js";
+import { disturbances } from "../disturbances.js";
+import { detaches } from "../problems/units.js";
+import { editsOf, processOf, unitSetting } from "../settings.js";
+import { lapseAt } from "../unit-history.js";
+import type { Asked, Rule } from "./question.js";
+import { ETCD_ON, type Reason } from "./reason.js";
+import {
+  endOf,
+  ofThisStart,
+  type Shown,
+  said,
+  stateOf,
+  unitDid,
+  unitSuffered,
+} from "./unit-reasons.js";
+import { actionOn } from "./why-down.js";
+import { isEtcdUnit, memberReplaced } from "./why-ended.js";
+import { exitAfterWork } from "./why-operated.js";
+
+/** Facts in which a daemon says why it exits: the unit that they belong to, and their meaning. */
+const LAST_WORDS: Readonly<
+  Record<string, (timeline: Timeline, question: Asked, fact: LoggedFact) => Reason | null>
+> = {
+  "host.settings-rejected": (timeline, question, fact) =>
+    fact.data.unit !== question.name
+      ? null
+      : unitDid(
+          question,
+          `rejects its settings (${said(fact, "message")})`,
+          "bad-configuration",
+          lastEdit(timeline, question),
+          fact,
+        ),
+  "host.data-damaged": (timeline, question, fact) =>
+    fact.data.unit !== question.name
+      ? null
+      : unitDid(
+          question,
+          `cannot read its data (${said(fact, "message")})`,
+          "data-corrupt",
+          faultBefore(timeline, question, "damaged-log"),
+          fact,
+        ),
+  "host.daemon-threw": (timeline, question, fact) =>
+    fact.at !== timeline.store.at(question.index)
+      ? null
+      : unitDid(question, `failed: ${said(fact, "message")}`, "process-failed", fact),
+  "discovery.failed": (_, question, fact) => {
+    if (!isEtcdUnit(question.name)) return null;
+    const why = question.ask("apart", { name: "discovery", from: fact.at - SECOND, to: fact.at });
+    return why === null
+      ? unitDid(
+          question,
+          `failed its discovery (${said(fact, "error").replaceAll("-", " ")})`,
+          "discovery-failed",
+          fact,
+        )
+      : unitSuffered(question, `failed its discovery (${why.text})`, why, fact);
+  },
+  "etcd.stopped": etcdExited,
+  "flannel.no-subnet": (_, question, fact) => {
+    if (question.name !== "flanneld.service") return null;
+    const why =
+      fact.data.reason === "unreachable"
+        ? question.ask("writes", { from: fact.at - SECOND, to: fact.at })
+        : null;
+    return why === null
+      ? unitDid(
+          question,
+          `got no subnet (${said(fact, "reason").replaceAll("-", " ")})`,
+          "bad-configuration",
+          fact,
+        )
+      : unitSuffered(question, `got no subnet (${why.text})`, why, fact);
+  },
+  "container.refused": (_, question, fact) => {
+    const refusal = REFUSALS[textOf(fact.data, "reason")];
+    return fact.data.unit === question.name && refusal !== undefined
+      ? unitDid(question, ...refusal, fact)
+      : null;
+  },
+  "image.pull-failed": pullFailed,
+  "image.pull-cancelled": pullFailed,
+};
+
+const REFUSALS: Readonly<Record<string, readonly [text: string, kind: string]>> = {
+  "name-in-use": ["could not start: an old container still had its name", "container-name-in-use"],
+  "port-in-use": ["could not start: its port was in use", "port-in-use"],
+};
+
+function faultBefore(timeline: Timeline, { host, index }: Asked, kind: string): LoggedFact | null {
+  return (
+    disturbances(timeline).findLast(
+      (one) =>
+        one.kind === kind &&
+        one.hosts.includes(host) &&
+        one.fact.index <= index &&
+        (kind !== "crash" || one.fields.loseDisk === true),
+    )?.fact ?? null
+  );
+}
+
+/** The last change of the unit, if it has not run for long since. */
+function lastEdit(timeline: Timeline, { host, name, index }: Asked): LoggedFact | null {
+  return editsOf(timeline, host, name).findLast((edit) => edit.index <= index) ?? null;
+}
+
+function etcdExited(timeline: Timeline, question: Asked, fact: LoggedFact): Reason | null {
+  const reason = said(fact, "reason");
+  if (!isEtcdUnit(question.name) || /^(?:stopped|crashed|unknown|)$/.test(reason)) return null;
+  if (reason === "no answer") {
+    const missing = [`why etcd on ${question.host} did not answer: see the journal there`];
+    return {
+      lead: ETCD_ON,
+      who: [question.host],
+      text: "stopped answering",
+      facts: [fact],
+      missing,
+    };
+  }
+  const operated = exitAfterWork(timeline, question, fact);
+  if (operated !== null) return operated;
+  const wiped = /already been bootstrapped|tocommit|out of range/.test(reason)
+    ? faultBefore(timeline, question, "crash")
+    : null;
+  if (wiped !== null) {
+    return unitDid(
+      question,
+      `exits at each start: ${question.host} lost its disk, and came back under its old member ID`,
+      "data-dir-wiped",
+      wiped,
+      fact,
+    );
+  }
+  if (/removed/.test(reason)) {
+    const removed = actionOn(
+      timeline,
+      question.host,
+      question.index,
+      /^(?:member-remove|replace-host|etcd-rejoin)$/,
+    );
+    return (
+      memberReplaced(timeline, question) ??
+      unitDid(
+        question,
+        "exits, since its member was removed from the cluster",
+        "removed-member-restarted",
+        removed,
+        fact,
+      )
+    );
+  }
+  return unitDid(
+    question,
+    `exited with "${reason}"`,
+    fact.data.panic === true ? "process-failed" : "bad-configuration",
+    fact,
+  );
+}
+
+function pullFailed(timeline: Timeline, question: Asked, fact: LoggedFact): Reason | null {
+  const image = said(fact, "image");
+  const commands = ["ExecStartPre", "ExecStart"].flatMap((key) =>
+    unitSetting(timeline, question.host, question.name, key),
+  );
+  const isIts = commands.some(
+    (command) =>
+      command.includes(image.replace(/:[^/]*$/, "")) ||
+      (/docker|rkt/.test(command) && command.includes("$")),
+  );
+  const reason = textOf(fact.data, "reason");
+  if (!isIts || reason === "daemon-gone") return null;
+  const text = (why: string) => `could not pull ${image} (${why})`;
+  if (reason === "not-found")
+    return unitDid(question, text("the registry has no such image"), "image-pull-failed", fact);
+  const why = question.ask("apart", { name: "registry", from: fact.at - SECOND, to: fact.at });
+  if (why !== null) return unitSuffered(question, text(why.text), why, fact);
+  return unitDid(
+    question,
+    text(reason === "" ? "it took longer than the unit may start" : "the registry was unreachable"),
+    reason === "" ? "start-timeout" : "image-pull-failed",
+    fact,
+  );
+}
+
+export const lastWords: Rule = (timeline, question) => {
+  let reason: Reason | null = null;
+  ofThisStart(timeline, question, Object.keys(LAST_WORDS), (fact) => {
+    reason = LAST_WORDS[fact.kind]?.(timeline, question, fact) ?? null;
+    return reason !== null;
+  });
+  return reason;
+};
+
+export function usesEtcd(timeline: Timeline, { host, name }: Asked): boolean {
+  const commands = ["ExecStartPre", "ExecStart", "ExecStartPost"].flatMap((key) =>
+    unitSetting(timeline, host, name, key),
+  );
+  return (
+    /^(?:fleet|flanneld|locksmithd)\./.test(name) ||
+    commands.some((command) => /etcdctl|confd/.test(command))
+  );
+}
+
+/** How long a request to etcd may take to fail. */
+const REQUEST_MAX = 10 * SECOND;
+
+/** Its process ended by itself. */
+export const exited: Rule = (timeline, question) => {
+  const { host, name, index } = question;
+  const at = timeline.store.at(index);
+  const state =
+    stateOf(
+      timeline,
+      host,
+      name,
+      endOf(timeline, question),
+      (fact) =>
+        fact.at === at &&
+        fact.data.active !== "activating" &&
+        fact.data.active !== "active" &&
+        fact.data.sub !== "dead",
+    ) ?? stateOf(timeline, host, name, index);
+  if (state === null || state.data.active === "active") return null;
+  const result = said(state, "result");
+  const edit = lastEdit(timeline, question);
+  const say = (text: string, kind: string, ...shown: Shown) =>
+    edit === null || result === "success"
+      ? unitDid(question, text, kind, ...shown, state)
+      : unitDid(
+          question,
+          `${text} since an operator changed it`,
+          "bad-configuration",
+          edit,
+          ...shown,
+          state,
+        );
+  if (result === "resources") {
+    const files = unitSetting(timeline, host, name, "EnvironmentFile").filter(
+      (path) => !path.startsWith("-"),
+    );
+    return files.length === 0
+      ? null
+      : say(
+          `cannot read its EnvironmentFile=${printable(files.join(" or "))}`,
+          "bad-configuration",
+        );
+  }
+  if (result === "success" && detaches(timeline, host, name))
+    return say("ended at once, since `docker run -d` leaves no process", "bad-configuration");
+  if (result === "watchdog") return say("did not answer its watchdog", "watchdog-timeout");
+  if (/start-limit/.test(result))
+    return say("was started too often (start limit)", "bad-configuration");
+  if (result === "protocol") return say("ended before it was ready", "process-failed");
+  if (
+    !/^(?:exit-code|success)$/.test(result) ||
+    lapseAt(timeline, host, name, index)?.isByJob === true
+  )
+    return null;
+  // The updaters exit with an error only because of their settings, and say so only the first time.
+  const rejected = findFact(
+    factsBack(timeline, ["host.settings-rejected"], index, { host }),
+    ({ data }) => data.unit === name && /^(?:locksmithd|zincati)$/.test(textOf(data, "program")),
+  );
+  if (rejected !== null && result === "exit-code")
+    return say(
+      `rejects its settings (${said(rejected, "message")})`,
+      "bad-configuration",
+      rejected,
+    );
+  const etcd = usesEtcd(timeline, question)
+    ? question.ask("writes", { from: at - REQUEST_MAX, to: at })
+    : null;
+  if (etcd !== null)
+    return unitSuffered(question, `could not use etcd (${etcd.text})`, etcd, state);
+  const container = ofThisStart(
+    timeline,
+    question,
+    ["container.exited"],
+    ({ data }) => data.unit === name,
+  );
+  if (container !== null)
+    return say(
+      `ended when its container exited with ${numberOf(container.data, "code")}`,
+      "process-failed",
+      container,
+    );
+  const before = stateOf(timeline, host, name, state.index - 1, ({ data }) =>
+    /^activ/.test(textOf(data, "active")),
+  );
+  const key =
+    { "start-pre": "ExecStartPre", "start-post": "ExecStartPost" }[
+      textOf(before?.data ?? {}, "sub")
+    ] ?? "ExecStart";
+  const exits = fieldsOf(processOf(timeline, host, name).exits);
+  if (
+    key === "ExecStart" &&
+    exits.code !== undefined &&
+    (exits.code === 0) === (result === "success")
+  ) {
+    return say(
+      exits.code === 0 ? "exited without an error" : `exited with ${numberOf(exits, "code")}`,
+      "process-failed",
+    );
+  }
+  const commands = unitSetting(timeline, host, name, key).filter(
+    (command) => !command.startsWith("-"),
+  );
+  if (result === "success" || commands.length === 0) return null;
+  return say(
+    commands.length === 1
+      ? `failed in \`${printable(commands.join())}\``
+      : `failed in one of its ${key}=`,
+    "process-failed",
+  );
+};

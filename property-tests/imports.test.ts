@@ -82,6 +82,7 @@ test("core names no clock, no randomness and no environment", () => {
 const ORDER: Record<string, readonly string[]> = {
   core: [
     "go kernel",
+    "words",
     "kubernetes",
     "cloudconfig linearizability raft systemd container shell capacity plan status",
     "etcd ignition",

@@ -18,10 +18,10 @@ import {
   rolloutOf,
   type Standing,
 } from "../update-server/index.js";
-import { updateErrorText } from "../view/index.js";
+import { exactDuration, updateErrorText } from "../view/index.js";
 import type { Moment } from "./moment.js";
 import { waveFinder, wavesOf } from "./waves.js";
-import { type Denial, limitText, spanText } from "./words.js";
+import { type Denial, limitText } from "./words.js";
 
 /** A host with its group. */
 export interface HostScope extends GroupScope {
@@ -78,7 +78,7 @@ function delayText({ state, now }: Moment, { group, instance, host }: HostScope)
   const late =
     now - host.heardAt >= DAY
       ? "it has been silent for a day or more"
-      : `it is past the update timeout of ${spanText(updateTimeout)}`;
+      : `it is past the update timeout of ${exactDuration(updateTimeout)}`;
   const keepsPlace = state.service.config.profile === "fixed";
   return `; ${late}${keepsPlace ? ", and counts as updating until it reports or is forgotten" : ""}`;
 }

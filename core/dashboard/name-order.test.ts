@@ -1,6 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { compareNames, pageOfNames } from "./name-order.js";
+import { compareNames } from "../view/index.js";
+import { pageOfNames } from "./name-order.js";
 
 const sorted = (names: readonly string[]): number[] =>
   [...names.keys()].sort((a, b) => compareNames(names[a] ?? "", names[b] ?? ""));

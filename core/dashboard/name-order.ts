@@ -1,22 +1,4 @@
-const isDigit = (code: number): boolean => code >= 48 && code <= 57;
-
-/** Orders names by their code units, but a shorter number before a longer one: `web-2` comes before `web-10`. */
-export function compareNames(a: string, b: string): number {
-  const shared = Math.min(a.length, b.length);
-  let at = 0;
-  while (at < shared && a.charCodeAt(at) === b.charCodeAt(at)) at++;
-  if (at === shared) return a.length - b.length;
-  const left = a.charCodeAt(at);
-  const right = b.charCodeAt(at);
-  const isInNumber = (isDigit(left) && isDigit(right)) || (at > 0 && isDigit(a.charCodeAt(at - 1)));
-  return (isInNumber ? endOfNumber(a, at) - endOfNumber(b, at) : 0) || left - right;
-}
-
-function endOfNumber(text: string, from: number): number {
-  let at = from;
-  while (at < text.length && isDigit(text.charCodeAt(at))) at++;
-  return at;
-}
+import { compareNames } from "../view/index.js";
 
 /** Hosts choose their names, so they could make every pivot a bad one. After so many, the rest is sorted. */
 const ROUNDS_MAX = 40;

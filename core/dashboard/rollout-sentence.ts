@@ -1,11 +1,11 @@
 import { MINUTE } from "../kernel/index.js";
 import { rolloutPolicy, targetOf, updateStats, viewGroup, wavesSince } from "../update/index.js";
 import type { GroupScope, HaltReason, Rollout, RolloutStatus } from "../update-server/index.js";
-import { counted } from "../view/index.js";
+import { counted, exactDuration, plural } from "../view/index.js";
 import type { Moment } from "./moment.js";
 import type { Counts } from "./overview.js";
 import { wavesOf } from "./waves.js";
-import { limitText, spanText } from "./words.js";
+import { limitText } from "./words.js";
 
 /** A rollout with its group, and where its hosts stand. */
 export interface RolloutScope extends GroupScope {
@@ -68,7 +68,7 @@ const HALTS: Readonly<Record<HaltReason, string>> = {
   "timed-out": "too many hosts exceeded the update timeout in safe mode",
 };
 
-const minutesText = (span: number): string => spanText(Math.ceil(span / MINUTE) * MINUTE);
+const minutesText = (span: number): string => exactDuration(Math.ceil(span / MINUTE) * MINUTE);
 
 const totalOf = (counts: Counts): number => Object.values(counts).reduce((a, b) => a + b);
 
@@ -82,7 +82,7 @@ function tally({ counts, rollout: { version } }: RolloutScope): string {
     waiting > 0 && counted(waiting, "waits", "wait"),
     silent > 0 && counted(silent, "is silent", "are silent"),
   ].filter((part) => part !== false);
-  const runs = `${done} of ${counted(total, "host")} ${done === 1 ? "runs" : "run"} ${version} or newer`;
+  const runs = `${done} of ${counted(total, "host")} ${plural(done, "runs", "run")} ${version} or newer`;
   return others.length === 0 ? runs : `${runs}; ${others.join(", ")}`;
 }
 

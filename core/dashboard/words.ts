@@ -1,15 +1,9 @@
-import type { Micros } from "../kernel/index.js";
 import { type PolicyVerdict, updateStats } from "../update/index.js";
 import type { GroupScope } from "../update-server/index.js";
-import { counted, formatDuration } from "../view/index.js";
+import { counted, exactDuration } from "../view/index.js";
 import type { Moment } from "./moment.js";
 
 export type Denial = Extract<PolicyVerdict, { allowed: false }>;
-
-/** A duration without a part that is zero: `10 m`, `1 h 30 m`. */
-export function spanText(span: Micros): string {
-  return formatDuration(span).replace(/ 0 \w$|\.0(?= s$)/, "");
-}
 
 /** Says why a rule that is the same for all hosts of a group denies updates, as a clause. */
 export function limitText(
@@ -30,10 +24,10 @@ export function limitText(
       earliest === null
         ? `the policy has office hours in the unknown time zone "${timezone}"`
         : `it is outside office hours (Monday to Friday, 9:00 to 17:00, ${timezone})`,
-    "max-updates-per-period": () => limit(`in ${spanText(periodInterval)}`),
+    "max-updates-per-period": () => limit(`in ${exactDuration(periodInterval)}`),
     "max-concurrent": () => limit("at a time"),
     "max-timed-out": () =>
-      `safe mode stops after updates that take longer than ${spanText(updateTimeout)}`,
+      `safe mode stops after updates that take longer than ${exactDuration(updateTimeout)}`,
   };
   return texts[rule]?.() ?? `the rule ${rule} denies it`;
 }

@@ -70,6 +70,7 @@ export { interned, remembered } from "./remembered.js";
 export { stepImmutable, stepInPlace } from "./run.js";
 export { sha1Hex } from "./sha1.js";
 export { without } from "./table.js";
+export { TimeHeap } from "./time-heap.js";
 export type { ArmTimer, CancelTimer, TimerEffect, TimerFired } from "./timer.js";
 export {
   type Bytes,

@@ -1,5 +1,4 @@
-import { type Generator, MINUTE, type Micros } from "../kernel/index.js";
-import { Agenda } from "./agenda.js";
+import { type Generator, MINUTE, type Micros, TimeHeap } from "../kernel/index.js";
 import type { Cluster } from "./cluster.js";
 import { type Refusal, refusalOf } from "./eviction.js";
 import { Fit } from "./filters.js";
@@ -59,7 +58,7 @@ export class ControlPlane {
   /** Called after each event, at the time `now`. */
   listener: ((event: PodEvent, pod: number) => void) | null = null;
   #now: Micros;
-  readonly #agenda = new Agenda();
+  readonly #agenda = new TimeHeap();
   /** Pods without a node. */
   #waiting: number[] = [];
   /** Specs that have found no place, with the state of the pods that their rules look at. */
@@ -78,7 +77,7 @@ export class ControlPlane {
     cluster.pods.forEach((pod, id) => {
       if (pod.phase === "Gone") return;
       this.#enter(pod, id);
-      if (pod.due !== null) this.#agenda.add(pod.due, id);
+      if (pod.due !== null) this.#agenda.push(pod.due, id);
       else if (pod.node !== null) this.#resume(id);
     });
   }
@@ -91,8 +90,8 @@ export class ControlPlane {
   get next(): Micros {
     if (this.#isChanged && this.#waiting.length > 0) return this.#now;
     const agenda = this.#agenda;
-    while (agenda.pod >= 0 && this.cluster.pod(agenda.pod).due !== agenda.time) {
-      agenda.removeFirst();
+    while (!agenda.isEmpty && this.cluster.pod(agenda.key).due !== agenda.time) {
+      agenda.pop();
     }
     return agenda.time;
   }
@@ -107,8 +106,8 @@ export class ControlPlane {
     for (let time = this.next; time <= until; time = this.next) {
       this.#now = Math.max(this.#now, time);
       while (this.#agenda.time <= this.#now) {
-        const { pod, time: due } = this.#agenda;
-        this.#agenda.removeFirst();
+        const { key: pod, time: due } = this.#agenda;
+        this.#agenda.pop();
         if (this.cluster.pod(pod).due === due) this.#finish(pod);
       }
       this.#schedule();
@@ -218,7 +217,7 @@ export class ControlPlane {
     const time = this.#timeFor(pod);
     const due = time === null ? null : this.#now + delay + time;
     if (due !== pod.due) this.cluster.changePod(id, { due });
-    if (due !== null) this.#agenda.add(due, id);
+    if (due !== null) this.#agenda.push(due, id);
   }
 
   #timeFor(pod: Pod): Micros | null {

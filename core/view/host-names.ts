@@ -1,7 +1,7 @@
 import type { LogHeader } from "../kernel/index.js";
+import { printable } from "../words/index.js";
 import { type Fields, fieldsOf, isFields, listOf, textOf } from "./fields.js";
 import type { FoldRecord } from "./fold-record.js";
-import { printable } from "./words.js";
 
 const MACHINE_ID = /\b[0-9a-f]{32}\b/g;
 

@@ -9,6 +9,23 @@
  * `fold.ts` has the function from one view and a record to the next, and `facts/` puts records into words.
  */
 
+export {
+  aligned,
+  capitalised,
+  columnWidths,
+  compareNames,
+  counted,
+  exactDuration,
+  formatCount,
+  formatDuration,
+  formatTime,
+  labelled,
+  listNames,
+  parseTime,
+  plural,
+  printable,
+  roughDuration,
+} from "../words/index.js";
 export { Claims, copyOf, type ProgramNow, type Said, valueSaid } from "./claims.js";
 export { Draft, initialView } from "./draft.js";
 export {
@@ -74,7 +91,6 @@ export {
   type Since,
   unknownHost,
 } from "./service.js";
-export { formatDuration, formatTime, parseTime } from "./time.js";
 export {
   type ActiveFault,
   type ClusterView,
@@ -91,4 +107,4 @@ export {
   type UnitView,
   type Verdict,
 } from "./view.js";
-export { counted, describeFields, listNames, printable } from "./words.js";
+export { describeFields } from "./words.js";

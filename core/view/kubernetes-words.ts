@@ -1,5 +1,5 @@
 import type { Blocker, Filter, Homeless, Misfit } from "../kubernetes/index.js";
-import { counted, printable } from "./words.js";
+import { counted, printable } from "../words/index.js";
 
 /** Each follows "2 nodes: ". */
 const MISFITS: Readonly<Record<Filter, (detail: string) => string>> = {

@@ -1,8 +1,9 @@
 import type { LogHeader } from "../kernel/index.js";
+import { printable } from "../words/index.js";
 import { isBuiltInKind } from "./facts/index.js";
 import { type Fields, fieldsOf, listOf } from "./fields.js";
 import { HostNames } from "./host-names.js";
-import { describeValue, printable } from "./words.js";
+import { describeValue } from "./words.js";
 
 const PLACEHOLDER = /\{([\w-]+)\}/g;
 

@@ -1,9 +1,8 @@
-import type { Micros } from "../../core/kernel/index.js";
+import { type Micros, TimeHeap } from "../../core/kernel/index.js";
 import type { DenialReason, ServiceConfig } from "../../core/update/index.js";
 import { type Future, type FutureDraft, type HostWait, newFuture } from "./course.js";
 import { type Engine, type Family, familyOf } from "./family.js";
 import { type Answer, GroupLedger } from "./group-ledger.js";
-import { HostQueue } from "./host-queue.js";
 import { drawOutcomes, drawTimes, GOOD, type HostTimes, NO_BOOT } from "./host-times.js";
 import { KnownHosts } from "./known-hosts.js";
 import { epochOf, OwnWindow, type RebootStrategy } from "./reboots.js";
@@ -32,7 +31,8 @@ export class PlanRunner {
   readonly #ledgers: readonly GroupLedger[];
   /** Whether each host needs the release. */
   readonly #needs: readonly boolean[];
-  readonly #queue: HostQueue;
+  /** A key is twice the host's number, or one more, so at the same instant the host with the lowest number comes first. */
+  readonly #queue: TimeHeap;
   readonly #reboots: RebootStrategy;
   readonly #window: OwnWindow;
   readonly #family: Family;
@@ -62,7 +62,7 @@ export class PlanRunner {
       const members = plan.hosts.filter((host, i) => host.group === group && this.#needs[i]);
       return new GroupLedger(service, policy, members.length, size, plan.outset);
     });
-    this.#queue = new HostQueue(2 * size);
+    this.#queue = new TimeHeap(2 * size);
     this.#window = new OwnWindow(plan);
     this.#family = familyOf(plan);
     this.#known = plan.outset ? new KnownHosts(plan, plan.outset, this.#family) : null;

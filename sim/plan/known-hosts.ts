@@ -1,8 +1,7 @@
-import { createGenerator, type Micros, nextBelow } from "../../core/kernel/index.js";
+import { createGenerator, type Micros, nextBelow, TimeHeap } from "../../core/kernel/index.js";
 import { type RolloutPolicy, turnOf } from "../../core/update/index.js";
 import { Crowd } from "./crowd.js";
 import type { Engine, Family } from "./family.js";
-import { HostQueue } from "./host-queue.js";
 import { drawFrom, type HostTimes } from "./host-times.js";
 import type { Durations, InitialHosts } from "./initial-hosts.js";
 import { PUBLISHED_AT, type RolloutPlan } from "./rollout-plan.js";
@@ -21,7 +20,7 @@ export class KnownHosts {
   /** Updates that each host has yet to end. */
   readonly hops: Uint16Array;
   /** When the updates under way are reported. */
-  readonly reports: HostQueue;
+  readonly reports: TimeHeap;
   readonly #initial: InitialHosts;
   readonly #policy: RolloutPolicy;
   readonly #version: string;
@@ -36,7 +35,7 @@ export class KnownHosts {
     this.#version = version;
     this.#family = family;
     this.hops = initial.hops.slice();
-    this.reports = new HostQueue(initial.ids.length);
+    this.reports = new TimeHeap(initial.ids.length);
   }
 
   /** Draws the hosts' durations into `times`. Of an update under way, `started` is when it is reported. */

@@ -1,4 +1,4 @@
-import { formatDuration, formatTime, printable } from "../../core/view/index.js";
+import { aligned, formatDuration, formatTime, printable } from "../../core/view/index.js";
 import type { Branch, Comparison, Measure } from "./compare.js";
 
 /** Formats two logs side by side, under a name for each. */
@@ -12,16 +12,20 @@ export function formatComparison(
     return "The same happened to hosts, units, locks and requests in both logs.\n";
   }
   const since = formatTime(Math.min(left?.at ?? Infinity, right?.at ?? Infinity));
-  const width = Math.max(one.length, other.length);
   lines.push(`The same until ${since}. Then`);
-  lines.push(`  ${one.padEnd(width)}  ${branchText(left)}`);
-  lines.push(`  ${other.padEnd(width)}  ${branchText(right)}`, "");
+  const branches = [
+    [one, branchText(left)],
+    [other, branchText(right)],
+  ];
+  lines.push(...aligned(branches).map(indent), "");
   lines.push(...table(measures, one, other), "");
   for (const [i, name] of [one, other].entries()) {
     lines.push(`${name}: ${printable(stories[i] ?? "nothing went wrong")}.`);
   }
   return `${lines.join("\n")}\n`;
 }
+
+const indent = (line: string): string => `  ${line}`;
 
 const branchText = (branch: Branch | null): string =>
   branch === null ? "the log ends" : printable(`${branch.text} (#${branch.seq})`);
@@ -30,12 +34,7 @@ function table(measures: readonly Measure[], one: string, other: string): string
   const rows = measures.map(({ name, unit, left, right }) => {
     const text = (value: number) =>
       value === 0 ? "-" : unit === "time" ? formatDuration(value) : String(value);
-    return [name, text(left), text(right)] as const;
+    return [name, text(left), text(right)];
   });
-  const all = [["", one, other] as const, ...rows];
-  const width = (column: 0 | 1 | 2) => Math.max(...all.map((row) => row[column].length));
-  const [first, second, third] = [width(0), width(1), width(2)];
-  return all.map(([name, a, b]) => {
-    return `  ${name.padEnd(first)}  ${a.padStart(second)}  ${b.padStart(third)}`;
-  });
+  return aligned([["", one, other], ...rows], { right: [1, 2] }).map(indent);
 }

@@ -1,6 +1,7 @@
 import type { Micros } from "../../core/kernel/index.js";
 import {
   type ClusterView,
+  capitalised,
   type HostView,
   isTerminated,
   printable,
@@ -43,7 +44,7 @@ export function explainHost(timeline: Timeline, name: string, at: Micros): Expla
       host.updateStatus === "UPDATED_NEED_REBOOT"
         ? `has installed ${host.updateVersion}, but has not rebooted`
         : "has not had its reboot";
-    const next = help && `${help.charAt(0).toUpperCase()}${help.slice(1)}.`;
+    const next = help && `${capitalised(help)}.`;
     return { ...inquiry.explain(state, text, next, ...facts), isStuck: kind !== "busy" };
   }
   const family = familyOf(inquiry, name);

@@ -1,10 +1,8 @@
 import { expect, test } from "vitest";
-import type { LogRecord } from "../../core/kernel/index.js";
+import { type LogRecord, SECOND } from "../../core/kernel/index.js";
 import { fakeLog } from "../testing/fake-log.js";
 import { Timeline } from "../timeline/index.js";
 import { memberChanges, membersAt } from "./index.js";
-
-const SECOND = 1_000_000;
 
 test("one pass over a log counts members as membersAt does at each moment", () => {
   const { header } = fakeLog({ hosts: 3 });

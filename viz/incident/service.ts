@@ -1,5 +1,6 @@
 import { HOUR } from "../../core/kernel/index.js";
 import {
+  compareNames,
   counted,
   haltRuleText,
   listNames,
@@ -11,7 +12,6 @@ import {
 } from "../../core/view/index.js";
 import { servedWords, slotHolders } from "../explain/index.js";
 import {
-  compareNames,
   factAt,
   isFailureOf,
   type ServiceHistory,

@@ -1,5 +1,5 @@
-import { listNames, textOf } from "../../core/view/index.js";
-import { compareNames, type LoggedFact, phraseOf, type Timeline } from "../timeline/index.js";
+import { compareNames, listNames, textOf } from "../../core/view/index.js";
+import { type LoggedFact, phraseOf, type Timeline } from "../timeline/index.js";
 import type { StoryStep } from "./problems/problem.js";
 import { sourceOf } from "./real/imported.js";
 

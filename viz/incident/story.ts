@@ -1,6 +1,12 @@
-import { formatDuration, listNames, numberOf, textOf, textsOf } from "../../core/view/index.js";
 import {
   compareNames,
+  formatDuration,
+  listNames,
+  numberOf,
+  textOf,
+  textsOf,
+} from "../../core/view/index.js";
+import {
   facts,
   factsBack,
   type LoggedFact,

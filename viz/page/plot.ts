@@ -1,4 +1,5 @@
 import { DAY, HOUR, MINUTE, type Micros } from "../../core/kernel/index.js";
+import { roughDuration } from "../../core/view/index.js";
 import type { Svg } from "../pictures/index.js";
 import { date } from "./date.js";
 import { type Html, plain, tag } from "./html.js";
@@ -71,7 +72,5 @@ export function timeTicks(end: Micros, start: Micros | null): Tick[] {
 
 /** Writes a round time as short as possible. */
 export function tickText(at: Micros): string {
-  if (at === 0) return "0";
-  if (at >= DAY && at % (6 * HOUR) === 0) return `${at / DAY} d`;
-  return at % HOUR === 0 ? `${at / HOUR} h` : `${Math.round(at / MINUTE)} min`;
+  return at === 0 ? "0" : roughDuration(at);
 }

@@ -1,5 +1,5 @@
 import { type ScaleLinear, scaleLinear } from "d3";
-import type { Micros } from "../../core/kernel/index.js";
+import { type Micros, SECOND } from "../../core/kernel/index.js";
 import type { Span } from "../timeline/index.js";
 
 /** Converts times to pixels. */
@@ -11,7 +11,6 @@ export function timeScale(duration: Micros, left: number, right: number): TimeSc
     .range([left, right]);
 }
 
-const SECOND = 1_000_000;
 const STEPS: readonly number[] = [
   1_000,
   2_000,

@@ -1,12 +1,12 @@
 import { symbol, symbolTimes } from "d3";
-import { counted, formatDuration, formatTime, type RoleLabel } from "../../core/view/index.js";
 import {
   compareNames,
-  cutShort,
-  type FaultSpan,
-  type Span,
-  type Timeline,
-} from "../timeline/index.js";
+  counted,
+  formatDuration,
+  formatTime,
+  type RoleLabel,
+} from "../../core/view/index.js";
+import { cutShort, type FaultSpan, type Span, type Timeline } from "../timeline/index.js";
 import { adoptionArea, versionsOf } from "./adoption.js";
 import { pack, type Stretch, stretches, tickLabel, timeScale, timeTicks } from "./axis.js";
 import { hostLane, type Sheet, unitLane } from "./lanes.js";

@@ -9,7 +9,14 @@ import type {
   Rolling,
   Unplaced,
 } from "../../core/capacity/index.js";
-import { counted, misfitText, namesText, printable } from "../../core/view/index.js";
+import {
+  counted,
+  labelled,
+  misfitText,
+  namesText,
+  plural,
+  printable,
+} from "../../core/view/index.js";
 import { amountText, sizeText } from "./amount-text.js";
 import { drainRows, nodesOf, VERDICTS } from "./drain-text.js";
 
@@ -22,12 +29,7 @@ type Row = readonly [label: string, text: string];
 
 /** Writes an answer of `orrery plan capacity` for the terminal. The answer is first, then the evidence. */
 export function capacityText(forecast: CapacityForecast): string {
-  const rows = capacityRows(forecast);
-  const lines = rows.map(([label, text], i) => {
-    const isRepeated = rows[i - 1]?.[0] === label;
-    return `  ${(isRepeated ? "" : label).padEnd(12)}${text}`;
-  });
-  return [capacityTitle(forecast), ...lines].join("\n");
+  return [capacityTitle(forecast), ...labelled(capacityRows(forecast))].join("\n");
 }
 
 /** Returns the lines of the report below its title, each with its label. */
@@ -135,7 +137,7 @@ function answerOf(forecast: CapacityForecast): string {
       fit.manifest === undefined ? `of ${size}` : `like ${fit.manifest} (${size})`,
     );
     const count = `${fit.isAtLeast ? "At least " : ""}${counted(fit.pods, "more pod")}`;
-    return `${count} ${what} ${fit.pods === 1 ? "fits" : "fit"}, ${spreadText(fit)}`;
+    return `${count} ${what} ${plural(fit.pods, "fits", "fit")}, ${spreadText(fit)}`;
   }
   const known = losses.filter((each) => each.losses.length > 0);
   if (known.length > 0) {
@@ -153,7 +155,7 @@ function answerOf(forecast: CapacityForecast): string {
     if (members.most === 0) return `${answer}, but etcd has no quorum while a member is away`;
     return `${answer}, but only ${counted(members.most, "member")} of etcd`;
   }
-  return `${fewest.hosts} of ${counted(hosts.length, "host")} ${fewest.hosts === 1 ? "is" : "are"} enough for the pods`;
+  return `${fewest.hosts} of ${counted(hosts.length, "host")} ${plural(fewest.hosts, "is", "are")} enough for the pods`;
 }
 
 function spreadText({ closed, spread }: Fit): string {
@@ -244,7 +246,7 @@ function rollingRows(rolling: Rolling): Row[] {
     rows.push(["update", `${asked} at once: ${names(worst.hosts)} would leave ${pods}`]);
   } else if (asked > most) rows.push(["update", `${asked} at once are too many`]);
   if (members !== null) {
-    const one = members.count === 1 ? "is 1 member" : `are ${members.count} members`;
+    const one = `${plural(members.count, "is", "are")} ${counted(members.count, "member")}`;
     rows.push(["update", `there ${one} of etcd: at most ${members.most} at once keep the quorum`]);
   }
   if (doubts.length > 0) rows.push(["update", `unknown for ${namesText(doubts, 1)}`]);
@@ -269,7 +271,7 @@ function stuckRows(drains: NonNullable<Rolling["drains"]>): Row[] {
 
 function fewestText({ fewest, hosts }: CapacityForecast): string {
   const { bound, resource } = fewest;
-  const text = `${fewest.hosts} of ${counted(hosts.length, "host")} ${fewest.hosts === 1 ? "is" : "are"} enough for the pods`;
+  const text = `${fewest.hosts} of ${counted(hosts.length, "host")} ${plural(fewest.hosts, "is", "are")} enough for the pods`;
   if (resource === null || bound === fewest.hosts || bound < 2) return text;
   return `${text}; fewer than ${bound} never are (${printable(resource)})`;
 }

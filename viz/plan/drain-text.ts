@@ -8,8 +8,10 @@ import type {
 import {
   blockerHelp,
   blockerText,
+  capitalised,
   counted,
   homelessText,
+  labelled,
   namesText,
   printable,
 } from "../../core/view/index.js";
@@ -35,10 +37,6 @@ export function drainText(forecast: DrainForecast, leftOut: readonly string[]): 
   const notable = drains.filter((drain) => drainRows(drain).length > 0);
   const shown = notable.slice(0, NODES_SHOWN);
   const plain = drains.filter((drain) => drainRows(drain).length === 0).map(nodesOf);
-  const indented = (rows: readonly Row[]): string[] =>
-    rows.map(
-      ([label, text], i) => `  ${(rows[i - 1]?.[0] === label ? "" : label).padEnd(12)}${text}`,
-    );
   const others: Row[] = [];
   if (plain.length > 0 && forecast.pods > 0) others.push(["no remarks", namesText(plain, 10)]);
   if (notable.length > shown.length) {
@@ -50,10 +48,10 @@ export function drainText(forecast: DrainForecast, leftOut: readonly string[]): 
     ...shown.flatMap((drain) => [
       "",
       `${nodesOf(drain)}: ${VERDICTS[drain.verdict]}`,
-      ...indented(drainRows(drain, LINES_SHOWN)),
+      ...labelled(drainRows(drain, LINES_SHOWN)),
     ]),
     "",
-    ...indented([...others, ...assumptionRows(forecast, leftOut)]),
+    ...labelled([...others, ...assumptionRows(forecast, leftOut)]),
   ].join("\n");
 }
 
@@ -95,10 +93,7 @@ export function drainTitle({ drains, pods }: DrainForecast): string {
     .flatMap(([some, words]) => (some.length === 0 ? [] : [words(subject(some))]))
     .join("; ");
   // The name of a node keeps its case.
-  return text.replace(
-    /^(all|unknown|for) /,
-    (word) => word.charAt(0).toUpperCase() + word.slice(1),
-  );
+  return text.replace(/^(all|unknown|for) /, capitalised);
 }
 
 /** What there is to say about one drain, with at most `shown` lines of each kind. */

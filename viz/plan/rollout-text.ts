@@ -1,6 +1,6 @@
 import { DAY, HOUR, MINUTE, type Micros } from "../../core/kernel/index.js";
 import type { Limit, Range, RolloutForecast, Rule, Wait } from "../../core/plan/index.js";
-import { counted, namesText, printable } from "../../core/view/index.js";
+import { counted, labelled, namesText, printable } from "../../core/view/index.js";
 import { downtimeRows } from "./downtime-text.js";
 import { headline, helpRows, percent, troubleRows } from "./verdict-text.js";
 
@@ -40,11 +40,7 @@ export function rolloutText(forecast: RolloutForecast): string {
   const { hosts, policy, version } = forecast;
   const goal = version === "" ? "reboot" : printable(version);
   const title = `${counted(hosts, "host")} to ${goal}, ${printable(policy)}, ${counted(forecast.futures, "seed")}`;
-  const rows = rolloutRows(forecast);
-  const lines = rows.map(([name, text], i) => {
-    const label = rows[i - 1]?.[0] === name ? "" : name;
-    return `  ${label.padEnd(12)}${text}`;
-  });
+  const lines = labelled(rolloutRows(forecast));
   const first = headline(forecast);
   return [...(first === "" ? [] : [first]), title, ...lines].join("\n");
 }

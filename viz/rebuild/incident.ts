@@ -1,7 +1,7 @@
 import { MINUTE, type Micros, SECOND } from "../../core/kernel/index.js";
-import { numberOf, textOf } from "../../core/view/index.js";
+import { compareNames, numberOf, textOf } from "../../core/view/index.js";
 import { type Problem, quorumOutages, storyOf } from "../incident/index.js";
-import { compareNames, facts, type Span, type Timeline } from "../timeline/index.js";
+import { facts, type Span, type Timeline } from "../timeline/index.js";
 import { absences, type Disturbance, type Outage, separation } from "./disturbances.js";
 
 /** An outage of a real etcd cluster, with all that a scenario needs. Times are those of the real logs. */

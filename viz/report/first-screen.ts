@@ -1,4 +1,4 @@
-import { listNames, printable } from "../../core/view/index.js";
+import { counted, listNames, plural, printable } from "../../core/view/index.js";
 import type { Story } from "../incident/index.js";
 import type { Report } from "./data.js";
 import { paragraph, type TextOptions, tonerOf } from "./layout.js";
@@ -24,9 +24,7 @@ export function formatFirstScreen(report: Report, screen: FirstScreen): string {
   const { story, others, commands } = screen;
   const wrap = (text: string, indent: number) => paragraph(printable(text), indent, WIDTH);
   const more =
-    others === 0
-      ? ""
-      : ` There ${others === 1 ? "is 1 more problem" : `are ${others} more problems`}.`;
+    others === 0 ? "" : ` There ${plural(others, "is", "are")} ${counted(others, "more problem")}.`;
   const head = [
     ...summary(report, tone, WIDTH),
     "",

@@ -1,3 +1,5 @@
+import { aligned, columnWidths, formatCount } from "../../core/view/index.js";
+
 export const WIDTH = 100;
 /** Most rows of a table. The others are only counted; `--json` has them all. */
 export const ROWS_MAX = 24;
@@ -41,21 +43,14 @@ export function right(title: string): Column {
 /** Formats a table. The widest columns are shortened until a line fits. */
 export function table(columns: readonly Column[], all: readonly string[][], tone: Toner): string[] {
   const rows = all.slice(0, ROWS_MAX);
-  const widths = columns.map((column, i) =>
-    Math.max(column.title.length, ...rows.map((row) => row[i]?.length ?? 0)),
-  );
+  const cells = [columns.map(({ title }) => title), ...rows];
+  const widths = columnWidths(cells);
   narrow(widths, columns);
-  const line = (cells: readonly string[]): string =>
-    `  ${columns
-      .map((column, i) => {
-        const cell = clip(cells[i] ?? "", widths[i] ?? 0);
-        return column.align === "left"
-          ? cell.padEnd(widths[i] ?? 0)
-          : cell.padStart(widths[i] ?? 0);
-      })
-      .join("  ")}`.trimEnd();
-  const titles = tone(line(columns.map((column) => column.title)), "dim");
-  return [titles, ...rows.map(line), ...rest(all.length)];
+  const [titles = "", ...lines] = aligned(
+    cells.map((row) => columns.map((_, i) => clip(row[i] ?? "", widths[i] ?? 0))),
+    { widths, right: columns.flatMap(({ align }, i) => (align === "right" ? i : [])) },
+  ).map((line) => `  ${line}`);
+  return [tone(titles, "dim"), ...lines, ...rest(all.length)];
 }
 
 function narrow(widths: number[], columns: readonly Column[]): void {
@@ -71,7 +66,7 @@ function narrow(widths: number[], columns: readonly Column[]): void {
 }
 
 export function rest(total: number): string[] {
-  return total > ROWS_MAX ? [`  and ${count(total - ROWS_MAX)} more (--json lists all)`] : [];
+  return total > ROWS_MAX ? [`  and ${formatCount(total - ROWS_MAX)} more (--json lists all)`] : [];
 }
 
 export function clip(text: string, width: number): string {
@@ -89,8 +84,4 @@ export function paragraph(text: string, indent: number, width = WIDTH): string[]
     restText = " ".repeat(indent) + restText.slice(cut).trimStart();
   }
   return [...lines, restText];
-}
-
-export function count(value: number): string {
-  return String(value).replace(/\B(?=(\d{3})+$)/g, ",");
 }

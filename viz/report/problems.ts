@@ -1,5 +1,6 @@
 import { stockUnit } from "../../core/host/index.js";
 import {
+  compareNames,
   fieldsOf,
   headerHosts,
   isMasked,
@@ -10,7 +11,7 @@ import {
 } from "../../core/view/index.js";
 import { explainStuckHosts, sinceOf } from "../explain/index.js";
 import { problemsIn } from "../incident/index.js";
-import { compareNames, facts, type LoggedFact, type Timeline } from "../timeline/index.js";
+import { facts, type LoggedFact, type Timeline } from "../timeline/index.js";
 import type { ReportProblem } from "./data.js";
 import { WAIT_MAX } from "./health.js";
 

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import type { LogHeader, LogRecord } from "../../core/kernel/index.js";
+import { type LogHeader, type LogRecord, SECOND } from "../../core/kernel/index.js";
 import { runs } from "../../core/kernel/testing/sample.js";
 import { storyOf } from "../incident/index.js";
 import { fakeLog } from "../testing/fake-log.js";
@@ -98,8 +98,6 @@ test("the command to replay stands at the first violation, quoted for a shell", 
     `orrery replay 'it'\\''s.orrery#${seq}'`,
   );
 });
-
-const SECOND = 1_000_000;
 
 /** The report of a log with these facts: host, kind, data and time in seconds. */
 function reportOfFacts(

@@ -2,6 +2,7 @@ import { isSelfCheck, violationsIn } from "../../core/cluster/index.js";
 import type { Micros } from "../../core/kernel/index.js";
 import { quoteWord } from "../../core/shell/index.js";
 import {
+  compareNames,
   downtimeAt,
   type FoldRecord,
   fieldsOf,
@@ -16,7 +17,6 @@ import {
 import { completedUnits, neverScheduled, unobservedTime } from "../incident/index.js";
 import {
   CHRONICLE_ITEMS_MAX,
-  compareNames,
   cutShort,
   factAt,
   facts,

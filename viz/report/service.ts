@@ -1,8 +1,8 @@
 import type { Micros } from "../../core/kernel/index.js";
-import { counted, listNames, printable, textOf } from "../../core/view/index.js";
+import { compareNames, counted, listNames, printable, textOf } from "../../core/view/index.js";
 import { servedWords } from "../explain/index.js";
 import { hostsBy, problemsIn, storyOf } from "../incident/index.js";
-import { compareNames, phraseOf, type ServiceHistory, type Timeline } from "../timeline/index.js";
+import { phraseOf, type ServiceHistory, type Timeline } from "../timeline/index.js";
 import type { ReportService } from "./data.js";
 import { paragraph, ROWS_MAX, type Toner } from "./layout.js";
 

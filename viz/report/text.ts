@@ -1,11 +1,16 @@
 import { SELF_CHECK_ADVICE } from "../../core/cluster/index.js";
 import type { Micros } from "../../core/kernel/index.js";
-import { counted, formatDuration, formatTime, printable } from "../../core/view/index.js";
+import {
+  counted,
+  formatCount,
+  formatDuration,
+  formatTime,
+  printable,
+} from "../../core/view/index.js";
 import type { Report, ReportEvent, ReportFault, ReportLeader, ReportLoss } from "./data.js";
 import {
   type Column,
   clip,
-  count,
   left,
   paragraph,
   ROWS_MAX,
@@ -51,19 +56,19 @@ export function summary(report: Report, tone: Toner, width = WIDTH): string[] {
   const title = clip(printable(`${report.scenario}${seed}`), width);
   const real =
     report.wall === null ? "" : `, in ${formatDuration(report.wall)}${ratio(report.speed)}`;
-  const events = report.events === null ? "" : `${count(report.events)} events, `;
+  const events = report.events === null ? "" : `${formatCount(report.events)} events, `;
   const { unobserved } = report;
   const gaps =
     unobserved === undefined ? "" : `, of which ${formatDuration(unobserved)} are unknown`;
   const time = `${formatDuration(report.duration)}${report.log === "run" ? " simulated" : " recorded"}${gaps}${real}`;
-  const whole = `${time}; ${events}${count(report.records)} records`;
+  const whole = `${time}; ${events}${formatCount(report.records)} records`;
   const quiet = quietSentences(report).flatMap((line) => paragraph(line, 4, width));
   return [tone(title, "bold"), whole.length > width ? time : whole, ...quiet];
 }
 
 function ratio(speed: number | null): string {
   if (speed === null) return "";
-  const times = speed < 10_000 ? (speed / 1000).toFixed(1) : count(Math.round(speed / 1000));
+  const times = speed < 10_000 ? (speed / 1000).toFixed(1) : formatCount(Math.round(speed / 1000));
   return ` (${times} times real time)`;
 }
 
@@ -91,7 +96,7 @@ function verdicts(report: Report, tone: Toner, time: Time): string[] {
     "",
     healthVerdict(report, tone),
     ...losses.slice(0, LOSSES_MAX).flatMap((loss) => paragraph(`  ${lossText(loss, time)}`, 4)),
-    ...(others > 0 ? [`  and ${count(others)} more (--json lists all)`] : []),
+    ...(others > 0 ? [`  and ${formatCount(others)} more (--json lists all)`] : []),
     ...(report.log === "run" ? scenarioVerdict(report, tone, Number.POSITIVE_INFINITY) : []),
   ];
 }
@@ -308,7 +313,7 @@ function tail(report: Report): string[] {
   const lines = [""];
   if (report.dropped > 0) {
     lines.push(
-      `${count(report.dropped)} entries are missing in these lists because there were too many.`,
+      `${formatCount(report.dropped)} entries are missing in these lists because there were too many.`,
     );
   }
   if (report.sum !== null) lines.push(`log hash    ${printable(report.sum)}`);

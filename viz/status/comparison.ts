@@ -6,7 +6,7 @@ import {
   rangeText,
 } from "../../core/compare/index.js";
 import { groupBy } from "../../core/status/index.js";
-import { counted, formatTime } from "../../core/view/index.js";
+import { counted, formatTime, plural } from "../../core/view/index.js";
 import { joinBlocks, paragraph, sentence, table } from "./layout.js";
 
 /** Most differences after the first that the text has. */
@@ -25,7 +25,7 @@ export function formatModelComparison(comparison: ModelComparison, source: strin
   ].join(" and ");
   const answers = {
     different: `Reality left the model: ${counted(differences.length, "difference")} from ${source}.`,
-    same: `No difference from ${source}: the invariants hold, and ${counts} ${compared + settings === 1 ? "fits" : "fit"}.`,
+    same: `No difference from ${source}: the invariants hold, and ${counts} ${plural(compared + settings, "fits", "fit")}.`,
     unknown: `Unknown. The invariants hold, but the log has no duration or setting that can be compared with ${source}.`,
   };
   const hasNoModel = durations.some(

@@ -1,4 +1,4 @@
-import { printable } from "../../core/view/index.js";
+import { aligned, columnWidths, printable } from "../../core/view/index.js";
 
 export const WIDTH = 80;
 
@@ -24,24 +24,17 @@ export function paragraph(text: string, first = "", rest = " ".repeat(first.leng
 /** Aligns rows. While they are too wide, the widest column is cut in the middle, where names differ least. */
 export function table(rows: readonly (readonly string[])[]): string[] {
   const cells = rows.map((row) => row.map(printable));
-  const widths = (cells[0] ?? []).map((_, i) =>
-    cells.reduce((width, row) => Math.max(width, row[i]?.length ?? 0), 0),
-  );
+  const widths = columnWidths(cells);
   const total = () => widths.reduce((sum, width) => sum + width + 2, -2);
   while (total() > WIDTH) {
     const widest = widths.indexOf(Math.max(...widths));
     widths[widest] = (widths[widest] ?? 0) - 1;
   }
-  return cells.map((row) =>
-    row
-      .map((cell, i) => cut(cell, widths[i] ?? 0))
-      .join("  ")
-      .trimEnd(),
-  );
+  return aligned(cells.map((row) => row.map((cell, i) => cut(cell, widths[i] ?? 0))));
 }
 
 function cut(text: string, width: number): string {
-  if (text.length <= width) return text.padEnd(width);
+  if (text.length <= width) return text;
   const start = Math.ceil((width - 1) / 2);
   return `${text.slice(0, start)}…${text.slice(text.length - (width - 1 - start))}`;
 }

@@ -1,16 +1,18 @@
 import type { Micros } from "../../core/kernel/index.js";
-import type { Draft, FoldRecord, HostNames } from "../../core/view/index.js";
 import {
   type ClusterView,
+  compareNames,
+  type Draft,
   describe,
+  type FoldRecord,
   fieldsOf,
+  type HostNames,
   type HostView,
   type RoleLabel,
   roleLabel,
   textOf,
   textsOf,
 } from "../../core/view/index.js";
-import { compareNames } from "./names.js";
 
 /** A period; `to` is null while it lasts. */
 export interface Span {

@@ -1,4 +1,4 @@
-import { type LogHeader, type Micros, SECOND } from "../../core/kernel/index.js";
+import { DAY, type LogHeader, type Micros, SECOND } from "../../core/kernel/index.js";
 import { formatTime, isServiceLog, parseTime } from "../../core/view/index.js";
 
 /** How the times of a log are written and read. */
@@ -16,7 +16,6 @@ export interface Clock {
   parse(text: string): Micros | null;
 }
 
-const DAY = 86_400 * SECOND;
 const clocks = new WeakMap<LogHeader, Clock>();
 
 /** The clock of a log: recordings show the local time of day, real logs that of their own zone, and runs the time since they began. */

@@ -41,7 +41,6 @@ export {
 export type { Marks } from "./history.js";
 export { TimelineIndexer } from "./indexer.js";
 export { Indexes } from "./indexes.js";
-export { compareNames } from "./names.js";
 export { isFailureOf, phaseAt, ServiceHistory, servedStanding } from "./service-history.js";
 export { RecordStore } from "./store.js";
 export { StoredRecords, type TimelineIndex } from "./stored-records.js";

@@ -1,5 +1,6 @@
 import { compareVersions } from "../../core/update/index.js";
 import {
+  compareNames,
   FORGET_HOST,
   groupKeyOf,
   holdsGrant,
@@ -14,7 +15,6 @@ import {
   unknownHost,
 } from "../../core/view/index.js";
 import { facts, type LoggedFact } from "./facts.js";
-import { compareNames } from "./names.js";
 import type { Timeline } from "./timeline.js";
 
 /** Checks that change nothing leave no fact, so a silent host can't be told from one that waits. */

@@ -1,8 +1,13 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { describe, printable } from "../../core/view/index.js";
-import { formatDuration, formatTime, parseTime } from "../../core/view/time.js";
-import { compareNames } from "./index.js";
+import {
+  compareNames,
+  describe,
+  formatDuration,
+  formatTime,
+  parseTime,
+  printable,
+} from "../../core/view/index.js";
 
 test("times are written as clocks and durations in two units", () => {
   expect(formatTime(3_723_004_999)).toBe("1:02:03.004");

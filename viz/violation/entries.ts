@@ -1,5 +1,5 @@
-import { listNames, numberOf } from "../../core/view/index.js";
-import { compareNames, type LoggedFact, lastFact, type Timeline } from "../timeline/index.js";
+import { compareNames, listNames, numberOf, plural } from "../../core/view/index.js";
+import { type LoggedFact, lastFact, type Timeline } from "../timeline/index.js";
 import {
   moment,
   story,
@@ -86,7 +86,7 @@ function howElected(
   ];
   if (longer.length > 0) {
     const voters = listNames(longer.map(({ voter }) => voter).sort(compareNames));
-    const theirs = longer.length === 1 ? "its log was" : "their logs were";
+    const theirs = plural(longer.length, "its log was", "their logs were");
     return { text: `, as ${voters} voted for it although ${theirs} longer`, moments };
   }
   if (restarts.length > 0) {

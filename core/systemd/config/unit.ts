@@ -1,4 +1,5 @@
 import type { Micros } from "../../kernel/index.js";
+import { capitalised } from "../../words/index.js";
 import {
   type Assignment,
   FOREVER,
@@ -225,7 +226,7 @@ function readOwn(
   }
 }
 
-const sectionOf = (name: UnitName) => name.type.charAt(0).toUpperCase() + name.type.slice(1);
+const sectionOf = (name: UnitName) => capitalised(name.type);
 
 function readUnitOption(draft: Draft, at: Assignment, values: Values, reader: Reader): void {
   const dependency = DEPENDENCY_KEYS.get(at.key);

@@ -1,3 +1,4 @@
+import { capitalised } from "../../words/index.js";
 import type { UnitType } from "./names.js";
 
 /**
@@ -393,5 +394,5 @@ function readTables(section: string): ReadonlyMap<string, ValueKind> {
 
 /** The sections that systemd reads in a unit file of a type. [Install] is only used by `enable`. */
 export function sectionsOf(type: UnitType): readonly string[] {
-  return ["Unit", type.charAt(0).toUpperCase() + type.slice(1), "Install"];
+  return ["Unit", capitalised(type), "Install"];
 }

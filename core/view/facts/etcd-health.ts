@@ -1,5 +1,5 @@
+import { formatDuration } from "../../words/index.js";
 import { type Fields, numberOf } from "../fields.js";
-import { formatDuration } from "../time.js";
 import { lookUp, type Reader, type Row } from "./row.js";
 
 /** The units in which an etcd member runs. */

@@ -1,5 +1,5 @@
+import { printable } from "../../words/index.js";
 import { listOf, textOf } from "../fields.js";
-import { printable } from "../words.js";
 import type { ETCD_HEALTH } from "./etcd-health.js";
 import { lookUp, plain, type Reader, type Row, type Rows } from "./row.js";
 

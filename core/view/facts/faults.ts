@@ -1,7 +1,7 @@
+import { formatDuration, plural, printable } from "../../words/index.js";
 import { type Fields, fieldsOf, numberOf, textOf } from "../fields.js";
 import type { HostNames } from "../host-names.js";
-import { formatDuration } from "../time.js";
-import { describeFields, printable } from "../words.js";
+import { describeFields } from "../words.js";
 import { CERTIFICATE_PROBLEMS } from "./etcd-health.js";
 import { lookUp, nodeNames, type Reader, readerOf, type Words } from "./row.js";
 
@@ -63,7 +63,7 @@ function linkPhrase(lossPpm: number): string {
 
 /** The two sides of a partition, as a sentence. */
 function cutOff({ data, list, names }: Reader): string {
-  const verb = nodeNames(names, data, "from").length === 1 ? "was" : "were";
+  const verb = plural(nodeNames(names, data, "from").length, "was", "were");
   return `${list("from")} ${verb} cut off from ${list("to")}`;
 }
 

@@ -1,7 +1,6 @@
 import { UNREACHABLE } from "../../status/index.js";
+import { counted, formatDuration, formatTime, printable } from "../../words/index.js";
 import { fieldsOf, numberOf, textOf } from "../fields.js";
-import { formatDuration, formatTime } from "../time.js";
-import { counted, printable } from "../words.js";
 import { cycleSentence } from "./real-hosts.js";
 import { because, lookUp, plain, type Rows } from "./row.js";
 import { TROUBLES } from "./troubles.js";

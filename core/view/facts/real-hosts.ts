@@ -1,6 +1,5 @@
+import { formatDuration, printable } from "../../words/index.js";
 import { textsOf } from "../fields.js";
-import { formatDuration } from "../time.js";
-import { printable } from "../words.js";
 import { because, lookUp, plain, type Reader, type Row } from "./row.js";
 
 const CONDITIONS: Readonly<Record<string, readonly [holds: string, over: string]>> = {

@@ -1,4 +1,4 @@
-import { formatDuration } from "../time.js";
+import { formatDuration } from "../../words/index.js";
 import { because, lookUp, type Reader, type Rows } from "./row.js";
 
 const STEPS: Readonly<Record<string, (host: string, version: string, slot: string) => string>> = {

@@ -5,10 +5,10 @@ import type { RolloutFact } from "../../rollout/index.js";
 import type { ClusterFact, StatusFact } from "../../status/index.js";
 import type { bottlerocket, fcosGraph, fleetlock, ServiceFact } from "../../update/index.js";
 import type { ServerFact } from "../../update-server/index.js";
+import { listNames, printable } from "../../words/index.js";
 import type { ExplorerFact, WorkloadFact } from "../../workload/index.js";
 import { type Fields, listOf, numberOf, textOf } from "../fields.js";
 import type { HostNames } from "../host-names.js";
-import { listNames, printable } from "../words.js";
 
 /** The facts of all machines. */
 type MachineFact =

@@ -1,6 +1,6 @@
+import { formatDuration, printable } from "../../words/index.js";
 import { fieldsOf, isFields, listOf, textOf } from "../fields.js";
-import { formatDuration } from "../time.js";
-import { describeFields, printable } from "../words.js";
+import { describeFields } from "../words.js";
 import { actionLine, actionSentence } from "./actions.js";
 import { describeFault, faultSentence } from "./faults.js";
 import { plain, type Reader, type Row } from "./row.js";

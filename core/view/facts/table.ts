@@ -1,6 +1,7 @@
+import { printable } from "../../words/index.js";
 import { fieldsOf } from "../fields.js";
 import { HostNames } from "../host-names.js";
-import { describeFields, printable } from "../words.js";
+import { describeFields } from "../words.js";
 import { CONTAINERS } from "./containers.js";
 import { ETCD } from "./etcd.js";
 import { ETCD_HEALTH } from "./etcd-health.js";

@@ -1,6 +1,6 @@
 import { ERROR_CODE, ERROR_FLAG_TEST_SERVER } from "../../update/index.js";
+import { printable } from "../../words/index.js";
 import { textOf } from "../fields.js";
-import { printable } from "../words.js";
 import { because, lookUp, type Reader, type Rows } from "./row.js";
 
 /** Source: `ActionExitCode` in update_engine's action_processor.h. */

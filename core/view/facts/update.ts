@@ -1,6 +1,5 @@
+import { formatDuration, printable } from "../../words/index.js";
 import { isFields, listOf, textOf } from "../fields.js";
-import { formatDuration } from "../time.js";
-import { printable } from "../words.js";
 import { because, lookUp, plain, type Reader, type Rows } from "./row.js";
 
 /** A host's status at the update service, as words before the version that it runs. */

@@ -1,5 +1,5 @@
 import type { Overview, RolloutSummary } from "../../../core/dashboard/index.js";
-import { counted } from "../../../core/view/index.js";
+import { counted, plural } from "../../../core/view/index.js";
 import { hostsText, totalOf } from "./words.js";
 
 export type Tone = "good" | "active" | "warn" | "bad" | "plain";
@@ -52,7 +52,7 @@ export function verdictOf({
   const groups = apps.flatMap((app) => app.groups);
   const sum = (count: (group: (typeof groups)[number]) => number) =>
     groups.reduce((total, group) => total + count(group), 0);
-  const are = (count: number) => `${hostsText(count)} ${count === 1 ? "is" : "are"}`;
+  const are = (count: number) => `${hostsText(count)} ${plural(count, "is", "are")}`;
   const all = sum(({ counts }) => totalOf(counts));
   const findings: readonly (readonly [number, (count: number) => string, Tone])[] = [
     [

@@ -1,10 +1,9 @@
 import { expect, test } from "vitest";
-import type { LogHeader, LogRecord } from "../../../core/kernel/index.js";
+import { type LogHeader, type LogRecord, SECOND } from "../../../core/kernel/index.js";
 import { reportOf } from "../../report/index.js";
 import { Timeline } from "../../timeline/index.js";
 import { problemsIn, storyOf } from "../index.js";
 
-const SECOND = 1_000_000;
 const HOSTS = ["n-1", "n-2", "n-3"];
 const HEADER: LogHeader = {
   orrery: 1,

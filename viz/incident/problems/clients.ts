@@ -1,15 +1,8 @@
-import { listNames, numberOf, printable, textOf } from "../../../core/view/index.js";
-import {
-  compareNames,
-  facts,
-  type LoggedFact,
-  type Span,
-  type Timeline,
-} from "../../timeline/index.js";
+import { SECOND } from "../../../core/kernel/index.js";
+import { compareNames, listNames, numberOf, printable, textOf } from "../../../core/view/index.js";
+import { facts, type LoggedFact, type Span, type Timeline } from "../../timeline/index.js";
 import type { Problem } from "./problem.js";
 import { spanned } from "./spanned.js";
-
-const SECOND = 1_000_000;
 
 /** Failures with shorter pauses between them are one outage. */
 const PAUSE_MAX = 10 * SECOND;

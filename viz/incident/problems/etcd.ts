@@ -1,3 +1,4 @@
+import { SECOND } from "../../../core/kernel/index.js";
 import { formatDuration, listNames, textOf } from "../../../core/view/index.js";
 import { facts, type Span, type Timeline } from "../../timeline/index.js";
 import { isImported } from "../real/imported.js";
@@ -5,8 +6,6 @@ import { electionTimeout } from "../settings.js";
 import { leaderOutages, overlap, quorumOutages } from "./outages.js";
 import type { Problem } from "./problem.js";
 import { spanned } from "./spanned.js";
-
-const SECOND = 1_000_000;
 
 /** Elections are a problem if this many follow each other quickly: each few within some seconds. */
 const ELECTIONS_MIN = 20;

@@ -1,19 +1,16 @@
+import { SECOND } from "../../../core/kernel/index.js";
 import {
+  compareNames,
   fieldsOf,
   isTerminated,
   listNames,
   listOf,
   numberOf,
+  plural,
   textOf,
 } from "../../../core/view/index.js";
 import { explainStuckHosts, sinceOf } from "../../explain/index.js";
-import {
-  compareNames,
-  facts,
-  type LoggedFact,
-  type Span,
-  type Timeline,
-} from "../../timeline/index.js";
+import { facts, type LoggedFact, type Span, type Timeline } from "../../timeline/index.js";
 import { disturbances, isTotal, NOTICED_MIN } from "../disturbances.js";
 import { pluralOf } from "../plural.js";
 import { lastOn, versionAt } from "../rules/why-down.js";
@@ -21,8 +18,6 @@ import { scenarioOf, specOf } from "../settings.js";
 import { merged } from "./outages.js";
 import type { Problem } from "./problem.js";
 import { spanned } from "./spanned.js";
-
-const SECOND = 1_000_000;
 
 /** Releases on which hosts panicked, or from which they went back. */
 export function releaseProblems(timeline: Timeline): Problem[] {
@@ -47,7 +42,7 @@ export function releaseProblems(timeline: Timeline): Problem[] {
     );
     const again =
       times > names.length && !isSoft
-        ? `, ${times} times in all, because ${names.length === 1 ? "it" : "they"} installed it again each time`
+        ? `, ${times} times in all, because ${plural(names.length, "it", "they")} installed it again each time`
         : "";
     const text = `${listNames(names)} panicked on ${version}${again}`;
     return {

@@ -1,11 +1,10 @@
+import { SECOND } from "../../../core/kernel/index.js";
 import { formatDuration, listNames, numberOf, textOf, textsOf } from "../../../core/view/index.js";
 import { factAt, facts, type LoggedFact, lastFact, type Timeline } from "../../timeline/index.js";
 import type { Asked, Rule } from "../rules/question.js";
 import { clause, joinReasons, type Reason } from "../rules/reason.js";
 import { rootCause } from "../rules/root-cause.js";
 import type { Problem } from "./problem.js";
-
-const SECOND = 1_000_000;
 
 /** What clients of a served cluster did with a lease, as indexes of their requests; -1: none. */
 interface Use {

@@ -1,6 +1,6 @@
 import type { Micros } from "../../../core/kernel/index.js";
-import { numberOf, textOf, textsOf } from "../../../core/view/index.js";
-import { compareNames, facts, type Span, type Timeline } from "../../timeline/index.js";
+import { compareNames, numberOf, textOf, textsOf } from "../../../core/view/index.js";
+import { facts, type Span, type Timeline } from "../../timeline/index.js";
 import { cached } from "../cached.js";
 import {
   disturbances,

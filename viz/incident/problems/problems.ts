@@ -1,4 +1,4 @@
-import type { Micros } from "../../../core/kernel/index.js";
+import { type Micros, SECOND } from "../../../core/kernel/index.js";
 import { textOf } from "../../../core/view/index.js";
 import { factAt, ServiceHistory, type Timeline } from "../../timeline/index.js";
 import { cached } from "../cached.js";
@@ -36,8 +36,6 @@ import {
   unitProblems,
 } from "./units.js";
 import { writeProblems } from "./writes.js";
-
-const SECOND = 1_000_000;
 
 /** Finds the problems of one sort in a log. */
 type Measure = (timeline: Timeline) => readonly Problem[];

@@ -1,5 +1,5 @@
-import { counted, listNames, textOf } from "../../../core/view/index.js";
-import { compareNames, facts, type Span, type Timeline } from "../../timeline/index.js";
+import { compareNames, counted, listNames, textOf } from "../../../core/view/index.js";
+import { facts, type Span, type Timeline } from "../../timeline/index.js";
 import { disturbances, NOTICED_MIN } from "../disturbances.js";
 import type { Question } from "../rules/question.js";
 import { failedUpdates, hangs } from "../rules/troubles.js";

@@ -1,7 +1,6 @@
 import { SECOND } from "../../../core/kernel/index.js";
-import { listNames, textOf, textsOf } from "../../../core/view/index.js";
+import { compareNames, listNames, plural, textOf, textsOf } from "../../../core/view/index.js";
 import {
-  compareNames,
   facts,
   type LoggedFact,
   lastFact,
@@ -73,7 +72,7 @@ export function unitProblems(timeline: Timeline): Problem[] {
     const asks = sorted
       .slice(0, ASKS_MAX)
       .map((name) => ({ why: "unit" as const, hosts: [], name }));
-    const text = `${listNames(sorted)} ${sorted.length === 1 ? "was" : "were"} down`;
+    const text = `${listNames(sorted)} ${plural(sorted.length, "was", "were")} down`;
     const problems = spanned(timeline, "unit", sorted, text, spans, ...asks);
     return isNever
       ? problems.map((one) => ({ ...one, text: `${listNames(sorted)} never ran` }))

@@ -3,6 +3,7 @@ import {
   formatDuration,
   listNames,
   numberOf,
+  plural,
   textOf,
 } from "../../../core/view/index.js";
 import type { Timeline } from "../../timeline/index.js";
@@ -52,7 +53,7 @@ export function faultClauses(timeline: Timeline, one: Disturbance): Clause[] {
     const isAlone =
       victims.length === 1 && hosts.length + others.length >= timeline.latest.hosts.length;
     const from = isAlone ? "" : ` from ${listNames(rest)}`;
-    return clause(who, `${victims.length === 1 ? "was" : "were"} cut off${from}${length}`);
+    return clause(who, `${plural(victims.length, "was", "were")} cut off${from}${length}`);
   }
   const words = Object.hasOwn(WORDS, kind) ? WORDS[kind] : undefined;
   return words === undefined

@@ -1,4 +1,4 @@
-import { SECOND } from "../../../core/kernel/index.js";
+import { MINUTE } from "../../../core/kernel/index.js";
 import { isForUpdate } from "../../../core/view/index.js";
 import {
   facts,
@@ -13,8 +13,6 @@ import type { Reason } from "../rules/reason.js";
 import { rootCause } from "../rules/root-cause.js";
 import { around, isExcerpt, said } from "./host-facts.js";
 import { isImported } from "./imported.js";
-
-const MINUTE = 60 * SECOND;
 
 /** How long a shutdown may take, and how long before it an agent may have installed the update that it is for. */
 const SHUTDOWN_MAX = 15 * MINUTE;

@@ -1,11 +1,9 @@
-import { SECOND } from "../../../core/kernel/index.js";
+import { MINUTE } from "../../../core/kernel/index.js";
 import { factsBack, type LoggedFact, phraseOf, type Timeline } from "../../timeline/index.js";
 import type { Harm, Sign } from "../rules/sign.js";
 import { whyBootEnded } from "./host-boots.js";
 import { around, isExcerpt, said } from "./host-facts.js";
 import { isImported } from "./imported.js";
-
-const MINUTE = 60 * SECOND;
 
 /** A node that is back within this time has only rebooted or restarted its kubelet. */
 const NOT_READY_MAX = 10 * MINUTE;

@@ -1,4 +1,4 @@
-import { type Micros, SECOND } from "../../../core/kernel/index.js";
+import { HOUR, MINUTE, type Micros } from "../../../core/kernel/index.js";
 import {
   formatDuration,
   listNames,
@@ -20,9 +20,6 @@ import type { Reason } from "../rules/reason.js";
 import { rootCause } from "../rules/root-cause.js";
 import { isExcerpt, said } from "./host-facts.js";
 import { isImported } from "./imported.js";
-
-const MINUTE = 60 * SECOND;
-const HOUR = 60 * MINUTE;
 
 /** Something that an agent tries again and again. A few failed attempts are routine. */
 interface RetriedStep {

@@ -1,5 +1,5 @@
-import { listNames } from "../../../core/view/index.js";
-import { compareNames, type LoggedFact } from "../../timeline/index.js";
+import { compareNames, listNames } from "../../../core/view/index.js";
+import type { LoggedFact } from "../../timeline/index.js";
 import { pluralOf } from "../plural.js";
 import { jointCause, type RootCause, rootCause } from "./root-cause.js";
 

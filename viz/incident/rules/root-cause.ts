@@ -1,4 +1,5 @@
-import { compareNames, type LoggedFact } from "../../timeline/index.js";
+import { compareNames } from "../../../core/view/index.js";
+import type { LoggedFact } from "../../timeline/index.js";
 import { isRoutine } from "./causes.js";
 
 /** Where a chain of "why?" ends: at a fault, an action, a defect or a setting. */

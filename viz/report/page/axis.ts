@@ -1,10 +1,6 @@
-import type { Micros } from "../../../core/kernel/index.js";
+import { HOUR, MINUTE, type Micros, SECOND } from "../../../core/kernel/index.js";
 import { clockText, dayText } from "../clock.js";
 import type { Range } from "./incident.js";
-
-const SECOND = 1_000_000;
-const MINUTE = 60 * SECOND;
-const HOUR = 60 * MINUTE;
 
 const STEPS: readonly Micros[] = [
   ...[1, 2, 5, 10, 20, 50, 100, 200, 500].map((ms) => ms * 1_000),

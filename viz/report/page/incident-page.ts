@@ -1,6 +1,6 @@
 import { DAY } from "../../../core/kernel/index.js";
 import { quoteWord } from "../../../core/shell/index.js";
-import { counted, formatDuration } from "../../../core/view/index.js";
+import { counted, formatCount, formatDuration } from "../../../core/view/index.js";
 import type { Story, StoryStep } from "../../incident/index.js";
 import { type Html, json, type PageSection, page, plain, tag } from "../../page/index.js";
 import type { Timeline } from "../../timeline/index.js";
@@ -273,10 +273,10 @@ function versionsKey({ versions }: Incident): Html {
 }
 
 function recordsNote({ incident, leftOut }: TimelineIncident, { service }: Report): string {
-  const count = incident.records.length.toLocaleString("en");
+  const count = formatCount(incident.records.length);
   if (leftOut === 0)
     return `All ${count} records of the log, without ${service ? "routine requests and replies" : "its periodic checkpoints"}.`;
-  const rest = leftOut.toLocaleString("en");
+  const rest = formatCount(leftOut);
   return `The ${count} records nearest to the moments above. The page lacks ${rest} others, which are in the log.`;
 }
 
@@ -304,7 +304,7 @@ function again(report: Report, { program, run }: IncidentPageContext, seq: numbe
     ["log hash", report.sum],
     ["state hash", report.state],
     ["written by", program === undefined ? null : `Orrery, ${program}`],
-    ["records", report.records.toLocaleString("en")],
+    ["records", formatCount(report.records)],
   ];
   const items = rows.flatMap(([name, text]) =>
     text === null ? [] : [tag("dt", {}, plain(name)), tag("dd", {}, tag("code", {}, plain(text)))],

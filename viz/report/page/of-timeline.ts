@@ -1,4 +1,4 @@
-import type { Micros } from "../../../core/kernel/index.js";
+import { type Micros, SECOND } from "../../../core/kernel/index.js";
 import { printable } from "../../../core/view/index.js";
 import { type Problem, problemsIn, type Story, storyOf } from "../../incident/index.js";
 import { ServiceHistory, type Timeline } from "../../timeline/index.js";
@@ -128,8 +128,6 @@ function toldProblem(problem: Problem, story: Story | undefined, end: Micros): T
     loss: loss ?? { at: problem.from, seq: 0, text },
   };
 }
-
-const SECOND = 1_000_000;
 
 /** Shows all moments of a story, and the problem as far as they stay apart. */
 function viewOf({ from, to }: Problem, moments: readonly Micros[], end: Micros): Range {

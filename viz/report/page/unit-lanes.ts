@@ -1,6 +1,6 @@
 import type { Micros } from "../../../core/kernel/index.js";
-import { type Fields, printable, textOf } from "../../../core/view/index.js";
-import { compareNames, facts, type Timeline, type UnitSpan } from "../../timeline/index.js";
+import { compareNames, type Fields, printable, textOf } from "../../../core/view/index.js";
+import { facts, type Timeline, type UnitSpan } from "../../timeline/index.js";
 import { simplified } from "./bars.js";
 import type { Bar, Lane } from "./incident.js";
 

@@ -1,11 +1,11 @@
 import {
+  compareNames,
   counted,
   downtimeAt,
   formatDuration,
   printable,
   type UnitView,
 } from "../../../core/view/index.js";
-import { compareNames } from "../../timeline/index.js";
 import { type Line, lineOf, type Span, type Style, span, toWidth } from "../cells.js";
 import { rule, type Scene } from "./scene.js";
 

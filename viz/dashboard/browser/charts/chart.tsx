@@ -2,9 +2,9 @@ import { scaleLinear, scaleTime, scaleUtc } from "d3";
 import { type ReactNode, useCallback, useState } from "react";
 import type { Instant } from "../../../../core/dashboard/index.js";
 import { MINUTE } from "../../../../core/kernel/index.js";
+import { formatCount } from "../../../../core/view/index.js";
 import { dateText } from "../parts/time.js";
 import { type Clock, useSession } from "../session.js";
-import { numberText } from "../words.js";
 
 /** From times and numbers of hosts to pixels. */
 export interface Scales {
@@ -55,7 +55,7 @@ export function Chart(props: ChartProps): ReactNode {
     return () => observer.disconnect();
   }, []);
   const to = Math.max(props.to, from + MINUTE);
-  const left = 12 + 7 * numberText(hostsMax).length;
+  const left = 12 + 7 * formatCount(hostsMax).length;
   const x = scaleLinear([from, to], [left, width - 1]).clamp(true);
   const y = scaleLinear([0, Math.max(1, hostsMax)], [height - 22, rules.length > 0 ? 20 : 8]);
   const share = scaleLinear([from, to], [0, 1]).clamp(true);
@@ -99,7 +99,7 @@ export function Chart(props: ChartProps): ReactNode {
               <g key={hosts} transform={`translate(0 ${y(hosts)})`}>
                 <line x1={left} x2={width} />
                 <text x={left - 6} dy="0.32em" textAnchor="end">
-                  {numberText(hosts)}
+                  {formatCount(hosts)}
                 </text>
               </g>
             ))}

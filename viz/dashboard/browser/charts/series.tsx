@@ -2,7 +2,7 @@ import { area, curveStepAfter, line, sum } from "d3";
 import type { Instant } from "../../../../core/dashboard/index.js";
 import type { Micros } from "../../../../core/kernel/index.js";
 import type { ForecastBand } from "../../../../core/update-server/index.js";
-import { numberText } from "../words.js";
+import { formatCount } from "../../../../core/view/index.js";
 import type { Series } from "./chart.js";
 
 interface Layer<Sample> extends Pick<Series, "name" | "colour"> {
@@ -31,7 +31,7 @@ export function stacked<Sample extends { readonly at: Instant }>(
       const sample = samples.findLast((one) => one.at <= at);
       return sample === undefined || at > (samples.at(-1)?.at ?? 0)
         ? ""
-        : numberText(hosts(sample));
+        : formatCount(hosts(sample));
     },
   }));
 }
@@ -79,6 +79,6 @@ export function banded(
       );
     },
     textAt: (at) =>
-      [...new Set([late, early].map((points) => numberText(hostsAt(points, at))))].join(" to "),
+      [...new Set([late, early].map((points) => formatCount(hostsAt(points, at))))].join(" to "),
   };
 }

@@ -8,6 +8,7 @@ import type {
 } from "../../../../core/dashboard/index.js";
 import type { Micros } from "../../../../core/kernel/index.js";
 import type { Range } from "../../../../core/plan/index.js";
+import { formatCount } from "../../../../core/view/index.js";
 import { Chart } from "../charts/chart.js";
 import { banded, lengthOf } from "../charts/series.js";
 import { pathOf } from "../client.js";
@@ -15,7 +16,7 @@ import { Duration } from "../parts/fields.js";
 import { Empty, Notice } from "../parts/layout.js";
 import { useAnswer } from "../polling.js";
 import { useSession } from "../session.js";
-import { hostsText, numberText, readDuration, roughly, totalOf } from "../words.js";
+import { hostsText, readDuration, roughly, totalOf } from "../words.js";
 
 function figure(
   { low, middle, high }: Range,
@@ -38,9 +39,9 @@ const rowsOf = ({ foundAfter }: Assumptions): Record<string, (outlook: Outlook) 
   "Done after": ({ done, band }) =>
     done ? figure(done, roughly) : <strong>{band.hosts === 0 ? "nothing to do" : "never"}</strong>,
   [`Get a bad release that is noticed after ${roughly(foundAfter)}`]: ({ exposed }) =>
-    figure(exposed, hostsText, numberText),
+    figure(exposed, hostsText, formatCount),
   "Get a failing release before it halts": ({ exposedUntilHalt: hosts }) =>
-    hosts ? figure(hosts, hostsText, numberText) : <strong>nothing halts it</strong>,
+    hosts ? figure(hosts, hostsText, formatCount) : <strong>nothing halts it</strong>,
   "Limited by": ({ limits }) => limits.map((limit) => <p key={limit}>{limit}</p>),
 });
 

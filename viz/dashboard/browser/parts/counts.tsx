@@ -1,7 +1,8 @@
 import type { ReactNode } from "react";
 import type { Counts } from "../../../../core/dashboard/index.js";
+import { formatCount } from "../../../../core/view/index.js";
 import { addressOf, type Query } from "../address.js";
-import { numberText, STANDINGS, totalOf } from "../words.js";
+import { STANDINGS, totalOf } from "../words.js";
 
 /** Hosts by their standing. With a filter for the list of hosts, each number is a link. */
 export function CountsBar({
@@ -25,7 +26,7 @@ export function CountsBar({
       </div>
       <div className="key">
         {present.map((standing) => {
-          const text = `${numberText(counts[standing])} ${standing}`;
+          const text = `${formatCount(counts[standing])} ${standing}`;
           return (
             <span key={standing}>
               <i style={{ background: `var(--${standing})` }} />

@@ -1,6 +1,7 @@
 import { type ComponentProps, type ReactNode, useId } from "react";
 import type { Micros } from "../../../../core/kernel/index.js";
-import { durationText, readDuration } from "../words.js";
+import { exactDuration } from "../../../../core/view/index.js";
+import { readDuration } from "../words.js";
 
 // Fields keep their own values, so that polling never overwrites what somebody types. The browser validates them.
 
@@ -62,7 +63,7 @@ export function Duration({ initial, ...rest }: FieldProps & { initial: Micros })
   return (
     <Field
       required
-      defaultValue={durationText(initial)}
+      defaultValue={exactDuration(initial)}
       onInput={({ currentTarget }) => check(currentTarget)}
       {...rest}
     />

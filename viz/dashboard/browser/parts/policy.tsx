@@ -1,7 +1,7 @@
 import type { ReactNode } from "react";
 import { type RolloutPolicy, UNCOUNTED_UPDATES } from "../../../../core/update/index.js";
-import { counted } from "../../../../core/view/index.js";
-import { durationText, hostsText, shareText } from "../words.js";
+import { counted, exactDuration } from "../../../../core/view/index.js";
+import { hostsText, shareText } from "../words.js";
 import { Badge, Facts } from "./layout.js";
 
 /** A policy in words. */
@@ -14,7 +14,7 @@ export function PolicyFacts({ policy }: { policy: RolloutPolicy }): ReactNode {
   ];
   const steps = waves?.map(({ at, share, machines }) => {
     const of = machines ? ` of ${counted(machines.length, "named host")}` : "";
-    return `${shareText(share)}${of} ${at === 0 ? "at once" : `after ${durationText(at)}`}`;
+    return `${shareText(share)}${of} ${at === 0 ? "at once" : `after ${exactDuration(at)}`}`;
   });
   return (
     <Facts
@@ -24,13 +24,13 @@ export function PolicyFacts({ policy }: { policy: RolloutPolicy }): ReactNode {
         Throttle:
           !waves &&
           throttle &&
-          `${shareText(throttle.from)} at once, all after ${durationText(throttle.over)}`,
+          `${shareText(throttle.from)} at once, all after ${exactDuration(throttle.over)}`,
         Rate:
           max < UNCOUNTED_UPDATES
-            ? `at most ${hostsText(max)} at a time and per ${durationText(policy.periodInterval)}`
+            ? `at most ${hostsText(max)} at a time and per ${exactDuration(policy.periodInterval)}`
             : "no limit",
         "Halt rules": rules.filter(Boolean).join(", or ") || "none",
-        "Update timeout": durationText(policy.updateTimeout),
+        "Update timeout": exactDuration(policy.updateTimeout),
         "Safe mode": policy.safeMode && "one host goes first",
         "Office hours":
           policy.officeHours && `Monday to Friday, 9:00 to 17:00 (${policy.timezone})`,

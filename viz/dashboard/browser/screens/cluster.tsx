@@ -1,11 +1,11 @@
 import type { ReactNode } from "react";
 import type { Button, SimulatedCluster, SimulatedHost } from "../../../../core/dashboard/index.js";
+import { capitalised } from "../../../../core/view/index.js";
 import { addressOf } from "../address.js";
 import { useAction } from "../parts/dialog.js";
 import { Badge, Heading, Missing, Notice, Table } from "../parts/layout.js";
 import { useSession, write } from "../session.js";
 import type { Tone } from "../verdict.js";
-import { capitalised } from "../words.js";
 
 /** A command of `orrery ctl`. Viewers get none. */
 function Control({

@@ -1,6 +1,7 @@
 import type { ReactNode } from "react";
 import type { AppView, GroupView } from "../../../../core/dashboard/index.js";
 import { DAY } from "../../../../core/kernel/index.js";
+import { formatCount } from "../../../../core/view/index.js";
 import { addressOf, useAddress } from "../address.js";
 import { VersionsChart } from "../charts/versions.js";
 import { GroupDialog } from "../forms/catalog.js";
@@ -11,7 +12,7 @@ import { Badge, Empty, Facts, Heading, Missing, Section, Table } from "../parts/
 import { PolicyFacts } from "../parts/policy.js";
 import { Time } from "../parts/time.js";
 import { useSession } from "../session.js";
-import { channelName, hostsText, numberText, readDuration, totalOf } from "../words.js";
+import { channelName, hostsText, readDuration, totalOf } from "../words.js";
 import { NoHosts } from "./hosts.js";
 import { RolloutTable } from "./rollouts.js";
 
@@ -46,7 +47,7 @@ export function GroupCard({ app, group }: { app: AppView; group: GroupView }): R
             className="badge warn"
             href={addressOf("hosts", { app: app.id, group: group.id, standing })}
           >
-            {numberText(group.counts[standing])} {standing}
+            {formatCount(group.counts[standing])} {standing}
           </a>
         ))}
       </div>
@@ -119,7 +120,7 @@ function Strays(): ReactNode {
           Track: ({ track }) => <code>{track || '""'}</code>,
           Application: ({ appId }) => appOf(appId)?.name ?? `${appId} (unknown)`,
           Processor: ({ arch }) => arch,
-          Requests: ({ requests }) => numberText(requests),
+          Requests: ({ requests }) => formatCount(requests),
           "Last host": ({ host }) => host,
           "Last heard": ({ at }) => <Time at={at} form="distance" />,
           Actions:

@@ -1,6 +1,7 @@
 import type { ReactNode } from "react";
 import type { HostPage, HostRow, HostView } from "../../../../core/dashboard/index.js";
 import type { Standing } from "../../../../core/update-server/index.js";
+import { capitalised, formatCount } from "../../../../core/view/index.js";
 import { addressOf, type Query, useAddress } from "../address.js";
 import { pathOf } from "../client.js";
 import { ChangeButton, Dialog, Opener } from "../parts/dialog.js";
@@ -10,7 +11,7 @@ import { Time } from "../parts/time.js";
 import { usePolled, useSettled } from "../polling.js";
 import { useSession } from "../session.js";
 import type { Tone } from "../verdict.js";
-import { capitalised, hostsText, numberText, STANDINGS, totalOf } from "../words.js";
+import { hostsText, STANDINGS, totalOf } from "../words.js";
 
 const PAGE_HOSTS = 50;
 
@@ -159,7 +160,7 @@ export function HostsScreen(): ReactNode {
               <p role="status" className="faint grow">
                 {hosts.length > 0 &&
                   hosts.length < total &&
-                  `${numberText(offset + 1)} to ${numberText(offset + hosts.length)} of `}
+                  `${formatCount(offset + 1)} to ${formatCount(offset + hosts.length)} of `}
                 {hostsText(total)}
               </p>
               {total > hosts.length && turn("Previous", offset - PAGE_HOSTS, offset > 0)}

@@ -1,6 +1,7 @@
 import type { ReactNode } from "react";
 import type { RolloutSummary, RolloutView } from "../../../../core/dashboard/index.js";
 import type { RolloutAction } from "../../../../core/update-server/index.js";
+import { capitalised } from "../../../../core/view/index.js";
 import { addressOf, useAddress } from "../address.js";
 import { Chart } from "../charts/chart.js";
 import { banded, lengthOf, stacked } from "../charts/series.js";
@@ -14,7 +15,7 @@ import { Time } from "../parts/time.js";
 import { usePolled } from "../polling.js";
 import { useSession } from "../session.js";
 import { openRollouts, stateOf } from "../verdict.js";
-import { capitalised, shareText, totalOf } from "../words.js";
+import { shareText, totalOf } from "../words.js";
 import { ActivityList } from "./activity.js";
 import { HostTable } from "./hosts.js";
 

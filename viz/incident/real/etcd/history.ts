@@ -1,12 +1,6 @@
 import { type Micros, SECOND } from "../../../../core/kernel/index.js";
-import { numberOf, textOf } from "../../../../core/view/index.js";
-import {
-  compareNames,
-  facts,
-  type LoggedFact,
-  type Span,
-  type Timeline,
-} from "../../../timeline/index.js";
+import { compareNames, numberOf, textOf } from "../../../../core/view/index.js";
+import { facts, type LoggedFact, type Span, type Timeline } from "../../../timeline/index.js";
 
 /** A time in which a member did not run. Starts that fail before it serves don't end it. */
 export interface Downtime extends Span {

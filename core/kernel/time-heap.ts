@@ -1,16 +1,17 @@
-/**
- * Events of hosts: a binary min-heap over typed arrays, ordered by time and then by key. A key is twice the host's number,
- * or one more, so at the same instant the host with the lowest number comes first.
- */
-export class HostQueue {
-  readonly #times: Float64Array;
-  readonly #keys: Int32Array;
+/** A binary min-heap of whole numbers, such as hosts or pods, ordered by the time at which they are due and then by number. */
+export class TimeHeap {
+  #times: Float64Array;
+  #keys: Int32Array;
   #size = 0;
 
-  /** @param capacity - the largest number of events at a time */
-  constructor(capacity: number) {
+  /** @param capacity - the expected number of events at a time; the heap grows beyond it */
+  constructor(capacity = 0) {
     this.#times = new Float64Array(capacity + 1);
     this.#keys = new Int32Array(capacity + 1);
+  }
+
+  get isEmpty(): boolean {
+    return this.#size === 0;
   }
 
   /** Time of the first event; Infinity if there is none. */
@@ -18,7 +19,7 @@ export class HostQueue {
     return this.#size === 0 ? Number.POSITIVE_INFINITY : (this.#times[0] as number);
   }
 
-  /** Key of the first event. */
+  /** Key of the first event. It has no meaning if there is none. */
   get key(): number {
     return this.#keys[0] as number;
   }
@@ -28,6 +29,7 @@ export class HostQueue {
   }
 
   push(time: number, key: number): void {
+    if (this.#size === this.#keys.length) this.#grow();
     const times = this.#times;
     const keys = this.#keys;
     let at = this.#size++;
@@ -49,9 +51,17 @@ export class HostQueue {
     if (last > 0) this.#place(this.#times[last] as number, this.#keys[last] as number);
   }
 
-  /** Replaces the first event by a later one of the same host. */
+  /** Replaces the first event by a later one with the same key. */
   replace(time: number): void {
     this.#place(time, this.#keys[0] as number);
+  }
+
+  #grow(): void {
+    const [times, keys] = [this.#times, this.#keys];
+    this.#times = new Float64Array(2 * times.length);
+    this.#keys = new Int32Array(2 * keys.length);
+    this.#times.set(times);
+    this.#keys.set(keys);
   }
 
   #place(time: number, key: number): void {

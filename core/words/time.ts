@@ -1,14 +1,13 @@
-import type { Micros } from "../kernel/index.js";
+import { DAY, HOUR, MILLISECOND, MINUTE, type Micros, SECOND } from "../kernel/index.js";
 
-const SECOND = 1_000_000;
 const UNITS: Readonly<Record<string, number>> = {
   us: 1,
   µs: 1,
-  ms: 1_000,
+  ms: MILLISECOND,
   s: SECOND,
-  m: 60 * SECOND,
-  h: 3_600 * SECOND,
-  d: 86_400 * SECOND,
+  m: MINUTE,
+  h: HOUR,
+  d: DAY,
 };
 
 /** Formats a time as `h:mm:ss.mmm`, or `d:hh:mm:ss.mmm` from one day on. Microseconds are cut off. */
@@ -30,13 +29,37 @@ export function formatDuration(duration: Micros): string {
   const value = Math.max(0, duration);
   if (value < 1_000) return `${Math.floor(value)} µs`;
   if (value < SECOND) return `${Math.floor(value / 1_000)} ms`;
-  if (value < 60 * SECOND) return `${(Math.floor(value / 100_000) / 10).toFixed(1)} s`;
+  if (value < MINUTE) return `${(Math.floor(value / 100_000) / 10).toFixed(1)} s`;
   const seconds = Math.floor(value / SECOND);
   if (seconds < 3_600) return `${Math.floor(seconds / 60)} m ${seconds % 60} s`;
   const minutes = Math.floor(seconds / 60);
   if (minutes < 1_440) return `${Math.floor(minutes / 60)} h ${minutes % 60} m`;
   const hours = Math.floor(minutes / 60);
   return `${Math.floor(hours / 24)} d ${hours % 24} h`;
+}
+
+const PARTS = [
+  [DAY, "d"],
+  [HOUR, "h"],
+  [MINUTE, "m"],
+  [SECOND, "s"],
+] as const;
+
+/** Formats a setting or another round duration without loss, and without parts that are zero: `10 m`, `1 d 30 m`, `1.5 s`. */
+export function exactDuration(duration: Micros): string {
+  let rest = duration;
+  const parts = PARTS.flatMap(([size, unit]) => {
+    const count = size === SECOND ? rest / size : Math.floor(rest / size);
+    rest %= size;
+    return count === 0 ? [] : `${count} ${unit}`;
+  });
+  return parts.join(" ") || "0 s";
+}
+
+/** Formats an estimate, rounded to what matters at its length: `40 s`, `3 h 20 m`, `2 d 4 h`. */
+export function roughDuration(duration: Micros): string {
+  const step = duration >= DAY ? HOUR : duration >= MINUTE ? MINUTE : SECOND;
+  return exactDuration(Math.round(duration / step) * step);
 }
 
 /**
@@ -56,6 +79,6 @@ export function parseTime(text: string): Micros | null {
 
 function parseClock(text: string): Micros {
   const parts = text.split(":").map(Number).reverse();
-  const scale = [SECOND, 60 * SECOND, 3_600 * SECOND, 86_400 * SECOND];
+  const scale = [SECOND, MINUTE, HOUR, DAY];
   return Math.round(parts.reduce((sum, part, i) => sum + part * (scale[i] ?? 0), 0));
 }

@@ -1,0 +1,13 @@
+/**
+ * The one way to write a duration, a count, a list of names or a table. `core/view` exports all of it again.
+ *
+ * ```ts
+ * `${listNames(hosts)} ${plural(hosts.length, "was", "were")} down for ${formatDuration(span)}`;
+ * ```
+ *
+ * Formats of other programs, such as Go's durations, are with the models of these programs.
+ */
+export { aligned, columnWidths, labelled } from "./columns.js";
+export { compareNames, listNames } from "./names.js";
+export { capitalised, counted, formatCount, plural, printable } from "./text.js";
+export { exactDuration, formatDuration, formatTime, parseTime, roughDuration } from "./time.js";

@@ -126,7 +126,7 @@ const ORDER: Record<string, readonly string[]> = {
     "exec",
   ],
   viz: [
-    "timeline",
+    "timeline live",
     "explain pictures violation",
     "incident page status",
     "compare report plan rebuild dashboard",

@@ -18,12 +18,13 @@ import {
 } from "../../viz/timeline/index.js";
 import { diagnosticText } from "../terminal/diagnostic.js";
 import { EXIT } from "../terminal/exit.js";
+import { liveScreen } from "../terminal/live-screen.js";
 import { checkLog, openLogFile } from "./open-log.js";
 
 /** Smaller logs are read into memory, which takes a second or two. */
 const INDEX_FROM_BYTES = 20e6;
 
-/** After this time, opening a log shows its progress, and says why it will take as long again. */
+/** After this time, opening a log says why it will take as long again. */
 const LONG_MS = 1_000;
 
 type Indexed = IndexedPart<TimelineIndex>;
@@ -125,41 +126,21 @@ function writeElsewhere(reader: LogReader): Indexed | null {
 
 /** @param earlier - the index at that path, if the log has only grown since */
 function write(reader: LogReader, path: string, earlier: Indexed | null = null): Indexed | null {
-  const progress = new IndexProgress(reader.path);
+  const screen = liveScreen();
+  const size = Math.max(1, statSync(reader.path).size);
+  const show = (bytes: number): void => {
+    const percent = Math.floor((100 * bytes) / size);
+    screen.show({ title: `reading ${reader.path} for the first time: ${percent} %` });
+  };
   const known = earlier === null ? null : new StoredRecords(earlier.index, earlier);
   try {
     const create = (store: ConstructorParameters<typeof TimelineIndexer>[1]) =>
       new TimelineIndexer(reader.header, store, known);
-    writeIndex(reader, path, create, (bytes) => progress.show(bytes), earlier);
+    writeIndex(reader, path, create, show, earlier);
   } finally {
-    progress.done();
+    screen.close();
   }
   return IndexedPart.open<TimelineIndex>(reader, path);
-}
-
-/** A line on the terminal that says how much of a log has been read. */
-class IndexProgress {
-  readonly #path: string;
-  readonly #size: number;
-  #shown = performance.now();
-  #isDrawn = false;
-
-  constructor(path: string) {
-    this.#path = path;
-    this.#size = statSync(path).size;
-  }
-
-  show(bytes: number): void {
-    if (!process.stderr.isTTY || performance.now() - this.#shown < LONG_MS) return;
-    this.#shown = performance.now();
-    this.#isDrawn = true;
-    const percent = Math.floor((100 * bytes) / Math.max(1, this.#size));
-    process.stderr.write(`\r\u001b[2Kreading ${this.#path} for the first time: ${percent} %`);
-  }
-
-  done(): void {
-    if (this.#isDrawn) process.stderr.write("\r\u001b[2K");
-  }
 }
 
 /** Reads a record. If the log has changed since it was indexed, removes the index and ends the program. */

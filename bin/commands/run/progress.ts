@@ -1,35 +1,33 @@
 import type { Micros } from "../../../core/kernel/index.js";
 import { formatDuration } from "../../../core/view/index.js";
+import { type LiveScreen, liveScreen } from "../../terminal/live-screen.js";
 
-/** Shows the progress of a run on standard error: as one line that is redrawn on a terminal, elsewhere as a line per quarter. */
+/** Shows the progress of a run on standard error: as a live screen on a terminal, elsewhere as a line per quarter. */
 export class Progress {
-  readonly #enabled: boolean;
-  readonly #terminal = process.stderr.isTTY === true;
+  readonly #screen: LiveScreen;
+  readonly #printsQuarters: boolean;
   readonly #started = Date.now();
   #quarter = 0;
-  #drawn = 0;
 
   constructor(enabled: boolean) {
-    this.#enabled = enabled;
+    this.#screen = liveScreen({ enabled });
+    this.#printsQuarters = enabled && process.stderr.isTTY !== true;
   }
 
   /** @param at - simulated time, of `duration` in total */
   show(at: Micros, duration: Micros, events: number): void {
-    if (!this.#enabled) return;
     const part = duration === 0 ? 1 : at / duration;
-    if (this.#terminal) {
-      if (Date.now() - this.#drawn < REDRAW_MS) return;
-      this.#drawn = Date.now();
-      process.stderr.write(`\r\u001b[2K${this.#line(at, part, events)}`);
-    } else if (Math.floor(part * 4) > this.#quarter) {
+    const title = this.#line(at, part, events);
+    this.#screen.show({ title, done: at, total: duration });
+    if (this.#printsQuarters && Math.floor(part * 4) > this.#quarter) {
       this.#quarter = Math.floor(part * 4);
-      process.stderr.write(`${this.#line(at, part, events)}\n`);
+      process.stderr.write(`${title}\n`);
     }
   }
 
-  /** Clears the line. */
+  /** Clears the screen. */
   done(): void {
-    if (this.#enabled && this.#terminal) process.stderr.write("\r\u001b[2K");
+    this.#screen.close();
   }
 
   #line(at: Micros, part: number, events: number): string {
@@ -40,5 +38,3 @@ export class Progress {
     return `${percent}  ${formatDuration(at)} simulated, ${rate}, ${speed}`;
   }
 }
-
-const REDRAW_MS = 100;

@@ -10,6 +10,7 @@ import { type LookFlags, lookOptions, readLook } from "../../flags/look.js";
 import { checkContext, surveyNodes } from "../../flags/nodes.js";
 import { type DataFlags, dataText, formatOption } from "../../terminal/data.js";
 import { EXIT } from "../../terminal/exit.js";
+import { liveScreen } from "../../terminal/live-screen.js";
 
 interface StatusFlags extends HostsFlags, LookFlags, DataFlags {
   readonly all?: true;
@@ -55,12 +56,13 @@ async function status(flags: StatusFlags): Promise<number> {
   const { options, connectMs, parallel } = readLook(flags);
   const { hosts, locks, shellOf } = readHosts(flags, connectMs);
   const reached = hosts.map((host) => ({ name: host.name, shell: shellOf(host, false) }));
-  let count = 0;
-  const show = (text: string) => process.stderr.isTTY && process.stderr.write(`\r\u001b[2K${text}`);
+  const screen = liveScreen();
+  const total = hosts.length;
+  let done = 0;
   const readings = await readAll(reached, parallel, options, () => {
-    show(`${++count} of ${hosts.length} hosts`);
+    screen.show({ title: `${++done} of ${total} hosts`, done, total });
   });
-  show("");
+  screen.close();
   const annotated = readings.map((reading, i) => withAnnotations(reading, hosts[i]));
   const nodes =
     flags.context === undefined ? undefined : await surveyNodes(flags.context, readings);

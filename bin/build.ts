@@ -1,4 +1,4 @@
-import { chmodSync, existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { chmodSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { buildSync } from "esbuild";
@@ -104,5 +104,5 @@ function publicFiles(): Record<string, string> {
 if (import.meta.url === pathToFileURL(process.argv[1] ?? "").href) {
   const dist = join(ROOT, "dist");
   bundle(dist);
-  if (existsSync(join(dist, "core", "index.d.ts"))) markInternal(dist);
+  if (process.argv.includes("--mark-internal")) markInternal(dist);
 }

@@ -30,6 +30,13 @@ describe.concurrent("a run", () => {
     expect(out).toContain("found 1");
   });
 
+  test("with --brief fits on a screen also in a pipe, and offers the tables without it", async () => {
+    const { code, out } = await orrery("run", small, "--brief", "-q");
+    expect(code).toBe(0);
+    expect(out.split("\n").length).toBeLessThan(24);
+    expect(out).toMatch(/^tables .*small\.yaml -q --verbose$/m);
+  });
+
   test("makes the same log in another process, another from another seed, and verify finds it so", async () => {
     const [again, other] = [at("again.orlog"), at("other.orlog")];
     await start("run", small, "--seed", "7", "--out", again, "-q").ended;

@@ -1,5 +1,5 @@
 import { dirname } from "node:path/posix";
-import { Command, Help } from "commander";
+import { Command, Help, Option } from "commander";
 import {
   headerOf,
   type Property,
@@ -59,6 +59,7 @@ interface RunFlags extends ScenarioFlags, PlanFlags, DataFlags, ProgramFlags {
   readonly overwrite?: true;
   readonly quiet?: true;
   readonly verbose?: true;
+  readonly brief?: true;
   /** A module of properties. */
   readonly properties?: string;
 }
@@ -73,6 +74,13 @@ export function runCommand(): Command {
     .addOption(formatOption())
     .option("-q, --quiet", "hide the progress")
     .option("--verbose", "on a terminal, print the whole report, as in a pipe")
+    .addOption(
+      new Option("--brief", "in a pipe, print one screen, as on a terminal").conflicts([
+        "verbose",
+        "json",
+        "format",
+      ]),
+    )
     .addOption(invariantsOption())
     .addOption(programOption().conflicts("counterfactual"))
     .addOption(propertiesOption());
@@ -236,8 +244,9 @@ function report(
   };
   const value = reportOf(timeline, context);
   const colour = wantsColour(process.stdout);
+  const isBrief = flags.brief ?? (process.stdout.isTTY === true && flags.verbose !== true);
   if (flags.json === true) printData(value, flags);
-  else if (flags.verbose === true || process.stdout.isTTY !== true) {
+  else if (!isBrief) {
     process.stdout.write(formatReport(value, { colour }));
   } else {
     const [worst = null, ...others] = problemsIn(timeline);
@@ -261,7 +270,7 @@ function nextCommands(
   const words = command.parent?.args ?? [];
   return [
     ["keep a log", commandLine(...words, "--out", "run.orlog")],
-    ["tables", commandLine(...words, "--verbose")],
+    ["tables", commandLine(...words.filter((word) => word !== "--brief"), "--verbose")],
   ];
 }
 

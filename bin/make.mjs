@@ -1,0 +1,87 @@
+/**
+ * Builds `dist`, unless it was built from the same sources. This is JavaScript, so that finding nothing to do takes a
+ * tenth of a second.
+ *
+ * `node bin/make.mjs` builds the program and its type declarations, `--program` only the program, and `--force` builds
+ * in any case.
+ */
+import { spawnSync } from "node:child_process";
+import { createHash } from "node:crypto";
+import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { fileURLToPath, pathToFileURL } from "node:url";
+
+const ROOT = fileURLToPath(new URL("..", import.meta.url));
+const DIST = join(ROOT, "dist");
+
+const FOLDERS = ["core", "sim", "adapters", "viz", "property-tests", "bench", "bin"];
+/** docs/library.md decides which declarations are marked as internal. */
+const FILES = [
+  "package.json",
+  "package-lock.json",
+  "tsconfig.json",
+  "tsconfig.build.json",
+  "docs/library.md",
+];
+
+const SOURCE = /(?<!\.test)\.(tsx?|mjs|json|css)$/;
+
+/** @param {string} folder @returns {string[]} */
+function sourcesIn(folder) {
+  return readdirSync(join(ROOT, folder), { withFileTypes: true }).flatMap((entry) => {
+    const path = `${folder}/${entry.name}`;
+    if (entry.isDirectory()) return sourcesIn(path);
+    return SOURCE.test(path) ? [path] : [];
+  });
+}
+
+/** Hashes contents, because git and archives change the times of files. */
+function hashOfSources() {
+  const hash = createHash("sha256");
+  for (const file of [...FILES, ...FOLDERS.flatMap(sourcesIn).sort()]) {
+    const path = join(ROOT, file);
+    if (existsSync(path)) hash.update(`${file}\0`).update(readFileSync(path));
+  }
+  return hash.digest("hex");
+}
+
+/** The file with the hash of the sources that a part was built from. @param {"program" | "types"} part */
+const stampOf = (part) => join(DIST, `.${part}.stamp`);
+
+/** @param {"program" | "types"} part @param {string} hash */
+function isCurrent(part, hash) {
+  return existsSync(stampOf(part)) && readFileSync(stampOf(part), "utf8") === hash;
+}
+
+/** Exits if the command fails, which has then printed why. @param {string[]} words */
+export function node(...words) {
+  const { status } = spawnSync(process.execPath, words, { cwd: ROOT, stdio: "inherit" });
+  if (status !== 0) process.exit(status ?? 1);
+}
+
+/** Builds the program without type declarations, which take most of the time and memory of a build. */
+export function makeProgram() {
+  const hash = hashOfSources();
+  if (isCurrent("program", hash)) return;
+  rmSync(stampOf("program"), { force: true });
+  node("--import", "tsx", "bin/build.ts");
+  writeFileSync(stampOf("program"), hash);
+}
+
+/** Builds into an empty folder, so that no package gets the declarations of a deleted file. */
+function makePackage() {
+  const hash = hashOfSources();
+  if (isCurrent("types", hash) && isCurrent("program", hash)) return;
+  rmSync(DIST, { recursive: true, force: true });
+  node("node_modules/tsc7/bin/tsc", "-p", "tsconfig.build.json");
+  node("--import", "tsx", "bin/build.ts", "--mark-internal");
+  writeFileSync(stampOf("types"), hash);
+  writeFileSync(stampOf("program"), hash);
+}
+
+if (import.meta.url === pathToFileURL(process.argv[1] ?? "").href) {
+  if (process.argv.includes("--force")) rmSync(DIST, { recursive: true, force: true });
+  // `npx orrery` in a checkout runs `prepare` each time, and needs no types.
+  if (process.argv.includes("--program") || process.env.npm_command === "exec") makeProgram();
+  else makePackage();
+}

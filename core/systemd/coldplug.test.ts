@@ -76,3 +76,15 @@ test("the drop-ins of a masked unit still apply", () => {
   const stopped = host.stop("a.service");
   expect(stopped.ok ? "" : stopped.error).toBe("org.freedesktop.systemd1.OnlyByDependency");
 });
+
+test("a reload keeps the time of an automatic restart", () => {
+  const host = new TestHost({ "a.service": service("a", "Restart=always", "RestartSec=10") });
+  host.start("a.service");
+  host.exit("a.service", 1);
+  host.wait(6);
+  reload(host);
+  host.wait(3);
+  expect(host.ran()).toEqual(["a"]);
+  host.wait(1);
+  expect(host.ran()).toEqual(["a", "a"]);
+});

@@ -241,3 +241,17 @@ test("while an update waits for its reboot the host only pings, and its running 
     world.service.applications.values().next().value?.instances.get("a")?.lastCheck,
   ).toBeGreaterThan(23 * HOUR);
 });
+
+test.each([
+  ["size-mismatch", "good", 11],
+  ["bad-signature", "good", 12],
+  ["good", "bad-kernel-hash", 16],
+] as const)("a payload that is %s and a write that is %s fail with %i", (payload, write, code) => {
+  const world = worldOf();
+  world.payload = payload;
+  world.write = write;
+  const host = world.addHost("a", OLD);
+  world.run(HOUR);
+  expect(failuresOf(host)).toContain(code);
+  expect(host.versionsBooted).toEqual([OLD]);
+});

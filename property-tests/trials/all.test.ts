@@ -15,20 +15,8 @@ import {
   tryRaft,
 } from "../../core/selfcheck/trials/index.js";
 import { TEST_SEED } from "../testing/seed.js";
-import { tryFleetLock } from "./agents/fleetlock.js";
-import { tryOperator } from "./agents/operator.js";
-import { tryUpdater } from "./agents/updater.js";
-import { tryZincati } from "./agents/zincati.js";
-import { tryApi } from "./fleet/api.js";
 import { tryBalancer, tryFlannel } from "./network/trial.js";
-import { tryLocksmith } from "./reboot-lock/trial.js";
-import { tryFixedService } from "./rollout/fixed-trial.js";
-import { tryHalt } from "./rollout/halt-trial.js";
-import { tryPromotion } from "./rollout/promotion-trial.js";
-import { tryService } from "./rollout/trial.js";
-import { MANUAL_TOPICS, tryManual } from "./systemd/manual/trial.js";
-import { TRIALS as SYSTEMD_TRIALS, trySystemd } from "./systemd/trial.js";
-import { tryEngine } from "./update/trial.js";
+import { MANUAL_TOPICS, tryManual } from "./systemd/trial.js";
 
 /** Every trial, and how many of its seeds are run. Runs draw any seed of the first, and only these seeds of the next five. */
 const TRIALS: readonly (readonly [string, (seed: number) => string | null, number])[] = [
@@ -39,21 +27,9 @@ const TRIALS: readonly (readonly [string, (seed: number) => string | null, numbe
   ["etcd's users", tryAccess, ACCESS_TRIALS],
   ["etcd in races", tryRace, RACE_TRIALS],
   ["fleet's engines", tryFleetEngine, 100],
-  ["fleet's API", tryApi, 30],
   ["flannel", tryFlannel, 20],
   ["confd", tryBalancer, 50],
-  ["systemd", trySystemd, SYSTEMD_TRIALS],
   ["systemd's manual", tryManual, 50 * MANUAL_TOPICS],
-  ["update_engine", tryEngine, 100],
-  ["locksmithd", tryLocksmith, 100],
-  ["the update service", tryService, 100],
-  ["the update service in profile fixed", tryFixedService, 100],
-  ["halts of rollouts", tryHalt, 500],
-  ["promotions of releases", tryPromotion, 100],
-  ["Zincati", tryZincati, 500],
-  ["the FleetLock server", tryFleetLock, 500],
-  ["Bottlerocket's updater", tryUpdater, 500],
-  ["Bottlerocket's operator", tryOperator, 500],
 ];
 
 test.each(TRIALS)("the trials of %s find no difference", (_, trial, count) => {

@@ -3,6 +3,9 @@
  * the package because some deliberate bugs show only there. Nothing in `core` or `sim` imports them statically, so a
  * command loads them only if it runs them.
  *
+ * `core/selfcheck` gets no additions, because a second model of our own proves little. Write a plain test, or compare with
+ * the real system.
+ *
  * ```ts
  * const difference = tryFleet(seed); // null, or what was wrong, in words
  * ```

@@ -140,3 +140,28 @@ function replayed<Config, State extends { readonly config: Config }, Stimulus, F
     machine.create(final.config),
   );
 }
+
+test("a stuck node that is removed lets the next one begin", () => {
+  const cluster = clusterOf(2);
+  cluster.stuck.add("node-0");
+  cluster.run(HOUR);
+  const [stuck, next] = cluster.hosts;
+  if (stuck !== undefined) cluster.powerOff(stuck);
+  expect(next?.versionsBooted).toEqual(["1.0.0"]);
+  cluster.tellOperator({ kind: "removed", node: "node-0" });
+  cluster.run(2 * HOUR);
+  expect(next?.versionsBooted).toEqual(["1.0.0", "1.1.0"]);
+});
+
+test("a command that finds the updater busy is repeated, and is no failure", () => {
+  const cluster = clusterOf(1);
+  let isFirst = true;
+  cluster.beforeEffect = (host, effect) => {
+    if (effect.kind !== "command-result" || !isFirst) return;
+    isFirst = false;
+    cluster.tellOperator({ kind: "result", node: host.name, id: effect.id, error: "busy" });
+  };
+  cluster.run(HOUR);
+  expect(cluster.hosts[0]?.versionsBooted).toEqual(["1.0.0", "1.1.0"]);
+  expect(cluster.operatorFacts.map(({ kind }) => kind)).not.toContain("brupop.failed");
+});

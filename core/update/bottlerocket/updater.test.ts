@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import { HOUR, MINUTE, SECOND } from "../../kernel/index.js";
 import { bootOutcome, isEligible, nextBoot, SLOT_ORDER } from "../index.js";
 import { Cluster, type Host, manifestOf, SETTINGS } from "./testing/cluster.js";
+import type { UpdaterCommand } from "./updater-state.js";
 
 function running({ running: slot, disk }: Host): string | null {
   return slot === null ? null : disk[slot].version;
@@ -118,4 +119,72 @@ test("an update without a way for the settings is not installed", () => {
     command: "prepare",
     error: "no-migration",
   });
+});
+
+/** A host that has found an update, and installs it only on command. */
+function withUpdate() {
+  const cluster = new Cluster();
+  const host = cluster.addHost("a", { automatic: false, checkInterval: HOUR });
+  cluster.run(MINUTE);
+  const wait = (time: number) => cluster.run(cluster.now + time);
+  return {
+    cluster,
+    host,
+    wait,
+    command(command: UpdaterCommand): void {
+      cluster.tell(host, { kind: "command", id: 1, command });
+      wait(SECOND);
+    },
+    awaited: () => host.state.task?.awaiting ?? 0,
+    errors: () =>
+      host.facts.flatMap((fact) => (fact.kind === "bottlerocket.failed" ? fact.error : [])),
+  };
+}
+
+test("a broken transfer continues where it broke off, and fails at the fourth time", () => {
+  const { cluster, host, wait, command, awaited, errors } = withUpdate();
+  const offsets: number[] = [];
+  cluster.beforeEffect = (_, effect) => {
+    if (effect.kind === "download") offsets.push(effect.offsetBytes);
+  };
+  command("prepare");
+  for (let tries = 0; tries < 4; tries++) {
+    wait(15 * SECOND);
+    expect(errors()).toEqual([]);
+    cluster.tell(host, { kind: "download-failed", id: awaited() });
+  }
+  expect(offsets).toEqual([0, 1_000, 1_000, 1_000]);
+  expect([errors(), host.state.status]).toEqual([["download-failed"], "UPDATE_AVAILABLE"]);
+});
+
+test.each([
+  ["download-failed", 30, { kind: "download-done", verdict: "hash-mismatch" }],
+  ["write-failed", 65, { kind: "slot-written", verdict: "bad-root-hash" }],
+] as const)("a damaged image ends with %s, and cannot be activated", (error, seconds, result) => {
+  const { cluster, host, wait, command, awaited, errors } = withUpdate();
+  command("prepare");
+  wait(seconds * SECOND);
+  cluster.tell(host, { ...result, id: awaited() });
+  command("activate");
+  expect(errors()).toEqual([error, "not-allowed"]);
+  expect(isEligible(host.disk["USR-B"])).toBe(false);
+});
+
+test("a withdrawn update counts as written, but there is no image to activate", () => {
+  const { cluster, host, command, errors } = withUpdate();
+  cluster.manifest = manifestOf("1.0.0");
+  command("prepare");
+  expect(host.state.phase).toBe("staged");
+  command("activate");
+  expect(errors()).toEqual(["no-image"]);
+});
+
+test("refresh fails without a manifest, and prepare without an update", () => {
+  const { cluster, command, errors } = withUpdate();
+  cluster.manifest = null;
+  command("refresh");
+  cluster.manifest = manifestOf("1.0.0");
+  command("refresh");
+  command("prepare");
+  expect(errors()).toEqual(["no-manifest", "not-allowed"]);
 });

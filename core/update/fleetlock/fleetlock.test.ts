@@ -53,6 +53,11 @@ class World {
     this.#step({ kind: "written", id, swapped });
   }
 
+  /** The store fails the oldest waiting request. */
+  fail(error: string): void {
+    this.#step({ kind: "store-failed", id: this.waiting.shift()?.id ?? 0, error });
+  }
+
   ask(purpose: keyof typeof PATHS, id: string, group?: string): FleetLockAnswer | undefined {
     const request = this.send(purpose, id, group);
     while (this.waiting.length > 0) this.reply();
@@ -140,4 +145,17 @@ test("however requests overlap, hosts that may reboot have a slot, and there are
       },
     ),
   );
+});
+
+test.each([
+  ["read", 0, "failed_sem_init"],
+  ["write", 1, "failed_lock"],
+])("a store that fails to %s gives 500 and no slot", (_, replies, kind) => {
+  const world = new World();
+  const request = world.send("lock", "a");
+  for (let i = 0; i < replies; i++) world.reply();
+  world.fail("timed out");
+  const body = expect.stringMatching(`"kind":"${kind}".*timed out`);
+  expect(world.answers.get(request)).toEqual({ status: 500, body });
+  expect(world.holders()).toEqual([]);
 });

@@ -256,3 +256,31 @@ test("an agent with wrong settings doesn't start", () => {
   expect(read({ identity: { group: "a b" } })).toMatch("invalid group label 'a b'");
   expect(read({ agent: { timing: { steady_interval_secs: 0 } } })).toMatch("above 0");
 });
+
+const rulesOf = (host: Host) =>
+  host.facts.flatMap(({ fact }) => (fact.kind === "zincati.waiting" ? fact.rule : []));
+
+test("a download that breaks off is tried again", () => {
+  const world = new World(streamOf(["1", "2"]));
+  const host = world.addHost("a", "1");
+  world.onStep = (_host, _stimulus, { effects }) => {
+    const id = effects.find((effect) => effect.kind === "download")?.id;
+    if (id === undefined) return;
+    world.onStep = null;
+    world.later(SECOND, () => world.tell(host, { kind: "download-failed", id }));
+  };
+  world.run(HOUR);
+  expect(rulesOf(host)).toContain("deploy");
+  expect(versionOf(host)).toBe("2");
+});
+
+test("a host that cannot release its lock after a boot says so, and updates once it can", () => {
+  const world = new World(streamOf(["1", "2"]));
+  world.isOnline = false;
+  const host = world.addHost("a", "1", { strategy: STRATEGIES.lock });
+  world.run(HOUR);
+  expect(rulesOf(host)).toEqual(["lock-release"]);
+  world.isOnline = true;
+  world.run(2 * HOUR);
+  expect(versionOf(host)).toBe("2");
+});

@@ -1,54 +1,42 @@
-import { expect, test, vi } from "vitest";
+import { afterEach, expect, test, vi } from "vitest";
 import { notices } from "../../../core/selfcheck/trials/testing/notices.js";
-import { systemd } from "../../../core/systemd/index.js";
-import { TRIALS, trySystemd } from "./trial.js";
+import { type SystemdStimulus, systemd } from "../../../core/systemd/index.js";
+import { MANUAL_TOPICS, tryManual } from "./trial.js";
 
-test("a trial notices a systemd that loses its timers in a daemon-reload", () => {
-  const { step } = systemd;
-  let isReloaded = false;
-  vi.spyOn(systemd, "step").mockImplementation((state, stimulus, now, out) => {
-    if (stimulus.kind === "boot") isReloaded = false;
-    if (stimulus.kind === "systemd-call") isReloaded ||= stimulus.request.call === "daemon-reload";
-    if (stimulus.kind !== "timer" || !isReloaded) step(state, stimulus, now, out);
-  });
-  expect(notices(trySystemd, 20)).toBe(true);
+afterEach(() => {
   vi.restoreAllMocks();
 });
 
-test("a trial notices a try-restart that starts a unit", () => {
+function alter(change: (stimulus: SystemdStimulus) => SystemdStimulus | null): void {
   const { step } = systemd;
   vi.spyOn(systemd, "step").mockImplementation((state, stimulus, now, out) => {
-    if (stimulus.kind === "systemd-call" && stimulus.request.call === "try-restart") {
-      step(state, { ...stimulus, request: { ...stimulus.request, call: "restart" } }, now, out);
-    } else step(state, stimulus, now, out);
+    const changed = change(stimulus);
+    if (changed !== null) step(state, changed, now, out);
   });
-  expect(notices(trySystemd, 20, /try-restart starts/)).toBe(true);
-  vi.restoreAllMocks();
+}
+
+test.each<[SystemdStimulus["kind"], RegExp]>([
+  ["socket-drained", /without traffic/],
+  ["file-changed", /nothing instead of app.*Path/],
+  ["timer", /gets \[\] after a timeout.*Where=/],
+])("a trial notices a systemd that ignores %s", (kind, difference) => {
+  alter((stimulus) => (stimulus.kind === kind ? null : stimulus));
+  expect(notices(tryManual, 5 * MANUAL_TOPICS, difference)).toBe(true);
 });
 
-test("a trial notices a start that leaves the stop of a required unit queued", () => {
-  const { step } = systemd;
-  vi.spyOn(systemd, "step").mockImplementation((state, stimulus, now, out) => {
-    const stops = [...state.jobs.values()].filter(({ type }) => type === "stop");
-    step(state, stimulus, now, out);
-    if (stimulus.kind !== "systemd-call" || stimulus.request.call !== "start") return;
-    for (const stop of stops) {
-      const start = [...state.jobs.values()].find(({ unit }) => unit === stop.unit);
-      if (start === undefined || start.unit === stimulus.request.unit) continue;
-      state.jobs.delete(start.id);
-      state.jobs.set(stop.id, stop);
-    }
+test.each<[string, string, RegExp]>([
+  ["=-/bin", "=/bin", /=-\/bin/],
+  ["=|", "=", /after a start.*=\|/],
+  ["Persistent=", "#", /nothing instead of app.*Persistent=true/],
+  ["Also=", "#", /other.service is in dead after .*boot/],
+])("a trial notices a systemd that reads %s as %s", (setting, misread, difference) => {
+  alter((stimulus) => {
+    if (stimulus.kind !== "boot") return stimulus;
+    const vendorUnits = stimulus.vendorUnits.map(({ name, text }) => ({
+      name,
+      text: text.replaceAll(setting, misread),
+    }));
+    return { ...stimulus, vendorUnits };
   });
-  expect(notices(trySystemd, TRIALS, /started, but the stop of/)).toBe(true);
-  vi.restoreAllMocks();
-});
-
-test("a trial notices a oneshot that succeeds although it was killed", () => {
-  const { step } = systemd;
-  vi.spyOn(systemd, "step").mockImplementation((state, stimulus, now, out) => {
-    const isExit = stimulus.kind === "process-exited";
-    step(state, isExit ? { ...stimulus, code: 0, signal: null } : stimulus, now, out);
-  });
-  expect(notices(trySystemd, TRIALS, /succeeds although SIG/)).toBe(true);
-  vi.restoreAllMocks();
+  expect(notices(tryManual, 12 * MANUAL_TOPICS, difference)).toBe(true);
 });

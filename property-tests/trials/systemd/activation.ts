@@ -1,4 +1,4 @@
-import { type Generator, nextBelow, pick, SECOND } from "../../../../core/kernel/index.js";
+import { type Generator, nextBelow, pick, SECOND } from "../../../core/kernel/index.js";
 import { APP, Stage, toss } from "./stage.js";
 
 const PATH = "app.path";

@@ -1,4 +1,4 @@
-import { type Generator, nextBelow, pick } from "../../../../core/kernel/index.js";
+import { type Generator, nextBelow, pick } from "../../../core/kernel/index.js";
 import { Stage, TIMEOUT, toss } from "./stage.js";
 
 const MOUNT = "data.mount";

@@ -4,11 +4,10 @@ import {
   nextBelow,
   pick,
   SECOND,
-} from "../../../../core/kernel/index.js";
-import type { ExecProcess } from "../../../../core/systemd/index.js";
+} from "../../../core/kernel/index.js";
+import type { ExecProcess } from "../../../core/systemd/index.js";
 import { APP, Stage, TIMEOUT, toss } from "./stage.js";
 
-const SOCKET = "app.socket";
 const ENVIRONMENT = "/etc/app.env";
 
 /** TimeoutStopSec= of the service. It differs from the timeout for starting, so that a mix-up shows. */
@@ -125,43 +124,4 @@ export function runServiceCommands(g: Generator): void {
     commands.expectVariable(process, "SERVICE_RESULT", result),
   );
   commands.expectEnd();
-}
-
-/** The commands for stopping a socket run once it has been opened (systemd.socket(5)). */
-export function runSocketCommands(g: Generator): void {
-  const keys = ["ExecStartPre", "ExecStartPost", "ExecStopPre", "ExecStopPost"];
-  const commands = new Commands(g, SOCKET, ["[Socket]", "ListenStream=80"], keys);
-  const { stage } = commands;
-  stage.ask("start", SOCKET);
-  if (commands.run("ExecStartPre", TIMEOUT)) {
-    const pids: number[] = [];
-    if (commands.run("ExecStartPost", TIMEOUT, ({ pid }) => pids.push(pid))) {
-      stage.expect(SOCKET, "listening", "after its commands for starting");
-      stage.ask("stop", SOCKET);
-    }
-    // systemd abandons an ExecStartPost= that hangs, and may never kill it.
-    for (const pid of pids) stage.exit(pid, 0);
-    commands.run("ExecStopPre", TIMEOUT);
-    commands.run("ExecStopPost", TIMEOUT);
-  }
-  commands.expectEnd();
-}
-
-/** A service keeps running whatever becomes of its ExecReload=. One that hangs is killed. */
-export function runReloadCommand(g: Generator): void {
-  const stage = new Stage({ [APP]: ["[Service]", "ExecStart=/bin/app", "ExecReload=/bin/reload"] });
-  stage.ask("start");
-  const main = stage.started("app");
-  for (let i = 0; i < 3; i++) {
-    const outcome = pick(g, ["ok", "fails", "hangs"] as const);
-    const when = `after a reload that ${outcome === "ok" ? "succeeds" : outcome}`;
-    stage.ask("reload");
-    const { pid } = stage.started("reload");
-    if (outcome === "hangs") stage.timeOut(APP);
-    stage.expectSignals(pid, outcome === "hangs" ? ["SIGKILL"] : [], when);
-    stage.exit(pid, { ok: 0, fails: 1, hangs: "SIGKILL" }[outcome]);
-    stage.expectJob(APP, outcome === "ok" ? "done" : "failed", when);
-    stage.expectResult(APP, "success", when, "running");
-    stage.expectSignals(main.pid, [], when);
-  }
 }

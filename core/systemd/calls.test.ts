@@ -1,0 +1,34 @@
+import { expect, test } from "vitest";
+import { service, TestHost } from "./testing/host.js";
+
+test("reset-failed makes a failed mount inactive", () => {
+  const unit = "data.mount";
+  const host = new TestHost({ [unit]: "[Mount]\nWhat=/dev/sdb\nWhere=/data\n" });
+  host.start(unit);
+  host.exit(unit, 32, "mount");
+  expect(host.is(unit)).toBe("failed/failed");
+  host.call({ call: "reset-failed", unit });
+  expect(host.is(unit)).toBe("inactive/dead");
+});
+
+test("a target has no processes to kill", () => {
+  const host = new TestHost({ "a.target": "[Unit]\n" });
+  host.start("a.target");
+  const reply = host.call({ call: "kill", unit: "a.target", who: "all", signal: "SIGHUP" });
+  expect(reply).toMatchObject({ ok: false, error: "org.freedesktop.DBus.Error.NotSupported" });
+});
+
+test("isolate spares a unit with IgnoreOnIsolate=", () => {
+  const host = new TestHost({
+    "a.target": "[Unit]\nAllowIsolate=yes\n",
+    "kept.service": `[Unit]\nIgnoreOnIsolate=yes\n${service("kept", "DefaultDependencies=no")}`,
+    "other.service": service("other"),
+  });
+  const units = ["kept.service", "other.service"];
+  for (const unit of units) host.start(unit);
+  host.start("a.target", "isolate");
+  expect(units.map((unit) => host.is(unit))).toEqual([
+    "active/running",
+    "deactivating/stop-sigterm",
+  ]);
+});

@@ -2,21 +2,19 @@ import { expect, test } from "vitest";
 import { judge, loadScenario, parseScenario } from "./index.js";
 import { sampled, scenariosIn } from "./testing/sampled.js";
 
-/** Folders whose scenarios hold with every seed. */
+/** Folders whose scenarios hold with every seed. The test of golden hashes runs seed 1. */
 const FOLDERS = ["fleet/cases", "swarm", "systemd"];
 
 const files = FOLDERS.flatMap((folder) =>
   scenariosIn(`scenarios/${folder}`).map((name) => `${folder}/${name}`),
 );
 
-test.each(sampled(files))("%s holds", (name) => {
+test.each(sampled(files))("%s holds with another seed", (name) => {
   const loaded = loadScenario(`scenarios/${name}`);
   expect(loaded.ok ? loaded.warnings : loaded.diagnostics).toEqual([]);
   if (!loaded.ok) return;
-  for (const seed of [1, 2]) {
-    const verdict = judge({ scenario: loaded.value, seed });
-    expect(verdict).toMatchObject({ failed: false, broken: [], crash: null });
-  }
+  const verdict = judge({ scenario: loaded.value, seed: 2 });
+  expect(verdict).toMatchObject({ failed: false, broken: [], crash: null });
 });
 
 test.each([

@@ -23,7 +23,7 @@ test("script-as-user-data.yaml shows what becomes of scripts, whatever the seed"
   }
 });
 
-/** Incidents whose runs last seconds; first-light and the hunt for a bug have campaigns of their own. */
+/** Incidents whose runs last seconds; the test of golden hashes shows that they happen. */
 const INCIDENTS = sampled([
   "coreos-1838-two-reboots.yaml",
   "etcd-855-update-cascade.yaml",
@@ -31,14 +31,12 @@ const INCIDENTS = sampled([
 ]);
 
 // Would have caught a safeguard that is read and never used, and one that one of two writes got past.
-test.each(INCIDENTS)("%s shows the incident, and its counterfactual what prevents it", (name) => {
+test.each(INCIDENTS)("the counterfactual of %s prevents the incident", (name) => {
   const scenario = load(name);
   const other = counterfactual(scenario);
   if (other === null) throw new Error(`${name} has no counterfactual`);
-  for (const each of [scenario, other]) {
-    const verdict = judge({ scenario: each, seed: 1 });
-    expect(verdict).toMatchObject({ failed: false, broken: [], crash: null });
-  }
+  const verdict = judge({ scenario: other, seed: 1 });
+  expect(verdict).toMatchObject({ failed: false, broken: [], crash: null });
 });
 
 // An expectation that holds with the safeguard and without it shows nothing.

@@ -24,9 +24,9 @@ function broken(scenario: Scenario | null): readonly string[] {
   return crash === null ? broken : [crash];
 }
 
-test.each(names)("%s shows what it says, and so do its variants", (name) => {
+// The test of golden hashes runs the scenario itself.
+test.each(names)("the counterfactual and the variants of %s show what they say", (name) => {
   const scenario = load(name);
-  expect(broken(scenario)).toEqual([]);
   const other = counterfactual(scenario);
   if (other !== null) expect(broken(other)).toEqual([]);
   for (const variant of Object.keys(scenario.variants)) {

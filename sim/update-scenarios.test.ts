@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { UpdateBug } from "../core/update/index.js";
 import { judge, loadScenario, type Scenario } from "./index.js";
-import { sampled, scenariosIn } from "./testing/sampled.js";
+import { sampled } from "./testing/sampled.js";
 
 const FOLDER = "scenarios/update";
 
@@ -11,10 +11,6 @@ function load(name: string): Scenario {
   expect(loaded.warnings).toEqual([]);
   return loaded.value;
 }
-
-test.each(sampled(scenariosIn(FOLDER)))("%s holds", (name) => {
-  expect(judge({ scenario: load(name), seed: 1 })).toMatchObject({ broken: [], crash: null });
-});
 
 /** One bug of each program, and a scenario and an invariant that find it. */
 const FOUND: readonly (readonly [UpdateBug, string, string])[] = [

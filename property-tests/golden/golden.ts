@@ -6,7 +6,14 @@ import { createHash } from "node:crypto";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join, sep } from "node:path";
 import type { InvariantMode } from "../../core/cluster/index.js";
-import { type BugName, loadScenario, runHeader, runToEnd } from "../../sim/index.js";
+import type { LogRecord } from "../../core/kernel/index.js";
+import {
+  type BugName,
+  loadScenario,
+  type RunOrigin,
+  runHeader,
+  runToEnd,
+} from "../../sim/index.js";
 
 const SCENARIOS = "scenarios";
 const FILE = "property-tests/golden/hashes.json";
@@ -46,17 +53,25 @@ function nameOf({ scenario, invariants, bug }: GoldenRun): string {
   return `${scenario}${mode}${bug === undefined ? "" : ` --bug ${bug}`}`;
 }
 
-/** Executes a run. Returns its verdict, and the hashes of its fault plan, its records and its final state. */
-export function hashesOf({ scenario: name, invariants, bug }: GoldenRun): string {
+/** Loads a run. A shipped scenario must have no warnings. */
+export function loadRun({ scenario: name, invariants, bug }: GoldenRun): RunOrigin {
   const loaded = loadScenario(join(SCENARIOS, `${name}.yaml`));
-  if (!loaded.ok) throw new Error(`${name}: ${loaded.diagnostics[0]?.found}`);
+  const [problem] = loaded.ok ? loaded.warnings : loaded.diagnostics;
+  if (!loaded.ok || problem !== undefined) throw new Error(`${name}: ${problem?.found}`);
   const scenario = bug === undefined ? loaded.value : { ...loaded.value, bugs: [bug] };
-  const origin = { scenario, seed: 1, invariants };
+  return { scenario, seed: 1, invariants };
+}
+
+/** Executes a run. Returns its verdict, and the hashes of its fault plan, its records and its final state. */
+export function hashesOf(origin: RunOrigin, onRecord?: (record: LogRecord) => void): string {
   const plan = createHash("sha256").update(JSON.stringify(runHeader(origin).origin.plan));
   const log = createHash("sha256");
   const { verdict, hash } = runToEnd(origin, {
     causes: true,
-    record: (record) => void log.update(JSON.stringify(record)),
+    record(record) {
+      log.update(JSON.stringify(record));
+      onRecord?.(record);
+    },
   });
   const [planHash, logHash] = [plan, log].map((sum) => sum.digest("hex").slice(0, 16));
   return `${verdict} plan ${planHash} log ${logHash} state ${hash}`;

@@ -1,6 +1,6 @@
 /** `npm run golden -- [--write] [PREFIX…]` compares the runs of shipped scenarios with their recorded hashes. */
 import { parseArgs } from "node:util";
-import { goldenRuns, hashesOf, readGolden, writeGolden } from "./golden.js";
+import { goldenRuns, hashesOf, loadRun, readGolden, writeGolden } from "./golden.js";
 
 const { values, positionals } = parseArgs({
   options: { write: { type: "boolean", default: false } },
@@ -11,7 +11,7 @@ const results = new Map<string, string>();
 let differing = 0;
 for (const [name, run] of goldenRuns()) {
   if (positionals.length > 0 && !positionals.some((prefix) => name.startsWith(prefix))) continue;
-  const found = hashesOf(run);
+  const found = hashesOf(loadRun(run));
   results.set(name, found);
   if (found === recorded[name]) continue;
   differing++;

@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { concatMap, first, repeat, type Subscription, timer } from "rxjs";
 import type { EtcdReply, V2Request } from "../../core/etcd/index.js";
 import { SECOND } from "../../core/kernel/index.js";
 import type { EtcdPort } from "./ports.js";
@@ -18,7 +19,7 @@ export class DriverLock {
   readonly #key: string;
   readonly #value: string;
   readonly #renewMs: number;
-  #timer: NodeJS.Timeout | undefined;
+  #renewals: Subscription | undefined;
   #released = false;
 
   /** @param value - names this driver for people, and differs from that of any other */
@@ -51,23 +52,20 @@ export class DriverLock {
       seen ??= modifiedIndex;
       if (seen !== modifiedIndex || expiration === undefined) return value;
     }
-    this.#keep(lost);
+    this.#renewals = timer(this.#renewMs)
+      .pipe(
+        concatMap(() => this.#renew()),
+        repeat(),
+        first((holder) => holder !== null),
+      )
+      .subscribe(lost);
     return null;
   }
 
   async release(): Promise<void> {
     this.#released = true;
-    clearTimeout(this.#timer);
+    this.#renewals?.unsubscribe();
     await this.#ask({ op: "delete", key: this.#key, prevValue: this.#value });
-  }
-
-  #keep(lost: (holder: string) => void): void {
-    this.#timer = setTimeout(async () => {
-      const holder = await this.#renew();
-      if (this.#released) return;
-      if (holder === null) this.#keep(lost);
-      else lost(holder);
-    }, this.#renewMs);
   }
 
   /** Returns the holder if it is another driver. */

@@ -6,6 +6,7 @@
  */
 
 export { withoutSecrets } from "./look.js";
-export { pollHosts, readAll } from "./poll.js";
+export { pollHosts } from "./poll.js";
 export { type ReadOptions, readStatus } from "./read.js";
+export { readAll } from "./read-all.js";
 export { HostRecorder } from "./recorder.js";

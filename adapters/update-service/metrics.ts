@@ -9,7 +9,7 @@ import type {
   ServerFact,
 } from "../../core/update-server/index.js";
 import { ROLLOUT_STATUSES } from "./admin/index.js";
-import type { Errand } from "./errand.js";
+import type { BackgroundTask } from "./background.js";
 import type { ServicePort } from "./port.js";
 
 // A scrape never visits the hosts, but reads what the machine counted at its last tick. Of the labels, hosts choose only
@@ -112,11 +112,11 @@ const COUNTERS: readonly (readonly [ServerFact["kind"], name: string, help: stri
 /**
  * `/metrics` for Prometheus, and `/health`.
  *
- * @param errands - the webhook and the upstream server, by name, as far as they are in use
+ * @param tasks - the webhook and the upstream server, by name, as far as they are in use
  */
 export function monitoring(
   port: ServicePort,
-  errands: Readonly<Record<string, Errand | null | undefined>> = {},
+  tasks: Readonly<Record<string, BackgroundTask | null | undefined>> = {},
 ): Router {
   const registry = new Registry();
   const registers = [registry];
@@ -132,8 +132,8 @@ export function monitoring(
     const metric = new Type({ name, ...about, registers, collect });
   };
   const failing = perService("1 if the last call to another server failed.", ["peer"], () =>
-    Object.entries(errands).flatMap(([name, errand]): Sample[] =>
-      errand ? [[Number(errand.problem !== null), name]] : [],
+    Object.entries(tasks).flatMap(([name, task]): Sample[] =>
+      task ? [[Number(task.problem !== null), name]] : [],
     ),
   );
   for (const [name, metric] of Object.entries({ ...GAUGES, peer_failing: failing }))

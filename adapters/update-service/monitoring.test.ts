@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { HOUR, MINUTE } from "../../core/kernel/index.js";
 import { send } from "../web/testing/client.js";
-import type { Errand } from "./errand.js";
+import type { BackgroundTask } from "./background.js";
 import { Unavailable } from "./port.js";
 import { type MockPeer, mockPeer, PATIENT } from "./testing/mock-peer.js";
 import { checkIn, haltRollout, type Served, servedNew } from "./testing/served.js";
@@ -40,7 +40,7 @@ test("hosts cannot add series without a limit", async () => {
   expect(series.at(-1)).toContain('version="other"} 12');
 });
 
-function notify(url: string): Errand {
+function notify(url: string): BackgroundTask {
   const webhook = notifyWebhook(service.port, { url, pageUrl: "https://page.test/", retryMs: 5 });
   onTestFinished(webhook.close);
   return webhook;

@@ -1,6 +1,7 @@
+import { filter } from "rxjs";
 import type { Activity, ServerState } from "../../core/update-server/index.js";
 import { rolloutJson } from "./admin/index.js";
-import { type Errand, post, Repeated, reasonOf } from "./errand.js";
+import { type BackgroundTask, post, reasonOf, repeated } from "./background.js";
 import type { ServicePort } from "./port.js";
 import { utcOf } from "./utc.js";
 
@@ -20,10 +21,10 @@ const ALERTS: ReadonlySet<Activity["kind"]> = new Set(["rollout-halted", "rollou
 export function notifyWebhook(
   port: ServicePort,
   { url, pageUrl, retryMs = 1_000 }: WebhookOptions,
-): Errand {
+): BackgroundTask {
   /** If the log cannot be written, only the mark is tried again. */
   let sent: Activity | undefined;
-  const errand = new Repeated({ retryMs, intervalMs: RETRY_MS_MAX }, async (closed) => {
+  const postAlerts = async (closed: AbortSignal): Promise<void> => {
     for (
       let alert = nextAlert(port.state);
       alert !== undefined && !closed.aborted;
@@ -45,19 +46,9 @@ export function notifyWebhook(
       );
       sent = alert;
     }
-  });
-  const facts = port.facts.subscribe(({ kind }) => {
-    if (kind === "server.rollout") errand.wake();
-  });
-  return {
-    get problem() {
-      return errand.problem;
-    },
-    close() {
-      facts.unsubscribe();
-      errand.close();
-    },
   };
+  const news = port.facts.pipe(filter(({ kind }) => kind === "server.rollout"));
+  return repeated({ retryMs, intervalMs: RETRY_MS_MAX }, postAlerts, news);
 }
 
 function nextAlert({ activity, notified }: ServerState): Activity | undefined {

@@ -7,7 +7,7 @@ import {
   type ReleaseRecord,
   type ServerState,
 } from "../../../core/update-server/index.js";
-import { type Errand, post, Repeated, reasonOf } from "../errand.js";
+import { type BackgroundTask, post, reasonOf, repeated } from "../background.js";
 import type { ServicePort } from "../port.js";
 import { BOARDS, type Check, type Offer, readOffer, writeCheck } from "./omaha.js";
 
@@ -29,9 +29,9 @@ const HOPS_MAX = 32;
 const appId = FLATCAR_APP_ID;
 
 /** Asks for the releases of each of Flatcar's channels, now and at every interval. */
-export function followUpstream(port: ServicePort, options: UpstreamOptions): Errand {
+export function followUpstream(port: ServicePort, options: UpstreamOptions): BackgroundTask {
   const { host } = new URL(options.url);
-  return new Repeated({ intervalMs: options.intervalMs, retryMs: RETRY_MS }, async (closed) => {
+  return repeated({ intervalMs: options.intervalMs, retryMs: RETRY_MS }, async (closed) => {
     const failed = new Map<string, string[]>();
     for (const { spec } of [...(port.state.apps.get(appId)?.channels.values() ?? [])]) {
       if (!TRACKS.test(spec.name) || !(spec.arch in BOARDS)) continue;

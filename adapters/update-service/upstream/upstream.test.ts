@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test, vi } from "vitest";
-import type { Errand } from "../errand.js";
+import type { BackgroundTask } from "../background.js";
 import { mockPeer, PATIENT } from "../testing/mock-peer.js";
 import {
   APP,
@@ -25,10 +25,10 @@ function follow(
   { port }: Served,
   { url }: { url: string },
   mode: "wait" | "approve" | "publish",
-): Errand {
-  const errand = followUpstream(port, { url: `${url}/v1/update/`, intervalMs: 10, mode });
-  onTestFinished(() => errand.close());
-  return errand;
+): BackgroundTask {
+  const task = followUpstream(port, { url: `${url}/v1/update/`, intervalMs: 10, mode });
+  onTestFinished(() => task.close());
+  return task;
 }
 
 const packages = async ({ api }: Served, path = `${APP}/packages`) =>
@@ -45,9 +45,9 @@ test.each(["faithful", "fixed"] as const)(
     for (const version of floors)
       await upstream.api(`PUT ${FLOORS}/${await publish(upstream, version)}`);
     await publish(upstream, "8.0.0");
-    const errand = follow(own, upstream, "wait");
+    const task = follow(own, upstream, "wait");
     await expect
-      .poll(async () => errand.problem ?? (await packages(own))[0]?.version, PATIENT)
+      .poll(async () => task.problem ?? (await packages(own))[0]?.version, PATIENT)
       .toBe("8.0.0");
     const waiting = (version: string) =>
       packageOf(version, { approved: false, found_on: "stable" });
@@ -79,12 +79,12 @@ test("a failure and a release with another hash are reported until they are gone
   const [peer, own] = [await mockPeer(502, PLAIN), await start()];
   await own.api(`POST ${APP}/channels`, { name: "private", arch: 1 });
   const { id } = await own.api(`POST ${APP}/packages`, packageOf("2.0.0"));
-  const errand = follow(own, peer, "approve");
-  await expect.poll(() => errand.problem, PATIENT).toMatch(/of stable \(amd64\) from .*status 502/);
+  const task = follow(own, peer, "approve");
+  await expect.poll(() => task.problem, PATIENT).toMatch(/of stable \(amd64\) from .*status 502/);
   peer.status = 200;
-  await expect.poll(() => errand.problem, PATIENT).toContain('found 2.0.0 with the SHA-256 "Yg=="');
+  await expect.poll(() => task.problem, PATIENT).toContain('found 2.0.0 with the SHA-256 "Yg=="');
   await own.api(`DELETE ${APP}/packages/${id}`);
-  await expect.poll(() => errand.problem, PATIENT).toBeNull();
+  await expect.poll(() => task.problem, PATIENT).toBeNull();
   expect(await packages(own)).toMatchObject([{ size: "5", approved_by: "upstream" }]);
   expect(await offered(own)).toBeUndefined();
   expect(JSON.stringify(peer.requests)).not.toContain("private");

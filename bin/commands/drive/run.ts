@@ -1,3 +1,4 @@
+import { Subscription } from "rxjs";
 import {
   Custody,
   type DriveSetting,
@@ -12,6 +13,7 @@ import {
 import { type LiveClock, LiveWorld, type Recorder } from "../../../adapters/live/index.js";
 import { type Micros, SECOND } from "../../../core/kernel/index.js";
 import { printable } from "../../../core/view/index.js";
+import { stopRequests } from "../../terminal/stop-requests.js";
 import { DriveOutcome } from "./outcome.js";
 import { DrivePrinter } from "./print.js";
 import { changesSchedule } from "./routine.js";
@@ -32,8 +34,6 @@ export interface Run {
   readonly json?: boolean;
 }
 
-const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
-
 /** A shorter lease would end before a lost connection is noticed and made again. */
 const LEASE_S_MIN = 15;
 
@@ -44,11 +44,11 @@ export function runHosts(run: Run): Promise<number> {
     const outcome = new DriveOutcome(hosts.map(({ name }) => name));
     const printer = new DrivePrinter({ apply, json: run.json === true });
     const sessions: HostSession[] = [];
-    const undone: (() => void)[] = [];
+    const stops = new Subscription();
     let open = hosts.length;
     const done = (code: number): void => {
       world.stop();
-      for (const undo of undone.splice(0)) undo();
+      stops.unsubscribe();
       printer.summary(outcome.problems());
       resolve(code);
     };
@@ -72,16 +72,13 @@ export function runHosts(run: Run): Promise<number> {
       done(outcome.code());
     };
     let stopping = false;
-    const stop = (): void => {
-      if (stopping) process.exit(130);
+    const stop = (cause: "signal" | "limit"): void => {
+      if (stopping && cause === "signal") process.exit(130);
+      if (stopping) return;
       stopping = true;
       for (const session of sessions) session.stop(run.unloadOnExit === true && apply);
     };
-    if (limit !== null) undone.push(clock.after(limit, () => stopping || stop()));
-    for (const name of SIGNALS) {
-      process.on(name, stop);
-      undone.push(() => process.off(name, stop));
-    }
+    stops.add(stopRequests(clock, limit).subscribe(stop));
     signal.addEventListener("abort", () => fail(signal.reason));
     const setting = settingOf(run, world, printer, outcome);
     for (const host of hosts) {

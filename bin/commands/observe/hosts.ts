@@ -1,3 +1,4 @@
+import type { Subscription } from "rxjs";
 import type { LiveWorld, Rederiver } from "../../../adapters/live/index.js";
 import { HostRecorder, pollHosts, readAll } from "../../../adapters/status/index.js";
 import { printableJson } from "../../../adapters/terminal/index.js";
@@ -41,9 +42,9 @@ export async function observeHosts(flags: ObserveHostsFlags): Promise<ObservedHo
       ? Math.max(EVERY_MIN_MS, hosts.length * EVERY_PER_HOST_MS) * MILLISECOND
       : readDurationFlag("--every", flags.every);
   const reached = hosts.map((host) => ({ name: host.name, shell: shellOf(host, true) }));
-  const stop = new AbortController();
+  let polling: Subscription | undefined;
   const close = async (): Promise<void> => {
-    stop.abort();
+    polling?.unsubscribe();
     await Promise.all(reached.map(({ shell }) => shell.close()));
   };
   const beganMs = performance.now();
@@ -74,7 +75,7 @@ export async function observeHosts(flags: ObserveHostsFlags): Promise<ObservedHo
         `${first.length - errors.length} of ${counted(first.length, "host")} answered; watching for changes`,
       );
       print.begin();
-      void pollHosts(reached, recorder, { ...options, every, clock, signal: stop.signal });
+      polling = pollHosts(reached, recorder, { ...options, every, clock });
     },
   };
 }

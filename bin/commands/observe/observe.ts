@@ -1,4 +1,5 @@
 import { Command, Option } from "commander";
+import { Subscription } from "rxjs";
 import { EtcdV2Client, EtcdV3Client, isUnreachable } from "../../../adapters/etcd/index.js";
 import {
   type Divergence,
@@ -45,6 +46,7 @@ import {
 import { lookOptions } from "../../flags/look.js";
 import { openRecording, type Recording } from "../../flags/recording.js";
 import { declareOutputs } from "../../output/index.js";
+import { stopRequests } from "../../terminal/stop-requests.js";
 import { type ObservedHosts, type ObserveHostsFlags, observeHosts } from "./hosts.js";
 
 interface ObserveFlags extends TlsFlags, UserFlag, ObserveHostsFlags {
@@ -279,14 +281,14 @@ function follow(setting: Setting): Promise<number> {
     const recorder = new Recorder(recording.sink, recording.seq, recording.at);
     const clock = realClock(recording.at);
     const performers: ObserveWorld[] = [];
-    const undone: (() => void)[] = [];
+    const stops = new Subscription();
     let open = sources.length + (hosts === null ? 0 : 1);
     let stopped = false;
     let gaveUp = false;
     const done = (code: number): void => {
       world.stop();
       for (const performer of performers) performer.close();
-      for (const undo of undone.splice(0)) undo();
+      stops.unsubscribe();
       resolve(code);
     };
     const world = new LiveWorld(recorder, clock, (error) => {
@@ -322,11 +324,7 @@ function follow(setting: Setting): Promise<number> {
       isWatching = false;
       for (const seat of seats) seat.deliver({ kind: "stop" }, null);
     };
-    if (length !== null) undone.push(clock.after(length, stop));
-    for (const signal of SIGNALS) {
-      process.on(signal, stop);
-      undone.push(() => process.off(signal, stop));
-    }
+    stops.add(stopRequests(clock, length).subscribe(stop));
   });
 }
 
@@ -367,8 +365,6 @@ function startObserver(
   }
   return seat;
 }
-
-const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
 /** Prints facts: with --json all of them to standard output, and always the important ones to standard error. */
 function printer(host: string, flags: ObserveFlags): (fact: ObserveFact) => void {

@@ -42,7 +42,7 @@ export async function runService(options: ServiceOptions): Promise<number> {
   const stopped = once(signal, "abort");
   const port = openStore(options);
   const payloads = new PayloadFolder(join(options.data, "payloads"));
-  const service: Service = { port, payloads, forecaster: new ServiceForecaster(), errands: {} };
+  const service: Service = { port, payloads, forecaster: new ServiceForecaster(), tasks: {} };
   let server: WebServer | undefined;
   try {
     inDataFolder(options.data, () => mkdirSync(payloads.path, { recursive: true }));
@@ -51,7 +51,7 @@ export async function runService(options: ServiceOptions): Promise<number> {
     const url = options.publicUrl?.href.replace(/\/$/, "") ?? server.url;
     greet(port, options, server, url);
     surviveErrors();
-    const stop = startErrands(service, options, url);
+    const stop = startTasks(service, options, url);
     await stopped;
     stop();
     return EXIT.held;
@@ -87,7 +87,7 @@ async function prepare(port: ServicePort, { settings }: ServiceOptions): Promise
 }
 
 async function listen(service: Service, options: ServiceOptions): Promise<WebServer> {
-  const { port, payloads, errands } = service;
+  const { port, payloads, tasks } = service;
   const { place, proxy, publicUrl, rate, etcdTls } = options;
   const server = await listenAt(place, {
     proxy,
@@ -95,7 +95,7 @@ async function listen(service: Service, options: ServiceOptions): Promise<WebSer
     tokens: tokensOf(options.data),
     source: sourceOf(service),
     before: hostRoutes(port, { proxy, publicUrl, rate, etcdTls, onError: reportError }),
-    open: Router().use(monitoring(port, errands), payloads.routes()),
+    open: Router().use(monitoring(port, tasks), payloads.routes()),
     api: adminApi(port),
   });
   if (place.tls !== undefined) process.on("SIGHUP", () => renewCertificate(server, place));
@@ -130,12 +130,12 @@ function greet(
 }
 
 /** Starts what runs beside the requests. Returns the function that stops it. */
-function startErrands(service: Service, options: ServiceOptions, url: string): () => void {
-  const { port, errands } = service;
+function startTasks(service: Service, options: ServiceOptions, url: string): () => void {
+  const { port, tasks } = service;
   const { webhook, upstream } = options;
   if (webhook !== undefined)
-    errands.webhook = notifyWebhook(port, { url: webhook, pageUrl: `${url}/` });
-  if (upstream !== undefined) errands.upstream = followUpstream(port, upstream);
+    tasks.webhook = notifyWebhook(port, { url: webhook, pageUrl: `${url}/` });
+  if (upstream !== undefined) tasks.upstream = followUpstream(port, upstream);
   const subscription = keepBands(service);
   subscription.add(
     port.facts.subscribe((fact) => {
@@ -155,6 +155,6 @@ function startErrands(service: Service, options: ServiceOptions, url: string): (
   return () => {
     clearInterval(timer);
     subscription.unsubscribe();
-    for (const errand of Object.values(errands)) errand.close();
+    for (const task of Object.values(tasks)) task.close();
   };
 }

@@ -15,16 +15,16 @@ export interface Service {
   readonly forecaster: ServiceForecaster;
   readonly payloads: PayloadFolder;
   /** The webhook and the upstream, as far as they run. */
-  readonly errands: Record<string, { readonly problem: string | null; close(): void }>;
+  readonly tasks: Record<string, { readonly problem: string | null; close(): void }>;
 }
 
 /** Returns what is wrong besides the log, in sentences. */
-export function troublesOf({ port, errands }: Service): string[] {
+export function troublesOf({ port, tasks }: Service): string[] {
   const { hostsMax } = port.state.settings;
   const full = `The limit of ${hostsMax} hosts is reached, so new ones get no update. Raise --max-hosts.`;
   return [
     ...(isFull(port.state) ? [full] : []),
-    ...Object.values(errands).flatMap(({ problem }) => problem ?? []),
+    ...Object.values(tasks).flatMap(({ problem }) => problem ?? []),
   ];
 }
 

@@ -16,6 +16,6 @@ export type { KnownHost } from "./layout.js";
 export { durationsOfLog, hostsIn } from "./recorded.js";
 export type { Rehearsal } from "./rehearsal.js";
 export type { CaseName } from "./rehearsal-run.js";
-export { rehearse } from "./rehearse.js";
+export { type RehearsalOptions, rehearse } from "./rehearse.js";
 export { type ScenarioFromOptions, scenarioFrom } from "./scenario-from.js";
 export { scenarioFromCluster } from "./scenario-from-cluster.js";

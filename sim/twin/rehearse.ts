@@ -18,6 +18,8 @@ export interface RehearsalOptions {
   /** Real time after which no run goes on; Infinity for no limit. Default: 5,000. */
   readonly budgetMs?: number | undefined;
   readonly durations?: KnownDurations | undefined;
+  /** Called often, with the share of the time or of the runs that is used up, and the number of finished runs. */
+  readonly onProgress?: (share: number, runs: number) => void;
 }
 
 /** The share of the time that the first run of the whole rollout may take. */
@@ -42,7 +44,7 @@ export function rehearse(
   // The model lacks some reasons to refuse, such as agents, so the controller sees the real hosts first.
   const { ended } = preview(looks, { ...config, rehearsed: [] });
   const refusal = ended?.outcome === "refused" ? ended : null;
-  const { seeds = 200, budgetMs = 5_000 } = options;
+  const { seeds = 200, budgetMs = 5_000, onProgress } = options;
   const part = sampleOf(looks, config, budgetMs);
   const sample = part && { hosts: part.looks.length, of: looks.length, waiting: part.waiting };
   const data = { version: config.version, durations, hasEtcd, leaders, refusal, sample };
@@ -53,7 +55,7 @@ export function rehearse(
     const results =
       rehearsalModel === null
         ? []
-        : runAll(rehearsalModel, casesOf(config, hasEtcd), seeds, budgetMs);
+        : runAll(rehearsalModel, casesOf(config, hasEtcd), seeds, budgetMs, onProgress);
     const cases = [...results].map(([name, runs]) => summarize(name, runs, leaders));
     return withLines({ ...data, cases, problem: "" });
   } catch (error) {
@@ -78,12 +80,21 @@ function runAll(
   bad: readonly CaseName[],
   seeds: number,
   budgetMs: number,
+  onProgress: RehearsalOptions["onProgress"],
 ): Map<CaseName, RunResult[]> {
   const begin = performance.now();
-  const isOver = (share = 1) => performance.now() - begin >= budgetMs * share;
+  // `trials` yields about two runs for each seed.
+  const planned = 2 * seeds + 3 * bad.length;
+  let runs = 0;
+  const isOver = (share = 1): boolean => {
+    const spentMs = performance.now() - begin;
+    onProgress?.(Math.max(spentMs / budgetMs, runs / planned), runs);
+    return spentMs >= budgetMs * share;
+  };
   const first = rehearsalModel.run({ name: "good", seed: 1, pace: "random" }, () =>
     isOver(FIRST_SHARE),
   );
+  runs++;
   const results = new Map<CaseName, RunResult[]>([["good", [first]]]);
   // Nothing can go wrong in a rollout that changes no host.
   if (first.begun.length === 0 && !first.isCutShort) return results;
@@ -101,6 +112,7 @@ function runAll(
       trial.name === ANOTHER ? { ...trial, failure } : trial,
       isOver,
     );
+    runs++;
     if (!result.isCutShort) results.get(trial.name)?.push(result);
   }
   return results;

@@ -1,22 +1,27 @@
-import { LiveWorld, Recorder, realClock } from "../../../adapters/live/index.js";
-import type { DrivenHost, DrivenNodes, Image } from "../../../adapters/rollout/index.js";
-import { HostRecorder } from "../../../adapters/status/index.js";
-import { MINUTE } from "../../../core/kernel/index.js";
+import { filter, interval, lastValueFrom, Subject, tap } from "rxjs";
+import { Recorder, realClock } from "../../../adapters/live/index.js";
 import {
-  type HostEffect,
-  type NodeEffect,
+  type DrivenHost,
+  type DrivenNodes,
+  type Image,
+  ROLLOUT_PROGRAM,
+  runRollout,
+} from "../../../adapters/rollout/index.js";
+import {
   type RolloutConfig,
-  type RolloutEnded,
-  type RolloutFact,
+  type RolloutStimulus,
   rolloutDriver,
 } from "../../../core/rollout/index.js";
 import { openRecording, type Recording } from "../../flags/recording.js";
 import { Interruption } from "../../terminal/interruption.js";
+import { liveScreen } from "../../terminal/live-screen.js";
 import { imageName } from "./image.js";
 import type { RolloutPage } from "./page.js";
+import { HostTable } from "./screen.js";
 import { exitCodeOf, printEnd, printFact } from "./text.js";
 
-const PROGRAM = "orrery rollout";
+/** The table counts down in seconds. */
+const REDRAW_MS = 1_000;
 
 export function openRolloutLog(
   path: string,
@@ -24,7 +29,7 @@ export function openRolloutLog(
   image: Image | null,
 ): Recording {
   const origin = {
-    program: PROGRAM,
+    program: ROLLOUT_PROGRAM,
     started: new Date().toISOString(),
     hosts,
     image: imageName(image),
@@ -43,55 +48,55 @@ export async function apply(
   page: RolloutPage | null = null,
 ): Promise<number> {
   const recorder = new Recorder(recording.sink, recording.seq, recording.at);
-  const byName = new Map(hosts.map((host) => [host.name, host]));
-  const interruption = new Interruption();
-  const ended = await new Promise<RolloutEnded>((resolve, reject) => {
-    let failure: unknown = null;
-    const fail = (error: unknown): void => {
-      failure = error;
-      world.stop();
-      reject(error);
-    };
-    const world = new LiveWorld(recorder, realClock(recording.at), fail);
-    const perform = (effect: HostEffect | NodeEffect, cause: number): void => {
-      const began = world.clock.now();
-      const replied =
-        effect.kind === "node" ? nodes?.perform(effect) : byName.get(effect.host)?.perform(effect);
-      replied
-        ?.then((reply) => {
-          if (reply?.kind === "looked") watcher.saw(reply.reading, began);
-          if (reply !== null) driver.deliver(reply, cause);
-        })
-        .catch(fail);
-    };
-    const heard = (fact: RolloutFact): void => {
-      if (fact.kind !== "rollout.ended") printFact(fact, json);
-      else {
-        world.stop();
-        resolve(fact);
-      }
-    };
-    world.started(PROGRAM, new Date());
-    // The facts about hosts are those of `orrery observe`, so that the same readers understand them.
-    const watcher = new HostRecorder(world, config.hosts, { gapFrom: 5 * MINUTE });
-    const epoch = Date.now() * 1_000 - recording.at;
-    const machine = page?.machine ?? rolloutDriver;
-    const driver = world.run("", machine, { ...config, epoch }, perform, heard);
-    driver.deliver({ kind: "start" }, null);
-    page?.attach({
-      now: () => world.clock.now(),
-      deliver(stimulus) {
-        driver.deliver(stimulus, null);
-        if (failure !== null) throw failure;
-      },
-    });
-    interruption.signal.addEventListener("abort", () => {
-      console.error(
-        "Stopping: hosts that have rebooted are finished first. Another ^C ends at once.",
-      );
-      driver.deliver({ kind: "stop" }, null);
-    });
+  const clock = realClock(recording.at);
+  // Lines that come back through a pipe, as with tee, would land inside the table.
+  const table = !json && process.stdout.isTTY ? new HostTable(config, page?.shown) : null;
+  const screen = liveScreen({ enabled: table !== null });
+  const redraw = (): void => {
+    if (table !== null) screen.show(() => table.view(clock.now()));
+  };
+  const requests = new Subject<RolloutStimulus>();
+  let failure: unknown = null;
+  page?.attach({
+    now: () => clock.now(),
+    deliver(stimulus) {
+      requests.next(stimulus);
+      if (failure !== null) throw failure;
+    },
   });
+  const interruption = new Interruption();
+  interruption.signal.addEventListener("abort", () => {
+    const notice =
+      "Stopping: hosts that have rebooted are finished first. Another ^C ends at once.";
+    screen.above(() => console.error(notice));
+    requests.next({ kind: "stop" });
+  });
+  const facts = runRollout({
+    hosts,
+    nodes,
+    machine: (table ?? page?.shown)?.machine ?? rolloutDriver,
+    config: { ...config, epoch: Date.now() * 1_000 - recording.at },
+    recorder,
+    clock,
+    requests,
+  });
+  const redraws = interval(REDRAW_MS).subscribe(redraw);
+  redraws.add(() => screen.close());
+  const ended = await lastValueFrom(
+    facts.pipe(
+      tap({
+        next(fact) {
+          if (fact.kind !== "rollout.ended") screen.above(() => printFact(fact, json));
+          redraw();
+        },
+        error(error) {
+          failure = error;
+        },
+        finalize: () => redraws.unsubscribe(),
+      }),
+      filter((fact) => fact.kind === "rollout.ended"),
+    ),
+  );
   recorder.end();
   printEnd(ended, path, json);
   interruption.finish(false);

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { DashboardSource } from "../../../adapters/web/index.js";
 import { DrivenRollout } from "../../../core/dashboard/index.js";
 import type { Micros } from "../../../core/kernel/index.js";
-import type { RolloutConfig, RolloutStimulus, rolloutDriver } from "../../../core/rollout/index.js";
+import type { RolloutConfig, RolloutStimulus } from "../../../core/rollout/index.js";
 import type { ChangeResult, Refusal } from "../../../core/update-server/index.js";
 import { bandOf, type Rehearsal } from "../../../sim/twin/index.js";
 import { openDashboard, type WebFlags } from "../../flags/web.js";
@@ -21,8 +21,8 @@ interface Driver {
 /** The web interface of `--apply`. */
 export interface RolloutPage {
   readonly link: string;
-  /** The controller, watched by the page. */
-  readonly machine: typeof rolloutDriver;
+  /** Its `machine` is the controller, watched by the page. */
+  readonly shown: DrivenRollout;
   attach(driver: Driver): void;
   /** Lets an open page see the end. After a halt in a terminal, it waits for ^C. */
   linger(): Promise<void>;
@@ -78,7 +78,7 @@ export async function openPage(
   };
   return {
     ...(await openDashboard(source, flags)),
-    machine: shown.machine,
+    shown,
     attach(running) {
       driver = running;
     },

@@ -9,7 +9,6 @@ import {
   type RolloutConfig,
 } from "../../../core/rollout/index.js";
 import { parseDriverPolicy, readText } from "../../../sim/scenario/index.js";
-import { rehearse } from "../../../sim/twin/index.js";
 import {
   HOSTS_OPTION,
   type Hosts,
@@ -29,6 +28,7 @@ import { readDurations } from "./durations.js";
 import { checkImage, readImage } from "./image.js";
 import { openPage, type RolloutPage } from "./page.js";
 import { readSaved, saveRehearsal } from "./saved.js";
+import { rehearseLive } from "./screen.js";
 import { exitCodeOf, printEnd, printRehearsal, printSteps } from "./text.js";
 
 interface RolloutFlags extends HostsFlags, WebFlags {
@@ -174,7 +174,8 @@ async function rollout(flags: RolloutFlags): Promise<number> {
       steps.hosts.every(({ standing }) => standing !== "updating");
     const isDue = recording === null || (isAtRest && flags.rehearsed === undefined);
     const isWanted = isDue || (isAtRest && flags.web);
-    const rehearsal = isWanted && steps.ended === null ? rehearse(looks, config, rehearsing) : null;
+    const rehearsal =
+      isWanted && steps.ended === null ? await rehearseLive(looks, config, rehearsing, json) : null;
     if (rehearsal !== null) printRehearsal(rehearsal, json);
     const due = drains === null || steps.ended !== null ? null : drainsDue(drains, steps);
     if (due !== null) printDrains(due, drain, json);

@@ -116,13 +116,13 @@ const ORDER: Record<string, readonly string[]> = {
     "campaign twin",
   ],
   adapters: [
-    "terminal",
+    "terminal input",
     "ssh logfile logs live lab queue web rebuild",
     "etcd inventory systemd",
     "observe serve drive status",
     "discovery fleet rollout update-service programs",
     "served",
-    "served-web cluster",
+    "served-web fleetctl cluster",
     "exec",
   ],
   viz: [

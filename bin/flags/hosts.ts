@@ -1,5 +1,6 @@
 import { existsSync } from "node:fs";
 import type { Command } from "commander";
+import { readInput } from "../../adapters/input/index.js";
 import {
   type HostList,
   inventoryBytesMax,
@@ -7,7 +8,6 @@ import {
   readHostList,
 } from "../../adapters/inventory/index.js";
 import { OpenSshShell } from "../../adapters/ssh/index.js";
-import { readInput } from "../input/input-file.js";
 import { keepInput } from "../output/index.js";
 import { diagnosticText } from "../terminal/diagnostic.js";
 import { FlagError, refuse } from "./live.js";

@@ -1,8 +1,8 @@
 import { type Command, Option } from "commander";
 import type { Credentials, TlsFiles } from "../../adapters/etcd/index.js";
+import { FileTooLarge, readInput } from "../../adapters/input/index.js";
 import type { Diagnostic, Micros } from "../../core/kernel/index.js";
 import { readDuration } from "../../sim/scenario/index.js";
-import { FileTooLarge, readInput } from "../input/input-file.js";
 import { diagnosticText } from "../terminal/diagnostic.js";
 
 /** An invalid option or file of the user. {@link guarded} prints its message and ends the command with 2. */

@@ -1,9 +1,7 @@
 import { type Command, Option } from "commander";
 import type { TlsFiles } from "../../../adapters/etcd/index.js";
-import type { FleetClient } from "../../../adapters/fleet/index.js";
 import { FLEET_DEFAULTS } from "../../../core/fleet/index.js";
 import { readTls, refuse } from "../../flags/live.js";
-import type { Voice } from "./wait.js";
 
 /** Flags to select the fleet and the connection, shared by `orrery fleet` and its commands. */
 export interface FleetFlags {
@@ -30,13 +28,6 @@ export interface FleetFlags {
   readonly json?: true;
   readonly compat?: true;
   readonly debug?: true;
-}
-
-/** The connection, output and flags of a command. */
-export interface FleetContext {
-  readonly client: FleetClient;
-  readonly voice: Voice;
-  readonly flags: FleetFlags;
 }
 
 /** The flags by group. They have no defaults here, because a flag may be set before the command. */

@@ -10,6 +10,28 @@ import {
   readFleetEndpoint,
   Unreachable,
 } from "../../../adapters/fleet/index.js";
+import { explanationText, pictureThroughApi } from "../../../adapters/fleetctl/explain.js";
+import type { FleetContext } from "../../../adapters/fleetctl/index.js";
+import { journal } from "../../../adapters/fleetctl/journal.js";
+import { listMachines, listUnitFiles, listUnits } from "../../../adapters/fleetctl/list.js";
+import { cat } from "../../../adapters/fleetctl/look.js";
+import { ssh, status } from "../../../adapters/fleetctl/remote.js";
+import { simulatedTransport } from "../../../adapters/fleetctl/simulated.js";
+import {
+  MACHINE_COLUMNS,
+  tabbed,
+  UNIT_COLUMNS,
+  UNIT_FILE_COLUMNS,
+} from "../../../adapters/fleetctl/table.js";
+import {
+  destroy,
+  start,
+  stop,
+  submit,
+  type UnitCommand,
+  unload,
+} from "../../../adapters/fleetctl/units.js";
+import type { Patience } from "../../../adapters/fleetctl/wait.js";
 import { reservePorts } from "../../../adapters/serve/index.js";
 import { ServedCluster, withoutEnd } from "../../../adapters/served/cluster.js";
 import { INVARIANTS } from "../../../core/cluster/index.js";
@@ -23,17 +45,8 @@ import {
 import type { LogRecord } from "../../../core/kernel/index.js";
 import { loadScenario, NO_FAULTS } from "../../../sim/index.js";
 import { servedAgain } from "../../testing/again.js";
-import { explanationText, pictureThroughApi } from "./explain.js";
-import type { FleetContext } from "./flags.js";
-import { journal } from "./journal.js";
-import { listMachines, listUnitFiles, listUnits } from "./list.js";
-import { cat } from "./look.js";
+import { contextOf } from "./context.js";
 import { openFleet } from "./open.js";
-import { ssh, status } from "./remote.js";
-import { simulatedTransport } from "./simulated.js";
-import { MACHINE_COLUMNS, tabbed, UNIT_COLUMNS, UNIT_FILE_COLUMNS } from "./table.js";
-import { destroy, start, stop, submit, type UnitCommand, unload } from "./units.js";
-import type { Patience } from "./wait.js";
 
 const path = fileURLToPath(new URL("../../../scenarios/serve-fleet.yaml", import.meta.url));
 const loaded = loadScenario(path, { invariants: Object.keys(INVARIANTS) });
@@ -234,7 +247,7 @@ describe("a fleet that is served", () => {
 
     const seen = async (run: (context: FleetContext) => Promise<number>): Promise<string> => {
       const voice = new Heard();
-      expect(await run({ client: client(1), voice, flags: {} })).toBe(0);
+      expect(await run(contextOf(client(1), voice, {}))).toBe(0);
       return voice.lines.join("\n");
     };
     const flags = { legend: true };
@@ -356,7 +369,7 @@ describe("a fleet in a run of its own", () => {
     expect(await start(told(client, heard, unitFile("here.service")))).toBe(0);
     expect(heard.lines.at(-1)).toMatch(/^Unit here.service launched on /);
     const shown = new Heard();
-    expect(await cat({ client, voice: shown, flags: { json: true } }, ["here"])).toBe(0);
+    expect(await cat(contextOf(client, shown, { json: true }), ["here"])).toBe(0);
     expect(shown.lines[0]).toContain("ExecStart=/opt/bin/hello");
   });
 
@@ -365,21 +378,21 @@ describe("a fleet in a run of its own", () => {
     expect(await start(told(client, new Heard(), unitFile("said.service")))).toBe(0);
     const shown = new Heard();
     const flags = { lines: 10, output: "short", sshPort: 22 };
-    expect(await journal({ client, voice: shown, flags: {} }, "said", flags)).toBe(0);
+    expect(await journal(contextOf(client, shown, {}), "said", flags)).toBe(0);
     expect(shown.lines).toEqual([
       expect.stringMatching(/^Mar 01 00:0\d:\d\d \S+ systemd\[1\]: Started said.service.$/),
     ]);
     expect(await stop(told(client, new Heard(), "said"))).toBe(0);
     const followed = new Heard();
     const follow = { ...flags, lines: 1, output: "cat", follow: true } as const;
-    expect(await journal({ client, voice: followed, flags: {} }, "said", follow)).toBe(0);
+    expect(await journal(contextOf(client, followed, {}), "said", follow)).toBe(0);
     // fleet says that a unit is stopped once systemd is asked to, so the end is heard as it comes.
     expect(followed.lines.slice(-2)).toEqual([
       "said.service: Deactivated successfully.",
       "Stopped said.service.",
     ]);
     const refused = new Heard();
-    expect(await ssh({ client, voice: refused, flags: {} }, ["said"], { sshPort: 22 })).toBe(1);
+    expect(await ssh(contextOf(client, refused, {}), ["said"], { sshPort: 22 })).toBe(1);
     expect(refused.warnings[0]).toContain("is simulated");
   });
 

@@ -1,27 +1,41 @@
 import { Command, Option } from "commander";
 import { FleetApiError, FleetClient, Unreachable } from "../../../adapters/fleet/index.js";
-import { printableJson, printableLines } from "../../../adapters/terminal/index.js";
-import { guarded } from "../../flags/live.js";
-import { wholeNumber } from "../../flags/scenario.js";
-import { fdForward } from "./fd-forward.js";
-import { type FleetContext, type FleetFlags, withFleetFlags } from "./flags.js";
-import { type JournalFlags, journal } from "./journal.js";
+import type { FleetContext, SshPortFlag, Voice } from "../../../adapters/fleetctl/index.js";
 import {
+  cat,
+  destroy,
+  explain,
+  type JournalFlags,
+  journal,
   type ListFlags,
   listMachines,
   listUnitFiles,
   listUnits,
+  load,
   MACHINE_FIELDS,
+  patience,
+  restart,
+  restartGlobal,
+  type SshFlags,
+  ssh,
+  start,
+  status,
+  stop,
+  submit,
   UNIT_FIELDS,
   UNIT_FILE_FIELDS,
-} from "./list.js";
-import { cat, explain } from "./look.js";
-import type { SshPortFlag } from "./machine.js";
+  type UnitCommand,
+  unload,
+} from "../../../adapters/fleetctl/index.js";
+import { printableJson, printableLines } from "../../../adapters/terminal/index.js";
+import { guarded } from "../../flags/live.js";
+import { wholeNumber } from "../../flags/scenario.js";
+import { commandLine } from "../../terminal/invocation.js";
+import { contextOf } from "./context.js";
+import { fdForward } from "./fd-forward.js";
+import { type FleetFlags, withFleetFlags } from "./flags.js";
 import { openFleet } from "./open.js";
-import { restartGlobal, type SshFlags, ssh, status } from "./remote.js";
 import { TunnelFailed } from "./ssh.js";
-import { destroy, load, restart, start, stop, submit, type UnitCommand, unload } from "./units.js";
-import { patience, type Voice } from "./wait.js";
 
 /** The version of fleetctl that the commands follow. */
 const VERSION_TEXT = "fleetctl version 1.0.0";
@@ -69,11 +83,15 @@ Examples:
     }
     one.action((units: string[], _: UnitFlags, self: Command) => {
       requireUnits(self, units);
-      return answer(self, ({ client, voice, flags }: FleetContext) => {
+      return answer(self, (context) => {
+        const {
+          client,
+          voice,
+          options: { compat, json },
+        } = context;
         const all: UnitFlags = self.opts();
         if (all.sign === true) return Promise.resolve(signed(voice));
         const { replace = false } = all;
-        const compat = flags.compat === true;
         const told = (to: Voice) =>
           run({
             client,
@@ -82,9 +100,10 @@ Examples:
             patient: patience(all),
             replace,
             compat,
-            restartGlobal: restartGlobal.bind(null, { client, voice: to, flags }),
+            restartGlobal: restartGlobal.bind(null, { ...context, voice: to }),
+            explainLine: (unit) => commandLine("fleet", "explain", unit),
           });
-        return flags.json === true ? asJson(voice, told) : told(voice);
+        return json ? asJson(voice, told) : told(voice);
       });
     });
   }
@@ -293,7 +312,7 @@ function answer(command: Command, run: (context: FleetContext) => Promise<number
     try {
       const transport = await openFleet(flags, VOICE.err);
       try {
-        const exit = await run({ client: new FleetClient(transport), voice, flags });
+        const exit = await run(contextOf(new FleetClient(transport), voice, flags));
         voice.end(exit);
         return exit;
       } finally {

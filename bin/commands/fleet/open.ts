@@ -7,13 +7,13 @@ import {
   readFleetEndpoint,
   Unreachable,
 } from "../../../adapters/fleet/index.js";
+import { simulatedTransport } from "../../../adapters/fleetctl/index.js";
 import { type SshConnection, SshError } from "../../../adapters/ssh/index.js";
 import { MILLISECOND } from "../../../core/kernel/index.js";
 import { readCountFlag, readDurationFlag, readEndpoints, refuse } from "../../flags/live.js";
 import { refusePrograms } from "../../flags/program.js";
 import { choosePlan, openScenario } from "../../flags/scenario.js";
 import { type FleetFlags, given, keyPrefix, readFleetTls, readSeconds } from "./flags.js";
-import { simulatedTransport } from "./simulated.js";
 import { openTunnel } from "./ssh.js";
 
 /** fleetctl's default. */

@@ -7,11 +7,13 @@ import { PassThrough } from "node:stream";
 import ssh2, { type AuthContext, type Connection, type ServerChannel } from "ssh2";
 import { afterAll, beforeAll, beforeEach, describe, expect, test, vi } from "vitest";
 import { FleetClient, Unreachable } from "../../../adapters/fleet/index.js";
+import type { FleetContext } from "../../../adapters/fleetctl/index.js";
+import { journal } from "../../../adapters/fleetctl/journal.js";
+import { ssh, status } from "../../../adapters/fleetctl/remote.js";
 import type { ApiMachine } from "../../../core/fleet/index.js";
-import type { FleetContext, FleetFlags } from "./flags.js";
-import { journal } from "./journal.js";
+import { contextOf } from "./context.js";
+import type { FleetFlags } from "./flags.js";
 import { openFleet } from "./open.js";
-import { ssh, status } from "./remote.js";
 import { runOnMachine } from "./ssh.js";
 
 const folder = mkdtempSync(join(tmpdir(), "orrery-fleet-ssh-"));
@@ -176,7 +178,7 @@ describe("machines that are reached by SSH", () => {
       err: (line: string) => void err?.push(line),
     };
     try {
-      const exit = await command({ client: new FleetClient(transport), voice, flags });
+      const exit = await command(contextOf(new FleetClient(transport), voice, flags));
       return { exit, out: out ?? [], err: err ?? [] };
     } finally {
       transport.close();

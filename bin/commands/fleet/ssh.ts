@@ -1,10 +1,10 @@
-import { spawn } from "node:child_process";
 import { createHash } from "node:crypto";
 import { appendFileSync, existsSync, mkdirSync, readFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { dirname, join } from "node:path";
 import { createInterface } from "node:readline/promises";
 import { Unreachable } from "../../../adapters/fleet/index.js";
+import type { MachineRun } from "../../../adapters/fleetctl/index.js";
 import {
   SshConnection,
   SshError,
@@ -45,13 +45,6 @@ export async function openTunnel(flags: FleetFlags): Promise<SshConnection | nul
   }
 }
 
-/** Options for a command on a machine. */
-export interface MachineRun {
-  readonly port: number;
-  readonly forwardAgent?: boolean;
-  readonly terminal: SshTerminal;
-}
-
 /**
  * Runs a command or a shell on a machine over SSH, through the tunnel if there is one. Returns the
  * exit status. @throws SshError
@@ -77,24 +70,6 @@ export async function runOnMachine(
   } finally {
     tunnel?.close();
   }
-}
-
-/** Runs a program on this machine. fleetctl does so if the requested machine is the local one. */
-export function runHere(words: readonly string[], terminal: SshTerminal): Promise<number> {
-  const [program = "", ...args] = words;
-  return new Promise((resolve, reject) => {
-    const child = spawn(program, args, { stdio: ["ignore", "pipe", "pipe"] });
-    child.stdout.pipe(terminal.output, { end: false });
-    child.stderr.pipe(terminal.errors, { end: false });
-    child.on("error", (error) => reject(new SshError(error.message)));
-    child.on("close", (code) => resolve(code ?? 255));
-  });
-}
-
-/** Whether the ID is that of the local machine. */
-export function isThisMachine(id: string): boolean {
-  const path = "/etc/machine-id";
-  return existsSync(path) && readFileSync(path, "utf8").trim() === id;
 }
 
 /** Runs a function with the terminal of this process, in raw mode if it is a TTY. */

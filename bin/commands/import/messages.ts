@@ -1,8 +1,8 @@
+import { FileTooLarge, readInput } from "../../../adapters/input/index.js";
 import type { Message, Program } from "../../../adapters/logs/index.js";
 import { FACT_KINDS, type Fields, fieldsOf, listOf, textOf } from "../../../core/view/index.js";
 import { decodeText, nearest, type Path, SourceDocument } from "../../../sim/scenario/index.js";
 import { accept, refuse } from "../../flags/scenario.js";
-import { FileTooLarge, readInput } from "../../input/input-file.js";
 
 /** Reads the tables of `--messages`, which docs/real-logs.md describes. Ends the program if one is not valid. */
 export function readTables(paths: readonly string[]): Program[] {

@@ -1,6 +1,14 @@
 import { closeSync, openSync, readdirSync, statSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import {
+  FileTooLarge,
+  isWhole,
+  readInput,
+  readParts,
+  readRest,
+  readStart,
+} from "../../../adapters/input/index.js";
+import {
   dumpOf,
   type InventoryFile,
   type InventoryFormat,
@@ -13,14 +21,6 @@ import type { Doubt } from "../../../core/capacity/index.js";
 import type { Diagnostic } from "../../../core/kernel/index.js";
 import { unreadable } from "../../../sim/scenario/index.js";
 import { refuse } from "../../flags/scenario.js";
-import {
-  FileTooLarge,
-  isWhole,
-  readInput,
-  readParts,
-  readRest,
-  readStart,
-} from "../../input/input-file.js";
 import { keepInput } from "../../output/index.js";
 
 export const nameOf = (path: string): string => (path === "-" ? "standard input" : path);

@@ -1,5 +1,6 @@
 import { basename } from "node:path";
 import { Command, InvalidArgumentError } from "commander";
+import { readInput } from "../../../adapters/input/index.js";
 import { startOfFile } from "../../../adapters/logfile/index.js";
 import type { Diagnostic, Micros } from "../../../core/kernel/index.js";
 import { parseTime } from "../../../core/view/index.js";
@@ -18,7 +19,6 @@ import {
 } from "../../../sim/twin/index.js";
 import { accept, refuse } from "../../flags/scenario.js";
 import { fileKind } from "../../input/file-kind.js";
-import { readInput } from "../../input/input-file.js";
 import { checkLog, openLogFile } from "../../input/open-log.js";
 import { declareOutputs, isStream, keepInput, saveOutput, statusOf } from "../../output/index.js";
 import { commandLine } from "../../terminal/invocation.js";

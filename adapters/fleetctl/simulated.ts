@@ -1,17 +1,12 @@
-import { type FleetTransport, Unreachable } from "../../../adapters/fleet/index.js";
-import {
-  answerExtension,
-  clockOf,
-  isServing,
-  UnitJournal,
-} from "../../../adapters/served/index.js";
-import type { ClientReply, EtcdReply } from "../../../core/etcd/index.js";
-import type { FleetHttpResponse } from "../../../core/fleet/index.js";
-import type { Packet } from "../../../core/host/index.js";
-import { MILLISECOND, MINUTE, type Micros, SECOND } from "../../../core/kernel/index.js";
-import { formatTime } from "../../../core/view/index.js";
-import type { FaultPlan, Scenario } from "../../../sim/scenario/index.js";
-import { Simulation } from "../../../sim/simulation/index.js";
+import type { ClientReply, EtcdReply } from "../../core/etcd/index.js";
+import type { FleetHttpResponse } from "../../core/fleet/index.js";
+import type { Packet } from "../../core/host/index.js";
+import { MILLISECOND, MINUTE, type Micros, SECOND } from "../../core/kernel/index.js";
+import { formatTime } from "../../core/view/index.js";
+import type { FaultPlan, Scenario } from "../../sim/scenario/index.js";
+import { Simulation } from "../../sim/simulation/index.js";
+import { type FleetTransport, Unreachable } from "../fleet/index.js";
+import { answerExtension, clockOf, isServing, UnitJournal } from "../served/index.js";
 
 /** The run whose fleet is used. */
 export interface SimulatedFleetOptions {

@@ -1,6 +1,6 @@
-import { type UnitMessage, Unreachable } from "../../../adapters/fleet/index.js";
-import type { ApiUnit } from "../../../core/fleet/index.js";
-import type { FleetContext } from "./flags.js";
+import type { ApiUnit } from "../../core/fleet/index.js";
+import { type UnitMessage, Unreachable } from "../fleet/index.js";
+import type { FleetContext } from "./context.js";
 import { captured, machinesOf, runCommand, type SshPortFlag } from "./machine.js";
 import { isGlobalFile, unitName } from "./names.js";
 
@@ -18,7 +18,7 @@ export async function journal(
   argument: string,
   journalFlags: JournalFlags,
 ): Promise<number> {
-  const { client, voice, flags } = context;
+  const { client, voice, options } = context;
   const { lines, follow, sudo, output, sshPort } = journalFlags;
   const name = unitName(argument);
   const unit = await client.unit(name);
@@ -49,10 +49,10 @@ export async function journal(
     "-n",
     String(lines),
     "--output",
-    flags.json === true ? "json" : output,
+    options.json ? "json" : output,
     ...(follow === true ? ["-f"] : []),
   ];
-  if (flags.json !== true || follow === true) {
+  if (!options.json || follow === true) {
     return runCommand(context, machine, words, sshPort, output === "export");
   }
   const taken = await captured(context, machine, words, sshPort);
@@ -84,7 +84,7 @@ function clockText(at: number): string {
 const FOLLOW_MS = 500;
 
 async function simulatedJournal(
-  { client, voice, flags }: FleetContext,
+  { client, voice, options }: FleetContext,
   unit: ApiUnit,
   { lines, follow, output }: JournalFlags,
 ): Promise<number> {
@@ -95,7 +95,7 @@ async function simulatedJournal(
     return 1;
   }
   let entries = await client.messages(unit.machine, unit.name, lines);
-  if (flags.json === true && follow !== true) {
+  if (options.json && follow !== true) {
     voice.out(JSON.stringify(entries, null, 2));
     return 0;
   }
@@ -105,7 +105,7 @@ async function simulatedJournal(
     for (const entry of entries.filter((one) => one.cursor > cursor)) {
       if (boot !== 0 && entry.boot !== boot && output === "short") voice.out("-- Reboot --");
       ({ cursor, boot } = entry);
-      voice.out((flags.json === true ? json : format)(entry));
+      voice.out((options.json ? json : format)(entry));
     }
     if (follow !== true) break;
     try {

@@ -1,6 +1,5 @@
 import { existsSync } from "node:fs";
 import { posix } from "node:path";
-import type { FleetClient } from "../../../adapters/fleet/index.js";
 import {
   type ApiUnit,
   parseUnitBytes,
@@ -9,10 +8,12 @@ import {
   unknownRequirements,
   validateOptions,
   validateUnitName,
-} from "../../../core/fleet/index.js";
-import { readInput } from "../../input/input-file.js";
+} from "../../core/fleet/index.js";
+import type { FleetClient } from "../fleet/index.js";
+import { readInput } from "../input/index.js";
+import type { Voice } from "./context.js";
 import { unitName, withType } from "./names.js";
-import { type Voice, waitForState } from "./wait.js";
+import { waitForState } from "./wait.js";
 
 /** A command failed. The message uses fleetctl's wording. */
 export class CommandFailure extends Error {}

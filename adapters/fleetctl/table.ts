@@ -1,5 +1,5 @@
-import type { ApiMachine, ApiUnit, RegisteredState } from "../../../core/fleet/index.js";
-import { printable } from "../../../core/view/index.js";
+import type { ApiMachine, ApiUnit, RegisteredState } from "../../core/fleet/index.js";
+import { printable } from "../../core/view/index.js";
 import { isGlobalFile } from "./names.js";
 
 /** Machines by ID, for columns that show a machine. */

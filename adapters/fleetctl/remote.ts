@@ -1,10 +1,9 @@
-import type { FleetClient, HostUnitStatus } from "../../../adapters/fleet/index.js";
-import { SshError, type SshTerminal } from "../../../adapters/ssh/index.js";
-import type { ApiMachine, ApiUnit } from "../../../core/fleet/index.js";
-import type { FleetContext } from "./flags.js";
+import type { ApiMachine, ApiUnit } from "../../core/fleet/index.js";
+import type { FleetClient, HostUnitStatus } from "../fleet/index.js";
+import { SshError, type SshTerminal } from "../ssh/index.js";
+import type { FleetContext } from "./context.js";
 import { capture, captured, machinesOf, runCommand, type SshPortFlag } from "./machine.js";
 import { isGlobalFile, unitName } from "./names.js";
-import { inTerminal, runOnMachine } from "./ssh.js";
 
 /** Flags of `ssh`, which are those of fleetctl. */
 export interface SshFlags extends SshPortFlag {
@@ -19,7 +18,7 @@ export async function status(
   units: readonly string[],
   { sshPort }: SshPortFlag,
 ): Promise<number> {
-  const { client, voice, flags } = context;
+  const { client, voice, options } = context;
   const simulated = await client.isSimulated();
   const seen: unknown[] = [];
   let exit = 0;
@@ -32,13 +31,13 @@ export async function status(
     }
     const global = isGlobalFile(unit.file);
     // fleetctl looks for the machine of a global unit and finds none.
-    if (global && flags.compat === true) continue;
+    if (global && options.compat) continue;
     if (!global && unit.currentState === "inactive") {
       voice.err(`Unit ${name} does not appear to be loaded.`);
       return 1;
     }
     for (const [nth, machine] of (await machinesOf(client, unit)).entries()) {
-      if (flags.json !== true && (index > 0 || nth > 0)) voice.out("");
+      if (!options.json && (index > 0 || nth > 0)) voice.out("");
       const { code, shown } = await (simulated
         ? simulatedStatus(context, machine, name)
         : realStatus(context, machine, name, sshPort));
@@ -48,7 +47,7 @@ export async function status(
     // Like fleetctl, stop after the first unit that isn't active.
     if (exit !== 0) break;
   }
-  if (flags.json === true) voice.out(JSON.stringify(seen, null, 2));
+  if (options.json) voice.out(JSON.stringify(seen, null, 2));
   return exit;
 }
 
@@ -59,13 +58,13 @@ interface Status {
 }
 
 async function simulatedStatus(
-  { client, voice, flags }: FleetContext,
+  { client, voice, options }: FleetContext,
   { id }: ApiMachine,
   name: string,
 ): Promise<Status> {
   const shown = await client.hostStatus(id, name);
   if (shown === null) voice.err(`Machine ${id} is down or has no unit ${name}.`);
-  else if (flags.json !== true) voice.out(statusText(id, shown));
+  else if (!options.json) voice.out(statusText(id, shown));
   return { code: exitOf(shown), shown };
 }
 
@@ -75,7 +74,7 @@ async function realStatus(
   name: string,
   sshPort: number,
 ): Promise<Status> {
-  if (context.flags.json !== true) {
+  if (!context.options.json) {
     const words = ["systemctl", "status", "-l", name];
     return { code: await runCommand(context, machine, words, sshPort), shown: null };
   }
@@ -149,7 +148,7 @@ export async function ssh(
   words: readonly string[],
   { machine: machineFlag, unit: unitFlag, forwardAgent, sshPort }: SshFlags,
 ): Promise<number> {
-  const { client, voice, flags } = context;
+  const { client, voice, options } = context;
   if (machineFlag !== undefined && unitFlag !== undefined) {
     voice.err("Both machine and unit flags provided, please specify only one.");
     return 1;
@@ -175,18 +174,18 @@ export async function ssh(
     return 1;
   }
   const command = (isNamed ? words : words.slice(1)).join(" ");
-  if (command === "" && flags.json === true) {
+  if (command === "" && options.json) {
     voice.err("--json needs a command. Add one after the machine.");
     return 1;
   }
   const run = (terminal: SshTerminal): Promise<number> =>
-    runOnMachine(flags, found, command === "" ? null : command, {
+    context.runOnMachine(found, command === "" ? null : command, {
       port: sshPort,
       forwardAgent: forwardAgent === true,
       terminal,
     });
   try {
-    if (flags.json !== true) return await inTerminal(run);
+    if (!options.json) return await context.terminal.attach(run);
     const { exit, output, errors } = await capture(run);
     voice.out(JSON.stringify({ machine: found.id, exit, output, errors }, null, 2));
     return exit;

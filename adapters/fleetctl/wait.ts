@@ -1,5 +1,6 @@
-import type { FleetClient } from "../../../adapters/fleet/index.js";
-import type { ApiMachine, ApiUnit, JobState } from "../../../core/fleet/index.js";
+import type { ApiMachine, ApiUnit, JobState } from "../../core/fleet/index.js";
+import type { FleetClient } from "../fleet/index.js";
+import type { Voice } from "./context.js";
 import { isGlobalFile } from "./names.js";
 import { machineFullLegend } from "./table.js";
 
@@ -8,12 +9,6 @@ const LOOK_MS = 250;
 
 /** Polls for each of fleetctl's attempts, which take two seconds. */
 const LOOKS = 8;
-
-/** Where a command prints its output and errors. */
-export interface Voice {
-  out(line: string): void;
-  err(line: string): void;
-}
 
 /** How long to wait: not at all, for a number of attempts of two seconds, or without a limit. */
 export type Patience = "none" | "forever" | number;

@@ -3,9 +3,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, expect, test } from "vitest";
-import { FleetClient } from "../../../adapters/fleet/index.js";
-import { SECOND } from "../../../core/kernel/index.js";
-import { loadScenario, NO_FAULTS } from "../../../sim/index.js";
+import { SECOND } from "../../core/kernel/index.js";
+import { loadScenario, NO_FAULTS } from "../../sim/index.js";
+import { FleetClient } from "../fleet/index.js";
 import { simulatedTransport } from "./simulated.js";
 import { destroy, start, stop, type UnitCommand } from "./units.js";
 
@@ -14,7 +14,7 @@ import { destroy, start, stop, type UnitCommand } from "./units.js";
  * command as it is does not.
  */
 const path = fileURLToPath(
-  new URL("../../../scenarios/fleet/functional/conflicts-one-way.yaml", import.meta.url),
+  new URL("../../scenarios/fleet/functional/conflicts-one-way.yaml", import.meta.url),
 );
 const loaded = loadScenario(path);
 if (!loaded.ok) throw new Error(JSON.stringify(loaded.diagnostics));

@@ -1,12 +1,13 @@
+import { spawn } from "node:child_process";
+import { existsSync, readFileSync } from "node:fs";
 import { PassThrough } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { FleetClient } from "../../../adapters/fleet/index.js";
-import { SshError, type SshTerminal } from "../../../adapters/ssh/index.js";
-import { printableStream } from "../../../adapters/terminal/index.js";
-import type { ApiMachine, ApiUnit } from "../../../core/fleet/index.js";
-import type { FleetContext } from "./flags.js";
+import type { ApiMachine, ApiUnit } from "../../core/fleet/index.js";
+import type { FleetClient } from "../fleet/index.js";
+import { SshError, type SshTerminal } from "../ssh/index.js";
+import { printableStream } from "../terminal/index.js";
+import type { FleetContext } from "./context.js";
 import { isGlobalFile } from "./names.js";
-import { inTerminal, isThisMachine, runHere, runOnMachine } from "./ssh.js";
 import { machinesById } from "./wait.js";
 
 /** The machine of a unit. For a global unit, all machines that have reported it. */
@@ -38,19 +39,19 @@ export async function runCommand(
   port: number,
   isBinary = false,
 ): Promise<number> {
-  const { stdout, stderr } = process;
+  const { stdout, stderr } = context.terminal;
   const output = isBinary && !stdout.isTTY ? stdout : printableStream(stdout);
   const errors = printableStream(stderr);
   const run = ({ input, size }: Pick<SshTerminal, "input" | "size">): Promise<number> =>
     runWith(context, machine, words, port, { input, output, errors, size });
   // Only sudo gets a terminal, to ask for a password. systemctl would start a pager in it.
   return words[0] === "sudo"
-    ? inTerminal(run)
+    ? context.terminal.attach(run)
     : run({ input: new PassThrough().end(), size: null });
 }
 
 async function runWith(
-  { flags, voice }: FleetContext,
+  { voice, runOnMachine }: FleetContext,
   machine: ApiMachine,
   words: readonly string[],
   port: number,
@@ -61,13 +62,31 @@ async function runWith(
     if (here) return await runHere(words, terminal);
     const [program = "", ...args] = words;
     const command = [program, ...args.map((word) => JSON.stringify(word))].join(" ");
-    return await runOnMachine(flags, machine, command, { port, terminal });
+    return await runOnMachine(machine, command, { port, terminal });
   } catch (error) {
     if (!(error instanceof SshError)) throw error;
     const where = here ? "Error running local command" : "Unable to SSH to remote host";
     voice.err(`${where}: ${error.message}`);
     return 255;
   }
+}
+
+/** Runs a program on this machine. fleetctl does so if the requested machine is the local one. */
+function runHere(words: readonly string[], terminal: SshTerminal): Promise<number> {
+  const [program = "", ...args] = words;
+  return new Promise((resolve, reject) => {
+    const child = spawn(program, args, { stdio: ["ignore", "pipe", "pipe"] });
+    child.stdout.pipe(terminal.output, { end: false });
+    child.stderr.pipe(terminal.errors, { end: false });
+    child.on("error", (error) => reject(new SshError(error.message)));
+    child.on("close", (code) => resolve(code ?? 255));
+  });
+}
+
+/** Whether the ID is that of the local machine. */
+function isThisMachine(id: string): boolean {
+  const path = "/etc/machine-id";
+  return existsSync(path) && readFileSync(path, "utf8").trim() === id;
 }
 
 /** The output and exit status of a command. */

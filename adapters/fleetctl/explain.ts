@@ -1,10 +1,10 @@
-import { FleetApiError, type FleetClient } from "../../../adapters/fleet/index.js";
 import {
   type FleetPicture,
   type MachineExplanation,
   pictureOfApi,
   type UnitExplanation,
-} from "../../../core/fleet/index.js";
+} from "../../core/fleet/index.js";
+import { FleetApiError, type FleetClient } from "../fleet/index.js";
 import { machineFullLegend, tabbed } from "./table.js";
 
 /** Reads a whole fleet through the API, with one unit that the API may not list. */

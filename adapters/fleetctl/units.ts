@@ -1,20 +1,17 @@
-import type { FleetClient } from "../../../adapters/fleet/index.js";
-import {
-  type ApiUnit,
-  explainUnit,
-  type JobState,
-  type Reason,
-} from "../../../core/fleet/index.js";
-import { commandLine } from "../../terminal/invocation.js";
+import { type ApiUnit, explainUnit, type JobState, type Reason } from "../../core/fleet/index.js";
+import type { FleetClient } from "../fleet/index.js";
+import type { Voice } from "./context.js";
 import { CommandFailure, type CreatingCommand, createUnits } from "./create.js";
 import { explanationText, pictureThroughApi } from "./explain.js";
 import { isGlobalFile, unitName } from "./names.js";
-import { type Patience, type Voice, waitFor, waitForState } from "./wait.js";
+import { type Patience, waitFor, waitForState } from "./wait.js";
 
 /** Input of the commands that change units. `compat` reproduces fleetctl's bugs. */
 export interface UnitCommand {
   readonly client: FleetClient;
   readonly voice: Voice;
+  /** The command line that explains a unit, if the program is not started as `orrery`. */
+  readonly explainLine?: (unit: string) => string;
   readonly units: readonly string[];
   readonly patient: Patience;
   readonly replace: boolean;
@@ -247,7 +244,7 @@ async function settled(
   const [first] = left;
   if (first === undefined) return true;
   const why = `timed out waiting for unit ${first} to report state ${state}`;
-  const explain = commandLine("fleet", "explain", first);
+  const explain = command.explainLine?.(first) ?? `orrery fleet explain ${first}`;
   voice.err(
     `Error waiting for units: ${why}; for the reason, run ${explain} with the same options`,
   );

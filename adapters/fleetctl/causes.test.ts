@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { FleetClient } from "../../../adapters/fleet/index.js";
-import { explainUnit } from "../../../core/fleet/index.js";
-import { NO_FAULTS, parseScenario } from "../../../sim/index.js";
+import { explainUnit } from "../../core/fleet/index.js";
+import { NO_FAULTS, parseScenario } from "../../sim/index.js";
+import { FleetClient } from "../fleet/index.js";
 import { causesOf } from "./causes.js";
 import { pictureThroughApi } from "./explain.js";
 import { simulatedTransport } from "./simulated.js";

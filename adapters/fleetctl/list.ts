@@ -1,5 +1,5 @@
-import type { ApiMachine, ApiUnit, RegisteredState } from "../../../core/fleet/index.js";
-import type { FleetContext } from "./flags.js";
+import type { ApiMachine, ApiUnit, RegisteredState } from "../../core/fleet/index.js";
+import type { FleetContext } from "./context.js";
 import {
   type Columns,
   type JsonCells,
@@ -74,7 +74,7 @@ const MACHINES: Layout<ApiMachine> = {
 };
 
 async function list<Item>(
-  { client, voice, flags: { json } }: FleetContext,
+  { client, voice, options: { json } }: FleetContext,
   { full = false, legend, fields }: ListFlags,
   { columns, json: values, usual, showsMachines }: Layout<Item>,
   read: () => Promise<Item[]>,

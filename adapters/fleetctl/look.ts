@@ -1,5 +1,3 @@
-import { type FleetTransport, Unreachable } from "../../../adapters/fleet/index.js";
-import { printableLines } from "../../../adapters/terminal/index.js";
 import {
   BROKEN,
   explainUnit,
@@ -7,15 +5,17 @@ import {
   readPicture,
   type UnitExplanation,
   unitText,
-} from "../../../core/fleet/index.js";
+} from "../../core/fleet/index.js";
+import { type FleetTransport, Unreachable } from "../fleet/index.js";
+import { printableLines } from "../terminal/index.js";
 import { causesOf } from "./causes.js";
+import type { FleetContext } from "./context.js";
 import { explanationText, pictureThroughApi } from "./explain.js";
-import { type FleetContext, keyPrefix } from "./flags.js";
 import { unitName } from "./names.js";
 
 /** `fleetctl cat`: prints the unit file. A file or a pipe gets it unchanged, a terminal without control characters. */
 export async function cat(
-  { client, voice, flags }: FleetContext,
+  { client, voice, options, terminal: { stdout } }: FleetContext,
   units: readonly string[],
 ): Promise<number> {
   const [argument] = units;
@@ -30,23 +30,23 @@ export async function cat(
     return 1;
   }
   const { file } = unit;
-  if (flags.json === true) {
+  if (options.json) {
     voice.out(JSON.stringify({ unit: name, hash: file.hash, text: unitText(file) }, null, 2));
   } else {
     const bytes = Buffer.from(file.serialized, "latin1");
-    process.stdout.write(process.stdout.isTTY ? printableLines(bytes.toString("utf8")) : bytes);
+    stdout.write(stdout.isTTY ? printableLines(bytes.toString("utf8")) : bytes);
   }
   return 0;
 }
 
 /** `orrery fleet explain`. */
 export async function explain(
-  { client, voice, flags }: FleetContext,
+  { client, voice, options }: FleetContext,
   units: readonly string[],
 ): Promise<number> {
   const names = units.map(unitName);
   const { transport } = client;
-  const registry = await registryPicture(transport, keyPrefix(flags));
+  const registry = await registryPicture(transport, options.keyPrefix);
   const isSimulated = await client.isSimulated();
   const explanations: UnitExplanation[] = [];
   for (const name of names) {
@@ -54,7 +54,7 @@ export async function explain(
     const causes = isSimulated ? await causesOf(client, found) : [];
     explanations.push({ ...found, reasons: [...found.reasons, ...causes] });
   }
-  if (flags.json === true) voice.out(JSON.stringify(explanations, null, 2));
+  if (options.json) voice.out(JSON.stringify(explanations, null, 2));
   else voice.out(explanations.map(explanationText).join("\n").trimEnd());
   const unknown = explanations.some(({ reasons }) => reasons[0]?.code === "unknown");
   return unknown ? 1 : 0;

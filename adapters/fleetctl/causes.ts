@@ -1,16 +1,16 @@
-import type { FleetClient } from "../../../adapters/fleet/index.js";
 import {
   type Reason,
   type UnitExplanation,
   unitFromOptions,
   unitText,
-} from "../../../core/fleet/index.js";
+} from "../../core/fleet/index.js";
 import {
   diagnoseUnit,
   parseUnitFile,
   parseUnitName,
   unitNamesIn,
-} from "../../../core/systemd/index.js";
+} from "../../core/systemd/index.js";
+import type { FleetClient } from "../fleet/index.js";
 
 /** Dependencies without which systemd doesn't start a unit. */
 const REQUIRED: ReadonlySet<string> = new Set(["Requires", "BindsTo", "BindTo", "Requisite"]);

@@ -12,9 +12,10 @@ export async function loadDrawing(): Promise<Drawing> {
  * during a synchronous load, so that no child process or thread inherits it.
  */
 function loadProductionReact(): void {
+  const requireOfInk = createRequire(createRequire(import.meta.url).resolve("ink"));
   process.env.NODE_ENV = "production";
   try {
-    createRequire(createRequire(import.meta.url).resolve("ink"))("react-reconciler");
+    for (const name of ["react", "scheduler", "react-reconciler"]) requireOfInk(name);
   } finally {
     delete process.env.NODE_ENV;
   }

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
+import { modelOf } from "../adapters/compare/model.js";
 import { LiveWorld, Recorder, rederive } from "../adapters/live/index.js";
 import { HostRecorder } from "../adapters/status/index.js";
-import { modelOf } from "../bin/commands/compare/model.js";
 import { compareWithModel } from "../core/compare/index.js";
 import { statusOf } from "../core/host/index.js";
 import {

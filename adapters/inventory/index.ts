@@ -12,6 +12,7 @@
 
 export { type FoundController, settingsIn } from "./controllers/index.js";
 export { dumpOf } from "./dumps.js";
+export { filesOf, nameOf, wholeFile } from "./files.js";
 export { type HostList, type ListedHost, readHostList } from "./hosts/index.js";
 export { isStreamed } from "./json-stream.js";
 export { KubectlError, listCluster } from "./kubectl.js";

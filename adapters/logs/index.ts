@@ -4,6 +4,7 @@ export { offsetOfZone } from "./containers/index.js";
 export type { Entry } from "./entry.js";
 export { importLogs } from "./import.js";
 export { type ImportOptions, importTexts } from "./importer.js";
+export { readTables } from "./message-tables.js";
 export type { Context, Finding, Findings, Message, Pass, Program, Said } from "./program.js";
 export type { Imported, ImportedFile, ImportOrigin, Skipped } from "./records.js";
 export { redacted } from "./redact.js";

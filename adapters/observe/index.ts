@@ -9,6 +9,17 @@
  *
  * `orrery observe` connects both in a `LiveWorld`, which also writes the log.
  */
+
+export {
+  type Api,
+  apisOf,
+  follow,
+  isIdle,
+  OBSERVE_PROGRAM,
+  type Source,
+  sourcesOf,
+  stateOf,
+} from "./follow.js";
 export {
   type EtcdObserveEffect,
   ObservePerformer,

@@ -62,6 +62,12 @@ export function readHosts(flags: HostsFlags, connectMs = 10_000): Hosts {
   };
 }
 
+/** kubectl takes an empty name for its current context, which may be any cluster. @throws FlagError */
+export function checkContext(context: string | undefined): void {
+  if (context === "")
+    refuse("E_FLAG", "--context", "nothing", "a name", "See kubectl config get-contexts");
+}
+
 function readFile(path: string): Buffer {
   try {
     if (path !== "-") keepInput(path);

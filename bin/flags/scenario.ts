@@ -1,4 +1,6 @@
 import { type Command, InvalidArgumentError, Option } from "commander";
+import { badValue, InputError } from "../../adapters/input/index.js";
+import { INVARIANT_MODES, readSafeguard, SEED_MAX } from "../../adapters/rerun/index.js";
 import { INVARIANTS, type InvariantMode, MEANINGS } from "../../core/cluster/index.js";
 import type { Diagnostic, Parsed } from "../../core/kernel/index.js";
 import { drawFaultPlan, keepFaults, readFaultIds } from "../../sim/faults/index.js";
@@ -8,13 +10,10 @@ import {
   type FaultPlan,
   loadScenario,
   NO_FAULTS,
-  nearest,
   parseFaultPlan,
   QUIET_TIMES,
   type QuietTimeMode,
-  readDuration,
   SAFEGUARDS,
-  type Safeguards,
   type Scenario,
   variantOf,
 } from "../../sim/scenario/index.js";
@@ -25,7 +24,7 @@ import { declareOutputs, keepInput } from "../output/index.js";
 import { diagnosticText } from "../terminal/diagnostic.js";
 import { EXIT } from "../terminal/exit.js";
 
-export { EXIT };
+export { EXIT, SEED_MAX };
 
 /** Prints the diagnostics and ends the program with the exit code for invalid input. */
 export function refuse(diagnostics: readonly Diagnostic[]): never {
@@ -40,6 +39,16 @@ export function accept<T>(parsed: Parsed<T>): T {
   return parsed.value;
 }
 
+/** Runs a function that reads input, and calls {@link refuse} for its `InputError`. */
+export function orRefuse<T>(read: () => T): T {
+  try {
+    return read();
+  } catch (error) {
+    if (!(error instanceof InputError)) throw error;
+    return refuse([error.diagnostic]);
+  }
+}
+
 /** Parses an option's value as a whole number from `low` to `high`. */
 export function wholeNumber(low: number, high: number): (text: string) => number {
   return (text) => {
@@ -50,9 +59,6 @@ export function wholeNumber(low: number, high: number): (text: string) => number
     return value;
   };
 }
-
-/** The largest seed. Hosts' random streams have seeds derived from it, which must be safe integers too. */
-export const SEED_MAX = 2 ** 40;
 
 /** Values of the options that {@link scenarioOptions} adds. */
 export interface ScenarioFlags {
@@ -144,7 +150,8 @@ export function withFlags(given: Scenario, flags: ScenarioFlags): Scenario {
   const scenario = variantFor(given, flags);
   const bugs = (flags.bug ?? []).map((name) => known(BUGS, "--bug", name));
   let { safeguards } = scenario;
-  for (const text of flags.safeguard ?? []) safeguards = withSafeguard(safeguards, text);
+  for (const text of flags.safeguard ?? [])
+    safeguards = { ...safeguards, ...accept(readSafeguard(text)) };
   const skipped = flags.skipInvariant ?? [];
   // Plugins may add names, which are checked when they are loaded.
   if (scenario.plugins === undefined) {
@@ -187,53 +194,6 @@ function variantFor(
   return counterfactual(scenario) ?? badFlag("--counterfactual", scenario.name, expected, []);
 }
 
-/** Applies one `--safeguard`, such as `reboot_health_gate`, `max_reboots=2` or `fleet_profile=fixed`. */
-export function withSafeguard(safeguards: Safeguards, text: string): Safeguards {
-  const [name = "", value] = text.split("=", 2);
-  switch (known(SAFEGUARDS, "--safeguard", name)) {
-    case "fleet_profile":
-      if (value !== "faithful" && value !== "documented" && value !== "fixed") {
-        badFlag("--safeguard", text, "fleet_profile=NAME", ["faithful", "documented", "fixed"]);
-      }
-      return { ...safeguards, fleetProfile: value };
-    case "update_profile":
-      if (value !== "faithful" && value !== "fixed") {
-        badFlag("--safeguard", text, "update_profile=NAME", ["faithful", "fixed"]);
-      }
-      return { ...safeguards, updateProfile: value === "fixed" ? value : undefined };
-    case "max_reboots": {
-      const max = Number(value);
-      if (!Number.isInteger(max) || max < 1 || max > 1000) {
-        badFlag("--safeguard", text, "max_reboots=N with N from 1 to 1000", []);
-      }
-      return { ...safeguards, maxReboots: max };
-    }
-    case "agent_ttl": {
-      const ttl = readDuration(value ?? "");
-      if (ttl === null || ttl <= 0) badFlag("--safeguard", text, "agent_ttl=5m", []);
-      return { ...safeguards, agentTtl: ttl };
-    }
-    case "reboot_health_gate":
-      return { ...safeguards, rebootHealthGate: onOff(text, value) };
-    case "quorum_gate":
-      return { ...safeguards, quorumGate: onOff(text, value) };
-    case "mark_good_gate":
-      return { ...safeguards, markGoodGate: onOff(text, value) };
-    case "remove_before_add":
-      return { ...safeguards, removeBeforeAdd: onOff(text, value) };
-    case "pre_vote":
-      return { ...safeguards, preVote: onOff(text, value) };
-    case "check_quorum":
-      return { ...safeguards, checkQuorum: onOff(text, value) };
-  }
-}
-
-function onOff(text: string, value: string | undefined): boolean {
-  if (value === undefined || value === "on" || value === "true") return true;
-  if (value === "off" || value === "false") return false;
-  badFlag("--safeguard", text, "on or off", []);
-}
-
 function known<Name extends string>(
   catalogue: Readonly<Record<Name, string>>,
   flag: string,
@@ -245,11 +205,7 @@ function known<Name extends string>(
 }
 
 function badFlag(flag: string, found: string, expected: string, names: readonly string[]): never {
-  const meant = nearest(found, names);
-  const known = names.length === 0 ? "See --help." : `Known: ${names.join(", ")}.`;
-  const advice = meant === null ? known : `Did you mean ${meant}?`;
-  const position = { file: flag, line: 1, column: 1 };
-  refuse([{ code: "E_FLAG", severity: "error", position, found: `"${found}"`, expected, advice }]);
+  refuse([badValue(flag, found, expected, names)]);
 }
 
 /** Values of the options that {@link planOptions} adds. */
@@ -268,14 +224,6 @@ export function choosePlan(scenario: Scenario, seed: number, flags: PlanFlags): 
   if (flags.faults === "none") return NO_FAULTS;
   return accept(keepFaults(drawn, accept(readFaultIds(flags.faults))));
 }
-
-/** Values of `--invariants`: how much a run checks. */
-export const INVARIANT_MODES: readonly InvariantMode[] = [
-  "cluster",
-  "events",
-  "trials",
-  "every-step",
-];
 
 /**
  * The option `--invariants` of commands that run scenarios.

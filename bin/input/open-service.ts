@@ -2,11 +2,11 @@ import { existsSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import type { Command } from "commander";
 import { startOfFile } from "../../adapters/logfile/index.js";
+import type { ServiceLog } from "../../adapters/replay/index.js";
 import { SERVICE_PROGRAM } from "../../core/view/index.js";
 import { REAL_LOG_FLAGS } from "../commands/import/real-logs.js";
 import { statusOf } from "../output/index.js";
 import { fileKind } from "./file-kind.js";
-import type { ServiceLog } from "./service-log.js";
 
 /** A first look, because the service's code takes long to load. */
 function mayBeService(path: string): boolean {
@@ -28,7 +28,7 @@ export async function openServiceLog(
   isWhole = false,
 ): Promise<ServiceLog | null> {
   const log = mayBeService(path)
-    ? (await import("./service-log.js")).ServiceLog.open(path, isWhole)
+    ? (await import("./service-log.js")).readServiceLog(path, isWhole)
     : null;
   if (log === null) return null;
   if (other !== undefined)

@@ -1,11 +1,11 @@
 import { Command } from "commander";
+import { modelOf } from "../../../adapters/compare/index.js";
+import { originOf } from "../../../adapters/rerun/index.js";
 import { compareWithModel } from "../../../core/compare/index.js";
 import { formatModelComparison } from "../../../viz/status/index.js";
 import { accept, EXIT, readScenario } from "../../flags/scenario.js";
 import { checkLog, openLogFile } from "../../input/open-log.js";
-import { originOf } from "../../input/rerun.js";
 import { type DataFlags, formatOption, printData } from "../../terminal/data.js";
-import { modelOf } from "./model.js";
 
 interface CompareFlags extends DataFlags {
   readonly scenario?: string;

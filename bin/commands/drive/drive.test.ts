@@ -11,6 +11,8 @@ import {
   SystemdShadow,
   withChanges,
 } from "../../../adapters/drive/index.js";
+import { DriveOutcome } from "../../../adapters/drive/outcome.js";
+import { isRoutine } from "../../../adapters/drive/routine.js";
 import {
   type LiveClock,
   LiveWorld,
@@ -33,8 +35,6 @@ import {
 } from "../../../core/fleet/index.js";
 import { SECOND } from "../../../core/kernel/index.js";
 import { openSegments } from "../../flags/recording.js";
-import { DriveOutcome } from "./outcome.js";
-import { isRoutine } from "./routine.js";
 
 const folder = mkdtempSync(join(tmpdir(), "orrery-drive-test-"));
 afterAll(() => rmSync(folder, { recursive: true }));

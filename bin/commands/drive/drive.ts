@@ -4,6 +4,7 @@ import {
   DriverLock,
   driverKey,
   EtcdShadow,
+  isRoutine,
   LOST_HOST_POLICIES,
   type LostHostPolicy,
 } from "../../../adapters/drive/index.js";
@@ -32,7 +33,6 @@ import { readSsh, type SshFlags, sshOptions } from "../../flags/ssh.js";
 import { declareOutputs } from "../../output/index.js";
 import { readHosts, readMetadata } from "./flags.js";
 import { probeV2 } from "./probe.js";
-import { isRoutine } from "./routine.js";
 import { type Run, runHosts } from "./run.js";
 
 interface DriveFlags extends TlsFlags, SshFlags, UserFlag {

@@ -1,6 +1,8 @@
 import { Subscription } from "rxjs";
 import {
   Custody,
+  changesSchedule,
+  DriveOutcome,
   type DriveSetting,
   type EtcdPort,
   HostSession,
@@ -14,9 +16,7 @@ import { type LiveClock, LiveWorld, type Recorder } from "../../../adapters/live
 import { type Micros, SECOND } from "../../../core/kernel/index.js";
 import { printable } from "../../../core/view/index.js";
 import { stopRequests } from "../../terminal/stop-requests.js";
-import { DriveOutcome } from "./outcome.js";
 import { DrivePrinter } from "./print.js";
-import { changesSchedule } from "./routine.js";
 
 /** What `orrery drive` runs. */
 export interface Run {

@@ -1,3 +1,4 @@
+import { tryOthers } from "../../../adapters/what-if/index.js";
 import { formatTime, listNames, printable } from "../../../core/view/index.js";
 import { type Explanation, explainHost, sentenceOf } from "../../../viz/explain/index.js";
 import {
@@ -13,7 +14,7 @@ import type { Timeline } from "../../../viz/timeline/index.js";
 import { type AnswerFlags, printProblems } from "./answer.js";
 import { printDaemons, printReading, printStory } from "./print.js";
 import { printRebuilt, type RebuildFlags, rebuildOutage } from "./rebuilt.js";
-import { printOutcomes, tryOthers } from "./what-if.js";
+import { printOutcomes, withProgress } from "./what-if.js";
 
 /** Flags of `orrery explain` without a host or unit. */
 export interface WhatIfFlags extends AnswerFlags, RebuildFlags {
@@ -41,7 +42,11 @@ export function explainCluster(
       rebuilt !== null
         ? { whatIf: rebuilt }
         : isAsked
-          ? { whatIf: tryOthers(timeline, path, first, flags.for) }
+          ? {
+              whatIf: withProgress(flags.for, (options) =>
+                tryOthers(timeline, path, first, options),
+              ),
+            }
           : {};
     const found = problems.flatMap((problem) => jsonOfProblem(timeline, problem));
     const reading = readingOf(timeline);
@@ -73,7 +78,8 @@ export function explainCluster(
   const story = storyOf(timeline, worst);
   printStory(timeline, story);
   if (rebuilt !== null) printRebuilt(rebuilt, flags);
-  else if (flags.whatIf === true) printOutcomes(tryOthers(timeline, path, worst, flags.for));
+  else if (flags.whatIf === true)
+    printOutcomes(withProgress(flags.for, (options) => tryOthers(timeline, path, worst, options)));
   const { others, rest } = furtherStories(timeline, story, problems.slice(1));
   if (others.length + stopped.length > 0) console.log("\nalso");
   for (const { sentence } of others) console.log(`  ${printable(sentence)}.`);

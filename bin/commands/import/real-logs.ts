@@ -5,7 +5,7 @@ import { startOfFile } from "../../../adapters/logfile/index.js";
 import type { Imported, ImportOrigin, Skipped } from "../../../adapters/logs/index.js";
 import type { Diagnostic } from "../../../core/kernel/index.js";
 import { counted, printable } from "../../../core/view/index.js";
-import { collect, refuse } from "../../flags/scenario.js";
+import { accept, collect, refuse } from "../../flags/scenario.js";
 import { fileKind } from "../../input/file-kind.js";
 import { checkLog, openLogFile } from "../../input/open-log.js";
 import { scenarioNames } from "../../input/scenarios.js";
@@ -112,7 +112,9 @@ async function read(
       ),
     );
   }
-  const { importLogs, offsetOfZone, TooLarge } = await import("../../../adapters/logs/index.js");
+  const { importLogs, offsetOfZone, readTables, TooLarge } = await import(
+    "../../../adapters/logs/index.js"
+  );
   const { year, zone, messages = [] } = flags;
   const offset = zone === undefined ? undefined : offsetOfZone(zone.toUpperCase());
   if (offset === null) {
@@ -120,8 +122,7 @@ async function read(
       `error: option '--zone <zone>' argument '${printable(zone ?? "")}' is invalid. Expected an offset such as +02:00, or UTC.`,
     );
   }
-  const programs =
-    messages.length === 0 ? [] : (await import("./messages.js")).readTables(messages);
+  const programs = messages.flatMap((file) => accept(readTables(file)));
   // Otherwise V8 lets the heap grow with the time that the reading takes.
   (await import("../../../sim/campaign/index.js")).keepHeapSmall();
   try {

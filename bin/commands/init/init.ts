@@ -1,12 +1,12 @@
 import { basename, dirname, isAbsolute, join, relative, resolve, sep } from "node:path";
 import { createInterface, type Interface } from "node:readline/promises";
 import { Command, InvalidArgumentError, Option } from "commander";
+import { type Answers, FAULTS, SYSTEMS, scenarioText } from "../../../adapters/starter/index.js";
 import { quoteWord } from "../../../core/shell/index.js";
 import { refuse, wholeNumber } from "../../flags/scenario.js";
 import { declareOutputs, isStream, saveOutput } from "../../output/index.js";
 import { commandLine } from "../../terminal/invocation.js";
 import { PACKAGE_FOLDER } from "../../terminal/package.js";
-import { type Answers, FAULTS, SYSTEMS, scenarioText } from "./template.js";
 
 /** Larger clusters take minutes to simulate. */
 const HOSTS_MAX = 20;

@@ -1,4 +1,5 @@
 import { Command, InvalidArgumentError, Option } from "commander";
+import { filesOf, type LintFile } from "../../../adapters/input/index.js";
 import { foreignFormat } from "../../../core/cloudconfig/index.js";
 import { type Diagnostic, formatDiagnostic } from "../../../core/kernel/index.js";
 import {
@@ -15,7 +16,6 @@ import { readText } from "../../../sim/scenario/index.js";
 import { fileOrScenario } from "../../input/scenarios.js";
 import { type DataFlags, formatOption, printData } from "../../terminal/data.js";
 import { EXIT } from "../../terminal/exit.js";
-import { filesOf, type LintFile } from "./files.js";
 
 interface LintFlags extends DataFlags {
   readonly as?: LintKind;

@@ -1,5 +1,6 @@
 import { Command, InvalidArgumentError, Option } from "commander";
 import type { LogReader } from "../../../adapters/logfile/index.js";
+import { describeVersions, isOfOtherVersion } from "../../../adapters/rerun/index.js";
 import {
   globMatches,
   type LogHeader,
@@ -16,11 +17,10 @@ import {
 } from "../../../core/view/index.js";
 import { historyOfRecords } from "../../../core/workload/index.js";
 import { EXIT, refuse, wholeNumber } from "../../flags/scenario.js";
-import { loadCodeOf } from "../../input/log-code.js";
+import { loadCodeOf, rerunLog } from "../../input/log-code.js";
 import { checkLog, openLogFile } from "../../input/open-log.js";
 import { openServiceLog } from "../../input/open-service.js";
 import { readTimeline } from "../../input/open-timeline.js";
-import { describeVersions, isOfOtherVersion, rerun } from "../../input/rerun.js";
 import { declareOutputs, saveOutput } from "../../output/index.js";
 import { outputIsTaken } from "../../terminal/standard-output.js";
 import { Grep } from "./grep.js";
@@ -170,7 +170,7 @@ function printRerun(reader: LogReader, path: string, flags: LogFlags): void {
   const print = (records: readonly LogRecord[]): void => {
     for (const record of records) more = more && printer.add(record);
   };
-  const { divergence, left } = rerun(reader, path, {
+  const { divergence, left } = rerunLog(reader, path, {
     stimulus: (record) => void (more && stimuli.push(record)),
     same(record) {
       print([...stimuli, record]);

@@ -1,10 +1,11 @@
 import type { LogReader } from "../../../adapters/logfile/index.js";
+import { describeVersions, isOfOtherVersion } from "../../../adapters/rerun/index.js";
 import { clusterIdOf } from "../../../core/cluster/index.js";
 import { type Diagnostic, globMatches, type Micros } from "../../../core/kernel/index.js";
 import { type TraceEvent, traceJson } from "../../../core/raft/index.js";
 import { formatTime } from "../../../core/view/index.js";
 import { EXIT, refuse } from "../../flags/scenario.js";
-import { describeVersions, isOfOtherVersion, rerun } from "../../input/rerun.js";
+import { rerunLog } from "../../input/log-code.js";
 import { saveOutput } from "../../output/index.js";
 
 /** Which part of a run to trace. */
@@ -77,7 +78,7 @@ function trace(reader: LogReader, path: string, write: Write, filter: TraceFilte
   const lines = new Lines(write);
   const clusters = new Map<string, string>();
   let preVotes = false;
-  const { divergence } = rerun(reader, path, {
+  const { divergence } = rerunLog(reader, path, {
     trace(simulation, node, event) {
       const name = simulation.name(node);
       if (filter.host !== undefined && !globMatches(filter.host, name)) return;

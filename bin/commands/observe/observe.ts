@@ -1,31 +1,24 @@
 import { Command, Option } from "commander";
-import { Subscription } from "rxjs";
-import { EtcdV2Client, EtcdV3Client, isUnreachable } from "../../../adapters/etcd/index.js";
+import { EtcdV2Client, EtcdV3Client } from "../../../adapters/etcd/index.js";
 import {
   type Divergence,
-  LiveWorld,
   packRoutine,
-  Recorder,
   Rederiver,
-  type RunningMachine,
   realClock,
 } from "../../../adapters/live/index.js";
 import {
-  ObservePerformer,
-  ObserveV2Performer,
-  type ObserveWorld,
+  type Api,
+  apisOf,
+  follow,
+  isIdle,
+  OBSERVE_PROGRAM,
   Secrets,
+  type Source,
+  sourcesOf,
+  stateOf,
 } from "../../../adapters/observe/index.js";
-import { type LogHeader, type LogRecord, type Micros, SECOND } from "../../../core/kernel/index.js";
-import {
-  OBSERVER_DEFAULTS,
-  type ObserveEffect,
-  type ObserveFact,
-  type ObserverConfig,
-  type ObserverState,
-  type ObserveStimulus,
-  observer,
-} from "../../../core/observe/index.js";
+import type { LogHeader } from "../../../core/kernel/index.js";
+import { OBSERVER_DEFAULTS, type ObserveFact, observer } from "../../../core/observe/index.js";
 import { printable } from "../../../core/view/index.js";
 import { HOSTS_OPTION } from "../../flags/hosts.js";
 import {
@@ -60,8 +53,6 @@ interface ObserveFlags extends TlsFlags, UserFlag, ObserveHostsFlags {
   readonly valueLimit: string;
   readonly secret: readonly string[];
 }
-
-type Api = "v2" | "v3";
 
 /** `orrery observe`: records real hosts and the keys of a running etcd to a log. */
 export function observeCommand(): Command {
@@ -120,29 +111,6 @@ Examples:
     .action((flags: ObserveFlags) => guarded(() => observe(flags)));
 }
 
-/** Keys that one observer follows. */
-interface Source {
-  readonly api: Api;
-  /** Host in the log's records. */
-  readonly host: string;
-  readonly prefix: string;
-}
-
-/** A recursive request of the v2 API leaves out keys that begin with `_`, such as those of fleet. */
-const HIDDEN = "/_coreos.com/";
-
-function sourcesOf(api: Api, prefix: string): Source[] {
-  if (api === "v3") return [{ api, host: "", prefix }];
-  if (prefix !== "" && !prefix.startsWith("/")) return [];
-  const plain = { api, host: "v2", prefix: prefix || "/" };
-  return plain.prefix === "/" ? [plain, { api, host: "v2/_coreos.com", prefix: HIDDEN }] : [plain];
-}
-
-interface Clients {
-  readonly v2: EtcdV2Client;
-  readonly v3: EtcdV3Client;
-}
-
 async function observe(flags: ObserveFlags): Promise<number> {
   if (flags.etcd === undefined && flags.hosts === undefined) {
     refuse("E_FLAG", "--hosts", "nothing to observe", "--hosts, --etcd or both", "See --help");
@@ -167,7 +135,7 @@ async function observe(flags: ObserveFlags): Promise<number> {
     }
     hosts = await observeHosts(flags);
     const past = new Rederiver();
-    const origin = { program: PROGRAM, started: new Date().toISOString(), etcd: endpoints };
+    const origin = { program: OBSERVE_PROGRAM, started: new Date().toISOString(), etcd: endpoints };
     const config = { ...OBSERVER_DEFAULTS, startTimeout };
     const machines = sources.map(({ host, prefix }) => {
       return { host, machine: observer.name, config: { ...config, prefix } };
@@ -183,35 +151,24 @@ async function observe(flags: ObserveFlags): Promise<number> {
       },
     );
     refuseOtherPrefix(sources, past, recording, flags.out);
-    const setting = { past, clients, sources, config, valueLimit, length, flags };
+    const clock = realClock(recording.at);
+    const setting = { past, clients, sources, config, valueLimit, clock };
     const sink = hosts === null ? recording.sink : packRoutine(recording.sink, isIdle);
     return await follow({
       ...setting,
       recording: { ...recording, sink },
       hosts,
       secrets: new Secrets(secrets),
+      stops: stopRequests(clock, length),
+      heard: (host, fact) => printFact(host, fact, flags),
+      failed: (error) =>
+        console.error(error instanceof Error ? printable(error.message) : String(error)),
     });
   } finally {
     clients?.v2.close();
     clients?.v3.close();
     await hosts?.close();
   }
-}
-
-const PROGRAM = "orrery observe";
-
-/** The checks that a quiet etcd is still there, which would be most of a recording of idle hosts. */
-const isIdle = ({ kind }: LogRecord): boolean => /^observe\..*(?:timer|progress)/.test(kind);
-
-/** The APIs that have keys. Without a reply it is v3, whose observer waits for etcd. */
-async function apisOf({ v2, v3 }: Clients): Promise<Api[]> {
-  const reply = await v2.ask({ op: "get", key: "/" }, 2 * SECOND);
-  if (!reply.ok && ("unreachable" in reply || reply.errorCode === 0)) return ["v3"];
-  const hasV3 = await v3.status().then(
-    () => true,
-    (error: unknown) => !isUnreachable(error),
-  );
-  return hasV3 ? ["v3", "v2"] : ["v2"];
 }
 
 /** The secret prefixes of a recording that is continued. They stay secret without the option. @throws FlagError */
@@ -251,129 +208,11 @@ function refuseOtherPrefix(
   }
 }
 
-/** The observer that an earlier start of a recording left; null if there is none, or it never reached etcd. */
-function stateOf(past: Rederiver, host: string): ObserverState | null {
-  const state = past.state(host, observer.name);
-  return isObserverState(state) && state.cluster !== "" ? state : null;
-}
-
-function isObserverState(state: unknown): state is ObserverState {
-  return typeof state === "object" && state !== null && "cluster" in state;
-}
-
-interface Setting {
-  readonly recording: Recording;
-  readonly past: Rederiver;
-  readonly clients: Clients | null;
-  readonly hosts: ObservedHosts | null;
-  readonly sources: readonly Source[];
-  readonly config: ObserverConfig;
-  readonly valueLimit: number;
-  readonly secrets: Secrets;
-  readonly length: Micros | null;
-  readonly flags: ObserveFlags;
-}
-
-/** Runs the observers until they are stopped or all gave up. Resolves to the exit code. */
-function follow(setting: Setting): Promise<number> {
-  const { recording, past, hosts, sources, length } = setting;
-  return new Promise((resolve) => {
-    const recorder = new Recorder(recording.sink, recording.seq, recording.at);
-    const clock = realClock(recording.at);
-    const performers: ObserveWorld[] = [];
-    const stops = new Subscription();
-    let open = sources.length + (hosts === null ? 0 : 1);
-    let stopped = false;
-    let gaveUp = false;
-    const done = (code: number): void => {
-      world.stop();
-      for (const performer of performers) performer.close();
-      stops.unsubscribe();
-      resolve(code);
-    };
-    const world = new LiveWorld(recorder, clock, (error) => {
-      console.error(error instanceof Error ? printable(error.message) : String(error));
-      done(2);
-    });
-    const exited = (code: 0 | 2): void => {
-      stopped ||= code === 0;
-      gaveUp ||= code === 2;
-      if (--open > 0) return;
-      // After giving up the log has no end record: a service manager starts the command again soon.
-      if (stopped) recorder.end();
-      else recording.sink.close();
-      done(gaveUp ? 2 : 0);
-    };
-    const resumed = sources.some(({ host }) => stateOf(past, host) !== null);
-    if (!resumed) world.started(PROGRAM, new Date());
-    else {
-      const { untold } = past;
-      for (const outcome of untold?.outcomes ?? []) {
-        recorder.write(outcome, untold?.cause.host ?? "", untold?.cause.seq ?? null);
-      }
-    }
-    hosts?.start(world, recording.seq === 0 ? undefined : past);
-    const seats = sources.map((source) => {
-      const performer = performerOf(source, setting);
-      performers.push(performer);
-      return startObserver(source, setting, world, performer, exited);
-    });
-    let isWatching = hosts !== null;
-    const stop = (): void => {
-      if (isWatching) exited(0);
-      isWatching = false;
-      for (const seat of seats) seat.deliver({ kind: "stop" }, null);
-    };
-    stops.add(stopRequests(clock, length).subscribe(stop));
-  });
-}
-
-function performerOf(
-  { api, host }: Source,
-  { clients, past, valueLimit, secrets }: Setting,
-): ObserveWorld {
-  if (clients === null) throw new Error("keys are followed without a client");
-  if (api === "v3") return new ObservePerformer(clients.v3, valueLimit, secrets);
-  return new ObserveV2Performer(clients.v2, valueLimit, stateOf(past, host)?.keys.keys(), secrets);
-}
-
-/** Starts a new observer, or the one that an earlier start of the recording left. */
-function startObserver(
-  { host, prefix }: Source,
-  { past, config, flags }: Setting,
-  world: LiveWorld,
-  performer: ObserveWorld,
-  exited: (code: 0 | 2) => void,
-): RunningMachine<ObserveStimulus> {
-  const perform = (effect: ObserveEffect, cause: number): void => {
-    if (effect.kind === "exit") exited(effect.code);
-    else if (effect.kind !== "arm-timer" && effect.kind !== "cancel-timer") {
-      performer.perform(effect, (stimulus) => seat.deliver(stimulus, cause));
-    }
-  };
-  const print = printer(host, flags);
-  const known = stateOf(past, host);
-  const seat =
-    known === null
-      ? world.run(host, observer, { ...config, prefix }, perform, print)
-      : world.resume(host, observer, known, perform, print);
-  if (known === null || known.phase === "stopped") seat.deliver({ kind: "start" }, null);
-  else {
-    // After a kill the observer still waits for a reply.
-    const message = "the observer was started again";
-    seat.deliver({ kind: "failed", id: known.id, failure: "unreachable", message }, null);
-  }
-  return seat;
-}
-
 /** Prints facts: with --json all of them to standard output, and always the important ones to standard error. */
-function printer(host: string, flags: ObserveFlags): (fact: ObserveFact) => void {
-  const about = host === "" ? "" : `${host}: `;
-  return (fact) => {
-    if (flags.json === true) console.log(asciiJson(host === "" ? fact : { host, ...fact }));
-    const line = news(fact, flags);
-    if (line !== null) console.error(printable(`${about}${line}`));
-  };
+function printFact(host: string, fact: ObserveFact, flags: ObserveFlags): void {
+  if (flags.json === true) console.log(asciiJson(host === "" ? fact : { host, ...fact }));
+  const line = news(fact, flags);
+  if (line !== null) console.error(printable(host === "" ? line : `${host}: ${line}`));
 }
 
 /** JSON in ASCII, so that a key of etcd cannot control the terminal. */

@@ -1,15 +1,18 @@
 import { type Command, InvalidArgumentError, Option } from "commander";
 import {
+  filesOf,
   INVENTORY_FORMATS,
   type InventoryFormat,
+  nameOf,
   readInventories,
   type WholeInventory,
+  wholeFile,
 } from "../../../adapters/inventory/index.js";
 import { quoteWord } from "../../../core/shell/index.js";
 import { parseScenario } from "../../../sim/scenario/index.js";
-import { accept, refuse } from "../../flags/scenario.js";
+import { accept, orRefuse, refuse } from "../../flags/scenario.js";
+import { keepInput } from "../../output/index.js";
 import { packageVersion } from "../../terminal/package.js";
-import { filesOf, nameOf, wholeFile } from "./inventory-files.js";
 
 /** Values of the options that {@link inventoryOptions} adds. */
 export interface InventoryFlags {
@@ -75,15 +78,17 @@ export function openInventory(
   if ([...all, workload, manifest].filter((path) => path === "-").length > 1) {
     refuseFlag("- twice", "one reader of standard input", "Save one of them as a file.");
   }
+  const read = (path: string | undefined) =>
+    path === undefined ? undefined : orRefuse(() => wholeFile(path));
   const options = {
     file: inventoryName(all, flags),
     as,
     columns,
-    workload: workload === undefined ? undefined : wholeFile(workload),
+    workload: read(workload),
     scenario: (text: string, file: string) => parseScenario(text, { file }),
   };
-  const pod = manifest === undefined ? undefined : wholeFile(manifest);
-  return accept(readInventories(filesOf(all, flags), options, pod));
+  const pod = read(manifest);
+  return accept(orRefuse(() => readInventories(filesOf(all, flags, keepInput), options, pod)));
 }
 
 function refuseFlag(found: string, expected: string, advice: string): never {

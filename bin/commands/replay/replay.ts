@@ -2,6 +2,7 @@ import { openSync } from "node:fs";
 import { resolve } from "node:path";
 import { ReadStream } from "node:tty";
 import { Command } from "commander";
+import { logTail, notesFile } from "../../../adapters/replay/index.js";
 import { openReplay, parseAddress } from "../../../viz/tui/index.js";
 import { checkLog, openLogFile } from "../../input/open-log.js";
 import { openServiceLog } from "../../input/open-service.js";
@@ -14,8 +15,6 @@ import {
   type RealLogFlags,
   realLogOptions,
 } from "../import/real-logs.js";
-import { logTail } from "./log-tail.js";
-import { notesFile } from "./notes-file.js";
 
 /** `orrery replay FILE`: steps through a log in the terminal. */
 export function replayCommand(): Command {

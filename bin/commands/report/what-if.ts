@@ -1,9 +1,9 @@
+import { runOthers, sameProblems } from "../../../adapters/what-if/index.js";
 import type { Micros } from "../../../core/kernel/index.js";
 import { problemsIn } from "../../../viz/incident/index.js";
 import type { WhatIfRun, WhatIfRuns } from "../../../viz/report/index.js";
 import type { Timeline } from "../../../viz/timeline/index.js";
-import { sameProblems } from "../explain/execute.js";
-import { runOthers } from "../explain/other-runs.js";
+import { withProgress } from "../explain/what-if.js";
 
 /**
  * Runs the scenario of a log again with one thing changed at a time, and says when the worst problem was there each time.
@@ -15,9 +15,11 @@ export function whatIfRuns(timeline: Timeline, path: string, time: Micros): What
   const [problem] = problemsIn(timeline);
   if (problem === undefined) return null;
   const runs: WhatIfRun[] = [];
-  const { skipped } = runOthers(timeline, path, problem, time, ({ about, options }, other) => {
-    const spans = sameProblems(other, problem).flatMap((one) => one.spans);
-    runs.push({ about, options, spans, end: other.duration });
-  });
+  const { skipped } = withProgress(time, (limits) =>
+    runOthers(timeline, path, problem, limits, ({ about, options }, other) => {
+      const spans = sameProblems(other, problem).flatMap((one) => one.spans);
+      runs.push({ about, options, spans, end: other.duration });
+    }),
+  );
   return { runs, skipped };
 }

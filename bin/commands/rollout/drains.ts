@@ -1,9 +1,9 @@
+import { surveyNodes } from "../../../adapters/rollout/index.js";
 import type { DrainVerdict } from "../../../core/kubernetes/index.js";
 import type { DrainPolicy, HostLook, Preview } from "../../../core/rollout/index.js";
 import type { SurveyedNode } from "../../../core/status/index.js";
 import { counted, formatDuration, printable } from "../../../core/view/index.js";
 import { refuse } from "../../flags/live.js";
-import { surveyNodes } from "../../flags/nodes.js";
 import { printJson } from "./text.js";
 
 type Drain = SurveyedNode & { readonly host: string };

@@ -10,6 +10,7 @@ import {
 } from "../../../core/rollout/index.js";
 import { parseDriverPolicy, readText } from "../../../sim/scenario/index.js";
 import {
+  checkContext,
   HOSTS_OPTION,
   type Hosts,
   type HostsFlags,
@@ -17,7 +18,6 @@ import {
   readHosts,
 } from "../../flags/hosts.js";
 import { guarded, readDurationFlag, refuse } from "../../flags/live.js";
-import { checkContext } from "../../flags/nodes.js";
 import { accept } from "../../flags/scenario.js";
 import { type WebFlags, webOptions } from "../../flags/web.js";
 import { declareOutputs } from "../../output/index.js";

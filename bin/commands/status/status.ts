@@ -1,13 +1,13 @@
 import { Command } from "commander";
 import type { ListedHost } from "../../../adapters/inventory/index.js";
+import { surveyNodes } from "../../../adapters/rollout/index.js";
 import { readAll } from "../../../adapters/status/index.js";
 import { printableJson } from "../../../adapters/terminal/index.js";
 import { type HostReading, survey } from "../../../core/status/index.js";
 import { formatSurvey } from "../../../viz/status/index.js";
-import { HOSTS_OPTION, type HostsFlags, readHosts } from "../../flags/hosts.js";
+import { checkContext, HOSTS_OPTION, type HostsFlags, readHosts } from "../../flags/hosts.js";
 import { guarded } from "../../flags/live.js";
 import { type LookFlags, lookOptions, readLook } from "../../flags/look.js";
-import { checkContext, surveyNodes } from "../../flags/nodes.js";
 import { type DataFlags, dataText, formatOption } from "../../terminal/data.js";
 import { EXIT } from "../../terminal/exit.js";
 import { liveScreen } from "../../terminal/live-screen.js";

@@ -9,11 +9,16 @@ import {
   DataProblem,
   followUpstream,
   hostRoutes,
+  keepBands,
   monitoring,
   notifyWebhook,
+  ownChange,
   PayloadFolder,
+  type Service,
   type ServicePort,
   StoredService,
+  sourceOf,
+  troublesOf,
 } from "../../../adapters/update-service/index.js";
 import type { WebServer } from "../../../adapters/web/index.js";
 import { DAY } from "../../../core/kernel/index.js";
@@ -26,7 +31,6 @@ import { FlagError } from "../../flags/live.js";
 import { EXIT } from "../../terminal/exit.js";
 import { Interruption } from "../../terminal/interruption.js";
 import type { ServiceOptions } from "./options.js";
-import { keepBands, ownChange, type Service, sourceOf, troublesOf } from "./source.js";
 import { inDataFolder, tokensOf } from "./token.js";
 
 /** A group's time zone is known for so long after its policy was saved. */

@@ -1,19 +1,18 @@
 import { Command } from "commander";
 import { Rederiver } from "../../../adapters/live/index.js";
 import type { LogReader } from "../../../adapters/logfile/index.js";
-import { rederiverFor, SERVICE_PROGRAM } from "../../../adapters/update-service/index.js";
-import { formatDiagnostic, type LogRecord } from "../../../core/kernel/index.js";
-import { formatTime, printable } from "../../../core/view/index.js";
-import { collect, EXIT } from "../../flags/scenario.js";
-import { loadCodeOf } from "../../input/log-code.js";
-import { checkLog, openLogFile } from "../../input/open-log.js";
 import {
   describeVersions,
   isOfOtherVersion,
   originOf,
   type Rerun,
-  rerun,
-} from "../../input/rerun.js";
+} from "../../../adapters/rerun/index.js";
+import { rederiverFor, SERVICE_PROGRAM } from "../../../adapters/update-service/index.js";
+import { formatDiagnostic, type LogRecord } from "../../../core/kernel/index.js";
+import { formatTime, printable } from "../../../core/view/index.js";
+import { collect, EXIT } from "../../flags/scenario.js";
+import { loadCodeOf, rerunLog } from "../../input/log-code.js";
+import { checkLog, openLogFile } from "../../input/open-log.js";
 
 /** `orrery verify FILE`: checks that a log is intact, and that executing it again gives the same records. */
 export function verifyCommand(): Command {
@@ -66,7 +65,7 @@ function verifyRun(path: string, reader: LogReader): void {
     process.exitCode = EXIT.otherVersion;
     return;
   }
-  const result = rerun(reader, path);
+  const result = rerunLog(reader, path);
   const { same, divergence, left } = result;
   if (divergence === null && left === null) {
     console.log(`${path}: intact, and ${same} records are the same when executed again`);

@@ -8,9 +8,9 @@ import {
   writeFileSync,
 } from "node:fs";
 import { basename } from "node:path";
-import { readInput } from "../../../adapters/input/index.js";
-import { followLinks } from "../../../adapters/logfile/index.js";
-import type { Note, NoteBook } from "../../../viz/tui/index.js";
+import type { Note, NoteBook } from "../../viz/tui/index.js";
+import { readInput } from "../input/index.js";
+import { followLinks } from "../logfile/index.js";
 
 /** A note as the file has it. Fields of other versions are kept. */
 interface StoredNote extends Note {

@@ -1,7 +1,7 @@
-import type { Micros } from "../../../core/kernel/index.js";
-import type { RunOrigin } from "../../../sim/campaign/index.js";
-import type { Problem } from "../../../viz/incident/index.js";
-import type { Timeline } from "../../../viz/timeline/index.js";
+import type { Micros } from "../../core/kernel/index.js";
+import type { RunOrigin } from "../../sim/campaign/index.js";
+import type { Problem } from "../../viz/incident/index.js";
+import type { Timeline } from "../../viz/timeline/index.js";
 import { execute, sameProblems } from "./execute.js";
 
 /** When a problem became certain: from then on, it happens with other random numbers, too. */

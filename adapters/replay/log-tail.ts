@@ -1,6 +1,6 @@
-import type { LogReader, LogStatus } from "../../../adapters/logfile/index.js";
-import type { LogRecord } from "../../../core/kernel/index.js";
-import type { LogTail } from "../../../viz/tui/index.js";
+import type { LogRecord } from "../../core/kernel/index.js";
+import type { LogTail } from "../../viz/tui/index.js";
+import type { LogReader, LogStatus } from "../logfile/index.js";
 
 /** Records that one call returns, so that the screen stays responsive while it catches up. */
 const RECORDS_MAX = 20_000;

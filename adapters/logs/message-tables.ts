@@ -1,35 +1,33 @@
-import { FileTooLarge, readInput } from "../../../adapters/input/index.js";
-import type { Message, Program } from "../../../adapters/logs/index.js";
-import { FACT_KINDS, type Fields, fieldsOf, listOf, textOf } from "../../../core/view/index.js";
-import { decodeText, nearest, type Path, SourceDocument } from "../../../sim/scenario/index.js";
-import { accept, refuse } from "../../flags/scenario.js";
+import type { Parsed } from "../../core/kernel/index.js";
+import { FACT_KINDS, type Fields, fieldsOf, listOf, textOf } from "../../core/view/index.js";
+import { decodeText, nearest, type Path, SourceDocument } from "../../sim/scenario/index.js";
+import { FileTooLarge, readInput } from "../input/index.js";
+import type { Message, Program } from "./program.js";
 
-/** Reads the tables of `--messages`, which docs/real-logs.md describes. Ends the program if one is not valid. */
-export function readTables(paths: readonly string[]): Program[] {
-  return paths.flatMap((path) => {
-    const document = new SourceDocument(accept(decodeText(bytesOf(path), path)), path);
-    const programs = parseTables(document);
-    return document.problems.length > 0 ? refuse(document.problems) : programs;
-  });
+/** Reads a file of `--messages`, which docs/real-logs.md describes. */
+export function readTables(file: string): Parsed<Program[]> {
+  const text = textIn(file);
+  if (!text.ok) return text;
+  const document = new SourceDocument(text.value, file);
+  const value = parseTables(document);
+  const { problems: diagnostics } = document;
+  return diagnostics.length > 0 ? { ok: false, diagnostics } : { ...text, value };
 }
 
-function bytesOf(file: string): Buffer {
+function textIn(file: string): Parsed<string> {
   try {
-    return readInput(file);
+    return decodeText(readInput(file), file);
   } catch (error) {
     const found =
       error instanceof FileTooLarge ? "a file that is too large" : "no file that can be read";
     const [position, expected] = [{ file, line: 1, column: 1 }, "a table of messages in YAML"];
-    return refuse([
-      {
-        code: "E_FILE_UNREADABLE",
-        severity: "error",
-        position,
-        found,
-        expected,
-        advice: "Check the path.",
-      },
-    ]);
+    const advice = "Check the path.";
+    return {
+      ok: false,
+      diagnostics: [
+        { code: "E_FILE_UNREADABLE", severity: "error", position, found, expected, advice },
+      ],
+    };
   }
 }
 

@@ -1,6 +1,6 @@
-import type { Micros } from "../../../core/kernel/index.js";
-import { faultSentence, fieldsOf, formatTime } from "../../../core/view/index.js";
-import type { RunOrigin } from "../../../sim/campaign/index.js";
+import type { Micros } from "../../core/kernel/index.js";
+import { faultSentence, fieldsOf, formatTime } from "../../core/view/index.js";
+import type { RunOrigin } from "../../sim/campaign/index.js";
 import {
   counterfactual,
   type HostSpec,
@@ -8,10 +8,10 @@ import {
   SAFEGUARDS,
   type Scenario,
   updateVariables,
-} from "../../../sim/scenario/index.js";
-import { type Problem, storyOf } from "../../../viz/incident/index.js";
-import { facts, phraseOf, type Timeline } from "../../../viz/timeline/index.js";
-import { withSafeguard } from "../../flags/scenario.js";
+} from "../../sim/scenario/index.js";
+import { type Problem, storyOf } from "../../viz/incident/index.js";
+import { facts, phraseOf, type Timeline } from "../../viz/timeline/index.js";
+import { readSafeguard } from "../rerun/index.js";
 
 /** A run with one thing changed. */
 export interface Alternative {
@@ -82,7 +82,9 @@ export function alternativesOf(
 function safeguard(origin: Required<RunOrigin>): (text: string) => readonly Alternative[] {
   return (text) => {
     const { scenario } = origin;
-    const safeguards = withSafeguard(scenario.safeguards, text);
+    const change = readSafeguard(text);
+    if (!change.ok) throw new RangeError(`no safeguard ${text}`);
+    const safeguards = { ...scenario.safeguards, ...change.value };
     if (JSON.stringify(safeguards) === JSON.stringify(scenario.safeguards)) return [];
     const [, about = text] =
       Object.entries<string>(SAFEGUARDS).find(([key]) => text.startsWith(key)) ?? [];

@@ -1,13 +1,11 @@
 import type { Subscription } from "rxjs";
-import {
-  type PayloadFolder,
-  type ServicePort,
-  Unavailable,
-} from "../../../adapters/update-service/index.js";
-import { type DashboardSource, OPERATOR_CHANGES } from "../../../adapters/web/index.js";
-import { hostPage, hostView, rolloutView, serviceOverview } from "../../../core/dashboard/index.js";
-import { type Change, isFull } from "../../../core/update-server/index.js";
-import type { ServiceForecaster } from "../../../sim/plan/index.js";
+import { hostPage, hostView, rolloutView, serviceOverview } from "../../core/dashboard/index.js";
+import { type Change, isFull } from "../../core/update-server/index.js";
+import type { ServiceForecaster } from "../../sim/plan/index.js";
+import { type DashboardSource, OPERATOR_CHANGES } from "../web/index.js";
+import type { BackgroundTask } from "./background.js";
+import type { PayloadFolder } from "./hosts/index.js";
+import { type ServicePort, Unavailable } from "./port.js";
 
 /** The parts of a running service. */
 export interface Service {
@@ -15,7 +13,7 @@ export interface Service {
   readonly forecaster: ServiceForecaster;
   readonly payloads: PayloadFolder;
   /** The webhook and the upstream, as far as they run. */
-  readonly tasks: Record<string, { readonly problem: string | null; close(): void }>;
+  readonly tasks: Record<string, BackgroundTask>;
 }
 
 /** Returns what is wrong besides the log, in sentences. */

@@ -1,56 +1,52 @@
 import { closeSync, openSync, readdirSync, statSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
+import type { Doubt } from "../../core/capacity/index.js";
+import type { Diagnostic } from "../../core/kernel/index.js";
+import { unreadable } from "../../sim/scenario/index.js";
 import {
   FileTooLarge,
+  InputError,
   isWhole,
   readInput,
   readParts,
   readRest,
   readStart,
-} from "../../../adapters/input/index.js";
-import {
-  dumpOf,
-  type InventoryFile,
-  type InventoryFormat,
-  inventoryBytesMax,
-  isStreamed,
-  KubectlError,
-  listCluster,
-} from "../../../adapters/inventory/index.js";
-import type { Doubt } from "../../../core/capacity/index.js";
-import type { Diagnostic } from "../../../core/kernel/index.js";
-import { unreadable } from "../../../sim/scenario/index.js";
-import { refuse } from "../../flags/scenario.js";
-import { keepInput } from "../../output/index.js";
+} from "../input/index.js";
+import { dumpOf } from "./dumps.js";
+import { isStreamed } from "./json-stream.js";
+import { KubectlError, listCluster } from "./kubectl.js";
+import { type InventoryFile, type InventoryFormat, inventoryBytesMax } from "./read.js";
 
 export const nameOf = (path: string): string => (path === "-" ? "standard input" : path);
 
-/** Opens the files of an inventory, each when it is its turn. Ends the program if one cannot be read. */
+/** Opens the files of an inventory, each when it is its turn. @throws InputError */
 export function* filesOf(
   paths: readonly string[],
   { as, context }: { readonly as?: InventoryFormat; readonly context?: string },
+  /** Called with each file of a folder that is read. */
+  onFound: (path: string) => void,
 ): Generator<InventoryFile | Doubt> {
   if (context !== undefined) yield* clusterFiles(context);
   for (const path of paths) {
-    const isFolder = path !== "-" && orRefuse(path, () => statSync(path).isDirectory());
-    if (isFolder) yield* folderFiles(path);
+    const isFolder = path !== "-" && orThrow(path, () => statSync(path).isDirectory());
+    if (isFolder) yield* folderFiles(path, onFound);
     else yield* openFile(path, as === undefined || as === "kubernetes");
   }
 }
 
-/** Reads a file, or standard input for `-`. Ends the program if it cannot. */
+/** Reads a file, or standard input for `-`. @throws InputError */
 export function wholeFile(path: string): { readonly file: string; readonly content: Uint8Array } {
-  const content = orRefuse(path, () => readInput(path === "-" ? 0 : path, inventoryBytesMax));
+  const content = orThrow(path, () => readInput(path === "-" ? 0 : path, inventoryBytesMax));
   return { file: nameOf(path), content };
 }
 
 function* openFile(path: string, mayStream: boolean, kind?: string): Generator<InventoryFile> {
-  const descriptor = path === "-" ? 0 : orRefuse(path, () => openSync(path, "r"));
-  const start = orRefuse(path, () => readStart(descriptor));
+  const descriptor = path === "-" ? 0 : orThrow(path, () => openSync(path, "r"));
+  const start = orThrow(path, () => readStart(descriptor));
   const content =
     mayStream && !isWhole(start) && isStreamed(start)
       ? { parts: readParts(descriptor, start) }
-      : orRefuse(path, () => readRest(descriptor, start, inventoryBytesMax));
+      : orThrow(path, () => readRest(descriptor, start, inventoryBytesMax));
   yield { file: nameOf(path), content, ...(kind === undefined ? {} : { kind }) };
   if (path !== "-") closeSync(descriptor);
 }
@@ -60,7 +56,10 @@ const FILES_MAX = 1_000_000;
 /** `null`, `[]` or `{}`, and a line end. */
 const EMPTY_BYTES = 6;
 
-function* folderFiles(folder: string): Generator<InventoryFile | Doubt> {
+function* folderFiles(
+  folder: string,
+  onFound: (path: string) => void,
+): Generator<InventoryFile | Doubt> {
   // Layouts are known by the names of their folders, of which this may be one.
   const top = `${basename(resolve(folder))}/`;
   const pathOf = (path: string): string => join(folder, path.slice(top.length));
@@ -68,7 +67,7 @@ function* folderFiles(folder: string): Generator<InventoryFile | Doubt> {
   const folders = [top];
   for (const within of folders) {
     const path = pathOf(within);
-    for (const entry of orRefuse(path, () => readdirSync(path, { withFileTypes: true }))) {
+    for (const entry of orThrow(path, () => readdirSync(path, { withFileTypes: true }))) {
       if (entry.name.startsWith(".")) continue;
       if (entry.isDirectory()) folders.push(`${within}${entry.name}/`);
       else if (entry.isFile() || isLinkToFile(join(path, entry.name)))
@@ -76,23 +75,29 @@ function* folderFiles(folder: string): Generator<InventoryFile | Doubt> {
     }
     if (paths.length + folders.length > FILES_MAX) {
       const advice = "Name the folder of the dump itself.";
-      end(folder, "E_FILE_TOO_LARGE", "more files", `at most ${FILES_MAX}`, advice);
+      fail(folder, "E_FILE_TOO_LARGE", "more files", `at most ${FILES_MAX}`, advice);
     }
   }
   const dump = dumpOf(paths.sort(), (path) => statSync(pathOf(path)).size <= EMPTY_BYTES);
   if (dump.files.length === 0) {
     const expected = "a dump of a cluster, or files with objects of Kubernetes";
-    end(folder, "E_INVENTORY_MISSING", "no JSON or YAML", expected, "Name other files one by one.");
+    fail(
+      folder,
+      "E_INVENTORY_MISSING",
+      "no JSON or YAML",
+      expected,
+      "Name other files one by one.",
+    );
   }
   yield* dump.doubts;
   for (const { kind, path } of dump.files) {
-    keepInput(pathOf(path));
+    onFound(pathOf(path));
     yield* openFile(pathOf(path), true, kind);
   }
 }
 
 const isLinkToFile = (path: string): boolean =>
-  orRefuse(path, () => statSync(path, { throwIfNoEntry: false })?.isFile() === true);
+  orThrow(path, () => statSync(path, { throwIfNoEntry: false })?.isFile() === true);
 
 function* clusterFiles(context: string): Generator<InventoryFile | Doubt> {
   try {
@@ -100,23 +105,23 @@ function* clusterFiles(context: string): Generator<InventoryFile | Doubt> {
   } catch (error) {
     if (!(error instanceof KubectlError)) throw error;
     const advice = "Check that `kubectl get nodes` works with this context.";
-    end("--context", "E_FILE_UNREADABLE", JSON.stringify(error.message), "the nodes", advice);
+    fail("--context", "E_FILE_UNREADABLE", JSON.stringify(error.message), "the nodes", advice);
   }
 }
 
-function orRefuse<T>(path: string, read: () => T): T {
+function orThrow<T>(path: string, read: () => T): T {
   try {
     return read();
   } catch (error) {
     if (!(error instanceof FileTooLarge)) {
-      return refuse([unreadable(path, error, "a readable file with hosts")]);
+      throw new InputError(unreadable(path, error, "a readable file with hosts"));
     }
     const advice = "Save objects of Kubernetes as JSON in UTF-8, which may have any size: -o json.";
-    return end(nameOf(path), "E_FILE_TOO_LARGE", error.found, error.expected, advice);
+    return fail(nameOf(path), "E_FILE_TOO_LARGE", error.found, error.expected, advice);
   }
 }
 
-function end(
+function fail(
   file: string,
   code: Diagnostic["code"],
   found: string,
@@ -124,5 +129,5 @@ function end(
   advice: string,
 ): never {
   const position = { file, line: 1, column: 1 };
-  return refuse([{ code, severity: "error", position, found, expected, advice }]);
+  throw new InputError({ code, severity: "error", position, found, expected, advice });
 }

@@ -1,5 +1,5 @@
-import type { LinkFact } from "../../../adapters/live/index.js";
-import type { FleetFact } from "../../../core/fleet/index.js";
+import type { FleetFact } from "../../core/fleet/index.js";
+import type { LinkFact } from "../live/index.js";
 
 /** What has gone wrong in a run of `orrery drive` and was not made good later. */
 export class DriveOutcome {

@@ -1,7 +1,7 @@
-import type { Micros } from "../../../core/kernel/index.js";
-import { createSimulation, type RunOrigin, runHeader } from "../../../sim/campaign/index.js";
-import { type Problem, problemsIn } from "../../../viz/incident/index.js";
-import { Timeline } from "../../../viz/timeline/index.js";
+import type { Micros } from "../../core/kernel/index.js";
+import { createSimulation, type RunOrigin, runHeader } from "../../sim/campaign/index.js";
+import { type Problem, problemsIn } from "../../viz/incident/index.js";
+import { Timeline } from "../../viz/timeline/index.js";
 
 /** Simulated time between two looks at the clock. */
 const SLICE: Micros = 10_000_000;

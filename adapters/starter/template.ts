@@ -1,5 +1,5 @@
-import { MINUTE } from "../../../core/kernel/index.js";
-import { quietTimeLines } from "../../../sim/scenario/index.js";
+import { MINUTE } from "../../core/kernel/index.js";
+import { quietTimeLines } from "../../sim/scenario/index.js";
 import { flatcarConfig } from "./flatcar.js";
 
 /** The faults that `orrery init` offers. */

@@ -1,5 +1,3 @@
-import { KubectlError, listCluster, readInventories } from "../../adapters/inventory/index.js";
-import { KubectlFailure, kubectlFor, listNodes } from "../../adapters/rollout/index.js";
 import { formatDiagnostic } from "../../core/kernel/index.js";
 import {
   type DrainOptions,
@@ -9,19 +7,15 @@ import {
 } from "../../core/kubernetes/index.js";
 import { type HostReading, nodeOf, type SurveyedNode } from "../../core/status/index.js";
 import { blockerText } from "../../core/view/index.js";
-import { refuse } from "./live.js";
+import { KubectlError, listCluster, readInventories } from "../inventory/index.js";
+import { KubectlFailure, kubectlFor } from "./kubectl.js";
+import { listNodes } from "./nodes.js";
 
 type Drain = NonNullable<SurveyedNode["drain"]>;
 type Consent = Partial<Pick<DrainOptions, "force" | "deleteEmptyDirData">>;
 
 /** A drain gets so many reasons. `orrery plan drain` has all. */
 const REASONS_MAX = 3;
-
-/** kubectl takes an empty name for its current context, which may be any cluster. @throws FlagError */
-export function checkContext(context: string | undefined): void {
-  if (context === "")
-    refuse("E_FLAG", "--context", "nothing", "a name", "See kubectl config get-contexts");
-}
 
 /** Finds the node of each host, and forecasts its drain. It changes nothing. Returns them by the names of the hosts. */
 export async function surveyNodes(

@@ -1,9 +1,3 @@
-import {
-  describeProgram,
-  isSameBuild,
-  type LogReader,
-  thisProgram,
-} from "../../adapters/logfile/index.js";
 import type { LogRecord, Micros, NodeIndex, Parsed } from "../../core/kernel/index.js";
 import type { TraceEvent } from "../../core/raft/index.js";
 import { createSimulation, type RunOrigin } from "../../sim/campaign/index.js";
@@ -13,7 +7,9 @@ import {
   type RunObserver,
   type Simulation,
 } from "../../sim/simulation/index.js";
-import { accept, INVARIANT_MODES, refuse, SEED_MAX } from "../flags/scenario.js";
+import { InputError } from "../input/index.js";
+import { describeProgram, isSameBuild, type LogReader, thisProgram } from "../logfile/index.js";
+import { INVARIANT_MODES, SEED_MAX } from "./options.js";
 
 /** Callbacks for executing a run again. */
 export interface RerunOptions extends Pick<RunObserver, "stimulus"> {
@@ -50,9 +46,16 @@ const SLICE: Micros = 1_000_000;
 /**
  * Executes the run of a log again, with what came from outside at the time it came, and compares each
  * record. Stops at the first difference, because everything after it belongs to another run.
+ *
+ * @param origin - what `originOf` has read from the log
+ * @throws InputError if a record is not one of a run
  */
-export function rerun(reader: LogReader, path: string, options: RerunOptions = {}): Rerun {
-  const origin = accept(originOf(reader, path));
+export function rerun(
+  reader: LogReader,
+  path: string,
+  origin: Required<RunOrigin>,
+  options: RerunOptions = {},
+): Rerun {
   // Another build may describe the causes of an event in other words.
   const causes = reader.createdBy !== null && !isOfOtherVersion(reader);
   const expected = reader.records();
@@ -121,7 +124,8 @@ function intervene(
     // What is due at this very time comes first.
     simulation.advance(at);
     const what = interventionFromJson(data, simulation.scenario);
-    if (what === null) refuse([notARun(path, `${kind} with seq ${seq}`, "an event from outside")]);
+    if (what === null)
+      throw new InputError(notARun(path, `${kind} with seq ${seq}`, "an event from outside"));
     simulation.intervene(what);
   }
   advance(end);

@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { LogWriter, openLog } from "../../../adapters/logfile/index.js";
-import type { LogRecord } from "../../../core/kernel/index.js";
+import type { LogRecord } from "../../core/kernel/index.js";
+import { LogWriter, openLog } from "../logfile/index.js";
 import { logTail } from "./log-tail.js";
 
 let folder: string;

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { lintText, parseScenario } from "../../../sim/index.js";
+import { lintText, parseScenario } from "../../sim/index.js";
 import { FAULTS, SYSTEMS, scenarioText } from "./template.js";
 
 const answers = fc

@@ -1,12 +1,18 @@
-import type { Micros } from "../../../core/kernel/index.js";
-import type { RunOrigin } from "../../../sim/campaign/index.js";
-import { isImported, type Problem } from "../../../viz/incident/index.js";
-import type { Timeline } from "../../../viz/timeline/index.js";
-import { accept } from "../../flags/scenario.js";
-import { originOf } from "../../input/rerun.js";
+import type { Micros, Parsed } from "../../core/kernel/index.js";
+import type { RunOrigin } from "../../sim/campaign/index.js";
+import { isImported, type Problem } from "../../viz/incident/index.js";
+import type { Timeline } from "../../viz/timeline/index.js";
+import { originOf } from "../rerun/index.js";
 import { type Alternative, alternativesOf } from "./alternatives.js";
 import { execute } from "./execute.js";
-import { wrongArgument } from "./place.js";
+
+/** The limit of all runs, and who hears of them. */
+export interface WhatIfOptions {
+  /** For all runs, in µs. */
+  readonly time: Micros;
+  /** Called before each run with what it is about. */
+  readonly onProgress?: (text: string) => void;
+}
 
 /** What is left when all runs with one thing changed are done, or the time is over. */
 export interface Rest {
@@ -18,19 +24,18 @@ export interface Rest {
 }
 
 /**
- * Runs the scenario of a log again with one thing changed at a time, as long as there is time. Ends the program if the log is
- * not that of a run.
+ * Runs the scenario of a log again with one thing changed at a time, as long as there is time. Fails if the log is not that of
+ * a run.
  *
- * @param time - for all runs, in µs
  * @param onRun - called with each run and its log
  */
 export function runOthers(
   timeline: Timeline,
   path: string,
   problem: Problem,
-  time: Micros,
+  { time, onProgress }: WhatIfOptions,
   onRun: (alternative: Alternative, other: Timeline) => void,
-): Rest {
+): Parsed<Rest> {
   const { header } = timeline;
   if (header.kind !== "run" || header.origin.program === "serve") {
     const found = header.kind === "run" ? "a served cluster" : "a recording";
@@ -38,24 +43,24 @@ export function runOthers(
     const advice = isImported(timeline)
       ? "`orrery explain --what-if` rebuilds an outage from real logs."
       : "What real clients and hosts did can't be repeated.";
-    wrongArgument(path, found, expected, advice);
+    const position = { file: path, line: 1, column: 1 };
+    return {
+      ok: false,
+      diagnostics: [{ code: "E_FLAG", severity: "error", position, found, expected, advice }],
+    };
   }
-  const origin = accept(originOf(timeline, path));
+  const read = originOf(timeline, path);
+  if (!read.ok) return read;
+  const origin = read.value;
   const alternatives = alternativesOf(origin, timeline, problem);
   const deadline = Date.now() + time / 1_000;
   let done = 0;
   for (const alternative of alternatives) {
-    showProgress(`${done + 1} of ${alternatives.length}: ${alternative.name}`);
+    onProgress?.(`${done + 1} of ${alternatives.length}: ${alternative.name}`);
     const other = execute(alternative.origin, deadline);
     if (other === null) break;
     onRun(alternative, other);
     done++;
   }
-  showProgress("");
-  return { origin, skipped: alternatives.length - done, deadline };
-}
-
-/** Replaces the line of progress in a terminal; "" removes it. */
-export function showProgress(text: string): void {
-  if (process.stderr.isTTY === true) process.stderr.write(`\r${text}\u001b[K`);
+  return { ...read, value: { origin, skipped: alternatives.length - done, deadline } };
 }

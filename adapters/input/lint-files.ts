@@ -1,7 +1,7 @@
 import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
-import type { Diagnostic } from "../../../core/kernel/index.js";
-import { unreadable } from "../../../sim/scenario/index.js";
+import type { Diagnostic } from "../../core/kernel/index.js";
+import { unreadable } from "../../sim/scenario/index.js";
 
 /** Maximum depth of nested folders. */
 const DEPTH_MAX = 32;

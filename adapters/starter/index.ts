@@ -1,0 +1,2 @@
+/** Writes the commented scenario with which `orrery init` lets a user start. */
+export { type Answers, FAULTS, SYSTEMS, scenarioText } from "./template.js";

@@ -83,7 +83,7 @@ const ORDER: Record<string, readonly string[]> = {
   core: [
     "go kernel",
     "words",
-    "kubernetes",
+    "kubernetes waits",
     "cloudconfig linearizability raft systemd container shell capacity plan status",
     "etcd ignition",
     "observe update discovery fleet flannel balancer workload butane",

@@ -1,4 +1,5 @@
 import { type Micros, SECOND } from "../../core/kernel/index.js";
+import { UNREAD } from "../../core/status/index.js";
 import { type Fields, fieldsOf } from "../../core/view/index.js";
 
 /** Begins a line that names the next part of the script's output, or gives its exit code. */
@@ -68,7 +69,7 @@ export class Look {
 
   /** Notes that `what` is unknown, because of the result of a part. */
   miss(what: string, name: string): void {
-    this.unknown.push(`${what}: ${this.#failure(name)}`);
+    this.unknown.push(UNREAD.write({ what, reason: this.#failure(name) }));
   }
 
   #failure(name: string): string {

@@ -92,7 +92,7 @@ describe.skipIf(isSkipped)("with the keyboard alone", () => {
 
     await ada.activates("4 waiting");
     await ada.activates("web-3");
-    await ada.sees(/Waits for 2\.0\.0, because the rollout has halted\..*History/);
+    await ada.sees(/Waits for 2\.0\.0, because the rollout of this version was halted\..*History/);
     await ada.review("host");
     await ada.activates("Rollout 1");
     await ada.sees(`${MARKUP} failed The update to 2.0.0 failed: the payload had the wrong hash`);

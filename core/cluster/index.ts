@@ -22,7 +22,13 @@ export {
   type SituationName,
 } from "../selfcheck/checks/index.js";
 export type { CommittedEntry, CommittedLog } from "./committed-log.js";
-export { FACT_INVARIANTS, type LoggedViolation, violationsIn } from "./invariants/index.js";
+export {
+  FACT_INVARIANTS,
+  type LoggedViolation,
+  SEVERAL_COPIES,
+  SHARED_SUBNET,
+  violationsIn,
+} from "./invariants/index.js";
 export {
   hasTrials,
   type InvariantMode,

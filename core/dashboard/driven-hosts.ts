@@ -7,10 +7,9 @@ import {
   type Note,
   type Place,
   standingOf,
-  type WaitReason,
 } from "../rollout/index.js";
 import type { Standing } from "../update-server/index.js";
-import { listNames } from "../view/index.js";
+import { type Wait, waitCause, waitSentence } from "../waits/index.js";
 
 type Host = Place["host"];
 
@@ -23,21 +22,6 @@ export function drivenStanding(state: DriverState, host: Host, now: Micros): Sta
   return standing === "done" ? standing : "waiting";
 }
 
-const WAITS: Readonly<Record<WaitReason, string>> = {
-  answer: "Does not answer",
-  install: "Waits for an installation",
-  reboot: "Reboots",
-  health: "Waits for its health gates",
-  quorum: "Waits for the quorum",
-  others: "Waits",
-  wave: "Waits for its wave",
-  period: "Waits for the next period",
-  window: "Waits for the reboot window",
-  driver: "Waits",
-  drain: "Waits for the drain of its node",
-  node: "Waits for Kubernetes",
-};
-
 const PHASES: Readonly<Partial<Record<Note["phase"], string>>> = {
   installing: "Installs the release",
   installed: "Is about to reboot",
@@ -46,6 +30,8 @@ const PHASES: Readonly<Partial<Record<Note["phase"], string>>> = {
 
 /** What a host does, and until when on the driver's clock. */
 type Doing = readonly [sentence: string, until?: Micros | null];
+
+const waitsFor = (wait: Wait): Doing => [waitSentence(wait), wait.until ?? null];
 
 /** Says what each host of a queue does, or why it waits. */
 export function doings(
@@ -65,7 +51,9 @@ export function doings(
       return [`Has failed${after}: ${failure.detail}`];
     }
     if (drivenStanding(state, host, now) === "silent") {
-      return [host.silence ? `${WAITS.answer}: ${host.silence.error}` : "Its step does not end"];
+      return host.silence
+        ? waitsFor({ rule: "answer", detail: host.silence.error })
+        : ["Its step does not end"];
     }
     if (standing === "unknown") return ["Has not answered yet"];
     if (standing === "done")
@@ -74,19 +62,20 @@ export function doings(
     if (host.node?.gaveUp != null) return [`Is left out, because ${host.node.gaveUp}`];
     if (state.ending?.host === host.name) return [`Is not updated: ${state.ending.detail}`];
     if (state.ending !== null) return ["Is not updated, because the rollout has stopped"];
-    if (isPaused(state)) return ["Waits, because the rollout is paused"];
-    if (turn.at === Infinity) return ["Is left out, because no wave has a place for it"];
+    if (isPaused(state)) return waitsFor({ rule: "rollout-paused" });
+    if (turn.at === Infinity) return [`Is left out, because ${waitCause({ rule: "in-no-wave" })}`];
     if (turn.at > now) {
       // A period or a throttle only says when the next host may begin.
       const isOwn = turn.reason !== "period" && state.config.policy.throttle === null;
-      return [WAITS[turn.reason], isOwn || host === next ? turn.at : null];
+      return waitsFor({ rule: turn.reason, until: isOwn || host === next ? turn.at : null });
     }
     if (host.waiting !== null) return updateOf(state, host);
     if (host.status?.etcd?.role === "leader" && (host !== next || busy.length > 0))
-      return ["Waits for the other hosts, because it leads etcd"];
-    if (busy.length < state.config.policy.maxReboots) return ["Waits for its turn"];
-    const limit = `only ${state.config.policy.maxReboots} may update at a time`;
-    return [`Waits for ${listNames(busy)}, because ${limit}`];
+      return waitsFor({ rule: "leader" });
+    const max = state.config.policy.maxReboots;
+    return waitsFor(
+      busy.length < max ? { rule: "turn" } : { rule: "max-reboots", holders: busy, max },
+    );
   };
 }
 
@@ -99,8 +88,7 @@ function updateOf(state: DriverState, host: Host): Doing {
     return [PHASES[phase] ?? "Begins its update"];
   }
   const { reason, detail } = waiting;
-  const gap = WAITS[reason] === "Waits" ? " " : ": ";
   const provenAt = healthySince === null ? null : healthySince + state.config.policy.healthyFor;
   const until = reason === "window" ? host.dueAt : reason === "health" ? provenAt : null;
-  return [WAITS[reason] + (detail && gap + detail), until];
+  return waitsFor({ rule: reason, detail, until });
 }

@@ -19,9 +19,10 @@ import {
   type Standing,
 } from "../update-server/index.js";
 import { exactDuration, updateErrorText } from "../view/index.js";
+import { type Wait, waitCause } from "../waits/index.js";
+import { type Denial, groupWait } from "./denial.js";
 import type { Moment } from "./moment.js";
 import { waveFinder, wavesOf } from "./waves.js";
-import { type Denial, limitText } from "./words.js";
 
 /** A host with its group. */
 export interface HostScope extends GroupScope {
@@ -88,12 +89,13 @@ function pending(moment: Moment, scope: HostScope): Said {
   const { state } = moment;
   const { app, group, instance, host } = scope;
   const target = targetOf(app, group);
-  if (target === null) return [`Is offered no release, because ${noReleaseText(moment, scope)}`];
+  if (target === null)
+    return [`Is offered no release, because ${waitCause(noRelease(moment, scope))}`];
   const next = nextPackage(state.service.config.profile, app, group, target, instance.version);
   const wanted =
     next === target ? next.version : `${next.version} (a floor before ${target.version})`;
   const obstacle = obstacleOf(scope, next);
-  if (obstacle !== null) return [`Is not offered ${wanted}, because ${obstacle}`];
+  if (obstacle !== null) return [`Is not offered ${wanted}, because ${waitCause(obstacle)}`];
   const isBarred =
     state.service.denied.has(denialKey(instance.host, next.version)) && remembers(moment, scope);
   const hasFailed = instance.status === "Error" && instance.lastUpdateVersion === next.version;
@@ -108,7 +110,8 @@ function pending(moment: Moment, scope: HostScope): Said {
     ];
   }
   const waits = failure === null ? `Waits for ${wanted}` : `${failure}; it waits to try again`;
-  return [`${waits}, because ${denialText(moment, scope, target, verdict)}`, verdict.earliest];
+  const wait = hostWait(moment, scope, target, verdict);
+  return [`${waits}, because ${waitCause(wait)}`, wait.until ?? null];
 }
 
 /** `peekVerdict`. To find when a limit ends may take a walk over all recent grants, so the hosts of a page share that. */
@@ -133,19 +136,18 @@ function remembers({ state }: Moment, { group }: GroupScope): boolean {
   return state.service.config.profile === "fixed" || group.policy.remembersFailures === true;
 }
 
-function noReleaseText({ state }: Moment, scope: GroupScope): string {
+function noRelease({ state }: Moment, scope: GroupScope): Wait {
   const rollout = rolloutOf(state, scope);
-  if (rollout?.status === "aborted") return `the rollout of ${rollout.version} was aborted`;
+  if (rollout?.status === "aborted") return { rule: "release-aborted", version: rollout.version };
   const channel = scope.records.channels.get(scope.group.channelId ?? "");
   return channel === undefined
-    ? "its group follows no channel"
-    : `nothing is published to the channel ${channel.spec.name}`;
+    ? { rule: "no-channel" }
+    : { rule: "empty-channel", channel: channel.spec.name };
 }
 
-/** Says what keeps a release from a host before the policy is asked; null if nothing does. */
-function obstacleOf({ app, group, records, host }: HostScope, next: Package): string | null {
-  if (next.channelsBlacklist.includes(group.channelId ?? ""))
-    return "it is barred from the channel";
+/** What keeps a release from a host before the policy is asked; null if nothing does. */
+function obstacleOf({ app, group, records, host }: HostScope, next: Package): Wait | null {
+  if (next.channelsBlacklist.includes(group.channelId ?? "")) return { rule: "barred" };
   const release = records.releases.get(next.id);
   if (app.dialect !== "zincati" || host.denial !== "no-package" || release === undefined)
     return null;
@@ -153,7 +155,7 @@ function obstacleOf({ app, group, records, host }: HostScope, next: Package): st
   const { commit, image } = release.spec;
   const since = app.channels.get(group.channelId ?? "")?.since ?? 0;
   if ((commit && image) || host.heardAt <= since) return null;
-  return `the host boots ${image ? "an OSTree commit" : "a container image"}, and the release names none`;
+  return { rule: image ? "no-commit" : "no-image" };
 }
 
 /** Says why a version has failed on a host, if its history still has that. */
@@ -163,16 +165,17 @@ export function failureText(host: HostRecord, version: string): string {
   return error === undefined ? failed : `${failed}: ${updateErrorText(error.errorCode)}`;
 }
 
-function denialText(moment: Moment, scope: HostScope, target: Package, denial: Denial): string {
+function hostWait(moment: Moment, scope: HostScope, target: Package, denial: Denial): Wait {
   if (denial.rule !== "not-its-turn") {
     // Without halt rules, the service halts a rollout by switching updates off.
     const isHalt =
       denial.rule === "updates-disabled" && rolloutOf(moment.state, scope)?.status === "halted";
-    return limitText(moment, scope, isHalt ? { ...denial, rule: "rollout-halted" } : denial);
+    return groupWait(moment, scope, isHalt ? { ...denial, rule: "rollout-halted" } : denial);
   }
-  if (denial.earliest === null) return "no wave of the policy includes it";
+  const until = denial.earliest;
+  if (until === null) return { rule: "in-no-wave" };
   const waves = wavesOf(scope.group.policy);
-  if (waves.length === 0) return "the throttle has not reached it yet";
+  if (waves.length === 0) return { rule: "throttled", until };
   const index = waveFinder(waves, target.version)(scope.instance.host);
-  return `it is in wave ${index + 1} of ${waves.length}, which is not open yet`;
+  return { rule: "later-wave", wave: index + 1, waves: waves.length, until };
 }

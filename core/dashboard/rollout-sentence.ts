@@ -2,10 +2,11 @@ import { MINUTE } from "../kernel/index.js";
 import { rolloutPolicy, targetOf, updateStats, viewGroup, wavesSince } from "../update/index.js";
 import type { GroupScope, HaltReason, Rollout, RolloutStatus } from "../update-server/index.js";
 import { counted, exactDuration, plural } from "../view/index.js";
+import { waitCause } from "../waits/index.js";
+import { groupWait } from "./denial.js";
 import type { Moment } from "./moment.js";
 import type { Counts } from "./overview.js";
 import { wavesOf } from "./waves.js";
-import { limitText } from "./words.js";
 
 /** A rollout with its group, and where its hosts stand. */
 export interface RolloutScope extends GroupScope {
@@ -104,7 +105,7 @@ function waitText(moment: Moment, scope: RolloutScope): string | null {
     now,
   );
   if (!verdict.allowed)
-    return `No update can begin now, because ${limitText(moment, scope, verdict)}`;
+    return `No update can begin now, because ${waitCause(groupWait(moment, scope, verdict))}`;
   const age = now - wavesSince(app, group, now);
   const waves = wavesOf(policy);
   const next = waves.find(({ at }) => at > age);

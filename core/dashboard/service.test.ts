@@ -55,7 +55,7 @@ function service(rules: Partial<RolloutPolicy> = {}) {
 }
 
 test.each<[string, Partial<RolloutPolicy>, Micros | null]>([
-  ["the group's policy has updates switched off", { updatesEnabled: false }, null],
+  ["updates are disabled for its group", { updatesEnabled: false }, null],
   [
     "it is outside office hours (Monday to Friday, 9:00 to 17:00, UTC)",
     { officeHours: true },
@@ -156,7 +156,9 @@ test("a halt says why and what to do, and its failures outlast the abort", () =>
   const failure = "The update to 2.0.0 failed: the payload had the wrong hash (error 10)";
   expect(host("a")?.sentence).toBe(`${failure}; it is not offered this release again`);
   expect(host("a")?.actions).toContain("retry-host");
-  expect(host("b")?.sentence).toBe("Waits for 2.0.0, because the rollout has halted");
+  expect(host("b")?.sentence).toBe(
+    "Waits for 2.0.0, because the rollout of this version was halted",
+  );
   expect(rollout()?.sentence).toMatch(/^Halted, because the first update failed\. .*abort/);
   steer("abort");
   expect(rollout()).toMatchObject({

@@ -21,6 +21,7 @@ import { bootAfterIgnition, runIgnition } from "./ignition.js";
 import { stockUnitsAtBoot } from "./image.js";
 import { packageUnits } from "./packages.js";
 import { goDown, shortcutOf, stopMember } from "./power.js";
+import { REBOOT_REASONS } from "./reboot-reason.js";
 import { stepSystemd } from "./systemdlink.js";
 import { bootId } from "./updater.js";
 import { FLATCAR_UNITS, vendorUnits } from "./vendor.js";
@@ -114,7 +115,7 @@ export function bootOtherSlot(step: HostStep): void {
   applySlotFlags(host.slots, prioritize(host.slots, slot));
   out.facts.push({ kind: "host.slot-chosen", slot, version: host.slots[slot].version ?? "" });
   out.facts.push({ kind: "update.slots", running: host.running, slots: viewSlots(host.slots) });
-  shutDown(step, "reboot", "operator boots the other slot");
+  shutDown(step, "reboot", REBOOT_REASONS.rollback.write({}));
 }
 
 /** A planned reboot: by the host's own method unless another one is given, and with its checkpoints. */
@@ -153,7 +154,7 @@ export function actOnHost(step: HostStep, { action, unit, by }: HostAction): voi
   if (step.host.power !== "up") return;
   const [word = "", how = ""] = action.split("-");
   const end = word === "reboot" ? "reboot" : "power-off";
-  const reason = `${by}=${action} of ${unit}`;
+  const reason = REBOOT_REASONS.action.write({ on: by.slice(0, -"Action".length), action, unit });
   if (how === "") {
     shutDown(step, end, reason);
     return;

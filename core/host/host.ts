@@ -57,6 +57,7 @@ import {
 } from "./processes.js";
 import { childExited, etcdctlAnswered, programOfTimer, programTimer } from "./programs.js";
 import { stepQuietly } from "./quiet.js";
+import { REBOOT_REASONS } from "./reboot-reason.js";
 import type { HostConfig, HostState } from "./state.js";
 import { stepSystemd } from "./systemdlink.js";
 import { MEMORY_TIMER } from "./trouble-start.js";
@@ -297,7 +298,7 @@ function receive(step: HostStep, stimulus: HostStimulus): void {
       return;
     case "operator":
       if (stimulus.action === "rollback") bootOtherSlot(step);
-      else if (stimulus.action === "reboot") reboot(step, "operator");
+      else if (stimulus.action === "reboot") reboot(step, REBOOT_REASONS.operator.write({}));
       else step.inbox.push({ to: "update", stimulus: { kind: "attempt-update" } });
       return;
     default:

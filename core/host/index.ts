@@ -61,6 +61,7 @@ export {
   packetBytes,
 } from "./packet.js";
 export { messagesIfQuiet, receiveIfQuiet, tickIfQuiet, tickOf } from "./quiet.js";
+export { rebootCauseOf } from "./reboot-reason.js";
 export type {
   CloudInitRun,
   Daemon,

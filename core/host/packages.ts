@@ -2,6 +2,7 @@ import { nameMatches, nextBetween } from "../kernel/index.js";
 import type { SystemdFact } from "../systemd/index.js";
 import { armTimer, type DaemonKind, daemonNamed, type HostStep } from "./context.js";
 import type { UnitText } from "./image.js";
+import { REBOOT_REASONS } from "./reboot-reason.js";
 import type { HostConfig } from "./state.js";
 import { stockUnit } from "./stock-units.js";
 
@@ -69,7 +70,8 @@ export function installPackages(step: HostStep): void {
   }
   if (!packages.some(({ needsReboot }) => needsReboot)) return;
   host.needsReboot = true;
-  if (packageUpdates.reboots) inbox.push({ to: "reboot", reason: "package update" });
+  if (packageUpdates.reboots)
+    inbox.push({ to: "reboot", reason: REBOOT_REASONS.packages.write({}) });
 }
 
 /** Notes what a fact of systemd means for the things that the boot has set up. */

@@ -2,6 +2,7 @@ import type { SystemdFact, SystemdReply } from "../systemd/index.js";
 import { REBOOT_METHODS } from "../update/index.js";
 import type { Program, SystemctlRun } from "./container-state.js";
 import type { HostStep } from "./context.js";
+import { REBOOT_REASONS } from "./reboot-reason.js";
 import { HALTS } from "./systemctl-command.js";
 
 /** The id of a call of systemctl is this minus its pid. fleetd counts up from 1, and operators down from -1. */
@@ -19,7 +20,7 @@ export function continueSystemctl(
 ): number | null {
   const { verb, calls } = run.command;
   const halt = HALTS[verb];
-  const reason = `systemctl ${verb} in ${unit}`;
+  const reason = REBOOT_REASONS.systemctl.write({ verb, unit });
   const method = REBOOT_METHODS.find((one) => one === verb);
   if (halt === "reboot") inbox.push({ to: halt, reason, method });
   else if (halt !== undefined) inbox.push({ to: halt, reason });

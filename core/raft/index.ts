@@ -143,3 +143,4 @@ export {
   type SoftState,
   type Term,
 } from "./types.js";
+export { RAFT_DETAILS, raftDetailOf } from "./violation-details.js";

@@ -2,6 +2,7 @@ import type { Violation } from "./invariants.js";
 import { lastIndex, termAt } from "./log.js";
 import type { RawNode } from "./node.js";
 import type { LogIndex, Term } from "./types.js";
+import { RAFT_DETAILS } from "./violation-details.js";
 
 /**
  * How far a member has applied its log, and a hash in two 32-bit integers: of the last entry or, which
@@ -66,7 +67,7 @@ export class GroupHistory {
     const earlier = this.#leaders.get(term);
     if (earlier !== undefined && earlier !== member) {
       const members = [earlier, member];
-      const detail = `two leaders in term ${term}`;
+      const detail = RAFT_DETAILS.twoLeaders.write({ term });
       violations.push({ invariant: "election-safety", members, index: 0, term, detail });
     }
     this.#leaders.set(term, member);
@@ -76,9 +77,12 @@ export class GroupHistory {
     if (index === 0 || this.#lastTerm > term || held === "compacted" || held === this.#lastTerm) {
       return violations;
     }
-    const detail =
-      `the leader of term ${term} ends at ${lastIndex(node.log)} and lacks ` +
-      `entry ${index} of term ${this.#lastTerm}`;
+    const detail = RAFT_DETAILS.shortLog.write({
+      term,
+      last: lastIndex(node.log),
+      index,
+      entryTerm: this.#lastTerm,
+    });
     const members = [member];
     violations.push({ invariant: "leader-completeness", members, index, term, detail });
     return violations;
@@ -127,7 +131,7 @@ export class GroupHistory {
     const detail =
       knownTerm === term
         ? `different entries were applied at index ${index} of term ${term}, or before`
-        : `entries of terms ${knownTerm} and ${term} were applied at index ${index}`;
+        : RAFT_DETAILS.appliedTerms.write({ entryTerm: knownTerm, otherTerm: term, index });
     return { invariant: "state-machine-safety", members, index, term, detail };
   }
 }

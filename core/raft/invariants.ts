@@ -5,6 +5,7 @@ import type { Progress } from "./progress.js";
 import { type MemoryStorage, storageLastIndex } from "./storage.js";
 import type { TrackerConfig } from "./tracker.js";
 import type { LogIndex, RaftId, Term } from "./types.js";
+import { RAFT_DETAILS } from "./violation-details.js";
 
 /**
  * Invariants of a group. The first eight are those of etcd's TLA+ specification (etcd-io/raft
@@ -345,14 +346,14 @@ function checkPair<D>(
   const members = [left.id, right.id];
   if (left.leads && right.leads && left.term === right.term) {
     const { term } = left;
-    const detail = `both lead in term ${term}`;
+    const detail = RAFT_DETAILS.bothLead.write({ term });
     violations.push({ invariant: "one-leader-per-term", members, index: 0, term, detail });
   }
   const index = Math.min(left.committed, right.committed);
   const term = termAt(left, index);
   const other = termAt(right, index);
   if (term !== null && other !== null && term !== other) {
-    const detail = `committed in term ${term} and in term ${other}`;
+    const detail = RAFT_DETAILS.committedTerms.write({ entryTerm: term, otherTerm: other });
     violations.push({ invariant: "committed-logs-agree", members, index, term, detail });
   }
   const mismatch = firstMismatch(left, right, sameEntry, depth);
@@ -380,7 +381,12 @@ function checkLeader<D>(leader: LogView<D>, other: LogView<D>, violations: Viola
   const index = other.committed;
   const term = termAt(other, index);
   if (term === null || holds(leader, index, term)) return;
-  const detail = `leader ${leader.id} lacks entry ${index} of term ${term}, which ${other.id} has committed`;
+  const detail = RAFT_DETAILS.lacksEntry.write({
+    leader: leader.id,
+    index,
+    entryTerm: term,
+    other: other.id,
+  });
   violations.push({ invariant: "leader-completeness", members, index, term, detail });
 }
 

@@ -1,4 +1,5 @@
 import { type Machine, type Micros, unreachable } from "../kernel/index.js";
+import { wording } from "../words/index.js";
 import { claimHosts, releaseHosts, renewClaims, watchRivals } from "./claims.js";
 import type { RolloutConfig } from "./config.js";
 import { nodeChanged } from "./drain.js";
@@ -26,6 +27,10 @@ import {
 import { steer } from "./steer.js";
 import { beginUpdate, continueUpdate } from "./steps.js";
 import { turns } from "./turn.js";
+
+/** The details with which a driver halts for a silent host. */
+export const NOT_RETURNED = wording("it did not return from its reboot: {error}");
+const NOT_ANSWERING = wording("it does not answer: {error}");
 
 /**
  * Rolls a release out to hosts. Deliver `start`; the fact `rollout.ended` is its last. It keeps nothing that the next
@@ -191,10 +196,9 @@ function haltedBy(context: Context, isEnd: boolean): Ending | null {
   const gone = state.hosts.filter((host) => isSilent(context, host));
   const [host] = gone;
   if (host === undefined || (!isEnd && gone.length < silent)) return null;
-  const what =
-    host.leftBoot === host.status?.bootId ? "did not return from its reboot" : "does not answer";
+  const { write } = host.leftBoot === host.status?.bootId ? NOT_RETURNED : NOT_ANSWERING;
   const detail =
-    host.silence === null ? "its step does not end" : `it ${what}: ${host.silence.error}`;
+    host.silence === null ? "its step does not end" : write({ error: host.silence.error });
   return { outcome: "halted", cause: "silent", host: host.name, detail };
 }
 

@@ -6,7 +6,7 @@ export {
   type Gate,
   type RolloutConfig,
 } from "./config.js";
-export { rolloutDriver } from "./driver.js";
+export { NOT_RETURNED, rolloutDriver } from "./driver.js";
 export type {
   Change,
   ChangeResult,

@@ -25,6 +25,7 @@ export {
   type LockStatus,
   type MemberStatus,
   type SlotStatus,
+  UNREAD,
   type UnitStatus,
   type UpdateSystem,
 } from "./status.js";

@@ -1,4 +1,5 @@
 import type { Micros } from "../kernel/index.js";
+import { wording } from "../words/index.js";
 
 /** How a host installs and boots releases. `packages`: it has no slots, as Debian. */
 export type UpdateSystem =
@@ -162,3 +163,6 @@ const timeless = (status: HostStatus): string =>
   JSON.stringify(status, (key, value: unknown) =>
     key === "uptime" || key === "askedAgo" ? undefined : value,
   );
+
+/** An item of `HostStatus.unknown`. */
+export const UNREAD = wording("{what}: {reason}");

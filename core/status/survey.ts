@@ -1,3 +1,4 @@
+import { type Wait, waitCause } from "../waits/index.js";
 import { holdsLock } from "./facts.js";
 import { nodeWarnings, type SurveyedNode } from "./node.js";
 import {
@@ -6,6 +7,7 @@ import {
   type HostStatus,
   isAnswering,
   type LockStatus,
+  UNREAD,
 } from "./status.js";
 import { compareVersions, failedVersion, groupBy, hostWarnings, type Warning } from "./warnings.js";
 
@@ -109,25 +111,31 @@ function stateOf(
   const { needsReboot, installError, unknown = [] } = status;
   if (status.phase === "stopping") return ["stopping", "it is shutting down"];
   if (status.isInstalling) return ["installing", "it is writing an update"];
-  if (needsReboot) return ["waiting", `${purposeOf(status)}; ${obstacleOf(status, locks)}`];
+  if (needsReboot)
+    return ["waiting", `${purposeOf(status)}; ${waitCause(rebootWait(status, locks))}`];
   if (installError !== "") return ["failed", "its last installation failed"];
   const failed = failedVersion(status);
   if (failed !== null) return ["failed", `it went back from ${failed}`];
-  const unread = unknown.find((what) => /^(?:slots|updates):/.test(what));
+  const unread = unknown.find((text) =>
+    ["slots", "updates"].includes(UNREAD.read(text)?.what ?? ""),
+  );
   if (unread !== undefined) return ["unknown", unread];
   if (status.system === "packages" || compareVersions(status.version, newest) >= 0) {
     return ["idle", ""];
   }
-  const [updater] = status.agents.filter(({ name }) => !REBOOTERS.includes(name));
-  const reason =
-    updater === undefined
-      ? "no agent updates it"
-      : `${updater.name}: ${updater.trouble ?? (updater.state === "disabled" ? "updates are disabled" : "it has found no update")}`;
-  return ["behind", `others run ${newest}; ${reason}`];
+  return ["behind", `others run ${newest}; ${waitCause(updateWait(status))}`];
 }
 
 /** Agents that install nothing. */
 const REBOOTERS: readonly string[] = ["locksmithd", "kured", "fluo", "sysupdate-reboot"];
+
+function updateWait({ agents }: HostStatus): Wait {
+  const updater = agents.find(({ name }) => !REBOOTERS.includes(name));
+  if (updater === undefined) return { rule: "no-updater" };
+  const { name: agent, state, trouble } = updater;
+  if (trouble !== undefined) return { rule: "agent-state", agent, state: trouble };
+  return { rule: state === "disabled" ? "updater-disabled" : "no-update", agent };
+}
 
 function purposeOf(status: HostStatus): string {
   const next = armedSlot(status) ?? status.slots.find((s) => s.state === "trying" && !s.isBooted);
@@ -135,31 +143,31 @@ function purposeOf(status: HostStatus): string {
   return `needs a reboot${status.rebootFor === undefined ? "" : ` for ${status.rebootFor}`}`;
 }
 
-function obstacleOf(status: HostStatus, locks: readonly LockStatus[]): string {
+function rebootWait(status: HostStatus, locks: readonly LockStatus[]): Wait {
   const own = status.lock === undefined ? "" : lockName(status.lock);
   const agent =
     status.agents.find(({ reboots }) => reboots) ??
     status.agents.find(({ name }) => REBOOTERS.includes(name) || name === "zincati");
-  if (agent === undefined) return "no agent reboots it";
-  if (!agent.reboots) return `${agent.name}: ${agent.trouble ?? agent.state}`;
+  if (agent === undefined) return { rule: "no-rebooter" };
+  if (!agent.reboots)
+    return { rule: "agent-state", agent: agent.name, state: agent.trouble ?? agent.state };
   const lock = locks.find((one) =>
     agent.name === "kured"
       ? one.kind === "kured"
       : agent.strategy === "etcd-lock" && lockName(one) === own,
   );
-  if (lock?.holders.includes(status.name) || holdsLock(status)) return "it holds the reboot lock";
+  if (lock?.holders.includes(status.name) || holdsLock(status)) return { rule: "has-lock" };
   if (lock !== undefined && lock.holders.length >= lock.max) {
-    return lock.max === 0
-      ? "the reboot lock lets no host reboot"
-      : `the reboot lock is held by ${lock.holders.join(", ")}`;
+    return lock.max === 0 ? { rule: "lock-closed" } : { rule: "lock-held", holders: lock.holders };
   }
   if (agent.window !== undefined)
-    return `${agent.name} reboots only in its window, ${agent.window}`;
-  if (agent.strategy === "etcd-lock" && lock === undefined) return "the reboot lock cannot be read";
-  if (agent.state !== "active") return `${agent.name}: ${agent.state}`;
+    return { rule: "agent-window", agent: agent.name, window: agent.window };
+  if (agent.strategy === "etcd-lock" && lock === undefined) return { rule: "lock-unreadable" };
+  if (agent.state !== "active")
+    return { rule: "agent-state", agent: agent.name, state: agent.state };
   return lock === undefined && agent.name === "kured"
-    ? "kured reboots it, and its lock is unknown"
-    : `${agent.name} reboots it at its next attempt`;
+    ? { rule: "lock-unknown" }
+    : { rule: "next-attempt", agent: agent.name };
 }
 
 function clustersOf(statuses: readonly HostStatus[], silent: readonly string[]): SurveyedCluster[] {

@@ -1,6 +1,6 @@
 import { MINUTE, type Micros } from "../kernel/index.js";
 import { holdsLock } from "./facts.js";
-import { bootedSlot, type HostStatus, isUnconfirmed } from "./status.js";
+import { bootedSlot, type HostStatus, isUnconfirmed, UNREAD } from "./status.js";
 
 /** Something that does no harm yet, or that nobody would notice. Hosts with the same text share a warning. */
 export interface Warning {
@@ -89,7 +89,11 @@ const OF_HOST: readonly (readonly [Warning["kind"], (status: HostStatus) => Text
   ["failed-units", ({ failedUnits: u }) => u.length > 0 && `failed units: ${u.join(", ")}`],
   [
     "unknown",
-    ({ unknown = [] }) => unknown.map((what) => what.replace(/: (.*)/s, " not known ($1)")),
+    ({ unknown = [] }) =>
+      unknown.map((text) => {
+        const unread = UNREAD.read(text);
+        return unread === null ? text : `${unread.what} not known (${unread.reason})`;
+      }),
   ],
 ];
 

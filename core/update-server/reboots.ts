@@ -1,4 +1,5 @@
 import { fleetlock, type Instance } from "../update/index.js";
+import { type Refusal, waitCause } from "../waits/index.js";
 import { hostRecord } from "./hosts.js";
 import type { Health } from "./messages.js";
 import type { RebootGroup, ServerState } from "./state.js";
@@ -35,7 +36,8 @@ export function answerFleetLock(
   if (known?.scope.app.dialect === "zincati") reportStaged(step, known.scope, known.instance);
   const record = known && hostRecord(step, known.scope, host);
   // A holder that asks again has not rebooted yet, so it is judged again. It keeps its slot either way.
-  const reason = (known && releaseProblem(state, known)) ?? slotProblem(group, host, health);
+  const refusal = (known && releaseProblem(state, known)) ?? slotProblem(group, host, health);
+  const reason = refusal && waitCause(refusal);
   if (reason !== null && reason !== record?.refusal)
     facts.push({ kind: "server.reboot-refused", host, reason });
   if (record !== undefined) record.refusal = reason;
@@ -61,18 +63,19 @@ function findHost(state: ServerState, host: string): KnownHost | undefined {
 }
 
 /** A host must not reboot into a release whose rollout was stopped. */
-function releaseProblem(state: ServerState, { scope, instance }: KnownHost): string | null {
+function releaseProblem(state: ServerState, { scope, instance }: KnownHost): Refusal | null {
   if (!instance.updateInProgress) return null;
   const own = [...state.rollouts.values()].filter(
     ({ appId, groupId }) => appId === scope.app.id && groupId === scope.group.id,
   );
   const ofRelease = own.findLast(({ version }) => version === instance.lastUpdateVersion);
-  if (ofRelease?.status === "aborted") return `the rollout of ${ofRelease.version} was aborted`;
-  if (ofRelease?.haltReason != null) return `the rollout of ${ofRelease.version} has halted`;
+  if (ofRelease?.status === "aborted")
+    return { rule: "release-aborted", version: ofRelease.version };
+  if (ofRelease?.haltReason != null) return { rule: "release-halted", version: ofRelease.version };
   // The host may be on its way through a floor.
-  const { status, version } = own.at(-1) ?? {};
+  const { status, version = "" } = own.at(-1) ?? {};
   return status === "paused" || status === "halted"
-    ? `the rollout of ${version} is ${status}`
+    ? { rule: "release-stopped", version, status }
     : null;
 }
 
@@ -80,20 +83,17 @@ function slotProblem(
   { spec, holders }: RebootGroup,
   host: string,
   health: Health | null,
-): string | null {
+): Refusal | null {
   const others = holders.size - (holders.has(host) ? 1 : 0);
-  if (others >= spec.slots && !holders.has(host))
-    return `the reboot group ${spec.name} has no free slot`;
+  if (others >= spec.slots && !holders.has(host)) return { rule: "no-free-slot", group: spec.name };
   if (spec.gates.length + spec.etcd.length === 0) return null;
-  if (health === null) return "the health of its reboot group is unknown";
-  if (health.failing.length > 0) return `a health gate fails: ${health.failing.join("; ")}`;
+  if (health === null) return { rule: "health-unknown" };
+  if (health.failing.length > 0) return { rule: "gate-fails", gates: health.failing.join("; ") };
   if (spec.etcd.length === 0) return null;
-  if (health.etcd === null) return "no member of etcd replies, so the quorum is unknown";
+  if (health.etcd === null) return { rule: "quorum-unknown" };
   // FleetLock doesn't say which member a host is. So each holder counts as one that is healthy and about to go.
   const { voters, healthy } = health.etcd;
   const left = Math.max(0, healthy - others - 1);
   const needed = Math.floor(voters / 2) + 1;
-  return left >= needed
-    ? null
-    : `etcd needs ${needed} of ${voters} members, and might have only ${left}`;
+  return left >= needed ? null : { rule: "quorum-at-risk", needed, voters, left };
 }

@@ -1,5 +1,5 @@
 /**
- * The one way to write a duration, a count, a list of names or a table. `core/view` exports all of it again.
+ * The one way to write a duration, a count, a list of names or a table. `core/view` exports these again.
  *
  * ```ts
  * `${listNames(hosts)} ${plural(hosts.length, "was", "were")} down for ${formatDuration(span)}`;
@@ -9,5 +9,19 @@
  */
 export { aligned, columnWidths, labelled } from "./columns.js";
 export { compareNames, listNames } from "./names.js";
+export {
+  agreeing,
+  DOES,
+  HAS,
+  IS,
+  ITS,
+  ofMany,
+  ofOne,
+  type Predicate,
+  RUNS,
+  says,
+  WAS,
+} from "./predicate.js";
 export { capitalised, counted, formatCount, plural, printable } from "./text.js";
 export { exactDuration, formatDuration, formatTime, parseTime, roughDuration } from "./time.js";
+export { wording } from "./wording.js";

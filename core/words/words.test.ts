@@ -7,10 +7,15 @@ import {
   counted,
   exactDuration,
   formatCount,
+  ITS,
   labelled,
+  ofMany,
   parseTime,
   plural,
   roughDuration,
+  says,
+  WAS,
+  wording,
 } from "./index.js";
 
 test("a setting is written without parts that are zero, and an estimate is rounded", () => {
@@ -70,4 +75,22 @@ test("names are ordered part by part: texts by their code units, numbers by thei
     }),
     { numRuns: 5_000 },
   );
+});
+
+test("a predicate keeps the forms of its parts, and leaves other words alone", () => {
+  const cutOff = says`${WAS} cut off from ${ITS} ${2} peers`;
+  const whole = says`${cutOff} (${"its log has more"})`;
+  expect(`${whole}`).toBe("was cut off from its 2 peers (its log has more)");
+  expect(ofMany(whole)).toBe("were cut off from their 2 peers (its log has more)");
+});
+
+test("a wording reads what it wrote, and nothing else", () => {
+  const { read, write } = wording("{count} copies of {unit}.");
+  fc.assert(
+    fc.property(fc.nat(), fc.string(), (count, unit) => {
+      expect(read(write({ count, unit }))).toEqual({ count: String(count), unit });
+    }),
+  );
+  expect(["2 copies of a", "2 copies."].map(read)).toEqual([null, null]);
+  expect(wording("done").read("done twice")).toBeNull();
 });

@@ -69,6 +69,7 @@ export {
   historyOfRecords,
 } from "./history.js";
 export { type ClockError, overdueLeases } from "./leases.js";
+export { misfitIn } from "./misfit.js";
 export { type Mix, NO_REQUESTS, WORKLOAD_OPS, type WorkloadOp } from "./mix.js";
 /** @deprecated Use KnownChanges. */
 export type { KnownChanges as ToldChanges } from "./model.js";

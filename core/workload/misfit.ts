@@ -36,6 +36,38 @@ export function misfitOf(
   );
 }
 
+/** What `misfitOf` has put into words. Times are in seconds, rounded to ms. */
+export interface Misfit {
+  readonly request: string;
+  readonly from: number;
+  readonly to: number;
+  readonly found: string;
+  readonly possible: string;
+}
+
+const MISFIT =
+  /operations: (.+) from ([\d.]+) s to ([\d.]+) s returned (.+), but after the \d+ operations that fit, (.+) was possible$/s;
+
+/** Reads the detail of a violation, which is all that a log stores. Results that are short there are spelled out. */
+export function misfitIn(detail: string): Misfit | null {
+  const [, request, from, to, found = "", possible = ""] = MISFIT.exec(detail) ?? [];
+  if (request === undefined) return null;
+  return {
+    request,
+    from: Number(from),
+    to: Number(to),
+    found: spelledOut(found),
+    possible: spelledOut(possible),
+  };
+}
+
+function spelledOut(result: string): string {
+  return result
+    .replace(/^absent at/, "nothing at")
+    .replace(/^then at/, "success at")
+    .replace(/^else at/, "its other branch at");
+}
+
 function resultText(
   refusal: string | null,
   result: Parameters<typeof describeResult>[0],

@@ -1,3 +1,4 @@
+import { activeUnitText } from "../../core/view/index.js";
 import type { Expectation, MeasureKind, Scenario } from "../scenario/index.js";
 import { DURATION_MAX } from "../scenario/index.js";
 
@@ -45,7 +46,7 @@ function whatIsCounted(expectation: Counted, scenario: Scenario): string {
     case "unit-active": {
       const { unit, on } = expectation;
       const hosts = on?.map((host) => scenario.hosts[host]?.name ?? "").join(", ");
-      return `active ${unit}${hosts === undefined ? "" : ` on ${hosts}`}`;
+      return `${activeUnitText(unit)}${hosts === undefined ? "" : ` on ${hosts}`}`;
     }
     case "unit-copies":
       return `copies of one ${expectation.unit}`;

@@ -1,13 +1,19 @@
 import { MINUTE, type Micros } from "../../core/kernel/index.js";
 import {
   formatDuration,
+  HAS,
   type HostView,
   headerHosts,
+  IS,
+  ITS,
   listNames,
+  type Predicate,
+  RUNS,
+  says,
   textOf,
 } from "../../core/view/index.js";
 import type { LoggedFact } from "../timeline/index.js";
-import type { Explanation } from "./explanation.js";
+import type { Cause, Explanation } from "./explanation.js";
 import type { Inquiry } from "./inquiry.js";
 
 /** Returns the OS family of a host; "" for CoreOS, and if the log doesn't say. */
@@ -23,7 +29,7 @@ export function explainZincati(inquiry: Inquiry, host: HostView): Explanation {
   const waiting = inquiry.last("zincati.waiting");
   const up = inquiry.last("host.up");
   const since = Math.max(up?.seq ?? -1, state?.seq ?? -1);
-  const runs = `still runs ${version}`;
+  const runs = says`still ${RUNS} ${version}`;
   const phase = state !== null && state.seq > (up?.seq ?? -1) ? textOf(state.data, "state") : "";
   const target = textOf(state?.data ?? {}, "version");
   const failed = inquiry.last("update.failed");
@@ -33,14 +39,14 @@ export function explainZincati(inquiry: Inquiry, host: HostView): Explanation {
   ) {
     const error = textOf(failed.data, "message") || "the finalization fails";
     const next = "It tries again by itself.";
-    return inquiry.explain(runs, `its update failed (${error})`, next, failed, waiting);
+    return inquiry.explain(runs, says`${ITS} update failed (${error})`, next, failed, waiting);
   }
   if (waiting === null || waiting.seq < since) {
     if (phase === "UpdateAvailable") return installing(inquiry, host, state, target);
     if (phase === "UpdateStaged" || phase === "UpdateFinalized") {
-      const staged = `has staged ${target}, but has not rebooted`;
+      const staged = says`${HAS} staged ${target}, but ${HAS} not rebooted`;
       return phase === "UpdateStaged"
-        ? inquiry.explain(staged, "it is about to ask whether it may", "", state)
+        ? inquiry.explain(staged, { it: says`${IS} about to ask whether it may` }, "", state)
         : inquiry.onItsWay(staged, SHUTS_DOWN, "", state);
     }
     const next = "Zincati checks when it starts, then about every five minutes.";
@@ -48,12 +54,12 @@ export function explainZincati(inquiry: Inquiry, host: HostView): Explanation {
   }
   const { earliest } = waiting.data;
   const again = typeof earliest === "number" ? `It tries again at ${inquiry.time(earliest)}.` : "";
-  const staged = `has staged ${target}, but has not rebooted`;
+  const staged = says`${HAS} staged ${target}, but ${HAS} not rebooted`;
   switch (textOf(waiting.data, "rule")) {
     case "disabled":
-      return inquiry.explain(runs, "its updates are disabled", "", waiting);
+      return inquiry.explain(runs, says`${ITS} updates are disabled`, "", waiting);
     case "lock-release": {
-      const why = "the FleetLock server has not taken back its reboot lock";
+      const why = says`the FleetLock server has not taken back ${ITS} reboot lock`;
       return inquiry.explain(runs, why, "It makes no check for updates before that.", waiting);
     }
     case "no-update": {
@@ -64,23 +70,23 @@ export function explainZincati(inquiry: Inquiry, host: HostView): Explanation {
       }
       const news = inquiry.lastAnywhere(["graph.published"], ({ at }) => at > waiting.at);
       const next = news === null ? "" : "The graph has changed since it first said so.";
-      const upToDate = `runs ${version}, and the update graph offers it nothing newer`;
+      const upToDate = says`${RUNS} ${version}, and the update graph offers it nothing newer`;
       return inquiry.explain(upToDate, "", next, waiting, news);
     }
     case "deploy":
-      return inquiry.explain(runs, `it could not download ${target}`, again, waiting);
+      return inquiry.explain(runs, { it: `could not download ${target}` }, again, waiting);
     case "window":
-      return inquiry.explain(staged, "its reboot window is closed", again, waiting);
+      return inquiry.explain(staged, says`${ITS} reboot window is closed`, again, waiting);
     case "sessions":
       return inquiry.explain(staged, "a user is logged in", again, waiting);
     case "fleet-lock":
       return waitsForSlot(inquiry, staged, waiting);
     default:
-      return inquiry.explain(staged, "it could not switch to the new release", again, waiting);
+      return inquiry.explain(staged, { it: "could not switch to the new release" }, again, waiting);
   }
 }
 
-function waitsForSlot(inquiry: Inquiry, staged: string, waiting: LoggedFact): Explanation {
+function waitsForSlot(inquiry: Inquiry, staged: Predicate, waiting: LoggedFact): Explanation {
   const next = "It asks again about every five minutes.";
   const refused = inquiry.lastOfService("fleetlock.refused");
   const asked = inquiry.last("zincati.state");
@@ -109,18 +115,25 @@ export function explainBottlerocket(inquiry: Inquiry, host: HostView): Explanati
   const up = inquiry.last("host.up");
   const status = inquiry.last("update.status");
   if (updateStatus === "UPDATED_NEED_REBOOT") {
-    const state = `has installed ${updateVersion}, but has not rebooted`;
+    const state = says`${HAS} installed ${updateVersion}, but ${HAS} not rebooted`;
     const step = inquiry.last("brupop.step");
     if (step?.data.step === "staged" && step.seq > (up?.seq ?? -1)) {
       const next = `The drain began at ${inquiry.time(step.at)}.`;
-      return inquiry.unlessSoon(step, state, "it has not finished its drain", next, status, step);
+      return inquiry.unlessSoon(
+        step,
+        state,
+        { it: says`${HAS} not finished ${ITS} drain` },
+        next,
+        status,
+        step,
+      );
     }
     return inquiry.onItsWay(state, SHUTS_DOWN, "", status);
   }
   if (updateStatus === "DOWNLOADING" || updateStatus === "FINALIZING") {
     return installing(inquiry, host, status, updateVersion);
   }
-  const runs = `still runs ${version}`;
+  const runs = says`still ${RUNS} ${version}`;
   const failed = inquiry.last("bottlerocket.failed");
   if (failed !== null && failed.seq > (up?.seq ?? -1) && inquiry.at - failed.at < FAILS_AGAIN) {
     const error = textOf(failed.data, "error");
@@ -141,7 +154,7 @@ export function explainBottlerocket(inquiry: Inquiry, host: HostView): Explanati
   const { earliest } = decision.data;
   switch (textOf(decision.data, "rule")) {
     case "up-to-date": {
-      const newest = `runs ${version}, the newest version in its update repository`;
+      const newest = says`${RUNS} ${version}, the newest version in ${ITS} update repository`;
       const channel = inquiry.lastAnywhere(["service.channel"], ({ seq }) => seq > decision.seq);
       const isNews = channel !== null && inquiry.at - channel.at < LOOKS_AGAIN;
       const next = isNews
@@ -151,10 +164,15 @@ export function explainBottlerocket(inquiry: Inquiry, host: HostView): Explanati
     }
     case "wave": {
       const next = typeof earliest === "number" ? `Its turn is at ${inquiry.time(earliest)}.` : "";
-      return inquiry.explain(runs, "its wave has not come yet", next, decision);
+      return inquiry.explain(runs, says`${ITS} wave has not come yet`, next, decision);
     }
     case "not-published":
-      return inquiry.explain(runs, "its update repository has no version for it", "", decision);
+      return inquiry.explain(
+        runs,
+        says`${ITS} update repository has no version for it`,
+        "",
+        decision,
+      );
     default:
       return (
         waitsForTurn(inquiry, runs) ??
@@ -164,7 +182,7 @@ export function explainBottlerocket(inquiry: Inquiry, host: HostView): Explanati
 }
 
 /** The update operator takes one node after the other. Null unless it is busy with others. */
-function waitsForTurn(inquiry: Inquiry, state: string): Explanation | null {
+function waitsForTurn(inquiry: Inquiry, state: Predicate): Explanation | null {
   const steps = new Map<string, LoggedFact>();
   for (const step of inquiry.back(["brupop.step"]))
     if (!steps.has(step.host)) steps.set(step.host, step);
@@ -184,17 +202,17 @@ function waitsForTurn(inquiry: Inquiry, state: string): Explanation | null {
   );
 }
 
-const SHUTS_DOWN = "it is shutting down";
-const NOT_ASKED = "it has not asked for updates since it booted";
+const SHUTS_DOWN = { it: says`${IS} shutting down` };
+const NOT_ASKED = { it: says`${HAS} not asked for updates since it booted` };
 
 const LOOKS_AGAIN: Micros = 2 * MINUTE;
 
 /** The updater looks every two minutes, and waits as long for an answer. */
 const FAILS_AGAIN: Micros = 5 * MINUTE;
 
-const FAILURES: Readonly<Record<string, string>> = {
-  "no-manifest": "its update repository can't be reached",
-  "no-migration": "its settings can't be converted for the new version",
+const FAILURES: Readonly<Record<string, Cause>> = {
+  "no-manifest": says`${ITS} update repository can't be reached`,
+  "no-migration": says`${ITS} settings can't be converted for the new version`,
   "download-failed": "the download failed",
   "write-failed": "the new image could not be written",
 };
@@ -208,8 +226,8 @@ function installing(
   const next = since === null ? "" : `It began ${formatDuration(inquiry.at - since.at)} ago.`;
   return inquiry.unlessSoon(
     since,
-    `still runs ${version}`,
-    `it is installing ${target}`,
+    says`still ${RUNS} ${version}`,
+    { it: says`${IS} installing ${target}` },
     next,
     since,
   );

@@ -1,5 +1,5 @@
 import type { Micros } from "../../core/kernel/index.js";
-import type { Fields } from "../../core/view/index.js";
+import { type Fields, ofOne, type Predicate } from "../../core/view/index.js";
 
 /** A fact that is a part of the story. */
 export interface Moment {
@@ -9,6 +9,9 @@ export interface Moment {
   readonly kind: string;
   readonly data: Fields;
 }
+
+/** A clause, or what the host itself does: `{ it: "lost power" }`. */
+export type Cause = Predicate | { readonly it: Predicate };
 
 /** An answer to "why?" about a host. */
 export interface Explanation {
@@ -23,10 +26,28 @@ export interface Explanation {
   readonly isStuck: boolean;
   /** What the log shows for it, in order of time. */
   readonly moments: readonly Moment[];
+  /** State and cause, for sentences about several hosts. */
+  readonly words: { readonly state: Predicate; readonly cause: Cause };
+}
+
+/** What the host itself does, if that is the cause. */
+export const isOwn = (cause: Cause): cause is { readonly it: Predicate } =>
+  typeof cause === "object" && "it" in cause;
+
+/** A cause as a clause about one host. */
+export const causeText = (cause: Cause): string =>
+  isOwn(cause) ? `it ${ofOne(cause.it)}` : ofOne(cause);
+
+/** The fields of an explanation that follow from its words. */
+export function worded(
+  state: Predicate,
+  cause: Cause,
+): Pick<Explanation, "state" | "cause" | "words"> {
+  return { state: ofOne(state), cause: causeText(cause), words: { state, cause } };
 }
 
 /** One sentence, without its full stop. */
-export function sentenceOf({ host, state, cause }: Explanation): string {
+export function sentenceOf({ host, state, cause }: Omit<Explanation, "words">): string {
   return cause === "" ? `${host} ${state}` : `${host} ${state}, because ${cause}`;
 }
 

@@ -2,15 +2,22 @@ import type { Micros } from "../../core/kernel/index.js";
 import {
   type ClusterView,
   capitalised,
+  fieldsOf,
+  HAS,
   type HostView,
+  hostsOfFault,
+  ITS,
   isTerminated,
   printable,
+  RUNS,
+  says,
   textOf,
   UPDATE_AGENT,
+  WAS,
 } from "../../core/view/index.js";
 import { isRebootOfDaemon, ServiceHistory, type Timeline } from "../timeline/index.js";
 import { explainBottlerocket, explainZincati, familyOf } from "./agent.js";
-import type { Explanation } from "./explanation.js";
+import type { Cause, Explanation } from "./explanation.js";
 import { Inquiry } from "./inquiry.js";
 import { holdupOf } from "./kubernetes.js";
 import { explainReboot } from "./reboot.js";
@@ -35,15 +42,15 @@ export function explainHost(timeline: Timeline, name: string, at: Micros): Expla
   const unit = textOf(agent?.data ?? {}, "unit");
   if (agent !== null && (host.units.get(unit)?.since ?? Infinity) <= agent.at) {
     const why = `${unit} is active, but has stopped working`;
-    return inquiry.explain(`still runs ${host.version}`, why, `Restart ${unit}.`, agent);
+    return inquiry.explain(says`still ${RUNS} ${host.version}`, why, `Restart ${unit}.`, agent);
   }
   const holdup = holdupOf(timeline, name, at);
   if (holdup !== null) {
     const { facts, help, kind, text } = holdup;
     const state =
       host.updateStatus === "UPDATED_NEED_REBOOT"
-        ? `has installed ${host.updateVersion}, but has not rebooted`
-        : "has not had its reboot";
+        ? says`${HAS} installed ${host.updateVersion}, but ${HAS} not rebooted`
+        : says`${HAS} not had ${ITS} reboot`;
     const next = help && `${capitalised(help)}.`;
     return { ...inquiry.explain(state, text, next, ...facts), isStuck: kind !== "busy" };
   }
@@ -55,14 +62,14 @@ export function explainHost(timeline: Timeline, name: string, at: Micros): Expla
     : explainUpdate(inquiry, host);
 }
 
-const DOWN: Readonly<Record<string, string>> = {
-  "power-loss": "it lost power",
-  "power-off": "it was switched off",
-  panic: "its kernel panicked",
-  reboot: "it reboots",
-  "no-bootable-slot": "none of its OS slots can boot",
-  "ignition-failed": "Ignition failed at its first boot",
-  "broken-image": "the image in its OS slot is broken",
+const DOWN: Readonly<Record<string, Cause>> = {
+  "power-loss": { it: "lost power" },
+  "power-off": { it: says`${WAS} switched off` },
+  panic: says`${ITS} kernel panicked`,
+  reboot: { it: "reboots" },
+  "no-bootable-slot": says`none of ${ITS} OS slots can boot`,
+  "ignition-failed": says`Ignition failed at ${ITS} first boot`,
+  "broken-image": says`the image in ${ITS} OS slot is broken`,
 };
 
 function explainAbsence(inquiry: Inquiry, host: HostView, view: ClusterView): Explanation {
@@ -72,7 +79,13 @@ function explainAbsence(inquiry: Inquiry, host: HostView, view: ClusterView): Ex
     const action = inquiry.lastAnywhere(["operator.action"], ({ data }) => {
       return textOf(data, "do") === "terminate";
     });
-    return inquiry.explain(`was removed for good at ${inquiry.time(since)}`, "", "", action, last);
+    return inquiry.explain(
+      says`${WAS} removed for good at ${inquiry.time(since)}`,
+      "",
+      "",
+      action,
+      last,
+    );
   }
   const ignition = inquiry.last("host.ignition");
   if (ignition !== null && ignition.data.result !== "applied") {
@@ -80,14 +93,16 @@ function explainAbsence(inquiry: Inquiry, host: HostView, view: ClusterView): Ex
     const why = `Ignition ${verb} (${printable(textOf(ignition.data, "detail"))})`;
     const next = "Correct its config or the source, and install the host again.";
     return {
-      ...inquiry.explain("has not finished its first boot", why, next, ignition),
+      ...inquiry.explain(says`${HAS} not finished ${ITS} first boot`, why, next, ignition),
       isStuck: true,
     };
   }
-  if (last === null) return inquiry.explain("has not booted yet", "", "");
-  const faults = view.faults.filter(({ text }) => text.split(/[ ,]/).includes(host.name));
-  const fault = inquiry.lastAnywhere(["fault.begin"], ({ data }) =>
-    faults.some(({ id }) => id === textOf(data, "id")),
+  if (last === null) return inquiry.explain(says`${HAS} not booted yet`, "", "");
+  const fault = inquiry.lastAnywhere(
+    ["fault.begin"],
+    ({ data }) =>
+      view.faults.some(({ id }) => id === textOf(data, "id")) &&
+      hostsOfFault(fieldsOf(data.fault), inquiry.timeline.names).includes(host.name),
   );
   const staged = inquiry.last("update.status");
   const isNew = staged !== null && textOf(staged.data, "status") === "UPDATED_NEED_REBOOT";
@@ -98,7 +113,7 @@ function explainAbsence(inquiry: Inquiry, host: HostView, view: ClusterView): Ex
   if (textOf(last.data, "reason") === "reboot" && isNew) {
     const version = textOf(staged.data, "version");
     const why = inquiry.explain(
-      `has not come up since its reboot into ${version} at ${inquiry.time(since)}`,
+      says`${HAS} not come up since ${ITS} reboot into ${version} at ${inquiry.time(since)}`,
       "",
       familyOf(inquiry, host.name) === "fedora-coreos"
         ? "If that lasts, the version hangs at boot. Somebody has to select the old one in the boot menu."
@@ -112,7 +127,7 @@ function explainAbsence(inquiry: Inquiry, host: HostView, view: ClusterView): Ex
     return { ...why, isStuck: true };
   }
   const reason = DOWN[host.reason] ?? (host.reason || "the log doesn't say why");
-  const state = `has been down since ${inquiry.time(since)}`;
+  const state = says`${HAS} been down since ${inquiry.time(since)}`;
   if (isOfDaemon) {
     const why = `a daemon rebooted it (${textOf(reboot.data, "reason")})`;
     return inquiry.explain(state, why, "", ...led, fault, last);

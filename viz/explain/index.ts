@@ -7,7 +7,7 @@
  * // web-1 has installed 1010.0.0, but has not rebooted, because web-2 holds the reboot lock since 0:05:00.000
  * ```
  */
-export { type Explanation, sentenceOf, sinceOf } from "./explanation.js";
+export { causeText, type Explanation, isOwn, sentenceOf, sinceOf } from "./explanation.js";
 export { explainHost, explainStuckHosts } from "./host.js";
 export { holdupOf } from "./kubernetes.js";
 export { explainServed, servedWords, slotHolders } from "./served.js";

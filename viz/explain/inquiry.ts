@@ -1,5 +1,5 @@
 import type { Micros } from "../../core/kernel/index.js";
-import { textOf } from "../../core/view/index.js";
+import { type Predicate, textOf } from "../../core/view/index.js";
 import {
   clockOf,
   factsBack,
@@ -8,7 +8,7 @@ import {
   recentDaemonFacts,
   type Timeline,
 } from "../timeline/index.js";
-import { type Explanation, inOrder } from "./explanation.js";
+import { type Cause, type Explanation, inOrder, worded } from "./explanation.js";
 
 /** Records that are searched. What led to the state of a host is seldom further back, and logs can be very long. */
 const SEARCHED_MAX = 100_000;
@@ -38,13 +38,13 @@ export class Inquiry {
 
   /** Explains the host with a state, its cause, what comes next, and what shows it. */
   explain(
-    state: string,
-    cause: string,
+    state: Predicate,
+    cause: Cause,
     next: string,
     ...moments: readonly (LoggedFact | null)[]
   ): Explanation {
     const isStuck = cause !== "";
-    return { host: this.host, state, cause, next, isStuck, moments: inOrder(moments) };
+    return { host: this.host, ...worded(state, cause), next, isStuck, moments: inOrder(moments) };
   }
 
   /** Like `explain`, for a host that goes on by itself. */

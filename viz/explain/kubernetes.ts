@@ -1,6 +1,17 @@
 import type { Micros } from "../../core/kernel/index.js";
-import { fieldsOf, listNames, listOf, printable, textOf } from "../../core/view/index.js";
+import {
+  agreeing,
+  fieldsOf,
+  IS,
+  ITS,
+  listNames,
+  listOf,
+  printable,
+  says,
+  textOf,
+} from "../../core/view/index.js";
 import { facts, factsBack, type LoggedFact, type Timeline } from "../timeline/index.js";
+import type { Cause } from "./explanation.js";
 
 /** What holds up the reboot of a Kubernetes node. */
 export interface Holdup {
@@ -8,7 +19,7 @@ export interface Holdup {
   /** The node that has the problem, which may be another one. */
   readonly host: string;
   /** A clause in the present tense. */
-  readonly text: string;
+  readonly text: Cause;
   /** What would help, without a capital and a full stop; "" if waiting does. */
   readonly help: string;
   readonly facts: readonly LoggedFact[];
@@ -30,7 +41,7 @@ export function holdupOf(timeline: Timeline, host: string, at: Micros): Holdup |
   const say = (
     kind: Holdup["kind"],
     node: string,
-    text: string,
+    text: Cause,
     help: string,
     ...shown: (LoggedFact | null)[]
   ): Holdup => ({ kind, host: node, text, help, facts: shown.filter((fact) => fact !== null) });
@@ -66,7 +77,14 @@ export function holdupOf(timeline: Timeline, host: string, at: Micros): Holdup |
   const own = asked !== null || holds(host, ...LOCK) !== null ? ofNode(host) : null;
   if (own !== null || asked === null) return own;
   if (unready(host) !== null) {
-    return say("unready", host, "it is NotReady", "let it reach the API", asked, unready(host));
+    return say(
+      "unready",
+      host,
+      { it: says`${IS} NotReady` },
+      "let it reach the API",
+      asked,
+      unready(host),
+    );
   }
   const lastOfLock = new Map(
     [...facts(timeline, LOCK, 0, { until: index })].map((fact) => [fact.host, fact]),
@@ -81,7 +99,9 @@ export function holdupOf(timeline: Timeline, host: string, at: Micros): Holdup |
     const text = `the controller is busy with ${listNames(locks.map((lock) => lock.host))}`;
     return say("busy", host, text, "", asked, ...locks);
   }
-  const text = "it waits for the controller's period, its window, or a free place in its pool";
+  const text = {
+    it: says`${agreeing("waits", "wait")} for the controller's period, ${ITS} window, or a free place in ${ITS} pool`,
+  };
   return say("turn", host, text, "", asked);
 }
 

@@ -1,14 +1,18 @@
 import {
   type ClusterView,
   formatDuration,
+  HAS,
   type HostView,
+  IS,
+  ITS,
   isLockTaken,
   numberOf,
+  says,
   textOf,
   withoutPurpose,
 } from "../../core/view/index.js";
 import type { LoggedFact } from "../timeline/index.js";
-import type { Explanation } from "./explanation.js";
+import type { Cause, Explanation } from "./explanation.js";
 import type { Inquiry } from "./inquiry.js";
 
 const LOCKSMITH = "locksmithd.service";
@@ -16,14 +20,15 @@ const LOCKSMITH = "locksmithd.service";
 /** Says why a host that has installed an update has not rebooted into it. */
 export function explainReboot(inquiry: Inquiry, host: HostView, view: ClusterView): Explanation {
   const installed = inquiry.last("update.status");
-  const state = `has installed ${host.updateVersion}, but has not rebooted`;
-  const say = (why: string, next: string, ...moments: (LoggedFact | null)[]): Explanation =>
+  const state = says`${HAS} installed ${host.updateVersion}, but ${HAS} not rebooted`;
+  const say = (why: Cause, next: string, ...moments: (LoggedFact | null)[]): Explanation =>
     inquiry.explain(state, why, next, installed, ...moments);
 
   const unit = host.units.get(LOCKSMITH);
   if (host.locksmith === "" || host.locksmith === "exited" || unit?.active !== "active") {
     const ofDaemons = inquiry.ofDaemons();
-    if (ofDaemons.length > 0) return say("none of its daemons has rebooted it", "", ...ofDaemons);
+    if (ofDaemons.length > 0)
+      return say(says`none of ${ITS} daemons has rebooted it`, "", ...ofDaemons);
     const stopped = inquiry.lastAnywhere(
       ["systemd.unit"],
       (moment) => moment.host === host.name && textOf(moment.data, "unit") === LOCKSMITH,
@@ -42,7 +47,7 @@ export function explainReboot(inquiry: Inquiry, host: HostView, view: ClusterVie
       const delay = numberOf(waiting?.data ?? {}, "delay");
       const opens = (waiting?.at ?? 0) + delay;
       return say(
-        "its reboot window is closed",
+        says`${ITS} reboot window is closed`,
         delay > 0 ? `The window opens at ${inquiry.time(opens)}.` : "",
         waiting,
       );
@@ -50,13 +55,16 @@ export function explainReboot(inquiry: Inquiry, host: HostView, view: ClusterVie
     case "login-delay":
       return say("a user is logged in", "It reboots five minutes after the update.", waiting);
     case "rebooting":
-      return { ...say("it is shutting down", "", inquiry.last("host.rebooting")), isStuck: false };
+      return {
+        ...say({ it: says`${IS} shutting down` }, "", inquiry.last("host.rebooting")),
+        isStuck: false,
+      };
     case "reboot-planned":
       return waitsForLock(inquiry, view, reason, waiting, say);
     default:
       if (reason === "healthy") {
         const next = "What `reboot.healthy` asks for must be true before it reboots again.";
-        return say("it has not been healthy since its last boot", next, waiting);
+        return say({ it: says`${HAS} not been healthy since ${ITS} last boot` }, next, waiting);
       }
       return say(
         "locksmithd still releases the lock of the last reboot",
@@ -71,7 +79,7 @@ function waitsForLock(
   view: ClusterView,
   reason: string,
   waiting: LoggedFact | null,
-  say: (why: string, next: string, ...moments: (LoggedFact | null)[]) => Explanation,
+  say: (why: Cause, next: string, ...moments: (LoggedFact | null)[]) => Explanation,
 ): Explanation {
   if (reason === "quorum") {
     return say("etcd would lose its quorum without it", "It asks again by itself.", waiting);
@@ -82,7 +90,7 @@ function waitsForLock(
     const isOut = textOf(outage?.data ?? {}, "is") === "lost";
     const why = isOut
       ? `etcd has no ${outage?.kind === "cluster.quorum" ? "quorum" : "leader"} since ${inquiry.time(outage?.at ?? 0)}`
-      : "it can't take the reboot lock";
+      : { it: "can't take the reboot lock" };
     const said = reason === "" ? "" : `etcd's last answer: ${withoutPurpose(reason)}.`;
     return say(why, said, isOut ? outage : null, waiting);
   }

@@ -1,3 +1,4 @@
+import type { Micros } from "../../core/kernel/index.js";
 import {
   haltRuleText,
   listNames,
@@ -7,6 +8,15 @@ import {
   updateErrorText,
 } from "../../core/view/index.js";
 import {
+  isLiftedBy,
+  limitOf,
+  loggedDenial,
+  loggedRefusal,
+  type Wait,
+  waitAdvice,
+  waitCause,
+} from "../../core/waits/index.js";
+import {
   clockOf,
   factAt,
   phaseAt,
@@ -14,8 +24,7 @@ import {
   servedStanding,
   type Timeline,
 } from "../timeline/index.js";
-import { denialRule } from "./denial.js";
-import { type Explanation, inOrder } from "./explanation.js";
+import { type Explanation, inOrder, worded } from "./explanation.js";
 
 /** The last records of a host that an answer shows. */
 const MOMENTS_MAX = 12;
@@ -27,60 +36,68 @@ const PROGRESS: Readonly<Record<string, string>> = {
   Installed: "has installed",
 };
 
-const STOPS: ReadonlyMap<string, string> = new Map([
-  ["paused", "Resume the rollout."],
-  ["halted", "Publish a repaired version, or resume the rollout."],
-  ["aborted", "Publish a release."],
-]);
-
-/** Denials that cannot outlast the start or the resumption of a rollout. */
-const LIFTED = /^(rollout-|updates-disabled|update-in-progress)/;
-
-type Words = readonly [state: string, cause?: string, next?: string];
-
-/** `ada paused the rollout of 2.0.0`. */
-function stopText({ version }: ServedRollout, { status, author, reason }: RolloutPhase): string {
-  const who = status === "halted" ? haltRuleText(reason) : author || "an operator";
-  return `${who} ${status} the rollout of ${version}`;
+/** What a host of an update service does, and why. */
+interface Doing {
+  readonly state: string;
+  readonly wait?: Wait | undefined;
+  /** A clause that says why its last update failed. It comes before the wait as the cause. */
+  readonly failure?: string;
 }
 
-/** Says what a host of an update service does after a record, why, and what would change it. */
-export function servedWords(history: ServiceHistory, host: ServedHost, index: number): Words {
+/** The wait of a host that the rollout of its group has not reached, after a record. */
+function rolloutWait({ denial }: ServedHost, rollout: ServedRollout, phase: RolloutPhase): Wait {
+  const { version, start } = rollout;
+  const { status, author, reason } = phase;
+  if (status === "paused" || status === "halted" || status === "aborted") {
+    const who = status === "halted" ? haltRuleText(reason) : author || "an operator";
+    return { rule: "stopped", who, status, version };
+  }
+  if (denial === null) return { rule: "no-check", version };
+  const wait = loggedDenial(denial.reason, denial.earliest);
+  const isOld = isLiftedBy(wait, "start") && denial.index < (start?.index ?? -1);
+  return isOld || isLiftedBy(wait, "running") ? { rule: "no-check", version } : wait;
+}
+
+function doingOf(history: ServiceHistory, host: ServedHost, index: number): Doing {
   const { version, status, grant, failure, denial, refusal, slot } = host;
-  if (host.isGone) return ["was forgotten by the service"];
+  if (host.isGone) return { state: "was forgotten by the service" };
   const rollout = history.rolloutOf(host.groupKey, index);
   const standing = servedStanding(host, rollout);
-  if (refusal !== null) return ["may not reboot", refusal.reason];
-  if (slot !== null) return [`holds a slot of the reboot group ${slot.group}`];
-  if (standing === "updating")
-    return [
-      `${PROGRESS[status]} ${grant?.version ?? "a release"}, and has reported no progress since`,
-    ];
+  if (refusal !== null) return { state: "may not reboot", wait: loggedRefusal(refusal.reason) };
+  if (slot !== null) return { state: `holds a slot of the reboot group ${slot.group}` };
+  if (standing === "updating") {
+    const release = grant?.version ?? "a release";
+    return { state: `${PROGRESS[status]} ${release}, and has reported no progress since` };
+  }
   const runs = `runs ${version || "an unknown version"}`;
-  if (standing === "done") return [runs];
+  if (standing === "done") return { state: runs };
   if (standing === "failed" && failure !== null) {
-    const next = denial === null ? "" : denialRule(denial.reason)[1];
-    return [
-      `still ${runs}`,
-      `${failure.version} failed on it: ${updateErrorText(failure.code)}`,
-      next,
-    ];
+    return {
+      state: `still ${runs}`,
+      wait: denial === null ? undefined : loggedDenial(denial.reason),
+      failure: `${failure.version} failed on it: ${updateErrorText(failure.code)}`,
+    };
   }
   const phase = rollout && phaseAt(rollout, index);
-  if (rollout === undefined || phase === undefined)
-    return denial === null ? [runs] : [runs, ...denialRule(denial.reason)];
-  const advice = STOPS.get(phase.status);
-  if (advice !== undefined) return [`still ${runs}`, stopText(rollout, phase), advice];
-  const isOld =
-    denial !== null &&
-    /^(no-package|failed-before)$/.test(denial.reason) &&
-    denial.index < (rollout.start?.index ?? -1);
-  if (denial === null || isOld || LIFTED.test(denial.reason))
-    return [
-      `still ${runs}`,
-      `the log shows no check by it since ${rollout.version} became available`,
-    ];
-  return [`still ${runs}`, ...denialRule(denial.reason)];
+  if (rollout !== undefined && phase !== undefined)
+    return { state: `still ${runs}`, wait: rolloutWait(host, rollout, phase) };
+  return {
+    state: runs,
+    wait: denial === null ? undefined : loggedDenial(denial.reason, denial.earliest),
+  };
+}
+
+const causeOf = ({ failure, wait }: Doing): string => failure ?? (wait ? waitCause(wait) : "");
+
+/** Says what a host of an update service does after a record, and why if there is something to explain. */
+export function servedWords(
+  history: ServiceHistory,
+  host: ServedHost,
+  index: number,
+): readonly [state: string, cause?: string] {
+  const doing = doingOf(history, host, index);
+  const cause = causeOf(doing);
+  return cause === "" ? [doing.state] : [doing.state, cause];
 }
 
 /** The hosts whose slots keep a host from its reboot. One that was forgotten keeps its slot. */
@@ -89,11 +106,11 @@ export function slotHolders(
   { refusal }: ServedHost,
   index: number,
 ): ServedHost[] {
-  const group = /^the reboot group (\S+) has no free slot/.exec(refusal?.reason ?? "")?.[1];
-  if (group === undefined) return [];
+  const wait = refusal && loggedRefusal(refusal.reason);
+  if (wait?.rule !== "no-free-slot") return [];
   return [...history.histories.keys()]
     .flatMap((id) => history.host(id, index) ?? [])
-    .filter(({ slot }) => slot?.group === group);
+    .filter(({ slot }) => slot?.group === wait.group);
 }
 
 /** Explains a host of an update service, with its history and the hosts that it waits for. Null if it is not known yet. */
@@ -105,27 +122,28 @@ export function explainServed(
 ): Explanation | null {
   const host = history.host(id, index);
   if (host === undefined) return null;
-  const [state, why = "", advice = ""] = servedWords(history, host, index);
+  const doing = doingOf(history, host, index);
+  const { state, wait, failure } = doing;
+  const why = causeOf(doing);
   const rollout = history.rolloutOf(host.groupKey, index);
-  const denial = why === denialRule(host.denial?.reason ?? "")[0] ? host.denial : null;
-  const others = /^max-(concurrent|timed-out)$/.test(denial?.reason ?? "")
-    ? history
-        .hosts(index, host.groupKey)
-        .filter((other) => servedStanding(other, rollout) === "updating")
-    : slotHolders(history, host, index);
-  const earliest = denial?.earliest ?? -Infinity;
-  const when =
-    earliest > timeline.store.at(index)
-      ? `It may be allowed from ${clockOf(timeline.header).format(earliest)} on.`
-      : "";
+  const others =
+    wait && failure === undefined && limitOf(wait) === "places"
+      ? history
+          .hosts(index, host.groupKey)
+          .filter((other) => servedStanding(other, rollout) === "updating")
+      : slotHolders(history, host, index);
+  const until = wait?.until != null && wait.until > timeline.store.at(index) ? wait.until : null;
+  const time = (at: Micros): string => clockOf(timeline.header).format(at);
   const own = (history.histories.get(id) ?? []).filter((each) => each.index <= index);
   const phases = rollout?.phases.filter((each) => each.index <= index) ?? [];
   const shown = [...own.slice(-MOMENTS_MAX), ...phases.slice(-3), ...others.slice(0, 3)];
   return {
     host: host.name,
-    state,
-    cause: others.length === 0 ? why : `${why} (${listNames(others.map(({ name }) => name))})`,
-    next: `${when} ${advice}`.trim(),
+    ...worded(
+      state,
+      others.length === 0 ? why : `${why} (${listNames(others.map(({ name }) => name))})`,
+    ),
+    next: wait ? waitAdvice({ ...wait, until }, time) : "",
     isStuck: why !== "",
     moments: inOrder(shown.map((each) => (each.index < 0 ? null : factAt(timeline, each.index)))),
   };

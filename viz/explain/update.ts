@@ -1,14 +1,19 @@
 import type { Micros } from "../../core/kernel/index.js";
 import {
   formatDuration,
+  HAS,
   type HostView,
-  isLimitReached,
+  IS,
+  ITS,
   numberOf,
+  type Predicate,
+  RUNS,
+  says,
   textOf,
   textsOf,
 } from "../../core/view/index.js";
+import { limitOf, loggedDenial, waitAdvice, waitClause } from "../../core/waits/index.js";
 import type { LoggedFact } from "../timeline/index.js";
-import { denialOf } from "./denial.js";
 import type { Explanation } from "./explanation.js";
 import type { Inquiry } from "./inquiry.js";
 
@@ -17,7 +22,7 @@ const ENGINE = "update-engine.service";
 /** Says why a host has not installed an update. */
 export function explainUpdate(inquiry: Inquiry, host: HostView): Explanation {
   const { name, version, updateStatus } = host;
-  const state = `still runs ${version}`;
+  const state = says`still ${RUNS} ${version}`;
   const engine = inquiry.lastAnywhere(
     ["systemd.unit"],
     (moment) => moment.host === name && textOf(moment.data, "unit") === ENGINE,
@@ -32,7 +37,7 @@ export function explainUpdate(inquiry: Inquiry, host: HostView): Explanation {
     return inquiry.unlessSoon(
       status,
       state,
-      `it is installing ${host.updateVersion}`,
+      { it: says`${IS} installing ${host.updateVersion}` },
       next,
       status,
     );
@@ -49,7 +54,12 @@ export function explainUpdate(inquiry: Inquiry, host: HostView): Explanation {
   const up = inquiry.last("host.up");
   if (checked === null || checked.seq < (up?.seq ?? -1)) {
     const next = "The first check comes 2 to 12 minutes after the boot.";
-    return inquiry.onItsWay(state, "it has not asked for updates since it booted", next, up);
+    return inquiry.onItsWay(
+      state,
+      { it: says`${HAS} not asked for updates since it booted` },
+      next,
+      up,
+    );
   }
   if (isDenied && denied.at >= checked.at - ANSWER_MAX) return refused(inquiry, state, denied);
   switch (textOf(checked.data, "result")) {
@@ -67,7 +77,7 @@ export function explainUpdate(inquiry: Inquiry, host: HostView): Explanation {
     }
     case "noupdate": {
       const channel = inquiry.lastAnywhere(["service.channel"], () => true);
-      const upToDate = `runs ${version}, the newest version that it may have`;
+      const upToDate = says`${RUNS} ${version}, the newest version that it may have`;
       const isNews = channel !== null && channel.at > checked.at;
       const next = isNews
         ? `It has not asked since ${textOf(channel.data, "version")} was published.`
@@ -86,23 +96,33 @@ export function explainUpdate(inquiry: Inquiry, host: HostView): Explanation {
           failed,
         );
       }
-      return inquiry.explain(state, "its last check brought no update", "", checked);
+      return inquiry.explain(state, says`${ITS} last check brought no update`, "", checked);
   }
 }
 
 /** Longest time from a decision of the service to the host's note of the answer. */
 const ANSWER_MAX: Micros = 60_000_000;
 
-function refused(inquiry: Inquiry, state: string, denied: LoggedFact): Explanation {
+function refused(inquiry: Inquiry, state: Predicate, denied: LoggedFact): Explanation {
   const reason = textOf(denied.data, "reason");
   const first = inquiry.since(denied, ({ data }) => data.reason === reason);
-  const { why, next } = denialOf(inquiry, denied);
+  const { earliest } = denied.data;
+  const wait = loggedDenial(reason, typeof earliest === "number" ? earliest : null);
+  const next = waitAdvice(wait, (at) => inquiry.time(at));
   const times = first.seq === denied.seq ? "" : `It was first denied at ${inquiry.time(first.at)}.`;
   const stopped = reason === "updates-disabled" ? whatDisabled(inquiry) : null;
-  const other = isLimitReached(reason)
+  const other = limitOf(wait)
     ? inquiry.lastAnywhere(["service.granted"], ({ seq }) => seq < denied.seq)
     : null;
-  return inquiry.explain(state, why, `${next} ${times}`.trim(), stopped, other, first, denied);
+  return inquiry.explain(
+    state,
+    waitClause(wait),
+    `${next} ${times}`.trim(),
+    stopped,
+    other,
+    first,
+    denied,
+  );
 }
 
 /** The operator's command, or the failed update that made safe mode disable updates. */
@@ -135,14 +155,22 @@ function rollback(inquiry: Inquiry, host: HostView): Explanation | null {
     ({ data, seq }) => textOf(data, "version") === tried && seq > installed.seq,
   );
   if (ran !== null && textOf(down?.data ?? {}, "reason") !== "panic") {
-    const early = `it rebooted before ${tried} counted as good, and went back`;
+    const early = { it: `rebooted before ${tried} counted as good, and went back` };
     const next = "update_engine marks a release as good 45 s after the boot.";
-    return inquiry.explain(`still runs ${host.version}`, early, next, installed, ran, down, up);
+    return inquiry.explain(
+      says`still ${RUNS} ${host.version}`,
+      early,
+      next,
+      installed,
+      ran,
+      down,
+      up,
+    );
   }
   const reason = textOf(down?.data ?? {}, "reason");
   const why = reason === "panic" ? `${tried} panicked` : `${tried} didn't boot`;
   return inquiry.explain(
-    `still runs ${host.version}`,
+    says`still ${RUNS} ${host.version}`,
     `${why} and it went back`,
     "It will install the same version again, unless another one is published.",
     installed,

@@ -3,8 +3,11 @@ import {
   type Fields,
   fieldsOf,
   formatDuration,
+  ITS,
   nodeNames,
   numberOf,
+  type Predicate,
+  says,
   textOf,
 } from "../../core/view/index.js";
 import { facts, type LoggedFact, type Span, type Timeline } from "../timeline/index.js";
@@ -128,11 +131,11 @@ export function separates({ hosts, others }: Disturbance, one: string, other: st
 }
 
 /** What the network defect of a release does, such as `loses all packets`. */
-export function defectWords(one: Disturbance): string {
+export function defectWords(one: Disturbance): Predicate {
   const percent = Math.round((numberOf(one.fields, "lossPpm") / PPM) * 100);
   if (isTotal(one)) return "loses all packets";
   return percent > 0
-    ? `loses ${percent} % of its packets`
+    ? says`loses ${percent} % of ${ITS} packets`
     : `delays packets by up to ${formatDuration(delayOf(one).high)}`;
 }
 

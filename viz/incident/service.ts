@@ -8,8 +8,11 @@ import {
   type ServedHost,
   type ServedRollout,
   type Since,
+  type UpdateErrorClass,
+  updateErrorOf,
   updateErrorText,
 } from "../../core/view/index.js";
+import { loggedRefusal } from "../../core/waits/index.js";
 import { servedWords, slotHolders } from "../explain/index.js";
 import {
   factAt,
@@ -53,30 +56,27 @@ export function hostsBy(
   return [...groups].sort(([, left], [, right]) => right.length - left.length);
 }
 
-/** The root cause by the words of the most frequent error. The first row that matches decides. */
-const FAILURES: readonly (readonly [RegExp, kind: string, next: string])[] = [
-  [/download failed/, "update-download-failed", "check that the hosts reach the payload's URL"],
-  [
-    /signature|verified/,
+/** The root cause by the class of the most frequent error. */
+const FAILURES: Readonly<
+  Record<UpdateErrorClass | "other", readonly [kind: string, next: string]>
+> = {
+  download: ["update-download-failed", "check that the hosts reach the payload's URL"],
+  signature: [
     "update-signature-invalid",
     "check that the payload is signed with a key that the hosts trust",
   ],
-  [
-    /payload had the wrong|no payload/,
-    "wrong-image",
-    "compare the release's size and hashes with its payload",
-  ],
-  [
-    /old version/,
+  image: ["wrong-image", "compare the release's size and hashes with its payload"],
+  rollback: [
     "bad-release",
     "read `journalctl -b -1` on a host that failed, then publish a repaired release",
   ],
-];
+  other: ["update-step-failed", "read the updater's log on a host that failed"],
+};
 
 function byFailures(hosts: readonly ServedHost[]): Finding {
   const groups = hostsBy(hosts, ({ failure }) => updateErrorText(failure?.code ?? 0));
-  const [, kind = "update-step-failed", next = "read the updater's log on a host that failed"] =
-    FAILURES.find(([words]) => words.test(groups[0]?.[0] ?? "")) ?? [];
+  const [, of = "other"] = updateErrorOf(groups[0]?.[1][0]?.failure?.code ?? 0);
+  const [kind, next] = FAILURES[of];
   const clauses = groups
     .slice(0, 3)
     .map(([error, some]) => `on ${listNames(namesOf(some))} ${error}`);
@@ -204,13 +204,14 @@ function otherTroubles(
   history: ServiceHistory,
   told: readonly Trouble[],
 ): Trouble[] {
+  // A refusal that names a version is part of the story of its rollout.
   const refused = history
     .hosts()
     .filter(
       ({ refusal }) =>
         refusal !== null &&
         duration - refusal.at > REFUSED_MAX &&
-        !refusal.reason.startsWith("the rollout"),
+        !("version" in loggedRefusal(refusal.reason)),
     );
   const reboots = hostsBy(refused, ({ refusal }) => refusal?.reason ?? "").map(
     ([, hosts]): Trouble => {

@@ -3,10 +3,12 @@ import {
   formatDuration,
   listNames,
   numberOf,
+  ofOne,
   textOf,
   textsOf,
 } from "../../core/view/index.js";
 import {
+  factAt,
   facts,
   factsBack,
   type LoggedFact,
@@ -115,7 +117,7 @@ function reasonFor(
   const joined = others.map((other) => joinReasons(other, subject));
   if (joined.every((other) => other.text === main.text && other.cause === undefined))
     return { why: main, scope: "," };
-  const texts = new Set([...reasons, ...others.flat()].map((reason) => reason.text));
+  const texts = new Set([...reasons, ...others.flat()].map((reason) => ofOne(reason.text)));
   const isAlike =
     joined.every(({ cause }) => cause?.kind === main.cause?.kind) && texts.size <= reasons.length;
   if (isAlike && otherTimes.length < OTHER_TIMES_MAX)
@@ -205,7 +207,7 @@ function violationStory(timeline: Timeline, problem: Problem): Story {
     notKnown: timeline.header.kind === "run" ? notKnown : [],
   };
   // Other machines write few facts, of which the last ones are enough.
-  const story = /^(?:raft|etcd)-/.test(problem.text)
+  const story = /^(?:raft|etcd)-/.test(textOf(factAt(timeline, problem.index).data, "invariant"))
     ? storyOfViolation(timeline, problem.index)
     : null;
   if (story === null) {

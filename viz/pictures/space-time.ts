@@ -4,9 +4,11 @@ import {
   counted,
   formatDuration,
   formatTime,
+  printable,
   type RoleLabel,
+  textOf,
 } from "../../core/view/index.js";
-import { cutShort, type FaultSpan, type Span, type Timeline } from "../timeline/index.js";
+import { cutShort, type FaultSpan, factAt, type Span, type Timeline } from "../timeline/index.js";
 import { adoptionArea, versionsOf } from "./adoption.js";
 import { pack, type Stretch, stretches, tickLabel, timeScale, timeTicks } from "./axis.js";
 import { hostLane, type Sheet, unitLane } from "./lanes.js";
@@ -209,10 +211,10 @@ function operationRow(sheet: Sheet, y: number): Part {
   const { operations } = timeline.chronicle;
   if (operations.length === 0) return { parts: [], height: 0 };
   const flags: Stretch<Span & { readonly name: string; readonly text: string }>[] = [];
-  for (const { at, text } of operations) {
+  for (const { at, index, text } of operations) {
     const x = scale(at);
     if (x - (flags.at(-1)?.x ?? -Infinity) < FLAG_WIDTH) continue;
-    const name = text.split(" ")[0] ?? "";
+    const name = printable(textOf(factAt(timeline, index).data, "do"));
     const room = name.length * 5.4 + 12;
     const fits = x + room <= right;
     const span = { from: at, to: at, name: fits ? name : "", text };

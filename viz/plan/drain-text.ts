@@ -81,19 +81,18 @@ export function drainTitle({ drains, pods }: DrainForecast): string {
   }
   const homeless = having("drains").filter((drain) => drain.homeless.length > 0);
   const doubt = printable(having("unknown")[0]?.doubts[0] ?? "");
-  const parts: readonly (readonly [readonly NodeDrain[], (nodes: string) => string])[] = [
-    [having("blocked"), (nodes) => `${nodes} cannot be drained`],
-    [having("unknown"), (nodes) => `unknown for ${nodes} (${doubt})`],
-    [having("depends"), (nodes) => `for ${nodes} it depends on the scheduler's choice`],
-    [having("needs-flags"), (nodes) => `${nodes} can be drained only with more flags`],
-    [having("drains"), (nodes) => `${nodes} can be drained`],
-    [homeless, (nodes) => `for ${nodes}, some pods then have no place`],
+  const parts: readonly (readonly [readonly NodeDrain[], before: string, after: string])[] = [
+    [having("blocked"), "", " cannot be drained"],
+    [having("unknown"), "unknown for ", ` (${doubt})`],
+    [having("depends"), "for ", " it depends on the scheduler's choice"],
+    [having("needs-flags"), "", " can be drained only with more flags"],
+    [having("drains"), "", " can be drained"],
+    [homeless, "for ", ", some pods then have no place"],
   ];
-  const text = parts
-    .flatMap(([some, words]) => (some.length === 0 ? [] : [words(subject(some))]))
-    .join("; ");
+  const told = parts.filter(([some]) => some.length > 0);
+  const text = told.map(([some, before, after]) => before + subject(some) + after).join("; ");
   // The name of a node keeps its case.
-  return text.replace(/^(all|unknown|for) /, capitalised);
+  return drains.length === 1 && told[0]?.[1] === "" ? text : capitalised(text);
 }
 
 /** What there is to say about one drain, with at most `shown` lines of each kind. */

@@ -182,12 +182,15 @@ export function timesText({ high, low, middle }: Range): string {
 
 interface Unit {
   readonly name: string;
+  readonly word: string;
   readonly size: Micros;
 }
 
 function unitOf(span: Micros): Unit {
-  if (span >= 2 * DAY) return { name: "d", size: DAY };
-  return span >= 2 * HOUR ? { name: "h", size: HOUR } : { name: "min", size: MINUTE };
+  if (span >= 2 * DAY) return { name: "d", word: "day", size: DAY };
+  return span >= 2 * HOUR
+    ? { name: "h", word: "hour", size: HOUR }
+    : { name: "m", word: "minute", size: MINUTE };
 }
 
 function inUnit(span: Micros, { size }: Unit): string {
@@ -196,8 +199,15 @@ function inUnit(span: Micros, { size }: Unit): string {
   return value % 1 === 0 || value >= 10 ? String(Math.round(value)) : value.toFixed(1);
 }
 
-/** Writes a time span in its largest unit, such as `38 min`, `5 h` or `17.0 d`. */
+/** Writes a forecast in one unit, so that it can be compared with its range: `38 m`, `5 h` or `17.0 d`. */
 export function spanText(span: Micros): string {
   const unit = unitOf(span);
   return `${inUnit(span, unit)} ${unit.name}`;
+}
+
+/** Like `spanText`, with the unit written out. */
+export function spanWords(span: Micros): string {
+  const unit = unitOf(span);
+  const value = inUnit(span, unit);
+  return `${value} ${value === "1" ? unit.word : `${unit.word}s`}`;
 }

@@ -2,6 +2,7 @@ import { isSelfCheck, violationsIn } from "../../core/cluster/index.js";
 import type { Micros } from "../../core/kernel/index.js";
 import { quoteWord } from "../../core/shell/index.js";
 import {
+  actionText,
   compareNames,
   downtimeAt,
   type FoldRecord,
@@ -18,10 +19,8 @@ import { completedUnits, neverScheduled, unobservedTime } from "../incident/inde
 import {
   CHRONICLE_ITEMS_MAX,
   cutShort,
-  factAt,
   facts,
   type Notice,
-  phraseOf,
   ServiceHistory,
   type Span,
   type Timeline,
@@ -97,7 +96,7 @@ export function reportOf(timeline: Timeline, context: ReportContext = {}): Repor
     })),
     operations: chronicle.operations.map((notice) => ({
       ...event(notice),
-      sentence: phraseOf(timeline, factAt(timeline, notice.index)).replace(/^an operator /, ""),
+      sentence: actionText(timeline.store.data(notice.index), timeline.names),
     })),
     ...(timeline.plugins.kinds.length === 0 ? {} : { daemons: daemons.events }),
     ...(history === null ? checksOf(timeline) : { violations: [] }),

@@ -9,7 +9,7 @@ import { paragraph, ROWS_MAX, type Toner } from "./layout.js";
 /** Returns what the log of an update service says, up to its last record. */
 export function serviceReport(timeline: Timeline, history: ServiceHistory): ReportService {
   const hosts = hostsBy(history.hosts(), (host) =>
-    servedWords(history, host, Infinity).slice(0, 2).join(", because "),
+    servedWords(history, host, Infinity).join(", because "),
   );
   const problems = problemsIn(timeline);
   return {

@@ -1,4 +1,5 @@
-import { isForUpdate, isOfHostItself, textOf } from "../../core/view/index.js";
+import { rebootCauseOf } from "../../core/host/index.js";
+import { textOf } from "../../core/view/index.js";
 import { factsBack, type LoggedFact } from "./facts.js";
 import type { Timeline } from "./timeline.js";
 
@@ -22,8 +23,8 @@ const UPDATERS = /^(?:locksmith|zincati|bottlerocket)\./;
 export function isRebootOfDaemon(timeline: Timeline, { at, data, host }: LoggedFact): boolean {
   const { store, plugins } = timeline;
   if (!plugins.isAny) return false;
-  const reason = textOf(data, "reason");
-  if (!isForUpdate(reason)) return !isOfHostItself(reason);
+  const { by } = rebootCauseOf(textOf(data, "reason"));
+  if (by !== "updater") return by === "other";
   // A daemon may give the same reason as a built-in updater, but that one writes a fact at the same time.
   for (let i = timeline.seekTime(at); i >= 0 && store.at(i) === at; i--) {
     if (store.host(i) === host && UPDATERS.test(store.kind(i))) return false;

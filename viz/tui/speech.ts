@@ -163,7 +163,7 @@ function eventText(scene: Scene, index: number): string {
 
 /** The header as texts. Durations are left out, because they change all the time. */
 function stateItems(scene: Scene): string[] {
-  return [...quorumState(scene), ...clusterState(scene)].map(({ name, value }) =>
-    `${name} ${value}`.replace(/ for [\d.]+ .*$/, ""),
+  return [...quorumState(scene), ...clusterState(scene)].map(
+    ({ name, value, steady = value }) => `${name} ${steady}`,
   );
 }

@@ -1,3 +1,4 @@
+import { SEVERAL_COPIES, SHARED_SUBNET } from "../../core/cluster/index.js";
 import { listNames, numberOf, textOf, textsOf } from "../../core/view/index.js";
 import {
   facts,
@@ -18,14 +19,12 @@ import {
 } from "./story.js";
 import { hostsIn, phrased } from "./words.js";
 
-const UNIT = /\bcopies of (\S+)$/;
-
 /** A unit that runs on several hosts. */
 export function unitTwice(
   timeline: Timeline,
   { detail, fact: end, hosts }: Violation,
 ): ViolationStory | null {
-  const [, unit] = UNIT.exec(detail) ?? [];
+  const unit = SEVERAL_COPIES.read(detail)?.unit;
   if (unit === undefined) return null;
   const runs = hosts
     .map((host) => sinceWhen(timeline, host, unit, end.index))
@@ -83,7 +82,7 @@ export function sharedSubnet(
   timeline: Timeline,
   { detail, fact: end, hosts }: Violation,
 ): ViolationStory | null {
-  const [subnet] = /\b\d+\.\d+\.\d+\.\d+\/\d+$/.exec(detail) ?? [];
+  const subnet = SHARED_SUBNET.read(detail)?.subnet;
   if (subnet === undefined) return null;
   const about = [...factsBack(timeline, ["flannel.leased", "flannel.renew-failed"], end.index)]
     .filter(({ host, data }) => hosts.includes(host) && textOf(data, "subnet") === subnet)

@@ -1,3 +1,4 @@
+import { raftDetailOf } from "../../core/raft/index.js";
 import { numberOf, textOf } from "../../core/view/index.js";
 import { factAt, type LoggedFact, lastFact, type Timeline } from "../timeline/index.js";
 import {
@@ -9,11 +10,9 @@ import {
 } from "./story.js";
 import { type CountedVote, secondVote, voteMoment, votesFor } from "./votes.js";
 
-const TERM = /\bterm (\d+)/;
-
 /** The term that the words of a violation name, or null. */
 function termIn({ detail }: Violation): number | null {
-  const [, term] = TERM.exec(detail) ?? [];
+  const { term } = raftDetailOf(detail);
   return term === undefined ? null : Number(term);
 }
 
@@ -141,7 +140,8 @@ export function electedByFew(timeline: Timeline, violation: Violation): Violatio
   const leader = causeOf(timeline, violation, "raft.became-leader");
   if (term === null || leader === null) return null;
   const votes = votesFor(timeline, leader.host, term, leader.index);
-  const [, few = ""] = /^(\d+ of \d+ voters)/.exec(violation.detail) ?? [];
+  const detail = raftDetailOf(violation.detail);
+  const few = `${detail.votes} of ${detail.voters} voters`;
   return story(`${leader.host} became leader of term ${term} with the votes of only ${few}`, [
     stood(timeline, leader, term),
     ...votes.map((vote) => voteMoment(vote, term)),

@@ -1,3 +1,4 @@
+import { raftDetailOf } from "../../core/raft/index.js";
 import { compareNames, listNames, numberOf, plural } from "../../core/view/index.js";
 import { type LoggedFact, lastFact, type Timeline } from "../timeline/index.js";
 import {
@@ -10,13 +11,9 @@ import {
 import { type CountedVote, votesFor } from "./votes.js";
 import { phrased } from "./words.js";
 
-const LACKS = /\bentry (\d+) of term (\d+)/;
-const BOTH = /\bterms? (\d+) and (?:in term )?(\d+)/;
-const INDEX = /\bat index (\d+)/;
-
 /** A leader whose log lacks an entry that was committed before its term. */
 export function lostEntry(timeline: Timeline, violation: Violation): ViolationStory | null {
-  const [, index, of] = LACKS.exec(violation.detail) ?? [];
+  const { index, entryTerm: of } = raftDetailOf(violation.detail);
   const leader = lastFact(timeline, ["raft.became-leader"], violation.fact.index, ({ host }) => {
     return host === violation.hosts[0];
   });
@@ -33,8 +30,7 @@ export function lostEntry(timeline: Timeline, violation: Violation): ViolationSt
 /** Members that applied different entries at one index. */
 export function replacedEntry(timeline: Timeline, violation: Violation): ViolationStory | null {
   const { detail, hosts } = violation;
-  const [, one, other] = BOTH.exec(detail) ?? [];
-  const [, index] = INDEX.exec(detail) ?? [];
+  const { entryTerm: one, otherTerm: other, index } = raftDetailOf(detail);
   if (one === undefined || other === undefined) return null;
   const latest = Math.max(Number(one), Number(other));
   const leader = lastFact(timeline, ["raft.became-leader"], violation.fact.index, ({ data }) => {

@@ -1,4 +1,5 @@
 import { type Fields, fieldsOf, numberOf, printable, textOf } from "../../core/view/index.js";
+import { misfitIn } from "../../core/workload/index.js";
 import {
   facts,
   factsBack,
@@ -17,9 +18,6 @@ import {
 import { phrased } from "./words.js";
 
 /** What the check says of the request that fits into no order. */
-const MISFIT =
-  /operations: (?<request>.+) from (?<from>[\d.]+) s to (?<to>[\d.]+) s returned (?<found>.+), but after the \d+ operations that fit, (?<possible>.+) was possible$/s;
-
 /** A request of a client, with its reply. */
 interface Call {
   readonly asked: LoggedFact;
@@ -31,10 +29,11 @@ interface Call {
 
 /** A reply that no order of the requests explains: a stale read, or a write that others contradict. */
 export function impossibleReply(timeline: Timeline, { detail }: Violation): ViolationStory | null {
-  const { request, from, to, found, possible } = MISFIT.exec(detail)?.groups ?? {};
-  if (request === undefined || found === undefined || possible === undefined) return null;
-  const call = callAt(timeline, Number(from), Number(to));
-  const [asked, told] = [shortened(request), resultText(found)];
+  const misfit = misfitIn(detail);
+  if (misfit === null) return null;
+  const { request, from, to, found, possible } = misfit;
+  const call = callAt(timeline, from, to);
+  const [asked, told] = [shortened(request), shortened(found)];
   if (call === null) {
     return story(`an impossible reply: ${requestName(asked)} returned ${told}`, []);
   }
@@ -49,7 +48,7 @@ export function impossibleReply(timeline: Timeline, { detail }: Violation): Viol
     moment(answered, `${member} answered with ${told}`),
   ];
   if (known === null) {
-    const other = resultText(possible);
+    const other = shortened(possible);
     return story(`an impossible reply: ${reply}, where only ${other} was possible`, moments);
   }
   const what = isRead ? "a stale read" : "a committed write was lost";
@@ -59,14 +58,6 @@ export function impossibleReply(timeline: Timeline, { detail }: Violation): Viol
 /** A request by name, without the parts of a transaction. */
 function requestName(request: string): string {
   return request.startsWith("txn(") ? "transaction" : request;
-}
-
-/** The words for the branch that a transaction took are short in a violation. */
-function resultText(found: string): string {
-  return shortened(found)
-    .replace(/^absent at/, "nothing at")
-    .replace(/^then at/, "success at")
-    .replace(/^else at/, "its other branch at");
 }
 
 /** Finds a request by the times of the check, which are rounded to ms. */

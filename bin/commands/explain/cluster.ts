@@ -162,4 +162,7 @@ function jsonOfProblem(timeline: Timeline, problem: Problem): object[] {
   return [{ answer: sentence, ...explanation, kind, names, from, to, steps, rootCause, notKnown }];
 }
 
-export const jsonOfHost = (why: Explanation) => ({ answer: sentenceOf(why), ...why });
+export const jsonOfHost = ({ words: _, ...why }: Explanation) => ({
+  answer: sentenceOf(why),
+  ...why,
+});

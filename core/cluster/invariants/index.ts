@@ -8,4 +8,6 @@
  */
 export { FactMonitor, type LoggedViolation, violationsIn } from "./fact-monitor.js";
 export type { Invariant } from "./invariant.js";
+export { SEVERAL_COPIES } from "./single-copy.js";
+export { SHARED_SUBNET } from "./subnets.js";
 export { FACT_INVARIANTS } from "./table.js";

@@ -1,4 +1,4 @@
-import { RAFT_INVARIANTS } from "../../raft/index.js";
+import { RAFT_DETAILS, RAFT_INVARIANTS } from "../../raft/index.js";
 import { textOf } from "../../view/index.js";
 import type { Invariant } from "./invariant.js";
 
@@ -18,7 +18,8 @@ export const oneLeader: Invariant = {
           const term = `${clusters.get(host)} ${etcd.term}`;
           const earlier = leaders.get(term) ?? host;
           leaders.set(term, host);
-          if (earlier !== host) violate(`two leaders in term ${etcd.term}`, [earlier, host]);
+          if (earlier !== host)
+            violate(RAFT_DETAILS.twoLeaders.write({ term: etcd.term }), [earlier, host]);
         },
       },
     };

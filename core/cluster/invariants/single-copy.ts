@@ -1,6 +1,9 @@
 import { type Micros, SECOND } from "../../kernel/index.js";
-import { textOf } from "../../view/index.js";
+import { textOf, wording } from "../../view/index.js";
 import type { Invariant, SeenFact } from "./invariant.js";
+
+/** The detail of a violation. */
+export const SEVERAL_COPIES = wording("{count} copies of {unit}");
 
 /** Longest overlap of two copies of a unit while one is being stopped: one pass of the agent, plus the stop. */
 const HANDOVER_MAX: Micros = 20 * SECOND;
@@ -44,7 +47,7 @@ export const singleCopy: Invariant = {
           else if (hosts.some((host) => isExcused(host, at))) overlapSince.set(unit, at);
           else if (at - since > HANDOVER_MAX) {
             overlapSince.delete(unit);
-            violate(`${hosts.length} copies of ${unit}`, hosts);
+            violate(SEVERAL_COPIES.write({ count: hosts.length, unit }), hosts);
           }
         }
         return overlapSince.size > 0;

@@ -1,5 +1,8 @@
-import { textOf } from "../../view/index.js";
+import { textOf, wording } from "../../view/index.js";
 import type { Invariant } from "./invariant.js";
+
+/** The detail of a violation. */
+export const SHARED_SUBNET = wording("two hosts have {subnet}");
 
 /** A host that lost its lease still uses its subnet, because docker's bridge has it. */
 export const uniqueSubnet: Invariant = {
@@ -14,7 +17,7 @@ export const uniqueSubnet: Invariant = {
           subnets.set(host, subnet);
           for (const [other, used] of subnets) {
             if (other !== host && used === subnet)
-              violate(`two hosts have ${subnet}`, [other, host]);
+              violate(SHARED_SUBNET.write({ subnet }), [other, host]);
           }
         },
         "host.down": ({ host }) => void subnets.delete(host),

@@ -2,6 +2,7 @@ import type { UpdateStimulus } from "../../update/index.js";
 import { configureAgent } from "../agent.js";
 import { shutDown } from "../boot.js";
 import { type DaemonKind, type HostStep, rejectSettings } from "../context.js";
+import { REBOOT_REASONS } from "../reboot-reason.js";
 import type { HostState } from "../state.js";
 import { mayMarkGood, startUpdater, stepUpdate } from "../updater.js";
 import { isAgentUnit } from "../vendor.js";
@@ -31,7 +32,7 @@ export const updateAgentDaemon: DaemonKind = {
 
 function deliver(step: HostStep, stimulus: UpdateStimulus): void {
   if (stimulus.kind === "timer" && stimulus.timer === "mark-good" && !mayMarkGood(step.host)) {
-    shutDown(step, "reboot", "not healthy when the slot was to be marked good");
+    shutDown(step, "reboot", REBOOT_REASONS.unhealthy.write({}));
   } else stepUpdate(step, stimulus);
 }
 

@@ -1,5 +1,7 @@
+import { fieldsOf } from "../fields.js";
+import type { HostNames } from "../host-names.js";
 import { describeFields } from "../words.js";
-import { lookUp, type Reader, type Words } from "./row.js";
+import { lookUp, type Reader, readerOf, type Words } from "./row.js";
 
 /** What an operator did. A kind that is missing here gets a sentence from its fields. */
 const ACTIONS: Readonly<Record<string, Words>> = {
@@ -52,16 +54,25 @@ export function actionLine({ data, text }: Reader): string {
 
 /** What an operator did, as a sentence in the past tense. */
 export function actionSentence(action: Reader): string {
+  return `${action.text("do") === "mark" ? "" : "an operator "}${deedOf(action)}`;
+}
+
+/** `actionSentence` without its subject, for a list of actions. */
+export function actionText(data: unknown, names: HostNames): string {
+  return deedOf(readerOf("", fieldsOf(data), names));
+}
+
+function deedOf(action: Reader): string {
   const { list, names, text } = action;
   const kind = text("do");
   if (kind === "mark") return text("label");
-  if (kind === "partition") return `an operator cut off ${list("from")} from ${list("to")}`;
+  if (kind === "partition") return `cut off ${list("from")} from ${list("to")}`;
   const words = lookUp(ACTIONS, kind);
-  if (words !== null) return `an operator ${words(action)}`;
+  if (words !== null) return words(action);
   const [, command] = /^fleet-(\w+)$/.exec(kind) ?? [];
   return command !== undefined && list("units") !== ""
-    ? `an operator ran \`fleetctl ${command}\` for ${list("units")}`
-    : `an operator did: ${names.inText(actionLine(action))}`;
+    ? `ran \`fleetctl ${command}\` for ${list("units")}`
+    : `did: ${names.inText(actionLine(action))}`;
 }
 
 /** Whether the result of `operator.done` is that neither etcd nor fleet replied. */

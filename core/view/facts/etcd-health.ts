@@ -1,4 +1,4 @@
-import { formatDuration } from "../../words/index.js";
+import { formatDuration, ITS, type Predicate, says } from "../../words/index.js";
 import { type Fields, numberOf } from "../fields.js";
 import { lookUp, type Reader, type Row } from "./row.js";
 
@@ -19,17 +19,17 @@ const LINKS: Readonly<Record<string, (host: string, peer: string) => string>> = 
 };
 
 /** What keeps a member from running, as a predicate of its host. */
-export const ETCD_FAILURES: Readonly<Record<string, string>> = {
+export const ETCD_FAILURES: Readonly<Record<string, Predicate>> = {
   "disk-full": "had a full disk",
-  "disk-error": "could not write to its disk",
+  "disk-error": says`could not write to ${ITS} disk`,
   removed: "had been removed from the cluster",
-  bootstrapped: "started without its data, as a new member that the cluster already has",
-  "log-empty": "started without its data, and lacked entries that it had confirmed",
-  damaged: "found its data damaged",
-  "port-in-use": "found its port in use",
-  "address-changed": "did not have the address that its member has",
+  bootstrapped: says`started without ${ITS} data, as a new member that the cluster already has`,
+  "log-empty": says`started without ${ITS} data, and lacked entries that it had confirmed`,
+  damaged: says`found ${ITS} data damaged`,
+  "port-in-use": says`found ${ITS} port in use`,
+  "address-changed": says`did not have the address that ${ITS} member has`,
   settings: "had invalid settings",
-  discovery: "could not find its cluster by discovery",
+  discovery: says`could not find ${ITS} cluster by discovery`,
 };
 
 /** What is wrong with a certificate. */

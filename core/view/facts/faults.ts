@@ -98,6 +98,11 @@ const percent = (ppm: number): string => `${Math.round((ppm / PPM) * 100)} %`;
 /** Fields of a fault that contain node numbers. */
 const NODES: readonly string[] = ["host", "hosts", "from", "to"];
 
+/** The hosts that a fault names. */
+export function hostsOfFault(fault: Fields, names: HostNames): string[] {
+  return NODES.flatMap((field) => nodeNames(names, fault, field));
+}
+
 /** Describes a fault in a few words: its targets, its duration, then its other fields. */
 export function describeFault(fault: Fields, names: HostNames): string {
   const parts: string[] = [];

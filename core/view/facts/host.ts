@@ -193,15 +193,6 @@ export const HOST: Rows<"host" | "cloudinit" | "criu" | "status" | "systemd"> = 
 /** Whether the reason of `host.down` is a reboot. */
 export const isReboot = (reason: string): boolean => /reboot/.test(reason);
 
-/** Whether the reason of `host.rebooting` is that of an updater. */
-export const isForUpdate = (reason: string): boolean => /^update\b/.test(reason);
-
-/** Whether the reason of `host.rebooting` is an operator, a failed health check, a package update or a unit's `FailureAction=`. */
-export const isOfHostItself = (reason: string): boolean =>
-  /^(?:operator(?: boots the other slot)?$|not healthy when the slot|package update$|\w+Action=|systemctl \S+ in )/.test(
-    reason,
-  );
-
 /** Whether an error of systemd says that a unit is masked. */
 export const isMasked = (error: string): boolean => error.endsWith("UnitMasked");
 

@@ -12,26 +12,24 @@
  *
  * Functions that tell reasons apart by their words stand beside the rows, so that no reader of logs knows these words.
  */
-export { isUnanswered } from "./actions.js";
+export { actionText, isUnanswered } from "./actions.js";
 export {
   CERTIFICATE_PROBLEMS,
   ETCD_FAILURES,
   ETCD_UNIT,
   isClockDifference,
 } from "./etcd-health.js";
-export { describeFault, faultSentence } from "./faults.js";
+export { describeFault, faultSentence, hostsOfFault } from "./faults.js";
 export { isAgentExit, isDeliberate, isMachineGone, isStoppedOnRequest } from "./fleet.js";
 export {
   GONE,
-  isForUpdate,
   isMasked,
-  isOfHostItself,
   isReboot,
   UNREACHABLE,
   withoutErrorName,
 } from "./host.js";
 export { nodeNames } from "./row.js";
-export { clientName, EXCERPT_LINES } from "./simulator.js";
+export { activeUnitIn, activeUnitText, clientName, EXCERPT_LINES } from "./simulator.js";
 export {
   describe,
   FACT_DESCRIPTIONS,
@@ -42,5 +40,10 @@ export {
   isMinorFact,
 } from "./table.js";
 export { UPDATE_AGENT } from "./troubles.js";
-export { isLimitReached, isLockTaken, withoutPurpose } from "./update.js";
-export { haltRuleText, updateErrorText } from "./update-server.js";
+export { isLockTaken, withoutPurpose } from "./update.js";
+export {
+  haltRuleText,
+  type UpdateErrorClass,
+  updateErrorOf,
+  updateErrorText,
+} from "./update-server.js";

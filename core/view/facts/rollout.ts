@@ -1,3 +1,4 @@
+import { waitedText } from "../../waits/index.js";
 import { formatDuration } from "../../words/index.js";
 import { because, lookUp, type Reader, type Rows } from "./row.js";
 
@@ -7,21 +8,6 @@ const STEPS: Readonly<Record<string, (host: string, version: string, slot: strin
   "mark-good": (host, _, slot) => `${host} was told to mark ${slot} good`,
   "go-back": (host, _, slot) => `${host} was told to boot ${slot} from now on`,
   note: (host) => `the state of the update was noted on ${host}`,
-};
-
-const AWAITED: Readonly<Record<string, string>> = {
-  answer: "did not answer",
-  install: "waited for an installation",
-  reboot: "waited for its reboot",
-  health: "waited for its health gates",
-  quorum: "waited for the quorum",
-  others: "waited",
-  wave: "waited for its wave",
-  period: "waited for the next period",
-  window: "waited for the reboot window",
-  driver: "was claimed by another driver",
-  drain: "waited for its drain",
-  node: "waited for Kubernetes",
 };
 
 const OF_NODE: Readonly<Record<string, (node: string, pod: string) => string>> = {
@@ -90,7 +76,7 @@ export const ROLLOUT: Rows<"rollout"> = {
   "rollout.waiting": {
     about: "Why a host, or the next one, waits in a rollout",
     sentence: ({ text, number }) =>
-      `${text("host") || "the next host"} ${lookUp(AWAITED, text("reason")) ?? "waited"}` +
+      `${text("host") || "the next host"} ${waitedText(text("reason"))}` +
       (number("delay") > 0 ? ` (${formatDuration(number("delay"))})` : because(text("detail"))),
     isMinor: ({ text }) => text("reason") === "reboot",
   },

@@ -134,6 +134,13 @@ function expectationLine({ data, text }: Reader): string {
   return [[name, text("detail")].filter(Boolean).join(": "), found, rest].filter(Boolean).join(" ");
 }
 
+/** What an expectation counts if it is about an active unit. */
+export const activeUnitText = (unit: string): string => `active ${unit}`;
+
+/** The unit of `activeUnitText` in the words of an expectation, which is all that its fact stores. */
+export const activeUnitIn = (expectation: string): string | undefined =>
+  /\bactive (\S+)/.exec(expectation)?.[1];
+
 /** No client gives up so soon, µs. */
 const HELD_MAX = 50_000;
 

@@ -3,8 +3,15 @@ import { printable } from "../../words/index.js";
 import { textOf } from "../fields.js";
 import { because, lookUp, type Reader, type Rows } from "./row.js";
 
+/** The errors that say where to look. */
+export type UpdateErrorClass = "download" | "signature" | "image" | "rollback";
+
 /** Source: `ActionExitCode` in update_engine's action_processor.h. */
-const ERRORS: readonly (readonly [codes: readonly number[], text: string])[] = [
+const ERRORS: readonly (readonly [
+  codes: readonly number[],
+  text: string,
+  of?: UpdateErrorClass,
+])[] = [
   [[1], "update_engine reported a general error"],
   [[2, 30, 31, 37], "the update check failed"],
   [[3, ERROR_CODE.omahaResponseInvalid], "the service's reply was of no use to the host"],
@@ -12,29 +19,34 @@ const ERRORS: readonly (readonly [codes: readonly number[], text: string])[] = [
   [[ERROR_CODE.postinstallRunner], "the post-install step failed"],
   [[6], "the new slot could not be made bootable"],
   [[7, 8], "the other slot could not be opened"],
-  [[ERROR_CODE.downloadTransfer], "the download failed"],
-  [[ERROR_CODE.payloadHashMismatch, 27, 29], "the payload had the wrong hash"],
-  [[ERROR_CODE.payloadSizeMismatch], "the payload had the wrong size"],
-  [[ERROR_CODE.payloadVerification], "the payload could not be verified"],
+  [[ERROR_CODE.downloadTransfer], "the download failed", "download"],
+  [[ERROR_CODE.payloadHashMismatch, 27, 29], "the payload had the wrong hash", "image"],
+  [[ERROR_CODE.payloadSizeMismatch], "the payload had the wrong size", "image"],
+  [[ERROR_CODE.payloadVerification], "the payload could not be verified", "signature"],
   [[14, 28], "the payload could not be written to the other slot"],
   [[ERROR_CODE.newRootfsVerification], "the written slot had the wrong hash"],
   [[ERROR_CODE.newKernelVerification], "the written kernel had the wrong hash"],
-  [[17, 22], "the payload had no signature"],
-  [[18, 24, 25, 26], "the payload's signature was not valid"],
-  [[21, 23], "the file was no payload for update_engine"],
+  [[17, 22], "the payload had no signature", "signature"],
+  [[18, 24, 25, 26], "the payload's signature was not valid", "signature"],
+  [[21, 23], "the file was no payload for update_engine", "image"],
   [[35, 36, 40], "the host put off the update"],
-  [[ERROR_CODE.rolledBack], "the host went back to its old version"],
+  [[ERROR_CODE.rolledBack], "the host went back to its old version", "rollback"],
 ];
 
-/** Says what an error code of update_engine means, as a clause with the code. 0 is a rollback that the host didn't report. */
-export function updateErrorText(reported: number): string {
+/** What an error code of update_engine means, as a clause with the code. 0 is a rollback that the host didn't report. */
+export function updateErrorOf(
+  reported: number,
+): readonly [text: string, of?: UpdateErrorClass | undefined] {
   const code = reported % ERROR_FLAG_TEST_SERVER;
-  if (code === 0) return "the host came back with its old version";
+  if (code === 0) return ["the host came back with its old version", "rollback"];
   const status = code - ERROR_CODE.httpBase;
-  if (status >= 100 && status < 600) return `the download failed with HTTP status ${status}`;
-  const text = ERRORS.find(([codes]) => codes.includes(code))?.[1];
-  return text === undefined ? `the host reported error ${code}` : `${text} (error ${code})`;
+  if (status >= 100 && status < 600)
+    return [`the download failed with HTTP status ${status}`, "download"];
+  const [, text, of] = ERRORS.find(([codes]) => codes.includes(code)) ?? [];
+  return [text === undefined ? `the host reported error ${code}` : `${text} (error ${code})`, of];
 }
+
+export const updateErrorText = (reported: number): string => updateErrorOf(reported)[0];
 
 const HALT_RULES: Readonly<Record<string, string>> = {
   failures: "the halt rule for failures",

@@ -146,6 +146,3 @@ export const isLockTaken = (reason: string): boolean => /semaphore/i.test(reason
 
 /** The reason of `lock.waiting` without the word that says what locksmithd tried. */
 export const withoutPurpose = (reason: string): string => reason.replace(/^release: /, "");
-
-/** Whether the reason of `service.denied` is a limit that other hosts have used up. */
-export const isLimitReached = (reason: string): boolean => reason.startsWith("max-");

@@ -6,13 +6,15 @@ import {
   listNames,
   listOf,
   numberOf,
+  ofMany,
+  ofOne,
+  type Predicate,
   plural,
   textOf,
 } from "../../../core/view/index.js";
 import { explainStuckHosts, sinceOf } from "../../explain/index.js";
 import { facts, type LoggedFact, type Span, type Timeline } from "../../timeline/index.js";
 import { disturbances, isTotal, NOTICED_MIN } from "../disturbances.js";
-import { pluralOf } from "../plural.js";
 import { lastOn, versionAt } from "../rules/why-down.js";
 import { scenarioOf, specOf } from "../settings.js";
 import { merged } from "./outages.js";
@@ -111,7 +113,7 @@ export function updateProblems(timeline: Timeline): Problem[] {
   );
   const groups = new Map<
     string,
-    { readonly names: string[]; readonly from: number; readonly state: string }
+    { readonly names: string[]; readonly from: number; readonly state: Predicate }
   >();
   for (const why of explainStuckHosts(timeline, timeline.duration)) {
     if (!up.has(why.host) || runsNewest(timeline, why.host)) continue;
@@ -119,14 +121,14 @@ export function updateProblems(timeline: Timeline): Problem[] {
     const group = groups.get(key) ?? {
       names: [],
       from: sinceOf(why) ?? timeline.duration,
-      state: why.state,
+      state: why.words.state,
     };
     groups.set(key, group);
     group.names.push(why.host);
   }
   return [...groups.values()].map(({ names, from, state }) => {
     const index = timeline.seekTime(from);
-    const text = `${listNames(names)} ${names.length === 1 ? state : pluralOf(state)}`;
+    const text = `${listNames(names)} ${names.length === 1 ? ofOne(state) : ofMany(state)}`;
     const asks = names.slice(0, ASKS_MAX).map((host) => ({
       why: "waits" as const,
       hosts: [host, ...names.slice(0, 2).filter((other) => other !== host)],

@@ -1,5 +1,13 @@
 import { SECOND } from "../../../core/kernel/index.js";
-import { formatDuration, listNames, numberOf, textOf, textsOf } from "../../../core/view/index.js";
+import {
+  formatDuration,
+  ITS,
+  listNames,
+  numberOf,
+  says,
+  textOf,
+  textsOf,
+} from "../../../core/view/index.js";
 import { factAt, facts, type LoggedFact, lastFact, type Timeline } from "../../timeline/index.js";
 import type { Asked, Rule } from "../rules/question.js";
 import { clause, joinReasons, type Reason } from "../rules/reason.js";
@@ -125,7 +133,7 @@ function whyExpired(timeline: Timeline, question: Asked): Reason[] {
   if (down?.kind === "host.down") {
     const why = question.explain("down", { hosts: [kept.host] });
     return [
-      { ...why, text: `${why.text}, to which its client was connected` },
+      { ...why, text: says`${why.text}, to which ${ITS} client was connected` },
       clause("", ...shown),
     ];
   }

@@ -1,5 +1,6 @@
+import { SEVERAL_COPIES } from "../../../core/cluster/index.js";
 import { type Micros, SECOND } from "../../../core/kernel/index.js";
-import { textOf } from "../../../core/view/index.js";
+import { activeUnitIn, printable, textOf } from "../../../core/view/index.js";
 import { factAt, ServiceHistory, type Timeline } from "../../timeline/index.js";
 import { cached } from "../cached.js";
 import { propertyProblems } from "../programs/index.js";
@@ -156,7 +157,7 @@ function violations(timeline: Timeline): Problem[] {
     index,
     spans: [{ from: at, to: null }],
     text,
-    asks: askedAbout(timeline, index, text).map((subject) => ({
+    asks: askedAbout(timeline, index).map((subject) => ({
       ...subject,
       hosts,
       index,
@@ -167,15 +168,12 @@ function violations(timeline: Timeline): Problem[] {
 }
 
 /** The questions that explain the violation of an invariant. */
-function askedAbout(
-  timeline: Timeline,
-  index: number,
-  text: string,
-): Pick<Question, "why" | "name">[] {
+function askedAbout(timeline: Timeline, index: number): Pick<Question, "why" | "name">[] {
   if (lossyRecovery(timeline, index) !== null) return [{ why: "error", name: "" }];
-  if (textOf(factAt(timeline, index).data, "invariant").startsWith("drain-"))
-    return [{ why: "waits", name: "" }];
-  return [...text.matchAll(/ copies of (\S+)/g)].map(([, name = ""]) => ({ why: "copies", name }));
+  const { data } = factAt(timeline, index);
+  if (textOf(data, "invariant").startsWith("drain-")) return [{ why: "waits", name: "" }];
+  const copies = SEVERAL_COPIES.read(textOf(data, "detail"));
+  return copies === null ? [] : [{ why: "copies", name: printable(copies.unit) }];
 }
 
 function requests(timeline: Timeline): Problem[] {
@@ -197,8 +195,14 @@ function expectations(timeline: Timeline): Problem[] {
     index,
     spans: [{ from: at, to: at }],
     text: `the run did not go as expected: ${text}`,
-    asks: /\bfound 0\b/.test(text)
-      ? idleQuestions(timeline, /\bactive (\S+\.service)\b/.exec(text)?.[1] ?? "", index)
-      : [],
+    asks: askedAboutMiss(timeline, index),
   }));
+}
+
+/** If an expectation found a service active nowhere, the questions why. */
+function askedAboutMiss(timeline: Timeline, index: number): Question[] {
+  const { data } = factAt(timeline, index);
+  const unit = activeUnitIn(textOf(data, "expectation"));
+  const isIdle = unit?.endsWith(".service") === true && textOf(data, "found") === "0";
+  return isIdle ? idleQuestions(timeline, printable(unit), index) : [];
 }

@@ -1,3 +1,4 @@
+import { NOT_RETURNED } from "../../../core/rollout/index.js";
 import { textOf } from "../../../core/view/index.js";
 import {
   factAt,
@@ -69,40 +70,49 @@ export function rolloutProblems(timeline: Timeline): Problem[] {
 }
 
 /** The root cause and the words for each cause with which a driver ends. The first row that matches decides. */
-const ENDINGS: readonly (readonly [cause: string, detail: RegExp, kind: string, words: string])[] =
+const ENDINGS: readonly (readonly [
+  cause: string,
+  detail: Pick<RegExp, "test">,
+  kind: string,
+  words: string,
+])[] = [
   [
-    [
-      "install-failed",
-      /signature|verif|checksum|digest|damaged/i,
-      "update-signature-invalid",
-      "HOST refused the image (DETAIL)",
-    ],
-    ["install-failed", /no space/i, "disk-full", "the disk of HOST was full (DETAIL)"],
-    [
-      "install-failed",
-      /download|resolve|connect|HTTP/i,
-      "update-download-failed",
-      "HOST could not fetch the image (DETAIL)",
-    ],
-    ["install-failed", /^/, "update-step-failed", "HOST could not install it (DETAIL)"],
-    [
-      "install-interrupted",
-      /^/,
-      "unclean-reboot",
-      "HOST lost power or was reset during the installation",
-    ],
-    ["wrong-version", /^/, "wrong-image", "on HOST, DETAIL"],
-    ["fell-back", /^/, "bad-release", "it did not boot on HOST, which fell back to its old slot"],
-    ["unhealthy", /^/, "bad-release", "HOST was not healthy after its reboot: DETAIL"],
-    ["step-failed", /^/, "update-step-failed", "on HOST, DETAIL"],
-    ["silent", /from its reboot/, "bad-release", "HOST did not return from its reboot"],
-    ["silent", /^/, "unknown", "HOST was silent (DETAIL)"],
-    ["blocked", /^/, "rollout-blocked", "HOST could not go: DETAIL"],
-    ["interrupted", /^/, "rollout-interrupted", "an operator interrupted it"],
-    ["aborted", /^/, "rollout-interrupted", "DETAIL"],
-    ["no-wave", /^/, "rollout-policy", "DETAIL"],
-    ["agent", /^/, "reboots-not-coordinated", "on HOST, DETAIL"],
-  ];
+    "install-failed",
+    /signature|verif|checksum|digest|damaged/i,
+    "update-signature-invalid",
+    "HOST refused the image (DETAIL)",
+  ],
+  ["install-failed", /no space/i, "disk-full", "the disk of HOST was full (DETAIL)"],
+  [
+    "install-failed",
+    /download|resolve|connect|HTTP/i,
+    "update-download-failed",
+    "HOST could not fetch the image (DETAIL)",
+  ],
+  ["install-failed", /^/, "update-step-failed", "HOST could not install it (DETAIL)"],
+  [
+    "install-interrupted",
+    /^/,
+    "unclean-reboot",
+    "HOST lost power or was reset during the installation",
+  ],
+  ["wrong-version", /^/, "wrong-image", "on HOST, DETAIL"],
+  ["fell-back", /^/, "bad-release", "it did not boot on HOST, which fell back to its old slot"],
+  ["unhealthy", /^/, "bad-release", "HOST was not healthy after its reboot: DETAIL"],
+  ["step-failed", /^/, "update-step-failed", "on HOST, DETAIL"],
+  [
+    "silent",
+    { test: (detail) => NOT_RETURNED.read(detail) !== null },
+    "bad-release",
+    "HOST did not return from its reboot",
+  ],
+  ["silent", /^/, "unknown", "HOST was silent (DETAIL)"],
+  ["blocked", /^/, "rollout-blocked", "HOST could not go: DETAIL"],
+  ["interrupted", /^/, "rollout-interrupted", "an operator interrupted it"],
+  ["aborted", /^/, "rollout-interrupted", "DETAIL"],
+  ["no-wave", /^/, "rollout-policy", "DETAIL"],
+  ["agent", /^/, "reboots-not-coordinated", "on HOST, DETAIL"],
+];
 
 const STORY = ["rollout.step", "rollout.booted", "rollout.failed", "rollout.returned"];
 

@@ -24,6 +24,12 @@ export const OTHER_TIMES_MAX = 7;
 /** How much longer than the first a time has to be to be the one that matters. */
 const LONGER = 1.2;
 
+/** ` for 28.4 s`; "" if the times together are too short to name. */
+export function forHowLong({ duration }: Timeline, spans: readonly Span[]): string {
+  const total = lengthOf({ spans }, duration);
+  return total < 1_000 ? "" : ` for ${formatDuration(total)}`;
+}
+
 /** One problem for all times in which something was lost. Its questions are about the longest, and by default about `names`. */
 export function spanned(
   timeline: Timeline,
@@ -38,7 +44,6 @@ export function spanned(
   if (first === undefined || last === undefined) return [];
   const times = spans.length === 1 ? "" : `, ${spans.length} times`;
   const length = ({ from, to }: Span) => (to ?? timeline.duration) - from;
-  const total = spans.reduce((sum, span) => sum + length(span), 0);
   const longest = spans.reduce((best, span) => (length(span) > length(best) ? span : best));
   // Of many short ones that are alike, the first says most.
   const main = length(longest) > LONGER * length(first) ? longest : first;
@@ -51,7 +56,7 @@ export function spanned(
       to: last.to,
       index,
       spans,
-      text: `${text}${total < 1_000 ? "" : ` for ${formatDuration(total)}`}${times}`,
+      text: `${text}${forHowLong(timeline, spans)}${times}`,
       asks: asks.map((ask) => ({
         hosts: names,
         name: "",

@@ -16,7 +16,7 @@ import { isFleetFile, unitSetting, unitsNamed, unitTexts } from "../settings.js"
 import { type Lapse, LOOP_MAX, lapseAt, lapses } from "../unit-history.js";
 import { merged, overlap } from "./outages.js";
 import type { Problem } from "./problem.js";
-import { lengthOf, OTHER_TIMES_MAX, spanned } from "./spanned.js";
+import { forHowLong, lengthOf, OTHER_TIMES_MAX, spanned } from "./spanned.js";
 
 /** Outages of units that begin within this time, and are about as long, are one problem. */
 const TOGETHER_MAX = 30 * SECOND;
@@ -280,13 +280,8 @@ export function hostUnitProblems(timeline: Timeline): Problem[] {
         : isMinor
           ? "setup"
           : "unit";
-    const [problem] = spanned(
-      timeline,
-      kind,
-      [unit],
-      `${unit} was down on ${listNames(hosts)}`,
-      spans,
-    );
+    const down = `${unit} was down on ${listNames(hosts)}`;
+    const [problem] = spanned(timeline, kind, [unit], down, spans);
     const length = (loop: Loop) => lengthOf({ spans: loop.lapses }, timeline.duration);
     const [main, ...others] = loops.sort((a, b) => length(b) - length(a));
     if (problem === undefined || main === undefined) return [];
@@ -302,12 +297,11 @@ export function hostUnitProblems(timeline: Timeline): Problem[] {
       }),
     );
     const failures = all.reduce((sum, { failures }) => sum + failures.length, 0);
-    const down = spans.length === 1 ? problem.text : problem.text.replace(/, \d+ times$/, "");
     const isNever = all.every(({ to, how }) => to === null && /job|skipped|starting/.test(how));
     const text = isNever
       ? `${unit} did not start on ${listNames(hosts)}`
       : failures >= LOOP_MIN * hosts.length
-        ? `${down} and failed ${failures} times`
+        ? `${down}${forHowLong(timeline, spans)} and failed ${failures} times`
         : isImported(timeline) && lengthOf(problem, timeline.duration) < SECOND
           ? `${unit} failed on ${listNames(hosts)}`
           : problem.text;

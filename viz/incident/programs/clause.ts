@@ -2,12 +2,14 @@ import type { Micros } from "../../../core/kernel/index.js";
 import { copyOf, printable, textOf } from "../../../core/view/index.js";
 import type { LoggedFact, Timeline } from "../../timeline/index.js";
 
+/** What the subject of a clause did, `took "lock"`, or what happened to something of its own, `lease ran out`. */
+export type Deed = string | { readonly its: string };
+
 /** A part of the sentence about a failure, with the facts that show it. */
 export interface Clause {
   /** The copy or host that it begins with; "" if `text` is all of it. */
   readonly who: string;
-  /** `took "lock"`, or `'s lease ran out`. */
-  readonly text: string;
+  readonly text: Deed;
   /** The last one is the event itself. */
   readonly facts: readonly LoggedFact[];
 }
@@ -47,8 +49,8 @@ export function joinClauses(clauses: readonly Clause[]): string {
   const sorted = [...clauses].sort((a, b) => index(a) - index(b));
   const texts = sorted.map(({ who, text }, i) => {
     const isSame = who === sorted[i - 1]?.who;
+    if (typeof text !== "string") return `${isSame ? "its" : `${who}'s`} ${text.its}`;
     if (who === "") return text;
-    if (text.startsWith("'s ")) return isSame ? `its ${text.slice(3)}` : `${who}${text}`;
     return `${isSame ? "it" : who} ${text}`;
   });
   const last = texts.pop() ?? "";

@@ -65,7 +65,9 @@ function lostLease(scene: Scene): Clause[] {
     const taken = changes.find((fact) => keys.includes(keyOf(fact)));
     const isOthers = taken !== undefined && whoOf(taken) !== who;
     const still = changes.find((fact) => whoOf(fact) === who);
-    const lost = isOthers ? "'s lease ran out" : `'s lease of ${quoted(keyOf(held))} ran out`;
+    const lost = isOthers
+      ? { its: "lease ran out" }
+      : { its: `lease of ${quoted(keyOf(held))} ran out` };
     const clauses: Clause[] = [{ who, text: lost, facts: [held, expiry] }];
     if (isOthers)
       clauses.push({ who: whoOf(taken), text: `took ${quoted(keyOf(taken))}`, facts: [taken] });
@@ -74,7 +76,7 @@ function lostLease(scene: Scene): Clause[] {
     // A write with a lease begins something new.
     if (still !== undefined && textOf(still.data, "lease") === "") {
       const verb = sentOf(still) < expiry.at ? "arrived" : "followed";
-      clauses.push({ who, text: `'s ${writeOf(still)} ${verb} anyway`, facts: [still] });
+      clauses.push({ who, text: { its: `${writeOf(still)} ${verb} anyway` }, facts: [still] });
     }
     return [clauses];
   });
@@ -104,7 +106,7 @@ function unknownOutcome(scene: Scene): Clause[] {
         ? "was applied without a reply in time"
         : `${isTimeout ? "timed out" : "returned an error"} but was applied`;
     return [
-      { who, text: `'s ${writeOf(applied)} ${outcome}`, facts: [failure, applied] },
+      { who, text: { its: `${writeOf(applied)} ${outcome}` }, facts: [failure, applied] },
       { who, text: "wrote that key again", facts: [again] },
     ];
   }
@@ -132,7 +134,7 @@ function overtakenWrite(scene: Scene): Clause[] {
     );
     if (took < LATE || other === undefined || other.at < sentOf(late)) continue;
     if (whoOf(other) === whoOf(late)) continue;
-    const text = `'s ${opOf(late)} arrived after that, ${formatDuration(took)} late`;
+    const text = { its: `${opOf(late)} arrived after that, ${formatDuration(took)} late` };
     return [
       { who: whoOf(other), text: `wrote ${quoted(keyOf(other))}`, facts: [other] },
       { who: whoOf(late), text, facts: [late] },

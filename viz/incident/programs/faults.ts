@@ -8,25 +8,25 @@ import {
 } from "../../../core/view/index.js";
 import type { Timeline } from "../../timeline/index.js";
 import type { Disturbance } from "../disturbances.js";
-import type { Clause } from "./clause.js";
+import type { Clause, Deed } from "./clause.js";
 
 /** What a fault did to its host, by kind. `length` is ` for 5.0 s`. */
-const WORDS: Readonly<Record<string, (one: Disturbance, length: string) => string>> = {
+const WORDS: Readonly<Record<string, (one: Disturbance, length: string) => Deed>> = {
   pause: (_, length) => `was paused${length}`,
   crash: (_, length) => `lost power${length}`,
   "isolate-member": (_, length) => `was cut off from the other members${length}`,
   "clock-step": ({ fields }) => {
     const by = numberOf(fields, "by");
-    return `'s clock jumped ${by < 0 ? "back" : "ahead"} by ${formatDuration(Math.abs(by))}`;
+    return { its: `clock jumped ${by < 0 ? "back" : "ahead"} by ${formatDuration(Math.abs(by))}` };
   },
-  "slow-disk": (_, length) => `'s disk was slow${length}`,
-  "kill-process": ({ fields }) => `'s ${textOf(fields, "unit")} was killed`,
-  "reset-connections": () => "'s connections were reset",
-  "break-watches": (_, length) => `'s watches were away${length}`,
-  "delay-writes": (_, length) => `'s writes were held back${length}`,
+  "slow-disk": (_, length) => ({ its: `disk was slow${length}` }),
+  "kill-process": ({ fields }) => ({ its: `${textOf(fields, "unit")} was killed` }),
+  "reset-connections": () => ({ its: "connections were reset" }),
+  "break-watches": (_, length) => ({ its: `watches were away${length}` }),
+  "delay-writes": (_, length) => ({ its: `writes were held back${length}` }),
   "lose-replies": ({ fields }, length) =>
     fields.reset === true
-      ? "'s connection was reset after a write"
+      ? { its: "connection was reset after a write" }
       : `got no replies to writes${length}`,
   "kill-after-write": ({ fields }) => (fields.restart === true ? "was restarted" : ""),
 };
@@ -43,7 +43,7 @@ export function faultClauses(timeline: Timeline, one: Disturbance): Clause[] {
   const length = end > fact.at ? ` for ${formatDuration(end - fact.at)}` : "";
   const victims = victimsOf(one);
   const who = listNames(victims);
-  const clause = (subject: string, text: string) =>
+  const clause = (subject: string, text: Deed) =>
     text === "" ? [] : [{ who: subject, text, facts: [fact] }];
   if (kind === "partition" && fields.oneWay === true) {
     return clause("", `no packets got from ${listNames(hosts)} to ${listNames(others)}${length}`);

@@ -1,5 +1,6 @@
+import { rebootCauseOf } from "../../../core/host/index.js";
 import { MINUTE } from "../../../core/kernel/index.js";
-import { isForUpdate } from "../../../core/view/index.js";
+import { ITS, type Predicate, says, WAS } from "../../../core/view/index.js";
 import {
   facts,
   factsBack,
@@ -29,7 +30,7 @@ export const byEndOfBoot: Rule = (timeline, { host, index }) => {
 /** @param end - a `host.down`, or the fact with which a shutdown began */
 export function whyBootEnded(timeline: Timeline, end: LoggedFact): Reason {
   const { host } = end;
-  const answer = (text: string, kind: string, ...shown: (LoggedFact | undefined)[]): Reason => {
+  const answer = (text: Predicate, kind: string, ...shown: (LoggedFact | undefined)[]): Reason => {
     const known = shown.filter((fact) => fact !== undefined);
     const cause = kind === "" ? undefined : rootCause(kind, [host], ...known);
     return { who: [host], text, facts: known, cause };
@@ -41,7 +42,7 @@ export function whyBootEnded(timeline: Timeline, end: LoggedFact): Reason {
   const [up] = facts(timeline, ["host.up"], end.index, { host });
   if (reason === "crash") {
     if (bug !== undefined)
-      return answer("crashed after an error in its kernel", "kernel-panic", bug, end);
+      return answer(says`crashed after an error in ${ITS} kernel`, "kernel-panic", bug, end);
     const [sign] =
       up === undefined ? [] : around(timeline, up, ["host.unclean-boot"], 0, SHUTDOWN_MAX);
     const missing = [`whether ${host} lost power, was reset or panicked: see its console or BMC`];
@@ -51,12 +52,16 @@ export function whyBootEnded(timeline: Timeline, end: LoggedFact): Reason {
     };
   }
   const [begun = end] = around(timeline, end, LEAVING, SHUTDOWN_MAX);
-  if (begun.kind === "host.powering-off") return answer("was switched off", "switched-off", begun);
+  if (begun.kind === "host.powering-off")
+    return answer(says`${WAS} switched off`, "switched-off", begun);
   const why = begun.kind === "host.rebooting" ? said(begun, "reason") : "";
   const staged = around(timeline, begun, ["update.status"], SHUTDOWN_MAX).find(
     (fact) => said(fact, "status") === "UPDATED_NEED_REBOOT",
   );
-  if (isForUpdate(why) || (why === "" && reason !== "unexplained-reboot" && staged !== undefined))
+  if (
+    rebootCauseOf(why).by === "updater" ||
+    (why === "" && reason !== "unexplained-reboot" && staged !== undefined)
+  )
     return answer("rebooted for an update", "reboot-by-update", begun);
   const missing = [`what rebooted ${host}: see the end of \`journalctl -b -1\` there, without -u`];
   const text = why === "" ? "rebooted" : `rebooted (${why})`;

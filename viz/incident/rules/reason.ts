@@ -1,6 +1,11 @@
-import { compareNames, listNames } from "../../../core/view/index.js";
+import {
+  compareNames,
+  listNames,
+  ofMany,
+  ofOne,
+  type Predicate,
+} from "../../../core/view/index.js";
 import type { LoggedFact } from "../../timeline/index.js";
-import { pluralOf } from "../plural.js";
 import { jointCause, type RootCause, rootCause } from "./root-cause.js";
 
 /** Why something happened. */
@@ -10,7 +15,7 @@ export interface Reason {
   /** The hosts or units that did it; empty if `text` is a whole clause. */
   readonly who: readonly string[];
   /** What they did, such as `lost power`. */
-  readonly text: string;
+  readonly text: Predicate;
   /** The facts that show it, from its origin on. */
   readonly facts: readonly LoggedFact[];
   /** Absent if the evidence ends before a root cause. */
@@ -26,14 +31,14 @@ export interface Reason {
 }
 
 /** A reason that is a clause by itself. */
-export function clause(text: string, ...facts: readonly (LoggedFact | null)[]): Reason {
+export function clause(text: Predicate, ...facts: readonly (LoggedFact | null)[]): Reason {
   return { who: [], text, facts: facts.filter((fact) => fact !== null) };
 }
 
 /** What a host did, with a root cause that these facts show. */
 export function did(
   host: string,
-  text: string,
+  text: Predicate,
   kind: string,
   ...facts: readonly (LoggedFact | null)[]
 ): Reason {
@@ -44,6 +49,11 @@ export function did(
 /** The lead of reasons about the etcd of hosts. Their verb stays singular. */
 export const ETCD_ON = "etcd on";
 
+/** A reason whose text is a whole clause. */
+export interface Joined extends Reason {
+  readonly text: string;
+}
+
 /** Different reasons in one sentence. The others are left out. */
 const CLAUSES_MAX = 3;
 
@@ -52,7 +62,7 @@ const CLAUSES_MAX = 3;
  *
  * @param subject - the names that the sentence begins with, for which the clause has `it` or `they`
  */
-export function joinReasons(all: readonly Reason[], subject: readonly string[] = []): Reason {
+export function joinReasons(all: readonly Reason[], subject: readonly string[] = []): Joined {
   const parts = all.flatMap((reason) => reason.parts ?? reason);
   const reasons = [
     ...parts.filter(({ isAside }) => isAside !== true),
@@ -60,7 +70,7 @@ export function joinReasons(all: readonly Reason[], subject: readonly string[] =
   ];
   const groups = new Map<
     string,
-    { readonly lead: string; readonly text: string; readonly names: Set<string> }
+    { readonly lead: string; readonly text: Predicate; readonly names: Set<string> }
   >();
   const roots = new Set(
     reasons.flatMap(({ cause, isEffect }) =>
@@ -70,7 +80,7 @@ export function joinReasons(all: readonly Reason[], subject: readonly string[] =
   for (const { lead = "", who, text, cause, isEffect } of reasons) {
     if (isEffect === true && roots.has(cause?.facts[0]?.index ?? -1)) continue;
     if (text === "" && who.length === 0) continue;
-    const key = `${lead}|${text}`;
+    const key = `${lead}|${ofOne(text)}`;
     const group = groups.get(key) ?? { lead, text, names: new Set() };
     groups.set(key, group);
     for (const name of who) group.names.add(name);
@@ -83,7 +93,7 @@ export function joinReasons(all: readonly Reason[], subject: readonly string[] =
       names.size > 0 && names.size === subject.length && subject.every((name) => names.has(name));
     isClear &&= isSubject;
     const pronoun = isOne ? "it" : lead === "" ? "they" : "them";
-    const about = names.size > 1 && !lead.startsWith(ETCD_ON) ? pluralOf(text) : text;
+    const about = names.size > 1 && !lead.startsWith(ETCD_ON) ? ofMany(text) : ofOne(text);
     const words = [lead, isClear ? pronoun : listNames([...names].sort(compareNames)), about];
     return words
       .filter((word) => word !== "")

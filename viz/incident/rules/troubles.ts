@@ -6,9 +6,14 @@ import { type Micros, SECOND } from "../../../core/kernel/index.js";
 import {
   CERTIFICATE_PROBLEMS,
   ETCD_FAILURES,
+  ITS,
   listNames,
+  ofOne,
+  type Predicate,
+  says,
   textOf,
   textsOf,
+  WAS,
 } from "../../../core/view/index.js";
 import {
   facts,
@@ -34,7 +39,7 @@ import { isEtcdUnit } from "./why-ended.js";
 const originOf = (timeline: Timeline, { host, at }: LoggedFact, ...kinds: readonly string[]) =>
   faultOn(timeline, host, at, ...kinds)?.fact ?? null;
 
-type Meaning = readonly [text: string, cause: string, fault: string];
+type Meaning = readonly [text: Predicate, cause: string, fault: string];
 
 /** What each fact says about its unit. */
 const MEANINGS: Readonly<Record<string, (fact: LoggedFact) => Meaning>> = {
@@ -43,10 +48,12 @@ const MEANINGS: Readonly<Record<string, (fact: LoggedFact) => Meaning>> = {
     return [ETCD_FAILURES[failure] ?? "failed", failure, failure];
   },
   "host.disk-full": () => ["had a full disk", "disk-full", "disk-full"],
-  "host.disk-error": () => ["could not write to its disk", "disk-error", "disk-error"],
-  "host.last-words": () => ["found its port in use", "port-in-use", "port-in-use"],
+  "host.disk-error": () => [says`could not write to ${ITS} disk`, "disk-error", "disk-error"],
+  "host.last-words": () => [says`found ${ITS} port in use`, "port-in-use", "port-in-use"],
   "host.out-of-memory": ({ data }) => [
-    data.limit === true ? "was killed at its memory limit" : "was killed for lack of memory",
+    data.limit === true
+      ? says`${WAS} killed at ${ITS} memory limit`
+      : says`${WAS} killed for lack of memory`,
     ...(["oom-kill", "out-of-memory"] as const),
   ],
 };
@@ -97,7 +104,7 @@ export const restartedByPackage: Rule = (timeline, question) => {
   const update = packageUpdate(timeline, question.host, question.name, question.index);
   return (
     update &&
-    unitDid(question, `was restarted by ${update.text}`, "package-update", ...update.shown)
+    unitDid(question, says`${WAS} restarted by ${update.text}`, "package-update", ...update.shown)
   );
 };
 
@@ -257,6 +264,6 @@ export const shutdownHeld: Rule = (timeline, { host, index }) => {
   if (begun?.kind !== "host.rebooting" || begun.at + SHUTDOWN_MAX > timeline.duration) return null;
   const hung = hungOn(timeline, host, begun.at + SHUTDOWN_MAX);
   if (hung === null || hungOn(timeline, host, begun.at) === null) return null;
-  const text = `waited in its shutdown for ${hung.who.join()}, which ${hung.text}`;
+  const text = says`waited in ${ITS} shutdown for ${hung.who.join()}, which ${ofOne(hung.text)}`;
   return { ...hung, who: [host], text, facts: [...hung.facts, begun] };
 };

@@ -1,4 +1,4 @@
-import { printable, textOf } from "../../../core/view/index.js";
+import { type Predicate, printable, textOf } from "../../../core/view/index.js";
 import { factsBack, findFact, type LoggedFact, type Timeline } from "../../timeline/index.js";
 import { lapseAt } from "../unit-history.js";
 import type { Asked } from "./question.js";
@@ -11,7 +11,7 @@ export type Shown = readonly (LoggedFact | null)[];
 /** What the unit of a question did, with a root cause that its facts show. */
 export function unitDid(
   { name, host }: Asked,
-  text: string,
+  text: Predicate,
   kind: string,
   ...shown: Shown
 ): Reason {
@@ -20,7 +20,12 @@ export function unitDid(
 }
 
 /** What the unit of a question did, for another reason. */
-export function unitSuffered({ name }: Asked, text: string, why: Reason, ...shown: Shown): Reason {
+export function unitSuffered(
+  { name }: Asked,
+  text: Predicate,
+  why: Reason,
+  ...shown: Shown
+): Reason {
   return {
     ...why,
     lead: "",

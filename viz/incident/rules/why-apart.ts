@@ -1,4 +1,4 @@
-import { faultSentence, numberOf, textOf } from "../../../core/view/index.js";
+import { faultSentence, numberOf, says, textOf } from "../../../core/view/index.js";
 import type { Timeline } from "../../timeline/index.js";
 import {
   type Disturbance,
@@ -30,7 +30,7 @@ export function reasonOf(
   if (kind === "certificate") return whyRefused(timeline, one);
   if (kind === "defect") {
     const version = textOf(fact.data, "version");
-    const text = `booted ${version}, whose network ${defectWords(one)}`;
+    const text = says`booted ${version}, whose network ${defectWords(one)}`;
     return did(host, text, "bad-release", publication(timeline, version, fact.index), fact);
   }
   const fewer = others.length > 0 && others.length < hosts.length ? others : hosts;

@@ -1,10 +1,14 @@
+import { rebootCauseOf } from "../../../core/host/index.js";
 import {
   GONE,
-  isForUpdate,
+  ITS,
+  type Predicate,
   printable,
+  says,
   textOf,
   textsOf,
   UNREACHABLE,
+  WAS,
 } from "../../../core/view/index.js";
 import {
   facts,
@@ -67,10 +71,10 @@ export function publication(timeline: Timeline, version: string, index: number):
   );
 }
 
-const OPERATED: Readonly<Record<string, string>> = {
-  "power-off": "was switched off by an operator",
-  terminate: "was terminated by an operator",
-  "replace-host": "was replaced by an operator",
+const OPERATED: Readonly<Record<string, Predicate>> = {
+  "power-off": says`${WAS} switched off by an operator`,
+  terminate: says`${WAS} terminated by an operator`,
+  "replace-host": says`${WAS} replaced by an operator`,
 };
 
 /** A fault or an operator cut its power since it last booted. */
@@ -113,15 +117,27 @@ const wipedForNewMember: Rule = (timeline, { host, index }) => {
   });
   if (fault === undefined) return null;
   return fault.kind === "damaged-log"
-    ? did(host, "was wiped to replace its damaged etcd member", "data-corrupt", fault.fact, down)
-    : did(host, "was wiped to replace its etcd member", "member-replaced", fault.fact, down);
+    ? did(
+        host,
+        says`${WAS} wiped to replace ${ITS} damaged etcd member`,
+        "data-corrupt",
+        fault.fact,
+        down,
+      )
+    : did(
+        host,
+        says`${WAS} wiped to replace ${ITS} etcd member`,
+        "member-replaced",
+        fault.fact,
+        down,
+      );
 };
 
 /** What the reasons of `host.down` say about the release. */
-const UNBOOTABLE: Readonly<Record<string, (version: string) => string>> = {
+const UNBOOTABLE: Readonly<Record<string, (version: string) => Predicate>> = {
   panic: (version) => (version === "" ? "panicked" : `panicked on ${version}`),
   "no-bootable-slot": () => "had no OS slot that boots",
-  "broken-image": () => "could not boot the image in its OS slot",
+  "broken-image": () => says`could not boot the image in ${ITS} OS slot`,
 };
 
 /** Ignition has ended the first boot. */
@@ -158,7 +174,7 @@ const rebooted: Rule = (timeline, question) => {
     return { who: [host], text: "rebooted", facts: [down] };
   const why = textOf(begun.data, "reason");
   if (isRebootOfDaemon(timeline, begun)) {
-    const text = `was rebooted by a daemon${why === "" ? "" : ` (${printable(why)})`}`;
+    const text = says`${WAS} rebooted by a daemon${why === "" ? "" : ` (${printable(why)})`}`;
     return did(
       host,
       text,
@@ -167,26 +183,26 @@ const rebooted: Rule = (timeline, question) => {
       begun,
     );
   }
-  if (isForUpdate(why)) return forUpdate(timeline, begun);
-  if (why === "package update") {
+  const { by, unit } = rebootCauseOf(why);
+  if (by === "updater") return forUpdate(timeline, begun);
+  if (by === "packages") {
     const update = lastOn(timeline, host, begun.index, "host.packages-updated");
-    const text = "was rebooted by its automatic package update";
+    const text = says`${WAS} rebooted by ${ITS} automatic package update`;
     return did(host, text, "package-update", update, begun);
   }
   const gate = lastOn(timeline, host, begun.index, "gate.failed");
-  if (gate?.at === begun.at || why.startsWith("not healthy")) {
+  if (gate?.at === begun.at || by === "unhealthy") {
     const version = versionAt(timeline, host, booted);
-    const text = `was not healthy on ${version}, and went back`;
+    const text = says`${WAS} not healthy on ${version}, and went back`;
     return did(host, text, "bad-release", publication(timeline, version, booted), gate, begun);
   }
   const action = actionOn(timeline, host, begun.index, /^(?:reboot|rollback)$/);
-  if (why.startsWith("operator") && action !== null) {
-    const text = `was ${action.data.do === "rollback" ? "rolled back" : "rebooted"} by an operator`;
+  if ((by === "operator" || by === "rollback") && action !== null) {
+    const text = says`${WAS} ${action.data.do === "rollback" ? "rolled back" : "rebooted"} by an operator`;
     return did(host, text, "reboot-by-operator", action);
   }
-  if (why.startsWith("systemctl "))
+  if (by === "systemctl")
     return did(host, `rebooted (${printable(why)})`, "reboot-by-daemon", begun);
-  const unit = /^\w+Action=.*?(\S+\.[a-z]+)\b/.exec(why)?.[1];
   const failure =
     unit === undefined ? null : question.ask("unit", { name: unit, index: begun.index - 1 });
   const text = why === "" ? "rebooted" : `rebooted (${printable(why)})`;
@@ -205,11 +221,11 @@ function forUpdate(timeline: Timeline, begun: LoggedFact): Reason {
 }
 
 /** All that a recording shows of a real host. */
-const OBSERVED: Readonly<Record<string, string>> = {
+const OBSERVED: Readonly<Record<string, Predicate>> = {
   [UNREACHABLE]: "could not be reached",
-  [GONE]: "stopped renewing its registration in etcd, so it is down or cut off",
+  [GONE]: says`stopped renewing ${ITS} registration in etcd, so it is down or cut off`,
   "power-loss": "lost power",
-  "power-off": "was switched off",
+  "power-off": says`${WAS} switched off`,
 };
 
 const observed: Rule = (timeline, { host, index }) => {

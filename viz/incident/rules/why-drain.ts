@@ -1,5 +1,5 @@
 import { textsOf } from "../../../core/view/index.js";
-import { holdupOf } from "../../explain/index.js";
+import { causeText, holdupOf } from "../../explain/index.js";
 import { factAt, lastFact, type Timeline } from "../../timeline/index.js";
 import type { Rule } from "./question.js";
 import { clause, joinReasons } from "./reason.js";
@@ -11,7 +11,8 @@ export const byKubernetes: Rule = (timeline, question) => {
   const at = asked.kind === "invariant.violated" ? asked.at : timeline.duration;
   const holdup = holdupOf(timeline, question.host, at);
   if (holdup === null) return null;
-  const { facts, help, host, kind, text } = holdup;
+  const { facts, help, host, kind } = holdup;
+  const text = causeText(holdup.text);
   const own = clause(text, ...facts);
   const because = (root: string) => ({
     ...own,

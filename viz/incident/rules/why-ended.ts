@@ -1,4 +1,4 @@
-import { textOf } from "../../../core/view/index.js";
+import { ITS, says, textOf, WAS } from "../../../core/view/index.js";
 import { factsBack, findFact, type Timeline } from "../../timeline/index.js";
 import { disturbances } from "../disturbances.js";
 import type { Rule } from "./question.js";
@@ -16,7 +16,12 @@ const addedNotStarted: Rule = (timeline, { host, index }) => {
     rejoined(timeline, host, index);
   if (added === null || (lastOn(timeline, host, index, "etcd.started")?.index ?? -1) > added.index)
     return null;
-  return did(host, "was added as a member, but had not started", "member-added-not-started", added);
+  return did(
+    host,
+    says`${WAS} added as a member, but had not started`,
+    "member-added-not-started",
+    added,
+  );
 };
 
 /** The action `etcd-rejoin`, once it has deleted the host's data. */
@@ -48,7 +53,7 @@ export const memberReplaced: Rule = (timeline, { host, index }) => {
   });
   return fault === undefined
     ? null
-    : did(host, "had its etcd member replaced", "member-replaced", fault.fact);
+    : did(host, says`had ${ITS} etcd member replaced`, "member-replaced", fault.fact);
 };
 
 /** Whatever ended its unit; or, if it has not failed since the boot, whatever brought the host down before. */

@@ -1,13 +1,16 @@
 import { SECOND } from "../../../core/kernel/index.js";
 import {
+  agreeing,
   fieldsOf,
   isMachineGone,
   isMasked,
   listNames,
   numberOf,
   printable,
+  says,
   textOf,
   textsOf,
+  WAS,
   withoutErrorName,
 } from "../../../core/view/index.js";
 import { facts, type LoggedFact, lastFact, type Timeline } from "../../timeline/index.js";
@@ -302,7 +305,7 @@ const stoppedByFleet: Rule = (timeline, question) => {
     },
   );
   if (cause?.kind === "operator.action")
-    return unitDid(question, "was stopped by an operator", "stopped-from-outside", cause);
+    return unitDid(question, says`${WAS} stopped by an operator`, "stopped-from-outside", cause);
   const reason = textOf(cause?.data ?? {}, "reason");
   if (cause !== null && isMachineGone(reason)) return presenceLost(timeline, question, host, cause);
   const unloaded = lastOn(timeline, host, task.index, "fleet.unloaded-all", "fleet.fenced");
@@ -315,7 +318,7 @@ const stoppedByFleet: Rule = (timeline, question) => {
     });
     return unitSuffered(
       question,
-      `was stopped along with ${which("fleet.service", why)}`,
+      says`${WAS} stopped along with ${which("fleet.service", why)}`,
       why,
       task,
     );
@@ -326,7 +329,15 @@ const stoppedByFleet: Rule = (timeline, question) => {
       name: peer,
       index: lapseAt(timeline, host, peer, timeline.seekTime(at + TASK_MAX))?.fact.index ?? index,
     });
-    return { ...unitSuffered(question, `follows ${which(peer, why)}`, why, cause), isEffect: true };
+    return {
+      ...unitSuffered(
+        question,
+        says`${agreeing("follows", "follow")} ${which(peer, why)}`,
+        why,
+        cause,
+      ),
+      isEffect: true,
+    };
   }
   const successor =
     /found replace with .*Unit/.test(reason) || /hash differs/.test(textOf(task.data, "reason"));
@@ -338,7 +349,7 @@ const stoppedByFleet: Rule = (timeline, question) => {
   if (started !== null)
     return unitDid(
       question,
-      "was replaced by a unit that an operator started",
+      says`${WAS} replaced by a unit that an operator started`,
       "stopped-from-outside",
       started,
       task,
@@ -351,7 +362,7 @@ const stoppedByFleet: Rule = (timeline, question) => {
         ({ data }) => data.do === "fleet-metadata" && data.host === host,
       )
     : null;
-  const text = `was stopped by fleet (${printable(timeline.names.inText(reason || textOf(task.data, "reason")))})`;
+  const text = says`${WAS} stopped by fleet (${printable(timeline.names.inText(reason || textOf(task.data, "reason")))})`;
   if (changed !== null) return unitDid(question, text, "unschedulable", changed, task);
   const missing = [`what made fleet stop ${name}: see \`journalctl -u fleet\` on ${host}`];
   return unitSuffered(question, text, { who: [], text: "", facts: [], missing }, cause, task);

@@ -1,4 +1,15 @@
-import { counted, formatDuration, numberOf, textOf, textsOf } from "../../../core/view/index.js";
+import {
+  agreeing,
+  counted,
+  formatDuration,
+  ITS,
+  numberOf,
+  type Predicate,
+  says,
+  textOf,
+  textsOf,
+  WAS,
+} from "../../../core/view/index.js";
 import {
   factAt,
   facts,
@@ -34,16 +45,16 @@ export const stoppedByUnit: Rule = (timeline, question) => {
   });
   if (command === null) return null;
   const line = `systemctl ${said(command, "verb")} ${said(command, "unit")}`;
-  const text = `was ended by \`${line}\` in ${said(command, "by")}`;
+  const text = says`${WAS} ended by \`${line}\` in ${said(command, "by")}`;
   return unitDid(question, text, "stopped-by-unit", command);
 };
 
-const ETCD_WORK: Readonly<Record<string, readonly [text: string, kind: string]>> = {
-  "etcd-restore": ["was stopped for a restore", "backup-restored"],
-  "etcd-force-new-cluster": ["was restarted with --force-new-cluster", "force-new-cluster"],
-  "etcd-wipe": ["was stopped by an operator, who deleted its data", "data-dir-wiped"],
-  "etcd-rejoin": ["was wiped to join as a new member", "member-replaced"],
-  "etcd-version": ["was restarted for another release of etcd", "rolling-restart"],
+const ETCD_WORK: Readonly<Record<string, readonly [text: Predicate, kind: string]>> = {
+  "etcd-restore": [says`${WAS} stopped for a restore`, "backup-restored"],
+  "etcd-force-new-cluster": [says`${WAS} restarted with --force-new-cluster`, "force-new-cluster"],
+  "etcd-wipe": [says`${WAS} stopped by an operator, who deleted ${ITS} data`, "data-dir-wiped"],
+  "etcd-rejoin": [says`${WAS} wiped to join as a new member`, "member-replaced"],
+  "etcd-version": [says`${WAS} restarted for another release of etcd`, "rolling-restart"],
 };
 
 /** An operator stopped etcd to work on it. */
@@ -72,13 +83,14 @@ export function exitAfterWork(
   const reason = textOf(fact.data, "reason");
   const versions = /cannot be downgraded \(current version: (\S+) .*: (\S+)\)/.exec(reason);
   if (versions !== null) {
-    const text = `exits at each start: its release ${versions[1]} is older than the cluster's version ${versions[2]}`;
+    const [, own = "", ofCluster = ""] = versions;
+    const text = says`${agreeing("exits", "exit")} at each start: ${ITS} release ${own} is older than the cluster's version ${ofCluster}`;
     const installed = actionOn(timeline, host, index, /^etcd-version$/);
     return unitDid(question, text, "etcd-downgraded", installed, fact);
   }
   const wiped = actionOn(timeline, host, index, /^etcd-(?:wipe|rejoin|restore)$/);
   if (wiped?.data.do === "etcd-wipe" && /already been bootstrapped|out of range/.test(reason)) {
-    const text = "exits at each start: its data was deleted, but its member was not replaced";
+    const text = says`${agreeing("exits", "exit")} at each start: ${ITS} data was deleted, but ${ITS} member was not replaced`;
     return unitDid(question, text, "data-dir-wiped", wiped, fact);
   }
   if (!/removed/.test(reason)) return null;
@@ -97,11 +109,11 @@ export function exitAfterWork(
   if (!isAgain && rejoin !== null && rejoin.index > removal.index) return null;
   const how = isAgain
     ? "restarted with --force-new-cluster still set"
-    : "was started with --force-new-cluster";
+    : says`${WAS} started with --force-new-cluster`;
   const cause = rootCause("force-new-cluster", [forcer], removal, starts.at(-1) ?? null, fact);
   return {
     who: [question.name],
-    text: `was removed when ${forcer} ${how}`,
+    text: says`${WAS} removed when ${forcer} ${how}`,
     facts: cause.facts,
     cause,
   };

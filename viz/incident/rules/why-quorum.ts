@@ -1,12 +1,15 @@
+import { rebootCauseOf } from "../../../core/host/index.js";
 import { SECOND } from "../../../core/kernel/index.js";
 import {
   formatDuration,
-  isForUpdate,
   isTerminated,
   listNames,
   numberOf,
+  ofOne,
+  says,
   textOf,
   textsOf,
+  WAS,
 } from "../../../core/view/index.js";
 import {
   facts,
@@ -69,7 +72,7 @@ function whyAway(timeline: Timeline, question: Asked, host: string, index: numbe
   if (reason.text === "") return { ...reason, who: [host], text: "did not run etcd" };
   const isReplaced =
     originOf(reason)?.data.do === "replace-host" && reason.cause?.kind === "switched-off";
-  const text = "was replaced, but never removed from the member list";
+  const text = says`${WAS} replaced, but never removed from the member list`;
   return isReplaced ? did(host, text, "member-not-removed", ...reason.facts) : reason;
 }
 
@@ -150,7 +153,9 @@ const tooFewMembers: Rule = (timeline, question) => {
   const isKnown = (origin: LoggedFact | null) => origin === null || known.has(origin.index);
   const isNew = (reason: Reason) =>
     !isKnown(originOf(reason)) &&
-    !first.some(({ text, cause }) => text === reason.text && cause?.kind === "bad-release");
+    !first.some(
+      ({ text, cause }) => ofOne(text) === ofOne(reason.text) && cause?.kind === "bad-release",
+    );
   const later = late > index ? missingAt(timeline, question, late, isKnown).filter(isNew) : [];
   const reasons = [...first, ...later, ...whyBackoff(timeline, question)];
   if (reasons.length === 0) return null;
@@ -201,7 +206,11 @@ function whyTogether(
 ): Reason[] {
   const reboots = hosts
     .flatMap((host) => lastOn(timeline, host, index, "host.rebooting", back) ?? [])
-    .filter((fact) => isForUpdate(textOf(fact.data, "reason")) && !isRebootOfDaemon(timeline, fact))
+    .filter(
+      (fact) =>
+        rebootCauseOf(textOf(fact.data, "reason")).by === "updater" &&
+        !isRebootOfDaemon(timeline, fact),
+    )
     .sort((a, b) => a.index - b.index);
   const [first] = reboots;
   if (first === undefined || reboots.length < 2) return [];
@@ -280,7 +289,7 @@ const outsiders: Rule = (timeline, question) => {
   if (removed !== null && !membersAt(timeline, "", index).voters.includes(host)) {
     return did(
       host,
-      "was removed from the cluster by an operator",
+      says`${WAS} removed from the cluster by an operator`,
       "removed-member-restarted",
       removed,
     );
@@ -361,8 +370,8 @@ const leaderMoved: Rule = (timeline, { from, index, hosts }) => {
   if (fact === null) return null;
   const text =
     fact.data.do === "move-leader"
-      ? "was told by an operator to hand over"
-      : "was removed from the cluster";
+      ? says`${WAS} told by an operator to hand over`
+      : says`${WAS} removed from the cluster`;
   return { ...did(led, text, "member-replaced", fact), lead: "the leader" };
 };
 

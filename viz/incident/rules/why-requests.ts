@@ -1,5 +1,5 @@
 import { SECOND } from "../../../core/kernel/index.js";
-import { headerHosts, listNames, textOf } from "../../../core/view/index.js";
+import { agreeing, headerHosts, listNames, says, textOf } from "../../../core/view/index.js";
 import { factsBack, type Timeline } from "../../timeline/index.js";
 import type { Asked, Rule } from "./question.js";
 import { clause, joinReasons, type Reason } from "./reason.js";
@@ -27,7 +27,12 @@ const backendsFailed: Rule = (timeline, question) => {
     if (view === undefined) return { lead, who: [host], text: "", facts: [] };
     if (view.power !== "up") {
       const why = question.explain("down", { hosts: [host] });
-      return { ...why, lead, who: [host], text: why.text && `after it ${why.text}` };
+      return {
+        ...why,
+        lead,
+        who: [host],
+        text: why.text && says`after ${agreeing("it", "they")} ${why.text}`,
+      };
     }
     return (
       hungOn(timeline, host, from) ??

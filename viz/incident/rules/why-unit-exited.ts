@@ -1,5 +1,16 @@
 import { SECOND } from "../../../core/kernel/index.js";
-import { fieldsOf, numberOf, printable, textOf } from "../../../core/view/index.js";
+import {
+  agreeing,
+  fieldsOf,
+  ITS,
+  numberOf,
+  ofOne,
+  type Predicate,
+  printable,
+  says,
+  textOf,
+  WAS,
+} from "../../../core/view/index.js";
 import type { LoggedFact, Timeline } from "../../timeline/index.js";
 import { factsBack, findFact } from "../../timeline/index.js";
 import { disturbances } from "../disturbances.js";
@@ -30,7 +41,7 @@ const LAST_WORDS: Readonly<
       ? null
       : unitDid(
           question,
-          `rejects its settings (${said(fact, "message")})`,
+          says`${agreeing("rejects", "reject")} ${ITS} settings (${said(fact, "message")})`,
           "bad-configuration",
           lastEdit(timeline, question),
           fact,
@@ -40,7 +51,7 @@ const LAST_WORDS: Readonly<
       ? null
       : unitDid(
           question,
-          `cannot read its data (${said(fact, "message")})`,
+          says`cannot read ${ITS} data (${said(fact, "message")})`,
           "data-corrupt",
           faultBefore(timeline, question, "damaged-log"),
           fact,
@@ -55,11 +66,11 @@ const LAST_WORDS: Readonly<
     return why === null
       ? unitDid(
           question,
-          `failed its discovery (${said(fact, "error").replaceAll("-", " ")})`,
+          says`failed ${ITS} discovery (${said(fact, "error").replaceAll("-", " ")})`,
           "discovery-failed",
           fact,
         )
-      : unitSuffered(question, `failed its discovery (${why.text})`, why, fact);
+      : unitSuffered(question, says`failed ${ITS} discovery (${ofOne(why.text)})`, why, fact);
   },
   "etcd.stopped": etcdExited,
   "flannel.no-subnet": (_, question, fact) => {
@@ -87,9 +98,12 @@ const LAST_WORDS: Readonly<
   "image.pull-cancelled": pullFailed,
 };
 
-const REFUSALS: Readonly<Record<string, readonly [text: string, kind: string]>> = {
-  "name-in-use": ["could not start: an old container still had its name", "container-name-in-use"],
-  "port-in-use": ["could not start: its port was in use", "port-in-use"],
+const REFUSALS: Readonly<Record<string, readonly [text: Predicate, kind: string]>> = {
+  "name-in-use": [
+    says`could not start: an old container still had ${ITS} name`,
+    "container-name-in-use",
+  ],
+  "port-in-use": [says`could not start: ${ITS} port was in use`, "port-in-use"],
 };
 
 function faultBefore(timeline: Timeline, { host, index }: Asked, kind: string): LoggedFact | null {
@@ -130,7 +144,7 @@ function etcdExited(timeline: Timeline, question: Asked, fact: LoggedFact): Reas
   if (wiped !== null) {
     return unitDid(
       question,
-      `exits at each start: ${question.host} lost its disk, and came back under its old member ID`,
+      says`${agreeing("exits", "exit")} at each start: ${question.host} lost ${ITS} disk, and came back under ${ITS} old member ID`,
       "data-dir-wiped",
       wiped,
       fact,
@@ -147,7 +161,7 @@ function etcdExited(timeline: Timeline, question: Asked, fact: LoggedFact): Reas
       memberReplaced(timeline, question) ??
       unitDid(
         question,
-        "exits, since its member was removed from the cluster",
+        says`${agreeing("exits", "exit")}, since ${ITS} member was removed from the cluster`,
         "removed-member-restarted",
         removed,
         fact,
@@ -174,7 +188,7 @@ function pullFailed(timeline: Timeline, question: Asked, fact: LoggedFact): Reas
   );
   const reason = textOf(fact.data, "reason");
   if (!isIts || reason === "daemon-gone") return null;
-  const text = (why: string) => `could not pull ${image} (${why})`;
+  const text = (why: Predicate) => `could not pull ${image} (${why})`;
   if (reason === "not-found")
     return unitDid(question, text("the registry has no such image"), "image-pull-failed", fact);
   const why = question.ask("apart", { name: "registry", from: fact.at - SECOND, to: fact.at });
@@ -228,7 +242,7 @@ export const exited: Rule = (timeline, question) => {
   if (state === null || state.data.active === "active") return null;
   const result = said(state, "result");
   const edit = lastEdit(timeline, question);
-  const say = (text: string, kind: string, ...shown: Shown) =>
+  const say = (text: Predicate, kind: string, ...shown: Shown) =>
     edit === null || result === "success"
       ? unitDid(question, text, kind, ...shown, state)
       : unitDid(
@@ -246,15 +260,15 @@ export const exited: Rule = (timeline, question) => {
     return files.length === 0
       ? null
       : say(
-          `cannot read its EnvironmentFile=${printable(files.join(" or "))}`,
+          says`cannot read ${ITS} EnvironmentFile=${printable(files.join(" or "))}`,
           "bad-configuration",
         );
   }
   if (result === "success" && detaches(timeline, host, name))
     return say("ended at once, since `docker run -d` leaves no process", "bad-configuration");
-  if (result === "watchdog") return say("did not answer its watchdog", "watchdog-timeout");
+  if (result === "watchdog") return say(says`did not answer ${ITS} watchdog`, "watchdog-timeout");
   if (/start-limit/.test(result))
-    return say("was started too often (start limit)", "bad-configuration");
+    return say(says`${WAS} started too often (start limit)`, "bad-configuration");
   if (result === "protocol") return say("ended before it was ready", "process-failed");
   if (
     !/^(?:exit-code|success)$/.test(result) ||
@@ -268,7 +282,7 @@ export const exited: Rule = (timeline, question) => {
   );
   if (rejected !== null && result === "exit-code")
     return say(
-      `rejects its settings (${said(rejected, "message")})`,
+      says`${agreeing("rejects", "reject")} ${ITS} settings (${said(rejected, "message")})`,
       "bad-configuration",
       rejected,
     );
@@ -285,7 +299,7 @@ export const exited: Rule = (timeline, question) => {
   );
   if (container !== null)
     return say(
-      `ended when its container exited with ${numberOf(container.data, "code")}`,
+      says`ended when ${ITS} container exited with ${numberOf(container.data, "code")}`,
       "process-failed",
       container,
     );
@@ -314,7 +328,7 @@ export const exited: Rule = (timeline, question) => {
   return say(
     commands.length === 1
       ? `failed in \`${printable(commands.join())}\``
-      : `failed in one of its ${key}=`,
+      : says`failed in one of ${ITS} ${key}=`,
     "process-failed",
   );
 };

@@ -1,13 +1,21 @@
 import { nameMatches, SECOND } from "../../../core/kernel/index.js";
 import {
+  agreeing,
   counted,
   fieldsOf,
   formatDuration,
+  HAS,
+  IS,
+  ITS,
   listNames,
   numberOf,
+  ofOne,
+  type Predicate,
   printable,
+  says,
   textOf,
   textsOf,
+  WAS,
   withoutErrorName,
 } from "../../../core/view/index.js";
 import {
@@ -60,12 +68,14 @@ const killed: Rule = (timeline, question) => {
       );
     },
   );
-  return fault === undefined ? null : unitDid(question, "was killed", "process-killed", fault.fact);
+  return fault === undefined
+    ? null
+    : unitDid(question, says`${WAS} killed`, "process-killed", fault.fact);
 };
 
-const VERBS: Readonly<Record<string, string>> = {
-  stop: "was stopped by an operator",
-  isolate: "was stopped by an operator's `systemctl isolate`",
+const VERBS: Readonly<Record<string, Predicate>> = {
+  stop: says`${WAS} stopped by an operator`,
+  isolate: says`${WAS} stopped by an operator's \`systemctl isolate\``,
   sighup: "ended on an operator's SIGHUP",
 };
 
@@ -90,7 +100,7 @@ const operated: Rule = (timeline, question) => {
   if (verb !== "stop" && isFailed(factAt(timeline, index))) return null;
   return unitDid(
     question,
-    VERBS[verb] ?? "was restarted by an operator",
+    VERBS[verb] ?? says`${WAS} restarted by an operator`,
     "stopped-from-outside",
     command,
   );
@@ -100,7 +110,7 @@ const operated: Rule = (timeline, question) => {
 const logDamaged: Rule = (timeline, question) => {
   const fault = faultOn(timeline, question.host, timeline.store.at(question.index), "damaged-log");
   if (fault === null || !isEtcdUnit(question.name)) return null;
-  return unitDid(question, "was restarted with a damaged log", "data-corrupt", fault.fact);
+  return unitDid(question, says`${WAS} restarted with a damaged log`, "data-corrupt", fault.fact);
 };
 
 const defective: Rule = (timeline, question) => {
@@ -127,10 +137,15 @@ const defective: Rule = (timeline, question) => {
   const floor = skippedFloor(timeline, version, source.host);
   const reason =
     floor === ""
-      ? unitDid(question, `crashes on ${version}`, "bad-release", ...shown)
+      ? unitDid(
+          question,
+          says`${agreeing("crashes", "crash")} on ${version}`,
+          "bad-release",
+          ...shown,
+        )
       : unitDid(
           question,
-          `crashes on ${version} after an update that skipped ${floor}`,
+          says`${agreeing("crashes", "crash")} on ${version} after an update that skipped ${floor}`,
           "release-skipped",
           ...shown,
         );
@@ -166,7 +181,7 @@ const dockerStopped: Rule = (timeline, question) => {
   const why = question.explain("unit", { name: "docker.service", index: left.index });
   return unitSuffered(
     question,
-    `lost its container with ${which("docker.service", why)}`,
+    says`lost ${ITS} container with ${which("docker.service", why)}`,
     why,
     left,
   );
@@ -191,10 +206,17 @@ const dependencyFailed: Rule = (timeline, question) => {
     textOf(other?.data ?? {}, "unit") || listNames(unitsNamed(timeline, host, name, "Requisite"));
   const why = other === undefined ? null : question.ask("unit", { name: unit, index: other.index });
   if (why?.cause !== undefined)
-    return unitSuffered(question, `requires ${which(unit, why)}`, why, job);
+    return unitSuffered(
+      question,
+      says`${agreeing("requires", "require")} ${which(unit, why)}`,
+      why,
+      job,
+    );
   return unitDid(
     question,
-    unit === "" ? "requires a unit that failed" : `requires ${unit}, which did not start`,
+    unit === ""
+      ? says`${agreeing("requires", "require")} a unit that failed`
+      : says`${agreeing("requires", "require")} ${unit}, which did not start`,
     "dependency-failed",
     other ?? null,
     job,
@@ -225,7 +247,7 @@ const stoppedAlong: Rule = (timeline, question) => {
       if (left === undefined) continue;
       const why = question.explain("unit", { name: unit, index: left.index });
       return {
-        ...unitSuffered(question, `${words} ${which(unit, why)}`, why, left),
+        ...unitSuffered(question, says`${words} ${which(unit, why)}`, why, left),
         isEffect: true,
       };
     }
@@ -247,23 +269,23 @@ const stoppedAlong: Rule = (timeline, question) => {
   );
   return unitDid(
     question,
-    `conflicts with ${said(started, "unit")}, which was started`,
+    says`${agreeing("conflicts", "conflict")} with ${said(started, "unit")}, which was started`,
     "stopped-from-outside",
     command,
     started,
   );
 };
 
-const TIES: Readonly<Record<string, string>> = {
-  BindsTo: "is bound to",
-  Requires: "requires",
-  PartOf: "is part of",
+const TIES: Readonly<Record<string, Predicate>> = {
+  BindsTo: says`${IS} bound to`,
+  Requires: agreeing("requires", "require"),
+  PartOf: says`${IS} part of`,
 };
 
 const inCycle: Rule = (timeline, question) => {
   const fact = factAt(timeline, question.index);
   if (fact.kind !== "systemd.cycle-broken") return null;
-  const text = `was dropped to break the ordering cycle of ${listNames([...new Set(textsOf(fact.data, "cycle"))])}`;
+  const text = says`${WAS} dropped to break the ordering cycle of ${listNames([...new Set(textsOf(fact.data, "cycle"))])}`;
   return unitDid(question, text, "ordering-cycle", fact);
 };
 
@@ -281,7 +303,7 @@ const slowStart: Rule = (timeline, question) => {
     !(isTimeout || state === null || state.data.active === "activating")
   )
     return null;
-  const what = isTimeout ? "timed out while it started" : "hangs in its start";
+  const what = isTimeout ? "timed out while it started" : says`hangs in ${ITS} start`;
   const span = { from: begun.at, to: isTimeout ? timeline.store.at(index) : null };
   if (isEtcdUnit(name)) {
     const waiting = lastOn(
@@ -299,7 +321,7 @@ const slowStart: Rule = (timeline, question) => {
     if (waiting?.kind === "discovery.waiting") {
       return unitDid(
         question,
-        `waits at the discovery service for ${counted(numberOf(waiting.data, "missing"), "more member")}`,
+        says`${agreeing("waits", "wait")} at the discovery service for ${counted(numberOf(waiting.data, "missing"), "more member")}`,
         "discovery-failed",
         waiting,
       );
@@ -309,19 +331,20 @@ const slowStart: Rule = (timeline, question) => {
       (timeline.chronicle.reigns.length === 0
         ? question.ask("leader", { hosts: [], name: "" })
         : null);
-    if (formed !== null) return unitSuffered(question, `${what} (${formed.text})`, formed, waiting);
+    if (formed !== null)
+      return unitSuffered(question, says`${what} (${ofOne(formed.text)})`, formed, waiting);
   }
   const ready = numberOf(fieldsOf(processOf(timeline, host, name).readyAfter), "low");
   if (ready > 0)
     return unitDid(
       question,
-      `${what}: its process needs ${formatDuration(ready)} to be ready`,
+      says`${what}: ${ITS} process needs ${formatDuration(ready)} to be ready`,
       "start-timeout",
       begun,
       state,
     );
   const why = usesEtcd(timeline, question) ? question.ask("writes", span) : null;
-  if (why !== null) return unitSuffered(question, `${what} (${why.text})`, why, state);
+  if (why !== null) return unitSuffered(question, says`${what} (${ofOne(why.text)})`, why, state);
   const command = unitSetting(
     timeline,
     host,
@@ -330,7 +353,7 @@ const slowStart: Rule = (timeline, question) => {
   ).at(-1);
   return unitDid(
     question,
-    command === undefined ? what : `${what}: \`${printable(command)}\` did not finish`,
+    command === undefined ? what : says`${what}: \`${printable(command)}\` did not finish`,
     "start-timeout",
     begun,
     state,
@@ -357,7 +380,7 @@ const notStarted: Rule = (timeline, question) => {
       ? null
       : unitDid(
           question,
-          `was skipped: ${tests.join(" or ")} is not met`,
+          says`${WAS} skipped: ${tests.join(" or ")} is not met`,
           "bad-configuration",
           job,
         );
@@ -366,7 +389,7 @@ const notStarted: Rule = (timeline, question) => {
   if (config?.data.result === "failed") {
     return unitDid(
       question,
-      `was not started: the cloud-config failed (${withoutErrorName(said(config, "detail"))})`,
+      says`${WAS} not started: the cloud-config failed (${withoutErrorName(said(config, "detail"))})`,
       "bad-configuration",
       config,
     );
@@ -381,7 +404,12 @@ const notStarted: Rule = (timeline, question) => {
   ].find((unit) => unit !== name);
   if (awaited !== undefined) {
     const why = question.explain("unit", { name: awaited, index: end });
-    return unitSuffered(question, `waits for ${which(awaited, why)}`, why, config);
+    return unitSuffered(
+      question,
+      says`${agreeing("waits", "wait")} for ${which(awaited, why)}`,
+      why,
+      config,
+    );
   }
   if (boot === null || timeline.latest.units.has(name)) return null;
   const ran = stateOf(timeline, host, name, boot.index - 1, ({ data }) => data.active === "active");
@@ -389,13 +417,13 @@ const notStarted: Rule = (timeline, question) => {
   if (why === null)
     return unitDid(
       question,
-      "was never started: it has no `command: start`, and no unit wants it",
+      says`${WAS} never started: it has no \`command: start\`, and no unit wants it`,
       "bad-configuration",
       boot,
     );
   return unitSuffered(
     question,
-    `is not started at boot, and ${joinReasons([why]).text}`,
+    says`${IS} not started at boot, and ${joinReasons([why]).text}`,
     why,
     boot,
   );
@@ -427,7 +455,7 @@ export const UNIT: readonly Rule[] = [
 export const notRestarted: Rule = (timeline, { host, name }) => {
   const end = timeline.length - 1;
   const last = stateOf(timeline, host, name, end);
-  const say = (lead: string, text: string): Reason => ({
+  const say = (lead: string, text: Predicate): Reason => ({
     lead,
     who: [name],
     text,
@@ -472,5 +500,5 @@ export const notRestarted: Rule = (timeline, { host, name }) => {
       : say(`Restart=${restart} does not start`, "again after a clean exit");
   return unitSetting(timeline, host, name, "Type").at(-1) === "oneshot" || isEtcdUnit(name)
     ? null
-    : say("", "has no Restart=");
+    : say("", says`${HAS} no Restart=`);
 };

@@ -1,14 +1,20 @@
 import { nameMatches, SECOND } from "../../../core/kernel/index.js";
 import {
+  DOES,
   fieldsOf,
+  HAS,
+  ITS,
   isLockTaken,
   isTerminated,
+  ofMany,
+  ofOne,
   printable,
+  says,
   textOf,
   UPDATE_AGENT,
   withoutErrorName,
 } from "../../../core/view/index.js";
-import { type Explanation, explainHost } from "../../explain/index.js";
+import { type Explanation, explainHost, isOwn } from "../../explain/index.js";
 import { factAt, factsBack, type LoggedFact, type Timeline } from "../../timeline/index.js";
 import { specOf, unitTexts } from "../settings.js";
 import { lapseAt } from "../unit-history.js";
@@ -53,7 +59,7 @@ const unhealthy: Further = (timeline, question, { host, index }) => {
   if (name === undefined) return hungOn(timeline, host, timeline.store.at(end));
   const lapse = lapseAt(timeline, host, name, end);
   const why = question.explain("unit", { hosts: [host], name, index: lapse?.fact.index ?? end });
-  return why.text === "" ? { ...why, who: [name], text: "does not run" } : why;
+  return why.text === "" ? { ...why, who: [name], text: says`${DOES} not run` } : why;
 };
 
 /** Why the hosts that hold the reboot lock keep it. */
@@ -98,7 +104,7 @@ function whyKept(timeline: Timeline, question: Asked, host: string): Reason | nu
   const waiting = lastOn(timeline, host, index, "lock.waiting", "lock.acquired");
   if (waiting?.data.reason === "healthy") {
     const why = unhealthy(timeline, question, waiting);
-    const text = `has not been healthy since its boot${why === null ? "" : `: ${joinReasons([why]).text}`}`;
+    const text = says`${HAS} not been healthy since ${ITS} boot${why === null ? "" : `: ${joinReasons([why]).text}`}`;
     return why === null
       ? did(host, text, "reboot-lock-held", waiting)
       : { ...why, lead: "", who: [host], text };
@@ -107,7 +113,11 @@ function whyKept(timeline: Timeline, question: Asked, host: string): Reason | nu
   const hung = hungOn(timeline, host, timeline.duration, UPDATE_AGENT);
   if (hung !== null) return hung;
   if (failed !== null)
-    return { ...failed, who: [host], text: `could not finish its update (${failed.text})` };
+    return {
+      ...failed,
+      who: [host],
+      text: says`could not finish ${ITS} update (${ofOne(failed.text)})`,
+    };
   const name = view.units.has("zincati.service") ? "zincati.service" : "locksmithd.service";
   const lapse =
     view.units.get(name)?.active === "active" ? null : lapseAt(timeline, host, name, index);
@@ -181,14 +191,10 @@ const explained: Rule = (timeline, question) => {
   const why: Explanation | null = explainHost(timeline, host, timeline.duration);
   if (why === null || why.cause === "") return null;
   const shown = why.moments.map(({ seq }) => factAt(timeline, timeline.store.indexOfSeq(seq)));
-  const [, own] = /^it (.*)/.exec(why.cause) ?? [];
-  const first: Reason = {
-    who: own === undefined ? [] : [host],
-    text:
-      own ??
-      (question.hosts.length > 1 ? why.cause.replace(/\bits\b(?! quorum)/, "their") : why.cause),
-    facts: shown,
-  };
+  const { cause } = why.words;
+  const first: Reason = isOwn(cause)
+    ? { who: [host], text: cause.it, facts: shown }
+    : { who: [], text: question.hosts.length > 1 ? ofMany(cause) : ofOne(cause), facts: shown };
   const telling = shown.filter((fact) => waitsFor(fact).length > 0);
   const last =
     telling.findLast(({ kind }) => kind !== "update.status") ??
@@ -209,7 +215,7 @@ const explained: Rule = (timeline, question) => {
     return {
       ...deeper,
       ...first,
-      text: `${first.text}${link}${text}`,
+      text: says`${first.text}${link}${text}`,
       facts: [...shown, ...deeper.facts],
     };
   }

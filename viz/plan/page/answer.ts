@@ -1,8 +1,14 @@
-import type { Micros } from "../../../core/kernel/index.js";
 import type { RolloutForecast } from "../../../core/plan/index.js";
 import { counted } from "../../../core/view/index.js";
 import { date, type Html, plain, tag } from "../../page/index.js";
-import { limitText, rangeText, spanText, timesText, updatedOf } from "../rollout-text.js";
+import {
+  limitText,
+  rangeText,
+  spanText,
+  spanWords,
+  timesText,
+  updatedOf,
+} from "../rollout-text.js";
 import { headline, percent } from "../verdict-text.js";
 
 /** Writes the answer for people who don't know the terminal's report: when it is done, and what can go wrong. */
@@ -106,14 +112,6 @@ function limitsSentence({ limits }: RolloutForecast): Html {
 
 function bad(text: string): Html {
   return tag("span", { class: "bad" }, plain(text));
-}
-
-/** Writes out the unit of a time span. */
-export function spanWords(span: Micros): string {
-  const words = { d: "days", h: "hours", min: "minutes" } as const;
-  return spanText(span)
-    .replace(/(d|h|min)$/, (unit) => words[unit as keyof typeof words])
-    .replace(/^1 minutes$/, "1 minute");
 }
 
 /** Compares policies in a table, a row for each. */

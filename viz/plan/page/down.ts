@@ -3,8 +3,7 @@ import type { Micros } from "../../../core/kernel/index.js";
 import type { Example, Quorum, RolloutForecast } from "../../../core/plan/index.js";
 import { type Html, PLOT_WIDTH, plain, plot, tag, timeTicks } from "../../page/index.js";
 import { element } from "../../pictures/index.js";
-import { rangeText } from "../rollout-text.js";
-import { spanWords } from "./answer.js";
+import { rangeText, spanWords } from "../rollout-text.js";
 import { limitKey, limitLine } from "./limit.js";
 import { hostTicks } from "./states.js";
 

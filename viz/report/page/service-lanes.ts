@@ -70,7 +70,7 @@ export function serviceLanes(
         index,
         at,
         status,
-        text: servedWords(history, host, index).slice(0, 2).join(", because "),
+        text: servedWords(history, host, index).join(", because "),
       };
     });
     return lane(name, "host", barsOf(states));

@@ -66,6 +66,8 @@ export function speedText(speed: number): string {
 interface Item {
   readonly name: string;
   readonly value: string;
+  /** The value without a duration, if it has one. */
+  readonly steady?: string;
   readonly style: Style;
 }
 
@@ -91,7 +93,7 @@ export function quorumState(scene: Scene): Item[] {
   if (failing !== null) {
     const since = ui.clock - failing;
     const value = since < 1_000_000 ? "failing" : `failing for ${formatDuration(since)}`;
-    items.push({ name: "users", value, style: "bad" });
+    items.push({ name: "users", value, steady: "failing", style: "bad" });
   }
   return items;
 }

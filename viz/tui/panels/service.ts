@@ -33,7 +33,7 @@ export function servedHostLines(
       printable((host ?? serviceHistory.host(id))?.name ?? id),
       width < 100 ? 12 : 24,
     );
-    const text = host && servedWords(serviceHistory, host, ui.cursor).slice(0, 2).join(": ");
+    const text = host && servedWords(serviceHistory, host, ui.cursor).join(": ");
     const style =
       host && STYLES.get(servedStanding(host, serviceHistory.rolloutOf(host.groupKey, ui.cursor)));
     const line = lineOf(

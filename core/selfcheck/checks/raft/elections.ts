@@ -1,7 +1,7 @@
 import { raftIdOf } from "../../../etcd/index.js";
 import type { HostState } from "../../../host/index.js";
 import type { NodeIndex } from "../../../kernel/index.js";
-import type { ConfState, RaftId, Term } from "../../../raft/index.js";
+import { type ConfState, RAFT_DETAILS, type RaftId, type Term } from "../../../raft/index.js";
 import { defineCheck } from "../check.js";
 
 /** What happened in one cluster, from the facts of its members. */
@@ -120,9 +120,13 @@ export const raftCheck = defineCheck({
           const other = elections.received.get(`${term}/${from}`) ?? id;
           elections.received.set(`${term}/${from}`, id);
           if (other !== id) {
-            violate("raft-one-vote", `${from} voted for ${other} and ${id} in term ${term}`, [
-              node,
-            ]);
+            const detail = RAFT_DETAILS.twoVotes.write({
+              voter: from,
+              one: other,
+              other: id,
+              term,
+            });
+            violate("raft-one-vote", detail, [node]);
           }
           if (elections.supporters.get(`${term}/${id}`)?.has(from) === true) return;
           const detail = `${from} has not voted for the member in term ${term}`;
@@ -136,7 +140,11 @@ export const raftCheck = defineCheck({
           if (config !== undefined) {
             const { voters, votersOutgoing } = config;
             if (!isMajority(supporters, voters) || !isMajority(supporters, votersOutgoing)) {
-              const detail = `${supporters.size} of ${voters.length} voters elected the leader of term ${term}`;
+              const detail = RAFT_DETAILS.fewVotes.write({
+                votes: supporters.size,
+                voters: voters.length,
+                term,
+              });
               violate("raft-elected-by-quorum", detail, [node]);
             }
             if (voters.length % 2 === 0) reach("raft-even-voters");

@@ -1,5 +1,13 @@
 import { SECOND } from "../../../../core/kernel/index.js";
-import { formatDuration, listNames, numberOf, textOf } from "../../../../core/view/index.js";
+import {
+  formatDuration,
+  ITS,
+  listNames,
+  numberOf,
+  says,
+  textOf,
+  WAS,
+} from "../../../../core/view/index.js";
 import type { LoggedFact, Span } from "../../../timeline/index.js";
 import { blame, firstOfEach, logOf, type MemberRule, rulesOf } from "./blame.js";
 import { badCertificate, forced, slowDisk, wrongCluster } from "./faults.js";
@@ -54,7 +62,7 @@ const frozen: MemberRule = (history, question) => {
     history,
     "member-frozen",
     [late.host],
-    `was frozen for ${formatDuration(by)}`,
+    says`${WAS} frozen for ${formatDuration(by)}`,
     late,
   );
   return {
@@ -176,7 +184,7 @@ const cutOff: MemberRule = (history, question) => {
     .map(peerOf);
   const side = distinct([...question.hosts, ...voters]);
   const kind = side.length > 1 ? "partition" : isLed || hasFound ? "member-isolated" : "network";
-  const reason = blame(history, kind, side, "was cut off from the other members", ...shown);
+  const reason = blame(history, kind, side, says`${WAS} cut off from the other members`, ...shown);
   return { ...reason, facts: [...reason.facts, ...times.flatMap(({ end }) => end ?? [])] };
 };
 
@@ -212,9 +220,15 @@ const unreached: MemberRule = (history, question) => {
   };
   if (isActive(history, host, during)) {
     if (dial === undefined)
-      return blame(history, "network", hosts, "ran, but its replies did not arrive", ...shown);
+      return blame(
+        history,
+        "network",
+        hosts,
+        says`ran, but ${ITS} replies did not arrive`,
+        ...shown,
+      );
     const stuck = stuckTimes(history, question).find((time) => time.host === host)?.fact;
-    const text = "took no connections from the others, although its own worked";
+    const text = says`took no connections from the others, although ${ITS} own worked`;
     return blame(
       history,
       "one-way-block",

@@ -1,3 +1,4 @@
+import type { Predicate } from "../../../../core/view/index.js";
 import type { LoggedFact, Timeline } from "../../../timeline/index.js";
 import type { Asked, Rule } from "../../rules/question.js";
 import type { Reason } from "../../rules/reason.js";
@@ -19,7 +20,7 @@ export function blame(
   history: History,
   kind: string,
   who: readonly string[],
-  text: string,
+  text: Predicate,
   ...shown: readonly (LoggedFact | undefined)[]
 ): Reason {
   const facts = shown.filter((fact) => fact !== undefined);

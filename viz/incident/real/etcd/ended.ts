@@ -1,5 +1,13 @@
 import { SECOND } from "../../../../core/kernel/index.js";
-import { ETCD_FAILURES, ETCD_UNIT, listNames, textOf } from "../../../../core/view/index.js";
+import {
+  ETCD_FAILURES,
+  ETCD_UNIT,
+  ITS,
+  listNames,
+  says,
+  textOf,
+  WAS,
+} from "../../../../core/view/index.js";
 import type { LoggedFact } from "../../../timeline/index.js";
 import type { Asked } from "../../rules/question.js";
 import { joinReasons, type Reason } from "../../rules/reason.js";
@@ -50,7 +58,7 @@ const removedWhileServing: EndRule = (history, { host, fact, failures }) => {
   });
   if (last === undefined || last.kind === "etcd.started") return null;
   const missing = [`who removed ${host}: see the logs of the other members`];
-  return { who: [host], text: "was told that it had been removed", facts: [fact], missing };
+  return { who: [host], text: says`${WAS} told that it had been removed`, facts: [fact], missing };
 };
 
 const failed: EndRule = (history, down) => {
@@ -59,7 +67,9 @@ const failed: EndRule = (history, down) => {
   if (failure === undefined) return null;
   const word = textOf(failure.data, "failure");
   const isRemoved = word === "removed";
-  const text = isRemoved ? "ran with its old data after its removal" : (ETCD_FAILURES[word] ?? "");
+  const text = isRemoved
+    ? says`ran with ${ITS} old data after ${ITS} removal`
+    : (ETCD_FAILURES[word] ?? "");
   const removal = history
     .all("etcd.member-removed")
     .findLast(({ data }) => isRemoved && data.name === host);
@@ -82,7 +92,7 @@ const neverStarted: EndRule = (history, { host, fact }) => {
     history,
     "member-added-not-started",
     [host],
-    "was added as a member, but not started",
+    says`${WAS} added as a member, but not started`,
     fact,
     refused,
   );
@@ -141,7 +151,7 @@ const unitFailed: EndRule = (history, down, question) => {
     const reason = question.ask("unit", { name: textOf(exit.data, "unit"), index: exit.index });
     return reason?.cause === undefined ? null : reason;
   }
-  const reason = blame(history, "member-killed", [down.host], "was killed by SIGKILL", exit);
+  const reason = blame(history, "member-killed", [down.host], says`${WAS} killed by SIGKILL`, exit);
   return {
     ...reason,
     missing: [`who sent SIGKILL on ${down.host}: see the kernel's log and the audit log there`],
@@ -180,7 +190,7 @@ const ended: EndRule = (history, { host, fact, failures: [failure] }) => {
   }
   if (reason === "stopped") {
     return {
-      ...blame(history, "stopped-from-outside", [host], "was told to stop", fact),
+      ...blame(history, "stopped-from-outside", [host], says`${WAS} told to stop`, fact),
       missing: missing("who stopped etcd"),
     };
   }

@@ -2,9 +2,12 @@ import { SECOND } from "../../../../core/kernel/index.js";
 import {
   CERTIFICATE_PROBLEMS,
   formatDuration,
+  ITS,
   isClockDifference,
   numberOf,
+  says,
   textOf,
+  WAS,
 } from "../../../../core/view/index.js";
 import type { LoggedFact, Span } from "../../../timeline/index.js";
 import { blame, firstOfEach, type MemberRule } from "./blame.js";
@@ -44,7 +47,7 @@ export const forced: MemberRule = (history, { from, to }) => {
     history,
     "force-new-cluster",
     [start.host],
-    "was started with --force-new-cluster while the others ran",
+    says`${WAS} started with --force-new-cluster while the others ran`,
     start,
   );
   const ends = history.within({ from: start.at, to: start.at + 60 * SECOND }, 0, "etcd.failed");
@@ -239,7 +242,7 @@ export const removedMember: MemberRule = (history, question) => {
   const removal = history
     .all("etcd.member-removed")
     .find(({ data }) => data.name === peerOf(attempt));
-  const text = "ran with its old data after its removal";
+  const text = says`ran with ${ITS} old data after ${ITS} removal`;
   const reason = blame(
     history,
     "removed-member-restarted",

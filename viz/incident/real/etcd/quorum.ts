@@ -1,5 +1,5 @@
 import { SECOND } from "../../../../core/kernel/index.js";
-import { textOf, textsOf } from "../../../../core/view/index.js";
+import { says, textOf, textsOf, WAS } from "../../../../core/view/index.js";
 import type { LoggedFact } from "../../../timeline/index.js";
 import type { Asked } from "../../rules/question.js";
 import { joinReasons, type Reason } from "../../rules/reason.js";
@@ -63,7 +63,7 @@ const tooFewRan: LossRule = (history, { outage, voters, downs }, question) => {
   if (!isRolling) return { ...joined, text, cause };
   return {
     who: hosts,
-    text: "was restarted in turn, without waiting until each was back",
+    text: says`${WAS} restarted in turn, without waiting until each was back`,
     facts: joined.facts,
     cause,
   };
@@ -159,7 +159,7 @@ const runningApart: LossRule = (history, { outage, voters, downs }, question) =>
       : isolatedAmong(history, outage, running, away);
   const apart =
     alone.length > 0
-      ? { who: alone, text: "was cut off" }
+      ? { who: alone, text: says`${WAS} cut off` }
       : { who: running, text: "did not reach each other" };
   const joined = joinReasons([...reasons, { ...apart, facts: shown }]);
   const hosts = history.hostsAmong([...away.map(({ host }) => host), ...alone]);

@@ -4,6 +4,9 @@ import { BaseSequencer, type TestSpecification } from "vitest/node";
 import { BUILT_FILES, importBuilt } from "./bin/testing/built.js";
 import { IS_FULL } from "./core/kernel/testing/sample.js";
 
+// Node reads these certificates at each start, and the tests start it hundreds of times. They talk only to loopback.
+delete process.env.NODE_EXTRA_CA_CERTS;
+
 const EXCLUDED = [...configDefaults.exclude, "**/*.live.test.ts"];
 const PROGRAM_TESTS = "bin/program/**/*.test.ts";
 

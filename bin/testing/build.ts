@@ -6,6 +6,7 @@ import { buildSync } from "esbuild";
 import type { TestProject } from "vitest/node";
 import { bundle } from "../build.js";
 import { builtFolder } from "./built.js";
+import { bundleInPlace } from "./bundle-in-place.js";
 
 declare module "vitest" {
   interface ProvidedContext {
@@ -21,18 +22,21 @@ const ROOT = fileURLToPath(new URL("../..", import.meta.url));
 /** The sources of the web interface, which `dashboardAssets` bundles when a test needs them. */
 const BROWSER = "viz/dashboard/browser";
 
+/** Each thread loads its modules again, which takes longer than what most tests ask of it. */
+const THREADS = ["sim/campaign/worker.js", "sim/plan/plan-worker.js", "sim/plan/service-worker.js"];
+
 /**
  * Builds the package outside the tree, once for all tests, and deletes it when they are done. Types are not checked,
  * because `npm run typecheck` does that.
  */
-export default function setup(project: TestProject): () => void {
+export default async function setup(project: TestProject): Promise<() => void> {
   const folder = builtFolder();
   // Projects share the folder.
   if (!existsSync(join(folder, "package.json"))) {
     copyFileSync(join(ROOT, "package.json"), join(folder, "package.json"));
     symlinkSync(join(ROOT, "node_modules"), join(folder, "node_modules"), "junction");
     symlinkSync(join(ROOT, "scenarios"), join(folder, "scenarios"), "junction");
-    compile(folder);
+    await compile(folder);
     symlinkSync(join(ROOT, BROWSER), join(folder, BROWSER), "junction");
     project.onTestsRerun(() => compile(folder));
   }
@@ -47,9 +51,15 @@ export default function setup(project: TestProject): () => void {
   return () => rmSync(folder, { recursive: true, force: true });
 }
 
-function compile(folder: string): void {
+async function compile(folder: string): Promise<void> {
   const compiler = join(ROOT, "node_modules", "tsc7", "bin", "tsc");
   const config = ["-p", join(ROOT, "tsconfig.build.json"), "--outDir", folder, "--noCheck"];
   const leaveOut = ["--declaration", "false", "--emitDeclarationOnly", "false"];
   execFileSync(process.execPath, [compiler, ...config, ...leaveOut], { stdio: "inherit" });
+  await bundleInPlace({
+    entryPoints: THREADS.map((file) => join(folder, file)),
+    outdir: folder,
+    outbase: folder,
+    allowOverwrite: true,
+  });
 }

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 import { LogWriter, openLog } from "../../adapters/logfile/index.js";
-import { originOf } from "../../bin/input/rerun.js";
+import { originOf } from "../../adapters/rerun/index.js";
 import type { LogHeader, Parsed } from "../../core/kernel/index.js";
 import { runHeader } from "../../sim/index.js";
 import { sampled } from "../../sim/testing/sampled.js";

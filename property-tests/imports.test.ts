@@ -117,8 +117,8 @@ const ORDER: Record<string, readonly string[]> = {
   ],
   adapters: [
     "terminal input",
-    "ssh logfile logs live lab queue web rebuild compare starter",
-    "etcd inventory systemd rerun",
+    "ssh logfile logs live lab web rebuild compare starter",
+    "etcd inventory systemd rerun queue check",
     "observe serve drive status what-if",
     "discovery fleet rollout update-service programs",
     "served replay",

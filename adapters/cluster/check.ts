@@ -1,13 +1,19 @@
 import { type InvariantMode, PluginError } from "../../core/cluster/index.js";
-import { formatDiagnostic, type Micros, type Parsed, SECOND } from "../../core/kernel/index.js";
-import { printable } from "../../core/view/index.js";
-import { tryPrograms } from "../../sim/campaign/index.js";
+import { formatDiagnostic, type Parsed } from "../../core/kernel/index.js";
+import {
+  type Broken,
+  labelOf,
+  type Property,
+  type Runner,
+  runCheck,
+  THIS_THREAD,
+} from "../../sim/campaign/index.js";
 import {
   drawFaultPlan,
+  faultOption,
   keepFaults,
   readFaultIds,
   type Shrunk,
-  shrinkFaultPlan,
 } from "../../sim/faults/index.js";
 import {
   type FaultPlan,
@@ -15,22 +21,8 @@ import {
   parseFaultPlan,
   type Scenario,
 } from "../../sim/scenario/index.js";
-import { loadPlugins, loadTrials } from "../../sim/simulation/index.js";
-import type { Broken, PropertyMonitor } from "./monitor.js";
-import type { Property } from "./property.js";
-import { wordOf } from "./ready-made.js";
-import { runWatched, runWatchedUntil } from "./run.js";
-
-/** Most runs that look for fewer faults. */
-const SHRINK_RUNS_MAX = 150;
-const PROGRAM_RUNS_MAX = 50;
-
-/** How much later than with all faults the violation of a program may come with fewer. */
-const LATER_MAX: Micros = 10 * SECOND;
-/** The same for an endless loop, which takes seconds in each run. */
-const LOOP_RUNS_MAX = 2;
-
-const NOT_DETERMINISTIC = "a program is not deterministic";
+import { loadPlugins } from "../../sim/simulation/index.js";
+import { findingOf, sometimesOf, storyLines, USUAL_SEEDS, untestedIn } from "../check/index.js";
 
 /** Which runs to check. */
 export interface Seeds {
@@ -56,6 +48,8 @@ export interface PropertyFailure {
   readonly shrunk: Shrunk | null;
   /** Units that the properties ask for. */
   readonly units: readonly string[];
+  /** How much was checked, if not the default. */
+  readonly invariants?: InvariantMode | undefined;
 }
 
 /** The result of checking properties over many seeds. */
@@ -80,101 +74,47 @@ export async function checkProperties(
   options: Seeds & { readonly signal?: AbortSignal } = {},
   onRun: (runs: number) => void = () => undefined,
 ): Promise<PropertyReport> {
-  const reached = new Map(
-    properties.flatMap((each) => (each.kind === "sometimes" ? [[each, 0]] : [])),
-  );
-  const units = new Map<string, boolean>();
-  const words = new Set<string>();
-  let started = false;
-  const { invariants, signal } = options;
-  await loadTrials(scenario, invariants);
+  const { invariants, signal, seed, faults } = options;
   const loaded = await loadPlugins(scenario);
   if (!loaded.ok) throw new PluginError(loaded.diagnostics.map(formatDiagnostic).join("\n"));
-  const from = options.seed ?? options.from ?? 1;
-  const seeds = options.seed === undefined ? (options.seeds ?? 100) : 1;
-  const doubts = tryPrograms({ scenario, seed: from, invariants });
-  const refused = (runs: number, difference: string | null): PropertyReport =>
-    difference === null
-      ? { runs, failure: null, reached, untested: doubts.untested }
-      : { runs, failure: null, reached, untested: [NOT_DETERMINISTIC], difference };
-  if (doubts.difference !== null) return refused(0, doubts.difference);
-  for (let seed = from; seed < from + seeds; seed++) {
-    const drawn = drawFaultPlan(scenario, seed);
-    const plan = options.faults === undefined ? drawn : planOf(options.faults, scenario, drawn);
-    const run = (candidate: FaultPlan, until?: Micros) =>
-      runWatched({ scenario, seed, plan: candidate, invariants }, properties, until);
-    const monitor =
-      signal === undefined
-        ? run(plan)
-        : await runWatchedUntil(signal, { scenario, seed, plan, invariants }, properties);
-    if (monitor === null) return { runs: seed - from, failure: null, reached, untested: [] };
-    const { broken } = monitor;
-    for (const property of monitor.reached) reached.set(property, (reached.get(property) ?? 0) + 1);
-    for (const [unit, found] of monitor.units) units.set(unit, found || units.get(unit) === true);
-    for (const word of monitor.words) words.add(word);
-    started ||= monitor.started;
-    const runs = seed - from + 1;
-    onRun(runs);
-    await othersContinue();
-    // What a program does wrong, such as I/O, says more than the crash that follows.
-    if (doubts.untested.length > 0 && broken?.kind !== "invariant") return refused(runs, null);
-    if (broken === null) continue;
-    const { difference } = tryPrograms({ scenario, seed, plan, invariants });
-    if (difference !== null) return refused(runs, difference);
-    const given = options.faults !== undefined;
-    const shrunk = given ? null : await shrink(scenario, drawn, broken, run);
-    const smallest = shrunk?.plan ?? plan;
-    // A smaller plan may violate it at another time.
-    const again = run(smallest).broken ?? broken;
-    const failure = {
-      seed,
-      broken: again,
-      drawn,
-      plan: smallest,
-      shrunk,
-      units: [...units.keys()],
-    };
-    return { runs, failure, reached, untested: [] };
-  }
-  const isOneRun = options.seed !== undefined;
-  const unused = loaded.warnings.map(({ found, advice }) => `there is ${found}. ${advice}`);
-  const untested = isOneRun
-    ? []
-    : [
-        ...unused,
-        ...untestedIn(scenario, { reached, units, started, seeds }),
-        ...unsaid(properties, words),
-      ];
-  return { runs: seeds, failure: null, reached, untested };
-}
-
-/** Looks for the fewest faults that violate the same. */
-async function shrink(
-  { programs }: Scenario,
-  drawn: FaultPlan,
-  broken: Broken,
-  run: (plan: FaultPlan, until?: Micros) => PropertyMonitor,
-): Promise<Shrunk> {
-  // Runs with programs are slower, so they skip what comes long after the violation.
-  const isSlow = programs !== undefined;
-  const runsMax = isSlow ? PROGRAM_RUNS_MAX : SHRINK_RUNS_MAX;
-  return shrinkFaultPlan(
-    isSlow ? { faults: drawn.faults.filter(({ at }) => at <= broken.at) } : drawn,
-    async (plan) => {
-      await othersContinue();
-      const found = run(plan, isSlow ? broken.at + LATER_MAX : undefined).broken;
-      return found !== null && found.kind === broken.kind && found.name === broken.name;
-    },
-    {
-      runsMax: broken.name === "program-loop" ? LOOP_RUNS_MAX : runsMax,
-      isTimingSensitive: isSlow,
-    },
-  );
-}
-
-/** Lets timers and messages of the test runner through, since a run blocks the process. */
-function othersContinue(): Promise<void> {
-  return new Promise((resolve) => setImmediate(resolve));
+  const planFor = (of: number) => planOf(faults ?? "", scenario, drawFaultPlan(scenario, of));
+  const planned: Runner = {
+    size: 1,
+    run: (task, abort) => THIS_THREAD.run({ ...task, plan: planFor(task.seed) }, abort),
+  };
+  const runner = faults === undefined ? THIS_THREAD : planned;
+  const subject = { scenario, invariants, properties: { list: properties, module: null } };
+  const { rows } = await runCheck({ seeds: runner, again: runner }, [subject], {
+    from: seed ?? options.from,
+    seeds: seed === undefined ? (options.seeds ?? USUAL_SEEDS) : 1,
+    // A test must fail with the same message on any machine.
+    shrinkMs: faults === undefined ? Number.POSITIVE_INFINITY : 0,
+    triesPrograms: true,
+    signal,
+    onVerdict: (_subject, _verdict, { runs }) => onRun(runs),
+  });
+  const [row] = rows;
+  if (row === undefined) throw new RangeError("a check of one subject has one row");
+  const { tally, failure, doubts } = row;
+  const report = {
+    runs: tally.runs,
+    reached: sometimesOf(tally),
+    untested: await untestedIn(row, seed === undefined && signal?.aborted !== true),
+    ...(doubts?.difference == null ? {} : { difference: doubts.difference }),
+  };
+  if (failure === null) return { ...report, failure };
+  const { verdict, drawn, shrunk } = failure;
+  const plans =
+    faults === undefined
+      ? { plan: shrunk.plan, shrunk }
+      : { plan: planFor(verdict.seed), shrunk: null };
+  const about = {
+    seed: verdict.seed,
+    broken: failure.first,
+    units: [...tally.units.keys()],
+    invariants,
+  };
+  return { ...report, failure: { ...about, drawn, ...plans } };
 }
 
 function planOf(faults: string, scenario: Scenario, drawn: FaultPlan): FaultPlan {
@@ -189,39 +129,25 @@ function accepted<T>(parsed: Parsed<T>): T {
   throw new TypeError(`faults: found ${problem?.found}, expected ${problem?.expected}`);
 }
 
-/** Ready-made properties whose word no program has said, as after a typing error. */
-function unsaid(properties: readonly Property[], words: ReadonlySet<string>): string[] {
-  const said = printable([...words].slice(0, 10).join(", ")) || "nothing";
-  return properties.flatMap(({ name, holds }) => {
-    const word = wordOf(holds);
-    return word === null || words.has(word)
-      ? []
-      : `"${name}" waits for say("${word}"), but the programs said ${said}`;
-  });
+/** How a run can be repeated, in the words of a test and of `orrery run`. */
+export interface Again {
+  /** Faults for `check({ seed, faults })`; null for those of the seed. */
+  readonly faults: string | null;
+  /** Options of `orrery run`: `--seed`, `3`, `--faults`, `1,4`. */
+  readonly options: readonly string[];
 }
 
-interface Coverage {
-  readonly reached: ReadonlyMap<Property, number>;
-  readonly units: ReadonlyMap<string, boolean>;
-  readonly started: boolean;
-  readonly seeds: number;
+/** Returns how the run of a failure can be repeated. */
+export function againOf(scenario: Scenario, { seed, drawn, plan }: PropertyFailure): Again {
+  const option = faultOption(scenario, drawn, plan);
+  return { faults: option[1] ?? null, options: ["--seed", String(seed), ...option] };
 }
 
-function untestedIn(scenario: Scenario, { reached, units, started, seeds }: Coverage): string[] {
-  const runs = seeds === 1 ? "the run" : `any of ${seeds} runs`;
-  if (!started) {
-    return [`nothing started in ${runs}: neither etcd, nor fleet, nor a unit of the properties`];
-  }
-  const missing = [...units].flatMap(([unit, found]) => (found ? [] : [unit]));
-  const declared = new Set(scenario.units.map(({ name }) => name));
-  return [
-    ...missing.map((unit) =>
-      declared.has(unit) || declared.has(unit.replace(/@[^.]*\./, "@."))
-        ? `no host loaded ${unit} in ${runs}; start it, as with .at("10s", "start ${unit}")`
-        : `no host had a unit ${unit} in ${runs}; the cluster declares ${[...declared].join(", ") || "no unit"}`,
-    ),
-    ...[...reached].flatMap(([{ name }, count]) =>
-      count === 0 ? [`"${name}" was never true in ${runs}`] : [],
-    ),
-  ];
+/** Tells what a failure is, the faults behind it, the events before it, and the state of the cluster at that time. */
+export function storyOf(scenario: Scenario, failure: PropertyFailure): string {
+  const { seed, broken: first, plan, drawn, shrunk, units, invariants } = failure;
+  const faults = { plan, faultsDrawn: drawn.faults.length, minimal: shrunk?.minimal === true };
+  const broken = first.kind === "crash" ? [] : [labelOf(first)];
+  const finding = findingOf({ scenario, seed, invariants, ...faults, first, broken, units });
+  return storyLines(finding).join("\n");
 }

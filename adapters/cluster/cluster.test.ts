@@ -32,7 +32,7 @@ test("a violated property is told with its time, the necessary faults, what happ
   const message = await messageOf(powered.check());
   expect(message).toMatch(/^"host-1 has power" was false at 0:00:\d\d\.\d{3} \(seed \d+\)/);
   expect(message).toMatch(
-    /Faults \(1 of the seed's \d+ are needed\):\n {2}\S+ {2}host-1 loses power for/,
+    /Faults \(1 of the seed's \d+ is needed\):\n {2}\S+ {2}host-1 lost power, for/,
   );
   expect(message).toContain("What happened before:");
   const [, seed, faults] = /check\(\{ seed: (\d+), faults: "(.*)" \}\)/.exec(message) ?? [];

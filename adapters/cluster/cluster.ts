@@ -1,20 +1,27 @@
-import { BUGS, type BugName, nearest, type Scenario } from "../../sim/scenario/index.js";
-import { checkProperties, type PropertyFailure, type PropertyReport, type Seeds } from "./check.js";
-import { type ProgramOptions, programOf } from "./programs.js";
 import {
   type Predicate,
   type Property,
   type PropertyKind,
   type PropertyOptions,
   property,
-} from "./property.js";
+} from "../../sim/campaign/index.js";
+import { BUGS, type BugName, nearest, type Scenario } from "../../sim/scenario/index.js";
+import { gapsOf } from "../check/index.js";
+import {
+  againOf,
+  checkProperties,
+  type PropertyFailure,
+  type PropertyReport,
+  type Seeds,
+  storyOf,
+} from "./check.js";
+import { type ProgramOptions, programOf } from "./programs.js";
 import {
   type Additions,
   type ClusterOptions,
   type ScenarioFile,
   scenarioOf,
 } from "./scenario-file.js";
-import { againOf, gapsOf, storyOf } from "./story.js";
 import { readAction, type TimelineAction } from "./words.js";
 
 /** Options of `check`. */
@@ -166,15 +173,22 @@ function repetition(
   bugs: readonly BugName[],
 ): string[] {
   const { faults, options } = againOf(scenario, failure);
+  const { invariants } = failure;
   const fields = {
     seed: failure.seed,
     ...(faults === null ? {} : { faults }),
+    ...(invariants === undefined ? {} : { invariants }),
     ...(bugs.length === 0 ? {} : { bug: bugs.length === 1 ? bugs[0] : bugs }),
   };
   const written = Object.entries(fields).map(([key, value]) => `${key}: ${JSON.stringify(value)}`);
   const lines = ["Run it again:", `  .check({ ${written.join(", ")} })`];
   if (path === null) return lines;
-  const words = [path, ...options, ...bugs.flatMap((name) => ["--bug", name])];
+  const words = [
+    path,
+    ...options,
+    ...(invariants === undefined ? [] : ["--invariants", invariants]),
+    ...bugs.flatMap((name) => ["--bug", name]),
+  ];
   const quoted = words.map((word) => (/^[\w./,=-]+$/.test(word) ? word : `'${word}'`));
   return [...lines, `  orrery run ${quoted.join(" ")}`];
 }

@@ -40,28 +40,33 @@ export {
 } from "../../core/host/index.js";
 export type { HostNow, Now, ProgramNow, Said, StoredKey } from "../../core/view/index.js";
 export {
-  checkProperties,
-  type PropertyFailure,
-  type PropertyReport,
-  type Seeds,
-} from "./check.js";
-export { type CheckOptions, Cluster, cluster, PropertyViolation } from "./cluster.js";
-export { type Broken, PropertyMonitor } from "./monitor.js";
-export { ownBudget } from "./program-faults.js";
-export type { ProgramOptions } from "./programs.js";
-export {
+  type Broken,
   PROPERTY_KINDS,
   type Predicate,
   type Property,
   type PropertyKind,
   PropertyMistake,
+  PropertyMonitor,
   type PropertyOptions,
   propertiesOf,
   property,
-} from "./property.js";
+  runWatched,
+  StoredKeys,
+  WatchedRun,
+} from "../../sim/campaign/index.js";
+export { gapsOf, headerOf, sentenceOf } from "../check/index.js";
+export {
+  type Again,
+  againOf,
+  checkProperties,
+  type PropertyFailure,
+  type PropertyReport,
+  type Seeds,
+  storyOf,
+} from "./check.js";
+export { type CheckOptions, Cluster, cluster, PropertyViolation } from "./cluster.js";
+export { ownBudget } from "./program-faults.js";
+export type { ProgramOptions } from "./programs.js";
 export { exclusive, linearizable, oneLeader, unique } from "./ready-made.js";
-export { runWatched, WatchedRun } from "./run.js";
 export type { ClusterOptions, Settings } from "./scenario-file.js";
-export { StoredKeys } from "./stored-keys.js";
-export { type Again, againOf, gapsOf, headerOf, sentenceOf, storyOf } from "./story.js";
 export type { TimelineAction } from "./words.js";

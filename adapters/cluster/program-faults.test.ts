@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
 import { type LogRecord, SECOND } from "../../core/kernel/index.js";
 import { createSimulation } from "../../sim/campaign/index.js";
+import { StoredKeys } from "../../sim/campaign/stored-keys.js";
 import { drawFaultPlan, writeFaultPlan } from "../../sim/faults/index.js";
 import { parseFaultPlan, type Traffic } from "../../sim/scenario/index.js";
 import { cluster } from "./cluster.js";
-import { StoredKeys } from "./stored-keys.js";
 
 /** Runs three members until just after a fault of host-1 has begun, which lasts from 5 s to 11 s. */
 function struck(fault: object) {

@@ -1,10 +1,10 @@
 import { describe, expect, test } from "vitest";
 import type { LogRecord } from "../../core/kernel/index.js";
 import { runHeader } from "../../sim/campaign/index.js";
+import { type Predicate, property } from "../../sim/campaign/property.js";
+import { PropertyMonitor } from "../../sim/campaign/property-monitor.js";
 import { NO_FAULTS } from "../../sim/scenario/index.js";
 import { cluster } from "./cluster.js";
-import { PropertyMonitor } from "./monitor.js";
-import { type Predicate, property } from "./property.js";
 import { exclusive, linearizable, oneLeader, unique } from "./ready-made.js";
 
 const header = runHeader({ scenario: cluster().scenario, seed: 1, plan: NO_FAULTS });

@@ -7,7 +7,7 @@ import {
   type Operation,
 } from "../../core/linearizability/index.js";
 import { claimsOf, fieldsOf, printable, type Said } from "../../core/view/index.js";
-import { Breach, type Predicate, PropertyMistake } from "./property.js";
+import { Breach, type Predicate, PropertyMistake } from "../../sim/campaign/index.js";
 
 /** Steps after which the search for an order gives up: a few seconds. */
 const STEPS_MAX = 5_000_000;
@@ -201,11 +201,6 @@ function shown(value: unknown): string {
 
 function reading(word: string, holds: Predicate): Predicate {
   return Object.assign(holds, { word });
-}
-
-/** The word without which a ready-made property tests nothing; null for other properties. */
-export function wordOf(holds: Predicate): string | null {
-  return "word" in holds && typeof holds.word === "string" ? holds.word : null;
 }
 
 function needWords(name: string, ...words: readonly unknown[]): void {

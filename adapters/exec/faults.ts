@@ -7,8 +7,8 @@ import {
   pick,
   SECOND,
 } from "../../core/kernel/index.js";
+import { StoredKeys } from "../../sim/campaign/index.js";
 import { type FaultKind, runsEtcd } from "../../sim/scenario/index.js";
-import { StoredKeys } from "../cluster/index.js";
 import type { ServedWorld } from "../served/index.js";
 import type { Copy } from "./copy.js";
 import type { Leases } from "./leases.js";

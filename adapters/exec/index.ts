@@ -4,5 +4,4 @@
  *     copy (a process group) ──▶ its own ports (line.ts) ──▶ the members' ports (../served)
  *       └─ lines on standard output ──▶ facts of the run ──▶ properties
  */
-export { RealRun } from "./run.js";
-export { counted, storyOf } from "./story.js";
+export { NothingChecked, RealTimeRunner } from "./runner.js";

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { type LogHeader, type LogRecord, type Micros, SECOND } from "../../core/kernel/index.js";
+import { type Property, PropertyMonitor } from "../../sim/campaign/index.js";
 import { drawFaultPlan } from "../../sim/faults/index.js";
 import { runsEtcd, type Scenario } from "../../sim/scenario/index.js";
-import { type Property, PropertyMonitor } from "../cluster/index.js";
 import { reservePorts } from "../serve/index.js";
 import { isServing, ServedCluster, withoutEnd } from "../served/index.js";
 import { reportError } from "../terminal/index.js";
@@ -35,7 +35,7 @@ export interface RealRunOptions {
   readonly length: Micros;
   /** TTLs of the leases that copies have asked for. The run adds to them. */
   readonly ttls: Set<Micros>;
-  readonly signal: AbortSignal;
+  readonly signal: AbortSignal | undefined;
   readonly onTick: (run: RealRun) => void;
 }
 
@@ -150,7 +150,7 @@ export class RealRun {
       this.#judge();
       if (this.#error !== null) throw this.#error;
       if (this.claims === 0 && this.copies.every(({ exits }) => exits.length >= EXITS_MAX)) return;
-      if (signal.aborted || this.#isDecided) return;
+      if (signal?.aborted === true || this.#isDecided) return;
       this.faults.advance(world.simulation.at);
       onTick(this);
     }

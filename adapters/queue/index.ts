@@ -10,8 +10,10 @@
  * queue. Verdicts have their own table with one row for each seed, so that a seed counts once however often it runs.
  */
 export { type CampaignSpec, QueueCampaign } from "./campaign.js";
+export { Crew } from "./crew.js";
 export { QueueDatabase } from "./database.js";
 export { QueueError } from "./errors.js";
+export { QueueRunner, type QueueTask } from "./runner.js";
 export {
   type CampaignTask,
   type ForeignCampaign,

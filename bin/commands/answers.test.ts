@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import { beforeAll, describe, expect, test } from "vitest";
+import { findingOf } from "../../adapters/check/index.js";
 import { drawFaultPlan, judge, loadScenario } from "../../sim/index.js";
 import { inProcess, startInProcess } from "../testing/in-process.js";
 import { scratch, smallScenario } from "../testing/program.js";
-import { tellFailure } from "./check/story.js";
 
 const { at, file } = scratch();
 const small = file("small.yaml", smallScenario("clients: [{ group: c, from: 4s }]\n", "6s"));
@@ -99,7 +99,10 @@ expect: [{ quorum: held, during: 4s.. }]
   const loaded = loadScenario(path);
   if (!loaded.ok) throw new Error(JSON.stringify(loaded.diagnostics));
   const run = { scenario: loaded.value, seed: 1, invariants: "events" } as const;
-  const told = tellFailure(run.scenario, judge(run), drawFaultPlan(run.scenario, 1), "events");
+  const { first, broken } = judge(run);
+  if (first === undefined) throw new Error("the run holds");
+  const faults = { plan: drawFaultPlan(run.scenario, 1), faultsDrawn: 2, minimal: false };
+  const told = findingOf({ ...run, ...faults, first, broken, units: [] });
   expect(told.sentence).toContain("etcd had no quorum for 3.0 s");
   expect(told.moments.at(-1)?.text).toBe("etcd had no quorum for 3.0 s");
 });

@@ -1,7 +1,6 @@
 import { basename } from "node:path";
 import { Option } from "commander";
 import { cluster, type Settings } from "../../adapters/cluster/index.js";
-import { tryPrograms } from "../../sim/campaign/index.js";
 import { readText, type Scenario } from "../../sim/scenario/index.js";
 import { keepInput } from "../output/index.js";
 import {
@@ -43,19 +42,6 @@ export function openSubject(
   keepInput(program);
   const { scenario } = cluster({ faults }).program("app.service", program);
   return loadCode(withFlags({ ...scenario, name: basename(program) }, flags), flags.invariants);
-}
-
-/** The words of a command that say what is run. */
-export function subjectWords(path: string | undefined, { program }: ProgramFlags): string[] {
-  return program === undefined ? [path ?? ""] : ["--program", program];
-}
-
-/** Ends the program if a program of the scenario does not run, or does not repeat. */
-export function requireSoundPrograms(scenario: Scenario, seed: number): void {
-  const { difference, untested } = tryPrograms({ scenario, seed });
-  if (difference === null && untested.length === 0) return;
-  console.error(`${scenario.name}: ${difference ?? untested.join("\n")}`);
-  process.exit(1);
 }
 
 /** Ends the program if the scenario has programs, for commands that act on a run from outside. */

@@ -18,7 +18,7 @@ describe.concurrent("check", () => {
     const path = file("budget.yaml", smallScenario(budget + FAILS));
     const checked = await orrery("check", path, "--seeds", "2", "--workers", "1");
     expect(checked.code).toBe(1);
-    expect(checked.out).toContain("0 left");
+    expect(checked.out).toContain("It needs no fault.");
     const line = /reproduce:\n {2}node \S+ (.*)\n/.exec(checked.out)?.[1] ?? "";
     expect(line).toContain(path);
     const again = await orrery(...line.split(" "));

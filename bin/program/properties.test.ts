@@ -13,7 +13,7 @@ test("the example of the guide passes in a folder with the package, and fails wi
   copyFileSync(join(built, "package.json"), at("node_modules/orrery/package.json"));
   symlinkSync(join(built, "dist"), at("node_modules/orrery/dist"), "junction");
   const example = readFileSync("property-tests/examples/cluster.ts", "utf8")
-    .replace("../cluster/index.js", "orrery")
+    .replace("../../adapters/cluster/index.js", "orrery")
     .replace("seeds: 100", "seeds: 2");
   const run = (name: string, text: string) =>
     spawned(node, ["--test", file(name, text)], folder).ended;

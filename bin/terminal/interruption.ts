@@ -32,9 +32,3 @@ export class Interruption {
     this.#abort.abort();
   };
 }
-
-/** The line with which the text of an interrupted check begins. */
-export function interruptedLine(runs: number, planned?: number): string {
-  const done = planned === undefined ? `${runs} runs` : `${runs} of ${planned} seeds`;
-  return `interrupted after ${done}: the check is incomplete`;
-}

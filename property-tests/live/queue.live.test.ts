@@ -214,6 +214,23 @@ live(
   },
 );
 
+live("a program and its properties run on a worker that has both files", async () => {
+  const files = ["wrong", "properties"].map((name) => `scenarios/programs/lock/${name}.mjs`);
+  const own = ["--program", files[0] ?? "", "--properties", files[1] ?? ""];
+  const queued = new Orrery("check", ...own, "--no-shrink", "--json", "--queue", server.url());
+  const lacking = new Orrery("worker", server.url(), ...own.slice(0, 2));
+  await lacking.waitForMessage("give this worker that file with --properties");
+  await lacking.end("SIGINT");
+  const worker = new Orrery("worker", server.url(), ...own, "--workers", "1");
+  expect(await queued.exit()).toBe(1);
+  expect(JSON.parse(queued.output)).toMatchObject({
+    runs: 5,
+    violated: { seed: 5, kind: "always" },
+  });
+  expect(await worker.end("SIGINT")).toBe(0);
+  expect(worker.output).toMatch(/wrong\.mjs: \d+ seeds checked here/);
+});
+
 /** Runs a small campaign. */
 async function multiply(url: string, name: string): Promise<Product[]> {
   const campaign = await QueueCampaign.start<Product>(

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { scenarioOf } from "../scenario/testing.js";
 import { findDamage } from "./damage.js";
-import type { Runner } from "./pool.js";
-import { type RunVerdict, verdictOfCrash } from "./run.js";
+import { type RunVerdict, verdictOfCrash } from "./judge.js";
+import type { Runner } from "./runner.js";
 
 const scenario = scenarioOf(`orrery: 1
 name: any
@@ -23,7 +23,7 @@ const verdictOf = (seed: number): RunVerdict => {
 
 test("the damage of an early warning is that of the first seed with the same warning", async () => {
   const runner: Runner = { size: 2, run: ({ seed }) => Promise.resolve(verdictOf(seed)) };
-  const found = await findDamage(runner, { scenario, runsMax: 10 }, verdictOf(1));
+  const found = await findDamage(runner, { scenario }, verdictOf(1), { seeds: 10 });
   expect(found).toMatchObject({ seed: 3, broken: ["raft-election-safety"] });
-  expect(await findDamage(runner, { scenario, runsMax: 2 }, verdictOf(1))).toBeNull();
+  expect(await findDamage(runner, { scenario }, verdictOf(1), { seeds: 2 })).toBeNull();
 });

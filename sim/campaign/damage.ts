@@ -1,20 +1,7 @@
-import type { InvariantMode } from "../../core/cluster/index.js";
 import { isEarlyWarning } from "../../core/selfcheck/checks/index.js";
-import type { Scenario } from "../scenario/index.js";
-import type { Runner } from "./pool.js";
-import type { RunVerdict } from "./run.js";
-
-/** Where and how long to look for damage. */
-export interface DamageSearch {
-  readonly scenario: Scenario;
-  readonly invariants?: InvariantMode;
-  /** Most runs. */
-  readonly runsMax: number;
-  /** Returns whether the time is over. */
-  readonly isOver?: () => boolean;
-  /** Called after each run. */
-  readonly onRun?: (runs: number) => void;
-}
+import type { RunVerdict } from "./judge.js";
+import type { Runner, Subject } from "./runner.js";
+import { runSeeds, type SeedOptions } from "./seeds.js";
 
 /** Whether a run broke nothing but rules inside programs, of which users notice nothing. */
 export function isOnlyWarning({ broken, crash }: RunVerdict): boolean {
@@ -27,23 +14,20 @@ export function isOnlyWarning({ broken, crash }: RunVerdict): boolean {
  * none within the limits.
  */
 export async function findDamage(
-  pool: Runner,
-  { scenario, invariants, runsMax, isOver, onRun }: DamageSearch,
+  runner: Runner,
+  subject: Subject,
   warning: RunVerdict,
+  limits: Pick<SeedOptions, "seeds" | "timeMs" | "onVerdict" | "signal">,
 ): Promise<RunVerdict | null> {
-  const found: RunVerdict[] = [];
-  const mode = invariants === undefined ? {} : { invariants };
-  let runs = 0;
-  const lane = async (): Promise<void> => {
-    while (found.length === 0 && runs < runsMax && isOver?.() !== true) {
-      const seed = warning.seed + runs++;
-      const verdict = await pool.run({ scenario, seed, plan: null, ends: "damage", ...mode });
+  const searching: Runner = {
+    size: runner.size,
+    async run(task, signal) {
+      const verdict = await runner.run({ ...task, ends: "damage" }, signal);
       const damage = verdict.broken.filter((name) => !isEarlyWarning(name));
       const isSame = verdict.broken.some((name) => warning.broken.includes(name));
-      if (isSame && damage.length > 0) found.push({ ...verdict, broken: damage });
-      onRun?.(runs);
-    }
+      return { ...verdict, broken: damage, failed: isSame && damage.length > 0 };
+    },
   };
-  await Promise.all(Array.from({ length: pool.size }, lane));
-  return found.sort((left, right) => left.seed - right.seed)[0] ?? null;
+  const { tallies } = await runSeeds(searching, [subject], { ...limits, from: warning.seed });
+  return tallies[0]?.firstFailed ?? null;
 }

@@ -1,42 +1,77 @@
 /**
- * Complete runs: one with `judge` or `runToEnd`, many seeds of a scenario with `runCampaign`, or many scenarios with
- * `runSuite`, both in worker threads.
+ * Complete runs: one with `judge` or `runToEnd`, and many seeds with `runCheck`, which shrinks the faults of a failure.
+ *
+ *     subjects ──▶ runSeeds ──▶ tallies ──▶ shrinkFailure ──▶ investigate
+ *                      └──────── Runner ─────────┘
+ *
+ * A subject is a scenario, perhaps with properties. A `Runner` is a `Pool` of threads or `THIS_THREAD`; `adapters` has
+ * those for a queue and for real time. `runCampaign` and `runSuite` are checks of one and of many scenarios in threads:
  *
  * ```ts
  * const result = await runCampaign({ scenario, from: 1, seeds: 1000 });
  * if (result.failure !== null) console.log(`orrery run cluster.yaml ${result.failure.flags}`);
  * ```
- *
- * Both shrink the fault plan of the first failure, so the printed flags reproduce it with as few faults as
- * possible.
  */
+export { type Broken, brokenIn, isProperty, labelOf } from "./broken.js";
 export {
   type CampaignOptions,
   type CampaignResult,
-  countReached,
-  type MeasureSummary,
   runCampaign,
-  summarize,
   type WorkerTask,
 } from "./campaign.js";
-export { allocateYoung, keepHeapSmall } from "./heap.js";
-export { investigate } from "./investigate.js";
-export { Pool } from "./pool.js";
 export {
-  affordableInvariants,
-  createSimulation,
+  type CheckLimits,
+  type CheckResult,
+  type CheckRow,
+  type Runners,
+  runCheck,
+} from "./check.js";
+export { allocateYoung, keepHeapSmall } from "./heap.js";
+export { type Investigation, investigate } from "./investigate.js";
+export {
   type JudgeOptions,
   judge,
   type RunEnd,
-  type RunOrigin,
   type RunVerdict,
+  verdictOf,
+  verdictOfCrash,
+} from "./judge.js";
+export { Pool } from "./pool.js";
+export {
+  Breach,
+  PROPERTY_KINDS,
+  type Predicate,
+  type Property,
+  type PropertyKind,
+  PropertyMistake,
+  type PropertyOptions,
+  propertiesOf,
+  property,
+  wordOf,
+} from "./property.js";
+export { importProperties, type PropertySet } from "./property-module.js";
+export { PropertyMonitor } from "./property-monitor.js";
+export {
+  affordableInvariants,
+  createSimulation,
+  type RunOrigin,
   runHeader,
   runToEnd,
   suiteInvariants,
-  verdictOfCrash,
 } from "./run.js";
+export { type Runner, type RunTask, type Subject, THIS_THREAD } from "./runner.js";
 export { writeScenario } from "./scenario-text.js";
-export { type Failure, unshrunkFailure } from "./shrink.js";
+export { runSeeds } from "./seeds.js";
+export type { Failure } from "./shrink.js";
 export type { ScenarioSource, ShrunkScenario } from "./shrink-scenario.js";
-export { runSuite, type SuiteOptions, type SuiteResult, type SuiteRow } from "./suite.js";
-export { tryPrograms } from "./try-programs.js";
+export { StoredKeys } from "./stored-keys.js";
+export {
+  runSuite,
+  SUITE_SHRINK_MS,
+  type SuiteOptions,
+  type SuiteResult,
+  type SuiteRow,
+  suiteResultOf,
+} from "./suite.js";
+export type { MeasureSummary, Tally } from "./tally.js";
+export { runWatched, WatchedRun } from "./watched-run.js";

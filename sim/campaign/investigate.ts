@@ -1,25 +1,16 @@
-import { availableParallelism } from "node:os";
-import type { InvariantMode } from "../../core/cluster/index.js";
-import type { Scenario } from "../scenario/index.js";
 import { findDamage, isOnlyWarning } from "./damage.js";
-import { Pool, type Runner } from "./pool.js";
-import type { RunVerdict } from "./run.js";
+import type { Runner, Subject } from "./runner.js";
 import { type Failure, shrinkFailure } from "./shrink.js";
 import { type ScenarioSource, type ShrunkScenario, shrinkScenario } from "./shrink-scenario.js";
 
 /** Options of `investigate`. */
 export interface InvestigationOptions {
-  readonly scenario: Scenario;
-  /** When invariants are checked, as in the run that failed. */
-  readonly invariants: InvariantMode;
-  /** Number of worker threads. Default: one per core. */
-  readonly workers?: number;
   /** Most time, in ms. Default: 45 s. */
-  readonly timeMs?: number;
+  readonly timeMs?: number | undefined;
   /** False: nothing is searched or shrunk, and with `source`, the faults are only written into the scenario. */
   readonly shrink?: boolean;
   /** The scenario file, to shrink the scenario itself too. */
-  readonly source?: ScenarioSource;
+  readonly source?: ScenarioSource | undefined;
   /** Called with what is being done, in words. */
   readonly onProgress?: (doing: string) => void;
   /** Ends the search early, with what was found so far. */
@@ -48,83 +39,50 @@ const SCENARIO_RUNS_MAX = 300;
  * in the same run and then with the next seeds. Then it shrinks the scenario.
  */
 export async function investigate(
-  options: InvestigationOptions,
+  runner: Runner,
+  subject: Subject,
   failure: Failure,
-): Promise<Investigation> {
-  const { source, workers = availableParallelism() } = options;
-  const isWarning = options.shrink !== false && isOnlyWarning(failure.verdict);
-  if (!isWarning && source === undefined) return { damage: null, searched: 0, smaller: null };
-  const pool = new Pool(options.invariants, workers);
-  try {
-    return await investigateWith(pool, options, failure);
-  } finally {
-    await pool.close();
-  }
-}
-
-async function investigateWith(
-  pool: Runner,
   options: InvestigationOptions,
-  failure: Failure,
 ): Promise<Investigation> {
-  const { scenario, invariants, source, signal, timeMs = TIME_MS } = options;
-  const doing = options.onProgress ?? (() => {});
-  const began = Date.now();
-  const isOver = (part: number) => () =>
-    signal?.aborted === true || Date.now() - began >= timeMs * part;
-  const isShrunk = options.shrink !== false;
+  const { source, signal, shrink = true, timeMs = TIME_MS, onProgress = () => {} } = options;
+  const beganMs = Date.now();
+  const leftMs = (share: number) => Math.max(0, beganMs + timeMs * share - Date.now());
   let searched = 0;
   const found =
-    isShrunk && isOnlyWarning(failure.verdict)
-      ? await findDamage(
-          pool,
-          {
-            scenario,
-            invariants,
-            runsMax: DAMAGE_RUNS_MAX,
-            isOver: isOver(0.25),
-            onRun(runs) {
-              searched = runs;
-              doing(`looking for damage after the early warning: ${runs} runs`);
-            },
+    shrink && isOnlyWarning(failure.verdict)
+      ? await findDamage(runner, subject, failure.verdict, {
+          seeds: DAMAGE_RUNS_MAX,
+          timeMs: leftMs(0.25),
+          signal,
+          onVerdict(_subject, _verdict, { runs }) {
+            searched = runs;
+            onProgress(`looking for damage after the early warning: ${runs} runs`);
           },
-          failure.verdict,
-        )
+        })
       : null;
-  const damage = found === null ? null : await shrunk(pool, options, found, isOver(0.7));
-  const { verdict, shrunk: faults } = damage ?? failure;
+  const damage =
+    found === null
+      ? null
+      : await shrinkFailure(runner, subject, found, {
+          shrinkMs: leftMs(0.7),
+          signal,
+          onSmaller: ({ faults }, runs) =>
+            onProgress(`shrinking the damage: ${faults.length} faults left after ${runs} runs`),
+        });
+  const { verdict, shrunk } = damage ?? failure;
   if (source === undefined || verdict.crash !== null) return { damage, searched, smaller: null };
   const smaller = await shrinkScenario(
-    pool,
+    runner,
     {
       source,
-      plan: faults.plan,
-      invariants,
-      runsMax: isShrunk ? SCENARIO_RUNS_MAX : 1,
-      isOver: isOver(1),
+      plan: shrunk.plan,
+      invariants: subject.invariants,
+      runsMax: shrink ? SCENARIO_RUNS_MAX : 1,
+      isOver: () => signal?.aborted === true || leftMs(1) === 0,
       onSmaller: ({ scenario: { hosts }, runs }) =>
-        doing(`shrinking the scenario: ${hosts.length} hosts left after ${runs} runs`),
+        onProgress(`shrinking the scenario: ${hosts.length} hosts left after ${runs} runs`),
     },
     verdict,
   );
   return { damage, searched, smaller };
-}
-
-function shrunk(
-  pool: Runner,
-  { scenario, invariants, onProgress }: InvestigationOptions,
-  damage: RunVerdict,
-  isOver: () => boolean,
-): Promise<Failure> {
-  return shrinkFailure(
-    pool,
-    {
-      scenario,
-      invariants,
-      isOver,
-      onSmaller: ({ faults }, runs) =>
-        onProgress?.(`shrinking the damage: ${faults.length} faults left after ${runs} runs`),
-    },
-    damage,
-  );
 }

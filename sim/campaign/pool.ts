@@ -1,42 +1,28 @@
+import { availableParallelism } from "node:os";
 import { Worker } from "node:worker_threads";
-import type { InvariantMode } from "../../core/cluster/index.js";
-import type { Micros } from "../../core/kernel/index.js";
-import type { FaultPlan, Scenario } from "../scenario/index.js";
-import { type RunEnd, type RunVerdict, verdictOfCrash } from "./run.js";
+import type { PluginSpec, Scenario } from "../scenario/index.js";
+import { type RunVerdict, verdictOfCrash } from "./judge.js";
+import { PropertyMistake } from "./property.js";
+import type { Runner, RunTask } from "./runner.js";
 
 /** What a worker thread gets at its start. */
 export interface WorkerSetup {
-  readonly invariants: InvariantMode;
   /** One 32-bit counter: 0 until the thread has loaded its code, and growing while a run proceeds. */
   readonly progress: SharedArrayBuffer;
 }
 
-/** One run. */
-export interface RunTask {
-  readonly scenario: Scenario;
-  readonly seed: number;
-  /** Null: the plan that the scenario gives for the seed. */
-  readonly plan: FaultPlan | null;
-  readonly ends: RunEnd;
-  /** See `JudgeOptions.until`. */
-  readonly until?: Micros | null;
-  /** Default: the mode of the pool. */
-  readonly invariants?: InvariantMode;
-}
-
 /** A run as a worker thread receives it. */
-export interface WorkerMessage extends Omit<RunTask, "scenario"> {
+export interface WorkerMessage extends Omit<RunTask, "scenario" | "properties"> {
   /** Number of the scenario in this thread. */
   readonly id: number;
   /** Null if the thread has the scenario from an earlier run. */
   readonly scenario: Scenario | null;
+  /** The module of the properties; null without any. */
+  readonly properties: PluginSpec | null;
 }
 
-/** Executes runs, `size` at a time. */
-export interface Runner {
-  readonly size: number;
-  run(task: RunTask): Promise<RunVerdict>;
-}
+/** A verdict, or the message of a `PropertyMistake`. */
+export type WorkerReply = RunVerdict | { readonly mistake: string };
 
 /** A run that makes no progress for this time counts as hanging. A simulated second takes milliseconds. */
 const STALL_MAX_MS = 30_000;
@@ -50,43 +36,64 @@ interface Lane {
 }
 
 /**
- * Worker threads that execute runs. A thread that hangs in a run, or runs out of memory, is replaced, and the run's
- * verdict says so.
+ * Worker threads that execute runs. They start when they are needed. A thread that hangs in a run, or runs out of memory,
+ * is replaced, and the run's verdict says so.
  */
 export class Pool implements Runner {
   readonly #idle: Lane[] = [];
   readonly #all = new Set<Lane>();
   readonly #waiting: ((lane: Lane) => void)[] = [];
-  readonly #invariants: InvariantMode;
+  #isClosed = false;
   readonly size: number;
 
-  constructor(invariants: InvariantMode, size: number) {
-    this.#invariants = invariants;
+  /** @param size - most threads */
+  constructor(size = availableParallelism()) {
     this.size = Math.max(size, 1);
-    for (let i = 0; i < this.size; i++) this.#idle.push(this.#start());
   }
 
-  async run(task: RunTask): Promise<RunVerdict> {
-    const lane = this.#idle.pop() ?? (await new Promise<Lane>((r) => this.#waiting.push(r)));
+  run(task: RunTask, signal?: AbortSignal): Promise<RunVerdict> {
+    return new Promise((resolve, reject) => {
+      // The thread goes on until its run ends or the pool is closed.
+      const abandon = () => reject(signal?.reason);
+      signal?.addEventListener("abort", abandon);
+      this.#run(task)
+        .then(resolve, reject)
+        .finally(() => signal?.removeEventListener("abort", abandon));
+    });
+  }
+
+  /** Ends the threads, also those that are in a run. */
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    await Promise.all([...this.#all].map(({ worker }) => worker.terminate()));
+  }
+
+  async #run(task: RunTask): Promise<RunVerdict> {
+    if (task.properties?.module === null) {
+      throw new TypeError("other threads need the module of the properties");
+    }
+    const lane = this.#idle.pop() ?? (await this.#nextLane());
     const ended = await outcomeOf(lane, task);
     if (typeof ended !== "string") {
       this.#free(lane);
+      if ("mistake" in ended) throw new PropertyMistake(ended.mistake);
       return ended;
     }
     this.#all.delete(lane);
     // A thread in an endless loop ends only by force, which may take a moment.
     void lane.worker.terminate();
-    this.#free(this.#start());
+    if (!this.#isClosed) this.#free(this.#start());
     return verdictOfCrash(task.seed, ended);
   }
 
-  async close(): Promise<void> {
-    await Promise.all([...this.#all].map(({ worker }) => worker.terminate()));
+  #nextLane(): Lane | Promise<Lane> {
+    if (this.#all.size < this.size) return this.#start();
+    return new Promise((resolve) => this.#waiting.push(resolve));
   }
 
   #start(): Lane {
     const buffer = new SharedArrayBuffer(4);
-    const worker = startWorker({ invariants: this.#invariants, progress: buffer });
+    const worker = startWorker({ progress: buffer });
     const lane = { worker, progress: new Int32Array(buffer), scenarios: new Map() };
     this.#all.add(lane);
     return lane;
@@ -99,8 +106,8 @@ export class Pool implements Runner {
   }
 }
 
-/** Executes a run. Returns its verdict, or why the thread gave none. */
-function outcomeOf(lane: Lane, task: RunTask): Promise<RunVerdict | string> {
+/** Executes a run. Returns the reply, or why the thread gave none. */
+function outcomeOf(lane: Lane, task: RunTask): Promise<WorkerReply | string> {
   const { worker, progress } = lane;
   return new Promise((resolve) => {
     let before = Atomics.load(progress, 0);
@@ -110,20 +117,24 @@ function outcomeOf(lane: Lane, task: RunTask): Promise<RunVerdict | string> {
       before = now;
     }, STALL_MAX_MS);
     const failed = (error: Error) => end(error.message);
-    const end = (outcome: RunVerdict | string): void => {
+    const exited = (code: number) => end(`the thread of the run exited with code ${code}`);
+    const end = (outcome: WorkerReply | string): void => {
       clearInterval(watch);
       worker.off("message", end);
       worker.off("error", failed);
+      worker.off("exit", exited);
       resolve(outcome);
     };
     worker.once("message", end);
     worker.once("error", failed);
+    worker.once("exit", exited);
     worker.postMessage(messageOf(lane, task));
   });
 }
 
 /** Sends a scenario only once to each thread, because that takes longer than a short run. */
-function messageOf({ scenarios }: Lane, { scenario, ...run }: RunTask): WorkerMessage {
+function messageOf({ scenarios }: Lane, { scenario, ...task }: RunTask): WorkerMessage {
+  const run = { ...task, properties: task.properties?.module ?? null };
   const known = scenarios.get(scenario);
   if (known !== undefined) return { ...run, id: known, scenario: null };
   const id = scenarios.size;

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { type FaultPlan, parseScenario, type Scenario } from "../scenario/index.js";
-import type { Runner } from "./pool.js";
-import { verdictOfCrash } from "./run.js";
+import { verdictOfCrash } from "./judge.js";
+import type { Runner } from "./runner.js";
 import { writeScenario } from "./scenario-text.js";
 import { shrinkScenario } from "./shrink-scenario.js";
 

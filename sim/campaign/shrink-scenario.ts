@@ -2,8 +2,8 @@ import type { InvariantMode } from "../../core/cluster/index.js";
 import type { Micros } from "../../core/kernel/index.js";
 import { writeFault } from "../faults/index.js";
 import type { FaultPlan, Scenario } from "../scenario/index.js";
-import type { Runner } from "./pool.js";
-import type { RunVerdict } from "./run.js";
+import type { RunVerdict } from "./judge.js";
+import type { Runner } from "./runner.js";
 import { ScenarioText } from "./scenario-text.js";
 
 /** A scenario file, from which a smaller one is made. */
@@ -18,7 +18,7 @@ export interface ScenarioLimits {
   readonly source: ScenarioSource;
   /** The faults of the failed run. */
   readonly plan: FaultPlan;
-  readonly invariants?: InvariantMode;
+  readonly invariants?: InvariantMode | undefined;
   /** Most runs. */
   readonly runsMax: number;
   /** Returns whether the time is over. */
@@ -227,9 +227,15 @@ class Search {
   async #judge(scenario: Scenario): Promise<RunVerdict> {
     const { seed, broken: reasons } = this.#verdict;
     const { invariants } = this.#limits;
-    const mode = invariants === undefined ? {} : { invariants };
     const until = this.#isFoundAtEnd ? null : scenario.duration;
-    const run = await this.#pool.run({ scenario, seed, plan: null, ends: reasons, until, ...mode });
+    const run = await this.#pool.run({
+      scenario,
+      seed,
+      plan: null,
+      ends: reasons,
+      until,
+      invariants,
+    });
     return { ...run, broken: run.broken.filter((name) => reasons.includes(name)) };
   }
 }

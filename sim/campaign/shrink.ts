@@ -1,9 +1,15 @@
-import type { InvariantMode } from "../../core/cluster/index.js";
-import type { Micros } from "../../core/kernel/index.js";
-import { drawFaultPlan, faultFlag, type Shrunk, shrinkFaultPlan } from "../faults/index.js";
+import { type Micros, SECOND } from "../../core/kernel/index.js";
+import {
+  drawFaultPlan,
+  faultFlag,
+  type Shrunk,
+  shrinkFaultPlan,
+  shrunkPlan,
+} from "../faults/index.js";
 import { type FaultPlan, faultPlan, type Scenario } from "../scenario/index.js";
-import type { Runner } from "./pool.js";
-import type { RunVerdict } from "./run.js";
+import type { Broken } from "./broken.js";
+import type { RunVerdict } from "./judge.js";
+import type { Runner, Subject } from "./runner.js";
 
 /** A seed that failed, with a smaller fault plan that still fails. */
 export interface Failure {
@@ -11,73 +17,124 @@ export interface Failure {
   /** Fault plan of the seed. */
   readonly drawn: FaultPlan;
   readonly shrunk: Shrunk;
+  /** What breaks with the smaller plan, and when. That may be at another time than in `verdict`. */
+  readonly first: Broken;
   /** Flags that reproduce the run with the smaller plan: `--seed 3 --faults 1,4`. */
   readonly flags: string;
 }
 
 /** How a failure is shrunk. */
 export interface ShrinkLimits {
-  readonly scenario: Scenario;
-  /** Default: the mode of the pool. */
-  readonly invariants?: InvariantMode;
-  /** Most runs for shrinking. Default: 400. */
-  readonly shrinkRunsMax?: number;
+  /** Most runs for shrinking. Default: 400, and 50 with programs. */
+  readonly shrinkRunsMax?: number | undefined;
+  /** Most time for shrinking, in ms. Default: 30 s, and no limit with programs. */
+  readonly shrinkMs?: number | undefined;
   /** Called for each smaller fault plan that still fails. */
-  readonly onSmaller?: (plan: FaultPlan, runs: number) => void;
-  /** Returns whether the time for shrinking is over. */
-  readonly isOver?: () => boolean;
+  readonly onSmaller?: ((plan: FaultPlan, runs: number) => void) | undefined;
+  /** Ends the search after the runs that are in progress. */
+  readonly signal?: AbortSignal | undefined;
 }
+
+/**
+ * Runs of programs are slow, and their failures depend on timing, so a search that is cut short tells another story. It is
+ * bounded by runs alone, which gives the same result on any machine.
+ */
+const BUDGETS = {
+  scenario: { runs: 400, ms: 30_000 },
+  programs: { runs: 50, ms: Number.POSITIVE_INFINITY },
+} as const;
+
+/** An endless loop takes seconds in each run. */
+const LOOP_RUNS_MAX = 2;
+
+/** How much later than with all faults the violation of a program may come with fewer. */
+const LATER_MAX: Micros = 10 * SECOND;
 
 /** A failure whose fault plan was not shrunk. */
-export function unshrunkFailure(scenario: Scenario, verdict: RunVerdict): Promise<Failure> {
-  const run = () => Promise.resolve(verdict);
-  return shrinkFailure({ size: 1, run }, { scenario, shrinkRunsMax: 0 }, verdict);
+export function unshrunkFailure({ scenario }: Subject, verdict: RunVerdict): Failure {
+  const drawn = drawFaultPlan(scenario, verdict.seed);
+  const shrunk = shrunkPlan(drawn, drawn, 0, drawn.faults.length === 0);
+  return failureOf(scenario, verdict, drawn, shrunk, verdict.first);
 }
 
-/** Shrinks the fault plan of a failed run. */
+/** Shrinks the fault plan of a failed run. The result does not depend on the size of the runner, unless the time runs out. */
 export async function shrinkFailure(
-  pool: Runner,
-  limits: ShrinkLimits,
+  runner: Runner,
+  subject: Subject,
   verdict: RunVerdict,
+  { shrinkRunsMax, shrinkMs, onSmaller, signal }: ShrinkLimits,
 ): Promise<Failure> {
-  const { scenario, invariants, onSmaller, isOver } = limits;
-  const mode = invariants === undefined ? {} : { invariants };
-  const { seed } = verdict;
-  const drawn = drawFaultPlan(scenario, seed);
-  const hangs = verdict.crash !== null && verdict.at === 0;
+  const { scenario } = subject;
+  const { seed, broken, crash } = verdict;
+  const hasPrograms = scenario.programs !== undefined;
+  const budget = BUDGETS[hasPrograms ? "programs" : "scenario"];
+  const runsMax = Math.min(shrinkRunsMax ?? budget.runs, affordableRuns(verdict));
+  if (runsMax === 0 || shrinkMs === 0) return unshrunkFailure(subject, verdict);
+  const endMs = Date.now() + (shrinkMs ?? budget.ms);
+  const failedAt = verdict.first?.at ?? verdict.at;
   // What is checked at the end of a run doesn't matter if the failure shows before.
-  const isEarly = verdict.crash === null && verdict.at < scenario.duration;
-  const until = isEarly ? scenario.duration : null;
-  const times = new Map<FaultPlan, Micros>([[drawn, verdict.at]]);
+  const isEarly = crash === null && failedAt < scenario.duration;
+  const latest = Math.min(scenario.duration, hasPrograms ? failedAt + LATER_MAX : Infinity);
+  const drawn = drawFaultPlan(scenario, seed);
+  const verdicts = new Map([[keyOf(drawn), verdict]]);
+  const run = async (plan: FaultPlan): Promise<RunVerdict> => {
+    const ends = broken.length === 0 ? "complete" : broken;
+    const found = await runner.run({
+      ...subject,
+      seed,
+      plan,
+      ends,
+      until: isEarly ? latest : null,
+    });
+    verdicts.set(keyOf(plan), found);
+    return found;
+  };
   const found = await shrinkFaultPlan(
-    drawn,
-    async (plan) => {
-      const ends = verdict.broken.length === 0 ? "complete" : verdict.broken;
-      const run = await pool.run({ scenario, seed, plan, ends, until, ...mode });
-      times.set(plan, run.at);
-      return sameFailure(run, verdict);
-    },
+    hasPrograms && isEarly ? upTo(drawn, failedAt) : drawn,
+    async (plan) => sameFailure(await run(plan), verdict),
     {
-      parallel: pool.size,
-      // Each smaller plan could hang as long as the first.
-      runsMax: hangs ? 0 : (limits.shrinkRunsMax ?? 400),
+      parallel: runner.size,
+      runsMax,
+      isTimingSensitive: hasPrograms,
+      isOver: () => signal?.aborted === true || Date.now() >= endMs,
       ...(onSmaller === undefined ? {} : { onSmaller }),
-      ...(isOver === undefined ? {} : { isOver }),
     },
   );
-  const shrunk =
-    isEarly && found.runs > 0 ? withoutLater(found, times.get(found.plan) ?? verdict.at) : found;
-  const faults = faultFlag(scenario, drawn, shrunk.plan);
-  const flags = [`--seed ${seed}`, ...(faults === null ? [] : [faults])].join(" ");
-  return { verdict, drawn, shrunk, flags };
+  // There may have been no time to find out that the faults after the failure don't matter.
+  const endedAt = verdicts.get(keyOf(found.plan))?.at ?? failedAt;
+  const plan = isEarly && found.runs > 0 ? upTo(found.plan, endedAt) : found.plan;
+  const last = verdicts.get(keyOf(plan)) ?? (signal?.aborted === true ? verdict : await run(plan));
+  const shrunk = shrunkPlan(drawn, plan, found.runs, found.minimal);
+  return failureOf(scenario, verdict, drawn, shrunk, last.first ?? verdict.first);
 }
 
-/** Leaves out the faults that begin after the failure, if there was no time to find out that they don't matter. */
-function withoutLater(shrunk: Shrunk, failedAt: Micros): Shrunk {
-  const faults = shrunk.plan.faults.filter(({ at }) => at <= failedAt);
-  if (faults.length === shrunk.faultsAfter) return shrunk;
-  const durationAfter = faults.reduce((sum, { duration }) => sum + duration, 0);
-  return { ...shrunk, plan: faultPlan(faults), faultsAfter: faults.length, durationAfter };
+/** Limits the runs for a failure that takes long to show. */
+function affordableRuns({ crash, at, broken }: RunVerdict): number {
+  // Each smaller plan could hang as long as the first.
+  if (crash !== null && at === 0) return 0;
+  return broken.includes("program-loop") ? LOOP_RUNS_MAX : Number.POSITIVE_INFINITY;
+}
+
+function failureOf(
+  scenario: Scenario,
+  verdict: RunVerdict,
+  drawn: FaultPlan,
+  shrunk: Shrunk,
+  first: Broken = UNNAMED,
+): Failure {
+  const faults = faultFlag(scenario, drawn, shrunk.plan);
+  const flags = [`--seed ${verdict.seed}`, ...(faults === null ? [] : [faults])].join(" ");
+  return { verdict, drawn, shrunk, first, flags };
+}
+
+/** For a failed verdict that names nothing. */
+const UNNAMED: Broken = { kind: "expectation", name: "the run holds", detail: "", at: 0 };
+
+const keyOf = ({ faults }: FaultPlan): string => JSON.stringify(faults);
+
+/** Leaves out the faults that begin after a time. The run up to then stays the same. */
+function upTo({ faults }: FaultPlan, end: Micros): FaultPlan {
+  return faultPlan(faults.filter(({ at }) => at <= end));
 }
 
 /** Whether a run with a smaller plan fails for one of the original reasons. */

@@ -1,5 +1,5 @@
 import { basename } from "node:path";
-import type { LogRecord } from "../../core/kernel/index.js";
+import { type LogRecord, SECOND } from "../../core/kernel/index.js";
 import { describe, fieldsOf, formatTime, printable, textOf } from "../../core/view/index.js";
 import { NO_FAULTS } from "../scenario/index.js";
 import { createSimulation, type RunOrigin } from "./run.js";
@@ -12,10 +12,11 @@ export interface ProgramDoubts {
   readonly untested: readonly string[];
 }
 
-function factsOf(origin: RunOrigin): LogRecord[] {
+function factsOf(origin: RunOrigin, onProgress: () => void): LogRecord[] {
   const facts: LogRecord[] = [];
   const record = (each: LogRecord) => void (each.type === "fact" && facts.push(each));
-  createSimulation(origin, { record }).advance(origin.scenario.duration);
+  const simulation = createSimulation(origin, { record });
+  while (simulation.advance(simulation.at + SECOND)) onProgress();
   return facts;
 }
 
@@ -53,23 +54,27 @@ function onlyCrash(facts: readonly LogRecord[], module: string): string | null {
   return error;
 }
 
-/** Runs one seed twice, to see that the scenario's programs run at all, and that they repeat. */
-export function tryPrograms(origin: RunOrigin): ProgramDoubts {
+/**
+ * Runs one seed twice, to see that the scenario's programs run at all, and that they repeat. Returns null if they do.
+ *
+ * @param onProgress - called after each simulated second
+ */
+export function tryPrograms(origin: RunOrigin, onProgress = () => {}): ProgramDoubts | null {
   const { programs } = origin.scenario;
-  if (programs === undefined) return { difference: null, untested: [] };
-  const facts = factsOf(origin);
-  const difference = differenceOf(origin.seed, facts, factsOf(origin));
+  if (programs === undefined) return null;
+  const facts = factsOf(origin, onProgress);
+  const difference = differenceOf(origin.seed, facts, factsOf(origin, onProgress));
   const untested = programs.flatMap(({ module: path }) => {
     const module = basename(path);
     const starts = ({ kind, data }: LogRecord) =>
       kind === "program.started" && fieldsOf(data).module === module;
     if (facts.some(starts) && onlyCrash(facts, module) === null) return [];
-    const calm = factsOf({ ...origin, plan: NO_FAULTS });
+    const calm = factsOf({ ...origin, plan: NO_FAULTS }, onProgress);
     if (!calm.some(starts)) {
       return `no unit ran ${module}; start one with ExecStart=/usr/bin/node /opt/${module}`;
     }
     const error = onlyCrash(calm, module);
     return error === null ? [] : `${module} crashes even without faults: ${printable(error)}`;
   });
-  return { difference, untested };
+  return difference === null && untested.length === 0 ? null : { difference, untested };
 }

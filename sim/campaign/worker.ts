@@ -1,31 +1,32 @@
 import { parentPort, workerData } from "node:worker_threads";
-import { formatDiagnostic } from "../../core/kernel/index.js";
 import type { Scenario } from "../scenario/index.js";
-import { loadPlugins, loadTrials } from "../simulation/index.js";
-import type { WorkerMessage, WorkerSetup } from "./pool.js";
-import { judge, verdictOfCrash } from "./run.js";
+import { verdictOfCrash } from "./judge.js";
+import type { WorkerMessage, WorkerReply, WorkerSetup } from "./pool.js";
+import { PropertyMistake } from "./property.js";
+import { importProperties } from "./property-module.js";
+import { execute } from "./runner.js";
 
 /** A worker thread of a campaign. It receives runs and returns verdicts. */
-const { invariants: usual, progress } = workerData as WorkerSetup;
-const counter = new Int32Array(progress);
+const counter = new Int32Array((workerData as WorkerSetup).progress);
 const scenarios = new Map<number, Scenario>();
-const onProgress = () => Atomics.add(counter, 0, 1);
+const onProgress = () => void Atomics.add(counter, 0, 1);
 const port = parentPort;
 if (port === null) throw new Error("campaign/worker runs as a worker thread only");
 
-port.on("message", async (message: WorkerMessage) => {
-  const { id, scenario: given, seed, plan, ends, until, invariants = usual } = message;
+async function replyTo(message: WorkerMessage): Promise<WorkerReply> {
+  const { id, scenario: given, properties: module, ...run } = message;
   if (given !== null) scenarios.set(id, given);
   const scenario = scenarios.get(id);
   if (scenario === undefined) throw new RangeError(`no scenario ${id}`);
-  await loadTrials(scenario, invariants);
-  const loaded = await loadPlugins(scenario);
-  if (!loaded.ok) {
-    const reason = loaded.diagnostics.map(formatDiagnostic).join("\n");
-    port.postMessage(verdictOfCrash(seed, `PluginError: ${reason}`));
-    return;
+  try {
+    const list = module === null ? null : (await importProperties(module)).properties;
+    const properties = list === null ? undefined : { list, module };
+    return await execute({ ...run, scenario, properties }, onProgress);
+  } catch (error) {
+    if (error instanceof PropertyMistake) return { mistake: error.message };
+    return verdictOfCrash(run.seed, String(error));
   }
-  const origin = { scenario, seed, invariants, ...(plan === null ? {} : { plan }) };
-  port.postMessage(judge(origin, false, { ends, until: until ?? null, onProgress }));
-});
+}
+
+port.on("message", async (message: WorkerMessage) => port.postMessage(await replyTo(message)));
 onProgress();

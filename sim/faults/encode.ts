@@ -70,12 +70,23 @@ export function keepFaults(plan: FaultPlan, ids: readonly number[]): Parsed<Faul
  * `--fault-plan '[…]'` with the whole plan. Returns null if it is the seed's plan.
  */
 export function faultFlag(scenario: Scenario, drawn: FaultPlan, plan: FaultPlan): string | null {
+  const [option, value] = faultOption(scenario, drawn, plan);
+  if (option === undefined) return null;
+  return option === "--faults" ? `${option} ${value}` : `${option} '${value}'`;
+}
+
+/** The same as words of a command line, without quotes. There are none if the plan is the seed's own. */
+export function faultOption(
+  scenario: Scenario,
+  drawn: FaultPlan,
+  plan: FaultPlan,
+): readonly [] | readonly [option: "--faults" | "--fault-plan", value: string] {
   const texts = new Set(drawn.faults.map((fault) => JSON.stringify(fault)));
   if (!plan.faults.every((fault) => texts.has(JSON.stringify(fault)))) {
-    return `--fault-plan '${writeFaultPlan(scenario, plan)}'`;
+    return ["--fault-plan", writeFaultPlan(scenario, plan)];
   }
-  if (plan.faults.length === drawn.faults.length) return null;
-  return `--faults ${writeFaultIds(plan.faults.map((fault) => fault.id))}`;
+  if (plan.faults.length === drawn.faults.length) return [];
+  return ["--faults", writeFaultIds(plan.faults.map((fault) => fault.id))];
 }
 
 /** Writes a plan in the format of a scenario's `faults.plan`, as one line of YAML without quotes. */

@@ -14,6 +14,7 @@ export { drawFrom } from "../scenario/index.js";
 export { drawFaultPlan } from "./draw.js";
 export {
   faultFlag,
+  faultOption,
   keepFaults,
   readFaultIds,
   writeFault,
@@ -28,4 +29,10 @@ export {
   type Outage,
   outageOf,
 } from "./limits.js";
-export { type ShrinkOptions, type Shrunk, type StillFails, shrinkFaultPlan } from "./shrink.js";
+export {
+  type ShrinkOptions,
+  type Shrunk,
+  type StillFails,
+  shrinkFaultPlan,
+  shrunkPlan,
+} from "./shrink.js";

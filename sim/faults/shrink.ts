@@ -51,13 +51,23 @@ export async function shrinkFaultPlan(
   await search.simplifyFaults(isSensitive ? 2 * search.plan.faults.length : 0);
   // A simpler fault may have made another one unnecessary.
   const minimal = await search.dropEach();
+  return shrunkPlan(plan, search.plan, search.runs, minimal);
+}
+
+/** Compares a smaller plan with the original one. */
+export function shrunkPlan(
+  before: FaultPlan,
+  plan: FaultPlan,
+  runs: number,
+  minimal: boolean,
+): Shrunk {
   return {
-    plan: search.plan,
-    runs: search.runs,
-    faultsBefore: plan.faults.length,
-    faultsAfter: search.plan.faults.length,
-    durationBefore: total(plan),
-    durationAfter: total(search.plan),
+    plan,
+    runs,
+    faultsBefore: before.faults.length,
+    faultsAfter: plan.faults.length,
+    durationBefore: total(before),
+    durationAfter: total(plan),
     minimal,
   };
 }
@@ -67,13 +77,16 @@ class Search {
   runs = 0;
   readonly #stillFails: StillFails;
   readonly #options: ShrinkOptions;
-  readonly #known = new Map<string, Promise<boolean>>();
+  readonly #begun = new Map<string, Promise<boolean>>();
+  /** The plans whose result was needed. Those that only ran ahead use none of the runs. */
+  readonly #asked = new Set<string>();
 
   constructor(plan: FaultPlan, stillFails: StillFails, options: ShrinkOptions) {
     this.plan = plan;
     this.#stillFails = stillFails;
     this.#options = options;
-    this.#known.set(JSON.stringify(plan.faults), Promise.resolve(true));
+    this.#begun.set(JSON.stringify(plan.faults), Promise.resolve(true));
+    this.#asked.add(JSON.stringify(plan.faults));
   }
 
   get #spent(): boolean {
@@ -88,10 +101,13 @@ class Search {
     const plans = candidates.map((faults) => faultPlan(faults));
     const { parallel = 1 } = this.#options;
     for (const [position, plan] of plans.entries()) {
-      for (const later of plans.slice(position + 1, position + parallel)) void this.#fails(later);
-      const fails = await this.#fails(plan);
+      const fails = this.#fails(plan);
       if (fails === null) return null;
-      if (!fails) continue;
+      for (const later of this.#spent ? [] : plans.slice(position + 1, position + parallel)) {
+        // Its error counts when its result is needed.
+        this.#begin(later).catch(() => {});
+      }
+      if (!(await fails)) continue;
       this.plan = plan;
       this.#options.onSmaller?.(plan, this.runs);
       return position;
@@ -102,12 +118,18 @@ class Search {
   /** Whether a run with this plan fails; null if it has not run, and no runs are left. */
   #fails(plan: FaultPlan): Promise<boolean> | null {
     const key = JSON.stringify(plan.faults);
-    const known = this.#known.get(key);
-    if (known !== undefined) return known;
-    if (this.#spent) return null;
-    this.runs++;
-    const fails = Promise.resolve(this.#stillFails(plan));
-    this.#known.set(key, fails);
+    if (!this.#asked.has(key)) {
+      if (this.#spent) return null;
+      this.#asked.add(key);
+      this.runs++;
+    }
+    return this.#begin(plan);
+  }
+
+  #begin(plan: FaultPlan): Promise<boolean> {
+    const key = JSON.stringify(plan.faults);
+    const fails = this.#begun.get(key) ?? Promise.resolve(this.#stillFails(plan));
+    this.#begun.set(key, fails);
     return fails;
   }
 

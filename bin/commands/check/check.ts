@@ -3,7 +3,7 @@ import { Command, Option } from "commander";
 import { allocateYoung } from "../../../sim/campaign/index.js";
 import { readDurationFlag } from "../../flags/live.js";
 import { programOption } from "../../flags/program.js";
-import { checkWithProperties, propertiesOption } from "../../flags/properties.js";
+import { propertiesOption, refuseMistake } from "../../flags/properties.js";
 import {
   invariantsOption,
   SCENARIO_ARGUMENT,
@@ -12,11 +12,9 @@ import {
   wholeNumber,
 } from "../../flags/scenario.js";
 import { declareOutputs } from "../../output/index.js";
-import type { CheckFlags } from "./flags.js";
+import { type CheckFlags, whyRefused } from "./flags.js";
 import { FAILURE_FILES } from "./out.js";
-import { queueOption } from "./queue.js";
-import { checkScenario } from "./scenario.js";
-import { checkSuite } from "./suite.js";
+import { check } from "./run.js";
 
 const timeFlag = (text: string) => readDurationFlag("--for", text);
 
@@ -41,11 +39,11 @@ export function checkCommand(): Command {
     )
     .option("--from <n>", "first seed", wholeNumber(0, SEED_MAX), 1)
     .addOption(workers)
-    .option("--keep-going", "continue after a failure")
+    .option("--keep-going", "continue after a failure, and list all seeds that fail")
     .option("--no-shrink", "do not shrink the failure")
     .option(
       "-o, --out <folder>",
-      "also shrink the scenario, and write it, its log and a test for the failure to this folder",
+      "also shrink the scenario, and write it, its log and a test for the failure to this folder; with --properties, --program or --exec only the log",
     );
   declareOutputs(
     command,
@@ -53,19 +51,19 @@ export function checkCommand(): Command {
     "replace the files of an earlier check in the folder",
   )
     .option("--json", "print the result as JSON")
-    .addOption(queueOption())
+    .option("--queue <url>", "let the workers of this queue run the seeds (orrery worker)")
     .addOption(
       invariantsOption(
         "every-step in scenarios of up to a minute; in longer ones events, or trials with --for or several scenarios",
       ),
     )
-    .addOption(programOption().conflicts(["out", "queue", "for"]))
+    .addOption(programOption())
     .addOption(propertiesOption())
     .addOption(
       new Option(
         "--exec <command>",
-        "run copies of this shell command against a served cluster in real time, for 2 minutes or --for, and judge their lines 'say WHAT VALUE'; --out keeps only the log",
-      ).conflicts(["program", "queue", "keepGoing", "invariants"]),
+        "run copies of this shell command against a served cluster in real time, for 2 minutes or --for, and judge their lines 'say WHAT VALUE'",
+      ),
     );
   return scenarioOptions(command)
     .addHelpText(
@@ -80,35 +78,13 @@ Examples:
   orrery check etcd-863-replace-without-remove --counterfactual --keep-going`,
     )
     .action(async (paths: readonly string[], flags: CheckFlags) => {
+      const refusal = whyRefused(
+        paths,
+        flags,
+        (name) => command.getOptionValueSource(name) === "cli",
+      );
+      if (refusal !== null) command.error(`error: ${refusal}`);
       allocateYoung();
-      const [path] = paths;
-      const { properties, out, exec } = flags;
-      if (exec !== undefined) {
-        if (properties === undefined || paths.length > 1 || process.platform === "win32") {
-          return command.error(
-            "error: option '--exec <command>' needs '--properties <file>', at most one scenario, and Linux or macOS",
-          );
-        }
-        const { checkCommandLine } = await import("./exec.js");
-        return checkCommandLine(path, { ...flags, exec, properties });
-      }
-      if (out !== undefined && properties !== undefined) {
-        command.error("error: option '--out <folder>' cannot be used with '--properties <file>'");
-      }
-      if (flags.program !== undefined) return checkWithProperties(path, flags);
-      if (properties !== undefined) {
-        if (path !== undefined && paths.length === 1) {
-          return checkWithProperties(path, { ...flags, properties });
-        }
-        command.error("error: option '--properties <file>' needs one scenario");
-      }
-      if (flags.queue !== undefined && (paths.length !== 1 || flags.for !== undefined)) {
-        command.error(
-          "error: option '--queue <url>' needs one scenario, and --seeds instead of --for",
-        );
-      }
-      if (path !== undefined && paths.length === 1 && flags.for === undefined) {
-        await checkScenario(path, flags);
-      } else await checkSuite(paths, flags);
+      await check(paths, flags).catch(refuseMistake);
     });
 }

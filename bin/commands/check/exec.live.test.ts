@@ -37,7 +37,7 @@ const check = (command: string, ...more: string[]) =>
 test("a number that two copies issue is found, and the log verifies", async () => {
   const { code, out } = await orrery(...check(numbers("wrong"), "--out", at("out")));
   expect(out).toContain('"no number twice" was false');
-  expect(out).toMatch(/app-\d {2}say issued \d+/);
+  expect(out).toMatch(/app-\d said issued \d+/);
   expect(out).toContain("do not repeat exactly");
   expect(code).toBe(1);
   expect(await orrery("verify", at("out/failure.orlog"))).toMatchObject({ code: 0 });

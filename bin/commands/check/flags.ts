@@ -23,3 +23,88 @@ export interface CheckFlags extends ScenarioFlags, ProgramFlags {
   readonly out?: string;
   readonly overwrite?: true;
 }
+
+/** What is checked. */
+export type Mode = "scenario" | "suite" | "properties" | "program" | "exec";
+
+export function modeOf(paths: readonly string[], flags: CheckFlags): Mode {
+  if (flags.exec !== undefined) return "exec";
+  if (flags.program !== undefined) return "program";
+  if (flags.properties !== undefined) return "properties";
+  return paths.length === 1 && flags.for === undefined ? "scenario" : "suite";
+}
+
+/** Whether the user has given an option, with a value that matters. */
+type Given = (flags: CheckFlags, isTyped: (name: keyof CheckFlags) => boolean) => boolean;
+
+/** The options that cannot work in some modes, and why. All others work in every mode. */
+const REFUSALS: readonly (readonly [
+  modes: readonly Mode[] | "all",
+  option: string,
+  given: Given,
+  reason: string,
+])[] = [
+  [
+    ["exec"],
+    "--program <file>",
+    ({ program }) => program !== undefined,
+    "--exec runs a real command in place of a simulated program",
+  ],
+  [
+    ["exec"],
+    "--queue <url>",
+    ({ queue }) => queue !== undefined,
+    "--exec starts its processes on this machine",
+  ],
+  [
+    ["exec"],
+    "--workers <n>",
+    ({ workers }, isTyped) => isTyped("workers") && workers > 1,
+    "--exec runs one seed at a time, because copies of the command share this machine's files and ports",
+  ],
+  [
+    ["exec"],
+    "--invariants <when>",
+    ({ invariants }) => invariants !== undefined && invariants !== "cluster",
+    "--exec checks only the invariants, because self-checks would not keep up with real time",
+  ],
+  [
+    ["exec"],
+    "--quiet-time <mode>",
+    ({ quietTime }) => quietTime !== undefined,
+    "--exec runs in real time, of which nothing can be skipped",
+  ],
+  [
+    "all",
+    "--queue <url>",
+    (flags) => flags.queue !== undefined && flags.for !== undefined,
+    "a queue hands out a number of seeds; give --seeds instead of --for",
+  ],
+  [
+    ["suite"],
+    "--queue <url>",
+    ({ queue }) => queue !== undefined,
+    "a queue hands out the seeds of one scenario",
+  ],
+];
+
+/** Says why this command line cannot be carried out; null if it can. */
+export function whyRefused(
+  paths: readonly string[],
+  flags: CheckFlags,
+  isTyped: (name: keyof CheckFlags) => boolean,
+): string | null {
+  const mode = modeOf(paths, flags);
+  for (const [modes, option, given, reason] of REFUSALS) {
+    if ((modes === "all" || modes.includes(mode)) && given(flags, isTyped)) {
+      return `option '${option}' cannot be used here: ${reason}`;
+    }
+  }
+  if (mode === "properties" && paths.length !== 1) {
+    return "option '--properties <file>' needs one scenario, or --program or --exec";
+  }
+  if (mode !== "exec") return null;
+  return flags.properties === undefined || paths.length > 1 || process.platform === "win32"
+    ? "option '--exec <command>' needs '--properties <file>', at most one scenario, and Linux or macOS"
+    : null;
+}

@@ -1,63 +1,52 @@
 import { existsSync, mkdirSync, readFileSync, rmdirSync } from "node:fs";
 import { dirname, join, resolve, sep } from "node:path";
+import {
+  type FailedRun,
+  headerOf,
+  type Recording,
+  type SubjectReport,
+  settingsOf,
+  testText,
+  type WrittenFailure,
+} from "../../../adapters/check/index.js";
 import { type LogSink, LogWriter, writeProblem } from "../../../adapters/logfile/index.js";
-import type { InvariantMode } from "../../../core/cluster/index.js";
 import type { LogHeader, LogRecord } from "../../../core/kernel/index.js";
 import { printable } from "../../../core/view/index.js";
 import {
-  createSimulation,
+  type Broken,
   judge,
   type RunOrigin,
-  type RunVerdict,
-  runHeader,
+  runToEnd,
   type ShrunkScenario,
   writeScenario,
 } from "../../../sim/campaign/index.js";
 import { writeFault } from "../../../sim/faults/index.js";
-import { type FaultPlan, type Scenario, writeDuration } from "../../../sim/scenario/index.js";
-import { accept, modeWords, type ScenarioFlags } from "../../flags/scenario.js";
+import { type Scenario, writeDuration } from "../../../sim/scenario/index.js";
+import { defaultInvariants } from "../../../sim/simulation/index.js";
+import { accept, modeWords } from "../../flags/scenario.js";
 import { failAfterResult, type Output, saveOutput, statusOf } from "../../output/index.js";
 import { commandLine, shellLine } from "../../terminal/invocation.js";
 import { PACKAGE_FOLDER } from "../../terminal/package.js";
 import type { ScenarioFile } from "./source.js";
-import { settingsOf } from "./story.js";
-import { testText } from "./test-file.js";
+import type { NamedSubject } from "./subjects.js";
 
 /** A failure to write. */
 export interface FailureToWrite {
-  readonly scenario: Scenario;
-  /** The scenario with its options, as on the command line. */
-  readonly words: readonly string[];
+  readonly subject: NamedSubject;
   readonly source: ScenarioFile;
-  readonly verdict: RunVerdict;
-  /** Its smallest fault plan. */
-  readonly plan: FaultPlan;
+  /** The smallest run that fails. */
+  readonly run: FailedRun;
   /** The scenario without all that the failure doesn't need; null if only the original one fails. */
   readonly smaller: ShrunkScenario | null;
-  readonly invariants: InvariantMode;
   readonly sentence: string;
-  readonly variant: Pick<ScenarioFlags, "counterfactual" | "variant">;
 }
 
-/** What was written to the folder of `--out`. Paths begin with the folder. */
-export interface WrittenFailure {
-  readonly log: string;
-  readonly scenario: string;
-  readonly test: string;
-  /** Hosts of the written scenario. */
-  readonly hosts: readonly string[];
-  /** Length of the run, in µs. */
-  readonly duration: number;
-  /** Whether the test passes without the deliberate bugs; null if there are none. */
-  readonly passesWithoutBugs: boolean | null;
-  readonly reproduce: string;
-  /** The same in lines. */
-  readonly lines: readonly string[];
-}
+/** What `--out` has written. */
+type Files = Pick<SubjectReport, "written" | "log" | "files">;
 
 const NAME = "failure";
 
-/** The files that `--out` always writes. */
+/** The files that `--out` may write. */
 export const FAILURE_FILES: readonly string[] = ["orlog", "yaml", "test.mjs"].map(
   (end) => `${NAME}.${end}`,
 );
@@ -66,11 +55,12 @@ export const FAILURE_FILES: readonly string[] = ["orlog", "yaml", "test.mjs"].ma
  * Writes the log of the smallest run, its scenario, and a test that fails as long as the scenario does. Returns null if
  * they cannot be saved, which is reported after the result.
  */
-export function writeFailure(folder: string, written: FailureToWrite): WrittenFailure | null {
-  const { source, verdict, plan, smaller, invariants, sentence, words, variant } = written;
-  const { seed, broken } = verdict;
+export function writeFailure(folder: string, written: FailureToWrite): Files | null {
+  const { subject, source, smaller, sentence } = written;
+  const { words, variant, invariants = defaultInvariants(subject.scenario) } = subject;
+  const { seed, broken: names, plan } = written.run;
   const [path = "", ...options] = words;
-  const faults = plan.faults.map((fault) => writeFault(written.scenario, fault));
+  const faults = plan.faults.map((fault) => writeFault(subject.scenario, fault));
   const text = writeScenario(
     smaller?.text ?? source.text,
     smaller === null ? faults : null,
@@ -84,7 +74,6 @@ export function writeFailure(folder: string, written: FailureToWrite): WrittenFa
     scenario: join(folder, `${NAME}.yaml`),
     test: join(folder, `${NAME}.test.mjs`),
   };
-  const names = smaller?.verdict.broken ?? broken;
   const run = { scenario, seed, invariants };
   const test = testText({
     ...run,
@@ -101,7 +90,7 @@ export function writeFailure(folder: string, written: FailureToWrite): WrittenFa
     ...included,
     { path: files.scenario, kind: "file", content: text },
     { path: files.test, kind: "file", content: test },
-    { path: files.log, kind: "file", content: (write) => writeRun(files.log, run, write) },
+    { path: files.log, kind: "file", content: (write) => writeRun(files.log, run, null, write) },
   ]);
   if (!isSaved) return null;
   const passesWithoutBugs =
@@ -113,11 +102,29 @@ export function writeFailure(folder: string, written: FailureToWrite): WrittenFa
   const mode = modeWords(scenario, invariants);
   const reproduce = commandLine("run", files.scenario, "--seed", String(seed), ...mode, ...options);
   const hosts = settingsOf(scenario, seed).hosts;
-  const before = settingsOf(written.scenario, seed).hosts.length;
+  const before = settingsOf(subject.scenario, seed).hosts.length;
   const { duration } = scenario;
   const result = { ...files, hosts, duration, passesWithoutBugs, reproduce };
-  return { ...result, lines: linesOf(folder, result, written.scenario, before) };
+  return {
+    written: result,
+    log: files.log,
+    files: linesOf(folder, result, subject.scenario, before),
+  };
 }
+
+/** Writes only the log of a run. If it cannot be saved, that is reported after the result. */
+export function writeLogOnly(folder: string, run: FailedRun | Recording): Files {
+  const path = join(folder, `${NAME}.orlog`);
+  const content = (write: (bytes: Uint8Array) => void) =>
+    "records" in run
+      ? writeLog(path, run.header, write, (add) => run.records.forEach(add))
+      : writeRun(path, run, run.first, write);
+  if (!saveInFolders([{ path, kind: "file", content }]))
+    return { written: null, log: null, files: [] };
+  return { written: null, log: path, files: [`written to ${folder}:`, logLine(path)] };
+}
+
+const logLine = (log: string): string => `  ${log}: for ${commandLine("replay", log)}`;
 
 function hasContent(path: string, content: Uint8Array): boolean {
   try {
@@ -128,7 +135,7 @@ function hasContent(path: string, content: Uint8Array): boolean {
 }
 
 /** Creates the missing folders of these files, and removes them again if the files cannot be saved. */
-export function saveInFolders(outputs: readonly Output[]): boolean {
+function saveInFolders(outputs: readonly Output[]): boolean {
   const created: string[] = [];
   const create = (folder: string): void => {
     if (existsSync(folder)) return;
@@ -154,11 +161,15 @@ export function saveInFolders(outputs: readonly Output[]): boolean {
   return false;
 }
 
-function writeRun(path: string, origin: RunOrigin, write: (bytes: Uint8Array) => void): null {
-  return writeLog(path, runHeader(origin), write, (record) => {
-    const simulation = createSimulation(origin, { causes: true, record });
-    simulation.advance(origin.scenario.duration);
-    simulation.finish();
+function writeRun(
+  path: string,
+  { scenario, seed, plan, invariants }: RunOrigin,
+  broken: Broken | null,
+  write: (bytes: Uint8Array) => void,
+): null {
+  const origin = { scenario, seed, invariants, ...(plan === undefined ? {} : { plan }) };
+  return writeLog(path, headerOf(origin, broken), write, (record) => {
+    runToEnd(origin, { causes: true, record });
   });
 }
 
@@ -167,7 +178,7 @@ function writeRun(path: string, origin: RunOrigin, write: (bytes: Uint8Array) =>
  *
  * @throws the error of `write`
  */
-export function writeLog(
+function writeLog(
   path: string,
   header: LogHeader,
   write: (bytes: Uint8Array) => void,
@@ -197,7 +208,7 @@ export function writeLog(
 
 function linesOf(
   folder: string,
-  { log, scenario, test, hosts, duration, passesWithoutBugs }: Omit<WrittenFailure, "lines">,
+  { log, scenario, test, hosts, duration, passesWithoutBugs }: WrittenFailure,
   { duration: whole }: Scenario,
   hostsBefore: number,
 ): readonly string[] {
@@ -209,11 +220,11 @@ function linesOf(
         : ", also without the bug";
   const install = canImport(folder)
     ? []
-    : ["  install the package there first: npm install --save-dev orrery"];
+    : [`  install the package there first: ${shellLine("npm", "install", "--save-dev", PACKAGE_FOLDER)}`];
   return [
     `written to ${folder}:`,
     `  ${scenario}: ${hosts.length} of ${hostsBefore} hosts, ${writeDuration(duration)} of ${writeDuration(whole)}`,
-    `  ${log}: for ${commandLine("replay", log)}`,
+    logLine(log),
     `  ${test}: fails${without}`,
     `    ${shellLine("node", "--test", test)}`,
     ...install,

@@ -1,20 +1,57 @@
+import {
+  affordableInvariants,
+  type Subject,
+  suiteInvariants,
+} from "../../../sim/campaign/index.js";
 import { counterfactual, type Scenario, variantOf } from "../../../sim/scenario/index.js";
+import { refusePrograms } from "../../flags/program.js";
+import { openWithProperties } from "../../flags/properties.js";
 import { loadCode, readScenario, type ScenarioFlags } from "../../flags/scenario.js";
 import { scenarioNames, scenarioSize } from "../../input/scenarios.js";
+import { type CheckFlags, modeOf } from "./flags.js";
 
-/** A scenario of a suite, and the words that choose it on the command line. */
-export interface SuiteEntry {
-  readonly scenario: Scenario;
+/** A subject as the command line names it. */
+export interface NamedSubject extends Subject {
+  /** What the report calls it. */
+  readonly name: string;
+  /** The words of `orrery run` that choose it: the scenario or program first, then the options that change it. */
   readonly words: readonly string[];
   /** The options that choose its variant. */
   readonly variant: Pick<ScenarioFlags, "counterfactual" | "variant">;
+}
+
+/** The cluster of `--exec` without a scenario. */
+const SERVED = "serve-three";
+
+/** Opens what is to be checked. Ends the program if it can't. The scenarios of the package are opened only when their turn comes. */
+export async function openSubjects(
+  paths: readonly string[],
+  flags: CheckFlags,
+): Promise<Iterable<NamedSubject>> {
+  const mode = modeOf(paths, flags);
+  if (mode === "suite")
+    return paths.length === 0 ? openPackagedSuite(flags) : openSuite(paths, flags);
+  const { program, exec, properties: module } = flags;
+  const [path = exec === undefined ? undefined : SERVED] = paths;
+  const { scenario, properties } = await openWithProperties(path, flags);
+  if (exec !== undefined) refusePrograms(scenario, path ?? SERVED);
+  const words = [
+    ...(program === undefined ? [path ?? ""] : ["--program", program]),
+    ...(module === undefined ? [] : ["--properties", module]),
+    ...choiceOf(flags),
+    ...changesOf(flags),
+  ];
+  const invariants =
+    exec === undefined ? (flags.invariants ?? affordableInvariants(scenario)) : "cluster";
+  const name = exec ?? program ?? scenario.name;
+  return [{ scenario, invariants, properties, name, words, variant: flags }];
 }
 
 /** Scenarios in which fleet's bugs show. They hold once the bugs are fixed. */
 const SHOWS_BUGS = "fleet/history/";
 
 /** Opens all scenarios that come with the package, each in the form that is meant to hold. */
-export function* openPackagedSuite(flags: ScenarioFlags): Iterable<SuiteEntry> {
+function* openPackagedSuite(flags: ScenarioFlags): Iterable<NamedSubject> {
   // Short files are mostly cheap scenarios.
   for (const name of [...scenarioNames()].sort((a, b) => scenarioSize(a) - scenarioSize(b))) {
     const fixed = name.startsWith(SHOWS_BUGS) ? ["fleet_profile=fixed"] : [];
@@ -23,10 +60,10 @@ export function* openPackagedSuite(flags: ScenarioFlags): Iterable<SuiteEntry> {
 }
 
 /** Opens scenarios for a suite. */
-export async function openSuite(
+async function openSuite(
   paths: readonly string[],
   flags: ScenarioFlags,
-): Promise<readonly SuiteEntry[]> {
+): Promise<readonly NamedSubject[]> {
   const entries = paths.flatMap((path) => openEntries(path, flags));
   for (const { scenario } of entries) await loadCode(scenario);
   return entries;
@@ -36,30 +73,27 @@ export async function openSuite(
  * Opens a scenario, and with it its variants and its counterfactual, because each has expectations of its own. Flags that
  * choose one of them leave the others out.
  */
-function openEntries(path: string, flags: ScenarioFlags): readonly SuiteEntry[] {
+function openEntries(path: string, flags: ScenarioFlags): readonly NamedSubject[] {
   const common = [path, ...changesOf(flags)];
   const scenario = readScenario(path, flags);
-  const entries: SuiteEntry[] = [
-    { scenario, words: [...common, ...choiceOf(flags)], variant: flags },
+  const subjectOf = (chosen: Scenario | null, variant: NamedSubject["variant"]): NamedSubject[] => {
+    if (chosen === null) return [];
+    const words = [...common, ...choiceOf(variant)];
+    const { invariants = suiteInvariants(chosen) } = flags;
+    return [{ scenario: chosen, invariants, name: words.join(" "), words, variant }];
+  };
+  if (choiceOf(flags).length > 0) return subjectOf(scenario, flags);
+  return [
+    ...subjectOf(scenario, {}),
+    ...subjectOf(counterfactual(scenario), { counterfactual: true }),
+    ...Object.keys(scenario.variants).flatMap((variant) =>
+      subjectOf(variantOf(scenario, variant), { variant }),
+    ),
   ];
-  if (choiceOf(flags).length > 0) return entries;
-  const other = counterfactual(scenario);
-  if (other !== null) {
-    const words = [...common, "--counterfactual"];
-    entries.push({ scenario: other, words, variant: { counterfactual: true } });
-  }
-  for (const name of Object.keys(scenario.variants)) {
-    const variant = variantOf(scenario, name);
-    if (variant !== null) {
-      const words = [...common, "--variant", name];
-      entries.push({ scenario: variant, words, variant: { variant: name } });
-    }
-  }
-  return entries;
 }
 
 /** The options that choose a variant. */
-export function choiceOf({ counterfactual: other, variant }: ScenarioFlags): readonly string[] {
+function choiceOf({ counterfactual: other, variant }: ScenarioFlags): readonly string[] {
   return [
     ...(other === true ? ["--counterfactual"] : []),
     ...(variant === undefined ? [] : ["--variant", variant]),
@@ -67,7 +101,7 @@ export function choiceOf({ counterfactual: other, variant }: ScenarioFlags): rea
 }
 
 /** The options that change a scenario. */
-export function changesOf({
+function changesOf({
   safeguard = [],
   bug = [],
   skipInvariant = [],

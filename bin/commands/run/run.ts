@@ -29,7 +29,12 @@ import {
 import { Timeline } from "../../../viz/timeline/index.js";
 import { wantsColour } from "../../../viz/tui/index.js";
 import { type ProgramFlags, programOption } from "../../flags/program.js";
-import { openWithProperties, propertiesOption, propertyLines } from "../../flags/properties.js";
+import {
+  openWithProperties,
+  propertiesOption,
+  propertyLines,
+  refuseMistake,
+} from "../../flags/properties.js";
 import {
   accept,
   choosePlan,
@@ -94,13 +99,14 @@ Examples:
   orrery run etcd-855-update-cascade --counterfactual
   orrery run first-light --seed 3 --faults 1,2 --bug raft-vote-not-persisted`,
     )
-    .action(run);
+    .action((...given: Parameters<typeof run>) => run(...given).catch(refuseMistake));
 }
 
 async function run(path: string | undefined, flags: RunFlags, command: Command): Promise<void> {
   if (path === undefined && flags.program === undefined) return listScenarios(command);
   keepHeapSmall();
-  const { scenario, properties } = await openWithProperties(path, flags);
+  const { scenario, properties: module } = await openWithProperties(path, flags);
+  const properties = module?.list ?? null;
   const plan = choosePlan(scenario, flags.seed, flags);
   const origin: RunOrigin = { scenario, seed: flags.seed, plan, invariants: flags.invariants };
   // The header names a violated property of programs, so that takes a run of its own.

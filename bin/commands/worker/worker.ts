@@ -1,36 +1,33 @@
 import { availableParallelism } from "node:os";
-import { basename } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Command, Option } from "commander";
 import { describeProgram, thisProgram } from "../../../adapters/logfile/index.js";
 import {
-  type CampaignTask,
+  Crew,
   type ForeignCampaign,
   type QueueDatabase,
   QueueError,
+  type QueueTask,
   QueueWorker,
-  type SeedRange,
 } from "../../../adapters/queue/index.js";
 import { printableLines } from "../../../adapters/terminal/index.js";
 import { printable } from "../../../core/view/index.js";
-import { allocateYoung, Pool } from "../../../sim/campaign/index.js";
-import {
-  type PluginSpec,
-  pluginSpecOf,
-  readText,
-  type Scenario,
-  scenarioFromJson,
-} from "../../../sim/scenario/index.js";
+import { allocateYoung } from "../../../sim/campaign/index.js";
+import { pluginSpecOf, readText } from "../../../sim/scenario/index.js";
 import { guarded, readDurationFlag, refuse } from "../../flags/live.js";
+import { loadProperties } from "../../flags/properties.js";
+import { flagError, openQueue } from "../../flags/queue.js";
 import { accept, collect, wholeNumber } from "../../flags/scenario.js";
-import { diagnosticText } from "../../terminal/diagnostic.js";
 import { EXIT } from "../../terminal/exit.js";
-import { flagError, openQueue, QUEUE_VARIABLE, type QueueTask } from "../check/queue.js";
+
+/** Environment variable with the URL of the queue, which keeps its password out of the list of processes. */
+const QUEUE_VARIABLE = "ORRERY_QUEUE";
 
 interface WorkerFlags {
   readonly workers: number;
   readonly untilIdle?: string;
   readonly program?: readonly string[];
+  readonly properties?: readonly string[];
 }
 
 /** `orrery worker URL`: judges seeds for `orrery check --queue URL`. */
@@ -47,6 +44,11 @@ export function workerCommand(): Command {
     .option(
       "--program <file>",
       "a program that scenarios may run; no code comes from the queue (repeatable)",
+      collect,
+    )
+    .option(
+      "--properties <file>",
+      "a module of properties that checks may use (repeatable)",
       collect,
     )
     .addHelpText(
@@ -74,11 +76,10 @@ Examples:
 }
 
 const WATCH_MS = 1_000;
-const THREADS_IDLE_MS = 60_000;
 
 async function work(
   url = process.env[QUEUE_VARIABLE] ?? "",
-  { workers: threads, untilIdle, program = [] }: WorkerFlags,
+  { workers: threads, untilIdle, program = [], properties: modules = [] }: WorkerFlags,
 ): Promise<number> {
   if (url === "") {
     const advice = `Add it, or set ${QUEUE_VARIABLE}`;
@@ -87,13 +88,18 @@ async function work(
   const idleMaxMs =
     untilIdle === undefined ? Infinity : readDurationFlag("--until-idle", untilIdle) / 1_000;
   const programs = program.map((path) => pluginSpecOf(path, accept(readText(path, "a program"))));
+  const properties = await Promise.all(modules.map(loadProperties));
+  const onGivenBack = (seed: number, name: string, reason: string) =>
+    console.error(printable(`gave back seed ${seed} of ${name}: ${reason.split("\n", 1)}`));
+  const crew = new Crew({ threads, programs, properties, onGivenBack });
   const stop = new AbortController();
   const { signal } = stop;
   for (const name of ["SIGINT", "SIGTERM"] as const) process.once(name, () => stop.abort());
   const report = new Report();
   try {
     await serve(await openQueue(url, signal), {
-      crew: new Crew(threads, programs),
+      crew,
+      threads,
       idleMaxMs,
       report,
     });
@@ -107,10 +113,14 @@ async function work(
 /** Judges seeds until the database's signal aborts, or the worker has been idle for too long. @throws QueueError */
 async function serve(
   database: QueueDatabase,
-  { crew, idleMaxMs, report }: { crew: Crew; idleMaxMs: number; report: Report },
+  {
+    crew,
+    threads,
+    idleMaxMs,
+    report,
+  }: { crew: Crew; threads: number; idleMaxMs: number; report: Report },
 ): Promise<void> {
   const { signal } = database.options;
-  const { threads } = crew;
   const worker = await QueueWorker.start<QueueTask>(database, {
     judge: (campaign, range) => crew.judge(campaign, range),
     onSaved: ({ name }, seeds) => report.saved(printable(name), seeds),
@@ -126,84 +136,6 @@ async function serve(
   } finally {
     await worker.close();
     await database.close();
-  }
-}
-
-interface CampaignPool {
-  readonly pool: Pool;
-  readonly scenario: Scenario;
-  usedAt: number;
-}
-
-/** The threads of a worker. Each campaign has its own as long as it has seeds for this worker. */
-class Crew {
-  readonly #pools = new Map<string, CampaignPool>();
-  readonly threads: number;
-  /** The programs that this worker has agreed to run. */
-  readonly #programs: readonly PluginSpec[];
-
-  constructor(threads: number, programs: readonly PluginSpec[]) {
-    this.threads = threads;
-    this.#programs = programs;
-  }
-
-  /**
-   * Runs consecutive seeds, up to one that crashes, as when memory runs out. That may be the fault of this
-   * machine, so the check command runs that seed again, and the others return to the queue.
-   */
-  async judge(
-    campaign: CampaignTask<QueueTask>,
-    { from, seeds, signal, onVerdict }: SeedRange,
-  ): Promise<void> {
-    const { ends } = campaign.task;
-    const entry = this.#pools.get(campaign.id) ?? this.#start(campaign);
-    const { pool, scenario } = entry;
-    let next = from;
-    let isLost = false;
-    const lane = async (): Promise<void> => {
-      while (next < from + seeds && !signal.aborted && !isLost) {
-        const seed = next++;
-        const verdict = await pool.run({ scenario, seed, plan: null, ends });
-        onVerdict(seed, verdict);
-        if (verdict.crash === null) continue;
-        isLost = true;
-        console.error(
-          printable(`gave back seed ${seed} of ${campaign.name}: ${verdict.crash.split("\n", 1)}`),
-        );
-      }
-    };
-    await Promise.all(Array.from({ length: this.threads }, lane));
-    entry.usedAt = Date.now();
-    await this.#endIdle();
-  }
-
-  #start({ id, name, task }: CampaignTask<QueueTask>): CampaignPool {
-    const scenario = scenarioFromJson(task.scenario, name);
-    if (!scenario.ok) throw new Error(scenario.diagnostics.map(diagnosticText).join("\n"));
-    if (scenario.value.plugins !== undefined)
-      throw new Error(`${name} has plugins, which workers do not run`);
-    const programs = scenario.value.programs?.map(({ module, hash }) => {
-      const file = basename(module);
-      const own = this.#programs.find(
-        (each) => each.hash === hash && basename(each.module) === file,
-      );
-      if (own !== undefined) return own;
-      throw new Error(
-        `${name} runs ${file} with SHA-256 ${hash}; give this worker that file with --program`,
-      );
-    });
-    const pool = new Pool(task.invariants, this.threads);
-    const entry = { pool, scenario: { ...scenario.value, programs }, usedAt: Date.now() };
-    this.#pools.set(id, entry);
-    return entry;
-  }
-
-  async #endIdle(): Promise<void> {
-    for (const [id, { pool, usedAt }] of this.#pools) {
-      if (Date.now() - usedAt < THREADS_IDLE_MS) continue;
-      this.#pools.delete(id);
-      await pool.close();
-    }
   }
 }
 

@@ -22,8 +22,6 @@ export const badCertificate = defineFault({
   },
   silences: true,
   downUntil: (_, __, end) => end,
-  words: ({ host, of, problem }, names) =>
-    `the ${of} certificate of ${names(host)} is bad (${problem})`,
   begin: ({ id, kind, host, of, problem }, world) =>
     of === "peer"
       ? world.connections.certificates.spoil(host, problem)

@@ -22,8 +22,6 @@ export const clockDrift = defineFault({
     },
   },
   clockError: ({ ppm }) => ({ drift: Math.abs(ppm) / 1_000_000 }),
-  words: ({ host, ppm }, names) =>
-    `the clock of ${names(host)} runs ${ppm < 0 ? "slow" : "fast"} by ${Math.abs(ppm)} ppm`,
   begin({ host, ppm }, world) {
     world.clocks[host]?.addDrift(world.at, ppm);
     return () => world.clocks[host]?.addDrift(world.at, -ppm);

@@ -1,5 +1,4 @@
 import type { Micros } from "../../../core/kernel/index.js";
-import { formatDuration } from "../../../core/view/index.js";
 import { writeDuration } from "../quantity.js";
 import { signedDuration, signedDurationSpan } from "../schema/fields.js";
 import { defineFault } from "./define.js";
@@ -25,8 +24,6 @@ export const clockStep = defineFault({
     },
   },
   clockError: ({ by }) => ({ jumps: 2 * Math.abs(by) }),
-  words: ({ host, by }, names) =>
-    `the clock of ${names(host)} jumps ${by < 0 ? "back" : "ahead"} by ${formatDuration(Math.abs(by))}`,
   begin({ host, by }, world) {
     const step = (jump: Micros) => {
       world.clocks[host]?.step(world.at, jump);

@@ -34,8 +34,6 @@ export const crash = defineFault({
   mayLast: true,
   downUntil: ({ host, loseDisk }, { hosts, duration }, end) =>
     loseDisk ? Math.max(duration, end) : end + (hosts[host]?.boot.high ?? 0),
-  words: ({ host, loseDisk }, names) =>
-    `${names(host)} loses power${loseDisk ? " and its disk" : ""}`,
   begin({ host, loseUnsyncedPpm, loseDisk }, world) {
     world.beginOutage(host, loseUnsyncedPpm, loseDisk);
     return () => world.endOutage(host);

@@ -16,7 +16,6 @@ export const damagedLog = defineFault({
   halts: true,
   replacesMember: true,
   downUntil: rejoined,
-  words: ({ host }, names) => `the etcd log of ${names(host)} is damaged`,
   begin({ host, duration }, world) {
     world.deliver(host, { kind: "damage-log" }, -1);
     world.schedule(world.at + Math.floor(duration / 2), () => {

@@ -1,6 +1,6 @@
 import type { z } from "zod";
 import type { HostState } from "../../../core/host/index.js";
-import type { Micros, NodeIndex } from "../../../core/kernel/index.js";
+import type { Micros } from "../../../core/kernel/index.js";
 import type { Setup, Stage } from "../stage.js";
 import type { Parameter } from "./parameters.js";
 import type { Target } from "./targets.js";
@@ -32,8 +32,6 @@ interface Behaviour<F> {
   readonly silences?: true;
   /** Begins the fault. Returns the function that ends it. */
   begin(fault: F & Timed, world: Stage): () => void;
-  /** Describes it: `host-2 loses power`. Default: the kind and its host. */
-  words?(fault: F, names: (...nodes: NodeIndex[]) => string): string;
   /**
    * Until when its hosts are unavailable; null if they stay available. `end` is the end of the fault plus the
    * time for an election. Default: `end` if it halts, otherwise null.

@@ -38,7 +38,6 @@ export const diskFull = defineFault({
   halts: true,
   mayLast: true,
   silences: true,
-  words: ({ host }, names) => `the disk of ${names(host)} is full`,
   begin: ({ id, kind, host, unit }, world) => trouble(world, host, { id, kind, unit }),
 });
 
@@ -52,7 +51,6 @@ export const diskError = defineFault({
   halts: true,
   mayLast: true,
   silences: true,
-  words: ({ host }, names) => `writes to the disk of ${names(host)} fail`,
   begin: ({ id, kind, host, unit }, world) => trouble(world, host, { id, kind, unit }),
 });
 
@@ -61,7 +59,6 @@ export const bootFull = defineFault({
   kind: "boot-full",
   about: "/boot has no room for the kernel of an update",
   on: HOST,
-  words: ({ host }, names) => `/boot of ${names(host)} is full`,
   begin: ({ id, kind, host }, world) => trouble(world, host, { id, kind }),
 });
 
@@ -77,7 +74,6 @@ export const finalizeFails = defineFault({
       "Fedora CoreOS: probability that it fails only during the shutdown",
     ),
   },
-  words: ({ host }, names) => `${names(host)} cannot finalize updates`,
   begin: ({ id, kind, host, atShutdown }, world) => trouble(world, host, { id, kind, atShutdown }),
 });
 
@@ -99,7 +95,6 @@ export const portInUse = defineFault({
   },
   downUntil: (_, __, end) => end,
   silences: true,
-  words: ({ host, port }, names) => `another program wants port ${port} on ${names(host)}`,
   begin: ({ id, kind, host, port, unit }, world) => trouble(world, host, { id, kind, port, unit }),
 });
 
@@ -130,7 +125,6 @@ export const outOfMemory = defineFault({
   aims: true,
   halts: true,
   silences: true,
-  words: ({ host, unit }, names) => `${unit} on ${names(host)} runs out of memory`,
   begin: ({ id, kind, host, unit, after, limit }, world) =>
     trouble(world, host, { id, kind, unit, after, limit }),
 });
@@ -145,6 +139,5 @@ export const hang = defineFault({
   halts: true,
   mayLast: true,
   silences: true,
-  words: ({ host, unit }, names) => `${unit} on ${names(host)} hangs`,
   begin: ({ id, kind, host, unit }, world) => trouble(world, host, { id, kind, unit }),
 });

@@ -10,7 +10,6 @@ export const isolateMember = defineFault({
   aims: true,
   silences: true,
   downUntil: (_, __, end) => end,
-  words: ({ host }, names) => `${names(host)} is cut off from the other members`,
   begin({ host }, world) {
     const peers = world.hosts.flatMap(({ member }, node) => (member === null ? [] : [node]));
     world.cut([host], peers, false, 1);

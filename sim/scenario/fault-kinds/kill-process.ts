@@ -52,7 +52,6 @@ export const killProcess = defineFault({
   silences: true,
   searches: (fault) => /[*?[]/.test(fault.unit),
   find,
-  words: (fault, names) => `${fault.unit} on ${names(fault.host)} is killed`,
   begin(fault, world) {
     world.deliver(fault.host, { kind: "hold-unit", unit: fault.unit }, -1);
     return () => world.deliver(fault.host, { kind: "release-unit", unit: fault.unit }, -1);
@@ -81,8 +80,6 @@ export const killAfterWrite = defineFault({
   },
   searches: () => true,
   find,
-  words: ({ unit, host, writes, restart }, names) =>
-    `${unit} on ${names(host)} is ${restart ? "restarted, and " : ""}killed after ${writes === 1 ? "a write" : `${writes} writes`}; the fault lasts`,
   begin({ host, unit, writes, restart }, world) {
     let [left, isHeld, isOver] = [Math.max(1, writes), false, false];
     const hold = (isOn: boolean): void => {

@@ -3,7 +3,7 @@ import { durationSpan } from "../schema/fields.js";
 import { eachLink } from "../sides.js";
 import type { Span } from "../span.js";
 import { defineFault } from "./define.js";
-import { delay, delayWords, share, steadier } from "./parameters.js";
+import { delay, share, steadier } from "./parameters.js";
 import { drawSides, links } from "./targets.js";
 
 /** A link that loses this share of its packets counts as cut. */
@@ -40,19 +40,6 @@ export const link = defineFault({
   silences: true,
   downUntil: (fault, { etcd }, end) =>
     fault.lossPpm < LOSS_IS_OUTAGE_PPM && fault.delay.high < etcd.election ? null : end,
-  words(fault, names) {
-    const { from, to, oneWay, lossPpm, duplicatePpm } = fault;
-    const percent = (ppm: number) => `${Math.round(ppm / 100) / 100} %`;
-    const effects = [
-      ...(lossPpm > 0 ? [`loses ${percent(lossPpm)} of packets`] : []),
-      ...(duplicatePpm > 0 ? [`duplicates ${percent(duplicatePpm)}`] : []),
-      ...(fault.delay.high > 0 ? [`delays them by ${delayWords(fault.delay)}`] : []),
-    ];
-    const sides = oneWay
-      ? `from ${names(...from)} to ${names(...to)}`
-      : `between ${names(...from)} and ${names(...to)}`;
-    return `the network ${sides} ${effects.join(" and ") || "is disturbed"}`;
-  },
   begin(fault, { network }) {
     const disturbance = {
       delayLow: fault.delay.low,

@@ -35,7 +35,6 @@ export const memberChange = defineFault({
   halts: true,
   replacesMember: true,
   downUntil: rejoined,
-  words: ({ host }, names) => `the etcd member of ${names(host)} is removed`,
   begin({ host, learner }, { operator }) {
     operator.removeMember(host);
     return () => operator.addMemberAgain(host, learner);

@@ -1,6 +1,5 @@
 import { z } from "zod";
 import { chance, type Generator, pick } from "../../../core/kernel/index.js";
-import { formatDuration } from "../../../core/view/index.js";
 import { writeDuration } from "../quantity.js";
 import * as yaml from "../schema/fields.js";
 import * as json from "../schema/json-fields.js";
@@ -103,11 +102,6 @@ export function delay(key: string, schema: z.ZodType<Span>): Parameter<Span, Spa
 /** Returns the longest delay of a range, unless the range has only one. */
 export function steadier({ low, high }: Span): Span[] {
   return low < high ? [{ low: high, high }] : [];
-}
-
-/** `1.0 s`, or `1.0 s to 2.0 s`. */
-export function delayWords({ low, high }: Span): string {
-  return low === high ? formatDuration(low) : `${formatDuration(low)} to ${formatDuration(high)}`;
 }
 
 /** A value of which a budget lists several. The caller adds the schemas for scenarios. */

@@ -22,10 +22,6 @@ export const partition = defineFault({
   mayLast: true,
   silences: true,
   downUntil: (_, __, end) => end,
-  words: ({ from, to, oneWay }, names) =>
-    oneWay
-      ? `no packets from ${names(...from)} to ${names(...to)}`
-      : `${names(...from)} cut off from ${names(...to)}`,
   begin({ from, to, oneWay }, world) {
     world.cut(from, to, oneWay, 1);
     return () => world.cut(from, to, oneWay, -1);

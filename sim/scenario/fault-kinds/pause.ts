@@ -12,7 +12,6 @@ export const pause = defineFault({
   mayLast: true,
   silences: true,
   clockError: ({ duration }) => ({ jumps: duration }),
-  words: ({ host }, names) => `${names(host)} is paused`,
   begin({ host }, world) {
     world.pause(host);
     return () => world.resume(host);

@@ -12,10 +12,6 @@ export const loseReplies = defineFault({
   about: "Writes of programs are applied, but their replies wait until the fault ends",
   on: HOST,
   parameters: { reset: option("reset", "Whether the connection is reset instead") },
-  words: ({ host, reset }, names) =>
-    reset
-      ? `connections of ${names(host)} are reset between a write and its reply`
-      : `the replies to writes of ${names(host)} are held back`,
   begin({ host, reset, duration }, world) {
     const end = world.at + duration;
     let next = world.at;
@@ -33,7 +29,6 @@ export const delayWrites = defineFault({
   kind: "delay-writes",
   about: "Writes of programs arrive only when the fault ends",
   on: HOST,
-  words: ({ host }, names) => `the writes of ${names(host)} are held back`,
   begin({ host, duration }, world) {
     const end = world.at + duration;
     return world.connections.intercept(host, ({ phase, isWrite }) =>
@@ -55,8 +50,6 @@ export const breakWatches = defineFault({
     again: option("again", "Whether the first new watch is reset as soon as it is created"),
   },
   silences: true,
-  words: ({ host, compact, again }, names) =>
-    `the watches of ${names(host)} ${again ? "break twice" : "break"}${compact ? ", miss a compaction" : ""} and are away`,
   begin({ host, compact, again, duration }, world) {
     const step = Math.min(STEP, Math.floor(duration / 3));
     const back = world.at + duration - step;

@@ -10,7 +10,6 @@ export const resetConnections = defineFault({
   on: HOST,
   aims: true,
   silences: true,
-  words: ({ host }, names) => `the connections of ${names(host)} are reset`,
   begin({ host }, world) {
     let isOver = false;
     const reset = (): void => {

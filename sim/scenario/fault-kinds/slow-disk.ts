@@ -2,7 +2,7 @@ import { createGenerator } from "../../../core/kernel/index.js";
 import { positiveDurationSpan } from "../schema/fields.js";
 import { drawSpan } from "../span.js";
 import { defineFault } from "./define.js";
-import { delay, delayWords } from "./parameters.js";
+import { delay } from "./parameters.js";
 import { HOST } from "./targets.js";
 
 /** Every disk sync takes longer by `delay`. */
@@ -19,8 +19,6 @@ export const slowDisk = defineFault({
   aims: true,
   silences: true,
   downUntil: (fault, { etcd }, end) => (fault.delay.high < etcd.election ? null : end),
-  words: (fault, names) =>
-    `disk syncs of ${names(fault.host)} take ${delayWords(fault.delay)} longer`,
   begin(fault, { disks }) {
     const draws = createGenerator(fault.id, "slow-disk");
     return disks.slow(fault.host, () => drawSpan(draws, fault.delay));

@@ -1,7 +1,6 @@
-import type { InvariantMode } from "../../../core/cluster/index.js";
-import type { Scenario } from "../../../sim/scenario/index.js";
-import type { ScenarioFlags } from "../../flags/scenario.js";
-import { meaningOf } from "./story.js";
+import type { InvariantMode } from "../../core/cluster/index.js";
+import type { Scenario } from "../../sim/scenario/index.js";
+import { meaningOf } from "./finding.js";
 
 /** What the test of a failure checks. */
 export interface TestedFailure {
@@ -12,7 +11,7 @@ export interface TestedFailure {
   readonly names: readonly string[];
   /** What broke, in words. */
   readonly sentence: string;
-  readonly variant: Pick<ScenarioFlags, "counterfactual" | "variant">;
+  readonly variant: { readonly counterfactual?: true; readonly variant?: string };
   /** Whether options have changed the scenario's safeguards. */
   readonly isSafer: boolean;
 }

@@ -6,10 +6,10 @@ import { runs } from "../../core/kernel/testing/sample.js";
 import { viewUnit } from "../../core/systemd/index.js";
 import type { Now } from "../../core/view/now.js";
 import { cases } from "../../property-tests/arbitraries/case.js";
-import { runHeader } from "../../sim/index.js";
-import { PropertyMonitor } from "./monitor.js";
+import { runHeader } from "../index.js";
 import { property } from "./property.js";
-import { WatchedRun } from "./run.js";
+import { PropertyMonitor } from "./property-monitor.js";
+import { WatchedRun } from "./watched-run.js";
 
 /** What a property can see, as text. */
 function seen({ seconds, leader, quorum, hosts, lockHolders, faults }: Now): string {

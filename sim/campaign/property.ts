@@ -1,6 +1,6 @@
 import type { Micros } from "../../core/kernel/index.js";
 import type { Now, Said } from "../../core/view/index.js";
-import { readDuration } from "../../sim/scenario/index.js";
+import { readDuration } from "../scenario/index.js";
 
 /** Says whether something is true of the cluster at one time. */
 export type Predicate = (now: Now) => boolean;
@@ -100,4 +100,9 @@ export function evaluate({ kind, name, holds }: Property, now: Now): boolean | s
   if (typeof answer === "boolean") return answer;
   const found = answer instanceof Promise ? "a promise" : String(answer);
   throw new PropertyMistake(`"${name}" returned ${found}; a property must return true or false`);
+}
+
+/** The word without which a ready-made property tests nothing; null for other properties. */
+export function wordOf(holds: Predicate): string | null {
+  return "word" in holds && typeof holds.word === "string" ? holds.word : null;
 }

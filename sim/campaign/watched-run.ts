@@ -1,8 +1,9 @@
 import { type Micros, SECOND } from "../../core/kernel/index.js";
-import { createSimulation, type RunOrigin, runHeader } from "../../sim/campaign/index.js";
-import type { RunObserver, Simulation } from "../../sim/simulation/index.js";
-import { nextSecond, PropertyMonitor } from "./monitor.js";
+import type { RunObserver, Simulation } from "../simulation/index.js";
+import { brokenByCrash } from "./broken.js";
 import { type Property, PropertyMistake } from "./property.js";
+import { nextSecond, PropertyMonitor } from "./property-monitor.js";
+import { createSimulation, type RunOrigin, runHeader } from "./run.js";
 
 /** A run whose properties are checked while it proceeds. Advance it here, not with the simulation's own method. */
 export class WatchedRun {
@@ -12,6 +13,7 @@ export class WatchedRun {
   constructor(origin: RunOrigin, properties: readonly Property[], observer?: RunObserver) {
     this.simulation = createSimulation(origin, {
       ...observer,
+      skipsHosts: false,
       record: (record) => {
         observer?.record(record);
         this.monitor.record(record);
@@ -45,40 +47,15 @@ export function runWatched(
   until: Micros = Number.POSITIVE_INFINITY,
 ): PropertyMonitor {
   const run = new WatchedRun(origin, properties);
-  for (const _ of secondsOf(run)) if (run.simulation.at > until) break;
-  return run.monitor;
-}
-
-/** Real time between two looks at the signal, in ms. */
-const SLICE_MS = 50;
-
-/** As {@link runWatched}, but returns null as soon as the signal is aborted. */
-export async function runWatchedUntil(
-  signal: AbortSignal,
-  origin: RunOrigin,
-  properties: readonly Property[],
-): Promise<PropertyMonitor | null> {
-  const run = new WatchedRun(origin, properties);
-  let looked = 0;
-  for (const _ of secondsOf(run)) {
-    if (Date.now() - looked < SLICE_MS) continue;
-    await new Promise((resolve) => setImmediate(resolve));
-    if (signal.aborted) return null;
-    looked = Date.now();
-  }
-  return run.monitor;
-}
-
-/** Carries out a run, and pauses before each simulated second. */
-function* secondsOf(run: WatchedRun): Generator<void> {
   const { simulation, monitor } = run;
   try {
-    do yield;
-    while (run.advance(simulation.at + SECOND) && monitor.broken === null);
+    while (run.advance(simulation.at + SECOND) && monitor.broken === null) {
+      if (simulation.at > until) return monitor;
+    }
     if (monitor.broken === null) simulation.finish(false);
   } catch (error) {
     if (error instanceof PropertyMistake) throw error;
-    const detail = error instanceof Error ? (error.stack ?? error.message) : String(error);
-    monitor.broken = { kind: "crash", name: "the simulator", detail, at: simulation.at };
+    monitor.broken = brokenByCrash(error, simulation.at);
   }
+  return monitor;
 }

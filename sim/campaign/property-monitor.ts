@@ -15,18 +15,20 @@ import {
   nowOf,
   textOf,
 } from "../../core/view/index.js";
+import { type Broken, brokenIn } from "./broken.js";
 import { evaluate, type Property } from "./property.js";
 import { StoredKeys } from "./stored-keys.js";
 
-/** What a run violated first. */
-export interface Broken {
-  readonly kind: Property["kind"] | "invariant" | "expectation" | "crash";
-  readonly name: string;
-  /** More about it, such as the message of a failed assertion; "" if there is no more to say. */
-  readonly detail: string;
-  readonly at: Micros;
-  /** Of a ready-made property: the numbers of the records with the claims that contradict each other. */
-  readonly claims?: readonly number[];
+/** What properties have seen in a run. Plain data, because it leaves the thread of the run. */
+export interface Coverage {
+  /** Positions of the properties of kind `sometimes` that were true. */
+  readonly reached: readonly number[];
+  /** The units that properties asked for, and whether any host had loaded them. */
+  readonly units: readonly (readonly [name: string, isLoaded: boolean])[];
+  /** The words that programs have said. */
+  readonly words: readonly string[];
+  /** See `PropertyMonitor.started`. */
+  readonly started: boolean;
 }
 
 /** A property that has not been decided yet. */
@@ -92,22 +94,18 @@ export class PropertyMonitor {
     return this.#claims.words;
   }
 
+  /** What the properties have seen so far. */
+  get coverage(): Coverage {
+    const reached = this.#open.flatMap(({ property }, i) => (this.reached.has(property) ? i : []));
+    return { reached, units: [...this.units], words: this.words, started: this.started };
+  }
+
   /** Takes the next record. */
   record(record: LogRecord): void {
     this.#view.append(record);
     this.#claims.append(record);
     this.#changed = true;
-    if (record.type !== "fact" || this.broken !== null) return;
-    const fields = fieldsOf(record.data);
-    const { kind, at } = record;
-    if (kind === "invariant.violated" && !this.#expected.has(textOf(fields, "invariant"))) {
-      const [name, detail] = [textOf(fields, "invariant"), textOf(fields, "detail")];
-      this.broken = { kind: "invariant", name, detail, at };
-    } else if (kind === "expectation.failed") {
-      const found = textOf(fields, "found");
-      const detail = found === "" ? "" : `found ${found}`;
-      this.broken = { kind: "expectation", name: textOf(fields, "expectation"), detail, at };
-    }
+    this.broken ??= brokenIn(record, this.#expected);
   }
 
   /** Takes the next record of a log, whose time tells that all records of earlier times have come. */

@@ -1,0 +1,24 @@
+/**
+ * What a check says. `sim/campaign` runs the seeds and shrinks a failure; this folder tells it, in the same way for
+ * scenarios, properties, programs, real processes and `cluster().check()`.
+ *
+ *     FailedRun ──▶ findingOf ──▶ storyLines
+ *     CheckResult, findings, untestedIn ──▶ reportLines, reportJson
+ */
+export { type FailedRun, type Finding, findingOf } from "./finding.js";
+export { sentenceOf } from "./moments.js";
+export { headerOf, type Recording } from "./replay.js";
+export {
+  type CheckReport,
+  outcomeOf,
+  type RealTimeTotals,
+  reportJson,
+  reportLines,
+  type SubjectReport,
+  USUAL_SEEDS,
+  type WrittenFailure,
+} from "./report.js";
+export { settingsOf } from "./settings.js";
+export { storyLines } from "./story.js";
+export { testText } from "./test-file.js";
+export { gapsOf, sometimesOf, untestedIn } from "./untested.js";

@@ -1,0 +1,176 @@
+import {
+  type CheckReport,
+  outcomeOf,
+  reportJson,
+  reportLines,
+  type SubjectReport,
+  USUAL_SEEDS,
+} from "../../../adapters/check/index.js";
+import { printableJson } from "../../../adapters/terminal/index.js";
+import { counted } from "../../../core/view/index.js";
+import {
+  type CheckLimits,
+  runCheck,
+  SUITE_SHRINK_MS,
+  type Subject,
+} from "../../../sim/campaign/index.js";
+import { FlagError } from "../../flags/live.js";
+import { refuse } from "../../flags/scenario.js";
+import { EXIT } from "../../terminal/exit.js";
+import { Interruption } from "../../terminal/interruption.js";
+import { type LiveScreen, liveScreen } from "../../terminal/live-screen.js";
+import { type CheckFlags, type Mode, modeOf } from "./flags.js";
+import { writeLogOnly } from "./out.js";
+import { reportOn } from "./report.js";
+import { type OpenRunners, openRunners } from "./runners.js";
+import { type NamedSubject, openSubjects } from "./subjects.js";
+
+type Limits = { readonly seeds?: number; readonly timeMs?: number };
+
+/** What applies without `--seeds` and `--for`, and what the report is about. */
+const MODES: Readonly<
+  Record<Mode, { readonly limits: Limits; readonly kind: CheckReport["kind"] }>
+> = {
+  scenario: { limits: { seeds: USUAL_SEEDS }, kind: "one" },
+  properties: { limits: { seeds: USUAL_SEEDS }, kind: "own" },
+  program: { limits: { seeds: USUAL_SEEDS }, kind: "own" },
+  exec: { limits: { timeMs: 120_000 }, kind: "own" },
+  suite: { limits: { timeMs: 120_000 }, kind: "suite" },
+};
+
+/** Most seeds in a list on a terminal. */
+const LISTED_MAX = 20;
+
+/** Carries out `orrery check`, in any mode. */
+export async function check(paths: readonly string[], flags: CheckFlags): Promise<void> {
+  const mode = modeOf(paths, flags);
+  const kind = mode === "suite" && paths.length === 0 ? "packaged" : MODES[mode].kind;
+  const limits = limitsOf(flags) ?? MODES[mode].limits;
+  const opened = await openSubjects(paths, flags);
+  if (flags.queue !== undefined) refusePlugins(opened);
+  const interruption = new Interruption();
+  const { signal } = interruption;
+  const screen = liveScreen({ enabled: flags.json !== true });
+  const subjects: NamedSubject[] = [];
+  const suiteMs = mode === "suite" ? SUITE_SHRINK_MS : undefined;
+  let runners: OpenRunners | null = null;
+  try {
+    runners = await openRunners(flags, limits, screen, signal);
+    const result = await runCheck(runners, noted(opened, subjects), {
+      ...limits,
+      from: flags.from,
+      keepGoing: flags.keepGoing,
+      shrinkMs: flags.shrink ? suiteMs : 0,
+      triesPrograms: kind !== "packaged",
+      signal,
+      ...progress(screen, subjects, mode === "suite", limits),
+    });
+    const rows: SubjectReport[] = [];
+    for (const [index, subject] of subjects.entries()) {
+      const row = result.rows[index];
+      // The folder has room for one failure.
+      const out = index === Math.max(result.failed, 0) ? flags.out : undefined;
+      const reporting = { flags, out, runners, timeMs: suiteMs, screen, signal };
+      if (row !== undefined) rows.push(await reportOn(subject, row, reporting));
+    }
+    screen.close();
+    const realTime = runners.realTime?.totals ?? null;
+    const seeds = limits.seeds ?? null;
+    const report = { ...result, rows, kind, interrupted: signal.aborted, seeds, realTime } as const;
+    const outcome = outcomeOf(report);
+    interruption.finish(outcome === "failed" || outcome === "untested");
+    print(report, flags);
+  } catch (error) {
+    screen.close();
+    interruption.finish(false);
+    await explain(error, flags, runners);
+  } finally {
+    await runners?.close();
+  }
+}
+
+function limitsOf({ seeds, for: time }: CheckFlags): Limits | null {
+  if (seeds === undefined && time === undefined) return null;
+  return {
+    ...(seeds === undefined ? {} : { seeds }),
+    ...(time === undefined ? {} : { timeMs: time / 1000 }),
+  };
+}
+
+function refusePlugins(subjects: Iterable<NamedSubject>): void {
+  if ([...subjects].every(({ scenario }) => scenario.plugins === undefined)) return;
+  const position = { file: "--queue", line: 1, column: 1 };
+  const found = "a scenario with plugins";
+  const expected = "one without, because workers run no code from a queue";
+  const advice = "Give each machine its own seeds with --from and --seeds.";
+  refuse([{ code: "E_FLAG", severity: "error", position, found, expected, advice }]);
+}
+
+/** Notes the subjects as they are opened, and passes on only what their runs need. */
+function* noted(opened: Iterable<NamedSubject>, subjects: NamedSubject[]): Iterable<Subject> {
+  for (const subject of opened) {
+    subjects.push(subject);
+    const { scenario, invariants, properties } = subject;
+    yield { scenario, invariants, properties };
+  }
+}
+
+function progress(
+  screen: LiveScreen,
+  subjects: readonly NamedSubject[],
+  isSuite: boolean,
+  { seeds, timeMs }: Limits,
+): Pick<CheckLimits, "onVerdict" | "onSmaller"> {
+  const startedMs = Date.now();
+  const failures: string[][] = [];
+  let runs = 0;
+  return {
+    onVerdict(index, { seed, failed, broken }) {
+      runs++;
+      const name = subjects[index]?.name ?? "";
+      if (failed)
+        failures.push([`seed ${seed}`, ...(isSuite ? [name] : []), broken[0] ?? "crashed"]);
+      const pastMs = Math.max(Date.now() - startedMs, 1);
+      const rate = `${((1000 * runs) / pastMs).toFixed(1)} a second`;
+      screen.show({
+        title: `${counted(runs, "seed")}, ${failures.length} failed, ${rate}${isSuite ? `, last ${name}` : ""}`,
+        done: timeMs === undefined ? runs : Math.min(pastMs, timeMs),
+        total: timeMs ?? (seeds ?? 0) * subjects.length,
+        rows: failures,
+      });
+    },
+    onSmaller({ faults }, tried) {
+      const title = `shrinking: ${counted(faults.length, "fault")} left after ${counted(tried, "run")}`;
+      screen.show({ title, rows: failures });
+    },
+  };
+}
+
+function print(report: CheckReport, { json }: CheckFlags): void {
+  const text =
+    json === true
+      ? printableJson(JSON.stringify(reportJson(report), null, 2))
+      : reportLines(report, process.stdout.isTTY ? LISTED_MAX : undefined).join("\n");
+  process.stdout.write(`${text}\n`);
+}
+
+/** Says why real time or the queue could not be used, and throws any other error again. */
+async function explain(
+  error: unknown,
+  { exec, queue, out }: CheckFlags,
+  runners: OpenRunners | null,
+): Promise<void> {
+  if (exec !== undefined) {
+    const { NothingChecked } = await import("../../../adapters/exec/index.js");
+    if (!(error instanceof NothingChecked)) throw error;
+    const recording = runners?.realTime?.recording ?? null;
+    if (out !== undefined && recording !== null) writeLogOnly(out, recording);
+    console.error(`nothing was checked: ${error.message}`);
+  } else {
+    if (queue === undefined) throw error;
+    const wrong = (await import("../../flags/queue.js")).flagError("--queue", error);
+    if (!(wrong instanceof FlagError)) throw error;
+    console.error(wrong.message);
+  }
+  process.exitCode = EXIT.badInput;
+}

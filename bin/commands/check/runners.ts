@@ -1,0 +1,49 @@
+import type { RealTimeRunner } from "../../../adapters/exec/index.js";
+import { SECOND } from "../../../core/kernel/index.js";
+import { counted } from "../../../core/view/index.js";
+import { Pool, type Runners } from "../../../sim/campaign/index.js";
+import type { LiveScreen } from "../../terminal/live-screen.js";
+import type { CheckFlags } from "./flags.js";
+
+/** Where the runs of this command are executed. */
+export interface OpenRunners extends Runners {
+  /** The same as `seeds` with `--exec`, and otherwise null. */
+  readonly realTime: RealTimeRunner | null;
+  close(): Promise<void>;
+}
+
+/**
+ * Opens the runners that the options ask for. Real time and the queue are loaded only if they are used.
+ *
+ * @throws QueueError
+ */
+export async function openRunners(
+  { exec, queue, workers, from }: CheckFlags,
+  { seeds = 0, timeMs = Number.POSITIVE_INFINITY }: { seeds?: number; timeMs?: number },
+  screen: LiveScreen,
+  signal: AbortSignal,
+): Promise<OpenRunners> {
+  if (exec !== undefined) {
+    const { RealTimeRunner } = await import("../../../adapters/exec/index.js");
+    const realTime = new RealTimeRunner(exec, timeMs * 1000, (seed, run, length) => {
+      const [done, total] = [Math.floor(run.elapsed / SECOND), Math.round(length / SECOND)];
+      const work = `${counted(run.claims, "claim")}, ${counted(run.faults?.count ?? 0, "fault")}`;
+      screen.show({ title: `seed ${seed}: ${done} of ${total} s, ${work}`, done, total });
+    });
+    return { seeds: realTime, again: null, realTime, close: async () => {} };
+  }
+  const pool = new Pool(workers);
+  const local = { seeds: pool, again: pool, realTime: null, close: () => pool.close() };
+  if (queue === undefined) return local;
+  const { QueueRunner } = await import("../../../adapters/queue/index.js");
+  const { openQueue, sayOfQueue } = await import("../../flags/queue.js");
+  const onNotice = (notice: string) => screen.above(() => sayOfQueue(notice));
+  const remote = new QueueRunner(await openQueue(queue, signal), {
+    from,
+    seeds,
+    local: pool,
+    signal,
+    onNotice,
+  });
+  return { ...local, seeds: remote, close: () => remote.close().finally(local.close) };
+}

@@ -1,0 +1,22 @@
+import { thisProgram } from "../../adapters/logfile/index.js";
+import { QueueDatabase, QueueError } from "../../adapters/queue/index.js";
+import { printable } from "../../core/view/index.js";
+import { FlagError } from "./live.js";
+
+/** Opens a queue, and reports its outages. @throws QueueError */
+export function openQueue(url: string, signal: AbortSignal): Promise<QueueDatabase> {
+  return QueueDatabase.open({ url, program: thisProgram(), onConnection: sayOfQueue, signal });
+}
+
+/** Prints a notice about the queue. */
+export function sayOfQueue(message: string): void {
+  console.error(printable(`queue: ${message}`));
+}
+
+/** Makes the error of a queue one of the option that names it. */
+export function flagError(flag: string, error: unknown): unknown {
+  if (!(error instanceof QueueError)) return error;
+  const { code, found, expected, advice } = error;
+  const position = { file: flag, line: 1, column: 1 };
+  return new FlagError({ code, severity: "error", position, found, expected, advice });
+}

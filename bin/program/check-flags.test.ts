@@ -1,0 +1,225 @@
+import { once } from "node:events";
+import { mkdirSync, readFileSync } from "node:fs";
+import { type AddressInfo, createServer } from "node:net";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { checkCommand } from "../commands/check/check.js";
+import type { Mode } from "../commands/check/flags.js";
+import { orrery as inNewProcess, scratch } from "../testing/program.js";
+import { orrery } from "../testing/reused.js";
+
+const { at, file } = scratch();
+
+/** Each thread that loads a module with this line leaves its number in the file that `THREADS` names. */
+const NOTES_THREAD = `import { appendFileSync } from "node:fs";
+import { threadId } from "node:worker_threads";
+if (process.env.THREADS) appendFileSync(process.env.THREADS, threadId + "\\n");`;
+
+file("plugin.mjs", `${NOTES_THREAD}\nexport default { invariants: {} };`);
+const properties = file(
+  "properties.mjs",
+  `${NOTES_THREAD}
+export const never = { late: (now) => now.seconds >= 12 || now.said("late").length > 0 };`,
+);
+const program = file("idle.mjs", "setInterval(() => {}, 1000);");
+
+const scenario = (name: string, more: string) =>
+  file(
+    `${name}.yaml`,
+    `orrery: 1
+name: ${name}
+duration: 20s
+hosts:
+  - name: box
+    os: { version: 1.0.0 }
+    boot: 1s
+    cloud_config: |
+      #cloud-config
+      coreos: { units: [{ name: etcd2.service, command: start }] }
+faults: { budget: { from: 6s, until: 11s, keep: nothing, pause: { count: 2, for: 1s } } }
+counterfactual: { safeguards: { pre_vote: true } }
+variants: { other: { safeguards: { check_quorum: true } } }
+${more}`,
+  );
+const FAILS = "expect: [{ hosts_on: 1.0.0, count: 0, at: 12s }]";
+const failing = scenario("failing", `plugins: [plugin.mjs]\n${FAILS}`);
+const plain = scenario("plain", "");
+
+/** A command line of each mode, in which every seed fails. */
+const MODES: Readonly<Record<Mode, readonly string[]>> = {
+  scenario: [failing],
+  suite: [failing, failing],
+  properties: [plain, "--properties", properties],
+  program: ["--program", program, "--properties", properties],
+  exec: [plain, "--exec", "echo say late; sleep 60", "--properties", properties],
+};
+
+type Json = ReturnType<typeof JSON.parse>;
+
+/** What a check has left behind. */
+interface Seen {
+  readonly json: Json;
+  /** The origin in the header of the log that it wrote. */
+  readonly origin: Json;
+  readonly threads: number;
+}
+
+interface Flag {
+  readonly words: readonly string[];
+  /** Modes that refuse it, with a part of the reason. */
+  readonly refused?: Partial<Record<Mode, string>>;
+  /** Asserts its effect. Without this, a test of its own does. */
+  readonly works?: (seen: Seen) => void;
+}
+
+const FLAGS: Readonly<Record<string, Flag>> = {
+  "--seeds": { words: ["2"], works: ({ json }) => expect(json.failedSeeds).toHaveLength(2) },
+  "--from": { words: ["7"], works: ({ json }) => expect(json.violated.seed).toBe(7) },
+  "--keep-going": { words: [], works: ({ json }) => expect(json.failedSeeds).toEqual([7, 8]) },
+  "--workers": {
+    words: ["2"],
+    refused: { exec: "one seed at a time" },
+    // Two workers and the main thread.
+    works: ({ threads }) => expect(threads).toBe(3),
+  },
+  "--no-shrink": {
+    words: [],
+    works({ json: { failure } }) {
+      expect(failure.drawn.faults).not.toEqual([]);
+      expect(failure.shrunk).toMatchObject({ runs: 0, plan: failure.drawn });
+    },
+  },
+  "--json": { words: [], works: ({ json }) => expect(json.findings).toHaveLength(1) },
+  "--out": {
+    words: [at("out")],
+    works: ({ json }) => expect(json.log).toBe(at("out/failure.orlog")),
+  },
+  "--overwrite": { words: [], works: ({ origin }) => expect(origin.seed).toBe(7) },
+  "--invariants": {
+    words: ["trials"],
+    refused: { exec: "only the invariants" },
+    works: ({ origin }) => expect(origin.invariants).toBe("trials"),
+  },
+  "--variant": {
+    words: ["other"],
+    refused: { program: "a scenario that has variants" },
+    works: ({ origin }) => expect(origin.scenario.safeguards.checkQuorum).toBe(true),
+  },
+  "--safeguard": {
+    words: ["max_reboots=3"],
+    works: ({ origin }) => expect(origin.scenario.safeguards.maxReboots).toBe(3),
+  },
+  "--bug": {
+    words: ["update-good-too-early"],
+    works: ({ origin }) => expect(origin.scenario.bugs).toEqual(["update-good-too-early"]),
+  },
+  "--skip-invariant": {
+    words: ["raft-election-safety"],
+    works: ({ origin }) => expect(origin.scenario.skipInvariants).toEqual(["raft-election-safety"]),
+  },
+  "--quiet-time": {
+    words: ["skip"],
+    refused: { exec: "nothing can be skipped" },
+    works: ({ origin }) => expect(origin.scenario.quietTime).toBe("skip"),
+  },
+  "--counterfactual": { words: [], refused: { program: "a scenario that has a counterfactual" } },
+  "--for": { words: ["1ms"] },
+  "--queue": {
+    words: ["postgres://"],
+    refused: { suite: "seeds of one scenario", exec: "on this machine" },
+  },
+  // These choose the mode.
+  "--properties": { words: [properties], refused: { suite: "needs one scenario" } },
+  "--program": {
+    words: [program],
+    refused: {
+      scenario: "a program or a scenario",
+      suite: "a program or a scenario",
+      properties: "a program or a scenario",
+      exec: "in place of a simulated program",
+    },
+  },
+  "--exec": {
+    words: ["true"],
+    refused: {
+      scenario: "needs '--properties <file>'",
+      suite: "at most one scenario",
+      program: "in place of a simulated program",
+    },
+  },
+};
+
+test("the table has every flag", () => {
+  expect(Object.keys(FLAGS).sort()).toEqual(
+    checkCommand()
+      .options.map(({ long }) => long)
+      .sort(),
+  );
+});
+
+/** Stands in for the database of a queue, and hangs up. */
+let connections = 0;
+const database = createServer((socket) => {
+  connections++;
+  socket.destroy();
+});
+beforeAll(() => once(database.listen(0, "127.0.0.1"), "listening"));
+afterAll(() => void database.close());
+
+describe.each(Object.entries(MODES) as [Mode, string[]][])("check of %s", (mode, subject) => {
+  const flags = Object.entries(FLAGS);
+  const working = flags.filter(([, { works, refused }]) => works && !refused?.[mode]);
+  const refusals = flags.flatMap(([name, { words, refused }]) => {
+    return refused?.[mode] === undefined ? [] : [{ name, words, reason: refused[mode] }];
+  });
+  let seen: Seen;
+
+  // One command has all flags that go together, because each command takes seconds.
+  beforeAll(async () => {
+    mkdirSync(at("out"), { recursive: true });
+    file("out/failure.orlog", "not a log");
+    process.env.THREADS = file("threads", "");
+    const words = working.flatMap(([name, { words }]) => [name, ...words]);
+    const { code, out, err } = await inNewProcess("check", ...subject, ...words);
+    delete process.env.THREADS;
+    expect([code, err]).toEqual([1, ""]);
+    const [header = ""] = readFileSync(at("out/failure.orlog"), "utf8").split("\n", 1);
+    const threads = new Set(readFileSync(at("threads"), "utf8").trim().split("\n")).size;
+    seen = { json: JSON.parse(out), origin: JSON.parse(header).origin, threads };
+  });
+
+  test.each(working)("%s works", (_, { works }) => works?.(seen));
+
+  test.each(refusals)("$name is refused", async ({ name, words, reason }) => {
+    const { code, err } = await orrery("check", ...subject, name, ...words);
+    expect([code, err]).toEqual([2, expect.stringContaining(reason)]);
+  });
+
+  test("--for ends the check, and --counterfactual chooses what runs", async () => {
+    const choice = mode === "program" ? [] : ["--counterfactual"];
+    const limits = ["--for", mode === "exec" ? "1s" : "1ms", "--seeds", "1000", "--keep-going"];
+    const rest = ["--no-shrink", "--json", "--workers", "1", "--out", at("out"), "--overwrite"];
+    const { out } = await orrery("check", ...subject, ...choice, ...limits, ...rest);
+    expect(JSON.parse(out).runs).toBeLessThan(20);
+    const [header = ""] = readFileSync(at("out/failure.orlog"), "utf8").split("\n", 1);
+    expect(JSON.parse(header).origin.scenario.safeguards.preVote === true).toBe(mode !== "program");
+  });
+
+  if (FLAGS["--queue"]?.refused?.[mode] !== undefined) return;
+  // queue.live.test.ts has the real database and its workers.
+  test("--queue goes to the queue, but not with --for", async () => {
+    const own = mode === "scenario" ? [plain] : subject;
+    const url = `postgres://127.0.0.1:${(database.address() as AddressInfo).port}/orrery`;
+    const before = connections;
+    const { code, err } = await orrery("check", ...own, "--queue", url);
+    expect([code, err, connections > before]).toEqual([
+      2,
+      expect.stringContaining("--queue"),
+      true,
+    ]);
+    const timed = await orrery("check", ...own, "--queue", url, "--for", "1s");
+    expect([timed.code, timed.err]).toEqual([
+      2,
+      expect.stringContaining("--seeds instead of --for"),
+    ]);
+  });
+});

@@ -1,0 +1,109 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import fc from "fast-check";
+import { expect, test } from "vitest";
+import { runs } from "../../core/kernel/testing/sample.js";
+import { scenarioOf } from "../scenario/testing.js";
+import { runCheck } from "./check.js";
+import { verdictOf } from "./judge.js";
+import { property } from "./property.js";
+import { suiteInvariants } from "./run.js";
+import { type Runner, THIS_THREAD } from "./runner.js";
+import { runSeeds } from "./seeds.js";
+import { suiteResultOf } from "./suite.js";
+
+const quiet = (name: string, more = "", duration = "1s") =>
+  scenarioOf(`orrery: 1
+name: ${name}
+duration: ${duration}
+hosts:
+  - { name: h, member: false, os: { version: 1.0.0 }, boot: 10ms }
+${more}`);
+
+const here = { seeds: THIS_THREAD, again: THIS_THREAD };
+const BROKEN = { kind: "invariant", name: "any", detail: "", at: 1 } as const;
+
+test("a suite runs trials in long scenarios too, and checks every step of short ones", () => {
+  const modes = [quiet("short"), quiet("long", "", "61s")].map(suiteInvariants);
+  expect(modes).toEqual(["every-step", "trials"]);
+});
+
+test("every scenario runs its seeds, and a failure ends the suite with its scenario", async () => {
+  const good = { scenario: quiet("good") };
+  const wrong = "expect: [{ hosts_on: 2.0.0, count: 1, at: 1s }]\nreleases: [{ version: 2.0.0 }]";
+  const bad = { scenario: quiet("bad", wrong) };
+  const held = suiteResultOf(await runCheck(here, [good, good], { seeds: 3 }));
+  expect(held.failed).toBe(-1);
+  expect(held.rows.map(({ runs, simulated }) => [runs, simulated])).toEqual([
+    [3, 3_000_000],
+    [3, 3_000_000],
+  ]);
+  const failed = await runCheck(here, [good, bad], { seeds: 3 });
+  expect(failed.failed).toBe(1);
+  expect(failed.rows[1]?.failure).toMatchObject({ flags: "--seed 1", verdict: { failed: true } });
+});
+
+test("the tally depends neither on the number of lanes nor on which run ends first", async () => {
+  const subject = { scenario: quiet("any") };
+  const outcomes = fc.array(fc.record({ fails: fc.boolean(), turns: fc.nat(9) }), { minLength: 1 });
+  const lanes = fc.integer({ min: 1, max: 5 });
+  await fc.assert(
+    fc.asyncProperty(outcomes, lanes, fc.boolean(), async (seeds, size, keepGoing) => {
+      const runner: Runner = {
+        size,
+        async run({ seed }) {
+          const { fails = false, turns = 0 } = seeds[seed] ?? {};
+          for (let turn = 0; turn < turns; turn++) await Promise.resolve();
+          return verdictOf(seed, fails ? BROKEN : null);
+        },
+      };
+      const options = { from: 0, seeds: seeds.length, keepGoing };
+      const [tally] = (await runSeeds(runner, [subject], options)).tallies;
+      const failing = seeds.flatMap(({ fails }, seed) => (fails ? seed : []));
+      const [first = seeds.length - 1] = failing;
+      expect(tally).toMatchObject(
+        keepGoing
+          ? { runs: seeds.length, failedSeeds: failing }
+          : { runs: first + 1, failedSeeds: failing.slice(0, 1) },
+      );
+    }),
+    { numRuns: runs(100) },
+  );
+});
+
+test("an interruption does not lose a failure whose earlier seeds were still running", async () => {
+  const abort = new AbortController();
+  const runner: Runner = {
+    size: 2,
+    async run({ seed }, signal) {
+      if (seed === 1) await sleep(1e6, undefined, { signal });
+      setImmediate(() => abort.abort());
+      return verdictOf(seed, BROKEN);
+    },
+  };
+  const options = { seeds: 9, signal: abort.signal };
+  const { tallies } = await runSeeds(runner, [{ scenario: quiet("any") }], options);
+  expect(tallies[0]).toMatchObject({ runs: 1, failedSeeds: [2] });
+});
+
+test("a check without any time still runs a seed", async () => {
+  const { tallies } = await runSeeds(THIS_THREAD, [{ scenario: quiet("any") }], { timeMs: 0 });
+  expect(tallies[0]?.runs).toBe(1);
+});
+
+test("a violated property is shrunk to the same faults however many runs are made at once", async () => {
+  const budget =
+    "faults: { budget: { from: 2s, keep: nothing, crash: { count: 6, for: 1s..2s } } }";
+  const up = property("always", "up", (now) => now.seconds < 20 || now.host("h").up);
+  const properties = { list: [up], module: null };
+  const subject = { scenario: quiet("crashing", budget, "40s"), properties };
+  const [one, several] = await Promise.all(
+    [1, 4].map(async (size) => {
+      const runner = { ...THIS_THREAD, size };
+      const limits = { seeds: 5, shrinkRunsMax: 6 };
+      return (await runCheck({ seeds: runner, again: runner }, [subject], limits)).rows[0]?.failure;
+    }),
+  );
+  expect(one).toMatchObject({ first: { kind: "always", name: "up" }, shrunk: { runs: 6 } });
+  expect(one?.shrunk.faultsAfter).toBeLessThan(6);
+  expect(several).toEqual(one);
+});

@@ -1,0 +1,95 @@
+import type { RunVerdict } from "./judge.js";
+import type { Runner, RunTask, Subject } from "./runner.js";
+import { runSeeds, type SeedOptions } from "./seeds.js";
+import { type Failure, type ShrinkLimits, shrinkFailure, unshrunkFailure } from "./shrink.js";
+import type { Tally } from "./tally.js";
+import type { ProgramDoubts } from "./try-programs.js";
+
+/** Where the runs of a check are executed. */
+export interface Runners {
+  /** Runs each seed once. */
+  readonly seeds: Runner;
+  /** Runs a failure again, with fewer faults. Null if runs do not repeat. */
+  readonly again: Runner | null;
+}
+
+/** Options of `runCheck`. */
+export interface CheckLimits extends SeedOptions, Omit<ShrinkLimits, "signal"> {
+  /** Whether to see that programs run and repeat: in the first seed, and in one that fails. */
+  readonly triesPrograms?: boolean;
+}
+
+/** What a check found out about one subject. */
+export interface CheckRow {
+  readonly tally: Tally;
+  /** The failure with the lowest seed, with its faults shrunk; null if no seed failed, or if there are doubts. */
+  readonly failure: Failure | null;
+  /** Why the runs say nothing about the scenario's programs; null if they do. */
+  readonly doubts: ProgramDoubts | null;
+}
+
+/** The result of `runCheck`. */
+export interface CheckResult {
+  /** One for each subject that was opened, in their order. */
+  readonly rows: readonly CheckRow[];
+  /** Position of the subject that failed first; -1 if none failed. */
+  readonly failed: number;
+  /** Real time until the first failure, in ms, without shrinking; null if none failed. */
+  readonly failedAfterMs: number | null;
+  /** Real time of the seeds, in ms, without shrinking. */
+  readonly tookMs: number;
+}
+
+/**
+ * Runs the seeds of each subject, and shrinks its first failure. Every check is this one: of scenarios, properties and
+ * programs, from the command line or from a test.
+ *
+ * @throws PropertyMistake if a property cannot be evaluated
+ */
+export async function runCheck(
+  { seeds, again }: Runners,
+  subjects: Iterable<Subject>,
+  limits: CheckLimits,
+): Promise<CheckResult> {
+  const { from = 1, triesPrograms = false } = limits;
+  const beganMs = Date.now();
+  const isTried = ({ scenario, seed }: RunTask) =>
+    triesPrograms && scenario.programs !== undefined && seed === from;
+  const trying: Runner = {
+    size: seeds.size,
+    run: (task, signal) => seeds.run({ ...task, triesPrograms: isTried(task) }, signal),
+  };
+  const { tallies, failed, failedAfterMs } = await runSeeds(trying, subjects, limits);
+  const tookMs = Date.now() - beganMs;
+  const rows: CheckRow[] = [];
+  for (const tally of tallies) rows.push(await rowOf(again, tally, limits));
+  return { rows, failed, failedAfterMs, tookMs };
+}
+
+async function rowOf(again: Runner | null, tally: Tally, limits: CheckLimits): Promise<CheckRow> {
+  const { subject, firstFailed: verdict, doubts } = tally;
+  // What a program does wrong, such as I/O, says more than the crash that follows.
+  const isCause = doubts?.difference === null && verdict?.first?.kind === "invariant";
+  if (verdict === null || (doubts !== null && !isCause)) return { tally, failure: null, doubts };
+  if (again === null) return { tally, failure: unshrunkFailure(subject, verdict), doubts: null };
+  const [difference, failure] = await Promise.all([
+    differenceIn(again, subject, verdict, limits),
+    shrinkFailure(again, subject, verdict, limits),
+  ]);
+  return difference === null
+    ? { tally, failure, doubts: null }
+    : { tally, failure: null, doubts: { difference, untested: [] } };
+}
+
+/** Where two runs of a failed seed differ; null if they don't, or if that is known already. */
+async function differenceIn(
+  runner: Runner,
+  subject: Subject,
+  { seed, crash }: RunVerdict,
+  { from = 1, triesPrograms, signal }: CheckLimits,
+): Promise<string | null> {
+  if (triesPrograms !== true || subject.scenario.programs === undefined) return null;
+  if (seed === from || crash !== null || signal?.aborted === true) return null;
+  const task = { ...subject, seed, plan: null, ends: "failure", until: 0, triesPrograms } as const;
+  return (await runner.run(task)).doubts?.difference ?? null;
+}

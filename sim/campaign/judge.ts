@@ -1,0 +1,203 @@
+import { type LogRecord, type Micros, SECOND } from "../../core/kernel/index.js";
+import { isEarlyWarning, type SituationName } from "../../core/selfcheck/checks/index.js";
+import type { Scenario } from "../scenario/index.js";
+import type { RunObserver, Simulation } from "../simulation/index.js";
+import type { Measurement } from "../verdict/index.js";
+import { type Broken, brokenByCrash, brokenIn, isProperty, labelOf } from "./broken.js";
+import { type Property, PropertyMistake } from "./property.js";
+import type { Coverage } from "./property-monitor.js";
+import { createSimulation, type RunOrigin } from "./run.js";
+import type { ProgramDoubts } from "./try-programs.js";
+import { WatchedRun } from "./watched-run.js";
+
+/** The verdict on a run, as campaigns collect it. */
+export interface RunVerdict {
+  readonly seed: number;
+  readonly failed: boolean;
+  readonly events: number;
+  /** Violated invariants by name, failed expectations in words, and a violated property as `KIND: NAME`. */
+  readonly broken: readonly string[];
+  /** The one of these that ended the run, or else the first, or else the crash. Absent if nothing broke. */
+  readonly first?: Broken;
+  /** Measured values of expectations, in the order of the file. */
+  readonly measured: readonly Measurement[];
+  /** Whether the check of the clients' history reached its search limit without a result. */
+  readonly undecided: boolean;
+  /** Situations that the run reached, sorted. */
+  readonly reached: readonly SituationName[];
+  /** Absent in a run without properties. */
+  readonly coverage?: Coverage;
+  /** Why this verdict says nothing about the scenario's programs. Absent unless they were tried and found wanting. */
+  readonly doubts?: ProgramDoubts;
+  /** Simulated time at the end of the run, in µs. */
+  readonly at: Micros;
+  /** Stack trace if the simulator itself crashed. */
+  readonly crash: string | null;
+  /** Hash of the final state; "" if it was not requested. */
+  readonly hash: string;
+}
+
+/**
+ * When a run ends: with its scenario (`complete`), at the first violation or failed expectation that the scenario does
+ * not expect (`failure`), at the first one that is more than an early warning (`damage`), or at the first of these.
+ * A violated property ends it in any case.
+ */
+export type RunEnd = "complete" | "failure" | "damage" | readonly string[];
+
+/** Options of `judge`. */
+export interface JudgeOptions {
+  /** Default: `complete`. */
+  readonly ends?: RunEnd;
+  /**
+   * The run ends at this time, and nothing is checked at its end. That saves a good part of the time of a short run, but
+   * `reached` is empty.
+   */
+  readonly until?: Micros | null;
+  /** Checked in addition to invariants and expectations. */
+  readonly properties?: readonly Property[] | undefined;
+  /** Called after each simulated second. */
+  readonly onProgress?: () => void;
+}
+
+/**
+ * Executes a run and returns its verdict. A crash of the simulator is a verdict too.
+ *
+ * @param hashed - whether to hash the final state, which takes as long as a short run
+ * @throws PropertyMistake if a property cannot be evaluated, and nothing else
+ */
+export function judge(origin: RunOrigin, hashed = false, options: JudgeOptions = {}): RunVerdict {
+  const seconds = judging(origin, hashed, options);
+  for (let step = seconds.next(); ; step = seconds.next()) {
+    if (step.done === true) return step.value;
+    options.onProgress?.();
+  }
+}
+
+/** As {@link judge}, but pauses after each simulated second. */
+export function* judging(
+  origin: RunOrigin,
+  hashed: boolean,
+  { ends = "complete", until = null, properties }: JudgeOptions,
+): Generator<void, RunVerdict> {
+  const found = new Findings(origin.scenario, ends);
+  let simulation: Simulation | undefined;
+  try {
+    const watched = properties === undefined ? null : new WatchedRun(origin, properties, found);
+    simulation = watched?.simulation ?? createSimulation(origin, found);
+    const running = watched ?? simulation;
+    const violated = (): Broken | null => {
+      const broken = watched?.monitor.broken ?? null;
+      return broken !== null && isProperty(broken) ? broken : null;
+    };
+    found.onEnd = () => simulation?.stop();
+    const end = until ?? Number.POSITIVE_INFINITY;
+    while (simulation.at < end && violated() === null) {
+      if (!running.advance(Math.min(simulation.at + SECOND, end))) break;
+      yield;
+    }
+    const property = violated();
+    if (property !== null) found.blame(property);
+    const summary = until === null && property === null ? simulation.finish(hashed) : null;
+    const findings = found.summary();
+    return {
+      seed: origin.seed,
+      failed: summary === null ? findings.broken.length > 0 : summary.verdict === "violated",
+      events: simulation.events,
+      at: simulation.at,
+      ...findings,
+      reached: summary?.reached ?? [],
+      ...(watched === null ? {} : { coverage: watched.monitor.coverage }),
+      crash: null,
+      hash: summary?.hash ?? "",
+    };
+  } catch (error) {
+    if (error instanceof PropertyMistake) throw error;
+    return {
+      ...verdictOf(origin.seed, brokenByCrash(error, simulation?.at ?? 0)),
+      ...found.summary(),
+    };
+  }
+}
+
+function isEnd(ends: RunEnd, broken: string): boolean {
+  switch (ends) {
+    case "complete":
+      return false;
+    case "failure":
+      return true;
+    case "damage":
+      return !isEarlyWarning(broken);
+    default:
+      return ends.includes(broken);
+  }
+}
+
+/** Returns the verdict on a run that ended without one. */
+export function verdictOfCrash(seed: number, crash: string): RunVerdict {
+  return verdictOf(seed, brokenByCrash(crash, 0));
+}
+
+/** Returns the verdict on a run of which only this is known: what broke first, if anything did. */
+export function verdictOf(seed: number, first: Broken | null): RunVerdict {
+  const isCrash = first?.kind === "crash";
+  return {
+    seed,
+    failed: first !== null,
+    events: 0,
+    at: first?.at ?? 0,
+    broken: first === null || isCrash ? [] : [labelOf(first)],
+    ...(first === null ? {} : { first }),
+    measured: [],
+    undecided: false,
+    reached: [],
+    crash: isCrash ? first.detail : null,
+    hash: "",
+  };
+}
+
+/** Collects what a run finds. */
+class Findings implements RunObserver {
+  readonly skipsHosts = true;
+  /** Called for a violation or a failed expectation that ends the run. */
+  onEnd: () => void = () => {};
+  readonly #ends: RunEnd;
+  #broken: Broken[] = [];
+  readonly #measured: Measurement[] = [];
+  readonly #expected: ReadonlySet<string>;
+  #undecided = false;
+
+  constructor({ expect }: Scenario, ends: RunEnd) {
+    this.#ends = ends;
+    this.#expected = new Set(
+      expect.flatMap((e) => (e.kind === "invariant" && e.is === "violated" ? [e.name] : [])),
+    );
+  }
+
+  record(record: LogRecord): void {
+    if (record.kind === "history.checked" || record.kind.startsWith("expectation.")) {
+      // Only the simulator records these kinds, with this data.
+      const data = record.data as { measured?: Measurement; linearizable?: string };
+      if (data.linearizable !== undefined) this.#undecided = data.linearizable === "unknown";
+      if (data.measured !== undefined) this.#measured.push(data.measured);
+    }
+    const broken = brokenIn(record, this.#expected);
+    if (broken === null || this.#broken.some(({ name }) => name === broken.name)) return;
+    this.#broken.push(broken);
+    if (isEnd(this.#ends, broken.name)) this.onEnd();
+  }
+
+  /** Makes a violated property the only finding. Others came later in the same second, or it would not have been evaluated. */
+  blame(property: Broken): void {
+    this.#broken = [property];
+  }
+
+  summary(): Pick<RunVerdict, "broken" | "first" | "measured" | "undecided"> {
+    const first = this.#broken.find(({ name }) => isEnd(this.#ends, name)) ?? this.#broken[0];
+    return {
+      broken: this.#broken.map(labelOf),
+      ...(first === undefined ? {} : { first }),
+      measured: this.#measured.sort((left, right) => left.line - right.line),
+      undecided: this.#undecided,
+    };
+  }
+}

@@ -1,0 +1,76 @@
+import { setImmediate } from "node:timers/promises";
+import { type InvariantMode, PluginError } from "../../core/cluster/index.js";
+import { formatDiagnostic, type Micros } from "../../core/kernel/index.js";
+import type { FaultPlan, Scenario } from "../scenario/index.js";
+import { loadPlugins, loadTrials } from "../simulation/index.js";
+import { judging, type RunEnd, type RunVerdict } from "./judge.js";
+import type { PropertySet } from "./property-module.js";
+import { tryPrograms } from "./try-programs.js";
+
+/** What is checked with many seeds. */
+export interface Subject {
+  readonly scenario: Scenario;
+  /** How much is checked. Default: `events` for scenarios that come with Orrery and with bugs, else `cluster`. */
+  readonly invariants?: InvariantMode | undefined;
+  readonly properties?: PropertySet | undefined;
+}
+
+/** One run. */
+export interface RunTask extends Subject {
+  readonly seed: number;
+  /** Null: the plan that the scenario gives for the seed. */
+  readonly plan: FaultPlan | null;
+  readonly ends: RunEnd;
+  /** See `JudgeOptions.until`. */
+  readonly until?: Micros | null;
+  /** Whether to see first that the scenario's programs run and repeat, which takes two more runs. */
+  readonly triesPrograms?: boolean;
+}
+
+/** Executes runs, `size` at a time: in threads, in this thread, on the workers of a queue, or in real time. */
+export interface Runner {
+  readonly size: number;
+  /** Rejects if `signal` aborts before the run has ended, and with a `PropertyMistake`. */
+  run(task: RunTask, signal?: AbortSignal): Promise<RunVerdict>;
+}
+
+/** Real time between two looks at the signal, in ms. */
+const SLICE_MS = 50;
+
+/** Executes runs in this thread, for properties and plugins that are no modules. */
+export const THIS_THREAD: Runner = {
+  size: 1,
+  async run(task, signal) {
+    // A run blocks the process, so timers and the messages of a test runner get through in between.
+    await setImmediate();
+    return execute(task, () => {}, signal);
+  },
+};
+
+/**
+ * Loads the code of a run, and judges it. Without a signal, the run does not pause: two runs of programs that took turns
+ * would each begin again after every pause.
+ *
+ * @param onProgress - called after each simulated second
+ * @throws PluginError if a plugin or a program cannot be loaded
+ */
+export async function execute(
+  task: RunTask,
+  onProgress: () => void,
+  signal?: AbortSignal,
+): Promise<RunVerdict> {
+  const { scenario, seed, plan, invariants, ends, until = null, properties } = task;
+  await loadTrials(scenario, invariants);
+  const loaded = await loadPlugins(scenario);
+  if (!loaded.ok) throw new PluginError(loaded.diagnostics.map(formatDiagnostic).join("\n"));
+  const origin = { scenario, seed, invariants, ...(plan === null ? {} : { plan }) };
+  const doubts = task.triesPrograms === true ? tryPrograms(origin, onProgress) : null;
+  const seconds = judging(origin, false, { ends, until, properties: properties?.list });
+  for (let step = seconds.next(), lookedMs = Date.now(); ; step = seconds.next()) {
+    if (step.done === true) return doubts === null ? step.value : { ...step.value, doubts };
+    onProgress();
+    if (signal === undefined || Date.now() - lookedMs < SLICE_MS) continue;
+    await setImmediate(undefined, { signal });
+    lookedMs = Date.now();
+  }
+}

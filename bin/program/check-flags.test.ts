@@ -22,7 +22,7 @@ export const never = { late: (now) => now.seconds >= 12 || now.said("late").leng
 );
 const program = file("idle.mjs", "setInterval(() => {}, 1000);");
 
-const scenario = (name: string, more: string) =>
+const scenario = (name: string, expected: string, more = "") =>
   file(
     `${name}.yaml`,
     `orrery: 1
@@ -36,13 +36,14 @@ hosts:
       #cloud-config
       coreos: { units: [{ name: etcd2.service, command: start }] }
 faults: { budget: { from: 6s, until: 11s, keep: nothing, pause: { count: 2, for: 1s } } }
-counterfactual: { safeguards: { pre_vote: true } }
-variants: { other: { safeguards: { check_quorum: true } } }
+counterfactual: { safeguards: { pre_vote: true }, expect: ${expected} }
+variants: { other: { safeguards: { check_quorum: true }, expect: ${expected} } }
+expect: ${expected}
 ${more}`,
   );
-const FAILS = "expect: [{ hosts_on: 1.0.0, count: 0, at: 12s }]";
-const failing = scenario("failing", `plugins: [plugin.mjs]\n${FAILS}`);
-const plain = scenario("plain", "");
+const FAILS = "[{ hosts_on: 1.0.0, count: 0, at: 12s }]";
+const failing = scenario("failing", FAILS, "plugins: [plugin.mjs]");
+const plain = scenario("plain", "[{ hosts_on: 1.0.0, count: 1, at: 20s }]");
 
 /** A command line of each mode, in which every seed fails. */
 const MODES: Readonly<Record<Mode, readonly string[]>> = {

@@ -220,7 +220,9 @@ function linesOf(
         : ", also without the bug";
   const install = canImport(folder)
     ? []
-    : [`  install the package there first: ${shellLine("npm", "install", "--save-dev", PACKAGE_FOLDER)}`];
+    : [
+        `  install the package there first: ${shellLine("npm", "install", "--save-dev", PACKAGE_FOLDER)}`,
+      ];
   return [
     `written to ${folder}:`,
     `  ${scenario}: ${hosts.length} of ${hostsBefore} hosts, ${writeDuration(duration)} of ${writeDuration(whole)}`,

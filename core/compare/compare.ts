@@ -2,12 +2,10 @@ import { violationsIn } from "../cluster/index.js";
 import type { LogHeader, Micros } from "../kernel/index.js";
 import {
   type FoldRecord,
-  fieldsOf,
+  factFields,
   formatDuration,
   listNames,
   printable,
-  textOf,
-  textsOf,
 } from "../view/index.js";
 import { type Duration, type DurationKind, durationsOf } from "./durations.js";
 import { type History, historyOf, type Seen, type SeenSettings, settingsIn } from "./history.js";
@@ -101,9 +99,8 @@ function violationsOfRun(records: Iterable<FoldRecord>): ReturnType<typeof viola
   const found: ReturnType<typeof violationsIn> = [];
   for (const { kind, data, at, seq } of records) {
     if (kind !== "invariant.violated") continue;
-    const fields = fieldsOf(data);
-    const [invariant, detail] = [textOf(fields, "invariant"), textOf(fields, "detail")];
-    found.push({ invariant, detail, hosts: textsOf(fields, "hosts"), at, seq });
+    const { invariant, detail, hosts } = factFields("invariant.violated", data);
+    found.push({ invariant, detail, hosts, at, seq });
   }
   return found;
 }
@@ -187,7 +184,7 @@ function byValue(seen: readonly Seen<number>[]): (Seen<number> & { readonly host
 function unevenMembers({ events }: History, seen: SeenSettings): Difference[] {
   const clusters = new Map(
     events.flatMap(({ kind, host, fields }) =>
-      kind === "etcd.started" ? [[host, textOf(fields, "cluster")] as const] : [],
+      kind === "etcd.started" ? [[host, fields.cluster] as const] : [],
     ),
   );
   return (["election", "heartbeat"] as const).flatMap((name) =>

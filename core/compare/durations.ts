@@ -1,5 +1,5 @@
 import type { LogHeader, Micros } from "../kernel/index.js";
-import { type FoldRecord, fieldsOf, isMachineGone, numberOf, textOf } from "../view/index.js";
+import { type FoldRecord, isMachineGone, numberOf, textOf } from "../view/index.js";
 import { type Event, type History, historyOf, unitsOf } from "./history.js";
 
 /**
@@ -59,32 +59,32 @@ function between(kind: DurationKind, host: string, start: Limits, end: Event): D
   return { kind, host, min, max: Number.isFinite(max) ? max : null, at: end.at, seq: end.seq };
 }
 
-const reasonOf = (event: Event): string => textOf(event.fields, "reason");
-
 function boots(events: readonly Event[]): Duration[] {
   const found: Duration[] = [];
   /** A recording first finds a host unreachable, and learns why when it is back. */
-  let downs: Event[] = [];
+  let downs: Event<"host.down">[] = [];
   let up: Event | null = null;
   let staged = "";
   for (const event of events) {
     const { kind, host, fields } = event;
-    if (kind === "host.down") downs.push(event);
-    else if (kind === "update.status") staged = textOf(fields, "version");
-    else if (kind === "etcd.role" && up !== null && textOf(fields, "lead") !== "") {
+    if (event.kind === "host.down") downs.push(event);
+    else if (kind === "update.status") staged = fields.version;
+    else if (kind === "etcd.role" && up !== null && fields.lead !== "") {
       found.push(between("rejoin", host, up, event));
       up = null;
     } else if (kind === "host.up") {
       const [first] = downs;
-      const reasons = downs.map(reasonOf).filter((reason) => reason !== "unreachable");
+      const reasons = downs
+        .map((down) => down.fields.reason)
+        .filter((reason) => reason !== "unreachable");
       // A host that falls back has booted several times.
-      const hasFallenBack = staged !== "" && staged !== textOf(fields, "version");
+      const hasFallenBack = staged !== "" && staged !== fields.version;
       // Without a journal of the boot before, the update that it waited for explains the reboot.
       const isPlanned = (reason: string) =>
         reason === "reboot" || (reason === "unexplained-reboot" && staged !== "");
       const isOrderly = reasons.length > 0 && reasons.every(isPlanned);
       if (first !== undefined && isOrderly && !hasFallenBack) {
-        const kernel = event.at - numberOf(fields, "uptime");
+        const kernel = event.at - fields.uptime;
         const start = { from: first.from, to: Math.max(first.from, Math.min(first.to, kernel)) };
         found.push(between("boot", host, start, event));
       }
@@ -99,7 +99,7 @@ function installs(events: readonly Event[]): Duration[] {
   let start: Event | null = null;
   return events.flatMap((event) => {
     if (event.kind !== "update.status") return [];
-    const status = textOf(event.fields, "status");
+    const { status } = event.fields;
     const began = start;
     if (status === "DOWNLOADING") start ??= event;
     else if (status !== "VERIFYING" && status !== "FINALIZING") start = null;
@@ -136,8 +136,7 @@ function loggedRestarts(events: readonly Event[]): Duration[] {
   return events.flatMap((event) => {
     if (event.kind === "host.down" || event.kind === "host.rebooting") ended.clear();
     if (event.kind !== "systemd.unit") return [];
-    const text = (key: string) => textOf(event.fields, key);
-    const [unit, active, sub] = [text("unit"), text("active"), text("sub")];
+    const { unit, active, sub } = event.fields;
     const end = ended.get(unit);
     // A restart waits for the units that it takes along.
     if (active === "deactivating") ended.clear();
@@ -165,13 +164,13 @@ function elections(
   hosts: ReadonlyMap<string, readonly Event[]>,
 ): Duration[] {
   const clusters = new Map<string, string>();
-  const leaders = new Map<string, Event>();
+  const leaders = new Map<string, Event<"etcd.role">>();
   return all.flatMap((event) => {
-    if (event.kind === "etcd.started") clusters.set(event.host, textOf(event.fields, "cluster"));
+    if (event.kind === "etcd.started") clusters.set(event.host, event.fields.cluster);
     if (event.kind !== "etcd.role" || event.fields.role !== "leader") return [];
     const cluster = clusters.get(event.host) ?? "";
     const old = leaders.get(cluster);
-    const rounds = numberOf(event.fields, "term") - numberOf(old?.fields ?? {}, "term");
+    const rounds = (event.fields.term ?? 0) - (old?.fields.term ?? 0);
     if (rounds <= 0) return [];
     leaders.set(cluster, event);
     // A recording may notice the end of a leader only after its successor.
@@ -191,26 +190,26 @@ function elections(
 }
 
 function isAbruptEnd(event: Event): boolean {
-  if (event.kind === "host.down") return ABRUPT.test(reasonOf(event));
-  if (event.kind === "etcd.stopped") return reasonOf(event) === "crashed";
-  const isOwn = event.kind === "systemd.unit" && /^etcd/.test(textOf(event.fields, "unit"));
-  return isOwn && /^(?:signal|core-dump|oom-kill)$/.test(textOf(event.fields, "result"));
+  if (event.kind === "host.down") return ABRUPT.test(event.fields.reason);
+  if (event.kind === "etcd.stopped") return event.fields.reason === "crashed";
+  const isOwn = event.kind === "systemd.unit" && /^etcd/.test(event.fields.unit);
+  return isOwn && /^(?:signal|core-dump|oom-kill)$/.test(event.fields.result);
 }
 
 function failovers({ events, names }: History): Duration[] {
-  const downs = new Map<string, Event>();
+  const downs = new Map<string, Event<"host.down">>();
   return events.flatMap((event) => {
     const { kind, host, fields } = event;
-    if (kind === "host.down" && !downs.has(host)) downs.set(host, event);
+    if (event.kind === "host.down" && !downs.has(host)) downs.set(host, event);
     if (kind === "host.up" || kind === "fleet.registered") downs.delete(host);
     if (kind !== "fleet.unscheduled") return [];
-    const lost = names.ofMachine(textOf(fields, "machine"));
+    const lost = names.ofMachine(fields.machine);
     const down = downs.get(lost);
-    const reason = reasonOf(event);
+    const { reason } = fields;
     if (down === undefined || (reason !== "" && !isMachineGone(reason))) return [];
     downs.delete(lost);
-    const isAbrupt = ABRUPT.test(reasonOf(down));
-    return { ...between("failover", lost, down, event), unit: textOf(fields, "unit"), isAbrupt };
+    const isAbrupt = ABRUPT.test(down.fields.reason);
+    return { ...between("failover", lost, down, event), unit: fields.unit, isAbrupt };
   });
 }
 
@@ -226,18 +225,16 @@ function calmIn(events: readonly Event[]): (duration: Duration) => boolean {
     for (const period of periods) if (period.key === key) period.to = Math.min(period.to, to);
   };
   for (const { kind, fields, from, at } of events) {
-    const id = `fault ${textOf(fields, "id")}`;
-    const cluster = `quorum ${textOf(fields, "cluster")}`;
-    if (kind === "fault.begin" && !INSTANT.test(textOf(fieldsOf(fields.fault), "kind")))
-      begin(id, at);
-    else if (kind === "fault.end") end(id, at);
-    else if (kind === "cluster.quorum" && fields.is === "lost") begin(cluster, Math.max(0, from));
-    else if (kind === "cluster.quorum") end(cluster, at);
+    if (kind === "fault.begin" && !INSTANT.test(textOf(fields.fault, "kind")))
+      begin(`fault ${fields.id}`, at);
+    else if (kind === "fault.end") end(`fault ${fields.id}`, at);
+    else if (kind === "cluster.quorum" && fields.is === "lost")
+      begin(`quorum ${fields.cluster}`, Math.max(0, from));
+    else if (kind === "cluster.quorum") end(`quorum ${fields.cluster}`, at);
     else if (kind === "operator.action" && fields.do === "systemctl") {
-      periods.push({ from: at, to: at, key: `unit ${textOf(fields, "unit")}` });
+      periods.push({ from: at, to: at, key: `unit ${fields.unit}` });
     } else if (kind === "operator.action" && fields.do === "heal") end("operator", at);
-    else if (kind === "operator.action" && DISTURBING.test(textOf(fields, "do")))
-      begin("operator", at);
+    else if (kind === "operator.action" && DISTURBING.test(fields.do)) begin("operator", at);
   }
   return ({ kind, unit, at, min, max }) => {
     const needsQuorum = kind === "election" || kind === "failover" || kind === "rejoin";

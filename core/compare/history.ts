@@ -6,16 +6,19 @@ import {
   fieldsOf,
   HostNames,
   isFields,
+  type LoggedKind,
   listOf,
   numberOf,
+  type TypedFact,
   textOf,
+  typedFact,
 } from "../view/index.js";
 
 /** A fact, which happened between `from` and `to`. These are infinite where the log sets no limit. */
-export interface Event {
-  readonly kind: string;
+export type Event<Kind extends LoggedKind = LoggedKind> = TypedFact<Kind, Placed>;
+
+interface Placed {
   readonly host: string;
-  readonly fields: Fields;
   readonly seq: number;
   /** The time of its record. */
   readonly at: Micros;
@@ -71,15 +74,16 @@ export function historyOf(header: LogHeader, records: Iterable<FoldRecord>): His
     names.learnFrom(record);
     const { kind, host, data, at, seq } = factOfRecording(record, names) ?? record;
     if (!KINDS.has(kind)) continue;
-    const fields = fieldsOf(data);
+    const fact = typedFact({ kind, data });
+    const { within } = fieldsOf(data);
     // The look before this one began after its own predecessor had ended.
     const polled = looks.get(host)?.at(-3) ?? -Infinity;
     const isWatched = record.kind.startsWith("observed.") && kind !== "host.down";
     const unsure = isImported ? at - LINE_DELAY : isExact || isWatched ? at : polled;
-    const from = typeof fields.within === "number" ? at - fields.within : unsure;
+    const from = typeof within === "number" ? at - within : unsure;
     // A log that breaks off only says that its host went down after the last line.
-    const isCutOff = isImported && kind === "host.down" && textOf(fields, "reason") !== "reboot";
-    events.push({ kind, host, fields, seq, at, from, to: isCutOff ? Infinity : at });
+    const isCutOff = isImported && fact.kind === "host.down" && fact.fields.reason !== "reboot";
+    events.push({ ...fact, host, seq, at, from, to: isCutOff ? Infinity : at });
   }
   return { events, names };
 }
@@ -116,13 +120,13 @@ export function settingsIn({ events }: History): SeenSettings {
       known.add(key);
     };
     const { kind, fields } = event;
-    if (kind === "lock.semaphore") note("lock", seen.lockMax, numberOf(fields, "max"));
+    if (kind === "lock.semaphore") note("lock", seen.lockMax, fields.max ?? 0);
     if (kind === "etcd.started") {
-      note("heartbeat", seen.heartbeat, numberOf(fields, "heartbeatMs") * MILLISECOND);
-      note("election", seen.election, numberOf(fields, "electionTimeoutMs") * MILLISECOND);
+      note("heartbeat", seen.heartbeat, fields.heartbeatMs * MILLISECOND);
+      note("election", seen.election, fields.electionTimeoutMs * MILLISECOND);
     }
     if (kind !== "status.seen") continue;
-    const member = fieldsOf(fieldsOf(fields.status).etcd);
+    const member = fieldsOf(fields.status.etcd);
     for (const name of ["heartbeat", "election", "voters"] as const) {
       note(name, seen[name], numberOf(member, name));
     }
@@ -137,5 +141,5 @@ export function settingsIn({ events }: History): SeenSettings {
 }
 
 /** The units in a fact `status.seen`. */
-export const unitsOf = ({ fields }: Event): Fields[] =>
-  listOf(fieldsOf(fields.status), "units").filter(isFields);
+export const unitsOf = ({ kind, fields }: Event): Fields[] =>
+  kind === "status.seen" ? listOf(fields.status, "units").filter(isFields) : [];

@@ -1,4 +1,5 @@
 import { SECOND } from "../kernel/index.js";
+import { factFields } from "./facts/index.js";
 import { type Fields, fieldsOf, numberOf, textOf } from "./fields.js";
 import type { FoldRecord } from "./fold-record.js";
 
@@ -54,7 +55,7 @@ export class Claims {
   /** Copies in a checkpoint. They return with what they had said. */
   readonly #frozen = new Map<string, Copy>();
   /** Hosts that do not execute, by the IDs of the faults. */
-  readonly #paused = new Map<number, string>();
+  readonly #paused = new Map<string, string>();
   readonly #nameOf: (node: number) => string;
   /** Whether any copy has started. */
   hasStarted = false;
@@ -70,7 +71,7 @@ export class Claims {
     const fields = fieldsOf(data);
     const name = copyOf(host, fields);
     if (kind === "program.said") {
-      const what = textOf(fields, "what");
+      const { what } = factFields(kind, data);
       const said = { who: name, what, value: valueSaid(fields), seconds: at / SECOND, seq };
       const earlier = this.#said.get(what);
       if (earlier === undefined) this.#said.set(what, [said]);
@@ -92,12 +93,11 @@ export class Claims {
       for (const copy of this.#living.values()) {
         if (copy.host === host) this.#living.delete(copy.name);
       }
-    } else if (kind === "fault.begin" && fieldsOf(fields.fault).kind === "pause") {
-      const node = numberOf(fieldsOf(fields.fault), "host");
-      this.#paused.set(numberOf(fields, "id"), this.#nameOf(node));
-    } else if (kind === "fault.begin" && fieldsOf(fields.fault).kind === "pause-copy") {
-      this.#paused.set(numberOf(fields, "id"), textOf(fieldsOf(fields.fault), "host"));
-    } else if (kind === "fault.end") this.#paused.delete(numberOf(fields, "id"));
+    } else if (kind === "fault.begin") {
+      const { id, fault } = factFields(kind, data);
+      if (fault.kind === "pause") this.#paused.set(id, this.#nameOf(numberOf(fault, "host")));
+      if (fault.kind === "pause-copy") this.#paused.set(id, textOf(fault, "host"));
+    } else if (kind === "fault.end") this.#paused.delete(factFields(kind, data).id);
   }
 
   /** All that was said under one word, in order. */

@@ -1,32 +1,35 @@
 import type { Micros } from "../kernel/index.js";
 import type { Draft } from "./draft.js";
-import { GONE, isReboot, UNREACHABLE } from "./facts/index.js";
 import {
-  type Fields,
-  fieldsOf,
-  flagOf,
-  isFields,
-  listOf,
-  numberOf,
-  textOf,
-  textsOf,
-} from "./fields.js";
+  type FactFields,
+  factFields,
+  GONE,
+  isReboot,
+  type TypedFact,
+  UNREACHABLE,
+} from "./facts/index.js";
+import { type Fields, flagOf, isFields, numberOf, textOf } from "./fields.js";
 import { clearInstances, setInstance } from "./fold-units.js";
 import type { EtcdRole, EtcdView, HostView, SlotView } from "./view.js";
 
 const ROLES: readonly string[] = ["follower", "pre-candidate", "candidate", "leader", "learner"];
 
 /** Applies `host.up`: the host has booted. */
-export function hostUp(draft: Draft, index: number, fields: Fields, at: Micros): void {
+export function hostUp(
+  draft: Draft,
+  index: number,
+  fields: FactFields<"host.up">,
+  at: Micros,
+): void {
   const host = draft.edit(index);
-  if (fields.rebooted === true && host.reason === UNREACHABLE) draft.cluster.reboots++;
+  if (fields.rebooted && host.reason === UNREACHABLE) draft.cluster.reboots++;
   host.power = "up";
   host.since = at;
   host.reason = "";
   if (host.terminatedAt !== null && at > host.terminatedAt) host.terminatedAt = null;
-  host.boots = numberOf(fields, "boot", host.boots + 1);
-  host.version = textOf(fields, "version") || host.version;
-  host.slot = textOf(fields, "slot") || host.slot;
+  host.boots = fields.boot ?? host.boots + 1;
+  host.version = fields.version || host.version;
+  host.slot = fields.slot || host.slot;
   // The update engine starts again with the host.
   host.updateStatus = "";
   host.updateVersion = "";
@@ -41,11 +44,11 @@ export function hostUp(draft: Draft, index: number, fields: Fields, at: Micros):
 export function hostDown(
   draft: Draft,
   index: number,
-  fields: Fields,
+  fields: FactFields<"host.down" | "host.rebooting" | "host.powering-off">,
   at: Micros,
   kind: "host.down" | "host.rebooting" | "host.powering-off",
 ): void {
-  const reason = textOf(fields, "reason");
+  const { reason } = fields;
   const { power: before, terminatedAt } = draft.host(index);
   const ends = terminatedAt !== null && at >= terminatedAt;
   // A real host that falls silent may be rebooting, cut off or dead.
@@ -68,15 +71,18 @@ export function hostDown(
 }
 
 /** Applies an `operator.action` that removes hosts for good, now or after the overlap with a new one. */
-export function hostsTerminated(draft: Draft, fields: Fields, at: Micros): void {
-  const action = textOf(fields, "do");
+export function hostsTerminated(
+  draft: Draft,
+  fields: FactFields<"operator.action">,
+  at: Micros,
+): void {
+  const action = fields.do;
   const terminate = (name: string, when: Micros) => {
     const index = draft.hosts.findIndex((host) => host.name === name);
     if (index >= 0) draft.edit(index).terminatedAt = when;
   };
-  if (action === "terminate") for (const name of textsOf(fields, "hosts")) terminate(name, at);
-  if (action === "replace-host")
-    terminate(textOf(fields, "host"), at + numberOf(fields, "overlap"));
+  if (action === "terminate") for (const name of fields.hosts) terminate(name, at);
+  if (action === "replace-host") terminate(fields.host, at + fields.overlap);
 }
 
 const NO_ETCD: EtcdView = {
@@ -93,8 +99,7 @@ const NO_ETCD: EtcdView = {
 export function etcdFact(
   draft: Draft,
   index: number,
-  kind: string,
-  fields: Fields,
+  { kind, fields }: TypedFact,
   at: Micros,
 ): boolean {
   switch (kind) {
@@ -111,11 +116,11 @@ export function etcdFact(
     }
     case "etcd.role": {
       const host = draft.edit(index);
-      const role = roleOf(fields);
+      const role = roleOf(fields.role);
       const before = host.etcd ?? NO_ETCD;
       const since = before.role === role && before.running ? before.since : at;
-      const term = numberOf(fields, "term", before.term);
-      host.etcd = { ...before, running: true, role, term, lead: textOf(fields, "lead"), since };
+      const term = fields.term ?? before.term;
+      host.etcd = { ...before, running: true, role, term, lead: fields.lead, since };
       if (role === "leader" || before.role === "leader") relead(draft, at);
       return true;
     }
@@ -128,8 +133,7 @@ export function etcdFact(
   }
 }
 
-function roleOf(fields: Fields): EtcdRole {
-  const role = textOf(fields, "role");
+function roleOf(role: string): EtcdRole {
   return ROLES.includes(role) ? (role as EtcdRole) : "follower";
 }
 
@@ -159,35 +163,34 @@ function relead(draft: Draft, at: Micros): void {
 export function updateFact(
   draft: Draft,
   index: number,
-  kind: string,
-  fields: Fields,
+  { kind, fields }: TypedFact,
   at: Micros,
 ): boolean {
   switch (kind) {
     case "update.status": {
       const host = draft.edit(index);
-      host.updateStatus = textOf(fields, "status");
-      host.updateVersion = textOf(fields, "version");
+      host.updateStatus = fields.status;
+      host.updateVersion = fields.version;
       host.updateSince = at;
       host.updateError = "";
       return true;
     }
     case "update.slots": {
       const host = draft.edit(index);
-      host.slots = listOf(fields, "slots").filter(isFields).map(slotOf);
-      host.slot = textOf(fields, "running") || host.slot;
+      host.slots = fields.slots.filter(isFields).map(slotOf);
+      host.slot = fields.running || host.slot;
       return true;
     }
     case "update.marked-good": {
       const host = draft.edit(index);
-      const name = textOf(fields, "slot");
+      const name = fields.slot;
       host.slots = host.slots.map((slot) =>
         slot.name === name ? { ...slot, successful: true } : slot,
       );
       return true;
     }
     case "update.failed":
-      draft.edit(index).updateError = textOf(fields, "code") || "failed";
+      draft.edit(index).updateError = fields.code || "failed";
       return true;
     default:
       return false;
@@ -206,14 +209,19 @@ function slotOf(fields: Fields): SlotView {
 }
 
 /** Applies `systemd.unit`: a unit changed its state. */
-export function systemdUnit(draft: Draft, index: number, fields: Fields, at: Micros): void {
-  const name = textOf(fields, "unit");
+export function systemdUnit(
+  draft: Draft,
+  index: number,
+  fields: FactFields<"systemd.unit">,
+  at: Micros,
+): void {
+  const name = fields.unit;
   if (name === "") return;
-  const load = textOf(fields, "load");
+  const { load } = fields;
   setInstance(draft, index, name, {
-    active: textOf(fields, "active"),
-    sub: load === "not-found" ? "not-found" : textOf(fields, "sub"),
-    result: textOf(fields, "result"),
+    active: fields.active,
+    sub: load === "not-found" ? "not-found" : fields.sub,
+    result: fields.result,
     since: at,
   });
 }
@@ -228,12 +236,12 @@ export function hostCheckpoint(draft: Draft, fields: Fields, at: Micros): void {
   const index = draft.hostIndex(name);
   const before = draft.host(index);
   if (fields.up === true && before.power === "down" && before.boots === 0) {
-    hostUp(draft, index, {}, at);
+    hostUp(draft, index, factFields("host.up", {}), at);
   }
-  const etcd = fields.etcd;
+  const { etcd } = fields;
   if (!isFields(etcd) || draft.host(index).power !== "up") return;
   const known = before.etcd ?? { ...NO_ETCD, running: true, since: at };
-  const role = textOf(etcd, "role") === "" ? known.role : roleOf(etcd);
+  const role = textOf(etcd, "role") === "" ? known.role : roleOf(textOf(etcd, "role"));
   const term = numberOf(etcd, "term", known.term);
   const commit = numberOf(etcd, "commit");
   const applied = numberOf(etcd, "applied");
@@ -245,9 +253,4 @@ export function hostCheckpoint(draft: Draft, fields: Fields, at: Micros): void {
   const since = known.role === role ? known.since : at;
   draft.edit(index).etcd = { ...known, running: true, role, term, commit, applied, since };
   relead(draft, at);
-}
-
-/** Returns the description of the fault in a `fault.begin`. */
-export function faultFields(fields: Fields): Fields {
-  return fieldsOf(fields.fault);
 }

@@ -1,7 +1,6 @@
 import type { Micros } from "../kernel/index.js";
 import { type Draft, isActive, newUnit } from "./draft.js";
-import { isDeliberate } from "./facts/index.js";
-import { type Fields, textOf, textsOf } from "./fields.js";
+import { type FactFields, isDeliberate } from "./facts/index.js";
 import type { UnitInstance, UnitView } from "./view.js";
 
 /** Sets the state of a unit on a host. */
@@ -66,27 +65,35 @@ function clusterUnit(draft: Draft, name: string, at: Micros): UnitView {
 }
 
 /** Applies `fleet.scheduled`: the engine assigned the unit to a machine. */
-export function unitScheduled(draft: Draft, fields: Fields, at: Micros): void {
-  const name = textOf(fields, "unit");
+export function unitScheduled(
+  draft: Draft,
+  fields: FactFields<"fleet.scheduled">,
+  at: Micros,
+): void {
+  const name = fields.unit;
   if (name === "") return;
   const unit = clusterUnit(draft, name, at);
-  const machine = draft.names.ofMachine(textOf(fields, "machine"));
+  const machine = draft.names.ofMachine(fields.machine);
   const moved = unit.machine !== machine && (unit.machine !== "" || unit.firstActive !== null);
   draft.setUnit({
     ...unit,
     machine,
-    reason: draft.names.inText(textOf(fields, "reason")),
+    reason: draft.names.inText(fields.reason),
     moves: unit.moves + (moved ? 1 : 0),
     wanted: true,
   });
 }
 
 /** Applies `fleet.unscheduled`: the engine removed the unit from its machine. */
-export function unitUnscheduled(draft: Draft, fields: Fields, at: Micros): void {
-  const name = textOf(fields, "unit");
+export function unitUnscheduled(
+  draft: Draft,
+  fields: FactFields<"fleet.unscheduled">,
+  at: Micros,
+): void {
+  const name = fields.unit;
   const unit = draft.unit(name);
   if (unit === undefined) return;
-  const reason = textOf(fields, "reason");
+  const { reason } = fields;
   const next = { ...unit, machine: "", reason };
   draft.setUnit(isDeliberate(reason) ? withoutOutage(next, at) : next);
 }
@@ -98,13 +105,18 @@ function withoutOutage(unit: UnitView, at: Micros): UnitView {
 }
 
 /** Applies an `operator.action` to its units. */
-export function unitOperated(draft: Draft, fields: Fields, at: Micros): void {
-  const action = textOf(fields, "do");
-  const names = [textOf(fields, "unit"), ...textsOf(fields, "units")].filter((name) => name !== "");
-  for (const name of names) operate(draft, name, action, at);
+export function unitOperated(
+  draft: Draft,
+  fields: FactFields<"operator.action">,
+  at: Micros,
+): void {
+  const action = fields.do;
+  const names = [fields.unit, ...fields.units].filter((name) => name !== "");
+  for (const name of names) unitCommanded(draft, name, action, at);
 }
 
-function operate(draft: Draft, name: string, action: string, at: Micros): void {
+/** Applies a command of an operator to one unit. */
+export function unitCommanded(draft: Draft, name: string, action: string, at: Micros): void {
   const unit = draft.unit(name);
   if (unit === undefined) return;
   if (/destroy|unload|stop/.test(action)) draft.setUnit(withoutOutage(unit, at));
@@ -116,16 +128,21 @@ function operate(draft: Draft, name: string, action: string, at: Micros): void {
  * Applies `fleet.unit-state`, a state that an agent published. It counts only for units whose states from
  * systemd are not in the log, as in recordings of real hosts.
  */
-export function unitPublished(draft: Draft, host: number, fields: Fields, at: Micros): void {
-  const name = textOf(fields, "unit");
+export function unitPublished(
+  draft: Draft,
+  host: number,
+  fields: FactFields<"fleet.unit-state">,
+  at: Micros,
+): void {
+  const name = fields.unit;
   if (name === "") return;
   if (draft.unit(name) === undefined) draft.setUnit(newUnit(draft, name, at));
   if (host < 0) return;
   const known = draft.host(host).units.get(name);
   if (known !== undefined && known.published !== true) return;
-  const active = textOf(fields, "active");
+  const { active } = fields;
   const since = known !== undefined && known.active === active ? known.since : at;
-  const instance = { active, sub: textOf(fields, "sub"), result: "", since, published: true };
+  const instance = { active, sub: fields.sub, result: "", since, published: true };
   setInstance(draft, host, name, instance);
 }
 

@@ -1,10 +1,16 @@
 import type { Micros } from "../kernel/index.js";
 import { Draft } from "./draft.js";
-import { describeFault, isStoppedOnRequest } from "./facts/index.js";
-import { type Fields, fieldsOf, isFields, listOf, numberOf, textOf, textsOf } from "./fields.js";
+import {
+  describeFault,
+  type FactFields,
+  factFields,
+  isStoppedOnRequest,
+  type TypedFact,
+  typedFact,
+} from "./facts/index.js";
+import { type Fields, fieldsOf, isFields, listOf, numberOf, textOf } from "./fields.js";
 import {
   etcdFact,
-  faultFields,
   hostCheckpoint,
   hostDown,
   hostsTerminated,
@@ -14,7 +20,13 @@ import {
 } from "./fold-host.js";
 import { memberFact } from "./fold-members.js";
 import type { FoldRecord } from "./fold-record.js";
-import { unitOperated, unitPublished, unitScheduled, unitUnscheduled } from "./fold-units.js";
+import {
+  unitCommanded,
+  unitOperated,
+  unitPublished,
+  unitScheduled,
+  unitUnscheduled,
+} from "./fold-units.js";
 import type { HostNames } from "./host-names.js";
 import { factOfRecording } from "./observed.js";
 import type { ClusterView } from "./view.js";
@@ -75,43 +87,35 @@ const HOST_MACHINES: ReadonlySet<string> = new Set([
   "locksmith",
 ]);
 
-const MEMBER_FACTS: ReadonlySet<string> = new Set([
-  "etcd.started",
-  "etcd.member-added",
-  "etcd.member-promoted",
-  "etcd.member-removed",
-]);
-
 function applyFact(draft: Draft, record: FoldRecord): boolean {
-  const fields = fieldsOf(record.data);
+  const fact = typedFact(record);
   const dot = record.kind.indexOf(".");
   const machine = dot < 0 ? record.kind : record.kind.slice(0, dot);
   // Services have names, too. Only facts of these machines prove that a name belongs to a host.
   const host = record.host !== "" && HOST_MACHINES.has(machine) ? draft.hostIndex(record.host) : -1;
   switch (machine) {
     case "host":
-      return host >= 0 && hostFact(draft, host, record.kind, fields, record.at);
+      return host >= 0 && hostFact(draft, host, fact, record.at);
     case "etcd":
-      if (MEMBER_FACTS.has(record.kind)) memberFact(draft, record.host, record.kind, fields);
-      return host >= 0 && etcdFact(draft, host, record.kind, fields, record.at);
+      memberFact(draft, record.host, fact);
+      return host >= 0 && etcdFact(draft, host, fact, record.at);
     case "systemd":
-      if (record.kind === "systemd.unit" && host >= 0) {
-        systemdUnit(draft, host, fields, record.at);
-      }
+      if (fact.kind === "systemd.unit" && host >= 0)
+        systemdUnit(draft, host, fact.fields, record.at);
       return record.kind === "systemd.unit" || record.kind === "systemd.job";
     case "fleet":
-      return fleetFact(draft, host, record.kind, fields, record.at);
+      return fleetFact(draft, host, fact, record.at);
     case "update":
-      return host >= 0 && updateFact(draft, host, record.kind, fields, record.at);
+      return host >= 0 && updateFact(draft, host, fact, record.at);
     case "locksmith":
-      if (host >= 0) draft.edit(host).locksmith = textOf(fields, "state");
+      if (host >= 0) draft.edit(host).locksmith = factFields("locksmith.state", record.data).state;
       return record.kind === "locksmith.state";
     default:
-      return clusterFact(draft, record, fields);
+      return clusterFact(draft, record, fact);
   }
 }
 
-function hostFact(draft: Draft, host: number, kind: string, fields: Fields, at: Micros): boolean {
+function hostFact(draft: Draft, host: number, { kind, fields }: TypedFact, at: Micros): boolean {
   switch (kind) {
     case "host.up":
       hostUp(draft, host, fields, at);
@@ -126,17 +130,16 @@ function hostFact(draft: Draft, host: number, kind: string, fields: Fields, at: 
   }
 }
 
-function fleetFact(draft: Draft, host: number, kind: string, fields: Fields, at: Micros): boolean {
+function fleetFact(draft: Draft, host: number, { kind, fields }: TypedFact, at: Micros): boolean {
   switch (kind) {
     case "fleet.engine-leader": {
       const machine =
-        draft.names.ofMachine(textOf(fields, "machine")) || (host < 0 ? "" : draft.host(host).name);
+        draft.names.ofMachine(fields.machine) || (host < 0 ? "" : draft.host(host).name);
       if (draft.cluster.engine?.machine !== machine) draft.cluster.engine = { machine, since: at };
       return true;
     }
     case "fleet.engine-lost": {
-      const lost =
-        draft.names.ofMachine(textOf(fields, "machine")) || (host < 0 ? "" : draft.host(host).name);
+      const lost = draft.names.ofMachine(fields.machine) || (host < 0 ? "" : draft.host(host).name);
       if (lost === "" || draft.cluster.engine?.machine === lost) draft.cluster.engine = null;
       return true;
     }
@@ -154,8 +157,8 @@ function fleetFact(draft: Draft, host: number, kind: string, fields: Fields, at:
       if (host >= 0) draft.edit(host).registered = kind === "fleet.registered";
       return true;
     case "fleet.task":
-      if (isStoppedOnRequest(textOf(fields, "reason"))) {
-        unitOperated(draft, { do: "fleet-stop", unit: textOf(fields, "unit") }, at);
+      if (isStoppedOnRequest(fields.reason)) {
+        unitCommanded(draft, fields.unit, "fleet-stop", at);
       }
       return true;
     case "fleet.task-failed":
@@ -168,43 +171,41 @@ function fleetFact(draft: Draft, host: number, kind: string, fields: Fields, at:
   }
 }
 
-function clusterFact(draft: Draft, record: FoldRecord, fields: Fields): boolean {
+function clusterFact(draft: Draft, record: FoldRecord, { kind, fields }: TypedFact): boolean {
   const cluster = draft.cluster;
-  switch (record.kind) {
+  switch (kind) {
     case "service.granted":
     case "service.denied":
       return true;
     case "lock.acquired":
       cluster.lock = {
         ...cluster.lock,
-        holders: including(cluster.lock.holders, holderOf(draft, fields)),
+        holders: including(cluster.lock.holders, draft.names.ofMachine(fields.holder)),
       };
       return true;
     case "lock.released":
       cluster.lock = {
         ...cluster.lock,
-        holders: excluding(cluster.lock.holders, holderOf(draft, fields)),
+        holders: excluding(cluster.lock.holders, draft.names.ofMachine(fields.holder)),
       };
       return true;
     case "lock.semaphore":
       cluster.lock = {
-        holders: textsOf(fields, "holders")
-          .map((holder) => draft.names.ofMachine(holder))
-          .sort(),
-        max: numberOf(fields, "max", cluster.lock.max),
+        holders: fields.holders.map((holder) => draft.names.ofMachine(holder)).sort(),
+        max: fields.max ?? cluster.lock.max,
       };
       return true;
     case "cluster.quorum": {
-      const id = textOf(fields, "cluster");
+      const id = fields.cluster;
       const others = cluster.withoutQuorum.filter((lost) => lost !== id);
-      cluster.withoutQuorum = textOf(fields, "is") === "lost" ? [...others, id] : others;
+      cluster.withoutQuorum = fields.is === "lost" ? [...others, id] : others;
       return true;
     }
     case "fault.begin":
       faultBegins(draft, fields, record.at);
       return true;
     case "fault.end": {
-      const id = textOf(fields, "id");
+      const { id } = fields;
       cluster.faults = cluster.faults.filter((fault) => fault.id !== id);
       return true;
     }
@@ -222,12 +223,8 @@ function clusterFact(draft: Draft, record: FoldRecord, fields: Fields): boolean 
       cluster.expectationsFailed++;
       return true;
     default:
-      return observedFact(draft, record.kind, fields);
+      return observedFact(draft, record.kind, fieldsOf(record.data));
   }
-}
-
-function holderOf(draft: Draft, fields: Fields): string {
-  return draft.names.ofMachine(textOf(fields, "holder"));
 }
 
 function including(holders: readonly string[], holder: string): readonly string[] {
@@ -238,9 +235,8 @@ function excluding(holders: readonly string[], holder: string): readonly string[
   return holders.filter((other) => other !== holder);
 }
 
-function faultBegins(draft: Draft, fields: Fields, at: Micros): void {
-  const fault = faultFields(fields);
-  const id = textOf(fields, "id");
+function faultBegins(draft: Draft, fields: FactFields<"fault.begin">, at: Micros): void {
+  const { fault, id } = fields;
   const kind = textOf(fault, "kind") || "fault";
   const text = describeFault(fault, draft.names);
   const others = draft.cluster.faults.filter((active) => active.id !== id);

@@ -1,6 +1,7 @@
 import type { LogHeader, Micros } from "../kernel/index.js";
 import { appScopes, historyOf, type ServerState } from "../update-server/index.js";
-import { type Fields, numberOf, textOf } from "./fields.js";
+import { factFields } from "./facts/index.js";
+import { type Fields, textOf } from "./fields.js";
 
 /** `origin.program` of the log of `orrery update-service`. */
 export const SERVICE_PROGRAM = "update-service";
@@ -95,13 +96,13 @@ export const FORGET_HOST: HostFold = (_, __, { id, name, slot }) => ({
 /** What each kind of fact changes of the host that it names. */
 export const SERVED_HOST_FOLDS: Readonly<Record<string, HostFold>> = {
   "server.host": (data, _, { id }) => ({
-    name: textOf(data, "alias") || id,
+    name: factFields("server.host", data).alias || id,
     groupKey: groupKeyOf(data),
     isGone: false,
   }),
   "server.host-expired": FORGET_HOST,
   "service.instance": (data, _, host) => {
-    const [status, version] = [textOf(data, "status"), textOf(data, "version")];
+    const { status, version } = factFields("service.instance", data);
     return {
       status,
       version,
@@ -110,23 +111,24 @@ export const SERVED_HOST_FOLDS: Readonly<Record<string, HostFold>> = {
     };
   },
   "service.granted": (data, since, host) => {
-    const version = textOf(data, "version");
+    const { version } = factFields("service.granted", data);
     const isRepeated = host.grant?.version === version && holdsGrant(host);
     return { grant: isRepeated ? host.grant : { ...since, version }, failure: null, denial: null };
   },
   "service.denied": (data, since) => {
-    const earliest = typeof data.earliest === "number" ? data.earliest : null;
-    return { denial: { ...since, reason: textOf(data, "reason"), earliest } };
+    const { reason, earliest } = factFields("service.denied", data);
+    return { denial: { ...since, reason, earliest } };
   },
-  "server.update-failed": (data, since) => ({
-    failure: { ...since, version: textOf(data, "version"), code: numberOf(data, "code") },
-  }),
+  "server.update-failed": (data, since) => {
+    const { version, code } = factFields("server.update-failed", data);
+    return { failure: { ...since, version, code } };
+  },
   "server.reboot-refused": (data, since, { refusal }) => {
-    const reason = textOf(data, "reason");
+    const { reason } = factFields("server.reboot-refused", data);
     return { refusal: refusal?.reason === reason ? refusal : { ...since, reason } };
   },
   "fleetlock.granted": (data, since) => ({
-    slot: { ...since, group: textOf(data, "group") },
+    slot: { ...since, group: factFields("fleetlock.granted", data).group },
     refusal: null,
   }),
   "fleetlock.released": () => ({ slot: null, refusal: null }),

@@ -30,14 +30,14 @@ export function explainZincati(inquiry: Inquiry, host: HostView): Explanation {
   const up = inquiry.last("host.up");
   const since = Math.max(up?.seq ?? -1, state?.seq ?? -1);
   const runs = says`still ${RUNS} ${version}`;
-  const phase = state !== null && state.seq > (up?.seq ?? -1) ? textOf(state.data, "state") : "";
-  const target = textOf(state?.data ?? {}, "version");
+  const phase = state !== null && state.seq > (up?.seq ?? -1) ? state.fields.state : "";
+  const target = state?.fields.version ?? "";
   const failed = inquiry.last("update.failed");
   if (
     failed !== null &&
     inquiry.lastWith(["host.up"], ({ seq }) => seq < failed.seq)?.data.version === version
   ) {
-    const error = textOf(failed.data, "message") || "the finalization fails";
+    const error = failed.fields.message || "the finalization fails";
     const next = "It tries again by itself.";
     return inquiry.explain(runs, says`${ITS} update failed (${error})`, next, failed, waiting);
   }
@@ -55,7 +55,7 @@ export function explainZincati(inquiry: Inquiry, host: HostView): Explanation {
   const { earliest } = waiting.data;
   const again = typeof earliest === "number" ? `It tries again at ${inquiry.time(earliest)}.` : "";
   const staged = says`${HAS} staged ${target}, but ${HAS} not rebooted`;
-  switch (textOf(waiting.data, "rule")) {
+  switch (waiting.fields.rule) {
     case "disabled":
       return inquiry.explain(runs, says`${ITS} updates are disabled`, "", waiting);
     case "lock-release": {
@@ -86,7 +86,11 @@ export function explainZincati(inquiry: Inquiry, host: HostView): Explanation {
   }
 }
 
-function waitsForSlot(inquiry: Inquiry, staged: Predicate, waiting: LoggedFact): Explanation {
+function waitsForSlot(
+  inquiry: Inquiry,
+  staged: Predicate,
+  waiting: LoggedFact<"zincati.waiting">,
+): Explanation {
   const next = "It asks again about every five minutes.";
   const refused = inquiry.lastOfService("fleetlock.refused");
   const asked = inquiry.last("zincati.state");
@@ -94,14 +98,14 @@ function waitsForSlot(inquiry: Inquiry, staged: Predicate, waiting: LoggedFact):
     return inquiry.explain(staged, "the FleetLock server doesn't answer", next, asked, waiting);
   }
   const seen = new Set<string>();
-  const holders: LoggedFact[] = [];
+  const holders: LoggedFact<"fleetlock.granted">[] = [];
   for (const moment of inquiry.back(["fleetlock.granted", "fleetlock.released"], refused.index)) {
-    const holder = textOf(moment.data, "host");
+    const holder = moment.fields.host;
     if (!seen.has(holder) && moment.kind === "fleetlock.granted") holders.push(moment);
     seen.add(holder);
   }
   const { names } = inquiry.timeline;
-  const who = holders.map(({ data }) => names.ofMachine(textOf(data, "host"))).join(", ");
+  const who = holders.map(({ fields }) => names.ofMachine(fields.host)).join(", ");
   const why =
     holders.length === 0
       ? "the FleetLock server refused it a slot"
@@ -117,7 +121,7 @@ export function explainBottlerocket(inquiry: Inquiry, host: HostView): Explanati
   if (updateStatus === "UPDATED_NEED_REBOOT") {
     const state = says`${HAS} installed ${updateVersion}, but ${HAS} not rebooted`;
     const step = inquiry.last("brupop.step");
-    if (step?.data.step === "staged" && step.seq > (up?.seq ?? -1)) {
+    if (step?.fields.step === "staged" && step.seq > (up?.seq ?? -1)) {
       const next = `The drain began at ${inquiry.time(step.at)}.`;
       return inquiry.unlessSoon(
         step,
@@ -136,7 +140,7 @@ export function explainBottlerocket(inquiry: Inquiry, host: HostView): Explanati
   const runs = says`still ${RUNS} ${version}`;
   const failed = inquiry.last("bottlerocket.failed");
   if (failed !== null && failed.seq > (up?.seq ?? -1) && inquiry.at - failed.at < FAILS_AGAIN) {
-    const error = textOf(failed.data, "error");
+    const { error } = failed.fields;
     const first = inquiry.since(failed, ({ data }) => data.error === error);
     const next = "It tries again about every two minutes.";
     return inquiry.explain(
@@ -152,13 +156,13 @@ export function explainBottlerocket(inquiry: Inquiry, host: HostView): Explanati
     return inquiry.onItsWay(runs, NOT_ASKED, "It does so when it starts.", up);
   }
   const { earliest } = decision.data;
-  switch (textOf(decision.data, "rule")) {
+  switch (decision.fields.rule) {
     case "up-to-date": {
       const newest = says`${RUNS} ${version}, the newest version in ${ITS} update repository`;
       const channel = inquiry.lastAnywhere(["service.channel"], ({ seq }) => seq > decision.seq);
       const isNews = channel !== null && inquiry.at - channel.at < LOOKS_AGAIN;
       const next = isNews
-        ? `${textOf(channel.data, "version")} was published since. It looks about every two minutes.`
+        ? `${channel.fields.version} was published since. It looks about every two minutes.`
         : "";
       return inquiry.explain(newest, "", next, decision, isNews ? channel : null);
     }
@@ -175,8 +179,7 @@ export function explainBottlerocket(inquiry: Inquiry, host: HostView): Explanati
       );
     default:
       return (
-        waitsForTurn(inquiry, runs) ??
-        installing(inquiry, host, decision, textOf(decision.data, "version"))
+        waitsForTurn(inquiry, runs) ?? installing(inquiry, host, decision, decision.fields.version)
       );
   }
 }

@@ -2,7 +2,6 @@ import type { Micros } from "../../core/kernel/index.js";
 import {
   type ClusterView,
   capitalised,
-  fieldsOf,
   HAS,
   type HostView,
   hostsOfFault,
@@ -11,7 +10,6 @@ import {
   printable,
   RUNS,
   says,
-  textOf,
   UPDATE_AGENT,
   WAS,
 } from "../../core/view/index.js";
@@ -36,10 +34,10 @@ export function explainHost(timeline: Timeline, name: string, at: Micros): Expla
   if (host === undefined) return null;
   const inquiry = new Inquiry(timeline, name, at);
   if (host.power !== "up") return explainAbsence(inquiry, host, view);
-  const agent = inquiry.lastWith(["host.unit-hung"], ({ data }) =>
-    UPDATE_AGENT.test(textOf(data, "unit")),
+  const agent = inquiry.lastWith(["host.unit-hung"], ({ fields }) =>
+    UPDATE_AGENT.test(fields.unit),
   );
-  const unit = textOf(agent?.data ?? {}, "unit");
+  const unit = agent?.fields.unit ?? "";
   if (agent !== null && (host.units.get(unit)?.since ?? Infinity) <= agent.at) {
     const why = `${unit} is active, but has stopped working`;
     return inquiry.explain(says`still ${RUNS} ${host.version}`, why, `Restart ${unit}.`, agent);
@@ -76,8 +74,8 @@ function explainAbsence(inquiry: Inquiry, host: HostView, view: ClusterView): Ex
   const { since } = host;
   const last = inquiry.last("host.down", "host.rebooting", "host.powering-off");
   if (isTerminated(host)) {
-    const action = inquiry.lastAnywhere(["operator.action"], ({ data }) => {
-      return textOf(data, "do") === "terminate";
+    const action = inquiry.lastAnywhere(["operator.action"], ({ fields }) => {
+      return fields.do === "terminate";
     });
     return inquiry.explain(
       says`${WAS} removed for good at ${inquiry.time(since)}`,
@@ -88,9 +86,9 @@ function explainAbsence(inquiry: Inquiry, host: HostView, view: ClusterView): Ex
     );
   }
   const ignition = inquiry.last("host.ignition");
-  if (ignition !== null && ignition.data.result !== "applied") {
-    const verb = ignition.data.result === "failed" ? "failed" : "retries a source for ever";
-    const why = `Ignition ${verb} (${printable(textOf(ignition.data, "detail"))})`;
+  if (ignition !== null && ignition.fields.result !== "applied") {
+    const verb = ignition.fields.result === "failed" ? "failed" : "retries a source for ever";
+    const why = `Ignition ${verb} (${printable(ignition.fields.detail)})`;
     const next = "Correct its config or the source, and install the host again.";
     return {
       ...inquiry.explain(says`${HAS} not finished ${ITS} first boot`, why, next, ignition),
@@ -100,18 +98,18 @@ function explainAbsence(inquiry: Inquiry, host: HostView, view: ClusterView): Ex
   if (last === null) return inquiry.explain(says`${HAS} not booted yet`, "", "");
   const fault = inquiry.lastAnywhere(
     ["fault.begin"],
-    ({ data }) =>
-      view.faults.some(({ id }) => id === textOf(data, "id")) &&
-      hostsOfFault(fieldsOf(data.fault), inquiry.timeline.names).includes(host.name),
+    ({ fields }) =>
+      view.faults.some(({ id }) => id === fields.id) &&
+      hostsOfFault(fields.fault, inquiry.timeline.names).includes(host.name),
   );
   const staged = inquiry.last("update.status");
-  const isNew = staged !== null && textOf(staged.data, "status") === "UPDATED_NEED_REBOOT";
+  const isNew = staged !== null && staged.fields.status === "UPDATED_NEED_REBOOT";
   const reboot = inquiry.last("host.rebooting");
   const isOfDaemon =
     reboot !== null && host.power === "rebooting" && isRebootOfDaemon(inquiry.timeline, reboot);
   const led = isOfDaemon ? [...inquiry.ofDaemons(), reboot] : [];
-  if (textOf(last.data, "reason") === "reboot" && isNew) {
-    const version = textOf(staged.data, "version");
+  if (last.fields.reason === "reboot" && isNew) {
+    const { version } = staged.fields;
     const why = inquiry.explain(
       says`${HAS} not come up since ${ITS} reboot into ${version} at ${inquiry.time(since)}`,
       "",
@@ -129,7 +127,7 @@ function explainAbsence(inquiry: Inquiry, host: HostView, view: ClusterView): Ex
   const reason = DOWN[host.reason] ?? (host.reason || "the log doesn't say why");
   const state = says`${HAS} been down since ${inquiry.time(since)}`;
   if (isOfDaemon) {
-    const why = `a daemon rebooted it (${textOf(reboot.data, "reason")})`;
+    const why = `a daemon rebooted it (${reboot.fields.reason})`;
     return inquiry.explain(state, why, "", ...led, fault, last);
   }
   const next = "It can continue once it has power and boots.";

@@ -1,5 +1,5 @@
 import type { Micros } from "../../core/kernel/index.js";
-import { type Predicate, textOf } from "../../core/view/index.js";
+import { type LoggedKind, type Predicate, textOf } from "../../core/view/index.js";
 import {
   clockOf,
   factsBack,
@@ -58,23 +58,29 @@ export class Inquiry {
   }
 
   /** The last fact of one of these kinds on the host itself. */
-  last(...kinds: readonly string[]): LoggedFact | null {
+  last<Kind extends LoggedKind>(...kinds: readonly Kind[]): LoggedFact<Kind> | null {
     return this.lastWith(kinds, () => true);
   }
 
   /** The last fact of one of these kinds on the host itself for which a condition holds. */
-  lastWith(kinds: readonly string[], isIt: (moment: LoggedFact) => boolean): LoggedFact | null {
+  lastWith<Kind extends LoggedKind>(
+    kinds: readonly Kind[],
+    isIt: (moment: LoggedFact<Kind>) => boolean,
+  ): LoggedFact<Kind> | null {
     const scope = { until: this.#end - SEARCHED_MAX, host: this.host };
     return findFact(factsBack(this.timeline, kinds, this.#end, scope), isIt);
   }
 
   /** The last fact of one of these kinds, wherever it happened. */
-  lastAnywhere(kinds: readonly string[], isIt: (moment: LoggedFact) => boolean): LoggedFact | null {
+  lastAnywhere<Kind extends LoggedKind>(
+    kinds: readonly Kind[],
+    isIt: (moment: LoggedFact<Kind>) => boolean,
+  ): LoggedFact<Kind> | null {
     return findFact(this.back(kinds), isIt);
   }
 
   /** The last fact of the update service about the host. */
-  lastOfService(...kinds: readonly string[]): LoggedFact | null {
+  lastOfService<Kind extends LoggedKind>(...kinds: readonly Kind[]): LoggedFact<Kind> | null {
     const { names } = this.timeline;
     return this.lastAnywhere(
       kinds,
@@ -88,9 +94,12 @@ export class Inquiry {
   }
 
   /** Since when facts of a kind say the same, going back from `last`. */
-  since(last: LoggedFact, isSame: (moment: LoggedFact) => boolean): LoggedFact {
-    let first = last;
-    for (const moment of this.back([last.kind], last.index - 1)) {
+  since<Kind extends LoggedKind>(
+    last: LoggedFact<Kind> & { readonly kind: Kind },
+    isSame: (moment: LoggedFact<Kind>) => boolean,
+  ): LoggedFact<Kind> {
+    let first: LoggedFact<Kind> = last;
+    for (const moment of this.back<Kind>([last.kind], last.index - 1)) {
       const isAbout =
         moment.host === this.host ||
         this.timeline.names.ofMachine(textOf(moment.data, "host")) === this.host;
@@ -102,7 +111,10 @@ export class Inquiry {
   }
 
   /** The facts of some kinds up to a record, the last one first. */
-  back(kinds: readonly string[], from = this.#end): Generator<LoggedFact> {
+  back<Kind extends LoggedKind>(
+    kinds: readonly Kind[],
+    from = this.#end,
+  ): Generator<LoggedFact<Kind>> {
     return factsBack(this.timeline, kinds, from, { until: this.#end - SEARCHED_MAX });
   }
 }

@@ -6,9 +6,7 @@ import {
   IS,
   ITS,
   isLockTaken,
-  numberOf,
   says,
-  textOf,
   withoutPurpose,
 } from "../../core/view/index.js";
 import type { LoggedFact } from "../timeline/index.js";
@@ -31,7 +29,7 @@ export function explainReboot(inquiry: Inquiry, host: HostView, view: ClusterVie
       return say(says`none of ${ITS} daemons has rebooted it`, "", ...ofDaemons);
     const stopped = inquiry.lastAnywhere(
       ["systemd.unit"],
-      (moment) => moment.host === host.name && textOf(moment.data, "unit") === LOCKSMITH,
+      (moment) => moment.host === host.name && moment.fields.unit === LOCKSMITH,
     );
     return say(
       "locksmithd doesn't run",
@@ -41,10 +39,10 @@ export function explainReboot(inquiry: Inquiry, host: HostView, view: ClusterVie
     );
   }
   const waiting = inquiry.last("lock.waiting");
-  const reason = textOf(waiting?.data ?? {}, "reason");
+  const reason = waiting?.fields.reason ?? "";
   switch (host.locksmith) {
     case "waiting-for-window": {
-      const delay = numberOf(waiting?.data ?? {}, "delay");
+      const delay = waiting?.fields.delay ?? 0;
       const opens = (waiting?.at ?? 0) + delay;
       return say(
         says`${ITS} reboot window is closed`,
@@ -78,7 +76,7 @@ function waitsForLock(
   inquiry: Inquiry,
   view: ClusterView,
   reason: string,
-  waiting: LoggedFact | null,
+  waiting: LoggedFact<"lock.waiting"> | null,
   say: (why: Cause, next: string, ...moments: (LoggedFact | null)[]) => Explanation,
 ): Explanation {
   if (reason === "quorum") {
@@ -87,7 +85,7 @@ function waitsForLock(
   const holders = [...new Set([...view.lock.holders, ...lockedByOperators(inquiry)])];
   if (holders.length === 0 || !isLockTaken(reason)) {
     const outage = inquiry.lastAnywhere(["cluster.quorum", "cluster.leader"], () => true);
-    const isOut = textOf(outage?.data ?? {}, "is") === "lost";
+    const isOut = (outage?.fields.is ?? "") === "lost";
     const why = isOut
       ? `etcd has no ${outage?.kind === "cluster.quorum" ? "quorum" : "leader"} since ${inquiry.time(outage?.at ?? 0)}`
       : { it: "can't take the reboot lock" };
@@ -117,9 +115,9 @@ function waitsForLock(
 /** Hosts that operators have locked and not unlocked. No host writes that semaphore, so the log shows only the commands. */
 function lockedByOperators(inquiry: Inquiry): string[] {
   const decided = new Map<string, boolean>();
-  for (const { data } of inquiry.back(["operator.action"])) {
-    const action = textOf(data, "do");
-    const host = textOf(data, "host");
+  for (const { fields } of inquiry.back(["operator.action"])) {
+    const action = fields.do;
+    const { host } = fields;
     if ((action === "lock" || action === "unlock") && !decided.has(host)) {
       decided.set(host, action === "lock");
     }
@@ -130,11 +128,11 @@ function lockedByOperators(inquiry: Inquiry): string[] {
 /** Whether a host got the lock then. */
 function takes(
   { timeline: { names } }: Inquiry,
-  { kind, data }: LoggedFact,
+  { kind, data, fields }: LoggedFact<"lock.acquired" | "lock.semaphore" | "operator.action">,
   holder: string,
 ): boolean {
-  if (kind === "lock.acquired") return names.ofMachine(textOf(data, "holder")) === holder;
-  return kind === "operator.action" && textOf(data, "do") === "lock" && data.host === holder;
+  if (kind === "lock.acquired") return names.ofMachine(fields.holder) === holder;
+  return kind === "operator.action" && fields.do === "lock" && data.host === holder;
 }
 
 function stateOf(inquiry: Inquiry, view: ClusterView, holder: string): string {

@@ -9,8 +9,6 @@ import {
   type Predicate,
   RUNS,
   says,
-  textOf,
-  textsOf,
 } from "../../core/view/index.js";
 import { limitOf, loggedDenial, waitAdvice, waitClause } from "../../core/waits/index.js";
 import type { LoggedFact } from "../timeline/index.js";
@@ -25,9 +23,9 @@ export function explainUpdate(inquiry: Inquiry, host: HostView): Explanation {
   const state = says`still ${RUNS} ${version}`;
   const engine = inquiry.lastAnywhere(
     ["systemd.unit"],
-    (moment) => moment.host === name && textOf(moment.data, "unit") === ENGINE,
+    (moment) => moment.host === name && moment.fields.unit === ENGINE,
   );
-  if (engine !== null && textOf(engine.data, "active") !== "active") {
+  if (engine !== null && engine.fields.active !== "active") {
     return inquiry.explain(state, "update_engine doesn't run", `Start ${ENGINE}.`, engine);
   }
   const status = inquiry.last("update.status");
@@ -48,7 +46,7 @@ export function explainUpdate(inquiry: Inquiry, host: HostView): Explanation {
   const failed = inquiry.last("update.failed");
   const isDenied = denied !== null && denied.seq > (granted?.seq ?? -1);
   const back = rollback(inquiry, host);
-  if (back !== null && (!isDenied || textOf(denied.data, "reason") === "failed-before")) {
+  if (back !== null && (!isDenied || denied.fields.reason === "failed-before")) {
     return back;
   }
   const up = inquiry.last("host.up");
@@ -62,7 +60,7 @@ export function explainUpdate(inquiry: Inquiry, host: HostView): Explanation {
     );
   }
   if (isDenied && denied.at >= checked.at - ANSWER_MAX) return refused(inquiry, state, denied);
-  switch (textOf(checked.data, "result")) {
+  switch (checked.fields.result) {
     case "no-answer":
     case "http-error": {
       const result = checked.data.result;
@@ -79,9 +77,7 @@ export function explainUpdate(inquiry: Inquiry, host: HostView): Explanation {
       const channel = inquiry.lastAnywhere(["service.channel"], () => true);
       const upToDate = says`${RUNS} ${version}, the newest version that it may have`;
       const isNews = channel !== null && channel.at > checked.at;
-      const next = isNews
-        ? `It has not asked since ${textOf(channel.data, "version")} was published.`
-        : "";
+      const next = isNews ? `It has not asked since ${channel.fields.version} was published.` : "";
       return inquiry.explain(upToDate, "", next, checked, isNews ? channel : null);
     }
     default:
@@ -90,7 +86,7 @@ export function explainUpdate(inquiry: Inquiry, host: HostView): Explanation {
         const next = "It tries again at its next check.";
         return inquiry.explain(
           state,
-          `the update failed with error ${code}${failed.data.message ? ` (${textOf(failed.data, "message")})` : ""}`,
+          `the update failed with error ${code}${failed.data.message ? ` (${failed.fields.message})` : ""}`,
           next,
           granted,
           failed,
@@ -103,11 +99,14 @@ export function explainUpdate(inquiry: Inquiry, host: HostView): Explanation {
 /** Longest time from a decision of the service to the host's note of the answer. */
 const ANSWER_MAX: Micros = 60_000_000;
 
-function refused(inquiry: Inquiry, state: Predicate, denied: LoggedFact): Explanation {
-  const reason = textOf(denied.data, "reason");
+function refused(
+  inquiry: Inquiry,
+  state: Predicate,
+  denied: LoggedFact<"service.denied">,
+): Explanation {
+  const { reason } = denied.fields;
   const first = inquiry.since(denied, ({ data }) => data.reason === reason);
-  const { earliest } = denied.data;
-  const wait = loggedDenial(reason, typeof earliest === "number" ? earliest : null);
+  const wait = loggedDenial(reason, denied.fields.earliest);
   const next = waitAdvice(wait, (at) => inquiry.time(at));
   const times = first.seq === denied.seq ? "" : `It was first denied at ${inquiry.time(first.at)}.`;
   const stopped = reason === "updates-disabled" ? whatDisabled(inquiry) : null;
@@ -126,11 +125,11 @@ function refused(inquiry: Inquiry, state: Predicate, denied: LoggedFact): Explan
 }
 
 /** The operator's command, or the failed update that made safe mode disable updates. */
-function whatDisabled(inquiry: Inquiry): LoggedFact | null {
-  return inquiry.lastAnywhere(["service.rollout", "operator.action"], ({ kind, data }) =>
+function whatDisabled(inquiry: Inquiry): LoggedFact<"service.rollout" | "operator.action"> | null {
+  return inquiry.lastAnywhere(["service.rollout", "operator.action"], ({ kind, fields }) =>
     kind === "operator.action"
-      ? textOf(data, "do") === "set-policy" && data.enabled !== true
-      : ["disabled", "failed", "halted"].includes(textOf(data, "rollout")),
+      ? fields.do === "set-policy" && !fields.enabled
+      : ["disabled", "failed", "halted"].includes(fields.rollout),
   );
 }
 
@@ -140,21 +139,21 @@ function rollback(inquiry: Inquiry, host: HostView): Explanation | null {
   const up = inquiry.last("host.up");
   const installed = inquiry.lastWith(
     ["update.status"],
-    ({ data }) => textOf(data, "status") === "UPDATED_NEED_REBOOT",
+    ({ fields }) => fields.status === "UPDATED_NEED_REBOOT",
   );
   if (installed === null || up === null || up.seq < installed.seq) return null;
-  const tried = textOf(installed.data, "version");
+  const tried = installed.fields.version;
   if (tried === host.version) return null;
-  const cancelled = inquiry.lastAnywhere(["operator.action"], ({ data, seq }) => {
-    const isOwn = data.do === "cancel-update" && textsOf(data, "hosts").includes(host.name);
-    return isOwn && data.keepsSlot === true && seq > installed.seq && seq < up.seq;
+  const cancelled = inquiry.lastAnywhere(["operator.action"], ({ fields, seq }) => {
+    const isOwn = fields.do === "cancel-update" && fields.hosts.includes(host.name);
+    return isOwn && fields.keepsSlot && seq > installed.seq && seq < up.seq;
   });
   if (cancelled !== null) return null;
   const ran = inquiry.lastWith(
     ["host.up"],
-    ({ data, seq }) => textOf(data, "version") === tried && seq > installed.seq,
+    ({ fields, seq }) => fields.version === tried && seq > installed.seq,
   );
-  if (ran !== null && textOf(down?.data ?? {}, "reason") !== "panic") {
+  if (ran !== null && (down?.fields.reason ?? "") !== "panic") {
     const early = { it: `rebooted before ${tried} counted as good, and went back` };
     const next = "update_engine marks a release as good 45 s after the boot.";
     return inquiry.explain(
@@ -167,7 +166,7 @@ function rollback(inquiry: Inquiry, host: HostView): Explanation | null {
       up,
     );
   }
-  const reason = textOf(down?.data ?? {}, "reason");
+  const reason = down?.fields.reason ?? "";
   const why = reason === "panic" ? `${tried} panicked` : `${tried} didn't boot`;
   return inquiry.explain(
     says`still ${RUNS} ${host.version}`,

@@ -9,9 +9,9 @@ export function clientStep(fact: LoggedFact): StoryStep | null {
   return text === null ? null : { index, seq, at, host, text, role: "step" };
 }
 
-function requestPhrase({ kind, host, data }: LoggedFact): string | null {
+function requestPhrase({ kind, host, fields }: LoggedFact): string | null {
   if (kind !== "outside.packet") return null;
-  const packet = fieldsOf(data.packet);
+  const { packet } = fields;
   const request = fieldsOf(packet.request);
   const who = clientName(printable(textOf(packet, "client")));
   const op = textOf(request, "op");

@@ -55,27 +55,27 @@ export const disturbances = cached((timeline): readonly Disturbance[] => {
     "etcd.certificate-refused",
     "etcd.peer-reached",
   ])) {
-    const { kind, data, host, at } = fact;
-    const fault = fieldsOf(data.fault);
-    const setup = `host ${host} ${textOf(data, "name")}`;
-    const pair = `pair ${[host, textOf(data, "peer")].sort().join(" ")}`;
-    if (kind === "fault.begin") begin(`#${textOf(data, "id")}`, textOf(fault, "kind"), fact, fault);
-    else if (kind === "fault.end") end(`#${textOf(data, "id")}`, at);
+    const { kind, data, fields, host, at } = fact;
+    const setup = (name: string) => `host ${host} ${name}`;
+    const pair = (peer: string) => `pair ${[host, peer].sort().join(" ")}`;
+    if (kind === "fault.begin")
+      begin(`#${fields.id}`, textOf(fields.fault, "kind"), fact, fields.fault);
+    else if (kind === "fault.end") end(`#${fields.id}`, at);
     else if (kind === "host.down") {
       for (const key of open.keys()) if (`${key} `.startsWith(`host ${host} `)) end(key, at);
     } else if (kind === "host.setup-lost")
-      begin(setup, "setup-lost", fact, { host, to: data.cuts });
-    else if (kind === "host.setup-restored") end(setup, at);
-    else if (kind === "etcd.peer-reached") end(pair, at);
+      begin(setup(fields.name), "setup-lost", fact, { host, to: data.cuts });
+    else if (kind === "host.setup-restored") end(setup(fields.name), at);
+    else if (kind === "etcd.peer-reached") end(pair(fields.peer), at);
     else if (kind === "etcd.certificate-refused") {
       // A real log does not show whether the members had another connection that went on.
       if (data.isOwn === false && !("source" in data))
-        begin(pair, "certificate", fact, { host: data.peer, to: host });
+        begin(pair(fields.peer), "certificate", fact, { host: data.peer, to: host });
     } else if (data.do === "partition")
       begin("heal", "partition", fact, { ...data, kind: "partition" });
     else if (data.do === "heal") end("heal", at);
     else if (kind === "host.up") {
-      const defect = defectOf(timeline, textOf(data, "version"), host, "network");
+      const defect = defectOf(timeline, fields.version, host, "network");
       if (defect !== null)
         begin(`host ${host}`, "defect", fact, defect, Math.max(at, numberOf(defect, "from")));
     }

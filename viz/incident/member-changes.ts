@@ -69,11 +69,16 @@ function starts({ chronicle }: Timeline): Change[] {
   );
 }
 
-const KINDS = ["etcd.started", "etcd.member-added", "etcd.member-promoted", "etcd.member-removed"];
+const KINDS = [
+  "etcd.started",
+  "etcd.member-added",
+  "etcd.member-promoted",
+  "etcd.member-removed",
+] as const;
 
 function membership(timeline: Timeline): Change[] {
-  return [...facts(timeline, KINDS)].flatMap(({ at, data, host, kind }) => {
-    const [member, cluster] = [textOf(data, "member"), textOf(data, "cluster")];
+  return [...facts(timeline, KINDS)].flatMap(({ at, data, fields, host, kind }) => {
+    const [member, cluster] = [fields.member, textOf(data, "cluster")];
     // Some recordings don't name their members.
     return member === ""
       ? []

@@ -1,4 +1,4 @@
-import { type HostView, headerHosts, textOf, textsOf } from "../../core/view/index.js";
+import { type HostView, headerHosts, textOf } from "../../core/view/index.js";
 import { facts, type Timeline } from "../timeline/index.js";
 
 /** The voters of an etcd cluster, by the names of their hosts. */
@@ -27,17 +27,17 @@ export function membersAt(timeline: Timeline, cluster: string, index: number): M
     "etcd.member-added",
     "etcd.member-promoted",
     "etcd.member-removed",
-  ];
-  for (const { kind, host, data, index: at } of facts(timeline, kinds)) {
+  ] as const;
+  for (const { kind, host, data, fields, index: at } of facts(timeline, kinds)) {
     if (at > index) break;
-    const member = textOf(data, "member");
+    const { member } = fields;
     if (kind === "etcd.started") {
       current.set(host, member);
       hosts.set(member, host);
-      clusters.set(host, textOf(data, "cluster"));
+      clusters.set(host, fields.cluster);
     }
     if (kind === "etcd.member-added" && !hosts.has(member)) {
-      const urls = textsOf(data, "peerUrls");
+      const urls = fields.peerUrls;
       const spec = headerHosts(timeline.header).find((one) =>
         urls.some((url) => url.includes(`//${textOf(one, "address")}:`)),
       );

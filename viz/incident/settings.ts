@@ -8,7 +8,6 @@ import {
   listOf,
   numberOf,
   textOf,
-  textsOf,
 } from "../../core/view/index.js";
 import { facts, type LoggedFact, type Timeline } from "../timeline/index.js";
 import { cached } from "./cached.js";
@@ -93,19 +92,22 @@ const fleetUnits = cached((timeline) =>
 
 const edits = cached((timeline) =>
   [...facts(timeline, ["operator.action"])].flatMap((fact) => {
-    const { data } = fact;
-    if (data.do === "systemctl-edit")
-      return [{ fact, ...parsed(textOf(data, "unit"), textOf(data, "content")) }];
-    return data.do === "set-cloud-config"
-      ? unitsIn(timeline, textOf(data, "cloudConfig")).map((unit) => ({ fact, ...unit }))
+    const { fields } = fact;
+    if (fields.do === "systemctl-edit") return [{ fact, ...parsed(fields.unit, fields.content) }];
+    return fields.do === "set-cloud-config"
+      ? unitsIn(timeline, fields.cloudConfig).map((unit) => ({ fact, ...unit }))
       : [];
   }),
 );
 
 /** The actions with which operators changed a unit on a host. */
-export function editsOf(timeline: Timeline, host: string, unit: string): LoggedFact[] {
+export function editsOf(
+  timeline: Timeline,
+  host: string,
+  unit: string,
+): LoggedFact<"operator.action">[] {
   return edits(timeline).flatMap((edit) =>
-    edit.unit === unit && textsOf(edit.fact.data, "hosts").includes(host) ? edit.fact : [],
+    edit.unit === unit && edit.fact.fields.hosts.includes(host) ? edit.fact : [],
   );
 }
 
@@ -119,7 +121,7 @@ export function unitTexts(timeline: Timeline, host: string): readonly UnitText[]
       const unit = /^\/etc\/systemd\/system\/([^/]+?)(?:\.d\/[^/]+)?$/.exec(path)?.[1];
       return unit === undefined ? [] : parsed(unit, String(text));
     }),
-    ...edits(timeline).filter(({ fact }) => textsOf(fact.data, "hosts").includes(host)),
+    ...edits(timeline).filter(({ fact }) => fact.fields.hosts.includes(host)),
   ];
 }
 

@@ -1,13 +1,13 @@
-import { compareNames, listNames, textOf } from "../../core/view/index.js";
+import { compareNames, listNames } from "../../core/view/index.js";
 import { type LoggedFact, phraseOf, type Timeline } from "../timeline/index.js";
 import type { StoryStep } from "./problems/problem.js";
 import { sourceOf } from "./real/imported.js";
 
 /** A fact as a moment of a story. */
 export function stepOf(timeline: Timeline, fact: LoggedFact): StoryStep {
-  const { index, seq, at, kind, data } = fact;
+  const { index, seq, at, kind, fields } = fact;
   // fleet's engine reports what happens to the units of other machines.
-  const machine = kind === "fleet.unscheduled" ? textOf(data, "machine") : "";
+  const machine = kind === "fleet.unscheduled" ? fields.machine : "";
   const host = machine === "" ? fact.host : timeline.names.ofMachine(machine);
   const isOrigin = kind === "operator.action" || kind === "fault.begin";
   const source = sourceOf(fact);

@@ -2,13 +2,12 @@ import {
   compareNames,
   formatDuration,
   listNames,
-  numberOf,
   ofOne,
+  printable,
   textOf,
   textsOf,
 } from "../../core/view/index.js";
 import {
-  factAt,
   facts,
   factsBack,
   type LoggedFact,
@@ -17,7 +16,7 @@ import {
   ServiceHistory,
   type Timeline,
 } from "../timeline/index.js";
-import { storyOfViolation } from "../violation/index.js";
+import { storyOfViolation, violationAt } from "../violation/index.js";
 import { clientStep } from "./client-steps.js";
 import { disturbancesWithin } from "./disturbances.js";
 import { NOTABLE } from "./notable.js";
@@ -34,7 +33,7 @@ import {
   stopCommand,
 } from "./problems/units.js";
 import { storyOfProperty } from "./programs/index.js";
-import { isExcerpt, said } from "./real/host-facts.js";
+import { isExcerpt } from "./real/host-facts.js";
 import { readingOf, sourceOf } from "./real/imported.js";
 import { explain } from "./rules/ask.js";
 import { nextStep } from "./rules/causes.js";
@@ -171,7 +170,7 @@ function withoutProblem(timeline: Timeline): Story {
   }
   const end = [...facts(timeline, ["log.ended"])].find(({ data }) => "complaint" in data);
   if (end !== undefined && isExcerpt(timeline)) {
-    const line = `${said(end, "file")}:${numberOf(end.data, "complaint")}`;
+    const line = `${printable(end.fields.file)}:${end.fields.complaint}`;
     return {
       ...plainStory(
         "These lines report trouble, but show neither an outage nor a cause",
@@ -207,7 +206,7 @@ function violationStory(timeline: Timeline, problem: Problem): Story {
     notKnown: timeline.header.kind === "run" ? notKnown : [],
   };
   // Other machines write few facts, of which the last ones are enough.
-  const story = /^(?:raft|etcd)-/.test(textOf(factAt(timeline, problem.index).data, "invariant"))
+  const story = /^(?:raft|etcd)-/.test(violationAt(timeline, problem.index)?.invariant ?? "")
     ? storyOfViolation(timeline, problem.index)
     : null;
   if (story === null) {
@@ -241,8 +240,8 @@ export function storyOfUnit(timeline: Timeline, unit: string): Story | null {
     return plainStory(`${unit} runs on ${listNames(active.map(({ name }) => name))}`);
   const end = timeline.length - 1;
   if (ran?.wanted === false) {
-    const stop = lastFact(timeline, ["operator.action", "fleet.task"], end, ({ data }) => {
-      const isIt = [textOf(data, "unit"), ...textsOf(data, "units")].includes(unit);
+    const stop = lastFact(timeline, ["operator.action", "fleet.task"], end, ({ data, fields }) => {
+      const isIt = [fields.unit, ...textsOf(data, "units")].includes(unit);
       return isIt && /stop|unload|destroy/i.test(`${textOf(data, "do")}${textOf(data, "task")}`);
     });
     const steps = stop === null ? [] : [stepOf(timeline, stop)];
@@ -284,7 +283,7 @@ export function stoppedUnits(timeline: Timeline): readonly string[] {
     ({ host, unit, fact, to, how }) =>
       how === "stopped" &&
       to === null &&
-      stopCommand(timeline, host, unit, fact.index)?.data.verb === "stop",
+      stopCommand(timeline, host, unit, fact.index)?.fields.verb === "stop",
   );
   return [
     ...new Set([...ofFleet.map(({ name }) => name), ...ofHosts.map(({ unit }) => unit)]),

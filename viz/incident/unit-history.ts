@@ -37,7 +37,7 @@ const KINDS = [
   "host.down",
   "host.rebooting",
   "host.powering-off",
-];
+] as const;
 
 /** The lapses of all units, in order of their beginning. Whether a unit should have run is for the caller to decide. */
 export const lapses = cached((timeline): readonly Lapse[] => {
@@ -98,7 +98,7 @@ function close(state: State, at: Micros): void {
 
 /** Applies a fact of systemd to the state of its unit, and says how the unit is down now; null if nothing is new. */
 function follow(state: State, fact: LoggedFact): Lapse["how"] | null {
-  const { kind, data, at } = fact;
+  const { kind, data, fields, at } = fact;
   const was = state.last?.data ?? {};
   if (kind !== "systemd.unit") {
     if (
@@ -116,16 +116,16 @@ function follow(state: State, fact: LoggedFact): Lapse["how"] | null {
   state.last = fact;
   // Masking a unit switches it off, although a restart that is under way then fails.
   const isDone =
-    data.active === "inactive" &&
-    data.result === "success" &&
+    fields.active === "inactive" &&
+    fields.result === "success" &&
     was.active === "activating" &&
     was.sub !== "auto-restart";
-  if (data.active === "active" || data.load === "masked" || isDone) {
+  if (fields.active === "active" || fields.load === "masked" || isDone) {
     close(state, at);
     return null;
   }
-  if (data.active === "failed") return "failed";
-  if (data.active === "activating") return data.sub === "auto-restart" ? null : "starting";
+  if (fields.active === "failed") return "failed";
+  if (fields.active === "activating") return fields.sub === "auto-restart" ? null : "starting";
   return was.active === "active" && was.sub === "running" ? "stopped" : null;
 }
 

@@ -1,5 +1,5 @@
 import { type Micros, SECOND } from "../../core/kernel/index.js";
-import { listNames, numberOf, textOf } from "../../core/view/index.js";
+import { listNames } from "../../core/view/index.js";
 import type { Story } from "../incident/index.js";
 import { facts, factsBack, findFact, type Span, type Timeline } from "../timeline/index.js";
 
@@ -35,10 +35,10 @@ export function absences(timeline: Timeline, { members }: Outage): Disturbance[]
         if (last?.to === null) found[found.length - 1] = { ...last, to: fact.at };
         hasServed = false;
       } else if (fact.kind !== "etcd.stopped") hasServed ||= fact.data.lead !== "";
-      else if (last !== undefined && !hasServed && fact.data.reason === "failed")
+      else if (last !== undefined && !hasServed && fact.fields.reason === "failed")
         found[found.length - 1] = { ...last, to: null };
       else if (last?.to !== null) {
-        const kind = fact.data.reason === "stopped" ? "stop" : "kill";
+        const kind = fact.fields.reason === "stopped" ? "stop" : "kill";
         const [boot] = factsBack(
           timeline,
           ["host.up", "host.down", "host.rebooting"],
@@ -102,7 +102,7 @@ export function separation(
     outage.to === null ? null : Math.max(from + electionTimeout, outage.to - electionTimeout / 2);
   const to = isReturn ? outage.from : !leavesQuorum ? healed : Number.isFinite(back) ? back : null;
   const syncs = [...facts(timeline, ["etcd.slow-sync"])].filter(({ host }) => hosts.includes(host));
-  const delay = syncs.reduce((most, { data }) => Math.max(most, numberOf(data, "took")), SECOND);
+  const delay = syncs.reduce((most, { fields }) => Math.max(most, fields.took), SECOND);
   const fault = { kind, hosts, from, to, words: `${words} ${listNames(hosts)}` };
   return [kind === "slow-disk" ? { ...fault, delay } : fault];
 }
@@ -111,13 +111,13 @@ export function separation(
 function awayAround(timeline: Timeline, host: string, outage: Outage): Span {
   const start = timeline.seekTime(outage.from);
   let lost: Micros | null = null;
-  for (const { data, at } of factsBack(timeline, ["etcd.role"], start, { host })) {
-    if (textOf(data, "lead") !== "") break;
+  for (const { fields, at } of factsBack(timeline, ["etcd.role"], start, { host })) {
+    if (fields.lead !== "") break;
     lost = at;
   }
   const back = findFact(
     facts(timeline, ["etcd.role"], start + 1, { host }),
-    ({ data }) => textOf(data, "lead") !== "",
+    ({ fields }) => fields.lead !== "",
   );
   // A member notices after one to two election timeouts.
   const from =

@@ -60,15 +60,15 @@ export function incidentOf(timeline: Timeline, problem: Problem): Incident | str
   if (version === undefined) assumptions.push("The version of etcd is 3.5.");
   const roles = [...facts(timeline, ["etcd.role"])];
   const seen =
-    roles.find(({ data }) => data.role === "pre-candidate") ??
-    roles.find(({ data }) => data.role === "candidate");
+    roles.find(({ fields }) => fields.role === "pre-candidate") ??
+    roles.find(({ fields }) => fields.role === "candidate");
   const setting = logged("preVote").preVote;
   const hasPreVote =
     typeof setting === "boolean"
       ? setting
       : seen === undefined
         ? Number(version ?? 3.5) >= 3.5
-        : seen.data.role === "pre-candidate";
+        : seen.fields.role === "pre-candidate";
 
   const outage = { ...main, members, electionTimeout };
   const story = storyOf(timeline, problem);

@@ -1,4 +1,3 @@
-import { textOf } from "../../core/view/index.js";
 import { type FaultSpan, facts, phraseOf, type Timeline } from "../timeline/index.js";
 
 /** A fault, with a sentence in the past tense that says what it did. */
@@ -10,7 +9,7 @@ export interface ToldFault extends Pick<FaultSpan, "from" | "to" | "hosts"> {
 export function toldFaults(timeline: Timeline): ToldFault[] {
   const phrases = new Map(
     [...facts(timeline, ["fault.begin"])].map((fact) => [
-      `${textOf(fact.data, "id")} ${fact.at}`,
+      `${fact.fields.id} ${fact.at}`,
       phraseOf(timeline, fact),
     ]),
   );

@@ -11,7 +11,14 @@ import {
 } from "../../core/view/index.js";
 import { explainStuckHosts, sinceOf } from "../explain/index.js";
 import { problemsIn } from "../incident/index.js";
-import { facts, type LoggedFact, type Timeline } from "../timeline/index.js";
+import {
+  type ByKind,
+  byKind,
+  facts,
+  kindsIn,
+  type LoggedFact,
+  type Timeline,
+} from "../timeline/index.js";
 import type { ReportProblem } from "./data.js";
 import { WAIT_MAX } from "./health.js";
 
@@ -38,7 +45,7 @@ class Problems {
 export function problemsOf(timeline: Timeline, neverScheduled: readonly string[]): ReportProblem[] {
   const problems = new Problems();
   cloudConfigs(timeline, problems);
-  for (const fact of facts(timeline, [...DIRECT.keys()])) DIRECT.get(fact.kind)?.(fact, problems);
+  for (const fact of facts(timeline, kindsIn(DIRECT))) byKind(DIRECT, fact, problems);
   failedUnits(timeline, problems);
   stuckUpdates(timeline, problems);
   const hasFleet = timeline.store.kinds.includes("fleet.registered");
@@ -67,67 +74,48 @@ function isConfigured({ header }: Timeline, daemon: string): boolean {
 }
 
 /** Kinds of facts that are a problem by themselves. */
-const DIRECT: ReadonlyMap<string, (fact: LoggedFact, problems: Problems) => void> = new Map([
-  [
-    "host.settings-rejected",
-    ({ host, data }, problems) => {
-      const text = `${textOf(data, "unit")} rejects its settings: ${textOf(data, "message")}`;
-      problems.add("settings", host, text);
-    },
-  ],
-  [
-    "host.ignition",
-    ({ host, data }, problems) => {
-      if (data.result === "applied") return;
-      const verb = data.result === "failed" ? "failed" : "retries for ever";
-      problems.add(
-        "cloud-config",
-        host,
-        `Ignition ${verb}, so the boot doesn't finish: ${textOf(data, "detail")}`,
-      );
-    },
-  ],
-  [
-    "host.data-damaged",
-    ({ host, data }, problems) => {
-      const text = `${textOf(data, "unit")} cannot read its data: ${textOf(data, "message")}`;
-      problems.add("data-damaged", host, text);
-    },
-  ],
-  [
-    "host.not-modelled",
-    ({ host, data }, problems) => {
-      const unit = textOf(data, "unit");
-      const program = textOf(data, "program");
-      const runs = {
-        containers: `${program}, which does nothing without \`containers:\` in the scenario`,
-        restart: `${program}, which is not modelled. It is stopped and started instead`,
-        "coreos.etcd2": "etcd 0.4, which is not modelled. Use coreos.etcd2 and etcd2.service",
-      }[textOf(data, "instead")];
-      const other = `${program}, which is not modelled. The process runs but does nothing`;
-      problems.add("not-modelled", host, `${unit} runs ${runs ?? other}`);
-    },
-  ],
-  [
-    "image.pull-failed",
-    ({ host, data }, problems) => {
-      if (textOf(data, "reason") !== "not-found") return;
-      const text = `the image ${textOf(data, "image")} is not declared under containers.images`;
-      problems.add("image", host, text);
-    },
-  ],
-  [
-    "operator.done",
-    ({ data }, problems) => {
-      const result = textOf(data, "result");
-      if (result.startsWith("failed: ")) {
-        problems.add("operator", "", `the operator's ${textOf(data, "what")} ${result}`);
-      }
-      if (!isUnanswered(result)) return;
-      problems.add("operator", "", `the operator's ${textOf(data, "what")} got no reply`);
-    },
-  ],
-]);
+const DIRECT: ByKind<void, [problems: Problems]> = {
+  "host.settings-rejected": ({ host, fields }, problems) => {
+    const text = `${fields.unit} rejects its settings: ${fields.message}`;
+    problems.add("settings", host, text);
+  },
+  "host.ignition": ({ host, fields }, problems) => {
+    if (fields.result === "applied") return;
+    const verb = fields.result === "failed" ? "failed" : "retries for ever";
+    problems.add(
+      "cloud-config",
+      host,
+      `Ignition ${verb}, so the boot doesn't finish: ${fields.detail}`,
+    );
+  },
+  "host.data-damaged": ({ host, fields }, problems) => {
+    const text = `${fields.unit} cannot read its data: ${fields.message}`;
+    problems.add("data-damaged", host, text);
+  },
+  "host.not-modelled": ({ host, fields }, problems) => {
+    const { unit, program } = fields;
+    const runs = {
+      containers: `${program}, which does nothing without \`containers:\` in the scenario`,
+      restart: `${program}, which is not modelled. It is stopped and started instead`,
+      "coreos.etcd2": "etcd 0.4, which is not modelled. Use coreos.etcd2 and etcd2.service",
+    }[fields.instead];
+    const other = `${program}, which is not modelled. The process runs but does nothing`;
+    problems.add("not-modelled", host, `${unit} runs ${runs ?? other}`);
+  },
+  "image.pull-failed": ({ host, fields }, problems) => {
+    if (fields.reason !== "not-found") return;
+    const text = `the image ${fields.image} is not declared under containers.images`;
+    problems.add("image", host, text);
+  },
+  "operator.done": ({ fields }, problems) => {
+    const { result } = fields;
+    if (result.startsWith("failed: ")) {
+      problems.add("operator", "", `the operator's ${fields.what} ${result}`);
+    }
+    if (!isUnanswered(result)) return;
+    problems.add("operator", "", `the operator's ${fields.what} got no reply`);
+  },
+};
 
 const CLOUD_INIT = /-cloudinit\.service$/;
 
@@ -141,8 +129,8 @@ function cloudConfigs(timeline: Timeline, problems: Problems): void {
     const fact = last.get(host.name);
     if (fact === undefined || host.power !== "up") continue;
     if (fact.kind === "host.cloud-config") {
-      if (textOf(fact.data, "result") !== "failed") continue;
-      const detail = withoutErrorName(textOf(fact.data, "detail"));
+      if (fact.fields.result !== "failed") continue;
+      const detail = withoutErrorName(fact.fields.detail);
       const text = `cloud-config failed: ${detail}. The remaining steps were skipped`;
       problems.add("cloud-config", host.name, text);
       continue;
@@ -150,7 +138,8 @@ function cloudConfigs(timeline: Timeline, problems: Problems): void {
     const starting = [...host.units].filter(([, { active }]) => active === "activating");
     const runs = starting.some(([name]) => CLOUD_INIT.test(name));
     const units = starting.map(([name]) => name).filter((name) => !CLOUD_INIT.test(name));
-    const unit = textOf(fact.data, "unit") || units.sort(compareNames).join(", ");
+    const awaited = fact.kind === "cloudinit.waiting" ? fact.fields.unit : "";
+    const unit = awaited || units.sort(compareNames).join(", ");
     if (!runs || unit === "") continue;
     const text = `cloud-config still waits for ${unit} to start. The remaining steps have not run`;
     problems.add("cloud-config", host.name, text);
@@ -178,9 +167,9 @@ function stuckUpdates(timeline: Timeline, problems: Problems): void {
 function failedUnits(timeline: Timeline, problems: Problems): void {
   // What was switched off or stopped on purpose may be left as failed.
   const missed = new Set(problemsIn(timeline).flatMap(({ names }) => names));
-  const errors = new Map<string, LoggedFact>();
+  const errors = new Map<string, LoggedFact<"fleet.task-failed">>();
   for (const fact of facts(timeline, ["fleet.task-failed"])) {
-    errors.set(`${fact.host} ${textOf(fact.data, "unit")}`, fact);
+    errors.set(`${fact.host} ${fact.fields.unit}`, fact);
   }
   for (const { name: host, power, units } of timeline.latest.hosts) {
     if (power !== "up") continue;
@@ -189,12 +178,12 @@ function failedUnits(timeline: Timeline, problems: Problems): void {
       problems.add("unit", host, `${unit} has failed${result === "" ? "" : ` (${result})`}`);
     }
   }
-  for (const { host, data } of errors.values()) {
-    const unit = textOf(data, "unit");
+  for (const { host, fields } of errors.values()) {
+    const { unit } = fields;
     const cluster = timeline.latest.units.get(unit);
     if (cluster === undefined || cluster.activeOn.length > 0 || !cluster.wanted) continue;
     const missing = missingUnits(timeline, unit);
-    const said = textOf(data, "error");
+    const said = fields.error;
     const error = isMasked(said) ? maskedUnits(timeline, unit) : withoutErrorName(said);
     const why = missing.length === 0 ? error : `there is no ${missing.join(" and no ")}`;
     problems.add("unit", host, `${unit} cannot start: ${why}`);

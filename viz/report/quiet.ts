@@ -3,7 +3,6 @@ import {
   fieldsOf,
   formatDuration,
   formatTime,
-  numberOf,
   printable,
   textOf,
 } from "../../core/view/index.js";
@@ -20,7 +19,7 @@ export function quietOf(timeline: Timeline): Pick<Report, "quiet"> {
   const prevented = new Map<string, ReportQuiet["prevented"][number]>();
   let [sleeps, slept] = [0, 0];
   let since: number | null = null;
-  for (const { kind, at, host, data } of facts(timeline, [
+  for (const { kind, at, host, data, fields } of facts(timeline, [
     "quiet.began",
     "quiet.ended",
     "quiet.prevented",
@@ -33,7 +32,7 @@ export function quietOf(timeline: Timeline): Pick<Report, "quiet"> {
       slept += at - (since ?? at);
       since = null;
     } else if (!prevented.has(reason)) {
-      prevented.set(reason, { at: numberOf(data, "since"), host: printable(host), reason });
+      prevented.set(reason, { at: fields.since, host: printable(host), reason });
     }
   }
   slept += timeline.duration - (since ?? timeline.duration);

@@ -12,7 +12,6 @@ import {
   printable,
   roleLabel,
   stagedSlot,
-  textOf,
   textsOf,
 } from "../../core/view/index.js";
 import { completedUnits, neverScheduled, unobservedTime } from "../incident/index.js";
@@ -136,7 +135,7 @@ function checksOf(
     .filter(({ is }) => is === "violated")
     .map(({ name }) => name);
   const unexpected = [...facts(timeline, ["invariant.violated"])]
-    .map(({ data }) => textOf(data, "invariant"))
+    .map(({ fields }) => fields.invariant)
     .filter((name) => !expected.includes(name));
   const isOrrerysFault =
     listOf(scenario, "bugs").length === 0 && unexpected.length > 0 && unexpected.every(isSelfCheck);

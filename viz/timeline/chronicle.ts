@@ -5,6 +5,7 @@ import {
   type Draft,
   describe,
   type FoldRecord,
+  factFields,
   fieldsOf,
   type HostNames,
   type HostView,
@@ -294,7 +295,7 @@ export class Chronicle {
     } else if (record.kind === "fault.begin") {
       this.#fault(draft, record);
     } else if (record.kind === "fault.end") {
-      const id = textOf(fieldsOf(record.data), "id");
+      const { id } = factFields("fault.end", record.data);
       const span = this.#openFaults.get(id);
       if (span !== undefined) span.to = record.at;
       this.#openFaults.delete(id);
@@ -320,10 +321,8 @@ export class Chronicle {
   }
 
   #fault(draft: Draft, record: FoldRecord): void {
-    const fields = fieldsOf(record.data);
-    const fault = fieldsOf(fields.fault);
+    const { id, fault } = factFields("fault.begin", record.data);
     const known = new Set(this.hosts.map((host) => host.name));
-    const id = textOf(fields, "id");
     const span = this.#add<FaultSpan>(this.faults, {
       id,
       kind: textOf(fault, "kind") || "fault",

@@ -1,5 +1,4 @@
 import { rebootCauseOf } from "../../core/host/index.js";
-import { textOf } from "../../core/view/index.js";
 import { factsBack, type LoggedFact } from "./facts.js";
 import type { Timeline } from "./timeline.js";
 
@@ -20,10 +19,13 @@ export function recentDaemonFacts(timeline: Timeline, host: string, index: numbe
 const UPDATERS = /^(?:locksmith|zincati|bottlerocket)\./;
 
 /** Whether a daemon of a plugin asked for the reboot that begins with a `host.rebooting` fact. */
-export function isRebootOfDaemon(timeline: Timeline, { at, data, host }: LoggedFact): boolean {
+export function isRebootOfDaemon(
+  timeline: Timeline,
+  { at, fields, host }: LoggedFact<"host.rebooting">,
+): boolean {
   const { store, plugins } = timeline;
   if (!plugins.isAny) return false;
-  const { by } = rebootCauseOf(textOf(data, "reason"));
+  const { by } = rebootCauseOf(fields.reason);
   if (by !== "updater") return by === "other";
   // A daemon may give the same reason as a built-in updater, but that one writes a fact at the same time.
   for (let i = timeline.seekTime(at); i >= 0 && store.at(i) === at; i--) {

@@ -5,18 +5,23 @@ import {
   factOfRecording,
   factSentence,
   fieldsOf,
+  type LoggedKind,
   printable,
+  type TypedFact,
+  typedFact,
 } from "../../core/view/index.js";
 import type { Timeline } from "./timeline.js";
 
-/** A fact of a log, with its data as fields. */
-export interface LoggedFact {
+/** A fact of a log. If its kind is known, `fields` has what readers use of it, with types. */
+export type LoggedFact<Kind extends LoggedKind = LoggedKind> = TypedFact<Kind, Logged>;
+
+interface Logged {
   /** Index of its record. */
   readonly index: number;
   readonly seq: number;
-  readonly kind: string;
   readonly host: string;
   readonly at: Micros;
+  /** As the log has it, for output and for facts of any kind. */
   readonly data: Fields;
 }
 
@@ -31,7 +36,19 @@ export interface Scope {
 /** Records of real hosts. Some say the same as a fact of a run. */
 const OBSERVED = ["observed.put", "observed.delete", "link.up", "link.down"];
 
-/** Returns the facts of some kinds from a record on, in order. */
+/** Returns the facts of some kinds from a record on, in order. They have the types of these kinds, if the compiler knows them. */
+export function facts<Kind extends LoggedKind>(
+  timeline: Timeline,
+  kinds: readonly Kind[],
+  from?: number,
+  scope?: Scope,
+): Generator<LoggedFact<Kind>>;
+export function facts(
+  timeline: Timeline,
+  kinds: readonly string[],
+  from?: number,
+  scope?: Scope,
+): Generator<LoggedFact>;
 export function facts(
   timeline: Timeline,
   kinds: readonly string[],
@@ -42,6 +59,18 @@ export function facts(
 }
 
 /** Returns the facts of some kinds up to a record, the last one first. */
+export function factsBack<Kind extends LoggedKind>(
+  timeline: Timeline,
+  kinds: readonly Kind[],
+  from: number,
+  scope?: Scope,
+): Generator<LoggedFact<Kind>>;
+export function factsBack(
+  timeline: Timeline,
+  kinds: readonly string[],
+  from: number,
+  scope?: Scope,
+): Generator<LoggedFact>;
 export function factsBack(
   timeline: Timeline,
   kinds: readonly string[],
@@ -75,22 +104,45 @@ function* search(
   }
 }
 
+/** Whether a fact is of one of some kinds. */
+export function isFact<Kind extends LoggedKind>(
+  fact: LoggedFact,
+  kinds: readonly Kind[],
+): fact is LoggedFact<Kind> {
+  return kinds.some((kind) => kind === fact.kind);
+}
+
+/** A table with a function for each of some kinds, which gets the facts of its kind. */
+export type ByKind<Result, More extends unknown[] = []> = {
+  readonly [Kind in LoggedKind]?: (fact: LoggedFact<Kind>, ...more: More) => Result;
+};
+
+export const kindsIn = (table: { readonly [Kind in LoggedKind]?: unknown }): LoggedKind[] =>
+  Object.keys(table) as LoggedKind[];
+
+/** Calls the function that a table has for a fact of one of its kinds. */
+export function byKind<Result, More extends unknown[], Kind extends LoggedKind>(
+  table: ByKind<Result, More>,
+  fact: LoggedFact<Kind> & { readonly kind: Kind },
+  ...more: More
+): Result | undefined {
+  const kind: Kind = fact.kind;
+  return table[kind]?.(fact, ...more);
+}
+
 /** Returns the first of some facts for which a condition holds; null if it holds for none. */
-export function findFact(
-  among: Iterable<LoggedFact>,
-  isIt: (fact: LoggedFact) => boolean,
-): LoggedFact | null {
+export function findFact<Fact>(among: Iterable<Fact>, isIt: (fact: Fact) => boolean): Fact | null {
   for (const fact of among) if (isIt(fact)) return fact;
   return null;
 }
 
 /** Returns the last fact of some kinds up to a record for which a condition holds; null if it holds for none. */
-export function lastFact(
+export function lastFact<Kind extends LoggedKind>(
   timeline: Timeline,
-  kinds: readonly string[],
+  kinds: readonly Kind[],
   from: number,
-  isIt: (fact: LoggedFact) => boolean,
-): LoggedFact | null {
+  isIt: (fact: LoggedFact<Kind>) => boolean,
+): LoggedFact<Kind> | null {
   return findFact(factsBack(timeline, kinds, from), isIt);
 }
 
@@ -105,7 +157,17 @@ export function factAt({ store, names }: Timeline, index: number): LoggedFact {
     data: store.data(index),
   };
   const { seq, at, host, kind, data } = factOfRecording(record, names) ?? record;
-  return { index, seq, kind, host, at, data: fieldsOf(data) };
+  return { index, seq, host, at, ...typedFact({ kind, data }), data: fieldsOf(data) };
+}
+
+/** Like `factAt`, but null if the record is of another kind. */
+export function factOfKind<Kind extends LoggedKind>(
+  timeline: Timeline,
+  index: number,
+  kind: Kind,
+): LoggedFact<Kind> | null {
+  const fact = factAt(timeline, index);
+  return isFact(fact, [kind]) ? fact : null;
 }
 
 /** What happened, as a sentence in the past tense. */

@@ -29,10 +29,15 @@ export { cutShort } from "./cut-short.js";
 export { isRebootOfDaemon, recentDaemonFacts } from "./daemons.js";
 export { type Change, diffViews } from "./diff.js";
 export {
+  type ByKind,
+  byKind,
   factAt,
+  factOfKind,
   facts,
   factsBack,
   findFact,
+  isFact,
+  kindsIn,
   type LoggedFact,
   lastFact,
   phraseOf,

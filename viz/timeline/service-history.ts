@@ -5,7 +5,6 @@ import {
   groupKeyOf,
   holdsGrant,
   isServiceLog,
-  numberOf,
   type RolloutPhase,
   SERVED_HOST_FOLDS,
   type ServedHost,
@@ -165,15 +164,15 @@ export class ServiceHistory {
     return host;
   }
 
-  #steer({ data, index, at }: LoggedFact): void {
-    const [id, event] = [numberOf(data, "rollout"), textOf(data, "event")];
+  #steer({ data, fields, index, at }: LoggedFact<"server.rollout">): void {
+    const [id, event] = [fields.rollout, fields.event];
     const status = event === "started" || event === "resumed" ? "running" : event;
     const phase = {
       index,
       at,
       status,
-      author: textOf(data, "author"),
-      reason: textOf(data, "reason"),
+      author: fields.author,
+      reason: fields.reason,
     };
     const known = this.rollouts.findLast((rollout) => rollout.id === id);
     if (known !== undefined) known.phases.push(phase);
@@ -181,8 +180,8 @@ export class ServiceHistory {
       this.rollouts.push({
         id,
         groupKey: groupKeyOf(data),
-        group: textOf(data, "group"),
-        version: textOf(data, "version"),
+        group: fields.group,
+        version: fields.version,
         start: event === "started" ? phase : null,
         phases: [phase],
       });

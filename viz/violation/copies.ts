@@ -1,5 +1,5 @@
 import { SEVERAL_COPIES, SHARED_SUBNET } from "../../core/cluster/index.js";
-import { listNames, numberOf, textOf, textsOf } from "../../core/view/index.js";
+import { listNames } from "../../core/view/index.js";
 import {
   facts,
   factsBack,
@@ -36,12 +36,12 @@ export function unitTwice(
     timeline,
     ["fleet.scheduled"],
     last.index,
-    ({ data }) => textOf(data, "unit") === unit,
+    ({ fields }) => fields.unit === unit,
   );
-  const taken = lastFact(timeline, ["fleet.unscheduled"], last.index, ({ data, index }) => {
-    return textOf(data, "unit") === unit && index > first.index;
+  const taken = lastFact(timeline, ["fleet.unscheduled"], last.index, ({ fields, index }) => {
+    return fields.unit === unit && index > first.index;
   });
-  const why = taken === null ? "" : ` (${withNames(timeline, textOf(taken.data, "reason"))})`;
+  const why = taken === null ? "" : ` (${withNames(timeline, taken.fields.reason)})`;
   const moved =
     placed !== null && placed.index > first.index
       ? `fleet moved it to ${last.host}${why}, but ${first.host} never stopped it`
@@ -55,12 +55,17 @@ export function unitTwice(
 }
 
 /** The start of the present run of a unit on a host. */
-function sinceWhen(timeline: Timeline, host: string, unit: string, end: number): LoggedFact | null {
+function sinceWhen(
+  timeline: Timeline,
+  host: string,
+  unit: string,
+  end: number,
+): LoggedFact<"systemd.unit"> | null {
   let since: LoggedFact | null = null;
   for (const fact of factsBack(timeline, ["systemd.unit", "host.down"], end, { host })) {
     if (fact.kind === "host.down") break;
-    if (textOf(fact.data, "unit") !== unit) continue;
-    if (textOf(fact.data, "active") !== "active") break;
+    if (fact.fields.unit !== unit) continue;
+    if (fact.fields.active !== "active") break;
     since = fact;
   }
   return since;
@@ -85,7 +90,7 @@ export function sharedSubnet(
   const subnet = SHARED_SUBNET.read(detail)?.subnet;
   if (subnet === undefined) return null;
   const about = [...factsBack(timeline, ["flannel.leased", "flannel.renew-failed"], end.index)]
-    .filter(({ host, data }) => hosts.includes(host) && textOf(data, "subnet") === subnet)
+    .filter(({ host, fields }) => hosts.includes(host) && fields.subnet === subnet)
     .slice(0, MOMENTS_MAX - 2);
   const first = about.at(-1);
   const faults =
@@ -101,14 +106,14 @@ export function lockHeldByTooMany(timeline: Timeline, violation: Violation): Vio
   const now = lastFact(timeline, ["lock.semaphore"], violation.fact.index, () => true);
   if (now === null) return null;
   const name = (id: string) => timeline.names.ofMachine(id);
-  const holders = textsOf(now.data, "holders").map(name);
+  const holders = now.fields.holders.map(name);
   const taken = holders
     .map((holder) => ({ holder, fact: sinceHeld(timeline, now, holder, name) }))
     .sort((left, right) => left.fact.seq - right.fact.seq);
   const last = taken.at(-1);
   if (last === undefined || taken.length < 2) return null;
   const others = taken.slice(0, -1).map(({ holder }) => holder);
-  const max = numberOf(now.data, "max", 1);
+  const max = now.fields.max ?? 1;
   const sentence =
     `${listNames(holders)} hold the reboot lock, which ${max} may hold: ` +
     `${last.holder} took it while ${listNames(others)} had it`;
@@ -133,13 +138,13 @@ export function lockHeldByTooMany(timeline: Timeline, violation: Violation): Vio
 
 function sinceHeld(
   timeline: Timeline,
-  now: LoggedFact,
+  now: LoggedFact<"lock.semaphore">,
   holder: string,
   name: (id: string) => string,
-): LoggedFact {
+): LoggedFact<"lock.semaphore"> {
   let since = now;
   for (const fact of factsBack(timeline, ["lock.semaphore"], now.index)) {
-    if (!textsOf(fact.data, "holders").some((id) => name(id) === holder)) break;
+    if (!fact.fields.holders.some((id) => name(id) === holder)) break;
     since = fact;
   }
   return since;

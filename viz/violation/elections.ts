@@ -1,6 +1,6 @@
 import { raftDetailOf } from "../../core/raft/index.js";
-import { numberOf, textOf } from "../../core/view/index.js";
-import { factAt, type LoggedFact, lastFact, type Timeline } from "../timeline/index.js";
+import { type LoggedKind, numberOf } from "../../core/view/index.js";
+import { factOfKind, type LoggedFact, lastFact, type Timeline } from "../timeline/index.js";
 import {
   moment,
   story,
@@ -53,8 +53,12 @@ export function twoLeaders(timeline: Timeline, violation: Violation): ViolationS
   return story(`${what}: ${text}`, [...led.flat(), ...moments]);
 }
 
-function leads({ host, data }: LoggedFact, candidate: string, term: number): boolean {
-  return host === candidate && numberOf(data, "term") === term;
+function leads(
+  { host, fields }: LoggedFact<"raft.became-leader" | "raft.became-candidate">,
+  candidate: string,
+  term: number,
+): boolean {
+  return host === candidate && fields.term === term;
 }
 
 function stood(timeline: Timeline, leader: LoggedFact, term: number): ViolationMoment | null {
@@ -75,11 +79,11 @@ export function votedTwice(timeline: Timeline, violation: Violation): ViolationS
   const term = termIn(violation);
   const counted = causeOf(timeline, violation, "raft.vote-received");
   if (term === null || counted === null) return null;
-  const voter = timeline.memberName(textOf(counted.data, "from"));
+  const voter = timeline.memberName(counted.fields.from);
   const mine = votesFor(timeline, counted.host, term, counted.index).find((v) => v.voter === voter);
-  const other = lastFact(timeline, ["raft.vote-received"], counted.index, ({ host, data }) => {
-    const isSame = numberOf(data, "term") === term && data.granted === true;
-    return isSame && host !== counted.host && timeline.memberName(textOf(data, "from")) === voter;
+  const other = lastFact(timeline, ["raft.vote-received"], counted.index, ({ host, fields }) => {
+    const isSame = fields.term === term && fields.granted;
+    return isSame && host !== counted.host && timeline.memberName(fields.from) === voter;
   });
   if (mine === undefined || other === null) return null;
   const theirs = votesFor(timeline, other.host, term, other.index).find((v) => v.voter === voter);
@@ -98,9 +102,9 @@ export function votedTwice(timeline: Timeline, violation: Violation): ViolationS
 export function unsavedVote(timeline: Timeline, violation: Violation): ViolationStory | null {
   const counted = causeOf(timeline, violation, "raft.vote-received");
   if (counted === null) return null;
-  const term = numberOf(counted.data, "term");
+  const { term } = counted.fields;
   const { host } = counted;
-  const voter = timeline.memberName(textOf(counted.data, "from"));
+  const voter = timeline.memberName(counted.fields.from);
   const vote = votesFor(timeline, host, term, counted.index).find((each) => each.voter === voter);
   const sentence =
     `${voter} voted for ${host} in term ${term}, and ${host} counted the vote before it was on ` +
@@ -116,10 +120,10 @@ export function unsavedVote(timeline: Timeline, violation: Violation): Violation
 export function voteForShorterLog(timeline: Timeline, violation: Violation): ViolationStory | null {
   const vote = causeOf(timeline, violation, "raft.vote-cast");
   if (vote === null) return null;
-  const { host, data } = vote;
-  const candidate = timeline.memberName(textOf(data, "from"));
-  const isRequest = textOf(data, "request") === "MsgVote";
-  const term = numberOf(data, "term");
+  const { host, data, fields } = vote;
+  const candidate = timeline.memberName(fields.from);
+  const isRequest = fields.request === "MsgVote";
+  const { term } = fields;
   const end = (index: string, of: string) =>
     `entry ${numberOf(data, index)} of term ${numberOf(data, of)}`;
   const sentence =
@@ -150,8 +154,12 @@ export function electedByFew(timeline: Timeline, violation: Violation): Violatio
 }
 
 /** The fact at which a violation was found, if it is of a kind. */
-function causeOf(timeline: Timeline, { fact }: Violation, kind: string): LoggedFact | null {
+function causeOf<Kind extends LoggedKind>(
+  timeline: Timeline,
+  { fact }: Violation,
+  kind: Kind,
+): LoggedFact<Kind> | null {
   const { store } = timeline;
   const index = store.indexOfSeq(store.cause(fact.index) ?? -1);
-  return index >= 0 && store.kind(index) === kind ? factAt(timeline, index) : null;
+  return index < 0 ? null : factOfKind(timeline, index, kind);
 }

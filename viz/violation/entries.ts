@@ -1,5 +1,5 @@
 import { raftDetailOf } from "../../core/raft/index.js";
-import { compareNames, listNames, numberOf, plural } from "../../core/view/index.js";
+import { compareNames, listNames, plural } from "../../core/view/index.js";
 import { type LoggedFact, lastFact, type Timeline } from "../timeline/index.js";
 import {
   moment,
@@ -20,11 +20,11 @@ export function lostEntry(timeline: Timeline, violation: Violation): ViolationSt
   if (index === undefined || of === undefined || leader === null) return null;
   const election = howElected(timeline, leader, Number(index));
   const what = `committed entry ${index} of term ${of} was lost`;
-  const { host, data } = leader;
-  return story(
-    `${what}: ${host} became leader of term ${numberOf(data, "term")} without it${election.text}`,
-    [earlierLeader(timeline, leader), ...election.moments],
-  );
+  const { host, fields } = leader;
+  return story(`${what}: ${host} became leader of term ${fields.term} without it${election.text}`, [
+    earlierLeader(timeline, leader),
+    ...election.moments,
+  ]);
 }
 
 /** Members that applied different entries at one index. */
@@ -33,8 +33,8 @@ export function replacedEntry(timeline: Timeline, violation: Violation): Violati
   const { entryTerm: one, otherTerm: other, index } = raftDetailOf(detail);
   if (one === undefined || other === undefined) return null;
   const latest = Math.max(Number(one), Number(other));
-  const leader = lastFact(timeline, ["raft.became-leader"], violation.fact.index, ({ data }) => {
-    return numberOf(data, "term") === latest;
+  const leader = lastFact(timeline, ["raft.became-leader"], violation.fact.index, ({ fields }) => {
+    return fields.term === latest;
   });
   const where = index === undefined ? "a committed entry" : `committed entry ${index}`;
   const [first, second] = hosts;
@@ -52,28 +52,31 @@ export function replacedEntry(timeline: Timeline, violation: Violation): Violati
 }
 
 /** Who led before, in whose term the entry was committed. */
-function earlierLeader(timeline: Timeline, { index, data }: LoggedFact): ViolationMoment | null {
+function earlierLeader(
+  timeline: Timeline,
+  { index, fields }: LoggedFact<"raft.became-leader">,
+): ViolationMoment | null {
   const before = lastFact(timeline, ["raft.became-leader"], index - 1, (fact) => {
-    return numberOf(fact.data, "term") < numberOf(data, "term");
+    return fact.fields.term < fields.term;
   });
   if (before === null) return null;
-  return moment(before, `${before.host} became leader of term ${numberOf(before.data, "term")}`);
+  return moment(before, `${before.host} became leader of term ${before.fields.term}`);
 }
 
 /** Tells how a member without an entry was elected: who voted for it, and what the voters had. */
 function howElected(
   timeline: Timeline,
-  leader: LoggedFact,
+  leader: LoggedFact<"raft.became-leader">,
   index: number,
 ): { readonly text: string; readonly moments: readonly (ViolationMoment | null)[] } {
-  const term = numberOf(leader.data, "term");
+  const { term } = leader.fields;
   const votes = votesFor(timeline, leader.host, term, leader.index).filter(
     ({ voter }) => voter !== leader.host,
   );
   const restarts = [leader.host, ...votes.map(({ voter }) => voter)]
     .map((host) => shorterRestart(timeline, host, leader.index, index))
     .filter((fact) => fact !== null);
-  const longer = votes.filter(({ cast }) => cast !== null && isLonger(cast));
+  const longer = votes.filter(({ cast }) => cast?.kind === "raft.vote-cast" && isLonger(cast));
   const won = `${leader.host} became leader of term ${term}`;
   const moments = [
     ...restarts.flatMap((restart) => lossMoments(timeline, restart)),
@@ -99,9 +102,9 @@ function shorterRestart(
   host: string,
   end: number,
   index: number,
-): LoggedFact | null {
+): LoggedFact<"raft.started"> | null {
   const start = lastFact(timeline, ["raft.started"], end, (fact) => fact.host === host);
-  if (start === null || numberOf(start.data, "lastIndex") >= index) return null;
+  if (start === null || start.fields.lastIndex >= index) return null;
   const before = lastFact(
     timeline,
     ["raft.started"],
@@ -111,8 +114,11 @@ function shorterRestart(
   return before === null ? null : start;
 }
 
-function lossMoments(timeline: Timeline, restart: LoggedFact): readonly (ViolationMoment | null)[] {
-  const { host, index, data } = restart;
+function lossMoments(
+  timeline: Timeline,
+  restart: LoggedFact<"raft.started">,
+): readonly (ViolationMoment | null)[] {
+  const { host, index, fields } = restart;
   const down = lastFact(
     timeline,
     ["host.down", "etcd.stopped"],
@@ -121,24 +127,18 @@ function lossMoments(timeline: Timeline, restart: LoggedFact): readonly (Violati
   );
   return [
     down === null ? null : (phrased(timeline, down) ?? moment(down, `etcd stopped on ${host}`)),
-    moment(
-      restart,
-      `etcd started again on ${host}, with a log that ends at ${numberOf(data, "lastIndex")}`,
-    ),
+    moment(restart, `etcd started again on ${host}, with a log that ends at ${fields.lastIndex}`),
   ];
 }
 
-function isLonger({ data }: LoggedFact): boolean {
-  const [mine, theirs] = [numberOf(data, "lastTerm"), numberOf(data, "candidateTerm")];
-  return (
-    mine > theirs ||
-    (mine === theirs && numberOf(data, "lastIndex") > numberOf(data, "candidateIndex"))
-  );
+function isLonger({ fields }: LoggedFact<"raft.vote-cast">): boolean {
+  const [mine, theirs] = [fields.lastTerm, fields.candidateTerm];
+  return mine > theirs || (mine === theirs && fields.lastIndex > fields.candidateIndex);
 }
 
 function voteWithLogs({ voter, candidate, cast }: CountedVote): ViolationMoment | null {
-  if (cast === null) return null;
-  const [own, other] = [numberOf(cast.data, "lastIndex"), numberOf(cast.data, "candidateIndex")];
+  if (cast?.kind !== "raft.vote-cast") return null;
+  const [own, other] = [cast.fields.lastIndex, cast.fields.candidateIndex];
   const logs = `whose log ends at ${other}; its own ends at ${own}`;
   return moment(cast, `${voter} voted for ${candidate}, ${logs}`);
 }

@@ -11,4 +11,5 @@
  * the hosts that they name.
  */
 export type { ViolationMoment, ViolationStory } from "./story.js";
+export { violationAt } from "./story.js";
 export { storyOfViolation } from "./tell.js";

@@ -67,15 +67,15 @@ function callAt(timeline: Timeline, from: number, to: number): Call | null {
   for (const answered of factsBack(timeline, ["client.returned"], last)) {
     if (answered.at < (to - 0.001) * 1_000_000) return null;
     if (ms(answered.at) !== to.toFixed(3)) continue;
-    const call = numberOf(answered.data, "call");
-    const asked = lastFact(timeline, ["client.invoked"], answered.index, ({ host, data }) => {
-      return host === answered.host && numberOf(data, "call") === call;
+    const { call } = answered.fields;
+    const asked = lastFact(timeline, ["client.invoked"], answered.index, ({ host, fields }) => {
+      return host === answered.host && fields.call === call;
     });
     if (asked === null || ms(asked.at) !== from.toFixed(3)) continue;
     return {
       asked,
       answered,
-      member: textOf(asked.data, "member"),
+      member: asked.fields.member,
       revision: revisionOf(answered),
     };
   }
@@ -83,8 +83,12 @@ function callAt(timeline: Timeline, from: number, to: number): Call | null {
 }
 
 /** The revision that a client has learned with a fact; 0 if there is none. */
-function revisionOf({ kind, data }: LoggedFact): number {
-  if (kind === "client.watch-told") return numberOf(fieldsOf(data.told), "revision");
+function revisionOf({
+  kind,
+  data,
+  fields,
+}: LoggedFact<"client.returned" | "client.watch-told">): number {
+  if (kind === "client.watch-told") return numberOf(fields.told, "revision");
   return numberOf(headerOf(data), "revision");
 }
 
@@ -96,7 +100,7 @@ function knownBefore(
   { index }: LoggedFact,
   revision: number,
 ): ViolationMoment | null {
-  const kinds = ["client.returned", "client.watch-told"];
+  const kinds = ["client.returned", "client.watch-told"] as const;
   const fact = findFact(
     facts(timeline, kinds, 0, { until: index - 1 }),
     (each) => revisionOf(each) >= revision,
@@ -106,8 +110,8 @@ function knownBefore(
   if (fact.kind === "client.watch-told") {
     return moment(fact, `a watch had told ${fact.host} of revision ${known} before`);
   }
-  const asked = lastFact(timeline, ["client.invoked"], fact.index, ({ host, data }) => {
-    return host === fact.host && numberOf(data, "call") === numberOf(fact.data, "call");
+  const asked = lastFact(timeline, ["client.invoked"], fact.index, ({ host, fields }) => {
+    return host === fact.host && fields.call === fact.fields.call;
   });
   const request = fieldsOf(asked?.data.request);
   const about = textOf(request, "op") === "kv-put" ? ` for ${putText(request)}` : "";

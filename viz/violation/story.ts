@@ -1,6 +1,5 @@
 import type { Micros } from "../../core/kernel/index.js";
-import { textOf, textsOf } from "../../core/view/index.js";
-import { factAt, type LoggedFact, type Timeline } from "../timeline/index.js";
+import { factOfKind, type LoggedFact, type Timeline } from "../timeline/index.js";
 
 /** Something that happened on the way to a violation. */
 export interface ViolationMoment {
@@ -27,7 +26,7 @@ export interface Violation {
   readonly detail: string;
   readonly hosts: readonly string[];
   /** Its record. */
-  readonly fact: LoggedFact;
+  readonly fact: LoggedFact<"invariant.violated">;
 }
 
 /** Most moments of a story. */
@@ -36,13 +35,13 @@ export const MOMENTS_MAX = 9;
 /** Reads the violation at an index of the log; null if the record is none. */
 export function violationAt(timeline: Timeline, index: number): Violation | null {
   if (index < 0 || index >= timeline.length) return null;
-  if (timeline.store.kind(index) !== "invariant.violated") return null;
-  const fact = factAt(timeline, index);
-  const { data } = fact;
+  const fact = factOfKind(timeline, index, "invariant.violated");
+  if (fact === null) return null;
+  const { fields } = fact;
   return {
-    invariant: textOf(data, "invariant"),
-    detail: textOf(data, "detail"),
-    hosts: textsOf(data, "hosts"),
+    invariant: fields.invariant,
+    detail: fields.detail,
+    hosts: fields.hosts,
     fact,
   };
 }

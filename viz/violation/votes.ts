@@ -1,4 +1,4 @@
-import { fieldsOf, numberOf, textOf } from "../../core/view/index.js";
+import { fieldsOf, type LoggedKind } from "../../core/view/index.js";
 import { facts, type LoggedFact, lastFact, type Timeline } from "../timeline/index.js";
 import { moment, type ViolationMoment } from "./story.js";
 
@@ -8,9 +8,9 @@ export interface CountedVote {
   readonly voter: string;
   readonly candidate: string;
   /** When the voter decided: it voted, or for itself, it stood for election. Null if it never did. */
-  readonly cast: LoggedFact | null;
+  readonly cast: LoggedFact<"raft.vote-cast" | "raft.became-candidate"> | null;
   /** When the candidate counted it. */
-  readonly counted: LoggedFact;
+  readonly counted: LoggedFact<"raft.vote-received">;
 }
 
 /** The votes that a candidate counted in a term before the record at `end`, in order. */
@@ -21,15 +21,15 @@ export function votesFor(
   end: number,
 ): CountedVote[] {
   const stood = lastFact(timeline, ["raft.became-candidate"], end, (fact) => {
-    return fact.host === candidate && numberOf(fact.data, "term") === term;
+    return fact.host === candidate && fact.fields.term === term;
   });
   if (stood === null) return [];
   const votes: CountedVote[] = [];
   for (const counted of facts(timeline, ["raft.vote-received"], stood.index, { until: end })) {
-    const { host, data } = counted;
-    if (host !== candidate || data.granted !== true || numberOf(data, "term") !== term) continue;
-    if (textOf(data, "response") !== "MsgVoteResp") continue;
-    const voter = timeline.memberName(textOf(data, "from"));
+    const { host, fields } = counted;
+    if (host !== candidate || !fields.granted || fields.term !== term) continue;
+    if (fields.response !== "MsgVoteResp") continue;
+    const voter = timeline.memberName(fields.from);
     if (votes.some((vote) => vote.voter === voter)) continue;
     const cast =
       voter === candidate ? stood : castIn(timeline, voter, candidate, term, counted.index);
@@ -44,12 +44,10 @@ function castIn(
   candidate: string,
   term: number,
   before: number,
-): LoggedFact | null {
-  return lastFact(timeline, ["raft.vote-cast"], before, ({ host, data }) => {
-    if (host !== voter || textOf(data, "request") !== "MsgVote") return false;
-    return (
-      numberOf(data, "term") === term && timeline.memberName(textOf(data, "from")) === candidate
-    );
+): LoggedFact<"raft.vote-cast"> | null {
+  return lastFact(timeline, ["raft.vote-cast"], before, ({ host, fields }) => {
+    if (host !== voter || fields.request !== "MsgVote") return false;
+    return fields.term === term && timeline.memberName(fields.from) === candidate;
   });
 }
 
@@ -70,7 +68,7 @@ export function secondVote(
   const { voter } = first;
   const from = first.cast ?? first.counted;
   const to = second.cast ?? second.counted;
-  const next = (kind: string, before: LoggedFact) => {
+  const next = <Kind extends LoggedKind>(kind: Kind, before: LoggedFact) => {
     const [fact = null] = facts(timeline, [kind], from.index, {
       host: voter,
       until: before.index - 1,
@@ -88,7 +86,7 @@ export function secondVote(
   const end = down ?? next("etcd.stopped", to);
   const lost = down === null ? "stopped" : howItEnded(timeline, down);
   const isForgotten =
-    numberOf(restart.data, "term") < term || (to.kind === "raft.vote-cast" && to.data.vote === 0);
+    restart.fields.term < term || (to.kind === "raft.vote-cast" && to.data.vote === 0);
   const when = isForgotten && lost !== LOST_DISK ? " before the vote was synced" : "";
   const without = isForgotten ? ` without its vote in term ${term}` : "";
   return {
@@ -104,10 +102,10 @@ export function secondVote(
 
 const LOST_DISK = "lost its disk";
 
-function howItEnded(timeline: Timeline, down: LoggedFact): string {
-  if (textOf(down.data, "reason") !== "power-loss") return "went down";
-  const fault = lastFact(timeline, ["fault.begin"], down.index, ({ at, data }) => {
-    const { kind, host } = fieldsOf(data.fault);
+function howItEnded(timeline: Timeline, down: LoggedFact<"host.down">): string {
+  if (down.fields.reason !== "power-loss") return "went down";
+  const fault = lastFact(timeline, ["fault.begin"], down.index, ({ at, fields }) => {
+    const { kind, host } = fields.fault;
     const isIt = typeof host === "number" && timeline.names.ofNode(host) === down.host;
     return kind === "crash" && isIt && at === down.at;
   });

@@ -1,14 +1,14 @@
-import { textOf } from "../../view/index.js";
+import { factFields } from "../../view/index.js";
 import type { Invariant } from "./invariant.js";
 
 export const daemonsWork: Invariant = {
   about: "no daemon of a plugin throws, or breaks the rules for machines",
   watch: ({ violate }) => ({
     on: {
-      "host.daemon-threw": ({ host, fields }) =>
-        violate(`the daemon ${textOf(fields, "program")} failed, ${textOf(fields, "message")}`, [
-          host,
-        ]),
+      "host.daemon-threw": ({ host, fields }) => {
+        const { program, message } = factFields("host.daemon-threw", fields);
+        violate(`the daemon ${program} failed, ${message}`, [host]);
+      },
     },
   }),
 };

@@ -1,5 +1,5 @@
 import { RAFT_DETAILS, RAFT_INVARIANTS } from "../../raft/index.js";
-import { textOf } from "../../view/index.js";
+import { factFields } from "../../view/index.js";
 import type { Invariant } from "./invariant.js";
 
 /** Raft's election safety. Hosts may run members of several clusters, each with its own terms. */
@@ -10,7 +10,8 @@ export const oneLeader: Invariant = {
     const leaders = new Map<string, string>();
     return {
       on: {
-        "etcd.started": ({ host, fields }) => void clusters.set(host, textOf(fields, "cluster")),
+        "etcd.started": ({ host, fields }) =>
+          void clusters.set(host, factFields("etcd.started", fields).cluster),
         "etcd.role"({ host }) {
           const etcd = view.host(host)?.etcd;
           // Without a term or a cluster, two leaders prove nothing.

@@ -1,4 +1,4 @@
-import { numberOf, textsOf } from "../../view/index.js";
+import { factFields } from "../../view/index.js";
 import type { Invariant } from "./invariant.js";
 
 /** Setting the maximum below the current number of holders is allowed; taking the lock beyond it is not. */
@@ -9,8 +9,9 @@ export const rebootLockBound: Invariant = {
     return {
       on: {
         "lock.semaphore"({ host, fields }) {
-          const holders = textsOf(fields, "holders");
-          const max = numberOf(fields, "max", holders.length);
+          const semaphore = factFields("lock.semaphore", fields);
+          const { holders } = semaphore;
+          const max = semaphore.max ?? holders.length;
           const isTaken = holders.some((holder) => !before.includes(holder));
           before = holders;
           if (!isTaken || holders.length <= Math.max(max, 0)) return;

@@ -1,5 +1,5 @@
 import { type Micros, SECOND } from "../../kernel/index.js";
-import { textOf, wording } from "../../view/index.js";
+import { factFields, wording } from "../../view/index.js";
 import type { Invariant, SeenFact } from "./invariant.js";
 
 /** The detail of a violation. */
@@ -14,8 +14,7 @@ export const singleCopy: Invariant = {
     /** The hosts that run each unit that an engine has scheduled, which excludes global ones. */
     const copies = new Map<string, Set<string>>();
     const overlapSince = new Map<string, Micros>();
-    const note = ({ host, fields, at }: SeenFact): void => {
-      const unit = textOf(fields, "unit");
+    const note = ({ host, at }: SeenFact, unit: string): void => {
       const hosts = copies.get(unit);
       if (hosts === undefined) return;
       const active = view.host(host)?.units.get(unit)?.active;
@@ -27,14 +26,15 @@ export const singleCopy: Invariant = {
     return {
       on: {
         "fleet.scheduled"({ fields }) {
-          const unit = textOf(fields, "unit");
+          const { unit } = factFields("fleet.scheduled", fields);
           if (!copies.has(unit)) copies.set(unit, new Set());
         },
-        "systemd.unit": note,
+        "systemd.unit": (fact) => note(fact, factFields("systemd.unit", fact.fields).unit),
         // Recordings of etcd have only the states that fleet publishes.
         "fleet.unit-state"(fact) {
-          const instance = view.host(fact.host)?.units.get(textOf(fact.fields, "unit"));
-          if (instance?.published === true) note(fact);
+          const { unit } = factFields("fleet.unit-state", fact.fields);
+          const instance = view.host(fact.host)?.units.get(unit);
+          if (instance?.published === true) note(fact, unit);
         },
         "host.down"({ host }) {
           for (const hosts of copies.values()) hosts.delete(host);

@@ -1,5 +1,5 @@
 import { isEligible } from "../../update/index.js";
-import { type SlotView, textOf } from "../../view/index.js";
+import { factFields, type SlotView } from "../../view/index.js";
 import type { Invariant } from "./invariant.js";
 
 export const bootableSlot: Invariant = {
@@ -14,7 +14,7 @@ export const bootableSlot: Invariant = {
         violate(`no slot can boot (eligible: ${names || "none"})`, [host]);
       },
       "host.down"({ host, fields }) {
-        const reason = textOf(fields, "reason");
+        const { reason } = factFields("host.down", fields);
         if (reason !== "no-bootable-slot" && reason !== "broken-image") return;
         violate(`the loader found: ${reason}`, [host]);
       },

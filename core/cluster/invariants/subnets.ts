@@ -1,4 +1,4 @@
-import { textOf, wording } from "../../view/index.js";
+import { factFields, wording } from "../../view/index.js";
 import type { Invariant } from "./invariant.js";
 
 /** The detail of a violation. */
@@ -12,7 +12,7 @@ export const uniqueSubnet: Invariant = {
     return {
       on: {
         "flannel.leased"({ host, fields }) {
-          const subnet = textOf(fields, "subnet");
+          const { subnet } = factFields("flannel.leased", fields);
           if (subnet === "") return;
           subnets.set(host, subnet);
           for (const [other, used] of subnets) {

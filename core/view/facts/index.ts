@@ -10,6 +10,8 @@
  * },
  * ```
  *
+ * `typed.ts` gives the data of a fact its type, by the fields that `shapes.ts` lists for its kind.
+ *
  * Functions that tell reasons apart by their words stand beside the rows, so that no reader of logs knows these words.
  */
 export { actionText, isUnanswered } from "./actions.js";
@@ -38,8 +40,10 @@ export {
   factSentence,
   isBuiltInKind,
   isMinorFact,
+  type LoggedKind,
 } from "./table.js";
 export { UPDATE_AGENT } from "./troubles.js";
+export { type FactFields, factFields, type TypedFact, typedFact } from "./typed.js";
 export { isLockTaken, withoutPurpose } from "./update.js";
 export {
   haltRuleText,

@@ -36,7 +36,7 @@ type KindOf<Fact> = Fact extends { readonly kind: infer Kind extends string }
 /** The kinds of facts that machines write to a log. `raft.trace` is not part of logs. */
 export type MachineFactKind = Exclude<KindOf<MachineFact>, "raft.trace">;
 
-type FieldOf<Kind, Fact = MachineFact> = Fact extends unknown
+export type FieldOf<Kind, Fact = MachineFact> = Fact extends unknown
   ? Kind extends KindOf<Fact>
     ? Exclude<keyof Fact & string, "kind">
     : never

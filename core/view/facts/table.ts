@@ -27,6 +27,14 @@ export type FactKind =
   | keyof typeof SIMULATOR
   | keyof typeof VERDICTS;
 
+/** The kinds of facts in any log. `(other)` stands for those of plugins and of later releases, which no reader names. */
+export type LoggedKind =
+  | FactKind
+  | keyof typeof REAL_HOSTS
+  | keyof typeof UPDATE_SERVER
+  | "outside.packet"
+  | "(other)";
+
 /** The type makes the compiler report a kind without a row. */
 const FACTS: Readonly<Record<FactKind, Row>> = {
   ...HOST,

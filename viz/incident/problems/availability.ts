@@ -1,10 +1,13 @@
 import { raftIdOf } from "../../../core/etcd/index.js";
 import { type Micros, SECOND } from "../../../core/kernel/index.js";
-import { type Fields, fieldsOf, listOf, numberOf, textOf } from "../../../core/view/index.js";
+import { type Fields, listOf, numberOf } from "../../../core/view/index.js";
 import { facts, type LoggedFact, type Timeline } from "../../timeline/index.js";
 
 /** A fact of the kind `cluster.quorum` or `cluster.leader`. */
-export type AvailabilityFact = Pick<LoggedFact, "kind" | "at" | "data">;
+export type AvailabilityFact = Pick<
+  LoggedFact<"cluster.quorum" | "cluster.leader">,
+  "kind" | "at" | "data" | "fields"
+>;
 
 const KINDS = ["cluster.quorum", "cluster.leader"] as const;
 
@@ -41,7 +44,8 @@ export function deriveAvailability(timeline: Timeline): AvailabilityFact[] {
         const is = members.has(kind, cluster) ? "held" : "lost";
         const before = changes.get(`${kind} ${cluster}`) ?? [];
         if (is === (before.at(-1)?.data.is ?? "lost")) continue;
-        before.push({ kind, at, data: { is, since: at, cluster, members: members.of(cluster) } });
+        const fields = { is, since: at, cluster, members: members.of(cluster), leader: "" };
+        before.push({ kind, at, data: fields, fields });
         changes.set(`${kind} ${cluster}`, before);
       }
     }
@@ -96,24 +100,24 @@ class Members {
     this.#timeline = timeline;
   }
 
-  apply({ kind, host, data }: LoggedFact): void {
+  apply({ kind, host, data, fields }: LoggedFact): void {
     const member = this.#members.get(host);
     if (kind === "etcd.started") {
-      const [id, cluster] = [raftIdOf(textOf(data, "member")), textOf(data, "cluster")];
+      const [id, cluster] = [raftIdOf(fields.member), fields.cluster];
       this.#members.set(host, { host, id, cluster, runs: true, leads: false, term: 0, voters: [] });
     } else if (kind === "fault.begin") {
-      const fault = fieldsOf(data.fault);
-      if (fault.kind === "partition") this.#cut(textOf(data, "id"), fault);
-    } else if (kind === "fault.end") this.#heal(textOf(data, "id"));
+      const { fault } = fields;
+      if (fault.kind === "partition") this.#cut(fields.id, fault);
+    } else if (kind === "fault.end") this.#heal(fields.id);
     else if (kind === "operator.action") {
-      if (data.do === "partition") this.#cut("", data);
-      else if (data.do === "heal") this.#heal("");
+      if (fields.do === "partition") this.#cut("", data);
+      else if (fields.do === "heal") this.#heal("");
     } else if (member === undefined) return;
     else if (kind === "etcd.role") {
-      member.leads = data.role === "leader";
+      member.leads = fields.role === "leader";
       member.term = numberOf(data, "term");
     } else if (kind === "raft.configuration-switched") {
-      member.voters = listOf(fieldsOf(data.config), "voters");
+      member.voters = listOf(fields.config, "voters");
     } else member.runs = false;
   }
 

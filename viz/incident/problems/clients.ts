@@ -1,5 +1,5 @@
 import { SECOND } from "../../../core/kernel/index.js";
-import { compareNames, listNames, numberOf, printable, textOf } from "../../../core/view/index.js";
+import { compareNames, listNames, printable } from "../../../core/view/index.js";
 import { facts, type LoggedFact, type Span, type Timeline } from "../../timeline/index.js";
 import type { Problem } from "./problem.js";
 import { spanned } from "./spanned.js";
@@ -60,17 +60,17 @@ const LOSSES: Readonly<Record<string, string>> = {
 
 function outages(timeline: Timeline): Outage[] {
   const failures = [...facts(timeline, ["request.failed", "request.repeated"])]
-    .filter(({ data }) => !MISTAKES.has(textOf(data, "code")))
-    .map(({ kind, host, data, at, index }) => {
+    .filter(({ fields }) => !MISTAKES.has(fields.code))
+    .map(({ kind, host, fields, at, index }) => {
       const span =
         kind === "request.failed"
-          ? { from: at - numberOf(data, "took"), to: at }
-          : { from: numberOf(data, "since"), to: numberOf(data, "until") };
+          ? { from: at - fields.took, to: at }
+          : { from: fields.since, to: fields.until };
       return {
         ...span,
         host,
-        error: textOf(data, "error"),
-        times: numberOf(data, "times", 1),
+        error: fields.error,
+        times: fields.times ?? 1,
         index,
       };
     })

@@ -1,5 +1,5 @@
 import { SECOND } from "../../../core/kernel/index.js";
-import { formatDuration, listNames, textOf } from "../../../core/view/index.js";
+import { formatDuration, listNames } from "../../../core/view/index.js";
 import { facts, type Span, type Timeline } from "../../timeline/index.js";
 import { isImported } from "../real/imported.js";
 import { electionTimeout } from "../settings.js";
@@ -66,7 +66,7 @@ function isFormation(timeline: Timeline, { from, to }: Span): boolean {
   const timeout = electionTimeout(timeline);
   if (isImported(timeline) || to === null || from > first + 2 * timeout || to > from + 5 * timeout)
     return false;
-  const kinds = ["fault.begin", "operator.action", "etcd.stopped"];
+  const kinds = ["fault.begin", "operator.action", "etcd.stopped"] as const;
   return facts(timeline, kinds, 0, { until: timeline.seekTime(from) }).next().done === true;
 }
 
@@ -110,12 +110,11 @@ export function electionProblems(timeline: Timeline): Problem[] {
 /** Members that ran without a leader for several election timeouts, while the others had one. */
 function outsiderProblems(timeline: Timeline): Problem[] {
   const times = new Map<string, Span[]>();
-  for (const { kind, host, data, at } of facts(timeline, ["etcd.role", "etcd.stopped"])) {
+  for (const { kind, host, fields, at } of facts(timeline, ["etcd.role", "etcd.stopped"])) {
     const spans = times.get(host) ?? [];
     times.set(host, spans);
     const last = spans.at(-1);
-    const isLeaderless =
-      kind === "etcd.role" && data.role !== "leader" && textOf(data, "lead") === "";
+    const isLeaderless = kind === "etcd.role" && fields.role !== "leader" && fields.lead === "";
     if (last?.to === null && !isLeaderless) last.to = at;
     else if (last?.to !== null && isLeaderless) spans.push({ from: at, to: null });
   }

@@ -10,7 +10,6 @@ import {
   ofOne,
   type Predicate,
   plural,
-  textOf,
 } from "../../../core/view/index.js";
 import { explainStuckHosts, sinceOf } from "../../explain/index.js";
 import { facts, type LoggedFact, type Span, type Timeline } from "../../timeline/index.js";
@@ -27,8 +26,8 @@ export function releaseProblems(timeline: Timeline): Problem[] {
     string,
     { hosts: Set<string>; index: number; at: number; last: number; times: number }
   >();
-  for (const { host, data, index, at } of facts(timeline, ["host.down"])) {
-    if (textOf(data, "reason") !== "panic") continue;
+  for (const { host, fields, index, at } of facts(timeline, ["host.down"])) {
+    if (fields.reason !== "panic") continue;
     const version = versionAt(timeline, host, index);
     const found = bad.get(version) ?? { hosts: new Set(), index, at, last: at, times: 0 };
     bad.set(version, found);
@@ -40,7 +39,7 @@ export function releaseProblems(timeline: Timeline): Problem[] {
     const names = [...hosts].sort(compareNames);
     // After a soft reboot the slot counts as good, and a host panics again without installing anything.
     const isSoft = [...facts(timeline, ["host.rebooting"])].some(
-      ({ data }) => data.method === "soft-reboot",
+      ({ fields }) => fields.method === "soft-reboot",
     );
     const again =
       times > names.length && !isSoft
@@ -163,7 +162,7 @@ function runsNewest(timeline: Timeline, host: string): boolean {
     view?.version === releases.at(-1) &&
     view?.updateStatus === "IDLE" &&
     view.boots > 1 &&
-    lastOn(timeline, host, timeline.length - 1, "update.checked")?.data.result === "no-answer"
+    lastOn(timeline, host, timeline.length - 1, "update.checked")?.fields.result === "no-answer"
   );
 }
 

@@ -1,14 +1,13 @@
 import { SECOND } from "../../../core/kernel/index.js";
+import { formatDuration, ITS, listNames, says } from "../../../core/view/index.js";
 import {
-  formatDuration,
-  ITS,
-  listNames,
-  numberOf,
-  says,
-  textOf,
-  textsOf,
-} from "../../../core/view/index.js";
-import { factAt, facts, type LoggedFact, lastFact, type Timeline } from "../../timeline/index.js";
+  factAt,
+  factOfKind,
+  facts,
+  type LoggedFact,
+  lastFact,
+  type Timeline,
+} from "../../timeline/index.js";
 import type { Asked, Rule } from "../rules/question.js";
 import { clause, joinReasons, type Reason } from "../rules/reason.js";
 import { rootCause } from "../rules/root-cause.js";
@@ -36,10 +35,10 @@ export function leaseProblems(timeline: Timeline): Problem[] {
   const expired = expiredLeases(timeline);
   const uses = usesOf(timeline, expired);
   const problems = new Map<string, Problem>();
-  for (const { at, index, data } of expired) {
-    const keys = textsOf(data, "keys");
-    if (keys.length === 0 || (uses.get(textOf(data, "lease"))?.kept ?? -1) < 0) continue;
-    const more = numberOf(data, "keyCount") - keys.length;
+  for (const { at, index, fields } of expired) {
+    const { keys } = fields;
+    if (keys.length === 0 || (uses.get(fields.lease)?.kept ?? -1) < 0) continue;
+    const more = fields.keyCount - keys.length;
     const about =
       more > 0
         ? `${listNames(keys.slice(0, 1))} and ${more + keys.length - 1} more keys`
@@ -62,19 +61,19 @@ export function leaseProblems(timeline: Timeline): Problem[] {
   return [...problems.values()];
 }
 
-function expiredLeases(timeline: Timeline): readonly LoggedFact[] {
+function expiredLeases(timeline: Timeline): readonly LoggedFact<"etcd.lease-expired">[] {
   return [...facts(timeline, ["etcd.lease-expired"])];
 }
 
 /** Finds the requests about some leases in one pass, without parsing any other. */
 function usesOf(
   { store }: Timeline,
-  expired: readonly LoggedFact[],
+  expired: readonly LoggedFact<"etcd.lease-expired">[],
 ): ReadonlyMap<string, Readonly<Use>> {
   const uses = new Map<string, Use>();
-  for (const { data, index } of expired) {
+  for (const { fields, index } of expired) {
     const none = { granted: -1, put: -1, kept: -1, isUnanswered: false, late: -1 };
-    uses.set(textOf(data, "lease"), { ...none, expired: index });
+    uses.set(fields.lease, { ...none, expired: index });
   }
   /** The keepalives, by the numbers of their calls. */
   const calls = new Map<string, Use>();
@@ -112,13 +111,14 @@ export const leaseExpired: Rule = (timeline, question) => {
 
 function whyExpired(timeline: Timeline, question: Asked): Reason[] {
   const { index } = question;
-  const expiry = factAt(timeline, index);
-  const use = usesOf(timeline, [expiry]).get(textOf(expiry.data, "lease"));
+  const expiry = factOfKind(timeline, index, "etcd.lease-expired");
+  if (expiry === null) return [];
+  const use = usesOf(timeline, [expiry]).get(expiry.fields.lease);
   if (use === undefined || use.kept < 0) return [];
   const origin = use.put >= 0 ? use.put : use.granted;
   const kept = factAt(timeline, use.kept);
   const shown = [...(origin >= 0 ? [factAt(timeline, origin)] : []), kept];
-  const ttl = numberOf(expiry.data, "ttl") * SECOND;
+  const ttl = expiry.fields.ttl * SECOND;
   const members = timeline.latest.hosts.map(({ name }) => name);
   // A client that gets no reply gives its lease up, and a new leader extends it.
   const etcd = question.ask("writes", {

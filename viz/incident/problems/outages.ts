@@ -1,5 +1,5 @@
 import type { Micros } from "../../../core/kernel/index.js";
-import { compareNames, numberOf, textOf, textsOf } from "../../../core/view/index.js";
+import { compareNames, textOf } from "../../../core/view/index.js";
 import { facts, type Span, type Timeline } from "../../timeline/index.js";
 import { cached } from "../cached.js";
 import {
@@ -127,8 +127,8 @@ const HANDOVER_MAX = 300_000;
 export function requestOutages(timeline: Timeline): Span[] {
   const open = new Map<string, Span>();
   const spans: Span[] = [];
-  for (const { kind, data, at } of facts(timeline, ["users.error", "users.served"])) {
-    const balancer = textOf(data, "balancer");
+  for (const { kind, fields, at } of facts(timeline, ["users.error", "users.served"])) {
+    const { balancer } = fields;
     const last = open.get(balancer);
     if (kind === "users.error" && last === undefined) {
       const span = { from: at, to: null };
@@ -145,19 +145,19 @@ export function requestOutages(timeline: Timeline): Span[] {
 /** Returns for how long a recording did not observe its hosts. */
 export function unobservedTime(timeline: Timeline): Micros {
   const gaps = [...facts(timeline, ["status.gap"])];
-  return gaps.reduce((sum, { at, data }) => sum + at - numberOf(data, "since"), 0);
+  return gaps.reduce((sum, { at, fields }) => sum + at - fields.since, 0);
 }
 
 function outages(timeline: Timeline, kind: "cluster.quorum" | "cluster.leader"): ClusterOutages[] {
   const clusters = new Map<string, { members: readonly string[]; readonly spans: Span[] }>();
-  for (const { data, at } of availability(timeline, kind)) {
-    const id = textOf(data, "cluster");
+  for (const { fields, at } of availability(timeline, kind)) {
+    const id = fields.cluster;
     const cluster = clusters.get(id) ?? { members: [], spans: [] };
     clusters.set(id, cluster);
-    cluster.members = [...textsOf(data, "members")].sort(compareNames);
+    cluster.members = [...fields.members].sort(compareNames);
     const last = cluster.spans.at(-1);
-    if (textOf(data, "is") === "lost") {
-      cluster.spans.push({ from: numberOf(data, "since", at), to: null });
+    if (fields.is === "lost") {
+      cluster.spans.push({ from: fields.since ?? at, to: null });
     } else if (last?.to === null) last.to = at;
   }
   for (const [id, { spans }] of clusters) {
@@ -175,9 +175,8 @@ function replacedAt(timeline: Timeline, cluster: string): Micros | null {
   const starts = [...facts(timeline, ["etcd.started"])].filter(
     ({ data }) => data.cluster === cluster,
   );
-  for (const { data, index } of facts(timeline, ["operator.restored"], starts[0]?.index ?? 0)) {
-    const hosts = textsOf(data, "hosts");
-    const source = textOf(data, "source");
+  for (const { fields, index } of facts(timeline, ["operator.restored"], starts[0]?.index ?? 0)) {
+    const { hosts, source } = fields;
     if (!starts.some(({ host }) => host === source || hosts.includes(host))) continue;
     for (const ready of facts(timeline, ["etcd.ready"], index)) {
       if (hosts.includes(ready.host)) return ready.at;

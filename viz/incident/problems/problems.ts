@@ -1,7 +1,8 @@
 import { SEVERAL_COPIES } from "../../../core/cluster/index.js";
 import { type Micros, SECOND } from "../../../core/kernel/index.js";
-import { activeUnitIn, printable, textOf } from "../../../core/view/index.js";
-import { factAt, ServiceHistory, type Timeline } from "../../timeline/index.js";
+import { activeUnitIn, printable } from "../../../core/view/index.js";
+import { factOfKind, ServiceHistory, type Timeline } from "../../timeline/index.js";
+import { violationAt } from "../../violation/index.js";
 import { cached } from "../cached.js";
 import { propertyProblems } from "../programs/index.js";
 import { memberProblems } from "../real/etcd/index.js";
@@ -170,9 +171,9 @@ function violations(timeline: Timeline): Problem[] {
 /** The questions that explain the violation of an invariant. */
 function askedAbout(timeline: Timeline, index: number): Pick<Question, "why" | "name">[] {
   if (lossyRecovery(timeline, index) !== null) return [{ why: "error", name: "" }];
-  const { data } = factAt(timeline, index);
-  if (textOf(data, "invariant").startsWith("drain-")) return [{ why: "waits", name: "" }];
-  const copies = SEVERAL_COPIES.read(textOf(data, "detail"));
+  const { invariant = "", detail = "" } = violationAt(timeline, index) ?? {};
+  if (invariant.startsWith("drain-")) return [{ why: "waits", name: "" }];
+  const copies = SEVERAL_COPIES.read(detail);
   return copies === null ? [] : [{ why: "copies", name: printable(copies.unit) }];
 }
 
@@ -201,8 +202,10 @@ function expectations(timeline: Timeline): Problem[] {
 
 /** If an expectation found a service active nowhere, the questions why. */
 function askedAboutMiss(timeline: Timeline, index: number): Question[] {
-  const { data } = factAt(timeline, index);
-  const unit = activeUnitIn(textOf(data, "expectation"));
-  const isIdle = unit?.endsWith(".service") === true && textOf(data, "found") === "0";
+  const fact = factOfKind(timeline, index, "expectation.failed");
+  if (fact === null) return [];
+  const { fields } = fact;
+  const unit = activeUnitIn(fields.expectation);
+  const isIdle = unit?.endsWith(".service") === true && fields.found === "0";
   return isIdle ? idleQuestions(timeline, printable(unit), index) : [];
 }

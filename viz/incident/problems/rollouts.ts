@@ -24,25 +24,25 @@ const VERBS: ReadonlyMap<string, string> = new Map([
 /** Rollouts that did not finish. Of several drivers of one release, the first that ended as the last one did says most. */
 export function rolloutProblems(timeline: Timeline): Problem[] {
   const all = [...facts(timeline, ["rollout.started", "rollout.ended"])];
-  return [...new Set(all.map((fact) => said(fact, "version")))].flatMap((version): Problem[] => {
-    const own = all.filter((fact) => said(fact, "version") === version);
-    const ends = own.filter(({ kind }) => kind === "rollout.ended");
-    const done = ends.findLast((fact) => said(fact, "outcome") === "done");
-    const halted = ends.findLast((fact) => said(fact, "outcome") === "halted");
+  return [...new Set(all.map((fact) => fact.fields.version))].flatMap((version): Problem[] => {
+    const own = all.filter((fact) => fact.fields.version === version);
+    const ends = own.filter((fact) => fact.kind === "rollout.ended");
+    const done = ends.findLast((fact) => fact.fields.outcome === "done");
+    const halted = ends.findLast((fact) => fact.fields.outcome === "halted");
     const isDone = done !== undefined && done.index > (halted?.index ?? -1);
     const last = halted ?? (isDone ? undefined : own.at(-1));
     if (last === undefined) return [];
-    const isSame = (fact: LoggedFact) =>
+    const isSame = (fact: LoggedFact<"rollout.started" | "rollout.ended">) =>
       ["cause", "host"].every((key) => said(fact, key) === said(last, key));
     const fact = last.kind === "rollout.ended" ? (ends.find(isSame) ?? last) : last;
     const [host, verb] = [said(fact, "host"), VERBS.get(said(fact, "outcome"))];
     const title = version === "" ? "the rolling reboot" : `the rollout of ${version}`;
-    const count = `with ${said(fact, "done")} of ${said(fact, "hosts")} hosts done`;
+    const count = `with ${said(fact, "done")} of ${fact.fields.hosts} hosts done`;
     const steered = [...facts(timeline, ["rollout.steered"])].findLast(
-      (each) => each.index > fact.index && said(each, "version") === version,
+      (each) => each.index > fact.index && each.fields.version === version,
     );
-    const isPaused = steered !== undefined && said(steered, "action") === "pause";
-    const pause = isPaused ? `: ${said(steered, "author")} had paused it` : "";
+    const isPaused = steered !== undefined && steered.fields.action === "pause";
+    const pause = isPaused ? `: ${steered.fields.author} had paused it` : "";
     const text =
       verb === undefined
         ? `${title} had not ended when the log did${pause}`
@@ -114,7 +114,7 @@ const ENDINGS: readonly (readonly [
   ["agent", /^/, "reboots-not-coordinated", "on HOST, DETAIL"],
 ];
 
-const STORY = ["rollout.step", "rollout.booted", "rollout.failed", "rollout.returned"];
+const STORY = ["rollout.step", "rollout.booted", "rollout.failed", "rollout.returned"] as const;
 
 /** Says why the driver ended at a record. */
 export const byEndOfRollout: Rule = (timeline, question) => {
@@ -128,7 +128,7 @@ export const byEndOfRollout: Rule = (timeline, question) => {
   );
   const shown: LoggedFact[] = [];
   for (const fact of factsBack(timeline, STORY, index)) {
-    if (said(fact, "host") !== host || /^(note|mark-good)$/.test(said(fact, "step"))) continue;
+    if (fact.fields.host !== host || /^(note|mark-good)$/.test(said(fact, "step"))) continue;
     shown.unshift(fact);
     if (said(fact, "step") === "install") break;
   }

@@ -1,5 +1,5 @@
 import { SECOND } from "../../../core/kernel/index.js";
-import { compareNames, listNames, plural, textOf, textsOf } from "../../../core/view/index.js";
+import { compareNames, listNames, plural, textOf } from "../../../core/view/index.js";
 import {
   facts,
   type LoggedFact,
@@ -48,10 +48,10 @@ export function unitProblems(timeline: Timeline): Problem[] {
   };
   const completed = completedUnits(timeline);
   const onlyLoaded = new Set<string>();
-  for (const { data } of facts(timeline, ["operator.action"])) {
-    for (const unit of textsOf(data, "units")) {
-      if (data.do === "fleet-load") onlyLoaded.add(unit);
-      else if (data.do === "fleet-start") onlyLoaded.delete(unit);
+  for (const { fields } of facts(timeline, ["operator.action"])) {
+    for (const unit of fields.units) {
+      if (fields.do === "fleet-load") onlyLoaded.add(unit);
+      else if (fields.do === "fleet-start") onlyLoaded.delete(unit);
     }
   }
   for (const [name, { outages }] of chronicle.units) {
@@ -87,9 +87,9 @@ const ASKS_MAX = 50;
 export function completedUnits(timeline: Timeline): ReadonlySet<string> {
   const completed = new Set<string>();
   const views = new Map(timeline.latest.hosts.map((host) => [host.name, host]));
-  for (const { host, data } of facts(timeline, ["systemd.job"])) {
-    if (data.job !== "start" || data.result !== "done") continue;
-    const unit = textOf(data, "unit");
+  for (const { host, fields } of facts(timeline, ["systemd.job"])) {
+    if (fields.job !== "start" || fields.result !== "done") continue;
+    const { unit } = fields;
     const now = views.get(host)?.units.get(unit);
     if (now?.active === "inactive" && now.result === "success") completed.add(unit);
   }
@@ -100,8 +100,8 @@ export function completedUnits(timeline: Timeline): ReadonlySet<string> {
 export function neverScheduled(timeline: Timeline): ReadonlyMap<string, LoggedFact> {
   const started = new Map<string, LoggedFact>();
   for (const fact of facts(timeline, ["operator.action"])) {
-    const action = textOf(fact.data, "do");
-    for (const unit of textsOf(fact.data, "units")) {
+    const action = fact.fields.do;
+    for (const unit of fact.fields.units) {
       if (action === "fleet-start" && !timeline.latest.units.has(unit)) started.set(unit, fact);
       else if (/^fleet-(?:stop|unload|destroy)$/.test(action)) started.delete(unit);
     }
@@ -123,9 +123,9 @@ function isMeantToRun(timeline: Timeline, host: string, unit: string): boolean {
     timeline,
     ["systemd.job"],
     timeline.length - 1,
-    (fact) => fact.host === host && fact.data.unit === unit,
+    (fact) => fact.host === host && fact.fields.unit === unit,
   );
-  return setting("Restart") !== "no" || job?.data.job === "stop";
+  return setting("Restart") !== "no" || job?.fields.job === "stop";
 }
 
 /** The command with which an operator stopped a unit, unless it has run since. */
@@ -134,18 +134,18 @@ export function stopCommand(
   host: string,
   unit: string,
   index: number,
-): LoggedFact | null {
+): LoggedFact<"operator.action"> | null {
   const last = lastFact(
     timeline,
     ["operator.action", "systemd.unit"],
     index,
-    ({ kind, data, host: where }) => {
+    ({ kind, fields, host: where }) => {
       if (kind === "systemd.unit")
-        return where === host && data.unit === unit && data.active === "active";
-      if (data.do !== "systemctl" || !textsOf(data, "hosts").includes(host)) return false;
+        return where === host && fields.unit === unit && fields.active === "active";
+      if (fields.do !== "systemctl" || !fields.hosts.includes(host)) return false;
       return (
-        data.verb === "isolate" ||
-        (data.unit === unit && /stop|restart|sighup/.test(textOf(data, "verb")))
+        fields.verb === "isolate" ||
+        (fields.unit === unit && /stop|restart|sighup/.test(fields.verb))
       );
     },
   );
@@ -186,7 +186,7 @@ function isHarm(timeline: Timeline, lapse: Lapse): boolean {
   }
   if (
     fact.data.active !== "failed" &&
-    stopCommand(timeline, host, unit, fact.index)?.data.verb === "stop"
+    stopCommand(timeline, host, unit, fact.index)?.fields.verb === "stop"
   )
     return false;
   if (how === "skipped") return isSkippedByMistake(timeline, lapse);
@@ -230,8 +230,12 @@ function isSkippedByMistake(timeline: Timeline, { host, unit }: Lapse): boolean 
   );
   if (!needsPath || unitSetting(timeline, host, unit, "Type").at(-1) === "oneshot") return false;
   return (
-    lastFact(timeline, ["systemd.unit"], timeline.length - 1, ({ data }) => data.unit === unit) ===
-    null
+    lastFact(
+      timeline,
+      ["systemd.unit"],
+      timeline.length - 1,
+      ({ fields }) => fields.unit === unit,
+    ) === null
   );
 }
 

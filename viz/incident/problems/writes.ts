@@ -18,7 +18,7 @@ import { merged, overlap, quorumOutages } from "./outages.js";
 import type { Problem } from "./problem.js";
 import { spanned } from "./spanned.js";
 
-const isOverQuota = ({ data }: LoggedFact): boolean =>
+const isOverQuota = ({ data }: LoggedFact<"client.unknown" | "request.failed">): boolean =>
   /database space exceeded/.test(textOf(data, "message") || textOf(data, "error"));
 
 /** Failures with shorter pauses between them are one outage. */
@@ -120,7 +120,7 @@ export const slowWrites = cached(
 
 /** The error of the refused requests names the quota. */
 export const overQuota: Rule = (timeline, { hosts, from, to }) => {
-  const kinds = ["client.unknown", "request.failed"];
+  const kinds = ["client.unknown", "request.failed"] as const;
   const end = timeline.seekTime(Math.min(to ?? timeline.duration, from + PAUSE_MAX));
   const last = lastFact(timeline, kinds, end, () => true);
   if (last === null || last.at < from || !isOverQuota(last)) return null;

@@ -1,6 +1,12 @@
 import { SECOND } from "../../../core/kernel/index.js";
-import { counted, formatDuration, numberOf, textOf, textsOf } from "../../../core/view/index.js";
-import type { LoggedFact } from "../../timeline/index.js";
+import {
+  counted,
+  formatDuration,
+  type LoggedKind,
+  numberOf,
+  textOf,
+} from "../../../core/view/index.js";
+import { isFact, type LoggedFact } from "../../timeline/index.js";
 import { type Disturbance, disturbances } from "../disturbances.js";
 import { type Clause, keyOf, quoted, type Scene, shortened, whoOf } from "./clause.js";
 
@@ -34,9 +40,13 @@ function isChange(fact: LoggedFact): boolean {
 }
 
 /** The facts of one kind about the suspects since the first fault, the latest first. */
-function recent({ facts, from, suspects }: Scene, kind: string): LoggedFact[] {
+function recent<Kind extends LoggedKind>(
+  { facts, from, suspects }: Scene,
+  kind: Kind,
+): LoggedFact<Kind>[] {
   return facts
-    .filter((fact) => fact.kind === kind && fact.at >= from && suspects.has(whoOf(fact)))
+    .filter((fact) => isFact(fact, [kind]))
+    .filter((fact) => fact.at >= from && suspects.has(whoOf(fact)))
     .reverse();
 }
 
@@ -48,7 +58,8 @@ function after({ facts }: Scene, { index }: LoggedFact): LoggedFact[] {
 function lostLease(scene: Scene): Clause[] {
   const { facts, from, suspects } = scene;
   const stories = facts.flatMap((expiry) => {
-    const keys = textsOf(expiry.data, "keys");
+    if (expiry.kind !== "etcd.lease-expired") return [];
+    const { keys } = expiry.fields;
     if (expiry.kind !== "etcd.lease-expired" || expiry.at < from || keys.length === 0) return [];
     const held = facts.findLast(
       (fact) =>
@@ -87,7 +98,7 @@ function lostLease(scene: Scene): Clause[] {
 function unknownOutcome(scene: Scene): Clause[] {
   const failures = [
     ...recent(scene, "program.call-failed"),
-    ...recent(scene, "program.interrupted").filter(({ data }) => data.phase === "reply"),
+    ...recent(scene, "program.interrupted").filter(({ fields }) => fields.phase === "reply"),
   ];
   for (const failure of failures) {
     const who = whoOf(failure);
@@ -112,11 +123,11 @@ function unknownOutcome(scene: Scene): Clause[] {
   }
   const requests = recent(scene, "program.request");
   for (const lost of recent(scene, "program.interrupted")) {
-    const method = textOf(lost.data, "method");
-    const again = requests.findLast(({ index, data }) => {
-      return index > lost.index && `${textOf(data, "method")} ${textOf(data, "path")}` === method;
+    const { method } = lost.fields;
+    const again = requests.findLast(({ index, fields }) => {
+      return index > lost.index && `${fields.method} ${fields.path}` === method;
     });
-    if (lost.data.phase !== "reply" || again === undefined) continue;
+    if (lost.fields.phase !== "reply" || again === undefined) continue;
     return [
       { who: "", text: `${shortened(method)} was handled but its reply was lost`, facts: [lost] },
       { who: whoOf(again), text: `sent ${shortened(method)} again`, facts: [again] },
@@ -146,13 +157,13 @@ function overtakenWrite(scene: Scene): Clause[] {
 /** A member answered a serializable read from a store that lacked a write. */
 function staleRead(scene: Scene): Clause[] {
   for (const read of recent(scene, "program.read")) {
-    const revision = numberOf(read.data, "revision");
+    const { revision } = read.fields;
     const missed = scene.facts.findLast((fact) => {
       const isNewer = fact.index < read.index && numberOf(fact.data, "revision") > revision;
       return isChange(fact) && isNewer && keyOf(fact).startsWith(keyOf(read));
     });
     if (missed === undefined) continue;
-    const member = shortened(textOf(read.data, "member"));
+    const member = shortened(read.fields.member);
     return [
       { who: whoOf(missed), text: `wrote ${quoted(keyOf(missed))}`, facts: [missed] },
       { who: whoOf(read), text: `read an older state from ${member}`, facts: [read] },
@@ -164,7 +175,7 @@ function staleRead(scene: Scene): Clause[] {
 /** The changes of a watch's keys between two facts. */
 function changesFor(
   { facts }: Scene,
-  watch: LoggedFact,
+  watch: LoggedFact<"program.watching">,
   from: number,
   until: number,
 ): LoggedFact[] {
@@ -186,7 +197,7 @@ function brokenWatch(scene: Scene): Clause[] {
     const isIt = data.op === "compact" || /^compacted/.test(textOf(data, "result"));
     return isIt && at >= scene.from && index < watch.index;
   });
-  const from = numberOf(watch.data, "from");
+  const { from } = watch.fields;
   const start = from === 0 ? "from the present" : `from revision ${from}`;
   const first = numberOf(missed[0]?.data ?? {}, "revision");
   const since = from === 0 ? "" : ` from revision ${first} on`;
@@ -203,9 +214,9 @@ function brokenWatch(scene: Scene): Clause[] {
 /** A watch stayed with a member that could no longer serve it. */
 function silentWatch(scene: Scene): Clause[] {
   const { facts, timeline, from } = scene;
-  const watches = facts.filter(({ kind }) => kind === "program.watching");
+  const watches = facts.filter((fact) => fact.kind === "program.watching");
   for (const watch of new Map(watches.map((fact) => [whoOf(fact), fact])).values()) {
-    const member = textOf(watch.data, "member");
+    const { member } = watch.fields;
     const fault = disturbances(timeline).find(({ kind, hosts, fact }) => {
       const isLater = fact.index > watch.index && fact.at >= from;
       return isLater && /^(?:crash|isolate-member)$/.test(kind) && hosts.includes(member);
@@ -237,8 +248,8 @@ export function killsAfterWrites(
 }
 
 function crashed(scene: Scene): Clause[] {
-  const end = recent(scene, "program.ended").find(({ data }) => data.reason === "error");
+  const end = recent(scene, "program.ended").find(({ fields }) => fields.reason === "error");
   if (end === undefined) return [];
-  const text = `ended with ${shortened(textOf(end.data, "error"), 100)}`;
+  const text = `ended with ${shortened(end.fields.error, 100)}`;
   return [{ who: whoOf(end), text, facts: [end] }];
 }

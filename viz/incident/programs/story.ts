@@ -1,5 +1,5 @@
 import { type Micros, SECOND } from "../../../core/kernel/index.js";
-import { formatDuration, printable, textOf, textsOf } from "../../../core/view/index.js";
+import { formatDuration, printable, textOf } from "../../../core/view/index.js";
 import { facts as factsOf, type LoggedFact, type Timeline } from "../../timeline/index.js";
 import { type Disturbance, disturbances } from "../disturbances.js";
 import type { Problem, Story, StoryStep } from "../problems/problem.js";
@@ -82,7 +82,7 @@ function factsUpTo(timeline: Timeline, at: Micros): LoggedFact[] {
   const found: LoggedFact[] = [];
   for (const fact of factsOf(timeline, KINDS)) {
     if (fact.at > at) break;
-    if (fact.kind !== "etcd.role" || fact.data.role === "leader") found.push(fact);
+    if (fact.kind !== "etcd.role" || fact.fields.role === "leader") found.push(fact);
   }
   return found;
 }
@@ -98,7 +98,7 @@ function headline({ kind, name, detail, claims = [] }: PropertyVerdict): string 
 function blamed(
   { kind, at, claims = [] }: PropertyVerdict,
   facts: readonly LoggedFact[],
-): LoggedFact[] {
+): LoggedFact<"program.said">[] {
   const said = facts.filter((fact) => fact.kind === "program.said");
   if (claims.length > 0) return said.filter(({ seq }) => claims.includes(seq));
   const last = said.at(-1);
@@ -123,8 +123,11 @@ function firstEffect(scenes: readonly Scene[]): readonly Clause[] {
 }
 
 /** The only earlier claim with the same word and the same plain value; null if there is none, or if it is routine. */
-function twinOf(facts: readonly LoggedFact[], { index, data }: LoggedFact): LoggedFact | null {
-  if (/^(?:$|[{[])/.test(textOf(data, "value"))) return null;
+function twinOf(
+  facts: readonly LoggedFact[],
+  { index, data, fields }: LoggedFact<"program.said">,
+): LoggedFact | null {
+  if (/^(?:$|[{[])/.test(fields.value)) return null;
   const same = facts.filter((fact) => {
     const isEarlier = fact.kind === "program.said" && fact.index < index;
     return isEarlier && fact.data.what === data.what && fact.data.value === data.value;
@@ -135,7 +138,7 @@ function twinOf(facts: readonly LoggedFact[], { index, data }: LoggedFact): Logg
 /** The claim with which a property of the user's own broke, and what another copy had said before. */
 function claimClauses(
   facts: readonly LoggedFact[],
-  [claim]: readonly LoggedFact[],
+  [claim]: readonly LoggedFact<"program.said">[],
   isExplained: boolean,
   from: Micros,
 ): Clause[] {
@@ -157,8 +160,8 @@ function claimClauses(
 function momentOf(timeline: Timeline, fact: LoggedFact): StoryStep {
   const step = stepOf(timeline, fact);
   if (fact.kind !== "etcd.lease-expired") return step;
-  const keys = shortened(textsOf(fact.data, "keys").join(", ")) || "no key";
-  const lease = `${textOf(fact.data, "lease")} (${textOf(fact.data, "ttl")} s)`;
+  const keys = shortened(fact.fields.keys.join(", ")) || "no key";
+  const lease = `${fact.fields.lease} (${textOf(fact.data, "ttl")} s)`;
   return { ...step, text: printable(`the lease ${lease} ran out on ${fact.host}, with ${keys}`) };
 }
 

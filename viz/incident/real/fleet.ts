@@ -8,9 +8,9 @@ export const unseen: Rule = (timeline, question) => {
   const { host, name, index } = question;
   if (timeline.header.kind !== "recording" || host === "") return null;
   const state = lastFact(timeline, ["fleet.unit-state"], index, (fact) => {
-    return fact.host === host && fact.data.unit === name;
+    return fact.host === host && fact.fields.unit === name;
   });
-  if (state?.data.expired === true) {
+  if (state?.fields.expired === true) {
     return {
       who: [host],
       text: "stopped renewing the unit's state in etcd, so it is down or cut off",

@@ -1,6 +1,6 @@
 import { rebootCauseOf } from "../../../core/host/index.js";
 import { MINUTE } from "../../../core/kernel/index.js";
-import { ITS, type Predicate, says, WAS } from "../../../core/view/index.js";
+import { ITS, type Predicate, printable, says, WAS } from "../../../core/view/index.js";
 import {
   facts,
   factsBack,
@@ -18,7 +18,7 @@ import { isImported } from "./imported.js";
 /** How long a shutdown may take, and how long before it an agent may have installed the update that it is for. */
 const SHUTDOWN_MAX = 15 * MINUTE;
 
-const LEAVING = ["host.rebooting", "host.powering-off"];
+const LEAVING = ["host.rebooting", "host.powering-off"] as const;
 
 /** Says how the boot of a real host ended, from the lines at its end and at the beginning of the next one. */
 export const byEndOfBoot: Rule = (timeline, { host, index }) => {
@@ -35,7 +35,7 @@ export function whyBootEnded(timeline: Timeline, end: LoggedFact): Reason {
     const cause = kind === "" ? undefined : rootCause(kind, [host], ...known);
     return { who: [host], text, facts: known, cause };
   };
-  const reason = end.kind === "host.down" ? said(end, "reason") : "";
+  const reason = end.kind === "host.down" ? printable(end.fields.reason) : "";
   const [bug] = around(timeline, end, ["host.kernel-bug"], MINUTE).slice(-1);
   if (reason === "panic")
     return answer(`panicked (${said(end, "message")})`, "kernel-panic", bug, end);
@@ -54,9 +54,9 @@ export function whyBootEnded(timeline: Timeline, end: LoggedFact): Reason {
   const [begun = end] = around(timeline, end, LEAVING, SHUTDOWN_MAX);
   if (begun.kind === "host.powering-off")
     return answer(says`${WAS} switched off`, "switched-off", begun);
-  const why = begun.kind === "host.rebooting" ? said(begun, "reason") : "";
+  const why = begun.kind === "host.rebooting" ? printable(begun.fields.reason) : "";
   const staged = around(timeline, begun, ["update.status"], SHUTDOWN_MAX).find(
-    (fact) => said(fact, "status") === "UPDATED_NEED_REBOOT",
+    (fact) => printable(fact.fields.status) === "UPDATED_NEED_REBOOT",
   );
   if (
     rebootCauseOf(why).by === "updater" ||
@@ -76,7 +76,7 @@ export function rebootsInExcerpt(timeline: Timeline): Problem[] {
     (one) =>
       one.kind === "host.rebooting"
         ? whyBootEnded(timeline, one).cause !== undefined
-        : said(one, "state") === "login-delay",
+        : printable(one.fields.state) === "login-delay",
   );
   if (fact === null) return [];
   const { host, at, index } = fact;
@@ -92,9 +92,10 @@ export const byUpdateAgent: Rule = (timeline, { host, index }) => {
   if (fact === undefined) return null;
   const staged = findFact(
     factsBack(timeline, ["update.status"], index, { host }),
-    (one) => said(one, "status") === "UPDATED_NEED_REBOOT",
+    (one) => printable(one.fields.status) === "UPDATED_NEED_REBOOT",
   );
-  const version = said(staged, "version") || said(fact, "reason").replace(/^update(?: to )?/, "");
+  const version =
+    printable(staged?.fields.version ?? "") || said(fact, "reason").replace(/^update(?: to )?/, "");
   const text = `it had installed ${version === "" ? "an update" : `the update to ${version}`}`;
   const cause = rootCause("reboot-by-update", [host], staged, fact);
   return { who: [], text, facts: cause.facts, cause };

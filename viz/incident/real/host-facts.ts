@@ -1,6 +1,6 @@
 import type { Micros } from "../../../core/kernel/index.js";
-import { EXCERPT_LINES, printable, textOf } from "../../../core/view/index.js";
-import { facts, type LoggedFact, type Timeline } from "../../timeline/index.js";
+import { EXCERPT_LINES, type LoggedKind, printable, textOf } from "../../../core/view/index.js";
+import { facts, isFact, type LoggedFact, type Timeline } from "../../timeline/index.js";
 import { cached } from "../cached.js";
 import { readingOf } from "./imported.js";
 
@@ -20,13 +20,13 @@ const listsOf = cached(() => new Map<string, LoggedFact[]>());
 const AROUND_MAX = 500;
 
 /** The facts of some kinds on the host of a fact, from `before` it to `after` it. The nearest earlier one is first. */
-export function around(
+export function around<Kind extends LoggedKind>(
   timeline: Timeline,
   { host, at, index }: LoggedFact,
-  kinds: readonly string[],
+  kinds: readonly Kind[],
   before: Micros,
   after: Micros = 0,
-): LoggedFact[] {
+): LoggedFact<Kind>[] {
   const lists = listsOf(timeline);
   const key = [host, ...kinds].join(" ");
   const all = lists.get(key) ?? [...facts(timeline, kinds, 0, { host })];
@@ -40,7 +40,8 @@ export function around(
     countWhile(all, (fact) => fact.at <= at + after),
     next + AROUND_MAX,
   );
-  return all.slice(first, next).reverse().concat(all.slice(next, end));
+  const near = all.slice(first, next).reverse().concat(all.slice(next, end));
+  return near.filter((fact) => isFact(fact, kinds));
 }
 
 /** Counts the facts at the beginning of a list for which a condition holds. It must hold for none of the later ones. */

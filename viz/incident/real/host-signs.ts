@@ -37,9 +37,9 @@ function uncleanBoot(fact: LoggedFact, timeline: Timeline): Harm | null {
   const [down] = factsBack(timeline, ["host.down"], index, { host });
   // journald says the same when only its own process was killed.
   const isRestart = around(timeline, fact, ["host.out-of-memory", "systemd.unit"], MINUTE).some(
-    ({ kind, data }) =>
+    ({ kind, fields }) =>
       kind === "host.out-of-memory" ||
-      (data.unit === "systemd-journald.service" && data.active === "failed"),
+      (fields.unit === "systemd-journald.service" && fields.active === "failed"),
   );
   const isEarly = isExcerpt(timeline) || around(timeline, fact, ["log.began"], BOOT_MAX).length > 0;
   if (down !== undefined || isRestart || !isEarly) return null;
@@ -101,7 +101,9 @@ export const HOST_SIGNS: readonly Sign[] = [
   condition("MemoryPressure", () => ({ cause: "unknown" })),
   condition("NotReady", (fact, timeline) => {
     const later = around(timeline, fact, ["node.condition"], 0, NOT_READY_MAX);
-    const isBack = later.some(({ data }) => data.condition === "NotReady" && data.holds === false);
+    const isBack = later.some(
+      ({ data, fields }) => fields.condition === "NotReady" && data.holds === false,
+    );
     return isBack && !isExcerpt(timeline) ? null : { cause: "unknown" };
   }),
   sign("host.down", (fact, timeline) =>

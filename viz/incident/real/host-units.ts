@@ -1,9 +1,16 @@
 import { SECOND } from "../../../core/kernel/index.js";
-import { formatDuration, listNames, numberOf } from "../../../core/view/index.js";
+import {
+  formatDuration,
+  type LoggedKind,
+  listNames,
+  numberOf,
+  printable,
+} from "../../../core/view/index.js";
 import {
   facts,
   factsBack,
   findFact,
+  isFact,
   type LoggedFact,
   type Timeline,
 } from "../../timeline/index.js";
@@ -40,7 +47,7 @@ const EVIDENCE = [
   "update.engine-missing",
   "update.failed",
   "etcd.slow-sync",
-];
+] as const;
 
 /** Whether a fact is about a unit. The kernel and the text forms of the journal name only the program. */
 function isAbout(fact: LoggedFact, unit: string): boolean {
@@ -50,8 +57,11 @@ function isAbout(fact: LoggedFact, unit: string): boolean {
   return program !== "" && (name.startsWith(program) || program.startsWith(name));
 }
 
-function own({ near, unit }: Failure, kind: string): LoggedFact | undefined {
-  return near.find((fact) => fact.kind === kind && isAbout(fact, unit));
+function own<Kind extends LoggedKind>(
+  { near, unit }: Failure,
+  kind: Kind,
+): LoggedFact<Kind> | undefined {
+  return near.filter((fact) => isFact(fact, [kind])).find((fact) => isAbout(fact, unit));
 }
 
 /** What the last words of a process show, by their `error`. */
@@ -67,7 +77,7 @@ const VERDICTS: readonly ((failure: Failure) => Verdict | false | undefined)[] =
     const { fact, near, host } = failure;
     const isKilled = fact.data.signal === "KILL" || fact.data.status === 137;
     const nameless = near.find(
-      (one) => one.kind === "host.out-of-memory" && said(one, "victim") === "",
+      (one) => one.kind === "host.out-of-memory" && printable(one.fields.victim) === "",
     );
     const kill = own(failure, "host.out-of-memory") ?? (isKilled ? nameless : undefined);
     const text =
@@ -81,8 +91,8 @@ const VERDICTS: readonly ((failure: Failure) => Verdict | false | undefined)[] =
     const words = failure.near.some(
       (one) =>
         one.kind === "host.last-words" &&
-        one.data.unit === failure.unit &&
-        /no space left/i.test(said(one, "message")),
+        one.fields.unit === failure.unit &&
+        /no space left/i.test(printable(one.fields.message)),
     );
     const full =
       own(failure, "host.disk-full") ??
@@ -112,7 +122,7 @@ const VERDICTS: readonly ((failure: Failure) => Verdict | false | undefined)[] =
     return (
       refusal && [
         "bad-configuration",
-        `its settings were refused: "${said(refusal, "message")}"`,
+        `its settings were refused: "${printable(refusal.fields.message)}"`,
         refusal,
       ]
     );
@@ -120,12 +130,16 @@ const VERDICTS: readonly ((failure: Failure) => Verdict | false | undefined)[] =
   (failure) => {
     const words = own(failure, "host.last-words");
     const error = failure.near.find(({ kind }) => kind === "host.disk-error");
-    const isHit = /input\/output error|read-only file system/i.test(said(words, "message"));
+    const isHit = /input\/output error|read-only file system/i.test(
+      printable(words?.fields.message ?? ""),
+    );
     return isHit && error && ["disk-error", `a disk of ${failure.host} failed`, error];
   },
   (failure) => {
     // k3s and the controllers of Kubernetes end when they cannot renew their lease in etcd.
-    const isLost = /leader ?election lost/.test(said(own(failure, "host.last-words"), "message"));
+    const isLost = /leader ?election lost/.test(
+      printable(own(failure, "host.last-words")?.fields.message ?? ""),
+    );
     const sync = failure.near.find(({ kind }) => kind === "etcd.slow-sync");
     const took = formatDuration(numberOf(sync?.data ?? {}, "took"));
     return (
@@ -136,21 +150,29 @@ const VERDICTS: readonly ((failure: Failure) => Verdict | false | undefined)[] =
     const words = own(failure, "host.last-words");
     const cause = Object.entries(WORDS).find(([error]) => error === words?.data.error)?.[1];
     return (
-      cause !== undefined && words && [cause, `it ended with "${said(words, "message")}"`, words]
+      cause !== undefined &&
+      words && [cause, `it ended with "${printable(words.fields.message)}"`, words]
     );
   },
 ];
 
 /** The failures of a unit from the one at a record on, as long as the question lasts. */
-function failuresOf(timeline: Timeline, { host, name, index, to }: Asked): LoggedFact[] {
-  const isFailure = ({ data }: LoggedFact) => data.unit === name && data.active === "failed";
-  const last = findFact(factsBack(timeline, ["systemd.unit"], index, { host }), ({ data }) => {
-    return data.unit === name && data.sub !== "auto-restart";
+function failuresOf(
+  timeline: Timeline,
+  { host, name, index, to }: Asked,
+): LoggedFact<"systemd.unit">[] {
+  const isFailure = ({ fields }: LoggedFact<"systemd.unit">) =>
+    fields.unit === name && fields.active === "failed";
+  const last = findFact(factsBack(timeline, ["systemd.unit"], index, { host }), ({ fields }) => {
+    return fields.unit === name && fields.sub !== "auto-restart";
   });
   const found = last !== null && isFailure(last) ? [last] : [];
   for (const fact of facts(timeline, ["systemd.unit"], index + 1, { host })) {
     if (fact.at > (to ?? timeline.duration)) break;
-    if (isFailure(fact) && (found.length < FAILURES_MAX || fact.data.result === "start-limit-hit"))
+    if (
+      isFailure(fact) &&
+      (found.length < FAILURES_MAX || fact.fields.result === "start-limit-hit")
+    )
       found.push(fact);
   }
   return found;
@@ -161,7 +183,7 @@ export const byFailureOfUnit: Rule = (timeline, question) => {
   if (!isImported(timeline)) return null;
   const { host, name: unit } = question;
   const all = failuresOf(timeline, question);
-  const limit = all.filter(({ data }) => data.result === "start-limit-hit").slice(0, 1);
+  const limit = all.filter(({ fields }) => fields.result === "start-limit-hit").slice(0, 1);
   const failures = all.slice(0, FAILURES_MAX).map((fact): Failure => {
     return { fact, unit, host, near: around(timeline, fact, EVIDENCE, CAUSE_MAX, SECOND) };
   });
@@ -184,7 +206,9 @@ export const byFailureOfUnit: Rule = (timeline, question) => {
   return {
     who: [],
     text:
-      words === undefined || signal === "KILL" ? text : `it ended with "${said(words, "message")}"`,
+      words === undefined || signal === "KILL"
+        ? text
+        : `it ended with "${printable(words.fields.message)}"`,
     facts: [words ?? [], first.fact, limit].flat(),
     missing: [
       signal === "KILL"
@@ -198,12 +222,15 @@ export const byFailureOfUnit: Rule = (timeline, question) => {
 export const isVital = (unit: string): boolean =>
   /^(?:etcd|kube|k3s|rke2|k0s|docker|containerd|crio|fleet|flannel|local-fs)/.test(unit);
 
-const isUnmet = ({ data }: LoggedFact): boolean => data.result === "dependency";
+const isUnmet = ({ fields }: LoggedFact<"systemd.job">): boolean => fields.result === "dependency";
 
 /** What failed in the moment before a job that required it. systemd does not name it. */
-function requiredBy(timeline: Timeline, job: LoggedFact): LoggedFact | undefined {
+function requiredBy(
+  timeline: Timeline,
+  job: LoggedFact,
+): LoggedFact<"systemd.unit" | "systemd.job"> | undefined {
   return around(timeline, job, ["systemd.unit", "systemd.job"], SECOND, SECOND).find(
-    ({ data }) => data.active === "failed" || data.result === "timeout",
+    ({ data, fields }) => data.active === "failed" || fields.result === "timeout",
   );
 }
 
@@ -214,7 +241,7 @@ export function dependencyProblems(timeline: Timeline): Problem[] {
   for (const job of facts(timeline, ["systemd.job"])) {
     const now = timeline.latest.hosts
       .find(({ name }) => name === job.host)
-      ?.units.get(said(job, "unit"));
+      ?.units.get(printable(job.fields.unit));
     if (!isUnmet(job) || (now !== undefined && now.since > job.at && now.active !== "failed"))
       continue;
     const group = groups.at(-1);
@@ -249,7 +276,7 @@ export const byDependency: Rule = (timeline, question) => {
     const missing = [`which unit that was: see \`systemctl list-dependencies ${name}\` on ${host}`];
     return { who: [], text: "a required unit failed", facts: [job], cause, missing };
   }
-  const other = said(required, "unit");
+  const other = printable(required.fields.unit);
   if (required.kind === "systemd.job")
     return { who: [], text: `systemd waited in vain for ${other}`, facts: [required, job], cause };
   const why = question.explain("unit", { name: other, index: required.index });

@@ -40,13 +40,13 @@ const isOneOf =
     kinds.includes(kind);
 
 const isRelease = (fact: LoggedFact): boolean => said(fact, "reason").startsWith("release: ");
-const isWait = ({ kind, data }: LoggedFact): boolean =>
-  kind === "lock.waiting" && data.reason !== "window";
+const isWait = ({ kind, fields }: LoggedFact): boolean =>
+  kind === "lock.waiting" && fields.reason !== "window";
 const isTaken = (fact: LoggedFact): boolean =>
   /semaphore (?:is at|slots)|lock is taken|lock.*(?:unavailable|held)|failed_lock|code (?:409|423)/i.test(
     said(fact, "reason"),
   );
-const isLate = ({ data }: LoggedFact): boolean =>
+const isLate = ({ data }: LoggedFact<"update.failed">): boolean =>
   ["finalize", "boot-space", "rollback"].includes(String(data.step));
 const isAnswered = ({ kind, data }: LoggedFact): boolean =>
   (kind === "update.checked" && ["noupdate", "update", "deferred"].includes(String(data.result))) ||
@@ -66,7 +66,8 @@ const RETRIED_STEPS: readonly RetriedStep[] = [
   {
     text: "could not install its update",
     isAttempt: (fact) => fact.kind === "update.failed" && !isLate(fact),
-    isOver: ({ kind, data }) => kind === "update.status" && data.status === "UPDATED_NEED_REBOOT",
+    isOver: ({ kind, fields }) =>
+      kind === "update.status" && fields.status === "UPDATED_NEED_REBOOT",
     patience: 0,
     pause: Number.POSITIVE_INFINITY,
   },
@@ -101,7 +102,7 @@ const RETRIED_STEPS: readonly RetriedStep[] = [
   {
     // Zincati asks every five minutes, and is silent if it gets an answer.
     text: "could not look for updates",
-    isAttempt: ({ kind, data }) => kind === "update.checked" && data.result === "http-error",
+    isAttempt: ({ kind, fields }) => kind === "update.checked" && fields.result === "http-error",
     isOver: isAnswered,
     patience: 30 * MINUTE,
     pause: 20 * MINUTE,
@@ -109,7 +110,7 @@ const RETRIED_STEPS: readonly RetriedStep[] = [
   {
     text: "could not look for updates",
     isAttempt: (fact) =>
-      fact.kind === "update.checked" && fact.data.result !== "http-error" && !isAnswered(fact),
+      fact.kind === "update.checked" && fact.fields.result !== "http-error" && !isAnswered(fact),
     isOver: isAnswered,
     patience: HOUR,
     pause: 12 * HOUR,
@@ -130,7 +131,7 @@ const KINDS = [
   "drain.started",
   "drain.blocked",
   "drain.finished",
-];
+] as const;
 
 /** A hurdle that was overcome is a problem if it lasted this long. */
 const OVERCOME_MAX = 6 * HOUR;
@@ -227,9 +228,9 @@ function standstills(timeline: Timeline): Problem[] {
       kind === "lock.semaphore"
         ? `the reboot lock was taken${holders && ` by ${holders}`}`
         : kind === "zincati.abandoned"
-          ? `${host} gave up the update to ${said(fact, "version")}`
-          : said(fact, "deadEnd") &&
-            `${host} runs a release without updates (${said(fact, "deadEnd")})`;
+          ? `${host} gave up the update to ${printable(fact.fields.version)}`
+          : printable(fact.fields.deadEnd) &&
+            `${host} runs a release without updates (${printable(fact.fields.deadEnd)})`;
     const span = { from: at, to: null };
     const asks = [{ why: "waits" as const, hosts: [host], name: "", index, ...span }];
     if (text !== "" && !found.has(text))
@@ -289,11 +290,10 @@ export const byFailedAttempt: Rule = (timeline, question) => {
     case "reboot.blocked":
       return reason("reboot-blocked", hosts, `kured was blocked${inBrackets(detail)}`, fact);
     case "drain.blocked": {
-      const pod = said(fact, "pod") || "a pod";
-      const text =
-        fact.data.budget === true
-          ? `a disruption budget refused the eviction of ${pod}`
-          : `pods did not leave${inBrackets(detail)}`;
+      const pod = printable(fact.fields.pod) || "a pod";
+      const text = fact.fields.budget
+        ? `a disruption budget refused the eviction of ${pod}`
+        : `pods did not leave${inBrackets(detail)}`;
       return reason("drain-blocked", hosts, text, fact);
     }
     case "lock.waiting":
@@ -319,14 +319,18 @@ export const byFailedAttempt: Rule = (timeline, question) => {
 /** A host that holds the lock for longer than this is not just rebooting. */
 const HOLD_MAX = HOUR;
 
-function whyLockHeld(timeline: Timeline, question: Asked, wait: LoggedFact): Reason {
+function whyLockHeld(
+  timeline: Timeline,
+  question: Asked,
+  wait: LoggedFact<"lock.waiting">,
+): Reason {
   const [change] = factsBack(timeline, ["lock.acquired", "lock.released"], wait.index);
   const [status] = facts(timeline, ["lock.semaphore"]);
   const took = change?.kind === "lock.acquired" && change.host !== wait.host ? change : undefined;
-  const holder = said(wait, "holder") || took?.host || textsOf(status?.data ?? {}, "holders")[0];
+  const holder = printable(wait.fields.holder) || took?.host || (status?.fields.holders ?? [])[0];
   const held = wait.at - Math.min(question.from, took?.at ?? wait.at);
   const hasLog = timeline.latest.hosts.some(({ name }) => name === holder);
-  if (holder === undefined || (!hasLog && said(wait, "holder") === "")) {
+  if (holder === undefined || (!hasLog && printable(wait.fields.holder) === "")) {
     const missing = [
       "which host held the lock: see `locksmithctl status`, or ask the lock service",
     ];
@@ -334,7 +338,13 @@ function whyLockHeld(timeline: Timeline, question: Asked, wait: LoggedFact): Rea
     return { ...reason("reboot-lock-held", [wait.host], text, wait), missing };
   }
   const shown = took?.host === holder ? [took, wait] : [wait];
-  const kinds = ["drain.blocked", "lock.waiting", "host.rebooting", "host.up", "lock.released"];
+  const kinds = [
+    "drain.blocked",
+    "lock.waiting",
+    "host.rebooting",
+    "host.up",
+    "lock.released",
+  ] as const;
   const [last] = factsBack(timeline, kinds, wait.index, { host: holder });
   if (last?.kind === "drain.blocked" || (last?.kind === "lock.waiting" && isRelease(last))) {
     const why = question.explain("waits", { hosts: [holder], index: last.index });

@@ -1,15 +1,13 @@
 import { SECOND } from "../../../core/kernel/index.js";
-import { textOf } from "../../../core/view/index.js";
 import { factsBack, phraseOf } from "../../timeline/index.js";
 import type { Rule } from "./question.js";
 import { rootCause } from "./root-cause.js";
-import type { Sign } from "./sign.js";
+import { type Sign, signOf } from "./sign.js";
 
 /** A line that a table of messages names as a cause is a problem by itself. */
-export const OWN_SIGN: Sign = {
-  kinds: ["log.problem"],
-  harm: ({ data }) => (data.isHint === true ? null : { cause: textOf(data, "cause") }),
-};
+export const OWN_SIGN: Sign = signOf("log.problem", ({ fields }) =>
+  fields.isHint ? null : { cause: fields.cause },
+);
 
 /** How long before a failure such a line may explain it. */
 const BEFORE_MAX = 10 * SECOND;
@@ -20,10 +18,10 @@ export const byOwnCause: Rule = (timeline, { host, name, from }) => {
   const end = timeline.seekTime(from + SECOND - 1);
   const until = timeline.seekTime(from - BEFORE_MAX) + 1;
   for (const fact of factsBack(timeline, ["log.problem"], end, { host, until })) {
-    if (fact.data.isHint === true) continue;
+    if (fact.fields.isHint) continue;
     const stem = name.replace(/[@.].*/, "");
-    if (textOf(fact.data, "unit") !== name && textOf(fact.data, "program") !== stem) continue;
-    const cause = rootCause(textOf(fact.data, "cause"), [host], fact);
+    if (fact.fields.unit !== name && fact.fields.program !== stem) continue;
+    const cause = rootCause(fact.fields.cause, [host], fact);
     return { who: [], text: phraseOf(timeline, fact), facts: [fact], cause };
   }
   return null;

@@ -1,4 +1,5 @@
-import type { LoggedFact, Timeline } from "../../timeline/index.js";
+import type { LoggedKind } from "../../../core/view/index.js";
+import { isFact, type LoggedFact, type Timeline } from "../../timeline/index.js";
 
 /** What a harmful fact shows. */
 export interface Harm {
@@ -17,4 +18,15 @@ export interface Sign {
   readonly kinds: readonly string[];
   /** Returns null if this fact is harmless. */
   readonly harm: (fact: LoggedFact, timeline: Timeline) => Harm | null;
+}
+
+/** The sign that facts of one kind may be. */
+export function signOf<Kind extends LoggedKind>(
+  kind: Kind,
+  harm: (fact: LoggedFact<Kind>, timeline: Timeline) => Harm | null,
+): Sign {
+  return {
+    kinds: [kind],
+    harm: (fact, timeline) => (isFact(fact, [kind]) ? harm(fact, timeline) : null),
+  };
 }

@@ -10,15 +10,18 @@ import {
   listNames,
   ofOne,
   type Predicate,
+  printable,
   says,
   textOf,
-  textsOf,
   WAS,
 } from "../../../core/view/index.js";
 import {
+  type ByKind,
+  byKind,
   facts,
   factsBack,
   findFact,
+  kindsIn,
   type LoggedFact,
   type Span,
   type Timeline,
@@ -30,7 +33,7 @@ import { lapseAt } from "../unit-history.js";
 import type { Rule } from "./question.js";
 import { did, joinReasons, type Reason } from "./reason.js";
 import { rootCause } from "./root-cause.js";
-import type { Sign } from "./sign.js";
+import { type Sign, signOf } from "./sign.js";
 import { ofThisStart, said, stateOf, unitDid } from "./unit-reasons.js";
 import { lastOn, publication, versionAt } from "./why-down.js";
 import { isEtcdUnit } from "./why-ended.js";
@@ -42,16 +45,16 @@ const originOf = (timeline: Timeline, { host, at }: LoggedFact, ...kinds: readon
 type Meaning = readonly [text: Predicate, cause: string, fault: string];
 
 /** What each fact says about its unit. */
-const MEANINGS: Readonly<Record<string, (fact: LoggedFact) => Meaning>> = {
+const MEANINGS: ByKind<Meaning> = {
   "etcd.failed": (fact) => {
-    const failure = textOf(fact.data, "failure");
+    const { failure } = fact.fields;
     return [ETCD_FAILURES[failure] ?? "failed", failure, failure];
   },
   "host.disk-full": () => ["had a full disk", "disk-full", "disk-full"],
   "host.disk-error": () => [says`could not write to ${ITS} disk`, "disk-error", "disk-error"],
   "host.last-words": () => [says`found ${ITS} port in use`, "port-in-use", "port-in-use"],
-  "host.out-of-memory": ({ data }) => [
-    data.limit === true
+  "host.out-of-memory": ({ fields }) => [
+    fields.limit
       ? says`${WAS} killed at ${ITS} memory limit`
       : says`${WAS} killed for lack of memory`,
     ...(["oom-kill", "out-of-memory"] as const),
@@ -64,7 +67,7 @@ const RESTART_MAX = 10 * SECOND;
 /** Its process ran into a trouble of the host: the one that ended, or the one that a restart put in its place. */
 export const troubled: Rule = (timeline, question) => {
   const { host, name, index, from, to } = question;
-  const kinds = [...Object.keys(MEANINGS), "host.unit-hung"];
+  const kinds = [...kindsIn(MEANINGS), "host.unit-hung" as const];
   const isIts = ({ data }: LoggedFact) => {
     const unit = textOf(data, "unit");
     return unit === name || (isEtcdUnit(name) && (unit === "" || isEtcdUnit(unit)));
@@ -77,7 +80,7 @@ export const troubled: Rule = (timeline, question) => {
       ? findFact(facts(timeline, kinds, index, { host, until }), isFailedStart)
       : null);
   if (fact?.kind === "host.unit-hung") return whyHung(timeline, fact);
-  const meaning = fact === null ? undefined : MEANINGS[fact.kind]?.(fact);
+  const meaning = fact === null ? undefined : byKind(MEANINGS, fact);
   if (fact === null || meaning === undefined) return null;
   const [text, cause, fault] = meaning;
   return unitDid(question, text, cause, originOf(timeline, fact, fault), fact);
@@ -86,15 +89,15 @@ export const troubled: Rule = (timeline, question) => {
 /** The package update that has restarted a unit at a time, after the action that published it; nothing if there is none. */
 function packageUpdate(timeline: Timeline, host: string, unit: string, index: number) {
   const update = lastOn(timeline, host, index, "host.packages-updated");
-  if (update === null || !textsOf(update.data, "restarts").includes(unit)) return null;
-  const isRunning = ({ data }: LoggedFact) => data.active === "active";
+  if (update === null || !update.fields.restarts.includes(unit)) return null;
+  const isRunning = ({ fields }: LoggedFact<"systemd.unit">) => fields.active === "active";
   // A unit that has come up again since then is down for another reason.
   if ((stateOf(timeline, host, unit, index - 1, isRunning)?.index ?? Infinity) > update.index)
     return null;
-  const packages = textsOf(update.data, "packages");
+  const { packages } = update.fields;
   const published = findFact(
     factsBack(timeline, ["operator.action"], update.index),
-    ({ data }) => data.do === "publish-package" && packages.includes(textOf(data, "package")),
+    ({ fields }) => fields.do === "publish-package" && packages.includes(fields.package),
   );
   return { text: `the automatic update of ${listNames(packages)}`, shown: [published, update] };
 }
@@ -147,16 +150,14 @@ export function whyRefused(timeline: Timeline, { fact, hosts, others }: Disturba
 }
 
 /** A refused certificate is a problem even if the other members keep the quorum. */
-export const CERTIFICATE_SIGN: Sign = {
-  kinds: ["etcd.certificate-refused"],
-  harm: (fact) =>
-    "source" in fact.data
-      ? null
-      : {
-          cause: certificateCause(fact),
-          hosts: [fact.data.isOwn === true ? fact.host : textOf(fact.data, "peer")],
-        },
-};
+export const CERTIFICATE_SIGN: Sign = signOf("etcd.certificate-refused", (fact) =>
+  "source" in fact.data
+    ? null
+    : {
+        cause: certificateCause(fact),
+        hosts: [fact.fields.isOwn ? fact.host : fact.fields.peer],
+      },
+);
 
 /** Clients and members could not connect because of a certificate that was still bad. */
 export const handshakeFailed: Rule = (timeline, { from, to }) => {
@@ -164,8 +165,8 @@ export const handshakeFailed: Rule = (timeline, { from, to }) => {
   const reasons = [...facts(timeline, ["etcd.certificate-refused"], 0, { until })].flatMap(
     (fact) => {
       const fault = faultOn(timeline, fact.host, fact.at, "bad-certificate");
-      if (fact.data.isOwn !== true || (fault?.to ?? Infinity) < from) return [];
-      const text = `had ${flawOf(fact)}, which ${said(fact, "address")} refused`;
+      if (!fact.fields.isOwn || (fault?.to ?? Infinity) < from) return [];
+      const text = `had ${flawOf(fact)}, which ${printable(fact.fields.address)} refused`;
       return did(fact.host, text, certificateCause(fact), fault?.fact ?? null, fact);
     },
   );
@@ -181,15 +182,14 @@ export interface Hang extends Span {
 /** All hangs of a run. One ends when its unit stops being active. */
 export const hangs = cached((timeline): readonly Hang[] =>
   [...facts(timeline, ["host.unit-hung"])].map((fact) => {
-    const { host, index, data, at } = fact;
+    const { host, index, data, fields, at } = fact;
     const end = findFact(
       facts(timeline, ["systemd.unit", "host.down"], index + 1, { host }),
       (later) =>
         later.kind === "host.down" ||
-        (later.data.unit === data.unit &&
-          /^(?:failed|inactive)$/.test(textOf(later.data, "active"))),
+        (later.data.unit === data.unit && /^(?:failed|inactive)$/.test(later.fields.active)),
     );
-    return { fact, unit: textOf(data, "unit"), from: at, to: end?.at ?? null };
+    return { fact, unit: fields.unit, from: at, to: end?.at ?? null };
   }),
 );
 

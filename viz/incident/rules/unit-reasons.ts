@@ -1,4 +1,4 @@
-import { type Predicate, printable, textOf } from "../../../core/view/index.js";
+import { type LoggedKind, type Predicate, printable, textOf } from "../../../core/view/index.js";
 import { factsBack, findFact, type LoggedFact, type Timeline } from "../../timeline/index.js";
 import { lapseAt } from "../unit-history.js";
 import type { Asked } from "./question.js";
@@ -53,12 +53,12 @@ export function stateOf(
   host: string,
   unit: string,
   index: number,
-  isIt = (_: LoggedFact) => true,
-): LoggedFact | null {
+  isIt = (_: LoggedFact<"systemd.unit">) => true,
+): LoggedFact<"systemd.unit"> | null {
   const last = findFact(
     factsBack(timeline, ["systemd.unit", "host.up"], index, { host }),
     (fact) => {
-      return fact.kind === "host.up" || (fact.data.unit === unit && isIt(fact));
+      return fact.kind === "host.up" || (fact.fields.unit === unit && isIt(fact));
     },
   );
   return last?.kind === "systemd.unit" ? last : null;
@@ -67,20 +67,20 @@ export function stateOf(
 export const isFailed = ({ data }: LoggedFact) => data.active === "failed";
 
 /** The last fact of some kinds on the host, since the unit last began to start, that passes a test. */
-export function ofThisStart(
+export function ofThisStart<Kind extends LoggedKind>(
   timeline: Timeline,
   question: Asked,
-  kinds: readonly string[],
-  isIt: (fact: LoggedFact) => boolean,
-): LoggedFact | null {
+  kinds: readonly Kind[],
+  isIt: (fact: LoggedFact<Kind>) => boolean,
+): LoggedFact<Kind> | null {
   const { host, name, index } = question;
   const before = stateOf(
     timeline,
     host,
     name,
     index,
-    ({ data, at }) =>
-      at < timeline.store.at(index) && /^(?:failed|inactive)$/.test(textOf(data, "active")),
+    ({ fields, at }) =>
+      at < timeline.store.at(index) && /^(?:failed|inactive)$/.test(fields.active),
   );
   const until = before?.index ?? lastOn(timeline, host, index, "host.up")?.index ?? 0;
   const end =

@@ -2,11 +2,10 @@ import { rebootCauseOf } from "../../../core/host/index.js";
 import {
   GONE,
   ITS,
+  type LoggedKind,
   type Predicate,
   printable,
   says,
-  textOf,
-  textsOf,
   UNREACHABLE,
   WAS,
 } from "../../../core/view/index.js";
@@ -27,12 +26,12 @@ import type { Rule } from "./question.js";
 import { did, type Reason } from "./reason.js";
 
 /** The last fact of some kinds on a host, up to a record. */
-export function lastOn(
+export function lastOn<Kind extends LoggedKind>(
   timeline: Timeline,
   host: string,
   index: number,
-  ...kinds: readonly string[]
-): LoggedFact | null {
+  ...kinds: readonly Kind[]
+): LoggedFact<Kind> | null {
   return findFact(factsBack(timeline, kinds, index, { host }), () => true);
 }
 
@@ -42,28 +41,29 @@ export function actionOn(
   host: string,
   index: number,
   kind: RegExp,
-): LoggedFact | null {
-  return lastFact(timeline, ["operator.action"], index, ({ data }) => {
-    return (
-      kind.test(textOf(data, "do")) &&
-      [textOf(data, "host"), ...textsOf(data, "hosts")].includes(host)
-    );
+): LoggedFact<"operator.action"> | null {
+  return lastFact(timeline, ["operator.action"], index, ({ fields }) => {
+    return kind.test(fields.do) && [fields.host, ...fields.hosts].includes(host);
   });
 }
 
 /** The OS version that a host ran or tried to boot at a record. */
 export function versionAt(timeline: Timeline, host: string, index: number): string {
-  const kinds = ["host.slot-chosen", "host.up", "update.status"];
-  const last = findFact(factsBack(timeline, kinds, index, { host }), ({ kind, data }) => {
-    return kind !== "update.status" || data.status === "UPDATED_NEED_REBOOT";
+  const kinds = ["host.slot-chosen", "host.up", "update.status"] as const;
+  const last = findFact(factsBack(timeline, kinds, index, { host }), ({ kind, fields }) => {
+    return kind !== "update.status" || fields.status === "UPDATED_NEED_REBOOT";
   });
-  const version = textOf(last?.data ?? {}, "version");
+  const version = last?.fields.version ?? "";
   return version || (timeline.at(index).hosts.find(({ name }) => name === host)?.version ?? "");
 }
 
 /** The action or fact that brought a release to the hosts. */
-export function publication(timeline: Timeline, version: string, index: number): LoggedFact | null {
-  const isIt = ({ data }: LoggedFact) =>
+export function publication(
+  timeline: Timeline,
+  version: string,
+  index: number,
+): LoggedFact<"service.channel" | "operator.action"> | null {
+  const isIt = ({ data }: LoggedFact<"operator.action" | "service.channel">) =>
     version !== "" && data.version === version && data.do !== "skip";
   return (
     lastFact(timeline, ["operator.action"], index, isIt) ??
@@ -84,12 +84,10 @@ const powerCut: Rule = (timeline, { host, index }) => {
     return kind === "crash" && hosts.includes(host) && fact.index <= index;
   });
   const action = actionOn(timeline, host, index, /^(?:power-off|terminate|replace-host)$/);
-  const isOff = /^power/.test(
-    textOf(lastOn(timeline, host, index, "host.down")?.data ?? {}, "reason"),
-  );
+  const isOff = /^power/.test(lastOn(timeline, host, index, "host.down")?.fields.reason ?? "");
   // The host that is replaced runs on for a while.
   const isOperated =
-    action !== null && action.index > booted && (isOff || action.data.do !== "replace-host");
+    action !== null && action.index > booted && (isOff || action.fields.do !== "replace-host");
   if (
     crash !== undefined &&
     crash.fact.index > booted &&
@@ -97,15 +95,13 @@ const powerCut: Rule = (timeline, { host, index }) => {
   ) {
     return did(host, "lost power", "power-loss", crash.fact);
   }
-  return isOperated
-    ? did(host, OPERATED[textOf(action.data, "do")] ?? "", "switched-off", action)
-    : null;
+  return isOperated ? did(host, OPERATED[action.fields.do] ?? "", "switched-off", action) : null;
 };
 
 /** These faults end with a new member, for which the host starts again with an empty disk. */
 const wipedForNewMember: Rule = (timeline, { host, index }) => {
   const down = lastOn(timeline, host, index, "host.down");
-  if (down?.data.reason !== "power-loss") return null;
+  if (down?.fields.reason !== "power-loss") return null;
   const booted = lastOn(timeline, host, down.index, "host.up")?.at ?? 0;
   const fault = disturbances(timeline).findLast(({ kind, hosts, from, to }) => {
     return (
@@ -143,16 +139,16 @@ const UNBOOTABLE: Readonly<Record<string, (version: string) => Predicate>> = {
 /** Ignition has ended the first boot. */
 const byIgnition: Rule = (timeline, { host, index }) => {
   const fact = lastOn(timeline, host, index, "host.ignition");
-  if (fact === null || fact.data.result === "applied") return null;
-  const verb = fact.data.result === "failed" ? "failed" : "waits for a source";
-  const text = `never booted, because Ignition ${verb} (${printable(textOf(fact.data, "detail"))})`;
+  if (fact === null || fact.fields.result === "applied") return null;
+  const verb = fact.fields.result === "failed" ? "failed" : "waits for a source";
+  const text = `never booted, because Ignition ${verb} (${printable(fact.fields.detail)})`;
   return did(host, text, "ignition-failed", fact);
 };
 
 const badRelease: Rule = (timeline, { host, index }) => {
   const down = lastOn(timeline, host, index, "host.down");
   if (down === null) return null;
-  const reason = textOf(down.data, "reason");
+  const { reason } = down.fields;
   const version = versionAt(timeline, host, down.index);
   const hangs = defectOf(timeline, version, host, "hang-on-boot") !== null;
   const text = Object.hasOwn(UNBOOTABLE, reason)
@@ -167,12 +163,12 @@ const badRelease: Rule = (timeline, { host, index }) => {
 const rebooted: Rule = (timeline, question) => {
   const { host, index } = question;
   const down = lastOn(timeline, host, index, "host.down", "host.rebooting");
-  if (down === null || (down.kind === "host.down" && down.data.reason !== "reboot")) return null;
+  if (down === null || (down.kind === "host.down" && down.fields.reason !== "reboot")) return null;
   const booted = lastOn(timeline, host, down.index, "host.up")?.index ?? -1;
   const begun = lastOn(timeline, host, down.index, "host.rebooting");
   if (begun === null || begun.index < booted)
     return { who: [host], text: "rebooted", facts: [down] };
-  const why = textOf(begun.data, "reason");
+  const why = begun.fields.reason;
   if (isRebootOfDaemon(timeline, begun)) {
     const text = says`${WAS} rebooted by a daemon${why === "" ? "" : ` (${printable(why)})`}`;
     return did(
@@ -198,7 +194,7 @@ const rebooted: Rule = (timeline, question) => {
   }
   const action = actionOn(timeline, host, begun.index, /^(?:reboot|rollback)$/);
   if ((by === "operator" || by === "rollback") && action !== null) {
-    const text = says`${WAS} ${action.data.do === "rollback" ? "rolled back" : "rebooted"} by an operator`;
+    const text = says`${WAS} ${action.fields.do === "rollback" ? "rolled back" : "rebooted"} by an operator`;
     return did(host, text, "reboot-by-operator", action);
   }
   if (by === "systemctl")
@@ -230,7 +226,7 @@ const OBSERVED: Readonly<Record<string, Predicate>> = {
 
 const observed: Rule = (timeline, { host, index }) => {
   const down = lastOn(timeline, host, index, "host.down");
-  const reason = textOf(down?.data ?? {}, "reason");
+  const reason = down?.fields.reason ?? "";
   if (down === null) return null;
   if (/^(?:crash|unexplained-reboot)$/.test(reason)) return whyBootEnded(timeline, down);
   if (!Object.hasOwn(OBSERVED, reason)) return null;

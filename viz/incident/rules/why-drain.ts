@@ -1,4 +1,3 @@
-import { textsOf } from "../../../core/view/index.js";
 import { causeText, holdupOf } from "../../explain/index.js";
 import { factAt, lastFact, type Timeline } from "../../timeline/index.js";
 import type { Rule } from "./question.js";
@@ -40,5 +39,5 @@ export const byKubernetes: Rule = (timeline, question) => {
 
 function membersOf(timeline: Timeline): string[] {
   const lost = lastFact(timeline, ["cluster.quorum"], timeline.length - 1, () => true);
-  return [...textsOf(lost?.data ?? {}, "members")];
+  return [...(lost?.fields.members ?? [])];
 }

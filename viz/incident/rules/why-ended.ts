@@ -1,4 +1,4 @@
-import { ITS, says, textOf, WAS } from "../../../core/view/index.js";
+import { ITS, says, WAS } from "../../../core/view/index.js";
 import { factsBack, findFact, type Timeline } from "../../timeline/index.js";
 import { disturbances } from "../disturbances.js";
 import type { Rule } from "./question.js";
@@ -34,7 +34,7 @@ function rejoined(timeline: Timeline, host: string, index: number) {
 function replacement(timeline: Timeline, host: string, index: number) {
   return findFact(
     factsBack(timeline, ["operator.action"], index),
-    ({ data }) => data.do === "replace-host" && data.by === host,
+    ({ data, fields }) => fields.do === "replace-host" && data.by === host,
   );
 }
 
@@ -70,12 +70,11 @@ const unitEnded: Rule = (timeline, question) => {
   );
   const left = findFact(
     states,
-    ({ data }) =>
-      isEtcdUnit(textOf(data, "unit")) && /^(?:failed|deactivating)$/.test(textOf(data, "active")),
+    ({ fields }) => isEtcdUnit(fields.unit) && /^(?:failed|deactivating)$/.test(fields.active),
   );
   const stopped = lastOn(timeline, host, index, "etcd.stopped");
   const end = left ?? (stopped !== null && stopped.index > since ? stopped : null);
-  const name = textOf(left?.data ?? {}, "unit") || "etcd2.service";
+  const name = (left?.fields.unit ?? "") || "etcd2.service";
   const before = end === null && boot !== null ? question.ask("down", { index: since - 1 }) : null;
   if (before !== null) return before;
   const why = question.ask("unit", { name, index: end?.index ?? index });

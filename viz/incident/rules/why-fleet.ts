@@ -9,11 +9,17 @@ import {
   printable,
   says,
   textOf,
-  textsOf,
   WAS,
   withoutErrorName,
 } from "../../../core/view/index.js";
-import { facts, type LoggedFact, lastFact, type Timeline } from "../../timeline/index.js";
+import {
+  facts,
+  factsBack,
+  findFact,
+  type LoggedFact,
+  lastFact,
+  type Timeline,
+} from "../../timeline/index.js";
 import { type Disturbance, disturbancesWithin } from "../disturbances.js";
 import { neverScheduled } from "../problems/units.js";
 import { scenarioOf, unitSetting, unitsNamed } from "../settings.js";
@@ -31,10 +37,8 @@ function placement(
   unit: string,
   index: number,
 ): { readonly fact: LoggedFact; readonly host: string } | null {
-  const fact = lastFact(timeline, ["fleet.scheduled"], index, ({ data }) => data.unit === unit);
-  return fact === null
-    ? null
-    : { fact, host: timeline.names.ofMachine(textOf(fact.data, "machine")) };
+  const fact = lastFact(timeline, ["fleet.scheduled"], index, ({ fields }) => fields.unit === unit);
+  return fact === null ? null : { fact, host: timeline.names.ofMachine(fact.fields.machine) };
 }
 
 /** A question about a unit without a host is one about the host on which it stopped, and about where it should have started. */
@@ -67,7 +71,7 @@ const anywhere: Rule = (timeline, question) => {
       timeline,
       ["fleet.unscheduled"],
       end,
-      ({ data, index }) => data.unit === name && index > placed.fact.index,
+      ({ fields, index }) => fields.unit === name && index > placed.fact.index,
     ) !== null;
   const isHomeless = to === null && (placed === null || isTaken);
   if (isHomeless) reasons.push(unplaced(timeline, question));
@@ -98,23 +102,15 @@ function notStartedThere(
       one.fact.index <= end,
   );
   const there = { ...question, host };
-  const onHost = (isIt: (fact: LoggedFact) => boolean) =>
-    lastFact(
-      timeline,
-      ["fleet.task-failed", "fleet.task"],
-      end,
-      (fact) => fact.host === host && isIt(fact),
-    );
-  const task = onHost(
-    ({ kind, data, index }) =>
-      kind === "fleet.task" &&
-      data.unit === name &&
-      data.task === "StartUnit" &&
-      index > placed.index,
+  const task = findFact(
+    factsBack(timeline, ["fleet.task"], end, { host }),
+    ({ fields, index }) =>
+      fields.unit === name && fields.task === "StartUnit" && index > placed.index,
   );
   // An agent ends each pass at its first failed task, and reports the failure once.
-  const failed = onHost(
-    ({ kind, data }) => kind === "fleet.task-failed" && (task === null || data.unit === name),
+  const failed = findFact(
+    factsBack(timeline, ["fleet.task-failed"], end, { host }),
+    ({ fields }) => task === null || fields.unit === name,
   );
   const shown = (why: Reason | null) => why && { ...why, facts: [placed, ...why.facts] };
   if (lapse !== undefined)
@@ -123,15 +119,12 @@ function notStartedThere(
     );
   if (to !== null) return null;
   if (failed !== null) {
-    const [unit, error] = [
-      textOf(failed.data, "unit"),
-      printable(withoutErrorName(textOf(failed.data, "error"))),
-    ];
+    const [unit, error] = [failed.fields.unit, printable(withoutErrorName(failed.fields.error))];
     const needs = listNames(unitsNamed(timeline, host, unit, "Requires", "BindsTo", "Requisite"));
     const why =
       needs === ""
         ? error
-        : isMasked(textOf(failed.data, "error"))
+        : isMasked(failed.fields.error)
           ? `it or ${needs} is masked`
           : `${error}; it requires ${needs}`;
     if (unit === name)
@@ -189,7 +182,7 @@ function unplaced(timeline: Timeline, question: Asked): Reason | null {
       timeline,
       ["fleet.unscheduled"],
       timeline.length - 1,
-      ({ data }) => data.unit === name,
+      ({ fields }) => fields.unit === name,
     );
   const say = (text: string): Reason => ({
     ...clause(text, fact),
@@ -279,12 +272,12 @@ const stoppedByFleet: Rule = (timeline, question) => {
     timeline,
     ["fleet.task", "fleet.unloaded-all", "fleet.fenced"],
     timeline.seekTime(at + SECOND / 10),
-    ({ kind, data, host: where, at: then }) => {
+    ({ kind, fields, host: where, at: then }) => {
       return (
         where === host &&
         at - then < TASK_MAX &&
         (kind !== "fleet.task" ||
-          (data.unit === name && /^(?:Unload|Stop)Unit$/.test(textOf(data, "task"))))
+          (fields.unit === name && /^(?:Unload|Stop)Unit$/.test(fields.task)))
       );
     },
   );
@@ -297,16 +290,15 @@ const stoppedByFleet: Rule = (timeline, question) => {
     timeline,
     ["operator.action", "fleet.unscheduled"],
     task.index,
-    ({ kind, data, at }) => {
-      const isStop =
-        /^fleet-(?:stop|unload|destroy)$/.test(textOf(data, "do")) &&
-        textsOf(data, "units").includes(name);
-      return at >= own && (kind === "operator.action" ? isStop : data.unit === name);
+    ({ kind, fields, at }) => {
+      if (at < own) return false;
+      if (kind === "fleet.unscheduled") return fields.unit === name;
+      return /^fleet-(?:stop|unload|destroy)$/.test(fields.do) && fields.units.includes(name);
     },
   );
   if (cause?.kind === "operator.action")
     return unitDid(question, says`${WAS} stopped by an operator`, "stopped-from-outside", cause);
-  const reason = textOf(cause?.data ?? {}, "reason");
+  const reason = cause?.fields.reason ?? "";
   if (cause !== null && isMachineGone(reason)) return presenceLost(timeline, question, host, cause);
   const unloaded = lastOn(timeline, host, task.index, "fleet.unloaded-all", "fleet.fenced");
   if (unloaded !== null && at - unloaded.at < TASK_MAX)
@@ -342,8 +334,8 @@ const stoppedByFleet: Rule = (timeline, question) => {
   const successor =
     /found replace with .*Unit/.test(reason) || /hash differs/.test(textOf(task.data, "reason"));
   const started = successor
-    ? lastFact(timeline, ["operator.action"], task.index, ({ data }) =>
-        /^fleet-(?:submit|load|start)$/.test(textOf(data, "do")),
+    ? lastFact(timeline, ["operator.action"], task.index, ({ fields }) =>
+        /^fleet-(?:submit|load|start)$/.test(fields.do),
       )
     : null;
   if (started !== null)
@@ -359,7 +351,7 @@ const stoppedByFleet: Rule = (timeline, question) => {
         timeline,
         ["operator.action"],
         task.index,
-        ({ data }) => data.do === "fleet-metadata" && data.host === host,
+        ({ data, fields }) => fields.do === "fleet-metadata" && data.host === host,
       )
     : null;
   const text = says`${WAS} stopped by fleet (${printable(timeline.names.inText(reason || textOf(task.data, "reason")))})`;
@@ -376,18 +368,13 @@ export const movedWhileRunning: Rule = (timeline, question) => {
   const { name, index, from } = question;
   const active = timeline.chronicle.units.get(name)?.active ?? [];
   // The unit may have moved on since, from a machine that no longer runs it.
-  const moved = lastFact(timeline, ["fleet.unscheduled"], index, ({ data, at }) => {
-    const host = timeline.names.ofMachine(textOf(data, "machine"));
+  const moved = lastFact(timeline, ["fleet.unscheduled"], index, ({ fields, at }) => {
+    const host = timeline.names.ofMachine(fields.machine);
     return (
-      data.unit === name &&
+      fields.unit === name &&
       active.some((span) => span.host === host && span.from <= at && (span.to ?? from) >= from)
     );
   });
-  if (moved === null || !isMachineGone(textOf(moved.data, "reason"))) return null;
-  return presenceLost(
-    timeline,
-    question,
-    timeline.names.ofMachine(textOf(moved.data, "machine")),
-    moved,
-  );
+  if (moved === null || !isMachineGone(moved.fields.reason)) return null;
+  return presenceLost(timeline, question, timeline.names.ofMachine(moved.fields.machine), moved);
 };

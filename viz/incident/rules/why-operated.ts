@@ -3,15 +3,13 @@ import {
   counted,
   formatDuration,
   ITS,
-  numberOf,
   type Predicate,
+  printable,
   says,
   textOf,
-  textsOf,
   WAS,
 } from "../../../core/view/index.js";
 import {
-  factAt,
   facts,
   factsBack,
   findFact,
@@ -19,18 +17,19 @@ import {
   lastFact,
   type Timeline,
 } from "../../timeline/index.js";
+import { violationAt } from "../../violation/index.js";
 import { lapseAt } from "../unit-history.js";
 import type { Asked, Rule } from "./question.js";
 import { clause, type Reason } from "./reason.js";
 import { rootCause } from "./root-cause.js";
-import type { Sign } from "./sign.js";
-import { said, stateOf, unitDid } from "./unit-reasons.js";
+import { type Sign, signOf } from "./sign.js";
+import { stateOf, unitDid } from "./unit-reasons.js";
 import { actionOn, lastOn } from "./why-down.js";
 import { isEtcdUnit } from "./why-ended.js";
 
 /** Index of the record since which a unit has run, or tried to, before a question. */
 function runsSince(timeline: Timeline, { host, name, index }: Asked): number {
-  const isStart = ({ data }: LoggedFact) => /^activ/.test(textOf(data, "active"));
+  const isStart = ({ fields }: LoggedFact<"systemd.unit">) => /^activ/.test(fields.active);
   const start = stateOf(timeline, host, name, index - 1, isStart);
   return (start ?? lastOn(timeline, host, index, "host.up"))?.index ?? 0;
 }
@@ -39,13 +38,16 @@ function runsSince(timeline: Timeline, { host, name, index }: Asked): number {
 export const stoppedByUnit: Rule = (timeline, question) => {
   const { host, name, index } = question;
   const scope = { host, until: runsSince(timeline, question) };
-  const command = findFact(factsBack(timeline, ["host.systemctl"], index, scope), ({ data }) => {
-    const ends = data.unit === name && /stop|restart|kill/.test(textOf(data, "verb"));
-    return data.by !== "" && data.error === "" && (ends || data.verb === "isolate");
-  });
+  const command = findFact(
+    factsBack(timeline, ["host.systemctl"], index, scope),
+    ({ data, fields }) => {
+      const ends = fields.unit === name && /stop|restart|kill/.test(fields.verb);
+      return data.by !== "" && data.error === "" && (ends || fields.verb === "isolate");
+    },
+  );
   if (command === null) return null;
-  const line = `systemctl ${said(command, "verb")} ${said(command, "unit")}`;
-  const text = says`${WAS} ended by \`${line}\` in ${said(command, "by")}`;
+  const line = `systemctl ${printable(command.fields.verb)} ${printable(command.fields.unit)}`;
+  const text = says`${WAS} ended by \`${line}\` in ${printable(command.fields.by)}`;
   return unitDid(question, text, "stopped-by-unit", command);
 };
 
@@ -61,7 +63,7 @@ const ETCD_WORK: Readonly<Record<string, readonly [text: Predicate, kind: string
 export const etcdOperated: Rule = (timeline, question) => {
   if (!isEtcdUnit(question.name)) return null;
   const action = actionOn(timeline, question.host, question.index, /^etcd-(?!snapshot)/);
-  const work = ETCD_WORK[textOf(action?.data ?? {}, "do")];
+  const work = ETCD_WORK[action?.fields.do ?? ""];
   if (action === null || work === undefined) return null;
   if (action.index < runsSince(timeline, question)) return null;
   // If it fails when it is started again, that is why it stays down.
@@ -77,10 +79,10 @@ export const etcdOperated: Rule = (timeline, question) => {
 export function exitAfterWork(
   timeline: Timeline,
   question: Asked,
-  fact: LoggedFact,
+  fact: LoggedFact<"etcd.stopped">,
 ): Reason | null {
   const { host, index } = question;
-  const reason = textOf(fact.data, "reason");
+  const { reason } = fact.fields;
   const versions = /cannot be downgraded \(current version: (\S+) .*: (\S+)\)/.exec(reason);
   if (versions !== null) {
     const [, own = "", ofCluster = ""] = versions;
@@ -89,22 +91,22 @@ export function exitAfterWork(
     return unitDid(question, text, "etcd-downgraded", installed, fact);
   }
   const wiped = actionOn(timeline, host, index, /^etcd-(?:wipe|rejoin|restore)$/);
-  if (wiped?.data.do === "etcd-wipe" && /already been bootstrapped|out of range/.test(reason)) {
+  if (wiped?.fields.do === "etcd-wipe" && /already been bootstrapped|out of range/.test(reason)) {
     const text = says`${agreeing("exits", "exit")} at each start: ${ITS} data was deleted, but ${ITS} member was not replaced`;
     return unitDid(question, text, "data-dir-wiped", wiped, fact);
   }
   if (!/removed/.test(reason)) return null;
-  const removal = lastFact(timeline, ["operator.action"], index, ({ data }) => {
-    const isOfHost = [textOf(data, "host"), ...textsOf(data, "hosts")].includes(host);
-    if (data.do === "etcd-force-new-cluster") return !isOfHost;
-    return isOfHost && /^(?:member-remove|replace-host)$/.test(textOf(data, "do"));
+  const removal = lastFact(timeline, ["operator.action"], index, ({ fields }) => {
+    const isOfHost = [fields.host, ...fields.hosts].includes(host);
+    if (fields.do === "etcd-force-new-cluster") return !isOfHost;
+    return isOfHost && /^(?:member-remove|replace-host)$/.test(fields.do);
   });
-  if (removal?.data.do !== "etcd-force-new-cluster") return null;
-  const forcer = textOf(removal.data, "host");
+  if (removal?.fields.do !== "etcd-force-new-cluster") return null;
+  const forcer = removal.fields.host;
   const starts = [
     ...facts(timeline, ["etcd.started"], removal.index, { host: forcer, until: index }),
   ];
-  const isAgain = removal.data.keepsFlag === true && starts.length > 1;
+  const isAgain = removal.fields.keepsFlag && starts.length > 1;
   const rejoin = actionOn(timeline, host, index, /^etcd-rejoin$/);
   if (!isAgain && rejoin !== null && rejoin.index > removal.index) return null;
   const how = isAgain
@@ -120,8 +122,8 @@ export function exitAfterWork(
 }
 
 /** What a restore has cost, as an object of "lost"; "" if nothing. */
-function lossOf({ data }: LoggedFact): string {
-  const [revisions, keys] = [numberOf(data, "lostRevisions"), numberOf(data, "lostV2Keys")];
+function lossOf({ data, fields }: LoggedFact<"operator.restored">): string {
+  const [revisions, keys] = [fields.lostRevisions, fields.lostV2Keys];
   const parts = [
     data.lostRevisions === null && "all writes since its backup",
     revisions > 0 && counted(revisions, "revision"),
@@ -130,8 +132,8 @@ function lossOf({ data }: LoggedFact): string {
   return parts.filter((part) => part !== false).join(" and ");
 }
 
-const restoreOf = ({ data }: LoggedFact): string =>
-  `an operator restored a backup that was ${formatDuration(numberOf(data, "age"))} old`;
+const restoreOf = ({ fields }: LoggedFact<"operator.restored">): string =>
+  `an operator restored a backup that was ${formatDuration(fields.age)} old`;
 
 /** What clients saw contradicts itself after a recovery that lost writes. */
 export const byRecovery: Rule = (timeline, { index }) => {
@@ -146,36 +148,40 @@ export const byRecovery: Rule = (timeline, { index }) => {
 };
 
 /** If a record is a violation in the histories of clients: the last recovery before it that may have changed revisions. */
-export function lossyRecovery(timeline: Timeline, index: number): LoggedFact | null {
-  const invariant = textOf(factAt(timeline, index).data, "invariant");
+export function lossyRecovery(
+  timeline: Timeline,
+  index: number,
+): LoggedFact<"operator.action" | "operator.restored"> | null {
+  const invariant = violationAt(timeline, index)?.invariant ?? "";
   if (!/^etcd-(?:linearizab|watch|serializab|lease)/.test(invariant)) return null;
-  return lastFact(timeline, ["operator.restored", "operator.action"], index, ({ kind, data }) =>
-    kind === "operator.action"
-      ? data.do === "etcd-force-new-cluster"
-      : data.lostRevisions !== 0 || data.bumpRevision !== 0,
+  return lastFact(
+    timeline,
+    ["operator.restored", "operator.action"],
+    index,
+    ({ kind, data, fields }) =>
+      kind === "operator.action"
+        ? fields.do === "etcd-force-new-cluster"
+        : data.lostRevisions !== 0 || data.bumpRevision !== 0,
   );
 }
 
 export const OPERATOR_SIGNS: readonly Sign[] = [
-  {
-    kinds: ["operator.restored"],
-    harm(fact) {
-      const loss = lossOf(fact);
-      if (loss === "") return null;
-      const hosts = textsOf(fact.data, "hosts");
-      return {
-        cause: "backup-restored",
-        text: `etcd lost ${loss}`,
-        because: restoreOf(fact),
-        hosts,
-      };
-    },
-  },
-  { kinds: ["host.up"], harm: bootedCancelled },
+  signOf("operator.restored", (fact) => {
+    const loss = lossOf(fact);
+    if (loss === "") return null;
+    const { hosts } = fact.fields;
+    return {
+      cause: "backup-restored",
+      text: `etcd lost ${loss}`,
+      because: restoreOf(fact),
+      hosts,
+    };
+  }),
+  signOf("host.up", bootedCancelled),
 ];
 
 /** The host booted the update that an operator had cancelled in the boot before. */
-function bootedCancelled({ host, index, data }: LoggedFact, timeline: Timeline) {
+function bootedCancelled({ host, index, data, fields }: LoggedFact<"host.up">, timeline: Timeline) {
   const cancel = actionOn(timeline, host, index, /^cancel-update$/);
   if (
     cancel === null ||
@@ -188,8 +194,8 @@ function bootedCancelled({ host, index, data }: LoggedFact, timeline: Timeline) 
   const again = [...facts(timeline, ["update.status"], cancel.index, { host, until: index })];
   return {
     cause: "update-not-cancelled",
-    text: `${host} booted ${textOf(data, "version")}, although its update was cancelled`,
-    because: again.some((fact) => fact.data.status === "UPDATED_NEED_REBOOT")
+    text: `${host} booted ${fields.version}, although its update was cancelled`,
+    because: again.some((fact) => fact.fields.status === "UPDATED_NEED_REBOOT")
       ? "it was still offered, and the host installed it again"
       : "-reset_status leaves the new slot first in the boot order",
   };

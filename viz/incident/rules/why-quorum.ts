@@ -7,8 +7,6 @@ import {
   numberOf,
   ofOne,
   says,
-  textOf,
-  textsOf,
   WAS,
 } from "../../../core/view/index.js";
 import {
@@ -62,7 +60,7 @@ function whyAway(timeline: Timeline, question: Asked, host: string, index: numbe
     const cause = rootCause("member-added-not-started", [], listed);
     return {
       lead: "no host runs the member at",
-      who: textsOf(listed.data, "peerUrls"),
+      who: listed.fields.peerUrls,
       text: "",
       facts: [listed],
       cause,
@@ -206,10 +204,10 @@ function whyTogether(
 ): Reason[] {
   const reboots = hosts
     .flatMap((host) => lastOn(timeline, host, index, "host.rebooting", back) ?? [])
+    .filter((fact) => fact.kind === "host.rebooting")
     .filter(
       (fact) =>
-        rebootCauseOf(textOf(fact.data, "reason")).by === "updater" &&
-        !isRebootOfDaemon(timeline, fact),
+        rebootCauseOf(fact.fields.reason).by === "updater" && !isRebootOfDaemon(timeline, fact),
     )
     .sort((a, b) => a.index - b.index);
   const [first] = reboots;
@@ -247,7 +245,12 @@ function whyTogether(
   }
   const max = Math.max(...locks.map(({ data }) => numberOf(data, "max")));
   if (max > 1) {
-    const set = lastFact(timeline, ["operator.action"], index, ({ data }) => data.do === "set-max");
+    const set = lastFact(
+      timeline,
+      ["operator.action"],
+      index,
+      ({ fields }) => fields.do === "set-max",
+    );
     return say(`the reboot lock lets ${max} hosts reboot at the same time`, set);
   }
   const unlocked = actionOn(timeline, first.host, index, /^unlock$/);
@@ -262,7 +265,7 @@ function whyTogether(
     timeline,
     ["operator.done"],
     index,
-    ({ data, index }) => index > first.index && /unlock/.test(textOf(data, "what")),
+    ({ fields, index }) => index > first.index && /unlock/.test(fields.what),
   );
   if (expired !== null)
     return say(`the reboot lock of ${first.host} expired before it was back`, expired);
@@ -361,7 +364,8 @@ const leaderMoved: Rule = (timeline, { from, index, hosts }) => {
     timeline,
     ["operator.action"],
     index,
-    ({ data }) => data.do === "move-leader" || (data.do === "member-remove" && data.host === led),
+    ({ data, fields }) =>
+      fields.do === "move-leader" || (fields.do === "member-remove" && data.host === led),
   );
   const fault = disturbances(timeline).findLast(
     (one) => one.kind === "member-change" && one.hosts.includes(led) && one.from <= from,

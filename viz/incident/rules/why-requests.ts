@@ -10,13 +10,13 @@ const backendsFailed: Rule = (timeline, question) => {
   const { from, index } = question;
   const hosts = new Set<string>();
   // A load balancer reports only that a backend begins to fail.
-  for (const { data, at } of factsBack(
+  for (const { fields, at } of factsBack(
     timeline,
     ["balancer.fails"],
     timeline.seekTime(from + SECOND),
   )) {
     if (at < from - 5 * SECOND && hosts.size > 0) break;
-    const [host = ""] = textOf(data, "backend").split(":");
+    const [host = ""] = fields.backend.split(":");
     const spec = headerHosts(timeline.header).find(({ address }) => address === host);
     if (host !== "") hosts.add(spec === undefined ? host : textOf(spec, "name"));
   }
@@ -46,7 +46,7 @@ const backendsFailed: Rule = (timeline, question) => {
 
 function balancerOf(timeline: Timeline, index: number): string {
   const [error] = factsBack(timeline, ["users.error"], index);
-  return textOf(error?.data ?? {}, "balancer");
+  return error?.fields.balancer ?? "";
 }
 
 /** Why the unit of fleet that stopped last on a host did so. */

@@ -11,86 +11,83 @@ import {
   textOf,
   WAS,
 } from "../../../core/view/index.js";
-import type { LoggedFact, Timeline } from "../../timeline/index.js";
-import { factsBack, findFact } from "../../timeline/index.js";
+import {
+  type ByKind,
+  byKind,
+  factsBack,
+  findFact,
+  kindsIn,
+  type LoggedFact,
+  type Timeline,
+} from "../../timeline/index.js";
 import { disturbances } from "../disturbances.js";
 import { detaches } from "../problems/units.js";
 import { editsOf, processOf, unitSetting } from "../settings.js";
 import { lapseAt } from "../unit-history.js";
 import type { Asked, Rule } from "./question.js";
 import { ETCD_ON, type Reason } from "./reason.js";
-import {
-  endOf,
-  ofThisStart,
-  type Shown,
-  said,
-  stateOf,
-  unitDid,
-  unitSuffered,
-} from "./unit-reasons.js";
+import { endOf, ofThisStart, type Shown, stateOf, unitDid, unitSuffered } from "./unit-reasons.js";
 import { actionOn } from "./why-down.js";
 import { isEtcdUnit, memberReplaced } from "./why-ended.js";
 import { exitAfterWork } from "./why-operated.js";
 
 /** Facts in which a daemon says why it exits: the unit that they belong to, and their meaning. */
-const LAST_WORDS: Readonly<
-  Record<string, (timeline: Timeline, question: Asked, fact: LoggedFact) => Reason | null>
-> = {
-  "host.settings-rejected": (timeline, question, fact) =>
-    fact.data.unit !== question.name
+const LAST_WORDS: ByKind<Reason | null, [question: Asked, timeline: Timeline]> = {
+  "host.settings-rejected": (fact, question, timeline) =>
+    fact.fields.unit !== question.name
       ? null
       : unitDid(
           question,
-          says`${agreeing("rejects", "reject")} ${ITS} settings (${said(fact, "message")})`,
+          says`${agreeing("rejects", "reject")} ${ITS} settings (${printable(fact.fields.message)})`,
           "bad-configuration",
           lastEdit(timeline, question),
           fact,
         ),
-  "host.data-damaged": (timeline, question, fact) =>
-    fact.data.unit !== question.name
+  "host.data-damaged": (fact, question, timeline) =>
+    fact.fields.unit !== question.name
       ? null
       : unitDid(
           question,
-          says`cannot read ${ITS} data (${said(fact, "message")})`,
+          says`cannot read ${ITS} data (${printable(fact.fields.message)})`,
           "data-corrupt",
           faultBefore(timeline, question, "damaged-log"),
           fact,
         ),
-  "host.daemon-threw": (timeline, question, fact) =>
+  "host.daemon-threw": (fact, question, timeline) =>
     fact.at !== timeline.store.at(question.index)
       ? null
-      : unitDid(question, `failed: ${said(fact, "message")}`, "process-failed", fact),
-  "discovery.failed": (_, question, fact) => {
+      : unitDid(question, `failed: ${printable(fact.fields.message)}`, "process-failed", fact),
+  "discovery.failed": (fact, question) => {
     if (!isEtcdUnit(question.name)) return null;
     const why = question.ask("apart", { name: "discovery", from: fact.at - SECOND, to: fact.at });
     return why === null
       ? unitDid(
           question,
-          says`failed ${ITS} discovery (${said(fact, "error").replaceAll("-", " ")})`,
+          says`failed ${ITS} discovery (${printable(fact.fields.error).replaceAll("-", " ")})`,
           "discovery-failed",
           fact,
         )
       : unitSuffered(question, says`failed ${ITS} discovery (${ofOne(why.text)})`, why, fact);
   },
   "etcd.stopped": etcdExited,
-  "flannel.no-subnet": (_, question, fact) => {
+  "flannel.no-subnet": (fact, question) => {
     if (question.name !== "flanneld.service") return null;
     const why =
-      fact.data.reason === "unreachable"
+      fact.fields.reason === "unreachable"
         ? question.ask("writes", { from: fact.at - SECOND, to: fact.at })
         : null;
     return why === null
       ? unitDid(
           question,
-          `got no subnet (${said(fact, "reason").replaceAll("-", " ")})`,
+          `got no subnet (${printable(fact.fields.reason).replaceAll("-", " ")})`,
           "bad-configuration",
           fact,
         )
       : unitSuffered(question, `got no subnet (${why.text})`, why, fact);
   },
-  "container.refused": (_, question, fact) => {
-    const refusal = REFUSALS[textOf(fact.data, "reason")];
-    return fact.data.unit === question.name && refusal !== undefined
+  "container.refused": (fact, question) => {
+    const refusal = REFUSALS[fact.fields.reason];
+    return fact.fields.unit === question.name && refusal !== undefined
       ? unitDid(question, ...refusal, fact)
       : null;
   },
@@ -119,12 +116,19 @@ function faultBefore(timeline: Timeline, { host, index }: Asked, kind: string): 
 }
 
 /** The last change of the unit, if it has not run for long since. */
-function lastEdit(timeline: Timeline, { host, name, index }: Asked): LoggedFact | null {
+function lastEdit(
+  timeline: Timeline,
+  { host, name, index }: Asked,
+): LoggedFact<"operator.action"> | null {
   return editsOf(timeline, host, name).findLast((edit) => edit.index <= index) ?? null;
 }
 
-function etcdExited(timeline: Timeline, question: Asked, fact: LoggedFact): Reason | null {
-  const reason = said(fact, "reason");
+function etcdExited(
+  fact: LoggedFact<"etcd.stopped">,
+  question: Asked,
+  timeline: Timeline,
+): Reason | null {
+  const reason = printable(fact.fields.reason);
   if (!isEtcdUnit(question.name) || /^(?:stopped|crashed|unknown|)$/.test(reason)) return null;
   if (reason === "no answer") {
     const missing = [`why etcd on ${question.host} did not answer: see the journal there`];
@@ -171,13 +175,17 @@ function etcdExited(timeline: Timeline, question: Asked, fact: LoggedFact): Reas
   return unitDid(
     question,
     `exited with "${reason}"`,
-    fact.data.panic === true ? "process-failed" : "bad-configuration",
+    fact.fields.panic ? "process-failed" : "bad-configuration",
     fact,
   );
 }
 
-function pullFailed(timeline: Timeline, question: Asked, fact: LoggedFact): Reason | null {
-  const image = said(fact, "image");
+function pullFailed(
+  fact: LoggedFact<"image.pull-failed" | "image.pull-cancelled">,
+  question: Asked,
+  timeline: Timeline,
+): Reason | null {
+  const image = printable(fact.fields.image);
   const commands = ["ExecStartPre", "ExecStart"].flatMap((key) =>
     unitSetting(timeline, question.host, question.name, key),
   );
@@ -203,8 +211,8 @@ function pullFailed(timeline: Timeline, question: Asked, fact: LoggedFact): Reas
 
 export const lastWords: Rule = (timeline, question) => {
   let reason: Reason | null = null;
-  ofThisStart(timeline, question, Object.keys(LAST_WORDS), (fact) => {
-    reason = LAST_WORDS[fact.kind]?.(timeline, question, fact) ?? null;
+  ofThisStart(timeline, question, kindsIn(LAST_WORDS), (fact) => {
+    reason = byKind(LAST_WORDS, fact, question, timeline) ?? null;
     return reason !== null;
   });
   return reason;
@@ -235,12 +243,12 @@ export const exited: Rule = (timeline, question) => {
       endOf(timeline, question),
       (fact) =>
         fact.at === at &&
-        fact.data.active !== "activating" &&
-        fact.data.active !== "active" &&
-        fact.data.sub !== "dead",
+        fact.fields.active !== "activating" &&
+        fact.fields.active !== "active" &&
+        fact.fields.sub !== "dead",
     ) ?? stateOf(timeline, host, name, index);
-  if (state === null || state.data.active === "active") return null;
-  const result = said(state, "result");
+  if (state === null || state.fields.active === "active") return null;
+  const result = printable(state.fields.result);
   const edit = lastEdit(timeline, question);
   const say = (text: Predicate, kind: string, ...shown: Shown) =>
     edit === null || result === "success"
@@ -278,11 +286,11 @@ export const exited: Rule = (timeline, question) => {
   // The updaters exit with an error only because of their settings, and say so only the first time.
   const rejected = findFact(
     factsBack(timeline, ["host.settings-rejected"], index, { host }),
-    ({ data }) => data.unit === name && /^(?:locksmithd|zincati)$/.test(textOf(data, "program")),
+    ({ fields }) => fields.unit === name && /^(?:locksmithd|zincati)$/.test(fields.program),
   );
   if (rejected !== null && result === "exit-code")
     return say(
-      says`${agreeing("rejects", "reject")} ${ITS} settings (${said(rejected, "message")})`,
+      says`${agreeing("rejects", "reject")} ${ITS} settings (${printable(rejected.fields.message)})`,
       "bad-configuration",
       rejected,
     );
@@ -295,21 +303,20 @@ export const exited: Rule = (timeline, question) => {
     timeline,
     question,
     ["container.exited"],
-    ({ data }) => data.unit === name,
+    ({ fields }) => fields.unit === name,
   );
   if (container !== null)
     return say(
-      says`ended when ${ITS} container exited with ${numberOf(container.data, "code")}`,
+      says`ended when ${ITS} container exited with ${container.fields.code}`,
       "process-failed",
       container,
     );
-  const before = stateOf(timeline, host, name, state.index - 1, ({ data }) =>
-    /^activ/.test(textOf(data, "active")),
+  const before = stateOf(timeline, host, name, state.index - 1, ({ fields }) =>
+    /^activ/.test(fields.active),
   );
   const key =
-    { "start-pre": "ExecStartPre", "start-post": "ExecStartPost" }[
-      textOf(before?.data ?? {}, "sub")
-    ] ?? "ExecStart";
+    { "start-pre": "ExecStartPre", "start-post": "ExecStartPost" }[before?.fields.sub ?? ""] ??
+    "ExecStart";
   const exits = fieldsOf(processOf(timeline, host, name).exits);
   if (
     key === "ExecStart" &&

@@ -7,6 +7,7 @@ import {
   HAS,
   IS,
   ITS,
+  type LoggedKind,
   listNames,
   numberOf,
   ofOne,
@@ -14,7 +15,6 @@ import {
   printable,
   says,
   textOf,
-  textsOf,
   WAS,
   withoutErrorName,
 } from "../../../core/view/index.js";
@@ -88,7 +88,7 @@ const operated: Rule = (timeline, question) => {
     host,
     name,
     index - 1,
-    ({ data }) => data.active === "activating",
+    ({ fields }) => fields.active === "activating",
   );
   if (
     command === null ||
@@ -96,7 +96,7 @@ const operated: Rule = (timeline, question) => {
       Math.max(startedSince?.index ?? -1, lastOn(timeline, host, index, "host.up")?.index ?? -1)
   )
     return null;
-  const verb = textOf(command.data, "verb");
+  const { verb } = command.fields;
   if (verb !== "stop" && isFailed(factAt(timeline, index))) return null;
   return unitDid(
     question,
@@ -118,17 +118,17 @@ const defective: Rule = (timeline, question) => {
     timeline,
     question,
     ["host.defect"],
-    ({ data }) => data.unit === question.name && data.defect !== "crash-peers",
+    ({ fields }) => fields.unit === question.name && fields.defect !== "crash-peers",
   );
   if (defect === null) return null;
-  const isPoisoned = defect.data.defect === "poisoned";
+  const isPoisoned = defect.fields.defect === "poisoned";
   const source =
     (isPoisoned &&
       lastFact(
         timeline,
         ["host.defect"],
         defect.index,
-        ({ data }) => data.defect === "crash-peers",
+        ({ fields }) => fields.defect === "crash-peers",
       )) ||
     defect;
   const booted = lastOn(timeline, source.host, source.index, "host.up");
@@ -162,15 +162,15 @@ const dockerStopped: Rule = (timeline, question) => {
   const at = timeline.store.at(index);
   if (!unitSetting(timeline, host, name, "ExecStart").some((command) => command.includes("docker")))
     return null;
-  const left = stateOf(timeline, host, "docker.service", endOf(timeline, question), ({ data }) =>
-    /^(?:failed|deactivating)$/.test(textOf(data, "active")),
+  const left = stateOf(timeline, host, "docker.service", endOf(timeline, question), ({ fields }) =>
+    /^(?:failed|deactivating)$/.test(fields.active),
   );
   const back = stateOf(
     timeline,
     host,
     "docker.service",
     index,
-    ({ data }) => data.active === "active",
+    ({ fields }) => fields.active === "active",
   );
   if (
     left === null ||
@@ -192,18 +192,23 @@ const NEEDS = ["Requires", "BindsTo", "Requisite"];
 /** Its start job failed together with that of a unit that it needs. */
 const dependencyFailed: Rule = (timeline, question) => {
   const { host, name } = question;
-  const job = ofThisStart(timeline, question, ["systemd.job"], ({ data }) => data.unit === name);
-  if (job?.data.result !== "dependency") return null;
+  const job = ofThisStart(
+    timeline,
+    question,
+    ["systemd.job"],
+    ({ fields }) => fields.unit === name,
+  );
+  if (job?.fields.result !== "dependency") return null;
   const moment = { host, until: timeline.seekTime(job.at - 1) + 1 };
   const failed = [
     ...factsBack(timeline, ["systemd.job"], timeline.seekTime(job.at), moment),
-  ].filter(({ data }) => data.result !== "done" && data.unit !== name);
+  ].filter(({ fields }) => fields.result !== "done" && fields.unit !== name);
   const needed = unitsNamed(timeline, host, name, ...NEEDS);
   const other =
-    failed.find(({ data }) => needed.includes(textOf(data, "unit"))) ??
-    failed.find(({ data }) => data.result !== "dependency");
+    failed.find(({ fields }) => needed.includes(fields.unit)) ??
+    failed.find(({ fields }) => fields.result !== "dependency");
   const unit =
-    textOf(other?.data ?? {}, "unit") || listNames(unitsNamed(timeline, host, name, "Requisite"));
+    (other?.fields.unit ?? "") || listNames(unitsNamed(timeline, host, name, "Requisite"));
   const why = other === undefined ? null : question.ask("unit", { name: unit, index: other.index });
   if (why?.cause !== undefined)
     return unitSuffered(
@@ -235,14 +240,15 @@ const stoppedAlong: Rule = (timeline, question) => {
     ...facts(timeline, ["systemd.unit", "systemd.job"], timeline.seekTime(at - 1) + 1, scope),
   ];
   const job = near.find(
-    ({ kind, data, index: then }) => kind === "systemd.job" && data.unit === name && then >= index,
+    ({ kind, fields, index: then }) =>
+      kind === "systemd.job" && fields.unit === name && then >= index,
   );
   if (job === undefined || job.data.job === "start") return null;
   for (const [key, words] of Object.entries(TIES)) {
     for (const unit of unitsNamed(timeline, host, name, key)) {
       const left = near.find(
-        ({ data }) =>
-          data.unit === unit && /^(?:failed|inactive|deactivating)$/.test(textOf(data, "active")),
+        ({ data, fields }) =>
+          fields.unit === unit && /^(?:failed|inactive|deactivating)$/.test(textOf(data, "active")),
       );
       if (left === undefined) continue;
       const why = question.explain("unit", { name: unit, index: left.index });
@@ -256,9 +262,9 @@ const stoppedAlong: Rule = (timeline, question) => {
     unitsNamed(timeline, host, unit, "Conflicts").includes(name) ? unit : [],
   );
   const started = near.find(
-    ({ data }) =>
+    ({ data, fields }) =>
       /^activ/.test(textOf(data, "active")) &&
-      [...rivals, ...unitsNamed(timeline, host, name, "Conflicts")].includes(textOf(data, "unit")),
+      [...rivals, ...unitsNamed(timeline, host, name, "Conflicts")].includes(fields.unit),
   );
   if (started === undefined) return null;
   const command = lastFact(
@@ -269,7 +275,7 @@ const stoppedAlong: Rule = (timeline, question) => {
   );
   return unitDid(
     question,
-    says`${agreeing("conflicts", "conflict")} with ${said(started, "unit")}, which was started`,
+    says`${agreeing("conflicts", "conflict")} with ${printable(started.fields.unit)}, which was started`,
     "stopped-from-outside",
     command,
     started,
@@ -285,7 +291,7 @@ const TIES: Readonly<Record<string, Predicate>> = {
 const inCycle: Rule = (timeline, question) => {
   const fact = factAt(timeline, question.index);
   if (fact.kind !== "systemd.cycle-broken") return null;
-  const text = says`${WAS} dropped to break the ordering cycle of ${listNames([...new Set(textsOf(fact.data, "cycle"))])}`;
+  const text = says`${WAS} dropped to break the ordering cycle of ${listNames([...new Set(fact.fields.cycle)])}`;
   return unitDid(question, text, "ordering-cycle", fact);
 };
 
@@ -293,14 +299,12 @@ const inCycle: Rule = (timeline, question) => {
 const slowStart: Rule = (timeline, question) => {
   const { host, name, index } = question;
   const state = stateOf(timeline, host, name, index);
-  const isTimeout = state?.data.result === "timeout";
-  const begun = stateOf(timeline, host, name, index, ({ data }) =>
-    /^activ/.test(textOf(data, "active")),
-  );
+  const isTimeout = state?.fields.result === "timeout";
+  const begun = stateOf(timeline, host, name, index, ({ fields }) => /^activ/.test(fields.active));
   if (
-    begun?.data.active !== "activating" ||
-    begun.data.sub === "auto-restart" ||
-    !(isTimeout || state === null || state.data.active === "activating")
+    begun?.fields.active !== "activating" ||
+    begun.fields.sub === "auto-restart" ||
+    !(isTimeout || state === null || state.fields.active === "activating")
   )
     return null;
   const what = isTimeout ? "timed out while it started" : says`hangs in ${ITS} start`;
@@ -321,7 +325,7 @@ const slowStart: Rule = (timeline, question) => {
     if (waiting?.kind === "discovery.waiting") {
       return unitDid(
         question,
-        says`${agreeing("waits", "wait")} at the discovery service for ${counted(numberOf(waiting.data, "missing"), "more member")}`,
+        says`${agreeing("waits", "wait")} at the discovery service for ${counted(waiting.fields.missing, "more member")}`,
         "discovery-failed",
         waiting,
       );
@@ -349,7 +353,7 @@ const slowStart: Rule = (timeline, question) => {
     timeline,
     host,
     name,
-    begun.data.sub === "start-pre" ? "ExecStartPre" : "ExecStart",
+    begun.fields.sub === "start-pre" ? "ExecStartPre" : "ExecStart",
   ).at(-1);
   return unitDid(
     question,
@@ -366,9 +370,14 @@ const notStarted: Rule = (timeline, question) => {
   const end = question.to === null ? timeline.length - 1 : index;
   if (stateOf(timeline, host, name, end) !== null) return null;
   const boot = lastOn(timeline, host, end, "host.up");
-  const since = (kinds: readonly string[], isIt: (fact: LoggedFact) => boolean) =>
-    findFact(factsBack(timeline, kinds, end, { host, until: boot?.index ?? 0 }), isIt);
-  const job = since(["systemd.job"], ({ data }) => data.unit === name && data.job === "start");
+  const since = <Kind extends LoggedKind>(
+    kinds: readonly Kind[],
+    isIt: (fact: LoggedFact<Kind>) => boolean,
+  ) => findFact(factsBack(timeline, kinds, end, { host, until: boot?.index ?? 0 }), isIt);
+  const job = since(
+    ["systemd.job"],
+    ({ fields }) => fields.unit === name && fields.job === "start",
+  );
   if (job !== null) {
     const options = unitTexts(timeline, host).flatMap(({ unit, options }) =>
       unit === name ? options : [],
@@ -394,7 +403,7 @@ const notStarted: Rule = (timeline, question) => {
       config,
     );
   }
-  const first = config?.kind === "cloudinit.waiting" ? [textOf(config.data, "unit")] : [];
+  const first = config?.kind === "cloudinit.waiting" ? [config.fields.unit] : [];
   const views = timeline.at(end).hosts.find((one) => one.name === host)?.units;
   const awaited = [
     ...unitsNamed(timeline, host, name, "After").filter(
@@ -412,7 +421,13 @@ const notStarted: Rule = (timeline, question) => {
     );
   }
   if (boot === null || timeline.latest.units.has(name)) return null;
-  const ran = stateOf(timeline, host, name, boot.index - 1, ({ data }) => data.active === "active");
+  const ran = stateOf(
+    timeline,
+    host,
+    name,
+    boot.index - 1,
+    ({ fields }) => fields.active === "active",
+  );
   const why = ran === null ? null : question.ask("down", { index: boot.index - 1 });
   if (why === null)
     return unitDid(
@@ -462,28 +477,25 @@ export const notRestarted: Rule = (timeline, { host, name }) => {
     facts: [],
     isAside: true,
   });
-  if (
-    lapseAt(timeline, host, name, end)?.to !== null ||
-    /^activ/.test(textOf(last?.data ?? {}, "active"))
-  )
+  if (lapseAt(timeline, host, name, end)?.to !== null || /^activ/.test(last?.fields.active ?? ""))
     return null;
   const job = findFact(
     factsBack(timeline, ["systemd.job"], end, { host }),
-    ({ data }) => data.unit === name,
+    ({ fields }) => fields.unit === name,
   );
-  if (job?.data.result === "dependency") return say("systemd does not try", "again");
+  if (job?.fields.result === "dependency") return say("systemd does not try", "again");
   if (last === null) return null;
-  if (job?.data.job === "stop" && job.index > last.index && !timeline.latest.units.has(name))
+  if (job?.fields.job === "stop" && job.index > last.index && !timeline.latest.units.has(name))
     return say("nothing started", "again");
   const before = stateOf(timeline, host, name, last.index - 1);
   const isRefused =
     isFailed(last) &&
     before?.at === last.at &&
-    before.data.active !== "active" &&
-    before.data.sub !== "start" &&
-    before.data.active !== "deactivating" &&
-    job?.data.result === "failed";
-  if (isRefused || /start-limit/.test(textOf(last.data, "result")))
+    before.fields.active !== "active" &&
+    before.fields.sub !== "start" &&
+    before.fields.active !== "deactivating" &&
+    job?.fields.result === "failed";
+  if (isRefused || /start-limit/.test(last.fields.result))
     return { ...say("systemd gave up on", "(start limit)"), facts: [last] };
   if (
     !unitTexts(timeline, host).some(
@@ -492,7 +504,7 @@ export const notRestarted: Rule = (timeline, { host, name }) => {
   )
     return null;
   const restart = unitSetting(timeline, host, name, "Restart").at(-1) ?? "no";
-  if (restart !== "no" && last.data.result === "oom-kill")
+  if (restart !== "no" && last.fields.result === "oom-kill")
     return say(`Restart=${restart} does not start`, "again after that");
   if (restart !== "no")
     return isFailed(last)

@@ -70,15 +70,11 @@ const lockHeld: Further = (timeline, question) => {
 
 function holdersOf(timeline: Timeline): string[] {
   const decided = new Map<string, boolean>();
-  const kinds = ["operator.action", "fleetlock.granted", "fleetlock.released"];
-  for (const { kind, data } of factsBack(timeline, kinds, timeline.length - 1)) {
-    const host = timeline.names.ofMachine(textOf(data, "host"));
+  const kinds = ["operator.action", "fleetlock.granted", "fleetlock.released"] as const;
+  for (const { kind, fields } of factsBack(timeline, kinds, timeline.length - 1)) {
+    const host = timeline.names.ofMachine(fields.host);
     const what =
-      kind === "operator.action"
-        ? textOf(data, "do")
-        : kind === "fleetlock.granted"
-          ? "lock"
-          : "unlock";
+      kind === "operator.action" ? fields.do : kind === "fleetlock.granted" ? "lock" : "unlock";
     if (/^(?:un)?lock$/.test(what) && !decided.has(host)) decided.set(host, what === "lock");
   }
   return [
@@ -92,7 +88,7 @@ function holdersOf(timeline: Timeline): string[] {
 function whyKept(timeline: Timeline, question: Asked, host: string): Reason | null {
   const index = timeline.length - 1;
   const action = actionOn(timeline, host, index, /^(?:un)?lock$/);
-  if (action?.data.do === "lock")
+  if (action?.fields.do === "lock")
     return { ...did(host, "", "reboot-lock-held", action), who: [], text: "an operator took it" };
   const view = timeline.latest.hosts.find(({ name }) => name === host);
   const there = { hosts: [host], index, from: timeline.duration };
@@ -128,8 +124,9 @@ function whyKept(timeline: Timeline, question: Asked, host: string): Reason | nu
 }
 
 /** The updater or locksmithd does not run. */
-const agentStopped: Further = (timeline, question, { data }) => {
-  const name = textOf(data, "unit");
+const agentStopped: Further = (timeline, question, fact) => {
+  if (fact.kind !== "systemd.unit") return null;
+  const name = fact.fields.unit;
   const lapse = lapseAt(timeline, question.host, name, timeline.length - 1);
   return lapse?.to === null
     ? question.ask("unit", { hosts: [question.host], name, index: lapse.fact.index })
@@ -147,21 +144,22 @@ const ZINCATI: Readonly<Record<string, readonly Wait[]>> = {
 };
 
 /** What to ask, by the last fact of the host's explanation. The first that answers decides. */
-function waitsFor({ kind, data }: LoggedFact): readonly Wait[] {
-  const reason = textOf(data, "reason");
+function waitsFor({ kind, fields }: LoggedFact): readonly Wait[] {
   switch (kind) {
-    case "lock.waiting":
+    case "lock.waiting": {
+      const { reason } = fields;
       if (isLockTaken(reason)) return [lockHeld, "reboot-lock-held"];
       if (reason === "healthy") return [unhealthy, "reboot-blocked"];
       return /^(?:window|login|quorum)/.test(reason)
         ? ["reboot-blocked"]
         : [noEtcd, "lock-service-unreachable"];
+    }
     case "lock.acquired":
       return [lockHeld];
     case "systemd.unit":
       return [
         agentStopped,
-        data.unit === "locksmithd.service" ? "reboot-blocked" : "update-engine-not-running",
+        fields.unit === "locksmithd.service" ? "reboot-blocked" : "update-engine-not-running",
       ];
     case "locksmith.state":
       return ["reboot-blocked"];
@@ -175,9 +173,9 @@ function waitsFor({ kind, data }: LoggedFact): readonly Wait[] {
     case "bottlerocket.decision":
       return ["rollout-policy"];
     case "zincati.waiting":
-      return ZINCATI[textOf(data, "rule")] ?? ["update-finalize-failed"];
+      return ZINCATI[fields.rule] ?? ["update-finalize-failed"];
     case "brupop.step":
-      return [data.step === "staged" ? "drain-blocked" : "reboot-lock-held"];
+      return [fields.step === "staged" ? "drain-blocked" : "reboot-lock-held"];
     case "host.up":
       return ["bad-release"];
     default:
@@ -234,12 +232,12 @@ export const ofHost: Rule = (timeline, question) => {
   const { hosts, name: version, index } = question;
   const fact = factAt(timeline, index);
   if (fact.kind === "host.ignition") {
-    const detail = printable(textOf(fact.data, "detail"));
+    const detail = printable(fact.fields.detail);
     const reason = clause(`a step of its config cannot be done (${detail})`, fact);
     return { ...reason, cause: rootCause("ignition-failed", hosts, fact) };
   }
   if (fact.kind === "host.cloud-config") {
-    const text = printable(withoutErrorName(textOf(fact.data, "detail")));
+    const text = printable(withoutErrorName(fact.fields.detail));
     return {
       ...clause(`a step failed (${text})`, fact),
       cause: rootCause("bad-configuration", hosts, fact),

@@ -1,5 +1,5 @@
 import type { Micros } from "../../../core/kernel/index.js";
-import { compareNames, type Fields, printable, textOf } from "../../../core/view/index.js";
+import { compareNames, type FactFields, printable } from "../../../core/view/index.js";
 import { facts, type Timeline, type UnitSpan } from "../../timeline/index.js";
 import { simplified } from "./bars.js";
 import type { Bar, Lane } from "./incident.js";
@@ -37,11 +37,11 @@ export function hostUnitLanes(
   const { duration, latest } = timeline;
   const units = new Map<string, Record<State, UnitSpan[]>>();
   const open = new Map<string, Map<string, { readonly state: State; readonly span: UnitSpan }>>();
-  for (const { at, data, host, kind } of facts(timeline, ["systemd.unit", "host.down"])) {
+  for (const { at, fields, host, kind } of facts(timeline, ["systemd.unit", "host.down"])) {
     const ofHost = open.get(host) ?? new Map();
     open.set(host, ofHost);
-    const unit = textOf(data, "unit");
-    const state = kind === "host.down" ? null : stateOf(data);
+    const unit = kind === "host.down" ? "" : fields.unit;
+    const state = kind === "host.down" ? null : stateOf(fields);
     if (state !== null && ofHost.get(unit)?.state === state) continue;
     for (const name of kind === "host.down" ? [...ofHost.keys()] : [unit]) {
       const last = ofHost.get(name);
@@ -73,11 +73,11 @@ export function hostUnitLanes(
 
 type State = "active" | "failed";
 
-function stateOf(unit: Fields): State | null {
-  const active = textOf(unit, "active");
+function stateOf(unit: FactFields<"systemd.unit">): State | null {
+  const { active } = unit;
   if (active === "active" || active === "failed") return active;
-  const isRestarting = textOf(unit, "sub") === "auto-restart";
-  return isRestarting && textOf(unit, "result") !== "success" ? "failed" : null;
+  const isRestarting = unit.sub === "auto-restart";
+  return isRestarting && unit.result !== "success" ? "failed" : null;
 }
 
 /** Returns the bars `above`, and the parts of those `below` that they don't cover. Both are in order of time. */

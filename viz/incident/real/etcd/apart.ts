@@ -1,20 +1,12 @@
 import { SECOND } from "../../../../core/kernel/index.js";
-import {
-  formatDuration,
-  ITS,
-  listNames,
-  numberOf,
-  says,
-  textOf,
-  WAS,
-} from "../../../../core/view/index.js";
+import { formatDuration, ITS, listNames, says, WAS } from "../../../../core/view/index.js";
 import type { LoggedFact, Span } from "../../../timeline/index.js";
 import { blame, firstOfEach, logOf, type MemberRule, rulesOf } from "./blame.js";
 import { badCertificate, forced, slowDisk, wrongCluster } from "./faults.js";
 import { distinct, endOf, type History, type Leaderless, peerOf, touch } from "./history.js";
 import { lonelyTimes, stallsIn, stuckTimes, timeoutsIn } from "./symptoms.js";
 
-const VOTES = ["raft.vote-cast", "raft.vote-rejected", "raft.vote-ignored-in-lease"];
+const VOTES = ["raft.vote-cast", "raft.vote-rejected", "raft.vote-ignored-in-lease"] as const;
 
 /** Facts that a member writes only while it executes. */
 const ACTIVITY = [
@@ -23,7 +15,7 @@ const ACTIVITY = [
   "raft.election-started",
   "etcd.peer-unreachable",
   ...VOTES,
-];
+] as const;
 
 const isActive = (history: History, host: string, span: Span): boolean =>
   history.within(span, -SECOND / 2, ...ACTIVITY).some((fact) => fact.host === host);
@@ -32,7 +24,10 @@ const lonely = (history: History, host: string, span: Span): Leaderless[] =>
   lonelyTimes(history).filter((time) => time.host === host && touch(time, span));
 
 /** The requests for votes that arrived while a member was without a leader. Those held up until its return don't count. */
-export function heardFrom(history: History, { host, campaigns }: Leaderless): LoggedFact[] {
+export function heardFrom(
+  history: History,
+  { host, campaigns }: Leaderless,
+): LoggedFact<"raft.vote-cast" | "raft.vote-rejected" | "raft.vote-ignored-in-lease">[] {
   const [first, last] = [campaigns[0], campaigns.at(-1)];
   if (first === undefined || last === undefined || first === last) return [];
   const early = campaigns.slice(0, Math.max(2, campaigns.length / 2));
@@ -48,7 +43,7 @@ const frozen: MemberRule = (history, question) => {
   const span = { from: question.from, to: question.to === null ? null : question.to + SECOND };
   const late = stallsIn(history, span).find(({ host }) => question.hosts.includes(host));
   if (late === undefined) return null;
-  const by = numberOf(late.data, "by");
+  const { by } = late.fields;
   if (isActive(history, late.host, { from: late.at - by + SECOND, to: late.at - SECOND / 2 })) {
     return blame(
       history,
@@ -94,8 +89,8 @@ function leaderAt(history: History, at: number, host: string): string {
   const roles = history.within({ from: 0, to: at }, 0, "etcd.role");
   const role = roles.findLast((fact) => fact.host !== host && fact.data.lead !== "");
   return (
-    textOf(role?.data ?? {}, "lead") ||
-    textOf(roles.findLast((fact) => fact.host === host && "was" in fact.data)?.data ?? {}, "was")
+    (role?.fields.lead ?? "") ||
+    (roles.findLast((fact) => fact.host === host && "was" in fact.data)?.fields.was ?? "")
   );
 }
 
@@ -213,7 +208,7 @@ const unreached: MemberRule = (history, question) => {
   if (hosts.length > 1 || log === null)
     return { who: hosts, text: "did not reply", facts: shown, missing };
   // The kernel of a frozen process still accepts connections.
-  const dial = reports.find(({ data }) => data.how === "no-route");
+  const dial = reports.find(({ fields }) => fields.how === "no-route");
   const during = {
     from: first.at - 3 * SECOND,
     to: Math.min(endOf(question), (reports.at(-1) ?? first).at) - SECOND,

@@ -3,6 +3,7 @@ import {
   ETCD_FAILURES,
   ETCD_UNIT,
   ITS,
+  type LoggedKind,
   listNames,
   says,
   textOf,
@@ -31,16 +32,17 @@ const CAUSES: ReadonlyMap<string, string> = new Map([
 type EndRule = (history: History, down: Downtime, question: Asked) => Reason | null;
 
 /** What the host of a member logged about the time of its end. */
-const around = (
+const around = <Kind extends LoggedKind>(
   history: History,
   { host, from }: Downtime,
-  ...kinds: readonly string[]
-): LoggedFact[] =>
+  ...kinds: readonly Kind[]
+): LoggedFact<Kind>[] =>
   history.within({ from, to: from }, 5 * SECOND, ...kinds).filter((fact) => fact.host === host);
 
 /** A member that was serving when it learned of its removal was not started again. Who removed it is in another log. */
 const removedWhileServing: EndRule = (history, { host, fact, failures }) => {
-  if (failures.length !== 1 || fact !== failures[0] || fact.data.failure !== "removed") return null;
+  if (failures.length !== 1 || fact !== failures[0] || fact.fields.failure !== "removed")
+    return null;
   const before = history.within(
     { from: 0, to: fact.at },
     0,
@@ -63,9 +65,9 @@ const removedWhileServing: EndRule = (history, { host, fact, failures }) => {
 
 const failed: EndRule = (history, down) => {
   const { host, fact, failures } = down;
-  const failure = failures.find(({ data }) => CAUSES.has(textOf(data, "failure")));
+  const failure = failures.find(({ fields }) => CAUSES.has(fields.failure));
   if (failure === undefined) return null;
-  const word = textOf(failure.data, "failure");
+  const word = failure.fields.failure;
   const isRemoved = word === "removed";
   const text = isRemoved
     ? says`ran with ${ITS} old data after ${ITS} removal`
@@ -75,11 +77,11 @@ const failed: EndRule = (history, down) => {
     .findLast(({ data }) => isRemoved && data.name === host);
   const reason = blame(history, CAUSES.get(word) ?? "", [host], text, removal, failure);
   const limit = history.within(down, 0, "systemd.unit").find((each) => {
-    const isOwn = each.host === host && ETCD_UNIT.test(textOf(each.data, "unit"));
-    return isOwn && each.data.result === "start-limit-hit";
+    const isOwn = each.host === host && ETCD_UNIT.test(each.fields.unit);
+    return isOwn && each.fields.result === "start-limit-hit";
   });
   const facts = [fact.kind === "etcd.stopped" ? fact : [], reason.facts, limit ?? []].flat();
-  const unit = limit && { unit: textOf(limit.data, "unit") };
+  const unit = limit && { unit: limit.fields.unit };
   return { ...reason, facts, cause: reason.cause && { ...reason.cause, ...unit } };
 };
 
@@ -99,8 +101,8 @@ const neverStarted: EndRule = (history, { host, fact }) => {
 };
 
 const outOfMemory: EndRule = (history, down) => {
-  const kill = around(history, down, "host.out-of-memory").find(({ data }) => {
-    return /^(?:etcd|k3s|$)/.test(textOf(data, "victim"));
+  const kill = around(history, down, "host.out-of-memory").find(({ fields }) => {
+    return /^(?:etcd|k3s|$)/.test(fields.victim);
   });
   return kill === undefined
     ? null
@@ -108,8 +110,8 @@ const outOfMemory: EndRule = (history, down) => {
 };
 
 const diskFailed: EndRule = (history, down) => {
-  const fact = around(history, down, "host.disk-full", "host.disk-error").find(({ data }) =>
-    /^etcd/.test(textOf(data, "program")),
+  const fact = around(history, down, "host.disk-full", "host.disk-error").find(({ fields }) =>
+    /^etcd/.test(fields.program),
   );
   if (fact === undefined) return null;
   const kind = fact.kind.slice("host.".length);
@@ -142,13 +144,13 @@ const hostWentDown: EndRule = (history, down, question) => {
 };
 
 const unitFailed: EndRule = (history, down, question) => {
-  const exit = around(history, down, "systemd.unit").find(({ data }) => {
-    return data.active === "failed" && ETCD_UNIT.test(textOf(data, "unit"));
+  const exit = around(history, down, "systemd.unit").find(({ fields }) => {
+    return fields.active === "failed" && ETCD_UNIT.test(fields.unit);
   });
   if (exit === undefined) return null;
-  const result = textOf(exit.data, "result");
-  if (exit.data.signal !== "KILL" || (result !== "signal" && result !== "")) {
-    const reason = question.ask("unit", { name: textOf(exit.data, "unit"), index: exit.index });
+  const { result } = exit.fields;
+  if (exit.fields.signal !== "KILL" || (result !== "signal" && result !== "")) {
+    const reason = question.ask("unit", { name: exit.fields.unit, index: exit.index });
     return reason?.cause === undefined ? null : reason;
   }
   const reason = blame(history, "member-killed", [down.host], says`${WAS} killed by SIGKILL`, exit);
@@ -166,7 +168,7 @@ const ended: EndRule = (history, { host, fact, failures: [failure] }) => {
   if (failure !== undefined) {
     return {
       who: [host],
-      text: `ended with "${textOf(failure.data, "error")}"`,
+      text: `ended with "${failure.fields.error}"`,
       facts: [failure],
       missing: missing("what led to the error"),
     };

@@ -4,9 +4,9 @@ import {
   formatDuration,
   ITS,
   isClockDifference,
+  type LoggedKind,
   numberOf,
   says,
-  textOf,
   WAS,
 } from "../../../../core/view/index.js";
 import type { LoggedFact, Span } from "../../../timeline/index.js";
@@ -15,8 +15,11 @@ import { distinct, type History, peerOf } from "./history.js";
 
 /** Faults that members name in their logs. The loudest member is often not the one that has the fault. */
 
-const near = (history: History, span: Span, ...kinds: readonly string[]): LoggedFact[] =>
-  history.within(span, 2 * history.timeout, ...kinds);
+const near = <Kind extends LoggedKind>(
+  history: History,
+  span: Span,
+  ...kinds: readonly Kind[]
+): LoggedFact<Kind>[] => history.within(span, 2 * history.timeout, ...kinds);
 
 /** The keys with the highest count. */
 function most(keys: readonly string[], count: (key: string) => number): string[] {
@@ -25,9 +28,9 @@ function most(keys: readonly string[], count: (key: string) => number): string[]
 }
 
 /** Forcing a new cluster is how one recovers from the loss of a majority. It does harm while the others still run. */
-export function forcedStarts(history: History): LoggedFact[] {
-  return history.all("etcd.started").filter(({ host, data, at }) => {
-    if (data.forced !== true) return false;
+export function forcedStarts(history: History): LoggedFact<"etcd.started">[] {
+  return history.all("etcd.started").filter(({ host, fields, at }) => {
+    if (!fields.forced) return false;
     const isLost = history.outages.some(
       ({ from, to }) => from < at - history.timeout && (to === null || to > at),
     );
@@ -61,16 +64,14 @@ export const wrongCluster: MemberRule = (history, question) => {
   if (first === undefined) return null;
   const clusters = new Map<string, string>();
   for (const fact of reports)
-    if (peerOf(fact) !== "") clusters.set(peerOf(fact), textOf(fact.data, "cluster"));
-  for (const { host, data } of reports) clusters.set(host, textOf(data, "own"));
+    if (peerOf(fact) !== "") clusters.set(peerOf(fact), fact.fields.cluster);
+  for (const { host, fields } of reports) clusters.set(host, fields.own);
   // A member that nobody complains about is in the cluster of those who would.
   const quiet = history.members.filter((member) => !clusters.has(member));
   const size = (id: string) =>
     [...clusters.values()].filter((each) => each === id).length +
     (id === first.data.own ? quiet.length : 0);
-  const ids = distinct(
-    reports.flatMap(({ data }) => [textOf(data, "own"), textOf(data, "cluster")]),
-  );
+  const ids = distinct(reports.flatMap(({ fields }) => [fields.own, fields.cluster]));
   const smallest = most(ids, (id) => -size(id));
   const odd =
     smallest.length > 1
@@ -96,13 +97,14 @@ export const wrongCluster: MemberRule = (history, question) => {
 
 /** An x509 error is about the certificate of the peer, and an alert of the peer about the writer's own. */
 export const badCertificate: MemberRule = (history, question) => {
-  const ownerOf = (fact: LoggedFact) => (fact.data.isOwn === true ? fact.host : peerOf(fact));
+  const ownerOf = (fact: LoggedFact<"etcd.certificate-refused">) =>
+    fact.fields.isOwn ? fact.host : peerOf(fact);
   const judgeOf = (fact: LoggedFact) => (fact.data.isOwn === true ? peerOf(fact) : fact.host);
   const all = near(history, question, "etcd.certificate-refused");
   // Clients with bad certificates explain nothing about members.
   const among = all.filter((fact) => peerOf(fact) !== "");
   const reports = among.length > 0 || question.why !== "error" ? among : all;
-  const clear = reports.filter(({ data }) => data.problem !== "refused");
+  const clear = reports.filter(({ fields }) => fields.problem !== "refused");
   const [first] = clear.length > 0 ? clear : reports;
   if (first === undefined) return null;
   if (clear.length === 0) {
@@ -116,10 +118,7 @@ export const badCertificate: MemberRule = (history, question) => {
       missing,
     };
   }
-  const problem = textOf(
-    (clear.find(({ data }) => data.problem === "expired") ?? first).data,
-    "problem",
-  );
+  const problem = (clear.find(({ data }) => data.problem === "expired") ?? first).fields.problem;
   const alike = clear.filter(({ data }) => data.problem === problem);
   const judges = (owner: string) =>
     new Set(reports.filter((fact) => ownerOf(fact) === owner).map(judgeOf)).size;
@@ -129,7 +128,7 @@ export const badCertificate: MemberRule = (history, question) => {
   const what = CERTIFICATE_PROBLEMS[problem] ?? "";
   const shown = alike.filter((fact) => owners.length === 0 || owners.includes(ownerOf(fact)));
   const proof = shown.find(({ data }) => "expiredAt" in data);
-  const since = proof === undefined ? "" : ` (valid until ${textOf(proof.data, "expiredAt")})`;
+  const since = proof === undefined ? "" : ` (valid until ${proof.fields.expiredAt})`;
   const text = owners.length > 0 ? `had ${what}${since}` : `the other side had ${what}${since}`;
   if (problem === "not-yet-valid") {
     const missing = [
@@ -180,20 +179,23 @@ export const quota: MemberRule = (history, question) => {
   if (shown.length === 0) return null;
   const bytes = history
     .all("etcd.started")
-    .map(({ data }) => numberOf(data, "quotaBytes"))
+    .map(({ fields }) => fields.quotaBytes)
     .findLast((each) => each > 0);
   const text = `its database had reached its quota${bytes === undefined ? "" : ` of ${Math.round(bytes / 2 ** 20)} MiB`}`;
   return { ...blame(history, "quota-exceeded", history.members, text, ...shown), who: [] };
 };
 
-export const quotaFacts = (history: History, span: Span): LoggedFact[] =>
+export const quotaFacts = (
+  history: History,
+  span: Span,
+): LoggedFact<"etcd.alarm" | "etcd.write-refused">[] =>
   history
     .within(span, 0, "etcd.alarm", "etcd.write-refused")
-    .filter(({ kind, data }) => kind !== "etcd.alarm" || data.alarm === "NOSPACE");
+    .filter(({ kind, fields }) => kind !== "etcd.alarm" || fields.alarm === "NOSPACE");
 
 export const corruption: MemberRule = (history, question) => {
   const alarm = near(history, question, "etcd.alarm").find(
-    ({ data }) => data.alarm === "CORRUPT" && data.raised === true,
+    ({ fields }) => fields.alarm === "CORRUPT" && fields.raised,
   );
   if (alarm === undefined) return null;
   const reason = blame(history, "data-corrupt", [], "the data of its members differed", alarm);
@@ -203,7 +205,7 @@ export const corruption: MemberRule = (history, question) => {
   };
 };
 
-export const clockReports = (history: History, span: Span): LoggedFact[] =>
+export const clockReports = (history: History, span: Span): LoggedFact<"etcd.clock-ahead">[] =>
   history.within(span, 0, "etcd.clock-ahead").filter(({ data }) => isClockDifference(data));
 
 /** Only the member that is ahead reports. The odd clock is the one that differs from most others. */
@@ -229,7 +231,10 @@ export const clockSkew: MemberRule = (history, question) => {
 };
 
 /** The others refuse a removed member for a moment as it ends. Later, it must have been started again. */
-export function removedAttempts(history: History, span: Span): LoggedFact[] {
+export function removedAttempts(
+  history: History,
+  span: Span,
+): LoggedFact<"etcd.removed-member-refused">[] {
   const removals = history.all("etcd.member-removed");
   return history.within(span, 0, "etcd.removed-member-refused").filter(({ at }) => {
     return !removals.some((removal) => Math.abs(at - removal.at) < 3 * SECOND);

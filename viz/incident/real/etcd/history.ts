@@ -1,5 +1,5 @@
 import { type Micros, SECOND } from "../../../../core/kernel/index.js";
-import { compareNames, numberOf, textOf } from "../../../../core/view/index.js";
+import { compareNames, type LoggedKind, numberOf, textOf } from "../../../../core/view/index.js";
 import { facts, type LoggedFact, type Span, type Timeline } from "../../../timeline/index.js";
 
 /** A time in which a member did not run. Starts that fail before it serves don't end it. */
@@ -7,7 +7,7 @@ export interface Downtime extends Span {
   readonly host: string;
   /** Its stop, or its addition if it had never run. */
   readonly fact: LoggedFact;
-  readonly failures: LoggedFact[];
+  readonly failures: LoggedFact<"etcd.failed">[];
 }
 
 /** A time in which a running member had no leader. */
@@ -21,7 +21,7 @@ export interface Leaderless extends Span {
 
 /** A time without a quorum. */
 export interface Outage extends Span {
-  readonly fact: LoggedFact;
+  readonly fact: LoggedFact<"cluster.quorum">;
   /** Whether enough members ran, and elected a leader soon. */
   readonly isElection: boolean;
 }
@@ -98,12 +98,12 @@ export class History {
       const open = this.outages.findLast(
         (outage) => outage.fact.data.cluster === fact.data.cluster,
       );
-      if (fact.data.is === "lost")
+      if (fact.fields.is === "lost")
         this.outages.push({
           from: fact.at,
           to: null,
           fact,
-          isElection: fact.data.election === true,
+          isElection: fact.fields.election,
         });
       else if (open !== undefined) open.to = fact.at;
     }
@@ -117,14 +117,19 @@ export class History {
     return history;
   }
 
-  all(...kinds: readonly string[]): readonly LoggedFact[] {
+  all<Kind extends LoggedKind>(...kinds: readonly Kind[]): readonly LoggedFact<Kind>[] {
     const found = this.#facts.get(kinds.join()) ?? [...facts(this.timeline, kinds)];
     this.#facts.set(kinds.join(), found);
-    return found;
+    // The key of a list is its kinds.
+    return found as readonly LoggedFact<Kind>[];
   }
 
   /** The facts of some kinds in a span, widened on both sides by `margin`. */
-  within(span: Span, margin: Micros, ...kinds: readonly string[]): LoggedFact[] {
+  within<Kind extends LoggedKind>(
+    span: Span,
+    margin: Micros,
+    ...kinds: readonly Kind[]
+  ): LoggedFact<Kind>[] {
     const all = this.all(...kinds);
     return all.slice(
       countBefore(all, span.from - margin),
@@ -152,7 +157,10 @@ export class History {
     const last = new Map<string, Downtime>();
     const serving = new Set<string>();
     const removals = new Map<string, Micros>();
-    const begin = (host: string, fact: LoggedFact): Downtime => {
+    const begin = (
+      host: string,
+      fact: LoggedFact<"etcd.member-added" | "etcd.failed" | "etcd.stopped">,
+    ): Downtime => {
       const before = last.get(host);
       // A start that did not lead to service is part of the downtime before it.
       const isSame =
@@ -171,12 +179,12 @@ export class History {
       if (down?.to === null) down.to = at;
     };
     for (const fact of this.all(...LIFE)) {
-      const { kind, host, data, at } = fact;
+      const { kind, host, data, fields, at } = fact;
       const name = textOf(data, "name");
       if (kind === "etcd.member-added") {
         if (!this.members.includes(name)) this.members.push(name);
         if (data.isHost === false) this.#unnamed.add(name);
-        if (data.initial !== true && data.learner !== true) {
+        if (!fields.initial && !fields.learner) {
           last.delete(name);
           begin(name, fact);
         }
@@ -189,7 +197,7 @@ export class History {
           serving.add(host);
       } else if (kind === "etcd.ready") serving.add(host);
       else if (kind === "etcd.failed") begin(host, fact).failures.push(fact);
-      else if (data.reason !== "failed") begin(host, fact);
+      else if (fields.reason !== "failed") begin(host, fact);
     }
     // A member ends when it is removed, perhaps a moment before the others say so.
     for (const down of this.downtimes) {
@@ -243,7 +251,7 @@ const LIFE = [
   "etcd.stopped",
   "etcd.member-added",
   "etcd.member-removed",
-];
+] as const;
 
 /** A member that has run for longer has served, whether or not the log has that line. */
 const LOOP_MAX = 60 * SECOND;

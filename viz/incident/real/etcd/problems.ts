@@ -1,11 +1,5 @@
 import { SECOND } from "../../../../core/kernel/index.js";
-import {
-  formatDuration,
-  listNames,
-  numberOf,
-  textOf,
-  textsOf,
-} from "../../../../core/view/index.js";
+import { formatDuration, listNames } from "../../../../core/view/index.js";
 import type { LoggedFact, Span, Timeline } from "../../../timeline/index.js";
 import type { Problem, ProblemKind } from "../../problems/problem.js";
 import { spanned } from "../../problems/spanned.js";
@@ -81,10 +75,10 @@ function isPlanned(history: History, outage: Outage): boolean {
 }
 
 function outages(history: History): Problem[] {
-  const clusters = [...new Set(history.outages.map(({ fact }) => textOf(fact.data, "cluster")))];
+  const clusters = [...new Set(history.outages.map(({ fact }) => fact.fields.cluster))];
   return clusters.flatMap((name) => {
     const own = history.outages.filter(({ fact }) => fact.data.cluster === name);
-    const members = distinct(own.flatMap(({ fact }) => textsOf(fact.data, "members")));
+    const members = distinct(own.flatMap(({ fact }) => fact.fields.members));
     // The etcd of a single host is down whenever its member is.
     if (members.length < 2) return [];
     const isForced = forcedStarts(history).length > 0;
@@ -179,9 +173,9 @@ function refusedWrites(history: History): Problem[] {
 const SYNCS_MIN = 3;
 
 function slowWrites(history: History): Problem[] {
-  const syncs = history.all("etcd.slow-sync").map(({ host, at, data }) => ({
+  const syncs = history.all("etcd.slow-sync").map(({ host, at, fields }) => ({
     host,
-    from: Math.max(0, at - numberOf(data, "took")),
+    from: Math.max(0, at - fields.took),
     to: at,
   }));
   const times = grouped(syncs, 30 * SECOND);
@@ -209,9 +203,7 @@ const WARNINGS: readonly {
   {
     text: "etcd raised the alarm CORRUPT",
     find: (history) =>
-      history
-        .all("etcd.alarm")
-        .filter(({ data }) => data.alarm === "CORRUPT" && data.raised === true),
+      history.all("etcd.alarm").filter(({ fields }) => fields.alarm === "CORRUPT" && fields.raised),
     rule: corruption,
   },
   {
@@ -238,7 +230,7 @@ const WARNINGS: readonly {
 ];
 
 /** A busy machine makes a heartbeat late now and then. */
-function lateHeartbeats(history: History): LoggedFact[] {
+function lateHeartbeats(history: History): LoggedFact<"etcd.heartbeat-late">[] {
   const late = history
     .all("etcd.heartbeat-late")
     .map((fact) => ({ from: fact.at, to: fact.at, fact }));

@@ -1,5 +1,5 @@
 import { SECOND } from "../../../../core/kernel/index.js";
-import { says, textOf, textsOf, WAS } from "../../../../core/view/index.js";
+import { says, WAS } from "../../../../core/view/index.js";
 import type { LoggedFact } from "../../../timeline/index.js";
 import type { Asked } from "../../rules/question.js";
 import { joinReasons, type Reason } from "../../rules/reason.js";
@@ -103,7 +103,7 @@ const deposed: LossRule = (history, { outage }, question) => {
 /** The leader ran, but took no part. */
 const leaderApart: LossRule = (history, { outage }, question) => {
   if (!outage.isElection) return null;
-  const leader = textOf(outage.fact.data, "leader");
+  const { leader } = outage.fact.fields;
   const episode = episodesOf(history).find(
     (each) => each.hosts.includes(leader) && touch(each, outage, 10 * SECOND),
   );
@@ -178,7 +178,7 @@ function isolatedAmong(
     .within(span, 0, "etcd.peer-unreachable")
     .filter((fact) => away.some(({ host }) => host === peerOf(fact)));
   const refusals = firstOfEach(
-    reports.filter(({ data }) => data.how === "refused"),
+    reports.filter(({ fields }) => fields.how === "refused"),
     ({ host }) => host,
   );
   const [first] = refusals;
@@ -200,7 +200,7 @@ const onOutage =
       history.outages.find(({ from }) => from === question.from) ??
       history.outages.find((each) => touch(each, question));
     if (outage === undefined) return null;
-    const voters = textsOf(outage.fact.data, "members");
+    const voters = outage.fact.fields.members;
     const during = history.downtimes.filter(
       (down) => voters.includes(down.host) && touch(down, outage) && endOf(down) > outage.from,
     );

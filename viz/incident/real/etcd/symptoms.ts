@@ -1,5 +1,4 @@
 import { type Micros, SECOND } from "../../../../core/kernel/index.js";
-import { numberOf } from "../../../../core/view/index.js";
 import type { LoggedFact, Span } from "../../../timeline/index.js";
 import {
   type Downtime,
@@ -45,8 +44,8 @@ function findLonelyTimes(history: History): Leaderless[] {
   return history.leaderless.filter(({ fact, from, to, campaigns, end }) => {
     const isStart = history
       .within({ from, to: from }, 5 * SECOND, "etcd.started")
-      .some(({ host, data }) => {
-        return host === fact.host && data.running !== true;
+      .some(({ host, fields }) => {
+        return host === fact.host && !fields.running;
       });
     if (campaigns.length < (isStart ? 2 : 1)) return false;
     // The first election of a new cluster waits for its members.
@@ -75,27 +74,27 @@ function isElected(history: History, end: LoggedFact | null): boolean {
 }
 
 /** Reports that a running member got no reply from another one. A member that is down or starting does not count. */
-export function timeoutsIn(history: History, span: Span): LoggedFact[] {
+export function timeoutsIn(history: History, span: Span): LoggedFact<"etcd.peer-unreachable">[] {
   return history.within(span, 0, "etcd.peer-unreachable").filter((fact) => {
     const before = { from: fact.at - PROBE_MAX, to: fact.at };
     if (!isTimeout(fact) || history.isDown(peerOf(fact), before)) return false;
     return !history
       .within(before, 0, "etcd.started")
-      .some(({ host, data }) => host === peerOf(fact) && data.running !== true);
+      .some(({ host, fields }) => host === peerOf(fact) && !fields.running);
   });
 }
 
-export const isTimeout = ({ data }: LoggedFact): boolean =>
-  data.how === "silent" || data.how === "no-route";
+export const isTimeout = ({ fields }: LoggedFact<"etcd.peer-unreachable">): boolean =>
+  fields.how === "silent" || fields.how === "no-route";
 
 /** A probe gives up after this time, so its report may come after the peer is back. */
 const PROBE_MAX = 6 * SECOND;
 
 /** The heartbeats that were so late that the followers had to give up their leader. */
-export const stallsIn = (history: History, span: Span): LoggedFact[] =>
+export const stallsIn = (history: History, span: Span): LoggedFact<"etcd.heartbeat-late">[] =>
   history
     .within(span, 0, "etcd.heartbeat-late")
-    .filter(({ data }) => numberOf(data, "by") > history.timeout);
+    .filter(({ fields }) => fields.by > history.timeout);
 
 /** Requests that get stuck for less than this are part of every election and restart. */
 const STUCK_MIN = 10 * SECOND;
@@ -143,7 +142,7 @@ function findEpisodes(history: History): Episode[] {
       return {
         sort: "stall",
         host: fact.host,
-        from: Math.max(0, fact.at - numberOf(fact.data, "by")),
+        from: Math.max(0, fact.at - fact.fields.by),
         to: fact.at,
         fact,
       };

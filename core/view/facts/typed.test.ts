@@ -1,0 +1,35 @@
+import fc from "fast-check";
+import { expect, expectTypeOf, test } from "vitest";
+import { SHAPES } from "./shapes.js";
+import { factFields, typedFact } from "./typed.js";
+
+test("a comparison of the kind gives the fields their types", () => {
+  const fact = typedFact({ kind: "lock.semaphore", data: { holders: ["a", "b"], max: 2 } });
+  if (fact.kind !== "lock.semaphore") throw new Error(`found ${fact.kind}`);
+  expectTypeOf(fact.fields.holders).toEqualTypeOf<readonly string[]>();
+  expect(fact.fields).toMatchObject({ holders: ["a", "b"], max: 2 });
+});
+
+test("a field that a log lacks, or has with another type, is empty", () => {
+  expect(factFields("lock.semaphore", { holders: [7, "a"], max: "2" })).toMatchObject({
+    holders: ["a"],
+    max: null,
+  });
+  expect(factFields("systemd.unit", null)).toMatchObject({ unit: "", active: "" });
+  expect(factFields("constructor", { unit: "web.service" })).toEqual({});
+});
+
+// Catches a reader that lets the value of a damaged log through to code that trusts its type.
+test("each field has its type, whatever the log has", () => {
+  const typeOf = (value: unknown) =>
+    Array.isArray(value) ? "list" : value === null ? "number" : typeof value;
+  const typesOf = (fields: object) => Object.values(fields).map(typeOf);
+  fc.assert(
+    fc.property(fc.jsonValue(), (value) => {
+      for (const [kind, shape] of Object.entries(SHAPES)) {
+        const data = Object.fromEntries(Object.keys(shape).map((name) => [name, value]));
+        expect(typesOf(factFields(kind, data))).toEqual(typesOf(factFields(kind, {})));
+      }
+    }),
+  );
+});

@@ -1,3 +1,5 @@
+import { aligned } from "../../core/view/index.js";
+
 /** Usage and description of every command, in the order of `orrery ctl help`. */
 export const CONTROL_COMMANDS: readonly (readonly [string, string])[] = [
   ["status", "show the hosts, the leader and the active faults"],
@@ -38,6 +40,7 @@ export const CONTROL_COMMANDS: readonly (readonly [string, string])[] = [
 
 /** The commands as a table. */
 export function controlHelp(): string {
-  const width = Math.max(...CONTROL_COMMANDS.map(([usage]) => usage.length));
-  return CONTROL_COMMANDS.map(([usage, what]) => `  ${usage.padEnd(width)}  ${what}`).join("\n");
+  return aligned(CONTROL_COMMANDS)
+    .map((line) => `  ${line}`)
+    .join("\n");
 }

@@ -1,5 +1,6 @@
 import { APP_ID } from "../../core/host/index.js";
 import type { Micros } from "../../core/kernel/index.js";
+import { aligned } from "../../core/view/index.js";
 import {
   type Action,
   nearest,
@@ -21,15 +22,7 @@ export function listUpdates({ hosts, services }: Simulation): string {
     const last = lastUpdateVersion === null ? "no update yet" : `${lastUpdateVersion}: ${status}`;
     return [name, groupId, version, last];
   });
-  const widthOf = (column: number) => Math.max(...rows.map((row) => row[column]?.length ?? 0));
-  return rows
-    .map((row) =>
-      row
-        .map((cell, column) => cell.padEnd(widthOf(column)))
-        .join("  ")
-        .trimEnd(),
-    )
-    .join("\n");
+  return aligned(rows).join("\n");
 }
 
 /** Reads `publish VERSION [CHANNEL]`. */

@@ -1,4 +1,5 @@
 import { MINUTE } from "../../core/kernel/index.js";
+import { counted, plural } from "../../core/view/index.js";
 import { quietTimeLines } from "../../sim/scenario/index.js";
 import { flatcarConfig } from "./flatcar.js";
 
@@ -58,7 +59,7 @@ orrery: 1 # version of the file format
 name: ${name}
 duration: ${minutes}m # simulated time${quietTimeLines(minutes * MINUTE)}
 
-# The first ${members} host${members === 1 ? "" : "s"} to ask the discovery service become${members === 1 ? "s the etcd member" : " etcd members"}. The service is simulated too.
+# The first ${counted(members, "host")} to ask the discovery service ${plural(members, "becomes the etcd member", "become etcd members")}. The service is simulated too.
 discovery: { url: "${DISCOVERY}", size: ${members} }
 
 # A lost packet stalls its connection, and connections need some time to recover after a partition.

@@ -18,6 +18,7 @@ import {
   type ValueEffect,
   type ValueProblem,
 } from "../../core/systemd/index.js";
+import { capitalised } from "../../core/view/index.js";
 import { nearest } from "../scenario/index.js";
 import { containerTraps } from "./container.js";
 import { type LintCode, type LintFinding, Places } from "./finding.js";
@@ -190,7 +191,7 @@ function partOf({ found }: ValueProblem): string {
 }
 
 function sectionAdvice(found: string, type: string): string {
-  const own = `${type.charAt(0).toUpperCase()}${type.slice(1)}`;
+  const own = capitalised(type);
   const meant = nearest(found.slice(1, -1), ["Unit", own, "Install", "X-Fleet"]);
   return meant === null ? "" : `Did you mean [${meant}]?`;
 }
@@ -200,7 +201,7 @@ const SECTIONS = ["Unit", "Service", "Socket", "Timer", "Path", "Mount", "Instal
 /** The section that a key belongs to, or a key with a similar name. */
 function keyAdvice(found: string, type: string): string {
   const key = found.slice(0, found.indexOf("="));
-  const own = `${type.charAt(0).toUpperCase()}${type.slice(1)}`;
+  const own = capitalised(type);
   const sections = ["Unit", own, "Install", ...SECTIONS];
   const owner = sections.find((section) => directivesOf(section).has(key));
   if (owner !== undefined) return `It belongs in [${owner}].`;

@@ -1,5 +1,6 @@
-import { MINUTE } from "../../core/kernel/index.js";
+import { type Micros, SECOND } from "../../core/kernel/index.js";
 import type { Assumption, RolloutForecast, WithoutRule } from "../../core/plan/index.js";
+import { exactDuration } from "../../core/view/index.js";
 import type { Future, HostWait } from "./course.js";
 import type { Digest } from "./digest.js";
 import {
@@ -123,7 +124,7 @@ function assumptionsOf(
   { failures }: ForecastOptions,
 ): readonly Assumption[] {
   const span = ([low, high]: PlannedSpan): string =>
-    low === high ? minutes(low) : `${minutes(low)} to ${minutes(high)}`;
+    low === high ? toTheSecond(low) : `${toTheSecond(low)} to ${toTheSecond(high)}`;
   const rows: Assumption[] = [
     { what: "download", value: span(times.download), flag: "--download" },
     { what: "installation", value: span(times.install), flag: "--install" },
@@ -142,6 +143,4 @@ function assumptionsOf(
   return rows;
 }
 
-function minutes(span: number): string {
-  return span % MINUTE === 0 ? `${span / MINUTE} min` : `${Math.round(span / 1_000_000)} s`;
-}
+const toTheSecond = (span: Micros): string => exactDuration(Math.round(span / SECOND) * SECOND);

@@ -1,4 +1,5 @@
-import { DAY, HOUR, MINUTE, type Micros } from "../../core/kernel/index.js";
+import type { Micros } from "../../core/kernel/index.js";
+import { exactDuration, roughDuration } from "../../core/view/index.js";
 import type { HostWait } from "./course.js";
 import type { Digest } from "./digest.js";
 import { bottlerocketTurns } from "./family.js";
@@ -19,7 +20,7 @@ export function remarksOn(
     const [turn, ppm] = largestTurn(plan);
     if (ppm >= 100_000) {
       remarks.push(
-        `Bottlerocket's updater lets ${Math.round(ppm / 10_000)} % of all hosts in at the same instant, ${spanText(turn)} after the release`,
+        `Bottlerocket's updater lets ${Math.round(ppm / 10_000)} % of all hosts in at the same instant, ${roughDuration(turn)} after the release`,
       );
     }
   }
@@ -27,7 +28,7 @@ export function remarksOn(
   if (policy !== undefined && window !== null && shareOf(digests, "max-concurrent") >= 0.05) {
     const { maxUpdatesPerPeriod: max, periodInterval, updateTimeout } = policy;
     remarks.push(
-      `hosts that wait for the window count as updating for ${spanText(updateTimeout)}, so they fill the cap: until the window opens ${max} hosts per ${spanText(updateTimeout)} move on, not ${max} per ${spanText(periodInterval)}`,
+      `hosts that wait for the window count as updating for ${exactDuration(updateTimeout)}, so they fill the cap: until the window opens ${max} hosts per ${exactDuration(updateTimeout)} move on, not ${max} per ${exactDuration(periodInterval)}`,
     );
   }
   if (window !== null && window.lengthNs / 1_000 < times.drain[0] + times.reboot[0]) {
@@ -76,10 +77,4 @@ function shareOf(digests: readonly Digest[], wait: HostWait): number {
     }
   }
   return total === 0 ? 0 : part / total;
-}
-
-function spanText(span: Micros): string {
-  if (span % DAY === 0) return span === DAY ? "day" : `${span / DAY} days`;
-  if (span % HOUR === 0) return span === HOUR ? "hour" : `${span / HOUR} hours`;
-  return `${Math.round(span / MINUTE)} minutes`;
 }

@@ -1,6 +1,7 @@
 import type { ControllerSettings, WeeklyWindow } from "../../core/drain-controller/index.js";
-import { DAY, HOUR, MINUTE, type Micros, SECOND } from "../../core/kernel/index.js";
+import { DAY, MINUTE, type Micros } from "../../core/kernel/index.js";
 import type { RolloutForecast } from "../../core/plan/index.js";
+import { exactDuration } from "../../core/view/index.js";
 import { WEEKDAYS } from "../scenario/index.js";
 import type { PlannedGroup, RolloutPlan } from "./rollout-plan.js";
 
@@ -14,7 +15,7 @@ export function rulesOf(plan: RolloutPlan, timezone: string): RolloutForecast["r
     ["strategy", reboots.strategy],
     ["at once", reboots.strategy === "reboot" ? "any number" : String(reboots.max)],
     ["window", reboots.windowStart === "" ? "none" : window],
-    ["next host", `${spanText(times.settle)} after one is back`],
+    ["next host", `${exactDuration(times.settle)} after one is back`],
   ];
   const rows: Row[] = [
     ["updates", staged ? "installed already" : `as on ${family}`],
@@ -36,10 +37,10 @@ function serviceText({ policy }: PlannedGroup): string {
   const { halt, maxUpdatesPerPeriod: cap, throttle, waves } = policy;
   const parts = [
     !policy.updatesEnabled && "disabled",
-    cap < 999_999 && `${cap} updates in ${spanText(policy.periodInterval)}`,
+    cap < 999_999 && `${cap} updates in ${exactDuration(policy.periodInterval)}`,
     waves &&
-      `waves ${waves.map(({ at, share }) => `${share / 10_000} % after ${spanText(at)}`).join(", ")}`,
-    throttle && `spread over ${spanText(throttle.over)}`,
+      `waves ${waves.map(({ at, share }) => `${share / 10_000} % after ${exactDuration(at)}`).join(", ")}`,
+    throttle && `spread over ${exactDuration(throttle.over)}`,
     policy.officeHours && "in office hours",
     policy.safeMode && "safe mode",
     halt && "halts after failures",
@@ -59,10 +60,12 @@ function controllerRows(settings: ControllerSettings, timezone: string): Row[] {
   const { afterTimeout, drain, drainTimeout, lockTtl, name, period, pools, returnDelay, window } =
     settings;
   const limit =
-    drainTimeout === null ? "no timeout" : `after ${spanText(drainTimeout)} ${AFTER[afterTimeout]}`;
+    drainTimeout === null
+      ? "no timeout"
+      : `after ${exactDuration(drainTimeout)} ${AFTER[afterTimeout]}`;
   const unowned = `pods without a controller ${drain?.force ? "are evicted" : "block it"}`;
   return [
-    ["controller", period === 0 ? name : `${name}, which looks every ${spanText(period)}`],
+    ["controller", period === 0 ? name : `${name}, which looks every ${exactDuration(period)}`],
     ...pools.map(({ isPaused, max, name: pool }): Row => {
       const count = `${max.value}${max.isPercent ? " %" : ""}`;
       return [
@@ -72,8 +75,11 @@ function controllerRows(settings: ControllerSettings, timezone: string): Row[] {
     }),
     ["window", window === null ? "none" : `${windowText(window)}, ${timezone}`],
     ["drain", drain === null ? "none" : `${limit}; ${unowned}`],
-    ["next host", `up to ${spanText(returnDelay.max + settings.releaseDelay)} after one is back`],
-    ...(lockTtl === null ? [] : [["lock", `expires after ${spanText(lockTtl)}`] as const]),
+    [
+      "next host",
+      `up to ${exactDuration(returnDelay.max + settings.releaseDelay)} after one is back`,
+    ],
+    ...(lockTtl === null ? [] : [["lock", `expires after ${exactDuration(lockTtl)}`] as const]),
   ];
 }
 
@@ -82,20 +88,10 @@ function windowText({ spans }: WeeklyWindow): string {
     new Date((time % DAY) / 1_000).toISOString().slice(11, 16);
   const days = new Map<string, string[]>();
   for (const { start, end } of spans) {
-    const hours = `${clock(start)} for ${spanText(Math.round((end - start) / MINUTE) * MINUTE)}`;
+    const hours = `${clock(start)} for ${exactDuration(Math.round((end - start) / MINUTE) * MINUTE)}`;
     days.set(hours, [...(days.get(hours) ?? []), WEEKDAYS[Math.floor(start / DAY) % 7] ?? ""]);
   }
   return [...days]
     .map(([hours, names]) => `${names.length === 7 ? "daily" : names.join(" ")} ${hours}`)
     .join("; ");
-}
-
-function spanText(span: Micros): string {
-  const units = [
-    [DAY, "d"],
-    [HOUR, "h"],
-    [MINUTE, "min"],
-  ] as const;
-  const [size, name] = units.find(([each]) => span > 0 && span % each === 0) ?? [SECOND, "s"];
-  return `${span / size} ${name}`;
 }

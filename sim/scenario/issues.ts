@@ -1,5 +1,6 @@
 import type { z } from "zod";
 import type { DiagnosticCode } from "../../core/kernel/index.js";
+import { counted } from "../../core/view/index.js";
 import { excerpt, type Path, type SourceDocument, show } from "./document.js";
 import type { FieldProblem } from "./schema/fields.js";
 
@@ -176,8 +177,8 @@ const TYPE_NAMES: Readonly<Record<string, string>> = {
 };
 
 function bound(origin: string, which: string, limit: number | bigint): string {
-  if (origin === "string") return `${which} ${limit} character${limit === 1 ? "" : "s"}`;
-  if (origin === "array") return `${which} ${limit} item${limit === 1 ? "" : "s"}`;
+  if (origin === "string") return `${which} ${counted(Number(limit), "character")}`;
+  if (origin === "array") return `${which} ${counted(Number(limit), "item")}`;
   return `${which} ${limit}`;
 }
 

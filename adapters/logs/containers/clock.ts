@@ -1,5 +1,5 @@
-import { type Micros, SECOND } from "../../../core/kernel/index.js";
-import { DAY, inYear, MINUTE, nearestYear, type Stamp, yearOf } from "./stamp.js";
+import { DAY, MINUTE, type Micros, SECOND } from "../../../core/kernel/index.js";
+import { inYear, nearestYear, type Stamp, yearOf } from "./stamp.js";
 
 /** All zones differ by multiples of this. */
 const QUARTER = 15 * MINUTE;

@@ -1,5 +1,5 @@
 import { type Micros, SECOND } from "../../../core/kernel/index.js";
-import { type Fields, fieldsOf, numberOf, textOf } from "../../../core/view/index.js";
+import { capitalised, type Fields, fieldsOf, numberOf, textOf } from "../../../core/view/index.js";
 import { type Collected, collected } from "./collected.js";
 import { isoStamp, type Stamp } from "./stamp.js";
 
@@ -123,7 +123,7 @@ export class EventTable {
     return event(row.text ?? "", stamp, row.host ?? node, {
       reason: row.reason ?? "",
       type: row.type ?? "",
-      kind: row.kind?.replace(/^./, (letter) => letter.toUpperCase()) ?? kind,
+      kind: row.kind === undefined ? kind : capitalised(row.kind),
       name: row.name ?? name,
       namespace: row.namespace ?? namespace,
       component: row.component ?? "",

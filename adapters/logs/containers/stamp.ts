@@ -1,8 +1,5 @@
-import { type Micros, SECOND } from "../../../core/kernel/index.js";
+import { DAY, MINUTE, type Micros, SECOND } from "../../../core/kernel/index.js";
 import { monthNamed } from "./months.js";
-
-export const MINUTE = 60 * SECOND;
-export const DAY = 86_400 * SECOND;
 
 /** A time as a line has it. */
 export interface Stamp {

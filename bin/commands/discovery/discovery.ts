@@ -18,7 +18,7 @@ import {
   type RegistryStimulus,
 } from "../../../core/discovery/index.js";
 import type { Machine, TimerFired } from "../../../core/kernel/index.js";
-import { printable } from "../../../core/view/index.js";
+import { counted, printable } from "../../../core/view/index.js";
 import { collect, guarded, readCountFlag, refuse } from "../../flags/live.js";
 import { openRecording, type Recording } from "../../flags/recording.js";
 import { declareOutputs } from "../../output/index.js";
@@ -189,7 +189,7 @@ function isRegistryState(state: unknown): state is RegistryState {
 function tell(fact: RegistryFact): void {
   switch (fact.kind) {
     case "discovery.token-created":
-      console.error(`token ${fact.token} for ${fact.size} member${fact.size === 1 ? "" : "s"}`);
+      console.error(`token ${fact.token} for ${counted(fact.size, "member")}`);
       return;
     case "discovery.member-registered":
     case "discovery.member-removed": {

@@ -2,7 +2,7 @@ import { Command } from "commander";
 import { thisProgram } from "../../../adapters/logfile/index.js";
 import type { Imported } from "../../../adapters/logs/index.js";
 import { LogEncoder } from "../../../core/kernel/index.js";
-import { counted, printable } from "../../../core/view/index.js";
+import { aligned, counted, printable } from "../../../core/view/index.js";
 import { clockOf } from "../../../viz/timeline/index.js";
 import { declareOutputs, saveOutput, standardStream } from "../../output/index.js";
 import { commandLine } from "../../terminal/invocation.js";
@@ -87,15 +87,8 @@ function summaryOf({ header, records }: Imported): string[] {
       each.file,
     ]),
   ];
-  const widths = [0, 1, 2, 3, 4].map((column) =>
-    rows.reduce((most, row) => Math.max(most, row[column]?.length ?? 0), 0),
-  );
-  const cell = (text: string, column: number): string =>
-    column === 3 || column === 4
-      ? text.padStart(widths[column] ?? 0)
-      : text.padEnd(widths[column] ?? 0);
   return [
-    ...rows.map((row) => row.map(cell).join("  ")),
+    ...aligned(rows, { right: [3, 4] }),
     "",
     `${counted(records.length - 1, "fact")}; ${understood} of ${counted(lines, "line")} understood`,
     ...assumed.map((sentence) => `assumed: ${sentence}`),

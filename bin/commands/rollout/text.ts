@@ -9,10 +9,13 @@ import type {
   RolloutFact,
 } from "../../../core/rollout/index.js";
 import {
+  aligned,
+  capitalised,
   counted,
   factSentence,
   HostNames,
   isMinorFact,
+  plural,
   printable,
 } from "../../../core/view/index.js";
 import type { Rehearsal } from "../../../sim/twin/index.js";
@@ -68,20 +71,16 @@ export function printSteps(
   const open = steps.hosts.filter(({ standing }) => standing !== "done").length;
   const need = version === "" ? "a reboot" : version;
   console.log(
-    `${open} of ${counted(looks.length, "host")} still ${open === 1 ? "needs" : "need"} ${need}.\n`,
+    `${open} of ${counted(looks.length, "host")} still ${plural(open, "needs", "need")} ${need}.\n`,
   );
   const rows = steps.hosts.map(({ host, steps: text }) => {
     const { status = null } = byName.get(host)?.reading ?? {};
     const role = status?.etcd == null ? "" : `etcd ${status.etcd.role}`;
     return [host, status?.version ?? "", role, text].map(printable);
   });
-  const widths = [0, 1, 2].map((column) =>
-    Math.max(...rows.map((row) => row[column]?.length ?? 0)),
-  );
-  for (const row of rows) {
-    const cells = row.map((cell, column) => cell.padEnd(widths[column] ?? 0));
-    console.log(`  ${cells.filter((cell) => cell !== "").join("  ")}`);
-  }
+  // Without etcd, the column of roles is left out.
+  const shown = rows.map((row) => row.filter((_, i) => rows.some((other) => other[i] !== "")));
+  for (const line of aligned(shown)) console.log(`  ${line}`);
   const drivers = new Set(looks.flatMap(({ claim }) => claim?.driver ?? []));
   for (const driver of drivers) {
     console.log(
@@ -121,8 +120,8 @@ export function printEnd(ended: RolloutEnded, log: string | null, json: boolean)
     return;
   }
   const { outcome, cause, host, detail, done, hosts } = ended;
-  const count = `${done} of ${counted(hosts, "host")} ${hosts === 1 ? "is" : "are"} done.`;
-  const title = `${outcome.replace(/^./, (first) => first.toUpperCase())}${host && ` at ${host}`}`;
+  const count = `${done} of ${counted(hosts, "host")} ${plural(hosts, "is", "are")} done.`;
+  const title = `${capitalised(outcome)}${host && ` at ${host}`}`;
   const lines =
     cause === null ? [`Done. ${count}`] : [`${title}: ${detail}.`, `${count} ${ADVICE[cause]}`];
   if (log !== null)

@@ -53,7 +53,7 @@ times: { reboot: 50s..100s, warm_up: 4m }`;
     expect(out).toContain(
       "checkpoint of 2 GB: reboot 1.2 to 2.1 m, kexec 44 to 64 s (planned), soft-reboot 26 to 34 s",
     );
-    expect(out).toMatch(/assumed .* reboot 44 s to 64 s/);
+    expect(out).toMatch(/assumed .* reboot 44 s to 1 m 4 s/);
   });
 
   test("prints the same with the same seed", async () => {

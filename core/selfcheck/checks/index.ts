@@ -29,10 +29,7 @@ export {
   registryIn,
   unbalanced,
 } from "./fleet/index.js";
-export { readWindow, sinceStart, type Window } from "./reboot-lock/index.js";
-export { Nebraska, type Orders, type Reply } from "./rollout/index.js";
 export { CheckRunner } from "./runner.js";
-export { createSettled, SystemdWatch } from "./systemd/index.js";
 export {
   CHECKED_INVARIANTS,
   isEarlyWarning,
@@ -41,4 +38,3 @@ export {
   selfChecks,
 } from "./table.js";
 export { RETIRED_INVARIANTS, TRIAL_INVARIANTS, type Trials } from "./trial-names.js";
-export { Disk, PayloadRules } from "./update/index.js";

@@ -200,4 +200,3 @@ export const rebootLockCheck = defineCheck({
     };
   },
 });
-export { readWindow, sinceStart, type Window } from "./window.js";

@@ -317,4 +317,3 @@ export const rolloutCheck = defineCheck({
     };
   },
 });
-export { Nebraska, type Orders, type Reply } from "./nebraska.js";

@@ -33,7 +33,7 @@ export const systemdCheck = defineCheck({
 });
 
 /** Begins the check for some hosts, of which only systemd is needed. */
-export function createSettled(
+function createSettled(
   hosts: readonly SystemdHost[],
   { violate, reach }: Findings<keyof typeof INVARIANTS, keyof typeof SITUATIONS>,
 ): Check {

@@ -130,5 +130,3 @@ export const updateCheck = defineCheck({
     };
   },
 });
-export { Disk } from "./disk.js";
-export { PayloadRules } from "./payload.js";

@@ -26,6 +26,7 @@ export {
   type ObserveWorld,
   prefixEnd,
 } from "./perform.js";
+export { pollHosts } from "./poll.js";
 export {
   keyBytes,
   renderChange,

@@ -1,8 +1,7 @@
 /**
- * The files behind `orrery replay`: a log that still grows, the log of an update service, and the user's notes.
+ * The files behind `orrery replay`: a log that still grows, and the user's notes.
  *
  *     await openReplay(log, { tail: logTail(reader, reader.status), notes: notesFile("run.orlog") });
  */
 export { logTail } from "./log-tail.js";
 export { notesFile } from "./notes-file.js";
-export { ServiceLog } from "./service-log.js";

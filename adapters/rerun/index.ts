@@ -5,7 +5,6 @@
  *     if (origin.ok) console.log(rerun(reader, path, origin.value).divergence ?? "the same");
  */
 export { locateModule } from "./modules.js";
-export { INVARIANT_MODES, readSafeguard, SEED_MAX } from "./options.js";
 export {
   describeVersions,
   isOfOtherVersion,

@@ -7,9 +7,8 @@ import {
   type RunObserver,
   type Simulation,
 } from "../../sim/simulation/index.js";
-import { InputError } from "../input/index.js";
+import { INVARIANT_MODES, InputError, SEED_MAX } from "../input/index.js";
 import { describeProgram, isSameBuild, type LogReader, thisProgram } from "../logfile/index.js";
-import { INVARIANT_MODES, SEED_MAX } from "./options.js";
 
 /** Callbacks for executing a run again. */
 export interface RerunOptions extends Pick<RunObserver, "stimulus"> {

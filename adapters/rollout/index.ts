@@ -10,6 +10,4 @@ export { BACKENDS, type Image } from "./backends.js";
 export { DrivenHost } from "./host.js";
 export { KubectlFailure, kubectlFor } from "./kubectl.js";
 export { DrivenNodes, listNodes } from "./nodes.js";
-export { type RunningDriver, rolloutSource } from "./page-source.js";
-export { ROLLOUT_PROGRAM, runRollout } from "./run.js";
 export { surveyNodes } from "./survey.js";

@@ -6,7 +6,6 @@
  */
 
 export { withoutSecrets } from "./look.js";
-export { pollHosts } from "./poll.js";
 export { type ReadOptions, readStatus } from "./read.js";
-export { readAll } from "./read-all.js";
+export { type Reached, readAll } from "./read-all.js";
 export { HostRecorder } from "./recorder.js";

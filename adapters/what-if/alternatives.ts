@@ -11,7 +11,7 @@ import {
 } from "../../sim/scenario/index.js";
 import { type Problem, storyOf } from "../../viz/incident/index.js";
 import { facts, phraseOf, type Timeline } from "../../viz/timeline/index.js";
-import { readSafeguard } from "../rerun/index.js";
+import { readSafeguard } from "../input/index.js";
 
 /** A run with one thing changed. */
 export interface Alternative {

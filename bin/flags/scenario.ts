@@ -1,6 +1,11 @@
 import { type Command, InvalidArgumentError, Option } from "commander";
-import { badValue, InputError } from "../../adapters/input/index.js";
-import { INVARIANT_MODES, readSafeguard, SEED_MAX } from "../../adapters/rerun/index.js";
+import {
+  badValue,
+  INVARIANT_MODES,
+  InputError,
+  readSafeguard,
+  SEED_MAX,
+} from "../../adapters/input/index.js";
 import { INVARIANTS, type InvariantMode, MEANINGS } from "../../core/cluster/index.js";
 import type { Diagnostic, Parsed } from "../../core/kernel/index.js";
 import { drawFaultPlan, keepFaults, readFaultIds } from "../../sim/faults/index.js";

@@ -1,6 +1,7 @@
 import type { Subscription } from "rxjs";
 import type { LiveWorld, Rederiver } from "../../../adapters/live/index.js";
-import { HostRecorder, pollHosts, readAll } from "../../../adapters/status/index.js";
+import { pollHosts } from "../../../adapters/observe/index.js";
+import { HostRecorder, readAll } from "../../../adapters/status/index.js";
 import { printableJson } from "../../../adapters/terminal/index.js";
 import { MILLISECOND, MINUTE } from "../../../core/kernel/index.js";
 import type { ClusterFact, StatusFact } from "../../../core/status/index.js";

@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { readQuantity } from "../../../adapters/index.js";
+import { readQuantity } from "../../../adapters/inventory/index.js";
 import {
   type CapacityQuestion,
   capacityForecast,

@@ -1,12 +1,7 @@
 import { filter, interval, lastValueFrom, Subject, tap } from "rxjs";
 import { Recorder, realClock } from "../../../adapters/live/index.js";
-import {
-  type DrivenHost,
-  type DrivenNodes,
-  type Image,
-  ROLLOUT_PROGRAM,
-  runRollout,
-} from "../../../adapters/rollout/index.js";
+import type { DrivenHost, DrivenNodes, Image } from "../../../adapters/rollout/index.js";
+import { ROLLOUT_PROGRAM, runRollout } from "../../../adapters/rollout-driver/index.js";
 import {
   type RolloutConfig,
   type RolloutStimulus,

@@ -9,9 +9,8 @@ import type {
   rolloutDriver,
 } from "../../core/rollout/index.js";
 import { type LiveClock, LiveWorld, type Recorder } from "../live/index.js";
+import type { DrivenHost, DrivenNodes } from "../rollout/index.js";
 import { HostRecorder } from "../status/index.js";
-import type { DrivenHost } from "./host.js";
-import type { DrivenNodes } from "./nodes.js";
 
 /** `program` in the logs of rollouts. */
 export const ROLLOUT_PROGRAM = "orrery rollout";

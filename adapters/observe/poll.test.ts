@@ -1,8 +1,8 @@
 import { expect, onTestFinished, test, vi } from "vitest";
 import { MINUTE, SECOND } from "../../core/kernel/index.js";
 import { LiveWorld, Recorder, realClock } from "../live/index.js";
+import { HostRecorder } from "../status/recorder.js";
 import { pollHosts } from "./poll.js";
-import { HostRecorder } from "./recorder.js";
 
 test("looks are spread over the period, a slow host delays only itself, and none is recorded after the end", async () => {
   vi.useFakeTimers({ now: 0 });

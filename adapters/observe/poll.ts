@@ -1,9 +1,7 @@
 import { exhaustMap, from, mergeMap, type Subscription, timer } from "rxjs";
 import { MILLISECOND, type Micros } from "../../core/kernel/index.js";
 import type { LiveClock } from "../live/index.js";
-import { type ReadOptions, readStatus } from "./read.js";
-import type { Reached } from "./read-all.js";
-import type { HostRecorder } from "./recorder.js";
+import { type HostRecorder, type Reached, type ReadOptions, readStatus } from "../status/index.js";
 
 export interface PollOptions extends ReadOptions {
   readonly every: Micros;

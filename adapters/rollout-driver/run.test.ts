@@ -2,7 +2,7 @@ import { lastValueFrom, NEVER } from "rxjs";
 import { expect, test, vi } from "vitest";
 import { DEFAULT_DRIVER_POLICY, rolloutDriver } from "../../core/rollout/index.js";
 import { Recorder, type RecordSink, realClock } from "../live/index.js";
-import { DrivenHost } from "./host.js";
+import { DrivenHost } from "../rollout/host.js";
 import { runRollout } from "./run.js";
 
 /** A rollout to one host that never answers. */

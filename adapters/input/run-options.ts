@@ -1,7 +1,7 @@
 import type { InvariantMode } from "../../core/cluster/index.js";
 import type { Parsed } from "../../core/kernel/index.js";
 import { readDuration, SAFEGUARDS, type Safeguards } from "../../sim/scenario/index.js";
-import { badValue } from "../input/index.js";
+import { badValue } from "./problems.js";
 
 /** The largest seed. Hosts' random streams have seeds derived from it, which must be safe integers too. */
 export const SEED_MAX = 2 ** 40;

@@ -4,7 +4,7 @@ import { type Drawing, type LiveView, loadDrawing } from "../../viz/live/index.j
 /** Quicker work shows nothing. */
 const QUIET_MS = 300;
 
-/** Loading Ink takes about 0.6 s, so it only pays for work that goes on for this long. */
+/** Loading Ink takes up to a second, so it only pays for work that goes on for this long. */
 const WORTH_LOADING_MS = 2_000;
 
 const FRAME_MS = 100;

@@ -5,7 +5,6 @@ import {
   type Claims,
   type ClusterView,
   factSentence,
-  fieldsOf,
   formatDuration,
   formatTime,
   nowOf,
@@ -110,7 +109,7 @@ export function meaningOf(name: string, scenario: Scenario): string {
 /** From the log, because an aimed fault finds its host only when it begins. */
 function begunFaults(timeline: Timeline): Finding["begun"] {
   return [...facts(timeline, ["fault.begin"])].map((fact) => {
-    const duration = formatDuration(numberOf(fieldsOf(fact.data.fault), "duration"));
+    const duration = formatDuration(numberOf(fact.fields.fault, "duration"));
     return { at: fact.at, text: `${factSentence(fact, timeline.names)}, for ${duration}` };
   });
 }

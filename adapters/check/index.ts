@@ -5,7 +5,7 @@
  *     FailedRun ──▶ findingOf ──▶ storyLines
  *     CheckResult, findings, untestedIn ──▶ reportLines, reportJson
  */
-export { type FailedRun, type Finding, findingOf } from "./finding.js";
+export { type FailedRun, findingOf } from "./finding.js";
 export { sentenceOf } from "./moments.js";
 export { headerOf, type Recording } from "./replay.js";
 export {

@@ -1,9 +1,9 @@
 import { isSelfCheck } from "../../core/cluster/index.js";
 import { type Micros, nameMatches } from "../../core/kernel/index.js";
-import { type Fields, fieldsOf, formatTime } from "../../core/view/index.js";
+import { formatTime } from "../../core/view/index.js";
 import { type Broken, isProperty } from "../../sim/campaign/index.js";
 import { type Problem, problemsIn, storyOf } from "../../viz/incident/index.js";
-import type { Timeline } from "../../viz/timeline/index.js";
+import { factAt, type LoggedFact, type Timeline } from "../../viz/timeline/index.js";
 import { storyOfViolation } from "../../viz/violation/index.js";
 import type { Replay } from "./replay.js";
 
@@ -100,19 +100,18 @@ const TELLING =
 
 function lastEvents(timeline: Timeline, units: readonly string[]): Moment[] {
   const moments: Moment[] = [];
-  const { store, plugins } = timeline;
   for (let i = timeline.length - 1; i >= 0 && moments.length < EVENTS_MAX; i--) {
-    const [kind, host] = [store.kind(i), store.host(i)];
-    if (!plugins.kinds.includes(kind) && !isTelling(kind, fieldsOf(store.data(i)), units)) continue;
+    const fact = factAt(timeline, i);
+    const { seq, at, host, kind } = fact;
+    if (!timeline.plugins.kinds.includes(kind) && !isTelling(fact, units)) continue;
     const text = `${host === "" ? "" : `${host}  `}${kind} ${timeline.describe(i)}`.trimEnd();
-    moments.unshift({ seq: store.seq(i), at: store.at(i), host, text });
+    moments.unshift({ seq, at, host, text });
   }
   return moments;
 }
 
-function isTelling(kind: string, fields: Fields, units: readonly string[]): boolean {
+function isTelling({ kind, fields }: LoggedFact, units: readonly string[]): boolean {
   if (kind === "etcd.role") return fields.role === "leader";
   if (kind !== "systemd.unit") return TELLING.test(kind);
-  const { unit } = fields;
-  return typeof unit === "string" && units.some((asked) => nameMatches(asked, unit));
+  return units.some((asked) => nameMatches(asked, fields.unit));
 }

@@ -27,9 +27,9 @@ export function storyLines(finding: Finding): string[] {
 
 /** What was violated and when, and what that means. */
 export function violationLines({ first, seed, violated }: Finding): string[] {
-  // The explanation of an invariant or of a ready-made property has its detail, with names for ids.
-  const isTold = first.kind === "invariant" || first.claims !== undefined;
-  const detail = isTold || first.detail === "" ? [] : first.detail.split("\n");
+  // The explanation has the detail of all others, with names for ids.
+  const hasDetail = first.kind === "crash" || (isProperty(first) && first.claims === undefined);
+  const detail = hasDetail && first.detail !== "" ? first.detail.split("\n") : [];
   const meanings = violated.flatMap(({ name, meaning }) => {
     if (isProperty(first) || name === first.name) return meaning === "" ? [] : meaning;
     return `also ${name}${meaning === "" ? "" : `: ${meaning}`}`;

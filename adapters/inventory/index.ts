@@ -11,15 +11,12 @@
  */
 
 export { type FoundController, settingsIn } from "./controllers/index.js";
-export { dumpOf } from "./dumps.js";
 export { filesOf, nameOf, wholeFile } from "./files.js";
 export { type HostList, type ListedHost, readHostList } from "./hosts/index.js";
-export { isStreamed } from "./json-stream.js";
 export { KubectlError, listCluster } from "./kubectl.js";
 export { readQuantity } from "./quantity.js";
 export {
   INVENTORY_FORMATS,
-  type InventoryFile,
   type InventoryFormat,
   type InventoryOptions,
   inventoryBytesMax,

@@ -15,8 +15,6 @@ export { QueueDatabase } from "./database.js";
 export { QueueError } from "./errors.js";
 export { QueueRunner, type QueueTask } from "./runner.js";
 export {
-  type CampaignTask,
   type ForeignCampaign,
   QueueWorker,
-  type SeedRange,
 } from "./worker.js";

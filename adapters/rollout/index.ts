@@ -8,6 +8,6 @@
  */
 export { BACKENDS, type Image } from "./backends.js";
 export { DrivenHost } from "./host.js";
-export { KubectlFailure, kubectlFor } from "./kubectl.js";
-export { DrivenNodes, listNodes } from "./nodes.js";
+export { kubectlFor } from "./kubectl.js";
+export { DrivenNodes } from "./nodes.js";
 export { surveyNodes } from "./survey.js";

@@ -8,7 +8,7 @@ export { adminApi } from "./admin/index.js";
 export { hostRoutes, PayloadFolder } from "./hosts/index.js";
 export { monitoring } from "./metrics.js";
 export { keepBands, ownChange, type Service, sourceOf, troublesOf } from "./page-source.js";
-export { type ServicePort, Unavailable } from "./port.js";
+export type { ServicePort } from "./port.js";
 export {
   DataProblem,
   readServiceState,

@@ -147,7 +147,7 @@ const OUTPUTS: Readonly<Record<string, Row>> = {
     input: fails,
     begins: "#",
     again: "refuses",
-    result: /seed 1 violated.*run \S+fails\.yaml --seed 1/s,
+    result: /\(seed 1\).*run \S+fails\.yaml --seed 1/s,
   },
   "plan rollout --html": {
     run: toEnd("plan", "rollout", hosts, "--to", "2.0.0", "-n1", "-w1", "--html"),
@@ -481,7 +481,7 @@ expect: [{ leader: exactly-one, at: 1s }]
     fs.writeFileSync(join(folder, "config.yml"), "other");
     const ended = await inProcess(...check, folder);
     expectRefusal(ended, /config\.yml.*an existing file/);
-    expect(ended.out).toContain("seed 1 violated");
+    expect(ended.out).toContain("(seed 1)");
     expect(fs.readdirSync(folder)).toEqual(["config.yml"]);
   });
 

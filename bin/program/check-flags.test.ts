@@ -2,6 +2,7 @@ import { once } from "node:events";
 import { mkdirSync, readFileSync } from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { IS_FULL } from "../../core/kernel/testing/sample.js";
 import { checkCommand } from "../commands/check/check.js";
 import type { Mode } from "../commands/check/flags.js";
 import { orrery as inNewProcess, scratch } from "../testing/program.js";
@@ -166,7 +167,11 @@ const database = createServer((socket) => {
 beforeAll(() => once(database.listen(0, "127.0.0.1"), "listening"));
 afterAll(() => void database.close());
 
-describe.each(Object.entries(MODES) as [Mode, string[]][])("check of %s", (mode, subject) => {
+const modes = (Object.entries(MODES) as [Mode, string[]][]).filter(
+  ([mode]) => IS_FULL || mode === "suite" || mode === "properties",
+);
+
+describe.each(modes)("check of %s", (mode, subject) => {
   const flags = Object.entries(FLAGS);
   const working = flags.filter(([, { works, refused }]) => works && !refused?.[mode]);
   const refusals = flags.flatMap(([name, { words, refused }]) => {

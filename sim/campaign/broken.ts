@@ -1,5 +1,5 @@
 import type { LogRecord, Micros } from "../../core/kernel/index.js";
-import { fieldsOf, textOf } from "../../core/view/index.js";
+import { factFields } from "../../core/view/index.js";
 import { PROPERTY_KINDS, type Property } from "./property.js";
 
 /** What a run violated first. */
@@ -23,13 +23,13 @@ export function brokenIn(
   expected: ReadonlySet<string>,
 ): Broken | null {
   if (kind === "invariant.violated") {
-    const [name, detail] = [textOf(fieldsOf(data), "invariant"), textOf(fieldsOf(data), "detail")];
+    const { invariant: name, detail } = factFields(kind, data);
     return expected.has(name) ? null : { kind: "invariant", name, detail, at };
   }
   if (kind !== "expectation.failed") return null;
-  const found = textOf(fieldsOf(data), "found");
+  const { expectation: name, found } = factFields(kind, data);
   const detail = found === "" ? "" : `found ${found}`;
-  return { kind: "expectation", name: textOf(fieldsOf(data), "expectation"), detail, at };
+  return { kind: "expectation", name, detail, at };
 }
 
 /** @param cause - what was thrown, or why the run gave no verdict */

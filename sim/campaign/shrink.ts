@@ -93,7 +93,8 @@ export async function shrinkFailure(
     hasPrograms && isEarly ? upTo(drawn, failedAt) : drawn,
     async (plan) => sameFailure(await run(plan), verdict),
     {
-      parallel: runner.size,
+      // A run of programs has two threads already, and runs that start ahead would slow the needed one down.
+      parallel: hasPrograms ? Math.ceil(runner.size / 2) : runner.size,
       runsMax,
       isTimingSensitive: hasPrograms,
       isOver: () => signal?.aborted === true || Date.now() >= endMs,

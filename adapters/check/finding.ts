@@ -69,7 +69,8 @@ export function findingOf(run: FailedRun): Finding {
     settings: settingsOf(scenario, seed),
     faults: plan.faults.map((fault) => writeFault(scenario, fault)),
     faultsDrawn,
-    minimal,
+    // A run in real time has more faults than those of its plan.
+    minimal: minimal && recording === undefined,
   };
   if (first.kind === "crash") {
     const sentence = crashSentence(first.detail);

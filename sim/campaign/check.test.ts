@@ -85,9 +85,10 @@ test("an interruption does not lose a failure whose earlier seeds were still run
   expect(tallies[0]).toMatchObject({ runs: 1, failedSeeds: [2] });
 });
 
-test("a check without any time still runs a seed", async () => {
-  const { tallies } = await runSeeds(THIS_THREAD, [{ scenario: quiet("any") }], { timeMs: 0 });
-  expect(tallies[0]?.runs).toBe(1);
+test("a check without any time still runs a seed, and shows what has not run", async () => {
+  const subjects = ["a", "b", "c"].map((name) => ({ scenario: quiet(name) }));
+  const { tallies } = await runSeeds(THIS_THREAD, subjects, { timeMs: 0 });
+  expect(tallies.map(({ runs }) => runs)).toEqual([1, 0, 0]);
 });
 
 test("a violated property is shrunk to the same faults however many runs are made at once", async () => {

@@ -1,3 +1,4 @@
+import { setMaxListeners } from "node:events";
 import { availableParallelism } from "node:os";
 import { Worker } from "node:worker_threads";
 import type { PluginSpec, Scenario } from "../scenario/index.js";
@@ -52,6 +53,8 @@ export class Pool implements Runner {
   }
 
   run(task: RunTask, signal?: AbortSignal): Promise<RunVerdict> {
+    // Each thread has a listener, and Node would warn of more than ten.
+    if (signal !== undefined) setMaxListeners(0, signal);
     return new Promise((resolve, reject) => {
       // The thread goes on until its run ends or the pool is closed.
       const abandon = () => reject(signal?.reason);

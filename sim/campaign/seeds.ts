@@ -119,16 +119,20 @@ class SeedLoop {
       });
       // Verdicts of the runs in progress come in between.
       await setImmediate();
-      if (this.#isOver) return;
+      // When the time is up, the rest is still opened, so that the result shows what has not run.
+      if (this.#isEnded) return;
     }
     this.#isOpen = true;
   }
 
+  get #isEnded(): boolean {
+    return this.#isStopped || this.#options.signal?.aborted === true;
+  }
+
   get #isOver(): boolean {
-    const isAborted = this.#options.signal?.aborted === true;
     // However short the time is, a check without a run would say nothing.
     const isLate = Date.now() >= this.#deadlineMs && this.#tracks.some(({ hasBegun }) => hasBegun);
-    return this.#isStopped || isAborted || isLate;
+    return this.#isEnded || isLate;
   }
 
   /** Executes runs, one after the other, until the loop is over. */

@@ -23,8 +23,8 @@ test("sizes are read as Kubernetes writes them", () => {
 
 test.each([
   [{ fit: "cpus=2" }, '"cpus"', "Did you mean cpu?"],
-  [{ fit: "cpu=-1" }, '"cpu=-1"', "Correct the value."],
-  [{ fit: "cpu=1,cpu=2" }, '"cpu=2"', "Correct the value."],
+  [{ fit: "cpu=-1" }, '"cpu=-1"', "See --help."],
+  [{ fit: "cpu=1,cpu=2" }, '"cpu=2"', "See --help."],
   [{ lose: "hosts" }, '"hosts"', "Did you mean host?"],
   [{ packing: "best" }, '"best"', undefined],
 ])("%o is refused with the place and an advice", (flags, found, advice) => {

@@ -1,4 +1,5 @@
 import { existsSync } from "node:fs";
+import { badValue } from "../../../adapters/input/index.js";
 import { readQuantity } from "../../../adapters/inventory/index.js";
 import {
   type CapacityQuestion,
@@ -10,7 +11,6 @@ import {
   type Packing,
 } from "../../../core/capacity/index.js";
 import type { Diagnostic, Parsed } from "../../../core/kernel/index.js";
-import { nearest } from "../../../sim/scenario/index.js";
 import { capacityPage, capacityText } from "../../../viz/plan/index.js";
 import { accept } from "../../flags/scenario.js";
 import { saveOutput } from "../../output/index.js";
@@ -82,12 +82,12 @@ function readSize(
     const resource = resources.find((each) => each.name === name || each.alias === name);
     if (resource === undefined) {
       const known = resources.map((each) => each.name);
-      errors.push(badFlag("--fit", name, "a resource that the hosts have", known));
+      errors.push(badValue("--fit", name, "a resource that the hosts have", known));
       continue;
     }
     const value = readQuantity(amount, resource.unit === "milli" ? "milli" : "whole");
     if (value === null || value === 0 || size.has(resource.name)) {
-      errors.push(badFlag("--fit", part, "one amount above 0, such as cpu=2,memory=4Gi", []));
+      errors.push(badValue("--fit", part, "one amount above 0, such as cpu=2,memory=4Gi", []));
     } else size.set(resource.name, value);
   }
   return Object.fromEntries(size);
@@ -100,19 +100,6 @@ function oneOf<Name extends string>(
   errors: Diagnostic[],
 ): Name | null {
   const found = names.find((name) => name === text);
-  if (found === undefined) errors.push(badFlag(flag, text, `one of ${names.join(", ")}`, names));
+  if (found === undefined) errors.push(badValue(flag, text, `one of ${names.join(", ")}`, names));
   return found ?? null;
-}
-
-function badFlag(
-  flag: string,
-  found: string,
-  expected: string,
-  names: readonly string[],
-): Diagnostic {
-  const meant = nearest(found, names);
-  const known = names.length === 0 ? "Correct the value." : `Known: ${names.join(", ")}.`;
-  const advice = meant === null ? known : `Did you mean ${meant}?`;
-  const position = { file: flag, line: 1, column: 1 };
-  return { code: "E_FLAG", severity: "error", position, found: `"${found}"`, expected, advice };
 }

@@ -83,6 +83,8 @@ function writeRelease(layer: string, version: string, defect: LabDefect): void {
     "usr/lib/os-release",
     `ID=lab\nVERSION_ID=${version}\nPRETTY_NAME="Lab ${version}"\n`,
   );
+  // On a busy machine, etcd starts before the host has its address. It would exit, and stay down.
+  place(layer, "etc/sysctl.d/lab.conf", "net.ipv4.ip_nonlocal_bind = 1\n");
   const units = "etc/systemd/system";
   if (defect === "plain") place(layer, "usr/bin/rauc", "");
   if (defect === "sick") {

@@ -272,7 +272,10 @@ describe.skipIf(skipped !== null)("the gRPC registry of fleet 1.0, with failures
     test("a call after the server has stopped waits up to five seconds for it to start again", async () => {
       await connect();
       await resign();
-      expect((await follower.call(GET)).error).toBe(DEADLINE);
+      // Until the follower has noticed the stop, a call fails like a pending one.
+      let { error } = await follower.call(GET);
+      if (error === CLOSING) ({ error } = await follower.call(GET));
+      expect(error).toBe(DEADLINE);
       const waiting = follower.call(GET);
       await sleep(2_000);
       await leader.lead();

@@ -124,6 +124,7 @@ function progress(
   const startedMs = Date.now();
   const failures: string[][] = [];
   let runs = 0;
+  screen.show({ title: "waiting for the first seed" });
   return {
     onVerdict(index, { seed, failed, broken }) {
       runs++;

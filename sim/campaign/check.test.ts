@@ -5,6 +5,7 @@ import { runs } from "../../core/kernel/testing/sample.js";
 import { scenarioOf } from "../scenario/testing.js";
 import { runCheck } from "./check.js";
 import { verdictOf } from "./judge.js";
+import { Pool } from "./pool.js";
 import { property } from "./property.js";
 import { suiteInvariants } from "./run.js";
 import { type Runner, THIS_THREAD } from "./runner.js";
@@ -107,4 +108,19 @@ test("a violated property is shrunk to the same faults however many runs are mad
   expect(one).toMatchObject({ first: { kind: "always", name: "up" }, shrunk: { runs: 6 } });
   expect(one?.shrunk.faultsAfter).toBeLessThan(6);
   expect(several).toEqual(one);
+});
+
+test("properties that a worker thread cannot load are checked in this thread", async () => {
+  const list = [property("always", "early", (now) => now.seconds < 0.5)];
+  const properties = { list, module: { module: "needs-a-loader.xyz", hash: "" } };
+  const pool = new Pool(1);
+  const task = {
+    scenario: quiet("any"),
+    properties,
+    seed: 1,
+    plan: null,
+    ends: "failure",
+  } as const;
+  const verdict = await pool.run(task).finally(() => pool.close());
+  expect(verdict).toMatchObject({ failed: true, broken: ["always: early"] });
 });

@@ -4,7 +4,7 @@ import { Worker } from "node:worker_threads";
 import type { PluginSpec, Scenario } from "../scenario/index.js";
 import { type RunVerdict, verdictOfCrash } from "./judge.js";
 import { PropertyMistake } from "./property.js";
-import type { Runner, RunTask } from "./runner.js";
+import { type Runner, type RunTask, THIS_THREAD } from "./runner.js";
 
 /** What a worker thread gets at its start. */
 export interface WorkerSetup {
@@ -22,8 +22,8 @@ export interface WorkerMessage extends Omit<RunTask, "scenario" | "properties"> 
   readonly properties: PluginSpec | null;
 }
 
-/** A verdict, or the message of a `PropertyMistake`. */
-export type WorkerReply = RunVerdict | { readonly mistake: string };
+/** A verdict, the message of a `PropertyMistake`, or the news that the thread cannot load the module of the properties. */
+export type WorkerReply = RunVerdict | { readonly mistake: string } | { readonly cannotLoad: true };
 
 /** A run that makes no progress for this time counts as hanging. A simulated second takes milliseconds. */
 const STALL_MAX_MS = 30_000;
@@ -38,12 +38,14 @@ interface Lane {
 
 /**
  * Worker threads that execute runs. They start when they are needed. A thread that hangs in a run, or runs out of memory,
- * is replaced, and the run's verdict says so.
+ * is replaced, and the run's verdict says so. Properties that only the main thread can load, as with the loader of
+ * `--import tsx`, run there.
  */
 export class Pool implements Runner {
   readonly #idle: Lane[] = [];
   readonly #all = new Set<Lane>();
   readonly #waiting: ((lane: Lane) => void)[] = [];
+  #lastRunHere: Promise<unknown> = Promise.resolve();
   #isClosed = false;
   readonly size: number;
 
@@ -59,7 +61,7 @@ export class Pool implements Runner {
       // The thread goes on until its run ends or the pool is closed.
       const abandon = () => reject(signal?.reason);
       signal?.addEventListener("abort", abandon);
-      this.#run(task)
+      this.#run(task, signal)
         .then(resolve, reject)
         .finally(() => signal?.removeEventListener("abort", abandon));
     });
@@ -71,7 +73,7 @@ export class Pool implements Runner {
     await Promise.all([...this.#all].map(({ worker }) => worker.terminate()));
   }
 
-  async #run(task: RunTask): Promise<RunVerdict> {
+  async #run(task: RunTask, signal?: AbortSignal): Promise<RunVerdict> {
     if (task.properties?.module === null) {
       throw new TypeError("other threads need the module of the properties");
     }
@@ -80,13 +82,23 @@ export class Pool implements Runner {
     if (typeof ended !== "string") {
       this.#free(lane);
       if ("mistake" in ended) throw new PropertyMistake(ended.mistake);
-      return ended;
+      return "cannotLoad" in ended ? this.#runHere(task, signal) : ended;
     }
     this.#all.delete(lane);
     // A thread in an endless loop ends only by force, which may take a moment.
     void lane.worker.terminate();
     if (!this.#isClosed) this.#free(this.#start());
     return verdictOfCrash(task.seed, ended);
+  }
+
+  /** One run after the other, because programs cannot take turns. */
+  #runHere(task: RunTask, signal?: AbortSignal): Promise<RunVerdict> {
+    const run = this.#lastRunHere.then(() => {
+      signal?.throwIfAborted();
+      return THIS_THREAD.run(task, signal);
+    });
+    this.#lastRunHere = run.catch(() => {});
+    return run;
   }
 
   #nextLane(): Lane | Promise<Lane> {

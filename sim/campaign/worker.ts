@@ -18,9 +18,10 @@ async function replyTo(message: WorkerMessage): Promise<WorkerReply> {
   if (given !== null) scenarios.set(id, given);
   const scenario = scenarios.get(id);
   if (scenario === undefined) throw new RangeError(`no scenario ${id}`);
+  const loaded = module === null ? undefined : await importProperties(module).catch(() => null);
+  if (loaded === null) return { cannotLoad: true };
   try {
-    const list = module === null ? null : (await importProperties(module)).properties;
-    const properties = list === null ? undefined : { list, module };
+    const properties = loaded && { list: loaded.properties, module };
     return await execute({ ...run, scenario, properties }, onProgress);
   } catch (error) {
     if (error instanceof PropertyMistake) return { mistake: error.message };

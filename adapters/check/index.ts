@@ -21,4 +21,4 @@ export {
 export { settingsOf } from "./settings.js";
 export { storyLines } from "./story.js";
 export { testText } from "./test-file.js";
-export { gapsOf, sometimesOf, untestedIn } from "./untested.js";
+export { gapsOf, sometimesOf, unrepeatedIn, untestedIn } from "./untested.js";

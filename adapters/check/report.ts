@@ -75,6 +75,8 @@ export function outcomeOf(report: CheckReport): "failed" | "untested" | "interru
   if (rows.some(({ failure }) => failure !== null)) return "failed";
   if (rows.some(({ untested }) => untested.length > 0)) return "untested";
   if (interrupted) return "interrupted";
+  // Nobody has asked for a certain one of the packaged scenarios.
+  if (report.kind === "suite" && rows.some(({ tally }) => tally.runs === 0)) return "untested";
   const isEnough = !isSuite(report) && sum(report, ({ runs }) => runs) >= USUAL_SEEDS;
   return isEnough && unreachedIn(report).length > 0 ? "untested" : "passed";
 }
@@ -229,7 +231,10 @@ function suiteTotals(report: CheckReport): string[] {
   const simulated = seconds(sum(report, ({ simulated }) => simulated));
   const unreached = unreachedIn(report);
   const hadNoTime =
-    failed < 0 && !interrupted && begun < rows.length && outcomeOf(report) === "passed";
+    failed < 0 &&
+    !interrupted &&
+    begun < rows.length &&
+    rows.every(({ untested }) => untested.length === 0);
   return [
     `${counted(
       sum(report, ({ runs }) => runs),

@@ -1,5 +1,12 @@
 import { printable } from "../../core/view/index.js";
-import { type CheckRow, type Property, type Tally, wordOf } from "../../sim/campaign/index.js";
+import {
+  type CheckRow,
+  isProperty,
+  type Property,
+  type Tally,
+  THIS_THREAD,
+  wordOf,
+} from "../../sim/campaign/index.js";
 import { loadPlugins } from "../../sim/simulation/index.js";
 
 const NOT_DETERMINISTIC = "a program is not deterministic";
@@ -26,6 +33,27 @@ export async function untestedIn(
     ),
     ...unreached(tally),
     ...unsaid(properties.list, tally.words),
+  ];
+}
+
+/**
+ * Says so if a violated property holds when its run is repeated. Call it in a thread that has not evaluated the
+ * properties yet, because what one keeps from run to run would make it fail again.
+ */
+export async function unrepeatedIn({ tally: { subject }, failure }: CheckRow): Promise<string[]> {
+  if (failure === null || !isProperty(failure.first)) return [];
+  const {
+    first,
+    shrunk,
+    verdict: { seed },
+  } = failure;
+  const violated = subject.properties?.list.find(({ name }) => name === first.name);
+  // Ready-made properties are known to repeat.
+  if (violated === undefined || wordOf(violated.holds) !== null) return [];
+  const again = await THIS_THREAD.run({ ...subject, seed, plan: shrunk.plan, ends: "failure" });
+  if (again.failed) return [];
+  return [
+    `"${first.name}" failed in seed ${seed}, but not when that run was repeated; a property must not keep state between runs`,
   ];
 }
 

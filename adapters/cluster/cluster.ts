@@ -30,6 +30,8 @@ export interface CheckOptions extends Seeds {
   readonly bug?: BugName | readonly BugName[];
 }
 
+const CHECK_OPTIONS = ["seeds", "from", "seed", "faults", "invariants", "bug", "signal"];
+
 /** A violated property. The message tells what happened and how to repeat it. */
 export class PropertyViolation extends Error {
   override readonly name = "PropertyViolation";
@@ -144,6 +146,10 @@ export class Cluster {
   }
 
   async #check({ bug = [], ...seeds }: CheckOptions, place: string): Promise<void> {
+    const unknown = Object.keys(seeds).find((key) => !CHECK_OPTIONS.includes(key));
+    if (unknown !== undefined) {
+      throw new TypeError(`check has no option ${unknown}; it has ${CHECK_OPTIONS.join(", ")}`);
+    }
     const bugs = (typeof bug === "string" ? [bug] : bug).map(knownBug);
     const file = this.#load();
     const scenario = { ...file.scenario, bugs: [...file.scenario.bugs, ...bugs].sort() };

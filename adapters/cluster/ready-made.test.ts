@@ -56,6 +56,11 @@ test("a word that nobody says leaves its property untested", async () => {
   await expect(quiet.check({ seeds: 1 })).rejects.toThrow('"once" waits for say("isued")');
 });
 
+test("a misspelt option of check is refused", async () => {
+  const options = { seeds: 1, form: 5 };
+  await expect(cluster().check(options)).rejects.toThrow("check has no option form");
+});
+
 test("a leader counts unless it has resigned, ended or is paused", () => {
   const [first, second] = [says(A, "leads", true), says(B, "leads", true)];
   const pause: Fact = ["", "fault.begin", { id: 1, fault: { kind: "pause", host: 0 } }];

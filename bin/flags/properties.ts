@@ -1,3 +1,4 @@
+import { Console } from "node:console";
 import { Option } from "commander";
 import { sentenceOf } from "../../adapters/check/index.js";
 import { ownBudget } from "../../adapters/cluster/index.js";
@@ -10,7 +11,7 @@ import {
   type PropertyMonitor,
   type PropertySet,
 } from "../../sim/campaign/index.js";
-import { pluginSpecOf, readText, type Scenario } from "../../sim/scenario/index.js";
+import { nearest, pluginSpecOf, readText, type Scenario } from "../../sim/scenario/index.js";
 import { EXIT } from "../terminal/exit.js";
 import { openSubject, type ProgramFlags } from "./program.js";
 import { accept, refuse, type ScenarioFlags } from "./scenario.js";
@@ -34,8 +35,20 @@ export async function loadProperties(
   const { properties: list, exported } = await importProperties(module).catch((error: unknown) =>
     badModule(path, error instanceof Error ? error.message : String(error)),
   );
-  if (list.length > 0) return { list, module, faults: exported.faults };
-  return badModule(path, `a module that exports ${Object.keys(exported).join(", ") || "nothing"}`);
+  if (list.length === 0) {
+    badModule(path, `a module that exports ${Object.keys(exported).join(", ") || "nothing"}`);
+  }
+  refuseMisspelt(path, exported);
+  return { list, module, faults: exported.faults };
+}
+
+/** Properties under a name such as `allways` would never be checked. */
+function refuseMisspelt(path: string, exported: Readonly<Record<string, unknown>>): void {
+  for (const [name, value] of Object.entries(exported)) {
+    const meant = nearest(name, PROPERTY_KINDS);
+    if (meant === null || meant === name || !isFields(value) || value === exported[meant]) continue;
+    badModule(path, `an export ${name}`, `Did you mean ${meant}?`);
+  }
 }
 
 /** Ends the program after a mistake in a property, and throws any other error again. */
@@ -48,11 +61,13 @@ export function refuseMistake(error: unknown): never {
 /** Opens a scenario or program with its properties. */
 export async function openWithProperties(
   path: string | undefined,
-  flags: ScenarioFlags & ProgramFlags & { readonly properties?: string },
+  flags: ScenarioFlags & ProgramFlags & { readonly properties?: string; readonly json?: boolean },
 ): Promise<{ readonly scenario: Scenario; readonly properties: PropertySet | undefined }> {
   const file = flags.properties;
   if (file === undefined)
     return { scenario: await openSubject(path, flags), properties: undefined };
+  // What the module prints must not end up in the JSON.
+  if (flags.json === true) globalThis.console = new Console(process.stderr);
   const { faults, ...properties } = await loadProperties(file);
   if (flags.program === undefined || faults === undefined) {
     return { scenario: await openSubject(path, flags), properties };
@@ -72,11 +87,12 @@ export async function openWithProperties(
   }
 }
 
-function badModule(path: string, found: string): never {
+const EXAMPLE =
+  'For example: export const always = { "etcd has a quorum": (now) => now.quorum() };';
+
+function badModule(path: string, found: string, advice = EXAMPLE): never {
   const position = { file: path, line: 1, column: 1 };
   const expected = `a JavaScript module that exports ${PROPERTY_KINDS.join(", ")}, or some of them`;
-  const advice =
-    'For example: export const always = { "etcd has a quorum": (now) => now.quorum() };';
   refuse([{ code: "E_FLAG", severity: "error", position, found, expected, advice }]);
 }
 

@@ -51,3 +51,37 @@ test("a module without properties is refused, and the message shows one", async 
   expect(err).toContain("export const always = {");
   expect(code).toBe(2);
 });
+
+test("a misspelt export is refused beside a right one", async () => {
+  const scenario = file("small.yaml", smallScenario("", "10s"));
+  const text = "export const allways = { a: () => false }, never = { b: () => false };";
+  const { code, err } = await orrery("check", scenario, "--properties", file("typo.mjs", text));
+  expect(err).toMatch(/found an export allways.*Did you mean always\?/);
+  expect(code).toBe(2);
+});
+
+test("a property that keeps state gets no verdict, and what it prints stays out of the JSON", async () => {
+  const scenario = file("small.yaml", smallScenario("", "10s"));
+  const module = file(
+    "state.mjs",
+    `console.log("loaded");
+    let last = 0;
+    export const always = { later: ({ seconds }) => last <= (last = seconds) };`,
+  );
+  const words = ["--properties", module, "--seeds", "2", "--workers", "1", "--json"];
+  const { code, out, err } = await orrery("check", scenario, ...words);
+  expect(JSON.parse(out)).toMatchObject({
+    failure: null,
+    untested: [expect.stringContaining('"later" failed in seed 2, but not when')],
+  });
+  expect([code, err]).toEqual([1, expect.stringContaining("loaded")]);
+});
+
+test("scenarios for which there was no time are no pass", async () => {
+  const [one, other] = ["one", "other"].map((name) =>
+    file(`${name}.yaml`, smallScenario("", "10s")),
+  );
+  const { code, out } = await orrery("check", `${one}`, `${other}`, "--for", "1ms", "-w", "1");
+  expect(out).toMatch(/no verdict.*\nno time for 1 scenario/);
+  expect(code).toBe(1);
+});

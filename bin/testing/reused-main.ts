@@ -4,6 +4,7 @@ import type { Answer, Request } from "./reused.js";
 
 const [node = "", , program = ""] = process.argv;
 const exit = process.exit.bind(process);
+const usualConsole = console;
 
 /** Unwinds a command that calls `process.exit`. */
 const EXITED = Symbol("exited");
@@ -55,6 +56,7 @@ process.on("message", ({ args, cwd, env }: Request) => {
   process.exitCode = undefined;
   process.argv = [node, program, ...args];
   process.env = env;
+  globalThis.console = usualConsole;
   process.chdir(cwd);
   for (const stream of [process.stdout, process.stderr]) stream.removeAllListeners("error");
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.removeAllListeners(signal);

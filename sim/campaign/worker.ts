@@ -1,3 +1,4 @@
+import { Console } from "node:console";
 import { parentPort, workerData } from "node:worker_threads";
 import type { Scenario } from "../scenario/index.js";
 import { verdictOfCrash } from "./judge.js";
@@ -12,6 +13,8 @@ const scenarios = new Map<number, Scenario>();
 const onProgress = () => void Atomics.add(counter, 0, 1);
 const port = parentPort;
 if (port === null) throw new Error("campaign/worker runs as a worker thread only");
+// Standard output is for the report, not for what properties and plugins print.
+globalThis.console = new Console(process.stderr);
 
 async function replyTo(message: WorkerMessage): Promise<WorkerReply> {
   const { id, scenario: given, properties: module, ...run } = message;

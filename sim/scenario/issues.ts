@@ -29,8 +29,9 @@ function reportIssue(source: SourceDocument, values: unknown, issue: Issue, path
       return;
     case "custom":
       if (isFieldProblem(issue.params)) {
-        const { code, found, expected, advice } = issue.params;
-        source.report(path, code, found, expected, advice);
+        const { code, expected, advice } = issue.params;
+        const what = value === undefined ? found(value, path) : issue.params.found;
+        source.report(path, code, what, expected, advice);
         return;
       }
       source.report(path, "E_SCENARIO_VALUE", show(value), issue.message, "Correct the value.");

@@ -2,6 +2,7 @@ import {
   type FailedRun,
   findingOf,
   type SubjectReport,
+  unrepeatedIn,
   untestedIn,
 } from "../../../adapters/check/index.js";
 import {
@@ -35,6 +36,8 @@ export interface Reporting {
 
 const NOTHING_MORE: Investigation = { damage: null, searched: 0, smaller: null };
 
+const NO_FAILURE = { failure: null, findings: [], reproduce: null, searched: 0 } as const;
+
 const NO_FILES = { written: null, log: null, files: [] } as const;
 
 /** Finds out more about the failure of a subject, if it has one, and writes its files. */
@@ -55,9 +58,11 @@ export async function reportOn(
       ...(hadNoFault ? ["the time was too short for a fault; raise --for"] : []),
       ...(await untestedIn(row, !signal.aborted)),
     ];
-    return { ...row, name, findings: [], reproduce: null, searched: 0, ...recorded, untested };
+    return { ...row, name, ...NO_FAILURE, ...recorded, untested };
   }
   await loadCode(scenario, invariants);
+  const untested = runners.again === null || signal.aborted ? [] : await unrepeatedIn(row);
+  if (untested.length > 0) return { ...row, name, ...NO_FAILURE, ...NO_FILES, untested };
   // A scenario file has no place for properties, and `--program` has no such file.
   const hasFile = flags.properties === undefined && flags.program === undefined;
   const source =
@@ -95,7 +100,7 @@ export async function reportOn(
     reproduce: reproduction(subject, each, flags),
   });
   const reproduce = reproduction(subject, failure, flags);
-  const about = { ...row, name, reproduce, searched, untested: [] };
+  const about = { ...row, name, reproduce, searched, untested };
   const warnings = damage === null ? [] : [told(failure)];
   const worst = damage ?? failure;
   if (out === undefined || source === undefined) {

@@ -16,7 +16,7 @@ const FAULTS: Readonly<Record<string, Words>> = {
   "clock-drift": ({ host, number }) =>
     `the clock of ${host} ran ${number("ppm") < 0 ? "slow" : "fast"} by ${Math.abs(number("ppm"))} ppm`,
   "clock-step": ({ host, number }) =>
-    `the clock of ${host} jumped by ${formatDuration(Math.abs(number("by")))}`,
+    `the clock of ${host} jumped ${number("by") < 0 ? "back " : ""}by ${formatDuration(Math.abs(number("by")))}`,
   crash: ({ host, data }) => `${host} lost power${data.loseDisk === true ? " and its disk" : ""}`,
   "cut-copy": ({ host }) => `${host} was cut off from etcd`,
   "damaged-log": ({ host }) => `the etcd log of ${host} was damaged`,

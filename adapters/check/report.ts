@@ -99,8 +99,9 @@ export function reportJson(report: CheckReport): object {
   const main = rows[failed] ?? rows.find(({ untested }) => untested.length > 0) ?? rows[0];
   const { failure = null, tally } = main ?? {};
   const suite = suiteResultOf(report);
-  const scenarios = rows.map(({ name, reproduce, findings, written }, i) => {
-    return { scenario: name, ...suite.rows[i], reproduce, findings, written };
+  const scenarios = rows.map(({ name, tally, reproduce, findings, written }, i) => {
+    const { unseenUnits } = tally;
+    return { scenario: name, ...suite.rows[i], unseenUnits, reproduce, findings, written };
   });
   return {
     interrupted,
@@ -113,6 +114,7 @@ export function reportJson(report: CheckReport): object {
     measures: isSuite(report) ? [] : (tally?.measures ?? []),
     failedSeeds: tally?.failedSeeds ?? [],
     undecidedSeeds: tally?.undecidedSeeds ?? [],
+    unseenUnits: tally?.unseenUnits ?? [],
     failure,
     violated: failure === null ? null : { seed: failure.verdict.seed, ...failure.first },
     reproduce: main?.reproduce ?? null,
@@ -153,7 +155,11 @@ export function reportLines(report: CheckReport, listedMax = Number.POSITIVE_INF
     ...rows.flatMap(({ name, tally }) => {
       const of = isSuite(report) ? ` of ${name}` : "";
       const { undecidedSeeds: undecided, failedSeeds: failed } = tally;
+      const unseen = failed.length > 0 || report.kind === "packaged" ? [] : tally.unseenUnits;
       return [
+        ...unseen.map((unit) =>
+          printable(`warning: an expectation${of} is about ${unit}, which no host had in any run`),
+        ),
         ...(undecided.length === 0
           ? []
           : [

@@ -124,3 +124,9 @@ test("properties that a worker thread cannot load are checked in this thread", a
   const verdict = await pool.run(task).finally(() => pool.close());
   expect(verdict).toMatchObject({ failed: true, broken: ["always: early"] });
 });
+
+test("a unit in an expectation that no host has had is named", async () => {
+  const scenario = quiet("typo", "expect: [{ unit: corn.service, copies: ..1, at: 1s }]");
+  const { tallies } = await runSeeds(THIS_THREAD, [{ scenario }], { seeds: 2 });
+  expect(tallies).toMatchObject([{ failedSeeds: [], unseenUnits: ["corn.service"] }]);
+});

@@ -25,6 +25,8 @@ export interface RunVerdict {
   readonly undecided: boolean;
   /** Situations that the run reached, sorted. */
   readonly reached: readonly SituationName[];
+  /** Units in expectations that no host has had. Absent if there are none. */
+  readonly unseenUnits?: readonly string[];
   /** Absent in a run without properties. */
   readonly coverage?: Coverage;
   /** Why this verdict says nothing about the scenario's programs. Absent unless they were tried and found wanting. */
@@ -99,6 +101,7 @@ export function* judging(
     if (property !== null) found.blame(property);
     const summary = until === null && property === null ? simulation.finish(hashed) : null;
     const findings = found.summary();
+    const { unseenUnits } = simulation.expectations;
     return {
       seed: origin.seed,
       failed: summary === null ? findings.broken.length > 0 : summary.verdict === "violated",
@@ -106,6 +109,7 @@ export function* judging(
       at: simulation.at,
       ...findings,
       reached: summary?.reached ?? [],
+      ...(unseenUnits.length === 0 ? {} : { unseenUnits }),
       ...(watched === null ? {} : { coverage: watched.monitor.coverage }),
       crash: null,
       hash: summary?.hash ?? "",

@@ -33,6 +33,8 @@ export class Tally {
   readonly words = new Set<string>();
   /** Whether anything started in any run, if there are properties. */
   started = false;
+  /** Units in expectations that no host has had in any run. */
+  unseenUnits: readonly string[] = [];
   readonly failedSeeds: number[] = [];
   /** Seeds whose histories could not be checked within the search limit. */
   readonly undecidedSeeds: number[] = [];
@@ -44,7 +46,9 @@ export class Tally {
 
   /** Takes the verdict on the next seed. */
   add(verdict: RunVerdict): void {
-    const { seed, coverage } = verdict;
+    const { seed, coverage, unseenUnits: unseen = [] } = verdict;
+    this.unseenUnits =
+      this.runs === 0 ? unseen : this.unseenUnits.filter((unit) => unseen.includes(unit));
     this.runs++;
     this.events += verdict.events;
     this.simulated += verdict.at;

@@ -355,6 +355,14 @@ export class ExpectationMonitor {
     return [...this.#lockHolders.values()].reduce((sum, count) => sum + count, 0);
   }
 
+  /** The units in expectations, by name or glob, that no host has had so far. */
+  get unseenUnits(): string[] {
+    const globs = new Set(
+      this.#scenario.expect.flatMap((each) => ("unit" in each ? each.unit : [])),
+    );
+    return [...globs].filter((glob) => this.#activeOn(glob).length === 0);
+  }
+
   /** Returns the hosts of each active unit that matches. */
   #activeOn(glob: string): readonly ReadonlySet<number>[] {
     return [...this.#units].flatMap(([unit, hosts]) => (nameMatches(glob, unit) ? [hosts] : []));

@@ -6,7 +6,7 @@ import { writeDuration } from "../../sim/scenario/index.js";
 import { showValue } from "../../sim/verdict/index.js";
 import type { Finding } from "./finding.js";
 import { storyLines, violationLines } from "./story.js";
-import { gapsOf, sometimesOf } from "./untested.js";
+import { gapsOf, sometimesOf, warningsOf } from "./untested.js";
 
 /** What was written to the folder of `--out`. Paths begin with the folder. */
 export interface WrittenFailure {
@@ -99,9 +99,8 @@ export function reportJson(report: CheckReport): object {
   const main = rows[failed] ?? rows.find(({ untested }) => untested.length > 0) ?? rows[0];
   const { failure = null, tally } = main ?? {};
   const suite = suiteResultOf(report);
-  const scenarios = rows.map(({ name, tally, reproduce, findings, written }, i) => {
-    const { unseenUnits } = tally;
-    return { scenario: name, ...suite.rows[i], unseenUnits, reproduce, findings, written };
+  const scenarios = rows.map(({ name, reproduce, findings, written }, i) => {
+    return { scenario: name, ...suite.rows[i], reproduce, findings, written };
   });
   return {
     interrupted,
@@ -114,7 +113,7 @@ export function reportJson(report: CheckReport): object {
     measures: isSuite(report) ? [] : (tally?.measures ?? []),
     failedSeeds: tally?.failedSeeds ?? [],
     undecidedSeeds: tally?.undecidedSeeds ?? [],
-    unseenUnits: tally?.unseenUnits ?? [],
+    warnings: rows.flatMap((row) => warningsOf(row.tally)),
     failure,
     violated: failure === null ? null : { seed: failure.verdict.seed, ...failure.first },
     reproduce: main?.reproduce ?? null,
@@ -152,14 +151,12 @@ export function reportLines(report: CheckReport, listedMax = Number.POSITIVE_INF
     ...paragraphs,
     ...(interrupted ? [`interrupted after ${done}: the check is incomplete`] : []),
     ...(isSuite(report) ? suiteTotals(report) : rows.flatMap((row) => totals(row, report))),
-    ...rows.flatMap(({ name, tally }) => {
+    ...rows.flatMap(({ name, tally, untested }) => {
       const of = isSuite(report) ? ` of ${name}` : "";
       const { undecidedSeeds: undecided, failedSeeds: failed } = tally;
-      const unseen = failed.length > 0 || report.kind === "packaged" ? [] : tally.unseenUnits;
+      const warnings = report.kind === "packaged" || untested.length > 0 ? [] : warningsOf(tally);
       return [
-        ...unseen.map((unit) =>
-          printable(`warning: an expectation${of} is about ${unit}, which no host had in any run`),
-        ),
+        ...warnings.map((warning) => `warning${of}: ${warning}`),
         ...(undecided.length === 0
           ? []
           : [

@@ -7,6 +7,7 @@ import {
   THIS_THREAD,
   wordOf,
 } from "../../sim/campaign/index.js";
+import { nearest } from "../../sim/scenario/index.js";
 import { loadPlugins } from "../../sim/simulation/index.js";
 
 const NOT_DETERMINISTIC = "a program is not deterministic";
@@ -93,6 +94,20 @@ function unsaid(properties: readonly Property[], words: ReadonlySet<string>): st
       ? []
       : `"${name}" waits for say("${word}"), but the programs said ${said}`;
   });
+}
+
+/** Names that look like typing errors, in sentences. They don't fail a check, because a name may be meant never to appear. */
+export function warningsOf({ failedSeeds, unseenUnits, askedWords, words }: Tally): string[] {
+  if (failedSeeds.length > 0) return [];
+  return [
+    ...unseenUnits.map((unit) => `an expectation is about ${unit}, which no host had in any run`),
+    ...[...askedWords].flatMap((word) => {
+      const meant = words.has(word) ? null : nearest(word, [...words]);
+      return meant === null
+        ? []
+        : `a property reads said("${word}"), but the programs said "${meant}" and never that`;
+    }),
+  ].map(printable);
 }
 
 /** Tells what was not tested. */

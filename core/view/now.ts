@@ -72,6 +72,8 @@ export interface NowOptions {
   readonly claims?: Claims;
   /** Called with each unit that `running` is asked for. */
   readonly onUnit?: (unit: string) => void;
+  /** Called with each word that `said` is asked for. */
+  readonly onWord?: (word: string) => void;
 }
 
 /**
@@ -111,6 +113,7 @@ export function nowOf(view: ClusterView, options: NowOptions = {}): Now {
       return view.faults.map(({ kind }) => kind);
     },
     said<Value>(what: string) {
+      options.onWord?.(what);
       return claims().said(what).slice() as Said<Value>[];
     },
     get programs() {

@@ -27,6 +27,8 @@ export interface Coverage {
   readonly units: readonly (readonly [name: string, isLoaded: boolean])[];
   /** The words that programs have said. */
   readonly words: readonly string[];
+  /** The words that properties have asked for. */
+  readonly askedWords: readonly string[];
   /** See `PropertyMonitor.started`. */
   readonly started: boolean;
 }
@@ -55,6 +57,7 @@ export class PropertyMonitor {
   readonly #open: readonly Open[];
   readonly #keys: StoredKeys | null;
   readonly #expected: ReadonlySet<string>;
+  readonly #askedWords = new Set<string>();
   #changed = true;
   #at: Micros = 0;
   /** Count of the changes of keys at the last evaluation; -1 if no property reads them. */
@@ -97,7 +100,8 @@ export class PropertyMonitor {
   /** What the properties have seen so far. */
   get coverage(): Coverage {
     const reached = this.#open.flatMap(({ property }, i) => (this.reached.has(property) ? i : []));
-    return { reached, units: [...this.units], words: this.words, started: this.started };
+    const { words, started } = this;
+    return { reached, units: [...this.units], words, askedWords: [...this.#askedWords], started };
   }
 
   /** Takes the next record. */
@@ -138,6 +142,7 @@ export class PropertyMonitor {
       onUnit: (unit) => {
         if (!this.units.has(unit)) this.units.set(unit, false);
       },
+      onWord: (word) => this.#askedWords.add(word),
       ...(keys === null
         ? {}
         : {

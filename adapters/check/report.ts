@@ -75,7 +75,7 @@ export function outcomeOf(report: CheckReport): "failed" | "untested" | "interru
   if (rows.some(({ failure }) => failure !== null)) return "failed";
   if (rows.some(({ untested }) => untested.length > 0)) return "untested";
   if (interrupted) return "interrupted";
-  // Nobody has asked for a certain one of the packaged scenarios.
+  // Each scenario that the user has named must run. The packaged ones run as far as there is time.
   if (report.kind === "suite" && rows.some(({ tally }) => tally.runs === 0)) return "untested";
   const isEnough = !isSuite(report) && sum(report, ({ runs }) => runs) >= USUAL_SEEDS;
   return isEnough && unreachedIn(report).length > 0 ? "untested" : "passed";

@@ -30,6 +30,7 @@ export interface CheckOptions extends Seeds {
   readonly bug?: BugName | readonly BugName[];
 }
 
+/** Those of `CheckOptions`, and the `signal` that `checkProperties` takes. */
 const CHECK_OPTIONS = ["seeds", "from", "seed", "faults", "invariants", "bug", "signal"];
 
 /** A violated property. The message tells what happened and how to repeat it. */

@@ -15,11 +15,29 @@ export type Gate =
   | { readonly kind: "url"; readonly url: string }
   | { readonly kind: "command"; readonly command: string };
 
+/** A gate of a policy. `machines` are the hosts that have it; absent for all. */
+export type PolicyGate = Gate & { readonly machines?: readonly string[] };
+
+/** Hosts of which `min` must stay healthy and in service. */
+export interface Group {
+  readonly name: string;
+  readonly machines: readonly string[];
+  readonly min: number;
+}
+
+/** A command before or after the reboot of a host. It runs there as root, or `local`ly. It may be repeated. */
+export interface Hook {
+  readonly command: string;
+  readonly where: "host" | "local";
+}
+
 /** The rules of a rollout. */
 export interface DriverPolicy {
   /** Shares of the hosts, rounded up, by the age of the rollout. `machines` are names. Empty: no limit. */
   readonly waves: readonly Wave[];
   readonly throttle: Throttle | null;
+  /** How long the hosts of a wave run the release before the next wave opens. Absent: the time between the two. */
+  readonly soak?: Micros;
   /** How many hosts may begin within `period`; null for no limit. */
   readonly maxPerPeriod: number | null;
   readonly period: Micros;
@@ -29,12 +47,18 @@ export interface DriverPolicy {
   readonly zone: ZoneTable;
   /** False: members of etcd reboot even if the quorum needs them. */
   readonly keepsQuorum: boolean;
-  readonly gates: readonly Gate[];
+  readonly groups?: readonly Group[];
+  /** They take a host out of service, and back into it. */
+  readonly before?: readonly Hook[];
+  readonly after?: readonly Hook[];
+  readonly gates: readonly PolicyGate[];
   /** How long the gates must pass without a break. */
   readonly healthyFor: Micros;
   /** How long after its boot was seen a host may be unhealthy. */
   readonly healthyWithin: Micros;
   readonly otherwise: "rollback" | "halt";
+  /** How long after its boot a host with the guard unit waits for a driver. Absent: a little longer than the gates may take. */
+  readonly confirmWithin?: Micros;
   readonly halt: HaltRules;
   /** How long a host may not answer, or not finish a step, before it counts as silent. */
   readonly silentAfter: Micros;
@@ -92,6 +116,14 @@ export interface RolloutConfig {
   readonly retry: boolean;
   /** The `fingerprint` of hosts when they were rehearsed. The driver refuses if one differs. */
   readonly rehearsed: readonly { readonly host: string; readonly fingerprint: string }[];
+  /** Those of `hosts` that are only looked at, because `--limit` leaves them out. */
+  readonly observed?: readonly string[];
+  /** Also installs the release on hosts that run a newer one. */
+  readonly allowsDowngrade?: true;
+  /** Also updates hosts whose gates fail before their update, and so may overwrite their last good slot. */
+  readonly acceptsUnhealthy?: true;
+  /** Hosts that run `version` boot the slot that they have kept. Nothing is installed. */
+  readonly back?: true;
   /** Absent if the driver leaves Kubernetes alone. */
   readonly drain?: DrainPolicy;
 }

@@ -5,7 +5,7 @@ import type { RolloutConfig } from "./config.js";
 import { nodeChanged } from "./drain.js";
 import type { RolloutEffect, RolloutFact, RolloutStimulus } from "./events.js";
 import { followLeader, isSurveyed, quorumProblem } from "./quorum.js";
-import { hostRefusal, refusal } from "./refusal.js";
+import { refusal } from "./refusal.js";
 import { changed, looked } from "./replies.js";
 import {
   type Context,
@@ -26,6 +26,7 @@ import {
 } from "./state.js";
 import { steer } from "./steer.js";
 import { beginUpdate, continueUpdate } from "./steps.js";
+import { hostRefusal } from "./support.js";
 import { turns } from "./turn.js";
 
 /** The details with which a driver halts for a silent host. */

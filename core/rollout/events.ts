@@ -71,7 +71,8 @@ export interface HostLook {
 export type Step =
   /** Writes a slot that isn't booted and makes it the next. `slot` is "" if the host adds a deployment. */
   | { readonly kind: "install"; readonly version: string; readonly slot: string }
-  | { readonly kind: "reboot" }
+  /** With `guard`, a host that has the guard unit goes back to `slot` unless the new boot is confirmed `within` that time. */
+  | { readonly kind: "reboot"; readonly guard?: { readonly slot: string; readonly within: Micros } }
   /** Marks the booted slot good. */
   | { readonly kind: "mark-good"; readonly slot: string }
   /** Makes `slot` good and the next, and the other one bad if it is booted or armed. It doesn't reboot. */

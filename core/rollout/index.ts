@@ -4,6 +4,9 @@ export {
   type DrainPolicy,
   type DriverPolicy,
   type Gate,
+  type Group,
+  type Hook,
+  type PolicyGate,
   type RolloutConfig,
 } from "./config.js";
 export { NOT_RETURNED, rolloutDriver } from "./driver.js";

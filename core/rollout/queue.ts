@@ -17,6 +17,7 @@ const RANKS: Readonly<Record<Standing, number>> = {
   updating: 1,
   todo: 2,
   unknown: 4,
+  left: 5,
 };
 
 /** The hosts in the order in which they began, and then in the order in which they are expected to. */

@@ -21,6 +21,7 @@ export function looked(context: Context, host: Tracked, { reading, claim, note }
   } else {
     const { status } = reading;
     sawClaim(context, host, claim);
+    if (host.status?.bootId !== status.bootId) host.bootedAt = now - status.uptime;
     if (host.status?.bootId !== status.bootId || host.note?.phase !== note?.phase) {
       if (host.status !== null && note !== null) tellProgress(context, host, status, note);
       host.phaseSince = now;

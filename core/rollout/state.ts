@@ -42,6 +42,8 @@ export interface Tracked {
   beats: number;
   /** Since when the boot and the phase of the note are unchanged. */
   phaseSince: Micros;
+  /** When the host booted, by the uptime that the first look at this boot showed. */
+  bootedAt: Micros;
   /** When this driver sent the last installation or reboot. */
   stepAt: Micros | null;
   /** A boot that this driver has told to end. */
@@ -126,6 +128,7 @@ export function track(name: string, { drain }: RolloutConfig): Tracked {
     stuckSince: null,
     claimSince: 0,
     phaseSince: 0,
+    bootedAt: 0,
     stepAt: null,
     leftBoot: "",
     checked: 0,
@@ -183,11 +186,13 @@ export function failureOf({ config }: DriverState, host: Tracked): Failure | nul
   return note.failure ?? host.failure;
 }
 
-export type Standing = "unknown" | "todo" | "updating" | "done" | "failed";
+/** `left`: the host is only looked at, or keeps a newer release. */
+export type Standing = "unknown" | "todo" | "updating" | "done" | "failed" | "left";
 
 export function standingOf(state: DriverState, host: Tracked): Standing {
   const { status, note } = host;
   const { version, driver } = state.config;
+  if (state.config.observed?.includes(host.name)) return "left";
   if (status === null) return "unknown";
   if (host.isAbandoned) return "failed";
   if (isOpen(note) || host.isChanged) return "updating";

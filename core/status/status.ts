@@ -57,6 +57,10 @@ export interface MemberStatus {
   readonly voters: number | null;
   readonly cluster?: string;
   readonly version?: string;
+  /** Why a member that has a leader is of no use to its clients or the quorum. */
+  readonly trouble?: MemberTrouble;
+  /** The alarms of its cluster, such as `NOSPACE`. Absent if there is none. */
+  readonly alarms?: readonly string[];
   /** ID of the leader that it knows. */
   readonly leader?: string;
   /** All members of its cluster, sorted by ID. */
@@ -69,6 +73,9 @@ export interface MemberStatus {
   readonly heartbeat?: Micros;
   readonly election?: Micros;
 }
+
+/** `behind`: it lacks entries that the leader has committed. `no-read`: a linearizable read failed. */
+export type MemberTrouble = "behind" | "no-read";
 
 /** A unit, with systemd's names of its states. */
 export interface UnitStatus {

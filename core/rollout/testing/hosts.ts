@@ -23,6 +23,7 @@ export class FakeHost {
   booted = "A";
   next = "A";
   boots = 0;
+  bootedAt: Micros = 0;
   isUp = true;
   isChanging = false;
   role: MemberStatus["role"] | null = "follower";
@@ -143,6 +144,7 @@ export class FakeHosts {
     this.after(20 * SECOND, () => {
       host.booted = host.next;
       host.isUp = true;
+      host.bootedAt = this.now;
       const bootId = `boot-${host.boots}`;
       const isBroken = this.defect === "no-kubelet" && isNew;
       this.after(8 * SECOND, () => isBroken || this.nodes.report(host.name, bootId));
@@ -162,7 +164,7 @@ export class FakeHosts {
       name,
       machineId: name,
       bootId: `boot-${host.boots}`,
-      uptime: 0,
+      uptime: this.now - host.bootedAt,
       os: "lab",
       system: "rauc",
       version: versions[host.booted] ?? "",

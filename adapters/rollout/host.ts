@@ -1,74 +1,21 @@
-import { z } from "zod";
 import type {
   ChangeResult,
-  Claim,
   Gate,
   HostEffect,
   HostLook,
-  Note,
   RolloutStimulus,
 } from "../../core/rollout/index.js";
 import type { AgentStatus, HostStatus } from "../../core/status/index.js";
 import { type RemoteShell, SshError } from "../ssh/index.js";
-import { readStatus, withoutSecrets } from "../status/index.js";
+import { parseClaim, parseNote, preamble, readStatus, withoutSecrets } from "../status/index.js";
 import type { Image } from "./backends.js";
-import {
-  changeScript,
-  claimScript,
-  gateScript,
-  lookScript,
-  MARK,
-  preamble,
-  renewScript,
-} from "./scripts.js";
+import { changeScript, claimScript, gateScript, lookScript, MARK, renewScript } from "./scripts.js";
 
 const LOOK_MS = 15_000;
 const COMMAND_MS = 60_000;
 const GATE_MS = 30_000;
 
 const RESULTS: readonly ChangeResult[] = ["ok", "failed", "fenced", "stale"];
-
-const claimSchema: z.ZodType<Claim> = z.object({
-  driver: z.string(),
-  beat: z.int(),
-  expires: z.int().positive(),
-});
-
-const failureSchema = z.object({
-  cause: z.enum([
-    "install-failed",
-    "install-interrupted",
-    "wrong-version",
-    "fell-back",
-    "unhealthy",
-    "step-failed",
-  ]),
-  detail: z.string(),
-});
-
-const noteSchema: z.ZodType<Note> = z.object({
-  phase: z.enum([
-    "prepared",
-    "installing",
-    "installed",
-    "rebooting",
-    "confirmed",
-    "returning",
-    "rebooting-back",
-    "failed",
-  ]),
-  version: z.string(),
-  from: z.string(),
-  bootId: z.string(),
-  driver: z.string(),
-  isMember: z.boolean(),
-  oldError: z.string(),
-  rolloutAt: z.int(),
-  hostAt: z.int(),
-  failure: failureSchema.nullable(),
-  earlier: z.array(failureSchema.extend({ version: z.string() })).exactOptional(),
-  cordoned: z.string().exactOptional(),
-});
 
 interface Options {
   readonly image: Image | null;
@@ -153,7 +100,7 @@ export class DrivenHost {
     if (noteText === undefined || claimText === undefined) return unread("its output was cut off");
     if (first !== noteText)
       return attempts > 1 ? this.look(attempts - 1) : unread("it keeps changing");
-    const [claim, note] = [parse(claimSchema, claimText), parse(noteSchema, noteText)];
+    const [claim, note] = [parseClaim(claimText), parseNote(noteText)];
     this.flaw = "";
     if (folder === "")
       this.flaw = "no folder is known that all its slots share; name one with --state-dir";
@@ -234,15 +181,6 @@ function lineOf(output: string, key: string): string | undefined {
     .split("\n")
     .findLast((line) => line.startsWith(start))
     ?.slice(start.length);
-}
-
-/** Null for a missing file, undefined for a damaged one. */
-function parse<Value>(schema: z.ZodType<Value>, text: string): Value | null | undefined {
-  try {
-    return text === "" ? null : schema.parse(JSON.parse(text));
-  } catch {
-    return undefined;
-  }
 }
 
 /** The line of a program's output that says why it failed. RAUC's is not its last. */

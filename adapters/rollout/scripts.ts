@@ -7,25 +7,6 @@ import { BACKENDS, type Image } from "./backends.js";
 /** Begins the line with the result of a script, or with a file of the state folder. */
 export const MARK = "@rollout";
 
-/**
- * Sets `$d` to a folder that all slots share: the one that was asked for, RAUC's own, or one in `/var` unless that is a part of
- * a RAUC slot. It is "" if there is none. `$R` is the root folder.
- */
-export function preamble(stateDir: string | null, root: string): string {
-  const start = `export LC_ALL=C PATH="$PATH:/usr/sbin:/sbin"; R=${shellWord(root)}`;
-  if (stateDir !== null) return `${start}; d=$R${shellWord(stateDir)}\n`;
-  return `${start}; d=$R/var/lib/orrery
-for f in "$R"/etc/rauc/system.conf "$R"/run/rauc/system.conf "$R"/usr/lib/rauc/system.conf; do
-  [ -e "$f" ] || continue
-  own=$(sed -n -e 's,^data-directory *= *\\(/.*\\),\\1,p' -e 's,^statusfile *= *\\(/.*\\)/.*,\\1,p' "$f" | head -n 1)
-  if [ -n "$own" ]; then d=$R$own/orrery
-  elif [ "$(stat -L -c %d "$R/var/lib")" = "$(stat -c %d "$R/")" ] || [ "$(stat -f -c %T "$R/var/lib/")" = tmpfs ]; then d=
-  fi
-  break
-done
-`;
-}
-
 const show = (name: string, file: string) =>
   `printf '\\n${MARK} ${name} %s\\n' "$(cat "$d/${file}" 2>/dev/null)"`;
 

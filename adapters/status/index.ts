@@ -9,3 +9,4 @@ export { withoutSecrets } from "./look.js";
 export { type ReadOptions, readStatus } from "./read.js";
 export { type Reached, readAll } from "./read-all.js";
 export { HostRecorder } from "./recorder.js";
+export { parseClaim, parseNote, preamble } from "./state-folder.js";

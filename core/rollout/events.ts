@@ -19,7 +19,9 @@ export type FailureCause =
   | "wrong-version"
   | "fell-back"
   | "unhealthy"
-  | "step-failed";
+  | "step-failed"
+  /** An operator has asked for the old slot. */
+  | "taken-back";
 
 export interface Failure {
   readonly cause: FailureCause;
@@ -58,6 +60,8 @@ export interface Note {
   readonly earlier?: readonly (Failure & { readonly version: string })[];
   /** The node that the rollout has cordoned, or is about to. Absent if it was cordoned before. */
   readonly cordoned?: string;
+  /** Present if the policy's `before` commands may have run, and its `after` commands have not. */
+  readonly isOut?: true;
 }
 
 /** One look at a host. Claim and note are null if it has none or doesn't answer. */

@@ -39,6 +39,7 @@ const ADVICE: Readonly<Record<EndCause, string>> = {
   "fell-back": RETRY,
   unhealthy: RETRY,
   "step-failed": RETRY,
+  "taken-back": RETRY,
   silent: "Repair or reset the host, or leave it out. Then the same command goes on.",
   blocked: "Once that is repaired, the same command goes on.",
   interrupted: "The same command goes on.",

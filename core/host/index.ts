@@ -49,6 +49,7 @@ export { FAMILIES, type Family, familyOf, isAgentless, slotRulesOf } from "./fam
 export { isHealthy } from "./health.js";
 export { completeStep, hostMachine, hostMachineWith, stepFully } from "./host.js";
 export type { MemberOutput } from "./member-output.js";
+export type { Surroundings } from "./member-status.js";
 export type { BootSetup, PackageUpdates } from "./package-state.js";
 export {
   type AgentReply,

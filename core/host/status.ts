@@ -1,11 +1,5 @@
 import type { Micros } from "../kernel/index.js";
-import type {
-  AgentStatus,
-  HostStatus,
-  LockStatus,
-  MemberStatus,
-  SlotStatus,
-} from "../status/index.js";
+import type { AgentStatus, HostStatus, LockStatus, SlotStatus } from "../status/index.js";
 import { viewUnit } from "../systemd/index.js";
 import {
   decodeSemaphore,
@@ -20,6 +14,7 @@ import {
 } from "../update/index.js";
 import { FAMILIES, familyOf } from "./family.js";
 import { versionOf } from "./image.js";
+import { memberStatusOf, type Surroundings } from "./member-status.js";
 import type { HostState } from "./state.js";
 import { bootId } from "./updater.js";
 
@@ -33,8 +28,13 @@ const WRITING: readonly string[] = ["UPDATE_AVAILABLE", "DOWNLOADING", "VERIFYIN
  * system's tools do.
  *
  * @param uptime - the time since its boot, which a host doesn't keep
+ * @param around - needed to tell whether its member is behind, or cannot read
  */
-export function statusOf(host: HostState, uptime: Micros = 0): HostStatus | null {
+export function statusOf(
+  host: HostState,
+  uptime: Micros = 0,
+  around?: Surroundings,
+): HostStatus | null {
   const { config, running, installer } = host;
   if (host.power !== "up" || running === null) return null;
   const { system, id } = FAMILIES[familyOf(config)];
@@ -58,7 +58,7 @@ export function statusOf(host: HostState, uptime: Micros = 0): HostStatus | null
     installError: installer?.error ?? "",
     needsReboot: host.needsReboot === true || isQueued,
     agents: agentsOf(host),
-    etcd: memberOf(host),
+    etcd: memberStatusOf(host, around),
     failedUnits: [...host.systemd.units.keys()]
       .filter((name) => viewUnit(host.systemd, name)?.activeState === "failed")
       .sort(),
@@ -112,26 +112,6 @@ function agentsOf({ agent, locksmith, update, updateRunning }: HostState): Agent
   const { strategy, windowStart, windowLength } = locksmith.config;
   const window = windowStart !== "" && { window: `${windowStart} for ${windowLength}` };
   return [engine, { name: "locksmithd", ...usual, reboots: true, strategy, ...window }];
-}
-
-function memberOf({ member, etcd, config }: HostState): MemberStatus | null {
-  if (member === null) return null;
-  const run = etcd?.serving === true ? member.run : null;
-  if (run === null) return { id: "", role: "down", term: 0, voters: null };
-  const { role, lead, term, tracker } = run.node;
-  const voters = tracker.config.incoming;
-  const follows = voters.includes(run.id) ? "follower" : "learner";
-  const { version, heartbeat, election } = config.etcd;
-  return {
-    id: run.memberId.padStart(16, "0"),
-    role: role === "leader" ? role : lead === 0 ? "no-leader" : follows,
-    term,
-    voters: voters.length,
-    cluster: run.clusterId.padStart(16, "0"),
-    version,
-    heartbeat,
-    election,
-  };
 }
 
 /** Returns a key of the v2 store of a host's member; null if it has none or doesn't run. */

@@ -24,6 +24,7 @@ export {
   isSameReading,
   type LockStatus,
   type MemberStatus,
+  type MemberTrouble,
   type SlotStatus,
   UNREAD,
   type UnitStatus,

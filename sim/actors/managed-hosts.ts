@@ -2,6 +2,7 @@ import {
   type HostState,
   type InstallFailure,
   type SlotCommand,
+  type Surroundings,
   slotLabel,
   statusOf,
 } from "../../core/host/index.js";
@@ -75,9 +76,10 @@ export class ManagedHosts {
   }
 
   look(node: NodeIndex): HostLook {
-    const { at } = this.#world;
     const { claim, note, bootedAt } = this.#of(node);
-    const status = this.isReachable(node) ? statusOf(this.#host(node), at - bootedAt) : null;
+    const status = this.isReachable(node)
+      ? statusOf(this.#host(node), this.#world.at - bootedAt, surroundingsIn(this.#world))
+      : null;
     if (status === null) return silence(this.#world.name(node));
     return { reading: { name: status.name, status }, claim, note };
   }
@@ -229,6 +231,15 @@ export class ManagedHosts {
     }
     return managed;
   }
+}
+
+function surroundingsIn(world: World): Surroundings {
+  return {
+    hosts: world.hosts,
+    linkDelay: (from, to) =>
+      world.isPaused(to) ? Infinity : world.network.leastDelay(from, to, world.at),
+    syncDelay: (node) => world.disks.lastSyncDelay(node),
+  };
 }
 
 /** What a look at a host shows that doesn't answer. */

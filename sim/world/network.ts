@@ -171,6 +171,14 @@ export class Network {
     return link !== undefined && (link.cuts > 0 || link.isStalled || link.isRefused);
   }
 
+  /** The least time that a message of etcd would take if it were sent at `at`. It draws nothing. */
+  leastDelay(from: number, to: number, at: Micros): Micros {
+    if (this.isDown(from, to)) return Infinity;
+    const { model, disturbances, lastArrival } = this.#link(from, to);
+    const extra = (disturbances ?? []).reduce((sum, { delayLow }) => sum + delayLow, 0);
+    return Math.max(model.latencyMin + extra, lastArrival - at);
+  }
+
   /** Notes whether the stream of etcd's messages in one direction is stuck. */
   setStalled(from: number, to: number, isStalled: boolean): void {
     const link = this.#link(from, to);

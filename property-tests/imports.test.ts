@@ -83,7 +83,7 @@ const ORDER: Record<string, readonly string[]> = {
   core: [
     "go kernel",
     "words",
-    "kubernetes waits",
+    "kubernetes waits policy",
     "cloudconfig linearizability raft systemd container shell capacity plan status",
     "etcd ignition",
     "observe update discovery fleet flannel balancer workload butane",

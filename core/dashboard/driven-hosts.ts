@@ -64,6 +64,7 @@ export function doings(
     if (state.ending !== null) return ["Is not updated, because the rollout has stopped"];
     if (isPaused(state)) return waitsFor({ rule: "rollout-paused" });
     if (turn.at === Infinity) return [`Is left out, because ${waitCause({ rule: "in-no-wave" })}`];
+    if (turn.holders !== undefined) return waitsFor({ rule: "soak", holders: turn.holders });
     if (turn.at > now) {
       // A period or a throttle only says when the next host may begin.
       const isOwn = turn.reason !== "period" && state.config.policy.throttle === null;

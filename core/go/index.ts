@@ -23,6 +23,7 @@ export {
   trimSpace,
 } from "./bytes.js";
 export { GoDecoder } from "./decoder.js";
+export { type GoDuration, parseGoDuration } from "./duration.js";
 export {
   type GoJson,
   type GoJsonRead,
@@ -32,3 +33,4 @@ export {
   readWholeGoJson,
   unmarshalGoJson,
 } from "./json.js";
+export { scanClock } from "./scan.js";

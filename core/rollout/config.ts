@@ -1,12 +1,5 @@
 import { HOUR, MINUTE, type Micros, SECOND } from "../kernel/index.js";
-import {
-  type HaltRules,
-  type RebootWindow,
-  type Throttle,
-  UTC_TABLE,
-  type Wave,
-  type ZoneTable,
-} from "../update/index.js";
+import { type Policy, UTC_TABLE } from "../policy/index.js";
 
 /** Something that must work on a host before its slot is marked good. Its etcd member always must. */
 export type Gate =
@@ -18,36 +11,14 @@ export type Gate =
 /** A gate of a policy. `machines` are the hosts that have it; absent for all. */
 export type PolicyGate = Gate & { readonly machines?: readonly string[] };
 
-/** Hosts of which `min` must stay healthy and in service. */
-export interface Group {
-  readonly name: string;
-  readonly machines: readonly string[];
-  readonly min: number;
-}
-
 /** A command before or after the reboot of a host. It runs there as root, or `local`ly. It may be repeated. */
 export interface Hook {
   readonly command: string;
   readonly where: "host" | "local";
 }
 
-/** The rules of a rollout. */
-export interface DriverPolicy {
-  /** Shares of the hosts, rounded up, by the age of the rollout. `machines` are names. Empty: no limit. */
-  readonly waves: readonly Wave[];
-  readonly throttle: Throttle | null;
-  /** How long the hosts of a wave run the release before the next wave opens. Absent: the time between the two. */
-  readonly soak?: Micros;
-  /** How many hosts may begin within `period`; null for no limit. */
-  readonly maxPerPeriod: number | null;
-  readonly period: Micros;
-  /** How many hosts may be updating or silent at once. */
-  readonly maxReboots: number;
-  readonly window: RebootWindow | null;
-  readonly zone: ZoneTable;
-  /** False: members of etcd reboot even if the quorum needs them. */
-  readonly keepsQuorum: boolean;
-  readonly groups?: readonly Group[];
+/** A policy, with the rules that only a driver can obey. */
+export interface DriverPolicy extends Policy {
   /** They take a host out of service, and back into it. */
   readonly before?: readonly Hook[];
   readonly after?: readonly Hook[];
@@ -59,7 +30,6 @@ export interface DriverPolicy {
   readonly otherwise: "rollback" | "halt";
   /** How long after its boot a host with the guard unit waits for a driver. Absent: a little longer than the gates may take. */
   readonly confirmWithin?: Micros;
-  readonly halt: HaltRules;
   /** How long a host may not answer, or not finish a step, before it counts as silent. */
   readonly silentAfter: Micros;
   /** How long the rollout waits for the quorum or a host before it halts. */

@@ -1,4 +1,5 @@
 import { type Machine, type Micros, unreachable } from "../kernel/index.js";
+import { haltCause } from "../policy/index.js";
 import { wording } from "../words/index.js";
 import { claimHosts, releaseHosts, renewClaims, watchRivals } from "./claims.js";
 import type { RolloutConfig } from "./config.js";
@@ -183,20 +184,22 @@ function updating(context: Context): Tracked[] {
 /** Applies the halt rules. At the end, any failed or silent host means that the rollout is not done. */
 function haltedBy(context: Context, isEnd: boolean): Ending | null {
   const { state } = context;
-  const { failures = Infinity, rate = Infinity, silent = Infinity } = state.config.policy.halt;
   const failed = state.hosts.filter((host) => failureOf(state, host) !== null);
   const [first] = failed;
   const failure = first === undefined ? null : failureOf(state, first);
-  if (first !== undefined && failure !== null) {
-    const ended = failed.length + countDone(state);
-    const exceedsRate = failed.length > 1 && failed.length * 1_000_000 >= rate * ended;
-    if (isEnd || failed.length >= failures || exceedsRate) {
-      return { outcome: "halted", host: first.name, ...failure };
-    }
-  }
   const gone = state.hosts.filter((host) => isSilent(context, host));
+  const ended = first === undefined ? 0 : failed.length + countDone(state);
+  const cause = haltCause(state.config.policy.halt, {
+    failed: failed.length,
+    ended,
+    silent: gone.length,
+  });
+  if (cause === null && !isEnd) return null;
+  if (first !== undefined && failure !== null && (isEnd || cause !== "silent")) {
+    return { outcome: "halted", host: first.name, ...failure };
+  }
   const [host] = gone;
-  if (host === undefined || (!isEnd && gone.length < silent)) return null;
+  if (host === undefined) return null;
   const { write } = host.leftBoot === host.status?.bootId ? NOT_RETURNED : NOT_ANSWERING;
   const detail =
     host.silence === null ? "its step does not end" : write({ error: host.silence.error });
@@ -244,7 +247,7 @@ function admit(context: Context): void {
     windDown(context, haltedBy(context, true) ?? skipped[0] ?? (first === undefined ? done : rest));
     return;
   }
-  if (isPaused(state)) return;
+  if (isPaused(state) || first.holders !== undefined) return;
   if (first.at > now) {
     state.turnAt = first.at;
     for (const host of todo) host.survey = null;

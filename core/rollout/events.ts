@@ -224,6 +224,7 @@ export type WaitReason =
   | "quorum"
   | "others"
   | "wave"
+  | "soak"
   | "period"
   | "window"
   | "driver"

@@ -4,7 +4,6 @@ export {
   type DrainPolicy,
   type DriverPolicy,
   type Gate,
-  type Group,
   type Hook,
   type PolicyGate,
   type RolloutConfig,
@@ -36,4 +35,4 @@ export { type Place, queueOf } from "./queue.js";
 export { fingerprint } from "./refusal.js";
 export { type DriverState, failureOf, isPaused, isSilent, standingOf } from "./state.js";
 export { steeringOf } from "./steer.js";
-export { wavesStart } from "./turn.js";
+export { waveOf, wavesStart } from "./turn.js";

@@ -1,6 +1,7 @@
 import type { Micros } from "../kernel/index.js";
+import type { Turn } from "../policy/index.js";
 import { type DriverState, type Standing, standingOf, type Tracked } from "./state.js";
-import { placesOf, type Turn, turns, wavesStart, windowOpensAt } from "./turn.js";
+import { beganAt, scheduleOf, windowOpensAt } from "./turn.js";
 
 /** A host's place in a rollout. Shares count hosts, so a host that is unwell may lose its place to a later one. */
 export interface Place {
@@ -22,21 +23,14 @@ const RANKS: Readonly<Record<Standing, number>> = {
 
 /** The hosts in the order in which they began, and then in the order in which they are expected to. */
 export function queueOf(state: DriverState, now: Micros): Place[] {
-  const { policy, version } = state.config;
-  const [turnOf, start] = [turns({ state, now }), wavesStart(state, now)];
-  const waves = policy.waves
-    .map((wave, index) => {
-      const names = wave.machines && new Set(wave.machines);
-      return { index, names, at: start + wave.at, room: placesOf(state, wave) };
-    })
-    .sort((left, right) => left.at - right.at);
+  const { schedule, seats } = scheduleOf({ state, now });
+  const turnOf = schedule.turnsAt(now);
   const ranked = state.hosts.map((host) => {
     const standing = standingOf(state, host);
     const isTodo = standing === "todo";
     const rank = RANKS[standing] + Number(isTodo && host.status?.etcd?.role === "leader");
-    const turn = isTodo ? turnOf(host) : null;
-    const began = host.note?.version === version ? host.note.hostAt : 0;
-    return { host, rank, turn, at: turn?.at ?? began };
+    const turn = isTodo ? turnOf(host.name) : null;
+    return { host, rank, turn, at: turn?.at ?? beganAt(state, host) ?? Number.MIN_SAFE_INTEGER };
   });
   ranked.sort((left, right) =>
     left.turn !== null && right.turn !== null
@@ -44,15 +38,15 @@ export function queueOf(state: DriverState, now: Micros): Place[] {
       : left.rank - right.rank || left.at - right.at,
   );
   return ranked.map(({ host, turn }): Place => {
-    const own = waves.filter(({ names }) => names?.has(host.name) ?? true);
-    const wave = own.find(({ room }) => room > 0);
-    if (wave !== undefined || turn === null) for (const each of own) each.room--;
-    const at = waves.length === 0 ? now : (wave?.at ?? Infinity);
-    const isLater = turn !== null && at > turn.at;
-    return {
-      host,
-      wave: wave?.index ?? null,
-      turn: isLater ? { at: windowOpensAt(state, at), reason: "wave" } : turn,
-    };
+    if (turn === null) return { host, wave: seats.get(host.name)?.index ?? null, turn };
+    const seat = schedule.seatOf(host.name);
+    if (seat === null)
+      return { host, wave: null, turn: { at: Infinity, reason: "wave", wave: turn.wave } };
+    schedule.begin(host.name);
+    if (seat.ordinal === turn.wave) return { host, wave: seat.index, turn };
+    // The hosts before it fill the wave that has room now.
+    const at = windowOpensAt(state, Math.max(seat.at, turn.at));
+    const reason = seat.at > turn.at ? "wave" : turn.reason;
+    return { host, wave: seat.index, turn: { ...turn, at, reason, wave: seat.ordinal } };
   });
 }

@@ -1,15 +1,13 @@
 import type { Micros } from "../kernel/index.js";
-import { durationToStartNs, type Wave, zoneOf } from "../update/index.js";
-import type { WaitReason } from "./events.js";
-import { type Context, type DriverState, isOpen, standingOf, type Tracked } from "./state.js";
-
-const ALL = 1_000_000;
-
-/** When a host may begin, on the machine's clock, and the rule that says so. Infinite if no wave has a place for it. */
-export interface Turn {
-  readonly at: Micros;
-  readonly reason: WaitReason;
-}
+import { windowOpensAt as opensAt, type Seat, type Turn, WaveSchedule } from "../policy/index.js";
+import {
+  type Context,
+  type DriverState,
+  isOpen,
+  isSilent,
+  standingOf,
+  type Tracked,
+} from "./state.js";
 
 /** When the rollout began, in UTC. The hosts remember it for the next driver. */
 export function rolloutStart({ config, hosts, startedAt }: DriverState): Micros {
@@ -28,55 +26,64 @@ export function wavesStart(state: DriverState, now: Micros): Micros {
   return rolloutStart(state) - state.config.epoch + earlier + (now - (since ?? now));
 }
 
-/** How many of its hosts a wave lets begin, with those of earlier waves. */
-export function placesOf({ hosts }: DriverState, { share, machines }: Wave): number {
-  return Math.ceil((share * (machines ?? hosts).length) / ALL);
-}
-
 /** The first time from `at` on that is inside the reboot window. */
 export function windowOpensAt({ config }: DriverState, at: Micros): Micros {
-  const { window, zone } = config.policy;
-  if (window === null || !Number.isFinite(at)) return at;
-  const delayNs = durationToStartNs(window, config.epoch + at, zoneOf(zone));
-  return at + Math.max(0, Math.ceil(delayNs / 1_000));
+  return opensAt(config.policy, config.epoch, at);
+}
+
+/** When a host's update to this release began, on the machine's clock; null if its note doesn't say. */
+export function beganAt({ config }: DriverState, { note }: Tracked): Micros | null {
+  return note?.version === config.version ? note.hostAt - config.epoch : null;
 }
 
 /**
- * Returns the turn of hosts that have not begun. Shares count hosts instead of hashing their names as the update service
- * does, so that a small wave has a host, and the leader can be last.
+ * Replays the hosts that have begun into a schedule, and returns their waves. It is derived from notes and uptimes, so
+ * the next driver gets the same.
  */
-export function turns({ state, now }: Omit<Context, "out">): (host: Tracked) => Turn {
-  const { policy, epoch, version } = state.config;
-  const begun = state.hosts.filter(
-    (host) => !["todo", "unknown"].includes(standingOf(state, host)),
+export function scheduleOf(context: Omit<Context, "out">): {
+  readonly schedule: WaveSchedule;
+  readonly seats: ReadonlyMap<string, Seat | null>;
+} {
+  const { state, now } = context;
+  const { policy, epoch, version, driver } = state.config;
+  const hosts = state.hosts
+    .map((host) => ({ host, standing: standingOf(state, host), at: beganAt(state, host) }))
+    .filter(({ standing }) => standing !== "left");
+  // A host that never needed its reboot has tried nothing, so it is no canary.
+  const counted = hosts.filter(
+    ({ host, standing }) => version !== "" || standing !== "done" || host.note?.driver === driver,
   );
-  const start = wavesStart(state, now);
-  const open = policy.waves.filter((wave) => {
-    const count = begun.filter(({ name }) => wave.machines?.includes(name) ?? true).length;
-    return count < placesOf(state, wave);
+  const names = counted.map(({ host }) => host.name);
+  const schedule = new WaveSchedule(policy, names, { start: wavesStart(state, now), epoch });
+  const starts = hosts.flatMap(({ standing, at }) => (standing === "todo" ? [] : (at ?? [])));
+  for (const at of starts.sort((left, right) => left - right)) schedule.countStart(at);
+  const begun = counted.filter(({ host, standing }) => {
+    const isOut = isSilent(context, host) || host.node?.gaveUp != null;
+    if (isOut) schedule.skip(host.name);
+    // A host that has not answered yet may be the canary of an earlier driver.
+    return standing === "unknown" ? !isOut : standing !== "todo";
   });
-  const waveAge = ({ name }: Tracked): Micros => {
-    if (policy.waves.length > 0) {
-      return Math.min(
-        ...open.filter((wave) => wave.machines?.includes(name) ?? true).map(({ at }) => at),
-      );
-    }
-    if (policy.throttle === null || policy.throttle.from >= ALL) return 0;
-    const { over, from } = policy.throttle;
-    return Math.ceil((over * ((begun.length * ALL) / state.hosts.length - from)) / (ALL - from));
-  };
-  const starts = begun
-    .flatMap(({ note }) => (note?.version === version ? [note.hostAt - epoch] : []))
-    .sort((left, right) => right - left);
-  const oldest = policy.maxPerPeriod === null ? undefined : starts[policy.maxPerPeriod - 1];
-  const periodAt = oldest === undefined ? now : oldest + policy.period;
-  return (host) => {
-    const waveAt = start + waveAge(host);
-    const at = Math.max(now, waveAt, periodAt);
-    const opensAt = windowOpensAt(state, at);
-    return {
-      at: opensAt,
-      reason: opensAt > at ? "window" : waveAt >= periodAt ? "wave" : "period",
-    };
-  };
+  // Without a note, a host that is done had the release before, and any other begins just now.
+  const order = ({ standing, at }: (typeof begun)[number]): number =>
+    at ?? (standing === "done" ? Number.MIN_SAFE_INTEGER : Number.MAX_SAFE_INTEGER);
+  const seats = new Map<string, Seat | null>();
+  for (const { host, standing } of begun.sort((left, right) => order(left) - order(right))) {
+    seats.set(host.name, schedule.begin(host.name));
+    if (standing === "done") schedule.end(host.name, host.bootedAt);
+    else if (standing === "failed" || isSilent(context, host)) schedule.end(host.name, null);
+  }
+  return { schedule, seats };
+}
+
+/** Returns the turn of hosts that have not begun, on the machine's clock. */
+export function turns(context: Omit<Context, "out">): (host: Tracked) => Turn {
+  const turnOf = scheduleOf(context).schedule.turnsAt(context.now);
+  return ({ name }) => turnOf(name);
+}
+
+/** The ordinal of the wave in which a host began; null if it hasn't, or no wave has a place for it. */
+export function waveOf(state: DriverState, host: Tracked): number | null {
+  if (host.status === null) return null;
+  // Hosts get their seats in the order in which they began, whatever the time is.
+  return scheduleOf({ state, now: 0 }).seats.get(host.name)?.ordinal ?? null;
 }

@@ -1,3 +1,4 @@
+import { isNewer } from "../policy/index.js";
 import { type Wait, waitCause } from "../waits/index.js";
 import { holdsLock } from "./facts.js";
 import { nodeWarnings, type SurveyedNode } from "./node.js";
@@ -9,7 +10,7 @@ import {
   type LockStatus,
   UNREAD,
 } from "./status.js";
-import { compareVersions, failedVersion, groupBy, hostWarnings, type Warning } from "./warnings.js";
+import { failedVersion, groupBy, hostWarnings, type Warning } from "./warnings.js";
 
 /** `unknown`: the host answers, but its slots could not be read. `behind`: other hosts of its OS run a newer version. */
 export type HostState =
@@ -83,7 +84,7 @@ export function survey(readings: readonly HostReading[], options: SurveyOptions 
   const newest = new Map(
     groupBy(statuses, ({ os }) => os).map(([os, same]) => [
       os,
-      same.map(({ version }) => version).reduce((a, b) => (compareVersions(b, a) > 0 ? b : a)),
+      same.map(({ version }) => version).reduce((a, b) => (isNewer(b, a) ? b : a)),
     ]),
   );
   const hosts = readings.map((reading): SurveyedHost => {
@@ -120,7 +121,7 @@ function stateOf(
     ["slots", "updates"].includes(UNREAD.read(text)?.what ?? ""),
   );
   if (unread !== undefined) return ["unknown", unread];
-  if (status.system === "packages" || compareVersions(status.version, newest) >= 0) {
+  if (status.system === "packages" || !isNewer(newest, status.version)) {
     return ["idle", ""];
   }
   return ["behind", `others run ${newest}; ${waitCause(updateWait(status))}`];

@@ -1,4 +1,5 @@
 import { MINUTE, type Micros } from "../kernel/index.js";
+import { isNewer } from "../policy/index.js";
 import { holdsLock } from "./facts.js";
 import { bootedSlot, type HostStatus, isUnconfirmed, UNREAD } from "./status.js";
 
@@ -29,18 +30,10 @@ export interface Warning {
 /** A host that has run this long should have marked its boot good, and released its lock. */
 const SETTLED: Micros = 10 * MINUTE;
 
-/** Compares the numbers in two versions. */
-export function compareVersions(a: string, b: string): number {
-  const [left, right] = [a, b].map((version) => (version.match(/\d+/g) ?? []).map(Number));
-  const length = Math.max(left?.length ?? 0, right?.length ?? 0);
-  const differences = Array.from({ length }, (_, i) => (left?.[i] ?? 0) - (right?.[i] ?? 0));
-  return differences.find((difference) => difference !== 0) ?? 0;
-}
-
 /** The version of a bad slot that is newer than the running one; null if there is none. */
 export function failedVersion({ slots, version, isInstalling }: HostStatus): string | null {
-  const isNewer = (other: string | null) => other !== null && compareVersions(other, version) > 0;
-  const bad = slots.find((slot) => slot.state === "bad" && !slot.isBooted && isNewer(slot.version));
+  const isAhead = (other: string | null) => other !== null && isNewer(other, version);
+  const bad = slots.find((slot) => slot.state === "bad" && !slot.isBooted && isAhead(slot.version));
   return isInstalling ? null : (bad?.version ?? null);
 }
 

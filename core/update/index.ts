@@ -16,6 +16,23 @@
  * bootOutcome(slots, choice); // { boot: "up", slot: "USR-A", version: "1.0.0" }
  * ```
  */
+
+export { type GoDuration, parseGoDuration } from "../go/index.js";
+export type { HaltCause, HaltRules, Throttle, Wave } from "../policy/index.js";
+export {
+  durationToStartNs,
+  nextPeriod,
+  type ParsedWindow,
+  type Period,
+  parseWindow,
+  previousPeriod,
+  type RebootWindow,
+  UTC,
+  UTC_TABLE,
+  type Zone,
+  type ZoneTable,
+  zoneOf,
+} from "../policy/index.js";
 export { type BootChoice, type BootOutcome, bootOutcome, nextBoot } from "./bootloader.js";
 export * as bottlerocket from "./bottlerocket/index.js";
 export { UPDATE_BUGS, type UpdateBug } from "./bugs.js";
@@ -35,7 +52,6 @@ export type {
 } from "./engine-state.js";
 export * as fcosGraph from "./fcos-graph/index.js";
 export * as fleetlock from "./fleetlock/index.js";
-export { type GoDuration, parseGoDuration } from "./go-duration.js";
 export {
   type BlockWrite,
   createTable,
@@ -126,7 +142,7 @@ export { decodeSemaphore, encodeSemaphore } from "./semaphore-json.js";
 export { updateStats, viewGroup } from "./service/counts.js";
 export { checkHalt, denialKey } from "./service/events.js";
 export { nextPackage, pathTo, targetOf, wavesSince } from "./service/floors.js";
-export { type HaltCause, type HaltRules, haltCauseOf, newTrial } from "./service/halt.js";
+export { haltCauseOf, newTrial } from "./service/halt.js";
 export { stateForHash } from "./service/hash.js";
 export { unregister } from "./service/instances.js";
 export { isOfficeHour, nextOfficeHour } from "./service/office-hours.js";
@@ -183,7 +199,7 @@ export type {
   Steering,
   UpdateStats,
 } from "./service/state.js";
-export { placeOf, type Throttle, turnOf, type Wave } from "./service/turn.js";
+export { placeOf, turnOf } from "./service/turn.js";
 export { peekVerdict } from "./service/verdict.js";
 export {
   compareVersions,
@@ -225,14 +241,4 @@ export {
   viewSlots,
 } from "./slots.js";
 export { compareUtf8, utf8 } from "./utf8.js";
-export {
-  durationToStartNs,
-  nextPeriod,
-  type ParsedWindow,
-  type Period,
-  parseWindow,
-  previousPeriod,
-  type RebootWindow,
-} from "./window.js";
 export * as zincati from "./zincati/index.js";
-export { UTC, UTC_TABLE, type Zone, type ZoneTable, zoneOf } from "./zone.js";

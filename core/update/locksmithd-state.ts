@@ -1,9 +1,9 @@
 import type { EtcdCall, EtcdReplied, Revision } from "../etcd/index.js";
 import type { ArmTimer, Bugs, CancelTimer, Micros, TimerFired } from "../kernel/index.js";
+import type { ZoneTable } from "../policy/index.js";
 import type { UpdateBug } from "./bugs.js";
 import type { UpdateStatus } from "./engine-state.js";
 import type { Semaphore } from "./semaphore.js";
-import type { ZoneTable } from "./zone.js";
 
 /**
  * REBOOT_STRATEGY. `best-effort` takes the lock if etcd is running and otherwise reboots without

@@ -8,6 +8,7 @@ import {
   SECOND,
   unreachable,
 } from "../kernel/index.js";
+import { durationToStartNs, parseWindow, zoneOf } from "../policy/index.js";
 import type {
   LockAttempt,
   LocksmithConfig,
@@ -27,8 +28,6 @@ import {
   setSemaphoreRequest,
 } from "./reboot-lock.js";
 import type { Semaphore } from "./semaphore.js";
-import { durationToStartNs, parseWindow } from "./window.js";
-import { zoneOf } from "./zone.js";
 
 /**
  * Constants of locksmithctl/daemon.go: initialInterval, maxInterval, loginsRebootDelay, and the

@@ -1,6 +1,5 @@
 import type { ArmTimer, Machine, Micros, Out, TimerFired } from "../kernel/index.js";
-import { durationToStartNs, type RebootWindow } from "./window.js";
-import { type ZoneTable, zoneOf } from "./zone.js";
+import { durationToStartNs, type RebootWindow, type ZoneTable, zoneOf } from "../policy/index.js";
 
 /** A controller that reboots the hosts of a cluster one after the other. */
 export interface RollingConfig {

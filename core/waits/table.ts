@@ -194,6 +194,13 @@ export const DRIVEN = {
   quorum: awaiting("the quorum"),
   others: { does: waits, did: "waited" },
   wave: awaiting("its wave"),
+  soak: {
+    does: ({ holders }: Partial<Held>) =>
+      holders === undefined
+        ? "waits for the soak time of the earlier waves"
+        : `waits for ${listNames(holders)} to update, and for the soak time`,
+    did: "waited for the soak time of the earlier waves",
+  },
   period: awaiting("the next period"),
   window: awaiting("the reboot window"),
   driver: { does: waits, did: "was claimed by another driver" },

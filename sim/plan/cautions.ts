@@ -1,9 +1,9 @@
 import { globMatches } from "../../core/kernel/index.js";
 import { isLive } from "../../core/kubernetes/index.js";
+import { relationOf } from "../../core/policy/index.js";
 import { emptyPools } from "./plan-drains.js";
 import type { PlannedRollout, RolloutRequest } from "./request.js";
 import type { PlannedDrains, RolloutPlan } from "./rollout-plan.js";
-import { relationOf } from "./versions.js";
 
 /** Returns what the reader of a plan has to know about its inputs. */
 export function cautionsOf(

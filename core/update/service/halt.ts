@@ -1,16 +1,5 @@
 import type { Micros } from "../../kernel/index.js";
-
-/** Rules that stop the rollout of a version. Each of them is enough. */
-export interface HaltRules {
-  /** So many hosts on which the update failed. */
-  readonly failures?: number;
-  /** This share (ppm) of the hosts whose update has ended. A single failure is not a rate. */
-  readonly rate?: number;
-  /** So many hosts that got the update and have not been heard of for the update timeout. */
-  readonly silent?: number;
-}
-
-export type HaltCause = keyof HaltRules;
+import { type HaltCause, type HaltRules, haltCause } from "../../policy/index.js";
 
 /** What became of the updates of one group to one version. */
 export interface UpdateOutcomes {
@@ -48,18 +37,11 @@ export function haltCauseOf(
   updateTimeout: Micros,
   now: Micros,
 ): HaltCause | null {
-  const { failures, rate, silent } = rules;
-  const failed = trial.failed.size;
-  if (failures !== undefined && failed >= Math.max(1, failures)) return "failures";
-  if (rate !== undefined && failed > 1 && failed * 1_000_000 >= rate * trial.ended.size) {
-    return "rate";
-  }
-  if (silent === undefined) return null;
-  let missing = Math.max(1, silent);
+  let silent = 0;
+  // The oldest host is first, and more than the limit need not be counted.
   for (const heardAt of trial.open.values()) {
-    if (now - heardAt <= updateTimeout) return null;
-    missing -= 1;
-    if (missing === 0) return "silent";
+    if (silent > (rules.silent ?? -1) || now - heardAt <= updateTimeout) break;
+    silent++;
   }
-  return null;
+  return haltCause(rules, { failed: trial.failed.size, ended: trial.ended.size, silent });
 }

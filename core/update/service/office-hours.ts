@@ -1,5 +1,5 @@
 import { HOUR, type Micros, SECOND } from "../../kernel/index.js";
-import { UTC_TABLE, type ZoneTable, zoneOf } from "../zone.js";
+import { UTC_TABLE, type ZoneTable, zoneOf } from "../../policy/index.js";
 import type { RolloutPolicy, ServiceConfig } from "./state.js";
 
 const DAY_SECONDS = 86_400;

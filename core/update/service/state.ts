@@ -1,9 +1,8 @@
 import type { ArmTimer, Bugs, Micros, TimerFired } from "../../kernel/index.js";
+import type { HaltCause, HaltRules, Throttle, Wave, ZoneTable } from "../../policy/index.js";
 import type { UpdateBug } from "../bugs.js";
-import type { ZoneTable } from "../zone.js";
-import type { HaltCause, HaltRules, UpdateOutcomes } from "./halt.js";
+import type { UpdateOutcomes } from "./halt.js";
 import type { OmahaRequest, OmahaResponse } from "./omaha.js";
-import type { Throttle, Wave } from "./turn.js";
 
 /** One release of an application's OS image. */
 export interface Package {

@@ -1,23 +1,8 @@
 import { createHash, hashNumber, hashText, type Micros } from "../../kernel/index.js";
+import type { Throttle, Wave } from "../../policy/index.js";
 
 /** All hosts of a group, as a share in ppm. */
 const ALL = 1_000_000;
-
-/** One step of a rollout: from `at` on, this share of the hosts may have the release. */
-export interface Wave {
-  /** Time since the group's channel got the release. */
-  readonly at: Micros;
-  /** In ppm. */
-  readonly share: number;
-  /** Machine ids. The share is one of these hosts, and no other host belongs to the wave. */
-  readonly machines?: readonly string[];
-}
-
-/** A share that grows linearly: `from` (ppm) at once, and all hosts after `over`. */
-export interface Throttle {
-  readonly over: Micros;
-  readonly from: number;
-}
 
 /**
  * Returns a host's place among all hosts that get a version, from 0 to 999,999. It is a hash, so the places are spread

@@ -1,5 +1,5 @@
 import { SECOND } from "../../kernel/index.js";
-import type { ZoneTable } from "../zone.js";
+import type { ZoneTable } from "../../policy/index.js";
 import type { Strategy, ZincatiConfig } from "./agent-state.js";
 import { type HostIdentity, type IdentitySettings, readIdentity } from "./identity.js";
 import { type PeriodicSettings, readSchedule } from "./weekly.js";

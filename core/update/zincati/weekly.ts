@@ -1,5 +1,5 @@
+import { UTC_TABLE, type ZoneTable, zoneOf } from "../../policy/index.js";
 import { compareUtf8 } from "../utf8.js";
-import { UTC_TABLE, type ZoneTable, zoneOf } from "../zone.js";
 
 /** `[updates.periodic]` of Zincati's configuration. */
 export interface PeriodicSettings {

@@ -1,5 +1,6 @@
 import type { EtcdReply, V2Request } from "../../../core/etcd/index.js";
 import { MINUTE, type Micros, stepInPlace } from "../../../core/kernel/index.js";
+import { needsUpdate } from "../../../core/policy/index.js";
 import {
   applySlotFlags,
   beginSlotWrite,
@@ -33,7 +34,6 @@ import { machineIdOf } from "../family.js";
 import { drawTimes, type HostTimes } from "../host-times.js";
 import { epochOf, rollingConfigOf } from "../reboots.js";
 import { PUBLISHED_AT, type RolloutPlan } from "../rollout-plan.js";
-import { needsUpdate } from "../versions.js";
 
 const APP = "os";
 

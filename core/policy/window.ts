@@ -1,8 +1,6 @@
-import { fields, fromBytes, quote, toBytes } from "../go/index.js";
+import { fields, fromBytes, parseGoDuration, quote, scanClock, toBytes } from "../go/index.js";
 import type { Micros } from "../kernel/index.js";
-import { parseGoDuration } from "./go-duration.js";
-import { scanClock } from "./go-scan.js";
-import type { Zone } from "./zone.js";
+import { type Zone, type ZoneTable, zoneOf } from "./zone.js";
 
 /** A reboot window: a start time and a length, every day or once a week. */
 export interface RebootWindow {
@@ -90,6 +88,17 @@ export function durationToStartNs(window: RebootWindow, now: Micros, zone: Zone)
   const sincePreviousNs = (now - previous.start) * 1_000;
   if (sincePreviousNs <= previous.lengthNs) return 0 - sincePreviousNs;
   return (nextPeriod(window, now, zone).start - now) * 1_000;
+}
+
+/** The first time from `at` on that is inside the window, on a clock whose time 0 is `epoch` in UTC. */
+export function windowOpensAt(
+  { window, zone }: { readonly window: RebootWindow | null; readonly zone: ZoneTable },
+  epoch: Micros,
+  at: Micros,
+): Micros {
+  if (window === null || !Number.isFinite(at)) return at;
+  const delayNs = durationToStartNs(window, epoch + at, zoneOf(zone));
+  return at + Math.max(0, Math.ceil(delayNs / 1_000));
 }
 
 /** Returns the last occurrence that started at or before `now`. */

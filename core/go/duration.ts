@@ -1,4 +1,4 @@
-import { utf8 } from "./utf8.js";
+import { encodeRune } from "./bytes.js";
 
 /** Nanoseconds per unit, as named by Go's time.ParseDuration. Both micro signs are accepted. */
 const UNITS: ReadonlyMap<string, bigint> = new Map([
@@ -106,7 +106,9 @@ function quote(text: string): string {
     const point = character.codePointAt(0) ?? 0;
     if (character === '"' || character === "\\") quoted += `\\${character}`;
     else if (point >= 0x20 && point < 0x80) quoted += character;
-    else for (const byte of utf8(point)) quoted += `\\x${byte.toString(16).padStart(2, "0")}`;
+    else
+      for (const byte of encodeRune(point))
+        quoted += `\\x${byte.charCodeAt(0).toString(16).padStart(2, "0")}`;
   }
   return `"${quoted}"`;
 }

@@ -78,7 +78,7 @@ export { type ParseOptions, parseScenario } from "./parse.js";
 export { parseFaultPlan } from "./parse-plan.js";
 export { type ControllerPolicy, type HostsAtOnce, WEEKDAYS } from "./policy/controller.js";
 export { coreRules, haltRule } from "./policy/core-policy.js";
-export { parseDriverPolicy } from "./policy/driver-policy.js";
+export { parseDriverPolicy } from "./policy/driver-file.js";
 export { type PolicyFile, type PolicyTimes, parsePolicyFile } from "./policy/file.js";
 export type { PolicyChange, RolloutPolicy } from "./policy/rollout-policy.js";
 export {

@@ -180,7 +180,7 @@ function resolve(
     ...(containers === null ? {} : { containers }),
     ...resolveUsers(source, raw.users, names, containers),
     ...(raw.reboot.lock_expires === undefined ? {} : { lockExpiry: raw.reboot.lock_expires }),
-    timeline: resolveTimeline(source, raw.timeline, names, raw.duration, update),
+    timeline: resolveTimeline(source, raw, names, update),
     ...resolveOperators(source, raw.operators, names, raw.duration),
     faults: resolveFaults(source, raw.faults, names, raw.duration),
     safeguards,

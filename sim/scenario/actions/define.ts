@@ -2,7 +2,7 @@ import type { z } from "zod";
 import type { StoreImage } from "../../../core/etcd/index.js";
 import type { FleetHttpRequest, FleetHttpResponse } from "../../../core/fleet/index.js";
 import type { Micros, NodeIndex } from "../../../core/kernel/index.js";
-import type { DriverPolicy } from "../../../core/rollout/index.js";
+import type { DrainPolicy, DriverPolicy } from "../../../core/rollout/index.js";
 import type { Path, SourceDocument } from "../document.js";
 import type { Names } from "../resolve/names.js";
 import type { Sides } from "../sides.js";
@@ -18,6 +18,8 @@ export interface EntryContext {
   readonly path: Path;
   readonly names: Names;
   readonly update: UpdateSpec | null;
+  /** UTC at the start of the run, in µs since 1970. */
+  readonly date: Micros;
   /** Names of the backups that the timeline saves up to this entry's time. */
   readonly backups: readonly string[];
 }
@@ -49,6 +51,15 @@ export interface DriverLaunch {
   readonly hosts: readonly NodeIndex[];
   readonly retry: boolean;
   readonly policy: DriverPolicy;
+  /** The hosts that may change. The rest of `hosts` is observed. Absent: all. */
+  readonly limit?: readonly NodeIndex[] | undefined;
+  /** Hosts that run `to` boot the slot that they have kept. */
+  readonly back?: true | undefined;
+  readonly allowsDowngrade?: true | undefined;
+  /** Whether the images have the unit that boots the old slot if no driver confirms in time. */
+  readonly guard?: true | undefined;
+  /** Absent if the driver leaves Kubernetes alone. */
+  readonly drain?: DrainPolicy | undefined;
   /** Time that a command on a host takes. */
   readonly delay: Span;
   readonly losePpm: number;

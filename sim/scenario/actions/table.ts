@@ -95,5 +95,5 @@ export function actionRow(kind: string): Row {
 /** Whether a field of an action holds nodes: one, a list, or null. */
 export function holdsNodes({ kind }: Action, field: string): boolean {
   const schema = actionRow(kind).fields[field];
-  return schema === json.node || schema === json.nodes || schema === json.via;
+  return [json.node, json.nodes, json.someNodes, json.via].some((each) => each === schema);
 }

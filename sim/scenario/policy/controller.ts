@@ -43,11 +43,14 @@ export const controllerFields = {
     .optional(),
   days: z.array(weekday).min(1).optional(),
   drain: keys({
-    timeout: positiveDuration.optional(),
+    timeout: positiveDuration.optional().describe("How long a drain may take"),
     // biome-ignore lint/suspicious/noThenProperty: it is never a function, so nothing awaits it
-    then: z.enum(["retry", "reboot", "skip", "stop"]).optional(),
-    force: z.boolean().optional(),
-    delete_emptydir_data: z.boolean().optional(),
+    then: z
+      .enum(["retry", "reboot", "skip", "stop"])
+      .optional()
+      .describe("What happens after the timeout"),
+    force: z.boolean().optional().describe("Also evict pods without a controller"),
+    delete_emptydir_data: z.boolean().optional().describe("Also evict pods with an emptyDir"),
   }).optional(),
   period: positiveDuration.optional(),
   replace: z.boolean().optional(),

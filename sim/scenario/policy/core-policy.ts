@@ -1,5 +1,7 @@
 import { MINUTE } from "../../../core/kernel/index.js";
+import type { HaltRules } from "../../../core/policy/index.js";
 import type { PolicyChange, RolloutPolicy } from "./rollout-policy.js";
+import type { DriverRules } from "./schema.js";
 
 /** The rules of a policy that every update service has, in the words of `core/update`. */
 export function coreRules(policy: RolloutPolicy) {
@@ -14,10 +16,14 @@ export function coreRules(policy: RolloutPolicy) {
   };
 }
 
-export function haltRule({ failures, ratePpm, silent }: NonNullable<PolicyChange["halt"]>) {
+export function haltRules({ failures, rate, silent }: NonNullable<DriverRules["halt"]>): HaltRules {
   return {
     ...(failures === undefined ? {} : { failures }),
-    ...(ratePpm === undefined ? {} : { rate: ratePpm }),
+    ...(rate === undefined ? {} : { rate }),
     ...(silent === undefined ? {} : { silent }),
   };
+}
+
+export function haltRule(halt: NonNullable<PolicyChange["halt"]>): HaltRules {
+  return haltRules({ ...halt, rate: halt.ratePpm });
 }

@@ -1,160 +1,173 @@
-import { DAY, globMatches, MINUTE, type Micros, type Parsed } from "../../../core/kernel/index.js";
+import { DAY, MINUTE, type Micros } from "../../../core/kernel/index.js";
+import { type Group, UTC_TABLE } from "../../../core/policy/index.js";
 import {
   DEFAULT_DRIVER_POLICY,
   type DrainPolicy,
   type DriverPolicy,
   type Gate,
+  type Hook,
+  type PolicyGate,
 } from "../../../core/rollout/index.js";
-import { parseWindow, UTC_TABLE } from "../../../core/update/index.js";
+import { counted } from "../../../core/words/index.js";
 import type { Path, SourceDocument } from "../document.js";
+import { writeDuration } from "../quantity.js";
 import { checkZone, zoneTable } from "../time-zone.js";
-import { checkWindow, given, type PolicyTimes, parsePolicy, type Raw } from "./file.js";
+import { haltRules } from "./core-policy.js";
+import type { DriverRules } from "./schema.js";
+import { resolveWindow } from "./window.js";
 
-/** The rollout to which a policy applies. */
-interface Setting {
-  readonly hosts: readonly { readonly name: string; readonly groups: readonly string[] }[];
+/** The rollout to which rules apply, and where they are written. */
+export interface RulesContext {
+  readonly source: SourceDocument;
+  pathOf(key: keyof DriverRules): Path;
+  readonly hosts: readonly string[];
+  /** Returns the hosts with these names, globs or groups, and reports those that match none. */
+  named(patterns: readonly string[], path: Path): readonly string[];
   /** UTC in µs since 1970. */
   readonly start: Micros;
-  /** Whether the driver drains nodes of Kubernetes. */
-  readonly drains?: boolean;
 }
 
-interface DriverPolicyFile {
-  readonly policy: DriverPolicy;
-  readonly drain: DrainPolicy;
-  readonly times: PolicyTimes;
-}
-
-/** Parses a policy file for the controller of `orrery rollout`. Rules that it can't obey are errors. */
-export function parseDriverPolicy(
-  written: string,
-  file: string,
-  setting: Setting,
-): Parsed<DriverPolicyFile> {
-  return parsePolicy(written, file, (source, raw) => ({
-    policy: resolve(source, raw, setting),
-    drain: drainOf(raw.reboot),
-    times: raw.times,
-  }));
-}
-
-/** Keys of `reboot` that only plans know. */
-const PLAN_ONLY = [
-  "controller",
-  "pools",
-  "days",
-  "period",
-  "replace",
-  "method",
-  "kexec_takes",
-  "soft_reboot_takes",
-  "checkpoint",
-] as const;
-
-const drainOf = ({ drain }: Raw["reboot"]): DrainPolicy => ({
-  timeout: drain?.timeout ?? null,
-  afterTimeout: drain?.then ?? "retry",
-  force: drain?.force ?? false,
-  deleteEmptyDirData: drain?.delete_emptydir_data ?? false,
-});
-
-function resolve(
-  source: SourceDocument,
-  raw: Raw,
-  { hosts, start, drains }: Setting,
-): DriverPolicy {
+/** Gives rules their meaning for a driver, whether a policy file or a scenario has them. */
+export function resolveDriverPolicy(rules: DriverRules, context: RulesContext): DriverPolicy {
+  const { source, pathOf, hosts, named, start } = context;
   const usual = DEFAULT_DRIVER_POLICY;
-  const { reboot, update } = raw;
-  const own = { ...raw, ...given(update) };
-  const pathOf = (key: keyof Raw["update"]): Path =>
-    update[key] === undefined ? [key] : ["update", key];
-  const unknown: readonly (readonly [boolean, Path, string])[] = [
-    [
-      Object.keys(update.groups).length > 0,
-      pathOf("groups"),
-      "Roll out to each group with --limit.",
-    ],
-    [
-      own.office_hours === true,
-      pathOf("office_hours"),
-      "Use reboot.window_start and window_length.",
-    ],
-    [own.enabled === false, pathOf("enabled"), "Remove it to roll out."],
-    [reboot.max_reboots === 0, ["reboot", "max_reboots"], "Allow at least 1."],
-    [own.max_updates_per_period === 0, pathOf("max_updates_per_period"), "Allow at least 1."],
-    [reboot.healthy?.key !== undefined, ["reboot", "healthy", "key"], "Use command with etcdctl."],
-    ...PLAN_ONLY.map(
-      (key) => [reboot[key] !== undefined, ["reboot", key], "Only orrery plan knows it."] as const,
-    ),
-    [
-      reboot.drain !== undefined && !drains,
-      ["reboot", "drain"],
-      "Name the cluster with --context.",
-    ],
-    [
-      (reboot.drain?.then ?? "retry") !== "retry" && reboot.drain?.timeout === undefined,
-      ["reboot", "drain", "then"],
-      "Add a timeout.",
-    ],
-  ];
-  for (const [isThere, path, advice] of unknown) {
-    const expected = "a rule that orrery rollout can obey";
-    if (isThere) source.report(path, "E_SCENARIO_VALUE", path.join("."), expected, advice, "key");
+  const { healthy, timezone, soak, confirm_within: confirmWithin } = rules;
+  for (const key of ["max_reboots", "max_updates_per_period"] as const) {
+    if (rules[key] !== 0) continue;
+    source.report(
+      pathOf(key),
+      "E_SCENARIO_VALUE",
+      "0",
+      "a limit that lets a host update",
+      "Allow at least 1.",
+    );
   }
-  checkWindow(source, reboot.window_start, reboot.window_length);
-  const window = parseWindow(reboot.window_start ?? "", reboot.window_length ?? "");
-  const hasZone = checkZone(source, ["reboot", "timezone"], reboot.timezone);
-  const zone = hasZone && reboot.timezone ? zoneTable(reboot.timezone, start, 366 * DAY) : null;
-  const named = (patterns: readonly string[], path: Path): string[] => {
-    const matching = (pattern: string) =>
-      hosts.filter(({ name, groups }) => globMatches(pattern, name) || groups.includes(pattern));
-    for (const pattern of patterns.filter((each) => matching(each).length === 0)) {
-      const expected = "a name, a group or a glob of the hosts";
-      source.report(
-        path,
-        "E_SCENARIO_REFERENCE",
-        `"${pattern}"`,
-        expected,
-        "Compare it with --hosts.",
-      );
-    }
-    return [...new Set(patterns.flatMap(matching).map(({ name }) => name))];
-  };
-  const { max_reboots: max = usual.maxReboots } = reboot;
+  const { max_reboots: max = usual.maxReboots } = rules;
   const atOnce =
     typeof max === "number" ? max : Math.max(1, Math.floor((hosts.length * max.ppm) / 1e6));
-  const halt = given(own.safe_mode ? { ...own.halt, failures: 1 } : (own.halt ?? {}));
+  const hasZone = checkZone(source, pathOf("timezone"), timezone);
+  const halt = haltRules(rules.safe_mode ? { ...rules.halt, failures: 1 } : (rules.halt ?? {}));
+  const healthyFor = (healthy?.for ?? 0) + (rules.wait ?? 0);
+  if (confirmWithin !== undefined && confirmWithin <= healthyFor) {
+    const expected = `more than the ${writeDuration(healthyFor)} for which a host must be healthy`;
+    const advice = "Allow more time, or every host boots its old slot again.";
+    source.report(
+      pathOf("confirm_within"),
+      "E_SCENARIO_VALUE",
+      writeDuration(confirmWithin),
+      expected,
+      advice,
+    );
+  }
+  const { groups, gates } = resolveGroups(rules.groups ?? {}, context);
   return {
-    waves: (own.waves ?? []).map(({ at, share, hosts: only }, index) => ({
+    waves: (rules.waves ?? []).map(({ at, share, hosts: only }, index) => ({
       at,
       share,
       ...(only && { machines: named(only, [...pathOf("waves"), index, "hosts"]) }),
     })),
-    throttle: own.throttle ?? null,
-    maxPerPeriod: own.max_updates_per_period ?? null,
-    period: own.period ?? MINUTE,
-    maxReboots: own.safe_mode ? 1 : atOnce,
-    window: window.ok ? window.window : null,
-    zone: zone ?? UTC_TABLE,
-    keepsQuorum: reboot.quorum_gate ?? usual.keepsQuorum,
-    gates: gatesOf(source, reboot.healthy),
-    healthyFor: (reboot.healthy?.for ?? 0) + (reboot.wait ?? 0),
-    healthyWithin: reboot.healthy?.within ?? usual.healthyWithin,
-    otherwise: reboot.healthy?.otherwise ?? usual.otherwise,
+    throttle: rules.throttle ?? null,
+    maxPerPeriod: rules.max_updates_per_period ?? null,
+    period: rules.period ?? MINUTE,
+    maxReboots: rules.safe_mode ? 1 : atOnce,
+    window: resolveWindow(source, pathOf("window_start").slice(0, -1), rules),
+    zone: (hasZone && timezone ? zoneTable(timezone, start, 366 * DAY) : null) ?? UTC_TABLE,
+    keepsQuorum: rules.quorum_gate ?? usual.keepsQuorum,
+    gates: [...gatesOf(source, pathOf("healthy"), healthy), ...gates],
+    healthyFor,
+    healthyWithin: healthy?.within ?? usual.healthyWithin,
+    otherwise: healthy?.otherwise ?? usual.otherwise,
     // A rate replaces the limit of one failure.
-    halt: { ...("rate" in halt ? { silent: 1 } : usual.halt), ...(halt as DriverPolicy["halt"]) },
-    silentAfter: own.update_timeout ?? usual.silentAfter,
-    blockedAfter: reboot.blocked_after ?? usual.blockedAfter,
-    claimExpires: reboot.lock_expires ?? usual.claimExpires,
+    halt: { ...("rate" in halt ? { silent: 1 } : usual.halt), ...halt },
+    silentAfter: rules.update_timeout ?? usual.silentAfter,
+    blockedAfter: rules.blocked_after ?? usual.blockedAfter,
+    claimExpires: rules.lock_expires ?? usual.claimExpires,
     poll: usual.poll,
+    ...(soak !== undefined && { soak }),
+    ...(groups.length > 0 && { groups }),
+    ...(rules.before && { before: rules.before.map(hookOf) }),
+    ...(rules.after && { after: rules.after.map(hookOf) }),
+    ...(confirmWithin !== undefined && { confirmWithin }),
   };
 }
 
-function gatesOf(source: SourceDocument, healthy: Raw["reboot"]["healthy"]): Gate[] {
+export function resolveDrain(
+  source: SourceDocument,
+  path: Path,
+  drain: DriverRules["drain"],
+): DrainPolicy {
+  const { timeout = null, then: afterTimeout = "retry" } = drain ?? {};
+  if (timeout === null && afterTimeout !== "retry") {
+    const found = `"${afterTimeout}" without a timeout`;
+    source.report(
+      [...path, "then"],
+      "E_SCENARIO_VALUE",
+      found,
+      "a timeout such as 10m",
+      "Add a timeout.",
+    );
+  }
+  return {
+    timeout,
+    afterTimeout,
+    force: drain?.force ?? false,
+    deleteEmptyDirData: drain?.delete_emptydir_data ?? false,
+  };
+}
+
+const hookOf = (written: string | { readonly local: string }): Hook =>
+  typeof written === "string"
+    ? { command: written, where: "host" }
+    : { command: written.local, where: "local" };
+
+/** Returns the groups that have a minimum, and the gates of all. */
+function resolveGroups(
+  written: NonNullable<DriverRules["groups"]>,
+  { source, pathOf, hosts, named }: RulesContext,
+): { groups: Group[]; gates: PolicyGate[] } {
+  const groups: Group[] = [];
+  const gates: PolicyGate[] = [];
+  const known = new Set(hosts);
+  for (const [name, { hosts: patterns, min: least, healthy }] of Object.entries(written)) {
+    const path = [...pathOf("groups"), name];
+    const report = (at: Path, found: string, expected: string, advice: string): void =>
+      source.report(at, "E_SCENARIO_VALUE", found, expected, advice);
+    const matching = named(patterns ?? [name], patterns ? [...path, "hosts"] : path);
+    const machines = matching.filter((host) => known.has(host));
+    const own = gatesOf(source, [...path, "healthy"], healthy);
+    const min =
+      typeof least === "object" ? Math.ceil((least.ppm * machines.length) / 1e6) : (least ?? 0);
+    if (matching.length === 0) continue;
+    if (machines.length === 0) {
+      report(
+        path,
+        `the group "${name}"`,
+        "a group with hosts of the rollout",
+        "Add them to hosts.",
+      );
+    } else if (least === undefined && own.length === 0) {
+      report(
+        path,
+        `the group "${name}" without a rule`,
+        "min or healthy",
+        "Add one, such as min: 1.",
+      );
+    } else if (min >= machines.length) {
+      const found = `a minimum of ${min} for the ${counted(machines.length, "host")} of "${name}"`;
+      const advice = `Write at most ${machines.length - 1}, or add hosts to the group.`;
+      report([...path, "min"], found, "a minimum that leaves one host free to reboot", advice);
+    }
+    if (min > 0) groups.push({ name, machines, min });
+    gates.push(...own.map((gate) => ({ ...gate, machines })));
+  }
+  return { groups, gates };
+}
+
+function gatesOf(source: SourceDocument, path: Path, healthy: DriverRules["healthy"]): Gate[] {
   const { unit = [], port = [], url = [], command = [] } = healthy ?? {};
   for (const wrong of url.filter((each) => !/^https?:\/\//.test(each) || !URL.canParse(each))) {
     const advice = "Write it as http://localhost:8080/health. The host itself asks for it.";
-    source.report(["reboot", "healthy", "url"], "E_SCENARIO_VALUE", `"${wrong}"`, "a URL", advice);
+    source.report([...path, "url"], "E_SCENARIO_VALUE", `"${wrong}"`, "a URL", advice);
   }
   return [
     ...unit.map((each): Gate => ({ kind: "unit", unit: each })),

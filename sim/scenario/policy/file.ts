@@ -1,26 +1,15 @@
-import { z } from "zod";
 import { CONTROLLERS } from "../../../core/drain-controller/index.js";
 import type { Diagnostic, Micros, Parsed } from "../../../core/kernel/index.js";
-import { type MethodSettings, parseWindow } from "../../../core/update/index.js";
+import type { MethodSettings } from "../../../core/update/index.js";
 import { SourceDocument } from "../document.js";
 import { reportIssues } from "../issues.js";
-import {
-  count,
-  countOrShare,
-  durationSpan,
-  keys,
-  oneOrMore,
-  positiveDuration,
-  share,
-  text,
-} from "../schema/fields.js";
-import { healthySchema, rebootSchema } from "../schema/reboot.js";
-import { policyFields } from "../schema/update.js";
 import { checkText } from "../text.js";
 import { checkZone } from "../time-zone.js";
-import { CONTROLLER_KEYS, type ControllerPolicy, controllerFields } from "./controller.js";
+import { CONTROLLER_KEYS, type ControllerPolicy } from "./controller.js";
 import { methodSettingsOf } from "./reboot-method.js";
 import type { RolloutPolicy } from "./rollout-policy.js";
+import { policySchema, type WrittenPolicy } from "./schema.js";
+import { resolveWindow } from "./window.js";
 
 /** A rollout policy in a file of its own, in the words of scenarios. */
 export interface PolicyFile {
@@ -67,42 +56,7 @@ export interface PolicyTimes {
   readonly warm_up?: { readonly low: Micros; readonly high: Micros } | undefined;
 }
 
-/** Fields of a policy, which may be at the top of the file or under `update`. */
-const fields = { ...policyFields, max_updates_per_period: count.optional() };
-
-const schema = keys({
-  family: z.enum(["coreos", "flatcar", "fedora-coreos", "bottlerocket"]).default("coreos"),
-  ...fields,
-  update: keys({ ...fields, groups: z.record(text, keys(fields)).prefault({}) }).prefault({}),
-  reboot: keys({
-    ...rebootSchema.shape,
-    strategy: z.enum(["reboot", "etcd-lock", "rolling"]).optional(),
-    max_reboots: countOrShare.optional(),
-    ...controllerFields,
-    healthy: keys({
-      ...healthySchema.shape,
-      unit: oneOrMore(text).optional(),
-      port: oneOrMore(z.int().min(1).max(65_535)).optional(),
-      url: oneOrMore(text).optional(),
-      command: oneOrMore(text).optional(),
-    }).optional(),
-    quorum_gate: z.boolean().optional(),
-    blocked_after: positiveDuration.optional(),
-  }).prefault({}),
-  times: keys({
-    download: durationSpan.optional(),
-    install: durationSpan.optional(),
-    drain: durationSpan.optional(),
-    reboot: durationSpan.optional(),
-    pod_start: durationSpan.optional(),
-    pod_stop: durationSpan.optional(),
-    warm_up: durationSpan.optional(),
-  }).prefault({}),
-  fails: keys({ rollback: share.optional(), no_boot: share.optional() }).optional(),
-});
-
-export type Raw = z.output<typeof schema>;
-type RawPolicy = Omit<Raw["update"], "groups">;
+type RawPolicy = Omit<WrittenPolicy["update"], "groups">;
 
 /** Parses a policy file. Problems are returned with their positions. */
 export function parsePolicyFile(written: string, file: string): Parsed<PolicyFile> {
@@ -113,14 +67,14 @@ export function parsePolicyFile(written: string, file: string): Parsed<PolicyFil
 export function parsePolicy<Policy>(
   written: string,
   file: string,
-  resolve: (source: SourceDocument, raw: Raw) => Policy,
+  resolve: (source: SourceDocument, raw: WrittenPolicy) => Policy,
 ): Parsed<Policy> {
   const checked = checkText(written, file);
   if (!checked.ok) return checked;
   const source = new SourceDocument(written, file);
   const values = source.values() ?? {};
   if (source.problems.length > 0) return { ok: false, diagnostics: source.problems };
-  const raw = schema.safeParse(values);
+  const raw = policySchema.safeParse(values);
   if (!raw.success) {
     reportIssues(source, values, raw.error.issues);
     return { ok: false, diagnostics: source.problems };
@@ -130,7 +84,7 @@ export function parsePolicy<Policy>(
   return { ok: true, value, warnings: [] as readonly Diagnostic[] };
 }
 
-function resolvePlan(source: SourceDocument, raw: Raw): PolicyFile {
+function resolvePlan(source: SourceDocument, raw: WrittenPolicy): PolicyFile {
   const { fails, family, reboot, times, update, ...top } = raw;
   const { groups, ...common } = update;
   const own = { ...given(top), ...given(common) };
@@ -138,7 +92,7 @@ function resolvePlan(source: SourceDocument, raw: Raw): PolicyFile {
   const controller = controllerOf(source, reboot);
   const locking = reboot.max_reboots === undefined ? "reboot" : "etcd-lock";
   const { max_reboots: max = 1, strategy = controller === null ? locking : "rolling" } = reboot;
-  checkWindow(source, reboot.window_start, reboot.window_length);
+  resolveWindow(source, ["reboot"], reboot);
   checkZone(source, ["reboot", "timezone"], reboot.timezone);
   checkZone(source, ["update", "timezone"], own.timezone);
   for (const [name, group] of Object.entries(groups)) {
@@ -190,7 +144,10 @@ function resolvePlan(source: SourceDocument, raw: Raw): PolicyFile {
 }
 
 /** Null if the file says nothing about a controller. */
-function controllerOf(source: SourceDocument, reboot: Raw["reboot"]): ControllerPolicy | null {
+function controllerOf(
+  source: SourceDocument,
+  reboot: WrittenPolicy["reboot"],
+): ControllerPolicy | null {
   const { controller = "rolling", days, drain, strategy = "rolling", window_start } = reboot;
   const used = CONTROLLER_KEYS.filter((key) => reboot[key] !== undefined);
   const report = (key: string, found: string, expected: string, advice: string): void =>
@@ -235,23 +192,4 @@ function policyOf(raw: Partial<RawPolicy>): RolloutPolicy {
       ? {}
       : { halt: { failures: halt.failures, ratePpm: halt.rate, silent: halt.silent } }),
   };
-}
-
-export function checkWindow(
-  source: SourceDocument,
-  start: string | undefined,
-  length: string | undefined,
-): void {
-  if (start === undefined && length === undefined) return;
-  const expected = "a start such as 04:00 or Sat 22:00, and a length such as 30m or 8h";
-  if (start === undefined || length === undefined) {
-    const missing = start === undefined ? "window_start" : "window_length";
-    source.report(["reboot"], "E_SCENARIO_MISSING_KEY", `no "${missing}"`, expected, "Add it.");
-    return;
-  }
-  const parsed = parseWindow(start, length);
-  if (parsed.ok) return;
-  const key = parsed.error.startsWith("unable to parse start") ? "window_start" : "window_length";
-  const path = ["reboot", key];
-  source.report(path, "E_SCENARIO_VALUE", parsed.error, expected, "Correct the window.");
 }

@@ -7,16 +7,16 @@ import {
 } from "../actions/index.js";
 import type { Path, SourceDocument } from "../document.js";
 import { writeDuration } from "../quantity.js";
-import type { Scenario } from "../scenario.js";
+import { type Scenario, START } from "../scenario.js";
 import * as json from "../schema/json-fields.js";
+import type { RawScenario } from "../schema/schema.js";
 import type { Names } from "./names.js";
 
 /** Resolves the timeline, sorted by time. Entries with the same time keep their order. */
 export function resolveTimeline(
   source: SourceDocument,
-  entries: readonly RawTimelineEntry[],
+  { timeline: entries, duration, date = START }: RawScenario,
   names: Names,
-  duration: number,
   update: Scenario["update"],
 ): TimelineEntry[] {
   const saves = entries.filter((entry) => entry.do === "etcd-snapshot");
@@ -32,7 +32,10 @@ export function resolveTimeline(
       );
     }
     const backups = saves.filter(({ at }) => at <= entry.at).map(({ name }) => name);
-    return { at: entry.at, action: resolveAction(entry, { source, path, names, update, backups }) };
+    return {
+      at: entry.at,
+      action: resolveAction(entry, { source, path, names, update, date, backups }),
+    };
   });
   return timeline.sort((left, right) => left.at - right.at);
 }
@@ -55,6 +58,7 @@ function plainValue(
 ): unknown {
   const value = Reflect.get(entry, key);
   if (value === undefined) return schema === json.via ? null : undefined;
-  if (schema === json.nodes) return names.hostList([...path, key], value);
+  if (schema === json.nodes || schema === json.someNodes)
+    return names.hostList([...path, key], value);
   return schema === json.node || schema === json.via ? names.host([...path, key], value) : value;
 }

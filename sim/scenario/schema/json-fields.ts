@@ -9,6 +9,7 @@ export const micros = z.int().min(0);
 export const duration = z.int().min(1);
 export const node = z.int().min(0);
 export const nodes: z.ZodType<readonly number[]> = z.array(node);
+export const someNodes = nodes.optional();
 export const ppm = z.int().min(0).max(1_000_000);
 export const span: z.ZodType<Span> = z
   .strictObject({ low: z.int(), high: z.int() })

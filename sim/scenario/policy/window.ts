@@ -1,0 +1,32 @@
+import { parseWindow, type RebootWindow } from "../../../core/policy/index.js";
+import type { Path, SourceDocument } from "../document.js";
+import type { DriverRules } from "./schema.js";
+
+/** Null without a window, or after an error. `parent` is the path of the map with its keys. */
+export function resolveWindow(
+  source: SourceDocument,
+  parent: Path,
+  {
+    window_start: start,
+    window_length: length,
+  }: Pick<DriverRules, "window_start" | "window_length">,
+): RebootWindow | null {
+  if (start === undefined && length === undefined) return null;
+  const expected = "a start such as 04:00 or Sat 22:00, and a length such as 30m or 8h";
+  if (start === undefined || length === undefined) {
+    const missing = start === undefined ? "window_start" : "window_length";
+    source.report(parent, "E_SCENARIO_MISSING_KEY", `no "${missing}"`, expected, "Add it.");
+    return null;
+  }
+  const parsed = parseWindow(start, length);
+  if (parsed.ok) return parsed.window;
+  const key = parsed.error.startsWith("unable to parse start") ? "window_start" : "window_length";
+  source.report(
+    [...parent, key],
+    "E_SCENARIO_VALUE",
+    parsed.error,
+    expected,
+    "Correct the window.",
+  );
+  return null;
+}

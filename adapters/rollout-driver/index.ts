@@ -5,3 +5,4 @@
  */
 export { type RunningDriver, rolloutSource } from "./page-source.js";
 export { ROLLOUT_PROGRAM, runRollout } from "./run.js";
+export { postHalt } from "./webhook.js";

@@ -1,6 +1,7 @@
 import type {
   ChangeResult,
   Gate,
+  GateResult,
   HostEffect,
   HostLook,
   RolloutStimulus,
@@ -9,13 +10,25 @@ import type { AgentStatus, HostStatus } from "../../core/status/index.js";
 import { type RemoteShell, SshError } from "../ssh/index.js";
 import { parseClaim, parseNote, preamble, readStatus, withoutSecrets } from "../status/index.js";
 import type { Image } from "./backends.js";
-import { changeScript, claimScript, gateScript, lookScript, MARK, renewScript } from "./scripts.js";
+import { runLocally } from "./hooks.js";
+import {
+  changeScript,
+  claimScript,
+  gateScript,
+  hookScript,
+  lookScript,
+  MARK,
+  renewScript,
+  restartsIn,
+} from "./scripts.js";
 
 const LOOK_MS = 15_000;
 const COMMAND_MS = 60_000;
 const GATE_MS = 30_000;
 
 const RESULTS: readonly ChangeResult[] = ["ok", "failed", "fenced", "stale"];
+
+type Changed = RolloutStimulus & { kind: "changed" };
 
 interface Options {
   readonly image: Image | null;
@@ -52,7 +65,9 @@ export class DrivenHost {
       case "look":
         return { kind: "looked", ...(await this.look()) };
       case "check":
-        return { kind: "checked", host: this.name, problem: await this.#check(effect.gate) };
+        return { kind: "checked", host: this.name, ...(await this.#check(effect.gate)) };
+      case "hook":
+        return { kind: "hooked", host: this.name, ...(await this.#hook(effect)) };
       case "claim":
         return inTurn(() => this.#write(claimScript(effect.claim, effect.replaces)));
       case "release":
@@ -123,7 +138,7 @@ export class DrivenHost {
     return this.#shell.run(preamble(stateDir, root) + script, { ...options, root: true });
   }
 
-  async #write(script: string, timeoutMs = COMMAND_MS, input?: string): Promise<RolloutStimulus> {
+  async #write(script: string, timeoutMs = COMMAND_MS, input?: string): Promise<Changed> {
     const reply = { kind: "changed", host: this.name } as const;
     try {
       const { stdout, stderr } = await this.#run(script, {
@@ -143,18 +158,29 @@ export class DrivenHost {
     }
   }
 
-  async #check(gate: Gate): Promise<string> {
+  async #hook(effect: HostEffect & { kind: "hook" }): Promise<Pick<Changed, "result" | "error">> {
+    const { stepTimeoutMs } = this.#options;
+    if (effect.hook.where === "local") {
+      const error = await runLocally(effect, stepTimeoutMs);
+      return { result: error === "" ? "ok" : "failed", error };
+    }
+    const { result, error } = await this.#write(hookScript(effect), stepTimeoutMs);
+    return { result, error };
+  }
+
+  async #check(gate: Gate): Promise<GateResult> {
     const { script, problem } = gateScript(gate);
     try {
       const { code, stdout, stderr } = await this.#shell.run(script, {
         timeoutMs: GATE_MS,
         root: true,
       });
+      if (code === 0) return { problem: "", ...(gate.kind === "unit" && restartsIn(stdout)) };
       const said = errorIn(stderr) || errorIn(stdout);
-      return code === 0 ? "" : `${withoutSecrets(problem)}${said && `: ${said}`}`;
+      return { problem: `${withoutSecrets(problem)}${said && `: ${said}`}` };
     } catch (error) {
       if (!(error instanceof SshError)) throw error;
-      return `${withoutSecrets(problem)}: ${error.message}`;
+      return { problem: `${withoutSecrets(problem)}: ${error.message}`, isUnknown: true };
     }
   }
 }

@@ -8,8 +8,8 @@ import type {
   NodePod,
   RolloutStimulus,
 } from "../../core/rollout/index.js";
+import { POD_STAYS } from "../../core/rollout/index.js";
 import { type HostIdentity, type NodeStatus, nodeOf } from "../../core/status/index.js";
-import { counted } from "../../core/view/index.js";
 import { type Kubectl, KubectlFailure, listed } from "./kubectl.js";
 
 const labels = z.record(z.string(), z.string()).default({});
@@ -164,10 +164,9 @@ export class DrivenNodes {
     if (budget === undefined || !/disruption ?budget/i.test(message)) {
       return `${nameOf(pod)}: ${message}`;
     }
-    if (own.length > 1) return `${nameOf(pod)} has several budgets (${own.map(nameOf).join(", ")})`;
+    if (own.length > 1) return POD_STAYS.budgets(nameOf(pod), own.map(nameOf));
     const { desiredHealthy, currentHealthy } = budget.status;
-    const needs = `${counted(desiredHealthy, "healthy pod")} and has ${currentHealthy}`;
-    return `${nameOf(pod)} is kept by budget ${nameOf(budget)}, which needs ${needs}`;
+    return POD_STAYS.budget(nameOf(pod), nameOf(budget), desiredHealthy, currentHealthy);
   }
 }
 
@@ -212,9 +211,9 @@ function leaving(pod: Pod, { force, deleteEmptyDirData }: DrainPolicy): NodePod 
   const name = nameOf(pod);
   let obstacle = "";
   if (isLive && owner === undefined && !force) {
-    obstacle = `${name} has no controller, and needs reboot.drain.force`;
+    obstacle = POD_STAYS["no-controller"](name);
   } else if (isLive && !deleteEmptyDirData && pod.spec.volumes.some(({ emptyDir }) => emptyDir)) {
-    obstacle = `${name} has an emptyDir, and needs reboot.drain.delete_emptydir_data`;
+    obstacle = POD_STAYS["empty-dir"](name);
   }
   return { name, uid, isTerminating: deletionTimestamp !== undefined, obstacle };
 }

@@ -1,8 +1,16 @@
-import { unreachable } from "../../core/kernel/index.js";
-import type { Change, Claim, Gate, Note } from "../../core/rollout/index.js";
+import { SECOND, unreachable } from "../../core/kernel/index.js";
+import type {
+  Change,
+  Claim,
+  Gate,
+  GateResult,
+  HostEffect,
+  Note,
+} from "../../core/rollout/index.js";
 import type { HostStatus } from "../../core/status/index.js";
 import { shellWord } from "../ssh/index.js";
 import { BACKENDS, type Image } from "./backends.js";
+import { hookVariables } from "./hooks.js";
 
 /** Begins the line with the result of a script, or with a file of the state folder. */
 export const MARK = "@rollout";
@@ -107,11 +115,24 @@ out=$(umask 022; R=$R image=$image sh -ec ${shellWord(commandOf(change, seen.sta
 has note ${after} || put note ${after}; end ok`;
 }
 
+/** Runs a command of the policy's `before` or `after`, as a change is run. */
+export function hookScript(effect: HostEffect & { kind: "hook" }): string {
+  const variables = Object.entries(hookVariables(effect)).map(
+    ([name, value]) => `${name}=${shellWord(value)}`,
+  );
+  return `${WRITING}flock -n 8 || end stale; flock 9; ${holds(effect.driver)} || end fenced; flock -u 9
+out=$(umask 022; ${variables.join(" ")} sh -c ${shellWord(effect.hook.command)} 2>&1 </dev/null 8>&- 9>&-) || end failed "exit code $?
+$(printf %s "$out" | tail -n 5)"
+end ok`;
+}
+
 /** A script that fails unless the gate passes, and the words for that. */
 export function gateScript(gate: Gate): { readonly script: string; readonly problem: string } {
   switch (gate.kind) {
     case "unit": {
-      const script = `systemctl is-active -- ${shellWord(gate.unit)}`;
+      const unit = shellWord(gate.unit);
+      const script = `systemctl is-active -- ${unit} || exit
+systemctl show -p NRestarts -p ExecMainStartTimestampMonotonic -- ${unit}; echo "Uptime=$(cat /proc/uptime)"`;
       return { script, problem: `${gate.unit} is not active` };
     }
     case "port": {
@@ -130,4 +151,16 @@ export function gateScript(gate: Gate): { readonly script: string; readonly prob
     default:
       return unreachable(gate);
   }
+}
+
+/** Reads the restarts from the output of a unit's gate. A glob may match several units. */
+export function restartsIn(output: string): Pick<GateResult, "restarts"> {
+  const numberOf = (text: string, key: string): number =>
+    Number(new RegExp(`^${key}=([\\d.]+)`, "m").exec(text)?.[1] ?? 0);
+  const units = output.split("\n\n").filter((unit) => numberOf(unit, "NRestarts") > 0);
+  if (units.length === 0) return {};
+  const count = units.reduce((sum, unit) => sum + numberOf(unit, "NRestarts"), 0);
+  const last = Math.max(...units.map((unit) => numberOf(unit, "ExecMainStartTimestampMonotonic")));
+  const ago = Math.max(0, Math.round(numberOf(output, "Uptime") * SECOND) - last);
+  return { restarts: { count, ago } };
 }

@@ -1,7 +1,8 @@
 import { filter } from "rxjs";
 import type { Activity, ServerState } from "../../core/update-server/index.js";
+import { chatText, post, reasonOf } from "../live/index.js";
 import { rolloutJson } from "./admin/index.js";
-import { type BackgroundTask, post, reasonOf, repeated } from "./background.js";
+import { type BackgroundTask, repeated } from "./background.js";
 import type { ServicePort } from "./port.js";
 import { utcOf } from "./utc.js";
 
@@ -58,16 +59,11 @@ function nextAlert({ activity, notified }: ServerState): Activity | undefined {
 function messageOf(state: ServerState, alert: Activity, pageUrl: string | URL): string {
   const rollout = state.rollouts.get(alert.rollout ?? -1);
   const url = new URL(`#/rollout?id=${alert.rollout}`, pageUrl).href;
-  // Chat servers would read `<…>` as a link or a mention.
-  const clause = alert.text
-    .replaceAll("&", "&amp;")
-    .replaceAll("<", "&lt;")
-    .replaceAll(">", "&gt;");
   return JSON.stringify({
     id: alert.id,
     event: alert.kind,
     created_ts: utcOf(state, alert.at),
-    text: `Orrery: ${clause}. ${url}`,
+    text: `Orrery: ${chatText(alert.text)}. ${url}`,
     url,
     rollout: rollout === undefined ? null : rolloutJson(state, rollout),
   });

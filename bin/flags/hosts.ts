@@ -26,14 +26,14 @@ export const HOSTS_OPTION = [
 ] as const;
 
 /** Adds the options that choose among the hosts, and say how to reach them. */
-export function hostsOptions(command: Command): Command {
-  return sshOptions(
-    command.option("--limit <names>", "only these hosts and groups, separated by commas"),
-  );
+export function hostsOptions(command: Command, limit = "only these hosts and groups"): Command {
+  return sshOptions(command.option("--limit <names>", `${limit}, separated by commas`));
 }
 
 /** The hosts of a command. */
 export interface Hosts extends HostList {
+  /** Also those that `--limit` leaves out. */
+  readonly all: readonly ListedHost[];
   /** @param shared - whether all scripts use one connection, as for `OpenSshShell` */
   shellOf(host: ListedHost, shared: boolean): OpenSshShell;
 }
@@ -53,6 +53,7 @@ export function readHosts(flags: HostsFlags, connectMs = 10_000): Hosts {
   const ssh = readSsh(flags, hosts.length);
   return {
     hosts,
+    all: read.value.hosts,
     locks: read.value.locks,
     shellOf: ({ address, user, port }, shared) =>
       new OpenSshShell(

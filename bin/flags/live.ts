@@ -167,3 +167,10 @@ export async function guarded(work: () => Promise<number>): Promise<void> {
 export function collect(value: string, before: readonly string[]): string[] {
   return [...before, value];
 }
+
+/** @throws FlagError */
+export function readUrl(flag: string, text: string | undefined): URL | undefined {
+  if (!text) return undefined;
+  if (/^https?:\/\//i.test(text) && URL.canParse(text)) return new URL(text);
+  return refuse("E_FLAG", flag, JSON.stringify(text), "a URL", "Begin it with https:// or http://");
+}

@@ -18,6 +18,11 @@ export const CLUSTER_INVARIANTS = {
     "after the faults of a budget hosts are up and etcd elects, serves and catches up",
   "driver-one-reboot": "a rollout reboots a host once, and once more only to go back",
   "driver-good-slot": "no step of a rollout leaves a host without a good slot",
+  "driver-quorum": "a rollout reboots no member that etcd's quorum needs, and none during an alarm",
+  "driver-minimum": "no step of a rollout takes a group below its minimum",
+  "driver-soak":
+    "a wave begins only after the release has worked on the earlier ones for the soak time",
+  "driver-done": "a rollout is called done only if all its hosts run the release and are healthy",
   "drain-finishes": "no drain of a Kubernetes node hangs or keeps failing for `stuck_after`",
   "drain-lock-released": "no Kubernetes node keeps its controller's lock for `stuck_after`",
   "start-reached": "the warm-up reaches the state that `start` describes",

@@ -2,8 +2,10 @@ import type { Micros } from "../kernel/index.js";
 import {
   type DriverState,
   failureOf,
+  isObserved,
   isPaused,
   isSilent,
+  leftBecause,
   type Note,
   type Place,
   standingOf,
@@ -40,6 +42,7 @@ export function doings(
   now: Micros,
 ): (place: Place) => Doing {
   const busy = state.hosts
+    .filter((host) => !isObserved(state, host))
     .filter((host) => standingOf(state, host) === "updating" || host.silence !== null)
     .filter((host) => !isSilent({ state, now }, host))
     .map(({ name }) => name);
@@ -55,6 +58,10 @@ export function doings(
         ? waitsFor({ rule: "answer", detail: host.silence.error })
         : ["Its step does not end"];
     }
+    if (standing === "left") return [`Is left out, because ${leftBecause(state, host)}`];
+    if (standing === "done" && host.ailing !== null)
+      return waitsFor({ rule: "health", detail: host.ailing.detail });
+    if (standing === "done" && state.config.back) return [`Runs ${host.status?.version}`];
     if (standing === "unknown") return ["Has not answered yet"];
     if (standing === "done")
       return [state.config.version === "" ? "Needs no reboot" : `Runs ${state.config.version}`];

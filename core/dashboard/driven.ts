@@ -1,6 +1,7 @@
 import type { Micros } from "../kernel/index.js";
 import {
   type DriverState,
+  isObserved,
   isPaused,
   queueOf,
   type RolloutConfig,
@@ -95,10 +96,14 @@ export class DrivenRollout {
   };
 
   overview(now: Micros): Overview {
-    const { version, epoch } = this.#state.config;
+    const { version, epoch, back } = this.#state.config;
     return {
       mode: "driver",
-      title: version === "" ? "Rolling reboot" : `Rollout of ${version}`,
+      title: back
+        ? `Way back from ${version}`
+        : version === ""
+          ? "Rolling reboot"
+          : `Rollout of ${version}`,
       now: epoch + now,
       changes: ["steer-rollout"],
       hasForecasts: false,
@@ -115,7 +120,7 @@ export class DrivenRollout {
     const state = this.#state;
     const { startedAt, config } = state;
     const counts = this.#counts(now);
-    const progress = `${counts.done} of ${counted(state.hosts.length, "host")} done.`;
+    const progress = `${counts.done} of ${counted(ownHosts(state).length, "host")} done.`;
     return {
       id: ROLLOUT,
       ...GROUP,
@@ -175,7 +180,8 @@ export class DrivenRollout {
     const state = this.#state;
     const queue = queueOf(state, now);
     const doingOf = doings(state, queue, now);
-    return queue.map((place) => {
+    const own = queue.filter(({ host }) => !isObserved(state, host));
+    return own.map((place) => {
       const { name, status } = place.host;
       const [sentence, until = null] = doingOf(place);
       return {
@@ -192,7 +198,7 @@ export class DrivenRollout {
     });
   }
 
-  #counts(now: Micros, hosts = this.#state.hosts): Counts {
+  #counts(now: Micros, hosts = ownHosts(this.#state)): Counts {
     const counts: Record<Standing, number> = {
       done: 0,
       updating: 0,
@@ -286,6 +292,9 @@ export class DrivenRollout {
     }
   }
 }
+
+/** The page shows the hosts that the rollout may change. */
+const ownHosts = (state: DriverState) => state.hosts.filter((host) => !isObserved(state, host));
 
 function endOf({ cause }: Pick<RolloutEnded, "cause">): "done" | "aborted" | "halted" {
   if (cause === null) return "done";

@@ -19,6 +19,7 @@ export function change(
   host.pending = step.kind;
   host.isChanged = true;
   host.survey = null;
+  state.survey = null;
   host.waiting = null;
   if (host.node !== undefined) host.node.sight = null;
   if (step.kind === "install" || step.kind === "reboot") host.stepAt = now;

@@ -3,6 +3,7 @@ import {
   type Context,
   type DriverState,
   isHeld,
+  isObserved,
   isReady,
   isSilent,
   standingOf,
@@ -93,6 +94,7 @@ export function claimHosts(context: Context): boolean {
   const { state, out } = context;
   const missing = state.hosts.filter((host) => {
     if (host.silence !== null || host.isAbandoned || isHeld(state, host)) return false;
+    if (isObserved(state, host)) return false;
     return !isSilent(context, host) && (host.claim !== null || isNeeded(state, host));
   });
   const idOf = ({ status }: Tracked) => status?.machineId ?? "";

@@ -94,6 +94,12 @@ export interface RolloutConfig {
   readonly acceptsUnhealthy?: true;
   /** Hosts that run `version` boot the slot that they have kept. Nothing is installed. */
   readonly back?: true;
+  /** Hosts that are done are not examined during long waits, only after them. Rehearsals skip those waits. */
+  readonly skipsWatch?: true;
   /** Absent if the driver leaves Kubernetes alone. */
   readonly drain?: DrainPolicy;
+}
+
+export function gatesOf({ gates }: DriverPolicy, host: string): Gate[] {
+  return gates.flatMap(({ machines, ...gate }) => ((machines?.includes(host) ?? true) ? gate : []));
 }

@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import { HOUR, MINUTE, SECOND } from "../kernel/index.js";
 import type { DrainPolicy, DriverPolicy } from "./config.js";
 import { type Defect, FakeHosts } from "./testing/hosts.js";
+import { planeOf } from "./testing/nodes.js";
 
 const DRAIN: DrainPolicy = {
   timeout: null,
@@ -9,6 +10,7 @@ const DRAIN: DrainPolicy = {
   force: false,
   deleteEmptyDirData: false,
 };
+const NAMES = ["h1", "h2", "h3"];
 const POLICY = { healthyWithin: 20 * SECOND, poll: 4 * SECOND };
 
 const start = (
@@ -20,7 +22,7 @@ const rebooted = (world: FakeHosts) => world.reboots.map(({ host }) => host).joi
 
 function blocked(): FakeHosts {
   const world = new FakeHosts(3);
-  world.nodes.kept.add("web/h2");
+  world.nodes.plane = planeOf(NAMES, { kept: "h2" });
   return world;
 }
 
@@ -28,7 +30,7 @@ test("a node is drained before its reboot, and uncordoned when the kubelet of th
   const world = new FakeHosts(3);
   const driver = start(world);
   world.runUntil(() => world.nodes.writes.includes("h2 uncordon"));
-  expect(world.nodes.node("h2").bootId).toBe("boot-1");
+  expect(world.nodes.boots.get("h2")).toBe("boot-1");
   expect(driver.finish().outcome).toBe("done");
   expect(world.nodes.writes).toEqual(
     ["h2", "h3", "h1"].flatMap((host) => [`${host} cordon`, `${host} evict`, `${host} uncordon`]),
@@ -59,7 +61,7 @@ test.each<[Defect, string | null, string]>([
   (defect, cause, reboots) => {
     const create = () => {
       const world = Object.assign(new FakeHosts(3), { defect });
-      world.nodes.node("h3").isCordoned = true;
+      world.nodes.plane.setCordoned(2, true);
       return world;
     };
     const whole = start(create());
@@ -89,8 +91,10 @@ test.each([null, MINUTE])(
     expect(rebooted(world)).toBe("");
     expect(
       driver.facts.filter((fact) => "reason" in fact && fact.reason === "drain"),
-    ).toMatchObject([{ host: "h2", detail: "web/h2 is kept by budget b" }]);
-    world.nodes.kept.clear();
+    ).toMatchObject([
+      { host: "h2", detail: "web/h2 is kept by budget b, which needs 1 healthy pod and has 1" },
+    ]);
+    world.nodes.relieve("h2");
     expect([driver.finish().outcome, rebooted(world)]).toEqual(["done", "h2 h3 h1"]);
   },
 );
@@ -117,7 +121,7 @@ test.each([
 
 test("a pod that the policy doesn't allow to evict keeps its node from being cordoned", () => {
   const world = new FakeHosts(3);
-  world.nodes.barred.add("web/h2");
+  world.nodes.plane = planeOf(NAMES, { bare: "h2" });
   expect(start(world, { timeout: MINUTE }).finish().detail).toContain("web/h2 has no controller");
   expect(world.nodes.writes).toEqual([]);
 });
@@ -135,7 +139,7 @@ test("a driver that is told to stop during a drain uncordons the node", () => {
 
 test("no host reboots while the API is silent, and the next driver needs the cluster to go on", () => {
   const world = blocked();
-  world.after(MINUTE, () => Object.assign(world.nodes, { error: "refused" }).kept.clear());
+  world.after(MINUTE, () => Object.assign(world.nodes, { error: "refused" }).relieve("h2"));
   expect(start(world).finish()).toMatchObject({ cause: "blocked", host: "h2", detail: "refused" });
   expect(world.start().finish()).toMatchObject({ outcome: "refused", cause: "cordoned" });
   expect(rebooted(world)).toBe("");
@@ -148,7 +152,7 @@ test("the node of a host that is left unhealthy stays cordoned until a later upd
   expect(start(world, {}, { otherwise: "halt" }).finish().detail).toContain("h2 stays cordoned");
   expect(world.nodes.cordoned).toEqual(["h2"]);
   world.defect = "none";
-  world.nodes.report("h2", "boot-1");
+  world.nodes.boots.set("h2", "boot-1");
   expect(world.start(POLICY, { drain: DRAIN, retry: true }).finish().outcome).toBe("done");
   expect(world.nodes.cordoned).toEqual([]);
 });
@@ -159,13 +163,13 @@ test("a window that opens during the look for an uncordon does not make the node
   const window = { dayOfWeek: -1, hour: 0, minute: 3, lengthNs: (24 * HOUR - 10 * SECOND) * 1_000 };
   const perform = world.nodes.perform.bind(world.nodes);
   let slowLooks = 0;
-  world.nodes.perform = (effect) => {
+  world.nodes.perform = (effect, ...rest) => {
     const { request } = effect;
     if (request.kind === "look" && !request.withPods && world.nodes.cordoned.length > 0) {
       world.now += 10 * SECOND;
       slowLooks += 1;
     }
-    return perform(effect);
+    return perform(effect, ...rest);
   };
   start(world, {}, { window });
   world.runUntil(() => world.now > 4 * MINUTE);

@@ -2,7 +2,7 @@ import { type Micros, SECOND } from "../kernel/index.js";
 import { isNodeReady } from "../status/index.js";
 import { change, type Subject } from "./change.js";
 import type { NodeChanged, NodeLook, NodeRequest, Note } from "./events.js";
-import { type Context, type Tracked, wait, windDown } from "./state.js";
+import { type Ailment, type Context, type Tracked, wait, windDown } from "./state.js";
 
 /** The pause of `kubectl drain` after a refusal. */
 const ASK_AGAIN: Micros = 5 * SECOND;
@@ -33,7 +33,7 @@ function lookOf(subject: Subject, withPods: boolean): NodeLook | null {
   return null;
 }
 
-/** As `sightOf`, but it also waits while the API doesn't answer. */
+/** As `lookOf`, but it also waits while the API doesn't answer. */
 function answerOf(subject: Subject, withPods = false): NodeLook | null {
   const sight = lookOf(subject, withPods);
   if (sight === null || sight.error === "") return sight;
@@ -41,14 +41,18 @@ function answerOf(subject: Subject, withPods = false): NodeLook | null {
   return null;
 }
 
-/** Returns what is wrong with the host's node, "" if nothing, or null while that is unknown. */
-export function nodeProblem(subject: Subject, note: Note): string | null {
-  const sight = answerOf(subject);
-  if (sight === null) return null;
-  const { node } = sight;
+/** What is wrong with the host's node; null if nothing. */
+export function nodeAilment(subject: Subject): Ailment | null | "awaited" {
+  const { host, status } = subject;
+  // A checkup must end. An update waits for the API, because its silence is no fault of the release.
+  const sight = host.isInCheckup ? lookOf(subject, false) : answerOf(subject);
+  if (sight === null) return "awaited";
+  const { node, error } = sight;
+  if (error !== "") return { detail: error, isOwn: false };
+  const own = (detail: string): Ailment => ({ detail, isOwn: true });
   if (node !== null)
-    return isNodeReady(node, subject.status) ? "" : `its node ${node.name} is not ready`;
-  return note.cordoned === undefined ? "" : `its node ${note.cordoned} is gone`;
+    return isNodeReady(node, status) ? null : own(`its node ${node.name} is not ready`);
+  return host.note?.cordoned === undefined ? null : own(`its node ${host.note.cordoned} is gone`);
 }
 
 /** Takes the next step of the drain before a reboot. Returns true if the host may reboot. */

@@ -69,7 +69,7 @@ test("a release that has failed is tried again only on request", () => {
   expect(world.writes).toHaveLength(writes);
   expect(world.start({}, { version: "3" }).finish().outcome).toBe("done");
   expect(world.start().finish()).toMatchObject({ outcome: "halted", host: "h2", done: 0 });
-  expect(world.start({}, { retry: true }).finish().outcome).toBe("done");
+  expect(world.start({}, { retry: true, allowsDowngrade: true }).finish().outcome).toBe("done");
 });
 
 test("a power cut during the installation halts the rollout", () => {

@@ -1,38 +1,34 @@
 import { type Machine, type Micros, unreachable } from "../kernel/index.js";
-import { haltCause } from "../policy/index.js";
-import { wording } from "../words/index.js";
+import { admit } from "./admit.js";
+import { policyOfWayBack } from "./back.js";
 import { claimHosts, releaseHosts, renewClaims, watchRivals } from "./claims.js";
 import type { RolloutConfig } from "./config.js";
 import { nodeChanged } from "./drain.js";
+import { countDone, haltedBy } from "./ending.js";
 import type { RolloutEffect, RolloutFact, RolloutStimulus } from "./events.js";
-import { followLeader, isSurveyed, quorumProblem } from "./quorum.js";
+import { checked, continueCheckup } from "./health.js";
+import { hooked, isStuckOut } from "./hooks.js";
+import { followLeader } from "./quorum.js";
 import { refusal } from "./refusal.js";
 import { changed, looked } from "./replies.js";
 import {
   type Context,
   type DriverState,
   type Ending,
-  failureOf,
   isHeld,
+  isObserved,
   isPaused,
   isReady,
-  isServing,
   isSilent,
   look,
   standingOf,
   type Tracked,
   track,
-  wait,
   windDown,
 } from "./state.js";
 import { steer } from "./steer.js";
-import { beginUpdate, continueUpdate } from "./steps.js";
-import { hostRefusal } from "./support.js";
-import { turns } from "./turn.js";
-
-/** The details with which a driver halts for a silent host. */
-export const NOT_RETURNED = wording("it did not return from its reboot: {error}");
-const NOT_ANSWERING = wording("it does not answer: {error}");
+import { continueUpdate } from "./steps.js";
+import { checkupsDue, isWatched, judgeCheckup } from "./watch.js";
 
 /**
  * Rolls a release out to hosts. Deliver `start`; the fact `rollout.ended` is its last. It keeps nothing that the next
@@ -47,7 +43,7 @@ export const rolloutDriver: Machine<
 > = {
   name: "rollout",
   create: (config) => ({
-    config,
+    config: config.back ? { ...config, policy: policyOfWayBack(config.policy) } : config,
     hosts: config.hosts.map((name) => track(name, config)),
     stage: "new",
     startedAt: 0,
@@ -57,6 +53,8 @@ export const rolloutDriver: Machine<
     ending: null,
     isFenced: false,
     turnAt: null,
+    sweptWave: null,
+    survey: null,
     blockedSince: null,
     wakeAt: null,
   }),
@@ -64,6 +62,7 @@ export const rolloutDriver: Machine<
     if (state.stage === "ended" || (state.stage === "new") !== (stimulus.kind === "start")) return;
     const context = { state, now, out };
     receive(context, stimulus);
+    for (const host of state.hosts) if (continueCheckup(context, host)) judgeCheckup(context, host);
     if (state.stage === "looking" && state.hosts.every(({ lookNo }) => lookNo > 0)) {
       state.stage = "running";
       state.ending ??= refusal(state);
@@ -76,7 +75,7 @@ export const rolloutDriver: Machine<
 
 function receive(context: Context, stimulus: RolloutStimulus): void {
   const { state, now, out } = context;
-  const { driver, version, hosts, epoch, policy } = state.config;
+  const { driver, version, hosts, epoch, policy, back } = state.config;
   const named = (name: string) =>
     state.hosts.find((host) => host.name === name && host.pending !== null);
   const renewal = {
@@ -88,7 +87,7 @@ function receive(context: Context, stimulus: RolloutStimulus): void {
     case "start":
       state.stage = "looking";
       state.startedAt = epoch + now;
-      out.facts.push({ kind: "rollout.started", driver, version, hosts });
+      out.facts.push({ kind: "rollout.started", driver, version, hosts, ...(back && { back }) });
       for (const host of state.hosts) look(context, host);
       out.effects.push(renewal);
       return;
@@ -117,10 +116,12 @@ function receive(context: Context, stimulus: RolloutStimulus): void {
     }
     case "checked": {
       const host = named(stimulus.host);
-      if (host === undefined) return;
-      host.pending = null;
-      host.checked++;
-      host.problem = stimulus.problem;
+      if (host !== undefined) checked(context, host, stimulus);
+      return;
+    }
+    case "hooked": {
+      const host = named(stimulus.host);
+      if (host !== undefined) hooked(context, host, stimulus.result, stimulus.error);
       return;
     }
     case "changed": {
@@ -169,7 +170,8 @@ function advance(context: Context): void {
     }
     state.isFenced = true;
   }
-  const isChanging = ({ pending }: Tracked) => pending !== null && pending !== "look";
+  const isChanging = ({ pending, isInCheckup }: Tracked) =>
+    pending !== null && pending !== "look" && !isInCheckup;
   if (releaseHosts(context, true) && !state.hosts.some(isChanging)) end(context);
 }
 
@@ -177,101 +179,9 @@ function advance(context: Context): void {
 function updating(context: Context): Tracked[] {
   const { state } = context;
   return state.hosts.filter(
-    (host) => standingOf(state, host) === "updating" && !isSilent(context, host),
-  );
-}
-
-/** Applies the halt rules. At the end, any failed or silent host means that the rollout is not done. */
-function haltedBy(context: Context, isEnd: boolean): Ending | null {
-  const { state } = context;
-  const failed = state.hosts.filter((host) => failureOf(state, host) !== null);
-  const [first] = failed;
-  const failure = first === undefined ? null : failureOf(state, first);
-  const gone = state.hosts.filter((host) => isSilent(context, host));
-  const ended = first === undefined ? 0 : failed.length + countDone(state);
-  const cause = haltCause(state.config.policy.halt, {
-    failed: failed.length,
-    ended,
-    silent: gone.length,
-  });
-  if (cause === null && !isEnd) return null;
-  if (first !== undefined && failure !== null && (isEnd || cause !== "silent")) {
-    return { outcome: "halted", host: first.name, ...failure };
-  }
-  const [host] = gone;
-  if (host === undefined) return null;
-  const { write } = host.leftBoot === host.status?.bootId ? NOT_RETURNED : NOT_ANSWERING;
-  const detail =
-    host.silence === null ? "its step does not end" : write({ error: host.silence.error });
-  return { outcome: "halted", cause: "silent", host: host.name, detail };
-}
-
-function countDone(state: DriverState): number {
-  return state.hosts.filter((host) => standingOf(state, host) === "done").length;
-}
-
-/** Begins the update of the next host if the policy and the quorum allow it. */
-function admit(context: Context): void {
-  const { state, now } = context;
-  const { policy } = state.config;
-  // A host that doesn't answer may be in a reboot that another driver began.
-  const busy = state.hosts.filter(
     (host) =>
-      (host.silence !== null || standingOf(state, host) === "updating") && !isSilent(context, host),
+      standingOf(state, host) === "updating" && !isSilent(context, host) && !isStuckOut(host),
   );
-  const isSkipped = ({ node }: Tracked) => node?.gaveUp != null;
-  const todo = state.hosts.filter(
-    (host) => standingOf(state, host) === "todo" && host.silence === null && !isSkipped(host),
-  );
-  const announced = state.turnAt;
-  state.turnAt = null;
-  if (busy.length >= policy.maxReboots) return;
-  const turnOf = turns(context);
-  const waiting = todo
-    .map((host) => ({ host, ...turnOf(host) }))
-    .sort((left, right) => left.at - right.at);
-  const [first] = waiting;
-  if (first === undefined || first.at === Infinity) {
-    if (busy.length > 0) return;
-    const done: Ending = { outcome: "done", cause: null, host: "", detail: "" };
-    const detail = `the waves have no place for ${todo.length} of the hosts`;
-    const rest: Ending = { outcome: "stopped", cause: "no-wave", host: "", detail };
-    const skipped = state.hosts.filter(isSkipped).map(({ name, node }): Ending => {
-      return {
-        outcome: "halted",
-        cause: "blocked",
-        host: name,
-        detail: node?.gaveUp ?? "",
-      };
-    });
-    windDown(context, haltedBy(context, true) ?? skipped[0] ?? (first === undefined ? done : rest));
-    return;
-  }
-  if (isPaused(state) || first.holders !== undefined) return;
-  if (first.at > now) {
-    state.turnAt = first.at;
-    for (const host of todo) host.survey = null;
-    const fact = { kind: "rollout.waiting", host: "", reason: first.reason, detail: "" } as const;
-    if (first.at !== announced) context.out.facts.push({ ...fact, delay: first.at - now });
-    return;
-  }
-  const due = waiting.filter(({ at }) => at <= now).map(({ host }) => host);
-  const isDown = (other: Tracked) =>
-    other.silence !== null || standingOf(state, other) === "updating";
-  const problemOf = (host: Tracked) =>
-    policy.keepsQuorum ? quorumProblem(state.hosts, host, isDown) : "";
-  const followers = due.filter(({ status }) => status?.etcd?.role !== "leader");
-  if (followers.length === 0 && busy.length > 0) return;
-  const choice = followers.length > 0 ? followers : due;
-  const isWell = ({ status }: Tracked) =>
-    status !== null && (status.etcd === null || isServing(status));
-  const host = choice.find((each) => isWell(each) && problemOf(each) === "") ?? choice[0];
-  for (const other of todo) if (other.name !== host?.name) other.survey = null;
-  if (host?.status == null || !isReady(host) || !isSurveyed(context, host)) return;
-  const refused = hostRefusal(state, host);
-  if (refused !== null) windDown(context, { ...refused, outcome: "halted" });
-  else if (problemOf(host) !== "") wait(context, host, "quorum", problemOf(host));
-  else beginUpdate(context, host, host.status);
 }
 
 /** Halts a rollout in which nothing happens, and nothing is due. */
@@ -279,12 +189,24 @@ function watchProgress(context: Context): void {
   const { state, now } = context;
   const { blockedAfter, healthyWithin } = state.config.policy;
   // A drain has a timeout of its own, but must not keep a rollout from ending.
-  const reasons = ["quorum", "others", "node", ...(state.ending === null ? [] : ["drain"])];
+  const reasons = [
+    "quorum",
+    "group",
+    "done-host",
+    "others",
+    "hook",
+    "node",
+    ...(state.ending === null ? [] : ["drain"]),
+  ];
   const isHeldUp = ({ waiting }: Tracked) => reasons.includes(waiting?.reason ?? "");
+  const isAwaited = (host: Tracked) =>
+    host.silence !== null &&
+    !isSilent(context, host) &&
+    (!isObserved(state, host) || isWatched(state, host));
   const isMoving =
     state.turnAt !== null ||
     (isPaused(state) && updating(context).length === 0) ||
-    state.hosts.some((host) => host.silence !== null && !isSilent(context, host)) ||
+    state.hosts.some(isAwaited) ||
     updating(context).some((host) => isHeld(state, host) && !isHeldUp(host));
   state.blockedSince = isMoving ? null : (state.blockedSince ?? now);
   if (state.blockedSince === null) return;
@@ -303,7 +225,7 @@ function watchProgress(context: Context): void {
 
 function end(context: Context): void {
   const { state, out } = context;
-  const { version, hosts } = state.config;
+  const { version, hosts, observed = [], back } = state.config;
   const ending = state.ending as Ending;
   // A failure during the last steps says more than an interruption, and may have a longer story by now.
   const failed =
@@ -311,8 +233,13 @@ function end(context: Context): void {
   state.stage = "ended";
   out.effects.push({ kind: "cancel-timer", timer: "renew" });
   out.effects.push({ kind: "cancel-timer", timer: "wake" });
-  const counts = { version, done: countDone(state), hosts: hosts.length };
-  out.facts.push({ kind: "rollout.ended", ...(failed ?? ending), ...counts });
+  const counts = { version, done: countDone(state), hosts: hosts.length - observed.length };
+  out.facts.push({
+    kind: "rollout.ended",
+    ...(failed ?? ending),
+    ...counts,
+    ...(back && { back }),
+  });
 }
 
 /** Sends the looks that are due, and arms the timer for the next. */
@@ -322,8 +249,13 @@ function schedule(context: Context): void {
   let next: Micros = state.turnAt !== null && state.turnAt > now ? state.turnAt : Infinity;
   for (const host of state.hosts) {
     if (host.dueAt === null || host.pending !== null) continue;
-    if (host.dueAt <= now) look(context, host);
+    if (host.dueAt <= now) look(context, host, host.ailing !== null);
     else next = Math.min(next, host.dueAt);
+  }
+  for (const [host, at] of checkupsDue(context)) {
+    if (!isReady(host)) continue;
+    if (at <= now) look(context, host, true);
+    else next = Math.min(next, at);
   }
   if (next === Infinity || next === state.wakeAt) return;
   state.wakeAt = next;

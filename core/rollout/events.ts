@@ -1,6 +1,6 @@
 import type { Micros, TimerEffect, TimerFired } from "../kernel/index.js";
 import type { HostReading, NodeReading } from "../status/index.js";
-import type { Gate } from "./config.js";
+import type { Gate, Hook } from "./config.js";
 
 /**
  * Says which driver may change a host. A driver that is alive raises `beat`. Another one takes over if it has seen no
@@ -20,6 +20,8 @@ export type FailureCause =
   | "fell-back"
   | "unhealthy"
   | "step-failed"
+  /** The host was done, and is not healthy any more. No note stores this, because each driver asks again. */
+  | "failed-late"
   /** An operator has asked for the old slot. */
   | "taken-back";
 
@@ -106,6 +108,15 @@ export type HostEffect =
   | { readonly kind: "look"; readonly host: string }
   /** Reply: `checked`. */
   | { readonly kind: "check"; readonly host: string; readonly gate: Gate }
+  /** Reply: `hooked`. A command on the host runs only if `driver` has its claim. */
+  | {
+      readonly kind: "hook";
+      readonly host: string;
+      readonly driver: string;
+      readonly version: string;
+      readonly when: "before" | "after";
+      readonly hook: Hook;
+    }
   /** Stores `claim` if the host's claim equals `replaces` and no change runs; otherwise `stale`. Reply: `changed`. */
   | {
       readonly kind: "claim";
@@ -180,14 +191,28 @@ export interface Steer {
   readonly author: string;
 }
 
+export interface GateResult {
+  /** "" if the gate passed. */
+  readonly problem: string;
+  /** The gate could not be asked, so `problem` says nothing about the host. */
+  readonly isUnknown?: true;
+  /** How often systemd has restarted the unit of the gate, and how long ago it last did. Absent if never. */
+  readonly restarts?: { readonly count: number; readonly ago: Micros };
+}
+
 export type RolloutStimulus =
   | { readonly kind: "start" }
   /** Begin no further host, finish those that have rebooted, and end. */
   | { readonly kind: "stop" }
   | ({ readonly kind: "steer" } & Steer)
   | ({ readonly kind: "looked" } & HostLook)
-  /** `problem` is "" if the gate passed. */
-  | { readonly kind: "checked"; readonly host: string; readonly problem: string }
+  | ({ readonly kind: "checked"; readonly host: string } & GateResult)
+  | {
+      readonly kind: "hooked";
+      readonly host: string;
+      readonly result: ChangeResult;
+      readonly error: string;
+    }
   | {
       readonly kind: "changed";
       readonly host: string;
@@ -214,7 +239,10 @@ export type EndCause =
   | "quorum"
   | "differs"
   | "other-driver"
-  | "cordoned";
+  | "cordoned"
+  | "newer"
+  | "no-kept-slot"
+  | "hook";
 
 export type WaitReason =
   | "answer"
@@ -223,6 +251,9 @@ export type WaitReason =
   | "health"
   | "quorum"
   | "others"
+  | "group"
+  | "done-host"
+  | "hook"
   | "wave"
   | "soak"
   | "period"
@@ -239,9 +270,10 @@ export interface RolloutEnded {
   readonly host: string;
   readonly detail: string;
   readonly version: string;
-  /** Hosts that are done, also those that were before, and all hosts. */
+  /** Hosts that are done, also those that were before, and all that are not only looked at. */
   readonly done: number;
   readonly hosts: number;
+  readonly back?: true;
 }
 
 interface OfHost {
@@ -257,6 +289,8 @@ export type RolloutFact =
       readonly driver: string;
       readonly version: string;
       readonly hosts: readonly string[];
+      /** Present if it takes `version` back. */
+      readonly back?: true;
     }
   | { readonly kind: "rollout.took-over"; readonly driver: string }
   | ({ readonly kind: "rollout.steered"; readonly version: string } & Steer)
@@ -285,5 +319,12 @@ export type RolloutFact =
       readonly step: string;
       /** "" unless it was evicted. */
       readonly pod: string;
+    }
+  /** The driver runs a command of the policy's `before` or `after`. */
+  | {
+      readonly kind: "rollout.hook";
+      readonly host: string;
+      readonly when: "before" | "after";
+      readonly command: string;
     }
   | RolloutEnded;

@@ -1,20 +1,24 @@
 /** The controller of `orrery rollout`. It runs on real hosts and in the simulator. */
+export { keptSlot, lastRelease } from "./back.js";
 export {
   DEFAULT_DRIVER_POLICY,
   type DrainPolicy,
   type DriverPolicy,
   type Gate,
+  gatesOf,
   type Hook,
   type PolicyGate,
   type RolloutConfig,
 } from "./config.js";
-export { NOT_RETURNED, rolloutDriver } from "./driver.js";
+export { rolloutDriver } from "./driver.js";
+export { NOT_RETURNED } from "./ending.js";
 export type {
   Change,
   ChangeResult,
   Claim,
   EndCause,
   FailureCause,
+  GateResult,
   HostEffect,
   HostLook,
   NodeChanged,
@@ -30,9 +34,19 @@ export type {
   Step,
   WaitReason,
 } from "./events.js";
+export { answerFromModel, POD_STAYS, unansweredNode } from "./node-model.js";
 export { type Preview, preview } from "./preview.js";
 export { type Place, queueOf } from "./queue.js";
+export { guardTime } from "./reboot.js";
 export { fingerprint } from "./refusal.js";
-export { type DriverState, failureOf, isPaused, isSilent, standingOf } from "./state.js";
+export {
+  type DriverState,
+  failureOf,
+  isObserved,
+  isPaused,
+  isSilent,
+  leftBecause,
+  standingOf,
+} from "./state.js";
 export { steeringOf } from "./steer.js";
 export { waveOf, wavesStart } from "./turn.js";

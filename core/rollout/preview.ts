@@ -1,8 +1,16 @@
 import { bootedSlot } from "../status/index.js";
+import { keptSlot } from "./back.js";
 import type { RolloutConfig } from "./config.js";
 import { rolloutDriver } from "./driver.js";
 import type { HostLook, RolloutEnded, RolloutFact, RolloutStimulus } from "./events.js";
-import { failureOf, type Standing, standingOf, type Tracked } from "./state.js";
+import {
+  failureOf,
+  isObserved,
+  leftBecause,
+  type Standing,
+  standingOf,
+  type Tracked,
+} from "./state.js";
 import { spareSlot } from "./steps.js";
 
 /** What a driver would do to a host if nothing fails. */
@@ -20,7 +28,7 @@ export interface Preview {
   readonly ended: RolloutEnded | null;
 }
 
-const ORDER: readonly Standing[] = ["done", "failed", "unknown", "updating", "todo"];
+const ORDER: readonly Standing[] = ["done", "failed", "unknown", "updating", "todo", "left"];
 
 /**
  * Shows the controller one look at each host, and carries out none of its effects.
@@ -32,7 +40,8 @@ export function preview(
   config: RolloutConfig,
   drained: readonly string[] = [],
 ): Preview {
-  const state = rolloutDriver.create(config);
+  // The checklist of the command asks the gates.
+  const state = rolloutDriver.create({ ...config, policy: { ...config.policy, gates: [] } });
   const facts: RolloutFact[] = [];
   const stimuli = looks.map((look): RolloutStimulus => ({ kind: "looked", ...look }));
   for (const stimulus of [{ kind: "start" } as const, ...stimuli]) {
@@ -42,10 +51,16 @@ export function preview(
     const { status, note } = host;
     const standing = standingOf(state, host);
     if (status === null) return `no answer: ${host.silence?.error}`;
+    if (isObserved(state, host)) return "only looked at";
+    if (standing === "left") return `left as it is: ${leftBecause(state, host)}`;
     if (standing === "done") return "nothing to do";
     if (standing === "failed") return `failed before: ${failureOf(state, host)?.detail}`;
     if (standing === "updating") return `go on with the update of ${note?.driver} (${note?.phase})`;
     const reboot = drained.includes(host.name) ? "drain, reboot" : "reboot";
+    if (config.back) {
+      const kept = keptSlot(status, note);
+      return `${reboot} into ${kept?.version ?? "the release"} in ${kept?.name.slice(0, 19)}`;
+    }
     if (config.version === "") return `${reboot}, check its health`;
     if (status.version === config.version) return "check its health again";
     const slot = spareSlot(status)?.name ?? "a new deployment";

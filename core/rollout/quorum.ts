@@ -1,8 +1,16 @@
-import type { HostStatus } from "../status/index.js";
-import { type Context, isOpen, isServing, look, standingOf, type Tracked } from "./state.js";
+import { type Micros, SECOND } from "../kernel/index.js";
+import type { HostStatus, MemberStatus, MemberTrouble } from "../status/index.js";
+import { alarmText } from "./health.js";
+import { type Context, isOpen, isServing, type Tracked } from "./state.js";
 
-/** So many of the hosts that were updated last are watched, in case the release fails late. */
-const WATCHED = 3;
+/** An election that has not ended after so long won't. */
+const ELECTION: Micros = 10 * SECOND;
+
+const USELESS: Partial<Record<MemberStatus["role"] | MemberTrouble, string>> = {
+  behind: "is behind",
+  "no-read": "fails a linearizable read",
+  unknown: "cannot be asked",
+};
 
 /** Whether a host was told to reboot, and has not been found healthy since. */
 export function isAway({ status, note, leftBoot, silence }: Tracked): boolean {
@@ -13,37 +21,39 @@ export function isAway({ status, note, leftBoot, silence }: Tracked): boolean {
   );
 }
 
-/**
- * Looks at the hosts whose state decides whether `host` may go. Returns true once all have answered a look that was sent
- * after the question came up. Those that can't be asked count as down.
- */
-export function isSurveyed(context: Context, host: Tracked): boolean {
-  const { state } = context;
-  host.survey ??= state.looks + 1;
-  const { survey } = host;
-  const updated = state.hosts
-    .filter((other) => other.note?.driver === state.config.driver)
-    .filter((other) => standingOf(state, other) === "done")
-    .sort((left, right) => right.phaseSince - left.phaseSince)
-    .slice(0, WATCHED)
-    .map(({ name }) => name);
-  const missing = state.hosts.filter((other) => {
-    if (other.lookNo >= survey) return false;
-    if (other.name === host.name) return true;
-    if (isAway(other) || other.pending === "install") return false;
-    return other.status?.etcd != null || updated.includes(other.name);
-  });
-  for (const other of missing) if (other.pending === null) look(context, other);
-  return missing.length === 0;
-}
-
 function isVoter(status: HostStatus | null): status is HostStatus {
   return status?.etcd != null && status.etcd.role !== "learner";
 }
 
+/** The voters of a host's cluster. One that doesn't name its cluster counts against every cluster. */
+function peersOf(hosts: readonly Tracked[], host: Tracked): Tracked[] {
+  const own = host.status?.etcd?.cluster;
+  return hosts.filter(({ status }) => {
+    const cluster = status?.etcd?.cluster;
+    return isVoter(status) && (own === undefined || cluster === undefined || cluster === own);
+  });
+}
+
+/** Names an alarm of a host's cluster; "" if it has none. */
+export function alarmProblem(hosts: readonly Tracked[], host: Tracked): string {
+  if (host.status?.etcd == null) return "";
+  const alarms = peersOf(hosts, host)
+    .filter(({ silence }) => silence === null)
+    .flatMap(({ status }) => status?.etcd?.alarms ?? []);
+  return alarms.length === 0 ? "" : alarmText([...new Set(alarms)].sort());
+}
+
+/** Whether a host's member gives the quorum nothing: it is down, or its cluster has had no leader for long. */
+export function isLost({ state, now }: Context, host: Tracked): boolean {
+  if (host.status?.etcd?.role === "down") return true;
+  if (host.leaderlessSince === null) return false;
+  const peers = peersOf(state.hosts, host).filter(({ silence }) => silence === null);
+  if (peers.some(({ status }) => status?.etcd?.role === "leader")) return false;
+  return now - Math.max(host.leaderlessSince, ...peers.map(({ bootedAt }) => bootedAt)) >= ELECTION;
+}
+
 /**
- * Says why the quorum needs a host; "" if it doesn't. Members that are not in the list count as down. One that doesn't name
- * its cluster counts against every cluster.
+ * Says why the quorum needs a host; "" if it doesn't. Members that are not in the list count as down.
  */
 export function quorumProblem(
   hosts: readonly Tracked[],
@@ -51,13 +61,9 @@ export function quorumProblem(
   isDown: (other: Tracked) => boolean,
 ): string {
   if (!isVoter(host.status)) return "";
-  const own = host.status.etcd?.cluster;
-  const members = hosts.filter(({ status }) => {
-    const cluster = status?.etcd?.cluster;
-    return isVoter(status) && (own === undefined || cluster === undefined || cluster === own);
-  });
+  const members = peersOf(hosts, host);
   const voters = Math.max(...members.map(({ status }) => status?.etcd?.voters ?? 0));
-  if (voters === 0) {
+  if (voters === 0 || host.status.etcd?.role === "unknown") {
     return ["the members of etcd are unknown", ...(host.status.unknown ?? [])].join("; ");
   }
   const down = members.filter(
@@ -69,7 +75,10 @@ export function quorumProblem(
   const needed = Math.floor(voters / 2) + 1;
   if (left >= needed) return "";
   const reasons = [
-    ...down.map(({ name }) => `${name} is down or updating`),
+    ...down.map(({ name, status }) => {
+      const { trouble, role } = status?.etcd ?? {};
+      return `${name} ${USELESS[trouble ?? role ?? "down"] ?? "is down or updating"}`;
+    }),
     ...(unlisted > 0 ? [`${unlisted} not among the hosts that answer`] : []),
   ];
   const sum = `etcd needs ${needed} of ${voters} members, and would have ${Math.max(0, left)}`;

@@ -1,6 +1,6 @@
 import type { HostLook } from "./events.js";
 import { quorumProblem } from "./quorum.js";
-import { type DriverState, type Ending, isOpen, standingOf } from "./state.js";
+import { type DriverState, type Ending, isObserved, isOpen, standingOf } from "./state.js";
 import { hostRefusal } from "./support.js";
 
 /** What a rehearsal depends on, in words. Who leads and how long a host has run may change. */
@@ -51,6 +51,11 @@ export function refusal(state: DriverState): Ending | null {
     const detail = `its update has cordoned the node ${note.cordoned}`;
     return { outcome: "refused", cause: "cordoned", host: name, detail };
   }
+  for (const host of config.policy.after === undefined && !config.back ? hosts : []) {
+    if (!host.note?.isOut || isObserved(state, host)) continue;
+    const detail = "its update has taken it out of service, and the policy has no reboot.after";
+    return { outcome: "refused", cause: "hook", host: host.name, detail };
+  }
   const names = new Map<string, string>();
   for (const { name, status } of hosts) {
     if (status === null) continue;
@@ -61,11 +66,13 @@ export function refusal(state: DriverState): Ending | null {
   }
   // Members that are down may return, but those that are not in the list will never be seen.
   const isSettled = hosts.every(({ status }) => status !== null && status.etcd?.role !== "down");
-  const isWhole = isSettled && hosts.every(({ status }) => status?.etcd?.role !== "no-leader");
+  const isWhole =
+    isSettled &&
+    hosts.every(({ status }) => status?.etcd?.role !== "no-leader" && !status?.etcd?.trouble);
   const checksQuorum =
     config.policy.keepsQuorum && isWhole && !hosts.some(({ note }) => isOpen(note));
   for (const host of hosts.filter((each) => standingOf(state, each) === "todo")) {
-    const refused = hostRefusal(state, host);
+    const refused = config.back ? null : hostRefusal(state, host);
     if (refused !== null) return refused;
     const detail = checksQuorum ? quorumProblem(hosts, host, () => false) : "";
     if (detail !== "") return { outcome: "refused", cause: "quorum", host: host.name, detail };

@@ -1,27 +1,41 @@
+import { type Micros, SECOND } from "../kernel/index.js";
 import { bootedSlot, type HostStatus } from "../status/index.js";
 import { fence, sawClaim } from "./claims.js";
 import type { ChangeResult, HostLook, Note } from "./events.js";
-import { type Context, failureOf, isOpen, type Tracked, wait } from "./state.js";
+import { type Context, failureOf, isObserved, isOpen, type Tracked, wait } from "./state.js";
 import { tellFailure } from "./steps.js";
+import { isWatched, sawStrayBoot } from "./watch.js";
+
+/** A host that `--limit` leaves out may be off for good. */
+const BYSTANDER_POLL: Micros = 30 * SECOND;
 
 export function looked(context: Context, host: Tracked, { reading, claim, note }: HostLook): void {
   const { state, now } = context;
   host.pending = null;
   host.checked = 0;
-  host.problem = "";
+  host.problem = null;
   if (reading.status === null || reading.status.phase === "stopping") {
     const error = reading.status === null ? reading.error : "it is shutting down";
     // The other answers have aged while this one was awaited.
-    if (host.silence === null) for (const other of state.hosts) other.survey = null;
+    if (host.silence === null) for (const other of [state, ...state.hosts]) other.survey = null;
     host.silence = { since: host.silence?.since ?? host.askedAt, error };
     host.healthySince = null;
+    const matters = !isObserved(state, host) || isWatched(state, host) || host.status?.etcd != null;
     const isRebooting = host.leftBoot === host.status?.bootId;
     if (isRebooting) wait(context, host, "reboot", "");
-    else wait(context, host, "answer", error);
+    else wait(context, host, "answer", error, matters ? undefined : BYSTANDER_POLL);
+    host.isInCheckup ||= isWatched(state, host);
   } else {
     const { status } = reading;
     sawClaim(context, host, claim);
-    if (host.status?.bootId !== status.bootId) host.bootedAt = now - status.uptime;
+    if (host.status?.bootId !== status.bootId) {
+      if (isWatched(state, host)) sawStrayBoot(context, host);
+      host.bootedAt = now - status.uptime;
+      host.restarts = [];
+      host.health = null;
+    }
+    const isLeaderless = status.etcd?.role === "no-leader";
+    host.leaderlessSince = isLeaderless ? (host.leaderlessSince ?? now) : null;
     if (host.status?.bootId !== status.bootId || host.note?.phase !== note?.phase) {
       if (host.status !== null && note !== null) tellProgress(context, host, status, note);
       host.phaseSince = now;
@@ -36,7 +50,12 @@ export function looked(context: Context, host: Tracked, { reading, claim, note }
     host.status = status;
     host.note = note;
     const failure = failureOf(state, host);
-    if (failure !== null) tellFailure(context, host, state.config.version, failure);
+    if (failure !== null && host.relapse === null) {
+      tellFailure(context, host, state.config.version, failure);
+    }
+    // The first look says which hosts are done. On the way back, it also says which are in need.
+    if (host.lookNo === 0) host.isInCheckup = state.config.back === true || isWatched(state, host);
+    if (host.isInCheckup && host.node !== undefined) host.node.sight = null;
   }
   host.lookNo = host.askedNo;
 }
@@ -54,7 +73,7 @@ function tellProgress({ out, now }: Context, host: Tracked, status: HostStatus, 
     out.facts.push({ kind: "rollout.booted", ...running, took: isOwn ? took : null });
   }
   if (host.note?.phase === note.phase) return;
-  if (note.phase === "installed" && note.from !== "") {
+  if (note.phase === "installed" && note.from !== "" && note.version !== "") {
     const slot = status.slots.find(({ isNext }) => isNext)?.name ?? "";
     out.facts.push({ kind: "rollout.installed", ...running, version: note.version, slot, took });
   } else if (note.phase === "confirmed" && note.version === host.note?.version) {

@@ -1,5 +1,7 @@
 import type { Micros, Out } from "../kernel/index.js";
-import type { HostStatus } from "../status/index.js";
+import { isNewer } from "../policy/index.js";
+import { bootedSlot, type HostStatus } from "../status/index.js";
+import { keptSlot } from "./back.js";
 import type { RolloutConfig } from "./config.js";
 import type {
   Claim,
@@ -21,7 +23,7 @@ export interface Tracked {
   claim: Claim | null;
   note: Note | null;
   /** The request that awaits its reply. */
-  pending: "look" | "check" | "claim" | "release" | "node" | Step["kind"] | null;
+  pending: "look" | "check" | "hook" | "claim" | "release" | "node" | Step["kind"] | null;
   /** Whether a change was sent since that look. */
   isChanged: boolean;
   /** When to look again. Nothing is decided about the host until then. */
@@ -30,8 +32,8 @@ export interface Tracked {
   askedNo: number;
   askedAt: Micros;
   lookNo: number;
-  /** Looks from this number on are fresh enough to decide whether the host may go; null if it doesn't ask. */
-  survey: number | null;
+  /** Null unless the host asks whether it may go. */
+  survey: Survey | null;
   /** Since when it doesn't answer, and why. */
   silence: { readonly since: Micros; readonly error: string } | null;
   /** Since when a step is awaited, or gets no result. */
@@ -42,15 +44,35 @@ export interface Tracked {
   beats: number;
   /** Since when the boot and the phase of the note are unchanged. */
   phaseSince: Micros;
-  /** When the host booted, by the uptime that the first look at this boot showed. */
+  /** Since when the host has run without a mishap: its boot, by its uptime, or the last trouble that its gates showed. */
   bootedAt: Micros;
+  /** Since when its member of etcd knows no leader; null if it does. */
+  leaderlessSince: Micros | null;
   /** When this driver sent the last installation or reboot. */
   stepAt: Micros | null;
   /** A boot that this driver has told to end. */
   leftBoot: string;
-  /** How many gates were checked since the last look, and the first problem. */
+  /** How many gates were checked since the last look, and the first that did not pass. */
   checked: number;
-  problem: string;
+  problem: Ailment | null;
+  /** By gate, the number of restarts of its unit in this boot, as of the last check. */
+  restarts: number[];
+  /** Whether the gates follow the look at once, and its node the gates. */
+  isInCheckup: boolean;
+  /** The result of the last checkup, with the number and the time of its look. */
+  health: { readonly lookNo: number; readonly at: Micros; readonly ailment: Ailment | null } | null;
+  /** A host that was done is not healthy. `since`: when that was first its own fault. */
+  ailing: { readonly detail: string; readonly since: Micros | null } | null;
+  /** The result of its first checkup that said anything about it. */
+  wasHealthy: boolean | null;
+  /** When it last had trouble from which it recovered. */
+  mishapAt: Micros | null;
+  /** Set once a host that was done counts as failed. */
+  relapse: Failure | null;
+  /** The cluster could spare the host, so it is being taken out of service. */
+  isCleared: boolean;
+  /** How many commands of `before` or `after` have succeeded, and whether the next one has failed. */
+  hooks: { readonly when: "before" | "after"; done: number; hasFailed: boolean } | null;
   healthySince: Micros | null;
   /** A failure that the note may not have yet. */
   failure: Failure | null;
@@ -61,6 +83,23 @@ export interface Tracked {
   isWithdrawn?: true;
   /** Absent unless the driver drains nodes. */
   readonly node?: TrackedNode;
+}
+
+/** Why a host is not healthy. */
+export interface Ailment {
+  readonly detail: string;
+  /** False if the cause may be elsewhere, as for a member without a leader. */
+  readonly isOwn: boolean;
+}
+
+/** The question whether the cluster is well. It is answered by looks from the number `from` on. */
+export interface Survey {
+  readonly from: number;
+  readonly since: Micros;
+  /** The hosts that need a checkup. */
+  readonly examined: readonly string[];
+  /** As `from`, for the members of etcd. It is set when the checkups are over. */
+  membersFrom: number | null;
 }
 
 /** What the driver knows of a host's node. */
@@ -98,6 +137,10 @@ export interface DriverState {
   isFenced: boolean;
   /** When the policy lets the next host begin, if that is later. */
   turnAt: Micros | null;
+  /** The last wave before which all hosts that are done were examined. */
+  sweptWave: number | null;
+  /** The survey before the rollout is called done. */
+  survey: Survey | null;
   blockedSince: Micros | null;
   /** When the timer `wake` expires. */
   wakeAt: Micros | null;
@@ -132,7 +175,17 @@ export function track(name: string, { drain }: RolloutConfig): Tracked {
     stepAt: null,
     leftBoot: "",
     checked: 0,
-    problem: "",
+    problem: null,
+    restarts: [],
+    isInCheckup: false,
+    health: null,
+    ailing: null,
+    wasHealthy: null,
+    mishapAt: null,
+    relapse: null,
+    isCleared: false,
+    hooks: null,
+    leaderlessSince: null,
     healthySince: null,
     failure: null,
     isAbandoned: false,
@@ -143,14 +196,25 @@ export function track(name: string, { drain }: RolloutConfig): Tracked {
   };
 }
 
-/** Whether a host's member of etcd works. */
+/** Whether a host's member of etcd is of use to the quorum. */
 export function isServing({ etcd }: HostStatus): boolean {
-  return etcd !== null && ["leader", "follower", "learner"].includes(etcd.role);
+  if (etcd === null || etcd.trouble !== undefined) return false;
+  return ["leader", "follower", "learner"].includes(etcd.role);
 }
 
 /** Whether a note belongs to an update that has not ended. */
 export function isOpen(note: Note | null): boolean {
-  return note !== null && note.phase !== "confirmed" && note.phase !== "failed";
+  return note !== null && (note.isOut === true || !isJudged(note));
+}
+
+/** Whether a note has its last phase. The host may still have to return to service. */
+export function isJudged({ phase }: Note): boolean {
+  return phase === "confirmed" || phase === "failed";
+}
+
+/** Whether the driver only looks at a host. */
+export function isObserved({ config }: DriverState, { name }: Tracked): boolean {
+  return config.observed?.includes(name) === true;
 }
 
 export function isPaused({ pause, ending }: DriverState): boolean {
@@ -172,38 +236,66 @@ export function isSilent({ state, now }: Omit<Context, "out">, host: Tracked): b
 }
 
 /** The failure of the release on a host, unless the driver was told to try again. */
-export function failureOf({ config }: DriverState, host: Tracked): Failure | null {
-  const { note } = host;
+export function failureOf(state: DriverState, host: Tracked): Failure | null {
+  const { version, retry, driver, back } = state.config;
+  const { note, status } = host;
+  if (host.relapse !== null) return host.relapse;
   if (host.isAbandoned) return host.failure;
-  if (note === null) return null;
-  if (note.version !== config.version) {
-    const earlier = note.earlier?.find(({ version }) => version === config.version);
-    if (earlier === undefined || config.retry || host.status?.version === config.version)
-      return null;
+  if (note === null || isObserved(state, host)) return null;
+  if (back) {
+    // The release has failed anyway. What counts is whether the way back has.
+    const isStuck =
+      note.phase === "failed" && note.driver === driver && status?.version === version;
+    return isStuck ? note.failure : null;
+  }
+  if (note.version !== version) {
+    const earlier = note.earlier?.find((each) => each.version === version);
+    if (earlier === undefined || retry || status?.version === version) return null;
     return { cause: earlier.cause, detail: earlier.detail };
   }
-  if (config.retry && note.driver !== config.driver) return null;
+  if (retry && note.driver !== driver) return null;
+  if (note.phase === "confirmed" && status !== null && hasFallenBack(status, note)) {
+    return { cause: "fell-back", detail: `it was done, but runs ${status.version} again` };
+  }
   return note.failure ?? host.failure;
 }
 
-/** `left`: the host is only looked at, or keeps a newer release. */
+function hasFallenBack(status: HostStatus, { version, from }: Note): boolean {
+  return version !== "" && status.version !== version && bootedSlot(status)?.name === from;
+}
+
+/** `left`: the host is only looked at, keeps a newer release, or has no slot to go back to. */
 export type Standing = "unknown" | "todo" | "updating" | "done" | "failed" | "left";
 
 export function standingOf(state: DriverState, host: Tracked): Standing {
   const { status, note } = host;
-  const { version, driver } = state.config;
-  if (state.config.observed?.includes(host.name)) return "left";
+  const { version, driver, back, allowsDowngrade } = state.config;
+  if (isObserved(state, host)) return "left";
   if (status === null) return "unknown";
   if (host.isAbandoned) return "failed";
   if (isOpen(note) || host.isChanged) return "updating";
   if (failureOf(state, host) !== null) return "failed";
+  if (back) {
+    if (status.version !== version) return "done";
+    return keptSlot(status, note) === undefined ? "left" : "todo";
+  }
+  if (version !== "" && !allowsDowngrade && isNewer(status.version, version)) return "left";
   if (note?.phase === "failed" && note.version === version) return "todo";
   if (version !== "") return status.version === version ? "done" : "todo";
   return status.needsReboot && note?.driver !== driver ? "todo" : "done";
 }
 
-export function look({ state, now, out }: Context, host: Tracked): void {
+/** Why a host that may be changed is left as it is. */
+export function leftBecause({ config }: DriverState, { status }: Tracked): string {
+  return config.back
+    ? `it has kept no good slot from before ${config.version}`
+    : `it runs ${status?.version}, which is newer than ${config.version}`;
+}
+
+/** @param isCheckup - whether to ask the host's gates and its node too */
+export function look({ state, now, out }: Context, host: Tracked, isCheckup = false): void {
   host.pending = "look";
+  host.isInCheckup = isCheckup;
   host.dueAt = null;
   host.askedNo = ++state.looks;
   host.askedAt = now;

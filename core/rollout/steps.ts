@@ -1,17 +1,18 @@
-import { type Micros, SECOND } from "../kernel/index.js";
 import { armedSlot, bootedSlot, type HostStatus, type SlotStatus } from "../status/index.js";
+import { keptSlot } from "./back.js";
 import { change, type Subject } from "./change.js";
-import { isDrained, nodeProblem, uncordoned } from "./drain.js";
+import { nodeAilment, uncordoned } from "./drain.js";
 import type { Failure, Note, Step } from "./events.js";
-import { isAway, isSurveyed, quorumProblem } from "./quorum.js";
-import { type Context, isPaused, isServing, isSilent, type Tracked, wait } from "./state.js";
-import { rolloutStart, windowOpensAt } from "./turn.js";
-
-/** A host that still runs so long after its reboot was noted is told again. The boot id makes that safe. */
-const REBOOT_AGAIN: Micros = 30 * SECOND;
+import { ailmentOf } from "./health.js";
+import { runHooks } from "./hooks.js";
+import { reboot } from "./reboot.js";
+import { type Context, isJudged, isPaused, type Tracked, wait } from "./state.js";
+import { rolloutStart } from "./turn.js";
 
 /** A note remembers so many releases that have failed. */
 const FAILURES_KEPT = 8;
+
+const TAKEN_BACK: Failure = { cause: "taken-back", detail: "an operator took the release back" };
 
 /** The slot that an installation writes; undefined if the host adds a deployment. */
 export function spareSlot(status: HostStatus): SlotStatus | undefined {
@@ -19,28 +20,17 @@ export function spareSlot(status: HostStatus): SlotStatus | undefined {
   return hasFixedSlots ? status.slots.find((slot) => !slot.isBooted) : undefined;
 }
 
-/** Returns what is wrong with a host, "" if nothing, or null while a gate is being checked. */
-function healthProblem(subject: Subject, note: Note, hasGates: boolean): string | null {
-  const { state, host, status, out } = subject;
-  if (note.isMember && !isServing(status)) {
-    return status.etcd?.role === "no-leader" ? "etcd has no leader" : "etcd does not answer";
-  }
-  const gate = hasGates ? state.config.policy.gates[host.checked] : undefined;
-  if (host.problem !== "") return host.problem;
-  if (gate === undefined) return nodeProblem(subject, note);
-  host.pending = "check";
-  out.effects.push({ kind: "check", host: host.name, gate });
-  return null;
-}
-
 /** Takes the first step of a host's update: marks its running slot good, because the other one will be overwritten. */
 export function beginUpdate(context: Context, host: Tracked, status: HostStatus): void {
   const subject = { ...context, host, status };
   const { state, now } = context;
-  const { version, driver, epoch } = state.config;
-  const from = version === "" ? "" : (bootedSlot(status)?.name ?? "");
+  const { version, driver, epoch, back, acceptsUnhealthy } = state.config;
+  // A plain reboot has a way back only if it starts another slot.
+  const hasTwo = version !== "" || armedSlot(status) !== undefined;
+  const from = hasTwo ? (bootedSlot(status)?.name ?? "") : "";
   const old = host.note;
   host.failure = null;
+  host.hooks = null;
   delete host.isWithdrawn;
   const last = old?.failure == null ? [] : [{ version: old.version, ...old.failure }];
   const earlier = [...last, ...(old?.earlier ?? [])]
@@ -61,6 +51,10 @@ export function beginUpdate(context: Context, host: Tracked, status: HostStatus)
     // A host that has failed may have kept the cordon.
     ...(old?.cordoned !== undefined && { cordoned: old.cordoned }),
   };
+  if (back) {
+    takeBack(subject, { ...note, from: keptSlot(status, old)?.name ?? "" });
+    return;
+  }
   const runsRelease = version === "" ? !status.needsReboot : status.version === version;
   if (runsRelease && old !== null) {
     // It was left on the release after a failure, so a retry only judges it again.
@@ -68,16 +62,29 @@ export function beginUpdate(context: Context, host: Tracked, status: HostStatus)
     change(subject, { kind: "note" }, old, { ...again, isMember: old.isMember });
     return;
   }
-  // To a boot loader, "good" only means bootable. Only a note or the gates show that the running slot works.
-  const isConfirmed =
-    old?.phase === "confirmed" ? old.version === status.version : old?.from === from;
-  const mayLoseSlot = status.slots.some((slot) => !slot.isBooted && slot.state !== "bad");
-  const problem = healthProblem(subject, note, mayLoseSlot && !isConfirmed);
-  if (problem === null) return;
-  if (problem !== "") wait(context, host, "health", `not healthy before its update: ${problem}`);
-  else if (status.isInstalling) wait(context, host, "install", "another installation is running");
-  else if (from === "") change(subject, { kind: "note" }, old, { ...note, phase: "installed" });
+  // To a boot loader, "good" only means bootable. Only the gates show that the running slot works, and only for now.
+  const mayLoseSlot =
+    version !== "" && status.slots.some((slot) => !slot.isBooted && slot.state !== "bad");
+  const ailment = ailmentOf(subject, false, mayLoseSlot && !acceptsUnhealthy);
+  if (ailment === "awaited") return;
+  if (ailment !== null) {
+    wait(context, host, "health", `not healthy before its update: ${ailment.detail}`);
+  } else if (status.isInstalling) wait(context, host, "install", "another installation is running");
+  else if (version === "") change(subject, { kind: "note" }, old, { ...note, phase: "installed" });
   else change(subject, { kind: "mark-good", slot: from }, old, note);
+}
+
+function takeBack(subject: Subject, note: Note): void {
+  const { state, status } = subject;
+  const { driver } = state.config;
+  const returning: Note = {
+    ...note,
+    phase: "returning",
+    bootId: status.bootId,
+    driver,
+    failure: TAKEN_BACK,
+  };
+  change(subject, stayOn(note), returning, returning);
 }
 
 /** Derives the next step of an update from the host's status and note, whichever driver began it. */
@@ -88,22 +95,25 @@ export function continueUpdate(
   note: Note,
 ): void {
   const subject = { ...context, host, status };
+  const { back, version } = context.state.config;
   const hasRebooted = status.bootId !== note.bootId;
   const isOnOldSlot = bootedSlot(status)?.name === note.from;
   if (status.isInstalling || (note.from !== "" && bootedSlot(status) === undefined)) {
     host.stuckSince ??= context.now;
     if (status.isInstalling) wait(context, host, "install", "it is still running");
     else wait(context, host, "answer", status.unknown?.join("; ") ?? "its slots are unknown");
-  } else if (note.failure !== null) goBack(subject, note, note.failure);
+  } else if (isJudged(note)) returnToService(subject, note);
+  else if (note.failure !== null) goBack(subject, note, note.failure);
   else if (host.failure !== null) fail(subject, note, host.failure);
   else if (!hasRebooted) stage(subject, note);
+  else if (!isOnOldSlot && back && note.version === version) takeBack(subject, note);
   else if (!isOnOldSlot) judge(subject, note);
   else if (note.phase === "prepared") withdraw(subject, note);
   else if (note.phase === "installing") {
     const detail = "the host lost power or was reset during the installation";
     fail(subject, note, { cause: "install-interrupted", detail });
   } else {
-    const detail = `${note.version} did not boot, and the host fell back to ${status.version}`;
+    const detail = `${note.version || "its new slot"} did not boot, and the host fell back to ${status.version}`;
     fail(subject, note, { cause: "fell-back", detail });
   }
 }
@@ -116,8 +126,28 @@ function stayOn({ from }: Note): Step {
 function withdraw(subject: Subject, note: Note): void {
   const free = uncordoned(subject, note);
   if (free === null) return;
+  subject.host.isCleared = false;
   const confirmed: Note = { ...free, phase: "confirmed", version: subject.status.version };
-  change(subject, stayOn(note), note, note.earlier === undefined ? null : confirmed);
+  // What a plain reboot would have started was armed by somebody else.
+  const step: Step = note.version === "" ? { kind: "note" } : stayOn(note);
+  change(subject, step, note, note.earlier === undefined && !note.isOut ? null : confirmed);
+}
+
+/** Runs the policy's `after`. A host that has failed must first be healthy on its old slot, or it stays out. */
+function returnToService(subject: Subject, note: Note): void {
+  const { state, host } = subject;
+  const { isOut: _, ...rest } = note;
+  if (note.failure !== null && !state.config.back && host.hooks?.when !== "after") {
+    const ailment = ailmentOf(subject, note.isMember);
+    if (ailment === "awaited") return;
+    if (ailment !== null) {
+      if (host.askedAt - host.phaseSince >= state.config.policy.healthyWithin) {
+        leave(subject, note, note.failure);
+      } else wait(subject, host, "health", ailment.detail);
+      return;
+    }
+  }
+  if (runHooks(subject, note, "after") === "done") change(subject, { kind: "note" }, note, rest);
 }
 
 /** The steps up to the reboot. */
@@ -128,6 +158,7 @@ function stage(subject: Subject, note: Note): void {
   if (isPaused(state)) host.isWithdrawn = true;
   const isWanted =
     state.ending === null &&
+    !state.config.back &&
     !host.isWithdrawn &&
     host.node?.gaveUp == null &&
     version === state.config.version;
@@ -143,50 +174,10 @@ function stage(subject: Subject, note: Note): void {
     const detail =
       status.installError || "after the installation, the next boot would not start it";
     fail(subject, note, { cause: "install-failed", detail });
-  } else if (note.from !== "" && (armed?.version ?? version) !== version) {
+  } else if (version !== "" && (armed?.version ?? version) !== version) {
     const detail = `the image has version ${armed?.version}, not ${version}`;
     fail(subject, note, { cause: "wrong-version", detail });
   } else reboot(subject, note);
-}
-
-/** Reboots a host if a fresh look at the others allows it. A way back waits only for the quorum. */
-function reboot(subject: Subject, note: Note): void {
-  const { state, host, status, now } = subject;
-  const { policy } = state.config;
-  const phase = note.failure === null ? "rebooting" : "rebooting-back";
-  if (note.phase === phase) {
-    host.stuckSince ??= now;
-    if (now - Math.max(host.phaseSince, host.stepAt ?? 0) < REBOOT_AGAIN) {
-      wait(subject, host, "reboot", "");
-      return;
-    }
-  }
-  const isFirst = note.phase === "installed";
-  const opensAt = isFirst ? windowOpensAt(state, now) : now;
-  if (opensAt > now) {
-    host.stuckSince = null;
-    // The window may have closed during the drain.
-    const free = uncordoned(subject, note);
-    if (free === note) wait(subject, host, "window", "", opensAt - now);
-    else if (free !== null) change(subject, { kind: "note" }, note, free);
-    return;
-  }
-  if (!isDrained(subject, note) || !isSurveyed(subject, host)) return;
-  const survey = host.survey ?? 0;
-  const isDown = (other: Tracked) => isAway(other) || other.lookNo < survey;
-  // A member that the release has broken gives the quorum nothing. Before that, "down" may be a slow reply.
-  const isLost = note.failure !== null && !isServing(status);
-  const problem = policy.keepsQuorum && !isLost ? quorumProblem(state.hosts, host, isDown) : "";
-  const away = state.hosts.filter((other) => isAway(other) && !isSilent(subject, other));
-  const others = away.map(({ name }) => name).filter((name) => name !== host.name);
-  if (problem !== "") wait(subject, host, "quorum", problem);
-  else if (isFirst && others.length >= policy.maxReboots) {
-    wait(subject, host, "others", `for ${others.join(", ")}`);
-  } else {
-    const rebooting: Note = { ...note, phase, bootId: status.bootId };
-    if (host.node !== undefined) host.node.drain = null;
-    change(subject, { kind: "reboot" }, rebooting, rebooting);
-  }
 }
 
 /** Confirms a host that has booted the release, or gives it up. */
@@ -200,8 +191,9 @@ function judge(subject: Subject, note: Note): void {
     return;
   }
   const isBooting = status.phase === "starting";
-  const problem = isBooting ? "it is still booting" : healthProblem(subject, note, true);
-  if (problem === null) return;
+  const ailment = isBooting ? { detail: "it is still booting" } : ailmentOf(subject, note.isMember);
+  if (ailment === "awaited") return;
+  const problem = ailment?.detail ?? "";
   host.healthySince = problem === "" ? (host.healthySince ?? host.askedAt) : null;
   if (host.healthySince === null) {
     const units = status.failedUnits.join(", ");
@@ -231,16 +223,19 @@ export function tellFailure(
   out.facts.push({ kind: "rollout.failed", host: host.name, version, ...failure });
 }
 
-/** Ends an update on a host that isn't known to work, so its node gets no pods. */
+/** Ends an update on a host that isn't known to work, so it stays out of service. */
 function leave(subject: Subject, note: Note, { cause, detail }: Failure): void {
+  const { isOut, ...rest } = note;
   const cordon = note.cordoned === undefined ? "" : `; its node ${note.cordoned} stays cordoned`;
-  const failure = { cause, detail: detail + cordon };
-  change(subject, { kind: "note" }, note, { ...note, phase: "failed", failure });
+  const hooks = isOut ? "; the commands of reboot.after were not run" : "";
+  const failure = { cause, detail: detail + cordon + hooks };
+  change(subject, { kind: "note" }, note, { ...rest, phase: "failed", failure });
 }
 
 function fail(subject: Subject, note: Note, failure: Failure): void {
   const { state, host, status } = subject;
   tellFailure(subject, host, note.version, failure);
+  host.isCleared = false;
   const stays = state.config.policy.otherwise === "halt" && failure.cause === "unhealthy";
   if (stays || note.from === "") leave(subject, note, failure);
   else {
@@ -260,9 +255,10 @@ function goBack(subject: Subject, note: Note, failure: Failure): void {
   const { host, status } = subject;
   const old = status.slots.find((slot) => slot.name === note.from);
   if (old?.isBooted) {
-    const problem = note.cordoned === undefined ? "" : nodeProblem(subject, note);
-    const free = problem === "" ? uncordoned(subject, note) : null;
-    if (problem) wait(subject, host, "node", problem);
+    const ailment = note.cordoned === undefined ? null : nodeAilment(subject);
+    if (ailment === "awaited") return;
+    const free = ailment === null ? uncordoned(subject, note) : null;
+    if (ailment !== null) wait(subject, host, "node", ailment.detail);
     else if (free !== null) change(subject, stayOn(note), note, { ...free, phase: "failed" });
   } else if (note.phase === "rebooting-back" && status.bootId !== note.bootId) {
     const detail = `${failure.detail}; its old slot did not boot either`;

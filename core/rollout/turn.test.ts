@@ -80,7 +80,8 @@ test("the wait for a canary that hangs is quiet, and ends when it is silent", ()
   const world = fleet(2);
   world.defect = "hang";
   const driver = world.start({ soak: 0, maxReboots: 2, halt: { silent: 2 } });
-  driver.finish();
-  expect(minutes(world)).toEqual([0, 15]);
+  // The halt rule would tolerate it, but the release has worked nowhere.
+  expect(driver.finish()).toMatchObject({ outcome: "halted", cause: "silent" });
+  expect([world.reboots.length, Math.floor(world.now / MINUTE)]).toEqual([1, 15]);
   expect(driver.facts.length).toBeLessThan(40);
 });

@@ -192,6 +192,9 @@ export const DRIVEN = {
   reboot: awaiting("its reboot", "reboots"),
   health: awaiting("its health gates"),
   quorum: awaiting("the quorum"),
+  group: awaiting("its group"),
+  "done-host": awaiting("the health of a host that is done"),
+  hook: awaiting("a command of the policy"),
   others: { does: waits, did: "waited" },
   wave: awaiting("its wave"),
   soak: {

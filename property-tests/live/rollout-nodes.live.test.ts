@@ -94,7 +94,11 @@ test.skipIf(whyNot("kubernetes") !== null)(
       drain: DRAIN,
     };
     const nodes = new DrivenNodes(kubectlFor("lab"), DRAIN);
-    const exit = apply(hosts, nodes, config, openRolloutLog(log, config.hosts, null), log, false);
+    const exit = apply(hosts, nodes, config, {
+      recording: openRolloutLog(log, config.hosts, null),
+      path: log,
+      json: false,
+    });
     const said = (text: string) =>
       lab.until(text, () => printed.mock.calls.join("\n").includes(text));
     const cordons = async () =>

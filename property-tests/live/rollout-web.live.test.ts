@@ -54,7 +54,12 @@ test.each(Object.entries(FAKES))(
 
     const log = join(folder, "log");
     const recording = openRolloutLog(log, config.hosts, null);
-    const exit = apply([h1.host, h2.host], null, config, recording, log, false, page);
+    const exit = apply([h1.host, h2.host], null, config, {
+      recording,
+      path: log,
+      json: false,
+      page,
+    });
     await shows("the pause", ({ status, counts }) => status === "paused" && counts.waiting === 2);
     expect(await h1.state()).toMatchObject({ version: "1", next: "1", reboots: 0 });
     expect([await steer("pause"), await steer("resume", 2)]).toEqual([409, 404]);

@@ -9,14 +9,19 @@ import {
 import {
   type DriverState,
   type HostEffect,
+  type NodeEffect,
+  type RolloutConfig,
   type RolloutEffect,
   type RolloutFact,
   type RolloutStimulus,
   rolloutDriver,
+  unansweredNode,
 } from "../../core/rollout/index.js";
 import { type DriverLaunch, drawFrom, START } from "../scenario/index.js";
 import type { World } from "../world/index.js";
+import type { Kubernetes } from "./kubernetes.js";
 import { ManagedHosts, type Reply, silence } from "./managed-hosts.js";
+import { Promises } from "./promises.js";
 
 /** Time after which SSH gives up on a host that doesn't answer. */
 const NO_ANSWER: Micros = 5 * SECOND;
@@ -29,6 +34,7 @@ interface Driver {
   readonly name: string;
   readonly launch: DriverLaunch;
   readonly state: DriverState;
+  readonly promises: Promises;
   readonly nodes: ReadonlyMap<string, NodeIndex>;
   /** The number of each timer's last arming or cancelling. */
   readonly timers: Map<string, number>;
@@ -46,6 +52,8 @@ export class Drivers {
   readonly hosts: ManagedHosts;
   /** Time by which the drivers' clock is ahead, because they have skipped waits. */
   skipped: Micros = 0;
+  /** The cluster whose nodes drivers drain; null if the scenario has none. */
+  kubernetes: Kubernetes | null = null;
   readonly #world: World;
   readonly #draws: Generator;
   readonly #alive = new Set<Driver>();
@@ -64,10 +72,35 @@ export class Drivers {
     const name = `driver-${++this.#started}`;
     const nodes = new Map(launch.hosts.map((node) => [world.name(node), node]));
     const epoch = world.scenario.date ?? START;
-    const config = { driver: name, hosts: [...nodes.keys()], version, policy, epoch, retry };
-    const state = rolloutDriver.create({ ...config, rehearsed: [] });
-    const stepsLeft = killedAfter === undefined ? Infinity : drawFrom(this.#draws, killedAfter);
-    const driver: Driver = { name, launch, state, nodes, timers: new Map(), stepsLeft, awaited: 0 };
+    const { limit, back, allowsDowngrade, drain, skipsWaits } = launch;
+    const observed = [...nodes].flatMap(([host, node]) =>
+      limit?.includes(node) === false ? host : [],
+    );
+    const config: RolloutConfig = {
+      driver: name,
+      hosts: [...nodes.keys()],
+      version,
+      policy,
+      epoch,
+      retry,
+      rehearsed: [],
+      ...(observed.length > 0 && { observed }),
+      ...(back && { back }),
+      ...(allowsDowngrade && { allowsDowngrade }),
+      ...(drain && { drain }),
+      ...(skipsWaits && { skipsWatch: true }),
+    };
+    const driver: Driver = {
+      name,
+      launch,
+      state: rolloutDriver.create(config),
+      promises: new Promises(world, this.hosts, config, launch),
+      nodes,
+      timers: new Map(),
+      stepsLeft: killedAfter === undefined ? Infinity : drawFrom(this.#draws, killedAfter),
+      awaited: 0,
+    };
+    this.hosts.witnesses.add(driver.promises);
     if (retry) this.hosts.retry();
     this.#alive.add(driver);
     this.#step(driver, { kind: "start" });
@@ -86,6 +119,8 @@ export class Drivers {
     const world = this.#world;
     const out = { facts: [] as RolloutFact[], effects: [] as RolloutEffect[] };
     rolloutDriver.step(driver.state, stimulus, world.at + this.skipped, out);
+    const ended = out.facts.find((fact) => fact.kind === "rollout.ended");
+    if (ended?.outcome === "done") driver.promises.endsDone();
     for (const { kind, ...data } of out.facts) {
       world.record("host" in data && kind !== "rollout.ended" ? data.host : "", kind, data, null);
     }
@@ -95,17 +130,22 @@ export class Drivers {
         if (effect.kind === "arm-timer") this.#arm(driver, effect.timer, effect.delay);
         continue;
       }
-      if (effect.kind === "node") throw new Error("a simulated driver has no drain policy");
       // A driver may die before it sends a command that changes a host, and before it reads the reply.
-      const isStep = effect.kind !== "look" && effect.kind !== "check" && effect.kind !== "renew";
+      const { kind } = effect.kind === "node" ? effect.request : effect;
+      const isStep = kind !== "look" && kind !== "check" && kind !== "renew";
       if (isStep && this.#dies(driver)) return;
       this.#send(driver, effect);
       if (isStep && this.#dies(driver)) return;
     }
-    const ended = out.facts.find((fact) => fact.kind === "rollout.ended");
     if (ended === undefined) return;
-    this.#alive.delete(driver);
+    this.#remove(driver);
     if (ended.cause === "other-driver") this.#runAgain(driver);
+  }
+
+  #remove(driver: Driver): void {
+    this.#alive.delete(driver);
+    this.hosts.witnesses.delete(driver.promises);
+    driver.promises.end();
   }
 
   #arm(driver: Driver, timer: string, delay: Micros): void {
@@ -130,7 +170,7 @@ export class Drivers {
   }
 
   #kill(driver: Driver): void {
-    this.#alive.delete(driver);
+    this.#remove(driver);
     this.#world.record("", "driver.killed", { driver: driver.name }, null);
     this.#runAgain(driver);
   }
@@ -142,9 +182,9 @@ export class Drivers {
   }
 
   /** Half of a command's time passes before the host carries it out, and half after. */
-  #send(driver: Driver, effect: HostEffect): void {
+  #send(driver: Driver, effect: HostEffect | NodeEffect): void {
     const world = this.#world;
-    const { delay, losePpm, to } = driver.launch;
+    const { delay, losePpm } = driver.launch;
     const node = driver.nodes.get(effect.host) ?? -1;
     const half = Math.ceil(drawFrom(this.#draws, delay) / 2);
     const after = (time: Micros, stimulus: RolloutStimulus | null) => {
@@ -155,13 +195,16 @@ export class Drivers {
       });
     };
     if (effect.kind !== "renew") driver.awaited++;
-    const isLost = () => chance(this.#draws, losePpm >> 1) || !this.hosts.isReachable(node);
+    const needsSsh =
+      effect.kind !== "node" && !(effect.kind === "hook" && effect.hook.where === "local");
+    const isLost = () =>
+      chance(this.#draws, losePpm >> 1) || (needsSsh && !this.hosts.isReachable(node));
     world.schedule(world.at + half, () => {
       if (isLost()) {
         after(this.#refusal(node), unanswered(effect));
         return;
       }
-      this.#perform(node, effect, to, (reply) => {
+      this.#perform(driver, node, effect, (reply) => {
         if (reply === null || isLost()) after(NO_ANSWER, unanswered(effect));
         else after(half, reply);
       });
@@ -174,9 +217,9 @@ export class Drivers {
   }
 
   #perform(
+    { launch, promises }: Driver,
     node: NodeIndex,
-    effect: HostEffect,
-    version: string,
+    effect: HostEffect | NodeEffect,
     reply: (stimulus: RolloutStimulus | null) => void,
   ): void {
     const { hosts } = this;
@@ -184,18 +227,39 @@ export class Drivers {
     const changed: Reply = (result, error = "") =>
       reply(result === "unknown" ? null : { kind: "changed", host, result, error });
     if (effect.kind === "look") reply({ kind: "looked", ...hosts.look(node) });
-    else if (effect.kind === "check") {
-      reply({ kind: "checked", host, problem: hosts.check(node, effect.gate) });
-    } else if (effect.kind === "change") hosts.change(node, effect, version, changed);
-    else if (effect.kind === "renew") hosts.claim(node, effect);
+    else if (effect.kind === "check")
+      reply({ kind: "checked", host, ...hosts.check(node, effect.gate) });
+    else if (effect.kind === "change") {
+      const accepted = () => promises.changes(node, effect);
+      hosts.change(
+        node,
+        effect,
+        { version: launch.to, hasGuard: launch.guard === true, accepted },
+        changed,
+      );
+    } else if (effect.kind === "hook") {
+      const result = hosts.hook(
+        node,
+        effect,
+        () => effect.when === "before" && promises.takesOut(node),
+      );
+      reply({ kind: "hooked", host, result, error: "" });
+    } else if (effect.kind === "node") {
+      if (effect.request.kind === "cordon") promises.takesOut(node);
+      const answer = launch.drain && this.kubernetes?.answer(node, effect, launch.drain);
+      reply(answer ?? unansweredNode(effect, "the scenario has no Kubernetes"));
+    } else if (effect.kind === "renew") hosts.claim(node, effect);
     else changed(hosts.claim(node, effect));
   }
 }
 
 /** Returns what a driver learns if a command gets no reply. */
-function unanswered({ kind, host }: HostEffect): RolloutStimulus | null {
+function unanswered(effect: HostEffect | NodeEffect): RolloutStimulus | null {
+  const { kind, host } = effect;
+  const error = "no answer";
   if (kind === "renew") return null;
+  if (kind === "node") return unansweredNode(effect, error);
   if (kind === "look") return { kind: "looked", ...silence(host) };
-  if (kind === "check") return { kind: "checked", host, problem: "no answer" };
-  return { kind: "changed", host, result: "unknown", error: "no answer" };
+  if (kind === "check") return { kind: "checked", host, problem: error, isUnknown: true };
+  return { kind: kind === "hook" ? "hooked" : "changed", host, result: "unknown", error };
 }

@@ -6,9 +6,16 @@ import {
   drawBetween,
   Maintenance,
 } from "../../core/drain-controller/index.js";
-import type { HostFact, HostState } from "../../core/host/index.js";
+import { bootIdOf, type HostFact, type HostState } from "../../core/host/index.js";
 import { type Generator, type Micros, type NodeIndex, SECOND } from "../../core/kernel/index.js";
 import { type Behaviour, Cluster, ControlPlane } from "../../core/kubernetes/index.js";
+import {
+  answerFromModel,
+  type DrainPolicy,
+  type NodeEffect,
+  type RolloutStimulus,
+  unansweredNode,
+} from "../../core/rollout/index.js";
 import {
   drawFrom,
   type KubernetesSpec,
@@ -107,6 +114,18 @@ export class Kubernetes {
 
   observe({ kind }: HostFact): void {
     if (/^(?:host\.|etcd\.|update\.status)/.test(kind)) this.#lookAt(this.#world.at);
+  }
+
+  /** Answers a request of a rollout's driver about the node of a host. */
+  answer(host: NodeIndex, effect: NodeEffect, policy: DrainPolicy): RolloutStimulus {
+    this.#look();
+    if (this.#downSince !== null)
+      return unansweredNode(effect, "the API of Kubernetes does not answer");
+    const node = this.#kubelets.findIndex((kubelet) => kubelet.host === host);
+    if (node < 0) return unansweredNode(effect, "");
+    const bootId = bootIdOf(this.#host(host).config.machineId, this.#kubelets[node]?.boots ?? 0);
+    this.#lookAt(this.#world.at);
+    return answerFromModel(this.#plane, { node, bootId }, effect, policy);
   }
 
   #lookAt(at: Micros): void {

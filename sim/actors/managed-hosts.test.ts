@@ -36,7 +36,7 @@ start: {}
         before: null,
         after: null,
       } as const;
-      hosts.change(0, change, "2", (result) => replies.push(result));
+      hosts.change(0, change, { version: "2" }, (result) => replies.push(result));
       wait(seconds);
     },
     cutPower() {

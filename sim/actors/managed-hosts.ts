@@ -1,4 +1,5 @@
 import {
+  type HostFact,
   type HostState,
   type InstallFailure,
   type SlotCommand,
@@ -6,16 +7,23 @@ import {
   slotLabel,
   statusOf,
 } from "../../core/host/index.js";
-import type { Generator, Micros, NodeIndex } from "../../core/kernel/index.js";
+import {
+  type Generator,
+  type Micros,
+  type NodeIndex,
+  nameMatches,
+} from "../../core/kernel/index.js";
 import type {
   Change,
   ChangeResult,
   Claim,
   Gate,
+  GateResult,
   HostEffect,
   HostLook,
   Note,
 } from "../../core/rollout/index.js";
+import { bootedSlot } from "../../core/status/index.js";
 import { isEligible, nextBoot, otherSlot, SLOT_ORDER } from "../../core/update/index.js";
 import { defectsOf, drawFrom } from "../scenario/index.js";
 import type { World } from "../world/index.js";
@@ -29,6 +37,14 @@ interface Managed {
   claim: Claim | null;
   note: Note | null;
   bootedAt: Micros;
+  /** When systemd has restarted each unit in this boot. */
+  readonly restarts: Map<string, Micros[]>;
+  /** From when on a defect of the release keeps SSH from answering. */
+  losesSshAt: Micros;
+  /** Whether the policy's `before` has run, and its `after` has not. */
+  isOut: boolean;
+  /** What the guard unit finds at the next boot. */
+  guard: { readonly slot: string; readonly within: Micros } | null;
   /** Called when the installation that is under way ends: with its error or "", or null if the host went down. */
   installing: ((error: string | null) => void) | null;
   /** Releases that have been good on the host. */
@@ -37,11 +53,27 @@ interface Managed {
   rebooted: { readonly version: string; readonly into: Set<string> };
 }
 
+/** What is told about hosts and changes. */
+export interface Witness {
+  hostChanged(node: NodeIndex): void;
+  rebooted(node: NodeIndex): void;
+}
+
+/** The driver that sends a change. */
+interface Sender {
+  readonly version: string;
+  /** Whether the images have the guard unit. */
+  readonly hasGuard?: boolean;
+  /** Called if the host accepts the change, before it carries it out. */
+  accepted?(): void;
+}
+
 /**
  * Simulated hosts as the driver of a rollout finds them over SSH. This is the counterpart of its backends for real
- * hosts. It also checks each change against the invariants `driver-…`.
+ * hosts. It also checks that each host keeps a good slot, and reboots once.
  */
 export class ManagedHosts {
+  readonly witnesses = new Set<Witness>();
   readonly #world: World;
   readonly #operator: NodeIndex;
   readonly #draws: Generator;
@@ -57,12 +89,18 @@ export class ManagedHosts {
   }
 
   /** Called with each fact of a host. */
-  observe(node: NodeIndex, kind: string): void {
-    if (kind === "host.up") this.#of(node).bootedAt = this.#world.at;
+  observe(node: NodeIndex, fact: HostFact): void {
+    if (fact.kind === "host.up") this.#booted(node);
     const managed = this.#managed.get(node);
+    if (fact.kind === "systemd.unit" && fact.sub === "auto-restart" && managed !== undefined) {
+      const earlier = managed.restarts.get(fact.unit) ?? [];
+      managed.restarts.set(fact.unit, earlier);
+      earlier.push(this.#world.at);
+    }
+    for (const witness of this.witnesses) witness.hostChanged(node);
     const reply = managed?.installing ?? null;
     if (managed === undefined || reply === null) return;
-    const installer = this.#host(node).installer;
+    const installer = this.stateOf(node).installer;
     if (installer?.running != null) return;
     managed.installing = null;
     reply(installer?.error ?? null);
@@ -72,24 +110,68 @@ export class ManagedHosts {
   isReachable(node: NodeIndex): boolean {
     const { network } = this.#world;
     const isCut = network.isCut(this.#operator, node) || network.isCut(node, this.#operator);
-    return this.#host(node).power === "up" && !isCut && !this.#world.isPaused(node);
+    const isUp = this.stateOf(node).power === "up" && !this.#world.isPaused(node);
+    return isUp && !isCut && this.withoutSshFor(node) < 0;
+  }
+
+  /** How long the release has kept SSH from answering; negative if it hasn't. */
+  withoutSshFor(node: NodeIndex): Micros {
+    return this.#world.at - this.#of(node).losesSshAt;
+  }
+
+  /** How long the host has run without a restart of the gates' units. Those within `unseen` don't count yet. */
+  steadyFor(node: NodeIndex, gates: readonly Gate[], unseen: Micros): Micros {
+    const { at } = this.#world;
+    const seen = gates
+      .flatMap((gate) => this.#restartsOf(node, gate))
+      .filter((time) => time <= at - unseen);
+    return at - Math.max(this.#of(node).bootedAt, ...seen.slice(-1));
+  }
+
+  noteOf(node: NodeIndex): Note | null {
+    return this.#of(node).note;
+  }
+
+  isOut(node: NodeIndex): boolean {
+    return this.#of(node).isOut;
+  }
+
+  /** Runs a command of `before` or `after`. They only mark the host, and never fail. */
+  hook(
+    node: NodeIndex,
+    { driver, when }: HostEffect & { kind: "hook" },
+    accepted: () => void,
+  ): ChangeResult {
+    const managed = this.#of(node);
+    if (managed.claim?.driver !== driver) return "fenced";
+    accepted();
+    managed.isOut = when === "before";
+    return "ok";
   }
 
   look(node: NodeIndex): HostLook {
     const { claim, note, bootedAt } = this.#of(node);
     const status = this.isReachable(node)
-      ? statusOf(this.#host(node), this.#world.at - bootedAt, surroundingsIn(this.#world))
+      ? statusOf(this.stateOf(node), this.#world.at - bootedAt, surroundingsIn(this.#world))
       : null;
     if (status === null) return silence(this.#world.name(node));
     return { reading: { name: status.name, status }, claim, note };
   }
 
-  /** Returns why a gate doesn't pass, or "". URLs and commands pass once systemd has started all units. */
-  check(node: NodeIndex, gate: Gate): string {
-    const host = this.#host(node);
-    if (gate.kind === "unit") return isActive(host, gate.unit) ? "" : `${gate.unit} is not active`;
-    if (gate.kind === "port") return answers(host, gate.port) ? "" : `port ${gate.port} is closed`;
-    return host.systemd.jobs.size === 0 ? "" : "units are still starting";
+  /** URLs and commands pass once systemd has started all units. */
+  check(node: NodeIndex, gate: Gate): GateResult {
+    const host = this.stateOf(node);
+    if (gate.kind === "port") {
+      return { problem: answers(host, gate.port) ? "" : `port ${gate.port} is closed` };
+    }
+    if (gate.kind !== "unit") {
+      return { problem: host.systemd.jobs.size === 0 ? "" : "units are still starting" };
+    }
+    if (!isActive(host, gate.unit)) return { problem: `${gate.unit} is not active` };
+    const times = this.#restartsOf(node, gate);
+    const last = times.at(-1);
+    if (last === undefined) return { problem: "" };
+    return { problem: "", restarts: { count: times.length, ago: this.#world.at - last } };
   }
 
   /** Stores, renews or removes a claim. */
@@ -112,9 +194,9 @@ export class ManagedHosts {
   }
 
   /** Carries out a change. An installation replies when it ends. */
-  change(node: NodeIndex, change: Change, version: string, reply: Reply): void {
+  change(node: NodeIndex, change: Change, sender: Sender, reply: Reply): void {
     const managed = this.#of(node);
-    const host = this.#host(node);
+    const host = this.stateOf(node);
     if (managed.claim?.driver !== change.driver) {
       reply("fenced");
       return;
@@ -123,6 +205,7 @@ export class ManagedHosts {
       reply("stale");
       return;
     }
+    sender.accepted?.();
     managed.note = change.before;
     const end = (error: string | null) => {
       if (error === "") managed.note = change.after;
@@ -134,7 +217,8 @@ export class ManagedHosts {
     if (step.kind === "install") this.#install(node, step.version, end);
     else if (step.kind === "reboot") {
       end("");
-      this.#reboot(node, version);
+      managed.guard = (sender.hasGuard && step.guard) || null;
+      this.#reboot(node, sender.version);
     } else end(step.kind === "note" ? "" : this.#mark(node, step.kind, step.slot));
     // An installation replaces the slot that doesn't run, at the latest when it ends.
     if (!hadGoodSlot || this.#hasGoodSlot(node, step.kind === "install")) return;
@@ -163,7 +247,7 @@ export class ManagedHosts {
 
   /** Returns an error, or "". */
   #mark(node: NodeIndex, kind: "mark-good" | "go-back", label: string): string {
-    const host = this.#host(node);
+    const host = this.stateOf(node);
     const slot = SLOT_ORDER.find((name) => slotLabel(host, name) === label);
     if (slot === undefined) return `no slot is named ${label}`;
     const other = otherSlot(slot);
@@ -179,7 +263,7 @@ export class ManagedHosts {
   #reboot(node: NodeIndex, version: string): void {
     const world = this.#world;
     const managed = this.#of(node);
-    const { halting, slots, needsReboot, config } = this.#host(node);
+    const { halting, slots, needsReboot, config } = this.stateOf(node);
     if (halting !== null) return;
     if (managed.rebooted.version !== version) managed.rebooted = { version, into: new Set() };
     const next = slots[nextBoot(slots)?.slot ?? "USR-A"].version ?? "";
@@ -190,11 +274,54 @@ export class ManagedHosts {
     managed.rebooted.into.add(next);
     const reason = next === version ? `update to ${version}` : "rollout";
     world.deliver(node, { kind: "reboot", reason }, -1);
+    for (const witness of this.witnesses) witness.rebooted(node);
+  }
+
+  #booted(node: NodeIndex): void {
+    const world = this.#world;
+    const managed = this.#of(node);
+    const { running, slots } = this.stateOf(node);
+    const version = running === null ? null : slots[running].version;
+    const release = world.scenario.releases.find((each) => each.version === version);
+    const losses = defectsOf(release, node).flatMap((defect) =>
+      defect.kind === "no-ssh"
+        ? Math.max(world.at + drawFrom(this.#draws, defect.after), defect.from ?? 0)
+        : [],
+    );
+    managed.bootedAt = world.at;
+    managed.losesSshAt = Math.min(...losses);
+    managed.restarts.clear();
+    const { guard } = managed;
+    if (guard !== null) world.whileAlive(node, guard.within, () => this.#guard(node, guard.slot));
+  }
+
+  /** What the guard unit does when its time is over. */
+  #guard(node: NodeIndex, slot: string): void {
+    const managed = this.#of(node);
+    const { note } = managed;
+    const status = statusOf(this.stateOf(node));
+    if (note?.phase !== "rebooting" || status === null || bootedSlot(status)?.name === slot) return;
+    const failure = {
+      cause: "unhealthy",
+      detail: "no driver confirmed it in time, so its guard unit took it back",
+    } as const;
+    managed.note = { ...note, phase: "rebooting-back", bootId: status.bootId, failure };
+    managed.guard = null;
+    this.#mark(node, "go-back", slot);
+    this.#reboot(node, note.version);
+  }
+
+  /** The times of the restarts of a gate's units, the oldest first. */
+  #restartsOf(node: NodeIndex, gate: Gate): Micros[] {
+    if (gate.kind !== "unit") return [];
+    return [...this.#of(node).restarts]
+      .flatMap(([unit, times]) => (nameMatches(gate.unit, unit) ? times : []))
+      .sort((left, right) => left - right);
   }
 
   /** Whether the host can boot or runs a release that has been good on it. */
   #hasGoodSlot(node: NodeIndex, isOtherLost = false): boolean {
-    const { slots, running } = this.#host(node);
+    const { slots, running } = this.stateOf(node);
     const { proven } = this.#of(node);
     return SLOT_ORDER.filter((name) => {
       const slot = slots[name];
@@ -209,7 +336,7 @@ export class ManagedHosts {
     this.#world.deliver(node, { kind: "slot-command", command }, -1);
   }
 
-  #host(node: NodeIndex): HostState {
+  stateOf(node: NodeIndex): HostState {
     const host = this.#world.hosts[node];
     if (host === undefined) throw new RangeError(`no host ${node}`);
     return host;
@@ -223,6 +350,10 @@ export class ManagedHosts {
         claim: null,
         note: null,
         bootedAt: 0,
+        restarts: new Map(),
+        losesSshAt: Infinity,
+        isOut: false,
+        guard: null,
         installing: null,
         proven: new Set(),
         rebooted,

@@ -279,6 +279,8 @@ export type DefectKind =
   | { readonly kind: "panic-on-boot"; readonly after: Span }
   /** The boot never completes; only an operator can reset the host. */
   | { readonly kind: "hang-on-boot" }
+  /** The host works, but SSH stops answering. */
+  | { readonly kind: "no-ssh"; readonly after: Span }
   /** A rollout cannot install it: the image is refused, or writing it fails. */
   | { readonly kind: "damaged-image" | "install-fails" }
   /** Checkpoints of other releases cannot be restored on it. */

@@ -215,6 +215,7 @@ export class Simulation implements World, ConcludedRun {
             apiServers: () => etcd.withQuorum(),
             reportViolations: () => this.#monitor.reportViolations(),
           });
+    this.operator.drivers.kubernetes = this.#kubernetes;
     this.#faults = new FaultInjector(this);
     this.#schedule = new FaultSchedule(this, this.#faults, () => this.#observeCluster());
     this.#steps = new HostSteps(this, {
@@ -582,7 +583,7 @@ export class Simulation implements World, ConcludedRun {
   #observe(node: number, fact: HostFact): void {
     this.#faults.observe(node, fact);
     this.connections.observe(node, fact);
-    this.operator.drivers.hosts.observe(node, fact.kind);
+    this.operator.drivers.hosts.observe(node, fact);
     this.#gates?.observe(node, fact);
     this.#nodeOperator?.observe(node, fact);
     this.#kubernetes?.observe(fact);

@@ -275,6 +275,7 @@ function hostDefect(defect: Defect, { date = START, releases }: Scenario): HostD
     case "panic-on-boot":
       return [{ kind: "panic-on-boot", after: range(defect.after), ...from }];
     case "hang-on-boot":
+    case "no-ssh":
     case "breaks-restore":
     case "damaged-image":
     case "install-fails":

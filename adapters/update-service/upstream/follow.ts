@@ -7,7 +7,8 @@ import {
   type ReleaseRecord,
   type ServerState,
 } from "../../../core/update-server/index.js";
-import { type BackgroundTask, post, reasonOf, repeated } from "../background.js";
+import { post, reasonOf } from "../../live/index.js";
+import { type BackgroundTask, repeated } from "../background.js";
 import type { ServicePort } from "../port.js";
 import { BOARDS, type Check, type Offer, readOffer, writeCheck } from "./omaha.js";
 

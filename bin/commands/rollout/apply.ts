@@ -1,12 +1,13 @@
 import { filter, interval, lastValueFrom, Subject, tap } from "rxjs";
 import { Recorder, realClock } from "../../../adapters/live/index.js";
 import type { DrivenHost, DrivenNodes, Image } from "../../../adapters/rollout/index.js";
-import { ROLLOUT_PROGRAM, runRollout } from "../../../adapters/rollout-driver/index.js";
+import { postHalt, ROLLOUT_PROGRAM, runRollout } from "../../../adapters/rollout-driver/index.js";
 import {
   type RolloutConfig,
   type RolloutStimulus,
   rolloutDriver,
 } from "../../../core/rollout/index.js";
+import { printable } from "../../../core/view/index.js";
 import { openRecording, type Recording } from "../../flags/recording.js";
 import { Interruption } from "../../terminal/interruption.js";
 import { liveScreen } from "../../terminal/live-screen.js";
@@ -32,15 +33,21 @@ export function openRolloutLog(
   return openRecording(path, origin, () => {});
 }
 
+/** Where the progress of a rollout goes. */
+interface Outputs {
+  readonly recording: Recording;
+  readonly path: string;
+  readonly json: boolean;
+  readonly page?: RolloutPage | null;
+  readonly webhook?: URL | undefined;
+}
+
 /** Runs the controller on real hosts. Each effect is in the log before it is carried out. Resolves to the exit code. */
 export async function apply(
   hosts: readonly DrivenHost[],
   nodes: DrivenNodes | null,
   config: RolloutConfig,
-  recording: Recording,
-  path: string,
-  json: boolean,
-  page: RolloutPage | null = null,
+  { recording, path, json, page, webhook }: Outputs,
 ): Promise<number> {
   const recorder = new Recorder(recording.sink, recording.seq, recording.at);
   const clock = realClock(recording.at);
@@ -95,6 +102,8 @@ export async function apply(
   recorder.end();
   printEnd(ended, path, json);
   interruption.finish(false);
+  const problem = webhook && ended.outcome === "halted" ? await postHalt(webhook, ended) : "";
+  if (problem !== "") console.error(printable(problem));
   if (!interruption.signal.aborted) await page?.linger();
   return ended.cause === "interrupted" ? Number(process.exitCode) : exitCodeOf(ended);
 }

@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { hostname } from "node:os";
-import { Command } from "commander";
+import { Command, Option } from "commander";
 import { DrivenHost, DrivenNodes, kubectlFor } from "../../../adapters/rollout/index.js";
 import {
   fingerprint,
@@ -17,12 +17,13 @@ import {
   hostsOptions,
   readHosts,
 } from "../../flags/hosts.js";
-import { guarded, readDurationFlag, refuse } from "../../flags/live.js";
+import { guarded, readDurationFlag, readUrl, refuse } from "../../flags/live.js";
 import { accept } from "../../flags/scenario.js";
 import { type WebFlags, webOptions } from "../../flags/web.js";
 import { declareOutputs } from "../../output/index.js";
 import { EXIT } from "../../terminal/exit.js";
 import { apply, openRolloutLog } from "./apply.js";
+import { checkBack, wayBack } from "./back.js";
 import { drainsDue, forecastDrains, mayHang, printDrains } from "./drains.js";
 import { readDurations } from "./durations.js";
 import { checkImage, readImage } from "./image.js";
@@ -39,6 +40,9 @@ interface RolloutFlags extends HostsFlags, WebFlags {
   readonly apply?: boolean;
   readonly out: string;
   readonly retry?: boolean;
+  readonly back?: boolean;
+  readonly allowDowngrade?: boolean;
+  readonly webhook?: string;
   readonly save?: string;
   readonly rehearsed?: string;
   readonly durations?: string;
@@ -65,6 +69,11 @@ export function rolloutCommand(): Command {
       "--context <name>",
       "drain each host's node in this context of kubectl before its reboot",
     )
+    .option(
+      "--back",
+      "boot the slots that hosts have kept from before the last release; needs no image",
+    )
+    .option("--allow-downgrade", "also install --to on hosts that run a newer release")
     .option("--apply", "change the hosts")
     .option("--out <file>", "log of --apply; an existing one is continued", "rollout.orlog")
     .option("--retry", "try again on hosts on which this release has failed")
@@ -77,8 +86,14 @@ export function rolloutCommand(): Command {
     .option("--overwrite", "let --save replace a file that Orrery did not write")
     .option("--rehearsed <file>", "refuse unless hosts, image and policy are as saved there")
     .option("--state-dir <path>", "folder on the hosts that all slots share (default: found there)")
+    .addOption(
+      new Option("--webhook <url>", "post to this URL if --apply halts").env("ORRERY_WEBHOOK"),
+    )
     .option("--json", "print lines of JSON: the steps, then each fact");
-  return hostsOptions(webOptions(command, "the progress of --apply"))
+  return hostsOptions(
+    webOptions(command, "the progress of --apply"),
+    "look at all, but change only these hosts and groups",
+  )
     .addHelpText(
       "after",
       `
@@ -95,14 +110,15 @@ documented interfaces.
 
 Exit codes:
   0  all hosts are done; without --apply, each code is that of the rehearsal
-  1  halted: a host failed or is silent, or the quorum or a drain stayed in the way
+  1  halted: a host failed or is silent, or the quorum, a group or a drain stayed in the way
   2  refused: invalid input, another driver or update agent, or hosts that differ from the rehearsal
-  4  aborted in the web interface, or the waves are over and leave hosts out
+  4  aborted in the web interface, or hosts are left out: by the waves, or because they run a newer release
   130, 143  interrupted
 
 Examples:
   orrery rollout --hosts hosts.txt --to 2 --image os-2.raucb --policy careful.yaml
   orrery rollout --hosts hosts.txt --to 2 --image os-2.raucb --policy careful.yaml --apply --out change.orlog
+  orrery rollout --hosts hosts.txt --back --apply
   orrery rollout --hosts debian.txt --apply --web
   orrery rollout --hosts nodes.json --context prod --policy careful.yaml`,
     )
@@ -110,7 +126,7 @@ Examples:
 }
 
 async function rollout(flags: RolloutFlags): Promise<number> {
-  const { to: version = "", stateDir = null, json = false, context } = flags;
+  const { to: version = "", stateDir = null, json = false, context, back, allowDowngrade } = flags;
   if (flags.to !== undefined && !/^\w[\w.+~:-]*$/.test(version)) {
     const advice = "Write it as orrery status shows versions";
     refuse("E_FLAG", "--to", JSON.stringify(version), "a version such as 2 or 4152.2.0", advice);
@@ -128,7 +144,9 @@ async function rollout(flags: RolloutFlags): Promise<number> {
     const advice = "Add --apply, or rehearse without --web";
     refuse("E_FLAG", "--web", "no --apply", "a rollout to show", advice);
   }
+  checkBack(flags);
   checkContext(context);
+  const webhook = readUrl("--webhook", flags.webhook);
   const list = readHosts(flags);
   const { policy, drain, times, text } = readPolicy(flags.policy, list, context !== undefined);
   const rehearsing = {
@@ -136,16 +154,29 @@ async function rollout(flags: RolloutFlags): Promise<number> {
     durations: readDurations(flags.durations, times, flags.out),
   };
   const image = await readImage(flags.image, version);
-  const names = list.hosts.map(({ name }) => name);
+  const names = list.all.map(({ name }) => name);
+  const own = new Set(list.hosts.map(({ name }) => name));
+  const observed = names.filter((name) => !own.has(name));
   const retry = flags.retry === true;
-  const subject = { version, image, policy: text, hosts: names, retry, context };
-  const config: RolloutConfig = {
+  const subject = {
+    version,
+    image,
+    policy: text,
+    hosts: [...own],
+    retry,
+    context,
+    back,
+    allowDowngrade,
+  };
+  const asked: RolloutConfig = {
     driver: `${hostname()}:${process.pid}:${randomBytes(3).toString("hex")}`,
     hosts: names,
     version,
     policy,
     epoch: Date.now() * 1_000,
     retry,
+    ...(observed.length > 0 && { observed }),
+    ...(allowDowngrade && { allowsDowngrade: true }),
     ...(context !== undefined && { drain }),
     rehearsed: flags.rehearsed === undefined ? [] : readSaved(flags.rehearsed, subject),
   };
@@ -154,18 +185,23 @@ async function rollout(flags: RolloutFlags): Promise<number> {
     stateDir,
     stepTimeoutMs: Math.min(policy.silentAfter / 1_000, 2 ** 31 - 1),
   };
-  const hosts = list.hosts.map((host) => {
+  const hosts = list.all.map((host) => {
     const shell = list.shellOf(host, names.length <= SHARED_HOSTS_MAX);
     return new DrivenHost(host.name, shell, { ...options, agents: host.agents ?? [] });
   });
   let page: RolloutPage | null = null;
   try {
     const looks = await Promise.all(hosts.map((host) => host.look()));
-    checkHosts(hosts, looks);
-    const drains = context === undefined ? null : await forecastDrains(context, looks, drain);
+    const ownLooks = looks.filter(({ reading }) => own.has(reading.name));
+    checkHosts(
+      hosts.filter(({ name }) => own.has(name)),
+      ownLooks,
+    );
+    const config = back ? wayBack(asked, ownLooks) : asked;
+    const drains = context === undefined ? null : await forecastDrains(context, ownLooks, drain);
     const drained = [...(drains ?? [])].flatMap(([name, { node }]) => (node === null ? [] : name));
     const steps = preview(looks, config, drained);
-    checkImage(image, looks, steps);
+    if (!back) checkImage(image, ownLooks, steps);
     const recording = flags.apply === true ? openRolloutLog(flags.out, names, image) : null;
     printSteps(steps, looks, config, json);
     // An update that another driver has left goes on by itself, so a rehearsal would be outdated at once.
@@ -175,22 +211,25 @@ async function rollout(flags: RolloutFlags): Promise<number> {
     const isDue = recording === null || (isAtRest && flags.rehearsed === undefined);
     const isWanted = isDue || (isAtRest && flags.web);
     const rehearsal =
-      isWanted && steps.ended === null ? await rehearseLive(looks, config, rehearsing, json) : null;
+      isWanted && !back && steps.ended === null
+        ? await rehearseLive(looks, config, rehearsing, json)
+        : null;
     if (rehearsal !== null) printRehearsal(rehearsal, json);
     const due = drains === null || steps.ended !== null ? null : drainsDue(drains, steps);
     if (due !== null) printDrains(due, drain, json);
-    const seen = looks.map((sight) => ({
+    const seen = ownLooks.map((sight) => ({
       host: sight.reading.name,
       fingerprint: fingerprint(sight),
     }));
     if (flags.save !== undefined && steps.ended?.outcome !== "refused")
       saveRehearsal(flags.save, subject, seen);
     if (recording !== null) {
-      const hasAnswered = looks.every(({ reading }) => reading.status !== null);
+      const hasAnswered = ownLooks.every(({ reading }) => reading.status !== null);
       const rehearsed = isDue && hasAnswered ? seen : config.rehearsed;
       const nodes = context === undefined ? null : new DrivenNodes(kubectlFor(context), drain);
       if (flags.web) page = await openPage(config, rehearsal, flags);
-      return await apply(hosts, nodes, { ...config, rehearsed }, recording, flags.out, json, page);
+      const outputs = { recording, path: flags.out, json, page, webhook };
+      return await apply(hosts, nodes, { ...config, rehearsed }, outputs);
     }
     if (steps.ended !== null) printEnd(steps.ended, null, json);
     else if (!json) console.log("\nNothing was changed. Add --apply to begin.");
@@ -203,7 +242,7 @@ async function rollout(flags: RolloutFlags): Promise<number> {
   }
 }
 
-function readPolicy(path: string | undefined, { hosts }: Hosts, drains: boolean) {
+function readPolicy(path: string | undefined, { all: hosts }: Hosts, drains: boolean) {
   const text = path === undefined ? "" : accept(readText(path, "a policy file"));
   return {
     ...accept(parseDriverPolicy(text, path ?? "", { hosts, start: Date.now() * 1_000, drains })),

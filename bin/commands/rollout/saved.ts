@@ -13,6 +13,8 @@ interface Subject {
   readonly hosts: readonly string[];
   readonly retry: boolean;
   readonly context: string | undefined;
+  readonly back: boolean | undefined;
+  readonly allowDowngrade: boolean | undefined;
 }
 
 const schema = z.object({
@@ -22,7 +24,7 @@ const schema = z.object({
 });
 
 function optionsOf(subject: Subject): Record<string, string | undefined> {
-  const { version, image, policy, hosts, retry, context } = subject;
+  const { version, image, policy, hosts, retry, context, back, allowDowngrade } = subject;
   return {
     "--to": version,
     "--image": imageName(image),
@@ -30,6 +32,8 @@ function optionsOf(subject: Subject): Record<string, string | undefined> {
     "--hosts": hosts.join(","),
     "--retry": String(retry),
     "--context": context,
+    "--back": back?.toString(),
+    "--allow-downgrade": allowDowngrade?.toString(),
   };
 }
 

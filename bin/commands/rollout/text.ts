@@ -40,6 +40,11 @@ const ADVICE: Readonly<Record<EndCause, string>> = {
   unhealthy: RETRY,
   "step-failed": RETRY,
   "taken-back": RETRY,
+  "failed-late":
+    "Nothing was changed on it. Add --back to boot the kept slots, or repair it and run the same command.",
+  hook: "Once that is repaired, the same command goes on.",
+  newer: "Add --allow-downgrade to install it there too, or leave the host out with --limit.",
+  "no-kept-slot": "Install the old release there with --to, --image and --allow-downgrade.",
   silent: "Repair or reset the host, or leave it out. Then the same command goes on.",
   blocked: "Once that is repaired, the same command goes on.",
   interrupted: "The same command goes on.",
@@ -61,18 +66,20 @@ export function printJson(value: unknown): void {
 export function printSteps(
   steps: Preview,
   looks: readonly HostLook[],
-  { version }: RolloutConfig,
+  { version, back, observed = [] }: RolloutConfig,
   json: boolean,
 ): void {
   if (json) {
-    printJson({ kind: "steps", version, hosts: steps.hosts });
+    printJson({ kind: "steps", version, ...(back && { back }), hosts: steps.hosts });
     return;
   }
   const byName = new Map(looks.map((sight) => [sight.reading.name, sight]));
-  const open = steps.hosts.filter(({ standing }) => standing !== "done").length;
-  const need = version === "" ? "a reboot" : version;
+  const open = steps.hosts.filter(
+    ({ standing }) => standing !== "done" && standing !== "left",
+  ).length;
+  const need = back ? `to go back from ${version}` : version || "a reboot";
   console.log(
-    `${open} of ${counted(looks.length, "host")} still ${plural(open, "needs", "need")} ${need}.\n`,
+    `${open} of ${counted(looks.length - observed.length, "host")} still ${plural(open, "needs", "need")} ${need}.\n`,
   );
   const rows = steps.hosts.map(({ host, steps: text }) => {
     const { status = null } = byName.get(host)?.reading ?? {};
@@ -121,10 +128,15 @@ export function printEnd(ended: RolloutEnded, log: string | null, json: boolean)
     return;
   }
   const { outcome, cause, host, detail, done, hosts } = ended;
-  const count = `${done} of ${counted(hosts, "host")} ${plural(hosts, "is", "are")} done.`;
+  const state = ended.back ? `off ${ended.version}` : "done";
+  const count = `${done} of ${counted(hosts, "host")} ${plural(hosts, "is", "are")} ${state}.`;
+  const advice =
+    ended.back && cause === "failed-late"
+      ? "It is not healthy without that release either."
+      : cause && ADVICE[cause];
   const title = `${capitalised(outcome)}${host && ` at ${host}`}`;
   const lines =
-    cause === null ? [`Done. ${count}`] : [`${title}: ${detail}.`, `${count} ${ADVICE[cause]}`];
+    cause === null ? [`Done. ${count}`] : [`${title}: ${detail}.`, `${count} ${advice}`];
   if (log !== null)
     lines.push(outcome === "halted" ? `More: orrery explain ${log}` : `The log is ${log}.`);
   console.log(`\n${lines.map(printable).join("\n")}`);

@@ -2,7 +2,7 @@ import { Networks, type TrustedProxy } from "../../../adapters/web/index.js";
 import { DAY, HOUR, MILLISECOND, type Micros, SECOND } from "../../../core/kernel/index.js";
 import { readSize } from "../../../sim/scenario/index.js";
 import { readPlace } from "../../flags/listen.js";
-import { readCountFlag, readDurationFlag, readTls, refuse } from "../../flags/live.js";
+import { readCountFlag, readDurationFlag, readTls, readUrl, refuse } from "../../flags/live.js";
 
 export interface ServiceFlags {
   readonly data?: string;
@@ -100,12 +100,6 @@ function readSpan(
     `a duration from ${range}`,
     "Omit it for the default",
   );
-}
-
-function readUrl(flag: string, text: string | undefined): URL | undefined {
-  if (!text) return undefined;
-  if (/^https?:\/\//i.test(text) && URL.canParse(text)) return new URL(text);
-  return refuse("E_FLAG", flag, JSON.stringify(text), "a URL", "Begin it with https:// or http://");
 }
 
 function readPublicUrl(text: string | undefined): URL | undefined {

@@ -1,6 +1,11 @@
 import { MILLISECOND, type Micros, SECOND } from "../../kernel/index.js";
 import type { HostStatus, MemberStatus } from "../../status/index.js";
-import { DEFAULT_DRIVER_POLICY, type DriverPolicy, type RolloutConfig } from "../config.js";
+import {
+  DEFAULT_DRIVER_POLICY,
+  type DrainPolicy,
+  type DriverPolicy,
+  type RolloutConfig,
+} from "../config.js";
 import { rolloutDriver } from "../driver.js";
 import type {
   Change,
@@ -12,7 +17,7 @@ import type {
   RolloutFact,
   RolloutStimulus,
 } from "../events.js";
-import { FakeNodes } from "./nodes.js";
+import { TestNodes } from "./nodes.js";
 
 export type Defect = "none" | "panic" | "hang" | "sick" | "damaged" | "no-kubelet";
 
@@ -23,6 +28,8 @@ export class FakeHost {
   booted = "A";
   next = "A";
   boots = 0;
+  /** Of the units of its gates. */
+  restarts = 0;
   bootedAt: Micros = 0;
   isUp = true;
   isChanging = false;
@@ -42,8 +49,10 @@ export class FakeHosts {
   machine = rolloutDriver;
   /** What the gates report on a host. */
   gate: (host: FakeHost) => string = () => "";
+  /** The error of a command of `before` or `after`. */
+  hook: (host: FakeHost, command: string) => string = () => "";
   readonly hosts: FakeHost[];
-  readonly nodes = new FakeNodes();
+  readonly nodes: TestNodes;
   /** Every write, as `h1 install`. */
   readonly writes: string[] = [];
   readonly reboots: { readonly host: string; readonly at: Micros; readonly down: number }[] = [];
@@ -52,6 +61,7 @@ export class FakeHosts {
 
   constructor(count: number) {
     this.hosts = Array.from({ length: count }, (_, index) => new FakeHost(`h${index + 1}`));
+    this.nodes = new TestNodes(this.hosts.map(({ name }) => name));
     this.voters = count;
     this.host("h1").role = "leader";
   }
@@ -107,7 +117,11 @@ export class FakeHosts {
           effects: {
             push: (effect) => {
               if (effect.kind === "node") {
-                const reply = this.nodes.perform(effect);
+                const reply = this.nodes.perform(
+                  effect,
+                  state.config.drain as DrainPolicy,
+                  this.now,
+                );
                 return this.after(20 * MILLISECOND, () => driver.deliver(reply));
               }
               if (!("timer" in effect)) return this.#send(effect, driver.deliver);
@@ -147,7 +161,7 @@ export class FakeHosts {
       host.bootedAt = this.now;
       const bootId = `boot-${host.boots}`;
       const isBroken = this.defect === "no-kubelet" && isNew;
-      this.after(8 * SECOND, () => isBroken || this.nodes.report(host.name, bootId));
+      this.after(8 * SECOND, () => isBroken || this.nodes.boots.set(host.name, bootId));
       if (host.overrides.needsReboot) host.overrides = { ...host.overrides, needsReboot: false };
     });
   }
@@ -204,11 +218,18 @@ export class FakeHosts {
         return reply({ kind: "looked", ...sight });
       }
       if (effect.kind === "check") {
-        return reply({ kind: "checked", host: name, problem: isUp ? this.gate(host) : "no route" });
+        const restarts = host.restarts > 0 && { restarts: { count: host.restarts, ago: 0 } };
+        const problem = isUp ? this.gate(host) : "no route";
+        return reply({ kind: "checked", host: name, problem, ...restarts });
       }
       if (effect.kind === "renew") {
         if (isUp && claim?.driver === effect.claim.driver) host.claim = effect.claim;
         return;
+      }
+      if (effect.kind === "hook") {
+        const error = this.hook(host, effect.hook.command);
+        this.writes.push(`${name} ${effect.hook.command}`);
+        return reply({ kind: "hooked", host: name, result: error === "" ? "ok" : "failed", error });
       }
       if (!isUp) return result("unknown");
       if (effect.kind === "claim") {

@@ -1,81 +1,103 @@
+import { createGenerator, type Micros, SECOND } from "../../kernel/index.js";
+import {
+  Cluster,
+  ControlPlane,
+  PLAIN_SPEC,
+  type Pod,
+  pendingPod,
+  selectorOf,
+} from "../../kubernetes/index.js";
+import type { DrainPolicy } from "../config.js";
 import type { NodeEffect, RolloutStimulus } from "../events.js";
+import { answerFromModel, unansweredNode } from "../node-model.js";
 
-interface FakeNode {
-  isCordoned: boolean;
-  bootId: string;
-  pods: string[];
+/** A cluster whose nodes have the names of the hosts, each with a ready pod `web/HOST` that has no place elsewhere. */
+export function planeOf(
+  hosts: readonly string[],
+  { kept = "", bare = "" }: { readonly kept?: string; readonly bare?: string } = {},
+): ControlPlane {
+  const pods = hosts.map((host, node): Pod => {
+    const spec = { ...PLAIN_SPEC, labels: { host }, nodeAffinity: [[selectorOf({ host })]] };
+    const pod = pendingPod(`web/${host}`, spec, host === bare ? null : 0);
+    return { ...pod, node, phase: "Running", isReady: true };
+  });
+  const node = { taints: [], allocatable: { pods: 10 }, isCordoned: false, isReady: true };
+  const cluster = new Cluster({
+    nodes: hosts.map((name) => ({ ...node, name, labels: { host: name } })),
+    pods,
+    owners: [
+      {
+        kind: "ReplicaSet",
+        name: "web",
+        scale: { name: "web", replicas: hosts.length },
+        isOrdered: false,
+      },
+    ],
+    budgets: [
+      {
+        name: "b",
+        namespace: PLAIN_SPEC.namespace,
+        selector: selectorOf({ host: kept }),
+        limit: { kind: "minAvailable", value: 1, isPercent: false },
+        alwaysEvictsUnready: false,
+        expectedPods: null,
+        doubt: null,
+      },
+    ],
+    namespaces: [],
+  });
+  const takes = (): Micros => SECOND;
+  const random = createGenerator(1, "scheduler");
+  return new ControlPlane(cluster, {
+    choice: "emptiest",
+    random,
+    startTime: takes,
+    stopTime: takes,
+  });
 }
 
-/** A scripted API of Kubernetes. Each node has the name of its host, and at first the pod `web/HOST`. */
-export class FakeNodes {
+/** The model of Kubernetes as the API of scripted hosts, with a record of what was done to it. */
+export class TestNodes {
   /** "" while the API answers. */
   error = "";
-  /** Pods that their budget keeps, and pods that the policy keeps. */
-  readonly kept = new Set<string>();
-  readonly barred = new Set<string>();
+  plane: ControlPlane;
   /** Hosts that are no nodes. */
   readonly others = new Set<string>();
+  /** The boot that each kubelet has last reported. */
+  readonly boots = new Map<string, string>();
   /** Every change, as `h1 cordon`. */
   readonly writes: string[] = [];
   /** Hosts that rebooted while their node had a pod, or could get one. */
   readonly undrained: string[] = [];
-  readonly #nodes = new Map<string, FakeNode>();
+  readonly #hosts: readonly string[];
 
-  node(name: string): FakeNode {
-    const node = this.#nodes.get(name) ?? {
-      isCordoned: false,
-      bootId: "boot-0",
-      pods: [`web/${name}`],
-    };
-    this.#nodes.set(name, node);
-    return node;
+  constructor(hosts: readonly string[]) {
+    this.#hosts = hosts;
+    this.plane = planeOf(hosts);
   }
 
   get cordoned(): string[] {
-    return [...this.#nodes].flatMap(([name, { isCordoned }]) => (isCordoned ? name : []));
+    return this.#hosts.filter((_, node) => this.plane.cluster.node(node).isCordoned);
   }
 
-  rebooted(name: string): void {
-    const { isCordoned, pods } = this.node(name);
-    if (!isCordoned || pods.length > 0) this.undrained.push(name);
+  /** Lets the budget spare the pod of a host. */
+  relieve(kept: string): void {
+    const { spec } = this.plane.cluster.pod(this.#hosts.indexOf(kept));
+    const spare = pendingPod("web/spare", spec, 0);
+    this.plane.create({ ...spare, node: 0, phase: "Running", isReady: true });
   }
 
-  /** The kubelet of a new boot is ready. Until then the API shows that of the last boot as ready. */
-  report(name: string, bootId: string): void {
-    this.node(name).bootId = bootId;
+  rebooted(host: string): void {
+    const hasPods = this.plane.cluster.podsOn(this.#hosts.indexOf(host)).length > 0;
+    if (hasPods || !this.cordoned.includes(host)) this.undrained.push(host);
   }
 
-  perform({ host, request }: NodeEffect): RolloutStimulus {
-    const { error } = this;
-    const node = this.node(host);
-    if (request.kind === "look") {
-      const { isCordoned, bootId } = node;
-      const pods = (request.withPods ? node.pods : []).map((name) => ({
-        name,
-        uid: name,
-        isTerminating: false,
-        obstacle: this.barred.has(name) ? `${name} has no controller` : "",
-      }));
-      const sight =
-        error !== "" || this.others.has(host)
-          ? { node: null, error, pods: [] }
-          : {
-              node: { name: host, machineId: host, isReady: true, isCordoned, bootId },
-              error,
-              pods,
-            };
-      return { kind: "node-looked", host, sight };
-    }
-    const reply = { kind: "node-changed", host, node: host, request: request.kind, error } as const;
-    if (error !== "") return { ...reply, evicted: [], refusals: [] };
-    this.writes.push(`${host} ${request.kind}`);
-    if (request.kind !== "evict") node.isCordoned = request.kind === "cordon";
-    const asked = request.kind === "evict" ? request.pods.map(({ name }) => name) : [];
-    const evicted = asked.filter((name) => !this.kept.has(name));
-    node.pods = node.pods.filter((name) => !evicted.includes(name));
-    const refusals = asked.flatMap((name) =>
-      this.kept.has(name) ? `${name} is kept by budget b` : [],
-    );
-    return { ...reply, evicted, refusals };
+  perform(effect: NodeEffect, policy: DrainPolicy, now: Micros): RolloutStimulus {
+    const { host, request } = effect;
+    if (this.error !== "" || this.others.has(host)) return unansweredNode(effect, this.error);
+    if (request.kind !== "look") this.writes.push(`${host} ${request.kind}`);
+    this.plane.advance(now);
+    const kubelet = { node: this.#hosts.indexOf(host), bootId: this.boots.get(host) ?? "boot-0" };
+    return answerFromModel(this.plane, kubelet, effect, policy);
   }
 }

@@ -26,7 +26,8 @@ function took({ text, number }: Reader<"took">): string {
   return text("took") === "" ? "" : ` after ${formatDuration(number("took"))}`;
 }
 
-function title({ text }: Reader<"version">): string {
+function title({ text, data }: Reader<"version">): string {
+  if (data.back === true) return `the way back from ${text("version")}`;
   return text("version") === "" ? "the rolling reboot" : `the rollout of ${text("version")}`;
 }
 
@@ -66,7 +67,8 @@ export const ROLLOUT: Rows<"rollout"> = {
   },
   "rollout.failed": {
     about: "The release failed on a host",
-    sentence: ({ text }) => `the update of ${text("host")} failed${because(text("detail"))}`,
+    sentence: ({ text }) =>
+      `the update of ${text("host")} failed${text("cause") === "failed-late" ? " after it was done" : ""}${because(text("detail"))}`,
   },
   "rollout.returned": {
     about: "After a failure, a host runs its old slot",
@@ -86,6 +88,10 @@ export const ROLLOUT: Rows<"rollout"> = {
       lookUp(OF_NODE, text("step"))?.(text("node"), text("pod")) ??
       `the node ${text("node")} was ${text("step")}`,
     isMinor: ({ text }) => text("step") === "evicted",
+  },
+  "rollout.hook": {
+    about: "The driver runs a command of the policy's `before` or `after` for a host",
+    sentence: ({ text }) => `${text("when")} the reboot of ${text("host")}, ran ${text("command")}`,
   },
   "rollout.ended": {
     about: "A rollout is done, or was halted, stopped or refused",

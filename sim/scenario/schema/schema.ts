@@ -164,6 +164,11 @@ const defectSchema = z.discriminatedUnion("kind", [
     ...somewhere,
     skipping,
   }),
+  keys({
+    kind: z.literal("no-ssh").describe("The host works, but a rollout cannot reach it over SSH"),
+    after: after.prefault("0s"),
+    ...somewhere,
+  }),
   keys({ kind: z.literal("hang-on-boot").describe("The boot never completes"), ...somewhere }),
   keys({
     kind: z

@@ -99,6 +99,7 @@ const defect: z.ZodType<Release["defects"][number]> = z.discriminatedUnion("kind
   z.strictObject({ kind: z.literal("hang"), unit: text, after: positiveSpan, ...somewhere }),
   z.strictObject({ kind: z.literal("exit"), unit: text, ...ending, ...somewhere }),
   z.strictObject({ kind: z.literal("panic-on-boot"), after: positiveSpan, ...somewhere }),
+  z.strictObject({ kind: z.literal("no-ssh"), after: ending.after, ...somewhere }),
   z.strictObject({ kind: z.literal("hang-on-boot"), ...somewhere }),
   z.strictObject({ kind: z.literal(["damaged-image", "install-fails"]), ...somewhere }),
   z.strictObject({

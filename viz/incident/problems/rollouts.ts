@@ -36,7 +36,8 @@ export function rolloutProblems(timeline: Timeline): Problem[] {
       ["cause", "host"].every((key) => said(fact, key) === said(last, key));
     const fact = last.kind === "rollout.ended" ? (ends.find(isSame) ?? last) : last;
     const [host, verb] = [said(fact, "host"), VERBS.get(said(fact, "outcome"))];
-    const title = version === "" ? "the rolling reboot" : `the rollout of ${version}`;
+    const forward = version === "" ? "the rolling reboot" : `the rollout of ${version}`;
+    const title = fact.data.back === true ? `the way back from ${version}` : forward;
     const count = `with ${said(fact, "done")} of ${fact.fields.hosts} hosts done`;
     const steered = [...facts(timeline, ["rollout.steered"])].findLast(
       (each) => each.index > fact.index && each.fields.version === version,
@@ -99,6 +100,11 @@ const ENDINGS: readonly (readonly [
   ["wrong-version", /^/, "wrong-image", "on HOST, DETAIL"],
   ["fell-back", /^/, "bad-release", "it did not boot on HOST, which fell back to its old slot"],
   ["unhealthy", /^/, "bad-release", "HOST was not healthy after its reboot: DETAIL"],
+  ["failed-late", /^/, "bad-release", "HOST was done, and then not healthy any more: DETAIL"],
+  ["hook", /^/, "update-step-failed", "for HOST, DETAIL"],
+  ["newer", /^/, "rollout-policy", "HOST was left out, because DETAIL"],
+  ["no-kept-slot", /^/, "rollout-blocked", "HOST could not go back, because DETAIL"],
+  ["taken-back", /^/, "rollout-interrupted", "on HOST, DETAIL"],
   ["step-failed", /^/, "update-step-failed", "on HOST, DETAIL"],
   [
     "silent",

@@ -1,0 +1,119 @@
+import { countDone, haltedBy, unfinished } from "./ending.js";
+import { isStuckOut } from "./hooks.js";
+import {
+  type Context,
+  isObserved,
+  isPaused,
+  isReady,
+  isServing,
+  isSilent,
+  standingOf,
+  type Tracked,
+  wait,
+  windDown,
+} from "./state.js";
+import { beginUpdate } from "./steps.js";
+import { hostRefusal } from "./support.js";
+import { areExamined, beginSurvey, isIll, isSurveyed, objectionTo } from "./survey.js";
+import { turns } from "./turn.js";
+import { ailingHost, isWatched } from "./watch.js";
+
+/** Begins the update of the next host if the policy and the cluster allow it, or ends the rollout. */
+export function admit(context: Context): void {
+  const { state, now } = context;
+  const busy = state.hosts.filter((host) => isBusy(context, host));
+  const todo = state.hosts.filter(
+    (host) =>
+      standingOf(state, host) === "todo" && host.silence === null && host.node?.gaveUp == null,
+  );
+  const announced = state.turnAt;
+  state.turnAt = null;
+  if (busy.length >= state.config.policy.maxReboots) return;
+  const turnOf = turns(context);
+  const waiting = todo
+    .map((host) => ({ host, ...turnOf(host) }))
+    .sort((left, right) => left.at - right.at);
+  const [first] = waiting;
+  if (first === undefined || first.at === Infinity) {
+    if (busy.length === 0) conclude(context);
+    return;
+  }
+  // Whatever the halt rule tolerates, a release that has worked nowhere doesn't leave its first wave.
+  if (first.wave > 0 && busy.length === 0 && countDone(state) === 0) {
+    windDown(context, haltedBy(context, true));
+  }
+  if (isPaused(state) || state.ending !== null || first.holders !== undefined) return;
+  if (first.at > now) {
+    state.turnAt = first.at;
+    for (const host of todo) host.survey = null;
+    const fact = { kind: "rollout.waiting", host: "", reason: first.reason, detail: "" } as const;
+    if (first.at !== announced) context.out.facts.push({ ...fact, delay: first.at - now });
+    return;
+  }
+  const due = waiting.filter(({ at }) => at <= now).map(({ host }) => host);
+  const host = choose(context, due, busy.length > 0);
+  for (const other of todo) if (other.name !== host?.name) other.survey = null;
+  if (host !== undefined) begin(context, host, turnOf(host).wave);
+}
+
+/** Whether a host takes one of the places of `maxReboots`. */
+function isBusy(context: Context, host: Tracked): boolean {
+  const { state } = context;
+  if (isObserved(state, host) || isSilent(context, host) || isStuckOut(host)) return false;
+  // A host that doesn't answer may be in a reboot that another driver began. A way back can't wait to find that out.
+  const isUnheard = host.silence !== null && !(state.config.back && host.status === null);
+  return isUnheard || standingOf(state, host) === "updating";
+}
+
+/** The host to ask about: one that could go by what is known, and the leader last. On the way back, the ill go first. */
+function choose(
+  context: Context,
+  due: readonly Tracked[],
+  isAnyBusy: boolean,
+): Tracked | undefined {
+  const { back } = context.state.config;
+  const isFree = (host: Tracked): boolean =>
+    objectionTo(context, host, back ? "returns" : "begins", null) === null;
+  const ill = back ? due.find((host) => isIll(host) && isFree(host)) : undefined;
+  if (ill !== undefined) return ill;
+  const followers = due.filter(({ status }) => status?.etcd?.role !== "leader");
+  if (followers.length === 0 && isAnyBusy) return undefined;
+  const choice = followers.length > 0 ? followers : due;
+  const isWell = ({ status }: Tracked): boolean =>
+    status !== null && (back === true || status.etcd === null || isServing(status));
+  return choice.find((each) => isWell(each) && isFree(each)) ?? choice[0];
+}
+
+function begin(context: Context, host: Tracked, wave: number): void {
+  const { state } = context;
+  const { back } = state.config;
+  const { status } = host;
+  if (status === null || !isReady(host)) return;
+  if (!isSurveyed(context, host, state.sweptWave !== wave)) return;
+  const refused = back ? null : hostRefusal(state, host);
+  const objection = objectionTo(context, host, back ? "returns" : "begins");
+  if (refused !== null) windDown(context, { ...refused, outcome: "halted" });
+  else if (objection !== null) wait(context, host, objection.reason, objection.detail);
+  else {
+    state.sweptWave = wave;
+    beginUpdate(context, host, status);
+  }
+}
+
+/** Ends a rollout in which no further host can begin. It is done only if a last checkup finds all hosts healthy. */
+function conclude(context: Context): void {
+  const { state } = context;
+  const ending = unfinished(context);
+  if (ending?.outcome !== "halted") {
+    if (ailingHost(context) !== undefined) {
+      state.survey = null;
+      return;
+    }
+    const watched = state.hosts.filter((host) => isWatched(state, host));
+    // The first looks are fresh enough for a driver that has neither claimed a host nor waited.
+    const isAtStart = state.beat === 0 && state.looks === state.hosts.length;
+    state.survey ??= { ...beginSurvey(context, watched), ...(isAtStart && { from: 1 }) };
+    if (!areExamined(context, state.survey)) return;
+  }
+  windDown(context, ending ?? { outcome: "done", cause: null, host: "", detail: "" });
+}

@@ -1,0 +1,25 @@
+import type { Group } from "../policy/index.js";
+import { counted, listNames } from "../words/index.js";
+import type { DriverState, Tracked } from "./state.js";
+
+export function groupsOf({ config }: DriverState, host: Tracked): Group[] {
+  return config.policy.groups?.filter(({ machines }) => machines.includes(host.name)) ?? [];
+}
+
+/** Says why a group needs a host; "" if none does. */
+export function groupProblem(
+  state: DriverState,
+  host: Tracked,
+  isDown: (other: Tracked) => boolean,
+): string {
+  for (const { name, machines, min } of groupsOf(state, host)) {
+    const names = new Set(machines);
+    const others = state.hosts.filter((other) => other.name !== host.name && names.has(other.name));
+    const down = others.filter(isDown).map((other) => other.name);
+    const left = others.length - down.length;
+    if (left >= min) continue;
+    const sum = `${name} needs ${counted(min, "healthy host")}, and would have ${left}`;
+    return down.length === 0 ? sum : `${sum} (not in service: ${listNames(down)})`;
+  }
+  return "";
+}

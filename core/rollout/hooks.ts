@@ -1,0 +1,49 @@
+import type { Subject } from "./change.js";
+import { fence } from "./claims.js";
+import type { ChangeResult, Note } from "./events.js";
+import { type Context, type Tracked, wait, windDown } from "./state.js";
+
+/** Runs the next command of the policy's `before` or `after`. */
+export function runHooks(
+  { state, host, out }: Subject,
+  { version }: Note,
+  when: "before" | "after",
+): "done" | "failed" | "awaited" {
+  if (host.hooks?.when !== when) host.hooks = { when, done: 0, hasFailed: false };
+  if (host.hooks.hasFailed) return "failed";
+  const hook = state.config.policy[when]?.[host.hooks.done];
+  if (hook === undefined) return "done";
+  const { driver } = state.config;
+  host.pending = "hook";
+  // The command may change what the last survey has found.
+  host.survey = null;
+  out.facts.push({ kind: "rollout.hook", host: host.name, when, command: hook.command });
+  out.effects.push({ kind: "hook", host: host.name, driver, version, when, hook });
+  return "awaited";
+}
+
+/** The reply to a command. One without a result is sent again. One that fails halts the rollout, but not a way back. */
+export function hooked(context: Context, host: Tracked, result: ChangeResult, error: string): void {
+  const { state } = context;
+  const { hooks } = host;
+  host.pending = null;
+  if (hooks === null) return;
+  if (result === "ok") {
+    hooks.done++;
+    host.waiting = null;
+  } else if (result === "fenced") fence(state, host.name, "another driver took over");
+  else if (result !== "failed") wait(context, host, "hook", error);
+  else {
+    hooks.hasFailed = true;
+    const { command } = state.config.policy[hooks.when]?.[hooks.done] ?? {};
+    const detail = `the command \`${command}\` of reboot.${hooks.when} failed: ${error}`;
+    if (state.config.back) wait(context, host, "hook", detail);
+    else windDown(context, { outcome: "halted", cause: "hook", host: host.name, detail });
+  }
+}
+
+/** Whether a host stays out of service, because a command of `after` has failed. The next driver runs them again. */
+export function isStuckOut({ hooks, note }: Tracked): boolean {
+  const isLast = note?.phase === "confirmed" || note?.phase === "failed";
+  return isLast && hooks?.when === "after" && hooks.hasFailed;
+}

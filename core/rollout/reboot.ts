@@ -1,0 +1,99 @@
+import { MINUTE, type Micros, SECOND } from "../kernel/index.js";
+import { change, type Subject } from "./change.js";
+import type { DriverPolicy } from "./config.js";
+import { isDrained, uncordoned } from "./drain.js";
+import type { Note } from "./events.js";
+import { runHooks } from "./hooks.js";
+import { isAway } from "./quorum.js";
+import { isObserved, isSilent, wait } from "./state.js";
+import { isSurveyed, objectionTo } from "./survey.js";
+import { windowOpensAt } from "./turn.js";
+
+/** A host that still runs so long after its reboot was noted is told again. The boot id makes that safe. */
+const REBOOT_AGAIN: Micros = 30 * SECOND;
+
+/** The guard unit gives the driver so much more time than the gates have. */
+const GUARD_MARGIN: Micros = 2 * MINUTE;
+
+/** How long after its boot a host with the guard unit waits for a driver to confirm it. */
+export function guardTime({ confirmWithin, healthyWithin, healthyFor }: DriverPolicy): Micros {
+  return confirmWithin ?? healthyWithin + healthyFor + GUARD_MARGIN;
+}
+
+/** Takes a host out of service and reboots it, each time after a survey. A way back waits for no window. */
+export function reboot(subject: Subject, note: Note): void {
+  const { state, host, status, now } = subject;
+  const { policy } = state.config;
+  const phase = note.failure === null ? "rebooting" : "rebooting-back";
+  if (note.phase === phase) {
+    host.stuckSince ??= now;
+    if (now - Math.max(host.phaseSince, host.stepAt ?? 0) < REBOOT_AGAIN) {
+      wait(subject, host, "reboot", "");
+      return;
+    }
+  }
+  const opensAt = note.phase === "installed" ? windowOpensAt(state, now) : now;
+  if (opensAt > now) {
+    awaitWindow(subject, note, opensAt);
+    return;
+  }
+  if (!isTakenOut(subject, note) || !mayGo(subject, note)) return;
+  const rebooting: Note = { ...note, phase, bootId: status.bootId };
+  const isGuarded = phase === "rebooting" && note.from !== "";
+  const guard = isGuarded && { guard: { slot: note.from, within: guardTime(policy) } };
+  if (host.node !== undefined) host.node.drain = null;
+  host.isCleared = false;
+  change(subject, { kind: "reboot", ...guard }, rebooting, rebooting);
+}
+
+/** The window may have closed while the host was taken out of service. */
+function awaitWindow(subject: Subject, note: Note, opensAt: Micros): void {
+  const { host, now } = subject;
+  host.stuckSince = null;
+  host.isCleared = false;
+  const free = uncordoned(subject, note);
+  if (free === null || (free.isOut && runHooks(subject, note, "after") !== "done")) return;
+  const { isOut, ...rest } = free;
+  if (free !== note || isOut) change(subject, { kind: "note" }, note, rest);
+  else wait(subject, host, "window", "", opensAt - now);
+}
+
+/** Takes the next step of the policy's `before`, and then of the drain. Returns true when both are over. */
+function isTakenOut(subject: Subject, note: Note): boolean {
+  const { state, host } = subject;
+  const { before = [], after = [] } = state.config.policy;
+  // A host that goes back after a failure has not returned to service.
+  const isInService =
+    note.phase === "installed" ||
+    (note.phase === "returning" && note.failure?.cause === "taken-back");
+  const hasHooks = isInService && before.length + after.length > 0;
+  if (!host.isCleared && (hasHooks || host.node !== undefined)) {
+    if (!mayGo(subject, note)) return false;
+    host.isCleared = true;
+    host.survey = null;
+  }
+  if (hasHooks && !note.isOut) {
+    // The note comes first, so that the next driver knows that `after` is owed.
+    change(subject, { kind: "note" }, note, { ...note, isOut: true });
+    return false;
+  }
+  const hooks = hasHooks ? runHooks(subject, note, "before") : "done";
+  if (hooks === "awaited" || (hooks === "failed" && note.failure === null)) return false;
+  return isDrained(subject, note);
+}
+
+/** Whether a new survey shows that the cluster can spare the host. */
+function mayGo(subject: Subject, note: Note): boolean {
+  const { state, host } = subject;
+  if (!isSurveyed(subject, host)) return false;
+  const objection = objectionTo(subject, host, note.failure === null ? "reboots" : "returns");
+  const others = state.hosts
+    .filter((other) => isAway(other) && !isSilent(subject, other) && !isObserved(state, other))
+    .map(({ name }) => name)
+    .filter((name) => name !== host.name);
+  if (objection !== null) wait(subject, host, objection.reason, objection.detail);
+  else if (note.phase === "installed" && others.length >= state.config.policy.maxReboots) {
+    wait(subject, host, "others", `for ${others.join(", ")}`);
+  } else return true;
+  return false;
+}

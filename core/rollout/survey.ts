@@ -1,0 +1,135 @@
+import { type Micros, SECOND } from "../kernel/index.js";
+import type { WaitReason } from "./events.js";
+import { groupProblem, groupsOf } from "./groups.js";
+import { alarmProblem, isAway, isLost, quorumProblem } from "./quorum.js";
+import {
+  type Context,
+  type DriverState,
+  isObserved,
+  isOpen,
+  look,
+  type Survey,
+  standingOf,
+  type Tracked,
+} from "./state.js";
+import { ailingHost, isWatched } from "./watch.js";
+
+/**
+ * Between the waves, so many of the hosts that are done are examined before each step: those that were updated last, and
+ * those whose checkup is oldest. Asking all would take a time that is quadratic in the hosts.
+ */
+const LATEST = 5;
+const OLDEST = 15;
+
+/** If the checkups took longer, the members of etcd are asked again. */
+const FRESH: Micros = 2 * SECOND;
+
+/** Begins a survey of these hosts, and of the members of etcd. */
+export function beginSurvey({ state, now }: Context, examined: readonly Tracked[]): Survey {
+  const names = new Set(examined.map(({ name }) => name));
+  return { from: state.looks + 1, since: now, examined: [...names], membersFrom: null };
+}
+
+/** The hosts whose health decides whether `host` may go. */
+export function witnessesOf(state: DriverState, host: Tracked, isSweep: boolean): Tracked[] {
+  const names = new Set(groupsOf(state, host).flatMap(({ machines }) => machines));
+  const mates = state.hosts.filter(({ name }) => names.has(name));
+  const watched = state.hosts.filter((other) => isWatched(state, other));
+  // On the way back, a host's own health says whether it has to wait.
+  const own = state.config.back ? [host] : [];
+  if (isSweep) return [...own, ...mates, ...watched];
+  watched.sort((left, right) => right.phaseSince - left.phaseSince);
+  const rest = watched.splice(LATEST);
+  rest.sort((left, right) => (left.health?.lookNo ?? 0) - (right.health?.lookNo ?? 0));
+  return [...own, ...mates, ...watched, ...rest.slice(0, OLDEST)];
+}
+
+/** Hosts that are away, or busy with an installation, are not asked. They count as down. */
+const canAnswer = (host: Tracked): boolean => !isAway(host) && host.pending !== "install";
+
+/** Sends the checkups of a survey. Returns true once all have ended. */
+export function areExamined(context: Context, { from, examined }: Survey): boolean {
+  const names = new Set(examined);
+  const missing = context.state.hosts.filter(
+    (host) => names.has(host.name) && (host.health?.lookNo ?? 0) < from && canAnswer(host),
+  );
+  for (const host of missing) if (host.pending === null) look(context, host, true);
+  return missing.length === 0;
+}
+
+/** Returns true once `host`, its witnesses and the members of etcd have answered since the question came up. */
+export function isSurveyed(context: Context, host: Tracked, isSweep = false): boolean {
+  const { state, now } = context;
+  host.survey ??= beginSurvey(context, witnessesOf(state, host, isSweep));
+  const { survey } = host;
+  if (survey.membersFrom === null && areExamined(context, survey)) {
+    survey.membersFrom = now - survey.since > FRESH ? state.looks + 1 : survey.from;
+  }
+  const missing = state.hosts.filter((other) => {
+    if (other.name === host.name) return other.lookNo < survey.from;
+    const from = survey.membersFrom ?? survey.from;
+    return other.status?.etcd != null && other.lookNo < from && canAnswer(other);
+  });
+  for (const other of missing) if (other.pending === null) look(context, other);
+  return survey.membersFrom !== null && missing.length === 0 && host.pending === null;
+}
+
+/** Why a host must not go now. */
+export interface Objection {
+  readonly reason: WaitReason;
+  readonly detail: string;
+}
+
+/**
+ * Says why the cluster can't spare a host, by the answers to a survey, or without one by what was last known.
+ *
+ * @param purpose - a host that `begins` leaves room for all that have begun. One that `returns` to its old slot waits only
+ * for what its reboot would cost.
+ */
+export function objectionTo(
+  context: Context,
+  host: Tracked,
+  purpose: "begins" | "reboots" | "returns",
+  survey: Survey | null = host.survey,
+): Objection | null {
+  const { state } = context;
+  const { hosts, config } = state;
+  const { from = 0, membersFrom = null } = survey ?? {};
+  // An observed host with an open note belongs to another driver, which may reboot it at any moment.
+  const isTaken = (other: Tracked): boolean =>
+    isAway(other) ||
+    (isObserved(state, other)
+      ? isOpen(other.note)
+      : purpose === "begins" && standingOf(state, other) === "updating");
+  const isUnasked = (other: Tracked): boolean => other.lookNo < (membersFrom ?? 0);
+  const isOutOfService = ({ health, isCleared, note }: Tracked): boolean =>
+    isCleared ||
+    note?.isOut === true ||
+    note?.cordoned !== undefined ||
+    health?.ailment != null ||
+    (health?.lookNo ?? 0) < from;
+  const isReturning = purpose === "returns";
+  const isBroken = isReturning && isIll(host);
+  const keepsQuorum = config.policy.keepsQuorum && !(isReturning && isLost(context, host));
+  const ailing = isReturning && (isBroken || !config.back) ? undefined : ailingHost(context);
+  const objections: readonly (readonly [WaitReason, string | false])[] = [
+    [
+      "quorum",
+      keepsQuorum && quorumProblem(hosts, host, (each) => isTaken(each) || isUnasked(each)),
+    ],
+    ["quorum", keepsQuorum && !isReturning && alarmProblem(hosts, host)],
+    [
+      "group",
+      !isBroken && groupProblem(state, host, (each) => isTaken(each) || isOutOfService(each)),
+    ],
+    ["done-host", ailing !== undefined && `on ${ailing.name}, ${ailing.ailing?.detail}`],
+  ];
+  const [reason, detail] = objections.find(([, each]) => each) ?? [];
+  return reason !== undefined && detail ? { reason, detail } : null;
+}
+
+/** Whether a host is known to be of no use as it is. */
+export function isIll({ health, note }: Tracked): boolean {
+  if (note?.failure != null && note.failure.cause !== "taken-back" && isOpen(note)) return true;
+  return health?.ailment?.isOwn === true;
+}

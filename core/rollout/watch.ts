@@ -1,0 +1,99 @@
+import { HOUR, MINUTE, type Micros, SECOND } from "../kernel/index.js";
+import { isAway } from "./quorum.js";
+import {
+  type Context,
+  type DriverState,
+  isObserved,
+  isOpen,
+  isSilent,
+  standingOf,
+  type Tracked,
+  wait,
+} from "./state.js";
+
+/** A host that was done has failed if it is unhealthy for so long, or twice within `MISHAPS_APART`. */
+const GRACE: Micros = 30 * SECOND;
+const MISHAPS_APART: Micros = HOUR;
+
+/** The pause between two checkups during a wait grows with the age of the boot, because each is in the log. */
+const PAUSE = { least: 5 * SECOND, most: 10 * MINUTE, shareOfAge: 10 } as const;
+
+/** With more hosts that are done, each has its checkups less often. */
+const HOSTS_AT_FULL_RATE = 20;
+
+/** Whether a host's health tells about the release. A canary of an earlier `--limit` does, unless it has failed there. */
+export function isWatched(state: DriverState, host: Tracked): boolean {
+  const { version, back, acceptsUnhealthy } = state.config;
+  if (host.relapse !== null || (acceptsUnhealthy && host.wasHealthy === false)) return false;
+  if (!isObserved(state, host)) return standingOf(state, host) === "done";
+  const { status, note } = host;
+  return !back && status?.version === version && !isOpen(note) && note?.failure == null;
+}
+
+/** The first host that was done and is not healthy now, but has not failed yet. Nothing goes on while there is one. */
+export function ailingHost(context: Context): Tracked | undefined {
+  const { state } = context;
+  return state.hosts.find(
+    (host) => host.ailing !== null && isWatched(state, host) && !isSilent(context, host),
+  );
+}
+
+/** Judges a host that is done by its checkup. Nothing is changed on it: all hosts may be ill for a cause outside them. */
+export function judgeCheckup(context: Context, host: Tracked): void {
+  const { state, now } = context;
+  const { policy, back } = state.config;
+  const ailment = host.health?.ailment ?? null;
+  if (ailment === null || ailment.isOwn) host.wasHealthy ??= ailment === null;
+  const [since, isUnwatched] = [host.ailing?.since ?? null, !isWatched(state, host)];
+  if (ailment === null || isUnwatched) {
+    if (host.ailing !== null) host.waiting = null;
+    host.ailing = null;
+    if (since !== null && !isUnwatched) host.mishapAt = host.bootedAt = now;
+    return;
+  }
+  // The reboot of another host may break a gate, as it does Ceph's health.
+  const isSteady = !state.hosts.some(
+    (other) =>
+      standingOf(state, other) === "updating" && isAway(other) && !isSilent(context, other),
+  );
+  const { detail, isOwn } = ailment;
+  host.ailing = { detail, since: isSteady && isOwn ? (since ?? host.askedAt) : null };
+  if (host.ailing.since !== null) {
+    const hasLasted = host.askedAt - host.ailing.since >= (back ? policy.healthyWithin : GRACE);
+    if (hasLasted) relapse(context, host, detail);
+    else if (isSecondMishap(context, host))
+      relapse(context, host, `${detail}, for the second time`);
+  }
+  if (host.relapse === null && host.silence === null) wait(context, host, "health", detail);
+}
+
+/** A host that is done has booted, and no driver has asked for that. */
+export function sawStrayBoot(context: Context, host: Tracked): void {
+  if (isSecondMishap(context, host)) relapse(context, host, "it keeps rebooting");
+  host.mishapAt = context.now;
+}
+
+function isSecondMishap({ state, now }: Context, { mishapAt }: Tracked): boolean {
+  return !state.config.back && mishapAt !== null && now - mishapAt < MISHAPS_APART;
+}
+
+function relapse({ state, out }: Context, host: Tracked, detail: string): void {
+  host.relapse = { cause: "failed-late", detail };
+  host.ailing = null;
+  host.waiting = null;
+  const { version } = state.config;
+  out.facts.push({ kind: "rollout.failed", host: host.name, version, ...host.relapse });
+}
+
+/** When each host that is done has its next checkup, while the rollout waits for a wave, a window or an operator. */
+export function checkupsDue({ state }: Context): (readonly [host: Tracked, at: Micros])[] {
+  const isWaiting = state.turnAt !== null || state.pause?.since != null;
+  if (!isWaiting || state.ending !== null || state.config.skipsWatch) return [];
+  const watched = state.hosts.filter((host) => isWatched(state, host));
+  const slowness = Math.ceil(watched.length / HOSTS_AT_FULL_RATE);
+  return watched.map((host) => {
+    const last = host.health?.at ?? host.askedAt;
+    const pause = Math.ceil((last - host.bootedAt) / PAUSE.shareOfAge);
+    return [host, last + slowness * Math.min(Math.max(pause, PAUSE.least), PAUSE.most)];
+  });
+}

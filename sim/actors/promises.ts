@@ -1,0 +1,261 @@
+import type { HostState } from "../../core/host/index.js";
+import { type Micros, type NodeIndex, SECOND } from "../../core/kernel/index.js";
+import { type Change, gatesOf, type RolloutConfig } from "../../core/rollout/index.js";
+import { isEligible, otherSlot } from "../../core/update/index.js";
+import { formatDuration, listNames } from "../../core/words/index.js";
+import type { DriverLaunch } from "../scenario/index.js";
+import type { World } from "../world/index.js";
+import type { ManagedHosts } from "./managed-hosts.js";
+
+/** Something that is true or false of a host, and since when. */
+interface Trend {
+  isSo: boolean;
+  since: Micros;
+}
+
+/** `works`: it is up, and its gates pass. `votes`: its member knows a leader. `keepsUp`: it also has what was committed. */
+type Trends = Record<"works" | "votes" | "keepsUp" | "hasAlarm", Trend>;
+
+const SAMPLE: Micros = SECOND;
+
+/** A member keeps up if it has applied what was committed so many samples ago. */
+const LAG_SAMPLES = 3;
+
+/** A driver needs a lost reply and about so many commands to see a change and to act. */
+const NOTICE = { time: 10 * SECOND, commands: 12 } as const;
+
+const runOf = ({ etcd, member, halting }: HostState) =>
+  etcd?.serving === true && halting === null ? (member?.run ?? null) : null;
+
+/**
+ * Checks the promises of one driver (docs/promises.md) against the true state of the hosts, and shares no code with
+ * its decisions. A driver can't know what has just happened, so only a state that has lasted counts against it.
+ */
+export class Promises {
+  readonly #world: World;
+  readonly #hosts: ManagedHosts;
+  readonly #config: RolloutConfig;
+  readonly #notice: Micros;
+  readonly #nodes: ReadonlyMap<string, NodeIndex>;
+  readonly #trends = new Map<NodeIndex, Trends>();
+  readonly #members: readonly NodeIndex[];
+  /** For the last samples, the highest commit index of each cluster. */
+  readonly #commits: Map<string, number>[] = [];
+  #isOver = false;
+
+  constructor(world: World, hosts: ManagedHosts, config: RolloutConfig, launch: DriverLaunch) {
+    this.#world = world;
+    this.#hosts = hosts;
+    this.#config = config;
+    this.#notice = NOTICE.time + NOTICE.commands * launch.delay.high;
+    this.#nodes = new Map(launch.hosts.map((node) => [world.name(node), node]));
+    this.#members = world.hosts.flatMap(({ member }, node) => (member === null ? [] : node));
+    // The driver has seen nothing yet, so it has no excuse for what is so already.
+    for (const node of new Set([...launch.hosts, ...this.#members])) {
+      const trend = (): Trend => ({ isSo: false, since: -Infinity });
+      this.#trends.set(node, {
+        works: trend(),
+        votes: trend(),
+        keepsUp: trend(),
+        hasAlarm: trend(),
+      });
+      this.hostChanged(node, -Infinity);
+    }
+    if (this.#members.length > 0) this.#sample(-Infinity);
+  }
+
+  end(): void {
+    this.#isOver = true;
+  }
+
+  /** Called when the power or a unit of a host may have changed. */
+  hostChanged(node: NodeIndex, at = this.#world.at): void {
+    const { power, halting } = this.#host(node);
+    const gates = gatesOf(this.#config.policy, this.#world.name(node));
+    const passes = () => gates.every((gate) => this.#hosts.check(node, gate).problem === "");
+    this.#set(node, "works", power === "up" && halting === null && passes(), at);
+  }
+
+  /** Any driver has rebooted a host, which all drivers must know at once. */
+  rebooted(node: NodeIndex): void {
+    const trends = this.#trends.get(node);
+    if (trends === undefined) return;
+    for (const key of ["works", "votes", "keepsUp"] as const) {
+      trends[key] = { isSo: false, since: -Infinity };
+    }
+  }
+
+  /** Called before a host carries out a change of this driver. */
+  changes(node: NodeIndex, { step, before, after }: Change): void {
+    if (step.kind === "reboot") {
+      this.#checkQuorum(node, before?.failure == null);
+      this.takesOut(node);
+    } else if (step.kind === "install") this.#checkSlot(node);
+    else if (after?.phase === "prepared") this.#checkSoak(node);
+  }
+
+  /** Promise 1, for groups. Called before a reboot, a cordon, or a command of `before`. */
+  takesOut(node: NodeIndex): void {
+    const name = this.#world.name(node);
+    if (!this.#hasLasted(node, "works", true)) return;
+    for (const group of this.#config.policy.groups ?? []) {
+      if (!group.machines.includes(name)) continue;
+      const left = group.machines
+        .flatMap((other) => (other === name ? [] : (this.#nodes.get(other) ?? [])))
+        .filter((other) => !this.#hosts.isOut(other) && !this.#hasLasted(other, "works", false));
+      if (left.length >= group.min) continue;
+      const detail = `without ${name}, ${group.name} has ${left.length} of the ${group.min} hosts that it needs`;
+      this.#report("driver-minimum", detail, node);
+    }
+  }
+
+  /** Promise 4. */
+  endsDone(): void {
+    const { version, back, observed = [] } = this.#config;
+    for (const [name, node] of this.#nodes) {
+      if (observed.includes(name)) continue;
+      const runs = this.#versionOf(node);
+      const isWrong = version !== "" && runs !== null && (runs === version) === (back === true);
+      let flaw = this.#isIll(node) ? "is not healthy" : "";
+      if (isWrong) flaw = `runs ${runs}`;
+      else if (this.#hosts.isOut(node)) flaw = "is out of service";
+      if (flaw !== "")
+        this.#report("driver-done", `the rollout is called done, but ${name} ${flaw}`, node);
+    }
+  }
+
+  /** Promise 1, for etcd. */
+  #checkQuorum(node: NodeIndex, isForward: boolean): void {
+    const run = runOf(this.#host(node));
+    if (!this.#config.policy.keepsQuorum || run === null) return;
+    const voters = run.node.tracker.config.incoming;
+    if (!voters.includes(run.id) || !this.#hasLasted(node, "votes", true)) return;
+    const name = this.#world.name(node);
+    // A member that is down doesn't say which cluster it is in.
+    const isPeer = (other: NodeIndex): boolean =>
+      other !== node && (runOf(this.#host(other))?.clusterId ?? run.clusterId) === run.clusterId;
+    const left = this.#members.filter(
+      (other) => isPeer(other) && !this.#hasLasted(other, "keepsUp", false),
+    );
+    if (2 * left.length <= voters.length) {
+      const detail = `without ${name}, ${left.length} of ${voters.length} members of etcd keep up`;
+      this.#report("driver-quorum", detail, node);
+    } else if (isForward && this.#hasLasted(node, "hasAlarm", true)) {
+      this.#report("driver-quorum", `${name} is rebooted while etcd has an alarm`, node);
+    }
+  }
+
+  /** Promise 3, for a release that was good and is so no longer. `ManagedHosts` checks the slots' own marks. */
+  #checkSlot(node: NodeIndex): void {
+    const { running, slots } = this.#host(node);
+    if (running === null) return;
+    const other = slots[otherSlot(running)];
+    if (!other.complete || !other.successful || !isEligible(other)) return;
+    if (!this.#hasLasted(node, "works", false)) return;
+    const name = this.#world.name(node);
+    const detail = `${name} is not healthy, and loses its good slot with ${other.version}`;
+    this.#report("driver-good-slot", detail, node);
+  }
+
+  /** Promise 2. Waves that name hosts are not checked. */
+  #checkSoak(node: NodeIndex): void {
+    const { version, policy, observed = [] } = this.#config;
+    if (policy.waves.some(({ machines }) => machines !== undefined)) return;
+    const own = [...this.#nodes].flatMap(([name, each]) => (observed.includes(name) ? [] : each));
+    const beganAt = (other: NodeIndex): Micros | null => {
+      const note = this.#hosts.noteOf(other);
+      if (note?.version === version) return note.hostAt;
+      return this.#versionOf(other) === version ? 0 : null;
+    };
+    const begun = own
+      .filter((other) => other !== node && beganAt(other) !== null)
+      .sort((left, right) => (beganAt(left) ?? 0) - (beganAt(right) ?? 0));
+    const waves = [...policy.waves]
+      .sort((left, right) => left.at - right.at)
+      .map(({ at, share }) => ({ at, places: Math.ceil((share * own.length) / 1_000_000) }));
+    if (waves.length === 0 && policy.soak !== undefined) {
+      waves.push({ at: 0, places: 1 }, { at: 0, places: own.length });
+    }
+    const index = waves.findIndex(({ places }) => places > begun.length);
+    const [last, wave] = [waves[index - 1], waves[index]];
+    if (last === undefined || wave === undefined) return;
+    const earlier = begun.slice(0, last.places);
+    const failed = earlier.filter(
+      (other) => this.#hosts.noteOf(other)?.failure != null || this.#isIll(other),
+    );
+    const { failures = Infinity, silent = Infinity } = policy.halt;
+    const names = (nodes: readonly NodeIndex[]) =>
+      listNames(nodes.map((each) => this.#world.name(each)));
+    const begins = `${names([node])} begins wave ${index + 1} of ${version}`;
+    if (failed.length === earlier.length || failed.length > failures - 1 + silent - 1) {
+      this.#report("driver-soak", `${begins}, although it has failed on ${names(failed)}`, node);
+      return;
+    }
+    const soak = policy.soak ?? wave.at - last.at;
+    const young = earlier.filter(
+      (other) =>
+        !failed.includes(other) &&
+        this.#hosts.steadyFor(other, gatesOf(policy, this.#world.name(other)), this.#notice) <
+          soak - this.#notice,
+    );
+    if (young.length === 0) return;
+    const detail = `${begins} before ${names(young)} has run it for ${formatDuration(soak)}`;
+    this.#report("driver-soak", detail, node);
+  }
+
+  #isIll(node: NodeIndex): boolean {
+    return (
+      this.#hasLasted(node, "works", false) ||
+      (this.#members.includes(node) && this.#hasLasted(node, "votes", false)) ||
+      this.#hosts.withoutSshFor(node) >= this.#notice
+    );
+  }
+
+  /** Members fall behind without a fact. */
+  #sample(at: Micros): void {
+    if (this.#isOver) return;
+    const runs = this.#members.map((node) => [node, runOf(this.#host(node))] as const);
+    const commits = new Map<string, number>();
+    for (const { clusterId, node } of runs.flatMap(([, run]) => run ?? [])) {
+      commits.set(clusterId, Math.max(commits.get(clusterId) ?? 0, node.log.committed));
+    }
+    const due = this.#commits.length < LAG_SAMPLES ? undefined : this.#commits.shift();
+    this.#commits.push(commits);
+    for (const [node, run] of runs) {
+      const votes = run !== null && run.node.lead !== 0;
+      const keepsUp = votes && run.stores.applied.index >= (due?.get(run.clusterId) ?? 0);
+      this.#set(node, "votes", votes, at);
+      this.#set(node, "keepsUp", keepsUp, at);
+      this.#set(node, "hasAlarm", (run?.stores.alarms.size ?? 0) > 0, at);
+    }
+    const next = this.#world.at + SAMPLE;
+    this.#world.schedule(next, () => this.#sample(next));
+  }
+
+  #set(node: NodeIndex, key: keyof Trends, isSo: boolean, at: Micros): void {
+    const trends = this.#trends.get(node);
+    if (trends !== undefined && trends[key].isSo !== isSo) trends[key] = { isSo, since: at };
+  }
+
+  #hasLasted(node: NodeIndex, key: keyof Trends, isSo: boolean): boolean {
+    const trend = this.#trends.get(node)?.[key];
+    return trend?.isSo === isSo && this.#world.at - trend.since >= this.#notice;
+  }
+
+  #versionOf(node: NodeIndex): string | null {
+    const { running, slots } = this.#host(node);
+    return running === null ? null : slots[running].version;
+  }
+
+  #host(node: NodeIndex): HostState {
+    return this.#hosts.stateOf(node);
+  }
+
+  #report(
+    invariant: `driver-${"quorum" | "minimum" | "soak" | "good-slot" | "done"}`,
+    detail: string,
+    node: NodeIndex,
+  ): void {
+    this.#world.invariants.report(invariant, detail, [node], this.#world.at, -1);
+  }
+}

@@ -71,7 +71,8 @@ export function buildImage(
   run("rauc", "bundle", "--mksquashfs-args=-noD -noF", ...signature, content, image.bundle);
   if (defect === "damaged") {
     const file = openSync(image.bundle, "r+");
-    writeSync(file, "!", 96);
+    // Behind the manifest, which a dry run would find damaged.
+    writeSync(file, "!", 2048);
     closeSync(file);
   }
   return image;

@@ -1,4 +1,5 @@
 import type {
+  Change,
   ChangeResult,
   Gate,
   GateResult,
@@ -9,17 +10,22 @@ import type {
 import type { AgentStatus, HostStatus } from "../../core/status/index.js";
 import { type RemoteShell, SshError } from "../ssh/index.js";
 import { parseClaim, parseNote, preamble, readStatus, withoutSecrets } from "../status/index.js";
-import type { Image } from "./backends.js";
+import { BACKENDS, type Backend } from "./backends.js";
+import { type Commands, commandsBackend, commandsScript, withCommands } from "./commands.js";
+import { inTermsOf, withDigests } from "./digests.js";
 import { runLocally } from "./hooks.js";
+import { type Image, pinOf } from "./image.js";
 import {
   changeScript,
   claimScript,
+  extensionScript,
   gateScript,
   hookScript,
   lookScript,
   MARK,
   renewScript,
   restartsIn,
+  type Seen,
 } from "./scripts.js";
 
 const LOOK_MS = 15_000;
@@ -32,6 +38,8 @@ type Changed = RolloutStimulus & { kind: "changed" };
 
 interface Options {
   readonly image: Image | null;
+  /** They take the place of the host's own update system. */
+  readonly commands?: Commands | null;
   /** The folder for claim and note; null to find one. */
   readonly stateDir: string | null;
   /** The limit for an installation. */
@@ -49,7 +57,9 @@ export class DrivenHost {
   flaw = "";
   readonly #shell: RemoteShell;
   readonly #options: Options;
-  #seen: { readonly status: HostStatus; readonly note: string } | null = null;
+  #seen: Seen | null = null;
+  /** The last status as it was read, without digests and commands. */
+  #last: HostStatus | null = null;
   #isRenewing = false;
 
   constructor(name: string, shell: RemoteShell, options: Options) {
@@ -60,7 +70,6 @@ export class DrivenHost {
 
   /** Carries out an effect, and returns its reply if it has one. A host that can't be reached is no error. */
   async perform(effect: HostEffect): Promise<RolloutStimulus | null> {
-    const { image, stepTimeoutMs } = this.#options;
     switch (effect.kind) {
       case "look":
         return { kind: "looked", ...(await this.look()) };
@@ -78,28 +87,31 @@ export class DrivenHost {
         await this.#write(renewScript(effect.claim.driver, effect.claim));
         this.#isRenewing = false;
         return null;
-      case "change": {
-        if (this.#seen === null) throw new Error(`a change of ${this.name} before a look at it`);
-        const script = changeScript(effect, this.#seen, image);
-        if (effect.step.kind !== "install") return this.#write(script);
-        return this.#write(script, stepTimeoutMs, image?.kind === "file" ? image.path : undefined);
-      }
+      case "change":
+        return this.#change(effect);
     }
+  }
+
+  /** How the host installs releases, as of the last look; undefined if it has no slots. */
+  get backend(): Backend | undefined {
+    return this.#seen?.backend;
   }
 
   /** Reads status, claim and note. It writes nothing on the host. */
   async look(attempts = 3): Promise<HostLook> {
     const { name } = this;
+    const { commands = null, image } = this.#options;
+    const more = commands === null ? "" : `\n${commandsScript(commands, MARK)}`;
     let output = "";
     const run: RemoteShell["run"] = async (script, options) => {
-      const result = await this.#run(lookScript(script), options);
+      const result = await this.#run(lookScript(script + more), options);
       output = result.stdout;
       return result;
     };
     const options = {
       timeoutMs: LOOK_MS,
       sudo: false,
-      last: this.#seen?.status,
+      last: this.#last,
       root: this.#options.root,
     };
     const reading = await inTurn(() => readStatus({ run }, name, options));
@@ -124,9 +136,31 @@ export class DrivenHost {
     }
     if (this.flaw !== "") return unread(this.flaw);
     const agents = [...reading.status.agents, ...(this.#options.agents ?? [])];
-    const status = { ...reading.status, agents };
-    this.#seen = { status, note: noteText };
-    return { reading: { name, status }, claim: claim ?? null, note: note ?? null };
+    const read = { ...reading.status, agents };
+    const status =
+      commands === null
+        ? withDigests(read, note ?? null, pinOf(image))
+        : withCommands(read, note ?? null, (key) => lineOf(output, key));
+    const backend = commands === null ? BACKENDS[status.system] : commandsBackend(commands);
+    this.#last = reading.status;
+    this.#seen = { status, note: noteText, backend };
+    const understood = note ? inTermsOf(status, note, pinOf(image)) : null;
+    return { reading: { name, status }, claim: claim ?? null, note: understood };
+  }
+
+  /** As the effect `check`, but it waits for its turn, so it can be called for all hosts at once. */
+  tryGate(gate: Gate): Promise<GateResult> {
+    return inTurn(() => this.#check(gate));
+  }
+
+  /** Runs a script that changes nothing, as root and in its turn. Returns its output, or why there is none. */
+  async ask(script: string): Promise<string | SshError> {
+    try {
+      return (await inTurn(() => this.#run(script, { timeoutMs: COMMAND_MS }))).stdout;
+    } catch (error) {
+      if (error instanceof SshError) return error;
+      throw error;
+    }
   }
 
   close(): Promise<void> {
@@ -136,6 +170,23 @@ export class DrivenHost {
   #run(script: string, options: Parameters<RemoteShell["run"]>[1]) {
     const { stateDir, root = "" } = this.#options;
     return this.#shell.run(preamble(stateDir, root) + script, { ...options, root: true });
+  }
+
+  async #change(change: Change): Promise<Changed> {
+    const { image, stepTimeoutMs } = this.#options;
+    if (this.#seen === null) throw new Error(`a change of ${this.name} before a look at it`);
+    const script = changeScript(change, this.#seen, image);
+    if (change.step.kind !== "install") return this.#write(script);
+    if (image?.kind !== "file") return this.#write(script, stepTimeoutMs);
+    for (const file of image.extensions ?? []) {
+      const reply = await this.#write(
+        extensionScript(change.driver, file),
+        stepTimeoutMs,
+        file.path,
+      );
+      if (reply.result !== "ok") return reply;
+    }
+    return this.#write(script, stepTimeoutMs, image.path);
   }
 
   async #write(script: string, timeoutMs = COMMAND_MS, input?: string): Promise<Changed> {

@@ -6,8 +6,14 @@
  *
  * A new update system is one row in backends.ts.
  */
-export { BACKENDS, type Image } from "./backends.js";
+export { BACKENDS } from "./backends.js";
+export { askForBundle, type Contents, readBundle, readPayload } from "./contents.js";
+export { labelOf, transportOf } from "./digests.js";
 export { DrivenHost } from "./host.js";
+export { type Image, type ImageFile, type Pin, pinOf } from "./image.js";
 export { kubectlFor } from "./kubectl.js";
 export { DrivenNodes } from "./nodes.js";
+export { type Premises, readPremises } from "./premises.js";
+export { isInRegistry, resolveImage } from "./registry.js";
+export { gateName } from "./scripts.js";
 export { surveyNodes } from "./survey.js";

@@ -1,3 +1,4 @@
+import { basename } from "node:path";
 import { SECOND, unreachable } from "../../core/kernel/index.js";
 import type {
   Change,
@@ -9,8 +10,10 @@ import type {
 } from "../../core/rollout/index.js";
 import type { HostStatus } from "../../core/status/index.js";
 import { shellWord } from "../ssh/index.js";
-import { BACKENDS, type Image } from "./backends.js";
+import { withoutSecrets } from "../status/index.js";
+import { type Backend, EXTENSIONS } from "./backends.js";
 import { hookVariables } from "./hooks.js";
+import type { Image, ImageFile } from "./image.js";
 
 /** Begins the line with the result of a script, or with a file of the state folder. */
 export const MARK = "@rollout";
@@ -66,49 +69,68 @@ put claim ${claim === null ? "''" : claimText(claim)}; end ok`;
  * Copies standard input to `$image`. It holds no lock, because it hangs if the driver vanishes. A part of an image is
  * no failure of the release.
  */
-function upload({ bytes, sha256 }: Image & { kind: "file" }): string {
+function upload({ bytes, sha256 }: ImageFile, name: string): string {
   const kilobytes = Math.ceil(bytes / 1024);
   return `t=$R/run/orrery
 [ "$(df -Pk "$t" | awk 'END { print $4 }')" -gt ${2 * kilobytes} ] || t=$R/var/tmp
 t=$(mktemp -d "$t/orrery.XXXXXX" 2>&1) || end failed "$t"
-trap 'rm -rf "$t"' EXIT; image=$t/image.raucb
+trap 'rm -rf "$t"' EXIT; image=$t/${shellWord(name)}
 out=$(cat 2>&1 >"$image") || end failed "cannot store the image: $out"
 [ $(wc -c <"$image") = ${bytes} ] || end stale
 case $(sha256sum "$image" 2>/dev/null) in ${sha256}*|'') ;; *) end failed "the image has changed since the rollout began";; esac
 `;
 }
 
-function commandOf({ step }: Change, status: HostStatus): string {
-  const backend = BACKENDS[status.system];
+/** Copies the payload of one of Flatcar's extensions from standard input. Its name matters to flatcar-update. */
+export function extensionScript(driver: string, file: ImageFile): string {
+  return `${WRITING}${holds(driver)} || end fenced
+${upload(file, basename(file.path))}
+out=$(exec 2>&1; mkdir -p ${EXTENSIONS} && [ -O ${EXTENSIONS} ] && [ ! -L ${EXTENSIONS} ] && mv "$image" ${EXTENSIONS}) ||
+  end failed "cannot store an extension in a folder of root's: $out"
+end ok`;
+}
+
+/** A look at a host, from which a step is derived. */
+export interface Seen {
+  readonly status: HostStatus;
+  /** The text of its note. */
+  readonly note: string;
+  /** Undefined if it has no slots. */
+  readonly backend: Backend | undefined;
+}
+
+function commandOf(
+  { step, after }: Change,
+  { status, backend }: Seen,
+  image: Image | null,
+): string {
   if (step.kind === "note") return "true";
   if (step.kind === "reboot")
     return 'systemctl reboot || [ "$(systemctl is-system-running)" = stopping ]';
   if (backend === undefined) return `echo it has no slots any more >&2; false`;
-  if (step.kind === "install") return backend.install(step.version, step.slot);
-  return step.kind === "mark-good"
-    ? backend.markGood(step.slot)
-    : backend.goBack(step.slot, status);
+  if (step.kind === "install") return backend.install(step.version, step.slot, status, image);
+  if (step.kind === "mark-good") return backend.markGood(step.slot, after);
+  // A command that toggles would boot whatever has taken the place of the slot.
+  const isKept = status.slots.some(({ name }) => name === step.slot);
+  return isKept ? backend.goBack(step.slot, status) : "echo the kept slot is gone >&2; false";
 }
 
-/** @param seen - the status and the text of the note from which the step was derived */
-export function changeScript(
-  change: Change,
-  seen: { readonly status: HostStatus; readonly note: string },
-  image: Image | null,
-): string {
+export function changeScript(change: Change, seen: Seen, image: Image | null): string {
   const { driver, bootId, step } = change;
   const [before, after] = [noteText(change.before), noteText(change.after)];
   const fence = `${holds(driver)} || end fenced`;
+  // RAUC 1.8 insists on the suffix. Other programs may read the version from the name.
+  const nameOf = (path: string) => (seen.status.system === "rauc" ? "image.raucb" : basename(path));
   const source =
     image?.kind === "file"
-      ? `${fence}\n${upload(image)}`
+      ? `${fence}\n${upload(image, nameOf(image.path))}`
       : `image=${shellWord(image?.reference ?? "")}`;
   // A shutdown may end the command, which has not failed then.
   return `${WRITING}${step.kind === "install" ? source : ""}
 flock -n 8 || end stale; flock 9; ${fence}; flock -u 9
 [ "$(cat "$R/proc/sys/kernel/random/boot_id")" = ${shellWord(bootId)} ] && has note ${shellWord(seen.note)} || end stale
 has note ${before} || put note ${before}
-out=$(umask 022; R=$R image=$image sh -ec ${shellWord(commandOf(change, seen.status))} 2>&1 </dev/null 8>&- 9>&-) || {
+out=$(umask 022; R=$R d=$d image=$image sh -ec ${shellWord(commandOf(change, seen, image))} 2>&1 </dev/null 8>&- 9>&-) || {
   [ "$(systemctl is-system-running 2>/dev/null)" = stopping ] && end unknown
   end failed "$(printf %s "$out" | tail -n 5)"
 }
@@ -124,6 +146,12 @@ export function hookScript(effect: HostEffect & { kind: "hook" }): string {
 out=$(umask 022; ${variables.join(" ")} sh -c ${shellWord(effect.hook.command)} 2>&1 </dev/null 8>&- 9>&-) || end failed "exit code $?
 $(printf %s "$out" | tail -n 5)"
 end ok`;
+}
+
+/** Names a gate as a policy does. */
+export function gateName({ kind, ...gate }: Gate): string {
+  const values: Partial<Record<Gate["kind"], string | number>> = gate;
+  return withoutSecrets(`${kind} ${values[kind]}`);
 }
 
 /** A script that fails unless the gate passes, and the words for that. */

@@ -3,7 +3,7 @@ import type { AgentStatus } from "../../core/status/index.js";
 import { type Look, withoutSecrets } from "./look.js";
 import { isInUse, spanOf, type Unit } from "./units.js";
 
-/** A program that installs updates or reboots, and how to read it while its unit is active. */
+/** A program that installs updates or reboots, and how to read what it does whenever its unit is active. */
 interface Agent {
   readonly unit: string;
   readonly name: string;
@@ -28,7 +28,7 @@ const AGENTS: readonly Agent[] = [
   { unit: "locksmithd.service", name: "locksmithd", read: locksmithd },
   { unit: "zincati.service", name: "zincati", read: zincati },
   timer("bootc-fetch-apply-updates.timer", "bootc-timer", true, 10 * HOUR),
-  timer("rpm-ostreed-automatic.timer", "rpm-ostree-timer", false, 24 * HOUR),
+  { unit: "rpm-ostreed-automatic.timer", name: "rpm-ostree-timer", read: rpmOstreeTimer },
   timer("systemd-sysupdate.timer", "sysupdate-timer", false, 6 * HOUR),
   timer("systemd-sysupdate-reboot.timer", "sysupdate-reboot", true),
   { unit: "apt-daily-upgrade.timer", name: "unattended-upgrades", read: unattendedUpgrades },
@@ -40,17 +40,36 @@ const CHECKS_MISSED_MAX = 3;
 
 export const AGENT_UNITS: readonly string[] = AGENTS.map(({ unit }) => unit);
 
-/** Zincati's socket sends its metrics to whoever connects. */
+/** Zincati's socket sends its metrics to whoever connects. Of its settings, each file gives its name and `updates.enabled`. */
 export const AGENT_SCRIPT = `[ -n "$(pids kured)" ] && part kured true
 s=$R/run/zincati/public/metrics.promsock
 if any "$s"; then
   if have socat; then part zincati socat -u "UNIX-CONNECT:$s" -; else part zincati nc -U "$s" </dev/null; fi
-fi`;
+fi
+for f in "$R"/usr/lib/zincati/config.d/*.toml "$R"/etc/zincati/config.d/*.toml "$R"/run/zincati/config.d/*.toml; do
+  [ -e "$f" ] && echo "\${f#"$R"}=$(sed -n -e '/^ *\\[updates\\]/,/^ *\\[/s/^ *enabled *= *\\([a-z]*\\).*/\\1/p' -e 's/^ *updates\\.enabled *= *\\([a-z]*\\).*/\\1/p' "$f")"
+done 2>/dev/null | part zincati-conf cat
+any "$R"/etc/rpm-ostreed.conf && part rpm-ostreed-conf grep ^AutomaticUpdatePolicy= "$R/etc/rpm-ostreed.conf"`;
+
+/**
+ * Whether the next boot starts a unit. An image pulls its units in by links in /usr, which systemd doesn't call "enabled". A mask
+ * in /run ends with the boot.
+ */
+function startsAtBoot(unit: Unit): boolean {
+  const state = unit.get("UnitFileState") ?? "";
+  const wantedBy = unit.get("WantedBy");
+  const isSkipped =
+    unit.get("ConditionResult") === "no" && Number(unit.get("ConditionTimestampMonotonic")) > 0;
+  if (state === "masked" || isSkipped) return false;
+  if (state.startsWith("enabled")) return true;
+  return wantedBy === undefined ? ["static", "masked-runtime"].includes(state) : wantedBy !== "";
+}
 
 export function agentsOf(look: Look, units: ReadonlyMap<string, Unit>): AgentStatus[] {
   const agents = AGENTS.flatMap(({ unit: unitName, name, read }): AgentStatus[] => {
     const unit = units.get(unitName);
-    const own = unit !== undefined && isInUse(unit) ? read(look, unit) : null;
+    const own =
+      unit !== undefined && (isInUse(unit) || startsAtBoot(unit)) ? read(look, unit) : null;
     if (unit === undefined || own === null) return [];
     const state = unit.get("ActiveState") ?? "";
     const usual = { name, state, reboots: false, askedAgo: null };
@@ -58,7 +77,18 @@ export function agentsOf(look: Look, units: ReadonlyMap<string, Unit>): AgentSta
     const isLate = (askedAgo ?? 0) > CHECKS_MISSED_MAX * asksEvery;
     const late = isLate && { trouble: "it has stopped asking for updates" };
     if (state === "active" || state === "activating") return [{ ...usual, ...late, ...own }];
-    return [{ ...usual, trouble: state === "failed" ? "its unit has failed" : "it is stopped" }];
+    const trouble = state === "failed" ? "its unit has failed" : "it is stopped";
+    if (!startsAtBoot(unit)) return [{ ...usual, trouble }];
+    const rebootsAfterBoot = own.reboots || own.rebootsAfterBoot;
+    const { installs } = own;
+    return [
+      {
+        ...usual,
+        trouble,
+        ...(rebootsAfterBoot && { rebootsAfterBoot }),
+        ...(installs && { installs }),
+      },
+    ];
   });
   const kured = { name: "kured", state: "active", reboots: true, askedAgo: null };
   return look.has("kured") ? [...agents, kured] : agents;
@@ -72,7 +102,7 @@ function updateEngine(look: Look): Partial<AgentStatus> {
   const askedAgo = look.ago(Number(status.get("LAST_CHECKED_TIME")));
   // It stops asking once an update waits for its reboot.
   const asks = state === "IDLE" && { asksEvery: HOUR };
-  return { state: state ?? "unknown", askedAgo, ...asks };
+  return { state: state ?? "unknown", askedAgo, installs: true, ...asks };
 }
 
 function locksmithd(look: Look): Partial<AgentStatus> | null {
@@ -86,6 +116,15 @@ function locksmithd(look: Look): Partial<AgentStatus> | null {
   return { reboots: true, strategy, ...(start && length && { window: `${start} for ${length}` }) };
 }
 
+/** The files count in the order of their names, and one in a later folder replaces its namesake (Zincati's configuration.md). */
+function isZincatiOn(look: Look, folders: RegExp): boolean {
+  const files = [...look.text("zincati-conf").matchAll(/^(.*\/)(.*)=(\w*)$/gm)]
+    .filter(([, folder = ""]) => folders.test(folder))
+    .map(([, , name = "", enabled = ""]) => [name, enabled] as const);
+  const ordered = [...new Map(files)].sort(([a], [b]) => (a < b ? -1 : 1));
+  return ordered.findLast(([, enabled]) => enabled !== "")?.[1] !== "false";
+}
+
 function zincati(look: Look, unit: Unit): Partial<AgentStatus> {
   const metrics = look.text("zincati");
   const metric = (name: string) =>
@@ -93,7 +132,12 @@ function zincati(look: Look, unit: Unit): Partial<AgentStatus> {
   // The time of the last check would make every status differ.
   const text = (unit.get("StatusText") ?? "").replace(/ *\(last checked[^)]*\)/, "");
   const isOff = metric("update_agent_updates_enabled") === 0 || /logic disabled/.test(text);
-  if (isOff) return { state: "disabled" };
+  const isOnAfterBoot = isZincatiOn(look, /^\/(?:usr|etc)\//);
+  if (unit.get("ActiveState") !== "active" && !isOnAfterBoot) return { state: "disabled" };
+  if (isOff) {
+    const isOffForNow = isOnAfterBoot && !isZincatiOn(look, /^\//) && startsAtBoot(unit);
+    return { state: "disabled", ...(isOffForNow && { rebootsAfterBoot: true }) };
+  }
   const strategy = /^zincati_updates_strategy_mode\{strategy="(\w+)"\} 1/m.exec(metrics)?.[1];
   const isDeadEnd = metric("cincinnati_booted_release_is_deadend") === 1;
   return {
@@ -104,6 +148,13 @@ function zincati(look: Look, unit: Unit): Partial<AgentStatus> {
     ...(strategy !== undefined && { strategy }),
     ...(isDeadEnd && { trouble: "the running release is a dead end, from which no update leads" }),
   };
+}
+
+/** `stage` installs, and `apply` also reboots (rpm-ostreed.conf(5)). */
+function rpmOstreeTimer(look: Look, unit: Unit): Partial<AgentStatus> {
+  const policy = look.settings("rpm-ostreed-conf").get("AutomaticUpdatePolicy");
+  const own = timer("", "", policy === "apply", 24 * HOUR).read(look, unit);
+  return { ...own, ...(policy === "stage" && { installs: true }) };
 }
 
 function unattendedUpgrades(look: Look, unit: Unit): Partial<AgentStatus> | null {

@@ -1,4 +1,5 @@
 /** The controller of `orrery rollout`. It runs on real hosts and in the simulator. */
+export { hindrance } from "./agents.js";
 export { keptSlot, lastRelease } from "./back.js";
 export {
   DEFAULT_DRIVER_POLICY,
@@ -44,9 +45,11 @@ export {
   failureOf,
   isObserved,
   isPaused,
+  isServing,
   isSilent,
   leftBecause,
   standingOf,
 } from "./state.js";
 export { steeringOf } from "./steer.js";
+export { spareSlot } from "./steps.js";
 export { waveOf, wavesStart } from "./turn.js";

@@ -1,15 +1,17 @@
 import { bootedSlot, type HostStatus } from "../status/index.js";
+import { hindrance } from "./agents.js";
 import type { DriverState, Ending, Tracked } from "./state.js";
 
 /** Says why the driver can't update a host of this kind; "" if it can. */
 function unsupported(status: HostStatus, version: string): string {
   const { system, slots } = status;
-  if (system === "sysupdate") return "systemd-sysupdate is not supported";
-  if (system === "packages" || system === "unknown") {
-    return version === ""
-      ? ""
-      : "it has no slots to install into; without --to it is only rebooted";
-  }
+  const commands = "give the policy the commands install and back";
+  const hasNoSlots = system === "packages" || system === "unknown";
+  // Without its slots, it is unknown whether a host needs a reboot.
+  if (version === "" && (hasNoSlots || bootedSlot(status) !== undefined)) return "";
+  if (system === "sysupdate") return `systemd-sysupdate has no way back of its own; ${commands}`;
+  if (hasNoSlots)
+    return `it has no slots to install into; ${commands}, or only reboot it, without --to`;
   if (bootedSlot(status) === undefined)
     return status.unknown?.join("; ") ?? "its booted slot is unknown";
   const needsTwo = system === "rauc" || system === "flatcar";
@@ -21,8 +23,8 @@ export function hostRefusal({ config }: DriverState, { name, status }: Tracked):
   if (status === null) return null;
   const detail = unsupported(status, config.version);
   if (detail !== "") return { outcome: "refused", cause: "unsupported", host: name, detail };
-  const agent = status.agents.find(({ reboots }) => reboots);
-  if (agent === undefined) return null;
-  const reboots = `${agent.name} reboots it by itself; switch that off for the rollout`;
-  return { outcome: "refused", cause: "agent", host: name, detail: reboots };
+  const harm = status.agents.map((agent) => hindrance(agent, config.version)).find(Boolean);
+  return harm === undefined
+    ? null
+    : { outcome: "refused", cause: "agent", host: name, detail: harm };
 }

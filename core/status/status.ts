@@ -1,7 +1,7 @@
 import type { Micros } from "../kernel/index.js";
 import { wording } from "../words/index.js";
 
-/** How a host installs and boots releases. `packages`: it has no slots, as Debian. */
+/** How a host installs and boots releases. `packages`: it has no slots, as Debian. `commands`: a rollout's policy says how. */
 export type UpdateSystem =
   | "rauc"
   | "flatcar"
@@ -9,6 +9,7 @@ export type UpdateSystem =
   | "bootc"
   | "sysupdate"
   | "packages"
+  | "commands"
   | "unknown";
 
 /** A root slot, or a deployment. */
@@ -25,6 +26,18 @@ export interface SlotStatus {
    * booted slot is `good` as long as it has attempts left.
    */
   readonly state: "good" | "trying" | "bad" | "unknown";
+  /** Present if it was made from a container image. */
+  readonly image?: SlotImage;
+}
+
+/** The container image of a deployment. */
+export interface SlotImage {
+  /** With ostree's transport: `ostree-image-signed:docker://quay.io/example/os:2`. */
+  readonly reference: string;
+  /** Of the manifest for the host's architecture. */
+  readonly digest: string;
+  /** The commit of ostree, with its serial number unless that is 0. "" without ostree. */
+  readonly commit: string;
 }
 
 /** A program of the host that installs updates or reboots by itself. */
@@ -35,6 +48,10 @@ export interface AgentStatus {
   readonly state: string;
   /** Whether it would reboot the host by itself. */
   readonly reboots: boolean;
+  /** Present if it is idle only until the next boot, and may reboot the host from then on. */
+  readonly rebootsAfterBoot?: true;
+  /** Present if it installs releases by itself, now or after the next boot, but doesn't reboot. */
+  readonly installs?: true;
   /** Time since it last asked for updates; null if unknown. */
   readonly askedAgo: Micros | null;
   /** The longest time between its checks with default settings. */

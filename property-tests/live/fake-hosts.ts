@@ -38,7 +38,8 @@ export const FAKES: Readonly<Record<"rpm-ostree" | "bootc" | "flatcar", Fake>> =
   for v in $staged $first $second; do
     printf '%s{"checksum":"c%s","version":"%s","booted":%s,"staged":%s}' "$comma" $v $v $(is $v = $running) $(is $v = "$staged"); comma=,
   done; echo ']}';;
-'status --jsonpath $.deployments[0].checksum') echo "[ \\"c\${staged:-$first}\\" ]";;
+'status --jsonpath $.deployments[0].id') echo "[ \\"os-c\${staged:-$first}.0\\" ]";;
+'status --jsonpath $.deployments[0].staged') echo "[ $(is -n "$staged") ]";;
 "deploy --bypass-driver "*) echo $3 >$S/staged;;
 "cleanup -p") : >$S/staged;;
 rollback) [ -z "$staged" ] && toggle;;

@@ -35,6 +35,8 @@ const RESERVED = ["discovery", "update", "registry", "operator", "all", "exactly
 /** Returns the family whose slots are like those of a host. */
 export function familyFor({ system, os }: HostStatus): Family {
   if (os === "bottlerocket") return os;
+  // Commands promise no more than bootc does: the old release is kept, and nothing falls back by itself.
+  if (system === "commands") return "bootc";
   if (system === "flatcar") return os === "coreos" ? os : system;
   const rows = Object.entries(FAMILIES) as [Family, { readonly system: string }][];
   const [family] = rows.find(([, row]) => row.system === system && system !== "unknown") ?? [];

@@ -81,7 +81,7 @@ const SYSTEMS = [
 
 type Traits = Readonly<Record<"polls" | "staged" | "isSecond" | "flag", boolean>>;
 
-function drawOs(system: HostStatus["system"], traits: Traits): Partial<HostStatus> {
+function drawOs(system: (typeof SYSTEMS)[number], traits: Traits): Partial<HostStatus> {
   const { polls, staged, isSecond, flag } = traits;
   const slots = (
     names: readonly string[],

@@ -2,9 +2,9 @@ import { surveyNodes } from "../../../adapters/rollout/index.js";
 import type { DrainVerdict } from "../../../core/kubernetes/index.js";
 import type { DrainPolicy, HostLook, Preview } from "../../../core/rollout/index.js";
 import type { SurveyedNode } from "../../../core/status/index.js";
-import { counted, formatDuration, printable } from "../../../core/view/index.js";
+import { formatDuration } from "../../../core/view/index.js";
 import { refuse } from "../../flags/live.js";
-import { printJson } from "./text.js";
+import type { Evidence, Examined, Finding } from "./evidence.js";
 
 type Drain = SurveyedNode & { readonly host: string };
 
@@ -31,19 +31,12 @@ export async function forecastDrains(
 export function drainsDue(nodes: ReadonlyMap<string, SurveyedNode>, { hosts }: Preview): Drain[] {
   return hosts.flatMap(({ host, standing }) => {
     const node = nodes.get(host);
-    return node === undefined || standing === "done" || standing === "failed"
-      ? []
-      : { host, ...node };
+    return node === undefined || !mayReboot(standing) ? [] : { host, ...node };
   });
 }
 
-const isDoubtful = ({ drain }: Drain): boolean => drain !== null && drain.verdict !== "drains";
-
-/** Whether Kubernetes may keep the rollout from being done. */
-export const mayHang = (drains: readonly Drain[], { afterTimeout }: DrainPolicy): boolean =>
-  drains.some(
-    (each) => each.node?.isReady === false || (isDoubtful(each) && afterTimeout !== "reboot"),
-  );
+const mayReboot = (standing: Examined["standing"]): boolean =>
+  !["done", "failed", "left"].includes(standing);
 
 const VERDICTS: Readonly<Record<DrainVerdict, string>> = {
   blocked: "its drain would hang",
@@ -60,33 +53,39 @@ const AFTER_TIMEOUT: Readonly<Record<DrainPolicy["afterTimeout"], string>> = {
   reboot: "the host reboots with its pods",
 };
 
-function remarksOn({ node, drain }: Drain): string[] {
-  if (node === null) return ["it is no node of this cluster, and reboots without a drain"];
-  return [
-    node.isReady ? "" : "its node is not ready",
-    node.isCordoned ? "its node is cordoned, and stays so unless this rollout did that" : "",
-    drain === null || drain.verdict === "drains"
-      ? ""
-      : `${VERDICTS[drain.verdict]}: ${drain.reasons.join("; ")}`,
-  ].filter(Boolean);
+function findingsOn({ node, drain }: SurveyedNode, { afterTimeout }: DrainPolicy): Finding[] {
+  if (node === null)
+    return [
+      { result: "remark", text: "it is no node of this cluster, and reboots without a drain" },
+    ];
+  const findings: Finding[] = [];
+  if (!node.isReady) findings.push({ result: "fails", text: "its node is not ready" });
+  if (node.isCordoned)
+    findings.push({
+      result: "remark",
+      text: "its node is cordoned, and stays so unless this rollout did that",
+    });
+  if (drain === null || drain.verdict === "drains")
+    return [...findings, { result: "ok", text: "its node can be drained now" }];
+  const result =
+    afterTimeout === "reboot" ? "remark" : drain.verdict === "unknown" ? "unknown" : "fails";
+  return [...findings, { result, text: `${VERDICTS[drain.verdict]}: ${drain.reasons.join("; ")}` }];
 }
 
-export function printDrains(drains: readonly Drain[], policy: DrainPolicy, json: boolean): void {
-  if (json) {
-    printJson({ kind: "drains", hosts: drains });
-    return;
-  }
-  const nodes = drains.filter(({ node }) => node !== null);
-  const good = nodes.filter((each) => !isDoubtful(each)).length;
-  const { timeout, afterTimeout } = policy;
-  const rule =
-    timeout === null
-      ? "A host whose drain hangs keeps its place for ever, because reboot.drain has no timeout."
-      : `If a drain takes ${formatDuration(timeout)}, ${AFTER_TIMEOUT[afterTimeout]}.`;
-  const lines = [
-    `Drains: ${good} of ${counted(nodes.length, "node")} can be drained now. The rehearsal doesn't include drains.`,
-    ...drains.flatMap((each) => remarksOn(each).map((remark) => `  ${each.host}: ${remark}`)),
-    ...(good < nodes.length ? [rule] : []),
-  ];
-  console.log(`\n${lines.map(printable).join("\n")}`);
+/** The check of the checklist. */
+export function drains({ config, examined }: Evidence): Finding[] {
+  const { drain: policy } = config;
+  if (policy === undefined) return [];
+  const due = examined.flatMap(({ host, standing, node }) =>
+    node !== null && mayReboot(standing) ? [{ host, node }] : [],
+  );
+  const findings = due.flatMap(({ host, node }) =>
+    findingsOn(node, policy).map((finding) => ({ ...finding, host })),
+  );
+  if (due.every(({ node }) => (node.drain?.verdict ?? "drains") === "drains")) return findings;
+  const text =
+    policy.timeout === null
+      ? "a host whose drain hangs keeps its place for ever, because reboot.drain has no timeout"
+      : `if a drain takes ${formatDuration(policy.timeout)}, ${AFTER_TIMEOUT[policy.afterTimeout]}`;
+  return [...findings, { result: "remark", text }];
 }

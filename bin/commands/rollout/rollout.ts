@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { hostname } from "node:os";
 import { Command, Option } from "commander";
-import { DrivenHost, DrivenNodes, kubectlFor } from "../../../adapters/rollout/index.js";
+import { DrivenHost, DrivenNodes, kubectlFor, pinOf } from "../../../adapters/rollout/index.js";
 import {
   fingerprint,
   type HostLook,
@@ -24,17 +24,21 @@ import { declareOutputs } from "../../output/index.js";
 import { EXIT } from "../../terminal/exit.js";
 import { apply, openRolloutLog } from "./apply.js";
 import { checkBack, wayBack } from "./back.js";
-import { drainsDue, forecastDrains, mayHang, printDrains } from "./drains.js";
+import { checklistOf, enforce, isInTheWay, printChecklist, readAccepted } from "./checklist.js";
+import { drainsDue, forecastDrains } from "./drains.js";
 import { readDurations } from "./durations.js";
-import { checkImage, readImage } from "./image.js";
+import { gather } from "./evidence.js";
+import { pinImage, readImage } from "./image.js";
 import { openPage, type RolloutPage } from "./page.js";
 import { readSaved, saveRehearsal } from "./saved.js";
 import { rehearseLive } from "./screen.js";
-import { exitCodeOf, printEnd, printRehearsal, printSteps } from "./text.js";
+import { exitCodeOf, printEnd, printJson, printRehearsal, printSteps } from "./text.js";
 
 interface RolloutFlags extends HostsFlags, WebFlags {
   readonly to?: string;
   readonly image?: string;
+  readonly extension?: readonly string[];
+  readonly accept?: string;
   readonly policy?: string;
   readonly context?: string;
   readonly apply?: boolean;
@@ -61,6 +65,7 @@ export function rolloutCommand(): Command {
     .requiredOption(...HOSTS_OPTION)
     .option("--to <version>", "release to install (default: only reboot hosts that need it)")
     .option("--image <source>", "file to copy to each host, or a URL or image that hosts fetch")
+    .option("--extension <files...>", "Flatcar's payloads for extensions, such as oem-qemu.gz")
     .option(
       "--policy <file>",
       "waves, window, health gates and halt rules (default: one at a time)",
@@ -75,6 +80,7 @@ export function rolloutCommand(): Command {
     )
     .option("--allow-downgrade", "also install --to on hosts that run a newer release")
     .option("--apply", "change the hosts")
+    .option("--accept <risks>", "go on despite these lines of the checklist: gates,drain,unknown")
     .option("--out <file>", "log of --apply; an existing one is continued", "rollout.orlog")
     .option("--retry", "try again on hosts on which this release has failed")
     .option(
@@ -105,8 +111,7 @@ when it is ready again. Without --apply, the command says which drains would han
 ^C begins no further host, and finishes those that have rebooted. A second ^C ends at once, which is safe too.
 The same command goes on from there, on any computer.
 
-RAUC and plain reboots are tested on real hosts. Flatcar, rpm-ostree and bootc are tested only against their
-documented interfaces.
+RAUC, plain reboots and the commands of a policy are tested on real hosts. Flatcar, rpm-ostree and bootc are not.
 
 Exit codes:
   0  all hosts are done; without --apply, each code is that of the rehearsal
@@ -126,10 +131,10 @@ Examples:
 }
 
 async function rollout(flags: RolloutFlags): Promise<number> {
-  const { to: version = "", stateDir = null, json = false, context, back, allowDowngrade } = flags;
-  if (flags.to !== undefined && !/^\w[\w.+~:-]*$/.test(version)) {
+  const { to = "", stateDir = null, json = false, context, back, allowDowngrade } = flags;
+  if (flags.to !== undefined && !/^\w[\w.+~:-]*(?:@sha256:[0-9a-f]{12})?$/.test(to)) {
     const advice = "Write it as orrery status shows versions";
-    refuse("E_FLAG", "--to", JSON.stringify(version), "a version such as 2 or 4152.2.0", advice);
+    refuse("E_FLAG", "--to", JSON.stringify(to), "a version such as 2 or 4152.2.0", advice);
   }
   if (stateDir?.startsWith("/") === false) {
     refuse(
@@ -147,13 +152,20 @@ async function rollout(flags: RolloutFlags): Promise<number> {
   checkBack(flags);
   checkContext(context);
   const webhook = readUrl("--webhook", flags.webhook);
+  const accepted = readAccepted(flags.accept);
   const list = readHosts(flags);
-  const { policy, drain, times, text } = readPolicy(flags.policy, list, context !== undefined);
+  const { policy, drain, commands, times, text } = readPolicy(
+    flags.policy,
+    list,
+    context !== undefined,
+  );
   const rehearsing = {
     budgetMs: readDurationFlag("--rehearse-for", flags.rehearseFor) / 1_000,
     durations: readDurations(flags.durations, times, flags.out),
   };
-  const image = await readImage(flags.image, version);
+  const source = await readImage(flags.image, to, flags.extension);
+  const image = commands === null ? await pinImage(source, to, list) : source;
+  const version = pinOf(image)?.version ?? to;
   const names = list.all.map(({ name }) => name);
   const own = new Set(list.hosts.map(({ name }) => name));
   const observed = names.filter((name) => !own.has(name));
@@ -178,10 +190,12 @@ async function rollout(flags: RolloutFlags): Promise<number> {
     ...(observed.length > 0 && { observed }),
     ...(allowDowngrade && { allowsDowngrade: true }),
     ...(context !== undefined && { drain }),
+    ...(accepted.includes("gates") && { acceptsUnhealthy: true }),
     rehearsed: flags.rehearsed === undefined ? [] : readSaved(flags.rehearsed, subject),
   };
   const options = {
     image,
+    commands,
     stateDir,
     stepTimeoutMs: Math.min(policy.silentAfter / 1_000, 2 ** 31 - 1),
   };
@@ -201,9 +215,13 @@ async function rollout(flags: RolloutFlags): Promise<number> {
     const drains = context === undefined ? null : await forecastDrains(context, ownLooks, drain);
     const drained = [...(drains ?? [])].flatMap(([name, { node }]) => (node === null ? [] : name));
     const steps = preview(looks, config, drained);
-    if (!back) checkImage(image, ownLooks, steps);
-    const recording = flags.apply === true ? openRolloutLog(flags.out, names, image) : null;
     printSteps(steps, looks, config, json);
+    const evidence = await gather({ hosts, looks, steps, config, image, nodes: drains });
+    const checklist = checklistOf(evidence, accepted);
+    printChecklist(checklist, json);
+    const isRefused = steps.ended?.outcome === "refused";
+    if (!isRefused) enforce(checklist, flags.apply === true);
+    const recording = flags.apply === true ? openRolloutLog(flags.out, names, image) : null;
     // An update that another driver has left goes on by itself, so a rehearsal would be outdated at once.
     const isAtRest =
       looks.every(({ claim }) => claim === null) &&
@@ -215,14 +233,13 @@ async function rollout(flags: RolloutFlags): Promise<number> {
         ? await rehearseLive(looks, config, rehearsing, json)
         : null;
     if (rehearsal !== null) printRehearsal(rehearsal, json);
-    const due = drains === null || steps.ended !== null ? null : drainsDue(drains, steps);
-    if (due !== null) printDrains(due, drain, json);
+    if (json && drains !== null && steps.ended === null)
+      printJson({ kind: "drains", hosts: drainsDue(drains, steps) });
     const seen = ownLooks.map((sight) => ({
       host: sight.reading.name,
       fingerprint: fingerprint(sight),
     }));
-    if (flags.save !== undefined && steps.ended?.outcome !== "refused")
-      saveRehearsal(flags.save, subject, seen);
+    if (flags.save !== undefined && !isRefused) saveRehearsal(flags.save, subject, seen);
     if (recording !== null) {
       const hasAnswered = ownLooks.every(({ reading }) => reading.status !== null);
       const rehearsed = isDue && hasAnswered ? seen : config.rehearsed;
@@ -233,7 +250,7 @@ async function rollout(flags: RolloutFlags): Promise<number> {
     }
     if (steps.ended !== null) printEnd(steps.ended, null, json);
     else if (!json) console.log("\nNothing was changed. Add --apply to begin.");
-    if (due !== null && mayHang(due, drain)) return EXIT.violated;
+    if (!isRefused && isInTheWay(checklist)) return EXIT.violated;
     const ending = steps.ended ?? rehearsal?.cases[0]?.endings[0];
     return ending === undefined ? 0 : exitCodeOf(ending);
   } finally {

@@ -96,8 +96,8 @@ export function printSteps(
     );
   }
   for (const system of new Set(looks.flatMap(({ reading }) => reading.status?.system ?? []))) {
-    const tested = BACKENDS[system]?.tested ?? "real hosts";
-    if (tested !== "real hosts")
+    const tested = BACKENDS[system]?.tested;
+    if (tested !== undefined)
       console.log(`\nThe steps for ${system} are tested only against ${tested}.`);
   }
 }

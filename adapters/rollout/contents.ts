@@ -1,0 +1,150 @@
+/** What an image says about itself. Signatures are not checked here, because the hosts have the keys. */
+import { spawnSync } from "node:child_process";
+import { closeSync, openSync, readSync } from "node:fs";
+import { resolve } from "node:path";
+import { fieldsOf, listOf, textOf } from "../../core/view/index.js";
+import { shellWord } from "../ssh/index.js";
+import { withoutSecrets } from "../status/index.js";
+import type { DrivenHost } from "./host.js";
+import type { ImageFile } from "./image.js";
+import { isSquashfs, type ReadAt, squashedFile } from "./squashfs.js";
+
+export type Contents =
+  | {
+      readonly kind: "read";
+      /** Null if it names none. */
+      readonly version: string | null;
+      /** Null if it names none, or if a hook of the bundle decides. */
+      readonly compatible: string | null;
+      /** The bytes that it writes, by the class of the slot. Flatcar's class is "". */
+      readonly sizes: readonly (readonly [slotClass: string, bytes: number])[];
+    }
+  /** `wrong`: no host would install it. */
+  | { readonly kind: "wrong" | "unknown"; readonly reason: string };
+
+function reading<Result>(path: string, use: (read: ReadAt) => Result): Result {
+  const file = openSync(path, "r");
+  try {
+    return use((position, length) => {
+      const bytes = Buffer.alloc(length);
+      return bytes.subarray(0, readSync(file, bytes, 0, length, position));
+    });
+  } finally {
+    closeSync(file);
+  }
+}
+
+/** The first byte of a signature in DER. */
+const SEQUENCE = 0x30;
+
+/** Reads the manifest of a RAUC bundle. Only one that is not compressed with gzip needs `rauc` here. */
+export function readBundle({ path, bytes }: ImageFile): Contents {
+  return reading(path, (read): Contents => {
+    // A bundle ends with its signature, and the size of that.
+    const start = bytes < 8 ? 0 : bytes - 8 - Number(read(bytes - 8, 8).readBigUInt64BE());
+    if (start <= 0 || read(start, 1)[0] !== SEQUENCE) {
+      const reason = isSquashfs(read) ? "it is cut off, or not signed" : "it is no RAUC bundle";
+      return { kind: "wrong", reason };
+    }
+    if (!isSquashfs(read)) return { kind: "unknown", reason: "it is encrypted" };
+    try {
+      return ofManifest(squashedFile(read, "manifest.raucm")?.toString() ?? "");
+    } catch {
+      const words = ["info", "--no-verify", "--output-format=json", resolve(path)];
+      const { error, stdout, stderr } = spawnSync("rauc", words, { encoding: "utf8" });
+      if (error === undefined) return ofInfo(stderr + stdout);
+      return {
+        kind: "unknown",
+        reason: "it is damaged or not compressed with gzip; install rauc here to read it",
+      };
+    }
+  });
+}
+
+/** Lets a host read a bundle at a URL. It also checks the signature. */
+export async function askForBundle(host: DrivenHost, url: string): Promise<Contents> {
+  const output = await host.ask(`rauc info --output-format=json ${shellWord(url)} 2>&1`);
+  return typeof output === "string" ? ofInfo(output) : { kind: "unknown", reason: output.message };
+}
+
+function ofManifest(text: string): Contents {
+  const sections = text.split(/^\[/m);
+  const value = (section: string | undefined, key: string) =>
+    new RegExp(`^${key} *= *(.*?)\\s*$`, "m").exec(section ?? "")?.[1] || null;
+  const named = (name: string) => sections.find((section) => section.startsWith(`${name}]`));
+  const compatible = value(named("update"), "compatible");
+  if (compatible === null) return { kind: "wrong", reason: "its manifest is missing or damaged" };
+  const hasCheck = value(named("hooks"), "hooks")?.includes("install-check");
+  const sizes = sections.flatMap((section) => {
+    const slotClass = /^image\.([^.\]]+)/.exec(section)?.[1];
+    return slotClass === undefined ? [] : [[slotClass, Number(value(section, "size"))] as const];
+  });
+  return {
+    kind: "read",
+    version: value(named("update"), "version"),
+    compatible: hasCheck ? null : compatible,
+    sizes,
+  };
+}
+
+function ofInfo(output: string): Contents {
+  const lines = output.trim().split("\n");
+  try {
+    const info = fieldsOf(JSON.parse(lines.findLast((line) => line.startsWith("{")) ?? ""));
+    const sizes = listOf(info, "images")
+      .flatMap((image) => Object.entries(fieldsOf(image)))
+      .map(([slotClass, image]) => [slotClass, Number(fieldsOf(image).size)] as const);
+    const compatible = listOf(info, "hooks").includes("install-check")
+      ? null
+      : textOf(info, "compatible");
+    return { kind: "read", version: textOf(info, "version") || null, compatible, sizes };
+  } catch {
+    return { kind: "unknown", reason: withoutSecrets(lines.at(-1) || "rauc info printed nothing") };
+  }
+}
+
+/** Magic, format and the size of the manifest (delta_metadata.h of update_engine 7382641). */
+const PAYLOAD_HEADER = 20;
+
+/** Reads the header of a payload for update_engine. A payload doesn't name its version. */
+export function readPayload({ path, bytes }: ImageFile): Contents {
+  return reading(path, (read): Contents => {
+    const head = read(0, PAYLOAD_HEADER);
+    if (head.length < PAYLOAD_HEADER || head.toString("latin1", 0, 4) !== "CrAU")
+      return {
+        kind: "wrong",
+        reason: "it is no payload for update_engine, such as flatcar_production_update.gz",
+      };
+    const size = Number(head.readBigUInt64BE(12));
+    const cut: Contents = { kind: "wrong", reason: "it is cut off" };
+    if (PAYLOAD_HEADER + size > bytes) return cut;
+    // In update_metadata.proto, 4 and 5 are offset and size of the signatures, which come last, and 9.1 is the partition's size.
+    const manifest = protobufFields(read(PAYLOAD_HEADER, size));
+    if (PAYLOAD_HEADER + size + Number(manifest.get(4) ?? 0) + Number(manifest.get(5) ?? 0) > bytes)
+      return cut;
+    const partition = manifest.get(9);
+    const written = Buffer.isBuffer(partition) ? Number(protobufFields(partition).get(1) ?? 0) : 0;
+    return { kind: "read", version: null, compatible: null, sizes: [["", written]] };
+  });
+}
+
+/** The last value of each field of a message that has only integers and messages. */
+function protobufFields(bytes: Buffer): ReadonlyMap<number, number | Buffer> {
+  const fields = new Map<number, number | Buffer>();
+  let at = 0;
+  const varint = (): number => {
+    let value = 0;
+    for (let scale = 1; ; scale *= 128) {
+      const byte = bytes[at++] ?? 0;
+      value += (byte % 128) * scale;
+      if (byte < 128) return value;
+    }
+  };
+  while (at < bytes.length) {
+    const [key, value] = [varint(), varint()];
+    const isMessage = key % 8 === 2;
+    fields.set(key >> 3, isMessage ? bytes.subarray(at, at + value) : value);
+    if (isMessage) at += value;
+  }
+  return fields;
+}

@@ -1,0 +1,36 @@
+import type { AgentStatus } from "../status/index.js";
+
+/** A mask also holds against an image that pulls the unit in, which `systemctl disable` doesn't. */
+const mask = (unit: string): string => `systemctl mask --now ${unit}`;
+
+/** The command that switches an agent off, also for later boots. */
+const SWITCHES: Readonly<Record<string, string>> = {
+  "update-engine": "printf '\\nSERVER=disabled\\n' >>/etc/flatcar/update.conf",
+  locksmithd: mask("locksmithd.service"),
+  zincati: mask("zincati.service"),
+  "bootc-timer": mask("bootc-fetch-apply-updates.timer"),
+  "rpm-ostree-timer": mask("rpm-ostreed-automatic.timer"),
+  "sysupdate-reboot": mask("systemd-sysupdate-reboot.timer"),
+  "unattended-upgrades": mask("apt-daily-upgrade.timer"),
+  hawkbit: mask("rauc-hawkbit-updater.service"),
+  kured: `kubectl -n kube-system patch daemonset kured -p '{"spec":{"template":{"spec":{"nodeSelector":{"kured":"off"}}}}}'`,
+  fluo: "kubectl annotate node NODE flatcar-linux-update.v1.flatcar-linux.net/reboot-paused=true",
+};
+
+function harmOf({ reboots, rebootsAfterBoot, installs }: AgentStatus, version: string): string {
+  if (reboots) return "reboots it by itself";
+  if (rebootsAfterBoot) return "starts again with the next boot, and then reboots it by itself";
+  return installs && version !== ""
+    ? "installs releases by itself, which would replace the kept slot"
+    : "";
+}
+
+/** Says how an agent would disturb the rollout of `version`, and how to switch it off; "" if it wouldn't. */
+export function hindrance(agent: AgentStatus, version: string): string {
+  const harm = harmOf(agent, version);
+  const command = SWITCHES[agent.name];
+  return (
+    harm &&
+    `${agent.name} ${harm}; switch it off${command === undefined ? "" : ` with \`${command}\``}`
+  );
+}

@@ -72,6 +72,9 @@ function choose(
   isAnyBusy: boolean,
 ): Tracked | undefined {
   const { back } = context.state.config;
+  const asked = due.find(({ survey }) => survey !== null);
+  if (asked !== undefined) return asked;
+  if (back && due.some(({ isInCheckup }) => isInCheckup)) return undefined;
   const isFree = (host: Tracked): boolean =>
     objectionTo(context, host, back ? "returns" : "begins", null) === null;
   const ill = back ? due.find((host) => isIll(host) && isFree(host)) : undefined;

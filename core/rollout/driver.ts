@@ -15,6 +15,7 @@ import {
   type Context,
   type DriverState,
   type Ending,
+  HICCUP,
   isHeld,
   isObserved,
   isPaused,
@@ -198,9 +199,13 @@ function watchProgress(context: Context): void {
     "node",
     ...(state.ending === null ? [] : ["drain"]),
   ];
-  const isHeldUp = ({ waiting }: Tracked) => reasons.includes(waiting?.reason ?? "");
+  // A lost request is no progress. Otherwise a poor network would keep a rollout from ever halting.
+  const isHiccup = ({ silence }: Tracked) => silence !== null && now - silence.since < HICCUP;
+  const waitOf = (host: Tracked) => (isHiccup(host) ? host.silence?.waited : host.waiting);
+  const isHeldUp = (host: Tracked) => reasons.includes(waitOf(host)?.reason ?? "");
   const isAwaited = (host: Tracked) =>
     host.silence !== null &&
+    !isHiccup(host) &&
     !isSilent(context, host) &&
     (!isObserved(state, host) || isWatched(state, host));
   const isMoving =
@@ -211,13 +216,14 @@ function watchProgress(context: Context): void {
   state.blockedSince = isMoving ? null : (state.blockedSince ?? now);
   if (state.blockedSince === null) return;
   const host =
-    state.hosts.find(({ waiting }) => waiting?.reason === "health") ??
+    state.hosts.find((each) => waitOf(each)?.reason === "health") ??
     state.hosts.find(isHeldUp) ??
-    state.hosts.find(({ waiting }) => waiting?.reason === "install");
-  const limit =
-    host?.waiting?.reason === "health" ? Math.min(healthyWithin, blockedAfter) : blockedAfter;
-  if (now - state.blockedSince < limit) return;
-  const detail = host?.waiting?.detail ?? "the hosts could not be claimed";
+    state.hosts.find((each) => waitOf(each)?.reason === "install");
+  const waiting = host && waitOf(host);
+  const limit = waiting?.reason === "health" ? Math.min(healthyWithin, blockedAfter) : blockedAfter;
+  if (now - state.blockedSince < limit || (host === undefined && state.hosts.some(isHiccup)))
+    return;
+  const detail = waiting?.detail ?? "the hosts could not be claimed";
   // It is the second time if not even the way back is open.
   if (state.ending !== null) state.isFenced = true;
   windDown(context, { outcome: "halted", cause: "blocked", host: host?.name ?? "", detail });

@@ -15,11 +15,14 @@ export function groupProblem(
   for (const { name, machines, min } of groupsOf(state, host)) {
     const names = new Set(machines);
     const others = state.hosts.filter((other) => other.name !== host.name && names.has(other.name));
-    const down = others.filter(isDown).map((other) => other.name);
+    const down = others.filter(isDown);
     const left = others.length - down.length;
     if (left >= min) continue;
     const sum = `${name} needs ${counted(min, "healthy host")}, and would have ${left}`;
-    return down.length === 0 ? sum : `${sum} (not in service: ${listNames(down)})`;
+    const ill = down.find(({ health }) => health?.ailment != null);
+    const reason = ill === undefined ? "" : `; on ${ill.name}, ${ill.health?.ailment?.detail}`;
+    const out = listNames(down.map((other) => other.name));
+    return down.length === 0 ? sum : `${sum} (not in service: ${out}${reason})`;
   }
   return "";
 }

@@ -54,7 +54,7 @@ export function checked({ state, now }: Context, host: Tracked, result: GateResu
   const index = host.checked++;
   host.pending = null;
   if (problem !== "") {
-    host.problem = { detail: problem, isOwn: isUnknown !== true };
+    host.problem = { detail: problem, isOwn: !isUnknown, ...(isUnknown && { isUnknown }) };
     return;
   }
   const before = host.restarts[index];

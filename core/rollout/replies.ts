@@ -1,8 +1,17 @@
 import { type Micros, SECOND } from "../kernel/index.js";
+import { isNewer } from "../policy/index.js";
 import { bootedSlot, type HostStatus } from "../status/index.js";
 import { fence, sawClaim } from "./claims.js";
 import type { ChangeResult, HostLook, Note } from "./events.js";
-import { type Context, failureOf, isObserved, isOpen, type Tracked, wait } from "./state.js";
+import {
+  type Context,
+  failureOf,
+  HICCUP,
+  isObserved,
+  isOpen,
+  type Tracked,
+  wait,
+} from "./state.js";
 import { tellFailure } from "./steps.js";
 import { isWatched, sawStrayBoot } from "./watch.js";
 
@@ -18,8 +27,8 @@ export function looked(context: Context, host: Tracked, { reading, claim, note }
     const error = reading.status === null ? reading.error : "it is shutting down";
     // The other answers have aged while this one was awaited.
     if (host.silence === null) for (const other of [state, ...state.hosts]) other.survey = null;
-    host.silence = { since: host.silence?.since ?? host.askedAt, error };
-    host.healthySince = null;
+    host.silence = { since: host.askedAt, waited: host.waiting, ...host.silence, error };
+    if (now - host.silence.since >= HICCUP) host.healthySince = null;
     const matters = !isObserved(state, host) || isWatched(state, host) || host.status?.etcd != null;
     const isRebooting = host.leftBoot === host.status?.bootId;
     if (isRebooting) wait(context, host, "reboot", "");
@@ -28,8 +37,12 @@ export function looked(context: Context, host: Tracked, { reading, claim, note }
   } else {
     const { status } = reading;
     sawClaim(context, host, claim);
+    if (host.silence !== null) host.waiting = host.silence.waited;
     if (host.status?.bootId !== status.bootId) {
+      const hadBooted =
+        host.note?.phase === "rebooting" && host.note.bootId !== host.status?.bootId;
       if (isWatched(state, host)) sawStrayBoot(context, host);
+      else if (hadBooted) host.mishapAt = now;
       host.bootedAt = now - status.uptime;
       host.restarts = [];
       host.health = null;
@@ -41,13 +54,14 @@ export function looked(context: Context, host: Tracked, { reading, claim, note }
       host.phaseSince = now;
       host.stuckSince = null;
       host.healthySince = null;
+      host.unjudgedSince = null;
       host.waiting = null;
     }
     if (!isOpen(note)) host.stuckSince = null;
-    if (host.silence !== null) host.waiting = null;
     host.silence = null;
     host.isChanged = false;
     host.status = status;
+    host.isAhead = state.config.version !== "" && isNewer(status.version, state.config.version);
     host.note = note;
     const failure = failureOf(state, host);
     if (failure !== null && host.relapse === null) {

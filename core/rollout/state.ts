@@ -1,5 +1,4 @@
-import type { Micros, Out } from "../kernel/index.js";
-import { isNewer } from "../policy/index.js";
+import { type Micros, type Out, SECOND } from "../kernel/index.js";
 import { bootedSlot, type HostStatus } from "../status/index.js";
 import { keptSlot } from "./back.js";
 import type { RolloutConfig } from "./config.js";
@@ -20,6 +19,8 @@ export interface Tracked {
   readonly name: string;
   /** As of the last look that was answered. */
   status: HostStatus | null;
+  /** Whether that status has a newer release than the rollout's. */
+  isAhead: boolean;
   claim: Claim | null;
   note: Note | null;
   /** The request that awaits its reply. */
@@ -34,8 +35,14 @@ export interface Tracked {
   lookNo: number;
   /** Null unless the host asks whether it may go. */
   survey: Survey | null;
-  /** Since when it doesn't answer, and why. */
-  silence: { readonly since: Micros; readonly error: string } | null;
+  /** Since when it doesn't answer, why, and what it waited for until then. */
+  silence: {
+    readonly since: Micros;
+    readonly error: string;
+    readonly waited: Tracked["waiting"];
+  } | null;
+  /** Since when nothing could be learned of its health after its boot. */
+  unjudgedSince: Micros | null;
   /** Since when a step is awaited, or gets no result. */
   stuckSince: Micros | null;
   /** Since when the claim is unchanged. */
@@ -85,11 +92,16 @@ export interface Tracked {
   readonly node?: TrackedNode;
 }
 
+/** A host that doesn't answer for less than this has probably only lost a request. */
+export const HICCUP: Micros = 30 * SECOND;
+
 /** Why a host is not healthy. */
 export interface Ailment {
   readonly detail: string;
   /** False if the cause may be elsewhere, as for a member without a leader. */
   readonly isOwn: boolean;
+  /** A gate could not be asked. */
+  readonly isUnknown?: true;
 }
 
 /** The question whether the cluster is well. It is answered by looks from the number `from` on. */
@@ -159,6 +171,7 @@ export function track(name: string, { drain }: RolloutConfig): Tracked {
   return {
     name,
     status: null,
+    isAhead: false,
     claim: null,
     note: null,
     pending: null,
@@ -168,6 +181,7 @@ export function track(name: string, { drain }: RolloutConfig): Tracked {
     lookNo: 0,
     survey: null,
     silence: null,
+    unjudgedSince: null,
     stuckSince: null,
     claimSince: 0,
     phaseSince: 0,
@@ -279,7 +293,7 @@ export function standingOf(state: DriverState, host: Tracked): Standing {
     if (status.version !== version) return "done";
     return keptSlot(status, note) === undefined ? "left" : "todo";
   }
-  if (version !== "" && !allowsDowngrade && isNewer(status.version, version)) return "left";
+  if (host.isAhead && !allowsDowngrade) return "left";
   if (note?.phase === "failed" && note.version === version) return "todo";
   if (version !== "") return status.version === version ? "done" : "todo";
   return status.needsReboot && note?.driver !== driver ? "todo" : "done";

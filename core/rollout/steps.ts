@@ -6,11 +6,21 @@ import type { Failure, Note, Step } from "./events.js";
 import { ailmentOf } from "./health.js";
 import { runHooks } from "./hooks.js";
 import { reboot } from "./reboot.js";
-import { type Context, isJudged, isPaused, type Tracked, wait } from "./state.js";
+import {
+  type Ailment,
+  type Context,
+  HICCUP,
+  isJudged,
+  isPaused,
+  type Tracked,
+  wait,
+} from "./state.js";
 import { rolloutStart } from "./turn.js";
 
 /** A note remembers so many releases that have failed. */
 const FAILURES_KEPT = 8;
+
+const BOOTING: Ailment = { detail: "it is still booting", isOwn: true };
 
 const TAKEN_BACK: Failure = { cause: "taken-back", detail: "an operator took the release back" };
 
@@ -191,9 +201,14 @@ function judge(subject: Subject, note: Note): void {
     return;
   }
   const isBooting = status.phase === "starting";
-  const ailment = isBooting ? { detail: "it is still booting" } : ailmentOf(subject, note.isMember);
+  const ailment = isBooting ? BOOTING : ailmentOf(subject, note.isMember);
   if (ailment === "awaited") return;
+  host.unjudgedSince = ailment?.isUnknown ? (host.unjudgedSince ?? host.askedAt) : null;
   const problem = ailment?.detail ?? "";
+  if (host.unjudgedSince !== null && host.askedAt - host.unjudgedSince < HICCUP) {
+    wait(subject, host, "health", problem);
+    return;
+  }
   host.healthySince = problem === "" ? (host.healthySince ?? host.askedAt) : null;
   if (host.healthySince === null) {
     const units = status.failedUnits.join(", ");

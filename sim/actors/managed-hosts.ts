@@ -119,13 +119,23 @@ export class ManagedHosts {
     return this.#world.at - this.#of(node).losesSshAt;
   }
 
-  /** How long the host has run without a restart of the gates' units. Those within `unseen` don't count yet. */
-  steadyFor(node: NodeIndex, gates: readonly Gate[], unseen: Micros): Micros {
+  /** How long the host has run without a boot or a restart of its gates' units. Restarts within `unseen` don't count yet. */
+  steadinessOf(
+    node: NodeIndex,
+    gates: readonly Gate[],
+    unseen: Micros,
+  ): { readonly lasted: Micros; readonly hadMishap: boolean } {
     const { at } = this.#world;
     const seen = gates
       .flatMap((gate) => this.#restartsOf(node, gate))
       .filter((time) => time <= at - unseen);
-    return at - Math.max(this.#of(node).bootedAt, ...seen.slice(-1));
+    const { bootedAt, note } = this.#of(node);
+    const hasRebooted =
+      note?.phase === "confirmed" && note.bootId !== statusOf(this.stateOf(node))?.bootId;
+    return {
+      lasted: at - Math.max(bootedAt, ...seen.slice(-1)),
+      hadMishap: hasRebooted || seen.length > 0,
+    };
   }
 
   noteOf(node: NodeIndex): Note | null {

@@ -187,18 +187,20 @@ export class Promises {
     const names = (nodes: readonly NodeIndex[]) =>
       listNames(nodes.map((each) => this.#world.name(each)));
     const begins = `${names([node])} begins wave ${index + 1} of ${version}`;
-    if (failed.length === earlier.length || failed.length > failures - 1 + silent - 1) {
+    const tolerated = failures - 1 + (silent - 1);
+    if (failed.length === earlier.length || failed.length > tolerated) {
       this.#report("driver-soak", `${begins}, although it has failed on ${names(failed)}`, node);
       return;
     }
     const soak = policy.soak ?? wave.at - last.at;
+    const steadiness = (other: NodeIndex) =>
+      this.#hosts.steadinessOf(other, gatesOf(policy, this.#world.name(other)), this.#notice);
     const young = earlier.filter(
-      (other) =>
-        !failed.includes(other) &&
-        this.#hosts.steadyFor(other, gatesOf(policy, this.#world.name(other)), this.#notice) <
-          soak - this.#notice,
+      (other) => !failed.includes(other) && steadiness(other).lasted < soak - this.#notice,
     );
-    if (young.length === 0) return;
+    // A host that keeps crashing may count as failed, if the halt rule tolerates that.
+    const mayHaveFailed = young.every((other) => steadiness(other).hadMishap);
+    if (mayHaveFailed && failed.length + young.length <= tolerated) return;
     const detail = `${begins} before ${names(young)} has run it for ${formatDuration(soak)}`;
     this.#report("driver-soak", detail, node);
   }

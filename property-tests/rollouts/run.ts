@@ -1,0 +1,63 @@
+import { formatDiagnostic, type LogRecord, MINUTE, SECOND } from "../../core/kernel/index.js";
+import type { RolloutEnded } from "../../core/rollout/index.js";
+import { createSimulation } from "../../sim/campaign/index.js";
+import { parseScenario } from "../../sim/scenario/index.js";
+import type { Rollout } from "./arbitrary.js";
+import { scenarioText } from "./scenario.js";
+
+/** No generated rollout has a reason to take longer. */
+const LONGEST = 55 * MINUTE;
+
+/** Between the first rollout and its sequel, so that late defects show. */
+const PAUSE = 45 * SECOND;
+
+export interface Outcome {
+  /** How the rollout ended, and its sequel. */
+  readonly endings: readonly RolloutEnded[];
+  readonly violations: readonly { readonly invariant: string; readonly detail: string }[];
+}
+
+/**
+ * Runs a rollout and its sequel to their ends. Besides the promises, it checks that each ends, and that one is done if
+ * nothing is wrong. Otherwise a driver that never does anything would pass.
+ */
+export function runRollout(
+  rollout: Rollout,
+  record: (record: LogRecord) => void = () => {},
+): Outcome {
+  const parsed = parseScenario(scenarioText(rollout), { file: "a generated rollout" });
+  if (!parsed.ok) throw new Error(parsed.diagnostics.map(formatDiagnostic).join("\n"));
+  const endings: RolloutEnded[] = [];
+  const observer = {
+    record(each: LogRecord): void {
+      record(each);
+      const ended = { kind: each.kind, ...(each.data as object) } as RolloutEnded;
+      // Such a driver is run again.
+      if (ended.kind === "rollout.ended" && ended.cause !== "other-driver") endings.push(ended);
+    },
+  };
+  const simulation = createSimulation({ scenario: parsed.value, seed: rollout.seed, observer });
+  const runToEnding = (count: number): boolean => {
+    const until = simulation.at + LONGEST;
+    while (endings.length < count && simulation.at < until)
+      simulation.advance(simulation.at + SECOND);
+    return endings.length >= count;
+  };
+  let hasEnded = runToEnding(1);
+  const sequel = parsed.value.timeline.at(-1)?.action;
+  if (hasEnded && rollout.sequel !== null && sequel !== undefined) {
+    simulation.advance(simulation.at + PAUSE);
+    simulation.operator.perform(sequel);
+    hasEnded = runToEnding(2);
+  }
+  const violations: Outcome["violations"][number][] = simulation.invariants.violations.filter(
+    ({ invariant }) => invariant.startsWith("driver-"),
+  );
+  const isHarmless = rollout.defects.length + rollout.troubles.length === 0;
+  const early = isHarmless ? endings.find(({ outcome }) => outcome !== "done") : undefined;
+  if (!hasEnded) violations.push({ invariant: "ends", detail: "the rollout does not end" });
+  if (early !== undefined) {
+    violations.push({ invariant: "no-false-halt", detail: `${early.host}: ${early.detail}` });
+  }
+  return { endings, violations };
+}

@@ -109,6 +109,8 @@ function hostInHeader(host: unknown): ScenarioHost | null {
     updateGroup: textOf(host.updateGroup),
     osVersion: textOf(host.osVersion),
     member: host.member === true,
+    cloudConfig: typeof host.cloudConfig === "string" ? host.cloudConfig : undefined,
+    oemConfig: textOf(host.oemConfig),
     present: host.present !== false,
     metadata: textsOf(host.metadata),
     labels: textsOf(host.labels),

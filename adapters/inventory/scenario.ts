@@ -1,3 +1,4 @@
+import { runsEtcd } from "../../sim/scenario/index.js";
 import type { Problems } from "./problems.js";
 import { START } from "./problems.js";
 import type { HostRow, Rows } from "./rows.js";
@@ -16,6 +17,9 @@ export interface ScenarioHost {
   readonly osVersion: string;
   /** Whether it is a member of etcd from the start. */
   readonly member: boolean;
+  /** What configures it. If that is known, a member must start etcd there. */
+  readonly cloudConfig?: string | undefined;
+  readonly oemConfig?: string | undefined;
   /** False if the timeline adds it later. */
   readonly present: boolean;
   readonly metadata: Readonly<Record<string, string>>;
@@ -36,14 +40,14 @@ export function scenarioRows({ zones, hosts }: ScenarioCluster): Rows {
 }
 
 export function scenarioHost(host: ScenarioHost, zones: readonly string[]): HostRow {
-  const { name, updateGroup, osVersion, member, metadata, labels } = host;
+  const { name, updateGroup, osVersion, member, metadata, labels, cloudConfig, oemConfig } = host;
   return {
     name,
     group: updateGroup,
     version: osVersion || null,
     zone: zones[host.zone] ?? null,
     rack: labels?.rack ?? metadata.rack ?? null,
-    isMember: member,
+    isMember: member && (cloudConfig === undefined || runsEtcd({ cloudConfig, oemConfig })),
     isOpen: true,
     labels: {},
     taints: [],

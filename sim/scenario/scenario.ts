@@ -186,7 +186,13 @@ function changed(scenario: Scenario, { changes, expect }: Counterfactual): Scena
 }
 
 /** Whether a host's user data mentions etcd, without which it starts none. */
-export function runsEtcd({ cloudConfig, oemConfig = "" }: HostSpec): boolean {
+export function runsEtcd({
+  cloudConfig,
+  oemConfig = "",
+}: {
+  readonly cloudConfig: string;
+  readonly oemConfig?: string | undefined;
+}): boolean {
   return /\betcd/.test(`${cloudConfig}\n${oemConfig}`);
 }
 

@@ -146,6 +146,7 @@ export {
   nearest,
   nodeName,
   type ParseOptions,
+  type PlanSetting,
   type PolicyChange,
   type PolicyFile,
   type PolicyTimes,

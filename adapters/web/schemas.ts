@@ -2,6 +2,7 @@ import * as z from "zod";
 import type { ForecastQuestion, HostQuery } from "../../core/dashboard/index.js";
 import type { RolloutPolicy } from "../../core/update/index.js";
 import { ARCHES, type Change } from "../../core/update-server/index.js";
+import { paceJson } from "../../sim/scenario/index.js";
 import {
   bytes,
   count,
@@ -25,6 +26,8 @@ import { read } from "./read.js";
 
 const arch = z.enum(ARCHES);
 
+const pace = paceJson({ duration, share, count, names: list(id, 1_000) });
+
 // A misspelt rule must not be dropped, so policies may have no other fields.
 const policy: z.ZodType<RolloutPolicy> = z.strictObject({
   updatesEnabled: flag,
@@ -34,18 +37,9 @@ const policy: z.ZodType<RolloutPolicy> = z.strictObject({
   maxUpdatesPerPeriod: whole(0, Number.MAX_SAFE_INTEGER),
   periodInterval: duration,
   updateTimeout: duration,
-  waves: list(
-    z.strictObject({ at: duration, share, machines: list(id, 1_000).exactOptional() }),
-    100,
-  ).exactOptional(),
-  throttle: z.strictObject({ over: duration, from: share }).exactOptional(),
-  halt: z
-    .strictObject({
-      failures: count.exactOptional(),
-      rate: share.exactOptional(),
-      silent: count.exactOptional(),
-    })
-    .exactOptional(),
+  waves: list(pace.wave, 100).exactOptional(),
+  throttle: pace.throttle.exactOptional(),
+  halt: pace.halt.exactOptional(),
   remembersFailures: flag.exactOptional(),
 });
 

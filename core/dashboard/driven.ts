@@ -1,4 +1,5 @@
 import type { Micros } from "../kernel/index.js";
+import { byVersion } from "../policy/index.js";
 import {
   type DriverState,
   isObserved,
@@ -11,7 +12,6 @@ import {
   steeringOf,
   wavesStart,
 } from "../rollout/index.js";
-import { compareVersions } from "../update/index.js";
 import type {
   Activity,
   ForecastBand,
@@ -312,9 +312,7 @@ function versionsOf({ hosts }: DriverState): [version: string, hosts: number][] 
   for (const { status } of hosts) {
     if (status !== null) counts.set(status.version, (counts.get(status.version) ?? 0) + 1);
   }
-  return [...counts].sort(
-    ([left], [right]) => compareVersions(right, left) || (left < right ? 1 : -1),
-  );
+  return [...counts].sort(([left], [right]) => byVersion(right, left));
 }
 
 /** Adds a point that differs from the last one. A full series loses every second point. */

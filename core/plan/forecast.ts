@@ -14,6 +14,8 @@ export type Wait =
   /** Its next check for updates. */
   | "check"
   | "wave"
+  /** The hosts of earlier waves, until they have run the release for long enough. */
+  | "soak"
   /** A limit of updates per period, or at the same time. */
   | "cap"
   | "office-hours"
@@ -139,7 +141,15 @@ export interface WithoutRule {
 }
 
 /** A part of a policy that can delay a rollout. */
-export type Rule = "window" | "waves" | "throttle" | "cap" | "office-hours" | "safe-mode" | "lock";
+export type Rule =
+  | "window"
+  | "waves"
+  | "soak"
+  | "throttle"
+  | "cap"
+  | "office-hours"
+  | "safe-mode"
+  | "lock";
 
 /** Hosts that are away for a reboot, or were down before. */
 export interface Away {
@@ -184,6 +194,8 @@ export interface Example {
   readonly drained: readonly (Micros | null)[];
   readonly down: readonly (Micros | null)[];
   readonly up: readonly (Micros | null)[];
+  /** The wave in which it began, counted from 0. Absent unless the plan predicts `orrery rollout`. */
+  readonly waves?: readonly (number | null)[];
 }
 
 export interface Assumption {

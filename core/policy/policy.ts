@@ -29,6 +29,9 @@ export interface Group {
   readonly min: number;
 }
 
+/** How many of its voting members etcd needs. */
+export const quorumOf = (voters: number): number => Math.floor(voters / 2) + 1;
+
 /** The rules that decide which host updates when. */
 export interface Policy {
   /** Shares of the hosts, rounded up, by the age of the rollout. Empty: no limit. */

@@ -130,6 +130,13 @@ export class WaveSchedule {
     if (own !== undefined) own.bootedAt = Math.max(own.bootedAt, bootedAt ?? -Infinity);
   }
 
+  /** Gives the place of a host back, whose update has changed nothing. */
+  withdraw(host: string): void {
+    this.end(host, null);
+    for (const course of this.#courses) if (includes(course, host)) course.room++;
+    this.#begun--;
+  }
+
   /** Lets later waves open although this host has not begun. */
   skip(host: string): void {
     for (const { waiting } of this.#courses) waiting.delete(host);

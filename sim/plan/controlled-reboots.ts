@@ -119,6 +119,11 @@ export class ControlledReboots implements RebootStrategy {
     for (const node of waiting) maintenance.tell({ kind: "needs-no-reboot", node }, now);
   }
 
+  withdraw(node: number, now: Micros): void {
+    this.#run.waiting.delete(node);
+    this.#run.maintenance.tell({ kind: "needs-no-reboot", node }, now);
+  }
+
   finish(): readonly Omit<Trouble, "ppm">[] {
     const { failures, maintenance, troubles } = this.#run;
     if (troubles === null) return [];
@@ -216,6 +221,7 @@ export class ControlledReboots implements RebootStrategy {
     if (fact.next === "reboot") troubles.add("forced", node, pods);
     else failures.set(node, { next: fact.next, pods });
     if (fact.next === "release") this.#run.tries++;
+    if (fact.next === "skip" || fact.next === "fail") this.#actions.gaveUp?.(node, fact.next, now);
   }
 
   #reboot(node: number, now: Micros): void {

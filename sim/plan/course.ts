@@ -9,6 +9,8 @@ export type HostWait =
   | "check"
   /** A rule of the update service. */
   | DenialReason
+  /** The hosts of earlier waves, under a driver. */
+  | "soak"
   | "install"
   /** The next reboot window after the installation. */
   | "window"
@@ -44,6 +46,8 @@ export interface Future {
   readonly waits: readonly (HostWait | null)[];
   /** How long all hosts together waited for each thing. */
   readonly waited: ReadonlyMap<HostWait, Micros>;
+  /** The ordinal of the wave in which each host began. Absent without a driver. */
+  readonly waves?: ReadonlyMap<number, number>;
   /** Hosts on which the update failed. */
   readonly failed: number;
   readonly isHalted: boolean;
@@ -54,13 +58,14 @@ export interface Future {
 export type FutureDraft = Omit<Future, "failed" | "isHalted" | "troubles"> & {
   readonly waits: (HostWait | null)[];
   readonly waited: Map<HostWait, Micros>;
+  readonly waves?: Map<number, number>;
   failed: number;
   isHalted: boolean;
   troubles: Future["troubles"];
 };
 
 /** Returns a future in which nothing has happened yet. */
-export function newFuture({ fails, hosts }: RolloutPlan): FutureDraft {
+export function newFuture({ driver, fails, hosts }: RolloutPlan): FutureDraft {
   const never = () => new Float64Array(hosts.length).fill(Number.POSITIVE_INFINITY);
   const up = never();
   return {
@@ -73,6 +78,7 @@ export function newFuture({ fails, hosts }: RolloutPlan): FutureDraft {
     up,
     waits: new Array<HostWait | null>(hosts.length).fill(null),
     waited: new Map(),
+    ...(driver && { waves: new Map() }),
     failed: 0,
     isHalted: false,
     troubles: [],

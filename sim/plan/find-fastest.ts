@@ -62,7 +62,14 @@ function combinations(names: readonly Findable[], values: readonly number[]): re
 /** Returns a plan with these values in all groups. */
 export function withValues(plan: RolloutPlan, found: Found): RolloutPlan {
   const { max_reboots: max = plan.reboots.max, max_updates_per_period: cap } = found;
-  const { drains } = plan;
+  const { drains, driver } = plan;
+  if (driver !== undefined) {
+    const limits = {
+      maxReboots: found.max_reboots ?? driver.maxReboots,
+      maxPerPeriod: cap ?? driver.maxPerPeriod,
+    };
+    return { ...plan, driver: { ...driver, ...limits } };
+  }
   const isResized = drains !== undefined && found.max_reboots !== undefined;
   return {
     ...plan,

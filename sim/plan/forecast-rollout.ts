@@ -111,7 +111,8 @@ function neverUpdated(
     const why =
       isRolling && full !== undefined
         ? `budget ${plan.budgets[full]?.name} allows no disruption`
-        : ((isWaiting ? futures.whyNot(host) : null) ?? reasonOf(plan, host, wait));
+        : ((isWaiting ? futures.whyNot(host) : futures.whyNotBegun(host)) ??
+          reasonOf(plan, host, wait));
     const names = found.get(why);
     if (names === undefined) found.set(why, [name]);
     else names.push(name);

@@ -12,6 +12,8 @@ import {
   type Wait,
   type WithoutRule,
 } from "../../core/plan/index.js";
+import { quorumOf } from "../../core/policy/index.js";
+import type { DriverPolicy } from "../../core/rollout/index.js";
 import type { Future, HostWait } from "./course.js";
 import { type Digest, digestOf, type Questions, zonesOf } from "./digest.js";
 import { PlanRunner } from "./future.js";
@@ -107,7 +109,7 @@ export function forecastOf(
         ? null
         : {
             members,
-            needed: Math.floor(members / 2) + 1,
+            needed: quorumOf(members),
             down: plan.hosts.flatMap(({ isDown, isMember, name }) =>
               isMember && isDown ? name : [],
             ),
@@ -164,6 +166,7 @@ const WAITS: Readonly<Record<HostWait, Wait>> = {
   "not-its-turn": "wave",
   "max-updates-per-period": "cap",
   "max-concurrent": "cap",
+  soak: "soak",
   install: "install",
   window: "window",
   others: "others",
@@ -210,6 +213,7 @@ export function exampleOf({ hosts }: RolloutPlan, future: Future, seed: number):
     drained: list(future.drained),
     down: list(future.down),
     up: list(future.up),
+    ...(future.waves && { waves: hosts.map((_, host) => future.waves?.get(host) ?? null) }),
   };
 }
 
@@ -219,7 +223,7 @@ function finite(time: number): number | null {
 
 /** Rules that a plan has, each with the same plan without it. */
 export function plansWithoutRules(plan: RolloutPlan): readonly (readonly [Rule, RolloutPlan])[] {
-  const { drains, groups, hosts, reboots } = plan;
+  const { drains, driver, groups, hosts, reboots } = plan;
   const policies = groups.map(({ policy }) => policy);
   const withPolicies = (
     change: (policy: (typeof policies)[number]) => (typeof policies)[number],
@@ -232,12 +236,20 @@ export function plansWithoutRules(plan: RolloutPlan): readonly (readonly [Rule, 
     const open = drains && {
       drains: { ...drains, settings: { ...drains.settings, window: null } },
     };
+    const driven = driver && { driver: { ...driver, window: null } };
     rules.push([
       "window",
-      { ...plan, ...open, reboots: { ...reboots, windowStart: "", windowLength: "" } },
+      { ...plan, ...open, ...driven, reboots: { ...reboots, windowStart: "", windowLength: "" } },
     ]);
   }
-  if (!plan.staged) {
+  if (driver !== undefined) {
+    const without = (rule: Rule, change: Partial<DriverPolicy>) =>
+      rules.push([rule, { ...plan, driver: { ...driver, ...change } }]);
+    if (driver.waves.length > 0) without("waves", { waves: [] });
+    else if (driver.throttle !== null) without("throttle", { throttle: null });
+    if (driver.soak) without("soak", { soak: 0 });
+    if (driver.maxPerPeriod !== null) without("cap", { maxPerPeriod: null });
+  } else if (!plan.staged) {
     if (policies.some(({ waves }) => waves !== undefined)) {
       rules.push(["waves", withPolicies(({ waves: _, ...rest }) => rest)]);
     } else if (policies.some(({ throttle }) => throttle !== undefined)) {

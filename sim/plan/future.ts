@@ -1,6 +1,7 @@
 import { type Micros, TimeHeap } from "../../core/kernel/index.js";
 import type { DenialReason, ServiceConfig } from "../../core/update/index.js";
 import { type Future, type FutureDraft, type HostWait, newFuture } from "./course.js";
+import { DrivenUpdates } from "./driven-updates.js";
 import { type Engine, type Family, familyOf } from "./family.js";
 import { type Answer, GroupLedger } from "./group-ledger.js";
 import { drawOutcomes, drawTimes, GOOD, type HostTimes, NO_BOOT } from "./host-times.js";
@@ -19,6 +20,8 @@ const INSTALLED = 1;
 const UP = 2;
 const REPORT = 3;
 const SILENT = 4;
+const SKIPPED = 5;
+const STUCK = 6;
 
 /**
  * Executes a plan without whole machines. A host is a row of numbers, and sleeps until something about it can change. All
@@ -44,6 +47,7 @@ export class PlanRunner {
   #times: HostTimes;
   #outcomes: Uint8Array | null = null;
   #future: FutureDraft;
+  #driver: DrivenUpdates | null = null;
   /** Hosts that aren't back from their reboot yet. */
   #missing = 0;
 
@@ -72,6 +76,10 @@ export class PlanRunner {
       refused: (host) => {
         this.#future.waits[host] = "budget";
       },
+      // The driver answers in an event of its own, because the controller is in the middle of a step.
+      gaveUp: (host, next, now) => {
+        if (this.#driver !== null) this.#schedule(host, next === "skip" ? SKIPPED : STUCK, now);
+      },
       reboot: (host, now) => this.#reboot(host, now),
     });
     // In profile `faithful`, a denial is an error, which the host reports before it schedules its next check.
@@ -93,16 +101,19 @@ export class PlanRunner {
     this.#reboots.clear(this.#times, seed);
     this.#known?.clear(seed, this.#times, (host, at) => this.#schedule(host, ASK, at));
     for (const ledger of this.#ledgers) ledger.clear();
+    this.#driver = this.#driverOf(seed);
     for (let host = 0; host < size; host++) if (this.#needs[host]) this.#begin(host, seed);
     const end = PUBLISHED_AT + this.#plan.horizon;
     while (this.#missing > 0) {
       const { time } = this.#queue;
       const own = this.#reboots.time;
       const parked = this.#known?.crowd.time ?? Number.POSITIVE_INFINITY;
-      if (Math.min(time, own, parked) > end) break;
+      const driven = this.#driver?.time ?? Number.POSITIVE_INFINITY;
+      if (Math.min(time, own, parked, driven) > end) break;
       this.events++;
       const { key } = this.#queue;
-      if (parked < time) this.#known?.crowd.next();
+      if (driven <= Math.min(time, own)) this.#driver?.advance(driven);
+      else if (parked < time) this.#known?.crowd.next();
       else if (own < time || (own === time && 2 * this.#reboots.host + 1 < key)) {
         this.#reboots.next();
       } else if (key % 2 === 0) this.#proceed(key / 2, time);
@@ -120,6 +131,27 @@ export class PlanRunner {
     return this.#reboots.whyNot?.(host) ?? null;
   }
 
+  /** Why the driver didn't begin a host in the last future; null if it did, or there is none. */
+  whyNotBegun(host: number): string | null {
+    return this.#driver?.whyNot(host) ?? null;
+  }
+
+  #driverOf(seed: number): DrivenUpdates | null {
+    const { driver, staged } = this.#plan;
+    if (driver === undefined) return null;
+    return new DrivenUpdates(this.#plan, driver, seed, this.#future, {
+      begin: (host, now) => {
+        const { download, install } = this.#times;
+        const takes = staged ? 0 : (download[host] ?? 0) + (install[host] ?? 0);
+        this.#future.offered[host] = now - PUBLISHED_AT;
+        this.#future.granted[host] = now - PUBLISHED_AT;
+        this.#wait(host, "install", takes);
+        this.#schedule(host, INSTALLED, now + takes);
+      },
+      halt: (now) => this.#reboots.halt?.(now),
+    });
+  }
+
   /** Begins with the host's first check at which it can get the release. */
   #begin(host: number, seed: number): void {
     const { outset: initial, staged, times } = this.#plan;
@@ -128,6 +160,7 @@ export class PlanRunner {
       return;
     }
     this.#missing++;
+    if (this.#driver !== null) return;
     const engine = this.#known?.engine ?? this.#family.start(host, seed);
     this.#engines[host] = engine;
     if (staged) {
@@ -183,8 +216,20 @@ export class PlanRunner {
         return;
       case SILENT:
         this.#queue.pop();
-        this.#ledgerOf(host).miss(host, PUBLISHED_AT + (this.#future.down[host] as number), now);
-        this.#obeyHalt(host, now);
+        if (this.#driver !== null) this.#driver.lost(host, "silent", now);
+        else {
+          this.#ledgerOf(host).miss(host, PUBLISHED_AT + (this.#future.down[host] as number), now);
+          this.#obeyHalt(host, now);
+        }
+        return;
+      case SKIPPED:
+        this.#queue.pop();
+        this.#reboots.withdraw?.(host, now);
+        this.#driver?.lost(host, "skipped", now);
+        return;
+      case STUCK:
+        this.#queue.pop();
+        this.#driver?.halt("orrery rollout halts, because a drain has timed out", now);
         return;
       default:
         this.#queue.pop();
@@ -193,8 +238,12 @@ export class PlanRunner {
   }
 
   #report(host: number, now: Micros): void {
-    this.#ledgerOf(host).complete(host, now, (this.#outcomes?.[host] ?? GOOD) === GOOD);
-    this.#obeyHalt(host, now);
+    const isGood = (this.#outcomes?.[host] ?? GOOD) === GOOD;
+    if (this.#driver === null) {
+      this.#ledgerOf(host).complete(host, now, isGood);
+      this.#obeyHalt(host, now);
+    } else if (isGood) this.#driver.booted(host, now);
+    else this.#driver.lost(host, "failed", now);
   }
 
   #obeyHalt(host: number, now: Micros): void {
@@ -289,7 +338,8 @@ export class PlanRunner {
       this.#future.waits[host] = "rolled-back";
     }
     this.#missing--;
-    if (known !== null || this.#plan.staged || !this.#family.hasPolicy) this.#report(host, now);
+    const isAsking = known === null && this.#driver === null && !this.#plan.staged;
+    if (!isAsking || !this.#family.hasPolicy) this.#report(host, now);
     else {
       const engine = this.#engineOf(host);
       // Until the reboot, the engine went on with pings, each of which drew a number for the next one.

@@ -1,14 +1,8 @@
 import type { Inventory } from "../../core/capacity/index.js";
 import { DAY, MILLISECOND, MINUTE, type Micros, SECOND } from "../../core/kernel/index.js";
 import { withReleasedBudgets } from "../../core/kubernetes/index.js";
-import { type RolloutPolicy, UTC_TABLE, type ZoneTable } from "../../core/update/index.js";
-import {
-  coreRules,
-  haltRule,
-  type PolicyFile,
-  type PolicyTimes,
-  zoneTable,
-} from "../scenario/index.js";
+import { UTC_TABLE, type ZoneTable } from "../../core/update/index.js";
+import { type PolicyTimes, servicePolicy, zoneTable } from "../scenario/index.js";
 import { cautionsOf } from "./cautions.js";
 import { downtimesOf } from "./downtime.js";
 import { HORIZON } from "./forecast.js";
@@ -53,11 +47,12 @@ export function planRollout(request: RolloutRequest): PlannedRollout {
       zone: host.zone,
       isMember: host.isMember,
       isDown: host.isDown === true || inventory.kubernetes?.nodes[number]?.isReady === false,
-      isPaused: host.isPaused === true,
+      // Only update operators read that annotation.
+      isPaused: host.isPaused === true && policy.driver === undefined,
       budgets: budgets.get(number) ?? [],
     })),
     family: policy.family,
-    groups: policies.map((each, i) => ({ name: names[i - 1] ?? "", policy: corePolicy(each) })),
+    groups: policies.map((each, i) => ({ name: names[i - 1] ?? "", policy: servicePolicy(each) })),
     version,
     start,
     staged: request.staged || version === "",
@@ -74,6 +69,7 @@ export function planRollout(request: RolloutRequest): PlannedRollout {
     budgets: inventory.budgets.map(({ allowed, name }) => ({ name, allowed })),
     horizon: HORIZON,
     ...(drains && { drains }),
+    ...(policy.driver && { driver: policy.driver }),
     ...(policy.fails && { fails: policy.fails }),
   };
   return {
@@ -131,20 +127,6 @@ function timesOf(request: RolloutRequest): PlannedTimes {
     drain: span("drain"),
     reboot: span("reboot"),
     settle: settle ?? (strategy === "etcd-lock" ? 5 * SECOND : 0),
-  };
-}
-
-function corePolicy(policy: PolicyFile["policy"]): RolloutPolicy {
-  const { halt, throttle, waves } = policy;
-  return {
-    ...coreRules(policy),
-    ...(halt && { halt: haltRule(halt) }),
-    ...(waves === undefined
-      ? {}
-      : { waves: waves.map(({ at, sharePpm }) => ({ at, share: sharePpm })) }),
-    ...(throttle === undefined
-      ? {}
-      : { throttle: { over: throttle.over, from: throttle.fromPpm } }),
   };
 }
 

@@ -2,17 +2,18 @@ import { opensAt, type WeeklyWindow } from "../../core/drain-controller/index.js
 import { MINUTE, type Micros, SECOND, stepInPlace } from "../../core/kernel/index.js";
 import type { Trouble } from "../../core/plan/index.js";
 import {
-  changeFor,
-  durationToStartNs,
+  type Policy,
   parseWindow,
   type RebootWindow,
+  windowOpensAt,
+} from "../../core/policy/index.js";
+import {
+  changeFor,
   type RollingConfig,
   type RollingState,
   type RollingStimulus,
   rollingReboots,
   type Semaphore,
-  type Zone,
-  zoneOf,
 } from "../../core/update/index.js";
 import type { HostTimes } from "./host-times.js";
 import { PUBLISHED_AT, type RolloutPlan } from "./rollout-plan.js";
@@ -25,6 +26,8 @@ export interface RebootActions {
   drain(host: number, now: Micros): void;
   /** An eviction from the host was refused. */
   refused(host: number): void;
+  /** The drain of the host has timed out, and the controller skips it or stops. */
+  gaveUp?(host: number, next: "skip" | "fail", now: Micros): void;
   reboot(host: number, now: Micros): void;
 }
 
@@ -43,6 +46,8 @@ export interface RebootStrategy {
   back(host: number, now: Micros): void;
   /** A halt rule has stopped the rollout. */
   halt?(now: Micros): void;
+  /** The host needs no reboot any more. */
+  withdraw?(host: number, now: Micros): void;
   /** Ends a future, and returns what went wrong in its drains. */
   finish?(): readonly Omit<Trouble, "ppm">[];
   /** Why a host with an installed update has not rebooted at the end. */
@@ -61,24 +66,20 @@ export function epochOf({ start }: RolloutPlan): Micros {
 
 /** The reboot window, which locksmith looks at once, when the update is installed. */
 export class OwnWindow {
-  readonly #window: RebootWindow | null;
+  readonly #rule: Pick<Policy, "window" | "zone">;
   readonly #weekly: WeeklyWindow | null;
-  readonly #zone: Zone;
   readonly #epoch: Micros;
 
   constructor(plan: RolloutPlan) {
-    this.#window = windowOf(plan);
+    this.#rule = { window: windowOf(plan), zone: plan.reboots.zone };
     this.#weekly = plan.drains?.settings.window ?? null;
-    this.#zone = zoneOf(plan.reboots.zone);
     this.#epoch = epochOf(plan);
   }
 
   /** Returns when the window opens, or `now` within it. */
   opensAt(now: Micros): Micros {
     if (this.#weekly !== null) return opensAt(this.#weekly, this.#epoch + now) - this.#epoch;
-    if (this.#window === null) return now;
-    const delayNs = durationToStartNs(this.#window, this.#epoch + now, this.#zone);
-    return delayNs <= 0 ? now : now + Math.ceil(delayNs / 1_000);
+    return windowOpensAt(this.#rule, this.#epoch, now);
   }
 }
 

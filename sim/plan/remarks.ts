@@ -16,7 +16,7 @@ export function remarksOn(
   const { family, groups, reboots, times } = plan;
   const remarks: string[] = [];
   const window = windowOf(plan);
-  if (family === "bottlerocket") {
+  if (family === "bottlerocket" && plan.driver === undefined) {
     const [turn, ppm] = largestTurn(plan);
     if (ppm >= 100_000) {
       remarks.push(

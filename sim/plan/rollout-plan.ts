@@ -1,6 +1,7 @@
 import type { ControllerSettings } from "../../core/drain-controller/index.js";
 import { HOUR, type Micros } from "../../core/kernel/index.js";
 import type { Node, Snapshot } from "../../core/kubernetes/index.js";
+import type { DriverPolicy } from "../../core/rollout/index.js";
 import type { RolloutPolicy, ServiceProfile, ZoneTable } from "../../core/update/index.js";
 import type { InitialHosts } from "./initial-hosts.js";
 
@@ -33,6 +34,8 @@ export interface RolloutPlan {
   readonly horizon: Micros;
   /** A controller that drains the hosts. It takes the place of `reboots`. */
   readonly drains?: PlannedDrains;
+  /** `orrery rollout` begins the update of each host. It takes the place of the update service. */
+  readonly driver?: DriverPolicy;
   /** Shares of the updates after which a host is back with its old version, or not at all. */
   readonly fails?: { readonly rollbackPpm: number; readonly noBootPpm: number };
   /** The hosts as a running service knows them. Its policy then applies to every family. */

@@ -1,7 +1,9 @@
 import type { ControllerSettings, WeeklyWindow } from "../../core/drain-controller/index.js";
 import { DAY, MINUTE, type Micros } from "../../core/kernel/index.js";
 import type { RolloutForecast } from "../../core/plan/index.js";
-import { exactDuration } from "../../core/view/index.js";
+import type { Wave } from "../../core/policy/index.js";
+import type { DriverPolicy } from "../../core/rollout/index.js";
+import { counted, exactDuration } from "../../core/view/index.js";
 import { WEEKDAYS } from "../scenario/index.js";
 import type { PlannedGroup, RolloutPlan } from "./rollout-plan.js";
 
@@ -9,8 +11,12 @@ type Row = readonly [what: string, value: string];
 
 /** Returns the policy of a plan with its defaults, in words. */
 export function rulesOf(plan: RolloutPlan, timezone: string): RolloutForecast["rules"] {
-  const { drains, family, groups, reboots, staged, times } = plan;
+  const { drains, driver, family, groups, reboots, staged, times } = plan;
   const window = `${reboots.windowStart} for ${reboots.windowLength}, ${timezone}`;
+  if (driver !== undefined) {
+    const rows = driverRows(driver, reboots.windowStart === "" ? "none" : window);
+    return rows.map(([what, value]) => ({ what, value }));
+  }
   const own: Row[] = [
     ["strategy", reboots.strategy],
     ["at once", reboots.strategy === "reboot" ? "any number" : String(reboots.max)],
@@ -33,13 +39,40 @@ export function rulesOf(plan: RolloutPlan, timezone: string): RolloutForecast["r
   return rows.map(([what, value]) => ({ what, value }));
 }
 
+function driverRows(policy: DriverPolicy, window: string): Row[] {
+  const { groups = [], maxPerPeriod, soak, throttle, waves } = policy;
+  const pace = [
+    waves.length > 0 && `waves ${wavesText(waves)}`,
+    waves.length === 0 && throttle && `spread over ${exactDuration(throttle.over)}`,
+    maxPerPeriod !== null && `${maxPerPeriod} updates in ${exactDuration(policy.period)}`,
+  ];
+  const usual = waves.length > 0 ? "the time between two waves" : "none";
+  return [
+    ["strategy", "as orrery rollout, with etcd's leader last"],
+    ["pace", pace.filter(Boolean).join("; ") || "no limits"],
+    ["soak", soak === undefined ? usual : exactDuration(soak)],
+    ["at once", `${policy.maxReboots}${policy.keepsQuorum ? ", if the quorum allows it" : ""}`],
+    ...groups.map(
+      ({ name, machines, min }): Row => [`group ${name}`, `keeps ${min} of ${machines.length}`],
+    ),
+    ["window", window],
+    ["next host", `${exactDuration(policy.healthyFor)} after one is back`],
+  ];
+}
+
+function wavesText(waves: readonly Wave[]): string {
+  const of = ({ machines }: Wave) => (machines ? ` of ${counted(machines.length, "host")}` : "");
+  return waves
+    .map((wave) => `${wave.share / 10_000} %${of(wave)} after ${exactDuration(wave.at)}`)
+    .join(", ");
+}
+
 function serviceText({ policy }: PlannedGroup): string {
   const { halt, maxUpdatesPerPeriod: cap, throttle, waves } = policy;
   const parts = [
     !policy.updatesEnabled && "disabled",
     cap < 999_999 && `${cap} updates in ${exactDuration(policy.periodInterval)}`,
-    waves &&
-      `waves ${waves.map(({ at, share }) => `${share / 10_000} % after ${exactDuration(at)}`).join(", ")}`,
+    waves && `waves ${wavesText(waves)}`,
     throttle && `spread over ${exactDuration(throttle.over)}`,
     policy.officeHours && "in office hours",
     policy.safeMode && "safe mode",

@@ -77,10 +77,12 @@ export { mergeCloudConfig } from "./merge-cloud-config.js";
 export { type ParseOptions, parseScenario } from "./parse.js";
 export { parseFaultPlan } from "./parse-plan.js";
 export { type ControllerPolicy, type HostsAtOnce, WEEKDAYS } from "./policy/controller.js";
-export { coreRules, haltRule } from "./policy/core-policy.js";
+export { changedPolicy, servicePolicy } from "./policy/core-policy.js";
 export { parseDriverPolicy } from "./policy/driver-file.js";
-export { type PolicyFile, type PolicyTimes, parsePolicyFile } from "./policy/file.js";
+export { paceJson } from "./policy/driver-json.js";
+export { type PlanSetting, type PolicyFile, parsePolicyFile } from "./policy/file.js";
 export type { PolicyChange, RolloutPolicy } from "./policy/rollout-policy.js";
+export type { PolicyTimes } from "./policy/schema.js";
 export {
   DURATION_MAX,
   type QuantityReader,

@@ -1,5 +1,6 @@
 import { FAMILIES, isAgentless, UNKNOWN_VERSION } from "../../core/host/index.js";
 import { MINUTE, type Micros, SECOND } from "../../core/kernel/index.js";
+import { byVersion } from "../../core/policy/index.js";
 import {
   bootedSlot,
   type HostStatus,
@@ -233,7 +234,7 @@ function updateLines(statuses: readonly HostStatus[]): string[] {
   const versions = statuses.filter((each) => !isAgentless(familyFor(each))).map((s) => s.version);
   const isServed = statuses.some(({ agents }) => agents.some(asks));
   if (!isServed || versions.length === 0 || !versions.every((v) => NUMBERS.test(v))) return [];
-  const [oldest] = versions.sort(new Intl.Collator("en", { numeric: true }).compare);
+  const [oldest] = versions.sort(byVersion);
   return ["", `update: { version: "${oldest}" } # what the real service offers is unknown`];
 }
 

@@ -6,6 +6,7 @@ import {
   type Packet,
 } from "../../core/host/index.js";
 import { MINUTE, type Micros, type Outcome, SECOND, unreachable } from "../../core/kernel/index.js";
+import { byVersion } from "../../core/policy/index.js";
 import {
   type Application,
   bottlerocket,
@@ -163,10 +164,8 @@ function offerOf(application: Application, track: string): Offer | null {
 /** Fedora CoreOS's versions have four numbers, so they are no semantic versions. */
 function compare(a: string, b: string): number {
   const { isVersion, compareReleases } = bottlerocket;
-  return isVersion(a) && isVersion(b) ? compareReleases(a, b) : BY_NUMBERS.compare(a, b);
+  return isVersion(a) && isVersion(b) ? compareReleases(a, b) : byVersion(a, b);
 }
-
-const BY_NUMBERS = new Intl.Collator("en", { numeric: true });
 
 /** All hosts, in ppm. */
 const ALL = 1_000_000;

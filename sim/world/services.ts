@@ -30,10 +30,16 @@ import {
   stateForHash,
   updateService,
 } from "../../core/update/index.js";
-import { coreRules, type PolicyChange, type Scenario, updateGroups } from "../scenario/index.js";
+import {
+  changedPolicy,
+  type PolicyChange,
+  type Scenario,
+  servicePolicy,
+  updateGroups,
+} from "../scenario/index.js";
 import { type AgentServerFact, AgentServers, isForAgents } from "./agent-servers.js";
 import { OsImages } from "./os-images.js";
-import { changedPolicy, serviceConfig } from "./update-config.js";
+import { serviceConfig } from "./update-config.js";
 import type { World } from "./world.js";
 
 /** Time that a service needs to process a request. */
@@ -182,7 +188,7 @@ export class Services {
       this.#published.set(channel, { version, since: 0 });
     }
     for (const { group, channel, policy } of updateGroups(update)) {
-      const first = changedPolicy(this.#world.scenario, coreRules(policy), policy);
+      const first = changedPolicy(servicePolicy(policy), policy, this.#world.scenario.hosts);
       this.#orders.set(group, { channel, policy: first });
       this.#show(group, policy.enabled);
     }
@@ -267,7 +273,7 @@ export class Services {
     const group = this.#update?.applications.get(APP_ID)?.groups.get(name);
     if (group === undefined) return;
     const { scenario } = this.#world;
-    const changed = changedPolicy(scenario, group.policy, change);
+    const changed = changedPolicy(group.policy, change, scenario.hosts);
     const groupId = group.id;
     // Enabling updates also ends a halt, which leaves them enabled.
     const isHalted = [...group.trials.values()].some(({ halted }) => halted !== null);
@@ -277,7 +283,10 @@ export class Services {
     }
     const order = this.#orders.get(name);
     if (order === undefined) return;
-    this.#orders.set(name, { ...order, policy: changedPolicy(scenario, order.policy, change) });
+    this.#orders.set(name, {
+      ...order,
+      policy: changedPolicy(order.policy, change, scenario.hosts),
+    });
     this.#show(name, change.enabled);
   }
 

@@ -1,53 +1,7 @@
 import { APP_ID } from "../../core/host/index.js";
-import type { RolloutPolicy, ServiceConfig } from "../../core/update/index.js";
-import {
-  coreRules,
-  haltRule,
-  type PolicyChange,
-  type Scenario,
-  updateGroups,
-} from "../scenario/index.js";
+import type { ServiceConfig } from "../../core/update/index.js";
+import { type Scenario, servicePolicy, updateGroups } from "../scenario/index.js";
 import { plantedBugs } from "./hostconfig.js";
-
-/** Returns a policy after an operator's change. */
-export function changedPolicy(
-  scenario: Scenario,
-  policy: RolloutPolicy,
-  change: PolicyChange,
-): RolloutPolicy {
-  return {
-    ...policy,
-    updatesEnabled: change.enabled ?? policy.updatesEnabled,
-    safeMode: change.safeMode ?? policy.safeMode,
-    officeHours: change.officeHours ?? policy.officeHours,
-    maxUpdatesPerPeriod: change.maxUpdatesPerPeriod ?? policy.maxUpdatesPerPeriod,
-    periodInterval: change.period ?? policy.periodInterval,
-    updateTimeout: change.updateTimeout ?? policy.updateTimeout,
-    ...furtherRules(scenario, change),
-  };
-}
-
-/** Returns the rules of a policy that Nebraska does not have, as far as they are set. */
-function furtherRules({ hosts }: Scenario, policy: PolicyChange) {
-  const { timezone, waves, throttle, halt, remembersFailures } = policy;
-  return {
-    ...(timezone == null ? {} : { timezone }),
-    ...(waves == null
-      ? {}
-      : {
-          waves: waves.map(({ at, sharePpm, hosts: only }) => ({
-            at,
-            share: sharePpm,
-            ...(only === undefined
-              ? {}
-              : { machines: only.flatMap((node) => hosts[node]?.machineId ?? []) }),
-          })),
-        }),
-    ...(throttle == null ? {} : { throttle: { over: throttle.over, from: throttle.fromPpm } }),
-    ...(halt == null ? {} : { halt: haltRule(halt) }),
-    ...(remembersFailures == null ? {} : { remembersFailures }),
-  };
-}
 
 /** Returns the configuration of a scenario's update service. */
 export function serviceConfig(scenario: Scenario): ServiceConfig {
@@ -81,10 +35,7 @@ export function serviceConfig(scenario: Scenario): ServiceConfig {
           id: group,
           track: group,
           channelId: channel,
-          policy: {
-            ...coreRules(policy),
-            ...furtherRules(scenario, policy),
-          },
+          policy: servicePolicy(policy, scenario.hosts),
         })),
       },
     ],

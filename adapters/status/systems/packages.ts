@@ -1,6 +1,5 @@
+import { byVersion } from "../../../core/policy/index.js";
 import type { System } from "./system.js";
-
-const byVersion = new Intl.Collator("en", { numeric: true }).compare;
 
 /** A kernel's name without its numbers: `-amd64` of `6.1.0-18-amd64`. */
 const flavourOf = (kernel: string): string => kernel.replace(/[\d._-]+/g, "");

@@ -7,10 +7,15 @@ import {
   type WholeInventory,
 } from "../../../adapters/inventory/index.js";
 import { CONTROLLER_NAMES } from "../../../core/drain-controller/index.js";
-import type { Micros } from "../../../core/kernel/index.js";
+import type { Diagnostic, Micros } from "../../../core/kernel/index.js";
 import { UTC_TABLE } from "../../../core/update/index.js";
 import { HORIZON, type RolloutRequest } from "../../../sim/plan/index.js";
-import { parsePolicyFile, readText, zoneTable } from "../../../sim/scenario/index.js";
+import {
+  type PlanSetting,
+  parsePolicyFile,
+  readText,
+  zoneTable,
+} from "../../../sim/scenario/index.js";
 import { accept } from "../../flags/scenario.js";
 
 /** A policy and its name in reports. */
@@ -36,28 +41,59 @@ export const BUILT_IN_POLICIES: readonly string[] = [...BUILT_IN.keys()];
 export function openPolicies(
   names: readonly string[] | undefined,
   inventory: WholeInventory,
-  start: Micros,
+  asked: Pick<PlanSetting, "start" | "isStaged" | "isDriven">,
 ): readonly NamedPolicy[] {
   const { controllers = [], doubts: gaps = [] } = inventory;
-  if (names !== undefined) return names.map((name) => openPolicy(name, controllers, start));
+  const { start } = asked;
+  const setting: PlanSetting = {
+    ...asked,
+    hosts: inventory.hosts.map(({ name, group }) => ({
+      name,
+      groups: group === "" ? [] : [group],
+    })),
+    drains: (inventory.kubernetes?.pods.length ?? 0) > 0,
+  };
+  if (names !== undefined) return names.map((name) => openPolicy(name, controllers, setting));
+  if (asked.isDriven)
+    return [{ name: "orrery rollout", policy: accept(parsePolicyFile("", "", setting)) }];
   if (controllers.length > 0) return controllers.map((each) => policyOf(each, each.source, start));
   const doubts = gaps.flatMap(({ about, reason }) => (about === "policy" ? [reason] : []));
   return [{ name: "no policy", policy: accept(parsePolicyFile("family: coreos", "")), doubts }];
 }
 
-function openPolicy(path: string, running: readonly FoundController[], start: Micros): NamedPolicy {
+function openPolicy(
+  path: string,
+  running: readonly FoundController[],
+  setting: PlanSetting,
+): NamedPolicy {
   const known = existsSync(path) ? undefined : BUILT_IN.get(path);
-  if (known !== undefined) return { name: path, policy: accept(parsePolicyFile(known, path)) };
+  if (known !== undefined)
+    return { name: path, policy: accept(parsePolicyFile(known, path, setting)) };
   const text = accept(readText(path, `a policy file, or one of ${BUILT_IN_POLICIES.join(", ")}`));
   const name = basename(path, extname(path));
   const manifest = readControllerManifest(text, path);
-  if (manifest === null) return { name, policy: accept(parsePolicyFile(text, path)) };
+  if (manifest === null) return { name, policy: accept(parsePolicyFile(text, path, setting)) };
+  if (setting.isDriven) {
+    const diagnostic: Diagnostic = {
+      code: "E_FLAG",
+      severity: "error",
+      position: { file: path, line: 1, column: 1 },
+      found: "a controller's manifest",
+      expected: "a policy file, which --driver needs",
+      advice: "Plan the controller without --driver.",
+    };
+    accept({ ok: false, diagnostics: [diagnostic] });
+  }
   const found = accept(manifest);
   // New settings don't free a lock or resume a node.
   const { holders, paused } =
     running.find(({ settings }) => settings.name === found.settings.name)?.settings ??
     found.settings;
-  return policyOf({ ...found, settings: { ...found.settings, holders, paused } }, name, start);
+  return policyOf(
+    { ...found, settings: { ...found.settings, holders, paused } },
+    name,
+    setting.start,
+  );
 }
 
 function policyOf(found: FoundController, name: string, start: Micros): NamedPolicy {

@@ -39,6 +39,7 @@ interface RolloutFlags extends InventoryFlags, DataFlags {
   readonly policy?: readonly string[];
   readonly limit?: readonly Limit[];
   readonly find?: readonly Findable[];
+  readonly driver?: true;
   readonly staged?: true;
   readonly start?: number;
   readonly foundAfter: number;
@@ -74,6 +75,7 @@ export function rolloutCommand(): Command {
       `policy file, a controller's manifest, or one of ${BUILT_IN_POLICIES.join(", ")}; several are compared (default: the cluster's own controller)`,
       (name: string, before: readonly string[] = []) => [...before, name],
     )
+    .option("--driver", "predict orrery rollout, as the strategy driver of a policy does")
     .option("--limit <limit>", "what must hold; the exit code is 1 if it doesn't", addLimit)
     .option(
       "--find <names>",
@@ -126,7 +128,8 @@ export function rolloutCommand(): Command {
 Examples:
   kubectl get nodes,pods,pdb -A -o json > cluster.json
   orrery plan rollout cluster.json --to 4152.0.0 --policy careful.yaml --policy fcos
-  orrery plan rollout hosts.csv --to 4152.0.0 --policy careful.yaml --limit done=7d --limit quorum`,
+  orrery plan rollout hosts.csv --to 4152.0.0 --policy careful.yaml --limit done=7d --limit quorum
+  orrery plan rollout hosts.csv --to 4152.0.0 --policy careful.yaml --driver`,
     )
     .action(rollout);
   return declareOutputs(command, { html: "page" });
@@ -154,7 +157,12 @@ async function rollout(paths: string[], flags: RolloutFlags, command: Command): 
   };
   const forecasts: RolloutForecast[] = [];
   const from = start ?? Math.floor(Date.now() / 60_000) * 60_000_000;
-  for (const { isStaged, name, ...rules } of openPolicies(flags.policy, inventory, from)) {
+  const asked = {
+    start: from,
+    isStaged: flags.staged ?? flags.to === undefined,
+    isDriven: flags.driver ?? false,
+  };
+  for (const { isStaged, name, ...rules } of openPolicies(flags.policy, inventory, asked)) {
     const planned = planRollout({
       inventory,
       ...rules,

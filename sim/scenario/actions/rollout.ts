@@ -46,7 +46,7 @@ export const setPolicy = defineAction({
   fields: { policy: policyChangeJson, group },
   resolve(entry, context) {
     checkGroup(context, entry.group);
-    return { policy: resolvePolicyChange(context.path, entry, context.names) };
+    return { policy: resolvePolicyChange(entry, context) };
   },
   perform: (action, { services }) => services.setPolicy(action.policy, action.group),
 });

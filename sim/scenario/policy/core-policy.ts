@@ -1,29 +1,68 @@
-import { MINUTE } from "../../../core/kernel/index.js";
+import { MINUTE, type NodeIndex } from "../../../core/kernel/index.js";
 import type { HaltRules } from "../../../core/policy/index.js";
+import type { RolloutPolicy as ServicePolicy } from "../../../core/update/index.js";
 import type { PolicyChange, RolloutPolicy } from "./rollout-policy.js";
-import type { DriverRules } from "./schema.js";
+import type { Pace } from "./schema.js";
 
-/** The rules of a policy that every update service has, in the words of `core/update`. */
-export function coreRules(policy: RolloutPolicy) {
+/** The hosts of a scenario, for waves that name some. */
+type Hosts = readonly { readonly machineId: string }[];
+
+/** A policy in the words of `core/update`. */
+export function servicePolicy(policy: RolloutPolicy, hosts: Hosts = []): ServicePolicy {
   return {
     updatesEnabled: policy.enabled,
     safeMode: policy.safeMode,
     officeHours: policy.officeHours,
-    timezone: policy.timezone ?? "UTC",
+    timezone: "UTC",
     maxUpdatesPerPeriod: policy.maxUpdatesPerPeriod,
     periodInterval: policy.period,
     updateTimeout: Math.max(policy.updateTimeout, MINUTE),
+    ...extensionsOf(policy, hosts),
   };
 }
 
-export function haltRules({ failures, rate, silent }: NonNullable<DriverRules["halt"]>): HaltRules {
+/** Returns a policy after an operator's change. */
+export function changedPolicy(
+  policy: ServicePolicy,
+  change: PolicyChange,
+  hosts: Hosts,
+): ServicePolicy {
   return {
-    ...(failures === undefined ? {} : { failures }),
-    ...(rate === undefined ? {} : { rate }),
-    ...(silent === undefined ? {} : { silent }),
+    ...policy,
+    updatesEnabled: change.enabled ?? policy.updatesEnabled,
+    safeMode: change.safeMode ?? policy.safeMode,
+    officeHours: change.officeHours ?? policy.officeHours,
+    maxUpdatesPerPeriod: change.maxUpdatesPerPeriod ?? policy.maxUpdatesPerPeriod,
+    periodInterval: change.period ?? policy.periodInterval,
+    updateTimeout: change.updateTimeout ?? policy.updateTimeout,
+    ...extensionsOf(change, hosts),
   };
 }
 
-export function haltRule(halt: NonNullable<PolicyChange["halt"]>): HaltRules {
-  return haltRules({ ...halt, rate: halt.ratePpm });
+/** The rules that Nebraska does not have, as far as they are set. */
+function extensionsOf(policy: PolicyChange, hosts: Hosts): Partial<ServicePolicy> {
+  const { timezone, waves, throttle, halt, remembersFailures } = policy;
+  const idsOf = (nodes: readonly NodeIndex[]) =>
+    nodes.flatMap((node) => hosts[node]?.machineId ?? []);
+  return {
+    ...(timezone != null && { timezone }),
+    ...(waves && {
+      waves: waves.map(({ at, sharePpm, hosts: only }) => ({
+        at,
+        share: sharePpm,
+        ...(only && { machines: idsOf(only) }),
+      })),
+    }),
+    ...(throttle && { throttle: { over: throttle.over, from: throttle.fromPpm } }),
+    ...(halt && { halt: haltRules({ ...halt, rate: halt.ratePpm }) }),
+    ...(remembersFailures != null && { remembersFailures }),
+  };
+}
+
+export function haltRules({ failures, rate, silent }: NonNullable<Pace["halt"]>): HaltRules {
+  return {
+    ...(failures !== undefined && { failures }),
+    ...(rate !== undefined && { rate }),
+    ...(silent !== undefined && { silent }),
+  };
 }

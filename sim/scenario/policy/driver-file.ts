@@ -3,11 +3,11 @@ import type { DrainPolicy, DriverPolicy } from "../../../core/rollout/index.js";
 import { excerpt, type Path, type SourceDocument } from "../document.js";
 import { nearest } from "../issues.js";
 import { resolveDrain, resolveDriverPolicy } from "./driver-policy.js";
-import { given, type PolicyTimes, parsePolicy } from "./file.js";
-import type { WrittenPolicy } from "./schema.js";
+import { enforce, objectionsOf, type PolicyDocument, paceOf, pathOf, readPolicy } from "./read.js";
+import type { PolicyTimes, WrittenPolicy } from "./schema.js";
 
 /** The rollout to which a policy applies. */
-interface Setting {
+export interface Setting {
   readonly hosts: readonly { readonly name: string; readonly groups: readonly string[] }[];
   /** UTC in µs since 1970. */
   readonly start: Micros;
@@ -36,85 +36,47 @@ export function parseDriverPolicy(
   file: string,
   setting: Setting,
 ): Parsed<DriverPolicyFile> {
-  return parsePolicy(written, file, (source, raw) => {
-    refuse(source, raw, setting);
-    return {
-      policy: driverPolicyOf(source, raw, setting),
-      drain: resolveDrain(source, ["reboot", "drain"], raw.reboot.drain),
-      commands: commandsOf(source, raw),
-      times: raw.times,
-    };
+  return readPolicy(written, file, (document, warnings) => {
+    const { source } = document;
+    const reading = {
+      strategy: "driver",
+      drains: setting.drains ?? false,
+      isStaged: false,
+    } as const;
+    for (const { path, clause } of enforce(
+      document,
+      "rollout",
+      objectionsOf(document, "rollout", reading),
+    )) {
+      warnings.push({
+        code: "E_SCENARIO_VALUE",
+        severity: "warning",
+        position: source.position(path, "key"),
+        found: path.join("."),
+        expected: "a rule that has an effect",
+        advice: `It is ignored, because ${clause.text}.`,
+      });
+    }
+    return driverRulesOf(document, setting);
   });
 }
 
-/** Keys of `reboot` that only plans know. */
-const PLAN_ONLY = [
-  "controller",
-  "pools",
-  "days",
-  "period",
-  "replace",
-  "method",
-  "kexec_takes",
-  "soft_reboot_takes",
-  "checkpoint",
-] as const;
-
-function refuse(source: SourceDocument, raw: WrittenPolicy, { drains }: Setting): void {
-  const { reboot, update } = raw;
-  const own = { ...raw, ...given(update) };
-  const pathOf = (key: keyof WrittenPolicy["update"]): Path =>
-    update[key] === undefined ? [key] : ["update", key];
-  const unknown: readonly (readonly [boolean, Path, string])[] = [
-    [
-      Object.keys(update.groups).length > 0,
-      pathOf("groups"),
-      "Roll out to each group with --limit.",
-    ],
-    [
-      own.office_hours === true,
-      pathOf("office_hours"),
-      "Use reboot.window_start and window_length.",
-    ],
-    [own.enabled === false, pathOf("enabled"), "Remove it to roll out."],
-    [reboot.healthy?.key !== undefined, ["reboot", "healthy", "key"], "Use command with etcdctl."],
-    ...PLAN_ONLY.map(
-      (key) => [reboot[key] !== undefined, ["reboot", key], "Only orrery plan knows it."] as const,
-    ),
-    [
-      reboot.drain !== undefined && !drains,
-      ["reboot", "drain"],
-      "Name the cluster with --context.",
-    ],
-  ];
-  for (const [isThere, path, advice] of unknown) {
-    const expected = "a rule that orrery rollout can obey";
-    if (isThere) source.report(path, "E_SCENARIO_VALUE", path.join("."), expected, advice, "key");
-  }
+/** What a file means to a driver, also to one that a plan predicts. */
+export function driverRulesOf(document: PolicyDocument, setting: Setting): DriverPolicyFile {
+  const { source, written } = document;
+  return {
+    policy: driverPolicyOf(document, setting),
+    drain: resolveDrain(source, ["reboot", "drain"], written.reboot.drain),
+    commands: commandsOf(source, written),
+    times: written.times,
+  };
 }
 
-function driverPolicyOf(
-  source: SourceDocument,
-  raw: WrittenPolicy,
-  { hosts, start }: Setting,
-): DriverPolicy {
-  const { reboot, update } = raw;
-  const { period: _, ...ofReboot } = reboot;
-  const rules = {
-    ...raw,
-    ...given(update),
-    ...ofReboot,
-    timezone: reboot.timezone,
-    groups: reboot.groups,
-  };
-  const pathOf = (key: string): Path =>
-    key in ofReboot
-      ? ["reboot", key]
-      : key in update
-        ? ["update", key]
-        : key in raw
-          ? [key]
-          : ["reboot", key];
+function driverPolicyOf(document: PolicyDocument, { hosts, start }: Setting): DriverPolicy {
+  const { source, written } = document;
+  // The pace has a period and a time zone too.
+  const { period: _, timezone, ...reboot } = written.reboot;
+  const rules = { ...paceOf(written), ...reboot, timezone };
   const named = (patterns: readonly string[], path: Path): string[] => {
     const found = patterns.flatMap((pattern) => {
       const matching = hosts.filter(
@@ -139,7 +101,8 @@ function driverPolicyOf(
   };
   return resolveDriverPolicy(rules, {
     source,
-    pathOf,
+    pathOf: (key) =>
+      key in written.reboot && key !== "period" ? ["reboot", key] : pathOf(document, key),
     hosts: hosts.map(({ name }) => name),
     named,
     start,

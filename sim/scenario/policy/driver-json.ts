@@ -2,8 +2,33 @@ import { z } from "zod";
 import type { DrainPolicy, DriverPolicy } from "../../../core/rollout/index.js";
 import * as json from "../schema/json-fields.js";
 
+type Numbers = z.ZodType<number>;
+
+/** Waves, throttle and halt rules as JSON. Log headers and the API of the update service bring their own limits and messages. */
+export function paceJson(
+  of: Readonly<Record<"duration" | "share" | "count", Numbers>> & {
+    readonly names: z.ZodType<readonly string[]>;
+  },
+) {
+  const { duration, share, count, names } = of;
+  return {
+    wave: z.strictObject({ at: duration, share, machines: names.exactOptional() }),
+    throttle: z.strictObject({ over: duration, from: share }),
+    halt: z.strictObject({
+      failures: count.exactOptional(),
+      rate: share.exactOptional(),
+      silent: count.exactOptional(),
+    }),
+  };
+}
+
+const pace = paceJson({
+  duration: json.micros,
+  share: json.ppm,
+  count: json.count,
+  names: json.texts,
+});
 const machines = json.texts.exactOptional();
-const count = json.count.exactOptional();
 
 const gate = z.discriminatedUnion("kind", [
   z.strictObject({ kind: z.literal("unit"), unit: json.text, machines }),
@@ -18,8 +43,8 @@ const hooks = z
 
 /** The policy of a driver, as log headers store it. */
 export const driverPolicyJson: z.ZodType<DriverPolicy> = z.strictObject({
-  waves: z.array(z.strictObject({ at: json.micros, share: json.ppm, machines })),
-  throttle: z.strictObject({ over: json.duration, from: json.ppm }).nullable(),
+  waves: z.array(pace.wave),
+  throttle: pace.throttle.nullable(),
   maxPerPeriod: json.count.nullable(),
   period: json.duration,
   maxReboots: json.count,
@@ -32,7 +57,7 @@ export const driverPolicyJson: z.ZodType<DriverPolicy> = z.strictObject({
   healthyFor: json.micros,
   healthyWithin: json.micros,
   otherwise: z.enum(["rollback", "halt"]),
-  halt: z.strictObject({ failures: count, rate: count, silent: count }),
+  halt: pace.halt,
   silentAfter: json.duration,
   blockedAfter: json.duration,
   claimExpires: json.duration,

@@ -70,7 +70,11 @@ export function resolveDriverPolicy(rules: DriverRules, context: RulesContext): 
     maxPerPeriod: rules.max_updates_per_period ?? null,
     period: rules.period ?? MINUTE,
     maxReboots: rules.safe_mode ? 1 : atOnce,
-    window: resolveWindow(source, pathOf("window_start").slice(0, -1), rules),
+    window: resolveWindow(
+      source,
+      pathOf(rules.window_start ? "window_start" : "window_length").slice(0, -1),
+      rules,
+    ),
     zone: (hasZone && timezone ? zoneTable(timezone, start, 366 * DAY) : null) ?? UTC_TABLE,
     keepsQuorum: rules.quorum_gate ?? usual.keepsQuorum,
     gates: [...gatesOf(source, pathOf("healthy"), healthy), ...gates],

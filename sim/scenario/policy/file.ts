@@ -1,14 +1,25 @@
 import { CONTROLLERS } from "../../../core/drain-controller/index.js";
-import type { Diagnostic, Micros, Parsed } from "../../../core/kernel/index.js";
+import type { Micros, Parsed } from "../../../core/kernel/index.js";
+import type { DriverPolicy } from "../../../core/rollout/index.js";
 import type { MethodSettings } from "../../../core/update/index.js";
-import { SourceDocument } from "../document.js";
-import { reportIssues } from "../issues.js";
-import { checkText } from "../text.js";
+import type { SourceDocument } from "../document.js";
 import { checkZone } from "../time-zone.js";
 import { CONTROLLER_KEYS, type ControllerPolicy } from "./controller.js";
+import { driverRulesOf, type Setting } from "./driver-file.js";
+import { NEEDS_DRIVER } from "./keys.js";
+import {
+  enforce,
+  type Objection,
+  objectionsOf,
+  type PolicyDocument,
+  paceOf,
+  pathOf,
+  readPolicy,
+} from "./read.js";
 import { methodSettingsOf } from "./reboot-method.js";
+import { resolveServicePolicy } from "./resolve.js";
 import type { RolloutPolicy } from "./rollout-policy.js";
-import { policySchema, type WrittenPolicy } from "./schema.js";
+import type { PolicyTimes, WrittenPolicy } from "./schema.js";
 import { resolveWindow } from "./window.js";
 
 /** A rollout policy in a file of its own, in the words of scenarios. */
@@ -35,6 +46,8 @@ export interface PolicyFile {
     /** Absent if the file has none of these keys. */
     readonly method?: MethodSettings;
   };
+  /** The rules of `orrery rollout`, if the plan is to predict it. Then `policy` and `reboot` set no limits of their own. */
+  readonly driver?: DriverPolicy;
   readonly times: PolicyTimes;
   /** Shares of the updates after which a host is back with its old version, or not at all. */
   readonly fails?: { readonly rollbackPpm: number; readonly noBootPpm: number };
@@ -44,102 +57,137 @@ export interface PolicyFile {
   readonly leftOut: readonly string[];
 }
 
-/** How long things take, as far as the file says. */
-export interface PolicyTimes {
-  readonly download?: { readonly low: Micros; readonly high: Micros } | undefined;
-  readonly install?: { readonly low: Micros; readonly high: Micros } | undefined;
-  readonly drain?: { readonly low: Micros; readonly high: Micros } | undefined;
-  readonly reboot?: { readonly low: Micros; readonly high: Micros } | undefined;
-  readonly pod_start?: { readonly low: Micros; readonly high: Micros } | undefined;
-  readonly pod_stop?: { readonly low: Micros; readonly high: Micros } | undefined;
-  /** What an application needs after the boot, unless it is restored from a checkpoint. */
-  readonly warm_up?: { readonly low: Micros; readonly high: Micros } | undefined;
+/** The plan for which a policy is read. */
+export interface PlanSetting extends Setting {
+  /** Whether only reboots remain. */
+  readonly isStaged?: boolean;
+  /** Predict `orrery rollout`, whatever the strategy is. */
+  readonly isDriven?: boolean;
 }
 
-type RawPolicy = Omit<WrittenPolicy["update"], "groups">;
+type Rules = Pick<PolicyFile, "policy" | "groups" | "reboot" | "driver">;
 
-/** Parses a policy file. Problems are returned with their positions. */
-export function parsePolicyFile(written: string, file: string): Parsed<PolicyFile> {
-  return parsePolicy(written, file, resolvePlan);
-}
-
-/** Reads the keys of a policy file. `resolve` gives them their meaning for a plan or for a driver. */
-export function parsePolicy<Policy>(
-  written: string,
+/**
+ * Parses a policy file for a plan. Problems are returned with their positions.
+ *
+ * @param setting - without it, the plan can't predict `orrery rollout`, whose rules name and count hosts
+ */
+export function parsePolicyFile(
+  text: string,
   file: string,
-  resolve: (source: SourceDocument, raw: WrittenPolicy) => Policy,
-): Parsed<Policy> {
-  const checked = checkText(written, file);
-  if (!checked.ok) return checked;
-  const source = new SourceDocument(written, file);
-  const values = source.values() ?? {};
-  if (source.problems.length > 0) return { ok: false, diagnostics: source.problems };
-  const raw = policySchema.safeParse(values);
-  if (!raw.success) {
-    reportIssues(source, values, raw.error.issues);
-    return { ok: false, diagnostics: source.problems };
-  }
-  const value = resolve(source, raw.data);
-  if (source.problems.length > 0) return { ok: false, diagnostics: source.problems };
-  return { ok: true, value, warnings: [] as readonly Diagnostic[] };
+  setting?: PlanSetting,
+): Parsed<PolicyFile> {
+  return readPolicy(text, file, (document) => {
+    const { source, values, written } = document;
+    const { fails, family, reboot, times } = written;
+    const isControlled = CONTROLLER_KEYS.some((key) => reboot[key] !== undefined);
+    const locking = reboot.max_reboots === undefined ? "reboot" : "etcd-lock";
+    const { strategy = isControlled ? "rolling" : locking } = reboot;
+    const reading = {
+      strategy,
+      drains: setting?.drains ?? true,
+      isStaged: setting?.isStaged ?? false,
+    };
+    const [ofPlan, ofDriver] = [
+      objectionsOf(document, "plan", reading),
+      objectionsOf(document, "predicted", reading),
+    ];
+    const isRefused = ({ clause }: Objection): boolean => clause.verdict === "refused";
+    const isImplied =
+      reboot.strategy === undefined &&
+      ofPlan.some((each) => each.clause === NEEDS_DRIVER || isRefused(each)) &&
+      !ofDriver.some(isRefused);
+    const isDriven =
+      setting !== undefined && (setting.isDriven || strategy === "driver" || isImplied);
+    if (strategy === "driver" && !isDriven) {
+      const advice = "Pass the hosts to parsePolicyFile.";
+      source.report(
+        ["reboot", "strategy"],
+        "E_SCENARIO_VALUE",
+        '"driver"',
+        "another strategy",
+        advice,
+      );
+    }
+    const ignored = isDriven
+      ? enforce(document, "predicted", ofDriver)
+      : enforce(document, "plan", ofPlan);
+    return {
+      // Both have update_engine and locksmithd, and a plan doesn't consider how they report a rollback.
+      family: family === "flatcar" ? "coreos" : family,
+      ...(isDriven
+        ? drivenRules(document, setting)
+        : ownRules(document, strategy === "driver" ? "rolling" : strategy)),
+      times,
+      ...(Object.keys(values ?? {}).length === 0 && !isDriven && { isEmpty: true }),
+      ...(fails && { fails: { rollbackPpm: fails.rollback ?? 0, noBootPpm: fails.no_boot ?? 0 } }),
+      leftOut: remarksOf(ignored),
+    };
+  });
 }
 
-function resolvePlan(source: SourceDocument, raw: WrittenPolicy): PolicyFile {
-  const { fails, family, reboot, times, update, ...top } = raw;
-  const { groups, ...common } = update;
-  const own = { ...given(top), ...given(common) };
-  const leftOut: string[] = [];
+/** Keys that are ignored for the same reason share a remark. */
+function remarksOf(ignored: readonly Objection[]): string[] {
+  const keys = new Map<string, Set<string>>();
+  for (const { key, clause } of ignored)
+    keys.set(clause.text, (keys.get(clause.text) ?? new Set()).add(key));
+  return [...keys].map(([text, names]) => `${[...names].join(", ")}: ${text}`);
+}
+
+function windowOf({ reboot }: WrittenPolicy) {
+  return {
+    windowStart: reboot.window_start ?? "",
+    windowLength: reboot.window_length ?? "",
+    timezone: reboot.timezone ?? "UTC",
+  };
+}
+
+/** The driver decides who updates. The controller `rolling` only drains and reboots these hosts. */
+function drivenRules(document: PolicyDocument, setting: Setting): Rules {
+  const { policy: driver, drain } = driverRulesOf(document, setting);
+  const { budgets, drain: written } = document.written.reboot;
+  const flags = { force: drain.force, delete_emptydir_data: drain.deleteEmptyDirData };
+  return {
+    policy: resolveServicePolicy({ update_timeout: driver.silentAfter }),
+    groups: {},
+    reboot: {
+      strategy: "rolling",
+      max: setting.hosts.length,
+      ...(setting.drains && { controller: { drain: { ...written, ...flags }, budgets } }),
+      ...windowOf(document.written),
+      settle: null,
+    },
+    driver,
+  };
+}
+
+/** The rules of hosts that update themselves. */
+function ownRules(document: PolicyDocument, strategy: PolicyFile["reboot"]["strategy"]): Rules {
+  const { source, written } = document;
+  const { reboot } = written;
+  const { max_reboots: max = 1 } = reboot;
   const controller = controllerOf(source, reboot);
-  const locking = reboot.max_reboots === undefined ? "reboot" : "etcd-lock";
-  const { max_reboots: max = 1, strategy = controller === null ? locking : "rolling" } = reboot;
   resolveWindow(source, ["reboot"], reboot);
   checkZone(source, ["reboot", "timezone"], reboot.timezone);
-  checkZone(source, ["update", "timezone"], own.timezone);
-  for (const [name, group] of Object.entries(groups)) {
-    checkZone(source, ["update", "groups", name, "timezone"], group.timezone);
-  }
-  const all = [own, ...Object.values(groups)];
-  if (fails === undefined && all.some(({ halt }) => halt !== undefined)) {
-    leftOut.push("halt: without `fails` no update fails, so nothing stops the rollout");
-  }
-  if (fails?.no_boot && reboot.lock_expires !== undefined && reboot.controller === undefined) {
-    leftOut.push("reboot.lock_expires: a host that doesn't boot keeps its place");
-  }
-  if (all.some(({ waves }) => waves?.some(({ hosts }) => hosts !== undefined))) {
-    const expected = "waves for all hosts of a group";
-    const advice = "Use a group for these hosts.";
-    source.report(["waves"], "E_SCENARIO_VALUE", "a wave with hosts", expected, advice);
-  }
-  const { healthy } = reboot;
-  if (healthy?.unit ?? healthy?.port ?? healthy?.key ?? healthy?.url ?? healthy?.command) {
-    leftOut.push(
-      "reboot.healthy: hosts are healthy when they have booted, and stay so for its time",
-    );
-  }
+  checkZone(source, pathOf(document, "timezone"), paceOf(written).timezone);
+  const groups = Object.entries(written.update.groups).map(([name, { timezone }]) => {
+    checkZone(source, ["update", "groups", name, "timezone"], timezone);
+    return [name, resolveServicePolicy(paceOf(written, name))] as const;
+  });
   const method = methodSettingsOf(reboot);
-  const settle = (healthy?.for ?? 0) + (reboot.wait ?? 0);
+  const settle = (reboot.healthy?.for ?? 0) + (reboot.wait ?? 0);
   return {
-    // Both have update_engine and locksmithd, and a plan doesn't consider how they report a rollback.
-    family: family === "flatcar" ? "coreos" : family,
-    policy: policyOf(own),
-    groups: Object.fromEntries(
-      Object.entries(groups).map(([name, group]) => [name, policyOf({ ...own, ...given(group) })]),
-    ),
+    policy: resolveServicePolicy(paceOf(written)),
+    groups: Object.fromEntries(groups),
     reboot: {
       strategy,
       ...(typeof max === "number" ? { max } : { max: 1, maxPpm: max.ppm }),
       ...(controller && { controller }),
       ...(reboot.lock_expires !== undefined && { lockExpires: reboot.lock_expires }),
-      windowStart: reboot.window_start ?? "",
-      windowLength: reboot.window_length ?? "",
-      timezone: reboot.timezone ?? "UTC",
+      ...windowOf(written),
       settle: settle === 0 ? null : settle,
       ...(method && { method }),
     },
-    times,
-    ...(Object.keys(source.values() ?? {}).length === 0 && { isEmpty: true }),
-    ...(fails && { fails: { rollbackPpm: fails.rollback ?? 0, noBootPpm: fails.no_boot ?? 0 } }),
-    leftOut,
   };
 }
 
@@ -164,32 +212,4 @@ function controllerOf(
     report("drain", `"${drain?.then}" without a timeout`, "a timeout such as 10m", "Add it.");
   }
   return Object.fromEntries(used.map((key) => [key, reboot[key]]));
-}
-
-export function given<T extends object>(values: T): Partial<T> {
-  const entries = Object.entries(values).filter(([, value]) => value !== undefined);
-  return Object.fromEntries(entries) as Partial<T>;
-}
-
-/** Defaults are those of scenarios. */
-function policyOf(raw: Partial<RawPolicy>): RolloutPolicy {
-  const { halt, throttle, timezone, waves } = raw;
-  return {
-    enabled: raw.enabled ?? true,
-    maxUpdatesPerPeriod: raw.max_updates_per_period ?? 999_999,
-    period: raw.period ?? 60_000_000,
-    updateTimeout: raw.update_timeout ?? 3_600_000_000,
-    safeMode: raw.safe_mode ?? false,
-    officeHours: raw.office_hours ?? false,
-    ...(timezone === undefined ? {} : { timezone }),
-    ...(waves === undefined
-      ? {}
-      : { waves: waves.map(({ at, share }) => ({ at, sharePpm: share })) }),
-    ...(throttle === undefined
-      ? {}
-      : { throttle: { over: throttle.over, fromPpm: throttle.from } }),
-    ...(halt === undefined
-      ? {}
-      : { halt: { failures: halt.failures, ratePpm: halt.rate, silent: halt.silent } }),
-  };
 }

@@ -1,61 +1,57 @@
+import { HOUR, MINUTE, type NodeIndex } from "../../../core/kernel/index.js";
 import type { Path } from "../document.js";
 import type { Names } from "../resolve/names.js";
-import type { RawPolicy } from "../schema/update.js";
 import type { PolicyChange, RolloutPolicy } from "./rollout-policy.js";
+import type { Pace } from "./schema.js";
 
-/** The keys of a policy that extend Nebraska's. */
-type Extensions = Pick<
-  RolloutPolicy,
-  "timezone" | "waves" | "throttle" | "halt" | "remembersFailures"
->;
+/** Where a scenario has a policy, and its names. Only a scenario's service has waves with hosts. */
+interface Scope {
+  readonly path: Path;
+  readonly names: Names;
+}
 
-/** Resolves a change of a policy by an operator. */
-export function resolvePolicyChange(path: Path, raw: RawPolicyChange, names: Names): PolicyChange {
+/** Resolves the policy of an update group, in a scenario or in a plan. */
+export function resolveServicePolicy(pace: Pace, scope?: Scope): RolloutPolicy {
   return {
-    enabled: raw.enabled ?? null,
-    maxUpdatesPerPeriod: raw.max_updates_per_period ?? null,
-    period: raw.period ?? null,
-    updateTimeout: raw.update_timeout ?? null,
-    safeMode: raw.safe_mode ?? null,
-    officeHours: raw.office_hours ?? null,
-    ...resolveExtensions(path, raw, names),
+    enabled: pace.enabled ?? true,
+    maxUpdatesPerPeriod: pace.max_updates_per_period ?? 999_999,
+    period: pace.period ?? MINUTE,
+    updateTimeout: pace.update_timeout ?? HOUR,
+    safeMode: pace.safe_mode ?? false,
+    officeHours: pace.office_hours ?? false,
+    ...resolveExtensions(pace, scope),
   };
 }
 
-type RawExtensions = Pick<
-  RawPolicy,
-  "timezone" | "waves" | "throttle" | "halt" | "remember_failures"
->;
-type RawPolicyChange = RawExtensions &
-  Pick<RawPolicy, "enabled" | "safe_mode" | "office_hours"> & {
-    readonly max_updates_per_period?: number | undefined;
-    readonly period?: number | undefined;
-    readonly update_timeout?: number | undefined;
-  };
-
-export function resolveExtensions(
-  path: Path,
-  raw: Partial<RawExtensions>,
-  names: Names,
-): Extensions {
-  const { timezone, waves, throttle, halt, remember_failures: remembersFailures } = raw;
+/** Resolves a change of a policy by an operator. */
+export function resolvePolicyChange(pace: Pace, scope: Scope): PolicyChange {
   return {
-    ...(timezone === undefined ? {} : { timezone }),
-    ...(waves === undefined
-      ? {}
-      : {
-          waves: waves.map(({ at, share, hosts }, i) => {
-            if (hosts === undefined) return { at, sharePpm: share };
-            const only = names.hostList([...path, "waves", i, "hosts"], hosts);
-            return { at, sharePpm: share, hosts: only };
-          }),
-        }),
-    ...(throttle === undefined
-      ? {}
-      : { throttle: { over: throttle.over, fromPpm: throttle.from } }),
-    ...(halt === undefined
-      ? {}
-      : { halt: { failures: halt.failures, ratePpm: halt.rate, silent: halt.silent } }),
-    ...(remembersFailures === undefined ? {} : { remembersFailures }),
+    enabled: pace.enabled ?? null,
+    maxUpdatesPerPeriod: pace.max_updates_per_period ?? null,
+    period: pace.period ?? null,
+    updateTimeout: pace.update_timeout ?? null,
+    safeMode: pace.safe_mode ?? null,
+    officeHours: pace.office_hours ?? null,
+    ...resolveExtensions(pace, scope),
+  };
+}
+
+/** The keys of a policy that extend Nebraska's. */
+function resolveExtensions(
+  { timezone, waves, throttle, halt, remember_failures: remembersFailures }: Pace,
+  scope: Scope | undefined,
+): Pick<RolloutPolicy, "timezone" | "waves" | "throttle" | "halt" | "remembersFailures"> {
+  const only = (hosts: readonly string[] | undefined, wave: number): { hosts?: NodeIndex[] } =>
+    hosts && scope
+      ? { hosts: scope.names.hostList([...scope.path, "waves", wave, "hosts"], hosts) }
+      : {};
+  return {
+    ...(timezone !== undefined && { timezone }),
+    ...(waves && {
+      waves: waves.map(({ at, share, hosts }, i) => ({ at, sharePpm: share, ...only(hosts, i) })),
+    }),
+    ...(throttle && { throttle: { over: throttle.over, fromPpm: throttle.from } }),
+    ...(halt && { halt: { failures: halt.failures, ratePpm: halt.rate, silent: halt.silent } }),
+    ...(remembersFailures !== undefined && { remembersFailures }),
   };
 }

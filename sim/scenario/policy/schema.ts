@@ -1,4 +1,5 @@
 import { z } from "zod";
+import type { Micros } from "../../../core/kernel/index.js";
 import {
   count,
   countOrShare,
@@ -77,6 +78,8 @@ const soak = duration
 /** Keys that may be at the top of the file or under `update`. */
 const paceFields = { ...policyFields, max_updates_per_period: count.optional(), soak };
 
+export type Pace = z.output<z.ZodObject<typeof paceFields>>;
+
 /** Everything that a policy can say. */
 export const policySchema = keys({
   family: z.enum(["coreos", "flatcar", "fedora-coreos", "bottlerocket"]).default("coreos"),
@@ -90,7 +93,7 @@ export const policySchema = keys({
   version: command.optional(),
   reboot: keys({
     ...rebootSchema.shape,
-    strategy: z.enum(["reboot", "etcd-lock", "rolling"]).optional(),
+    strategy: z.enum(["reboot", "etcd-lock", "rolling", "driver"]).optional(),
     ...controllerFields,
     ...driverFields,
     healthy: keys({ ...healthFields, key: healthySchema.shape.key }).optional(),
@@ -139,3 +142,15 @@ export const driverKeys = {
 };
 
 export type DriverRules = z.output<z.ZodObject<typeof driverKeys>>;
+
+/** How long things take, as far as the file says. */
+export interface PolicyTimes {
+  readonly download?: { readonly low: Micros; readonly high: Micros } | undefined;
+  readonly install?: { readonly low: Micros; readonly high: Micros } | undefined;
+  readonly drain?: { readonly low: Micros; readonly high: Micros } | undefined;
+  readonly reboot?: { readonly low: Micros; readonly high: Micros } | undefined;
+  readonly pod_start?: { readonly low: Micros; readonly high: Micros } | undefined;
+  readonly pod_stop?: { readonly low: Micros; readonly high: Micros } | undefined;
+  /** What an application needs after the boot, unless it is restored from a checkpoint. */
+  readonly warm_up?: { readonly low: Micros; readonly high: Micros } | undefined;
+}

@@ -4,7 +4,7 @@ import type { Path, SourceDocument } from "../document.js";
 import { updateVariables } from "../first-boot.js";
 import type { HostSpec } from "../host-spec.js";
 import { nearest } from "../issues.js";
-import { resolveExtensions } from "../policy/resolve.js";
+import { resolveServicePolicy } from "../policy/resolve.js";
 import type { RolloutPolicy } from "../policy/rollout-policy.js";
 import type { RawScenario } from "../schema/schema.js";
 import type { RawPolicy, RawUpdate } from "../schema/update.js";
@@ -121,15 +121,13 @@ export function defaultUpdateGroup(update: RawUpdate | undefined): string {
 }
 
 function resolvePolicy(path: Path, raw: Partial<RawPolicy>, names: Names): RolloutPolicy {
-  return {
-    enabled: raw.enabled ?? true,
-    maxUpdatesPerPeriod: raw.max_updates_per_period?.low ?? 999_999,
-    period: raw.period?.low ?? 60_000_000,
-    updateTimeout: raw.update_timeout?.low ?? 3_600_000_000,
-    safeMode: raw.safe_mode ?? false,
-    officeHours: raw.office_hours ?? false,
-    ...resolveExtensions(path, raw, names),
+  // Each run draws its own value of a range.
+  const lowest = {
+    max_updates_per_period: raw.max_updates_per_period?.low,
+    period: raw.period?.low,
+    update_timeout: raw.update_timeout?.low,
   };
+  return resolveServicePolicy({ ...raw, ...lowest }, { path, names });
 }
 
 /** Returns the group that a host reports to the update service. */

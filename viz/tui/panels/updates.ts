@@ -1,3 +1,4 @@
+import { byVersion } from "../../../core/policy/index.js";
 import {
   counted,
   type HostView,
@@ -106,7 +107,7 @@ function versionLines({ view }: Scene, width: number): Line[] {
     const staged = stagedSlot(host);
     if (staged !== null) countOf(staged.version).ready++;
   }
-  const sorted = [...versions].sort(([a], [b]) => a.localeCompare(b, "en", { numeric: true }));
+  const sorted = [...versions].sort(([a], [b]) => byVersion(a, b));
   return sorted.map(([version, { running, ready }]) => {
     const cells = Math.round((running / hosts.length) * BAR_CELLS);
     const waiting = ready === 0 ? "" : `, ready on ${ready}`;

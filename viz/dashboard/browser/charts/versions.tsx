@@ -2,6 +2,7 @@ import { max, sum } from "d3";
 import type { ReactNode } from "react";
 import type { AppView, GroupView } from "../../../../core/dashboard/index.js";
 import { MINUTE, type Micros } from "../../../../core/kernel/index.js";
+import { byVersion } from "../../../../core/policy/index.js";
 import { Empty } from "../parts/layout.js";
 import { Chart } from "./chart.js";
 import { stacked } from "./series.js";
@@ -12,7 +13,7 @@ const COLOURS = ["c0", "waiting", "c3", "c6", "c4", "staged", "c1"];
 /** The newest first. */
 function versionsIn(censuses: GroupView["versions"]): string[] {
   const all = new Set(censuses.flatMap(({ versions }) => versions.map(([version]) => version)));
-  return [...all].sort(new Intl.Collator("en", { numeric: true }).compare).reverse();
+  return [...all].sort(byVersion).reverse();
 }
 
 interface VersionsProps {

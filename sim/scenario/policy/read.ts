@@ -1,0 +1,115 @@
+import type { Diagnostic, Parsed } from "../../../core/kernel/index.js";
+import { type Path, SourceDocument } from "../document.js";
+import { reportIssues } from "../issues.js";
+import { checkText } from "../text.js";
+import { type Clause, clausesOf, type Engine, KEY_ROWS, type Reading } from "./keys.js";
+import { type Pace, policySchema, type WrittenPolicy } from "./schema.js";
+
+/** A policy file whose keys and values fit the schema. */
+export interface PolicyDocument {
+  readonly source: SourceDocument;
+  readonly written: WrittenPolicy;
+  /** As the file has them, without defaults. */
+  readonly values: unknown;
+}
+
+/** A key of a file that an engine doesn't obey. */
+export interface Objection {
+  readonly key: string;
+  readonly path: Path;
+  readonly clause: Clause;
+}
+
+/** Reads the keys of a policy file. `resolve` gives them their meaning for a plan or for a driver. */
+export function readPolicy<Policy>(
+  text: string,
+  file: string,
+  resolve: (document: PolicyDocument, warnings: Diagnostic[]) => Policy,
+): Parsed<Policy> {
+  const checked = checkText(text, file);
+  if (!checked.ok) return checked;
+  const source = new SourceDocument(text, file);
+  const values = source.values() ?? {};
+  if (source.problems.length > 0) return { ok: false, diagnostics: source.problems };
+  const parsed = policySchema.safeParse(values);
+  if (!parsed.success) {
+    reportIssues(source, values, parsed.error.issues);
+    return { ok: false, diagnostics: source.problems };
+  }
+  const warnings: Diagnostic[] = [];
+  const value = resolve({ source, written: parsed.data, values }, warnings);
+  if (source.problems.length > 0) return { ok: false, diagnostics: source.problems };
+  return { ok: true, value, warnings };
+}
+
+/** The keys of `update`, which may also be at the top. Those of a group take precedence over both. */
+export function paceOf(written: WrittenPolicy, group?: string): Pace {
+  const { groups, ...common } = written.update;
+  return { ...written, ...common, ...(group === undefined ? {} : groups[group]) };
+}
+
+/** Whether the file has a value there. An empty map is none. */
+function has({ values }: PolicyDocument, path: Path): boolean {
+  const value = path.reduce(
+    (map, key) => (map instanceof Object ? Reflect.get(map, key) : undefined),
+    values,
+  );
+  return value !== undefined && JSON.stringify(value) !== "{}";
+}
+
+/** Where the value of a key comes from. */
+export function pathOf(document: PolicyDocument, key: string, group?: string): Path {
+  const path = key.split(".");
+  const within = [...(group === undefined ? [] : [["update", "groups", group]]), ["update"]];
+  return within.map((parent) => [...parent, ...path]).find((each) => has(document, each)) ?? path;
+}
+
+/** Looks up each key of a file in the table of keys. */
+export function objectionsOf(
+  document: PolicyDocument,
+  engine: Engine,
+  setting: Pick<Reading, "strategy" | "drains" | "isStaged">,
+): Objection[] {
+  const { written } = document;
+  const scopes = [undefined, ...Object.keys(written.update.groups)];
+  return KEY_ROWS.flatMap((row): Objection[] => {
+    const { key } = row;
+    // A group may obey a key at the top that has no effect on the other hosts, so each place is judged once, for all.
+    const places = new Map<string, { readonly path: Path; readonly clause: Clause | undefined }>();
+    for (const group of scopes) {
+      const path = pathOf(document, key, group);
+      if (!has(document, path)) continue;
+      const reading = { ...written, ...setting, pace: paceOf(written, group) };
+      const clause = clausesOf(row, engine).find(({ when }) => when?.[1](reading) ?? true);
+      const id = JSON.stringify(path);
+      if (clause === undefined || !places.has(id)) places.set(id, { path, clause });
+    }
+    const found = [...places.values()].flatMap(({ path, clause }) =>
+      clause ? { key, path, clause } : [],
+    );
+    if (!has(document, [key]) || !has(document, ["update", key])) return found;
+    return [
+      ...found,
+      { key, path: [key], clause: { verdict: "ignored", text: `update.${key} takes precedence` } },
+    ];
+  });
+}
+
+const OBEYING: Readonly<Record<Engine, string>> = {
+  rollout: "a rule that orrery rollout can obey",
+  predicted: "a rule that orrery rollout can obey",
+  plan: "a rule that a plan of this strategy can obey",
+};
+
+/** Reports the keys that an engine refuses, and returns those that it ignores. */
+export function enforce(
+  { source }: PolicyDocument,
+  engine: Engine,
+  objections: readonly Objection[],
+): Objection[] {
+  for (const { path, clause } of objections) {
+    if (clause.verdict !== "refused") continue;
+    source.report(path, "E_SCENARIO_VALUE", path.join("."), OBEYING[engine], clause.text, "key");
+  }
+  return objections.filter(({ clause }) => clause.verdict === "ignored");
+}

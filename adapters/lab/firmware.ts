@@ -24,6 +24,7 @@ export const FIRMWARE_SCRIPT = `set -eu
 host=$1 shared=$2 name=$3; shift 3
 disk=$host/disk run=$host/run rebooted=133
 note() { echo "$(date +%s.%3N) $*" >>"$host/boot.log"; }
+load() { if [ -e "$disk/loader" ]; then sh "$disk/loader" "$1"; else unsquashfs -quiet -no-progress -dest "$1" "$disk/$slot.img"; fi; }
 groups=
 for tree in /sys/fs/cgroup/systemd /sys/fs/cgroup/unified /sys/fs/cgroup; do
   [ ! -e $tree/cgroup.procs ] || groups="$groups $tree/orrery-lab-$name"
@@ -41,7 +42,7 @@ while [ $status = $rebooted ] && [ ! -e "$host/off" ]; do
   mkdir "$run/changes" "$run/work" "$run/root"
   # RAUC finds the booted slot in /proc/cmdline. For a target below /proc, nspawn looks for the source in the container.
   echo "rauc.slot=$slot" >"$run/changes/.cmdline"
-  if unsquashfs -quiet -no-progress -dest "$run/slot" "$disk/$slot.img"; then
+  if load "$run/slot"; then
     mount -t overlay -o "lowerdir=$run/slot:$shared,upperdir=$run/changes,workdir=$run/work" overlay "$run/root"
     ip link del "vb-$name" 2>/dev/null || true
     status=0

@@ -11,6 +11,7 @@
  */
 export { type LabDefect, labImage } from "./images.js";
 export { labDown, labKill, labOn, labUp } from "./lab.js";
+export { labOstree, labOstreeRelease } from "./ostree.js";
 export {
   type LabHost,
   type LabSettings,

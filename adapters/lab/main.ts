@@ -2,6 +2,7 @@ import { spawnSync } from "node:child_process";
 import { Argument, Command } from "commander";
 import { LAB_DEFECTS, type LabDefect, labImage } from "./images.js";
 import { labDown, labKill, labOn, labStatus, labUp } from "./lab.js";
+import { labOstree, labOstreeRelease } from "./ostree.js";
 import { type LabHost, labPaths, labSettings } from "./settings.js";
 import { LabError } from "./shell.js";
 import { vmImage } from "./vm.js";
@@ -65,6 +66,17 @@ program
   .option("--vm", "build it for the virtual machine")
   .action((version: string, defect: LabDefect, flags: { vm?: true }) => {
     console.log((flags.vm === true ? vmImage : labImage)(settings, version, defect).bundle);
+  });
+
+program
+  .command("ostree")
+  .description("let the hosts boot by ostree, and commit a release to their remote")
+  .argument("<version>")
+  .addArgument(new Argument("[defect]").choices(["none", "sick"]).default("none"))
+  .action(async (version: string, defect: LabDefect) => {
+    const hosts = await labStatus(settings);
+    await labOstree(settings, hosts);
+    labOstreeRelease(settings, hosts, version, defect);
   });
 
 program

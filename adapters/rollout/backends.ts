@@ -23,6 +23,8 @@ export interface Backend {
   install(version: string, slot: string, status: HostStatus, image: Image | null): string;
   markGood(slot: string, note: Note | null): string;
   goBack(slot: string, status: HostStatus): string;
+  /** Prints what tells one slot from the other, if the kernel's command line, ostree and os-release may not. */
+  readonly whichSlot?: string | undefined;
 }
 
 const isBooted = (slot: string, status: HostStatus) => bootedSlot(status)?.name === slot;

@@ -26,8 +26,14 @@ const WRITE_NEXT = `arm() { printf '%s %s\\n' "$boot" "$1" >"$d/next.new"; mv "$
 const run = (command: string, version: string, from: string): string =>
   `ORRERY_VERSION=${shellWord(version)} ORRERY_FROM=${shellWord(from)} ORRERY_IMAGE=$image sh -ec ${shellWord(command)}`;
 
-export function commandsBackend({ install, back, confirm = "true" }: Commands): Backend {
+export function commandsBackend({
+  install,
+  back,
+  confirm = "true",
+  version: whichSlot,
+}: Commands): Backend {
   return {
+    whichSlot,
     images: () => [null, "file", "reference"],
     install: (version, _slot, status) => `${READ_NEXT}; ${WRITE_NEXT}
 [ "$next" != ${shellWord(version)} ] || exit 0

@@ -12,6 +12,7 @@ import type { HostStatus } from "../../core/status/index.js";
 import { shellWord } from "../ssh/index.js";
 import { withoutSecrets } from "../status/index.js";
 import { type Backend, EXTENSIONS } from "./backends.js";
+import { guardScript } from "./guard.js";
 import { hookVariables } from "./hooks.js";
 import type { Image, ImageFile } from "./image.js";
 
@@ -129,6 +130,7 @@ export function changeScript(change: Change, seen: Seen, image: Image | null): s
   return `${WRITING}${step.kind === "install" ? source : ""}
 flock -n 8 || end stale; flock 9; ${fence}; flock -u 9
 [ "$(cat "$R/proc/sys/kernel/random/boot_id")" = ${shellWord(bootId)} ] && has note ${shellWord(seen.note)} || end stale
+${guardScript(change, seen, (step, status) => commandOf({ ...change, step }, { ...seen, status }, image))}
 has note ${before} || put note ${before}
 out=$(umask 022; R=$R d=$d image=$image sh -ec ${shellWord(commandOf(change, seen, image))} 2>&1 </dev/null 8>&- 9>&-) || {
   [ "$(systemctl is-system-running 2>/dev/null)" = stopping ] && end unknown

@@ -105,7 +105,12 @@ is-system-running) echo running;; esac`,
 };
 
 /** A folder that stands for a host. Its programs come first in PATH. */
-export function hostOf(folder: string, { image, files, programs }: Fake, name = "h") {
+export function hostOf(
+  folder: string,
+  { image, files, programs }: Fake,
+  name = "h",
+  stateDir: string | null = null,
+) {
   const root = mkdtempSync(join(folder, "host-"));
   const scripts = Object.entries({ ...COMMON, ...programs }).map(([name, text]) => [
     `bin/${name}`,
@@ -128,7 +133,7 @@ export function hostOf(folder: string, { image, files, programs }: Fake, name = 
     },
     close: async () => {},
   };
-  const host = new DrivenHost(name, shell, { image, root, stateDir: null, stepTimeoutMs: 10_000 });
+  const host = new DrivenHost(name, shell, { image, root, stateDir, stepTimeoutMs: 10_000 });
   const state = async () => {
     const { status } = (await host.look()).reading;
     const next = status?.slots.find(({ isNext }) => isNext)?.version;

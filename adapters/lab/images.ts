@@ -1,4 +1,4 @@
-import { closeSync, mkdirSync, openSync, rmSync, writeSync } from "node:fs";
+import { closeSync, mkdirSync, openSync, readFileSync, rmSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import { type LabSettings, labPaths } from "./settings.js";
 import { LabError, link, place, run } from "./shell.js";
@@ -9,6 +9,9 @@ export const LAB_DEFECTS = {
   panic: "it reboots early in its boot",
   hang: "it never finishes its boot",
   sick: "its etcd doesn't start",
+  "app-dies": "its app.service ends 40 s after the boot",
+  "etcd-dies": "its etcd ends 2 minutes after the boot",
+  "no-ssh": "it has no sshd",
   damaged: "one byte of its bundle has changed since it was signed",
   slow: "its installation pauses for 10 s in the middle of the write, while /run/lab-writing exists",
   plain: "it has no RAUC, like a host without slots",
@@ -30,6 +33,21 @@ dd if="$RAUC_IMAGE_NAME" of="$RAUC_SLOT_DEVICE" bs=64 count=1 status=none
 touch /run/lab-writing; sleep 10; rm /run/lab-writing
 dd if="$RAUC_IMAGE_NAME" of="$RAUC_SLOT_DEVICE" status=none
 `;
+
+/** A generator of systemd. Units in its second folder take precedence over those of the release. */
+const UNITS_FROM_DISK = '#!/bin/sh\n[ ! -d /disk/units ] || cp -a /disk/units/. "$2"\n';
+
+const MEMBER_UNITS = ["etcd.service", "k3s.service"];
+
+/** The units that a defect changes, and the settings that it adds to them. */
+const BROKEN_UNITS: Partial<Record<LabDefect, readonly [readonly string[], string]>> = {
+  sick: [MEMBER_UNITS, "ExecStart=\nExecStart=/bin/false"],
+  "app-dies": [["app.service"], "RuntimeMaxSec=40"],
+  "etcd-dies": [MEMBER_UNITS, "RuntimeMaxSec=120\nRestart=no"],
+};
+
+const guardFile = (name: string): string =>
+  readFileSync(new URL(`../../guard/${name}`, import.meta.url), "utf8");
 
 /** Builds a release. Its image is a layer of a few kB above the root file system that all hosts share. */
 export function labImage(
@@ -87,17 +105,23 @@ function writeRelease(layer: string, version: string, defect: LabDefect): void {
   // On a busy machine, etcd starts before the host has its address. It would exit, and stay down.
   place(layer, "etc/sysctl.d/lab.conf", "net.ipv4.ip_nonlocal_bind = 1\n");
   const units = "etc/systemd/system";
+  const enable = (unit: string, target: string, text: string): void => {
+    place(layer, `${units}/${unit}`, text);
+    link(layer, `${units}/${target}.wants/${unit}`, `../${unit}`);
+  };
+  place(layer, "etc/systemd/system-generators/lab", UNITS_FROM_DISK, 0o755);
+  enable("app.service", "multi-user.target", "[Service]\nExecStart=/bin/sleep infinity\n");
+  enable("orrery-guard.service", "sysinit.target", guardFile("orrery-guard.service"));
+  place(layer, "usr/libexec/orrery-guard", guardFile("orrery-guard"), 0o755);
+  const [broken = [], settings = ""] = BROKEN_UNITS[defect] ?? [];
+  for (const unit of broken)
+    place(layer, `${units}/${unit}.d/release.conf`, `[Service]\n${settings}\n`);
   if (defect === "plain") place(layer, "usr/bin/rauc", "");
-  if (defect === "sick") {
-    place(
-      layer,
-      `${units}/etcd.service.d/sick.conf`,
-      "[Service]\nExecStart=\nExecStart=/bin/false\n",
-    );
+  else if (defect === "no-ssh") {
+    for (const unit of ["ssh.service", "ssh.socket"]) link(layer, `${units}/${unit}`, "/dev/null");
   } else if (defect === "panic" || defect === "hang") {
     const command = defect === "panic" ? "/bin/false" : "/bin/sleep infinity";
     const unit = `[Unit]\nDefaultDependencies=no\nBefore=sysinit.target\nFailureAction=reboot-immediate\n[Service]\nType=oneshot\nExecStart=${command}\n`;
-    place(layer, `${units}/${defect}.service`, unit);
-    link(layer, `${units}/sysinit.target.wants/${defect}.service`, `../${defect}.service`);
+    enable(`${defect}.service`, "sysinit.target", unit);
   }
 }

@@ -9,8 +9,10 @@
  *     await labKill(settings, hosts[0]?.name ?? ""); // as a power loss
  *     await labDown(settings);
  */
+export { buildEtcd, ETCD_LINES, type EtcdLine, etcdModule } from "./etcd-programs.js";
 export { type LabDefect, labImage } from "./images.js";
 export { labDown, labKill, labOn, labUp } from "./lab.js";
+export { ensureEtcdCertificates } from "./member.js";
 export { labOstree, labOstreeRelease } from "./ostree.js";
 export {
   type LabHost,

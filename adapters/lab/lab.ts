@@ -13,6 +13,7 @@ import { createConnection } from "node:net";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { writeData, writeSlots } from "./disk.js";
+import type { EtcdLine } from "./etcd-programs.js";
 import { FIRMWARE_SCRIPT } from "./firmware.js";
 import { labImage } from "./images.js";
 import { ensureRoot } from "./root.js";
@@ -33,8 +34,10 @@ const KILL_DEADLINE_MS = 30_000;
 
 /** How new hosts are installed. */
 export interface LabOptions {
-  /** Whether they form an etcd cluster. */
-  readonly etcd?: boolean;
+  /** Whether they form an etcd cluster, or the release line of that cluster. Default line: 3.4. */
+  readonly etcd?: boolean | EtcdLine;
+  /** Whether its members look like those of k3s. */
+  readonly k3s?: boolean;
   /** Whether h1 is a virtual machine, with a kernel and GRUB of its own. */
   readonly vm?: boolean;
 }
@@ -47,7 +50,7 @@ export async function labUp(
   settings: LabSettings,
   count: number,
   say: (line: string) => void,
-  { etcd = false, vm = false }: LabOptions = {},
+  { etcd = false, k3s = false, vm = false }: LabOptions = {},
 ): Promise<LabHost[]> {
   const reason = whyNoLab();
   if (reason !== null) throw new LabError(reason);
@@ -58,15 +61,16 @@ export async function labUp(
   ensureBridge(settings);
   const hosts = Array.from({ length: count }, (_, i) => labHost(settings, i + 1));
   const paths = labPaths(settings);
-  const members = etcd ? hosts : [];
+  const line = typeof etcd === "string" ? etcd : "3.4";
+  const cluster = { members: etcd ? hosts : [], line, isK3s: k3s };
   const diskOf = ({ name }: LabHost) => join(paths.host(name), "disk");
   const fresh = hosts.filter((host) => !existsSync(diskOf(host)));
   const newVm = vm && fresh[0] === hosts[0] ? fresh.shift() : undefined;
-  if (newVm !== undefined) writeVmDisk(settings, newVm, members);
+  if (newVm !== undefined) writeVmDisk(settings, newVm, cluster);
   const image = fresh.length === 0 ? "" : labImage(settings, "1").slot;
   for (const host of fresh) {
     writeSlots(diskOf(host), image);
-    writeData(settings, diskOf(host), host, members);
+    writeData(settings, diskOf(host), host, cluster);
   }
   writeFileSync(paths.hostList, hosts.map(({ name }) => `${name}\n`).join(""));
   for (const host of hosts) labOn(settings, host);

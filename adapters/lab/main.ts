@@ -1,5 +1,6 @@
 import { spawnSync } from "node:child_process";
-import { Argument, Command } from "commander";
+import { Argument, Command, Option } from "commander";
+import { ETCD_LINES, type EtcdLine } from "./etcd-programs.js";
 import { LAB_DEFECTS, type LabDefect, labImage } from "./images.js";
 import { labDown, labKill, labOn, labStatus, labUp } from "./lab.js";
 import { labOstree, labOstreeRelease } from "./ostree.js";
@@ -46,16 +47,25 @@ program
   .command("up")
   .description("boot the hosts that are not running")
   .option("--hosts <count>", "how many", "3")
+  .addOption(
+    new Option("--etcd <line>", "the release of etcd; 3.5 and 3.6 are built with Go")
+      .choices(ETCD_LINES)
+      .default("3.4"),
+  )
+  .option(
+    "--k3s",
+    "run the members as k3s does: under its name, with its files and TLS, and without etcdctl",
+  )
   .option("--no-etcd", "don't make new hosts members of an etcd cluster")
   .option("--vm", "run a new h1 under QEMU, with a kernel and GRUB of its own; this takes minutes")
-  .action(async (flags: { hosts: string; etcd: boolean; vm?: true }) => {
+  .action(async (flags: { hosts: string; etcd: EtcdLine | false; k3s?: true; vm?: true }) => {
     const hosts = await labUp(settings, Number(flags.hosts), say, flags);
     for (const host of hosts) console.log(`${host.name} ${host.address} ${host.machineId}`);
     say(`flags for drive: ${driveFlags(hosts)}`);
     say(`flags for status and rollout: --hosts ${paths.hostList} --ssh-config ${paths.sshConfig}`);
   });
 
-const defects = Object.entries(LAB_DEFECTS).map(([name, about]) => `  ${name.padEnd(9)}${about}`);
+const defects = Object.entries(LAB_DEFECTS).map(([name, about]) => `  ${name.padEnd(11)}${about}`);
 
 program
   .command("image")

@@ -74,6 +74,7 @@ export function labPaths({ directory, instance }: LabSettings) {
     root: join(directory, "root-2"),
     certificate: join(directory, "bundle-cert.pem"),
     signingKey: join(directory, "bundle-key.pem"),
+    etcdCertificates: join(directory, `${instance}etcd-tls`),
     images: join(directory, `${instance}images`),
     identity: join(directory, "id_ed25519"),
     hostKey: join(directory, "ssh_host_ed25519_key"),

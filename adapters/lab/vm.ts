@@ -10,6 +10,7 @@ import {
 import { basename, join } from "node:path";
 import { writeData } from "./disk.js";
 import { buildImage, type LabDefect, type LabImage } from "./images.js";
+import type { LabCluster } from "./member.js";
 import { raucConfig } from "./root.js";
 import { type LabHost, type LabSettings, labPaths } from "./settings.js";
 import { hasProgram, LabError, link, place, run } from "./shell.js";
@@ -140,16 +141,12 @@ export function vmDisk(settings: LabSettings, name: string): string {
 }
 
 /** Writes the disk of a new virtual machine: GRUB, a data partition, version 1 in slot A, and an empty slot B. */
-export function writeVmDisk(
-  settings: LabSettings,
-  host: LabHost,
-  members: readonly LabHost[],
-): void {
+export function writeVmDisk(settings: LabSettings, host: LabHost, cluster: LabCluster): void {
   const kit = ensureKit(settings);
   const image = vmImage(settings, "1", "none").slot;
   const folder = labPaths(settings).host(host.name);
   const data = join(folder, "disk");
-  writeData(settings, data, host, members);
+  writeData(settings, data, host, cluster);
   place(data, "address", host.address);
   place(data, "hostname", `${host.name}\n`);
   place(data, "machine-id", `${host.machineId}\n`);

@@ -1,5 +1,10 @@
 import { MILLISECOND } from "../../core/kernel/index.js";
-import type { LockStatus, MemberStatus } from "../../core/status/index.js";
+import {
+  type LockStatus,
+  type MemberStatus,
+  type MemberTrouble,
+  UNREAD,
+} from "../../core/status/index.js";
 import {
   type Fields,
   fieldsOf,
@@ -9,6 +14,7 @@ import {
   textOf,
   textsOf,
 } from "../../core/view/index.js";
+import { grpcReply, REPLIES } from "./grpc-reply.js";
 import type { Look } from "./look.js";
 
 /** The units that run a member. */
@@ -18,80 +24,45 @@ export const ETCD_UNITS: readonly string[] = [
   "etcd2.service",
 ];
 
-/**
- * Finds the host's own etcd process, and asks it with etcdctl or curl. Its address and certificates come from its flags, its
- * environment or its configuration file. An etcd in a pod with its own network is not the host's member.
- *
- * locksmith's lock is read as a key, because `locksmithctl status` creates it if it is missing.
- */
-export const ETCD_SCRIPT = `pid=
-for p in $(pids etcd); do
-  n=$(readlink "$R/proc/$p/ns/net" 2>/dev/null) && [ "$n" != "$(readlink "$R/proc/1/ns/net")" ] || { pid=$p; break; }
-done
-settings() {
-  tr '\\0' '\\n' <"$R/proc/$1/environ" | sed -n "s/^$2_//p" | while IFS== read -r k v; do
-    case $k in *URLS|*FILE|*INTERVAL|*TIMEOUT|ENDPOINT|GROUP) printf '%s=%s\\n' "$k" "$v";; esac
-  done
-  tr '\\0' ' ' <"$R/proc/$1/cmdline" | sed 's/ --*\\([a-z-]*\\) \\([^-]\\)/ --\\1=\\2/g' | tr ' ' '\\n' | sed -n 's/^--*//p'
-} 2>/dev/null
-setting() { printf '%s\\n' "$conf" | grep -i "^$(echo "$1" | tr - .)=" | tail -n 1 | cut -d= -f2-; }
-within() { [ -n "$2" ] && [ -r "$R/proc/$1/root$2" ] && echo "$R/proc/$1/root$2" || echo "$2"; }
-get() { n=$1; shift; part "$n" curl -sS -m 1 --noproxy '*' \${ca:+--cacert "$ca"} \${crt:+--cert "$crt" --key "$key"} "$@"; }
-ctl() { n=$1; shift; part "$n" env ETCDCTL_API=3 etcdctl --endpoints="$url" --dial-timeout=1s --command-timeout=1s \${ca:+--cacert="$ca"} \${crt:+--cert="$crt" --key="$key"} -w json "$@"; }
-url= ca= crt= key=
-any "$R"/etc/kubernetes/manifests/etcd.yaml && part etcd-manifest true
-if [ -n "$pid" ]; then
-  conf=$(settings "$pid" ETCD)
-  f=$(setting config-file)
-  [ -n "$f" ] && conf=$(sed -n "s/[\\"']//g; s/^ *\\([a-z-]*\\): *\\(.\\)/\\1=\\2/p" "$(within "$pid" "$f")" 2>/dev/null | sed '1!G;h;$!d')
-  part etcd-environ head -c 0 "$R/proc/$pid/environ"
-  printf 'heartbeat=%s\\nelection=%s\\n' "$(setting heartbeat-interval)" "$(setting election-timeout)" | part etcd-process cat
-  urls=$(setting listen-client-urls | tr , '\\n' | sed 's,//0\\.0\\.0\\.0:,//127.0.0.1:,; s,//\\[::\\]:,//127.0.0.1:,')
-  url=$({ echo "$urls" | grep -E '//(127\\.|localhost)'; echo "$urls" | grep ^http; echo http://127.0.0.1:2379; } | head -n 1)
-  case $url in https:*)
-    ca=$(within "$pid" "$(setting trusted-ca-file)") crt=$(within "$pid" "$(setting cert-file)") key=$(within "$pid" "$(setting key-file)")
-    case $urls in *//127.0.0.1:*) a=$(setting advertise-client-urls | cut -d, -f1); case $a in https:*) url=$a;; esac;; esac;;
-  esac
-  if have etcdctl; then
-    ctl etcd-status endpoint status
-    case $out in *'"leader"'*) ctl etcd-members member list;; esac
-  else
-    get etcd-status -d '{}' "$url/v3/maintenance/status"
-    case $out in *'"leader"'*) get etcd-members -d '{}' "$url/v3/cluster/member/list";; esac
-  fi
-fi
-group=
-for p in $(pids locksmithd); do
-  conf=$(settings "$p" LOCKSMITHD)
-  group=$(setting group) e=$(setting endpoint | cut -d, -f1)
-  [ -n "$e" ] && url=$e ca=$(setting etcd-cafile) crt=$(setting etcd-certfile) key=$(setting etcd-keyfile)
-  url=\${url:-http://127.0.0.1:2379}
-done
-if [ -n "$url" ]; then
-  k=/coreos.com/updateengine/rebootlock/\${group:+groups/$group/}semaphore
-  if have curl; then get lock "$url/v2/keys$k"
-  else part lock env ETCDCTL_API=2 etcdctl --no-sync --total-timeout 1s --endpoints "$url" \${ca:+--ca-file "$ca"} \${crt:+--cert-file "$crt" --key-file "$key"} -o json get "$k"
-  fi
-fi`;
+/** The units that run a member if they have its data folder. Without it, they use another database. */
+export const EMBEDDING_UNITS: readonly string[] = [
+  "k3s.service",
+  "rke2-server.service",
+  "k0scontroller.service",
+];
+
+/** etcd refuses writes while so many committed entries are not applied (etcdserver/v3_server.go). */
+const APPLY_GAP_MAX = 5_000;
+
+const NEEDS_LOGIN = /user name|permission denied|invalid auth|authentication failed/i;
 
 const SILENT = { id: "", term: 0, voters: null } as const;
 
-/** @param isExpected - whether the host has a unit that should run a member */
-export function memberOf(look: Look, isExpected: boolean): MemberStatus | null {
-  if (!look.has("etcd-process")) {
-    return isExpected || look.has("etcd-manifest") ? { ...SILENT, role: "down" } : null;
+/** @param inUse - the names of the units that run, have failed, or are meant to run */
+export function memberOf(look: Look, inUse: readonly string[]): MemberStatus | null {
+  if (!look.has("etcd-process")) return missingMember(look, inUse);
+  const count = Number(look.settings("etcd-process").get("count"));
+  if (count > 1) {
+    const reason = `the host has ${count} members, and one is read`;
+    look.unknown.push(UNREAD.write({ what: "other clusters of etcd", reason }));
   }
-  const reply = look.json("etcd-status") ?? {};
-  const status = isFields(reply.Status) ? reply.Status : reply;
+  const first = replyOf(look, "etcd-status", "status");
+  if (first === null) {
+    const reason = refusalOf(look);
+    return reason === undefined ? { ...SILENT, role: "down" } : unread(look, reason);
+  }
+  const status = replyOf(look, "etcd-later", "status") ?? first;
   const header = fieldsOf(status.header);
-  const id = hexOf(header, "member_id");
-  if (id === "") return { ...SILENT, role: isRefused(look) ? "unknown" : "down" };
-  const leader = hexOf(status, "leader");
-  const members = listOf(look.json("etcd-members") ?? {}, "members")
+  const [id, leader] = [hexOf(header, "member_id"), hexOf(status, "leader")];
+  const members = listOf(replyOf(look, "etcd-members", "members") ?? {}, "members")
     .filter(isFields)
     .map((one) => ({ id: hexOf(one, "ID"), name: textOf(one, "name"), votes: !one.isLearner }))
     .sort((a, b) => (a.id < b.id ? -1 : 1));
   const follows = leader === "" ? "no-leader" : status.isLearner === true ? "learner" : "follower";
+  // A learner serves no linearizable reads.
+  const trouble = follows === "follower" ? troubleOf(look, first, status) : undefined;
+  const errors = textsOf(status, "errors");
+  const alarms = new Set(errors.flatMap((error) => /alarm:\s*(\w+)/.exec(error)?.[1] ?? []));
   return {
     id,
     role: leader === id ? "leader" : follows,
@@ -99,33 +70,81 @@ export function memberOf(look: Look, isExpected: boolean): MemberStatus | null {
     voters: members.length === 0 ? null : members.filter(({ votes }) => votes).length,
     cluster: hexOf(header, "cluster_id"),
     version: textOf(status, "version"),
+    ...(trouble !== undefined && { trouble }),
+    ...(alarms.size > 0 && { alarms: [...alarms].sort() }),
     ...(leader !== "" && { leader }),
     ...(members.length > 0 && { members }),
     ...timeoutsOf(look),
   };
 }
 
+/** The reply to a call, whether etcdctl, the gateway or gRPC has carried it; null if it failed. */
+function replyOf(look: Look, part: string, call: keyof typeof REPLIES): Fields | null {
+  const json = look.json(part) ?? grpcReply(look.text(part), REPLIES[call]) ?? {};
+  const reply = isFields(json.Status) ? json.Status : json;
+  const isWhole = call === "members" || hexOf(fieldsOf(reply.header), "member_id") !== "";
+  return isWhole ? reply : null;
+}
+
+/** @param later - the member's status after the read if that failed, and otherwise `first` */
+function troubleOf(look: Look, first: Fields, later: Fields): MemberTrouble | undefined {
+  const applied = (status: Fields) =>
+    Number(textOf(status, "raftAppliedIndex") || textOf(status, "raftIndex"));
+  const gap = Number(textOf(later, "raftIndex")) - applied(later);
+  if (gap > APPLY_GAP_MAX) return "behind";
+  // etcd checks permissions once the member has caught up, so a refusal proves as much as a value.
+  const hasRead =
+    replyOf(look, "etcd-read", "read") !== null || NEEDS_LOGIN.test(look.output("etcd-read"));
+  if (hasRead) return undefined;
+  return gap > 0 || applied(later) > applied(first) ? "behind" : "no-read";
+}
+
+/** Judges a host on which no member's process was found. */
+function missingMember(look: Look, inUse: readonly string[]): MemberStatus | null {
+  const isProxy = look.has("etcd-proxy");
+  if (look.has("etcd-ports") && !isProxy) {
+    const reason = look.isRoot
+      ? "ports 2379 and 2380 are open, but no member's process was found"
+      : "needs root";
+    return unread(look, reason);
+  }
+  const uses = (units: readonly string[]) => units.some((unit) => inUse.includes(unit));
+  const shouldRun =
+    (uses(ETCD_UNITS) && !isProxy) ||
+    look.has("etcd-manifest") ||
+    (uses(EMBEDDING_UNITS) && look.has("etcd-embedded"));
+  return shouldRun ? { ...SILENT, role: "down" } : null;
+}
+
+function unread(look: Look, reason: string): MemberStatus {
+  look.unknown.push(UNREAD.write({ what: "etcd", reason }));
+  return { ...SILENT, role: "unknown" };
+}
+
 const canReadSettings = (look: Look): boolean => look.output("etcd-environ") === "";
 
-/** Whether the member gave no status because of the way it was asked. It is noted as unknown then. */
-function isRefused(look: Look): boolean {
+/** Why the member gave no status, if that is due to the way it was asked. */
+function refusalOf(look: Look): string | undefined {
   const output = look.output("etcd-status");
+  const lacks = (program: string) =>
+    new RegExp(`${program}\\W*(not found|No such file)`).test(output);
   const reasons: readonly (readonly [applies: boolean, reason: string])[] = [
-    [
-      /not found|No such file/i.test(output) && /curl/.test(output),
-      "needs etcdctl or curl on the host",
-    ],
+    [lacks("curl"), "needs etcdctl or curl on the host"],
     [!canReadSettings(look), "needs root"],
+    [/nsenter/.test(output), "nsenter cannot enter the network of its container"],
     [
       /certificate|private key|x509|tls: /.test(output),
-      "its certificate is not accepted as a client's",
+      "no certificate was found that it accepts from a client",
     ],
-    [/user name|permission denied|invalid auth/i.test(output), "needs a login"],
-    [look.text("etcd-status") !== "", "it has no v3 API"],
+    [NEEDS_LOGIN.test(output), "needs a login: set ETCDCTL_USER for root on the host"],
+    [look.has("etcd-guess"), "its port for clients was not found"],
+    [/libcurl.* support|option --http2/.test(output), "needs etcdctl, or a curl with HTTP/2"],
+    [
+      /^HTTP\/|^curl: \((?:1|16)\)/m.test(output) && !/curl: \(28\)/.test(output),
+      "it has no v3 API",
+    ],
   ];
-  const reason = reasons.find(([applies]) => applies)?.[1];
-  if (reason !== undefined) look.unknown.push(`etcd: ${reason}`);
-  return reason !== undefined;
+  return reasons.find(([applies]) => applies)?.[1];
 }
 
 /** The settings in milliseconds, or etcd's defaults if the process has none. */

@@ -5,6 +5,9 @@ import { type Fields, fieldsOf } from "../../core/view/index.js";
 /** Begins a line that names the next part of the script's output, or gives its exit code. */
 export const MARK = "@orrery";
 
+/** Linux counts the start of a process in hundredths of a second. */
+const TICK: Micros = 10_000;
+
 interface Part {
   text: string;
   code: number;
@@ -50,7 +53,8 @@ export class Look {
 
   /** The object in the output of a part, between any warnings. Integers of 64 bits become texts. */
   json(name: string): Fields | null {
-    const text = this.text(name);
+    // Programs that log with zap, such as etcdctl, warn in JSON.
+    const text = this.text(name).replace(/^\{"level":.*/gm, "");
     const start = text.search(/^\[?\{/m);
     const end = text.lastIndexOf("}") + 1;
     if (start < 0) return null;
@@ -84,6 +88,13 @@ export class Look {
 
   get isRoot(): boolean {
     return this.text("uid") === "0";
+  }
+
+  /** A container has the kernel's uptime, so its own is the age of its first process. */
+  get uptime(): Micros {
+    const kernel = Math.round(Number.parseFloat(this.text("uptime")) * SECOND) || 0;
+    const started = Number(this.text("container").replace(/.*\) /, "").split(" ")[19]) * TICK || 0;
+    return started <= kernel ? kernel - started : kernel;
   }
 
   /** Time since a moment of the host's clock, which is given in seconds since 1970; null for 0. */

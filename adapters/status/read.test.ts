@@ -208,6 +208,55 @@ test.each<[MockHost, string | undefined]>([
   expect(statusOf(host).etcd?.role).toBe(role);
 });
 
+test.each([
+  ["applies entries", "$((n * 10))", "$((n * 10))", "behind"],
+  ["has entries to apply", "20", "10", "behind"],
+  ["gets no entries", "10", "10", "no-read"],
+])("a member that cannot read and %s", (_, committed, applied, trouble) => {
+  const etcdctl = `case "$*" in *status) ;; *) echo 'context deadline exceeded'; exit 1;; esac
+echo >>$0.calls; n=$(grep -c '' $0.calls)
+echo '{"level":"warn","msg":"unrecognized environment variable"}' >&2
+echo '[{"Status":{"header":{"member_id":1},"leader":2,"raftIndex":'${committed}',"raftAppliedIndex":'${applied}'}}]'`;
+  const { etcd } = statusOf({ files: ETCD, programs: { etcdctl } });
+  expect(etcd).toMatchObject({ role: "follower", trouble });
+});
+
+test("the etcd of a pod with its own network is no member, although the host has its port open", () => {
+  const tcp =
+    "   0: 00000000:094B 00000000:0000 0A 00000000:00000000 00:00000000 00000000 0 0 77 1";
+  const files = { ...ETCD, "proc/7/net/dev": "", "proc/net/dev": "", "proc/net/tcp": tcp };
+  expect(statusOf({ files }).etcd).not.toBeNull();
+  expect(
+    statusOf({ files: { ...files, "proc/7/cgroup": "0::/kubepods.slice/x" } }).etcd,
+  ).toBeNull();
+});
+
+test("a rollout's note and claim are read, and a damaged one is unknown", () => {
+  const note = {
+    phase: "rebooting",
+    version: "2",
+    from: "A",
+    bootId: "earlier",
+    driver: "me",
+    failure: null,
+  };
+  const rest = { isMember: false, oldError: "", rolloutAt: 0, hostAt: 0 };
+  const files = {
+    "var/lib/orrery/note": JSON.stringify({ ...note, ...rest }),
+    "var/lib/orrery/claim": JSON.stringify({ driver: "me", beat: 1, expires: 30 * SECOND }),
+  };
+  const renewed = (ago: number) =>
+    statusOf({ files, programs: { stat: `echo ${NOW - ago}` } }).rollout;
+  expect(renewed(5)).toEqual({
+    claim: { driver: "me", isAlive: true },
+    update: { version: "2", phase: "rebooting", hasRebooted: true, failure: null },
+  });
+  expect(renewed(60)?.claim?.isAlive).toBe(false);
+  expect(statusOf({ files: { "var/lib/orrery/note": "{" } }).unknown).toContain(
+    "the last rollout: its note is damaged",
+  );
+});
+
 test("output that is cut off, or from something else, is no status", async () => {
   const read = (stdout: string) =>
     readStatus({ run: async () => ({ code: 1, stdout, stderr: "" }) }, "h");

@@ -1,12 +1,12 @@
-import { type Micros, SECOND } from "../../core/kernel/index.js";
 import type { HostReading, HostStatus } from "../../core/status/index.js";
 import type { RemoteShell } from "../ssh/index.js";
 import { agentsOf } from "./agents.js";
-import { ETCD_UNITS, lockOf, memberOf } from "./etcd.js";
+import { lockOf, memberOf } from "./etcd.js";
 import { Look, withoutSecrets } from "./look.js";
 import { type ScriptOptions, statusScript } from "./script.js";
+import { traceOf } from "./state-folder.js";
 import { SYSTEMS } from "./systems/index.js";
-import { isInUse, unitStatus, unitsOf } from "./units.js";
+import { GUARD_UNIT, isInUse, unitStatus, unitsOf } from "./units.js";
 
 export interface ReadOptions extends Omit<ScriptOptions, "knownBoot"> {
   /** Default: 10 s. */
@@ -45,7 +45,7 @@ export function parseStatus(name: string, output: string): HostStatus | null {
   if (system === undefined) look.unknown.push("updates: no known update system");
   const [own, chosen] = [unitsOf(look, "units"), unitsOf(look, "chosen")];
   if (look.text("units") === "") look.miss("units", "units");
-  const inUse = [...own].filter(([, unit]) => isInUse(unit));
+  const inUse = [...own].filter(([name, unit]) => name !== GUARD_UNIT && isInUse(unit));
   const units = [...new Map([...inUse, ...chosen]).values()].map(unitStatus);
   const agents = agentsOf(look, own);
   const lock = lockOf(look);
@@ -53,13 +53,14 @@ export function parseStatus(name: string, output: string): HostStatus | null {
   if (needsLock && lock === null && !/Key not found/.test(look.output("lock"))) {
     look.miss("lock", "lock");
   }
+  const rollout = traceOf(look);
   const state = look.output("state");
   const shutdown = look.text("shutdown");
   return {
     name,
     machineId: look.text("machine"),
     bootId: look.text("boot"),
-    uptime: uptimeOf(look),
+    uptime: look.uptime,
     os: os.get("ID") ?? "",
     version: release,
     system: system?.name ?? "unknown",
@@ -71,13 +72,15 @@ export function parseStatus(name: string, output: string): HostStatus | null {
     agents,
     etcd: memberOf(
       look,
-      inUse.some(([unit]) => ETCD_UNITS.includes(unit)),
+      inUse.map(([unit]) => unit),
     ),
     failedUnits: [...look.text("failed").matchAll(/^\W*(\S+\.\w+) /gm)]
       .map(([, unit = ""]) => unit)
       .sort(),
     units: units.sort((a, b) => (a.name < b.name ? -1 : 1)),
     ...(lock !== null && { lock }),
+    ...(own.get(GUARD_UNIT)?.get("ActiveState") === "active" && { hasGuard: true }),
+    ...(rollout !== null && { rollout }),
     ...(state === "stopping" && { phase: state }),
     ...((state === "starting" || state === "initializing") && { phase: "starting" }),
     ...(look.unknown.length > 0 && { unknown: look.unknown }),
@@ -87,16 +90,6 @@ export function parseStatus(name: string, output: string): HostStatus | null {
   };
 }
 
-/** Linux counts the start of a process in hundredths of a second. */
-const TICK: Micros = 10_000;
-
-/** A container has the kernel's uptime, so its own is the age of its first process. */
-function uptimeOf(look: Look): Micros {
-  const kernel = Math.round(Number.parseFloat(look.text("uptime")) * SECOND) || 0;
-  const started = Number(look.text("container").replace(/.*\) /, "").split(" ")[19]) * TICK || 0;
-  return started <= kernel ? kernel - started : kernel;
-}
-
 /** RAUC gives no slots while it installs, and during a shutdown the services that are asked have gone. */
 function completed(status: HostStatus, last: HostStatus | null): HostStatus {
   if (last?.bootId !== status.bootId) return status;
@@ -104,8 +97,11 @@ function completed(status: HostStatus, last: HostStatus | null): HostStatus {
   if (phase === "stopping") return { ...last, uptime, etcd, phase, units };
   const { lastShutdown, slots, version, isUnmarked } = last;
   const isBusy = status.isInstalling && status.slots.length === 0;
+  // A member that is behind need not apply an entry during each look.
+  const isBehind = etcd?.trouble !== undefined && last.etcd?.trouble === "behind";
   return {
     ...status,
+    ...(isBehind && { etcd: { ...etcd, trouble: "behind" } }),
     ...(isBusy && { slots, version, ...(isUnmarked && { isUnmarked }) }),
     ...(lastShutdown !== undefined && { lastShutdown }),
   };

@@ -1,9 +1,11 @@
 import { shellWord } from "../ssh/index.js";
 import { AGENT_SCRIPT, AGENT_UNITS } from "./agents.js";
-import { ETCD_SCRIPT, ETCD_UNITS } from "./etcd.js";
+import { EMBEDDING_UNITS, ETCD_UNITS } from "./etcd.js";
+import { ETCD_SCRIPT } from "./etcd-script.js";
 import { MARK } from "./look.js";
+import { preamble, TRACE_SCRIPT } from "./state-folder.js";
 import { SYSTEMS } from "./systems/index.js";
-import { UNIT_PROPERTIES } from "./units.js";
+import { GUARD_UNIT, UNIT_PROPERTIES } from "./units.js";
 
 export interface ScriptOptions {
   /** Names or patterns of units to read, besides those of etcd and the agents. */
@@ -12,6 +14,8 @@ export interface ScriptOptions {
   readonly sudo?: boolean | undefined;
   /** The ID of a boot whose predecessor's end is known, so that the journal need not be read again. */
   readonly knownBoot?: string | undefined;
+  /** Where rollouts keep note and claim; null to find that folder. Absent: they are not read. */
+  readonly stateDir?: string | null | undefined;
   /** The folder that stands for `/`. */
   readonly root?: string | undefined;
 }
@@ -40,8 +44,10 @@ part failed systemctl list-units --state=failed --plain --no-legend --full`;
  * asks for no password, and otherwise reads what the user may read.
  */
 export function statusScript(options: ScriptOptions = {}): string {
-  const { units = [], sudo = true, knownBoot = "", root = "" } = options;
-  const names = [...ETCD_UNITS, ...AGENT_UNITS].map(shellWord).join(" ");
+  const { units = [], sudo = true, knownBoot = "", root = "", stateDir } = options;
+  const names = [...ETCD_UNITS, ...EMBEDDING_UNITS, ...AGENT_UNITS, GUARD_UNIT]
+    .map(shellWord)
+    .join(" ");
   const show = `systemctl show -p ${UNIT_PROPERTIES} --`;
   const systems = SYSTEMS.map(
     ({ name, test, script }) => `if ${test}; then\npart system echo ${name}\n${script}\nel`,
@@ -55,6 +61,7 @@ export function statusScript(options: ScriptOptions = {}): string {
     ...(units.length > 0 ? [`part chosen ${show} ${units.map(shellWord).join(" ")}`] : []),
     AGENT_SCRIPT,
     ETCD_SCRIPT,
+    ...(stateDir === undefined ? [] : [preamble(stateDir, root) + TRACE_SCRIPT]),
     // Last, so that whatever a shutdown has ended is seen together with that shutdown.
     "part state systemctl is-system-running",
     "part end true",

@@ -1,7 +1,10 @@
 /** The folder in which a rollout keeps its `note` and `claim` on a host. */
 import { z } from "zod";
+import { SECOND } from "../../core/kernel/index.js";
 import type { Claim, Note } from "../../core/rollout/index.js";
+import { type RolloutTrace, UNREAD } from "../../core/status/index.js";
 import { shellWord } from "../ssh/index.js";
+import type { Look } from "./look.js";
 
 /**
  * Sets `$d` to a folder that all slots share: the one that was asked for, RAUC's own, or one in `/var` unless that is a part of
@@ -79,3 +82,43 @@ export const parseClaim = (text: string): Claim | null | undefined => parse(clai
 
 /** Null for a missing file, undefined for a damaged one. */
 export const parseNote = (text: string): Note | null | undefined => parse(noteSchema, text);
+
+/** The part of the status script that reads the folder. Only root may enter it. */
+export const TRACE_SCRIPT = `if [ -n "$d" ] && [ -e "$d" ]; then
+  part rollout-folder ls "$d"
+  any "$d/note" && part rollout-note cat "$d/note"
+  any "$d/claim" && { part rollout-claim cat "$d/claim"; part rollout-renewed stat -c %Y "$d/claim"; }
+fi`;
+
+/** What the output of `TRACE_SCRIPT` shows; null if there is nothing. */
+export function traceOf(look: Look): RolloutTrace | null {
+  const [note, claim] = [
+    parseNote(look.text("rollout-note")),
+    parseClaim(look.text("rollout-claim")),
+  ];
+  if (look.output("rollout-folder") !== look.text("rollout-folder")) {
+    look.miss("the last rollout", "rollout-folder");
+  } else if (note === undefined || claim === undefined) {
+    const reason = `its ${note === undefined ? "note" : "claim"} is damaged`;
+    look.unknown.push(UNREAD.write({ what: "the last rollout", reason }));
+  }
+  // Both times are of the host's clock, in whole seconds.
+  const age = (look.ago(Number(look.text("rollout-renewed"))) ?? Infinity) - SECOND;
+  const trace: RolloutTrace = {
+    ...(claim && { claim: { driver: claim.driver, isAlive: age <= claim.expires } }),
+    ...(note && note.phase !== "confirmed" && { update: updateOf(note, look.text("boot")) }),
+  };
+  return Object.keys(trace).length === 0 ? null : trace;
+}
+
+function updateOf(note: Note, bootId: string): NonNullable<RolloutTrace["update"]> {
+  const { version, phase, failure, cordoned, isOut } = note;
+  return {
+    version,
+    phase,
+    hasRebooted: note.bootId !== bootId,
+    failure,
+    ...(cordoned !== undefined && { cordoned }),
+    ...(isOut && { isOut }),
+  };
+}

@@ -28,6 +28,9 @@ export const UNIT_PROPERTIES: string = [
   "RestartSteps",
 ].join(",");
 
+/** The unit of `guard/`, which stays active once it has run. */
+export const GUARD_UNIT = "orrery-guard.service";
+
 /** The units that exist on the host, by name. */
 export function unitsOf(look: Look, part: string): ReadonlyMap<string, Unit> {
   const units = look.text(part).split(/\n\n+/).map(settingsOf);

@@ -92,3 +92,16 @@ function limited(hosts: readonly ListedHost[], limit: string | undefined): reado
   }
   return hosts.filter((host) => names.some((name) => has(host, name)));
 }
+
+/** @throws FlagError */
+export function checkStateDir(stateDir: string | null | undefined): void {
+  if (stateDir?.startsWith("/") === false) {
+    refuse(
+      "E_FLAG",
+      "--state-dir",
+      JSON.stringify(stateDir),
+      "an absolute path",
+      "Begin it with /",
+    );
+  }
+}

@@ -25,6 +25,7 @@ export {
   type LockStatus,
   type MemberStatus,
   type MemberTrouble,
+  type RolloutTrace,
   type SlotStatus,
   UNREAD,
   type UnitStatus,

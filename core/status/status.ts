@@ -26,6 +26,8 @@ export interface SlotStatus {
    * booted slot is `good` as long as it has attempts left.
    */
   readonly state: "good" | "trying" | "bad" | "unknown";
+  /** Present on a bad slot that was written during this boot, and so has never been booted. */
+  readonly isUntried?: true;
   /** Present if it was made from a container image. */
   readonly image?: SlotImage;
 }
@@ -120,6 +122,25 @@ export interface LockStatus {
   readonly revision: number;
 }
 
+/** What rollouts have left in a host's state folder. */
+export interface RolloutTrace {
+  /** The driver that has claimed the host. It is alive if it has renewed its claim in time. */
+  readonly claim?: { readonly driver: string; readonly isAlive: boolean };
+  /** The last update, unless it was confirmed. */
+  readonly update?: {
+    readonly version: string;
+    /** The phase of its note. All but `failed` need a further step. */
+    readonly phase: string;
+    /** Whether the host has booted since the phase began. */
+    readonly hasRebooted: boolean;
+    readonly failure: { readonly cause: string; readonly detail: string } | null;
+    /** The node that it has cordoned. */
+    readonly cordoned?: string;
+    /** Present if the policy's `before` commands may have run, and its `after` commands have not. */
+    readonly isOut?: true;
+  };
+}
+
 /** What one look at a host showed. Real and simulated hosts give the same. */
 export interface HostStatus {
   readonly name: string;
@@ -153,6 +174,10 @@ export interface HostStatus {
   readonly phase?: "starting" | "stopping";
   /** How the boot before this one ended. Absent if the journal doesn't say. */
   readonly lastShutdown?: "orderly" | "crash";
+  /** Present if the running release has the unit that goes back to the old slot when no driver confirms a boot. */
+  readonly hasGuard?: true;
+  /** Only `orrery status` reads it. Absent if no rollout has left anything. */
+  readonly rollout?: RolloutTrace;
   /** What could not be read, each with its reason: `slots: needs root`. */
   readonly unknown?: readonly string[];
 }

@@ -2,6 +2,7 @@ import { isNewer } from "../policy/index.js";
 import { type Wait, waitCause } from "../waits/index.js";
 import { holdsLock } from "./facts.js";
 import { nodeWarnings, type SurveyedNode } from "./node.js";
+import { updateVerdict } from "./rollout-trace.js";
 import {
   armedSlot,
   type HostReading,
@@ -12,11 +13,16 @@ import {
 } from "./status.js";
 import { failedVersion, groupBy, hostWarnings, type Warning } from "./warnings.js";
 
-/** `unknown`: the host answers, but its slots could not be read. `behind`: other hosts of its OS run a newer version. */
+/**
+ * `unknown`: the host answers, but its slots could not be read. `behind`: other hosts of its OS run a newer version. `updating`:
+ * a rollout is changing it. `interrupted`: its update has stopped halfway, and has not failed.
+ */
 export type HostState =
   | "silent"
   | "stopping"
   | "installing"
+  | "updating"
+  | "interrupted"
   | "waiting"
   | "failed"
   | "unknown"
@@ -26,7 +32,7 @@ export type HostState =
 export interface SurveyedHost {
   readonly name: string;
   readonly state: HostState;
-  /** One sentence on why it is in this state; "" if it is idle. */
+  /** One sentence on why it is in this state; "" if there is nothing to say. */
   readonly why: string;
   readonly status: HostStatus | null;
   /** Absent unless Kubernetes was asked. */
@@ -38,10 +44,14 @@ export interface SurveyedCluster {
   readonly id: string;
   /** Null if no member could say. */
   readonly voters: number | null;
-  /** Hosts whose voting members answer. */
+  /** Hosts whose voting members answer. A member that several names reach is listed under the first. */
   readonly answering: readonly string[];
+  /** Those of them that are behind or cannot read, and count as failed. Absent if there is none. */
+  readonly troubled?: readonly string[];
+  /** Such as `NOSPACE`. Absent if there is none. */
+  readonly alarms?: readonly string[];
   readonly leader: string | null;
-  /** How many more members may fail; negative without a quorum. Null if some members were not asked. */
+  /** How many more members may fail; negative without a quorum, and 0 during an alarm. Null if some members were not asked. */
   readonly margin: number | null;
 }
 
@@ -77,6 +87,7 @@ export function survey(readings: readonly HostReading[], options: SurveyOptions 
   const clusters = clustersOf(statuses, silent);
   const warnings = [
     ...clusters.flatMap(clusterWarnings),
+    ...clusters.flatMap(alarmWarnings),
     ...locks.flatMap((lock) => lockWarnings(lock, statuses, silent, options.isPartial ?? false)),
     ...hostWarnings(statuses),
     ...nodeWarnings(options.nodes ?? new Map()),
@@ -112,10 +123,16 @@ function stateOf(
   const { needsReboot, installError, unknown = [] } = status;
   if (status.phase === "stopping") return ["stopping", "it is shutting down"];
   if (status.isInstalling) return ["installing", "it is writing an update"];
+  const update = updateVerdict(status);
+  if (update !== null && update.state !== "returned") return [update.state, update.why];
   if (needsReboot)
     return ["waiting", `${purposeOf(status)}; ${waitCause(rebootWait(status, locks))}`];
   if (installError !== "") return ["failed", "its last installation failed"];
+  if (update !== null) return ["idle", update.why];
   const failed = failedVersion(status);
+  if (failed !== null && status.slots.some(({ isUntried }) => isUntried)) {
+    return ["interrupted", `${failed} was installed and withdrawn, and has never been booted`];
+  }
   if (failed !== null) return ["failed", `it went back from ${failed}`];
   const unread = unknown.find((text) =>
     ["slots", "updates"].includes(UNREAD.read(text)?.what ?? ""),
@@ -172,7 +189,12 @@ function rebootWait(status: HostStatus, locks: readonly LockStatus[]): Wait {
 }
 
 function clustersOf(statuses: readonly HostStatus[], silent: readonly string[]): SurveyedCluster[] {
-  const members = statuses.flatMap(({ name, etcd }) => (etcd === null ? [] : { name, ...etcd }));
+  const all = statuses.flatMap(({ name, etcd, machineId, bootId }) =>
+    etcd === null
+      ? []
+      : { name, key: etcd.id ? `${etcd.cluster} ${etcd.id}` : `${machineId} ${bootId}`, ...etcd },
+  );
+  const members = groupBy(all, ({ key }) => key).flatMap(([, [first]]) => first ?? []);
   const down = members.filter(({ role }) => role === "down").map(({ name }) => name);
   const clusters = groupBy(members.filter(isAnswering), ({ cluster = "" }) => cluster);
   if (clusters.length === 0 && down.length > 0) {
@@ -180,28 +202,66 @@ function clustersOf(statuses: readonly HostStatus[], silent: readonly string[]):
   }
   return clusters.map(([id, own]) => {
     const voters = own.find((member) => member.voters !== null)?.voters ?? null;
-    const answering = own.filter(({ role }) => role !== "learner").map(({ name }) => name);
+    const voting = own.filter(({ role }) => role !== "learner");
+    const answering = voting.map(({ name }) => name);
+    const troubled = voting.filter(({ trouble }) => trouble !== undefined).map(({ name }) => name);
+    const alarms = [...new Set(own.flatMap((member) => member.alarms ?? []))].sort();
     const [leader] = own.filter(({ role }) => role === "leader").sort((a, b) => b.term - a.term);
     const followed = own.find(({ role }) => role !== "no-leader");
     const named = followed?.members?.find((member) => member.id === followed.leader)?.name;
     // A voter that was not heard counts as failed only if a host that is down or silent can be the one.
     const out = new Set([...down, ...silent]);
     const isAllAsked = voters !== null && voters - answering.length <= out.size;
-    const margin = isAllAsked ? answering.length - (Math.floor(voters / 2) + 1) : null;
+    const hasLeader = followed !== undefined;
+    const working = voting.filter(
+      ({ role, trouble }) => trouble === undefined && !(hasLeader && role === "no-leader"),
+    );
+    const spare = isAllAsked ? working.length - (Math.floor(voters / 2) + 1) : null;
+    const margin = alarms.length > 0 ? Math.min(spare ?? 0, 0) : spare;
     const elsewhere = followed === undefined ? null : (named ?? "a member on another host");
-    return { id, voters, answering, leader: leader?.name ?? elsewhere, margin };
+    return {
+      id,
+      voters,
+      answering,
+      leader: leader?.name ?? elsewhere,
+      margin,
+      ...(troubled.length > 0 && { troubled }),
+      ...(alarms.length > 0 && { alarms }),
+    };
   });
 }
 
-function clusterWarnings({ voters, answering, leader, margin }: SurveyedCluster): Warning[] {
-  const count = `${answering.length} of ${voters} members answer`;
-  if (leader === null) {
-    return margin !== null && margin < 0
-      ? [{ kind: "no-quorum", hosts: [], text: `etcd has no quorum: ${count}` }]
-      : [{ kind: "no-leader", hosts: [], text: "no member of etcd knows a leader" }];
+/** What each alarm does, and what ends it (etcd's guides on maintenance and on data corruption). */
+const ALARMS: Readonly<Record<string, string>> = {
+  NOSPACE: "it refuses writes. Compact and defragment it, then run `etcdctl alarm disarm`",
+  CORRUPT: "it refuses reads and writes. Replace the member that `etcdctl alarm list` names",
+};
+
+function alarmWarnings({ alarms = [] }: SurveyedCluster): Warning[] {
+  return alarms.map((alarm) => {
+    const text = `etcd has the alarm ${alarm}: ${ALARMS[alarm] ?? "see `etcdctl alarm list`"}`;
+    return { kind: "alarm", hosts: [], text };
+  });
+}
+
+function clusterWarnings({
+  voters,
+  answering,
+  troubled = [],
+  alarms,
+  leader,
+  margin,
+}: SurveyedCluster): Warning[] {
+  const useless = troubled.length === 0 ? "" : `, and ${troubled.length} of them cannot read`;
+  const count = `${answering.length} of ${voters} members answer${useless}`;
+  // A leader steps down only an election timeout after it has lost its quorum.
+  if ((margin ?? 0) < 0 && (leader === null || troubled.includes(leader))) {
+    return [{ kind: "no-quorum", hosts: [], text: `etcd has no quorum: ${count}` }];
   }
-  // A single member never has a margin.
-  if (margin === null || margin > 0 || voters === 1) return [];
+  if (leader === null)
+    return [{ kind: "no-leader", hosts: [], text: "no member of etcd knows a leader" }];
+  // A single member never has a margin, and an alarm has its own warning.
+  if (margin === null || margin > 0 || voters === 1 || alarms !== undefined) return [];
   const text = `etcd may lose its quorum with the next reboot of a member: ${count}`;
   return [{ kind: "no-margin", hosts: [], text }];
 }

@@ -1,7 +1,14 @@
 import { MINUTE, type Micros } from "../kernel/index.js";
 import { isNewer } from "../policy/index.js";
 import { holdsLock } from "./facts.js";
-import { bootedSlot, type HostStatus, isUnconfirmed, UNREAD } from "./status.js";
+import { leftovers } from "./rollout-trace.js";
+import {
+  bootedSlot,
+  type HostStatus,
+  isUnconfirmed,
+  type MemberTrouble,
+  UNREAD,
+} from "./status.js";
 
 /** Something that does no harm yet, or that nobody would notice. Hosts with the same text share a warning. */
 export interface Warning {
@@ -13,7 +20,11 @@ export interface Warning {
     | "lock-not-released"
     | "lock-overfull"
     | "same-machine-id"
+    | "same-host"
     | "member-down"
+    | "member-trouble"
+    | "alarm"
+    | "rollout-left"
     | "never-marked-good"
     | "booted-slot-bad"
     | "fell-back"
@@ -37,6 +48,12 @@ export function failedVersion({ slots, version, isInstalling }: HostStatus): str
   return isInstalling ? null : (bad?.version ?? null);
 }
 
+const TROUBLES: Readonly<Record<MemberTrouble, string>> = {
+  behind: "the etcd member is behind its leader, so it counts as down",
+  "no-read":
+    "the etcd member fails a linearizable read, so it counts as down. It is behind, or cut off from the quorum",
+};
+
 type Texts = string | readonly string[] | false;
 
 const OF_HOST: readonly (readonly [Warning["kind"], (status: HostStatus) => Texts])[] = [
@@ -49,6 +66,8 @@ const OF_HOST: readonly (readonly [Warning["kind"], (status: HostStatus) => Text
       "the reboot lock is still held, long after the boot. No other host can use this place",
   ],
   ["member-down", ({ etcd }) => etcd?.role === "down" && "the etcd member does not answer"],
+  ["member-trouble", ({ etcd }) => etcd?.trouble !== undefined && TROUBLES[etcd.trouble]],
+  ["rollout-left", leftovers],
   [
     "never-marked-good",
     (status) =>
@@ -98,6 +117,12 @@ export function hostWarnings(statuses: readonly HostStatus[]): Warning[] {
       const text = "they have the same machine ID, so locks and update services see one host";
       return { kind: "same-machine-id", hosts: same.map(({ name }) => name), text };
     });
+  const aliases = groupBy(statuses, ({ machineId, bootId }) => `${machineId} ${bootId}`)
+    .filter(([, same]) => same.length > 1)
+    .map(([, same]): Warning => {
+      const text = "these are names of the same host. List it once";
+      return { kind: "same-host", hosts: same.map(({ name }) => name), text };
+    });
   const own = OF_HOST.flatMap(([kind, textsOf]) => {
     const found = statuses.flatMap((status) =>
       [textsOf(status) || []].flat().map((text) => ({ text, host: status.name })),
@@ -106,7 +131,7 @@ export function hostWarnings(statuses: readonly HostStatus[]): Warning[] {
       ([text, same]): Warning => ({ kind, hosts: same.map(({ host }) => host), text }),
     );
   });
-  return [...twins, ...own];
+  return [...aliases, ...twins, ...own];
 }
 
 /** Groups in the order of their first items. */

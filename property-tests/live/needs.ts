@@ -3,7 +3,7 @@ import { hasProgram, whyNoLab } from "../../adapters/lab/index.js";
 import { whyNoKubernetes } from "../oracles/kubernetes/lab.js";
 import { postgresFolder } from "./postgres-server.js";
 
-type Needs = "etcd" | "lab" | "postgres" | "pgbouncer" | "kubernetes";
+type Needs = "etcd" | "lab" | "namespaces" | "postgres" | "pgbouncer" | "kubernetes";
 
 /**
  * The reason why a live test cannot run here, in one line; null if it can. With ORRERY_WITNESS_REQUIRED=1,
@@ -23,6 +23,7 @@ function missing(needs: Needs): string | null {
   if (needs === "pgbouncer") return hasProgram(needs) ? whyNoQueue() : "PgBouncer is not installed";
   if (needs === "postgres") return whyNoQueue();
   if (!hasProgram("etcd")) return "etcd is not installed";
+  if (needs === "namespaces") return process.getuid?.() === 0 ? null : "namespaces need root";
   return needs === "lab" ? whyNoLab() : null;
 }
 

@@ -14,7 +14,7 @@ const kinds = (...readings: HostReading[]) => survey(readings).warnings.map(({ k
 test("the answer comes first, and each host that waits says why", () => {
   const readings = [
     idle("h1", { ...member("leader"), ...locked("id-h3"), ...STAGED }),
-    idle("h2", { ...member("follower"), ...locked("id-h3") }),
+    idle("h2", { ...member("follower", { id: "b" }), ...locked("id-h3") }),
     silent("h3"),
   ];
   expect(formatSurvey(survey(readings))).toMatchInlineSnapshot(`
@@ -71,7 +71,7 @@ test("what hurts later is a warning, but not while it is usual", () => {
 });
 
 test("members that were not asked don't count as failed", () => {
-  const [a, b] = [idle("a", member("leader")), idle("b", member("follower"))];
+  const [a, b] = [idle("a", member("leader")), idle("b", member("follower", { id: "b" }))];
   expect(kinds(a, b)).toEqual([]);
   expect(kinds(a, b, silent("c"))).toEqual(["no-margin"]);
   expect(kinds(idle("a", member("no-leader")), silent("b"), silent("c"))).toEqual(["no-quorum"]);
@@ -100,4 +100,83 @@ test("what a host says cannot control the terminal", () => {
     survey([idle("h", { version: "\u001b[2J", installError: "\u009b1m" })]),
   );
   expect(text.replaceAll("\n", "")).not.toMatch(/\p{Cc}/u);
+});
+
+const cluster = (h3: Parameters<typeof member>[1]) => [
+  idle("h1", member("leader", { id: "1" })),
+  idle("h2", member("follower", { id: "2" })),
+  idle("h3", member("follower", { id: "3", ...h3 })),
+];
+
+test.each([
+  [{}, "etcd: 3 of 3 members answer, h1 leads, 1 may fail.", []],
+  [
+    { trouble: "behind" },
+    "h3 cannot read, h1 leads, none may fail.",
+    ["no-margin", "member-trouble"],
+  ],
+  [{ role: "no-leader" }, "h1 leads, none may fail.", ["no-margin"]],
+  [{ alarms: ["NOSPACE"] }, "h1 leads, alarm NOSPACE, none may fail.", ["alarm"]],
+] as const)("a third member with %j: %s", (h3, text, warnings) => {
+  expect(formatSurvey(survey(cluster(h3)))).toContain(text);
+  expect(kinds(...cluster(h3))).toEqual(warnings);
+});
+
+test("a host that is listed under two names is one member", () => {
+  const alias = { ...member("leader", { id: "1" }), machineId: "id-h1", bootId: "boot-h1" };
+  const { clusters, warnings } = survey([...cluster({}), idle("10.0.0.1", alias)]);
+  expect(clusters).toMatchObject([{ answering: ["h1", "h2", "h3"], margin: 1 }]);
+  expect(warnings).toMatchObject([{ kind: "same-host", hosts: ["h1", "10.0.0.1"] }]);
+});
+
+const OPEN = { version: "2", phase: "installed", hasRebooted: false, failure: null };
+const ended = (cause: string) => ({
+  ...OPEN,
+  phase: "failed",
+  failure: { cause, detail: "no etcd" },
+});
+const claim = (isAlive: boolean) => ({ driver: "me", isAlive });
+const spare = (more: object) => [
+  slot("A", "1", { isBooted: true, isNext: true }),
+  slot("B", "2", { state: "bad", ...more }),
+];
+
+test.each<[string, Partial<HostStatus>, string, number]>([
+  [
+    "updating",
+    { rollout: { update: OPEN, claim: claim(true) } },
+    "the rollout of 2 is running, and is before the reboot",
+    0,
+  ],
+  [
+    "interrupted",
+    { rollout: { update: OPEN, claim: claim(false) } },
+    "the rollout of 2 was interrupted before the reboot",
+    2,
+  ],
+  [
+    "interrupted",
+    { slots: spare({ isUntried: true }) },
+    "2 was installed and withdrawn, and has never been booted",
+    0,
+  ],
+  ["failed", { slots: spare({}) }, "it went back from 2", 0],
+  [
+    "failed",
+    { rollout: { update: { ...ended("unhealthy"), cordoned: "n" } } },
+    "the rollout of 2 failed: no etcd",
+    2,
+  ],
+  ["idle", { rollout: { update: ended("unhealthy") }, version: "3" }, "", 0],
+  [
+    "idle",
+    { rollout: { update: ended("taken-back") }, slots: spare({}) },
+    "the rollout of 2 was taken back",
+    0,
+  ],
+])("what a rollout has left: %s %#", (state, status, why, leftovers) => {
+  expect(survey([idle("h", status)]).hosts).toMatchObject([{ state, why }]);
+  expect(kinds(idle("h", status)).filter((kind) => kind === "rollout-left")).toHaveLength(
+    leftovers,
+  );
 });

@@ -25,9 +25,12 @@ export function formatSurvey(survey: Survey, isWhole = false): string {
     ({ why }) => why,
   );
   return joinBlocks([
-    [answer(survey), ...clusters.map(clusterText), ...locks.map(lockText)].flatMap((text) =>
-      paragraph(text, "", "  "),
-    ),
+    [
+      answer(survey),
+      ...clusters.map(clusterText),
+      ...locks.map(lockText),
+      ...driverTexts(hosts),
+    ].flatMap((text) => paragraph(text, "", "  ")),
     headed(
       "Silent",
       capped(
@@ -64,7 +67,9 @@ const STATES: readonly (readonly [HostState, one: string, many: string])[] = [
   ["silent", "is silent", "are silent"],
   ["unknown", "could not be read", "could not be read"],
   ["failed", "failed to update", "failed to update"],
+  ["interrupted", "has an interrupted update", "have interrupted updates"],
   ["installing", "installs", "install"],
+  ["updating", "is being updated", "are being updated"],
   ["waiting", "waits for a reboot", "wait for a reboot"],
   ["stopping", "shuts down", "shut down"],
 ];
@@ -105,7 +110,8 @@ function answer({ hosts, warnings, verdict }: Survey): string {
 
 const releaseOf = ({ os, version }: HostStatus): string => `${os} ${version || "?"}`.trim();
 
-function clusterText({ voters, answering, leader, margin }: SurveyedCluster): string {
+function clusterText(cluster: SurveyedCluster): string {
+  const { voters, answering, troubled = [], alarms = [], leader, margin } = cluster;
   const count =
     voters === null
       ? `${counted(answering.length, "member answers", "members answer")}`
@@ -113,7 +119,25 @@ function clusterText({ voters, answering, leader, margin }: SurveyedCluster): st
   const led = leader === null ? "no leader" : `${leader} leads`;
   const spare =
     margin === null ? "the margin is unknown" : margin > 0 ? `${margin} may fail` : "none may fail";
-  return `etcd: ${[count, led, ...(leader === null ? [] : [spare])].join(", ")}.`;
+  const parts = [
+    count,
+    troubled.length > 0 && `${listNames(troubled)} cannot read`,
+    led,
+    alarms.length > 0 && `alarm ${listNames(alarms)}`,
+    leader !== null && spare,
+  ];
+  return `etcd: ${parts.filter(Boolean).join(", ")}.`;
+}
+
+function driverTexts(hosts: readonly SurveyedHost[]): string[] {
+  const claims = hosts.flatMap(({ status }) => status?.rollout?.claim ?? []);
+  return groupBy(
+    claims.filter(({ isAlive }) => isAlive),
+    ({ driver }) => driver,
+  ).map(
+    ([driver, { length }]) =>
+      `A rollout is running: ${driver} has claimed ${counted(length, "host")}.`,
+  );
 }
 
 function lockText({ kind, group, holders, max }: LockStatus): string {
@@ -164,7 +188,12 @@ function cellsOf({ status, state, kubernetes }: SurveyedHost): string[] {
   if (status === null) return [];
   const { version, agents, etcd } = status;
   const agent = agents.find(({ reboots }) => reboots) ?? agents[0];
-  const own = [version || "?", otherSlot(status), agent?.name ?? "-", etcd?.role ?? "-"];
+  const own = [
+    version || "?",
+    otherSlot(status),
+    agent?.name ?? "-",
+    etcd?.trouble ?? etcd?.role ?? "-",
+  ];
   return [...own, nodeText(kubernetes), kubernetes?.drain?.verdict ?? "-", state];
 }
 

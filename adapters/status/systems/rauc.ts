@@ -1,6 +1,6 @@
 import type { SlotStatus } from "../../../core/status/index.js";
 import { type Fields, fieldsOf, listOf, textOf } from "../../../core/view/index.js";
-import { withoutSecrets } from "../look.js";
+import { type Look, withoutSecrets } from "../look.js";
 import { type System, withoutSlots } from "./system.js";
 
 /** RAUC 1.8 and later. */
@@ -21,7 +21,7 @@ journalctl -q -b -u rauc.service -o cat 2>/dev/null | part rauc-journal grep -iE
     // The service refuses other calls while it installs.
     if (status === null && isInstalling) return { slots: [], needsReboot: false, ...service };
     if (status === null) return { ...withoutSlots(look, "rauc"), ...service };
-    const slots = slotsOf(status, release);
+    const slots = slotsOf(status, release, look);
     const version = slots.find(({ isBooted }) => isBooted)?.version ?? null;
     const needsReboot = slots.some(({ isNext, isBooted }) => isNext && !isBooted);
     const journal = look.text("rauc-journal");
@@ -38,7 +38,7 @@ journalctl -q -b -u rauc.service -o cat 2>/dev/null | part rauc-journal grep -iE
 };
 
 /** A slot that RAUC did not write has no version, but the running one has that of os-release. */
-function slotsOf(status: Fields, release: string): SlotStatus[] {
+function slotsOf(status: Fields, release: string, look: Look): SlotStatus[] {
   const primary = textOf(status, "boot_primary");
   const bootable = listOf(status, "slots")
     .flatMap((slot) => Object.entries(fieldsOf(slot)))
@@ -56,7 +56,9 @@ function slotsOf(status: Fields, release: string): SlotStatus[] {
     const states = { good: isNew ? "trying" : "good", bad: isUnmarked ? "trying" : "bad" } as const;
     const { boot_status: said } = slot;
     const state = said === "good" || said === "bad" ? states[said] : "unknown";
-    return { name, version, isBooted, isNext, state };
+    const age = look.ago(Date.parse(installedAt(slot)) / 1_000) ?? Infinity;
+    const isUntried = state === "bad" && !isBooted && age < look.uptime;
+    return { name, version, isBooted, isNext, state, ...(isUntried && { isUntried }) };
   });
 }
 

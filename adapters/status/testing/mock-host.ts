@@ -5,7 +5,7 @@ import { dirname, join } from "node:path";
 import { statusScript } from "../script.js";
 
 /** The only real programs that the script finds. */
-const TOOLS = "sh cat sed grep tr head tail cut ls env echo true readlink timeout".split(" ");
+const TOOLS = "sh cat sed grep tr head tail cut sort ls env echo true readlink timeout".split(" ");
 
 let toolPaths: readonly string[] | undefined;
 
@@ -53,7 +53,7 @@ export function lookAt({ files = {}, programs = {}, units = {} }: MockHost): str
     toolPaths ??= execFileSync("sh", ["-c", find], { encoding: "utf8" }).trim().split("\n");
     for (const path of toolPaths) symlinkSync(path, join(root, "bin", path.replace(/.*\//, "")));
     const options = { env: { PATH: join(root, "bin") }, encoding: "utf8" } as const;
-    return spawnSync("/bin/sh", ["-c", statusScript({ root })], options).stdout;
+    return spawnSync("/bin/sh", ["-c", statusScript({ root, stateDir: null })], options).stdout;
   } finally {
     rmSync(root, { recursive: true, force: true });
   }

@@ -11,6 +11,7 @@ import {
 import { parseDriverPolicy, readText } from "../../../sim/scenario/index.js";
 import {
   checkContext,
+  checkStateDir,
   HOSTS_OPTION,
   type Hosts,
   type HostsFlags,
@@ -136,15 +137,7 @@ async function rollout(flags: RolloutFlags): Promise<number> {
     const advice = "Write it as orrery status shows versions";
     refuse("E_FLAG", "--to", JSON.stringify(to), "a version such as 2 or 4152.2.0", advice);
   }
-  if (stateDir?.startsWith("/") === false) {
-    refuse(
-      "E_FLAG",
-      "--state-dir",
-      JSON.stringify(stateDir),
-      "an absolute path",
-      "Begin it with /",
-    );
-  }
+  checkStateDir(stateDir);
   if (flags.web && flags.apply !== true) {
     const advice = "Add --apply, or rehearse without --web";
     refuse("E_FLAG", "--web", "no --apply", "a rollout to show", advice);

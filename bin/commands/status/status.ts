@@ -5,7 +5,13 @@ import { readAll } from "../../../adapters/status/index.js";
 import { printableJson } from "../../../adapters/terminal/index.js";
 import { type HostReading, survey } from "../../../core/status/index.js";
 import { formatSurvey } from "../../../viz/status/index.js";
-import { checkContext, HOSTS_OPTION, type HostsFlags, readHosts } from "../../flags/hosts.js";
+import {
+  checkContext,
+  checkStateDir,
+  HOSTS_OPTION,
+  type HostsFlags,
+  readHosts,
+} from "../../flags/hosts.js";
 import { guarded } from "../../flags/live.js";
 import { type LookFlags, lookOptions, readLook } from "../../flags/look.js";
 import { type DataFlags, dataText, formatOption } from "../../terminal/data.js";
@@ -15,6 +21,7 @@ import { liveScreen } from "../../terminal/live-screen.js";
 interface StatusFlags extends HostsFlags, LookFlags, DataFlags {
   readonly all?: true;
   readonly context?: string;
+  readonly stateDir?: string;
 }
 
 /** `orrery status`: looks at real hosts once. */
@@ -27,6 +34,10 @@ export function statusCommand(): Command {
     .option(
       "--context <name>",
       "also show each host's node in this context of kubectl, and what blocks its drain",
+    )
+    .option(
+      "--state-dir <path>",
+      "folder on the hosts that a rollout was given (default: found there)",
     )
     .option("--all", "print a row for every host, also if there are more than 20")
     .option("--json", "print everything that was read as JSON")
@@ -53,15 +64,21 @@ Examples:
 
 async function status(flags: StatusFlags): Promise<number> {
   checkContext(flags.context);
+  checkStateDir(flags.stateDir);
   const { options, connectMs, parallel } = readLook(flags);
   const { hosts, locks, shellOf } = readHosts(flags, connectMs);
   const reached = hosts.map((host) => ({ name: host.name, shell: shellOf(host, false) }));
   const screen = liveScreen();
   const total = hosts.length;
   let done = 0;
-  const readings = await readAll(reached, parallel, options, () => {
-    screen.show({ title: `${++done} of ${total} hosts`, done, total });
-  });
+  const readings = await readAll(
+    reached,
+    parallel,
+    { ...options, stateDir: flags.stateDir ?? null },
+    () => {
+      screen.show({ title: `${++done} of ${total} hosts`, done, total });
+    },
+  );
   screen.close();
   const annotated = readings.map((reading, i) => withAnnotations(reading, hosts[i]));
   const nodes =

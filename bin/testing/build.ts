@@ -22,6 +22,9 @@ const ROOT = fileURLToPath(new URL("../..", import.meta.url));
 /** The sources of the web interface, which `dashboardAssets` bundles when a test needs them. */
 const BROWSER = "viz/dashboard/browser";
 
+/** What the lab puts onto its hosts. */
+const LAB_FILES = ["guard", "adapters/lab/etcd"];
+
 /** Each thread loads its modules again, which takes longer than what most tests ask of it. */
 const THREADS = ["sim/campaign/worker.js", "sim/plan/plan-worker.js", "sim/plan/service-worker.js"];
 
@@ -37,7 +40,9 @@ export default async function setup(project: TestProject): Promise<() => void> {
     symlinkSync(join(ROOT, "node_modules"), join(folder, "node_modules"), "junction");
     symlinkSync(join(ROOT, "scenarios"), join(folder, "scenarios"), "junction");
     await compile(folder);
-    symlinkSync(join(ROOT, BROWSER), join(folder, BROWSER), "junction");
+    for (const path of [BROWSER, ...LAB_FILES]) {
+      symlinkSync(join(ROOT, path), join(folder, path), "junction");
+    }
     project.onTestsRerun(() => compile(folder));
   }
   if (project.name === "program" || project.name === "live") {

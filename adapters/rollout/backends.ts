@@ -27,6 +27,8 @@ export interface Backend {
   readonly whichSlot?: string | undefined;
 }
 
+const STAND_INS = "stand-ins that follow its source";
+
 const isBooted = (slot: string, status: HostStatus) => bootedSlot(status)?.name === slot;
 
 /** The slot that is given up on the way to `slot`, in a list. A slot that is neither booted nor armed is left alone. */
@@ -79,7 +81,7 @@ trap restore EXIT
 port=9090; while ss -tan | grep -qE "LISTEN.*:($port|$((port + 1)))"; do port=$((port + 2)); done`;
 
 const flatcar: Backend = {
-  tested: "the real flatcar-update and cgpt, with a stand-in for update_engine",
+  tested: STAND_INS,
   images: () => [null, "file"],
   install(version, _slot, _status, image) {
     const extensions = (image?.kind === "file" ? (image.extensions ?? []) : []).map(
@@ -101,11 +103,9 @@ flatcar-update --to-version ${shellWord(version)} --listen-port-1 $port --listen
     ].join("; "),
 };
 
-const SOURCE = "stand-ins that follow its source";
-
 /** The sources are rpmostreed-transaction-types.cxx of rpm-ostree d5ef5f0c. */
 const rpmOstree: Backend = {
-  tested: SOURCE,
+  tested: STAND_INS,
   // With a container as its origin, `deploy` takes a version for a digest.
   images: (status) => (bootedSlot(status)?.image ? ["reference"] : [null, "reference"]),
   install(version, _slot, status, image) {
@@ -135,7 +135,7 @@ is_first || rpm-ostree ${command}`;
 
 /** The sources are cli.rs and deploy.rs of bootc 534c76ea. */
 const bootc: Backend = {
-  tested: SOURCE,
+  tested: STAND_INS,
   images: () => ["reference"],
   install(_version, _slot, status, image) {
     const pin = pinOf(image);

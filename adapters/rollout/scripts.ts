@@ -126,15 +126,17 @@ export function changeScript(change: Change, seen: Seen, image: Image | null): s
     image?.kind === "file"
       ? `${fence}\n${upload(image, nameOf(image.path))}`
       : `image=${shellWord(image?.reference ?? "")}`;
-  // A shutdown may end the command, which has not failed then.
+  // A shutdown may end the command, which has not failed then. Its output goes to a file, because a process that it leaves
+  // behind, as flatcar-update can, would keep a pipe open.
   return `${WRITING}${step.kind === "install" ? source : ""}
 flock -n 8 || end stale; flock 9; ${fence}; flock -u 9
 [ "$(cat "$R/proc/sys/kernel/random/boot_id")" = ${shellWord(bootId)} ] && has note ${shellWord(seen.note)} || end stale
 ${guardScript(change, seen, (step, status) => commandOf({ ...change, step }, { ...seen, status }, image))}
 has note ${before} || put note ${before}
-out=$(umask 022; R=$R d=$d image=$image sh -ec ${shellWord(commandOf(change, seen, image))} 2>&1 </dev/null 8>&- 9>&-) || {
+said=$R/run/orrery/output; rm -f "$said"
+(umask 022; R=$R d=$d image=$image sh -ec ${shellWord(commandOf(change, seen, image))}) >>"$said" 2>&1 </dev/null 8>&- 9>&- || {
   [ "$(systemctl is-system-running 2>/dev/null)" = stopping ] && end unknown
-  end failed "$(printf %s "$out" | tail -n 5)"
+  end failed "$(tail -n 5 "$said")"
 }
 has note ${after} || put note ${after}; end ok`;
 }

@@ -21,13 +21,25 @@ slot=$(cat $S/slot)
 
 export interface Fake {
   readonly image: Image | null;
+  readonly commands?: { readonly install: string; readonly back: string; readonly version: string };
   readonly files: Readonly<Record<string, string>>;
   readonly programs: Readonly<Record<string, string>>;
 }
 
 const DEPLOYED = { "run/ostree-booted": "", "s/running": "1", "s/staged": "", "s/order": "1\n" };
 
-export const FAKES: Readonly<Record<"rpm-ostree" | "bootc" | "flatcar", Fake>> = {
+export const FAKES: Readonly<Record<"rpm-ostree" | "bootc" | "flatcar" | "commands", Fake>> = {
+  // Its way back toggles.
+  commands: {
+    image: null,
+    commands: {
+      install: "echo $ORRERY_VERSION $ORRERY_FROM >$S/order",
+      back: `${OSTREE}toggle`,
+      version: "cat $S/running",
+    },
+    files: { "s/running": "1", "s/staged": "", "s/order": "1\n" },
+    programs: { boot: OSTREE_BOOT },
+  },
   "rpm-ostree": {
     image: null,
     files: { ...DEPLOYED, "usr/lib/zincati": "" },
@@ -107,7 +119,7 @@ is-system-running) echo running;; esac`,
 /** A folder that stands for a host. Its programs come first in PATH. */
 export function hostOf(
   folder: string,
-  { image, files, programs }: Fake,
+  { image, commands, files, programs }: Fake,
   name = "h",
   stateDir: string | null = null,
 ) {
@@ -133,7 +145,13 @@ export function hostOf(
     },
     close: async () => {},
   };
-  const host = new DrivenHost(name, shell, { image, root, stateDir, stepTimeoutMs: 10_000 });
+  const host = new DrivenHost(name, shell, {
+    image,
+    commands: commands ?? null,
+    root,
+    stateDir,
+    stepTimeoutMs: 10_000,
+  });
   const state = async () => {
     const { status } = (await host.look()).reading;
     const next = status?.slots.find(({ isNext }) => isNext)?.version;

@@ -134,7 +134,7 @@ export function agents({ config, examined }: Evidence): Finding[] {
 
 export function wayBack({ config, examined }: Evidence): Finding[] {
   return examined.flatMap((each): Finding[] => {
-    const { host, standing, images } = each;
+    const { host, standing, status, images } = each;
     if (config.back && standing === "left" && !config.observed?.includes(host))
       return [
         { host, result: "fails", text: `no good slot from before ${config.version} is kept` },
@@ -145,7 +145,11 @@ export function wayBack({ config, examined }: Evidence): Finding[] {
     if (config.version === "")
       return [{ host, result: "remark", text: "a plain reboot is not taken back" }];
     if (images === null) return [];
-    return [{ host, result: "ok", text: "the running slot is kept" }];
+    const kept = "the running slot is kept";
+    if (status.hasGuard)
+      return [{ host, result: "ok", text: `${kept}, and the guard unit is installed` }];
+    const text = `${kept}, but without the guard unit, a release that breaks SSH is not taken back`;
+    return [{ host, result: "remark", text }];
   });
 }
 

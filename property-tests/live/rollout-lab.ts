@@ -14,6 +14,7 @@ import { readStatus } from "../../adapters/status/index.js";
 import type { RolloutFact } from "../../core/rollout/index.js";
 import type { HostStatus } from "../../core/status/index.js";
 import type { Rehearsal } from "../../sim/twin/index.js";
+import { LabClient } from "./lab-client.js";
 import { Orrery, until } from "./program.js";
 
 export const settings = testLabSettings(process.env);
@@ -55,10 +56,16 @@ export class Driver extends Orrery {
 export class RolloutLab {
   readonly folder = mkdtempSync(join(tmpdir(), "orrery-rollout-"));
   readonly hosts: readonly LabHost[];
+  readonly #certificates: string | null;
 
-  constructor(hosts: readonly LabHost[]) {
+  constructor(hosts: readonly LabHost[], { policy = POLICY, k3s = false } = {}) {
     this.hosts = hosts;
-    writeFileSync(this.path("policy.yaml"), POLICY);
+    this.#certificates = k3s ? paths.etcdCertificates : null;
+    writeFileSync(this.path("policy.yaml"), policy);
+  }
+
+  clientOf({ address }: LabHost): LabClient {
+    return new LabClient(address, this.#certificates);
   }
 
   path(name: string): string {
@@ -88,15 +95,20 @@ export class RolloutLab {
     return Promise.all(this.hosts.map(({ name }) => this.run(name, script)));
   }
 
-  /** The status of all hosts, once their members have a leader. */
+  /** The status of a host; null if it doesn't answer. */
+  async status(name: string): Promise<HostStatus | null> {
+    return (await readStatus(this.#shell(name), name)).status;
+  }
+
+  /** The status of all hosts, once their members have a leader and can read. */
   async settled(): Promise<HostStatus[]> {
     let statuses: HostStatus[] = [];
     await until(30, "healthy hosts", async () => {
-      const readings = await Promise.all(
-        this.hosts.map(({ name }) => readStatus(this.#shell(name), name)),
-      );
-      statuses = readings.flatMap(({ status }) =>
-        /^(leader|follower)/.test(status?.etcd?.role ?? "") && status ? [status] : [],
+      const all = await Promise.all(this.hosts.map(({ name }) => this.status(name)));
+      statuses = all.flatMap((status) =>
+        /^(leader|follower)/.test(status?.etcd?.role ?? "") && status && !status.etcd?.trouble
+          ? [status]
+          : [],
       );
       return statuses.length === this.hosts.length;
     });
@@ -124,14 +136,13 @@ export class RolloutLab {
       longest = Math.max(longest, performance.now() - last);
       last = performance.now();
     };
-    const writers = this.hosts.map(async ({ address }) => {
+    const writers = this.hosts.map(async (host) => {
+      const client = this.clientOf(host);
       while (!isOver) {
-        const options = { method: "PUT", signal: AbortSignal.timeout(300) };
-        await fetch(`http://${address}:2379/v2/keys/beat?value=1`, options)
-          .then(async (reply) => (await reply.text()) && reply.ok && wrote())
-          .catch(() => {});
+        if (await client.put("beat", 1, 300)) wrote();
         await sleep(100);
       }
+      client.close();
     });
     return async () => {
       isOver = true;

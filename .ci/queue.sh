@@ -5,7 +5,8 @@ declare -A cores after commands
 # The names of the running steps by their process ids, and the exit codes of those that have ended.
 declare -A running=() codes=()
 
-# Adds a step. It starts when a core is free and the steps in AFTER have ended, even if they have failed.
+# Adds a step. It starts when a core is free and the steps in AFTER have ended, even if they have failed. Only after a failed
+# `build` it fails at once, because each test would wait for a program that doesn't exist until its time is up.
 step() { # step NAME CORES AFTER,… COMMAND...
   names+=("$1")
   cores[$1]=$2
@@ -60,6 +61,7 @@ start_steps() {
 start_step() { # start_step NAME
   echo "... $1 starts at $SECONDS s"
   : >"$outputs/$1"
+  if [[ " ${after[$1]} " == *" build "* && ${codes[build]:-0} -ne 0 ]]; then commands[$1]="echo 'not run, because the build has failed'; false"; fi
   # A process group of its own, so that stop_steps reaches its children.
   set -m
   (

@@ -36,7 +36,7 @@ export function runRollout(
       if (ended.kind === "rollout.ended" && ended.cause !== "other-driver") endings.push(ended);
     },
   };
-  const simulation = createSimulation({ scenario: parsed.value, seed: rollout.seed, observer });
+  const simulation = createSimulation({ scenario: parsed.value, seed: rollout.seed }, observer);
   const runToEnding = (count: number): boolean => {
     const until = simulation.at + LONGEST;
     while (endings.length < count && simulation.at < until)

@@ -87,6 +87,7 @@ export class Promises {
 
   /** Called before a host carries out a change of this driver. */
   changes(node: NodeIndex, { step, before, after }: Change): void {
+    this.#measureMembers();
     if (step.kind === "reboot") {
       this.#checkQuorum(node, before?.failure == null);
       this.takesOut(node);
@@ -111,6 +112,7 @@ export class Promises {
 
   /** Promise 4. */
   endsDone(): void {
+    this.#measureMembers();
     const { version, back, observed = [] } = this.#config;
     for (const [name, node] of this.#nodes) {
       if (observed.includes(name)) continue;
@@ -186,10 +188,10 @@ export class Promises {
     const { failures = Infinity, silent = Infinity } = policy.halt;
     const names = (nodes: readonly NodeIndex[]) =>
       listNames(nodes.map((each) => this.#world.name(each)));
-    const begins = `${names([node])} begins wave ${index + 1} of ${version}`;
+    const begins = `${names([node])} gets ${version} in wave ${index + 1}`;
     const tolerated = failures - 1 + (silent - 1);
     if (failed.length === earlier.length || failed.length > tolerated) {
-      this.#report("driver-soak", `${begins}, although it has failed on ${names(failed)}`, node);
+      this.#report("driver-soak", `${begins}, although that has failed on ${names(failed)}`, node);
       return;
     }
     const soak = policy.soak ?? wave.at - last.at;
@@ -201,7 +203,7 @@ export class Promises {
     // A host that keeps crashing may count as failed, if the halt rule tolerates that.
     const mayHaveFailed = young.every((other) => steadiness(other).hadMishap);
     if (mayHaveFailed && failed.length + young.length <= tolerated) return;
-    const detail = `${begins} before ${names(young)} has run it for ${formatDuration(soak)}`;
+    const detail = `${begins} before it has run on ${names(young)} for ${formatDuration(soak)}`;
     this.#report("driver-soak", detail, node);
   }
 
@@ -216,22 +218,29 @@ export class Promises {
   /** Members fall behind without a fact. */
   #sample(at: Micros): void {
     if (this.#isOver) return;
-    const runs = this.#members.map((node) => [node, runOf(this.#host(node))] as const);
     const commits = new Map<string, number>();
-    for (const { clusterId, node } of runs.flatMap(([, run]) => run ?? [])) {
+    for (const { clusterId, node } of this.#members.flatMap(
+      (each) => runOf(this.#host(each)) ?? [],
+    )) {
       commits.set(clusterId, Math.max(commits.get(clusterId) ?? 0, node.log.committed));
     }
-    const due = this.#commits.length < LAG_SAMPLES ? undefined : this.#commits.shift();
-    this.#commits.push(commits);
-    for (const [node, run] of runs) {
+    if (this.#commits.push(commits) > LAG_SAMPLES + 1) this.#commits.shift();
+    this.#measureMembers(at);
+    const next = this.#world.at + SAMPLE;
+    this.#world.schedule(next, () => this.#sample(next));
+  }
+
+  /** Also called before a verdict, because a member may have recovered since the last sample. */
+  #measureMembers(at = this.#world.at): void {
+    const due = this.#commits.length > LAG_SAMPLES ? this.#commits[0] : undefined;
+    for (const node of this.#members) {
+      const run = runOf(this.#host(node));
       const votes = run !== null && run.node.lead !== 0;
       const keepsUp = votes && run.stores.applied.index >= (due?.get(run.clusterId) ?? 0);
       this.#set(node, "votes", votes, at);
       this.#set(node, "keepsUp", keepsUp, at);
       this.#set(node, "hasAlarm", (run?.stores.alarms.size ?? 0) > 0, at);
     }
-    const next = this.#world.at + SAMPLE;
-    this.#world.schedule(next, () => this.#sample(next));
   }
 
   #set(node: NodeIndex, key: keyof Trends, isSo: boolean, at: Micros): void {

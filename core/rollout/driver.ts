@@ -212,6 +212,8 @@ function watchProgress(context: Context): void {
     state.turnAt !== null ||
     (isPaused(state) && updating(context).length === 0) ||
     state.hosts.some(isAwaited) ||
+    // Such a host soon recovers, or counts as failed.
+    (state.ending === null && state.hosts.some(({ ailing }) => ailing?.since != null)) ||
     updating(context).some((host) => isHeld(state, host) && !isHeldUp(host));
   state.blockedSince = isMoving ? null : (state.blockedSince ?? now);
   if (state.blockedSince === null) return;
@@ -220,7 +222,8 @@ function watchProgress(context: Context): void {
     state.hosts.find(isHeldUp) ??
     state.hosts.find((each) => waitOf(each)?.reason === "install");
   const waiting = host && waitOf(host);
-  const limit = waiting?.reason === "health" ? Math.min(healthyWithin, blockedAfter) : blockedAfter;
+  const isUnfit = waiting?.reason === "health" && host?.ailing === null;
+  const limit = isUnfit ? Math.min(healthyWithin, blockedAfter) : blockedAfter;
   if (now - state.blockedSince < limit || (host === undefined && state.hosts.some(isHiccup)))
     return;
   const detail = waiting?.detail ?? "the hosts could not be claimed";

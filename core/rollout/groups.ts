@@ -19,8 +19,8 @@ export function groupProblem(
     const left = others.length - down.length;
     if (left >= min) continue;
     const sum = `${name} needs ${counted(min, "healthy host")}, and would have ${left}`;
-    const ill = down.find(({ health }) => health?.ailment != null);
-    const reason = ill === undefined ? "" : `; on ${ill.name}, ${ill.health?.ailment?.detail}`;
+    const ill = down.find(({ health }) => health?.outage != null);
+    const reason = ill === undefined ? "" : `; on ${ill.name}, ${ill.health?.outage?.detail}`;
     const out = listNames(down.map((other) => other.name));
     return down.length === 0 ? sum : `${sum} (not in service: ${out}${reason})`;
   }

@@ -13,6 +13,8 @@ const OF_MEMBER: Partial<Record<MemberStatus["role"] | MemberTrouble, Ailment>> 
   "no-read": { detail: "etcd fails a linearizable read", isOwn: false },
 };
 
+const NO_ANSWER: Ailment = { detail: "it does not answer", isOwn: false };
+
 function memberAilment(
   { state }: Context,
   { etcd }: HostStatus,
@@ -38,10 +40,15 @@ export function ailmentOf(
   wasMember: boolean,
   hasGates = true,
 ): Ailment | null | "awaited" {
-  const { state, host, status, out } = subject;
-  const found = memberAilment(subject, status, wasMember) ?? (hasGates ? host.problem : null);
-  if (found !== null) return found;
-  const gate = hasGates ? gatesOf(state.config.policy, host.name)[host.checked] : undefined;
+  const found = memberAilment(subject, subject.status, wasMember);
+  return found ?? (hasGates ? outageOf(subject) : nodeAilment(subject));
+}
+
+/** The same by gates and node alone. A host serves its groups even if its member of etcd doesn't work. */
+function outageOf(subject: Subject): Ailment | null | "awaited" {
+  const { state, host, out } = subject;
+  if (host.problem !== null) return host.problem;
+  const gate = gatesOf(state.config.policy, host.name)[host.checked];
   if (gate === undefined) return nodeAilment(subject);
   host.pending = "check";
   out.effects.push({ kind: "check", host: host.name, gate });
@@ -70,17 +77,14 @@ export function checked({ state, now }: Context, host: Tracked, result: GateResu
 /** Sends the next request of a checkup, or stores its result. Returns whether the checkup has just ended. */
 export function continueCheckup(context: Context, host: Tracked): boolean {
   if (!host.isInCheckup || host.pending !== null) return false;
-  const ailment = checkupOf(context, host);
-  if (ailment === "awaited") return false;
-  host.isInCheckup = false;
-  host.health = { lookNo: host.lookNo, at: host.askedAt, ailment };
-  return true;
-}
-
-function checkupOf(context: Context, host: Tracked): Ailment | null | "awaited" {
   const { status, silence, note } = host;
-  if (status === null || silence !== null) return { detail: "it does not answer", isOwn: false };
+  const hasAnswered = status !== null && silence === null;
+  const outage = hasAnswered ? outageOf({ ...context, host, status }) : NO_ANSWER;
+  if (outage === "awaited") return false;
   // A member that the operator has removed since is not missed.
   const wasMember = note?.isMember === true && note.version === context.state.config.version;
-  return ailmentOf({ ...context, host, status }, wasMember);
+  const ailment = (hasAnswered ? memberAilment(context, status, wasMember) : null) ?? outage;
+  host.isInCheckup = false;
+  host.health = { lookNo: host.lookNo, at: host.askedAt, ailment, outage };
+  return true;
 }

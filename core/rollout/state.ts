@@ -66,8 +66,13 @@ export interface Tracked {
   restarts: number[];
   /** Whether the gates follow the look at once, and its node the gates. */
   isInCheckup: boolean;
-  /** The result of the last checkup, with the number and the time of its look. */
-  health: { readonly lookNo: number; readonly at: Micros; readonly ailment: Ailment | null } | null;
+  /** The result of the last checkup, with the number and the time of its look. An `outage` keeps it from serving its groups. */
+  health: {
+    readonly lookNo: number;
+    readonly at: Micros;
+    readonly ailment: Ailment | null;
+    readonly outage: Ailment | null;
+  } | null;
   /** A host that was done is not healthy. `since`: when that was first its own fault. */
   ailing: { readonly detail: string; readonly since: Micros | null } | null;
   /** The result of its first checkup that said anything about it. */

@@ -106,10 +106,11 @@ export function objectionTo(
     isCleared ||
     note?.isOut === true ||
     note?.cordoned !== undefined ||
-    health?.ailment != null ||
+    health?.outage != null ||
     (health?.lookNo ?? 0) < from;
   const isReturning = purpose === "returns";
   const isBroken = isReturning && isIll(host);
+  const stillServes = host.health !== null && !host.health.outage?.isOwn && !host.note?.isOut;
   const keepsQuorum = config.policy.keepsQuorum && !(isReturning && isLost(context, host));
   const ailing = isReturning && (isBroken || !config.back) ? undefined : ailingHost(context);
   const objections: readonly (readonly [WaitReason, string | false])[] = [
@@ -120,7 +121,8 @@ export function objectionTo(
     ["quorum", keepsQuorum && !isReturning && alarmProblem(hosts, host)],
     [
       "group",
-      !isBroken && groupProblem(state, host, (each) => isTaken(each) || isOutOfService(each)),
+      (!isBroken || stillServes) &&
+        groupProblem(state, host, (each) => isTaken(each) || isOutOfService(each)),
     ],
     ["done-host", ailing !== undefined && `on ${ailing.name}, ${ailing.ailing?.detail}`],
   ];

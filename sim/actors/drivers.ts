@@ -151,7 +151,8 @@ export class Drivers {
   #arm(driver: Driver, timer: string, delay: Micros): void {
     const world = this.#world;
     const arming = driver.timers.get(timer);
-    const wait = driver.launch.skipsWaits ? Math.min(delay, IDLE) : delay;
+    const { skipsWaits, simulatesWaitsFor = IDLE } = driver.launch;
+    const wait = skipsWaits ? Math.min(delay, simulatesWaitsFor) : delay;
     world.schedule(world.at + wait, () => {
       if (driver.timers.get(timer) !== arming) return;
       const left = delay - wait;

@@ -90,15 +90,15 @@ export class Promises {
     this.#measureMembers();
     if (step.kind === "reboot") {
       this.#checkQuorum(node, before?.failure == null);
-      this.takesOut(node);
+      this.takesOut(node, before?.failure != null);
     } else if (step.kind === "install") this.#checkSlot(node);
     else if (after?.phase === "prepared") this.#checkSoak(node);
   }
 
-  /** Promise 1, for groups. Called before a reboot, a cordon, or a command of `before`. */
-  takesOut(node: NodeIndex): void {
+  /** Promise 1, for groups. Called before a reboot, a cordon, or a command of `before`. A host that returns to its old slot costs nothing if it is out of service already. */
+  takesOut(node: NodeIndex, isReturning = false): void {
     const name = this.#world.name(node);
-    if (!this.#hasLasted(node, "works", true)) return;
+    if (!this.#hasLasted(node, "works", true) || (this.#hosts.isOut(node) && isReturning)) return;
     for (const group of this.#config.policy.groups ?? []) {
       if (!group.machines.includes(name)) continue;
       const left = group.machines

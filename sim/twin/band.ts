@@ -8,14 +8,15 @@ import type { Rehearsal } from "./rehearsal.js";
  */
 export function bandOf(
   { cases: [good], sample }: Rehearsal,
-  { waves, throttle, maxPerPeriod, window }: DriverPolicy,
+  { waves, soak, throttle, maxPerPeriod, window }: DriverPolicy,
 ): ForecastBand | string {
   if (good === undefined) return "the hosts could not be rehearsed";
   const { course, isBounded, runs } = good;
   if (runs > 0 && course.length === 0) return "no host was updated in the rehearsal";
-  const hasWaits = waves.length > 0 || (throttle ?? maxPerPeriod ?? window) !== null;
+  const hasWaits =
+    waves.length > 0 || soak !== undefined || (throttle ?? maxPerPeriod ?? window) !== null;
   if (!isBounded || (sample !== null && hasWaits))
-    return "--rehearse-for was too short for the whole rollout";
+    return "the rehearsal was too short for the whole rollout; --rehearse-for gives it more time";
   const isScaled = sample !== null && good.endings.every(({ outcome }) => outcome === "done");
   const hosts = isScaled ? sample.waiting : course.length;
   const running = Array.from({ length: 101 }, (_, percent) => {

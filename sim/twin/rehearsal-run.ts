@@ -4,17 +4,20 @@ import {
   DAY,
   formatDiagnostic,
   type LogRecord,
+  MINUTE,
   type Micros,
   type NodeIndex,
   pick,
   SECOND,
 } from "../../core/kernel/index.js";
-import type {
-  HostLook,
-  Note,
-  RolloutConfig,
-  RolloutEnded,
-  RolloutFact,
+import {
+  type DriverPolicy,
+  gatesOf,
+  type HostLook,
+  type Note,
+  type RolloutConfig,
+  type RolloutEnded,
+  type RolloutFact,
 } from "../../core/rollout/index.js";
 import {
   type Defect,
@@ -36,6 +39,7 @@ export type CaseName =
   | "no-etcd"
   | "damaged-image"
   | "power-cut"
+  | "fails-late"
   | "another-host-fails";
 
 /** Whether everything takes the least time, the most, or a random one. On real hosts, slowness comes together. */
@@ -79,6 +83,9 @@ coreos:
   units:
     - { name: ${WORKLOAD}, command: start, content: "[Service]\\nType=notify\\nTimeoutStartSec=0\\nExecStart=/bin/workload" }
 `;
+
+/** In the case `fails-late`, the workload ends so long after its start. */
+export const LATE: Micros = 5 * MINUTE;
 
 /** Simulated time between two looks at the real clock. */
 const SLICE: Micros = 5 * SECOND;
@@ -191,19 +198,18 @@ export class RehearsalModel {
 
   #scenarioFor({ name, pace }: RehearsalRun): Scenario {
     const base = this.#base;
-    const { policy, retry, epoch } = this.#config;
+    const { retry, epoch, observed, allowsDowngrade } = this.#config;
     const to = this.#config.version === "" ? "" : releaseName(this.#config.version);
     const time = (kind: keyof ModelTimes) => paced(this.#times[kind], pace);
     const nodes = this.#looks.map((_, node) => node);
-    const nameOf = (real: string) =>
-      base.hosts[this.#looks.findIndex(({ reading }) => reading.name === real)]?.name ?? real;
-    const waves = policy.waves.map((wave) =>
-      wave.machines === undefined ? wave : { ...wave, machines: wave.machines.map(nameOf) },
-    );
+    const own = nodes.filter((node) => !observed?.includes(this.#looks[node]?.reading.name ?? ""));
     const action = {
       ...({ kind: "rollout", to, hosts: nodes, retry, losePpm: 0, skipsWaits: true } as const),
-      policy: { ...policy, waves, gates: [{ kind: "unit", unit: WORKLOAD } as const] },
+      policy: this.#policyFor(name),
       delay: time("command"),
+      ...(observed && { limit: own }),
+      ...(allowsDowngrade && { allowsDowngrade }),
+      ...(name === "fails-late" && { simulatesWaitsFor: LATE + MINUTE }),
     };
     const waiting = base.hosts.filter((host) => host.osVersion !== to).map(({ index }) => index);
     const defects = defectsFor(name, to, time("boot"), pace).map((d) => ({ ...d, hosts: waiting }));
@@ -248,6 +254,25 @@ export class RehearsalModel {
     };
   }
 
+  /** The policy with the model's names of hosts, and with its workload in place of the gates. */
+  #policyFor(name: CaseName): DriverPolicy {
+    const { policy, hosts } = this.#config;
+    const nameOf = (real: string) =>
+      this.#base.hosts[this.#looks.findIndex(({ reading }) => reading.name === real)]?.name ?? real;
+    const waves = policy.waves.map((wave) =>
+      wave.machines === undefined ? wave : { ...wave, machines: wave.machines.map(nameOf) },
+    );
+    const groups = policy.groups?.map((group) => ({
+      ...group,
+      machines: group.machines.map(nameOf),
+    }));
+    // Otherwise the workload also stands for the time until a host without gates is healthy.
+    const gated =
+      name === "fails-late" ? hosts.filter((host) => gatesOf(policy, host).length > 0) : hosts;
+    const gates = [{ kind: "unit", unit: WORKLOAD, machines: gated.map(nameOf) } as const];
+    return { ...policy, waves, gates, ...(groups && { groups }) };
+  }
+
   /** Adds what an earlier driver has left on the host. */
   #startOf(node: NodeIndex): HostStart {
     const { hosts, start } = this.#base;
@@ -282,6 +307,9 @@ function paced({ low, high }: Span, pace: Pace): Span {
 function defectsFor(name: CaseName, to: string, boot: Span, pace: Pace): Defect[] {
   const atOnce = { low: 0, high: 0 };
   if (name === "damaged-image") return [{ kind: name }];
+  if (name === "fails-late") {
+    return [{ kind: "exit", unit: WORKLOAD, after: { low: LATE, high: LATE }, code: 1 }];
+  }
   if (name === "no-etcd") return [{ kind: "crash", process: "etcd2", after: atOnce, code: 1 }];
   if (name !== "no-boot") return [];
   if (to === "") return [{ kind: "hang-on-boot" }];

@@ -124,10 +124,32 @@ test("of many hosts a sample is rehearsed, and the answer says so", () => {
   expect(cases[1]?.hosts).toEqual({ low: 1, high: 1 });
 });
 
+test.each([
+  ["a gate and a soak", true, HOUR, 2, "halts the rollout after 1 host"],
+  ["no soak", true, undefined, 2, "reaches 2 hosts unnoticed"],
+  ["no gate", false, HOUR, 2, "reaches 2 hosts unnoticed"],
+  ["a gate, a soak and many hosts", true, HOUR, 40, "halts the rollout in its first wave"],
+  ["no soak and many hosts", true, undefined, 40, "is not kept to a first wave"],
+])("a service that fails late is rehearsed with %s", (_, hasGate, soak, count, outcome) => {
+  const looks = looksOf(Array.from({ length: count }, (_, n) => raucHost(n + 4)));
+  const gates = hasGate ? [{ kind: "port", port: 80 } as const] : [];
+  const config = configFor(looks, { policy: { ...policy, gates, ...(soak && { soak }) } });
+  const { lines } = rehearse(looks, config, { seeds: 3, durations });
+  expect(lines.find((line) => line.startsWith("A service"))).toContain(outcome);
+});
+
+test("two rehearsals of the same hosts agree, and leave out those that are only looked at", () => {
+  const looks = looksOf([4, 5, 6].map((n) => raucHost(n)));
+  const config = configFor(looks, { policy, observed: ["h5"] });
+  const rehearsal = rehearse(looks, config, { durations });
+  expect(rehearsal.cases[0]).toMatchObject({ runs: 10, order: ["h4", "h6"] });
+  expect(rehearse(looks, config, { durations })).toEqual(rehearsal);
+});
+
 test("without time, nothing is claimed", () => {
   const looks = plain();
   const { lines, cases } = rehearse(looks, configFor(looks), { budgetMs: 0 });
-  expect(cases.map(({ runs }) => runs)).toEqual([0, 0, 0, 0, 0]);
+  expect(cases.map(({ runs }) => runs)).toEqual([0, 0, 0, 0, 0, 0]);
   expect(lines[0]).toMatch(/^The whole rollout is unknown/);
 });
 

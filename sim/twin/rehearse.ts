@@ -13,23 +13,26 @@ import { rehearsalLines } from "./sentences.js";
 
 /** Options of `rehearse`. */
 export interface RehearsalOptions {
-  /** Most runs with a good release, and most with another host that fails. Default: 200. */
+  /** Runs with a good release, and with another host that fails. Default: 10, or 3 for over 10 hosts; with `budgetMs`, 200. */
   readonly seeds?: number | undefined;
-  /** Real time after which no run goes on; Infinity for no limit. Default: 5,000. */
+  /** Real time after which no run goes on; Infinity for no limit. Default: none with `seeds`, else two minutes, which only unusual fleets reach. */
   readonly budgetMs?: number | undefined;
   readonly durations?: KnownDurations | undefined;
   /** Called often, with the share of the time or of the runs that is used up, and the number of finished runs. */
   readonly onProgress?: (share: number, runs: number) => void;
 }
 
+/** Without a budget, the runs are counted, so that two rehearsals of the same hosts agree. */
+const COUNTED = { seeds: 10, seedsOfMany: 3, many: 10, longestMs: 120_000 } as const;
+
 /** The share of the time that the first run of the whole rollout may take. */
 const FIRST_SHARE = 0.6;
 
 /**
  * Runs a rollout on a model of the hosts, with the controller that will drive them: with a good release, and with each
- * thing that may go wrong. The counts are those of the runs that fitted into the time.
+ * thing that may go wrong.
  *
- * @param sights - one for each host of `config`
+ * @param looks - one for each host of `config`
  */
 export function rehearse(
   looks: readonly HostLook[],
@@ -44,18 +47,27 @@ export function rehearse(
   // The model lacks some reasons to refuse, such as agents, so the controller sees the real hosts first.
   const { ended } = preview(looks, { ...config, rehearsed: [] });
   const refusal = ended?.outcome === "refused" ? ended : null;
-  const { seeds = 200, budgetMs = 5_000, onProgress } = options;
-  const part = sampleOf(looks, config, budgetMs);
+  const part = sampleOf(looks, config, options.budgetMs);
   const sample = part && { hosts: part.looks.length, of: looks.length, waiting: part.waiting };
   const data = { version: config.version, durations, hasEtcd, leaders, refusal, sample };
-  const model = part ?? { looks, config };
+  const modelled = part ?? { looks, config, soaking: config };
+  const usual = modelled.looks.length > COUNTED.many ? COUNTED.seedsOfMany : COUNTED.seeds;
+  const {
+    seeds = options.budgetMs === undefined ? usual : 200,
+    budgetMs = options.seeds === undefined ? COUNTED.longestMs : Infinity,
+  } = options;
+  const modelOf = (each: RolloutConfig) => new RehearsalModel(modelled.looks, each, durations);
   try {
-    const rehearsalModel =
-      refusal === null ? new RehearsalModel(model.looks, model.config, durations) : null;
     const results =
-      rehearsalModel === null
-        ? []
-        : runAll(rehearsalModel, casesOf(config, hasEtcd), seeds, budgetMs, onProgress);
+      refusal === null
+        ? runAll(
+            { usual: modelOf(modelled.config), late: modelOf(modelled.soaking) },
+            casesOf(config, hasEtcd),
+            seeds,
+            budgetMs,
+            options.onProgress,
+          )
+        : [];
     const cases = [...results].map(([name, runs]) => summarize(name, runs, leaders));
     return withLines({ ...data, cases, problem: "" });
   } catch (error) {
@@ -69,14 +81,14 @@ function withLines(data: Omit<Rehearsal, "lines">): Rehearsal {
 }
 
 function casesOf({ version }: RolloutConfig, hasEtcd: boolean): CaseName[] {
-  if (version === "") return ["no-boot", "another-host-fails"];
+  if (version === "") return ["no-boot", ANOTHER];
   const etcd = hasEtcd ? (["no-etcd"] as const) : [];
-  return ["no-boot", ...etcd, "damaged-image", "power-cut", "another-host-fails"];
+  return ["no-boot", ...etcd, "damaged-image", "power-cut", LATE, ANOTHER];
 }
 
 /** Runs what fits into the time. */
 function runAll(
-  rehearsalModel: RehearsalModel,
+  { usual: rehearsalModel, late }: Record<"usual" | "late", RehearsalModel>,
   bad: readonly CaseName[],
   seeds: number,
   budgetMs: number,
@@ -84,7 +96,7 @@ function runAll(
 ): Map<CaseName, RunResult[]> {
   const begin = performance.now();
   // `trials` yields about two runs for each seed.
-  const planned = 2 * seeds + 3 * bad.length;
+  const planned = 2 * seeds + 3 * bad.length - 5;
   let runs = 0;
   const isOver = (share = 1): boolean => {
     const spentMs = performance.now() - begin;
@@ -101,14 +113,14 @@ function runAll(
   for (const name of bad) results.set(name, []);
   for (const trial of trials(bad, Math.max(seeds, 3))) {
     if (isOver()) break;
-    const isWhole = trial.name === "good" || trial.name === ANOTHER;
+    const isWhole = trial.name === "good" || trial.name === ANOTHER || trial.name === LATE;
     if (isWhole && first.isCutShort) continue;
     // One run shows how the rollout ends. The others only have to show whether the quorum holds.
     const failure = {
       within: first.busy,
       watched: trial.seed === 1 ? Infinity : rehearsalModel.hostTime,
     };
-    const result = rehearsalModel.run(
+    const result = (trial.name === LATE ? late : rehearsalModel).run(
       trial.name === ANOTHER ? { ...trial, failure } : trial,
       isOver,
     );
@@ -119,11 +131,14 @@ function runAll(
 }
 
 const ANOTHER = "another-host-fails";
+const LATE = "fails-late";
 
 /** The runs after the first one, those that tell most first: each outcome, the ends of each range, and then counts. */
 function* trials(bad: readonly CaseName[], seeds: number): Generator<RehearsalRun> {
-  const releases = bad.filter((name) => name !== ANOTHER);
+  const releases = bad.filter((name) => name !== ANOTHER && name !== LATE);
   for (const name of releases) yield { name, seed: 1, pace: "fastest" };
+  // The faster the hosts are, the more of them get the release before it fails.
+  if (bad.includes(LATE)) yield { name: LATE, seed: 1, pace: "fastest" };
   yield { name: "good", seed: 2, pace: "fastest" };
   yield { name: "good", seed: 3, pace: "slowest" };
   for (const name of releases) yield { name, seed: 2, pace: "slowest" };

@@ -3,13 +3,14 @@ import { counted, printable } from "../../core/view/index.js";
 import type { Span } from "../scenario/index.js";
 import type { DurationKind, Durations } from "./durations.js";
 import type { CaseResult, Ending, Rehearsal } from "./rehearsal.js";
-import type { CaseName } from "./rehearsal-run.js";
+import { type CaseName, LATE } from "./rehearsal-run.js";
 
 const SUBJECTS: Readonly<Record<Exclude<CaseName, "good">, string>> = {
   "no-boot": "A release that doesn't boot",
   "no-etcd": "A release whose etcd doesn't start",
   "damaged-image": "A damaged image",
   "power-cut": "A power cut during the installation",
+  "fails-late": `A service that fails ${LATE / MINUTE} minutes after its boot`,
   "another-host-fails": "Another host that fails",
 };
 
@@ -57,7 +58,11 @@ export function rehearsalLines(rehearsal: Omit<Rehearsal, "lines">): string[] {
   return [
     `${estimateOf(good, sample) ?? answerOf(good)}${quorum}`,
     ...(sample === null ? [] : [sampleLine(sample)]),
-    ...bad.flatMap((each) => outcomeOf(subjectOf(each), each, rehearsal.hasEtcd)),
+    ...bad.flatMap((each) =>
+      each.name === "fails-late"
+        ? lateOutcomeOf(each, sample !== null)
+        : outcomeOf(subjectOf(each), each, rehearsal.hasEtcd),
+    ),
     ...(skipped.length === 0 ? [] : [`Not rehearsed, for lack of time: ${skipped.join("; ")}.`]),
     ...[...new Set(cases.flatMap(({ violations }) => violations))].map(warningOf),
     ...durationLines(durations, version !== ""),
@@ -109,7 +114,7 @@ function estimateOf(
 }
 
 function sampleLine({ hosts, of }: NonNullable<Rehearsal["sample"]>): string {
-  return `The time was enough for only ${hosts} of the ${of} hosts, among them all members of etcd.`;
+  return `The rehearsal has only ${hosts} of the ${of} hosts, among them all members of etcd.`;
 }
 
 function quorumOf(good: CaseResult, another: CaseResult | undefined): string {
@@ -132,6 +137,19 @@ function outcomeOf(subject: string, result: CaseResult, hasEtcd: boolean): strin
   const lost =
     hasEtcd && quorumHeld < runs ? ` Quorum is lost in ${runs - quorumHeld} of ${runs} runs.` : "";
   return [`${subject} stops after ${hostsText(hosts)}${fate}${share}${time}.${lost}`];
+}
+
+/** Only a gate notices it, and only a soak time keeps it from the other hosts. */
+function lateOutcomeOf({ endings: [ending], hosts }: CaseResult, isSample: boolean): string[] {
+  if (ending === undefined || hosts === null) return [];
+  const subject = SUBJECTS["fails-late"];
+  if (ending.outcome !== "halted" || (isSample && hosts.high > 1)) {
+    const harm = isSample ? "is not kept to a first wave" : `reaches ${hostsText(hosts)} unnoticed`;
+    return [`${subject} ${harm}. A gate and a longer soak would stop it.`];
+  }
+  return [
+    `${subject} halts the rollout ${isSample ? "in its first wave" : `after ${hostsText(hosts)}`}.`,
+  ];
 }
 
 const DURATION_NAMES: Readonly<Record<DurationKind, string>> = {

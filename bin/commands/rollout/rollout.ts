@@ -18,7 +18,7 @@ import {
   hostsOptions,
   readHosts,
 } from "../../flags/hosts.js";
-import { guarded, readDurationFlag, readUrl, refuse } from "../../flags/live.js";
+import { guarded, readCountFlag, readDurationFlag, readUrl, refuse } from "../../flags/live.js";
 import { accept } from "../../flags/scenario.js";
 import { type WebFlags, webOptions } from "../../flags/web.js";
 import { declareOutputs } from "../../output/index.js";
@@ -51,7 +51,8 @@ interface RolloutFlags extends HostsFlags, WebFlags {
   readonly save?: string;
   readonly rehearsed?: string;
   readonly durations?: string;
-  readonly rehearseFor: string;
+  readonly rehearseRuns?: string;
+  readonly rehearseFor?: string;
   readonly stateDir?: string;
   readonly json?: boolean;
 }
@@ -88,7 +89,11 @@ export function rolloutCommand(): Command {
       "--durations <file>",
       "log of an earlier rollout, for the rehearsal (default: that of --out)",
     )
-    .option("--rehearse-for <duration>", "most time for the rehearsal", "5s")
+    .option("--rehearse-runs <n>", "runs with a good release (default: 10, or 3 for over 10 hosts)")
+    .option(
+      "--rehearse-for <duration>",
+      "rehearse as much as fits into this time, instead of counting runs",
+    )
     .option("--save <file>", "save what was rehearsed")
     .option("--overwrite", "let --save replace a file that Orrery did not write")
     .option("--rehearsed <file>", "refuse unless hosts, image and policy are as saved there")
@@ -153,7 +158,12 @@ async function rollout(flags: RolloutFlags): Promise<number> {
     context !== undefined,
   );
   const rehearsing = {
-    budgetMs: readDurationFlag("--rehearse-for", flags.rehearseFor) / 1_000,
+    ...(flags.rehearseRuns !== undefined && {
+      seeds: readCountFlag("--rehearse-runs", flags.rehearseRuns, 3, 10_000),
+    }),
+    ...(flags.rehearseFor !== undefined && {
+      budgetMs: readDurationFlag("--rehearse-for", flags.rehearseFor) / 1_000,
+    }),
     durations: readDurations(flags.durations, times, flags.out),
   };
   const source = await readImage(flags.image, to, flags.extension);
@@ -252,10 +262,17 @@ async function rollout(flags: RolloutFlags): Promise<number> {
   }
 }
 
-function readPolicy(path: string | undefined, { all: hosts }: Hosts, drains: boolean) {
+function readPolicy(path: string | undefined, { all: hosts, hosts: own }: Hosts, drains: boolean) {
   const text = path === undefined ? "" : accept(readText(path, "a policy file"));
   return {
-    ...accept(parseDriverPolicy(text, path ?? "", { hosts, start: Date.now() * 1_000, drains })),
+    ...accept(
+      parseDriverPolicy(text, path ?? "", {
+        hosts,
+        limit: own.length,
+        start: Date.now() * 1_000,
+        drains,
+      }),
+    ),
     text,
   };
 }

@@ -69,6 +69,8 @@ export interface DriverLaunch {
   readonly againAfter?: Span | undefined;
   /** Long waits for a wave or a window pass only on the driver's clock. Only rehearsals set it. */
   readonly skipsWaits?: true | undefined;
+  /** With `skipsWaits`, so much of each wait is simulated all the same. */
+  readonly simulatesWaitsFor?: Micros | undefined;
 }
 
 /** A row of the table of actions. `Entry` is how a scenario writes the action `A`. */

@@ -9,6 +9,8 @@ import type { PolicyTimes, WrittenPolicy } from "./schema.js";
 /** The rollout to which a policy applies. */
 export interface Setting {
   readonly hosts: readonly { readonly name: string; readonly groups: readonly string[] }[];
+  /** How many of them may be changed, if not all. */
+  readonly limit?: number;
   /** UTC in µs since 1970. */
   readonly start: Micros;
   /** Whether the driver drains nodes of Kubernetes. */
@@ -72,7 +74,7 @@ export function driverRulesOf(document: PolicyDocument, setting: Setting): Drive
   };
 }
 
-function driverPolicyOf(document: PolicyDocument, { hosts, start }: Setting): DriverPolicy {
+function driverPolicyOf(document: PolicyDocument, { hosts, limit, start }: Setting): DriverPolicy {
   const { source, written } = document;
   // The pace has a period and a time zone too.
   const { period: _, timezone, ...reboot } = written.reboot;
@@ -104,6 +106,7 @@ function driverPolicyOf(document: PolicyDocument, { hosts, start }: Setting): Dr
     pathOf: (key) =>
       key in written.reboot && key !== "period" ? ["reboot", key] : pathOf(document, key),
     hosts: hosts.map(({ name }) => name),
+    limit,
     named,
     start,
   });

@@ -21,6 +21,8 @@ export interface RulesContext {
   readonly source: SourceDocument;
   pathOf(key: keyof DriverRules): Path;
   readonly hosts: readonly string[];
+  /** How many of them may be changed, if not all. */
+  readonly limit?: number | undefined;
   /** Returns the hosts with these names, globs or groups, and reports those that match none. */
   named(patterns: readonly string[], path: Path): readonly string[];
   /** UTC in µs since 1970. */
@@ -44,7 +46,9 @@ export function resolveDriverPolicy(rules: DriverRules, context: RulesContext): 
   }
   const { max_reboots: max = usual.maxReboots } = rules;
   const atOnce =
-    typeof max === "number" ? max : Math.max(1, Math.floor((hosts.length * max.ppm) / 1e6));
+    typeof max === "number"
+      ? max
+      : Math.max(1, Math.floor(((context.limit ?? hosts.length) * max.ppm) / 1e6));
   const hasZone = checkZone(source, pathOf("timezone"), timezone);
   const halt = haltRules(rules.safe_mode ? { ...rules.halt, failures: 1 } : (rules.halt ?? {}));
   const healthyFor = (healthy?.for ?? 0) + (rules.wait ?? 0);

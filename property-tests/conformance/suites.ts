@@ -2,6 +2,7 @@ import { bottlerocketUpdates } from "./bottlerocket.js";
 import { butane } from "./butane.js";
 import { butaneBoot } from "./butane-boot.js";
 import { cloudConfig } from "./cloud-config.js";
+import { driverDrain } from "./driver-drain.js";
 import { etcdIncidents } from "./etcd-incidents/suite.js";
 import { fcosGraphSuite } from "./fcos-graph.js";
 import { fleetAgent } from "./fleet-agent.js";
@@ -44,6 +45,7 @@ export const SUITES: readonly Suite[] = [
   planLaws,
   openb,
   kubernetes,
+  driverDrain,
   kured,
   cloudConfig,
   butane,

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { HOUR, MINUTE, SECOND } from "../kernel/index.js";
 import type { DrainPolicy, DriverPolicy } from "./config.js";
-import { type Defect, FakeHosts } from "./testing/hosts.js";
+import { type Defect, FakeHosts, rebooted } from "./testing/hosts.js";
 import { planeOf } from "./testing/nodes.js";
 
 const DRAIN: DrainPolicy = {
@@ -18,7 +18,6 @@ const start = (
   drain: Partial<DrainPolicy> = {},
   policy: Partial<DriverPolicy> = {},
 ) => world.start({ ...POLICY, ...policy }, { drain: { ...DRAIN, ...drain } });
-const rebooted = (world: FakeHosts) => world.reboots.map(({ host }) => host).join(" ");
 
 function blocked(): FakeHosts {
   const world = new FakeHosts(3);

@@ -1,11 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { DAY, HOUR, MINUTE, SECOND } from "../kernel/index.js";
 import { fingerprint } from "./refusal.js";
-import { type Defect, FakeHosts } from "./testing/hosts.js";
+import { type Defect, FakeHosts, rebooted, versions } from "./testing/hosts.js";
 
-const rebooted = (world: FakeHosts) => world.reboots.map(({ host }) => host).join(" ");
-const versions = (world: FakeHosts) =>
-  world.hosts.map((host) => world.status(host).version).join(" ");
 const mostDown = (world: FakeHosts) => Math.max(...world.reboots.map(({ down }) => down));
 const UNIT = [{ kind: "unit", unit: "web.service" }] as const;
 

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { HOUR, MINUTE, type Micros, SECOND } from "../kernel/index.js";
 import type { Steer } from "./events.js";
-import { type Defect, FakeHosts } from "./testing/hosts.js";
+import { type Defect, FakeHosts, rebooted } from "./testing/hosts.js";
 
 const POLICY = { healthyWithin: 20 * SECOND, poll: 4 * SECOND, blockedAfter: MINUTE };
 const drain = {
@@ -12,7 +12,6 @@ const drain = {
 } as const;
 
 const steer = (action: Steer["action"]) => ({ kind: "steer", action, author: "ada" }) as const;
-const rebooted = (world: FakeHosts) => world.reboots.map(({ host }) => host).join(" ");
 
 function pass(world: FakeHosts, time: Micros): void {
   const until = world.now + time;

@@ -278,3 +278,11 @@ export class FakeHosts {
     });
   }
 }
+
+/** The hosts in the order of their reboots, as `h2 h3 h1`. */
+export const rebooted = (world: FakeHosts): string =>
+  world.reboots.map(({ host }) => host).join(" ");
+
+/** The release that each host runs, as `1 2 1`. */
+export const versions = (world: FakeHosts): string =>
+  world.hosts.map((host) => world.status(host).version).join(" ");

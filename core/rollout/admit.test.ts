@@ -1,0 +1,67 @@
+import { describe, expect, test } from "vitest";
+import { FakeHosts, rebooted, versions } from "./testing/hosts.js";
+
+const written = (world: FakeHosts): Set<string> =>
+  new Set(world.writes.map((write) => write.slice(0, write.indexOf(" "))));
+
+describe("hosts that are only observed", () => {
+  const onlyH3 = { observed: ["h1", "h2"] };
+
+  test("get no write, but count for the quorum", () => {
+    const world = new FakeHosts(3);
+    expect(world.start({}, onlyH3).finish()).toMatchObject({ outcome: "done", done: 1, hosts: 1 });
+    expect([versions(world), ...written(world)]).toEqual(["1 1 2", "h3"]);
+  });
+
+  test("keep the others from rebooting while their member is down", () => {
+    const world = new FakeHosts(3);
+    world.host("h2").role = "down";
+    expect(world.start({}, onlyH3).finish().detail).toContain("h2 is down");
+    expect(rebooted(world)).toBe("");
+  });
+
+  test("halt the rollout if the release has failed on them since an earlier run", () => {
+    const world = new FakeHosts(3);
+    const gates = [{ kind: "unit", unit: "web.service" }] as const;
+    world.start({ gates }, onlyH3).finish();
+    world.gate = ({ name }) => (name === "h3" ? "web is down" : "");
+    expect(world.start({ gates }, { observed: ["h1", "h3"] }).finish()).toMatchObject({
+      cause: "failed-late",
+      host: "h3",
+    });
+    expect(rebooted(world)).toBe("h3");
+  });
+
+  test("may be off if nothing needs them", () => {
+    const world = Object.assign(new FakeHosts(4), { voters: 3 });
+    Object.assign(world.host("h4"), { role: null, isUp: false });
+    expect(world.start({}, { observed: ["h4"] }).finish().outcome).toBe("done");
+    expect(versions(world)).toBe("2 2 2 1");
+  });
+});
+
+describe("a host with a newer release", () => {
+  function ahead(): FakeHosts {
+    const world = new FakeHosts(3);
+    // As a text, 10 comes before 2.
+    world.host("h2").versions.A = "10";
+    return world;
+  }
+
+  test("is left as it is, and the rollout is not done", () => {
+    const world = ahead();
+    expect(world.start().finish()).toMatchObject({
+      outcome: "stopped",
+      cause: "newer",
+      host: "h2",
+      detail: "it runs 10, which is newer than 2",
+    });
+    expect([versions(world), rebooted(world)]).toEqual(["2 10 2", "h3 h1"]);
+  });
+
+  test("is downgraded on request", () => {
+    const world = ahead();
+    expect(world.start({}, { allowsDowngrade: true }).finish().outcome).toBe("done");
+    expect(versions(world)).toBe("2 2 2");
+  });
+});

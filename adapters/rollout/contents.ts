@@ -4,7 +4,7 @@ import { closeSync, openSync, readSync } from "node:fs";
 import { resolve } from "node:path";
 import { fieldsOf, listOf, textOf } from "../../core/view/index.js";
 import { shellWord } from "../ssh/index.js";
-import { withoutSecrets } from "../status/index.js";
+import { decodeProtobuf, withoutSecrets } from "../status/index.js";
 import type { DrivenHost } from "./host.js";
 import type { ImageFile } from "./image.js";
 import { isSquashfs, type ReadAt, squashedFile } from "./squashfs.js";
@@ -106,6 +106,13 @@ function ofInfo(output: string): Contents {
 /** Magic, format and the size of the manifest (delta_metadata.h of update_engine 7382641). */
 const PAYLOAD_HEADER = 20;
 
+/** What is read of update_metadata.proto. The signatures come last in a payload. */
+const MANIFEST = {
+  4: ["signaturesOffset", "number"],
+  5: ["signaturesSize", "number"],
+  9: ["partition", { 1: ["size", "number"] }],
+} as const;
+
 /** Reads the header of a payload for update_engine. A payload doesn't name its version. */
 export function readPayload({ path, bytes }: ImageFile): Contents {
   return reading(path, (read): Contents => {
@@ -118,33 +125,10 @@ export function readPayload({ path, bytes }: ImageFile): Contents {
     const size = Number(head.readBigUInt64BE(12));
     const cut: Contents = { kind: "wrong", reason: "it is cut off" };
     if (PAYLOAD_HEADER + size > bytes) return cut;
-    // In update_metadata.proto, 4 and 5 are offset and size of the signatures, which come last, and 9.1 is the partition's size.
-    const manifest = protobufFields(read(PAYLOAD_HEADER, size));
-    if (PAYLOAD_HEADER + size + Number(manifest.get(4) ?? 0) + Number(manifest.get(5) ?? 0) > bytes)
-      return cut;
-    const partition = manifest.get(9);
-    const written = Buffer.isBuffer(partition) ? Number(protobufFields(partition).get(1) ?? 0) : 0;
+    const manifest = decodeProtobuf(read(PAYLOAD_HEADER, size), MANIFEST);
+    const end = Number(manifest.signaturesOffset ?? 0) + Number(manifest.signaturesSize ?? 0);
+    if (PAYLOAD_HEADER + size + end > bytes) return cut;
+    const written = Number(fieldsOf(manifest.partition).size ?? 0);
     return { kind: "read", version: null, compatible: null, sizes: [["", written]] };
   });
-}
-
-/** The last value of each field of a message that has only integers and messages. */
-function protobufFields(bytes: Buffer): ReadonlyMap<number, number | Buffer> {
-  const fields = new Map<number, number | Buffer>();
-  let at = 0;
-  const varint = (): number => {
-    let value = 0;
-    for (let scale = 1; ; scale *= 128) {
-      const byte = bytes[at++] ?? 0;
-      value += (byte % 128) * scale;
-      if (byte < 128) return value;
-    }
-  };
-  while (at < bytes.length) {
-    const [key, value] = [varint(), varint()];
-    const isMessage = key % 8 === 2;
-    fields.set(key >> 3, isMessage ? bytes.subarray(at, at + value) : value);
-    if (isMessage) at += value;
-  }
-  return fields;
 }

@@ -33,11 +33,11 @@ export function grpcReply(output: string, shape: Shape): Fields | null {
   if (!/^grpc-status: 0\b/m.test(output)) return null;
   const lines = output.match(/^(?: +[0-9a-f]{2})+ *$/gm) ?? [];
   const bytes = Buffer.from(lines.join("").replaceAll(" ", ""), "hex");
-  return decode(bytes.subarray(PREFIX_BYTES), shape);
+  return decodeProtobuf(bytes.subarray(PREFIX_BYTES), shape);
 }
 
-/** These messages have only the wire types 0, a varint, and 2, bytes after their length. */
-function decode(bytes: Buffer, shape: Shape): Fields {
+/** Reads a message that has only the wire types 0, a varint, and 2, bytes after their length. */
+export function decodeProtobuf(bytes: Buffer, shape: Shape): Fields {
   const fields: Record<string, unknown> = {};
   const lists: Record<string, unknown[]> = {};
   let at = 0;
@@ -57,7 +57,7 @@ function decode(bytes: Buffer, shape: Shape): Fields {
     if (field === undefined) continue;
     const [name, type] = field;
     const plain = { number: String(number), flag: number !== 0n, text: content.toString() };
-    const value = typeof type === "string" ? plain[type] : decode(content, type);
+    const value = typeof type === "string" ? plain[type] : decodeProtobuf(content, type);
     const list = name.slice(0, -"[]".length);
     if (name.endsWith("[]")) lists[list] = [...(lists[list] ?? []), value];
     else fields[name] = value;

@@ -5,6 +5,7 @@
  *     console.log(reading.status === null ? reading.error : reading.status.version);
  */
 
+export { decodeProtobuf } from "./grpc-reply.js";
 export { withoutSecrets } from "./look.js";
 export { type ReadOptions, readStatus } from "./read.js";
 export { type Reached, readAll } from "./read-all.js";

@@ -67,6 +67,7 @@ const noteSchema: z.ZodType<Note> = z.object({
   earlier: z.array(failureSchema.extend({ version: z.string() })).exactOptional(),
   cordoned: z.string().exactOptional(),
   isOut: z.literal(true).exactOptional(),
+  isLeftOut: z.literal(true).exactOptional(),
 });
 
 function parse<Value>(schema: z.ZodType<Value>, text: string): Value | null | undefined {
@@ -112,7 +113,8 @@ export function traceOf(look: Look): RolloutTrace | null {
 }
 
 function updateOf(note: Note, bootId: string): NonNullable<RolloutTrace["update"]> {
-  const { version, phase, failure, cordoned, isOut } = note;
+  const { version, phase, failure, cordoned } = note;
+  const isOut = note.isOut ?? note.isLeftOut;
   return {
     version,
     phase,

@@ -39,7 +39,8 @@ export function admit(context: Context): void {
     return;
   }
   // Whatever the halt rule tolerates, a release that has worked nowhere doesn't leave its first wave.
-  if (first.wave > 0 && busy.length === 0 && countDone(state) === 0) {
+  if (first.wave > 0 && countDone(state) === 0) {
+    if (busy.length > 0) return;
     windDown(context, haltedBy(context, true));
   }
   if (isPaused(state) || state.ending !== null || first.holders !== undefined) return;

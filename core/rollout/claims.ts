@@ -103,7 +103,8 @@ export function claimHosts(context: Context): boolean {
   );
   const hasAny = state.hosts.some((host) => isHeld(state, host));
   for (const host of hasAny ? missing : missing.slice(0, 1)) {
-    if (!isReady(host)) continue;
+    // A host that is done and ailing is never ready, because each checkup is followed by a wait.
+    if (host.ailing === null ? !isReady(host) : host.pending !== null) continue;
     host.pending = "claim";
     out.effects.push({
       kind: "claim",

@@ -212,8 +212,6 @@ function watchProgress(context: Context): void {
     state.turnAt !== null ||
     (isPaused(state) && updating(context).length === 0) ||
     state.hosts.some(isAwaited) ||
-    // Such a host soon recovers, or counts as failed.
-    (state.ending === null && state.hosts.some(({ ailing }) => ailing?.since != null)) ||
     updating(context).some((host) => isHeld(state, host) && !isHeldUp(host));
   state.blockedSince = isMoving ? null : (state.blockedSince ?? now);
   if (state.blockedSince === null) return;

@@ -64,6 +64,8 @@ export interface Note {
   readonly cordoned?: string;
   /** Present if the policy's `before` commands may have run, and its `after` commands have not. */
   readonly isOut?: true;
+  /** The update has ended without `after`, because the host was not healthy. Its next update owes them. */
+  readonly isLeftOut?: true;
 }
 
 /** One look at a host. Claim and note are null if it has none or doesn't answer. */

@@ -1,4 +1,5 @@
 import { type Micros, SECOND } from "../kernel/index.js";
+import { quorumOf } from "../policy/index.js";
 import type { HostStatus, MemberStatus, MemberTrouble } from "../status/index.js";
 import { alarmText } from "./health.js";
 import { type Context, isOpen, isServing, type Tracked } from "./state.js";
@@ -72,7 +73,7 @@ export function quorumProblem(
   );
   const unlisted = Math.max(0, voters - members.length);
   const left = voters - unlisted - down.length - 1;
-  const needed = Math.floor(voters / 2) + 1;
+  const needed = quorumOf(voters);
   if (left >= needed) return "";
   const reasons = [
     ...down.map(({ name, status }) => {

@@ -34,7 +34,7 @@ export function spareSlot(status: HostStatus): SlotStatus | undefined {
 export function beginUpdate(context: Context, host: Tracked, status: HostStatus): void {
   const subject = { ...context, host, status };
   const { state, now } = context;
-  const { version, driver, epoch, back, acceptsUnhealthy } = state.config;
+  const { version, driver, epoch, back, acceptsUnhealthy, policy } = state.config;
   // A plain reboot has a way back only if it starts another slot.
   const hasTwo = version !== "" || armedSlot(status) !== undefined;
   const from = hasTwo ? (bootedSlot(status)?.name ?? "") : "";
@@ -60,6 +60,7 @@ export function beginUpdate(context: Context, host: Tracked, status: HostStatus)
     ...(earlier.length > 0 && { earlier }),
     // A host that has failed may have kept the cordon.
     ...(old?.cordoned !== undefined && { cordoned: old.cordoned }),
+    ...(old?.isLeftOut && policy.after !== undefined && { isOut: true }),
   };
   if (back) {
     takeBack(subject, { ...note, from: keptSlot(status, old)?.name ?? "" });
@@ -244,7 +245,12 @@ function leave(subject: Subject, note: Note, { cause, detail }: Failure): void {
   const cordon = note.cordoned === undefined ? "" : `; its node ${note.cordoned} stays cordoned`;
   const hooks = isOut ? "; the commands of reboot.after were not run" : "";
   const failure = { cause, detail: detail + cordon + hooks };
-  change(subject, { kind: "note" }, note, { ...rest, phase: "failed", failure });
+  change(subject, { kind: "note" }, note, {
+    ...rest,
+    phase: "failed",
+    failure,
+    ...(isOut && { isLeftOut: true }),
+  });
 }
 
 function fail(subject: Subject, note: Note, failure: Failure): void {

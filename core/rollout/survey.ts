@@ -104,7 +104,7 @@ export function objectionTo(
   const isUnasked = (other: Tracked): boolean => other.lookNo < (membersFrom ?? 0);
   const isOutOfService = ({ health, isCleared, note }: Tracked): boolean =>
     isCleared ||
-    note?.isOut === true ||
+    (note?.isOut ?? note?.isLeftOut) === true ||
     note?.cordoned !== undefined ||
     health?.outage != null ||
     (health?.lookNo ?? 0) < from;

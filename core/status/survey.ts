@@ -1,4 +1,4 @@
-import { isNewer } from "../policy/index.js";
+import { isNewer, quorumOf } from "../policy/index.js";
 import { type Wait, waitCause } from "../waits/index.js";
 import { holdsLock } from "./facts.js";
 import { nodeWarnings, type SurveyedNode } from "./node.js";
@@ -216,7 +216,7 @@ function clustersOf(statuses: readonly HostStatus[], silent: readonly string[]):
     const working = voting.filter(
       ({ role, trouble }) => trouble === undefined && !(hasLeader && role === "no-leader"),
     );
-    const spare = isAllAsked ? working.length - (Math.floor(voters / 2) + 1) : null;
+    const spare = isAllAsked ? working.length - quorumOf(voters) : null;
     const margin = alarms.length > 0 ? Math.min(spare ?? 0, 0) : spare;
     const elsewhere = followed === undefined ? null : (named ?? "a member on another host");
     return {

@@ -182,15 +182,15 @@ export class Promises {
     const [last, wave] = [waves[index - 1], waves[index]];
     if (last === undefined || wave === undefined) return;
     const earlier = begun.slice(0, last.places);
-    const failed = earlier.filter(
-      (other) => this.#hosts.noteOf(other)?.failure != null || this.#isIll(other),
-    );
+    const hasFailed = (other: NodeIndex): boolean =>
+      this.#hosts.noteOf(other)?.failure != null || this.#isIll(other);
+    const failed = earlier.filter(hasFailed);
     const { failures = Infinity, silent = Infinity } = policy.halt;
     const names = (nodes: readonly NodeIndex[]) =>
       listNames(nodes.map((each) => this.#world.name(each)));
     const begins = `${names([node])} gets ${version} in wave ${index + 1}`;
     const tolerated = failures - 1 + (silent - 1);
-    if (failed.length === earlier.length || failed.length > tolerated) {
+    if (begun.every(hasFailed) || failed.length > tolerated) {
       this.#report("driver-soak", `${begins}, although that has failed on ${names(failed)}`, node);
       return;
     }

@@ -1,6 +1,7 @@
 /** The checks of the checklist that ask whether the hosts and their cluster are ready. */
 
 import { gateName } from "../../../adapters/rollout/index.js";
+import { quorumOf } from "../../../core/policy/index.js";
 import { hindrance, isServing } from "../../../core/rollout/index.js";
 import { groupBy, type MemberStatus } from "../../../core/status/index.js";
 import { counted } from "../../../core/view/index.js";
@@ -77,7 +78,7 @@ export function etcd({ config, examined }: Evidence): Finding[] {
       const working = same.filter(
         ({ status, member }) => isServing(status) && member.role !== "learner",
       ).length;
-      const needed = Math.floor(voters / 2) + 1;
+      const needed = quorumOf(voters);
       const text = `${working} of ${counted(voters, "member")} work, and the quorum needs ${needed}`;
       const alarms = [...new Set(same.flatMap(({ member }) => member.alarms ?? []))];
       return [
@@ -94,9 +95,9 @@ export function etcd({ config, examined }: Evidence): Finding[] {
   return [...troubled, ...clusters];
 }
 
-function isHealthy({ status, standing, gates: tried }: Examined): boolean {
+function isHealthy({ note, standing, gates: tried }: Examined): boolean {
   const passes = tried.every(({ problem }) => problem === "");
-  return passes && standing !== "updating" && (status.etcd === null || isServing(status));
+  return passes && standing !== "updating" && !note?.isLeftOut;
 }
 
 export function groups({ config, examined }: Evidence): Finding[] {
@@ -142,7 +143,7 @@ export function wayBack({ config, examined }: Evidence): Finding[] {
     if (!isDue(each)) return [];
     if (config.back)
       return [{ host, result: "ok", text: `the slot from before ${config.version} is kept` }];
-    if (config.version === "")
+    if (config.version === "" && !status.slots.some(({ isNext, isBooted }) => isNext && !isBooted))
       return [{ host, result: "remark", text: "a plain reboot is not taken back" }];
     if (images === null) return [];
     const kept = "the running slot is kept";

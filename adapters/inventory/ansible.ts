@@ -47,7 +47,14 @@ export function readAnsible(document: Field, choice: ColumnChoice, problems: Pro
     const spot = (key: string) => (fields.get(key) ?? described).spot;
     return { name, values, literal, unreadable, spot };
   });
-  return { hosts: describedHosts(hosts, choice, problems), pods: [], budgets: [], leftOut: [] };
+  const named = [...groups.keys()]
+    .filter((group) => !COMMON_GROUPS.includes(group))
+    .map((group) => [group, hostsOf(group, groups)] as const);
+  const rows = describedHosts(hosts, choice, problems).map((row) => {
+    const own = named.flatMap(([group, names]) => (names.has(row.name) ? group : []));
+    return own.every((group) => group === row.group) ? row : { ...row, groups: own };
+  });
+  return { hosts: rows, pods: [], budgets: [], leftOut: [] };
 }
 
 /** Ansible wraps a text that must not be rendered, such as one tagged `!unsafe` or one from a cloud's API. */

@@ -36,6 +36,7 @@ test("a command gets the host and the release as text", async () => {
 
 test.each([
   ["its last line", "echo first >&2; echo last >&2; exit 1", "last"],
+  ["its last line, after much output", "seq 100000; exit 1", "100000"],
   ["its exit code, if it prints nothing", "exit 3", "exit code 3"],
   ["the signal that ended it", "kill -TERM $$", "SIGTERM"],
   ["no secret of a URL", "echo 'https://me:pw@lb.test/out?key=1'; exit 1", "https://lb.test/out"],

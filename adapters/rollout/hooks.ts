@@ -7,6 +7,9 @@ type HookEffect = HostEffect & { kind: "hook" };
 /** So much of a command's output is kept, for its last line. */
 const OUTPUT_MAX = 4_096;
 
+/** The pipes of a command that has ended stay open if it has left a process running. They are read for so long. */
+const DRAIN_MS = 200;
+
 /** Names reach a command only as variables, so that they stay text. */
 export const hookVariables = ({ host, version }: HookEffect): Record<string, string> => ({
   ORRERY_HOST: host,
@@ -34,16 +37,17 @@ export function runLocally(effect: HookEffect, timeoutMs: number): Promise<strin
       child.stderr.destroy();
       resolve(error);
     };
-    const timer = setTimeout(() => {
+    let timer = setTimeout(() => {
       if (child.pid !== undefined) process.kill(-child.pid, "SIGKILL");
       end(`it did not end within ${timeoutMs / 1_000} s`);
     }, timeoutMs);
     child.on("error", ({ message }) => end(message));
-    // `close` would wait for what the command has left running.
     child.on("exit", (code, signal) => {
       clearTimeout(timer);
       const said = (): string => withoutSecrets(output.trim().split("\n").at(-1) ?? "");
-      setImmediate(() => end(code === 0 ? "" : said() || (signal ?? `exit code ${code}`)));
+      const report = (): void => end(code === 0 ? "" : said() || (signal ?? `exit code ${code}`));
+      timer = setTimeout(report, DRAIN_MS);
+      child.on("close", report);
     });
   });
 }

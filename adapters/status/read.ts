@@ -54,6 +54,7 @@ export function parseStatus(name: string, output: string): HostStatus | null {
     look.miss("lock", "lock");
   }
   const rollout = traceOf(look);
+  const read = system?.read(look, release);
   const state = look.output("state");
   const shutdown = look.text("shutdown");
   return {
@@ -67,8 +68,9 @@ export function parseStatus(name: string, output: string): HostStatus | null {
     slots: [],
     isInstalling: false,
     installError: "",
-    needsReboot: false,
-    ...system?.read(look, release),
+    ...read,
+    // kured and unattended-upgrades go by this file, whatever the update system is.
+    needsReboot: read?.needsReboot === true || look.has("reboot-required"),
     agents,
     etcd: memberOf(
       look,

@@ -107,7 +107,8 @@ export function traceOf(look: Look): RolloutTrace | null {
   const age = (look.ago(Number(look.text("rollout-renewed"))) ?? Infinity) - SECOND;
   const trace: RolloutTrace = {
     ...(claim && { claim: { driver: claim.driver, isAlive: age <= claim.expires } }),
-    ...(note && note.phase !== "confirmed" && { update: updateOf(note, look.text("boot")) }),
+    ...(note &&
+      (note.phase !== "confirmed" || note.isOut) && { update: updateOf(note, look.text("boot")) }),
   };
   return Object.keys(trace).length === 0 ? null : trace;
 }

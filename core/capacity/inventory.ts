@@ -46,6 +46,8 @@ export interface InventoryHost {
   readonly name: string;
   /** Update group, or "" if the input names none. */
   readonly group: string;
+  /** All its groups of Ansible, which the rules of a driver may name. Absent if it has none besides `group`. */
+  readonly groups?: readonly string[];
   /** Version of the OS; null if unknown. */
   readonly version: string | null;
   readonly zone: string | null;

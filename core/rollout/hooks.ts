@@ -1,19 +1,18 @@
 import type { Subject } from "./change.js";
 import { fence } from "./claims.js";
-import type { ChangeResult, Note } from "./events.js";
+import type { ChangeResult } from "./events.js";
 import { type Context, type Tracked, wait, windDown } from "./state.js";
 
 /** Runs the next command of the policy's `before` or `after`. */
 export function runHooks(
   { state, host, out }: Subject,
-  { version }: Note,
   when: "before" | "after",
 ): "done" | "failed" | "awaited" {
   if (host.hooks?.when !== when) host.hooks = { when, done: 0, hasFailed: false };
   if (host.hooks.hasFailed) return "failed";
   const hook = state.config.policy[when]?.[host.hooks.done];
   if (hook === undefined) return "done";
-  const { driver } = state.config;
+  const { driver, version } = state.config;
   host.pending = "hook";
   // The command may change what the last survey has found.
   host.survey = null;

@@ -3,6 +3,7 @@ import { keptSlot } from "./back.js";
 import type { RolloutConfig } from "./config.js";
 import { rolloutDriver } from "./driver.js";
 import type { HostLook, RolloutEnded, RolloutFact, RolloutStimulus } from "./events.js";
+import { queueOf } from "./queue.js";
 import {
   failureOf,
   isObserved,
@@ -22,7 +23,7 @@ export interface HostPreview {
 }
 
 export interface Preview {
-  /** In the order in which they would go, if no wave names hosts and the leader stays. */
+  /** In the order in which they would go, if nothing fails and the leader stays. */
   readonly hosts: readonly HostPreview[];
   /** Null unless the driver would end at once. */
   readonly ended: RolloutEnded | null;
@@ -67,16 +68,15 @@ export function preview(
     const kept = bootedSlot(status)?.name.slice(0, 19);
     return `keep ${kept}, install ${config.version} into ${slot}, ${reboot}, mark it good if healthy`;
   };
-  const rank = (host: Tracked) =>
-    2 * ORDER.indexOf(standingOf(state, host)) + Number(host.status?.etcd?.role === "leader");
+  const rank = (host: Tracked): number => ORDER.indexOf(standingOf(state, host));
+  const queue = queueOf(state, 0).sort((left, right) => rank(left.host) - rank(right.host));
+  const hasWaves = queue.some(({ turn }) => turn !== null && turn.wave > 0);
   return {
-    hosts: [...state.hosts]
-      .sort((left, right) => rank(left) - rank(right))
-      .map((host) => ({
-        host: host.name,
-        standing: standingOf(state, host),
-        steps: stepsOf(host),
-      })),
+    hosts: queue.map(({ host, turn }) => {
+      const wave = turn?.at === Infinity ? "in no wave" : `wave ${(turn?.wave ?? 0) + 1}`;
+      const prefix = turn !== null && (hasWaves || turn.at === Infinity) ? `${wave}: ` : "";
+      return { host: host.name, standing: standingOf(state, host), steps: prefix + stepsOf(host) };
+    }),
     ended: facts.find((fact) => fact.kind === "rollout.ended") ?? null,
   };
 }

@@ -52,7 +52,7 @@ function awaitWindow(subject: Subject, note: Note, opensAt: Micros): void {
   host.stuckSince = null;
   host.isCleared = false;
   const free = uncordoned(subject, note);
-  if (free === null || (free.isOut && runHooks(subject, note, "after") !== "done")) return;
+  if (free === null || (free.isOut && runHooks(subject, "after") !== "done")) return;
   const { isOut, ...rest } = free;
   if (free !== note || isOut) change(subject, { kind: "note" }, note, rest);
   else wait(subject, host, "window", "", opensAt - now);
@@ -77,7 +77,7 @@ function isTakenOut(subject: Subject, note: Note): boolean {
     change(subject, { kind: "note" }, note, { ...note, isOut: true });
     return false;
   }
-  const hooks = hasHooks ? runHooks(subject, note, "before") : "done";
+  const hooks = hasHooks ? runHooks(subject, "before") : "done";
   if (hooks === "awaited" || (hooks === "failed" && note.failure === null)) return false;
   return isDrained(subject, note);
 }

@@ -158,7 +158,7 @@ function returnToService(subject: Subject, note: Note): void {
       return;
     }
   }
-  if (runHooks(subject, note, "after") === "done") change(subject, { kind: "note" }, note, rest);
+  if (runHooks(subject, "after") === "done") change(subject, { kind: "note" }, note, rest);
 }
 
 /** The steps up to the reboot. */

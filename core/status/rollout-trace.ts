@@ -15,6 +15,7 @@ const STAGES: Readonly<Record<string, string>> = {
   installing: "during the installation",
   installed: "before the reboot",
   rebooting: "at the reboot",
+  confirmed: "before the host was back in service",
   returning: "on the way back",
   "rebooting-back": "on the way back",
 };

@@ -47,9 +47,9 @@ export function openPolicies(
   const { start } = asked;
   const setting: PlanSetting = {
     ...asked,
-    hosts: inventory.hosts.map(({ name, group }) => ({
+    hosts: inventory.hosts.map(({ name, group, groups = [] }) => ({
       name,
-      groups: group === "" ? [] : [group],
+      groups: group === "" ? groups : [group, ...groups],
     })),
     drains: (inventory.kubernetes?.pods.length ?? 0) > 0,
   };

@@ -130,14 +130,17 @@ export function printEnd(ended: RolloutEnded, log: string | null, json: boolean)
   const { outcome, cause, host, detail, done, hosts } = ended;
   const state = ended.back ? `off ${ended.version}` : "done";
   const count = `${done} of ${counted(hosts, "host")} ${plural(hosts, "is", "are")} ${state}.`;
-  const advice =
-    ended.back && cause === "failed-late"
-      ? "It is not healthy without that release either."
-      : cause && ADVICE[cause];
+  const advice = adviceFor(ended);
   const title = `${capitalised(outcome)}${host && ` at ${host}`}`;
   const lines =
     cause === null ? [`Done. ${count}`] : [`${title}: ${detail}.`, `${count} ${advice}`];
   if (log !== null)
     lines.push(outcome === "halted" ? `More: orrery explain ${log}` : `The log is ${log}.`);
   console.log(`\n${lines.map(printable).join("\n")}`);
+}
+
+function adviceFor({ cause, back, version }: RolloutEnded): string {
+  if (cause === "failed-late" && back) return "It is not healthy without that release either.";
+  if (cause === "failed-late" && version === "") return ADVICE.blocked;
+  return cause === null ? "" : ADVICE[cause];
 }

@@ -68,7 +68,9 @@ export const ROLLOUT: Rows<"rollout"> = {
   "rollout.failed": {
     about: "The release failed on a host",
     sentence: ({ text }) =>
-      `the update of ${text("host")} failed${text("cause") === "failed-late" ? " after it was done" : ""}${because(text("detail"))}`,
+      text("cause") === "failed-late"
+        ? `${text("host")} had no step left, but was not healthy${because(text("detail"))}`
+        : `the update of ${text("host")} failed${because(text("detail"))}`,
   },
   "rollout.returned": {
     about: "After a failure, a host runs its old slot",
@@ -91,7 +93,8 @@ export const ROLLOUT: Rows<"rollout"> = {
   },
   "rollout.hook": {
     about: "The driver runs a command of the policy's `before` or `after` for a host",
-    sentence: ({ text }) => `${text("when")} the reboot of ${text("host")}, ran ${text("command")}`,
+    sentence: ({ text }) =>
+      `${text("when")} the reboot of ${text("host")}, began ${text("command")}`,
   },
   "rollout.ended": {
     about: "A rollout is done, or was halted, stopped or refused",

@@ -101,7 +101,7 @@ const ENDINGS: readonly (readonly [
   ["fell-back", /^/, "bad-release", "it did not boot on HOST, which fell back to its old slot"],
   ["unhealthy", /^/, "bad-release", "HOST was not healthy after its reboot: DETAIL"],
   ["failed-late", /^/, "bad-release", "HOST was done, and then not healthy any more: DETAIL"],
-  ["hook", /^/, "update-step-failed", "for HOST, DETAIL"],
+  ["hook", /^/, "rollout-blocked", "for HOST, DETAIL"],
   ["newer", /^/, "rollout-policy", "HOST was left out, because DETAIL"],
   ["no-kept-slot", /^/, "rollout-blocked", "HOST could not go back, because DETAIL"],
   ["taken-back", /^/, "rollout-interrupted", "on HOST, DETAIL"],

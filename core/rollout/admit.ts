@@ -29,6 +29,8 @@ export function admit(context: Context): void {
   const announced = state.turnAt;
   state.turnAt = null;
   if (busy.length >= state.config.policy.maxReboots) return;
+  // An earlier driver may have given the release to a host that has not answered since.
+  if (busy.some(({ status }) => status === null) && isResumed(context)) return;
   const turnOf = turns(context);
   const waiting = todo
     .map((host) => ({ host, ...turnOf(host) }))
@@ -55,6 +57,12 @@ export function admit(context: Context): void {
   const host = choose(context, due, busy.length > 0);
   for (const other of todo) if (other.name !== host?.name) other.survey = null;
   if (host !== undefined) begin(context, host, turnOf(host).wave);
+}
+
+function isResumed({ state: { hosts, config } }: Context): boolean {
+  return hosts.some(
+    ({ note }) => note?.version === config.version && note.driver !== config.driver,
+  );
 }
 
 /** Whether a host takes one of the places of `maxReboots`. */
@@ -106,7 +114,14 @@ function begin(context: Context, host: Tracked, wave: number): void {
 
 /** Ends a rollout in which no further host can begin. It is done only if a last checkup finds all hosts healthy. */
 function conclude(context: Context): void {
-  const { state } = context;
+  const { state, now } = context;
+  const { back, policy } = state.config;
+  // A way back has not waited for hosts that don't answer, but one of them may only be in its reboot.
+  const mayReturn = (host: Tracked): boolean =>
+    host.silence !== null &&
+    now - host.silence.since < policy.healthyWithin &&
+    !isObserved(state, host);
+  if (back && state.hosts.some(mayReturn)) return;
   const ending = unfinished(context);
   if (ending?.outcome !== "halted") {
     if (ailingHost(context) !== undefined) {

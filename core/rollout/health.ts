@@ -83,7 +83,9 @@ export function continueCheckup(context: Context, host: Tracked): boolean {
   if (outage === "awaited") return false;
   // A member that the operator has removed since is not missed.
   const wasMember = note?.isMember === true && note.version === context.state.config.version;
-  const ailment = (hasAnswered ? memberAilment(context, status, wasMember) : null) ?? outage;
+  const ofMember = hasAnswered ? memberAilment(context, status, wasMember) : null;
+  // Trouble of the whole cluster, such as an alarm, must not hide the host's own.
+  const ailment = [ofMember, outage].find((each) => each?.isOwn) ?? ofMember ?? outage;
   host.isInCheckup = false;
   host.health = { lookNo: host.lookNo, at: host.askedAt, ailment, outage };
   return true;

@@ -295,7 +295,8 @@ export function standingOf(state: DriverState, host: Tracked): Standing {
   if (isOpen(note) || host.isChanged) return "updating";
   if (failureOf(state, host) !== null) return "failed";
   if (back) {
-    if (status.version !== version) return "done";
+    const owesAfter = note?.isLeftOut === true && state.config.policy.after !== undefined;
+    if (status.version !== version) return owesAfter ? "updating" : "done";
     return keptSlot(status, note) === undefined ? "left" : "todo";
   }
   if (host.isAhead && !allowsDowngrade) return "left";

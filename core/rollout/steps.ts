@@ -147,7 +147,7 @@ function withdraw(subject: Subject, note: Note): void {
 /** Runs the policy's `after`. A host that has failed must first be healthy on its old slot, or it stays out. */
 function returnToService(subject: Subject, note: Note): void {
   const { state, host } = subject;
-  const { isOut: _, ...rest } = note;
+  const { isOut: _, isLeftOut: _left, ...rest } = note;
   if (note.failure !== null && !state.config.back && host.hooks?.when !== "after") {
     const ailment = ailmentOf(subject, note.isMember);
     if (ailment === "awaited") return;

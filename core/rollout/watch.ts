@@ -51,6 +51,7 @@ export function judgeCheckup(context: Context, host: Tracked): void {
     if (since !== null && !isUnwatched) host.mishapAt = host.bootedAt = now;
     return;
   }
+  if (since !== null && !ailment.isOwn && host.health?.outage === null) host.mishapAt = now;
   // The reboot of another host may break a gate, as it does Ceph's health.
   const isSteady = !state.hosts.some(
     (other) =>

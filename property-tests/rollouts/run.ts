@@ -54,7 +54,10 @@ export function runRollout(
     ({ invariant }) => invariant.startsWith("driver-"),
   );
   const isHarmless = rollout.defects.length + rollout.troubles.length === 0;
-  const early = isHarmless ? endings.find(({ outcome }) => outcome !== "done") : undefined;
+  // The guard unit rightly goes back if drivers keep dying until its time is over.
+  const isFalse = ({ outcome, detail }: RolloutEnded): boolean =>
+    outcome !== "done" && !(rollout.killedAfter !== null && detail.includes("guard unit"));
+  const early = isHarmless ? endings.find(isFalse) : undefined;
   if (!hasEnded) violations.push({ invariant: "ends", detail: "the rollout does not end" });
   if (early !== undefined) {
     violations.push({ invariant: "no-false-halt", detail: `${early.host}: ${early.detail}` });

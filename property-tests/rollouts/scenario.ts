@@ -84,7 +84,8 @@ function driverOf(rollout: Rollout): object {
     ...(failures !== null && { halt: { failures } }),
     healthy: { unit: "web.service", for: time(healthyFor ?? 0), within: "40s", otherwise },
     update_timeout: "3m",
-    blocked_after: "1m",
+    // Each lost command costs a timeout, and a new survey of the group.
+    blocked_after: losesCommands ? "4m" : "1m",
     confirm_within: "100s",
     lock_expires: "10s",
     guard: hasGuard,

@@ -126,15 +126,14 @@ export class ManagedHosts {
     unseen: Micros,
   ): { readonly lasted: Micros; readonly hadMishap: boolean } {
     const { at } = this.#world;
-    const seen = gates
-      .flatMap((gate) => this.#restartsOf(node, gate))
-      .filter((time) => time <= at - unseen);
+    const restarts = gates.flatMap((gate) => this.#restartsOf(node, gate));
+    const seen = restarts.filter((time) => time <= at - unseen);
     const { bootedAt, note } = this.#of(node);
     const hasRebooted =
       note?.phase === "confirmed" && note.bootId !== statusOf(this.stateOf(node))?.bootId;
     return {
       lasted: at - Math.max(bootedAt, ...seen.slice(-1)),
-      hadMishap: hasRebooted || seen.length > 0,
+      hadMishap: hasRebooted || restarts.length > 0,
     };
   }
 

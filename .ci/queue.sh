@@ -3,7 +3,9 @@
 names=()
 declare -A cores after commands
 # The names of the running steps by their process ids, and the exit codes of those that have ended.
-declare -A running=() codes=()
+declare -A running=() codes=() started=()
+# A step that takes so many seconds hangs. It is ended, so that its output is seen.
+HANGS=2700
 
 # Adds a step. It starts when a core is free and the steps in AFTER have ended, even if they have failed. Only after a failed
 # `build` it fails at once, because each test would wait for a program that doesn't exist until its time is up.
@@ -61,6 +63,7 @@ start_steps() {
 start_step() { # start_step NAME
   echo "... $1 starts at $SECONDS s"
   : >"$outputs/$1"
+  started[$1]=$SECONDS
   if [[ " ${after[$1]} " == *" build "* && ${codes[build]:-0} -ne 0 ]]; then commands[$1]="echo 'not run, because the build has failed'; false"; fi
   # A process group of its own, so that stop_steps reaches its children.
   set -m
@@ -77,8 +80,12 @@ await_step() {
   local id name
   while true; do
     for id in "${!running[@]}"; do
-      kill -0 "$id" 2>/dev/null && continue
       name=${running[$id]}
+      if kill -0 "$id" 2>/dev/null; then
+        ((SECONDS - started[$name] >= HANGS)) || continue
+        kill -KILL -- "-$id"
+        echo "$HANGS s, because it hangs" >"$outputs/$name.time"
+      fi
       unset "running[$id]"
       wait "$id"
       codes[$name]=$?

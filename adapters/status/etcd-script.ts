@@ -134,6 +134,7 @@ try_pair() {
 try_url() {
   url=$1 ca= crt= key= trust=
   case $url in https:*) ;; *) ask_status; return;; esac
+  part etcd-tls true
   ca=$(within "$(setting cacert)"); ca=\${ca:-$(within "$(setting trusted-ca-file)")}
   [ -n "$ca" ] || { [ -r "$tls/server-ca.crt" ] && ca=$tls/server-ca.crt || trust=-k; }
   try_pair "$own_crt" "$own_key" || try_pair "$(within "$(setting cert)")" "$(within "$(setting key)")" ||

@@ -128,12 +128,14 @@ function refusalOf(look: Look): string | undefined {
   const output = look.output("etcd-status");
   const lacks = (program: string) =>
     new RegExp(`${program}\\W*(not found|No such file)`).test(output);
+  // With TLS 1.3, curl can notice the closed connection before it reads the alert about its certificate.
+  const wasCutOff = look.has("etcd-tls") && /^curl: \((?:55|56)\)/m.test(output);
   const reasons: readonly (readonly [applies: boolean, reason: string])[] = [
     [lacks("curl"), "needs etcdctl or curl on the host"],
     [!canReadSettings(look), "needs root"],
     [/nsenter/.test(output), "nsenter cannot enter the network of its container"],
     [
-      /certificate|private key|x509|tls: /.test(output),
+      wasCutOff || /certificate|private key|x509|tls: /.test(output),
       "no certificate was found that it accepts from a client",
     ],
     [NEEDS_LOGIN.test(output), "needs a login: set ETCDCTL_USER for root on the host"],

@@ -101,9 +101,10 @@ test("a host that is off does not delay the others, but the way back is not done
   const world = updated();
   for (const host of world.hosts) host.role = null;
   world.host("h1").isUp = false;
+  const start = world.now;
   expect(goBack(world).finish()).toMatchObject({ outcome: "halted", cause: "silent", host: "h1" });
   expect(versions(world)).toBe("2 1 1");
-  expect(world.now).toBeLessThan(5 * MINUTE);
+  expect(world.reboots.at(-1)?.at).toBeLessThan(start + 2 * MINUTE);
 });
 
 test("a release that was taken back is installed again only on request", () => {

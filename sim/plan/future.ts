@@ -112,7 +112,7 @@ export class PlanRunner {
       if (Math.min(time, own, parked, driven) > end) break;
       this.events++;
       const { key } = this.#queue;
-      if (driven <= Math.min(time, own)) this.#driver?.advance(driven);
+      if (driven <= Math.min(time, own, parked)) this.#driver?.advance(driven);
       else if (parked < time) this.#known?.crowd.next();
       else if (own < time || (own === time && 2 * this.#reboots.host + 1 < key)) {
         this.#reboots.next();

@@ -67,7 +67,7 @@ export function rolloutCommand(): Command {
     .requiredOption(...HOSTS_OPTION)
     .option("--to <version>", "release to install (default: only reboot hosts that need it)")
     .option("--image <source>", "file to copy to each host, or a URL or image that hosts fetch")
-    .option("--extension <files...>", "Flatcar's payloads for extensions, such as oem-qemu.gz")
+    .option("--extension <files...>", "payloads of Flatcar's extensions, such as oem-qemu.gz")
     .option(
       "--policy <file>",
       "waves, window, health gates and halt rules (default: one at a time)",

@@ -41,6 +41,12 @@ test.each([
   expect(status.needsReboot).toBe(primary === "rootfs.1");
 });
 
+test("a host with slots needs a reboot if a package says so", () => {
+  const host = raucHost("rootfs.0", ["good", "good"]);
+  const files = { ...host.files, "run/reboot-required": "" };
+  expect(statusOf({ ...host, files }).needsReboot).toBe(true);
+});
+
 test("RAUC's last error is kept without the secrets in its URL", () => {
   const busctl = prints('s "idle"\ns "cannot get https://me:hunter2@cdn/os.raucb?token=abc now"');
   const { installError } = statusOf(raucHost("rootfs.0", ["good", "bad"], { busctl }));
@@ -252,6 +258,11 @@ test("a rollout's note and claim are read, and a damaged one is unknown", () => 
     update: { version: "2", phase: "rebooting", hasRebooted: true, failure: null },
   });
   expect(renewed(60)?.claim?.isAlive).toBe(false);
+  const confirmed = (more: object) => {
+    const text = JSON.stringify({ ...note, ...rest, phase: "confirmed", ...more });
+    return statusOf({ files: { "var/lib/orrery/note": text } }).rollout?.update;
+  };
+  expect([confirmed({}), confirmed({ isOut: true })?.isOut]).toEqual([undefined, true]);
   expect(statusOf({ files: { "var/lib/orrery/note": "{" } }).unknown).toContain(
     "the last rollout: its note is damaged",
   );

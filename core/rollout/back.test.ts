@@ -84,12 +84,7 @@ test("wherever its driver is killed, each host goes back with one reboot", () =>
     const first = Object.assign(goBack(world), { lifetime });
     world.runUntil(() => first.stimuli >= lifetime);
     const release = lastOf(world);
-    let ended = goBack(world).finish();
-    // A way back doesn't wait for a host that it has never seen, and the last one may be in its reboot.
-    if (ended.cause === "silent" && ended.done === 2) {
-      world.runUntil(() => world.host("h1").isUp);
-      ended = goBack(world).finish();
-    }
+    const ended = goBack(world).finish();
     expect(
       [release, ended.outcome, world.reboots.map(({ down }) => down), versions(world)],
       `killed after ${lifetime}`,

@@ -89,4 +89,6 @@ test("a host that is left unhealthy stays out of service", () => {
     "the commands of reboot.after were not run",
   );
   expect(story(world, "h2")).toBe("mute out reboot");
+  expect(world.start(POLICY, { back: true }).finish().outcome).toBe("done");
+  expect(story(world, "h2")).toMatch(/ reboot in$/);
 });

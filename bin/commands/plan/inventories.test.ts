@@ -57,6 +57,11 @@ describe("files and folders", () => {
     expect(openInventory(files, {}).hosts).toMatchObject([{ name: "a", rack: "r1" }]);
   });
 
+  test("a host of Ansible is in all its groups", () => {
+    const path = save("sites.ini", "[web]\na\n[db]\na\n[site:children]\nweb\n");
+    expect(openInventory([path], {}).hosts[0]?.groups?.toSorted()).toEqual(["db", "site", "web"]);
+  });
+
   const [nodes, pods] = [list(node("a")), list(pod("web-1", "a"))];
   test.each([
     [

@@ -7,7 +7,7 @@ import { FakeHosts } from "../core/rollout/testing/hosts.js";
 import { forecastRollout, PlanRunner, planRollout } from "../sim/plan/index.js";
 import { parseDriverPolicy, parsePolicyFile } from "../sim/scenario/index.js";
 
-/** `ORRERY_PLAN_CASES=5000` runs so many cases, with a new seed. */
+/** `ORRERY_PLAN_CASES=5000` runs so many cases. `ORRERY_TEST_SEED` chooses others. */
 const CASES = Number(process.env.ORRERY_PLAN_CASES ?? 0);
 
 interface Host {

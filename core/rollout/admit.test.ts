@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { HOUR } from "../kernel/index.js";
 import { FakeHosts, rebooted, versions } from "./testing/hosts.js";
 
 const written = (world: FakeHosts): Set<string> =>
@@ -64,4 +65,11 @@ describe("a host with a newer release", () => {
     expect(world.start({}, { allowsDowngrade: true }).finish().outcome).toBe("done");
     expect(versions(world)).toBe("2 2 2");
   });
+});
+
+test("a host counts against the period before its note is read", () => {
+  const world = new FakeHosts(4);
+  for (const host of world.hosts) host.role = null;
+  world.start({ maxReboots: 4, maxPerPeriod: 2, period: HOUR }).finish();
+  expect(world.reboots.map(({ at }) => Math.floor(at / HOUR))).toEqual([0, 0, 1, 1]);
 });

@@ -55,7 +55,11 @@ export function scheduleOf(context: Omit<Context, "out">): {
   );
   const names = counted.map(({ host }) => host.name);
   const schedule = new WaveSchedule(policy, names, { start: wavesStart(state, now), epoch });
-  const starts = hosts.flatMap(({ standing, at }) => (standing === "todo" ? [] : (at ?? [])));
+  const starts = hosts.flatMap(({ host, standing, at }) => {
+    // Until the new note of a host is read, the driver knows none, or that of an earlier attempt.
+    const isBeginning = host.isChanged && (at === null || host.note?.phase === "failed");
+    return isBeginning ? now : standing === "todo" ? [] : (at ?? []);
+  });
   for (const at of starts.sort((left, right) => left - right)) schedule.countStart(at);
   const begun = counted.filter(({ host, standing }) => {
     const isOut = isSilent(context, host) || host.node?.gaveUp != null;

@@ -47,11 +47,11 @@ const NEARLY: readonly (readonly [start: RegExp, found: string, advice: string])
   [/^$/, "an empty file", "Save the output of the command again."],
 ];
 
-/** Recognises a format. JSON and YAML are `documents`, until they are parsed. */
-export function formatOf(
-  text: string,
-  columns: ColumnChoice,
-): InventoryFormat | "documents" | null {
+/** JSON and YAML are `documents`, until they are parsed. */
+type Recognised = InventoryFormat | "documents" | "list-or-csv" | null;
+
+/** Recognises a format by the content. */
+export function formatOf(text: string, columns: ColumnChoice): Recognised {
   if (isLog(text)) return "log";
   if (NEARLY.some(([start]) => start.test(text.trimStart().slice(0, SHOWN_START)))) return null;
   if (JSON_START.test(text)) return "documents";
@@ -71,7 +71,7 @@ const HOST_OR_HEADER = /^(?:server|node|machine|instance|sn)$/;
 /** The lines above a header are skipped as its title, which must not happen to a host. */
 const isLikeHost = (line: string): boolean => /^(?:[a-z\d]|\S*\d)/.test(line) && !/:\s/.test(line);
 
-function listOrTable(text: string, columns: ColumnChoice): "csv" | "list" | "documents" | null {
+function listOrTable(text: string, columns: ColumnChoice): Recognised {
   const lines = linesOf(text.slice(0, 10 * SHOWN_START)).map(([line]) => line);
   const isList = lines.every(isListLine);
   // A comment of a list is no header.
@@ -85,25 +85,20 @@ function listOrTable(text: string, columns: ColumnChoice): "csv" | "list" | "doc
     (HOST_OR_HEADER.test(header.name) || lines.slice(0, header.line - 1).some(isLikeHost));
   if (isHeader && !mayBeHost && isTable(text, columns)) return "csv";
   if (YAML_KEY.test(text.slice(0, 10 * SHOWN_START))) return "documents";
-  if (isList) return mayBeHost && header.line === 1 ? null : "list";
+  if (isList) return mayBeHost && header.line === 1 ? "list-or-csv" : "list";
   if (isTable(text, columns)) return "csv";
   return /[,;|]/.test(lines[0] ?? "") ? null : "list";
 }
 
-export function refuseFormat(text: string, problems: Problems): void {
+/** Says how a first line was read that could be a host or a header. */
+export function warnOfFirstLine(text: string, readAs: "csv" | "list", problems: Problems): void {
   const [[first, line] = ["", 1]] = linesOf(text.slice(0, SHOWN_START));
-  if (HOST_OR_HEADER.test(first.replace(/\t.*/, ""))) {
-    const found = `${quoted(first)}, which could be a host or the header of a column`;
-    const advice = "Pass --as list if it is a host, or --as csv.";
-    problems.refuse(
-      () => ({ line, column: 1 }),
-      "E_INVENTORY_FORMAT",
-      found,
-      "one meaning",
-      advice,
-    );
-    return;
-  }
+  const found = `${quoted(first)}, which could be a host or the header of a column`;
+  const advice = `It is read as a ${readAs === "csv" ? "header" : "host"}. Pass --as list if it is a host, or --as csv.`;
+  problems.warn(() => ({ line, column: 1 }), "E_INVENTORY_FORMAT", found, "one meaning", advice);
+}
+
+export function refuseFormat(text: string, problems: Problems): void {
   const start = text.trimStart().slice(0, SHOWN_START);
   const [, found = "an unknown format", advice = "Write one host on each line."] =
     NEARLY.find(([form]) => form.test(start)) ?? [];

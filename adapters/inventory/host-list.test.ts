@@ -106,9 +106,7 @@ test("nodes have their internal address, FLUO's state and kured's lock", () => {
 test.each([
   ["", "1: an empty file"],
   ["# none", "1: no hosts"],
-  ["server\nweb", "could be a host or the header"],
   ["Host a\n  User core\n", "a configuration of ssh"],
-  ["web1 web2", "could be two hosts"],
   ["a h:2201\na h:2202", '2: "a" with a second address'],
   ["name,ip\na,h\na,i", "3: a second host"],
   ["all: *none", "an alias without an anchor"],
@@ -129,6 +127,18 @@ test.each([
   ["h[1:999999999]", "1: more hosts"],
 ])("%j is refused", (text, message) => {
   expect(() => read(text)).toThrow(message);
+});
+
+test.each([
+  ["server\nweb", "could be a host or the header", ["server", "web"], ["web"]],
+  ["web1 web2", "could be two hosts", ["web1"], ["web1"]],
+])("%j keeps its released meaning, with a warning", (content, found, reached, planned) => {
+  const result = (names: string[]) => ({
+    value: { hosts: names.map((name) => ({ name })) },
+    warnings: [{ found: expect.stringContaining(found) }],
+  });
+  expect(readHostList([{ file: "a", content }], { file: "a" })).toMatchObject(result(reached));
+  expect(readInventory(content, { file: "a" })).toMatchObject(result(planned));
 });
 
 const node = (name: string, address: string) => ({

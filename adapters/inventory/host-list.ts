@@ -32,7 +32,8 @@ export function readHostList(
     ...given,
     unneeded: Object.keys(HOST_COLUMNS).filter((field) => field !== "name"),
   };
-  const rows = readAllRows(files, { options, sharesGpus: false, objects }, problems)?.rows;
+  const reading = { options, sharesGpus: false, objects, inDoubt: "list" } as const;
+  const rows = readAllRows(files, reading, problems)?.rows;
   const inventory = rows && assemble(rows, problems);
   if (!rows || !inventory) return refusal;
   const hosts = rows.hosts.flatMap(({ access, group, name, spot }) => {

@@ -7,7 +7,13 @@ import { readDocuments } from "./documents.js";
 import { isObject } from "./field.js";
 import { judgeFlaws } from "./flaws.js";
 import { readMachineList } from "./fleet.js";
-import { formatOf, type InventoryFormat, isDocument, refuseFormat } from "./formats.js";
+import {
+  formatOf,
+  type InventoryFormat,
+  isDocument,
+  refuseFormat,
+  warnOfFirstLine,
+} from "./formats.js";
 import { readHostDocuments, readHostLines } from "./hosts/index.js";
 import { isStreamed, streamObjects } from "./json-stream.js";
 import { isKubernetes, KubernetesReader, withTablePods } from "./kubernetes/index.js";
@@ -86,7 +92,7 @@ export function readInventories(
   const workload = options.workload === undefined ? NO_PODS : readPods(options.workload, problems);
   const settings = new ControllerReader();
   const objects = new KubernetesReader((kind, object) => settings.add(kind, object));
-  const reading: Reading = { options, sharesGpus: workload.sharesGpus, objects };
+  const reading: Reading = { options, sharesGpus: workload.sharesGpus, objects, inDoubt: "csv" };
   const read = readAllRows(files, reading, problems);
   if (read === null) return refusal;
   const { gaps, rows: merged } = read;
@@ -176,6 +182,8 @@ interface Reading {
   readonly sharesGpus: boolean;
   /** Gets the objects of Kubernetes, which refer to each other across files. */
   readonly objects: KubernetesReader;
+  /** How a list is read whose first line could be a header. Each command keeps its released meaning. */
+  readonly inDoubt: "csv" | "list";
 }
 
 /** `kubectl cluster-info dump` prints logs between its lists. */
@@ -218,7 +226,9 @@ function readFile({ content, kind }: InventoryFile, reading: Reading, problems: 
 
 function readRows(text: string, reading: Reading, problems: Problems): Rows | null {
   const { as, columns = {}, scenario } = reading.options;
-  const format = as ?? formatOf(text, columns);
+  const found = as ?? formatOf(text, columns);
+  if (found === "list-or-csv") warnOfFirstLine(text, reading.inDoubt, problems);
+  const format = found === "list-or-csv" ? reading.inDoubt : found;
   switch (format) {
     case "csv":
       return readHostTable(text, columns, reading.sharesGpus, problems);

@@ -73,11 +73,13 @@ function readHost(
     const advice = "Write one host on each line.";
     problems.refuse(spot, "E_INVENTORY_VALUE", found, "[NAME] [USER@]HOST[:PORT]", advice);
   } else if (second === undefined) groups.add(group, first, vars, spot);
-  else if (first !== second && shapeOf(first) === shapeOf(second)) {
-    const found = `${quoted(first)} and ${quoted(second)}, which could be two hosts`;
-    const advice = "Write one host on each line, or NAME ansible_host=ADDRESS.";
-    problems.refuse(spot, "E_INVENTORY_VALUE", found, "one host", advice);
-  } else {
+  else {
+    if (first !== second && shapeOf(first) === shapeOf(second)) {
+      const found = `${quoted(first)} and ${quoted(second)}, which could be two hosts`;
+      const advice =
+        "They are read as the name and the address of one. Write one host on each line, or NAME ansible_host=ADDRESS.";
+      problems.warn(spot, "E_INVENTORY_VALUE", found, "one host", advice);
+    }
     // /etc/hosts has the address first.
     const isSwapped = isTarget(first) && !isTarget(second);
     const [name, target] = isSwapped ? [second, first] : [first, second];

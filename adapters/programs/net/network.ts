@@ -42,13 +42,19 @@ export class ProgramNetwork implements Extension, Kernels {
     return networks.get(run) ?? new ProgramNetwork(run);
   }
 
-  /** Finds a host by its name or address. Fails the run and throws if the simulation has no such host. */
-  resolve(process: Process, name: string, port: number): Address {
+  /** Finds a host by its name or address. */
+  find(process: Process, name: string): Omit<Address, "port"> | undefined {
     const wanted = name.toLowerCase().replace(/\.$/, "");
-    if (LOCAL.test(wanted)) return { node: process.node, ip: LOOPBACK, port };
+    if (LOCAL.test(wanted)) return { node: process.node, ip: LOOPBACK };
     const { hosts } = this.run.simulation.scenario;
     const host = hosts.find((one) => one.address === wanted || one.name.toLowerCase() === wanted);
-    if (host !== undefined) return { node: host.index, ip: host.address, port };
+    return host && { node: host.index, ip: host.address };
+  }
+
+  /** The address of a port on a host. Fails the run and throws if the simulation has no such host. */
+  resolve(process: Process, name: string, port: number): Address {
+    const host = this.find(process, name);
+    if (host !== undefined) return { ...host, port };
     throw process.refuse(`the address ${name}:${port}`);
   }
 

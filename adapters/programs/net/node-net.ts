@@ -1,3 +1,4 @@
+import { AsyncResource } from "node:async_hooks";
 import { Server, Socket } from "node:net";
 import { Server as TlsServer } from "node:tls";
 import { type Process, swap } from "../runtime/index.js";
@@ -84,6 +85,7 @@ function listen(this: Listening, owner: Process, ...given: unknown[]): Server {
   if (callback !== undefined) this.once("listening", callback);
   const close = network.listen(port, {
     owner,
+    context: new AsyncResource("TCPSERVERWRAP"),
     isLocal: ip === LOOPBACK,
     accept: (end) =>
       acceptSocket(end, { allowHalfOpen: this.allowHalfOpen }, (socket) => admit(this, socket)),

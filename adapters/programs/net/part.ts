@@ -3,6 +3,7 @@ import { installFetch } from "./fetch.js";
 import { replaceChannel } from "./grpc-channel.js";
 import { installMachine } from "./machine.js";
 import { ProgramNetwork } from "./network.js";
+import { installDns } from "./node-dns.js";
 import { installHttp } from "./node-http.js";
 import { installNet } from "./node-net.js";
 import { installRefusals } from "./refusals.js";
@@ -12,6 +13,7 @@ export const network: Part = {
   install() {
     installMachine();
     installNet();
+    installDns();
     installHttp();
     installFetch();
     installRefusals();

@@ -29,7 +29,7 @@ function asynchronousOf(owner: object): string[] {
 
 /** Each row: the name in messages, the object, and its functions that are refused. */
 function refused(): (readonly [string, object, readonly string[]])[] {
-  const lookups = /^(lookup|resolve|reverse)/;
+  const lookups = /^(lookupService|resolve|reverse)/;
   const resolvers = [dns, dns.promises, dns.Resolver.prototype, dns.promises.Resolver.prototype];
   const subtle = Object.getPrototypeOf(crypto.webcrypto.subtle);
   const streams = ["createReadStream", "createWriteStream", "watch", "watchFile", "openAsBlob"];

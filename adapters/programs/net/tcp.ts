@@ -2,6 +2,7 @@
  * TCP connections over the simulated network, with the timers of Linux. Messages arrive in order or not at all. A lost
  * segment holds up all that follow until it is sent again, and the time between attempts doubles. Windows are not modelled.
  */
+import { AsyncResource } from "node:async_hooks";
 import { MILLISECOND, type Micros, type NodeIndex, SECOND } from "../../../core/kernel/index.js";
 import type { Process, ProgramRun } from "../runtime/index.js";
 
@@ -30,6 +31,8 @@ export interface Receiver<Message> {
 /** An open port. */
 export interface Listener<Message> {
   readonly owner: Process;
+  /** The asynchronous context of `listen`, in which `accept` is called. */
+  readonly context?: AsyncResource;
   /** Called in a turn of the owner. */
   accept(end: End<Message>): Receiver<Message>;
 }
@@ -67,6 +70,8 @@ export class End<Message> {
   peer: End<Message> | null = null;
   readonly #kernels: Kernels;
   readonly #outages: number;
+  /** As in Node, events have the stores of `AsyncLocalStorage` from where the connection was opened. */
+  readonly #context = new AsyncResource("TCPWRAP");
   #receiver: Receiver<Message> | null = null;
   /** `closed`: the process is done with it, but the kernel still sends what it wrote. */
   #state: "open" | "closed" | "gone" = "open";
@@ -264,9 +269,14 @@ export class End<Message> {
     peer.peer = this;
     peer.#isEstablished = true;
     peer.#push({ kind: "syn-ack" }, 0);
-    listener.owner.enter(() => {
+    const accept = (): void => {
       peer.#receiver = listener.accept(peer);
-    });
+    };
+    listener.owner.enter(accept, this.#kernels.run.at, listener.context);
+  }
+
+  #deliver(event: () => void): void {
+    this.owner.enter(event, this.#kernels.run.at, this.#context);
   }
 
   #take(segments: readonly Segment<Message>[]): void {
@@ -274,7 +284,7 @@ export class End<Message> {
     if (segments[0]?.kind === "syn-ack") this.#isEstablished = true;
     if (segments.every(({ kind }) => kind === "syn")) return;
     const end = segments.at(-1)?.kind === "fin";
-    this.owner.enter(() => {
+    this.#deliver(() => {
       for (const segment of segments) {
         if (this.#state === "closed") return;
         if (segment.kind === "data") this.#receiver?.received(segment.message);
@@ -282,7 +292,7 @@ export class End<Message> {
       }
     });
     // The end of a stream is a read of its own, so the process first handles the data.
-    if (end) this.owner.enter(() => this.#state === "closed" || this.#receiver?.ended());
+    if (end) this.#deliver(() => this.#state === "closed" || this.#receiver?.ended());
   }
 
   /** The other host answers with a reset, which is sent only once. False if it is lost. */
@@ -297,6 +307,6 @@ export class End<Message> {
     const isWanted = this.#state === "open" && this.#isThere();
     this.#state = "gone";
     this.#kernels.open.delete(this);
-    if (isWanted) this.owner.enter(() => this.#receiver?.failed(error));
+    if (isWanted) this.#deliver(() => this.#receiver?.failed(error));
   }
 }

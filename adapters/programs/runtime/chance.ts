@@ -41,7 +41,11 @@ function orCallback<Arguments extends unknown[]>(
     const callback = given.at(-1);
     if (typeof callback !== "function") return draw(process, ...(given as Arguments));
     const result = draw(process, ...(given.slice(0, -1) as Arguments));
-    return process.enter(() => callback(null, result));
+    const release = process.keepAlive();
+    return process.enter(() => {
+      release();
+      callback(null, result);
+    });
   };
 }
 

@@ -1,3 +1,4 @@
+import type { AsyncResource } from "node:async_hooks";
 import type { Packet } from "../../../core/host/index.js";
 import type { Generator, LogRecord, Micros, NodeIndex } from "../../../core/kernel/index.js";
 import type { Simulation } from "../../../sim/simulation/index.js";
@@ -48,8 +49,10 @@ export interface Process {
   /**
    * Calls `task` as a turn of this process at a simulated time (default: now, after the present task), with all its
    * microtasks. The task waits while the host is paused, and is dropped if the process has ended.
+   *
+   * @param context - gives the stores of `AsyncLocalStorage`. Within a turn of this process, the default is the present one
    */
-  enter(task: () => void, at?: Micros): void;
+  enter(task: () => void, at?: Micros, context?: AsyncResource): void;
   /**
    * Keeps the process alive until the returned function is called, as an open socket does. A process with no timer and
    * nothing that keeps it alive exits, as in Node.

@@ -1,3 +1,4 @@
+import { AsyncResource } from "node:async_hooks";
 import { EventEmitter } from "node:events";
 import { inspect } from "node:util";
 import type { Daemon, ProgramCommand } from "../../../core/host/index.js";
@@ -5,7 +6,7 @@ import type { Generator, Micros, NodeIndex } from "../../../core/kernel/index.js
 import type { Clock } from "../../../sim/world/index.js";
 import type { Process, ProgramRun } from "./interfaces.js";
 import { deepError, placeOf } from "./place.js";
-import { swap } from "./turn.js";
+import { swap, turn } from "./turn.js";
 
 /** How a process ended, as in the fact `program.ended`. */
 export type Ending =
@@ -22,6 +23,8 @@ export interface Task {
   run: (() => void) | null;
   /** When it is due, without the time that its process has spent in checkpoints. */
   due?: Micros;
+  /** Carries the stores of `AsyncLocalStorage` into its turn. */
+  readonly context?: AsyncResource | undefined;
 }
 
 /** The run, as its processes use it. */
@@ -106,8 +109,10 @@ export class SimulatedProcess implements Process {
     return this.run.at - this.startedAt - this.frozenFor;
   }
 
-  enter(task: () => void, at: Micros = this.run.at): void {
-    if (this.isAlive) this.run.add(at, { process: this, run: task });
+  enter(task: () => void, at: Micros = this.run.at, context?: AsyncResource): void {
+    if (!this.isAlive) return;
+    context ??= turn.process === this ? new AsyncResource("Task") : undefined;
+    this.run.add(at, { process: this, run: task, context });
   }
 
   keepAlive(): () => void {

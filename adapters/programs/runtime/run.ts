@@ -242,7 +242,7 @@ export class Run implements ProcessRun {
       this.#paused.add(process);
       return true;
     }
-    this.#enter(process, run);
+    this.#enter(process, run, task.context);
     return false;
   }
 
@@ -266,7 +266,7 @@ export class Run implements ProcessRun {
    * Gives a process a turn. Node empties its queues of ticks and microtasks between two immediates, and runs nothing else
    * between two that were set together.
    */
-  #enter(own: SimulatedProcess, task: () => void): void {
+  #enter(own: SimulatedProcess, task: () => void, context: Task["context"]): void {
     const number = ++this.#turns;
     if (this.#turnsBefore.at !== this.at) this.#turnsBefore = { at: this.at, turns: number };
     if (number - this.#turnsBefore.turns > TURNS_AT_ONCE_MAX) {
@@ -280,14 +280,20 @@ export class Run implements ProcessRun {
         own.fail(error, "uncaughtException");
       }
     };
-    realImmediate(() => {
+    const begin = (): void => {
       turn.process = own;
       strays.last = own;
       this.#shared[SHARED.progress] = (this.#shared[SHARED.progress] as number) + 1;
-      if (this.#setup.suspects.includes(number)) return this.#watch(own, guarded);
+      if (this.#setup.suspects.includes(number)) {
+        this.#watch(own, guarded);
+        return;
+      }
       this.#shared[SHARED.turn] = number;
       guarded();
-    });
+    };
+    // The immediate inherits the context. A scope around the task itself would stay open when an endless loop is stopped.
+    if (context === undefined) realImmediate(begin);
+    else context.runInAsyncScope(() => realImmediate(begin));
     realImmediate(() => {
       turn.process = null;
       this.#shared[SHARED.turn] = 0;

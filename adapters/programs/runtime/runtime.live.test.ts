@@ -14,8 +14,11 @@ function node(files: Readonly<Record<string, string>>, ...words: string[]) {
   return spawnSync(process.execPath, words, { cwd: folder, encoding: "utf8" });
 }
 
-test("an endless loop of microtasks fails a check, with its line", () => {
-  const files = { "spin.mjs": "\n\nfor (;;) await null;" };
+test.each([
+  ["of microtasks", "for (;;) await null;"],
+  ["in a timer", "setTimeout(() => { for (;;); });"],
+])("an endless loop %s fails a check, with its line", (_, code) => {
+  const files = { "spin.mjs": `\n\n${code}` };
   const words = ["run", "--program", "spin.mjs", "--faults", "none", "--json"];
   const { status, stdout } = node(files, inject("program"), ...words);
   expect(stdout).toContain("endless loop at spin.mjs:3");

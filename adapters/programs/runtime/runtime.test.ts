@@ -1,6 +1,8 @@
+import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { fileURLToPath } from "node:url";
 import { afterAll, expect, test } from "vitest";
 import type { LogRecord } from "../../../core/kernel/index.js";
 import { createSimulation, runCampaign } from "../../../sim/campaign/index.js";
@@ -58,6 +60,31 @@ test("timers and clocks follow simulated time", async () => {
     ${STAY}`);
   const { printed } = await run(one(program));
   expect(printed).toEqual(["immediate", "timeout", "AbortError", "3000 3000 3000000000n 2017"]);
+});
+
+test("AsyncLocalStorage, intervals and dns.lookup behave as in Node", async () => {
+  const program = fileURLToPath(new URL("testing/like-node.mjs", import.meta.url));
+  const real = execFileSync(process.execPath, [program], { encoding: "utf8" }).trim().split("\n");
+  expect(real.at(-1)).toBe('["exit",0]');
+  expect((await run(one(program))).printed.slice(0, real.length)).toEqual(real);
+});
+
+test("dns.lookup gives the IPv4 address of a simulated host", async () => {
+  const program = file(`import { lookup } from "node:dns/promises";
+    const { address } = await lookup("host-1");
+    console.log(address, await lookup("host-1", 6).catch((error) => error.code)); ${STAY}`);
+  expect((await run(one(program))).printed).toEqual(["10.0.0.1 ENOTFOUND"]);
+});
+
+test.each([
+  ["() => console.log('called')", ["called"]],
+  ["function main(context, options) { console.log('called') }", ["called"]],
+  ["(request, reply) => reply.end()", []],
+  ["Object.assign((...all) => all[1].end(), { listen() {} })", []],
+  ["class Server {}", []],
+])("an export is called only if it can be a main function: %s", async (code, expected) => {
+  const { of, printed } = await run(one(file(`${STAY} export default ${code}`)));
+  expect([printed, of("program.ended")]).toEqual([expected, []]);
 });
 
 test("random numbers repeat with the seed, and differ between seeds and copies", async () => {

@@ -3,11 +3,18 @@ import { say } from "./output.js";
 import type { SimulatedProcess } from "./process.js";
 import { turn } from "./turn.js";
 
+/** Servers export their app, handler or class for their tests, and Node calls none of these. */
+function isMain(exported: unknown): boolean {
+  if (typeof exported !== "function" || "listen" in exported) return false;
+  if (/^class\b/.test(Function.prototype.toString.call(exported))) return false;
+  return exported.length <= 1 || exported.name === "main";
+}
+
 /** The default export of a module, also if it was compiled to CommonJS; or else the export `main`. */
 function mainOf(exports: object): unknown {
   const { default: first, main } = exports as Record<string, unknown>;
   const inner = Object(first) as Record<string, unknown>;
-  return [first, inner.default, main, inner.main].find((each) => typeof each === "function");
+  return [first, inner.default, main, inner.main].find(isMain);
 }
 
 /** Loads the program of a process, and schedules its first turn: its modules run, and then `main` if it has one. */

@@ -1,3 +1,4 @@
+import { AsyncResource } from "node:async_hooks";
 import timers from "node:timers";
 import promises from "node:timers/promises";
 import type { Micros } from "../../../core/kernel/index.js";
@@ -16,6 +17,7 @@ class Timer {
   readonly #given: unknown[];
   readonly #delay: Micros;
   readonly #repeats: boolean;
+  readonly #context = new AsyncResource("Timeout");
   /** Null while it is not armed. */
   #task: Task | null = null;
   #hasRef = true;
@@ -44,7 +46,7 @@ class Timer {
     if (this.#isClosed) return this;
     this.#disarm();
     const process = this.#process;
-    this.#task = { process, run: () => this.#fire() };
+    this.#task = { process, run: () => this.#fire(), context: this.#context };
     if (this.#hasRef) process.references++;
     process.run.add(process.run.at + process.clock.trueDelay(this.#delay), this.#task);
     return this;
@@ -149,14 +151,37 @@ function wait<T>(
   });
 }
 
+/** As in Node, one timer runs until the loop ends. So it holds the process, and counts ticks, while the loop's body waits. */
 async function* ticks<T>(
   process: SimulatedProcess,
   ms: unknown,
   value: T,
-  options?: WaitOptions,
+  { signal, ref }: WaitOptions = {},
 ): AsyncGenerator<T> {
-  for (let next = process.uptime + delayOf(ms); ; next += delayOf(ms)) {
-    yield await wait(process, Math.max(next - process.uptime, 0), value, options);
+  let due = 0;
+  let wake = (): void => {};
+  const tick = (): void => {
+    due++;
+    wake();
+  };
+  const timer = new Timer(process, tick, [], delayOf(ms), true);
+  if (ref === false) timer.unref();
+  const abort = (): void => {
+    timer.close();
+    wake();
+  };
+  signal?.addEventListener("abort", abort, { once: true });
+  try {
+    while (signal?.aborted !== true) {
+      await new Promise<void>((resolve) => {
+        wake = resolve;
+      });
+      for (; due > 0; due--) yield value;
+    }
+    throw abortError(signal);
+  } finally {
+    timer.close();
+    signal?.removeEventListener("abort", abort);
   }
 }
 

@@ -2,7 +2,7 @@
 import { execFileSync } from "node:child_process";
 import { pbkdf2, subtle } from "node:crypto";
 import { createSocket } from "node:dgram";
-import { lookup } from "node:dns/promises";
+import { lookupService } from "node:dns/promises";
 import fs from "node:fs";
 import { readFile } from "node:fs/promises";
 import http2 from "node:http2";
@@ -25,7 +25,7 @@ export default async function main({ name, say }) {
     () => readFile(file),
     () => execFileSync(process.execPath, ["--version"]),
     () => new Worker("", { eval: true }),
-    () => lookup("127.0.0.1"),
+    () => lookupService("127.0.0.1", port),
     () => createSocket("udp4"),
     () => net.connect(socket),
     () => http2.connect(`http://127.0.0.1:${port}`),

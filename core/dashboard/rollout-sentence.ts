@@ -81,6 +81,7 @@ const HALTS: Readonly<Record<HaltReason, string>> = {
   failures: "the number of failed hosts reached the policy's limit",
   rate: "the share of failed hosts reached the policy's limit",
   silent: "too many hosts fell silent after they got the release",
+  downloads: "hosts cannot download the payload",
   "other-group": "the release has halted in another group",
   "first-failure": "the first update failed",
   "timed-out": "too many hosts exceeded the update timeout in safe mode",
@@ -89,6 +90,7 @@ const HALTS: Readonly<Record<HaltReason, string>> = {
 function suspects({ records, rollout: { version, haltReason } }: RolloutScope): string {
   if (haltReason === "other-group")
     return `the hosts of ${records.stops?.get(version)?.group || "that group"}`;
+  if (haltReason === "downloads") return "the payload's URL and its server";
   if (haltReason === "silent") return "the silent hosts";
   return haltReason === "timed-out" ? "the updating hosts" : "the failed hosts";
 }

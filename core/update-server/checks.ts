@@ -21,7 +21,7 @@ import type { Contact } from "./messages.js";
 import { holdOf } from "./promotion.js";
 import { isBlocked } from "./rollouts.js";
 import { CHECK_ROUND } from "./silence.js";
-import type { ReleaseRecord, ServerState, Stray } from "./state.js";
+import type { ServerState, Stray } from "./state.js";
 import {
   type AppScope,
   appScope,
@@ -29,6 +29,7 @@ import {
   type GroupScope,
   groupScope,
   isFixed,
+  releaseOf,
   type Step,
 } from "./step.js";
 
@@ -198,6 +199,7 @@ function adviceOf({ state, now }: Step, scope: GroupScope, request: OmahaRequest
   return {
     hold: updateCheck ? holdOf(state, scope, { host, version }, now) : null,
     isShared: isShared || events.some(({ previousVersion }) => previousVersion === NEVER_UPDATED),
+    excusesDownloads: isFixed(state),
     // Later, an old version more likely means that the host was installed anew.
     isWatched: isFixed(state) && now - updatedAt <= Math.max(soak, updateTimeout) + CHECK_ROUND,
   };
@@ -227,17 +229,6 @@ function deliver({ state, now }: Step, request: OmahaRequest, advice?: Advice): 
   const [reply] = effects;
   if (reply?.kind !== "omaha-response") throw new Error("the service has not answered at once");
   return { facts, response: reply.response };
-}
-
-/** Returns the release with a version on a group's way: a floor, or the one that it is offered. */
-export function releaseOf(
-  { app, group, records }: GroupScope,
-  version: string,
-): ReleaseRecord | undefined {
-  const channel = app.channels.get(group.channelId ?? "");
-  return [group.steering?.pinned, channel?.packageId, ...(channel?.floors ?? [])]
-    .map((id) => records.releases.get(id ?? ""))
-    .find((release) => release?.spec.version === version);
 }
 
 /** Adds what only real hosts need to the offers of a response. */

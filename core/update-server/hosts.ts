@@ -1,5 +1,6 @@
 import type { Micros } from "../kernel/index.js";
 import { type Instance, placeOf, type ServiceFact, unregister } from "../update/index.js";
+import { followDownload } from "./downloads.js";
 import { historyOf, packHistory } from "./history.js";
 import { halted, watchRollouts } from "./rollouts.js";
 import type { HostEvent, HostRecord, ServerState } from "./state.js";
@@ -177,6 +178,7 @@ function followHost(
   host.offers = next.status === "UpdateGranted" ? 1 : 0;
   if (next.status === "Complete") host.updatedAt = step.now;
   if (next.status === "Error") failed(step, scope, fact.host, next);
+  followDownload(step, scope, fact.host, history, next);
   if (next.status === "Installed" || next.status === "Complete")
     advanced(step, scope, fact.host, history, next);
 }

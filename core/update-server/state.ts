@@ -80,6 +80,9 @@ export interface ReleaseRecord extends Created {
   readonly createdBy: string;
   /** Null while it waits for approval. */
   approvedBy: string | null;
+  wasDownloaded?: true;
+  /** Those since the last download that worked, with the first of their hosts. */
+  failedDownloads?: { readonly since: Micros; attempts: number; readonly hosts: string[] };
 }
 
 /** Its release is that of the service's channel. */
@@ -162,10 +165,10 @@ export interface HostEvent {
 export type RolloutStatus = "running" | "paused" | "halted" | "done" | "aborted" | "replaced";
 
 /**
- * A halt rule, or the halt of the same release in an `other-group`. Simulated services also halt without rules: at the
- * `first-failure`, or in safe mode after updates that `timed-out`.
+ * A halt rule, a series of failed `downloads`, or the halt of the same release in an `other-group`. Simulated services also halt
+ * without rules: at the `first-failure`, or in safe mode after updates that `timed-out`.
  */
-export type HaltReason = HaltCause | "other-group" | "first-failure" | "timed-out";
+export type HaltReason = HaltCause | "downloads" | "other-group" | "first-failure" | "timed-out";
 
 /** The way of one release to the hosts of one group. */
 export interface Rollout {

@@ -6,7 +6,14 @@ import {
   updateService,
 } from "../update/index.js";
 import type { ServerFact } from "./messages.js";
-import type { Activity, AppRecord, GroupRecord, Rollout, ServerState } from "./state.js";
+import type {
+  Activity,
+  AppRecord,
+  GroupRecord,
+  ReleaseRecord,
+  Rollout,
+  ServerState,
+} from "./state.js";
 
 /** What the functions of one step share. */
 export interface Step {
@@ -77,6 +84,17 @@ export function groupName({ app, records, record }: Omit<GroupScope, "group">): 
     sharesArch ||= archOf(spec.id) === arch;
   }
   return isShared ? `${name} (${sharesArch ? `${track}, ` : ""}${arch ?? "no channel"})` : name;
+}
+
+/** Returns the release with a version on a group's way: a floor, or the one that it is offered. */
+export function releaseOf(
+  { app, group, records }: GroupScope,
+  version: string,
+): ReleaseRecord | undefined {
+  const channel = app.channels.get(group.channelId ?? "");
+  return [group.steering?.pinned, channel?.packageId, ...(channel?.floors ?? [])]
+    .map((id) => records.releases.get(id ?? ""))
+    .find((release) => release?.spec.version === version);
 }
 
 export function rolloutOf(state: ServerState, { record }: GroupScope): Rollout | undefined {

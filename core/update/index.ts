@@ -140,7 +140,7 @@ export {
 } from "./semaphore.js";
 export { decodeSemaphore, encodeSemaphore } from "./semaphore-json.js";
 export { updateStats, viewGroup } from "./service/counts.js";
-export { checkHalt, denialKey } from "./service/events.js";
+export { blameFor, checkHalt, denialKey, errorCodeOf } from "./service/events.js";
 export { nextPackage, pathTo, targetOf, wavesSince } from "./service/floors.js";
 export { haltCauseOf, newTrial } from "./service/halt.js";
 export { stateForHash } from "./service/hash.js";
@@ -153,6 +153,7 @@ export {
   EVENT_RESULT,
   EVENT_TYPE,
   type ExtraFile,
+  FAILED_CHECKS,
   FLATCAR_APP_ID,
   type OmahaEvent,
   type OmahaManifest,

@@ -40,7 +40,8 @@ function groupFor(track: string, channelId: string, rules: Partial<RolloutPolicy
   const policy = {
     ...DEFAULT_POLICY,
     maxUpdatesPerPeriod: 100,
-    halt: { failures: ERRORS.length },
+    // The failed download doesn't count.
+    halt: { failures: ERRORS.length - 1 },
     ...rules,
   };
   const id =

@@ -81,6 +81,10 @@ export const RELEASES: Rows<"put-release" | "approve-release" | "delete-release"
     }
     const isNewPayload = before !== undefined && payloadOf(before.spec) !== payloadOf(spec);
     if (isNewPayload && channelsWith(scope, id).length > 0) checkUsable(step, scope, spec);
+    if (isNewPayload) {
+      delete before.wasDownloaded;
+      delete before.failedDownloads;
+    }
     // Hosts have rolled back from other bytes.
     if (before !== undefined && contentOf(before.spec) !== contentOf(spec))
       forgetFailuresOf(step.state, scope, version);

@@ -3,7 +3,7 @@ import { updateStats } from "./counts.js";
 import { targetOf } from "./floors.js";
 import { haltCauseOf, heard } from "./halt.js";
 import { type RequestContext, type ServiceOut, setStatus, trialOf } from "./instances.js";
-import { ERROR_CODE, EVENT_RESULT, EVENT_TYPE, type OmahaEvent } from "./omaha.js";
+import { ERROR_CODE, EVENT_RESULT, EVENT_TYPE, FAILED_CHECKS, type OmahaEvent } from "./omaha.js";
 import { setUpdates } from "./operator.js";
 import type { Group, Instance, InstanceStatus, ServiceState } from "./state.js";
 import { compareVersions, isVersion } from "./version.js";
@@ -33,8 +33,14 @@ export function registerEvent(
     }
     if (result === EVENT_RESULT.error) {
       const code = errorCodeOf(event);
-      if (fixed && code === ERROR_CODE.rolledBack) cameBack(state, context, instance, out);
-      else failed(state, context, instance, blameFor(code), out);
+      const blame = blameFor(code);
+      // update_engine reports a failed check in this way too. Other clients may complain about the version that they run.
+      const hasUpdated =
+        request.version === instance.lastUpdateVersion &&
+        (app.dialect !== "omaha" || blame !== "version");
+      if (fixed && hasUpdated) completed(state, context, instance, true, out);
+      else if (fixed && code === ERROR_CODE.rolledBack) cameBack(state, context, instance, out);
+      else failed(state, context, instance, blame, out);
       return;
     }
   }
@@ -103,6 +109,22 @@ export function noticeReturn(state: ServiceState, context: RequestContext, out: 
   rolledBack(state, context, instance, out);
 }
 
+/** Takes back the failure of a host that runs the granted version after all. */
+export function noticeArrival(
+  state: ServiceState,
+  context: RequestContext,
+  instance: Instance,
+  out: ServiceOut,
+): void {
+  const { app, request, now } = context;
+  if (instance.status === "Complete" || request.version !== instance.lastUpdateVersion) return;
+  const trial = trialOf(app, instance);
+  if (app.dialect === "omaha" || trial === undefined) return;
+  if (instance.status !== "Error" && !trial.failed.has(instance.host)) return;
+  heard(trial, instance.host, now);
+  completed(state, context, instance, true, out);
+}
+
 /** Nebraska treats 800 as installed and ignores 3/1, which is what update_engine sends. */
 function progressOf(type: number, fixed: boolean): Exclude<InstanceStatus, "UpdateGranted"> | null {
   switch (type) {
@@ -147,8 +169,9 @@ function failed(
   blame: Blame,
   out: ServiceOut,
 ): void {
-  const { app, group, now } = context;
-  setStatus(state, app, instance, "Error", now, out, blame === "nothing" ? null : false);
+  const { advice, app, group, now } = context;
+  const isExcused = blame === "nothing" || (blame === "download" && advice?.excusesDownloads);
+  setStatus(state, app, instance, "Error", now, out, isExcused ? null : false);
   const version = instance.lastUpdateVersion ?? "";
   if (blame === "version" && state.config.profile !== "fixed") remember(state, group, instance);
   checkHalt(group, version, now, out);
@@ -202,8 +225,9 @@ export function checkHalt(group: Group, version: string, now: Micros, out: Servi
 /** Bits above the error code, such as `ERROR_FLAG_RESUMED`. */
 const FLAG_BITS = 1 << 28;
 
-/** Errors about the reply or the host's own policy. */
+/** Errors about the check, its reply or the host's own policy. */
 const NOT_TRIED: ReadonlySet<number> = new Set([
+  ...FAILED_CHECKS,
   ERROR_CODE.omahaResponseInvalid,
   ERROR_CODE.omahaUpdateIgnoredPerPolicy,
   ERROR_CODE.omahaUpdateDeferredPerPolicy,
@@ -211,7 +235,7 @@ const NOT_TRIED: ReadonlySet<number> = new Set([
 ]);
 
 /** The code that an event reports, without its flags. */
-export function errorCodeOf(event: OmahaEvent | undefined): number {
+export function errorCodeOf(event: Pick<OmahaEvent, "errorCode"> | undefined): number {
   return (event?.errorCode ?? ERROR_CODE.success) % FLAG_BITS;
 }
 

@@ -43,6 +43,9 @@ export const ERROR_CODE = {
   httpBase: 2000,
 } as const;
 
+/** The codes of an update check without a readable reply. */
+export const FAILED_CHECKS: readonly number[] = [2, 30, 31, 37];
+
 /** Added to reported codes (OR) if the host asks a server other than the vendor's. */
 export const ERROR_FLAG_TEST_SERVER = 1 << 28;
 

@@ -27,6 +27,9 @@ export function recallRequest(state: ServiceState, decided: Decided, now: Micros
   if (instance === undefined) return [];
   const error = events.find(({ result }) => result === EVENT_RESULT.error);
   const code = errorCodeOf(error);
+  const blame = blameFor(code);
+  const isBlamed =
+    blame === "version" || (blame === "download" && state.config.profile !== "fixed");
   // The report of a new version repeats the status that the host had.
   for (const fact of facts) {
     if (fact.kind === "service.denied") out.facts.push(fact);
@@ -45,8 +48,11 @@ export function recallRequest(state: ServiceState, decided: Decided, now: Micros
         (error === undefined || code === ERROR_CODE.rolledBack || instance.status === "Complete");
       const trial = trialOf(app, instance);
       if (isRollback) state.denied.add(denialKey(host, instance.lastUpdateVersion ?? ""));
-      if (instance.status === "Complete" && isRollback && trial) heard(trial, host, now);
-      const isBad = isRollback || (fact.status === "Error" && blameFor(code) !== "nothing");
+      const isRevised = isRollback
+        ? instance.status === "Complete"
+        : fact.status === "Complete" && !instance.updateInProgress;
+      if (isRevised && trial) heard(trial, host, now);
+      const isBad = isRollback || (fact.status === "Error" && isBlamed);
       setStatus(
         state,
         app,

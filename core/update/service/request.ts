@@ -1,5 +1,12 @@
 import type { Micros } from "../../kernel/index.js";
-import { checkHalt, completed, noticeReturn, registerEvent, rolledBack } from "./events.js";
+import {
+  checkHalt,
+  completed,
+  noticeArrival,
+  noticeReturn,
+  registerEvent,
+  rolledBack,
+} from "./events.js";
 import { type Hop, isBlacklisted, nextPackage, pathTo, targetOf } from "./floors.js";
 import {
   noteContact,
@@ -138,8 +145,8 @@ function observe(
   out: ServiceOut,
 ): void {
   const { advice, request } = context;
-  if (!instance.updateInProgress) return;
-  if (request.version === instance.lastUpdateVersion) {
+  if (!instance.updateInProgress) noticeArrival(state, context, instance, out);
+  else if (request.version === instance.lastUpdateVersion) {
     completed(state, context, instance, true, out);
   } else if (hasRolledBack(instance, request.version, request.bootId)) {
     if (advice?.isShared !== true) rolledBack(state, context, instance, out);

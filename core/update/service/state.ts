@@ -287,6 +287,8 @@ export interface Advice {
   readonly isShared: boolean;
   /** The host's last update is so recent that a return to an older version counts as its failure. */
   readonly isWatched: boolean;
+  /** The caller judges failed downloads, so they count for no halt rule. */
+  readonly excusesDownloads?: boolean;
 }
 
 export type ServiceStimulus =

@@ -1,4 +1,4 @@
-import { ERROR_CODE, ERROR_FLAG_TEST_SERVER } from "../../update/index.js";
+import { ERROR_CODE, ERROR_FLAG_TEST_SERVER, FAILED_CHECKS } from "../../update/index.js";
 import { printable } from "../../words/index.js";
 import { textOf } from "../fields.js";
 import { because, lookUp, type Reader, type Rows } from "./row.js";
@@ -13,7 +13,7 @@ const ERRORS: readonly (readonly [
   of?: UpdateErrorClass,
 ])[] = [
   [[1], "update_engine reported a general error"],
-  [[2, 30, 31, 37], "the update check failed"],
+  [FAILED_CHECKS, "the update check failed"],
   [[3, ERROR_CODE.omahaResponseInvalid], "the service's reply was of no use to the host"],
   [[4], "the running slot could not be copied"],
   [[ERROR_CODE.postinstallRunner], "the post-install step failed"],
@@ -52,6 +52,7 @@ const HALT_RULES: Readonly<Record<string, string>> = {
   failures: "the halt rule for failures",
   rate: "the halt rule for the rate of failures",
   silent: "the halt rule for silent hosts",
+  downloads: "a series of failed downloads",
   "other-group": "the release's halt in another group",
   "first-failure": "the rule that the first update must succeed",
   "timed-out": "safe mode's limit of updates that time out",

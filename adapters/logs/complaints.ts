@@ -18,6 +18,12 @@ export const TROUBLE = new RegExp(
 /** How programs without a logger begin their last line. */
 const FATAL = /^fatal: /i;
 
+/** Words by which a line says that its program will try again. */
+const RETRY = /\b(?:waiting|retry(?:ing)?|requeu\w+|try(?:ing)? again|back(?:ing)?[ -]?off)\b/i;
+
+/** Fewer lines at level info are a retry that has worked. */
+const RETRIES_MIN = 3;
+
 /** What a table made of a line. `effect`: its row says nothing, since other lines show the cause. "": it has no row. */
 export type Standing = "facts" | "routine" | "effect" | "";
 
@@ -35,6 +41,9 @@ interface Burst {
   /** The place of its last line among those of the file. */
   order: number;
 }
+
+const isWorthKeeping = ({ level, error, count }: Burst): boolean =>
+  level !== "info" || count >= RETRIES_MIN || Boolean(errorNamed(error)?.cause);
 
 const PAUSE_MAX = 10 * MINUTE;
 
@@ -80,7 +89,8 @@ export class Complaints {
     const text = withError(entry);
     const level = entry.level || (FATAL.test(text) ? "fatal" : "");
     // k3s and many others report at level info what they will try again, also for ever.
-    if (level === "info" && !errorIn(text)?.cause) return;
+    const isRetry = level === "info" && standing === "" && RETRY.test(text);
+    if (level === "info" && !isRetry && !errorIn(text)?.cause) return;
     const head = `${entry.program} ${level} `;
     // Numbers and lengths vary, and so the end of a long message is cut in many places.
     let key = head + templateOf(text.length > 1_000 ? text : text.replace(/\d+/g, "0"));
@@ -129,31 +139,33 @@ export class Complaints {
    */
   facts(calm: ReadonlyMap<string, number>): Kept[] {
     const all = [...this.#bursts.values()].flatMap((bursts) =>
-      bursts.map(
-        ({ entry, guess, level, error, standing, count, last, order, isInferred }, earlier) => {
-          const { program, unit, host, at } = entry;
-          const message = quoted(withError(entry));
-          const isLast = order > (calm.get(program) ?? -1);
-          const lasted = last - at;
-          const data = {
-            program,
-            unit,
-            level,
-            error,
-            message,
-            count,
-            lasted,
-            earlier,
-            isLast,
-            standing,
-            ...(isInferred && { isInferred }),
-            ...(program !== "" &&
-              entry.pid === "" &&
-              entry.hostFrom !== "line" && { isOfContainer: true }),
-          };
-          return keptOf({ kind: "log.complaint", data, host, at, entry }, guess);
-        },
-      ),
+      bursts
+        .filter(isWorthKeeping)
+        .map(
+          ({ entry, guess, level, error, standing, count, last, order, isInferred }, earlier) => {
+            const { program, unit, host, at } = entry;
+            const message = quoted(withError(entry));
+            const isLast = order > (calm.get(program) ?? -1);
+            const lasted = last - at;
+            const data = {
+              program,
+              unit,
+              level,
+              error,
+              message,
+              count,
+              lasted,
+              earlier,
+              isLast,
+              standing,
+              ...(isInferred && { isInferred }),
+              ...(program !== "" &&
+                entry.pid === "" &&
+                entry.hostFrom !== "line" && { isOfContainer: true }),
+            };
+            return keptOf({ kind: "log.complaint", data, host, at, entry }, guess);
+          },
+        ),
     );
     const kept = all.length > FACTS_MAX ? all.sort(byNeed).slice(0, FACTS_MAX) : all;
     return kept.sort((a, b) => a.finding.entry.line - b.finding.entry.line);

@@ -1,5 +1,5 @@
 import { type Micros, SECOND } from "../../core/kernel/index.js";
-import { counted, listNames } from "../../core/view/index.js";
+import { counted, groupBy, listNames } from "../../core/view/index.js";
 import { type Guess, nearestYear, yearOf, zoneText } from "./containers/index.js";
 import type { Finding } from "./program.js";
 import { withoutSecrets } from "./secrets.js";
@@ -145,16 +145,6 @@ function namedByPath(files: readonly ReadFile[]): Map<string, string> {
     if (group.some(isBeside)) for (const { file, pathHost } of group) hosts.set(file, pathHost);
   }
   return hosts;
-}
-
-function groupBy<Item>(items: readonly Item[], keyOf: (item: Item) => string): Map<string, Item[]> {
-  const groups = new Map<string, Item[]>();
-  for (const item of items) {
-    const group = groups.get(keyOf(item)) ?? [];
-    group.push(item);
-    groups.set(keyOf(item), group);
-  }
-  return groups;
 }
 
 /** The facts with their final times and hosts, file by file. The oldest file comes first, however rotated files are named. */

@@ -1,5 +1,6 @@
 import type { Micros } from "../../../core/kernel/index.js";
 import type { Span } from "../../timeline/index.js";
+import type { Course } from "../real/course.js";
 import type { Source } from "../real/imported.js";
 import type { Question } from "../rules/question.js";
 import type { Basis } from "../rules/root-cause.js";
@@ -133,6 +134,8 @@ export interface StoryLine extends Source {
   readonly count: number;
   readonly from: Micros;
   readonly to: Micros;
+  /** Absent if the line is no complaint, but only the last of its log. */
+  readonly course?: Course;
 }
 
 /** Why something broke. */

@@ -89,6 +89,53 @@ describe("among any number of harmless lines", () => {
   });
 });
 
+describe("the course of a complaint", () => {
+  const error = () => logrus("kubelet", "error", "cannot list: permission denied");
+  const started = line(0, "systemd[1]: Started kubelet.service - The Node Agent.");
+  const ready = line(100, logrus("kubelet", "info", "ready"));
+  const disk = () => "kernel: EXT4-fs error (device sdb1): reading directory";
+  const audit = () => 'kernel: audit: type=1400 apparmor="DENIED" operation="open"';
+  const retry = () => logrus("k3s", "info", "Waiting to join: password rejected");
+
+  test.each([
+    ["just after a start", "start", "none", [started, ...times(9, 5, 5, error), ready]],
+    ["at the top of an excerpt", "over", "permission-denied", [...times(9, 5, 5, error), ready]],
+    [
+      "after which its program is silent",
+      "over",
+      "permission-denied",
+      [started, ...times(9, 5, 5, error)],
+    ],
+    [
+      "from a start to the end",
+      "lasting",
+      "permission-denied",
+      [started, ...times(119, 5, 60, error)],
+    ],
+    ["every half hour", "recurring", "none", times(4, 600, 1_800, error)],
+    ["that no longer comes back", "over", "none", times(3, 600, 700, error)],
+    ["of the kernel, older than the log", "lasting", "unknown", times(120, 0, 60, disk)],
+    ["of hours, before five quiet minutes", "lasting", "unknown", times(228, 0, 30, disk)],
+    ["in audit records", "lasting", "none", times(120, 0, 60, audit)],
+    ["in an endless retry", "lasting", "unknown", times(120, 0, 60, retry)],
+    ["in a retry that has worked", "over", "none", times(20, 0, 60, retry)],
+  ])("%s is %s, and gives %s", (_, course, kind, lines) => {
+    const story = storyOf(read(...QUIET, ...lines));
+    expect(story).toMatchObject({ rootCause: { kind }, lines: [{ course }] });
+  });
+
+  test.each([
+    ["h1", "over"],
+    ["h2", "lasting"],
+  ])("that ends a file of h1, beside later lines of %s, is %s", (host, course) => {
+    const { header, records } = importTexts({
+      "journal.log": QUIET.join("\n").replaceAll(" h1 ", ` ${host} `),
+      "kubelet.log": line(600, error()),
+    });
+    expect(storyOf(Timeline.of(header, records)).lines).toMatchObject([{ course }]);
+  });
+});
+
 test("a timeout that ends a program is explained by what it could not do just before", () => {
   const { rootCause } = storyOf(
     read(

@@ -1,12 +1,19 @@
-import { MINUTE, type Micros, SECOND } from "../../../core/kernel/index.js";
-import { errorNamed, type KnownError } from "../../../core/view/index.js";
+import { type Micros, SECOND } from "../../../core/kernel/index.js";
+import { errorNamed, groupBy, type KnownError, UNNAMED_HOST } from "../../../core/view/index.js";
 import { facts, type LoggedFact, type Span, type Timeline } from "../../timeline/index.js";
 import { cached } from "../cached.js";
+import { type Burst, type Course, courseOf } from "./course.js";
 import { logOf, RECENT_MAX } from "./host-facts.js";
 import { sourceOf } from "./imported.js";
 import { History } from "./member-history.js";
 
-/** Lines of one template in real logs, at warning or above, that followed each other closely. */
+/** Who complains. `member` is an etcd that has shown itself at work, and `cluster` any other program of the cluster. */
+export type Writer = "member" | "cluster" | "kernel" | "other";
+
+/** What the lines of a complaint show, apart from its course. */
+export type Mark = keyof ReturnType<typeof marksOf>;
+
+/** Lines of one template in real logs that report trouble, and followed each other closely. */
 export interface Complaint {
   /** Its first line. */
   readonly fact: LoggedFact<"log.complaint">;
@@ -17,12 +24,9 @@ export interface Complaint {
   readonly to: Micros;
   readonly error: KnownError | null;
   readonly isFatal: boolean;
-  /** It came again and again. */
-  readonly lasts: boolean;
-  /** Its program ran for some time without it. */
-  readonly isNew: boolean;
-  /** The log ends before it shows that this has passed. */
-  readonly isOpen: boolean;
+  readonly writer: Writer;
+  readonly course: Course;
+  readonly marks: Readonly<Record<Mark, boolean>>;
   /** The cluster depends on its program, or somebody chose this log. Other programs supply a cause only as they end. */
   readonly isOfCluster: boolean;
 }
@@ -40,11 +44,12 @@ const IN_PATH = new RegExp(`(?<![a-z])(?:${VITAL.source}|${UPDATING.source})(?![
 /** Where a bundle has the logs of everything on a host or in a cluster. */
 export const COLLECTED = /(?:^|\/)(?:var\/log|sos_\w+|namespaces|pods|containers)\//;
 
-/** A complaint lasts with this many lines in this time. Less is a retry that has worked. */
-const LASTING = { count: 3, time: 15 * SECOND };
+/** A complaint is repeated with this many lines in this time. Less is a retry that has worked. */
+const REPEATED = { count: 3, time: 15 * SECOND };
+const MANY = 10;
 
 /** What begins this early, or in the first quarter of a short log, may have been there before. */
-const START_MAX = 10 * SECOND;
+const EARLY_MAX = 10 * SECOND;
 
 /** Whether a fact shows an etcd member at work: it serves, or has a leader. */
 const isAtWork = ({ kind, data }: LoggedFact): boolean =>
@@ -59,59 +64,144 @@ export const lastAtWork = cached((timeline: Timeline): ReadonlyMap<string, Micro
 /** The programs that are etcd, or have it inside. */
 export const WITH_ETCD = /etcd|k3s|rke2|k0s/;
 
-/** All complaints of a log, by their first line. */
-export const complaintsOf = cached((timeline: Timeline): readonly Complaint[] =>
-  [...facts(timeline, ["log.complaint"])].map((fact) => {
-    const { host, at: from, fields } = fact;
-    const { count, lasted, earlier, level } = fields;
-    const file = sourceOf(fact)?.file ?? "";
-    const log = logOf(timeline, host, file);
-    const [first = "", second] = log.programs.filter((name) => name !== "systemd");
-    const path = file.split("/").slice(-2).join("/");
-    const inPath = IN_PATH.exec(path)?.[0] ?? "";
-    const known = second === undefined ? first : "";
-    // A container can have any name.
-    const isAlias = known !== "" && fields.isOfContainer;
-    const program = (isAlias ? known : fields.program) || known || inPath;
-    const isChosen = fields.program === "" && !COLLECTED.test(file);
-    const isOfCluster = isChosen || VITAL.test(program) || UPDATING.test(program);
-    const to = Math.min(from + lasted, timeline.duration);
-    const pause = count > 1 ? lasted / (count - 1) : 0;
-    // Some program on a host has always just complained. One of the cluster that falls silent may be gone.
-    const quiet = Math.max(3 * pause, isOfCluster && fields.isLast ? RECENT_MAX : MINUTE);
-    const isOfMember =
-      program === "etcd" || (WITH_ETCD.test(program) && fields.standing === "facts");
-    const hasRecovered =
+type Fact = Complaint["fact"];
+
+const fileOf = (fact: Fact): string => sourceOf(fact)?.file ?? "";
+
+/** The message without the words that vary. */
+export const wordsOf = (fact: Fact): string => fact.fields.message.replace(/\S*\d\S*/g, "");
+
+function programOf(timeline: Timeline, fact: Fact): string {
+  const { host, fields } = fact;
+  const file = fileOf(fact);
+  const { programs } = logOf(timeline, host, file);
+  const [first = "", second] = programs.filter((name) => name !== "systemd");
+  const inPath = IN_PATH.exec(file.split("/").slice(-2).join("/"))?.[0] ?? "";
+  const known = second === undefined ? first : "";
+  // A container can have any name.
+  return (fields.isOfContainer ? known : "") || fields.program || known || inPath;
+}
+
+function writerOf(timeline: Timeline, fact: Fact, program: string): Writer {
+  if (WITH_ETCD.test(program) && lastAtWork(timeline).has(fact.host)) return "member";
+  const isChosen = fact.fields.program === "" && !COLLECTED.test(fileOf(fact));
+  if (isChosen || VITAL.test(program) || UPDATING.test(program)) return "cluster";
+  // Audit records pass through the kernel's log, but are about other programs.
+  return program === "kernel" && !/\baudit[:(]/.test(fact.fields.message) ? "kernel" : "other";
+}
+
+function marksOf(timeline: Timeline, fact: Fact, cause: string) {
+  const { level, count, lasted, earlier, isLast, standing } = fact.fields;
+  const log = logOf(timeline, fact.host, fileOf(fact));
+  const early = Math.min(Math.max(EARLY_MAX, (log.to - log.from) / 4), RECENT_MAX);
+  return {
+    cause: cause !== "",
+    error: level === "error" || level === "",
+    warning: level === "warning",
+    /** Its logger gave it a level. Otherwise only its words report trouble. */
+    level: level !== "",
+    several: count >= REPEATED.count,
+    repeated: count >= REPEATED.count && lasted >= REPEATED.time,
+    many: count >= MANY && lasted >= REPEATED.time,
+    /** Its program ran for some time without it. */
+    new: earlier === 0 && fact.at - log.from > early,
+    /** Its program wrote only complaints afterwards. */
+    last: isLast,
+    /** No table has a row for it. */
+    unlisted: standing === "",
+  };
+}
+
+/** By host, its boots and the starts of its services. */
+const startsOf = cached((timeline: Timeline) => {
+  const starts = [...facts(timeline, ["host.up", "systemd.unit"])].flatMap((fact) => {
+    const { host, at } = fact;
+    // The host was already up when its log began.
+    if (fact.data.running === true) return [];
+    if (fact.kind === "host.up") return { host, at, unit: "", isOfAll: true };
+    const { unit, active } = fact.fields;
+    const isStart = unit.endsWith(".service") && active.startsWith("activ");
+    return isStart ? { host, at, unit, isOfAll: VITAL.test(unit) } : [];
+  });
+  return groupBy(starts, ({ host }) => host);
+});
+
+/** The last start before a complaint: of its host, of a vital service there, or of its own service. */
+function startBefore(timeline: Timeline, { host, at, fields }: Fact): Micros | null {
+  const own = fields.unit || `${fields.program}.service`;
+  const starts = startsOf(timeline).get(host) ?? [];
+  return starts.findLast((one) => one.at <= at && (one.isOfAll || one.unit === own))?.at ?? null;
+}
+
+/** The end of the logs that would show a complaint again. A program that is well may write nothing, so its own file does not tell. */
+function endOf(timeline: Timeline, fact: Fact, writer: Writer): Micros {
+  const { host, fields } = fact;
+  // The host of such a file is often only a label, which has no other logs.
+  if (writer === "other" && (fields.isOfContainer || fields.program === ""))
+    return timeline.duration;
+  // Files that name no host need not be of the same one.
+  const { to } = logOf(timeline, host, host === UNNAMED_HOST ? fileOf(fact) : "");
+  // The sections of a file were collected together. Their zones may differ, so they overrule only a brief complaint.
+  const hasGoneOn = fields.program === "" && !fields.isLast && fields.lasted < REPEATED.time;
+  return hasGoneOn ? Math.max(to, logOf(timeline, "", fileOf(fact)).to) : to;
+}
+
+function burstOf(timeline: Timeline, fact: Fact): Burst & Omit<Complaint, "course"> {
+  const { host, at: from, fields } = fact;
+  const program = programOf(timeline, fact);
+  const writer = writerOf(timeline, fact, program);
+  const isOfCluster = writer === "member" || writer === "cluster";
+  const isFatal = fields.level === "fatal";
+  const error = errorNamed(fields.error);
+  const marks = marksOf(timeline, fact, causeIn({ error, isOfCluster, isFatal }));
+  const to = Math.min(from + fields.lasted, timeline.duration);
+  const isOfMember = program === "etcd" || (WITH_ETCD.test(program) && fields.standing === "facts");
+  const mayBeGone = isOfCluster && marks.last;
+  const hasGivenUp = isFatal || (mayBeGone && marks.repeated);
+  return {
+    fact,
+    host,
+    program,
+    writer,
+    from,
+    to,
+    error,
+    marks,
+    isFatal,
+    isOfCluster,
+    count: fields.count,
+    end: endOf(timeline, fact, writer),
+    start: hasGivenUp ? null : startBefore(timeline, fact),
+    mayBeGone,
+    hasRecovered:
       (program === "etcd" && to < (lastAtWork(timeline).get(host) ?? 0)) ||
-      (isOfMember && History.of(timeline).wasMemberAway(to));
-    return {
-      fact,
-      host,
-      program,
-      from,
-      to,
-      error: errorNamed(fields.error),
-      isFatal: level === "fatal",
-      lasts: count >= LASTING.count && lasted >= LASTING.time,
-      isNew:
-        earlier === 0 &&
-        from - log.from > Math.min(Math.max(START_MAX, (log.to - log.from) / 4), RECENT_MAX),
-      isOpen: (isOfCluster ? log.to : timeline.duration) - to <= quiet && !hasRecovered,
-      isOfCluster,
-    };
-  }),
-);
+      (isOfMember && History.of(timeline).wasMemberAway(to)),
+  };
+}
+
+/** All complaints of a log, by their first line. */
+export const complaintsOf = cached((timeline: Timeline): readonly Complaint[] => {
+  const bursts = [...facts(timeline, ["log.complaint"])].map((fact) => burstOf(timeline, fact));
+  // The importer parts the bursts of one file by long pauses. Two files may have the same burst.
+  const templates = groupBy(bursts, ({ fact, host, program }) =>
+    [host, fileOf(fact), program, wordsOf(fact)].join("\n"),
+  );
+  return [...templates.values()]
+    .flatMap((all) => all.map((one) => ({ ...one, course: courseOf(one, all) })))
+    .sort((a, b) => a.fact.index - b.fact.index);
+});
 
 const LEVELS: Readonly<Record<string, number>> = { fatal: 6, error: 2, "": 1.5, warning: 1 };
 
 /** How much a complaint tells: it ended a process, it names a cause, it lasts, it is new. */
 export function weightOf(complaint: Complaint): number {
-  const { fact, error, lasts, isNew, isOpen, isOfCluster } = complaint;
-  const { level, isLast, standing } = fact.fields;
-  const named = causeIn(complaint) !== "" ? 4 : error === null ? 0 : 0.5;
-  const marks = 2 * Number(lasts) + Number(isNew) + Number(isOpen && (isLast || lasts));
-  const isIdle = standing === "routine" && !lasts;
-  return (LEVELS[level] ?? 0) + named + marks + (isOfCluster ? 3 : 0) - (isIdle ? 4 : 0);
+  const { fact, error, course, marks, isOfCluster } = complaint;
+  const { level, standing } = fact.fields;
+  const named = marks.cause ? 4 : error === null ? 0 : 0.5;
+  const goesOn = course === "lasting" && (marks.last || marks.repeated);
+  const extent = 2 * Number(marks.repeated) + Number(marks.new) + Number(goesOn);
+  const isIdle = standing === "routine" && !marks.repeated;
+  return (LEVELS[level] ?? 0) + named + extent + (isOfCluster ? 3 : 0) - (isIdle ? 4 : 0);
 }
 
 export const byWeight = (a: Complaint, b: Complaint): number => weightOf(b) - weightOf(a);
@@ -128,6 +218,10 @@ export function complaintsNear(timeline: Timeline, { from, to }: Span): Complain
 }
 
 /** The kind of root cause that a complaint may supply; "" if it names none, or its program is a bystander. */
-export function causeIn({ error, isOfCluster, isFatal }: Complaint): string {
+export function causeIn({
+  error,
+  isOfCluster,
+  isFatal,
+}: Pick<Complaint, "error" | "isOfCluster" | "isFatal">): string {
   return isOfCluster || isFatal ? (error?.cause ?? "") : "";
 }

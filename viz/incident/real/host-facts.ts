@@ -23,7 +23,7 @@ const hostLogs = cached((timeline: Timeline) => {
   for (const { kind, host, at, fields } of marks) {
     if (kind !== "log.began") continue;
     const end = ends.get(`${host}\n${fields.file}`) ?? at;
-    for (const key of [`${host}\n${fields.file}`, `${host}\n`]) {
+    for (const key of [`${host}\n${fields.file}`, `${host}\n`, `\n${fields.file}`]) {
       const { from = at, to = end, programs = [] } = logs.get(key) ?? {};
       const all = [...new Set([...programs, ...fields.programs])];
       logs.set(key, { from, to: Math.max(to, end), programs: all });
@@ -32,7 +32,7 @@ const hostLogs = cached((timeline: Timeline) => {
   return logs;
 });
 
-/** What one file has of a host, or all files. */
+/** What one file has of a host, or all files. The host "" stands for all hosts of a file. */
 export const logOf = (timeline: Timeline, host: string, file = ""): HostLog =>
   hostLogs(timeline).get(`${host}\n${file}`) ?? { from: 0, to: timeline.duration, programs: [] };
 

@@ -13,39 +13,18 @@ import type { LoggedFact, Timeline } from "../../timeline/index.js";
 import type { Problem } from "../problems/problem.js";
 import type { Rule } from "../rules/question.js";
 import { type RootCause, rootCause } from "../rules/root-cause.js";
+import { isAlarming } from "./alarms.js";
 import {
   byWeight,
   type Complaint,
   causeIn,
   complaintsNear,
   complaintsOf,
-  lastAtWork,
   UPDATING,
   WITH_ETCD,
+  wordsOf,
 } from "./complaints.js";
 import { sourceOf } from "./imported.js";
-
-const MANY = 10;
-
-/** Whether "no incident" would be wrong to say with this complaint in the log. */
-function isAlarming(timeline: Timeline, complaint: Complaint): boolean {
-  const { fact, host, program, isFatal, lasts, isNew, isOpen, isOfCluster } = complaint;
-  const { level, standing, isLast, count } = fact.fields;
-  if (isFatal) return true;
-  const isError = level === "error" || level === "";
-  const hasCause = causeIn(complaint) !== "";
-  if (standing === "routine") return lasts && hasCause;
-  // Every host has programs that complain all day.
-  if (!isOfCluster) return standing === "" && isError && isNew && isOpen && lasts && count >= MANY;
-  // The rules for its facts know how long it may last, but not that it goes on for ever.
-  if (standing === "facts") return lasts && isOpen && (isError || hasCause);
-  if (!WITH_ETCD.test(program) || !lastAtWork(timeline).has(host))
-    return lasts ? isError || hasCause || isOpen : isOpen && (isError || hasCause || isLast);
-  // A member at work warns of every probe of its port, every slow request and every peer that restarts.
-  if (lasts) return hasCause || level === "error" || (isOpen && count >= MANY);
-  if (hasCause) return isOpen && (isError || count > 2);
-  return isOpen && isError && isLast && standing === "";
-}
 
 /** Whether one of some units is that of its program. The tag may have a letter more, as `dockerd` does. */
 export const isOfUnit = ({ fact, program }: Complaint, units: readonly string[]): boolean =>
@@ -83,9 +62,7 @@ const PROBLEMS_MAX = 5;
 /** The alarming complaints that none of some problems accounts for. Those of one program are one problem for each cause. */
 export function complaintProblems(timeline: Timeline, problems: readonly Problem[]): Problem[] {
   const groups = new Map<string, Complaint[]>();
-  for (const complaint of complaintsOf(timeline)
-    .filter((one) => isAlarming(timeline, one))
-    .sort(byWeight)) {
+  for (const complaint of complaintsOf(timeline).filter(isAlarming).sort(byWeight)) {
     if (problems.some((problem) => accountsFor(timeline, problem, complaint))) continue;
     const key = `${complaint.program || complaint.host} ${causeIn(complaint)}`;
     if (groups.has(key) || groups.size < PROBLEMS_MAX)
@@ -98,11 +75,9 @@ export function complaintProblems(timeline: Timeline, problems: readonly Problem
   });
 }
 
-const wordsOf = ({ fact }: Complaint): string => fact.fields.message.replace(/\S*\d\S*/g, "");
-
 /** Whether two complaints say the same, on any hosts and at any times. */
 export const isAlike = (a: Complaint, b: Complaint): boolean =>
-  a.program === b.program && a.error === b.error && wordsOf(a) === wordsOf(b);
+  a.program === b.program && a.error === b.error && wordsOf(a.fact) === wordsOf(b.fact);
 
 /** The whole line follows the sentence. */
 const QUOTE_MAX = 160;

@@ -12,6 +12,7 @@ import {
   lastAtWork,
   weightOf,
 } from "./complaints.js";
+import { COURSES } from "./course.js";
 import { logOf, RECENT_MAX } from "./host-facts.js";
 import { sourceOf } from "./imported.js";
 import { History } from "./member-history.js";
@@ -58,7 +59,7 @@ export function bestLines(
     const { level, standing } = one.fact.fields;
     const isOver = one.to < (problem?.from ?? 0) - 10 * SECOND;
     const isPassing =
-      (standing === "routine" || (level === "warning" && !one.lasts)) &&
+      (standing === "routine" || (level === "warning" && !one.marks.repeated)) &&
       (one.error === null || (isOver && one.error.cause === ""));
     if (isPassing && cause !== undefined && cause.kind !== "unknown") continue;
     const group = groups.find(([first = one]) => isAlike(first, one));
@@ -70,7 +71,8 @@ export function bestLines(
     const count = group.reduce((sum, { fact }) => sum + fact.fields.count, 0);
     const from = group.reduce((at, one) => Math.min(at, one.from), timeline.duration);
     const to = group.reduce((at, one) => Math.max(at, one.to), 0);
-    return source ? [{ ...source, host: group[0]?.host ?? "", count, from, to }] : [];
+    const course = COURSES.find((each) => group.some((one) => one.course === each)) ?? "over";
+    return source ? [{ ...source, host: group[0]?.host ?? "", count, from, to, course }] : [];
   });
 }
 
@@ -92,13 +94,14 @@ interface Verdict {
 /** Whether the log ends too soon after a complaint, and has no member at work, to show that it did no harm. */
 function isDoubtful(
   timeline: Timeline,
-  { fact, host, to, isNew, isOfCluster }: Complaint,
+  { fact, host, to, course, marks, isOfCluster }: Complaint,
 ): boolean {
+  if (fact.fields.level === "info" && !marks.cause && course !== "lasting") return false;
   if (fact.fields.earlier > 0 || lastAtWork(timeline).has(host)) return false;
   if (fact.fields.standing !== "" && History.of(timeline).wasMemberAway(to)) return false;
   if (isOfCluster) return logOf(timeline, host).to - to <= RECENT_MAX;
   const isShort = timeline.duration <= HOUR && !COLLECTED.test(sourceOf(fact)?.file ?? "");
-  return timeline.duration <= RECENT_MAX || (isShort && isNew && to >= timeline.duration);
+  return timeline.duration <= RECENT_MAX || (isShort && marks.new && to >= timeline.duration);
 }
 
 /** "No incident" needs logs that would have shown one: those of a program whose failures Orrery knows. */
@@ -123,7 +126,13 @@ export function quietVerdict(timeline: Timeline): Verdict {
       "whether it did harm: add the whole journals of all hosts, from before and after";
     return { kind: "unknown", sentence, notKnown: [...notKnown, missing] };
   }
-  const others = new Set(complaints.flatMap(({ lasts, program }) => (lasts && program) || []));
+  const others = new Set(
+    complaints
+      .filter(
+        ({ course, marks }) => course === "recurring" || (marks.repeated && course !== "start"),
+      )
+      .flatMap(({ program }) => program || []),
+  );
   if (others.size > 0)
     notKnown.push(
       `whether the repeated complaints of ${listNames([...others].sort().map(printable))} matter`,

@@ -217,7 +217,11 @@ export function complained(history: History, hosts: readonly string[], span: Spa
     const isOwn = hosts.includes(one.host) && WITH_ETCD.test(one.program || "etcd");
     const isLocal = /host|data|settings/.test(one.error?.subject ?? "");
     return (
-      isOwn && isLocal && one.to >= span.from && causeIn(one) !== "" && (one.isNew || one.isFatal)
+      isOwn &&
+      isLocal &&
+      one.to >= span.from &&
+      causeIn(one) !== "" &&
+      (one.marks.new || one.isFatal)
     );
   });
   if (found?.error == null) return null;

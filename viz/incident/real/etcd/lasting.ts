@@ -1,6 +1,6 @@
 import type { Timeline } from "../../../timeline/index.js";
 import type { Problem } from "../../problems/problem.js";
-import { causeIn, complaintsOf, WITH_ETCD } from "../complaints.js";
+import { complaintsOf, WITH_ETCD } from "../complaints.js";
 import { PROBE_MAX } from "../member-history.js";
 import { memberProblems } from "./problems.js";
 
@@ -11,8 +11,10 @@ export function lastingFirst(timeline: Timeline, byHarm: readonly Problem[]): re
     if (memberProblems(timeline).includes(one)) return one.to === null;
     const complaint = complaintsOf(timeline).find(({ fact }) => fact.index === one.index);
     if (one.kind !== "error" || complaint === undefined) return false;
-    const { lasts, isOpen, program } = complaint;
-    return lasts && isOpen && WITH_ETCD.test(program || "etcd") && causeIn(complaint) !== "";
+    const { course, marks, program } = complaint;
+    return (
+      course === "lasting" && marks.repeated && WITH_ETCD.test(program || "etcd") && marks.cause
+    );
   };
   const lasting = byHarm.find((one) => {
     const from = one.spans.at(-1)?.from ?? 0;

@@ -6,7 +6,13 @@ import {
   type Instance,
   targetOf,
 } from "../update/index.js";
-import { type AppScope, type HostRecord, historyOf, isGone } from "../update-server/index.js";
+import {
+  type AppScope,
+  type HostRecord,
+  historyOf,
+  isGone,
+  isLostAfterUpdate,
+} from "../update-server/index.js";
 import { compareNames, updateErrorText } from "../view/index.js";
 import { platformOf } from "./hosts.js";
 import type { Moment } from "./moment.js";
@@ -31,7 +37,7 @@ const isDenied = ({ state }: Moment, { host, lastUpdateVersion }: Instance): boo
 /** Returns why a host's last update has gone wrong; null if it has not. */
 export function causeOf(
   moment: Moment,
-  { app }: AppScope,
+  { app, records }: AppScope,
   instance: Instance,
   host: HostRecord,
 ): string | null {
@@ -42,6 +48,9 @@ export function causeOf(
   const { soak = 0 } = policy;
   if (updateInProgress || (status === "Complete" && soak > 0 && heardAt < updatedAt + soak))
     return isLost || isGone(moment, policy, heardAt) ? "silence" : null;
+  // While the release goes on, later losses are as many as usual.
+  if (records.stops?.has(granted) && isLostAfterUpdate(moment, policy, instance, host))
+    return "silence";
   if (status !== "Error" && !isDenied(moment, instance)) return null;
   if (compareVersions(instance.version, granted) >= 0) return null;
   const error = historyOf(host).findLast((event) => event.status === "Error");

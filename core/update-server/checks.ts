@@ -16,6 +16,7 @@ import {
   updateService,
 } from "../update/index.js";
 import type { Arch } from "./catalog.js";
+import { noteReturn } from "./control-group/index.js";
 import { follow, hostRecord, introduce, noteBoot } from "./hosts.js";
 import type { Contact } from "./messages.js";
 import { holdOf } from "./promotion.js";
@@ -145,7 +146,8 @@ export function askService(
 ): OmahaResponse {
   const { app, group, record, records } = scope;
   const { machineId, events } = request;
-  const groupBefore = app.instances.get(machineId)?.groupId;
+  const { groupId: groupBefore, updateInProgress: wasUpdating } =
+    app.instances.get(machineId) ?? {};
   const refusal =
     machineId === "" ? "no-id" : groupBefore === undefined && isFull(step.state) ? "full" : null;
   // The service doesn't register a host without a version.
@@ -177,6 +179,8 @@ export function askService(
   const hasNewAlias = !host.isRenamed && alias !== "" && alias !== host.alias;
   if (hasNewAlias) host.alias = alias;
   if (address !== host.address) host.address = address;
+  // A host that somebody has repaired after its update has not slept.
+  if (!wasUpdating) noteReturn(step, host);
   host.heardAt = step.now;
   if (hasNewAlias || groupBefore !== instance.groupId) introduce(step, scope, instance);
   if (request.updateCheck) {

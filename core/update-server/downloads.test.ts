@@ -53,6 +53,7 @@ test("hosts that fail while others download say nothing of the payload", () => {
   }
   for (let round = 0; round < 3; round++) {
     lose(service, HOSTS);
+    for (const host of HOSTS) service.send(`beside-${host}`, "2.0.0", undefined, "second");
     service.wait(HOUR);
   }
   expect(service.rollout).toMatchObject({ status: "running", isStalled: true });

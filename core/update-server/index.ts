@@ -21,6 +21,7 @@ export {
 } from "./catalog.js";
 export type { Change, ChangeResult, ForecastBand, Refusal, RolloutAction } from "./change.js";
 export { hostCount, isFull, mapOffers } from "./checks.js";
+export { isLostAfterUpdate } from "./control-group/index.js";
 export {
   DEFAULT_HALT,
   DEFAULT_POLICY,

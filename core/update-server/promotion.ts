@@ -170,6 +170,7 @@ export function evidenceOf(
   const { policy } = group;
   const { soak = 0, updateTimeout, keepsPlaces = false } = policy;
   const grace = CHECK_ROUND + updateTimeout;
+  const blamed = group.trials.get(rollout.version)?.failed;
   const found = {
     good: 0,
     lost: 0,
@@ -192,7 +193,7 @@ export function evidenceOf(
     const isAway = !keepsPlaces && isGone(step, policy, heardAt);
     const isNew = createdAt > rollout.startedAt + grace && heardAt - createdAt <= grace + soak;
     if (isAway && hasGot && (isSoaking || instance.updateInProgress)) found.lost++;
-    else if (standing === "failed") found.failed++;
+    else if (standing === "failed" && (!isAway || blamed?.has(instance.host))) found.failed++;
     else if (standing === "silent" && hasGot && instance.status === "Error") found.lost++;
     else if (standing === "silent" && !isSoaking && !instance.isLost) continue;
     else if (standing === "done" && !isSoaking) found.good++;

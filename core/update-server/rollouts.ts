@@ -260,8 +260,12 @@ function watch(step: Step, scope: RolloutScope): void {
   const { silent = 0, failed = 0, updating = 0, waiting = 0 } = rollout.progress.at(-1) ?? {};
   const hasHeardAll = silent === 0 || now - state.listeningSince > CHECK_ROUND;
   const hasNoWork = updating + waiting + failed + silent + evidence.pending + evidence.lost === 0;
+  // Hosts that sleep, or were replaced before their turn, only delay the end.
+  const awaitsAbsent =
+    evidence.pending + evidence.failed === 0 && evidence.absent + evidence.lost < evidence.good;
   if (isComplete(evidence) && hasHeardAll) report(step, scope, rollout, "done", null);
-  else if (hasNoWork || earlierStages(state, scope).length > 0) rollout.progressAt = now;
+  else if (hasNoWork || awaitsAbsent || earlierStages(state, scope).length > 0)
+    rollout.progressAt = now;
   else if (!rollout.isStalled && now > stallsAt(step, scope, rollout))
     report(step, scope, rollout, "stalled", null);
 }

@@ -6,8 +6,11 @@ import type { AppScope, Step } from "./step.js";
 /** Within this time, every host checks. */
 export const CHECK_ROUND: Micros = HOUR;
 
+/** After so long, a host has missed more than one check. */
+export const MISSED_AFTER: Micros = 2 * CHECK_ROUND;
+
 /** How long a host has been silent while the service could have heard it. */
-const silenceOf = ({ listeningSince }: ServerState, heardAt: Micros, now: Micros): Micros =>
+export const silenceOf = ({ listeningSince }: ServerState, heardAt: Micros, now: Micros): Micros =>
   now - Math.max(heardAt, listeningSince);
 
 /** Whether a host has been silent for longer than an update may take, and has missed more than one check. */
@@ -16,7 +19,7 @@ export function isGone(
   policy: RolloutPolicy,
   heardAt: Micros,
 ): boolean {
-  return silenceOf(state, heardAt, now) > Math.max(policy.updateTimeout, 2 * CHECK_ROUND);
+  return silenceOf(state, heardAt, now) > Math.max(policy.updateTimeout, MISSED_AFTER);
 }
 
 /** Frees the places of hosts that have been silent for the update timeout. One that still reports keeps its place. */

@@ -45,6 +45,8 @@ export interface ServerState {
   tickedAt: Micros;
   /** Since when the service has run without a long break. A host's silence before then proves nothing. */
   listeningSince: Micros;
+  /** When that break began. Breaks in short succession count as one. */
+  breakSince?: Micros;
   /** By how much the epoch was last moved back, because the clock was ahead of UTC. Absent if it never was. */
   setBack?: Micros;
 }
@@ -142,6 +144,8 @@ export interface HostRecord extends Created {
   bootMarks?: string;
   /** It has returned to an earlier boot, so several machines have its id. */
   isShared?: true;
+  /** The longest recent silence from which it has returned. */
+  absence?: { readonly lasted: Micros; readonly until: Micros };
 }
 
 /** A change of what the service knows of a host. */
@@ -200,6 +204,26 @@ export interface Rollout {
   openTurn?: Micros;
   /** The groups of later stages need not wait for it any more. */
   hasPassed?: true;
+  /** The latest one. It is the same for all rollouts of the release. */
+  comparison?: Comparison;
+}
+
+/** So many of some hosts have fallen silent. */
+export type SilentHosts = Readonly<Record<"hosts" | "lost", number>>;
+
+/** So many hosts fell silent within a time at risk, which is summed over the hosts. */
+export type Losses = Readonly<Record<"lost" | "minutes", number>>;
+
+/** The hosts that got a release, and the others, since its rollouts began or were resumed. */
+export interface Comparison extends Readonly<Record<"updated" | "others", SilentHosts>> {
+  /** Hosts that are known to sleep, and are left out. */
+  readonly sleepers: number;
+  /** The platforms on which updated hosts fell silent, the worst first. */
+  readonly byPlatform: readonly (Pick<Comparison, "updated" | "others"> & {
+    readonly platform: string;
+  })[];
+  /** The losses without the release, also before its rollouts. */
+  readonly usual: Losses;
 }
 
 /** Where a host stands with the release of its group. A `silent` host has not been heard of for a day, or has lost its place. */

@@ -4,9 +4,8 @@ import { haltCause } from "../policy/index.js";
 import type { RolloutAction } from "./change.js";
 import { DEFAULT_HALT } from "./defaults.js";
 import type { ServerFact } from "./messages.js";
-import { lossLimit, outcomesOf } from "./promotion.js";
+import { outcomesOf } from "./promotion.js";
 import { actionsOf, halted, holdHalted, steer } from "./rollouts.js";
-import { isGone } from "./silence.js";
 import type { ServerState, Stop } from "./state.js";
 import {
   type AppScope,
@@ -15,7 +14,6 @@ import {
   groupName,
   groupScope,
   isFixed,
-  type RolloutScope,
   rolloutScopes,
   type Step,
 } from "./step.js";
@@ -94,49 +92,6 @@ function judgeFailure(
     const cause = haltCause(rules, { failed, ended, silent: 0 });
     if (cause !== null) halted(step, scope, cause);
   }
-}
-
-/** Halts a release after which more hosts have fallen silent or failed than have worked. Some silence is usual where hosts are replaced. */
-export function judgeSilence(step: Step, inApp: AppScope): void {
-  const running = rolloutScopes(step.state, inApp).filter(
-    ({ rollout }) => rollout.status === "running",
-  );
-  for (const version of new Set(running.map(({ rollout }) => rollout.version))) {
-    const lost = running
-      // Hosts that keep their places hold the rollout back by themselves.
-      .filter(({ rollout, group }) => rollout.version === version && !group.policy.keepsPlaces)
-      .map((scope) => ({ scope, ...lostOf(step, scope) }));
-    const { failed, ended } = outcomesOf(inApp.app, version);
-    const late = lost.reduce((sum, { soaking }) => sum + soaking, 0);
-    const losses = lost.reduce((sum, { updating }) => sum + updating, failed + late);
-    const blamed = lost.find(
-      ({ scope, updating, soaking }) =>
-        updating + soaking > 0 && losses >= lossLimit(scope.group.policy),
-    );
-    if (blamed !== undefined && losses > ended - failed - late)
-      halted(step, blamed.scope, "silent");
-  }
-}
-
-/** Counts the hosts that have fallen silent with a release since its rollout began or was resumed. */
-function lostOf(
-  step: Step,
-  { group, records, rollout }: RolloutScope,
-): Record<"updating" | "soaking", number> {
-  const { policy, trials } = group;
-  const { soak = 0 } = policy;
-  const trial = trials.get(rollout.version);
-  const lost = { updating: 0, soaking: 0 };
-  for (const heardAt of trial?.open.values() ?? []) {
-    if (!isGone(step, policy, heardAt)) break;
-    lost.updating++;
-  }
-  for (const id of (soak > 0 && trial?.ended) || []) {
-    const { heardAt = Infinity, updatedAt = 0 } = records.hosts.get(id) ?? {};
-    if (!trial?.failed.has(id) && heardAt < updatedAt + soak && isGone(step, policy, heardAt))
-      lost.soaking++;
-  }
-  return lost;
 }
 
 /** Returns what an operator can do to a release now. */

@@ -1,10 +1,11 @@
 import { DAY, MINUTE, type Micros } from "../kernel/index.js";
 import { checkHalt, type ServiceFact } from "../update/index.js";
 import { follow, forgetHosts } from "./hosts.js";
+import { judgeByControlGroup, judgeSilence } from "./losses.js";
 import { watchRollouts } from "./rollouts.js";
-import { CHECK_ROUND, freePlaces } from "./silence.js";
+import { CHECK_ROUND, freePlaces, MISSED_AFTER } from "./silence.js";
 import { type AppScope, appScopes, isFixed, type Step } from "./step.js";
-import { judgeSilence, obeyStops } from "./stops.js";
+import { obeyStops } from "./stops.js";
 
 /** The time between two ticks. */
 export const TICK: Micros = MINUTE;
@@ -12,14 +13,19 @@ export const TICK: Micros = MINUTE;
 /** Without a tick for this long, the service was down. */
 const BREAK: Micros = 10 * TICK;
 
+/** A comparison walks over all hosts, and a loss takes hours to show. */
+const COMPARED_EVERY: Micros = 5 * TICK;
+
 /** Does what no request causes: it notices silence, expires hosts and counts them. */
 export function tick(step: Step): void {
   const { state, now } = step;
   if (now - state.tickedAt > BREAK) returnFromBreak(step);
+  const compares = isFixed(state) && state.tickedAt < now - (now % COMPARED_EVERY);
   state.tickedAt = now;
   for (const [key, { at }] of state.strays) if (now - at > DAY) state.strays.delete(key);
   for (const scope of appScopes(state)) {
     if (isFixed(state)) freePlaces(step, scope);
+    if (compares) judgeByControlGroup(step, scope);
     if (step.decided === undefined) checkHalts(step, scope);
     expire(step, scope);
     watchRollouts(step, scope);
@@ -39,6 +45,7 @@ function checkHalts(step: Step, scope: AppScope): void {
 
 /** Hosts could not reach the service, so the halt rule for silence gives them their time again. */
 function returnFromBreak({ state, now }: Step): void {
+  if (state.tickedAt - state.listeningSince > MISSED_AFTER) state.breakSince = state.tickedAt;
   state.listeningSince = now;
   const groups = appScopes(state).flatMap(({ app }) => [...app.groups.values()]);
   for (const { open } of groups.flatMap(({ trials }) => [...trials.values()])) {

@@ -34,6 +34,7 @@ function rowOf(instance: Instance, record: HostRecord) {
     [createdAt, alias, isRenamed, address, heardAt, denial, refusal, boots, offers, record.history],
     [instance.isLost ?? false, record.isShared ?? false, record.updatedAt ?? null],
     [record.platform ?? "", record.firstVersion ?? "", record.bootMarks ?? ""],
+    [record.absence ?? null],
   ] as const;
 }
 
@@ -44,9 +45,10 @@ function hostOf(row: Row): readonly [Instance, HostRecord] {
   const [updateInProgress, grantBootId] = row[1];
   const [createdAt, alias, isRenamed, address, heardAt, denial, refusal, boots, offers, history] =
     row[2];
-  // Format 1 lacks the last two parts.
+  // Format 1 lacks the last three parts, and the first release with format 2 lacks the last one.
   const [isLost, isShared, updatedAt] = row[3] ?? [false, false, null];
   const [platform, firstVersion, bootMarks] = row[4] ?? ["", "", ""];
+  const [absence] = row[5] ?? [null];
   return [
     {
       host,
@@ -76,6 +78,7 @@ function hostOf(row: Row): readonly [Instance, HostRecord] {
       ...(firstVersion && { firstVersion: interned(firstVersion) }),
       ...(updatedAt !== null && { updatedAt }),
       ...(isShared && { isShared }),
+      ...(absence && { absence }),
     },
   ];
 }

@@ -58,6 +58,7 @@ export function judge(story: Story, span?: Micros): Judged {
   const reached = new Set(offers.keys());
   for (const text of [
     reach(story, reached),
+    harm(world),
     !(isSuspected && story.defect === null) && ending(world, reached),
   ])
     if (text) violations.push(text);
@@ -107,6 +108,27 @@ function reach(story: Story, reached: ReadonlySet<Host>): string | null {
   ]);
   const limit = Math.max(...limits) * (isLate ? groups.length : 1);
   return reached.size > limit ? `reach: ${reached.size} hosts, and not ${limit}` : null;
+}
+
+/** So many dead hosts are no chance in a fleet that loses no others, even if the service is new. */
+const DEAD_MAX = 12;
+
+/** A release that kills hosts, also late or only some, ends halted or aborted. So does one from which they return. */
+function harm({ story, hosts, rollouts }: World): string | null {
+  if (story.replaced > 0 || has(story, "recreate")) return null;
+  if (rollouts.some(({ status }) => status === "halted" || status === "aborted")) return null;
+  const all = [...hosts.values()];
+  // A host that keeps its place stalls the rollout instead.
+  const dead = all.filter(
+    ({ isGone, defect, group }) =>
+      isGone && !(defect === "no-boot" && policyOf(story, group).keepsPlaces),
+  );
+  const back = all.filter(
+    ({ hasRolledBack, group }) =>
+      hasRolledBack && policyOf(story, group).halt?.failures !== undefined,
+  );
+  const harmed = dead.length + back.length;
+  return harmed > DEAD_MAX ? `harm: ${harmed} of ${all.length} hosts, and no halt` : null;
 }
 
 /** Promise 4: done means that every host of the group runs the release, unless it came during the rollout or has been silent for hours. */

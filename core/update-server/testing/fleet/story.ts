@@ -72,7 +72,8 @@ const policy = fc.record(
 
 const group = fc.record({
   arch: fc.constantFrom("amd64", "aarch64"),
-  hosts: fc.integer({ min: 0, max: 9 }),
+  // In the large ones, a release that kills some hosts must be noticed.
+  hosts: fc.oneof({ arbitrary: fc.integer({ min: 0, max: 9 }), weight: 5 }, fc.constant(40)),
   policy: fc.oneof(fc.constant({}), policy, policy),
 });
 

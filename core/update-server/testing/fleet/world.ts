@@ -89,7 +89,11 @@ export class World implements Network {
           !["running", "paused"].includes(status) ||
           this.story.groups[Number(groupId)]?.hosts === 0,
       );
-      endAt = isOver && this.now > PUBLISHED_AT ? Math.min(endAt, this.now + 12 * HOUR) : span;
+      // A new service waits for a night before it blames a release for a few silent hosts.
+      const mayHalt =
+        this.story.defect !== null && this.rollouts.some(({ status }) => status === "done");
+      const after = mayHalt ? DAY : 12 * HOUR;
+      endAt = isOver && this.now > PUBLISHED_AT ? Math.min(endAt, this.now + after) : span;
     }
   }
 

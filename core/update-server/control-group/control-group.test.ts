@@ -1,0 +1,95 @@
+import fc from "fast-check";
+import { expect, test } from "vitest";
+import { MINUTE, stepInPlace } from "../../kernel/index.js";
+import { runs, sampled } from "../../kernel/testing/sample.js";
+import { updateServer } from "../index.js";
+import { type Crowd, runCrowd } from "../testing/fleet/crowd.js";
+import { byAda } from "../testing/questions.js";
+import { isExcess } from "./index.js";
+
+const DAY = 1_440;
+const FLEET = { seed: 1, hosts: 200, publishedAt: DAY + 600 };
+const LATE = { share: 1, after: 30 };
+
+test.each([
+  // Half of the weighted time: 14 of 14 has the chance 2^-14, and 17 of 18 has 19 * 2^-18.
+  [14, 0, true],
+  [13, 0, false],
+  [17, 1, true],
+  [16, 1, false],
+  [50_000, 50_000, false],
+  [100_000, 10, true],
+])("%d losses against %d in twice the time are an excess: %s", (lost, others, expected) => {
+  expect(isExcess({ lost, minutes: 100 }, { lost: others, minutes: 200 })).toBe(expected);
+});
+
+test.each(
+  sampled<[string, Partial<Crowd>, number]>([
+    ["after their first check", { kills: LATE }, 25],
+    ["on the service's first day", { kills: LATE, publishedAt: 60 }, 30],
+    [
+      "on the first day, one in three",
+      { kills: { share: 0.3, after: 300 }, publishedAt: 600, policy: { maxUpdatesPerPeriod: 100 } },
+      200,
+    ],
+    ["after ten hours", { kills: { share: 1, after: 600 }, replaced: 0.05 }, 130],
+    ["one in ten", { kills: { share: 0.1, after: 0 }, sleepers: 0.3 }, 10],
+    ["of one platform", { kills: { share: 0.3, after: 0, platform: "vmware" }, replaced: 0.1 }, 12],
+    ["after the service's outage", { kills: LATE, outage: { from: DAY, to: DAY + 590 } }, 25],
+    ["after the network's outage", { kills: LATE, outage: { from: 900, to: 1_020, share: 1 } }, 60],
+  ]),
+)("a release halts that kills hosts %s", (_, crowd, harmedMax) => {
+  const { rollout, harmed } = runCrowd({ ...FLEET, ...crowd });
+  expect(rollout.haltReason).toBe("silent");
+  expect(harmed).toBeLessThanOrEqual(harmedMax);
+});
+
+test("losses withdraw a rollout's done, and after a resume they count no more", () => {
+  const { state, rollout } = runCrowd({ ...FLEET, hosts: 30, kills: { share: 0.5, after: 300 } });
+  expect(state.activity.slice(-2).map(({ kind }) => kind)).toEqual([
+    "rollout-done",
+    "rollout-halted",
+  ]);
+  const resume = byAda({ kind: "steer-rollout", rollout: 1, action: "resume" });
+  stepInPlace(updateServer, state, resume, state.tickedAt);
+  stepInPlace(updateServer, state, { kind: "tick" }, state.tickedAt + 5 * MINUTE);
+  expect(rollout.status).toBe("done");
+});
+
+test("an operator's number of silent hosts is the least that halts", () => {
+  const { rollout } = runCrowd({ ...FLEET, kills: LATE, policy: { halt: { silent: 20 } } });
+  expect(rollout.status).toBe("halted");
+  expect(rollout.comparison?.updated.lost).toBeGreaterThanOrEqual(20);
+});
+
+test("hosts that were replaced before their turn are no stall", () => {
+  const { state, rollout } = runCrowd({ ...FLEET, hosts: 100, replaced: 0.05 });
+  expect(rollout.status).toBe("done");
+  expect(state.activity.filter(({ kind }) => kind === "rollout-stalled")).toEqual([]);
+});
+
+const goodRollouts = fc
+  .record({
+    seed: fc.nat(),
+    hosts: fc.constantFrom(20, 100, 300),
+    publishedAt: fc.noBias(fc.integer({ min: 60, max: 4 * DAY })),
+    policy: fc.constantFrom(
+      {},
+      { maxUpdatesPerPeriod: 10 },
+      { safeMode: false, maxUpdatesPerPeriod: 999_999 },
+    ),
+    replaced: fc.constantFrom(0, 0.02, 0.05, 0.3),
+    sleepers: fc.constantFrom(0, 0.05, 0.3),
+    failedDownloads: fc.constantFrom(0, 0.01, 0.1),
+    downFor: fc.constantFrom(0, 0, 30, 300),
+  })
+  .map(({ downFor, ...crowd }) => {
+    const from = crowd.publishedAt + 240;
+    return { ...crowd, outage: { from, to: from + downFor } };
+  });
+
+test("at most one good rollout in a hundred halts, with churn, sleepers, failed downloads and outages", () => {
+  const crowds = fc.sample(goodRollouts, runs(10));
+  const halted = crowds.filter((crowd) => runCrowd(crowd).rollout.status === "halted");
+  expect(halted.length, JSON.stringify(halted)).toBeLessThanOrEqual(crowds.length / 100);
+});

@@ -1,0 +1,10 @@
+/**
+ * Nobody can tell why one host is silent, but the hosts without a release show how often hosts fall silent anyway. A release
+ * halts if far more of its hosts do.
+ *
+ * `exposure.ts` counts losses and time at risk, `compare.ts` says how many losses to expect, and `excess.ts` is the test.
+ */
+
+export { compareRelease } from "./compare.js";
+export { isExcess } from "./excess.js";
+export { isLostAfterUpdate, isSleeper, noteReturn, WATCHED_FOR } from "./lifetime.js";

@@ -1,0 +1,82 @@
+/** Halts a release whose hosts fall silent. */
+
+import { compareRelease, isSleeper, WATCHED_FOR } from "./control-group/index.js";
+import { lossLimit, outcomesOf } from "./promotion.js";
+import { halted } from "./rollouts.js";
+import { isGone, MISSED_AFTER } from "./silence.js";
+import { type AppScope, type RolloutScope, rolloutScopes, type Step } from "./step.js";
+
+/** Compares each release that is under way with its control group, and halts it if it loses too many hosts. */
+export function judgeByControlGroup(step: Step, inApp: AppScope): void {
+  const { state, now, decided } = step;
+  // After a break no host counts as lost yet, so the last comparison is the better one.
+  if (now - state.listeningSince <= MISSED_AFTER) return;
+  const watched = rolloutScopes(state, inApp).filter((scope) => isWatched(step, scope));
+  for (const version of new Set(watched.map(({ rollout }) => rollout.version))) {
+    const rollouts = rolloutScopes(state, inApp, version).filter(
+      ({ rollout }) => rollout.status !== "aborted",
+    );
+    const { comparison, excess, lostIn } = compareRelease(step, inApp, rollouts);
+    for (const { rollout } of rollouts) rollout.comparison = comparison;
+    const lost = ({ group }: RolloutScope): number => lostIn.get(group.id) ?? 0;
+    const [blamed] = rollouts
+      .filter((scope) => lost(scope) > 0 && excess >= Math.max(2, lossLimit(scope.group.policy)))
+      .sort((a, b) => lost(b) - lost(a));
+    if (blamed !== undefined && decided === undefined && !inApp.records.stops?.has(version))
+      halted(step, blamed, "silent");
+  }
+}
+
+/** A rollout that has stopped or is done is watched until the loss of its last host would have shown. */
+function isWatched({ now }: Step, { rollout }: RolloutScope): boolean {
+  const { status, statusAt, progressAt } = rollout;
+  if (status === "running" || status === "aborted") return status === "running";
+  // The hosts that join after the end go on making progress for good.
+  const last = status === "done" ? statusAt : Math.max(statusAt, progressAt);
+  return now <= last + 2 * WATCHED_FOR;
+}
+
+/** Halts a release after which more hosts have fallen silent or failed than have worked. This needs no control group. */
+export function judgeSilence(step: Step, inApp: AppScope): void {
+  const running = rolloutScopes(step.state, inApp).filter(
+    ({ rollout }) => rollout.status === "running",
+  );
+  for (const version of new Set(running.map(({ rollout }) => rollout.version))) {
+    const lost = running
+      // Hosts that keep their places hold the rollout back by themselves.
+      .filter(({ rollout, group }) => rollout.version === version && !group.policy.keepsPlaces)
+      .map((scope) => ({ scope, ...lostOf(step, scope) }));
+    const { failed, ended } = outcomesOf(inApp.app, version);
+    const late = lost.reduce((sum, { soaking }) => sum + soaking, 0);
+    const losses = lost.reduce((sum, { updating }) => sum + updating, failed + late);
+    const blamed = lost.find(
+      ({ scope, updating, soaking }) =>
+        updating + soaking > 0 && losses >= lossLimit(scope.group.policy),
+    );
+    if (blamed !== undefined && losses > ended - failed - late)
+      halted(step, blamed.scope, "silent");
+  }
+}
+
+/** Counts the hosts that have fallen silent with a release since its rollout began or was resumed. */
+function lostOf(
+  step: Step,
+  { group, records, rollout }: RolloutScope,
+): Record<"updating" | "soaking", number> {
+  const { policy, trials } = group;
+  const { soak = 0 } = policy;
+  const trial = trials.get(rollout.version);
+  const lost = { updating: 0, soaking: 0 };
+  for (const heardAt of trial?.open.values() ?? []) {
+    if (!isGone(step, policy, heardAt)) break;
+    lost.updating++;
+  }
+  for (const id of (soak > 0 && trial?.ended) || []) {
+    const host = records.hosts.get(id);
+    if (host === undefined || isSleeper(host)) continue;
+    const { heardAt, updatedAt = 0 } = host;
+    if (!trial?.failed.has(id) && heardAt < updatedAt + soak && isGone(step, policy, heardAt))
+      lost.soaking++;
+  }
+  return lost;
+}

@@ -7,7 +7,7 @@ import {
   THIS_THREAD,
   wordOf,
 } from "../../sim/campaign/index.js";
-import { loadPlugins } from "../../sim/simulation/index.js";
+import { loadPlugins, UNCALLED_EXPORT } from "../../sim/simulation/index.js";
 import { propertyZeros } from "./property-zeros.js";
 import { faultZeros, historyZeros, programZeros } from "./zeros.js";
 
@@ -58,6 +58,11 @@ export async function gapsIn(
     if (allowed.includes(name) || tally.subject.scenario.allowUntested?.includes(name)) continue;
     const sentences = `${text}. If this is meant, ${howToAllow(name)}`;
     (fails && isComplete ? untested : warnings).push(sentences);
+  }
+  for (const { name, hasUncalledExport } of tally.tested.programs) {
+    // It fails no check by itself, but may be why nothing was tested.
+    if (hasUncalledExport)
+      (untested.length > 0 ? untested : warnings).push(`${name}: ${UNCALLED_EXPORT}`);
   }
   return { untested: untested.map(printable), warnings: warnings.map(printable) };
 }

@@ -1,5 +1,6 @@
 import type { LogRecord } from "../../core/kernel/index.js";
 import { type Fields, fieldsOf, textOf } from "../../core/view/index.js";
+import { UNCALLED_EXPORT } from "../simulation/index.js";
 import { addEndings, type TestedEnding, type TestedProgram } from "./tested.js";
 
 type Counts = { -readonly [Field in keyof TestedProgram]: TestedProgram[Field] };
@@ -42,6 +43,7 @@ export class ProgramCounter {
         program.requests++;
         return;
       case "program.printed":
+        if (fields.text === UNCALLED_EXPORT) program.hasUncalledExport = true;
         process.lastLine = textOf(fields, "text").trim() || lastLine;
         return;
       case "program.ended":

@@ -37,6 +37,8 @@ export interface TestedProgram {
   readonly requests: number;
   /** Simulated processes that had a reply from etcd, or exchanged data over TCP. */
   readonly communicated: number;
+  /** Present if its default export was not called, because it has several parameters. */
+  readonly hasUncalledExport?: true;
   /** A process that lives until the end of its run is not among them. */
   readonly endings: readonly TestedEnding[];
 }
@@ -129,7 +131,7 @@ function addFaults(one: TestedFault, other: TestedFault): TestedFault {
 
 function addPrograms(one: TestedProgram, other: TestedProgram): TestedProgram {
   const endings = addEndings(one.endings, other.endings);
-  return { ...sum(one, other, ["started", "said", "requests", "communicated"]), endings };
+  return { ...other, ...sum(one, other, ["started", "said", "requests", "communicated"]), endings };
 }
 
 /** Errors of one class and place count together, because their messages often have values in them. */

@@ -21,6 +21,7 @@ export {
   type ProgramThreadData,
   SHARED,
   type TimedAct,
+  UNCALLED_EXPORT,
 } from "./program-protocol.js";
 export {
   type Intervention,

@@ -62,6 +62,10 @@ export interface ProgramReply {
   readonly isWorn?: boolean;
 }
 
+/** The line that the runtime prints for a process whose export it takes for a request handler. A check repeats it. */
+export const UNCALLED_EXPORT =
+  "Orrery did not call the default export, because it has several parameters. If it starts the program, name it main; if not, make it a named export";
+
 /** Indexes of the numbers that both threads share. */
 export const SHARED = {
   /** 1 once the reply is in the port. */

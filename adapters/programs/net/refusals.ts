@@ -5,6 +5,7 @@ import dgram from "node:dgram";
 import dns from "node:dns";
 import fs from "node:fs";
 import http2 from "node:http2";
+import { PassThrough } from "node:stream";
 import tls from "node:tls";
 import threads from "node:worker_threads";
 import zlib from "node:zlib";
@@ -46,6 +47,7 @@ function refused(): (readonly [string, object, readonly string[]])[] {
     ["fs.promises", fs.promises, methodsOf(fs.promises)],
     ["http2", http2, ["connect", "createServer", "createSecureServer"]],
     ["tls", tls, ["connect", "createServer"]],
+    ["tls.TLSSocket", tls.TLSSocket.prototype, ["connect", "_start", "write", "end"]],
     ["zlib", zlib, [...asynchronousOf(zlib), ...methodsOf(zlib, /^create/)]],
   ];
 }
@@ -77,7 +79,13 @@ export function installRefusals(): void {
   const zlibBase = Object.getPrototypeOf(Object.getPrototypeOf(zlib.Gzip.prototype));
   refuseIf(zlibBase, "_transform", "a stream of zlib", () => true);
   refuseClass(threads, "Worker", "worker_threads.Worker");
-  refuseClass(tls, "TLSSocket", "tls.TLSSocket");
+  // http2-wrapper, which got uses, makes a client without a peer as it loads, to find a class of Node. Its use is refused.
+  refuseClass(
+    tls,
+    "TLSSocket",
+    "tls.TLSSocket",
+    (stream, options) => !(stream instanceof PassThrough) || options !== undefined,
+  );
 }
 
 function refuseIf(
@@ -98,11 +106,16 @@ function refuseIf(
   );
 }
 
-function refuseClass(owner: object, name: string, what: string): void {
+function refuseClass(
+  owner: object,
+  name: string,
+  what: string,
+  isRefused: (...given: unknown[]) => boolean = () => true,
+): void {
   const guarded = new Proxy(Reflect.get(owner, name), {
     construct(real, given, target) {
-      if (turn.process !== null) throw turn.process.refuse(what);
-      guard(what, true);
+      if (turn.process === null) guard(what, true);
+      else if (isRefused(...given)) throw turn.process.refuse(what);
       return Reflect.construct(real, given, target);
     },
   });

@@ -2,6 +2,7 @@ import { syncBuiltinESMExports } from "node:module";
 import { installChance } from "./chance.js";
 import { installOutput } from "./output.js";
 import { installProcess } from "./process-object.js";
+import { installStorages } from "./storages.js";
 import { installTime } from "./time.js";
 import { installWebAssembly } from "./webassembly.js";
 
@@ -12,5 +13,6 @@ export function installRuntime(): void {
   installOutput();
   installWebAssembly();
   installProcess();
+  installStorages();
   syncBuiltinESMExports();
 }

@@ -2,25 +2,27 @@ import { dirname } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import vm from "node:vm";
 import { requireFile } from "./commonjs.js";
+import { exportOf, namesByNode, namesIn } from "./export-names.js";
+import type { Process } from "./interfaces.js";
+import { kept } from "./kept.js";
 import { isUsers } from "./place.js";
 import type { SimulatedProcess } from "./process.js";
 import { OWN_VALUES } from "./process-object.js";
+import { isShared } from "./sharing.js";
 import { readSource, type Source, withPlace } from "./sources.js";
 import { programFiles, whileLoading } from "./strays.js";
-import { outside } from "./turn.js";
+import { outside, turn } from "./turn.js";
 
 type Exports = Readonly<Record<string, unknown>>;
 
-/** What all processes share: the text of the user's files, where imports lead, and the modules of packages and of Node. */
+/** What all processes share: the text of the user's files, where imports lead, and the modules that Node has loaded. */
 const sources = new Map<string, Promise<Source>>();
 const resolved = new Map<string, string>();
 const packages = new Map<string, Promise<vm.Module>>();
+/** The names of each imported CommonJS file of a package; null for an ES module. */
+const packageNames = new Map<string, Promise<string[] | null>>();
 
-function kept<T>(map: Map<string, T>, key: string, make: () => T): T {
-  const value = map.get(key) ?? make();
-  map.set(key, value);
-  return value;
-}
+const modulesOf = new WeakMap<Process, Modules>();
 
 /** Reads the user's files again when they are next needed. */
 export function forgetSources(): void {
@@ -57,15 +59,39 @@ async function importPackage(url: string): Promise<vm.Module> {
   return module;
 }
 
-/** The names that a CommonJS file may export. They are needed before it runs, so they are taken from its text. */
-function namesIn(text: string): string[] {
-  const lists = text.matchAll(/exports\.[\w$]+|exports, *["'][\w$]+|exports *= *\{[\s\S]*/g);
-  return [...lists].flatMap(([list]) => list.slice("exports".length).match(/[\w$]+/g) ?? []);
+function commonJs(url: string, names: readonly string[], isMain: boolean): vm.Module {
+  return synthetic(url, names, () => {
+    const exports = requireFile(fileURLToPath(url), isMain);
+    return Object.fromEntries(names.map((name) => [name, exportOf(exports, name)]));
+  });
+}
+
+function sharedModule(url: string): Promise<vm.Module> {
+  return kept(packages, url, () => whileLoading(() => importPackage(url)));
+}
+
+async function namesOfPackage(url: string): Promise<string[] | null> {
+  const path = fileURLToPath(url);
+  const isCommonJs = /\.c?js$/.test(path) && (await readSource(url)).format === "commonjs";
+  return isCommonJs ? namesByNode(path) : null;
+}
+
+/** A package's file for one process: a new instance of CommonJS, or the one instance of an ES module. */
+async function packageModule(url: string): Promise<vm.Module> {
+  const names = await kept(packageNames, url, () => whileLoading(() => namesOfPackage(url)));
+  return names === null ? sharedModule(url) : commonJs(url, names, false);
+}
+
+/** `import()` in code that was compiled for all processes. It loads for the one whose turn it is. */
+export function importFrom(specifier: string, file: string): Promise<vm.Module> {
+  const parent = pathToFileURL(file).href;
+  const modules = turn.process === null ? undefined : modulesOf.get(turn.process);
+  return modules?.import(specifier, parent) ?? sharedModule(resolve(specifier, parent));
 }
 
 /**
- * The modules of one process. It has its own instances of the user's modules, which are collected with it; Node's own
- * `import` would keep them for ever.
+ * The modules of one process. It has its own instances of the user's modules and of CommonJS packages, which are
+ * collected with it; Node's own `import` would keep them for ever.
  */
 export class Modules {
   readonly #own = new Map<string, Promise<vm.Module>>();
@@ -78,6 +104,7 @@ export class Modules {
   constructor(path: string, process: SimulatedProcess | null) {
     this.#main = pathToFileURL(path).href;
     this.#process = process;
+    if (process !== null) modulesOf.set(process, this);
   }
 
   /** Loads a module and its imports, outside of any turn. `evaluate` runs them. */
@@ -94,10 +121,10 @@ export class Modules {
 
   #get(url: string): Promise<vm.Module> {
     if (url === "node:process") return kept(this.#own, url, () => this.#processModule());
-    const isOwn = url === this.#main || (url.startsWith("file:") && isUsers(fileURLToPath(url)));
-    return isOwn
-      ? kept(this.#own, url, () => this.#create(url))
-      : kept(packages, url, () => whileLoading(() => importPackage(url)));
+    if (url === this.#main) return kept(this.#own, url, () => this.#create(url));
+    const path = url.startsWith("file:") ? fileURLToPath(url) : null;
+    if (path === null || isShared(path)) return sharedModule(url);
+    return kept(this.#own, url, () => (isUsers(path) ? this.#create(url) : packageModule(url)));
   }
 
   async #processModule(): Promise<vm.Module> {
@@ -127,10 +154,7 @@ export class Modules {
       if (this.#process === null && /\.c?js$/.test(filename)) {
         vm.compileFunction(text.replace(/^#!/, "//"), [], { filename });
       }
-      return synthetic(url, ["default", ...namesIn(text)], () => {
-        const exports = requireFile(filename, main);
-        return { ...Object(exports), default: exports };
-      });
+      return commonJs(url, ["default", ...namesIn(text)], main);
     }
     return new vm.SourceTextModule(text, {
       identifier: url,
@@ -138,12 +162,12 @@ export class Modules {
         const own = { url, filename, dirname: dirname(filename), main };
         Object.assign(meta, own, { resolve: (specifier: string) => resolve(specifier, url) });
       },
-      importModuleDynamically: ((specifier: string) => this.#import(specifier, url)) as never,
+      importModuleDynamically: ((specifier: string) => this.import(specifier, url)) as never,
     });
   }
 
   /** `import()`: the module is loaded while simulated time stands still, and runs in a later turn. */
-  #import(specifier: string, parent: string): Promise<vm.Module> {
+  import(specifier: string, parent: string): Promise<vm.Module> {
     const process = this.#process as SimulatedProcess;
     return new Promise((done, fail) => {
       const release = process.keepAlive();

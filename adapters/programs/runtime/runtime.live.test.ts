@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -23,6 +23,16 @@ test.each([
   const { status, stdout } = node(files, inject("program"), ...words);
   expect(stdout).toContain("endless loop at spin.mjs:3");
   expect(status).toBe(1);
+});
+
+test("a package that takes long to load is in no endless loop", () => {
+  mkdirSync(join(folder, "node_modules"));
+  const files = {
+    "node_modules/slow.js": `if (process.env.NAME === "app-1") Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 3500);`,
+    "slow.cjs": `require("slow"); setInterval(() => console.log("say up"), 5000);`,
+  };
+  const words = ["run", "--program", "slow.cjs", "--faults", "none", "--json"];
+  expect(node(files, inject("program"), ...words)).toMatchObject({ status: 0 });
 });
 
 test("under node --test a program's crash is not the test's, and its globals stay as they are", () => {

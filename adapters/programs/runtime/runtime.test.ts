@@ -1,13 +1,13 @@
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { afterAll, expect, test } from "vitest";
+import { afterAll, expect, test, vi } from "vitest";
 import type { LogRecord } from "../../../core/kernel/index.js";
 import { createSimulation, runCampaign } from "../../../sim/campaign/index.js";
 import { loadScenario, type Scenario } from "../../../sim/scenario/index.js";
-import { loadPlugins } from "../../../sim/simulation/index.js";
+import { loadPlugins, UNCALLED_EXPORT } from "../../../sim/simulation/index.js";
 import { type Cluster, cluster, type Settings } from "../../cluster/index.js";
 
 const folder = mkdtempSync(join(tmpdir(), "orrery-"));
@@ -16,6 +16,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 let files = 0;
 
 function file(text: string, name = `program-${++files}.mjs`): string {
+  mkdirSync(dirname(join(folder, name)), { recursive: true });
   writeFileSync(join(folder, name), text);
   return join(folder, name);
 }
@@ -79,12 +80,91 @@ test("dns.lookup gives the IPv4 address of a simulated host", async () => {
 test.each([
   ["() => console.log('called')", ["called"]],
   ["function main(context, options) { console.log('called') }", ["called"]],
-  ["(request, reply) => reply.end()", []],
+  ["(request, reply) => reply.end()", [UNCALLED_EXPORT]],
+  ["{ main: function start(context, options) { console.log('called') } }", ["called"]],
   ["Object.assign((...all) => all[1].end(), { listen() {} })", []],
   ["class Server {}", []],
 ])("an export is called only if it can be a main function: %s", async (code, expected) => {
   const { of, printed } = await run(one(file(`${STAY} export default ${code}`)));
   expect([printed, of("program.ended")]).toEqual([expected, []]);
+});
+
+test("a check warns of an exported function that it did not call", async () => {
+  const warn = vi.spyOn(console, "warn").mockImplementation(() => {});
+  const text = `console.log("say up"); ${STAY} export default (context, options) => {}`;
+  await one(file(text, "two.mjs")).check({ seeds: 2 });
+  const warnings = warn.mock.calls.flat();
+  warn.mockRestore();
+  expect(warnings).toContain(`warning: two.mjs: ${UNCALLED_EXPORT}`);
+});
+
+test.each([
+  ["dns.lookup of db.invalid", "dns.lookup('db.invalid', () => {})"],
+  ["dns.lookup of db.invalid", "await dns.promises.lookup('db.invalid')"],
+  ["tls.TLSSocket", "new tls.TLSSocket(new PassThrough(), { isServer: true })"],
+  ["tls.TLSSocket.write", "new tls.TLSSocket(new PassThrough()).write('x')"],
+])("%s fails a check, even if the error is caught: %s", async (what, code) => {
+  const text = `import dns from "node:dns"; import tls from "node:tls"; import { PassThrough } from "node:stream";
+    try { ${code} } catch {} ${STAY}`;
+  await expect(one(file(text, "refused.mjs")).check({ seeds: 1 })).rejects.toThrow(
+    `used ${what} at refused.mjs:2`,
+  );
+});
+
+/** CommonJS packages that keep state, and use what Node's loader offers. */
+const PACKAGES = {
+  "counts/index.js": "module.exports = require('./count.js');",
+  "counts/state.json": '{ "n": 0 }',
+  "counts/count.js": `#!/usr/bin/env node
+    process.env.LOADS = (process.env.LOADS ?? "") + "x";
+    exports.next = () => ++require("./state.json").n;
+    exports.cycle = Object.keys(require("./cycle.js").seen);
+    Object.defineProperty(exports, "hidden", { value: this === exports });
+    exports["com" + "puted"] = require.main === undefined;
+    exports.reset = () => delete require.cache[require.resolve("./state.json")];
+    exports.later = () => import("counts");`,
+  "counts/cycle.js": "exports.seen = { ...require('./count.js') };",
+  "uses/index.js": `exports.other = require("counts").next;
+    exports.errors = ["./throws.js", "./throws.js", "./typo.js", "./missing.js"].map((name) => {
+      try { require(name) } catch (error) { return error.code ?? error.name }
+    });
+    exports.family = [module.loaded, module.children.length, module.id === __filename, module.path === __dirname];`,
+  "uses/throws.js": "throw new RangeError();",
+  "uses/typo.js": "let = = 1",
+};
+
+test("each copy, restart and seed sees CommonJS packages as a new Node process does", async () => {
+  for (const [name, text] of Object.entries(PACKAGES)) file(text, `node_modules/${name}`);
+  const program =
+    file(`import * as counts from "counts"; import { other, errors, family } from "uses";
+    import { createRequire } from "node:module";
+    const seen = [Object.keys(counts), counts.default, counts.hidden, counts.next(), other(), errors, family];
+    await new Promise((done) => setTimeout(done, 50));
+    seen.push(createRequire(import.meta.url)("counts").next(), (await counts.later()).next());
+    console.log(JSON.stringify([...seen, counts.reset(), other(), process.env.LOADS]));`);
+  const real = execFileSync(process.execPath, [program], { encoding: "utf8" }).trim();
+  for (const seed of [1, 2]) {
+    const { printed } = await run(small().program("app.service", program), seed);
+    expect(new Set(printed)).toEqual(new Set([real]));
+    expect(printed.length).toBeGreaterThan(6);
+  }
+});
+
+test("a shared package never gets the instance that a process has of another one", async () => {
+  file("exports.owner = process.env.ORRERY_NAME;", "node_modules/owned/index.js");
+  file("exports.late = () => require('owned').owner;", "node_modules/etcd3/index.js");
+  const text = `console.log(require("owned").owner, require("etcd3").late()); ${STAY}`;
+  const { printed } = await run(
+    small().program("app.service", file(text, "both.cjs"), { copies: 2 }),
+  );
+  expect(printed.sort()).toEqual(["app-1 undefined", "app-2 undefined"]);
+});
+
+test("a loop over an interval gets one tick for a whole pause", async () => {
+  const program = file(`import { setInterval as every } from "node:timers/promises";
+    for await (const _ of every(2500)) console.log("say tick");`);
+  const { of } = await run(one(program, { at: "3s", for: "6s", kind: "pause", host: "app-1" }));
+  expect(of("program.said").map(({ seconds }) => seconds)).toEqual([9, 11.5]);
 });
 
 test("random numbers repeat with the seed, and differ between seeds and copies", async () => {
@@ -211,7 +291,6 @@ test.each([
   ["log", "console.log('say wrong')"],
 ])("%s is refused if Node resumes a program between two turns: %s", async (name, code) => {
   const path = join(folder, "escaped");
-  mkdirSync(join(folder, "node_modules"), { recursive: true });
   file(
     "module.exports = (path) => queueMicrotask(() => require('fs').writeFileSync(path, 'x'));",
     "node_modules/later.cjs",

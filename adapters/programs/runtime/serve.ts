@@ -12,9 +12,10 @@ import {
 } from "../../../sim/simulation/index.js";
 import { installRequire } from "./commonjs.js";
 import type { Part } from "./interfaces.js";
-import { forgetSources, Modules } from "./modules.js";
+import { forgetSources, importFrom, Modules } from "./modules.js";
 import type { SimulatedProcess } from "./process.js";
 import { Run } from "./run.js";
+import { disableStorages } from "./storages.js";
 import { strays, whileLoading } from "./strays.js";
 import { turn } from "./turn.js";
 
@@ -31,12 +32,28 @@ async function loadCode({ scenario, paths }: ProgramSetup): Promise<void> {
   if (!loaded.ok) throw new Error(loaded.diagnostics.map(formatDiagnostic).join("\n"));
 }
 
+/** Hides the turn from the caller's watchdog, because a turn that loads a large package is in no endless loop. */
+function unwatched(shared: Int32Array, load: () => void): void {
+  const number = Atomics.exchange(shared, SHARED.turn, 0);
+  try {
+    load();
+    Atomics.add(shared, SHARED.progress, 1);
+  } finally {
+    Atomics.store(shared, SHARED.turn, number);
+  }
+}
+
 /** Answers the requests of the thread that has the simulations. */
 export function serve({ port, shared }: ProgramThreadData, parts: readonly Part[]): void {
   for (const part of parts) part.install?.();
   syncBuiltinESMExports();
-  // A turn that loads a large package is in no endless loop.
-  installRequire([...parts, { loaded: () => void Atomics.add(shared, SHARED.progress, 1) }]);
+  installRequire({
+    importFrom,
+    unwatched: (load) => unwatched(shared, load),
+    loaded(file, exports) {
+      for (const part of parts) part.loaded?.(file, exports);
+    },
+  });
   const reply = (message: ProgramReply): void => {
     // As text, thousands of small objects take less time than as a structured clone.
     port.postMessage(JSON.stringify(message));
@@ -60,6 +77,7 @@ export function serve({ port, shared }: ProgramThreadData, parts: readonly Part[
     }
     if (request.setup !== null) {
       run?.abandon();
+      disableStorages();
       const { setup } = request;
       await whileLoading(() => loadCode(setup));
       run = new Run(setup, parts, shared);

@@ -6,7 +6,7 @@ import { fileURLToPath } from "node:url";
 import { compileFunction } from "node:vm";
 import { noteSourceMap } from "./place.js";
 
-/** A file of the user's, as JavaScript or JSON. */
+/** A file of a program, as JavaScript or JSON. */
 export interface Source {
   readonly format: "module" | "commonjs" | "json";
   readonly text: string;
@@ -84,7 +84,7 @@ function hasModuleSyntax(text: string): boolean {
   }
 }
 
-/** Reads a file of the user's. */
+/** Reads a file of the user's or of a package. */
 export async function readSource(url: string): Promise<Source> {
   const path = fileURLToPath(url);
   const extension = extname(path);

@@ -1,20 +1,32 @@
+import { UNCALLED_EXPORT } from "../../../sim/simulation/index.js";
 import { Modules } from "./modules.js";
 import { say } from "./output.js";
 import type { SimulatedProcess } from "./process.js";
 import { turn } from "./turn.js";
 
-/** Servers export their app, handler or class for their tests, and Node calls none of these. */
-function isMain(exported: unknown): boolean {
+type Entry = (context: object) => unknown;
+
+/** Servers export their app or class for their tests, and Node calls neither. */
+function isPlainFunction(exported: unknown): exported is Entry {
   if (typeof exported !== "function" || "listen" in exported) return false;
-  if (/^class\b/.test(Function.prototype.toString.call(exported))) return false;
-  return exported.length <= 1 || exported.name === "main";
+  return !/^class\b/.test(Function.prototype.toString.call(exported));
 }
 
-/** The default export of a module, also if it was compiled to CommonJS; or else the export `main`. */
-function mainOf(exports: object): unknown {
+/**
+ * The default export of a module, also if it was compiled to CommonJS; or else the export `main`. A function with several
+ * parameters is probably a request handler. That is a guess, so the process prints it.
+ */
+function mainOf(process: SimulatedProcess, exports: object): Entry | undefined {
   const { default: first, main } = exports as Record<string, unknown>;
   const inner = Object(first) as Record<string, unknown>;
-  return [first, inner.default, main, inner.main].find(isMain);
+  const functions = [first, inner.default, main, inner.main].filter(isPlainFunction);
+  const entry = functions.find(
+    (each) => each.length <= 1 || each.name === "main" || each === main || each === inner.main,
+  );
+  if (entry !== functions[0]) {
+    process.note("program.printed", { stream: "err", text: UNCALLED_EXPORT });
+  }
+  return entry;
 }
 
 /** Loads the program of a process, and schedules its first turn: its modules run, and then `main` if it has one. */
@@ -24,8 +36,8 @@ export async function start(process: SimulatedProcess): Promise<void> {
     module
       .evaluate()
       .then(() => {
-        const main = mainOf(module.namespace);
-        if (typeof main !== "function") return;
+        const main = mainOf(process, module.namespace);
+        if (main === undefined) return;
         return main({
           name: process.host,
           hosts: [...process.endpoints],

@@ -16,6 +16,9 @@ export const strays: {
   wasRefused: boolean;
 } = { last: null, wasRefused: false };
 
+/** After tsx has translated a required file, it writes and cleans its cache in the background. */
+const TSX = /[\\/]node_modules[\\/]tsx[\\/]/;
+
 let loads = 0;
 
 /** Lets Node's loaders, and the packages that they evaluate, do real I/O until `load` has ended. */
@@ -38,8 +41,9 @@ export function refuseStray(what: string, isIo: boolean): void {
   const { last } = strays;
   // What a package began while it loaded may go on until the first turn.
   if (programFiles.size === 0) return;
-  const isRefused =
-    (isIo && loads === 0) || framesOf(deepError(what)).some(([file]) => programFiles.has(file));
+  const files = framesOf(deepError(what)).map(([file]) => file);
+  const isLoader = loads > 0 || files.some((file) => TSX.test(file));
+  const isRefused = (isIo && !isLoader) || files.some((file) => programFiles.has(file));
   if (!isRefused) return;
   strays.wasRefused = true;
   throw last?.refuseStray(what) ?? new Error(`${what} was called after the end of the run`);

@@ -4,6 +4,7 @@ import { SECOND } from "../../core/kernel/index.js";
 import type {
   AppRecord,
   Census,
+  Comparison,
   RebootGroup,
   Rollout,
   ServerFact,
@@ -65,6 +66,17 @@ const perRollout = per<Rollout>(["application", "group"], (port) =>
     ...labels,
   ]),
 );
+const perComparison = per<Comparison>(["application", "version"], ({ state }) =>
+  [...state.apps.values()].flatMap(({ spec, groups }) => {
+    // All rollouts of a release have the same comparison, which must not be added up.
+    const byVersion = new Map<string, Comparison>();
+    for (const { rollout } of groups.values()) {
+      const { version = "", comparison } = state.rollouts.get(rollout ?? -1) ?? {};
+      if (comparison !== undefined) byVersion.set(version, comparison);
+    }
+    return [...byVersion].map(([version, comparison]) => [comparison, spec.name, version] as const);
+  }),
+);
 const perRebootGroup = per<RebootGroup>(["reboot_group"], ({ state }) =>
   [...state.rebootGroups].map(([name, group]) => [group, name]),
 );
@@ -97,6 +109,22 @@ const GAUGES: Readonly<Record<string, Metric>> = {
     Object.entries<number>(progress.at(-1) ?? {})
       .filter(([key]) => key !== "at")
       .map(([standing, hosts]) => [hosts, standing]),
+  ),
+  compared_hosts: perComparison(
+    "Hosts with a release, and without it.",
+    ["side"],
+    ({ updated, others }) => [
+      [updated.hosts, "updated"],
+      [others.hosts, "others"],
+    ],
+  ),
+  compared_silent: perComparison(
+    "Those of them that fell silent.",
+    ["side"],
+    ({ updated, others }) => [
+      [updated.lost, "updated"],
+      [others.lost, "others"],
+    ],
   ),
   reboot_slots: perRebootGroup("Slots for reboots.", [], ({ spec }) => [[spec.slots]]),
   reboot_slots_held: perRebootGroup("Slots that hosts hold.", [], ({ holders }) => [

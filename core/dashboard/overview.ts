@@ -6,6 +6,7 @@ import type {
   Census,
   Change,
   ChannelSpec,
+  Comparison,
   ForecastBand,
   GroupSpec,
   Progress,
@@ -121,6 +122,7 @@ export interface RolloutView extends RolloutSummary {
   readonly failures: readonly HostRow[];
   /** Null in a driven rollout, whose hosts report no error codes. */
   readonly causes: Failures | null;
+  readonly comparison?: Comparison;
   readonly activity: readonly Activity[];
 }
 
@@ -139,6 +141,7 @@ export interface VersionView {
   /** The present ones, in the order of their stages. */
   readonly rollouts: readonly StagedRollout[];
   readonly causes: Failures;
+  readonly comparison?: Comparison;
   /** What an admin can do now. */
   readonly actions: readonly RolloutAction[];
 }

@@ -51,6 +51,8 @@ export interface Outlook {
   readonly exposed: Range;
   /** Hosts that have got a release which fails everywhere, when the halt rules stop it. Null if nothing stops it. */
   readonly exposedUntilHalt: Range | null;
+  /** The same for a release that kills each host after its first check. Null without a control group, as in profile `faithful`. */
+  readonly exposedUntilMissed?: Range | null;
   /** What limits the rollout, in sentences; the most important first. */
   readonly limits: readonly string[];
   readonly band: ForecastBand;

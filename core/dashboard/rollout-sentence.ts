@@ -8,6 +8,7 @@ import {
   wavesSince,
 } from "../update/index.js";
 import {
+  comparisonText,
   earlierStages,
   evidenceOf,
   type GroupScope,
@@ -58,7 +59,7 @@ const SENTENCES: Readonly<
     "Resume or abort it",
   ],
   halted: (_, scope) => [
-    `Halted, because ${HALTS[scope.rollout.haltReason ?? "failures"]}`,
+    `Halted, because ${lossesText(scope.rollout) ?? HALTS[scope.rollout.haltReason ?? "failures"]}`,
     tally(scope),
     `Look at ${suspects(scope)}; then abort the release, or resume it if it is not at fault`,
   ],
@@ -86,6 +87,11 @@ const HALTS: Readonly<Record<HaltReason, string>> = {
   "first-failure": "the first update failed",
   "timed-out": "too many hosts exceeded the update timeout in safe mode",
 };
+
+/** The losses for which a rollout is halted, as they are now; null if it is not. */
+export function lossesText({ haltReason, comparison }: Rollout): string | null {
+  return haltReason === "silent" && comparison?.updated.lost ? comparisonText(comparison) : null;
+}
 
 function suspects({ records, rollout: { version, haltReason } }: RolloutScope): string {
   if (haltReason === "other-group")

@@ -107,6 +107,7 @@ export function rolloutView(
       .slice(0, FAILURES_MAX)
       .flatMap((host) => failureRow(moment, scope, rollout, host)),
     causes: failuresOf(moment, scope, rollout.version, rollout.groupId),
+    ...(rollout.comparison && { comparison: rollout.comparison }),
     activity: dated(moment, briefly(activity)),
   };
 }

@@ -13,6 +13,7 @@ import {
 import { compareNames, counted, formatCount, listNames, plural } from "../view/index.js";
 import { failuresOf } from "./failures.js";
 import type { Counts, Failures, StagedRollout, VersionView } from "./overview.js";
+import { lossesText } from "./rollout-sentence.js";
 import { noHosts, rolloutSummary } from "./rollouts.js";
 
 /** A release that is not stopped has the first of these that one of its rollouts has. */
@@ -33,7 +34,10 @@ export function versionView(
   if (scope === undefined || !releases.some(({ spec }) => spec.version === version)) return null;
   const moment = { state, now, epoch };
   const surveys = surveyOf(state.service, scope.app, now);
-  const rollouts = rolloutScopes(state, scope, version)
+  const scopes = rolloutScopes(state, scope, version);
+  const [losses] = scopes.flatMap(({ rollout }) => lossesText(rollout) ?? []);
+  const [comparison] = scopes.flatMap(({ rollout }) => rollout.comparison ?? []);
+  const rollouts = scopes
     .map((each): StagedRollout => {
       const { stage = null, soak = 0 } = each.group.policy;
       const { counts } = surveys.get(each.group.id) as GroupSurvey;
@@ -56,7 +60,7 @@ export function versionView(
     null;
   const causes = failuresOf(moment, scope, version);
   const sentences = stop
-    ? stopText(stop, causes, rollouts.length > 0)
+    ? stopText(stop, causes, rollouts.length > 0, losses)
     : progressText(rollouts, counts);
   return {
     appId,
@@ -67,6 +71,7 @@ export function versionView(
     running,
     rollouts,
     causes,
+    ...(comparison && { comparison }),
     actions: releaseActions(state, scope, version),
   };
 }
@@ -75,6 +80,7 @@ function stopText(
   { status, group }: Stop,
   { hosts, byCause: [most] }: Failures,
   hasRollouts: boolean,
+  losses: string | undefined,
 ): string[] {
   if (status === "aborted") {
     const advice = hasRollouts ? "publish it again" : "resume it";
@@ -83,6 +89,8 @@ function stopText(
       `No host gets it until you ${advice}`,
     ];
   }
+  const advice = "Abort it, or resume it if the release is not at fault";
+  if (losses !== undefined) return [`Halted in every group, because ${losses}`, advice];
   const some =
     most?.hosts === hosts
       ? hosts === 1
@@ -92,7 +100,7 @@ function stopText(
   return [
     `Halted in every group by a halt rule of ${group}`,
     ...(most ? [`It has gone wrong on ${counted(hosts, "host")}`, `${some} ${most.text}`] : []),
-    "Abort it, or resume it if the release is not at fault",
+    advice,
   ];
 }
 

@@ -21,7 +21,13 @@ export {
 } from "./catalog.js";
 export type { Change, ChangeResult, ForecastBand, Refusal, RolloutAction } from "./change.js";
 export { hostCount, isFull, mapOffers } from "./checks.js";
-export { isLostAfterUpdate } from "./control-group/index.js";
+export {
+  compareRelease,
+  comparisonText,
+  isExcess,
+  isLostAfterUpdate,
+  LOST_AFTER,
+} from "./control-group/index.js";
 export {
   DEFAULT_HALT,
   DEFAULT_POLICY,
@@ -31,6 +37,7 @@ export {
   withHalt,
 } from "./defaults.js";
 export { historyOf, STATUSES } from "./history.js";
+export { haltingLosses } from "./losses.js";
 export type {
   Answer,
   Contact,
@@ -47,16 +54,18 @@ export { slotRequestOf } from "./reboots.js";
 export { type LoggedStep, recall, upgradeState } from "./recall.js";
 export { actionsOf } from "./rollouts.js";
 export { updateServer } from "./server.js";
-export { CHECK_ROUND, isGone } from "./silence.js";
+export { CHECK_ROUND, isGone, MISSED_AFTER } from "./silence.js";
 export type {
   Activity,
   AppRecord,
   Census,
   ChannelRecord,
+  Comparison,
   GroupRecord,
   HaltReason,
   HostEvent,
   HostRecord,
+  Losses,
   Progress,
   RebootGroup,
   ReleaseRecord,
@@ -65,6 +74,7 @@ export type {
   RolloutStatus,
   ServerConfig,
   ServerState,
+  SilentHosts,
   Standing,
   Stop,
   Stray,

@@ -1,10 +1,14 @@
 /** Halts a release whose hosts fall silent. */
 
-import { compareRelease, isSleeper, WATCHED_FOR } from "./control-group/index.js";
+import type { RolloutPolicy } from "../update/index.js";
+import { compareRelease, comparisonText, isSleeper, WATCHED_FOR } from "./control-group/index.js";
 import { lossLimit, outcomesOf } from "./promotion.js";
 import { halted } from "./rollouts.js";
 import { isGone, MISSED_AFTER } from "./silence.js";
 import { type AppScope, type RolloutScope, rolloutScopes, type Step } from "./step.js";
+
+/** The fewest losses at which the comparison halts a release. A single one is no rate. */
+export const haltingLosses = (policy: RolloutPolicy): number => Math.max(2, lossLimit(policy));
 
 /** Compares each release that is under way with its control group, and halts it if it loses too many hosts. */
 export function judgeByControlGroup(step: Step, inApp: AppScope): void {
@@ -20,10 +24,10 @@ export function judgeByControlGroup(step: Step, inApp: AppScope): void {
     for (const { rollout } of rollouts) rollout.comparison = comparison;
     const lost = ({ group }: RolloutScope): number => lostIn.get(group.id) ?? 0;
     const [blamed] = rollouts
-      .filter((scope) => lost(scope) > 0 && excess >= Math.max(2, lossLimit(scope.group.policy)))
+      .filter((scope) => lost(scope) > 0 && excess >= haltingLosses(scope.group.policy))
       .sort((a, b) => lost(b) - lost(a));
     if (blamed !== undefined && decided === undefined && !inApp.records.stops?.has(version))
-      halted(step, blamed, "silent");
+      halted(step, blamed, "silent", comparisonText(comparison));
   }
 }
 

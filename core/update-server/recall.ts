@@ -42,7 +42,7 @@ function recallEvent(step: Step, fact: Extract<ServerFact, { kind: "server.rollo
   if (scope === undefined || event === "started" || event === "replaced") return;
   if (event === "done" || event === "stalled") report(step, scope, scope.rollout, event, null);
   else if (event === "halted") {
-    halted(step, scope, fact.reason ?? "failures");
+    halted(step, scope, fact.reason ?? "failures", fact.evidence);
     holdHalted(step, fact.rollout);
     noteStop(step, scope, version, { status: "halted", group: groupName(scope) });
   } else {

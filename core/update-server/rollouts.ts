@@ -205,7 +205,7 @@ export function holdBack(step: Step, scope: RolloutScope, author: string): void 
 }
 
 /** Records that the service has stopped a group's rollout by itself. */
-export function halted(step: Step, scope: GroupScope, reason: HaltReason): void {
+export function halted(step: Step, scope: GroupScope, reason: HaltReason, evidence?: string): void {
   const rollout = rolloutOf(step.state, scope);
   if (rollout === undefined || rollout.status === "halted" || rollout.status === "aborted") return;
   if (rollout.status === "paused") {
@@ -214,7 +214,7 @@ export function halted(step: Step, scope: GroupScope, reason: HaltReason): void 
     steerGroup(step, scope, { isPaused: true, since });
   }
   rollout.haltReason = reason;
-  report(step, scope, rollout, "halted", null);
+  report(step, scope, rollout, "halted", null, evidence);
 }
 
 /**
@@ -296,6 +296,7 @@ export function report(
   rollout: Rollout,
   event: RolloutEvent,
   author: string | null,
+  evidence?: string,
 ): void {
   rollout.isStalled = event === "stalled";
   if (event !== "stalled") {
@@ -315,13 +316,14 @@ export function report(
     event,
     reason,
     author,
+    ...(evidence && { evidence }),
   });
   const title = `the rollout of ${version} to ${groupName(scope)}`;
   const text = author === null ? `${title} ${OWN_EVENTS[event]}` : `${event} ${title}`;
   addActivity(step, {
     kind: `rollout-${event}`,
     author,
-    text,
+    text: evidence ? `${text}: ${evidence}` : text,
     appId,
     groupId,
     rollout: id,

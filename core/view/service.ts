@@ -41,6 +41,8 @@ export interface RolloutPhase extends Since {
   /** Who began it, and the halt rule; "" without one. */
   readonly author: string;
   readonly reason: string;
+  /** The comparison with the control group, if that has halted it. */
+  readonly evidence?: string;
 }
 
 export interface ServedRollout {

@@ -8,6 +8,7 @@ import { curveOf, HORIZON, hostsNeeding, plansWithoutRules, withoutRule } from "
 import { PlanRunner } from "./future.js";
 import type { PlannedHost, PlannedSpan, RolloutPlan } from "./rollout-plan.js";
 import type { ServiceCase } from "./service-case.js";
+import { reachedUntilMissed } from "./service-losses.js";
 import { limitsOf, neverText, notesOf, sentenceOf } from "./service-words.js";
 
 /** Futures are executed until there are `max`, or `min` and so many events. No clock decides, so an answer can be repeated. */
@@ -24,6 +25,8 @@ const FOR_RULE: Effort = { min: 1, max: 15, events: 200_000 };
 interface Outcome extends Digest {
   /** Hosts that were granted the release. */
   readonly got: number;
+  /** See `reachedUntilMissed`. */
+  readonly untilMissed: number;
   /** What most of the hosts that never run the release wait for. */
   readonly obstacle: HostWait | null;
 }
@@ -74,6 +77,8 @@ function outlookOf(asked: ServiceCase, policy: RolloutPolicy): readonly [Outlook
     exposedUntilHalt: bad.some(({ isHalted }) => isHalted)
       ? rangeOf(bad.map(({ got }) => got))
       : null,
+    exposedUntilMissed:
+      asked.profile === "fixed" ? rangeOf(good.map(({ untilMissed }) => untilMissed)) : null,
     limits:
       done === null
         ? obstacles.map((wait) => neverText(asked, policy, wait))
@@ -83,7 +88,11 @@ function outlookOf(asked: ServiceCase, policy: RolloutPolicy): readonly [Outlook
   return [outlook, good.length];
 }
 
-function execute({ foundAfter }: ServiceCase, plan: RolloutPlan, effort: Effort): Outcome[] {
+function execute(
+  { foundAfter, usual, present }: ServiceCase,
+  plan: RolloutPlan,
+  effort: Effort,
+): Outcome[] {
   const futures = new PlanRunner(plan);
   const needing = hostsNeeding(plan);
   const outcomes: Outcome[] = [];
@@ -99,7 +108,13 @@ function execute({ foundAfter }: ServiceCase, plan: RolloutPlan, effort: Effort)
     }
     const obstacle = [...waiting].sort((a, b) => b[1] - a[1])[0]?.[0] ?? null;
     const digest = digestOf(plan, needing, future, seed, { foundAfter, failures: null });
-    outcomes.push({ ...digest, got, obstacle });
+    const untilMissed = reachedUntilMissed(
+      future,
+      needing,
+      plan.groups[0]?.policy ?? present,
+      usual,
+    );
+    outcomes.push({ ...digest, got, obstacle, untilMissed });
   }
   return outcomes;
 }

@@ -16,7 +16,15 @@ import {
   targetOf,
   wavesSince,
 } from "../../core/update/index.js";
-import type { Refusal, Rollout, ServerState } from "../../core/update-server/index.js";
+import {
+  type AppScope,
+  appScope,
+  compareRelease,
+  type Losses,
+  type Refusal,
+  type Rollout,
+  type ServerState,
+} from "../../core/update-server/index.js";
 import { zoneTable } from "../scenario/index.js";
 import { HORIZON } from "./forecast.js";
 import type { InitialHosts } from "./initial-hosts.js";
@@ -34,6 +42,8 @@ export interface ServiceCase extends Pick<RolloutPlan, "version" | "start" | "pr
   readonly stopped: "paused" | "halted" | null;
   /** The lowest stage of the other groups that are yet to pass the release, or will get it with this one. */
   readonly firstStage: number;
+  /** How often the application's hosts fall silent without an update. */
+  readonly usual: Losses;
   readonly foundAfter: Micros;
   readonly sources: { readonly install: Source; readonly reboot: Source };
 }
@@ -88,6 +98,11 @@ export async function caseOf(
   if (question.version !== undefined && !isVersion(app.dialect, question.version)) {
     return invalid("version", question.version, "one such as 4081.2.0");
   }
+  const { usual } = compareRelease(
+    { state, now },
+    appScope(state, appId) as AppScope,
+    [],
+  ).comparison;
   const members: Instance[] = [];
   for (const each of app.instances.values()) if (each.groupId === groupId) members.push(each);
   const offered = targetOf(app, group)?.version;
@@ -129,6 +144,7 @@ export async function caseOf(
     firstStage: Math.min(...others.map(({ policy }) => policy.stage ?? Infinity)),
     foundAfter: assume.foundAfter ?? FOUND_AFTER,
     sources,
+    usual,
   };
 }
 

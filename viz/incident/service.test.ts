@@ -39,6 +39,9 @@ const publish = (app: typeof FCOS, rules = {}) =>
 const check = omaha("a", "1.0.0");
 const failure = omaha("a", "1.0.0", { type: 3, result: 0, errorCode: 9 });
 const pause = byAda({ kind: "steer-rollout", rollout: 1, action: "pause" });
+const HOSTS = Array.from({ length: 20 }, (_, i) => `h${i}`);
+const ticked = (stimulus: ServerStimulus): ServerStimulus[] => [stimulus, { kind: "tick" }];
+const round = (version: string) => HOSTS.flatMap((host) => ticked(omaha(host, version)));
 const locks = ["a", "b"].map((host) => fleetLock("pre-reboot", host));
 
 test.each<[string, ServerStimulus[], RegExp]>([
@@ -63,6 +66,20 @@ test.each<[string, ServerStimulus[], RegExp]>([
     /stalled .* no free slot \(held by a\)/,
   ],
   ["a slot without a rollout", locks, /^b could not reboot .* \(held by a\)/],
+  [
+    "a download that works at the second attempt",
+    [...publish(FLATCAR), check, failure, check, omaha("a", "2.0.0")],
+    /shows no halt, stall or failed update/,
+  ],
+  [
+    "hosts that die after their first check",
+    [
+      ...[1, 2, 3, 4, 5, 6].flatMap(() => round("1.0.0")),
+      ...publish(FLATCAR),
+      ...HOSTS.flatMap((host) => [omaha(host, "1.0.0"), omaha(host, "2.0.0")].flatMap(ticked)),
+    ],
+    /halted .* because \d+ of 20 updated hosts fell silent; without the release, 0 in/,
+  ],
   ["a pause", [check, ...publish(FLATCAR), pause], /shows no halt, stall or failed update/],
 ])("the log of an update service explains %s", (_, stimuli, sentence) => {
   expect(storyOf(logOf(stimuli)).sentence).toMatch(sentence);

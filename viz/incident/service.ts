@@ -94,12 +94,23 @@ function byRefusal(history: ServiceHistory, host: ServedHost, index: number): Fi
   return { text: `${text} (held by ${names})`, kind: "reboot-lock-held", hosts: holders, next };
 }
 
+const WHICH_WERE_SILENT = "which hosts were silent: the service's page names them";
+
+/** A download that has worked at a later attempt is no problem, unless it has halted something. */
+const isRetried = (history: ServiceHistory, { id, failure }: ServedHost): boolean =>
+  updateErrorOf(failure?.code ?? 0)[1] === "download" && !history.host(id)?.failure;
+
 /** Why no host got further. */
 function byStandstill(
   history: ServiceHistory,
   rollout: ServedRollout,
-  { index, reason }: RolloutPhase,
+  { index, reason, evidence }: RolloutPhase,
 ): Finding | null {
+  if (evidence) {
+    const next =
+      "read the journal or the console of a silent host, then publish a repaired release";
+    return { text: evidence, kind: "bad-release", hosts: [], next, missing: WHICH_WERE_SILENT };
+  }
   const all = history.hosts(index, rollout.groupKey);
   const {
     updating = [],
@@ -130,7 +141,7 @@ function byStandstill(
       kind: "unknown",
       hosts: done,
       next: `see which of ${listNames(namesOf(done))} no longer run`,
-      missing: "which hosts were silent: the service's page names them",
+      missing: WHICH_WERE_SILENT,
     };
   }
   const [[why, hosts] = ["", []]] = hostsBy(
@@ -218,6 +229,7 @@ function troublesOf(history: ServiceHistory, rollout: ServedRollout): Trouble[] 
       },
     ];
   });
+  failures = failures.filter((host) => !isRetried(history, host));
   const [from] = failures;
   if (from === undefined) return troubles;
   const noun = troubles.some(({ finding }) => finding?.hosts[0]?.failure) ? "more host" : "host";
@@ -268,7 +280,9 @@ function otherTroubles(
     },
   );
   const known = new Set(told.flatMap(({ finding }) => finding?.hosts ?? []));
-  const rest = history.failures.filter((host) => host.index >= 0 && !known.has(host));
+  const rest = history.failures.filter(
+    (host) => host.index >= 0 && !known.has(host) && !isRetried(history, host),
+  );
   const failed = hostsBy(rest, ({ failure }) => failure?.version ?? "").map(
     ([version, hosts]): Trouble => {
       const from = hosts[0] as ServedHost;

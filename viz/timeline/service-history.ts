@@ -5,6 +5,7 @@ import {
   groupKeyOf,
   holdsGrant,
   isServiceLog,
+  printable,
   type RolloutPhase,
   SERVED_HOST_FOLDS,
   type ServedHost,
@@ -173,6 +174,7 @@ export class ServiceHistory {
       status,
       author: fields.author,
       reason: fields.reason,
+      ...(fields.evidence && { evidence: printable(fields.evidence) }),
     };
     const known = this.rollouts.findLast((rollout) => rollout.id === id);
     if (known !== undefined) known.phases.push(phase);

@@ -83,12 +83,14 @@ async function forecast(beside: Beside, call: Call, response: Response): Promise
   };
 }
 
-function outlookJson({ sentence, done, exposed, exposedUntilHalt, limits, band }: Outlook): Json {
+function outlookJson(outlook: Outlook): Json {
+  const { sentence, done, exposed, exposedUntilHalt, exposedUntilMissed, limits, band } = outlook;
   return {
     text: sentence,
     done_after_s: done && secondsJson(done),
     exposed,
     exposed_until_halt: exposedUntilHalt,
+    exposed_until_missed: exposedUntilMissed ?? null,
     limits,
     ...bandJson(band),
   };

@@ -3,6 +3,8 @@ import { type Failures, rolloutView } from "../../../core/dashboard/index.js";
 import { SECOND } from "../../../core/kernel/index.js";
 import {
   actionsOf,
+  type Comparison,
+  comparisonText,
   type ForecastBand,
   type Rollout,
   type RolloutAction,
@@ -60,7 +62,21 @@ export function rolloutJson(state: ServerState, rollout: Rollout): Json {
     halt_reason: rollout.haltReason,
     stalled: rollout.isStalled,
     hosts: at === undefined ? null : hosts,
+    comparison: rollout.comparison ? comparisonJson(rollout.comparison) : null,
     actions: actionsOf(rollout),
+  };
+}
+
+function comparisonJson(comparison: Comparison): Json {
+  const sides = ({ updated, others }: Pick<Comparison, "updated" | "others">): Json => ({
+    updated: { hosts: updated.hosts, silent: updated.lost },
+    others: { hosts: others.hosts, silent: others.lost },
+  });
+  return {
+    text: comparisonText(comparison),
+    ...sides(comparison),
+    sleepers: comparison.sleepers,
+    by_platform: comparison.byPlatform.map((row) => ({ platform: row.platform, ...sides(row) })),
   };
 }
 

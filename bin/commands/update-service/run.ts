@@ -169,7 +169,9 @@ function startTasks(service: Service, options: ServiceOptions, url: string): () 
     port.facts.subscribe((fact) => {
       if (fact.kind === "server.changed") say(`${fact.author} ${fact.text}`);
       if (fact.kind === "server.rollout")
-        say(`rollout ${fact.rollout} of ${fact.version} to ${fact.group}: ${fact.event}`);
+        say(
+          `rollout ${fact.rollout} of ${fact.version} to ${fact.group}: ${fact.event}${fact.evidence ? `, because ${fact.evidence}` : ""}`,
+        );
     }),
   );
   let known: readonly string[] = [];

@@ -7,4 +7,5 @@
 
 export { compareRelease } from "./compare.js";
 export { isExcess } from "./excess.js";
-export { isLostAfterUpdate, isSleeper, noteReturn, WATCHED_FOR } from "./lifetime.js";
+export { isLostAfterUpdate, isSleeper, LOST_AFTER, noteReturn, WATCHED_FOR } from "./lifetime.js";
+export { comparisonText } from "./words.js";

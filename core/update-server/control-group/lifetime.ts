@@ -12,7 +12,7 @@ type Moment = Pick<Step, "state" | "now">;
 export const WATCHED_FOR: Micros = DAY;
 
 /** A host is lost at some time between its last request and its next check. This is the time that is assumed. */
-const LOST_AFTER: Micros = 15 * MINUTE;
+export const LOST_AFTER: Micros = 15 * MINUTE;
 
 /** A host that has returned from so long an absence is known to sleep. */
 const NIGHT: Micros = 6 * HOUR;

@@ -235,6 +235,7 @@ export const SHAPES = {
     event: text,
     group: text,
     reason: text,
+    evidence: text,
     rollout: number,
     version: text,
   },

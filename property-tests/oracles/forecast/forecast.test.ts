@@ -2,6 +2,8 @@ import { afterAll, expect, test } from "vitest";
 import { DAY, HOUR, MINUTE } from "../../../core/kernel/index.js";
 import type { RolloutPolicy } from "../../../core/update/index.js";
 import { FCOS_APP_ID } from "../../../core/update-server/index.js";
+import { runCrowd } from "../../../core/update-server/testing/fleet/crowd.js";
+import { FLATCAR } from "../../../core/update-server/testing/questions.js";
 import { ServiceForecaster } from "../../../sim/plan/index.js";
 import { CASES, compareCase, wavesPolicy, wholeRollout } from "./cases.js";
 import { EARLIER, finish, GROUP, prepare, publish, RELEASE, UNLIMITED } from "./stage.js";
@@ -71,6 +73,23 @@ test.each([
   expect(proposed).toMatchObject({ done: null, limits: [expect.stringContaining(why)] });
   expect(proposed?.band.running[100]?.middle).toBeNull();
 });
+
+test.each([{}, { maxUpdatesPerPeriod: 10 }, { soak: HOUR }, { halt: { silent: 10 } }])(
+  "the forecast knows how far a release gets that kills hosts late, with %j",
+  async (policy) => {
+    const crowd = { seed: 1, hosts: 200, publishedAt: 600, policy, kills: { share: 1, after: 30 } };
+    const { state } = runCrowd(crowd, crowd.publishedAt);
+    const assume = {
+      install: [2 * MINUTE, 6 * MINUTE],
+      reboot: [9 * MINUTE, 19 * MINUTE],
+    } as const;
+    const question = { appId: FLATCAR.appId, groupId: FLATCAR.group.id, assume };
+    const answer = await forecaster.forecast(state, crowd.publishedAt * MINUTE, question);
+    const expected = ("present" in answer && answer.present.exposedUntilMissed?.middle) || 0;
+    const { updated } = runCrowd(crowd).rollout.comparison ?? {};
+    expect(Math.abs(expected / (updated?.hosts ?? 0) - 1)).toBeLessThan(0.25);
+  },
+);
 
 test("a host that has gone silent during its update keeps its place if the policy says so", async () => {
   const stage = await prepared({ ...UNLIMITED, safeMode: true, keepsPlaces: true });

@@ -4,6 +4,7 @@ import type { RolloutAction } from "../../../../core/update-server/index.js";
 import { exactDuration, plural } from "../../../../core/view/index.js";
 import { addressOf, useAddress } from "../address.js";
 import { pathOf } from "../client.js";
+import { ComparisonTable } from "../parts/comparison.js";
 import { CountsBar } from "../parts/counts.js";
 import { ChangeButton, Confirm } from "../parts/dialog.js";
 import { FailureTables } from "../parts/failures.js";
@@ -63,6 +64,7 @@ function Release({ app, release }: { app: AppView; release: VersionView }): Reac
         </p>
       </Heading>
       {totalOf(counts) > 0 && <CountsBar counts={counts} />}
+      <ComparisonTable comparison={release.comparison} />
       <FailureTables
         failures={release.causes}
         of={{ app: app.id, failedOn: version }}

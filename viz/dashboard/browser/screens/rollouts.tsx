@@ -7,6 +7,7 @@ import { Chart } from "../charts/chart.js";
 import { banded, lengthOf, stacked } from "../charts/series.js";
 import { pathOf } from "../client.js";
 import { EditPolicy } from "../forms/policy.js";
+import { ComparisonTable } from "../parts/comparison.js";
 import { CountsBar } from "../parts/counts.js";
 import { ChangeButton, Confirm } from "../parts/dialog.js";
 import { FailureTables } from "../parts/failures.js";
@@ -185,6 +186,7 @@ function Rollout({ rollout }: { rollout: RolloutView }): ReactNode {
         </p>
       </Heading>
       {counts(rollout)}
+      <ComparisonTable comparison={rollout.comparison} />
       {causes && (
         <FailureTables
           failures={causes}

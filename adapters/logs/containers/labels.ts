@@ -43,7 +43,7 @@ const FORMS: readonly Form[] = [
   // grep -H, also with -n, and with the dashes of the lines around a match.
   {
     pattern:
-      /^([\w./@-]{1,999}?(?:\.(?:log|txt|json)|syslog|messages)(?:\.\d+|\.gz)*)([:-])(?:\d{1,9}\2(?!\d\d[:-]))?(?! [^ \d])/,
+      /^([\w./@-]{1,999}?(?:\.(?:log|txt|json)|syslog|messages)(?:\.\d+|\.[gx]z)*)([:-])(?:\d{1,9}\2(?!\d\d[:-]))?(?! [^ \d])/,
     origin: ofName,
     isGuess: false,
   },

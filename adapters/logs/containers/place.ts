@@ -43,7 +43,7 @@ const PROGRAM_BEFORE = /^(?:journal(?:ctl)?|syslog|messages|dmesg|console|kubele
 
 /** Extensions, and what logrotate appends. */
 const ENDINGS =
-  /(?:\.(?:log|txt|json|jsonl|ndjson|export|out|err|ya?ml|md|gz|tar|tgz|zip|service|old)|(?<!\.\d{1,3})\.\d{1,2}|[-.]\d{8}(?:-\d{6})?)$/i;
+  /(?:\.(?:log|txt|json|jsonl|ndjson|export|out|err|ya?ml|md|t?[gx]z|tar|zip|service|old)|(?<!\.\d{1,3})\.\d{1,2}|[-.]\d{8}(?:-\d{6})?)$/i;
 
 /** Whether a name is that of a program or of a kind of log, and so of no host. */
 export const isGeneralName = (name: string): boolean => GENERAL.test(name);

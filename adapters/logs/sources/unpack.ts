@@ -51,7 +51,6 @@ const OTHERS: readonly (readonly [start: string, reason: string])[] = [
     "LPKSHHRH",
     "it is a binary journal; convert it with `journalctl --file FILE -o json -a > HOST.json`",
   ],
-  ["\xfd7zXZ\0", "it is compressed with xz; use `xz -dc FILE | orrery explain -`"],
   ["\x28\xb5\x2f\xfd", "it is compressed with zstd; use `zstd -dc FILE | orrery explain -`"],
   ["BZh9", "it is compressed with bzip2; use `bzip2 -dc FILE | orrery explain -`"],
   ['{"orrery":', "it is a log of Orrery, which can only be opened alone"],
@@ -63,7 +62,7 @@ const PACKAGE = /\.(?:[jw]ar|whl|(?:doc|xls|ppt)x|od[tsp])$/i;
 /** Hears of each block that was read, with the number of files and bytes of text so far. */
 export type Progress = (file: string, files: number, bytes: number) => void;
 
-/** Reads files, and the files in gzip, tar and ZIP archives, as streams. Nothing is written to disk. */
+/** Reads files, and the files in gzip, xz, tar and ZIP archives, as streams. Nothing is written to disk. */
 export class Unpacker<Lines extends LineSink> {
   readonly #sink: FileSink<Lines>;
   readonly #limits: Limits;
@@ -88,13 +87,15 @@ export class Unpacker<Lines extends LineSink> {
     const head = await input.head();
     const start = head.toString("latin1", 0, 262);
     const isGzip = start.startsWith("\x1f\x8b");
+    const isXz = start.startsWith("\xfd7zXZ\0");
     const isTar = start.endsWith("ustar") && start.length === 262;
     const isZip = start.startsWith("PK\x03\x04") && !PACKAGE.test(file);
     const other = OTHERS.find(([magic]) => start.startsWith(magic));
     const encoding = encodingOf(head);
-    if ((isGzip || isTar || isZip) && depth >= DEPTH_MAX)
+    if ((isGzip || isXz || isTar || isZip) && depth >= DEPTH_MAX)
       this.#sink.skip(file, "it is inside too many archives");
     else if (isGzip) await this.#readGzip(source, input, depth);
+    else if (isXz) await this.#readXz(source, input, depth);
     else if (isTar) await this.#readTar(source, input, depth);
     else if (isZip) await this.#readZip(source, input, depth);
     else if (other !== undefined) this.#sink.skip(file, other[1]);
@@ -120,6 +121,13 @@ export class Unpacker<Lines extends LineSink> {
     const gunzip = createGunzip({ chunkSize: 65_536 });
     pipeline(input.chunks(), gunzip, () => {});
     const bytes = this.#limited(source.file, gunzip, () => gunzip.bytesWritten);
+    await this.read({ ...source, bytes }, depth + 1);
+  }
+
+  async #readXz({ path: _, ...source }: Source, input: Input, depth: number): Promise<void> {
+    const { XzReader } = await import("./xz.js");
+    const xz = new XzReader(input.chunks());
+    const bytes = this.#limited(source.file, xz.chunks(), () => xz.bytesRead);
     await this.read({ ...source, bytes }, depth + 1);
   }
 

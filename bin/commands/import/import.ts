@@ -17,7 +17,10 @@ interface ImportFlags {
 export function importCommand(): Command {
   const command = new Command("import")
     .description("read the logs of real hosts, list what they cover, and keep their facts as a log")
-    .argument("[file...]", "files, folders, .gz, .tar.gz or .zip; - or nothing for standard input")
+    .argument(
+      "[file...]",
+      "files, folders, .gz, .xz, .tar or .zip; - or nothing for standard input",
+    )
     .option("-o, --out <file>", "write the log, which only you can read")
     .option("--json", "print the files, the skipped ones and the assumptions as JSON");
   return declareOutputs(realLogOptions(command), { out: "imported log" })

@@ -31,7 +31,8 @@ import {
 } from "./problems/units.js";
 import { storyOfProperty } from "./programs/index.js";
 import { isImported, sourceOf } from "./real/imported.js";
-import { bestLines, quietVerdict } from "./real/verdict.js";
+import { endingOf } from "./real/order.js";
+import { bestLines, quietVerdict, unreadLogs } from "./real/verdict.js";
 import { adviceOn } from "./rules/advice.js";
 import type { Reason } from "./rules/reason.js";
 import { basisOf, type RootCause, rootCause } from "./rules/root-cause.js";
@@ -61,14 +62,16 @@ export function storyOf(
   const { cause = rootCause("unknown", []), missing = [] } = why;
   const failures = problem.kind === "clients" ? firstFailures(timeline, problem) : [];
   const shown = [...cause.facts, ...why.facts, ...failures, ...daemonFacts(timeline, problem)];
+  const ending = isImported(timeline) ? endingOf(timeline, problem) : "";
   return {
     problem,
-    sentence: `${problem.text}${because}`,
+    sentence: `${problem.text}${because}${ending}`,
+    ...(ending !== "" && { ending }),
     steps: stepsOf(timeline, problem, shown, cause),
     rootCause: { ...told(cause), ...(test && { test: toldTest(test) }) },
     ...(isImported(timeline) && { lines: bestLines(timeline, problem, cause) }),
     next: withRestart(adviceOn(timeline, cause), problem, why),
-    notKnown: joinMissing(timeline, missing).slice(0, MISSING_MAX),
+    notKnown: [...unreadLogs(timeline), ...joinMissing(timeline, missing).slice(0, MISSING_MAX)],
   };
 }
 

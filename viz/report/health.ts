@@ -8,6 +8,7 @@ import {
   problemsIn,
   quorumOutages,
   storyOf,
+  unreadLogs,
 } from "../incident/index.js";
 import type { Span, Timeline } from "../timeline/index.js";
 import type { ReportHealth, ReportLoss } from "./data.js";
@@ -15,7 +16,7 @@ import type { ReportHealth, ReportLoss } from "./data.js";
 /** Returns what the cluster of a log lost. These are the problems that `orrery explain` explains. */
 export function healthOf(timeline: Timeline): ReportHealth {
   const problems = problemsIn(timeline).filter((problem) => isLoss(timeline, problem));
-  // Units that share a problem have a line each, and each a share of its harm.
+  // Units that share a problem have a line each, and each a share of its harm. Real logs keep the order of `explain`.
   const losses = problems
     .flatMap((problem) =>
       lossesOf(timeline, problem).map((one, _, { length }) => ({
@@ -23,7 +24,7 @@ export function healthOf(timeline: Timeline): ReportHealth {
         harm: harmOf(timeline, problem) / length,
       })),
     )
-    .sort((a, b) => b.harm - a.harm || 0)
+    .sort((a, b) => (isImported(timeline) ? 0 : b.harm - a.harm || 0))
     .map(({ one }) => one);
   // Without a quorum there is no leader either, which is no problem of its own.
   const isLeaderless =
@@ -48,7 +49,7 @@ function stateOf(timeline: Timeline, losses: readonly Problem[]): ReportHealth["
   // The end of an error in a real log is only its last line.
   const isError = ({ kind, index }: Problem) =>
     kind === "error" || timeline.store.kind(index) === "log.complaint";
-  return losses.some(isError) ? "unknown" : "recovered";
+  return losses.some(isError) || unreadLogs(timeline).length > 0 ? "unknown" : "recovered";
 }
 
 /** A host that waits for longer than this at the end of a run may wait for ever. */

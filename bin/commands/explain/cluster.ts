@@ -130,8 +130,10 @@ function furtherStories(
     if (others.length === OTHERS_MAX) return { others, rest: problems.length - i };
     const story = storyOf(timeline, problem, tests);
     const evidence = evidenceOf(story);
-    if (ECHOES.has(problem.kind) && evidence.length > 0 && evidence.every((one) => told.has(one)))
-      continue;
+    // After "the outage ended", a member that is still down is news.
+    const outlasts = first.ending !== undefined && problem.to === null;
+    const isEcho = ECHOES.has(problem.kind) && !outlasts;
+    if (isEcho && evidence.length > 0 && evidence.every((one) => told.has(one))) continue;
     others.push(story);
     for (const one of evidence) told.add(one);
   }
@@ -161,7 +163,8 @@ function jsonOfNothing(timeline: Timeline): object {
 /** Hosts that wait have an entry each, with the fields of an explanation; other problems have the same fields. */
 function jsonOfProblem(timeline: Timeline, problem: Problem, tests: CauseTests): object[] {
   const { kind, names, from, to, text } = problem;
-  const { sentence, steps, rootCause, lines, next, notKnown } = storyOf(timeline, problem, tests);
+  const story = storyOf(timeline, problem, tests);
+  const { sentence, ending = "", steps, rootCause, lines, next, notKnown } = story;
   if (kind === "update" && !isImported(timeline)) {
     return names.flatMap((name) => {
       const why = explainHost(timeline, name, timeline.duration);
@@ -170,7 +173,9 @@ function jsonOfProblem(timeline: Timeline, problem: Problem, tests: CauseTests):
         : [{ ...jsonOfHost(why), kind, names, from, to, steps, rootCause, notKnown }];
     });
   }
-  const cause = sentence.slice(text.length).replace(/^.*?because /, "");
+  const cause = sentence
+    .slice(text.length, sentence.length - ending.length)
+    .replace(/^.*?because /, "");
   const host = kind === "host" ? (names[0] ?? "") : "";
   const explanation = { host, state: text, cause, next, isStuck: false, moments: [] };
   return [

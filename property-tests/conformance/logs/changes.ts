@@ -124,3 +124,26 @@ export const CHANGES: Readonly<Record<string, Change>> = {
   "the files in reverse": reordered((entries) => entries.reverse()),
   "the first file last": reordered((entries) => [...entries.slice(1), ...entries.slice(0, 1)]),
 };
+
+/** By second, what a node writes as it starts well. Some of it names causes, and repeats. */
+const HEALTHY_START: readonly (readonly [seconds: readonly number[], text: string])[] = [
+  [[0], "systemd[1]: Started kubelet.service - The Kubernetes Node Agent."],
+  [
+    [1, 9, 17],
+    'kubelet[90]: level=error msg="dial tcp 192.0.2.99:6443: connect: connection refused"',
+  ],
+  [[18, 28, 38], 'kubelet[90]: level=error msg="cannot list nodes: permission denied"'],
+  [[40], 'containerd[80]: level=error msg="failed to load cni config: no network config found"'],
+  [[45], 'containerd[80]: level=info msg="StartContainer returns successfully"'],
+  [[46], 'kubelet[90]: level=info msg="Successfully registered node"'],
+  [[3_600], `cached[4242]: ${HARMLESS}`],
+];
+
+/** The journal of hosts that start well at a time. */
+export function healthyStart(hosts: readonly string[], atMs: number): string {
+  const time = (second: number): string =>
+    new Date(atMs + second * 1_000).toISOString().slice(0, 19);
+  return HEALTHY_START.flatMap(([seconds, text]) =>
+    seconds.flatMap((second) => hosts.map((host) => `${time(second)}+0000 ${host} ${text}`)),
+  ).join("\n");
+}

@@ -1,3 +1,4 @@
+import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { WITNESS_DIR } from "../../fuzz/corpus.js";
 import type { Case } from "./cases.js";
@@ -20,11 +21,21 @@ const FULL_DISK: Case = {
 const failed = (one: Case) => [...trialsOf(one)].filter(({ holds }) => !holds);
 
 test("a journal keeps its answer under every change, and fewer files add no claim", () => {
-  expect([...trialsOf(FULL_DISK)]).toHaveLength(Object.keys(CHANGES).length + 2);
+  expect([...trialsOf(FULL_DISK)]).toHaveLength(Object.keys(CHANGES).length + 3);
   expect(failed(FULL_DISK)).toEqual([]);
 });
 
-test("so does a sample of the real logs", async ({ skip }) => {
+test("the sample outage keeps its cause days after a healthy start", () => {
+  const read = (name: string): string =>
+    readFileSync(new URL(`../../../samples/outage/${name}`, import.meta.url), "utf8");
+  const files = Object.fromEntries([1, 2, 3].map((i) => [`etcd-${i}.log`, read(`etcd-${i}.log`)]));
+  const trials = [...trialsOf({ ...FULL_DISK, files })];
+  expect(trials.find(({ name }) => name.endsWith("healthy start"))?.actual).toBe(
+    "disk-full on [etcd-3], seen",
+  );
+});
+
+test("a sample of the real logs keeps its answers", async ({ skip }) => {
   const cases = await casesIn(WITNESS_DIR, () => {});
   skip(cases.length === 0, "no reference data");
   expect(sampleOf(cases, 4).flatMap(failed)).toEqual([]);

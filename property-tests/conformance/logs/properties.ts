@@ -2,11 +2,12 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import fc from "fast-check";
 import { importTexts } from "../../../adapters/logs/index.js";
+import { textsOf, UNNAMED_HOST } from "../../../core/view/index.js";
 import { problemsIn, type Story, storyOf } from "../../../viz/incident/index.js";
 import { Timeline } from "../../../viz/timeline/index.js";
 import type { Difference, Suite } from "../suite.js";
 import { type Case, readCases, writtenAt } from "./cases.js";
-import { CHANGES, type Files } from "./changes.js";
+import { CHANGES, type Files, healthyStart } from "./changes.js";
 
 type Cause = Story["rootCause"];
 
@@ -79,6 +80,12 @@ export function* trialsOf(one: Case): Generator<Difference & { readonly holds: b
     const cause = storyOf(timelineOf(one, changed)).rootCause;
     yield trial(`with ${what}`, cause, textOf(cause) === textOf(whole));
   }
+  if (problemsIn(timeline).length > 0) {
+    const cause = storyOf(timelineOf(one, afterHealthyStart(timeline, files))).rootCause;
+    // Beside a second file, a log that names no host goes by the name of its file.
+    const { hosts } = whole.hosts.includes(UNNAMED_HOST) ? whole : cause;
+    yield trial("days after a healthy start", cause, textOf({ ...cause, hosts }) === textOf(whole));
+  }
   const entries = Object.entries(files);
   if (entries.length < 2) return;
   const told = [whole, ...problemsIn(timeline).map((each) => storyOf(timeline, each).rootCause)];
@@ -90,6 +97,12 @@ export function* trialsOf(one: Case): Generator<Difference & { readonly holds: b
     const holds = isSilent || told.some((full) => claimsNoMore(cause, full, hosts));
     yield trial(`without ${path}`, cause, holds);
   }
+}
+
+/** Adds the journal of the same hosts from three days before. */
+function afterHealthyStart({ header: { origin } }: Timeline, files: Files): Files {
+  const atMs = Date.parse(String(origin.started)) - 3 * 86_400_000;
+  return { "journal.log.9": healthyStart(textsOf(origin, "hosts"), atMs), ...files };
 }
 
 /** Without its file, a host may go by its address or its ID, so only the names of `hosts` can be wrong. */

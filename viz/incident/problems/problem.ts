@@ -144,6 +144,8 @@ export interface Story {
   readonly problem: Problem | null;
   /** One sentence with the problem and its cause, without a full stop. */
   readonly sentence: string;
+  /** Of real logs: the last part of `sentence`, if it says that the problem has passed. */
+  readonly ending?: string;
   /** What led to the problem, in order of time: at most nine moments. */
   readonly steps: readonly StoryStep[];
   readonly rootCause: ToldCause;

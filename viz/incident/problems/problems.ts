@@ -5,11 +5,12 @@ import { factOfKind, ServiceHistory, type Timeline } from "../../timeline/index.
 import { violationAt } from "../../violation/index.js";
 import { cached } from "../cached.js";
 import { propertyProblems } from "../programs/index.js";
-import { lastingFirst, memberProblems } from "../real/etcd/index.js";
+import { memberProblems } from "../real/etcd/index.js";
 import { recentReboots } from "../real/host-boots.js";
 import { dependencyProblems } from "../real/host-units.js";
 import { retryProblems } from "../real/host-updates.js";
 import { isImported } from "../real/imported.js";
+import { inOrderOfCourses } from "../real/order.js";
 import { complaintProblems } from "../real/unexplained.js";
 import type { Question } from "../rules/question.js";
 import { signProblems } from "../rules/signs.js";
@@ -84,7 +85,7 @@ const MEASURES: readonly Measure[] = [
   ofRuns(failedUpdateProblems),
 ];
 
-/** Returns everything that went wrong in a log, the most harmful problem first. */
+/** Returns everything that went wrong in a log, the most harmful problem first. In real logs, what is still wrong comes before that. */
 export function problemsIn(timeline: Timeline): readonly Problem[] {
   return ranked(timeline);
 }
@@ -97,7 +98,7 @@ const ranked = cached((timeline) => {
     .map((problem) => ({ problem, harm: harmOf(timeline, problem) }))
     .sort((a, b) => (a.harm === b.harm ? 0 : b.harm - a.harm))
     .map(({ problem }) => problem);
-  return lastingFirst(timeline, byHarm);
+  return isImported(timeline) ? inOrderOfCourses(timeline, byHarm) : byHarm;
 });
 
 function unitsOfHosts(timeline: Timeline): Problem[] {

@@ -14,7 +14,7 @@ const ALARMS: Readonly<Record<Writer | "routine" | "facts", readonly Alarm[]>> =
     [LASTING, "cause"],
     [LASTING, "error"],
     [LASTING, "warning", "repeated"],
-    [LASTING, "warning", "last"],
+    [LASTING, "warning", "last", "chosen"],
     [LASTING, "many"],
   ],
   // It warns of every probe of its port, every slow request and every peer that restarts. Its start takes only seconds.
@@ -37,12 +37,34 @@ const ALARMS: Readonly<Record<Writer | "routine" | "facts", readonly Alarm[]>> =
   ],
 };
 
-/** Whether "no incident" would be wrong to say with this complaint in the log. */
-export function isAlarming(complaint: Complaint): boolean {
-  const { fact, writer, course, marks, isFatal, isOfCluster } = complaint;
+const OF_BYSTANDERS: readonly Alarm[] = [
+  [LASTING, "excerpt"],
+  [AFTER_START, "excerpt", "loud"],
+  [LASTING, "final", "new"],
+];
+
+/** The logs end too soon after these to show that they did no harm. */
+const DOUBTS: Readonly<Record<Writer, readonly Alarm[]>> = {
+  cluster: [
+    [LASTING, "recent"],
+    [AFTER_START, "recent", "loud"],
+  ],
+  member: [],
+  kernel: OF_BYSTANDERS,
+  other: OF_BYSTANDERS,
+};
+
+const fits = ({ course, marks }: Complaint, rows: readonly Alarm[]): boolean =>
+  rows.some(
+    ([courses, ...needed]) => courses.includes(course) && needed.every((mark) => marks[mark]),
+  );
+
+/** What a complaint means for the answer. `early` would be an alarm, but the logs end during the start that it came with. */
+export function concernOf(complaint: Complaint): "alarm" | "early" | "doubt" | "none" {
+  const { fact, writer, course, isFatal, isOfCluster, isStarting, isExcused } = complaint;
   const { standing } = fact.fields;
   const isListed = isOfCluster && (standing === "routine" || standing === "facts");
-  const fits = ([courses, ...needed]: Alarm): boolean =>
-    courses.includes(course) && needed.every((mark) => marks[mark]);
-  return isFatal || ALARMS[isListed ? standing : writer].some(fits);
+  if (isFatal || fits(complaint, ALARMS[isListed ? standing : writer]))
+    return isStarting && course === "lasting" ? "early" : "alarm";
+  return !isExcused && fits(complaint, DOUBTS[writer]) ? "doubt" : "none";
 }

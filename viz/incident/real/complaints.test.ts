@@ -136,6 +136,67 @@ describe("the course of a complaint", () => {
   });
 });
 
+describe("the order of an answer", () => {
+  const denied = () => logrus("kubelet", "error", "cannot list: permission denied");
+  const start = (second: number): string[] => [
+    line(second, "systemd[1]: Started kubelet.service - The Node Agent."),
+    ...times(3, second + 1, 1, denied),
+    line(second + 20, logrus("kubelet", "info", "ready")),
+  ];
+  const killed = line(600, "kernel: Out of memory: Killed process 7 (shop)");
+  const failing = (tag: string, count: number): string[] =>
+    times(count, 7_200 - 30 * count, 30, () => logrus(tag, "error", "no luck"));
+
+  test("what lasts comes before what has passed, which says so", () => {
+    expect(storyOf(read(...QUIET, killed)).sentence).toMatch(/last seen 1 h 49 m before the end/);
+    expect(storyOf(read(...QUIET, killed, ...failing("kubelet", 9))).sentence).toMatch(
+      /^kubelet .*\)$/,
+    );
+  });
+
+  test("of two that last, the longer comes first", () => {
+    const lines = [...failing("kubelet", 5), ...failing("containerd", 240)];
+    expect(storyOf(read(...QUIET, ...lines)).sentence).toMatch(/^containerd/);
+  });
+
+  test.each([
+    [1, "unknown"],
+    [5, "none"],
+  ])("a start in a log of %d minutes gives %s, and no advice", (minutes, kind) => {
+    const story = storyOf(read(...QUIET.slice(0, minutes), ...start(0)));
+    expect(story).toMatchObject({ problem: null, rootCause: { kind }, next: "" });
+  });
+
+  test.each([[[killed]], [failing("kubelet", 9)], [times(9, 600, 5, denied)]])(
+    "a healthy start days earlier in the same file changes no answer (%#)",
+    (lines) => {
+      const { sentence } = storyOf(read(...QUIET, ...lines));
+      expect(storyOf(read(...start(-300_000), ...QUIET, ...lines)).sentence).toBe(sentence);
+    },
+  );
+});
+
+test.each([
+  ["h2.log", "it is not text", "unknown"],
+  ["h2.zip/syslog", "it is encrypted", "unknown"],
+  ["var/log/wtmp", "it is not text", "none"],
+])("skipping %s because %s gives %s", (file, reason, kind) => {
+  const { header, records } = importTexts({ "h1.log": QUIET.join("\n") });
+  const origin = { ...header.origin, skipped: [{ file, reason }] };
+  expect(storyOf(Timeline.of({ ...header, origin }, records)).rootCause.kind).toBe(kind);
+});
+
+test("the last line of a pod is measured against the logs of the nodes", () => {
+  const { header, records } = importTexts({
+    "h1/journal.log": QUIET.join("\n"),
+    "h1/pods/kube-system_kube-proxy-5xz54_7c1d40aa52e94b0f8d3366e1b2a9c5f0/kube-proxy/0.log": `${at(60)} stderr F level=error msg="no luck"`,
+  });
+  expect(storyOf(Timeline.of(header, records))).toMatchObject({
+    rootCause: { kind: "none" },
+    lines: [{ course: "over" }],
+  });
+});
+
 test("a timeout that ends a program is explained by what it could not do just before", () => {
   const { rootCause } = storyOf(
     read(

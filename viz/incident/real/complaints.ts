@@ -1,8 +1,8 @@
-import { type Micros, SECOND } from "../../../core/kernel/index.js";
+import { HOUR, type Micros, SECOND } from "../../../core/kernel/index.js";
 import { errorNamed, groupBy, type KnownError, UNNAMED_HOST } from "../../../core/view/index.js";
 import { facts, type LoggedFact, type Span, type Timeline } from "../../timeline/index.js";
 import { cached } from "../cached.js";
-import { type Burst, type Course, courseOf } from "./course.js";
+import { type Burst, type Course, courseOf, isAtStart } from "./course.js";
 import { logOf, RECENT_MAX } from "./host-facts.js";
 import { sourceOf } from "./imported.js";
 import { History } from "./member-history.js";
@@ -26,6 +26,10 @@ export interface Complaint {
   readonly isFatal: boolean;
   readonly writer: Writer;
   readonly course: Course;
+  /** It may be the noise of a start, even if the logs end too soon to show that. */
+  readonly isStarting: boolean;
+  /** It has passed before, its host has a member at work, or a member that was away explains it. */
+  readonly isExcused: boolean;
   readonly marks: Readonly<Record<Mark, boolean>>;
   /** The cluster depends on its program, or somebody chose this log. Other programs supply a cause only as they end. */
   readonly isOfCluster: boolean;
@@ -90,10 +94,16 @@ function writerOf(timeline: Timeline, fact: Fact, program: string): Writer {
   return program === "kernel" && !/\baudit[:(]/.test(fact.fields.message) ? "kernel" : "other";
 }
 
+const isBundle = cached((timeline: Timeline): boolean =>
+  [...facts(timeline, ["log.began"])].some(({ fields }) => COLLECTED.test(fields.file)),
+);
+
 function marksOf(timeline: Timeline, fact: Fact, cause: string) {
   const { level, count, lasted, earlier, isLast, standing } = fact.fields;
   const log = logOf(timeline, fact.host, fileOf(fact));
   const early = Math.min(Math.max(EARLY_MAX, (log.to - log.from) / 4), RECENT_MAX);
+  const to = fact.at + lasted;
+  const { duration } = timeline;
   return {
     cause: cause !== "",
     error: level === "error" || level === "",
@@ -109,10 +119,19 @@ function marksOf(timeline: Timeline, fact: Fact, cause: string) {
     last: isLast,
     /** No table has a row for it. */
     unlisted: standing === "",
+    /** It is more than a retry at level info. */
+    loud: level !== "info" || cause !== "",
+    recent: (isOfPod(fact) ? duration : logOf(timeline, fact.host).to) - to <= RECENT_MAX,
+    /** The logs are so short that somebody may have cut them out for it. */
+    excerpt: duration <= RECENT_MAX,
+    /** Somebody chose the files. Among all those of a bundle, some end with a warning by chance. */
+    chosen: !isBundle(timeline),
+    /** It ends a short log that somebody chose. */
+    final: to >= duration && duration <= HOUR && !COLLECTED.test(fileOf(fact)),
   };
 }
 
-/** By host, its boots and the starts of its services. */
+/** By host, its boots and the starts of its services. "" has those of all hosts. */
 const startsOf = cached((timeline: Timeline) => {
   const starts = [...facts(timeline, ["host.up", "systemd.unit"])].flatMap((fact) => {
     const { host, at } = fact;
@@ -123,13 +142,21 @@ const startsOf = cached((timeline: Timeline) => {
     const isStart = unit.endsWith(".service") && active.startsWith("activ");
     return isStart ? { host, at, unit, isOfAll: VITAL.test(unit) } : [];
   });
-  return groupBy(starts, ({ host }) => host);
+  return new Map([...groupBy(starts, ({ host }) => host), ["", starts]]);
 });
 
+/** Whether its "host" is a pod, as in `pods/NAMESPACE_POD_UID` or `kube-system/POD`. Its node is then any host of the bundle. */
+function isOfPod(fact: Fact): boolean {
+  const path = `/${fileOf(fact)}`;
+  if (path.includes(`/${fact.host}/`)) return path.includes(`/kube-system/${fact.host}/`);
+  return COLLECTED.test(path) && path.replaceAll("/", "_").includes(`_${fact.host}_`);
+}
+
 /** The last start before a complaint: of its host, of a vital service there, or of its own service. */
-function startBefore(timeline: Timeline, { host, at, fields }: Fact): Micros | null {
+function startBefore(timeline: Timeline, fact: Fact): Micros | null {
+  const { host, at, fields } = fact;
   const own = fields.unit || `${fields.program}.service`;
-  const starts = startsOf(timeline).get(host) ?? [];
+  const starts = startsOf(timeline).get(isOfPod(fact) ? "" : host) ?? [];
   return starts.findLast((one) => one.at <= at && (one.isOfAll || one.unit === own))?.at ?? null;
 }
 
@@ -137,7 +164,7 @@ function startBefore(timeline: Timeline, { host, at, fields }: Fact): Micros | n
 function endOf(timeline: Timeline, fact: Fact, writer: Writer): Micros {
   const { host, fields } = fact;
   // The host of such a file is often only a label, which has no other logs.
-  if (writer === "other" && (fields.isOfContainer || fields.program === ""))
+  if (isOfPod(fact) || (writer === "other" && (fields.isOfContainer || fields.program === "")))
     return timeline.duration;
   // Files that name no host need not be of the same one.
   const { to } = logOf(timeline, host, host === UNNAMED_HOST ? fileOf(fact) : "");
@@ -146,7 +173,7 @@ function endOf(timeline: Timeline, fact: Fact, writer: Writer): Micros {
   return hasGoneOn ? Math.max(to, logOf(timeline, "", fileOf(fact)).to) : to;
 }
 
-function burstOf(timeline: Timeline, fact: Fact): Burst & Omit<Complaint, "course"> {
+function burstOf(timeline: Timeline, fact: Fact): Burst & Omit<Complaint, "course" | "isStarting"> {
   const { host, at: from, fields } = fact;
   const program = programOf(timeline, fact);
   const writer = writerOf(timeline, fact, program);
@@ -169,6 +196,10 @@ function burstOf(timeline: Timeline, fact: Fact): Burst & Omit<Complaint, "cours
     marks,
     isFatal,
     isOfCluster,
+    isExcused:
+      fields.earlier > 0 ||
+      lastAtWork(timeline).has(host) ||
+      (!marks.unlisted && History.of(timeline).wasMemberAway(to)),
     count: fields.count,
     end: endOf(timeline, fact, writer),
     start: hasGivenUp ? null : startBefore(timeline, fact),
@@ -179,6 +210,13 @@ function burstOf(timeline: Timeline, fact: Fact): Burst & Omit<Complaint, "cours
   };
 }
 
+/** A program that gives up after an error, or keeps naming a cause, has not merely started. etcd's facts tell how its start went. */
+function isStarting(burst: ReturnType<typeof burstOf>): boolean {
+  const { marks, program } = burst;
+  const isStuck = marks.cause ? marks.last || marks.repeated : marks.last && marks.error;
+  return isAtStart(burst) && program !== "etcd" && !isStuck;
+}
+
 /** All complaints of a log, by their first line. */
 export const complaintsOf = cached((timeline: Timeline): readonly Complaint[] => {
   const bursts = [...facts(timeline, ["log.complaint"])].map((fact) => burstOf(timeline, fact));
@@ -187,21 +225,28 @@ export const complaintsOf = cached((timeline: Timeline): readonly Complaint[] =>
     [host, fileOf(fact), program, wordsOf(fact)].join("\n"),
   );
   return [...templates.values()]
-    .flatMap((all) => all.map((one) => ({ ...one, course: courseOf(one, all) })))
+    .flatMap((all) =>
+      all.map((one) => ({ ...one, course: courseOf(one, all), isStarting: isStarting(one) })),
+    )
     .sort((a, b) => a.fact.index - b.fact.index);
 });
 
 const LEVELS: Readonly<Record<string, number>> = { fatal: 6, error: 2, "": 1.5, warning: 1 };
 
+/** 0 below ten, 1 below a hundred, and so on. Smaller differences between complaints are chance. */
+export const magnitudeOf = (ratio: number): number => Math.floor(Math.log10(Math.max(1, ratio)));
+
 /** How much a complaint tells: it ended a process, it names a cause, it lasts, it is new. */
 export function weightOf(complaint: Complaint): number {
-  const { fact, error, course, marks, isOfCluster } = complaint;
-  const { level, standing } = fact.fields;
+  const { fact, error, course, marks, writer, isOfCluster } = complaint;
+  const { level, standing, count } = fact.fields;
   const named = marks.cause ? 4 : error === null ? 0 : 0.5;
   const goesOn = course === "lasting" && (marks.last || marks.repeated);
   const extent = 2 * Number(marks.repeated) + Number(marks.new) + Number(goesOn);
   const isIdle = standing === "routine" && !marks.repeated;
-  return (LEVELS[level] ?? 0) + named + extent + (isOfCluster ? 3 : 0) - (isIdle ? 4 : 0);
+  const flood = magnitudeOf(count / MANY) / 4;
+  const isVital = isOfCluster || (writer === "kernel" && marks.many);
+  return (LEVELS[level] ?? 0) + named + extent + flood + (isVital ? 3 : 0) - (isIdle ? 4 : 0);
 }
 
 export const byWeight = (a: Complaint, b: Complaint): number => weightOf(b) - weightOf(a);

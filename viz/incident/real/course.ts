@@ -37,7 +37,9 @@ const PAUSES_MAX = 3;
 /** Two bursts may be chance. */
 const RECURRING_MIN = 3;
 
-const isAtStart = ({ start, to }: Burst): boolean => start !== null && to - start <= START_MAX;
+/** Whether all its lines came just after a start. */
+export const isAtStart = ({ start, to }: Burst): boolean =>
+  start !== null && to - start <= START_MAX;
 
 /** The time after the last of some events in which another is still due. */
 const dueWithin = (length: Micros, count: number): Micros =>

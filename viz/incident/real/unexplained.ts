@@ -1,8 +1,9 @@
-import { SECOND } from "../../../core/kernel/index.js";
+import { MINUTE, SECOND } from "../../../core/kernel/index.js";
 import {
   compareNames,
   formatCount,
   formatDuration,
+  groupBy,
   type KnownError,
   listNames,
   printable,
@@ -13,17 +14,19 @@ import type { LoggedFact, Timeline } from "../../timeline/index.js";
 import type { Problem } from "../problems/problem.js";
 import type { Rule } from "../rules/question.js";
 import { type RootCause, rootCause } from "../rules/root-cause.js";
-import { isAlarming } from "./alarms.js";
+import { concernOf } from "./alarms.js";
 import {
   byWeight,
   type Complaint,
   causeIn,
   complaintsNear,
   complaintsOf,
+  magnitudeOf,
   UPDATING,
   WITH_ETCD,
   wordsOf,
 } from "./complaints.js";
+import { COURSES } from "./course.js";
 import { sourceOf } from "./imported.js";
 
 /** Whether one of some units is that of its program. The tag may have a letter more, as `dockerd` does. */
@@ -61,18 +64,30 @@ const PROBLEMS_MAX = 5;
 
 /** The alarming complaints that none of some problems accounts for. Those of one program are one problem for each cause. */
 export function complaintProblems(timeline: Timeline, problems: readonly Problem[]): Problem[] {
-  const groups = new Map<string, Complaint[]>();
-  for (const complaint of complaintsOf(timeline).filter(isAlarming).sort(byWeight)) {
-    if (problems.some((problem) => accountsFor(timeline, problem, complaint))) continue;
-    const key = `${complaint.program || complaint.host} ${causeIn(complaint)}`;
-    if (groups.has(key) || groups.size < PROBLEMS_MAX)
-      groups.set(key, [...(groups.get(key) ?? []).slice(0, 1_000), complaint]);
-  }
-  return [...groups.values()].flatMap(([first, ...others]) => {
-    if (first === undefined) return [];
-    const alike = others.filter((one) => isAlike(one, first));
-    return [problemOf(first, [first, ...alike])];
-  });
+  const open = complaintsOf(timeline)
+    .filter((one) => concernOf(one) === "alarm")
+    .filter((one) => !problems.some((problem) => accountsFor(timeline, problem, one)))
+    .sort((a, b) => urgencyOf(a) - urgencyOf(b) || byWeight(a, b));
+  const groups = groupBy(open, (one) => `${one.program || one.host} ${causeIn(one)}`);
+  return [...groups.values()]
+    .flatMap(([first, ...others]) => {
+      if (first === undefined) return [];
+      const all = [first, ...others.slice(0, 1_000).filter((one) => isAlike(one, first))];
+      const hostTime = all.reduce((sum, { from, to }) => sum + to - from, 0);
+      // What ends a program or names a cause tells more than any length.
+      const extent =
+        first.isFatal || first.marks.cause ? Number.MAX_VALUE : magnitudeOf(hostTime / MINUTE);
+      return { first, all, extent: first.writer === "other" ? -1 : extent };
+    })
+    .sort((a, b) => urgencyOf(a.first) - urgencyOf(b.first) || b.extent - a.extent)
+    .slice(0, PROBLEMS_MAX)
+    .map(({ first, all }) => problemOf(first, all));
+}
+
+/** The lowest comes first. One line near the end does not show that anything lasts, and a program may be silent because it ended. */
+function urgencyOf({ course, marks, isFatal }: Complaint): number {
+  if (isFatal && marks.recent) return 0;
+  return COURSES.indexOf(marks.repeated || marks.cause ? course : "over");
 }
 
 /** Whether two complaints say the same, on any hosts and at any times. */
@@ -83,7 +98,7 @@ export const isAlike = (a: Complaint, b: Complaint): boolean =>
 const QUOTE_MAX = 160;
 
 function problemOf(first: Complaint, all: readonly Complaint[]): Problem {
-  const { fact, program, isFatal, isOfCluster } = first;
+  const { fact, program, isFatal } = first;
   const hosts = [...new Set(all.map(({ host }) => host))].sort(compareNames);
   const count = all.reduce((sum, one) => sum + one.fact.fields.count, 0);
   const from = Math.min(...all.map((one) => one.from));
@@ -100,7 +115,7 @@ function problemOf(first: Complaint, all: readonly Complaint[]): Problem {
   const text = `${writer} reported ${isFatal ? "the fatal error " : ""}"${words.replace(/^fatal error: /, "")}"${often}`;
   const { index } = fact;
   const asks = [{ why: "error" as const, hosts, name: "", index, from: first.from, to }];
-  const kind = isOfCluster ? "error" : "setup";
+  const kind = first.writer === "other" ? "setup" : "error";
   return { kind, names: hosts, from, to, index, spans: [{ from, to }], text, asks };
 }
 

@@ -1,21 +1,12 @@
-import { HOUR, SECOND } from "../../../core/kernel/index.js";
+import { SECOND } from "../../../core/kernel/index.js";
 import { fieldsOf, listNames, listOf, printable, textOf } from "../../../core/view/index.js";
 import { facts, type Timeline } from "../../timeline/index.js";
 import type { Problem, StoryLine } from "../problems/problem.js";
 import type { RootCause } from "../rules/root-cause.js";
-import {
-  byWeight,
-  COLLECTED,
-  type Complaint,
-  complaintsNear,
-  complaintsOf,
-  lastAtWork,
-  weightOf,
-} from "./complaints.js";
+import { concernOf } from "./alarms.js";
+import { byWeight, type Complaint, complaintsNear, complaintsOf, weightOf } from "./complaints.js";
 import { COURSES } from "./course.js";
-import { logOf, RECENT_MAX } from "./host-facts.js";
 import { sourceOf } from "./imported.js";
-import { History } from "./member-history.js";
 import { isAlike, isOfUnit } from "./unexplained.js";
 
 const LINES_MAX = 3;
@@ -91,18 +82,30 @@ interface Verdict {
   readonly notKnown: readonly string[];
 }
 
-/** Whether the log ends too soon after a complaint, and has no member at work, to show that it did no harm. */
-function isDoubtful(
-  timeline: Timeline,
-  { fact, host, to, course, marks, isOfCluster }: Complaint,
-): boolean {
-  if (fact.fields.level === "info" && !marks.cause && course !== "lasting") return false;
-  if (fact.fields.earlier > 0 || lastAtWork(timeline).has(host)) return false;
-  if (fact.fields.standing !== "" && History.of(timeline).wasMemberAway(to)) return false;
-  if (isOfCluster) return logOf(timeline, host).to - to <= RECENT_MAX;
-  const isShort = timeline.duration <= HOUR && !COLLECTED.test(sourceOf(fact)?.file ?? "");
-  return timeline.duration <= RECENT_MAX || (isShort && marks.new && to >= timeline.duration);
+/** Every bundle has such files. A binary one counts only if it is named like a log. */
+const NO_LOG = /^it is (?:not a log|empty|a log of Orrery|not text(?!.*\.log\b))/;
+
+/** What is not known because logs were skipped, or not read to their end. */
+export function unreadLogs({ header }: Timeline): string[] {
+  const unread = listOf(header.origin, "skipped")
+    .map(fieldsOf)
+    .filter((file) => !NO_LOG.test(`${textOf(file, "reason")} ${textOf(file, "file")}`))
+    .map((file) => printable(textOf(file, "file")));
+  return unread.length === 0 ? [] : [`what is in ${listNames(unread)}: it was not read`];
 }
+
+const UNDECIDED = [
+  {
+    concern: "early",
+    sentence: "These logs end too soon after a start to tell its noise from a fault",
+    missing: "whether these complaints stop: collect the logs again in ten minutes",
+  },
+  {
+    concern: "doubt",
+    sentence: "These lines report trouble, but show neither an outage nor its end",
+    missing: "whether it did harm: add the whole journals of all hosts, from before and after",
+  },
+] as const;
 
 /** "No incident" needs logs that would have shown one: those of a program whose failures Orrery knows. */
 export function quietVerdict(timeline: Timeline): Verdict {
@@ -112,19 +115,17 @@ export function quietVerdict(timeline: Timeline): Verdict {
     const notKnown = ["what the other lines report: import the logs again with this version"];
     return { kind: "unknown", sentence, notKnown };
   }
-  const unread = listOf(timeline.header.origin, "skipped")
-    .map(fieldsOf)
-    .filter((file) => !/^it is (?:not a log|empty)$/.test(textOf(file, "reason")))
-    .map((file) => printable(textOf(file, "file")));
-  const notKnown = unread.length === 0 ? [] : [`what is in ${listNames(unread)}: it was not read`];
+  const notKnown = unreadLogs(timeline);
   const complaints = complaintsOf(timeline).filter(
     ({ fact }) => fact.fields.standing !== "routine",
   );
-  if (complaints.some((one) => isDoubtful(timeline, one))) {
-    const sentence = "These lines report trouble, but show neither an outage nor its end";
-    const missing =
-      "whether it did harm: add the whole journals of all hosts, from before and after";
-    return { kind: "unknown", sentence, notKnown: [...notKnown, missing] };
+  const concerns = new Set(complaints.map(concernOf));
+  for (const { concern, sentence, missing } of UNDECIDED)
+    if (concerns.has(concern))
+      return { kind: "unknown", sentence, notKnown: [...notKnown, missing] };
+  if (notKnown.length > 0) {
+    const sentence = "No problem was found, but not all logs could be read";
+    return { kind: "unknown", sentence, notKnown };
   }
   const others = new Set(
     complaints

@@ -4,6 +4,5 @@
  */
 export { APART_RULES } from "./apart.js";
 export { ENDED_RULES, UNIT_RULES } from "./ended.js";
-export { lastingFirst } from "./lasting.js";
 export { memberProblems, WARNING_RULES, WRITES_RULES } from "./problems.js";
 export { QUORUM_RULES } from "./quorum.js";

@@ -1,0 +1,63 @@
+import { HOUR, type Micros, SECOND } from "../../../core/kernel/index.js";
+import { formatDuration } from "../../../core/view/index.js";
+import type { Timeline } from "../../timeline/index.js";
+import type { Problem } from "../problems/problem.js";
+import { type Complaint, complaintsOf } from "./complaints.js";
+import { logOf, RECENT_MAX } from "./host-facts.js";
+import { PROBE_MAX } from "./member-history.js";
+
+/** The order of an answer. Harm decides only within each of these. */
+const RANKS = { current: 0, recurring: 1, minorOrOver: 2, old: 3 } as const;
+
+const OLD_MIN = 24 * HOUR;
+
+/** The complaint that a problem quotes. A measured one may begin at such a record by chance, but asks other questions. */
+const complaintBehind = (timeline: Timeline, { index, asks }: Problem): Complaint | undefined =>
+  asks?.[0]?.why === "error"
+    ? complaintsOf(timeline).find(({ fact }) => fact.index === index)
+    : undefined;
+
+/** How long the logs of its hosts go on after a problem. */
+function timeSince(timeline: Timeline, { to, asks = [] }: Problem): Micros {
+  const ends = asks.flatMap(({ hosts }) => hosts.map((host) => logOf(timeline, host).to));
+  return to === null ? 0 : (ends.length > 0 ? Math.max(...ends) : timeline.duration) - to;
+}
+
+/** When the latest fault began that surely lasts; 0 if there is none. */
+function latestOnset(timeline: Timeline, problems: readonly Problem[]): Micros {
+  const lasting = problems.filter((problem) => {
+    const one = complaintBehind(timeline, problem);
+    if (one === undefined) return problem.to === null && problem.kind !== "setup";
+    return one.course === "lasting" && one.marks.repeated && one.marks.cause;
+  });
+  const onsets = lasting.map(({ spans }) => spans.at(-1)?.from ?? 0);
+  return Math.max(0, ...onsets.filter((at) => timeline.duration - at > PROBE_MAX));
+}
+
+/** People read logs because of what is wrong now, or has only just passed. */
+export function inOrderOfCourses(timeline: Timeline, byHarm: readonly Problem[]): Problem[] {
+  const onset = latestOnset(timeline, byHarm);
+  const rankOf = (problem: Problem): number => {
+    const { course, marks, isFatal } = complaintBehind(timeline, problem) ?? {};
+    const since = course === "lasting" ? 0 : timeSince(timeline, problem);
+    const isMinor = marks ? !(isFatal || marks.repeated || marks.cause) : problem.kind === "setup";
+    if (since <= RECENT_MAX && (problem.to ?? onset) >= onset && !isMinor) return RANKS.current;
+    if (course === "recurring") return RANKS.recurring;
+    return since < OLD_MIN ? RANKS.minorOrOver : RANKS.old;
+  };
+  const ranks = byHarm.map(rankOf);
+  return Object.values(RANKS).flatMap((rank) => byHarm.filter((_, i) => ranks[i] === rank));
+}
+
+/** Kinds whose end is a recovery. That of the others is only their last line. */
+const OUTAGES = /^(?:quorum|leader|member)$/;
+
+/** Says that a problem has passed; "" if the logs do not show that. */
+export function endingOf(timeline: Timeline, problem: Problem): string {
+  const course = complaintBehind(timeline, problem)?.course;
+  const since = timeSince(timeline, problem);
+  const isOutage = OUTAGES.test(problem.kind);
+  if (course === "lasting" || since <= (isOutage || course ? SECOND : RECENT_MAX)) return "";
+  const seen = course === "recurring" ? "recurs, and was last seen" : "was last seen";
+  return `; ${isOutage ? "the outage ended" : `this ${seen}`} ${formatDuration(since)} before the end of the logs`;
+}

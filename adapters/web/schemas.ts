@@ -50,6 +50,7 @@ const policy: z.ZodType<RolloutPolicy> = z.strictObject({
   stage: whole(1, 100).exactOptional(),
   soak: duration.exactOptional(),
   keepsPlaces: flag.exactOptional(),
+  slowStart: flag.exactOptional(),
 });
 
 const app = z.object({

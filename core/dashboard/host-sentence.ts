@@ -86,6 +86,7 @@ function delayText({ state, now }: Moment, { group, instance, host }: HostScope)
       ? "it has been silent for a day or more"
       : `it is past the update timeout of ${exactDuration(updateTimeout)}`;
   if (state.service.config.profile !== "fixed") return `; ${late}`;
+  if (instance.awaitsReboot) return `; ${late}, so its place is free`;
   const until = group.policy.keepsPlaces ? "is forgotten" : "falls silent";
   return `; ${late}, and counts as updating until it reports its result or ${until}`;
 }

@@ -191,6 +191,8 @@ function stallAdvice(moment: Moment, scope: RolloutScope): string {
     const late = counted(timedOut, "update is", "updates are");
     return `${late} past the timeout. See whether the updating hosts can reboot, and forget those that are gone`;
   }
+  if (counts.updating > 0 && counts.waiting === 0)
+    return "See whether the updating hosts can reboot";
   const { lost, good } = evidenceOf(moment, scope);
   if (lost > 0 && lost >= good) {
     const silent = counted(lost, "host has", "hosts have");

@@ -27,6 +27,7 @@ import {
   type AppScope,
   appScope,
   appScopes,
+  archOf,
   type GroupScope,
   groupScope,
   isFixed,
@@ -104,10 +105,6 @@ export function groupOf(scope: AppScope, track: string, arch: Arch): GroupScope 
     if (own === "all") forAll = spec.id;
   }
   return groupScope(scope, forAll);
-}
-
-export function archOf({ records }: AppScope, channelId: string | null): Arch | undefined {
-  return records.channels.get(channelId ?? "")?.spec.arch;
 }
 
 export function addStray({ state, now }: Step, stray: Omit<Stray, "at" | "requests">): void {

@@ -3,6 +3,7 @@ import { type Instance, placeOf, type ServiceFact, unregister } from "../update/
 import { followDownload } from "./downloads.js";
 import { historyOf, packHistory } from "./history.js";
 import { halted, watchRollouts } from "./rollouts.js";
+import { takeRoom } from "./slow-start.js";
 import type { HostEvent, HostRecord, ServerState } from "./state.js";
 import {
   type AppScope,
@@ -168,6 +169,8 @@ function followHost(
   if (fact.kind === "service.granted") {
     host.denial = null;
     host.offers += 1;
+    const rollout = rolloutOf(step.state, scope);
+    if (rollout !== undefined) takeRoom({ ...scope, rollout });
     return;
   }
   const history = historyOf(host);

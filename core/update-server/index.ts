@@ -55,6 +55,7 @@ export { type LoggedStep, recall, upgradeState } from "./recall.js";
 export { actionsOf } from "./rollouts.js";
 export { updateServer } from "./server.js";
 export { CHECK_ROUND, isGone, MISSED_AFTER } from "./silence.js";
+export { needsSlowStart, SURVIVED_AFTER, slowStartLimit } from "./slow-start.js";
 export type {
   Activity,
   AppRecord,

@@ -1,8 +1,8 @@
 /** Halts a release whose hosts fall silent. */
 
-import type { RolloutPolicy } from "../update/index.js";
+import type { Group, RolloutPolicy } from "../update/index.js";
 import { compareRelease, comparisonText, isSleeper, WATCHED_FOR } from "./control-group/index.js";
-import { lossLimit, outcomesOf } from "./promotion.js";
+import { lossLimit, outcomesOf, triersWith } from "./promotion.js";
 import { halted } from "./rollouts.js";
 import { isGone, MISSED_AFTER } from "./silence.js";
 import { type AppScope, type RolloutScope, rolloutScopes, type Step } from "./step.js";
@@ -40,25 +40,29 @@ function isWatched({ now }: Step, { rollout }: RolloutScope): boolean {
   return now <= last + 2 * WATCHED_FOR;
 }
 
-/** Halts a release after which more hosts have fallen silent or failed than have worked. This needs no control group. */
+/** Halts a release after which more hosts have fallen silent or failed than have worked, overall or with one payload. This needs no control group. */
 export function judgeSilence(step: Step, inApp: AppScope): void {
-  const running = rolloutScopes(step.state, inApp).filter(
-    ({ rollout }) => rollout.status === "running",
-  );
-  for (const version of new Set(running.map(({ rollout }) => rollout.version))) {
-    const lost = running
-      // Hosts that keep their places hold the rollout back by themselves.
-      .filter(({ rollout, group }) => rollout.version === version && !group.policy.keepsPlaces)
-      .map((scope) => ({ scope, ...lostOf(step, scope) }));
-    const { failed, ended } = outcomesOf(inApp.app, version);
-    const late = lost.reduce((sum, { soaking }) => sum + soaking, 0);
-    const losses = lost.reduce((sum, { updating }) => sum + updating, failed + late);
-    const blamed = lost.find(
-      ({ scope, updating, soaking }) =>
-        updating + soaking > 0 && losses >= lossLimit(scope.group.policy),
-    );
-    if (blamed !== undefined && losses > ended - failed - late)
-      halted(step, blamed.scope, "silent");
+  const lost = rolloutScopes(step.state, inApp)
+    // Hosts that keep their places hold the rollout back by themselves.
+    .filter(({ rollout, group }) => rollout.status === "running" && !group.policy.keepsPlaces)
+    .map((scope) => ({ scope, ...lostOf(step, scope) }))
+    .filter(({ updating, soaking }) => updating + soaking > 0);
+  const blamed = new Set<string>();
+  for (const { scope } of lost) {
+    const { version } = scope.rollout;
+    const outnumber = (groups: readonly Group[]): boolean => {
+      const own = lost.filter(
+        ({ scope: { group, rollout } }) => rollout.version === version && groups.includes(group),
+      );
+      const { failed, ended } = outcomesOf(groups, version);
+      const late = own.reduce((sum, { soaking }) => sum + soaking, 0);
+      const losses = own.reduce((sum, { updating }) => sum + updating, failed + late);
+      return losses >= lossLimit(scope.group.policy) && losses > ended - failed - late;
+    };
+    const sets = [[...inApp.app.groups.values()], triersWith(scope, version)];
+    if (blamed.has(version) || !sets.some(outnumber)) continue;
+    blamed.add(version);
+    halted(step, scope, "silent");
   }
 }
 

@@ -161,10 +161,10 @@ export class ServiceMirror {
           "channelId: found null; expected a channel in a simulation. Switch the group's updates off instead.";
         return { ok: false, problem: "invalid", message };
       }
-      const { stage, soak, keepsPlaces } = change.group.policy;
-      if ((stage ?? soak ?? keepsPlaces) !== undefined) {
+      const { stage, soak, keepsPlaces, slowStart } = change.group.policy;
+      if ((stage ?? soak ?? keepsPlaces ?? slowStart) !== undefined) {
         const message =
-          "Only a real update service obeys a stage, a soak time and keepsPlaces. Leave them out.";
+          "Only a real update service obeys a stage, a soak time, a slow start and keepsPlaces. Leave them out.";
         return { ok: false, problem: "invalid", message };
       }
       if (groups.get(id)?.spec.track !== track) return fixed("Groups and their tracks are fixed");

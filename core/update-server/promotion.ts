@@ -2,9 +2,9 @@
 
 import type { Micros } from "../kernel/index.js";
 import {
-  type Application,
   compareVersions,
   type DenialReason,
+  type Group,
   nextPackage,
   type Package,
   type RolloutPolicy,
@@ -15,9 +15,12 @@ import {
 } from "../update/index.js";
 import { DEFAULT_HALT } from "./defaults.js";
 import { CHECK_ROUND, isGone } from "./silence.js";
+import { awaitsSurvivors } from "./slow-start.js";
 import type { GroupRecord, HostRecord, ServerState } from "./state.js";
 import {
+  archOf,
   type GroupScope,
+  groupsFor,
   isFixed,
   type RolloutScope,
   rolloutOf,
@@ -32,14 +35,37 @@ const LAST_TURN: Micros = Number.MAX_SAFE_INTEGER;
 /** Of so many hosts that run a release, one newcomer may still lack it when its rollout is done. */
 const HOSTS_PER_NEWCOMER = 4;
 
-/** What became of the updates to a version, in all groups. */
-export function outcomesOf(app: Application, version: string): Record<"failed" | "ended", number> {
+/** What became of the updates to a version, in some groups. */
+export function outcomesOf(
+  groups: Iterable<Group>,
+  version: string,
+): Record<"failed" | "ended", number> {
   const sum = { failed: 0, ended: 0 };
-  for (const { trials } of app.groups.values()) {
+  for (const { trials } of groups) {
     sum.failed += trials.get(version)?.failed.size ?? 0;
     sum.ended += trials.get(version)?.ended.size ?? 0;
   }
   return sum;
+}
+
+function hasWorkedIn(groups: Iterable<Group>, version: string): boolean {
+  const { failed, ended } = outcomesOf(groups, version);
+  return ended > failed;
+}
+
+/** Whether the payload that a group gets for a version has worked on a host. That of another processor proves nothing. */
+export function hasPayloadWorked(scope: GroupScope, version: string): boolean {
+  const { group } = scope;
+  return (
+    hasWorkedIn([group], version) ||
+    hasWorkedIn(groupsFor(scope, archOf(scope, group.channelId)), version)
+  );
+}
+
+/** The groups that try a version together: all of them until it has worked somewhere, and then those with the same payload. */
+export function triersWith(scope: GroupScope, version: string): Group[] {
+  const all = [...scope.app.groups.values()];
+  return hasWorkedIn(all, version) ? groupsFor(scope, archOf(scope, scope.group.channelId)) : all;
 }
 
 /** How many hosts a release may cost, by failure or silence, before it has worked on more. */
@@ -75,6 +101,7 @@ export function holdOf(
   if (rollout?.version === target.version) {
     if (earlierStages(state, { ...scope, rollout }).length > 0) return "earlier-stage";
     if (awaitsSoak(state, { ...scope, rollout }, host, now)) return "soaking";
+    if (awaitsSurvivors({ ...scope, rollout }, host)) return "slow-start";
   }
   return hasEnoughTriers(scope, next, host) ? "release-untried" : null;
 }
@@ -116,19 +143,22 @@ export function trierLimit(policy: RolloutPolicy): number {
   return max < UNCOUNTED_UPDATES ? max : lossLimit(policy);
 }
 
-/** Until a version has worked somewhere, a group's limit counts the hosts of all groups. After a loss, that limit is one. */
+/** Until a payload has worked, a group's limit counts the hosts of all that try it. After a loss, that limit is one. */
 function hasEnoughTriers(
-  { app, group: { policy }, records }: GroupScope,
+  scope: GroupScope,
   { id: releaseId, version }: Package,
   host: string,
 ): boolean {
-  const { failed, ended } = outcomesOf(app, version);
-  if (ended > failed) return false;
+  if (hasPayloadWorked(scope, version)) return false;
+  const { app, group, records } = scope;
+  const { policy } = group;
+  const triers = triersWith(scope, version);
+  const { failed } = outcomesOf(triers, version);
   const isProven = ({ provenRelease }: GroupRecord): boolean => provenRelease === releaseId;
   if (failed === 0 && [...records.groups.values()].some(isProven)) return false;
   const wasOffered = records.releases.get(releaseId)?.spec.wasOffered === true;
   const limit = failed > 0 ? 1 : wasOffered ? Infinity : trierLimit(policy);
-  const open = [...app.groups.values()].flatMap(({ trials }) => trials.get(version)?.open ?? []);
+  const open = triers.flatMap(({ trials }) => trials.get(version)?.open ?? []);
   // To offer it again reaches no further host.
   if (open.some((hosts) => hosts.has(host))) return false;
   let [lost, trying] = [0, 0];

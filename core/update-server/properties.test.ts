@@ -21,7 +21,7 @@ test("only approved releases of rollouts that are not stopped are granted, and n
         grants += 1;
         // A host that was given up may come back, but then nobody else begins.
         const places = [...instances.values()].filter(
-          (each) => each.updateInProgress && !each.isLost,
+          (each) => each.updateInProgress && !each.isLost && !each.awaitsReboot,
         );
         expect(places.length).toBeLessThanOrEqual(CAP);
         expect(records?.releases.get(grant.version)?.approvedBy).toBe("ada");

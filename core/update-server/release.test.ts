@@ -105,6 +105,22 @@ describe("a release", () => {
     ]);
   });
 
+  test("has another canary for each processor, and halts if those vanish", () => {
+    const service = twoGroups({ safeMode: false, maxUpdatesPerPeriod: 999_999 });
+    for (const host of ["a", "b", "c"]) service.update(host);
+    const offers = ["arm/a", "arm/b", "arm/c"].map((host) => service.check(host));
+    expect(offers).toEqual(["2.0.0", "2.0.0", null]);
+    service.wait(121 * MINUTE);
+    expect(service.state.rollouts.get(1)?.haltReason).toBe("silent");
+  });
+
+  test("has another canary when its payload is replaced", () => {
+    const service = twoGroups({}, { safeMode: true });
+    service.update("a");
+    service.change(release("2.0.0", { sha256: "other" }));
+    expect(["b", "c"].map((host) => service.check(host))).toEqual(["2.0.0", null]);
+  });
+
   test("reaches a later stage when all hosts of the earlier one have soaked", () => {
     const service = twoGroups({ stage: 1, soak: 90 * MINUTE });
     service.update("arm/a");
@@ -164,6 +180,24 @@ describe("a host", () => {
     const offers = ["{00000000-0000-0000-0000-000000000000}", "a"].map((id) => service.check(id));
     expect([offers, service.flatcar?.hosts.size]).toEqual([["2.0.0", "2.0.0"], 1]);
   });
+
+  test.each([
+    [{}, true, "2.0.0"],
+    [{}, false, null],
+    [{ safeMode: true }, true, null],
+  ])(
+    "that waits for its reboot, with %j, after a success: %s, lets the next get %s",
+    (rules, hasWorked, offer) => {
+      const service = twoGroups({}, { maxUpdatesPerPeriod: 1, periodInterval: MINUTE, ...rules });
+      if (hasWorked) service.update("first");
+      service.check("a");
+      for (let round = 0; round < 2; round++) {
+        service.send("a", "1.0.0", { type: 3, result: 1 });
+        service.wait(40 * MINUTE);
+      }
+      expect(service.check("b")).toBe(offer);
+    },
+  );
 
   test("that returns after its place was freed doesn't block the one that has taken it", () => {
     const service = new Service(

@@ -9,6 +9,7 @@ import {
 import type { RolloutAction } from "./change.js";
 import { earlierStages, evidenceOf, isComplete, promote } from "./promotion.js";
 import { CHECK_ROUND } from "./silence.js";
+import { countRoom, SURVIVED_AFTER } from "./slow-start.js";
 import type { HaltReason, Rollout, RolloutEvent, RolloutStatus } from "./state.js";
 import {
   type AppScope,
@@ -257,6 +258,7 @@ function watch(step: Step, scope: RolloutScope): void {
   const evidence = evidenceOf(step, scope);
   promote(step, scope, evidence);
   if (rollout.status === "done") return;
+  countRoom(step, scope);
   const { silent = 0, failed = 0, updating = 0, waiting = 0 } = rollout.progress.at(-1) ?? {};
   const hasHeardAll = silent === 0 || now - state.listeningSince > CHECK_ROUND;
   const hasNoWork = updating + waiting + failed + silent + evidence.pending + evidence.lost === 0;
@@ -278,7 +280,8 @@ function stallsAt({ state, now }: Step, { app, group }: GroupScope, rollout: Rol
     state.listeningSince,
     isLate ? 0 : rollout.plannedUntil,
   );
-  const { soak = 0, updateTimeout } = group.policy;
+  const { slowStart, updateTimeout } = group.policy;
+  const soak = Math.max(group.policy.soak ?? 0, slowStart ? SURVIVED_AFTER : 0);
   // The end of a soak time shows only at the next check.
   return from + CHECK_ROUND + updateTimeout + (soak > 0 ? soak + CHECK_ROUND : 0);
 }

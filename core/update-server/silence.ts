@@ -1,7 +1,7 @@
 import { HOUR, type Micros } from "../kernel/index.js";
-import { giveUp, type RolloutPolicy } from "../update/index.js";
+import type { RolloutPolicy } from "../update/index.js";
 import type { ServerState } from "./state.js";
-import type { AppScope, Step } from "./step.js";
+import type { Step } from "./step.js";
 
 /** Within this time, every host checks. */
 export const CHECK_ROUND: Micros = HOUR;
@@ -20,16 +20,4 @@ export function isGone(
   heardAt: Micros,
 ): boolean {
   return silenceOf(state, heardAt, now) > Math.max(policy.updateTimeout, MISSED_AFTER);
-}
-
-/** Frees the places of hosts that have been silent for the update timeout. One that still reports keeps its place. */
-export function freePlaces({ state, now }: Step, { app, records }: AppScope): void {
-  for (const instance of app.instances.values()) {
-    if (!instance.updateInProgress || instance.isLost) continue;
-    const policy = app.groups.get(instance.groupId)?.policy;
-    const heardAt = records.hosts.get(instance.host)?.heardAt ?? now;
-    if (policy === undefined || policy.keepsPlaces === true) continue;
-    if (silenceOf(state, heardAt, now) > policy.updateTimeout)
-      giveUp(state.service, app, instance, now);
-  }
 }

@@ -204,6 +204,8 @@ export interface Rollout {
   openTurn?: Micros;
   /** The groups of later stages need not wait for it any more. */
   hasPassed?: true;
+  /** With a slow start: how many more hosts may begin. */
+  room?: number;
   /** The latest one. It is the same for all rollouts of the release. */
   comparison?: Comparison;
 }

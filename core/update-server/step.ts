@@ -5,6 +5,7 @@ import {
   type ServiceStimulus,
   updateService,
 } from "../update/index.js";
+import type { Arch } from "./catalog.js";
 import type { ServerFact } from "./messages.js";
 import type {
   Activity,
@@ -71,17 +72,28 @@ export function groupScopes(scope: AppScope): GroupScope[] {
   return [...scope.records.groups.keys()].flatMap((id) => groupScope(scope, id) ?? []);
 }
 
+export function archOf({ records }: AppScope, channelId: string | null): Arch | undefined {
+  return records.channels.get(channelId ?? "")?.spec.arch;
+}
+
+/** The groups of one processor, which get the same payload of each version. */
+export function groupsFor(scope: AppScope, arch: Arch | undefined): Group[] {
+  return [...scope.app.groups.values()].filter(
+    ({ channelId }) => archOf(scope, channelId) === arch,
+  );
+}
+
 /** Returns the name of a group. Groups often have the same name for each processor, so it says what tells them apart. */
 export function groupName({ app, records, record }: Omit<GroupScope, "group">): string {
   const { id, name, track } = record.spec;
-  const archOf = (groupId: string): string | undefined =>
-    records.channels.get(app.groups.get(groupId)?.channelId ?? "")?.spec.arch;
-  const arch = archOf(id);
+  const archIn = (groupId: string): string | undefined =>
+    archOf({ app, records }, app.groups.get(groupId)?.channelId ?? null);
+  const arch = archIn(id);
   let [isShared, sharesArch] = [false, false];
   for (const { spec } of records.groups.values()) {
     if (spec.name !== name || spec.id === id) continue;
     isShared = true;
-    sharesArch ||= archOf(spec.id) === arch;
+    sharesArch ||= archIn(spec.id) === arch;
   }
   return isShared ? `${name} (${sharesArch ? `${track}, ` : ""}${arch ?? "no channel"})` : name;
 }

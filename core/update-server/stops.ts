@@ -4,7 +4,7 @@ import { haltCause } from "../policy/index.js";
 import type { RolloutAction } from "./change.js";
 import { DEFAULT_HALT } from "./defaults.js";
 import type { ServerFact } from "./messages.js";
-import { outcomesOf } from "./promotion.js";
+import { outcomesOf, triersWith } from "./promotion.js";
 import { actionsOf, halted, holdHalted, steer } from "./rollouts.js";
 import type { ServerState, Stop } from "./state.js";
 import {
@@ -86,9 +86,11 @@ function judgeFailure(
   for (const inApp of isFixed(step.state) ? appScopes(step.state) : []) {
     const scope = groupScope(inApp, inApp.app.instances.get(host)?.groupId ?? "");
     if (!scope?.group.trials.get(version)?.failed.has(host)) continue;
-    const { failed, ended } = outcomesOf(inApp.app, version);
-    // Rules without a number of failures would let a release fail on host after host.
-    const rules = { ...(failed === ended && DEFAULT_HALT), ...scope.group.policy.halt };
+    const { failed, ended } = outcomesOf(inApp.app.groups.values(), version);
+    // Rules without a number of failures would let a payload fail on host after host.
+    const own = outcomesOf(triersWith(scope, version), version);
+    const worksNowhere = own.failed === own.ended && own.failed >= DEFAULT_HALT.failures;
+    const rules = { ...(worksNowhere && DEFAULT_HALT), ...scope.group.policy.halt };
     const cause = haltCause(rules, { failed, ended, silent: 0 });
     if (cause !== null) halted(step, scope, cause);
   }

@@ -2,8 +2,9 @@ import { DAY, MINUTE, type Micros } from "../kernel/index.js";
 import { checkHalt, type ServiceFact } from "../update/index.js";
 import { follow, forgetHosts } from "./hosts.js";
 import { judgeByControlGroup, judgeSilence } from "./losses.js";
+import { freePlaces } from "./places.js";
 import { watchRollouts } from "./rollouts.js";
-import { CHECK_ROUND, freePlaces, MISSED_AFTER } from "./silence.js";
+import { CHECK_ROUND, MISSED_AFTER } from "./silence.js";
 import { type AppScope, appScopes, isFixed, type Step } from "./step.js";
 import { obeyStops } from "./stops.js";
 

@@ -125,6 +125,7 @@ export const DENIALS = {
       `the release has not passed ${groups === undefined ? "the groups of an earlier stage" : `the earlier stage (${listNames(groups)})`} yet`,
   },
   soaking: { why: "earlier hosts have not run the release for the soak time yet" },
+  "slow-start": { why: "the slow start waits until earlier hosts have survived the release" },
   "release-untried": {
     why: "the release has worked on no host yet, and enough hosts are trying it",
     next: "One of them has to succeed.",

@@ -186,6 +186,7 @@ const WAITS: Readonly<Record<HostWait, Wait>> = {
   "earlier-stage": "wave",
   "release-untried": "cap",
   soaking: "soak",
+  "slow-start": "soak",
   soak: "soak",
   install: "install",
   window: "window",

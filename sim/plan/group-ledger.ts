@@ -4,6 +4,7 @@ import {
   type GroupView,
   haltCauseOf,
   newTrial,
+  type PolicyVerdict,
   type RolloutPolicy,
   rolloutPolicy,
   type ServiceConfig,
@@ -12,6 +13,7 @@ import {
 import { trierLimit } from "../../core/update-server/index.js";
 import type { InitialHosts } from "./initial-hosts.js";
 import { PUBLISHED_AT } from "./rollout-plan.js";
+import { SlowStart } from "./slow-start.js";
 
 /** What the service answers a host that asks for the release. */
 export type Answer =
@@ -25,7 +27,8 @@ export type Answer =
 
 const GRANTED: Answer = { granted: true };
 
-const UNTRIED = { allowed: false, rule: "max-concurrent", earliest: null } as const;
+/** The denial of a running service beyond its group's limits. The end of another update may lift it. */
+const HELD = { allowed: false, rule: "max-concurrent", earliest: null } as const;
 
 /** Hosts whose update has ended, or not begun, and hosts that are updating for longer than the timeout. */
 const CLOSED = 0;
@@ -64,6 +67,7 @@ export class GroupLedger implements GroupView {
   #failed = 0;
   /** Kept only for halt rules. */
   #trial = newTrial();
+  #slowStart: SlowStart | null = null;
   #isStopped = false;
   #denial: (Answer & { readonly granted: false }) | null = null;
 
@@ -104,10 +108,14 @@ export class GroupLedger implements GroupView {
     if (this.#initial !== undefined) this.#restore(this.#initial);
   }
 
-  #restore({ attempted, granted, trial, updating }: InitialHosts): void {
+  #restore({ attempted, granted, hops, survival, trial, updating }: InitialHosts): void {
+    this.#slowStart = this.#policy.slowStart && this.#isWary ? new SlowStart() : null;
     for (const host of this.#earlier) {
       this.#grant(host, PUBLISHED_AT + (granted[host] as number));
-      if (updating[host] === 0) this.#close(host);
+      if (updating[host] === 1) continue;
+      this.#close(host);
+      const survivedAt = PUBLISHED_AT + (granted[host] as number) + survival;
+      this.#slowStart?.ended(host, hops[host] === 0 ? survivedAt : null);
     }
     this.#ended = attempted;
     const { ended, failed, open } = this.#trial;
@@ -134,7 +142,7 @@ export class GroupLedger implements GroupView {
     this.#age(now);
     this.#hasOwnPlace = this.#config.profile === "fixed" && this.#isRecent(host);
     const own = rolloutPolicy(question, now);
-    const verdict = own.allowed && this.#hasEnoughTriers() ? UNTRIED : own;
+    const verdict = (own.allowed && this.#hold(host, now)) || own;
     if (!verdict.allowed) {
       const { earliest, rule } = verdict;
       // The service then disables updates, until an operator enables them again.
@@ -147,11 +155,28 @@ export class GroupLedger implements GroupView {
     return GRANTED;
   }
 
-  /** A running service lets few hosts try a release that has not worked yet. See `holdOf`. */
+  /** Only a running service in profile `fixed` has the rules of `holdOf` and `freePlaces`. */
+  get #isWary(): boolean {
+    return this.#initial !== undefined && this.#config.profile === "fixed";
+  }
+
+  /** Whether an update counts as in progress beyond the timeout. */
+  get #keepsLatePlaces(): boolean {
+    const { safeMode, keepsPlaces } = this.#policy;
+    const isFreed = this.#isWary && !safeMode && !keepsPlaces && this.#ended > this.#failed;
+    return this.#config.profile === "fixed" && !isFreed;
+  }
+
+  #hold(host: number, now: Micros): PolicyVerdict | null {
+    if (this.#hasEnoughTriers()) return HELD;
+    const earliest = this.#slowStart?.heldUntil(host, now) ?? null;
+    return earliest === null ? null : { ...HELD, earliest };
+  }
+
+  /** Few hosts may try a release that has not worked yet. */
   #hasEnoughTriers(): boolean {
     const { ended, failed } = this.#trial;
-    const isWary = this.#initial !== undefined && this.#config.profile === "fixed";
-    if (!isWary || this.#policy.halt === undefined || ended.size > failed.size) return false;
+    if (!this.#isWary || this.#policy.halt === undefined || ended.size > failed.size) return false;
     return this.#updating + this.#late >= (failed.size > 0 ? 1 : trierLimit(this.#policy));
   }
 
@@ -162,6 +187,7 @@ export class GroupLedger implements GroupView {
     this.#hosts[this.#grants++] = host;
     this.#updates[host] = OPEN;
     this.#updating++;
+    this.#slowStart?.granted(host);
   }
 
   /** Whether failures or silent hosts have stopped the rollout. */
@@ -187,10 +213,11 @@ export class GroupLedger implements GroupView {
     if (this.#updates[host] === CLOSED) return;
     if (!isGood) this.#failed++;
     this.#ended++;
+    this.#slowStart?.ended(host, isGood ? now + (this.#initial?.survival ?? 0) : null);
     this.release(host, now);
     // Without halt rules, a running service stops if the first update that ends has failed.
-    const isWary = this.#initial && this.#config.profile === "fixed" && !this.#policy.halt;
-    if (isWary && !isGood && this.#ended === 1) this.#trial.halted = "failures";
+    if (this.#isWary && !this.#policy.halt && !isGood && this.#ended === 1)
+      this.#trial.halted = "failures";
   }
 
   /** Frees a host's place among the updating hosts. An update to a floor ends with only this. */
@@ -224,7 +251,7 @@ export class GroupLedger implements GroupView {
       attempted: this.#ended,
       succeeded: this.#ended - this.#failed,
       grantedInLastPeriod: this.#recent - Number(this.#hasOwnPlace),
-      inProgress: this.#updating + (this.#config.profile === "fixed" ? this.#late : 0),
+      inProgress: this.#updating + (this.#keepsLatePlaces ? this.#late : 0),
       timedOut: this.#late,
     };
   }
@@ -236,7 +263,7 @@ export class GroupLedger implements GroupView {
   }
 
   placeFreeAt(max: number): Micros | null {
-    if (this.#config.profile === "fixed" || max <= 0) return null;
+    if (this.#keepsLatePlaces || max <= 0) return null;
     let missing = this.#updating - max + 1;
     for (let i = this.#punctualFrom; i < this.#grants; i++) {
       if (!this.#counts(i) || this.#updates[this.#hosts[i] as number] !== OPEN) continue;

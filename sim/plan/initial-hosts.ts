@@ -32,6 +32,8 @@ export interface InitialHosts {
   readonly isPublished: boolean;
   /** Updates to the release that have ended, as safe mode counts them. */
   readonly attempted: number;
+  /** From the report of an update to the first check that counts for a slow start. */
+  readonly survival: Micros;
   /** The counts of the halt rules. */
   readonly trial: { readonly ended: number; readonly failed: number; readonly silent: number };
   /** From a grant to the installation, and from there to the report. */

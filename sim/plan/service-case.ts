@@ -1,6 +1,6 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import type { ForecastQuestion } from "../../core/dashboard/index.js";
-import { DAY, HOUR, type Micros } from "../../core/kernel/index.js";
+import { DAY, HOUR, MINUTE, type Micros } from "../../core/kernel/index.js";
 import {
   type Application,
   compareVersions,
@@ -24,6 +24,7 @@ import {
   type Refusal,
   type Rollout,
   type ServerState,
+  SURVIVED_AFTER,
 } from "../../core/update-server/index.js";
 import { zoneTable } from "../scenario/index.js";
 import { HORIZON } from "./forecast.js";
@@ -66,6 +67,13 @@ const NEXT_VERSION = `${Number.MAX_SAFE_INTEGER}.0.0`;
 
 /** As in `orrery plan rollout`. */
 const FOUND_AFTER: Micros = 5 * HOUR;
+
+/** From `SURVIVED_AFTER` to a host's next check, on average. For update_engine that is its third. */
+const UNTIL_NEXT_CHECK: Readonly<Record<Dialect, Micros>> = {
+  flatcar: 15 * MINUTE,
+  omaha: 15 * MINUTE,
+  zincati: 3 * MINUTE,
+};
 
 const OVERDUE_AFTER: Micros = 2 * HOUR;
 
@@ -135,6 +143,7 @@ export async function caseOf(
       install,
       reboot,
       checks: habits.checks,
+      survival: SURVIVED_AFTER + UNTIL_NEXT_CHECK[app.dialect],
     },
     counts,
     dialect: app.dialect,

@@ -6,6 +6,7 @@ import {
   LOST_AFTER,
   type Losses,
   MISSED_AFTER,
+  SURVIVED_AFTER,
 } from "../../core/update-server/index.js";
 import type { Future } from "./course.js";
 
@@ -34,7 +35,9 @@ export function reachedUntilMissed(
     return updated.lost >= haltingLosses(policy) && isExcess(updated, control);
   });
   // What waits for a later check of an updated host waits for good.
-  const blockedAt = (updates[0]?.to ?? 0) + (policy.soak || Infinity);
+  const blockedAt =
+    (updates[0]?.to ?? 0) +
+    Math.min(policy.soak || Infinity, policy.slowStart ? SURVIVED_AFTER : Infinity);
   const end = Math.min(blockedAt, (last?.to ?? Infinity) + MISSED_AFTER);
   const reached = updates.filter(({ from }) => from <= end).length;
   return Math.max(reached, Math.min(updates.length, haltingLosses(policy)));

@@ -98,7 +98,12 @@ export function limitsOf(
     ...costly.map(
       ({ all, rule }) => `Without ${names[rule] ?? `the ${rule}`}, it would take ${time(all)}.`,
     ),
-    costly.length === 0 && without.length > 0 && "Removing a single rule would save little time.",
+    policy.slowStart === true &&
+      "The slow start lets about four times as many hosts update every two and a half hours.",
+    costly.length === 0 &&
+      !policy.slowStart &&
+      without.length > 0 &&
+      "Removing a single rule would save little time.",
     `Hosts check every ${checksText(asked)}, and an update takes ${between([install.span[0] + reboot.span[0], longest])}.`,
   );
 }

@@ -57,6 +57,7 @@ test("the rules that Nebraska doesn't know are set, read back, checked and remov
     policy_soak: "2 hours",
     policy_waves: [{ at: "1 days", percent: 0.07, hosts: ["a"] }],
     policy_keeps_places: true,
+    policy_slow_start: true,
   };
   await edit(GROUP, rules);
   expect(await edit(GROUP, {})).toMatchObject(rules);

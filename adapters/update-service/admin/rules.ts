@@ -43,6 +43,7 @@ export const ownRules = z.object({
   policy_waves: fields.list(wave, 100).nullish(),
   policy_throttle: throttle.nullish(),
   policy_keeps_places: fields.flag.nullish(),
+  policy_slow_start: fields.flag.nullish(),
   policy_remembers_failures: fields.flag.nullish(),
 });
 
@@ -58,12 +59,13 @@ export function withOwnRules(old: RolloutPolicy, given: z.infer<typeof ownRules>
   set("waves", given.policy_waves);
   set("throttle", given.policy_throttle);
   set("keepsPlaces", given.policy_keeps_places);
+  set("slowStart", given.policy_slow_start);
   set("remembersFailures", given.policy_remembers_failures);
   return policy;
 }
 
 export function ownRulesJson(policy: RolloutPolicy): Json {
-  const { halt, stage, soak, waves, throttle, keepsPlaces, remembersFailures } = policy;
+  const { halt, stage, soak, waves, throttle, keepsPlaces, slowStart, remembersFailures } = policy;
   const { rate, ...counts } = halt ?? {};
   return {
     policy_halt: halt ? { ...counts, percent: rate && rate / PPM_PER_PERCENT } : null,
@@ -79,6 +81,7 @@ export function ownRulesJson(policy: RolloutPolicy): Json {
       ? { over: writeInterval(throttle.over), from_percent: throttle.from / PPM_PER_PERCENT }
       : null,
     policy_keeps_places: keepsPlaces ?? null,
+    policy_slow_start: slowStart ?? null,
     policy_remembers_failures: remembersFailures ?? null,
   };
 }

@@ -4,6 +4,7 @@ import {
   appScope,
   type Change,
   FLATCAR_APP_ID,
+  needsSlowStart,
   type ServerState,
 } from "../../../core/update-server/index.js";
 import { reasonOf } from "../../live/index.js";
@@ -136,6 +137,10 @@ const ROWS: Rows = {
     await taking.put(before, group, { kind: "put-group", appId, group });
     const { notes } = taking.result;
     if (!group.policy.updatesEnabled) notes.push("Its updates are switched off, as in Nebraska.");
+    if (needsSlowStart(group.policy))
+      notes.push(
+        "It has no limit, so all hosts have a release before one is missed. Switch on its slow start (policy_slow_start).",
+      );
     if (scope.records.channels.get(group.channelId ?? "")?.spec.arch === "all")
       notes.push(
         "Its channel is for all processors. Nebraska gives such a group no hosts, but this service does.",

@@ -34,7 +34,7 @@ function rowOf(instance: Instance, record: HostRecord) {
     [createdAt, alias, isRenamed, address, heardAt, denial, refusal, boots, offers, record.history],
     [instance.isLost ?? false, record.isShared ?? false, record.updatedAt ?? null],
     [record.platform ?? "", record.firstVersion ?? "", record.bootMarks ?? ""],
-    [record.absence ?? null],
+    [record.absence ?? null, instance.awaitsReboot ?? false],
   ] as const;
 }
 
@@ -48,7 +48,7 @@ function hostOf(row: Row): readonly [Instance, HostRecord] {
   // Format 1 lacks the last three parts, and the first release with format 2 lacks the last one.
   const [isLost, isShared, updatedAt] = row[3] ?? [false, false, null];
   const [platform, firstVersion, bootMarks] = row[4] ?? ["", "", ""];
-  const [absence] = row[5] ?? [null];
+  const [absence, awaitsReboot] = row[5] ?? [null, false];
   return [
     {
       host,
@@ -61,6 +61,7 @@ function hostOf(row: Row): readonly [Instance, HostRecord] {
       updateInProgress,
       grantBootId,
       ...(isLost && { isLost }),
+      ...(awaitsReboot && { awaitsReboot }),
     },
     {
       createdAt,

@@ -5,12 +5,13 @@ import {
   wavesSince,
 } from "../../update/index.js";
 import type { GroupSpec } from "../catalog.js";
-import { archOf, groupOf } from "../checks.js";
+import { groupOf } from "../checks.js";
 import { withHalt } from "../defaults.js";
 import { forgetHosts } from "../hosts.js";
 import { retire } from "../rollouts.js";
 import {
   type AppScope,
+  archOf,
   type GroupScope,
   groupScope,
   groupScopes,
@@ -81,6 +82,7 @@ const PARTS: Readonly<Record<keyof RolloutPolicy | "channelId" | "track", string
   remembersFailures: "retries",
   stage: "stage",
   soak: "soak time",
+  slowStart: "slow start",
   keepsPlaces: "places of silent hosts",
 };
 

@@ -2,7 +2,7 @@ import { type Dialect, isVersion } from "../../update/index.js";
 import type { ReleaseSpec } from "../catalog.js";
 import { forgetFailuresOf } from "../hosts.js";
 import type { ChannelRecord, ReleaseRecord } from "../state.js";
-import { type AppScope, groupScopes, type Step } from "../step.js";
+import { type AppScope, groupScopes, groupsFor, type Step } from "../step.js";
 import { endStop } from "../stops.js";
 import { admit, expectValid, findApp, missing, others, type Rows, refuse } from "./row.js";
 
@@ -85,9 +85,14 @@ export const RELEASES: Rows<"put-release" | "approve-release" | "delete-release"
       delete before.wasDownloaded;
       delete before.failedDownloads;
     }
-    // Hosts have rolled back from other bytes.
-    if (before !== undefined && contentOf(before.spec) !== contentOf(spec))
+    // Hosts have succeeded with other bytes, or rolled back from them.
+    if (before !== undefined && contentOf(before.spec) !== contentOf(spec)) {
       forgetFailuresOf(step.state, scope, version);
+      for (const { trials } of groupsFor(scope, arch)) {
+        trials.get(version)?.ended.clear();
+        trials.get(version)?.failed.clear();
+      }
+    }
     const deleted = scope.records.stops?.get(version)?.deleted;
     if (deleted?.includes(contentOf(spec)) === false && !hasVersion(scope, version)) {
       endStop(scope, version);

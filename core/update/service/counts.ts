@@ -147,7 +147,7 @@ function countAll(
 function place(counts: GroupCounts, instance: Instance, fixed: boolean, now: Micros): void {
   const { host, lastCheck, lastGranted, lastUpdateVersion, updateInProgress } = instance;
   const isSeen = lastCheck > now - DAY;
-  const hasPlace = updateInProgress && instance.isLost !== true;
+  const hasPlace = updateInProgress && !instance.isLost && !instance.awaitsReboot;
   const isSilent = !isSeen && fixed && hasPlace;
   if (!isSeen && !isSilent) {
     remove(counts, host);

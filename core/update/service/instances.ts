@@ -77,9 +77,10 @@ export function giveUp(
   state: ServiceState,
   app: Application,
   instance: Instance,
+  why: "isLost" | "awaitsReboot",
   now: Micros,
 ): void {
-  instance.isLost = true;
+  instance[why] = true;
   recount(state, app, instance, now);
 }
 
@@ -136,6 +137,7 @@ export function setGranted(
 ): void {
   if (state.config.profile === "faithful" && instance.status === "UpdateGranted") return;
   closeTrial(app, instance, null);
+  delete instance.awaitsReboot;
   instance.lastGranted = now;
   instance.lastUpdateVersion = version;
   instance.updateInProgress = true;

@@ -25,6 +25,7 @@ const DENIAL_STATUS: Readonly<Record<DenialReason, string | null>> = {
   "not-its-turn": null,
   "earlier-stage": null,
   soaking: null,
+  "slow-start": null,
   "release-untried": null,
 };
 

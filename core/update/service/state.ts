@@ -61,13 +61,15 @@ export interface RolloutPolicy {
   readonly halt?: HaltRules;
   /** The service doesn't offer a release again to a host on which it failed. Profile `fixed` bars exactly the rollbacks. */
   readonly remembersFailures?: boolean;
-  // Only `updateServer` obeys the last three.
+  // Only `updateServer` obeys the last four.
   /** Groups with a lower stage get a release first. Those without one come last. */
   readonly stage?: number;
   /** How long hosts run a release before it goes on: to the next wave, from the first host to the others, or to the next stage. */
   readonly soak?: Micros;
   /** For machines that are never replaced: a host that falls silent during its update keeps its place. */
   readonly keepsPlaces?: boolean;
+  /** A release begins with a few hosts, and spreads as they survive it. */
+  readonly slowStart?: boolean;
 }
 
 /** Statistics of a group's hosts, on which the policy decides. */
@@ -168,6 +170,8 @@ export interface Instance {
   grantBootId: string;
   /** It fell silent during its update, and takes no place until it is heard of again. */
   isLost?: true;
+  /** It has waited long for the reboot of its last update, and takes no place until its next grant. */
+  awaitsReboot?: true;
 }
 
 /**
@@ -276,7 +280,8 @@ export type DenialReason =
   /** The release has not passed the groups of an earlier stage. */
   | "earlier-stage"
   | "soaking"
-  /** The release has worked on no host yet, and enough hosts of any group are trying it. */
+  | "slow-start"
+  /** The payload has worked on no host yet, and enough hosts of any group are trying it. */
   | "release-untried";
 
 /** What a caller that knows all groups and the hosts' histories says about a request. */

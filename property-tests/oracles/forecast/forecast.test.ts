@@ -40,6 +40,14 @@ test("hosts that are parked behind a small limit take as long as the machines", 
   expect(actual / band.middle).toBeCloseTo(1, 2);
 });
 
+test("a slow start takes as long as with the machines", async () => {
+  const { actual, band } = await wholeRollout(
+    await prepared({ ...UNLIMITED, slowStart: true }, 80),
+  );
+  expect(actual).toBeGreaterThan(5 * HOUR);
+  expect(Math.abs(actual / band.middle - 1)).toBeLessThan(0.1);
+});
+
 test("a bad release reaches exactly the hosts of the first wave, and the waves are named as the limit", async () => {
   const waves = [
     { at: 0, share: 300_000 },
@@ -74,22 +82,25 @@ test.each([
   expect(proposed?.band.running[100]?.middle).toBeNull();
 });
 
-test.each([{}, { maxUpdatesPerPeriod: 10 }, { soak: HOUR }, { halt: { silent: 10 } }])(
-  "the forecast knows how far a release gets that kills hosts late, with %j",
-  async (policy) => {
-    const crowd = { seed: 1, hosts: 200, publishedAt: 600, policy, kills: { share: 1, after: 30 } };
-    const { state } = runCrowd(crowd, crowd.publishedAt);
-    const assume = {
-      install: [2 * MINUTE, 6 * MINUTE],
-      reboot: [9 * MINUTE, 19 * MINUTE],
-    } as const;
-    const question = { appId: FLATCAR.appId, groupId: FLATCAR.group.id, assume };
-    const answer = await forecaster.forecast(state, crowd.publishedAt * MINUTE, question);
-    const expected = ("present" in answer && answer.present.exposedUntilMissed?.middle) || 0;
-    const { updated } = runCrowd(crowd).rollout.comparison ?? {};
-    expect(Math.abs(expected / (updated?.hosts ?? 0) - 1)).toBeLessThan(0.25);
-  },
-);
+test.each([
+  {},
+  { maxUpdatesPerPeriod: 10 },
+  { soak: HOUR },
+  { ...UNLIMITED, slowStart: true },
+  { halt: { silent: 10 } },
+])("the forecast knows how far a release gets that kills hosts late, with %j", async (policy) => {
+  const crowd = { seed: 1, hosts: 200, publishedAt: 600, policy, kills: { share: 1, after: 30 } };
+  const { state } = runCrowd(crowd, crowd.publishedAt);
+  const assume = {
+    install: [2 * MINUTE, 6 * MINUTE],
+    reboot: [9 * MINUTE, 19 * MINUTE],
+  } as const;
+  const question = { appId: FLATCAR.appId, groupId: FLATCAR.group.id, assume };
+  const answer = await forecaster.forecast(state, crowd.publishedAt * MINUTE, question);
+  const expected = ("present" in answer && answer.present.exposedUntilMissed?.middle) || 0;
+  const { updated } = runCrowd(crowd).rollout.comparison ?? {};
+  expect(Math.abs(expected / (updated?.hosts ?? 0) - 1)).toBeLessThan(0.25);
+});
 
 test("a host that has gone silent during its update keeps its place if the policy says so", async () => {
   const stage = await prepared({ ...UNLIMITED, safeMode: true, keepsPlaces: true });

@@ -62,6 +62,7 @@ const policy = fc.record(
     stage: fc.integer({ min: 1, max: 2 }),
     soak: fc.constantFrom(2 * HOUR, 4 * HOUR),
     keepsPlaces: fc.boolean(),
+    slowStart: fc.boolean(),
     waves: fc.constant([
       { at: 0, share: ALL / 4 },
       { at: HOUR, share: ALL },

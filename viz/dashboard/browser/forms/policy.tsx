@@ -260,6 +260,13 @@ function Promotion({ policy }: { policy: RolloutPolicy }): ReactNode {
       </fieldset>
       <Field
         type="checkbox"
+        label="Slow start"
+        hint="A release begins with five hosts, and spreads as they survive it. Recommended without a limit."
+        name="slow"
+        defaultChecked={policy.slowStart}
+      />
+      <Field
+        type="checkbox"
         label="Silent hosts keep their places"
         hint="Otherwise a host that vanishes while it updates frees its place after the timeout."
         name="keeps"
@@ -293,7 +300,7 @@ function OfficeHours({ policy }: { policy: RolloutPolicy }): ReactNode {
 
 /** Reads a valid form. What the form doesn't show is kept from `initial`. */
 function policyIn(form: FormData, initial: RolloutPolicy): RolloutPolicy {
-  const { waves, throttle: _, stage, soak, keepsPlaces, ...kept } = initial;
+  const { waves, throttle: _, stage, soak, keepsPlaces, slowStart, ...kept } = initial;
   const has = (name: string) => textIn(form, name) !== "";
   const count = (name: string) => Number(textIn(form, name));
   const share = (name: string) => Math.round(count(name) * PERCENT);
@@ -324,6 +331,7 @@ function policyIn(form: FormData, initial: RolloutPolicy): RolloutPolicy {
     halt: rules,
     ...(has("stage") && { stage: count("stage") }),
     ...(duration("soak") > 0 && { soak: duration("soak") }),
+    ...(has("slow") && { slowStart: true }),
     ...(has("keeps") && { keepsPlaces: true }),
   };
 }

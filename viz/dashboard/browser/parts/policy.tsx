@@ -1,12 +1,15 @@
 import type { ReactNode } from "react";
 import { type RolloutPolicy, UNCOUNTED_UPDATES } from "../../../../core/update/index.js";
+import { needsSlowStart } from "../../../../core/update-server/index.js";
 import { counted, exactDuration } from "../../../../core/view/index.js";
+import { useSession } from "../session.js";
 import { hostsText, shareText } from "../words.js";
 import { Badge, Facts } from "./layout.js";
 
 /** A policy in words. */
 export function PolicyFacts({ policy }: { policy: RolloutPolicy }): ReactNode {
   const { waves, throttle, halt = {}, maxUpdatesPerPeriod: max } = policy;
+  const isExposed = useSession().overview.mode === "service" && needsSlowStart(policy);
   const rules = [
     halt.failures !== undefined && counted(halt.failures, "failed host"),
     halt.rate !== undefined && `${shareText(halt.rate)} failed updates`,
@@ -29,6 +32,13 @@ export function PolicyFacts({ policy }: { policy: RolloutPolicy }): ReactNode {
           max < UNCOUNTED_UPDATES
             ? `at most ${hostsText(max)} at a time and per ${exactDuration(policy.periodInterval)}`
             : "no limit",
+        "Slow start": isExposed ? (
+          <>
+            <Badge tone="warn">recommended</Badge> All hosts have a release before one is missed.
+          </>
+        ) : (
+          policy.slowStart && "a release spreads as hosts survive it"
+        ),
         "Halt rules": rules.filter(Boolean).join(", or ") || "none",
         "Update timeout": exactDuration(policy.updateTimeout),
         "Safe mode": policy.safeMode && "one host at a time until the release has worked",

@@ -7,7 +7,7 @@ import {
   THIS_THREAD,
   wordOf,
 } from "../../sim/campaign/index.js";
-import { loadPlugins, UNCALLED_EXPORT } from "../../sim/simulation/index.js";
+import { IO_AT_LOAD, loadPlugins, UNCALLED_EXPORT } from "../../sim/simulation/index.js";
 import { propertyZeros } from "./property-zeros.js";
 import { faultZeros, historyZeros, programZeros } from "./zeros.js";
 
@@ -59,10 +59,13 @@ export async function gapsIn(
     const sentences = `${text}. If this is meant, ${howToAllow(name)}`;
     (fails && isComplete ? untested : warnings).push(sentences);
   }
-  for (const { name, hasUncalledExport } of tally.tested.programs) {
-    // It fails no check by itself, but may be why nothing was tested.
-    if (hasUncalledExport)
-      (untested.length > 0 ? untested : warnings).push(`${name}: ${UNCALLED_EXPORT}`);
+  // These fail no check by themselves, but may be why nothing was tested.
+  const notes = untested.length > 0 ? untested : warnings;
+  for (const { name, hasUncalledExport, ioAtLoad = [] } of tally.tested.programs) {
+    if (hasUncalledExport) notes.push(`${name}: ${UNCALLED_EXPORT}`);
+    for (const call of ioAtLoad) {
+      notes.push(`${name}: ${IO_AT_LOAD}${call}. The package may behave differently under Node`);
+    }
   }
   return { untested: untested.map(printable), warnings: warnings.map(printable) };
 }

@@ -1,7 +1,7 @@
 import type { LogRecord } from "../../core/kernel/index.js";
 import { type Fields, fieldsOf, textOf } from "../../core/view/index.js";
-import { UNCALLED_EXPORT } from "../simulation/index.js";
-import { addEndings, type TestedEnding, type TestedProgram } from "./tested.js";
+import { IO_AT_LOAD, UNCALLED_EXPORT } from "../simulation/index.js";
+import { addCalls, addEndings, type TestedEnding, type TestedProgram } from "./tested.js";
 
 type Counts = { -readonly [Field in keyof TestedProgram]: TestedProgram[Field] };
 
@@ -43,7 +43,7 @@ export class ProgramCounter {
         program.requests++;
         return;
       case "program.printed":
-        if (fields.text === UNCALLED_EXPORT) program.hasUncalledExport = true;
+        noteWarning(program, textOf(fields, "text"));
         process.lastLine = textOf(fields, "text").trim() || lastLine;
         return;
       case "program.ended":
@@ -70,6 +70,13 @@ export class ProgramCounter {
     this.#programs.set(name, program);
     this.#processes.set(key, { program, lastLine: "" });
   }
+}
+
+/** The runtime prints its warnings as lines of the process. */
+function noteWarning(program: Counts, line: string): void {
+  if (line === UNCALLED_EXPORT) program.hasUncalledExport = true;
+  if (!line.startsWith(IO_AT_LOAD)) return;
+  program.ioAtLoad = addCalls(program.ioAtLoad, [shortened(line.slice(IO_AT_LOAD.length))]);
 }
 
 function endingOf(fields: Fields, seed: number, lastLine: string): TestedEnding {

@@ -39,6 +39,8 @@ export interface TestedProgram {
   readonly communicated: number;
   /** Present if its default export was not called, because it has several parameters. */
   readonly hasUncalledExport?: true;
+  /** The calls, with their places, that packages made while they loaded and that are not simulated. Absent if there is none. */
+  readonly ioAtLoad?: readonly string[];
   /** A process that lives until the end of its run is not among them. */
   readonly endings: readonly TestedEnding[];
 }
@@ -129,9 +131,22 @@ function addFaults(one: TestedFault, other: TestedFault): TestedFault {
   return sum(one, other, ["wanted", "planned", "struck"]);
 }
 
+/** A call may name a random address, so there can be any number of them. */
+const CALLS_MAX = 10;
+
+/** Joins two lists of `ioAtLoad`. */
+export function addCalls(one: readonly string[] | undefined, other: readonly string[]): string[] {
+  return [...new Set([...(one ?? []), ...other])].sort().slice(0, CALLS_MAX);
+}
+
 function addPrograms(one: TestedProgram, other: TestedProgram): TestedProgram {
   const endings = addEndings(one.endings, other.endings);
-  return { ...other, ...sum(one, other, ["started", "said", "requests", "communicated"]), endings };
+  return {
+    ...other,
+    ...sum(one, other, ["started", "said", "requests", "communicated"]),
+    ...(other.ioAtLoad && { ioAtLoad: addCalls(one.ioAtLoad, other.ioAtLoad) }),
+    endings,
+  };
 }
 
 /** Errors of one class and place count together, because their messages often have values in them. */

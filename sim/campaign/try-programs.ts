@@ -35,7 +35,7 @@ function differenceOf(seed: number, first: LogRecord[], second: LogRecord[]): st
     `The program is not deterministic: two runs of seed ${seed} differ, first in this fact.`,
     `  first run:   ${lineOf(first[index])}`,
     `  second run:  ${lineOf(second[index])}`,
-    "Look for a value that outlives a process: in a global, or in a variable of a package that is an ES module.",
+    "Look for a value that outlives a process: in a shared package such as etcd3, in an ES module that is loaded by require(), or in a real file.",
   ].join("\n");
 }
 

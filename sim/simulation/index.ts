@@ -14,6 +14,7 @@
 export { defaultInvariants, loadTrials, provideTrials } from "./checks.js";
 export { loadPlugins, pluginsOf, withPlugins } from "./plugins.js";
 export {
+  IO_AT_LOAD,
   type ProgramAct,
   type ProgramReply,
   type ProgramRequest,

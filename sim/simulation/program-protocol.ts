@@ -66,13 +66,16 @@ export interface ProgramReply {
 export const UNCALLED_EXPORT =
   "Orrery did not call the default export, because it has several parameters. If it starts the program, name it main; if not, make it a named export";
 
+/** Begins the line that the runtime prints for such I/O, before the call and its place. A check repeats it. */
+export const IO_AT_LOAD = "while it loaded, a package tried I/O that is not simulated: ";
+
 /** Indexes of the numbers that both threads share. */
 export const SHARED = {
   /** 1 once the reply is in the port. */
   replied: 0,
   /** Counts the turns of all runs. */
   progress: 1,
-  /** Number of the present turn in its run; 0 between turns. */
+  /** Number of the present turn in its run; 0 between turns, and at most 0 while a package loads. */
   turn: 2,
 } as const;
 

@@ -3,7 +3,7 @@
  * connections and timers are shared by the whole thread.
  */
 import { Agent, request as httpRequest, type IncomingMessage } from "node:http";
-import { outside, type Process, swap } from "../runtime/index.js";
+import { type Process, swap } from "../runtime/index.js";
 import { perProcess } from "./node-http.js";
 
 /** The defaults of undici. */
@@ -25,7 +25,30 @@ interface Hop {
   readonly body: Buffer | null;
 }
 
+/**
+ * Node's undici leaves its agent in a global as it loads, and the package undici would use that one in every process. So it is
+ * loaded now, and the global is emptied. Node's classes that need an agent get one for their process.
+ */
+function removeGlobalAgent(): void {
+  Reflect.get(globalThis, "Request");
+  const globals = globalThis as Record<PropertyKey, unknown>;
+  for (const key of Object.getOwnPropertySymbols(globalThis)) {
+    if (!key.description?.startsWith("undici.globalDispatcher")) continue;
+    const Dispatcher = Object(globals[key]).constructor;
+    globals[key] = undefined;
+    for (const name of ["WebSocket", "EventSource"].filter((each) => each in globals)) {
+      globals[name] = new Proxy(globals[name] as new () => object, {
+        construct(real, given, target) {
+          globals[key] ??= new Dispatcher();
+          return Reflect.construct(real, given, target);
+        },
+      });
+    }
+  }
+}
+
 export function installFetch(): void {
+  removeGlobalAgent();
   swap(globalThis, "fetch", fetchIn, () => true);
 }
 
@@ -34,8 +57,7 @@ async function fetchIn(
   input: string | URL | Request,
   init?: RequestInit,
 ): Promise<Response> {
-  // The first use loads undici.
-  const request = new (outside(() => Request))(input, init);
+  const request = new Request(input, init);
   // The request's own signal follows this one only until the garbage collector takes the request.
   const signal = init?.signal ?? (input instanceof Request ? input.signal : null);
   const { method, headers, redirect } = request;

@@ -6,6 +6,7 @@ import { ProgramNetwork } from "./network.js";
 import { installDns } from "./node-dns.js";
 import { installHttp } from "./node-http.js";
 import { installNet } from "./node-net.js";
+import { freeParsers } from "./parsers.js";
 import { installRefusals } from "./refusals.js";
 
 /** The network of programs, and the refusal of all other I/O. */
@@ -19,5 +20,8 @@ export const network: Part = {
     installRefusals();
   },
   loaded: replaceChannel,
-  begin: (run) => new ProgramNetwork(run),
+  begin(run) {
+    freeParsers();
+    return new ProgramNetwork(run);
+  },
 };

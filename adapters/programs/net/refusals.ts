@@ -10,6 +10,7 @@ import tls from "node:tls";
 import threads from "node:worker_threads";
 import zlib from "node:zlib";
 import { guard, swap, turn } from "../runtime/index.js";
+import { answerAtLoad } from "./at-load.js";
 
 const CHANGES_FILES =
   /^(appendFile|[fl]?chmod|[fl]?chown|copyFile|cp|f?truncate|[fl]?utimes|link|mkdir|mkdtemp|rename|rm|rmdir|symlink|unlink|writeFile|writev?)Sync$/;
@@ -99,8 +100,10 @@ function refuseIf(
     owner,
     name,
     function (this: unknown, process, ...given: unknown[]) {
-      if (isRefused(...given)) throw process.refuse(what);
-      return real.apply(this, given);
+      if (!isRefused(...given)) return real.apply(this, given);
+      const error = process.refuse(what);
+      if (!process.isLoadingPackage()) throw error;
+      return answerAtLoad(process, what, given, error);
     },
     isRefused,
   );

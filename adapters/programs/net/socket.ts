@@ -3,6 +3,7 @@ import { Socket, type SocketConstructorOpts } from "node:net";
 import { constants } from "node:os";
 import { MILLISECOND, SECOND } from "../../../core/kernel/index.js";
 import type { Process } from "../runtime/index.js";
+import { openSockets } from "./parsers.js";
 import { clientWrites, serverWrites } from "./requests.js";
 import type { Address, End, Receiver, TcpError } from "./tcp.js";
 
@@ -108,6 +109,7 @@ export function reference(owner: Process): { ref(): void; unref(): void; close()
 function attach(socket: Socket, end: End<Buffer>, writes: (bytes: Buffer) => void): void {
   const { owner, local, remote } = end;
   const alive = reference(owner);
+  openSockets.add(socket);
   let burst = 0;
   let written = 0;
   const whenConnected = (task: () => void): void =>
@@ -147,7 +149,10 @@ function attach(socket: Socket, end: End<Buffer>, writes: (bytes: Buffer) => voi
       end.close();
       alive.close();
       done(error);
-      process.nextTick(() => socket.emit("close", Boolean(error)));
+      process.nextTick(() => {
+        openSockets.delete(socket);
+        socket.emit("close", Boolean(error));
+      });
     },
     _getpeername: () => (socket.connecting ? {} : addressInfo(remote)),
     _getsockname: () => addressInfo(local),

@@ -5,12 +5,14 @@
 import Module, { createRequire, isBuiltin } from "node:module";
 import { dirname } from "node:path";
 import { compileFunction } from "node:vm";
+import { watchBuiltIns, withSharedGlobals } from "./globals.js";
 import type { Process } from "./interfaces.js";
 import { kept } from "./kept.js";
-import { isUsers } from "./place.js";
+import { isUsers, noteSourceMap } from "./place.js";
 import { isShared } from "./sharing.js";
 import { programFiles } from "./strays.js";
 import { outside, turn } from "./turn.js";
+import { unwatched } from "./watchdog.js";
 
 type Cache = Record<string, Module | undefined>;
 type Parent = Module | null | undefined;
@@ -30,9 +32,7 @@ interface Loader {
 interface Hooks {
   /** Takes each instance of a package's file, before anything uses it. */
   loaded(file: string, exports: unknown): void;
-  /** Calls `load`, whose time does not count as that of an endless loop. */
-  unwatched(load: () => void): void;
-  /** Serves `import()` in a package's file. */
+  /** Serves `import()` in a file. */
   importFrom(specifier: string, file: string): Promise<unknown>;
 }
 
@@ -45,6 +45,9 @@ interface Compiled {
 }
 
 const PARAMETERS = ["exports", "require", "module", "__filename", "__dirname"];
+
+/** The paths of the files that processes have imported, each for itself. */
+export const importedFiles: Set<string> = new Set();
 
 const loader = Module as unknown as Loader;
 const sharedCache = loader._cache;
@@ -97,7 +100,7 @@ function isSharedInstance(parent: Parent): boolean {
   const file = parent?.filename;
   if (file == null || isUsers(file)) return false;
   // The second case is `createRequire` in an ES module that Node has loaded.
-  return sharedCache[file] === parent || !(compiled.has(file) || programFiles.has(file));
+  return sharedCache[file] === parent || !(compiled.has(file) || importedFiles.has(file));
 }
 
 /** Returns null for an ES module or a syntax error, which are left to Node. */
@@ -132,6 +135,8 @@ function installCaches(): void {
     const load = (owner: Process | null, name: string): unknown =>
       requiredBy(owner, () => _load.call(loader, name, parent, isMain, ...more));
     const file = process === null || isMain ? null : resolve(request, parent);
+    // This module of Node patches EventEmitter, but only when it is first loaded.
+    if (/^(node:)?domain$/.test(request)) return withSharedGlobals(() => load(null, request));
     if (file === null) return load(process, request);
     if (!isShared(file)) {
       if (isUsers(file)) return load(process, request);
@@ -151,6 +156,7 @@ export function installRequire(hooks: Hooks): void {
   installCaches();
   loader.prototype.load = function (file) {
     const process = turn.process ?? requiring;
+    if (process !== null) watchBuiltIns();
     if (process !== null && (isUsers(file) || this.id === ".")) {
       if (this.id === ".") mains.set(process, this);
       programFiles.add(file);
@@ -159,25 +165,30 @@ export function installRequire(hooks: Hooks): void {
     }
     const code = compiled.get(file);
     const loadPackage = (): void => {
-      if (process === null || code === undefined) load.call(this, file);
+      if (process === null) withSharedGlobals(() => load.call(this, file));
+      else if (code === undefined) load.call(this, file);
       else {
         Object.assign(this, { filename: file, paths: [...code.paths] });
         evaluate(process, this, code);
         this.loaded = true;
       }
     };
-    hooks.unwatched(() => requiredBy(process, loadPackage));
+    unwatched(() => requiredBy(process, loadPackage));
     hooks.loaded(file, this.exports);
   };
   loader.prototype._compile = function (source, file, ...more) {
     const byNode = (): unknown => _compile.call(this, source, file, ...more);
     // Within a turn, the program itself compiles a text.
     if (requiring === null || turn.process !== null) return byNode();
-    // Node keeps the source maps of the files that it compiles.
-    if (isUsers(file) || this.id === ".") return inTurn(byNode);
+    const isProgram = isUsers(file) || this.id === ".";
+    // Node keeps the source maps of the files that it compiles, but would also serve their `import()`.
+    if (isProgram && !/\bimport\s*\(/.test(source)) return inTurn(byNode);
     const code = more[0] === "module" ? null : compile(source, file, this.paths, hooks);
-    if (code === null) return requiredBy(null, byNode);
-    compiled.set(file, code);
+    if (code === null) {
+      return isProgram ? inTurn(byNode) : requiredBy(null, () => withSharedGlobals(byNode));
+    }
+    if (isProgram) noteSourceMap(file, source);
+    else compiled.set(file, code);
     return evaluate(requiring, this, code);
   };
   for (const [file, module] of Object.entries(sharedCache)) {

@@ -58,7 +58,14 @@ export interface Process {
    * nothing that keeps it alive exits, as in Node.
    */
   keepAlive(): () => void;
-  /** Fails the run (`program-io`) with the line that tried `what`, such as `fs.readFile`. Returns an error to throw. */
+  /** Whether a package makes the present call as part of its loading. */
+  isLoadingPackage(): boolean;
+  /** Calls `task` in a later turn that still counts as that loading. */
+  continueLoad(task: () => void): void;
+  /**
+   * Fails the run (`program-io`) with the line that tried `what`, such as `fs.readFile`, or warns if a package is loading.
+   * Returns an error to throw.
+   */
   refuse(what: string): Error;
   /** The same for a call between two turns, which any process may have made. */
   refuseStray(what: string): Error;

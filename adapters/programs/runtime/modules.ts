@@ -1,8 +1,10 @@
 import { dirname } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
+import { setFlagsFromString } from "node:v8";
 import vm from "node:vm";
-import { requireFile } from "./commonjs.js";
+import { importedFiles, requireFile } from "./commonjs.js";
 import { exportOf, namesByNode, namesIn } from "./export-names.js";
+import { switchGlobals, watchBuiltIns } from "./globals.js";
 import type { Process } from "./interfaces.js";
 import { kept } from "./kept.js";
 import { isUsers } from "./place.js";
@@ -12,10 +14,11 @@ import { isShared } from "./sharing.js";
 import { readSource, type Source, withPlace } from "./sources.js";
 import { programFiles, whileLoading } from "./strays.js";
 import { outside, turn } from "./turn.js";
+import { setWatched } from "./watchdog.js";
 
 type Exports = Readonly<Record<string, unknown>>;
 
-/** What all processes share: the text of the user's files, where imports lead, and the modules that Node has loaded. */
+/** What all processes share: the text of files, where imports lead, and the modules that Node has loaded. */
 const sources = new Map<string, Promise<Source>>();
 const resolved = new Map<string, string>();
 const packages = new Map<string, Promise<vm.Module>>();
@@ -76,10 +79,40 @@ async function namesOfPackage(url: string): Promise<string[] | null> {
   return isCommonJs ? namesByNode(path) : null;
 }
 
-/** A package's file for one process: a new instance of CommonJS, or the one instance of an ES module. */
-async function packageModule(url: string): Promise<vm.Module> {
-  const names = await kept(packageNames, url, () => whileLoading(() => namesOfPackage(url)));
-  return names === null ? sharedModule(url) : commonJs(url, names, false);
+/**
+ * V8's cache of compiled code never finds a module again, because Node gives each one a key of its own. But that key leads to
+ * the module, so the cache would keep all the memory of ended processes. V8 has only this flag, which is for all threads.
+ */
+function uncached(text: string, options: vm.SourceTextModuleOptions): vm.Module {
+  setFlagsFromString("--no-compilation-cache");
+  try {
+    return new vm.SourceTextModule(text, options);
+  } finally {
+    setFlagsFromString("--compilation-cache");
+  }
+}
+
+/**
+ * Node 20 holds the imports of a module outside of the heap, so a cycle of them is never collected. It lets them go when it
+ * instantiates the module, which it does only for the root of a graph. For V8, a second instantiation changes nothing.
+ */
+function releaseImports(module: vm.Module): void {
+  const key = Object.getOwnPropertySymbols(module).find((each) => each.description === "kWrap");
+  if (key !== undefined) Reflect.get(module, key).instantiate?.();
+}
+
+/** V8 runs a whole graph in one call, so a package's module itself tells the watchdog when it runs. Its lines stay the same. */
+function unwatchedText(text: string): string {
+  return `import.meta.setWatched(false);${text.replace(/^#!/, "//")}\n;import.meta.setWatched(true);`;
+}
+
+/** Runs a linked module and its imports, within a turn. */
+export function evaluate(module: vm.Module): Promise<void> {
+  if (module.status !== "evaluated") watchBuiltIns();
+  const evaluated = module.evaluate();
+  // A package that throws or waits has not reached its last line.
+  setWatched(true);
+  return evaluated;
 }
 
 /** `import()` in code that was compiled for all processes. It loads for the one whose turn it is. */
@@ -90,7 +123,7 @@ export function importFrom(specifier: string, file: string): Promise<vm.Module> 
 }
 
 /**
- * The modules of one process. It has its own instances of the user's modules and of CommonJS packages, which are
+ * The modules of one process. It has its own instances of the user's modules and of packages, which are
  * collected with it; Node's own `import` would keep them for ever.
  */
 export class Modules {
@@ -110,9 +143,16 @@ export class Modules {
   /** Loads a module and its imports, outside of any turn. `evaluate` runs them. */
   link(url = this.#main): Promise<vm.Module> {
     const linked = this.#linking.then(async () => {
+      switchGlobals(null);
       const module = await this.#get(url);
+      if (module.status === "errored") throw module.error;
       if (module.status !== "unlinked") return module;
-      await module.link((specifier, { identifier }) => this.#get(resolve(specifier, identifier)));
+      const importers = new Set<vm.Module>();
+      await module.link((specifier, importer) => {
+        importers.add(importer);
+        return this.#get(resolve(specifier, importer.identifier));
+      });
+      for (const importer of importers) releaseImports(importer);
       return module;
     });
     this.#linking = linked.catch(() => {});
@@ -124,7 +164,16 @@ export class Modules {
     if (url === this.#main) return kept(this.#own, url, () => this.#create(url));
     const path = url.startsWith("file:") ? fileURLToPath(url) : null;
     if (path === null || isShared(path)) return sharedModule(url);
-    return kept(this.#own, url, () => (isUsers(path) ? this.#create(url) : packageModule(url)));
+    return kept(this.#own, url, () => (isUsers(path) ? this.#create(url) : this.#package(url)));
+  }
+
+  async #package(url: string): Promise<vm.Module> {
+    const names = await kept(packageNames, url, () => whileLoading(() => namesOfPackage(url)));
+    return names === null ? this.#create(url) : commonJs(url, names, false);
+  }
+
+  #isProgram(url: string): boolean {
+    return url === this.#main || isUsers(fileURLToPath(url));
   }
 
   async #processModule(): Promise<vm.Module> {
@@ -137,11 +186,13 @@ export class Modules {
 
   async #create(url: string): Promise<vm.Module> {
     const source = await kept(sources, url, () => whileLoading(() => readSource(url)));
-    if (this.#process !== null) programFiles.add(url).add(fileURLToPath(url));
+    const path = fileURLToPath(url);
+    importedFiles.add(path);
+    if (this.#process !== null && this.#isProgram(url)) programFiles.add(url).add(path);
     try {
       return this.#compile(url, source);
     } catch (error) {
-      throw outside(() => withPlace(error, fileURLToPath(url), source));
+      throw outside(() => withPlace(error, path, source));
     }
   }
 
@@ -156,9 +207,10 @@ export class Modules {
       }
       return commonJs(url, ["default", ...namesIn(text)], main);
     }
-    return new vm.SourceTextModule(text, {
+    return uncached(this.#isProgram(url) ? text : unwatchedText(text), {
       identifier: url,
       initializeImportMeta(meta) {
+        Object.defineProperty(meta, "setWatched", { value: setWatched });
         const own = { url, filename, dirname: dirname(filename), main };
         Object.assign(meta, own, { resolve: (specifier: string) => resolve(specifier, url) });
       },
@@ -181,7 +233,7 @@ export class Modules {
         const linked = (async () => this.link(resolve(specifier, parent)))();
         process.run.hold(
           linked.then(
-            (module) => then(() => module.evaluate().then(() => done(module), fail)),
+            (module) => then(() => evaluate(module).then(() => done(module), fail)),
             (error) => then(() => fail(error)),
           ),
         );

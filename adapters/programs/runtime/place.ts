@@ -30,11 +30,17 @@ export function isUsers(path: string): boolean {
 /** A line of code. `file` is a path or a URL. */
 export type Line = readonly [file: string, line: number];
 
+/** The path of a frame's file; null if it is Node's or the runtime's. */
+function pathOf(file: string): string | null {
+  const path = file.startsWith("file:") ? fileURLToPath(file) : file;
+  return /^(\/|\w:\\)/.test(path) && !path.startsWith(OWN) ? path : null;
+}
+
 /** Names the first line that is the user's, or else of a package, as seen from the program's folder; "" if there is none. */
 export function firstPlace(lines: readonly Line[], program: string): string {
   const files = lines.flatMap(([file, line]): Line[] => {
-    const path = file.startsWith("file:") ? fileURLToPath(file) : file;
-    return /^(\/|\w:\\)/.test(path) && !path.startsWith(OWN) ? [[path, line]] : [];
+    const path = pathOf(file);
+    return path === null ? [] : [[path, line]];
   });
   const first = files.find(([path]) => isUsers(path)) ?? files[0];
   if (first === undefined) return "";
@@ -66,4 +72,27 @@ export function framesOf(error: unknown): Line[] {
 /** Returns where an error comes from, such as `worker.js:12`; "" if that is not known. */
 export function placeOf(error: unknown, program: string): string {
   return firstPlace(framesOf(error), program);
+}
+
+function callSites(): NodeJS.CallSite[] {
+  const { prepareStackTrace } = Error;
+  Error.prepareStackTrace = (_, sites) => sites;
+  try {
+    return deepError("").stack as unknown as NodeJS.CallSite[];
+  } finally {
+    Error.prepareStackTrace = prepareStackTrace;
+  }
+}
+
+/** What has made or awaits the present call: the user's code, or the top level of a package's file. Null if neither has. */
+export function originOfCall(program: string): "program" | "load" | null {
+  for (const site of callSites()) {
+    const path = pathOf(site.getFileName() ?? "");
+    if (path === null) continue;
+    if (isUsers(path) || path === program) return "program";
+    const isWholeFile =
+      site.getEnclosingLineNumber() === 1 && site.getEnclosingColumnNumber() === 1;
+    if (isWholeFile && !site.getFunctionName()) return "load";
+  }
+  return null;
 }

@@ -3,9 +3,10 @@ import { EventEmitter } from "node:events";
 import { inspect } from "node:util";
 import type { Daemon, ProgramCommand } from "../../../core/host/index.js";
 import type { Generator, Micros, NodeIndex } from "../../../core/kernel/index.js";
+import { IO_AT_LOAD } from "../../../sim/simulation/index.js";
 import type { Clock } from "../../../sim/world/index.js";
 import type { Process, ProgramRun } from "./interfaces.js";
-import { deepError, placeOf } from "./place.js";
+import { deepError, firstPlace, framesOf, isUsers, originOfCall, placeOf } from "./place.js";
 import { swap, turn } from "./turn.js";
 
 /** How a process ended, as in the fact `program.ended`. */
@@ -67,6 +68,10 @@ export class SimulatedProcess implements Process {
   frozenAt: Micros | null = null;
   /** Time that it has spent in checkpoints. Its monotonic clocks leave that out, as in a time namespace. */
   frozenFor: Micros = 0;
+  /** Whether its present turn answers a call that a package made while it loaded. */
+  continuesLoad = false;
+  /** The errors that packages got for I/O while they loaded. */
+  readonly #refusedAtLoad = new WeakSet<object>();
   #isExiting = false;
 
   /** @param path - of the program's file */
@@ -126,8 +131,32 @@ export class SimulatedProcess implements Process {
     };
   }
 
+  isLoadingPackage(): boolean {
+    const origin = originOfCall(this.path);
+    return origin === null ? this.continuesLoad : origin === "load";
+  }
+
+  continueLoad(task: () => void): void {
+    const release = this.keepAlive();
+    this.enter(() => {
+      release();
+      this.continuesLoad = true;
+      task();
+    });
+  }
+
   refuse(what: string): Error {
     const error = deepError(`${what} is not simulated`);
+    if (this.isLoadingPackage()) {
+      const place = firstPlace(
+        framesOf(error).filter(([file]) => !isUsers(file)),
+        this.path,
+      );
+      const text = `${IO_AT_LOAD}${what}${place && ` at ${place}`}`;
+      this.note("program.printed", { stream: "err", text });
+      this.#refusedAtLoad.add(error);
+      return error;
+    }
     const place = placeOf(error, this.path);
     const detail = `${this.host} used ${what}${place && ` at ${place}`}, which is not simulated`;
     if (this.isAlive) this.run.violate("program-io", detail, this.node);
@@ -157,6 +186,7 @@ export class SimulatedProcess implements Process {
   /** Takes an error that nothing caught, within a turn. */
   fail(error: unknown, origin: "uncaughtException" | "unhandledRejection"): void {
     if (!this.isAlive) return;
+    if (origin === "unhandledRejection" && this.#refusedAtLoad.has(Object(error))) return;
     let fatal = error;
     try {
       if (origin === "unhandledRejection" && this.events.emit(origin, error)) return;

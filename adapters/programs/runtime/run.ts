@@ -16,6 +16,7 @@ import {
   type TimedAct,
 } from "../../../sim/simulation/index.js";
 import { placeOfLoop, TURN_MS_MAX } from "./endless.js";
+import { switchGlobals } from "./globals.js";
 import type { Extension, Part, Process } from "./interfaces.js";
 import { type Ending, type ProcessRun, SimulatedProcess, type Task } from "./process.js";
 import { start } from "./start.js";
@@ -281,6 +282,7 @@ export class Run implements ProcessRun {
       }
     };
     const begin = (): void => {
+      if (!(own instanceof OwnProcess)) switchGlobals(own);
       turn.process = own;
       strays.last = own;
       this.#shared[SHARED.progress] = (this.#shared[SHARED.progress] as number) + 1;
@@ -296,6 +298,7 @@ export class Run implements ProcessRun {
     else context.runInAsyncScope(() => realImmediate(begin));
     realImmediate(() => {
       turn.process = null;
+      own.continuesLoad = false;
       this.#shared[SHARED.turn] = 0;
       if (process.exitCode !== undefined) {
         own.exitCode = Number(process.exitCode);

@@ -25,11 +25,11 @@ test.each([
   expect(status).toBe(1);
 });
 
-test("a package that takes long to load is in no endless loop", () => {
-  mkdirSync(join(folder, "node_modules"));
+test.each(["cjs", "mjs"])("a package that loads slowly is in no endless loop (%s)", (kind) => {
+  mkdirSync(join(folder, "node_modules"), { recursive: true });
   const files = {
-    "node_modules/slow.js": `if (process.env.NAME === "app-1") Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 3500);`,
-    "slow.cjs": `require("slow"); setInterval(() => console.log("say up"), 5000);`,
+    [`node_modules/slow.${kind}`]: `if (process.env.NAME === "app-1") Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 3500);`,
+    "slow.cjs": `import("./node_modules/slow.${kind}"); setInterval(() => console.log("say up"), 5000);`,
   };
   const words = ["run", "--program", "slow.cjs", "--faults", "none", "--json"];
   expect(node(files, inject("program"), ...words)).toMatchObject({ status: 0 });

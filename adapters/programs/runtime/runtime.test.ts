@@ -7,7 +7,7 @@ import { afterAll, expect, test, vi } from "vitest";
 import type { LogRecord } from "../../../core/kernel/index.js";
 import { createSimulation, runCampaign } from "../../../sim/campaign/index.js";
 import { loadScenario, type Scenario } from "../../../sim/scenario/index.js";
-import { loadPlugins, UNCALLED_EXPORT } from "../../../sim/simulation/index.js";
+import { IO_AT_LOAD, loadPlugins, UNCALLED_EXPORT } from "../../../sim/simulation/index.js";
 import { type Cluster, cluster, type Settings } from "../../cluster/index.js";
 
 const folder = mkdtempSync(join(tmpdir(), "orrery-"));
@@ -111,6 +111,16 @@ test.each([
   );
 });
 
+/** Each copy, restart and seed of a program must print the line that it prints under Node. */
+async function expectLikeNode(program: string): Promise<void> {
+  const real = execFileSync(process.execPath, [program], { encoding: "utf8", env: {} }).trim();
+  for (const seed of [1, 2]) {
+    const { printed } = await run(small().program("app.service", program), seed);
+    expect(new Set(printed)).toEqual(new Set([real]));
+    expect(printed.length).toBeGreaterThan(6);
+  }
+}
+
 /** CommonJS packages that keep state, and use what Node's loader offers. */
 const PACKAGES = {
   "counts/index.js": "module.exports = require('./count.js');",
@@ -142,12 +152,94 @@ test("each copy, restart and seed sees CommonJS packages as a new Node process d
     await new Promise((done) => setTimeout(done, 50));
     seen.push(createRequire(import.meta.url)("counts").next(), (await counts.later()).next());
     console.log(JSON.stringify([...seen, counts.reset(), other(), process.env.LOADS]));`);
-  const real = execFileSync(process.execPath, [program], { encoding: "utf8" }).trim();
-  for (const seed of [1, 2]) {
-    const { printed } = await run(small().program("app.service", program), seed);
-    expect(new Set(printed)).toEqual(new Set([real]));
-    expect(printed.length).toBeGreaterThan(6);
-  }
+  await expectLikeNode(program);
+});
+
+test("each process has its own ES packages, which use its CommonJS packages", async () => {
+  file("exports.n = 0;", "node_modules/state.cjs");
+  file(
+    `#!/usr/bin/env node
+    import state from "./state.cjs"; import { createRequire } from "node:module";
+    let n = await 0;
+    export const next = () => [++n, ++state.n, ++createRequire(import.meta.url)("./state.cjs").n];
+    export const again = () => import("./es.mjs"); // no line break`,
+    "node_modules/es.mjs",
+  );
+  const text = `import("./node_modules/es.mjs").then(async ({ next, again }) =>
+    console.log(...next(), ...(await again()).next(), require("state.cjs").n));`;
+  await expectLikeNode(file(text, "imports.cjs"));
+});
+
+test("each process has its own globals and patches, and those of shared packages", async () => {
+  file("globalThis.forAll = 'shared';", "node_modules/cockatiel/index.js");
+  const text = `const fs = require("fs"), key = Symbol.for("key"), { log } = console;
+    const seen = [typeof late, typeof escape, key in globalThis, key in Reflect, key in fs, "last" in []];
+    const own = {};
+    console.log = (...all) => log("patched", ...all);
+    require("cockatiel");
+    for (const owner of [globalThis, Reflect, fs]) Object.defineProperty(owner, key, { value: own });
+    Object.defineProperties(Array.prototype, { last: { value: own } });
+    setTimeout(() => { globalThis.late = globalThis.fetch = own; delete globalThis.escape; }, 20);
+    setTimeout(() => console.log(...seen, forAll, typeof escape,
+      [late, fetch, globalThis[key], Reflect[key], fs[key], [].last].every((each) => each === own)), 50);`;
+  await expectLikeNode(file(text, "globals.cjs"));
+});
+
+test("an ended process is collected, even with cyclic imports and an open request", async () => {
+  file('import "./cycle.mjs";', "cycle.mjs");
+  file("exports.all = [];", "node_modules/protobufjs/index.js");
+  const program =
+    file(`import { all } from "protobufjs"; import v8 from "node:v8"; import vm from "node:vm";
+    import http from "node:http"; import "./cycle.mjs";
+    export const own = {};
+    http.createServer(() => own).listen(80, () => http.get("http://localhost"));
+    if (all.push(new WeakRef(globalThis.own = own)) === 4) {
+      v8.setFlagsFromString("--expose-gc");
+      vm.runInNewContext("gc")();
+      console.log(all[0].deref(), all[1].deref());
+    } ${STAY}`);
+  for (const seed of [1, 2, 3]) await run(one(program), seed);
+  expect((await run(one(program))).printed).toEqual(["undefined undefined"]);
+});
+
+test.each([
+  ["fs.mkdirSync", "cjs", "fs.mkdirSync(path)"],
+  ["fs.writeFile", "cjs", "fs.mkdir(path, () => fs.writeFile(path, '', () => {}))"],
+  ["fs.promises.open", "cjs", "fs.promises.open(path, 'w')"],
+  [
+    "child_process.execSync",
+    "cjs",
+    "try { require('child_process').execSync('mkdir ' + path) } catch {}",
+  ],
+  ["fs.mkdirSync", "mjs", "await (async () => { await 0; fs.mkdirSync(path) })()"],
+  ["fs.promises.readFile", "mjs", "(await fs.promises.readFile(new URL(import.meta.url))).length"],
+])(
+  "%s gets a warning while a package loads (%s), and changes nothing",
+  async (what, kind, code) => {
+    const [path, name] = [join(folder, "at-load"), `loads-${++files}.${kind}`];
+    const head = kind === "cjs" ? "const fs = require('fs')" : "import fs from 'fs'";
+    file(
+      `// A package.\n${head}; const path = ${JSON.stringify(path)}; ${code}`,
+      `node_modules/${name}`,
+    );
+    const text = `import "./node_modules/${name}"; setInterval(() => console.log("say up"), 1000);`;
+    const warn = vi.spyOn(console, "warn").mockImplementation(() => {});
+    await one(file(text)).check({ seeds: 1 });
+    const warnings = warn.mock.calls.join();
+    warn.mockRestore();
+    expect(warnings).toContain(`${IO_AT_LOAD}${what} at ${name}:2`);
+    expect(existsSync(path)).toBe(false);
+  },
+);
+
+test("I/O that the program asks of a package fails the run, also in its first turn", async () => {
+  const text =
+    "async function save(path) { await 0; require('fs').mkdirSync(path) } exports.save = save;";
+  file(text, "node_modules/saves.js");
+  const program = `console.log("say up"); require("saves").save(__filename + ".d").catch(() => {}); ${STAY}`;
+  await expect(one(file(program, "asks.cjs")).check({ seeds: 1 })).rejects.toThrow(
+    "used fs.mkdirSync at saves.js:1",
+  );
 });
 
 test("a shared package never gets the instance that a process has of another one", async () => {
@@ -248,8 +340,9 @@ test("runs that take turns, or change their seed, are the same as alone", async 
 });
 
 test("a check names the first difference of a program that is not deterministic", async () => {
+  file("exports.starts = 0;", "node_modules/long/index.js");
   const program = file(
-    `globalThis.starts ??= 0; console.log("say start", ++globalThis.starts); ${STAY}`,
+    `import shared from "long"; console.log("say start", ++shared.starts); ${STAY}`,
   );
   await expect(one(program).check()).rejects.toThrow(
     /not deterministic.*said start 1.*said start 2/s,

@@ -11,6 +11,7 @@ import {
   SHARED,
 } from "../../../sim/simulation/index.js";
 import { installRequire } from "./commonjs.js";
+import { installGlobals, switchGlobals } from "./globals.js";
 import type { Part } from "./interfaces.js";
 import { forgetSources, importFrom, Modules } from "./modules.js";
 import type { SimulatedProcess } from "./process.js";
@@ -18,6 +19,7 @@ import { Run } from "./run.js";
 import { disableStorages } from "./storages.js";
 import { strays, whileLoading } from "./strays.js";
 import { turn } from "./turn.js";
+import { installWatchdog } from "./watchdog.js";
 
 /** Packages may keep something of each run. A thread whose heap has grown to this size is replaced. */
 const HEAP_BYTES_MAX = 400_000_000;
@@ -32,28 +34,18 @@ async function loadCode({ scenario, paths }: ProgramSetup): Promise<void> {
   if (!loaded.ok) throw new Error(loaded.diagnostics.map(formatDiagnostic).join("\n"));
 }
 
-/** Hides the turn from the caller's watchdog, because a turn that loads a large package is in no endless loop. */
-function unwatched(shared: Int32Array, load: () => void): void {
-  const number = Atomics.exchange(shared, SHARED.turn, 0);
-  try {
-    load();
-    Atomics.add(shared, SHARED.progress, 1);
-  } finally {
-    Atomics.store(shared, SHARED.turn, number);
-  }
-}
-
 /** Answers the requests of the thread that has the simulations. */
 export function serve({ port, shared }: ProgramThreadData, parts: readonly Part[]): void {
   for (const part of parts) part.install?.();
   syncBuiltinESMExports();
   installRequire({
     importFrom,
-    unwatched: (load) => unwatched(shared, load),
     loaded(file, exports) {
       for (const part of parts) part.loaded?.(file, exports);
     },
   });
+  installWatchdog(shared);
+  installGlobals();
   const reply = (message: ProgramReply): void => {
     // As text, thousands of small objects take less time than as a structured clone.
     port.postMessage(JSON.stringify(message));
@@ -77,6 +69,7 @@ export function serve({ port, shared }: ProgramThreadData, parts: readonly Part[
     }
     if (request.setup !== null) {
       run?.abandon();
+      switchGlobals(null);
       disableStorages();
       const { setup } = request;
       await whileLoading(() => loadCode(setup));

@@ -1,5 +1,5 @@
 import { UNCALLED_EXPORT } from "../../../sim/simulation/index.js";
-import { Modules } from "./modules.js";
+import { evaluate, Modules } from "./modules.js";
 import { say } from "./output.js";
 import type { SimulatedProcess } from "./process.js";
 import { turn } from "./turn.js";
@@ -33,8 +33,7 @@ function mainOf(process: SimulatedProcess, exports: object): Entry | undefined {
 export async function start(process: SimulatedProcess): Promise<void> {
   const module = await new Modules(process.path, process).link();
   process.enter(() => {
-    module
-      .evaluate()
+    evaluate(module)
       .then(() => {
         const main = mainOf(process, module.namespace);
         if (main === undefined) return;

@@ -66,6 +66,9 @@ export type Progress = (file: string, files: number, bytes: number) => void;
 export class Unpacker<Lines extends LineSink> {
   readonly #sink: FileSink<Lines>;
   readonly #limits: Limits;
+  /** The .xz files inside the one that is being read, which wait for the decoder; null outside of one. */
+  #innerXz: (() => Promise<void>)[] | null = null;
+  #innerXzBytes = 0;
   readonly #progress: Progress | undefined;
   #files = 0;
   #bytes = 0;
@@ -125,10 +128,35 @@ export class Unpacker<Lines extends LineSink> {
   }
 
   async #readXz({ path: _, ...source }: Source, input: Input, depth: number): Promise<void> {
-    const { XzReader } = await import("./xz.js");
-    const xz = new XzReader(input.chunks());
-    const bytes = this.#limited(source.file, xz.chunks(), () => xz.bytesRead);
-    await this.read({ ...source, bytes }, depth + 1);
+    if (this.#innerXz !== null) {
+      const whole = await input.whole(this.#limits.zipBytes - this.#innerXzBytes);
+      if (whole === null)
+        return this.#sink.skip(
+          source.file,
+          "its archive has too much xz inside xz; unpack the archive",
+        );
+      this.#innerXzBytes += whole.length;
+      this.#innerXz.push(async () => {
+        await this.read({ ...source, bytes: Readable.from([whole]) }, depth);
+        this.#innerXzBytes -= whole.length;
+      });
+      return;
+    }
+    const { unpackXz } = await import("./xz.js");
+    let packedBytes = 0;
+    const chunks = unpackXz(input.chunks(), (size) => {
+      packedBytes += size;
+    });
+    const bytes = this.#limited(source.file, chunks, () => packedBytes);
+    const inner: (() => Promise<void>)[] = [];
+    this.#innerXz = inner;
+    try {
+      await this.read({ ...source, bytes }, depth + 1);
+    } finally {
+      this.#innerXz = null;
+      await chunks.return(undefined);
+    }
+    for (const read of inner) await read();
   }
 
   async #readTar(archive: Source, input: Input, depth: number): Promise<void> {

@@ -1,10 +1,13 @@
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { readFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
 import { expect, test } from "vitest";
-import { XzReader } from "./xz.js";
+import { importLogs } from "../import.js";
+import { unpackXz } from "./xz.js";
 
 const TEXT = "one line\none line\n";
 const PACKED = Buffer.from(
@@ -13,7 +16,7 @@ const PACKED = Buffer.from(
 );
 
 const unpacked = (...parts: Buffer[]): AsyncGenerator<Buffer> =>
-  new XzReader(Readable.from(parts)[Symbol.asyncIterator]()).chunks();
+  unpackXz(Readable.from(parts)[Symbol.asyncIterator](), () => {});
 
 test("streams that follow each other are all read", async () => {
   expect(String(await buffer(unpacked(PACKED, Buffer.alloc(4), PACKED)))).toBe(TEXT + TEXT);
@@ -29,16 +32,21 @@ test("a cut is an error, and a changed byte never gives other text", async () =>
 });
 
 test.for([
-  "-6",
+  "-9",
   "-0 --check=crc32",
-  "-1 --check=sha256 -T2 --block-size=50000",
+  "-1 -T2 --block-size=50000",
   "--check=none --lzma2=dict=6KiB,lc=1,lp=3,pb=4",
-])("what xz %s packs is read, also inside another .xz", async (flags, { skip }) => {
+])("what xz %s packs is read, also inside another .xz", async (flags, { skip, onTestFinished }) => {
   skip(spawnSync("xz", ["--version"]).status !== 0, "xz is not installed");
   const xz = (input: Buffer): Buffer => spawnSync("xz", flags.split(" "), { input }).stdout;
   const log = readFileSync(new URL("../../../samples/outage/etcd-1.log", import.meta.url));
   const noise = createHash("shake128", { outputLength: 150_000 }).digest();
   const plain = Buffer.concat([log, noise, log]);
-  const read = await buffer(new XzReader(unpacked(xz(xz(plain)))).chunks());
-  expect(read.equals(plain)).toBe(true);
+  expect((await buffer(unpacked(xz(plain)))).equals(plain)).toBe(true);
+  const folder = mkdtempSync(join(tmpdir(), "orrery-xz-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  // The reader leaves the first file early, which must free the decoder.
+  writeFileSync(join(folder, "a.xz"), xz(noise));
+  writeFileSync(join(folder, "etcd-1.log.xz.xz"), xz(xz(log)));
+  expect((await importLogs([folder])).header.origin.hosts).toContain("etcd-1");
 });

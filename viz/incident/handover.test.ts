@@ -9,12 +9,12 @@ type Line = readonly [ms: number, host: string, kind: string, data: object];
 const HOSTS = ["a1", "a2", "a3"];
 
 /** Three members, of which a1 leads, and then these facts. */
-function timelineOf(...lines: readonly Line[]): Timeline {
+function recordsOf(...lines: readonly Line[]): LogRecord[] {
   const start = HOSTS.flatMap((host): Line[] => [
     [0, host, "host.up", { boot: 1, version: "1", slot: "A" }],
     [0, host, "etcd.started", { member: host, cluster: "c" }],
   ]);
-  const records = [...start, role(1000, "a1", "leader", 2), ...lines].map(
+  return [...start, role(1000, "a1", "leader", 2), ...lines].map(
     ([ms, host, kind, data], seq): LogRecord => ({
       seq,
       at: ms * 1000,
@@ -25,8 +25,10 @@ function timelineOf(...lines: readonly Line[]): Timeline {
       cause: null,
     }),
   );
-  return Timeline.of(fakeLog({ hosts: 3 }).header, records);
 }
+
+const timelineOf = (...lines: readonly Line[]): Timeline =>
+  Timeline.of(fakeLog({ hosts: 3 }).header, recordsOf(...lines));
 
 const role = (ms: number, host: string, role: string, term: number): Line => [
   ms,
@@ -79,5 +81,17 @@ test("an outage that outlasts its partition is blamed on TCP's backoff", () => {
   );
   expect(storyOf(timeline).sentence).toContain(
     "TCP's backoff kept the members apart for 9.0 s after that",
+  );
+});
+
+test.each([
+  [400_000, "unknown"],
+  [600_000, "bad-configuration"],
+])("with a latency of %i us and a timeout of 1 s, a lost leader has the cause %s", (low, kind) => {
+  const { header } = fakeLog({ hosts: 3 });
+  const scenario = { hosts: HOSTS, network: { default: { latency: { low, high: low } } } };
+  const records = recordsOf(role(5000, "a1", "follower", 3), role(30_000, "a2", "leader", 9));
+  expect(storyOf(Timeline.of({ ...header, origin: { scenario } }, records)).rootCause.kind).toBe(
+    kind,
   );
 });

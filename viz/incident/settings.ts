@@ -25,6 +25,18 @@ export const specOf = (timeline: Timeline, host: string): Fields => specs(timeli
 export const electionTimeout = (timeline: Timeline): Micros =>
   numberOf(fieldsOf(scenarioOf(timeline).etcd), "election", SECOND);
 
+/** The mean round trip between two hosts of a run, without faults. */
+export function roundTrip(timeline: Timeline, ...hosts: readonly [string, string]): Micros {
+  const network = fieldsOf(scenarioOf(timeline).network);
+  const zones = hosts.map((host) => specOf(timeline, host).zone);
+  const named = listOf(network, "links")
+    .map(fieldsOf)
+    .find((link) => zones.every((zone) => listOf(link, "zones").includes(zone)));
+  const link = zones[0] === zones[1] ? network.default : (named?.link ?? network.betweenZones);
+  const latency = fieldsOf(fieldsOf(link).latency);
+  return numberOf(latency, "low") + numberOf(latency, "high");
+}
+
 /** Whether an entry of the scenario applies to a host: it lists the host, or none. */
 function appliesTo(timeline: Timeline, entry: Fields, host: string): boolean {
   return entry.hosts === undefined || listOf(entry, "hosts").includes(specOf(timeline, host).index);

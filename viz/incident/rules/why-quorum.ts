@@ -27,7 +27,7 @@ import {
 import { membersAt, runsEtcd } from "../members.js";
 import { leaderOutages, overlap, quorumOutages } from "../problems/outages.js";
 import { slowWrites } from "../problems/writes.js";
-import { electionTimeout, scenarioOf } from "../settings.js";
+import { electionTimeout, roundTrip, scenarioOf } from "../settings.js";
 import type { Asked, Rule } from "./question.js";
 import { clause, did, ETCD_ON, joinReasons, type Reason } from "./reason.js";
 import { isRefuted } from "./refuted.js";
@@ -404,6 +404,24 @@ const neverFormed: Rule = (timeline, question) => {
   return { ...clause("its members were set up for different clusters", mismatch), cause };
 };
 
+/** A candidate starts over if a majority has not replied within its timeout. */
+const votesTooLate: Rule = (timeline, { to }) => {
+  const { voters, needed } = membersAt(timeline, "", timeline.seekTime(to ?? timeline.duration));
+  const timeout = electionTimeout(timeline);
+  const canWin = (host: string): boolean =>
+    voters.filter((peer) => peer === host || roundTrip(timeline, host, peer) < timeout).length >=
+    needed;
+  if (voters.length === 0 || voters.some(canWin)) return null;
+  const [start = null] = facts(timeline, ["etcd.started"]);
+  const next = "raise etcd's election timeout to ten round trips, and its heartbeat to one";
+  return {
+    ...clause(
+      `its election timeout of ${formatDuration(timeout)} was no longer than a round trip between its members`,
+    ),
+    cause: { ...rootCause("bad-configuration", [], start), next },
+  };
+};
+
 export const LEADER: readonly Rule[] = [
   neverFormed,
   outsiders,
@@ -411,6 +429,7 @@ export const LEADER: readonly Rule[] = [
   leaderEnded,
   leaderApart,
   deposed,
+  votesTooLate,
 ];
 
 /** Says why etcd had no quorum at some time of the question; null if it had one. */

@@ -1,19 +1,9 @@
 import { MINUTE, type Micros } from "../../core/kernel/index.js";
-import { errorIn, errorNamed, type Fields } from "../../core/view/index.js";
+import { errorNamed, type Fields } from "../../core/view/index.js";
 import type { Guess } from "./containers/index.js";
 import type { Entry } from "./entry.js";
-import { quoted, withError } from "./programs/said.js";
+import { errorOf, quoted, withError } from "./programs/said.js";
 import { copiedEntry, type Kept, keptOf } from "./series.js";
-
-/** Words by which a line without a level reports trouble. */
-export const TROUBLE = new RegExp(
-  String.raw`\b(?:${[
-    "errors?|fail(?:ed|ures?|s)?|fatal|panic|emerg|unable|cannot|can't|could(?: not|n't)|invalid|corrupt(?:ed|ion)?",
-    "denied|refused|rejected|forbidden|expired|x509|unreachable|timed out|deadline exceeded|unknown (?:flag|option)",
-    "not (?:found|defined|permitted|supported)|no (?:such|space|route)|too many|out ?of ?memory\\w*|already in use|read-only file",
-  ].join("|")})\b`,
-  "i",
-);
 
 /** How programs without a logger begin their last line. */
 const FATAL = /^fatal: /i;
@@ -35,6 +25,12 @@ interface Burst {
   error: string;
   /** Whether its error was read from the stack below it. */
   isInferred?: true;
+  /** Its lines came after the limit of templates, and differ. */
+  isMixed?: true;
+  /** Other bursts of its template were dropped. */
+  isPartial?: true;
+  readonly template: string;
+  readonly message: string;
   readonly standing: Standing;
   count: number;
   last: Micros;
@@ -53,17 +49,42 @@ const BURSTS_MAX = 6;
 /** Beyond this many templates of a host in a file, only the level and the error tell new ones apart. */
 const TEMPLATES_MAX = 1_000;
 
+/** Once the hosts of a file have this many templates together, each gets only a few. */
+const SHARED_TEMPLATES = { max: 5_000, few: 10 };
+
 /** The function that panics is among the first lines of the trace. */
 const FRAMES_MAX = 6;
 
-/** A bundle can have thousands of files. */
-const FACTS_MAX = 200;
+/** The complaints that are kept of one host in one file, and of a whole import. */
+const FACTS_MAX = { each: 200, all: 10_000 };
 
 /** What is fatal or names a cause is kept first, then what is frequent, then what is late. */
 function byNeed({ finding: a }: Kept, { finding: b }: Kept): number {
   const need = ({ level, error, count }: Fields): number =>
     level === "fatal" ? 3e9 : (errorNamed(String(error))?.cause ? 1e9 : 0) + Number(count);
   return need(b.data) - need(a.data) || b.at - a.at;
+}
+
+/** The complaints of all logs. The longest lists are cut first, so a noisy host does not displace a quiet one. */
+export class ComplaintStore {
+  readonly #lists: Kept[][] = [];
+  #share = FACTS_MAX.each;
+  #size = 0;
+
+  add(facts: readonly Kept[]): void {
+    this.#lists.push(facts.toSorted(byNeed).slice(0, this.#share));
+    this.#size += Math.min(facts.length, this.#share);
+    while (this.#size > FACTS_MAX.all && this.#share > 1) {
+      this.#share--;
+      for (const list of this.#lists) this.#size -= list.splice(this.#share).length;
+    }
+  }
+
+  facts(): Kept[] {
+    return this.#lists.flatMap((list) =>
+      list.toSorted((a, b) => a.finding.entry.line - b.finding.entry.line),
+    );
+  }
 }
 
 /** The beginning of a message says what failed, and its end why. */
@@ -84,31 +105,42 @@ export class Complaints {
   /** The last panic that names no error. */
   #panic: Burst | undefined;
 
+  /** @param shared - counts for all hosts of the file */
+  constructor(readonly shared: { templates: number }) {}
+
   /** @param entry - at warning or above, or with words of trouble */
   add(entry: Entry, guess: Guess, order: number, standing: Standing): void {
     const text = withError(entry);
     const level = entry.level || (FATAL.test(text) ? "fatal" : "");
     // k3s and many others report at level info what they will try again, also for ever.
     const isRetry = level === "info" && standing === "" && RETRY.test(text);
-    if (level === "info" && !isRetry && !errorIn(text)?.cause) return;
+    if (level === "info" && !isRetry && !errorOf(entry)?.cause) return;
     const head = `${entry.program} ${level} `;
     // Numbers and lengths vary, and so the end of a long message is cut in many places.
-    let key = head + templateOf(text.length > 1_000 ? text : text.replace(/\d+/g, "0"));
-    if (!this.#bursts.has(key) && this.#bursts.size >= TEMPLATES_MAX)
-      key = head + (errorIn(text)?.name ?? "");
+    const template = head + templateOf(text.length > 1_000 ? text : text.replace(/\d+/g, "0"));
+    const limit =
+      this.shared.templates < SHARED_TEMPLATES.max ? TEMPLATES_MAX : SHARED_TEMPLATES.few;
+    const hasRoom = this.#bursts.size < limit || this.#bursts.has(template);
+    const key = hasRoom ? template : head + (errorOf(entry)?.name ?? "");
     const bursts = this.#bursts.get(key) ?? [];
     const open = bursts.at(-1);
     if (open !== undefined && open.guess === guess && Math.abs(entry.at - open.last) <= PAUSE_MAX) {
       open.count++;
+      if (open.template !== template) open.isMixed = true;
       open.last = Math.max(open.last, entry.at);
       open.order = order;
       return;
     }
-    if (open === undefined) this.#bursts.set(structuredClone(key), bursts);
-    const error = errorIn(text)?.name ?? "";
+    if (open === undefined) {
+      this.#bursts.set(structuredClone(key), bursts);
+      this.shared.templates++;
+    }
+    const error = errorOf(entry)?.name ?? "";
     const { at: last } = entry;
     bursts.push({
       entry: copiedEntry(entry),
+      // A slice would keep its whole block of the file in memory.
+      ...structuredClone({ template, message: quoted(text) }),
       guess,
       level,
       error,
@@ -121,6 +153,7 @@ export class Complaints {
     if (bursts.length <= BURSTS_MAX) return;
     const counts = bursts.slice(1, -1).map(({ count }) => count);
     bursts.splice(1 + counts.indexOf(Math.min(...counts)), 1);
+    for (const burst of bursts) burst.isPartial = true;
   }
 
   /** Takes a line of a stack trace. bbolt trusts its file, so where it panics, that is damaged. */
@@ -138,36 +171,22 @@ export class Complaints {
    * @param calm - by program, the place of its last line that reports no trouble
    */
   facts(calm: ReadonlyMap<string, number>): Kept[] {
-    const all = [...this.#bursts.values()].flatMap((bursts) =>
-      bursts
-        .filter(isWorthKeeping)
-        .map(
-          ({ entry, guess, level, error, standing, count, last, order, isInferred }, earlier) => {
-            const { program, unit, host, at } = entry;
-            const message = quoted(withError(entry));
-            const isLast = order > (calm.get(program) ?? -1);
-            const lasted = last - at;
-            const data = {
-              program,
-              unit,
-              level,
-              error,
-              message,
-              count,
-              lasted,
-              earlier,
-              isLast,
-              standing,
-              ...(isInferred && { isInferred }),
-              ...(program !== "" &&
-                entry.pid === "" &&
-                entry.hostFrom !== "line" && { isOfContainer: true }),
-            };
-            return keptOf({ kind: "log.complaint", data, host, at, entry }, guess);
-          },
-        ),
+    return [...this.#bursts.values()].flatMap((bursts) =>
+      bursts.filter(isWorthKeeping).map((burst, earlier) => {
+        const { entry, guess, last, order, template: _, ...told } = burst;
+        const { program, unit, host, at } = entry;
+        const isOfContainer = program !== "" && entry.pid === "" && entry.hostFrom !== "line";
+        const data = {
+          program,
+          unit,
+          ...told,
+          lasted: last - at,
+          earlier,
+          isLast: order > (calm.get(program) ?? -1),
+          ...(isOfContainer && { isOfContainer }),
+        };
+        return keptOf({ kind: "log.complaint", data, host, at, entry }, guess);
+      }),
     );
-    const kept = all.length > FACTS_MAX ? all.sort(byNeed).slice(0, FACTS_MAX) : all;
-    return kept.sort((a, b) => a.finding.entry.line - b.finding.entry.line);
   }
 }

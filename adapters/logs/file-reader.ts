@@ -1,5 +1,5 @@
 import { type Micros, SECOND } from "../../core/kernel/index.js";
-import type { Standing } from "./complaints.js";
+import { Complaints, type Standing } from "./complaints.js";
 import {
   type Collected,
   Decoder,
@@ -16,7 +16,7 @@ import {
 import type { Entry } from "./entry.js";
 import { HostLog, reportsTrouble, type Timed } from "./host-log.js";
 import type { Match, Matchers } from "./matcher.js";
-import { type Finding, type Message, type Program, REPEATED, type Said } from "./program.js";
+import { type Finding, type Program, REPEATED, type Said } from "./program.js";
 import { ANY_PROGRAM } from "./programs/any.js";
 import type { Name } from "./sources/index.js";
 
@@ -47,6 +47,7 @@ export class FileReader {
   /** True if the head showed that it is no log. */
   isDone = false;
   #lines = 0;
+  readonly #shared = { templates: 0 };
   /** The facts of the head, which count only if it is a log. */
   #early: Parameters<Found>[] | null = [];
   readonly #decoder: Decoder;
@@ -210,6 +211,7 @@ export class FileReader {
         structuredClone(name),
         isNamed ? "line" : this.#place.hostFrom,
         timed,
+        new Complaints(this.#shared),
       );
       this.hosts.set(log.host, log);
     }
@@ -227,7 +229,7 @@ export class FileReader {
     if (said === null) return "effect";
     const isRoutine = Array.isArray(said) && said.length === 0 && said !== REPEATED;
     if (!log.programs.has(program.name) && program !== ANY_PROGRAM) {
-      if (!isRoutine || isWrittenBy(program, row, timed)) log.programs.add(program.name);
+      if (!isRoutine || isWrittenBy(program, timed, log.file)) log.programs.add(program.name);
     }
     return isRoutine ? "routine" : "facts";
   }
@@ -244,12 +246,17 @@ export class FileReader {
   }
 }
 
-/** Any text may have the words of a routine row, and any program a topic of etcd, whose loggers name the caller or the package. */
-function isWrittenBy(program: Program, row: Message, { message, logged }: Timed): boolean {
-  if (program.tags.test(message.program)) return true;
+/** Any text may have the words of a routine row, so the tag, the file or the logger must show the program too. */
+function isWrittenBy({ name, tags }: Program, { message, logged }: Timed, file: string): boolean {
+  if (tags.test(message.program)) return true;
   if (!logged?.level) return false;
-  const fields = logged.fields?.() ?? {};
-  return row.isTopic !== true || "caller" in fields || "pkg" in fields;
+  const { caller, pkg } = logged.fields?.() ?? {};
+  const prefix = message.text.slice(0, Math.max(0, message.text.indexOf(logged.message)));
+  if (`${file.split("/").at(-1)} ${prefix}`.includes(name)) return true;
+  return (
+    name === "etcd" &&
+    /^(?:etcd|raft|mvcc|embed|wal|v3|(?:pkg\/)?(?:file|trace)util)/.test(String(pkg ?? caller))
+  );
 }
 
 const isName = (host: string): boolean => host !== "" && !/^localhost(?:\.|$)/.test(host);

@@ -1,9 +1,10 @@
 import type { Micros } from "../../core/kernel/index.js";
-import { Complaints, type Standing, TROUBLE } from "./complaints.js";
+import type { Complaints, Standing } from "./complaints.js";
 import { type Collected, type Guess, type Logged, readLogger } from "./containers/index.js";
 import type { Entry } from "./entry.js";
 import { FailedUnits } from "./failed-units.js";
 import type { Context, Program } from "./program.js";
+import { TROUBLE } from "./programs/said.js";
 import type { Kept } from "./series.js";
 
 /** A message with its time. It becomes an `Entry` only if a table wants it. */
@@ -40,7 +41,7 @@ export class HostLog {
   /** The last words by process. */
   readonly #processes = new Map<string, Timed[]>();
 
-  readonly #complaints = new Complaints();
+  readonly #complaints: Complaints;
   /** By program, the place of its last line that reports no trouble. */
   readonly #calm = new Map<string, number>();
 
@@ -49,7 +50,9 @@ export class HostLog {
     readonly host: string,
     readonly hostFrom: Entry["hostFrom"],
     first: Timed,
+    complaints: Complaints,
   ) {
+    this.#complaints = complaints;
     this.first = first;
     this.last = first;
   }

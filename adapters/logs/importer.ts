@@ -1,5 +1,6 @@
 import type { Micros } from "../../core/kernel/index.js";
 import type { Fields } from "../../core/view/index.js";
+import { ComplaintStore } from "./complaints.js";
 import type { TimeOptions } from "./containers/index.js";
 import { FileReader } from "./file-reader.js";
 import type { HostLog, Timed } from "./host-log.js";
@@ -31,7 +32,7 @@ export class Importer implements FileSink<FileReader> {
   readonly #matchers: Matchers;
   readonly #store: FactStore;
   readonly #files: ReadFile[] = [];
-  readonly #complaints: Kept[] = [];
+  readonly #complaints = new ComplaintStore();
   readonly #names = new Set<string>();
   readonly #skipped: Skipped[] = [];
   /** The hosts whose file is empty. */
@@ -71,7 +72,7 @@ export class Importer implements FileSink<FileReader> {
     const ended = logs.map((log) =>
       mark("log.ended", log, log.last, { lines: log.lines, understood: log.understood }),
     );
-    for (const log of logs) for (const kept of log.complaints()) this.#complaints.push(kept);
+    for (const log of logs) this.#complaints.add(log.complaints());
     const { assumed, clock } = reader;
     this.#files.push({ file, pathHost, began, ended, offset: clock.shown, assumed });
   }
@@ -92,7 +93,7 @@ export class Importer implements FileSink<FileReader> {
       assumed.push(
         `${dropped} facts that repeat others were left out; the first and last of each burst are kept`,
       );
-    const kept = [...this.#store.facts(), ...this.#complaints];
+    const kept = [...this.#store.facts(), ...this.#complaints.facts()];
     const facts = withoutDuplicates(settledFacts(files, kept, aliases));
     const named = facts.filter(({ kind }) => kind === "log.began").map(({ host }) => host);
     const read: Findings = { facts, hosts: [...new Set([...named, ...this.#silent])], assumed };

@@ -1,5 +1,6 @@
+import { isIP } from "node:net";
 import { type Micros, SECOND } from "../../core/kernel/index.js";
-import { counted, groupBy, listNames } from "../../core/view/index.js";
+import { counted, groupBy, listNames, textsOf } from "../../core/view/index.js";
 import { type Guess, nearestYear, yearOf, zoneText } from "./containers/index.js";
 import type { Finding } from "./program.js";
 import { withoutSecrets } from "./secrets.js";
@@ -142,9 +143,30 @@ function namedByPath(files: readonly ReadFile[]): Map<string, string> {
       file.pathHost !== first.pathHost &&
       startOf(file) < endOf(first) &&
       startOf(first) < endOf(file);
-    if (group.some(isBeside)) for (const { file, pathHost } of group) hosts.set(file, pathHost);
+    // talosctl labels lines with an address. A file with a number, such as `cp-1.log`, has the name for it.
+    const isAddress =
+      isIP(label) !== 0 &&
+      /^[a-z][a-z-]*\d{1,3}$/.test(first.pathHost) &&
+      group.every(({ pathHost }) => pathHost === first.pathHost);
+    if (isAddress || group.some(isBeside))
+      for (const { file, pathHost } of group) hosts.set(file, pathHost);
   }
   return hosts;
+}
+
+/** The node of each log in a kubelet's `pods` or `containers`: the only host that the lines of the files beside that folder name. */
+function nodesOfPods(files: readonly ReadFile[]): [file: string, node: string][] {
+  const firsts = files.flatMap(({ began }) => began.map(({ finding }) => finding));
+  const named = firsts.filter(({ entry }) => entry.hostFrom === "line");
+  const byFolder = groupBy(named, ({ entry }) => entry.file.replace(/[^/]+$/, ""));
+  return firsts.flatMap(({ entry: { file, hostFrom }, data }) => {
+    const folder = /^(.*\/|)(?:pods|containers)\/[^/_]+_[^/_]+_/.exec(file)?.[1];
+    // Members of etcd that share a node must stay apart.
+    if (folder === undefined || hostFrom !== "none" || textsOf(data, "programs").includes("etcd"))
+      return [];
+    const [node, other] = new Set(byFolder.get(folder)?.map(({ host }) => host));
+    return node !== undefined && other === undefined ? [[file, node]] : [];
+  });
 }
 
 /** The facts with their final times and hosts, file by file. The oldest file comes first, however rotated files are named. */
@@ -155,7 +177,7 @@ export function settledFacts(
 ): Finding[] {
   const byFile = groupBy(facts, ({ finding }) => finding.entry.file);
   const starts = new Map(files.map((file) => [file, startOf(file)]));
-  const byPath = namedByPath(files);
+  const byPath = new Map([...namedByPath(files), ...nodesOfPods(files)]);
   const named = (host: string, file: string): string => {
     const own = byPath.get(file) ?? host;
     return aliases.get(own) ?? own;
@@ -168,7 +190,12 @@ export function settledFacts(
       data: repeats === 0 ? data : { ...data, repeats },
       host: named(host, entry.file),
       at: guess.corrected(at),
-      entry: { ...entry, host: named(entry.host, entry.file), at: guess.corrected(entry.at) },
+      entry: {
+        ...entry,
+        hostFrom: byPath.has(entry.file) ? "path" : entry.hostFrom,
+        host: named(entry.host, entry.file),
+        at: guess.corrected(entry.at),
+      },
     }));
 }
 

@@ -21,7 +21,7 @@ const about = (subject: ErrorSubject, rows: readonly Row[]): KnownError[] =>
     return { name, subject, pattern, cause, meaning };
   });
 
-/** The first that matches decides. An error is wrapped by what failed because of it, so the deeper causes come first. */
+/** Where several match the same words, the first decides. */
 const ERRORS: readonly KnownError[] = [
   ...about("host", [
     // inotify, keyrings and cgroups report their limits with the numbers of a full disk and of too many files.
@@ -29,13 +29,13 @@ const ERRORS: readonly KnownError[] = [
       "inotify-limit",
       "inotify-limit",
       "the limit of inotify watches or instances was reached",
-      /(?:inotify|fsnotify|\bwatch(?:er)?\b).{0,300}(?:no space left|too many open files)|inotify \w+ limit/,
+      /(?:inotify|fsnotify|\bwatch(?:er)?\b).{0,300}(?:no space left|(?<!(?:socket|accept4?): )too many open files)|inotify \w+ limit/,
     ],
     [
       "kernel-limit",
       "resource-limit",
       "a limit of the kernel was reached",
-      /(?:keyring|session key|\/sys\/fs\/cgroup).{0,300}(?:no space left|quota exceeded)|nf_conntrack: table full/,
+      /(?:keyring|session key|semget|shmget|semaphores|\/sys\/fs\/cgroup).{0,300}(?:no space left|quota exceeded)|nf_conntrack: table full/,
       /file too large|failed to create new OS thread|(?:fork|pthread_create).{0,100}resource temporarily unavailable/,
     ],
     [
@@ -44,7 +44,12 @@ const ERRORS: readonly KnownError[] = [
       "a disk was full",
       /no space left on device|disk quota exceeded|\bENOSPC\b/,
     ],
-    ["disk-error", "disk-error", "a disk failed", /input\/output error|structure needs cleaning/],
+    [
+      "disk-error",
+      "disk-error",
+      "a disk failed",
+      /input\/output error(?<! \/(?:proc|sys|dev\/(?:pt|tty|std|console))\S{0,200} input.output error)|structure needs cleaning/,
+    ],
     // The kernel remounts a disk that fails, but many file systems are read-only on purpose.
     ["read-only", "", "a file system was read-only", /read-only file system/],
     [
@@ -75,7 +80,9 @@ const ERRORS: readonly KnownError[] = [
       "forbidden",
       "permission-denied",
       "a permission was missing",
-      /permission denied|operation not permitted|(?<!alert )access denied|is forbidden: User "?(?!\\?"?system:anonymous)/,
+      // A firewall refuses packets with EPERM, a registry denies images that it lacks, and a node loses access to pods that have left.
+      /permission denied|(?<!(?:send\w{2,4}|connect|write): )operation not permitted|(?<!alert |pull )access denied/,
+      /is forbidden: User "?(?!\\?"?system:anonymous|.*no relationship found)/,
       /(?:auth|etcdserver): user name is empty/,
     ],
   ]),
@@ -96,13 +103,13 @@ const ERRORS: readonly KnownError[] = [
       "unknown-authority",
       "tls-wrong-certificate",
       "a certificate was signed by an unknown authority",
-      /unknown (?:certificate )?authority|unable to get local issuer|self.signed certificate in|verification error/,
+      /unknown (?:certificate )?authority|unable to get local issuer|self.signed certificate in|rsa: verification error/,
     ],
     [
       "wrong-name",
       "tls-wrong-certificate",
       "a certificate was for another name or address",
-      /certificate is (?:not )?valid for|does not match any of|contain any IP SANs|legacy Common Name|client certificate authentication failed/,
+      /certificate is (?:not )?valid for|does not match any of DNSNames|contain any IP SANs|legacy Common Name|client certificate authentication failed/,
     ],
     [
       "wrong-usage",
@@ -131,14 +138,14 @@ const ERRORS: readonly KnownError[] = [
       "its data was damaged",
       /is out of range \[(?:lastIndex|\d+, )|crc mismatch|wal: (?:file not found|max entry size|snapshot)/,
       /backend from snapshot|snapshot file doesn't exist|of the backend is missing/,
-      /freepages: failed|invalid database\b|checksum error|already freed|Page expected|invalid (?:freelist )?page\b/,
+      /freepages: failed|invalid database\b(?! \w)|(?<!\w )checksum error|page \d+ already freed|Page expected|invalid (?:freelist )?page\b/,
       /read wal error|failed to read WAL|checkInitialHashKV|data inconsistency|database disk image is malformed|checkpoint is corrupted/,
     ],
     [
       "downgraded",
       "etcd-downgraded",
       "etcd was older than the version of its cluster",
-      /cannot be downgraded|invalid downgrade/,
+      /cluster cannot be downgraded|invalid downgrade/,
     ],
     [
       "address-changed",
@@ -175,7 +182,7 @@ const ERRORS: readonly KnownError[] = [
       "its settings were refused",
       /flag provided but not defined|unknown (?:shorthand )?(?:flag|option|directive)|unrecognized option|invalid (?:value|argument) \S+ for \S* ?flag/,
       /misconfiguration|config(?:uration)? validation|validating (?:\w+ )?config|(?:invalid|bad) (?:\w+ )?config(?:uration)?\b|unable to configure|(?:config|\.conf|\.toml).{0,100}syntax error|syntax error.{0,100}(?:config|\.conf|\.toml)|error converting YAML|yaml: (?:line|unmarshal)/,
-      /(?:error|failed|unable|cannot|could not)[\w ]{0,12}(?:pars|load|read|validat)\w* (?:\w+ ){0,2}config|config(?:uration)?\b\S* (?:file )?(?:\S+ )?(?:test failed|error|is invalid)/,
+      /(?:error|failed|unable|cannot|could not)[\w ]{0,12}(?:pars|load|read|validat)\w* (?:\w+ ){0,2}(?<!cni |container |image )config(?! ?map)|(?<!-)config(?:uration)?\b(?!-|\.go)\S* (?:file )?(?:\S+ )?(?:test failed|error|is invalid)/,
       // Decoders of settings, and Go's parsers of addresses.
       /strict decoding error|unknown field \\?"|\btoml: |unrecognized feature gate|required flag|mutually exclusive/,
       /missing port in address|URL scheme must be|expected IP in URL|invalid CIDR|unsupported protocol scheme/,
@@ -195,7 +202,7 @@ const ERRORS: readonly KnownError[] = [
       "discovery",
       "discovery-failed",
       "the discovery of members failed",
-      /(?:^|\s)discovery: |discovery token|discovery service/,
+      /(?:^|[^a-z]\s)discovery: |discovery token|discovery service/,
     ],
   ]),
   ...about("link", [
@@ -221,11 +228,31 @@ const ERRORS: readonly KnownError[] = [
 /** Patterns see only this much of a text, which limits the time that they can take. */
 const READ_MAX = 2_000;
 
-/** The error that a text reports, of any subject or of some; null if it has none that is known. */
+/** Whether an error explains the one that wraps it. A lookup that timed out has still failed, but settings that never arrived were not refused. */
+function explains(inner: KnownError, outer: KnownError): boolean {
+  if (inner === outer || inner.subject === "settings") return false;
+  // A parser reports a file that ends early in the words of a broken connection.
+  return inner.cause !== "" || (outer.name === "settings" && !/broken|closed/.test(inner.name));
+}
+
+/** Follows a chain such as `what failed: why: why that` from one of its errors to the end. */
+function innermost(outer: KnownError, text: string): KnownError {
+  const found = outer.pattern.exec(text);
+  const after = found === null ? "" : text.slice(found.index + found[0].length);
+  const wrapped = /^[^;]*?: ([^;]*)/.exec(after)?.[1];
+  if (wrapped === undefined) return outer;
+  const inner = ERRORS.find((error) => error.pattern.test(wrapped));
+  return inner !== undefined && explains(inner, outer) ? innermost(inner, wrapped) : outer;
+}
+
+/** The innermost error that a text reports, of any subject or of some; null if it has none that is known. */
 export function errorIn(text: string, ...subjects: readonly ErrorSubject[]): KnownError | null {
-  const head = text.slice(0, READ_MAX);
+  const ends =
+    text.length <= READ_MAX ? text : `${text.slice(0, READ_MAX / 2)} ${text.slice(-READ_MAX / 2)}`;
   const isAsked = ({ subject }: KnownError) => subjects.length === 0 || subjects.includes(subject);
-  return ERRORS.find((error) => isAsked(error) && error.pattern.test(head)) ?? null;
+  const outer = ERRORS.find((error) => isAsked(error) && error.pattern.test(ends));
+  const error = outer && innermost(outer, ends);
+  return error !== undefined && isAsked(error) ? error : null;
 }
 
 /** The error with a name that a fact stores. */

@@ -5,6 +5,7 @@ import {
   ofOne,
   textOf,
   textsOf,
+  UNNAMED_HOST,
 } from "../../core/view/index.js";
 import {
   factsBack,
@@ -59,7 +60,8 @@ export function storyOf(
   const test = tests?.get(problem);
   const { why, scope } = reasonFor(timeline, problem, test);
   const because = why.text === "" ? "" : `${scope} because ${why.text}`;
-  const { cause = rootCause("unknown", []), missing = [] } = why;
+  const { cause: found = rootCause("unknown", []), missing = [] } = why;
+  const cause = { ...found, hosts: found.hosts.filter((host) => host !== UNNAMED_HOST) };
   const failures = problem.kind === "clients" ? firstFailures(timeline, problem) : [];
   const shown = [...cause.facts, ...why.facts, ...failures, ...daemonFacts(timeline, problem)];
   const ending = isImported(timeline) ? endingOf(timeline, problem) : "";

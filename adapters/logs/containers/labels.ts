@@ -177,8 +177,10 @@ function formLike(prefixes: readonly string[]): Form {
   const [shape] = [...counts].reduce((best, each) => (each[1] > best[1] ? each : best));
   const namesOf = (prefix: string): string =>
     (prefix.match(WORD) ?? []).filter((word) => !NO_NAME.test(word)).join("/");
-  // Words that seldom repeat, such as the IDs of requests, name no origin.
-  const isName = new Set(prefixes.map(namesOf)).size <= Math.max(5, prefixes.length / 2);
+  // Words that seldom repeat, such as the IDs of requests, name no origin. But pdsh may have only one line of each host.
+  const isName =
+    new Set(prefixes.map(namesOf)).size <= Math.max(5, prefixes.length / 2) ||
+    prefixes.every((prefix) => /^(?!.*[\da-f]{8})[a-z][\w.-]*: +$/.test(prefix));
   return {
     // The indentation after the prefix belongs to the line.
     pattern: new RegExp(`^${shape.replace(/\\s\+$/, String.raw`(?:\s+(?=[{\d])|\s|$$)`)}`),

@@ -48,6 +48,16 @@ const ENDINGS =
 /** Whether a name is that of a program or of a kind of log, and so of no host. */
 export const isGeneralName = (name: string): boolean => GENERAL.test(name);
 
+/** Further words with which people name what they have saved. */
+const SAVED =
+  /^(?:kubectl|talos(?:ctl)?|get|pod|errors?|crash|panic|oom|trace|last|full|dump|excerpt|netconsole|pstore|vmcore)$/i;
+
+/** Whether a name, such as `dmesg` or `kernel-crash`, only says what is in a file. With a number, as in `etcd-1`, it is a host's. */
+export const isNameOfContent = (name: string): boolean =>
+  GENERAL.test(name) ||
+  (!/\d/.test(name) &&
+    name.split(/[-_. ]/).every((word) => GENERAL.test(word) || SAVED.test(word)));
+
 /**
  * Reads the host and the container from the path of a log.
  *
@@ -70,7 +80,7 @@ export function placeOf(path: string, own = path): Place {
   const sosreport = names
     .map((name) => /^sosreport-(.+?)(?:-\d{6,})?-\d{4}-\d\d-\d\d/.exec(name)?.[1])
     .find(Boolean);
-  const name = sosreport ?? names.find((each) => !GENERAL.test(each));
+  const name = sosreport ?? names.find((each) => !isNameOfContent(each));
   if (name === undefined) {
     const label = names.find((each) => !/^(?:\d*|[0-9a-f]{64}.*)$/.test(each));
     return { host: label ?? "host", hostFrom: "none", program: "" };

@@ -2,7 +2,7 @@
 import type { Pass } from "../program.js";
 import { followBoots } from "./boots.js";
 import { byHost } from "./by-host.js";
-import { followLock, nameKuredNodes, nameLoneHost, nameMachines } from "./locks.js";
+import { dropFileNames, followLock, nameKuredNodes, nameMachines } from "./locks.js";
 import { joinKills, joinUpdateErrors } from "./reports.js";
 import { joinCycles, joinFailures, nameUnits } from "./units.js";
 
@@ -10,7 +10,7 @@ import { joinCycles, joinFailures, nameUnits } from "./units.js";
 export const HOST_PASSES: readonly Pass[] = [
   nameUnits,
   nameKuredNodes,
-  nameLoneHost,
+  dropFileNames,
   byHost(followBoots, joinFailures, joinCycles, joinKills, joinUpdateErrors, followLock),
   nameMachines,
 ];

@@ -1,4 +1,5 @@
 import { textOf, textsOf, UNNAMED_HOST } from "../../../core/view/index.js";
+import { isNameOfContent } from "../containers/index.js";
 import type { Finding, Pass } from "../program.js";
 import { amended, type HostPass } from "./by-host.js";
 
@@ -24,15 +25,15 @@ export const nameKuredNodes: Pass = (findings) => {
 };
 
 /** Neither its lines nor its path name the host of `dmesg.txt`, and "dmesg ran out of memory" would be nonsense. */
-export const nameLoneHost: Pass = (findings) => {
-  const { facts } = findings;
-  const isLone = facts.every(({ kind, host, entry }) => {
-    const isLabel = entry.hostFrom === "none" && host === entry.host && host === facts[0]?.host;
-    return isLabel && !/^(?:etcd|raft)\./.test(kind);
-  });
-  if (!isLone || facts.length === 0) return findings;
-  const host = UNNAMED_HOST;
-  return { ...findings, hosts: [host], facts: facts.map((fact) => ({ ...fact, host })) };
+export const dropFileNames: Pass = (findings) => {
+  const isLone = findings.facts.every(({ host }, _, [first]) => host === first?.host);
+  const labels = new Set(findings.hosts.filter((host) => isLone || isNameOfContent(host)));
+  // A member of etcd may yet tell its name.
+  for (const { kind, entry } of findings.facts)
+    if (entry.hostFrom !== "none" || /^(?:etcd|raft)\./.test(kind)) labels.delete(entry.host);
+  const named = (host: string): string => (labels.has(host) ? UNNAMED_HOST : host);
+  const facts = findings.facts.map((fact) => ({ ...fact, host: named(fact.host) }));
+  return { ...findings, hosts: [...new Set(findings.hosts.map(named))], facts };
 };
 
 /**

@@ -1,9 +1,7 @@
 import { SECOND } from "../../../core/kernel/index.js";
-import { errorIn } from "../../../core/view/index.js";
-import { TROUBLE } from "../complaints.js";
 import type { Entry } from "../entry.js";
 import type { Context, Said } from "../program.js";
-import { quoted, withError } from "./said.js";
+import { errorOf, quoted, TROUBLE, withError } from "./said.js";
 
 /** How long before its end a process may have said why. */
 const WORDS_MAX = 10 * SECOND;
@@ -34,7 +32,6 @@ function wordsOf(unit: string, { at }: Entry, context: Context): readonly Entry[
 
 /** The last complaint of a process before systemd reported that its unit failed. */
 export function lastWords(unit: string, failure: Entry, context: Context): Said[] {
-  const errorOf = (entry: Entry) => errorIn(withError(entry));
   const isGrave = (entry: Entry) =>
     /^(?:error|fatal)$/.test(entry.level) || /^(?:\w*\W+)?(?:error|panic): /i.test(entry.message);
   const complaints = wordsOf(unit, failure, context).filter((entry) => {
@@ -46,8 +43,9 @@ export function lastWords(unit: string, failure: Entry, context: Context): Said[
   // What follows a fatal error, or one that is known, only reports its effects.
   const entry =
     complaints.findLast(({ level }) => level === "fatal") ??
-    latest.findLast((one) => errorOf(one)?.cause) ??
+    latest.findLast((one) => !/info|warning/.test(one.level) && errorOf(one)?.cause) ??
     latest.findLast(isGrave) ??
+    latest.findLast((one) => errorOf(one)?.cause) ??
     complaints.at(-1);
   if (entry === undefined || context.memory.get(unit) === entry.line) return [];
   context.memory.set(unit, entry.line);

@@ -1,21 +1,53 @@
-import { type Fields, shortened } from "../../../core/view/index.js";
+import { errorIn, type Fields, type KnownError, shortened } from "../../../core/view/index.js";
 import type { Entry } from "../entry.js";
 import type { Message, Said } from "../program.js";
 import { withoutSecrets } from "../secrets.js";
+
+/** Words by which a line without a level reports trouble. */
+export const TROUBLE = new RegExp(
+  String.raw`\b(?:${[
+    "errors?|fail(?:ed|ures?|s)?|fatal|panic|emerg|unable|cannot|can't|could(?: not|n't)|invalid|corrupt(?:ed|ion)?",
+    "denied|refused|rejected|forbidden|expired|x509|unreachable|timed out|deadline exceeded|unknown (?:flag|option)",
+    "not (?:found|defined|permitted|supported)|no (?:such|space|route)|too many|out ?of ?memory\\w*|already in use|read-only file",
+  ].join("|")})\b`,
+  "i",
+);
 
 /** Longest text that a fact quotes. */
 const QUOTE_MAX = 240;
 
 /** A message in one line, as a fact quotes it. Its secrets go first, since a part of one is not recognised. */
 export function quoted(text: string): string {
-  const line = text.slice(0, 2_000).replace(/\s+/g, " ").trim();
+  const line = text.slice(0, 16_000).replace(/\s+/g, " ").trim();
   return line.length <= QUOTE_MAX ? line : shortened(withoutSecrets(line), QUOTE_MAX);
 }
 
-/** The message of an entry with its error, which structured loggers put into a field. */
-export function withError({ message, fields }: Entry): string {
-  const error = fields.err ?? fields.error;
+/** Whether a field of a logger says why. Those of the journal are in capitals, and a request is a client's text. */
+const isReason = ([key, value]: readonly [string, unknown]): boolean =>
+  typeof value === "string" &&
+  /^(?!stack|request|msg$)[a-z]/.test(key) &&
+  value.includes(" ") &&
+  (/reason|cause|err/i.test(key) || TROUBLE.test(value));
+
+/** The message of an entry with its reason, which structured loggers put into a field. */
+export function withError({ message, fields, level }: Entry): string {
+  const isTrouble = level === "warning" || level === "error" || level === "fatal";
+  const error =
+    fields.err ?? fields.error ?? (isTrouble && Object.entries(fields).find(isReason)?.[1]);
   return typeof error === "string" && !message.includes(error) ? `${message}: ${error}` : message;
+}
+
+/** Words by which a program says that it does without what failed. */
+const TOLERATED =
+  /\b(?:ignoring|falling back|continuing|proceeding|using (?:the )?defaults?|non-?fatal)\b/i;
+
+/** The error of an entry, unless its program tolerates it. Programs probe for optional features and settings at every start. */
+export function errorOf(entry: Entry): KnownError | null {
+  const text = withError(entry);
+  const error = errorIn(text);
+  if (!error?.cause || entry.level === "fatal") return error;
+  const isProbe = /info|warning/.test(entry.level) && /kernel-feature|settings/.test(error.name);
+  return isProbe || TOLERATED.test(text) ? null : error;
 }
 
 /** A row whose fact has these fields and the named groups of its pattern. */

@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import fc from "fast-check";
 import { importTexts } from "../../../adapters/logs/index.js";
-import { textsOf, UNNAMED_HOST } from "../../../core/view/index.js";
+import { textsOf } from "../../../core/view/index.js";
 import { problemsIn, type Story, storyOf } from "../../../viz/incident/index.js";
 import { Timeline } from "../../../viz/timeline/index.js";
 import type { Difference, Suite } from "../suite.js";
@@ -82,9 +82,7 @@ export function* trialsOf(one: Case): Generator<Difference & { readonly holds: b
   }
   if (problemsIn(timeline).length > 0) {
     const cause = storyOf(timelineOf(one, afterHealthyStart(timeline, files))).rootCause;
-    // Beside a second file, a log that names no host goes by the name of its file.
-    const { hosts } = whole.hosts.includes(UNNAMED_HOST) ? whole : cause;
-    yield trial("days after a healthy start", cause, textOf({ ...cause, hosts }) === textOf(whole));
+    yield trial("days after a healthy start", cause, textOf(cause) === textOf(whole));
   }
   const entries = Object.entries(files);
   if (entries.length < 2) return;

@@ -35,6 +35,14 @@ test.each([
   ["x509: certificate has expired or is not yet valid: current time A is before B", "clock-skew"],
   ['syntax error at or near ")"', undefined],
   ["dial tcp 192.0.2.1:2380: connect: connection refused", ""],
+  ["unable to load config: dial tcp 192.0.2.1:6443: connect: connection refused", ""],
+  ["unable to load config: unexpected EOF", "bad-configuration"],
+  ["cannot lock data dir: open /a: permission denied", "permission-denied"],
+  ["lookup a on 192.0.2.1:53: dial udp: connect: network is unreachable", "network"],
+  ["failed to watch pods: dial tcp: socket: too many open files", "file-limit"],
+  ["stale GroupVersion discovery: metrics.k8s.io/v1beta1", undefined],
+  ["read /dev/ptmx: input/output error", undefined],
+  ["pull access denied, repository does not exist", undefined],
 ])("the error %s names the cause %s", (text, cause) => {
   expect(errorIn(text)?.cause).toBe(cause);
 });
@@ -308,4 +316,59 @@ test.each([
   ],
 ])("%s is never called well", (_, lines) => {
   expect(storyOf(read(...QUIET, ...lines)).rootCause.kind).toBe("unknown");
+});
+
+describe("an answer claims only what was seen:", () => {
+  const explain = (texts: Record<string, string>) => {
+    const { header, records } = importTexts(texts);
+    return storyOf(Timeline.of(header, records));
+  };
+  const fatal = `time="${at(9)}" level=fatal msg="open /a: permission denied"`;
+  const word = (i: number): string =>
+    String(i).replace(/\d/g, (digit) => "bcdfghjklm".charAt(Number(digit)));
+
+  test.each([
+    ["warning", "could not use snapshotter: modprobe: FATAL: Module aufs not found"],
+    ["error", "open /a: permission denied, falling back to /b"],
+  ])("the tolerated %s %s is no cause", (level, text) => {
+    expect(storyOf(read(line(0, logrus("containerd", level, text)))).rootCause.kind).toBe(
+      "unknown",
+    );
+  });
+
+  test("both causes that an error fits", () => {
+    const text = logrus("kubelet", "fatal", "x509: certificate has expired or is not yet valid");
+    expect(storyOf(read(line(0, text))).rootCause.oneOf).toContain("a wrong clock");
+  });
+
+  test("the reason in any field", () => {
+    const text = `${logrus("kubelet", "error", "not ready")} state="plugin failed to load"`;
+    expect(storyOf(read(line(0, text))).sentence).toContain("not ready: plugin failed to load");
+  });
+
+  test.each([
+    ["crash-dump.log", fatal, []],
+    ["cp-2.log", `192.0.2.1: ${fatal}`, ["cp-2"]],
+    [`a/pods/ns_web-x_${"0".repeat(32)}/web/0.log`, fatal, ["h1"]],
+    [`b/pods/ns_web-x_${"0".repeat(32)}/web/0.log`, fatal, []],
+  ])("the host of %s", (file, text, hosts) => {
+    const { rootCause } = explain({ [file]: text, "a/journal.log": QUIET[0] ?? "" });
+    expect(rootCause).toMatchObject({ kind: "permission-denied", hosts });
+  });
+
+  test("no program for the words of a routine line", () => {
+    const text = `time="${at(0)}" level=info msg="Setting up the pool"\n${fatal}`;
+    expect(explain({ "h1.log": text }).sentence).toMatch(/^h1 reported/);
+  });
+
+  test("no repeats for lines that differ", () => {
+    const lines = times(1_100, 0, 1, (i) => logrus("kubelet", "warn", `lost ${word(i)}`));
+    expect(storyOf(read(...lines)).sentence).toContain("among 100 complaints of several kinds");
+  });
+
+  test("an outage before a complaint that was always there", () => {
+    const noise = times(120, 0, 60, () => logrus("containerd", "error", "cannot load a cgroup"));
+    const kill = line(900, "kernel: Out of memory: Killed process 9 (etcd)");
+    expect(storyOf(read(...QUIET, ...noise, kill)).rootCause.kind).toBe("oom-kill");
+  });
 });

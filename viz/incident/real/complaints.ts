@@ -70,7 +70,7 @@ export const WITH_ETCD = /etcd|k3s|rke2|k0s/;
 
 type Fact = Complaint["fact"];
 
-const fileOf = (fact: Fact): string => sourceOf(fact)?.file ?? "";
+const fileOf = (fact: LoggedFact): string => sourceOf(fact)?.file ?? "";
 
 /** The message without the words that vary. */
 export const wordsOf = (fact: Fact): string => fact.fields.message.replace(/\S*\d\S*/g, "");
@@ -146,9 +146,10 @@ const startsOf = cached((timeline: Timeline) => {
 });
 
 /** Whether its "host" is a pod, as in `pods/NAMESPACE_POD_UID` or `kube-system/POD`. Its node is then any host of the bundle. */
-function isOfPod(fact: Fact): boolean {
+export function isOfPod(fact: LoggedFact): boolean {
   const path = `/${fileOf(fact)}`;
-  if (path.includes(`/${fact.host}/`)) return path.includes(`/kube-system/${fact.host}/`);
+  if (path.includes(`/${fact.host}/`))
+    return ["kube-system", "pods"].some((folder) => path.includes(`/${folder}/${fact.host}/`));
   return COLLECTED.test(path) && path.replaceAll("/", "_").includes(`_${fact.host}_`);
 }
 
@@ -180,7 +181,7 @@ function burstOf(timeline: Timeline, fact: Fact): Burst & Omit<Complaint, "cours
   const isOfCluster = writer === "member" || writer === "cluster";
   const isFatal = fields.level === "fatal";
   const error = errorNamed(fields.error);
-  const marks = marksOf(timeline, fact, causeIn({ error, isOfCluster, isFatal }));
+  const marks = marksOf(timeline, fact, causeIn({ fact, error, isOfCluster, isFatal }));
   const to = Math.min(from + fields.lasted, timeline.duration);
   const isOfMember = program === "etcd" || (WITH_ETCD.test(program) && fields.standing === "facts");
   const mayBeGone = isOfCluster && marks.last;
@@ -263,10 +264,16 @@ export function complaintsNear(timeline: Timeline, { from, to }: Span): Complain
 }
 
 /** The kind of root cause that a complaint may supply; "" if it names none, or its program is a bystander. */
-export function causeIn({
-  error,
-  isOfCluster,
-  isFatal,
-}: Pick<Complaint, "error" | "isOfCluster" | "isFatal">): string {
-  return isOfCluster || isFatal ? (error?.cause ?? "") : "";
+export function causeIn(
+  complaint: Pick<Complaint, "fact" | "error" | "isOfCluster" | "isFatal">,
+): string {
+  const { fact, error, isOfCluster, isFatal } = complaint;
+  const { level, count, isLast } = fact.fields;
+  // A program that warns once and goes on with its work was not stopped by that.
+  const hasGoneOn = /info|warning/.test(level) && count === 1 && !isLast;
+  return isFatal || (isOfCluster && !hasGoneOn) ? (error?.cause ?? "") : "";
 }
+
+/** The lines of some complaints that are known to be like the quoted ones. */
+export const countOf = (all: readonly Complaint[]): number =>
+  all.reduce((sum, { fact }) => sum + (fact.data.isMixed === true ? 1 : fact.fields.count), 0);

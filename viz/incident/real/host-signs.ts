@@ -73,7 +73,10 @@ export const HOST_SIGNS: readonly Sign[] = [
     because: "its disk was full",
   })),
   sign("host.kernel-bug", (fact) => ({
-    cause: /lockup|blocked for|stall/i.test(said(fact, "message")) ? "unknown" : "kernel-panic",
+    // The kernel survives a stall, and most of what it calls a bug.
+    cause: /Oops|BUG at|protection fault|unable to handle|NULL pointer/i.test(said(fact, "message"))
+      ? "kernel-panic"
+      : "unknown",
   })),
   sign("host.unclean-boot", uncleanBoot),
   condition("RuntimeHung", (fact, timeline) => ({

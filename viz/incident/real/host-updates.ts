@@ -247,13 +247,12 @@ function reason(
 
 const inBrackets = (text: string): string => text && ` (${text})`;
 
-/** The cause and the clause for each `step` of `update.failed`. */
+/** The cause and the clause for each `step` of `update.failed`. `write` has none, because a bad payload fails there as a bad disk does. */
 const STEPS: ReadonlyMap<string, readonly [cause: string, text: string]> = new Map([
   ["download", ["update-download-failed", "the download failed"]],
   ["signature", ["update-signature-invalid", "the signature was not valid"]],
   ["boot-space", ["boot-partition-full", "/boot was full"]],
   ["space", ["disk-full", "its disk was full"]],
-  ["write", ["disk-error", "its disk failed"]],
   ["finalize", ["update-finalize-failed", "the release could not be made the next to boot"]],
   ["rollback", ["bad-release", "the old release booted again"]],
 ]);
@@ -275,8 +274,12 @@ export const byFailedAttempt: Rule = (timeline, question) => {
   const detail =
     withoutPurpose(said(fact, "reason")) || said(fact, "message") || said(fact, "error");
   // The other side has answered, or the host itself is at fault.
-  const error = errorIn(detail, "host", "certificate");
-  if (error?.cause && /^(?:lock\.waiting|drain\.blocked)$/.test(fact.kind)) {
+  // A check that never reached the server says nothing about it either.
+  const error =
+    fact.kind === "update.checked"
+      ? errorIn(detail, "certificate", "link")
+      : errorIn(detail, "host", "certificate");
+  if (error?.cause && /^(?:lock\.waiting|drain\.blocked|update\.checked)$/.test(fact.kind)) {
     const cause = causeOfError(error, hosts, fact);
     return { who: [], text: `${error.meaning}${inBrackets(detail)}`, facts: [fact], cause };
   }

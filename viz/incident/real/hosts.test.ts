@@ -115,6 +115,11 @@ const EXCERPTS: readonly (readonly [string, number, string])[] = [
   [
     "update-server-error",
     1,
+    "10:00:00 zincati[9]: [ERROR] failed to check Cincinnati for updates: server-side error, code 502",
+  ],
+  [
+    "dns-failure",
+    1,
     `10:00:00 update_engine[9]: E0310 10:00:00.000001 9 libcurl_http_fetcher.cc:243] Unable to get http response code: Could not resolve host: u
     10:00:01 update_engine[9]: E0310 10:00:01.000001 9 update_attempter.cc:619] Update failed.`,
   ],

@@ -46,7 +46,23 @@ export function inOrderOfCourses(timeline: Timeline, byHarm: readonly Problem[])
     return since < OLD_MIN ? RANKS.minorOrOver : RANKS.old;
   };
   const ranks = byHarm.map(rankOf);
-  return Object.values(RANKS).flatMap((rank) => byHarm.filter((_, i) => ranks[i] === rank));
+  const ordered = Object.values(RANKS).flatMap((rank) =>
+    byHarm.filter((_, i) => ranks[i] === rank),
+  );
+  return withOutageInView(timeline, ordered);
+}
+
+/** Healthy clusters complain all day too, so at most one complaint comes before an outage, and only one that may be worse. */
+function withOutageInView(timeline: Timeline, ordered: Problem[]): Problem[] {
+  const outage = ordered.find((one) => one.kind !== "setup" && !complaintBehind(timeline, one));
+  if (outage === undefined) return ordered;
+  const worse = ordered.slice(0, ordered.indexOf(outage)).find((problem) => {
+    const one = complaintBehind(timeline, problem);
+    if (one === undefined || timeSince(timeline, outage) >= OLD_MIN) return true;
+    const isNew = !one.marks.warning && problem.from >= outage.from;
+    return one.isFatal || one.marks.cause || one.writer === "kernel" || isNew;
+  });
+  return [...new Set([worse ?? outage, outage, ...ordered])];
 }
 
 /** Kinds whose end is a recovery. That of the others is only their last line. */

@@ -21,12 +21,15 @@ import {
   causeIn,
   complaintsNear,
   complaintsOf,
+  countOf,
+  isOfPod,
   magnitudeOf,
   UPDATING,
   WITH_ETCD,
   wordsOf,
 } from "./complaints.js";
 import { COURSES } from "./course.js";
+import { said } from "./host-facts.js";
 import { sourceOf } from "./imported.js";
 
 /** Whether one of some units is that of its program. The tag may have a letter more, as `dockerd` does. */
@@ -104,7 +107,12 @@ function problemOf(first: Complaint, all: readonly Complaint[]): Problem {
   const from = Math.min(...all.map((one) => one.from));
   const to = Math.max(...all.map((one) => one.to));
   const lasted = to - from < SECOND ? "" : ` in ${formatDuration(to - from)}`;
-  const often = count === 1 ? "" : ` (${formatCount(count)} times${lasted})`;
+  const least = all.some((one) => one.fact.data.isPartial === true) ? "at least " : "";
+  const times =
+    countOf(all) < count
+      ? `among ${least}${formatCount(count)} complaints of several kinds`
+      : `${least}${formatCount(count)} times`;
+  const often = count === 1 ? "" : ` (${times}${lasted})`;
   const named = hosts.filter((host) => host !== program && host !== UNNAMED_HOST);
   const words = shortened(printable(fact.fields.message), QUOTE_MAX);
   const where = named.length > 0 ? ` on ${listNames(named)}` : "";
@@ -119,6 +127,14 @@ function problemOf(first: Complaint, all: readonly Complaint[]): Problem {
   return { kind, names: hosts, from, to, index, spans: [{ from, to }], text, asks };
 }
 
+/** Errors that fit several causes, if their message has these words. */
+const AMBIGUOUS: Readonly<Record<string, readonly [words: RegExp, ...oneOf: string[]]>> = {
+  "no-route": [/^/, "the other host is down", "a firewall", "a missing route"],
+  expired: [/or is not yet valid(?!: current time)/, "an expired certificate", "a wrong clock"],
+  "not-yet-valid": [/^/, "a clock that is behind", "an issuer whose clock was ahead"],
+  "inotify-limit": [/too many open files/i, "the limit of inotify instances", "that of open files"],
+};
+
 /** The root cause that an error names. One between two sides does not say which is at fault. */
 export function causeOfError(
   error: KnownError,
@@ -126,9 +142,10 @@ export function causeOfError(
   fact: LoggedFact,
 ): RootCause {
   const isOwn = error.cause === "dns-failure" || !/link|certificate/.test(error.subject);
-  const cause = rootCause(error.cause, isOwn ? hosts : [], fact);
-  return error.cause === "network"
-    ? { ...cause, oneOf: ["the other host is down", "a firewall", "a missing route"] }
+  const cause = rootCause(error.cause, isOwn && !isOfPod(fact) ? hosts : [], fact);
+  const [words, ...oneOf] = AMBIGUOUS[error.name] ?? [];
+  return words?.test(said(fact, "message") || said(fact, "reason"))
+    ? { ...cause, oneOf }
     : { ...cause, basis: fact.data.isInferred === true ? "inferred" : "seen" };
 }
 
@@ -142,7 +159,10 @@ export const byComplaint: Rule = (timeline, { index, hosts, from }) => {
   }
   // A program often ends with a timeout, and has said just before what it could not do.
   const earlier = complaintsNear(timeline, { from, to: from }).find(
-    (one) => one.host === own.host && one.program === own.program && causeIn(one) !== "",
+    (one) =>
+      one.host === own.host &&
+      one.program === own.program &&
+      (causeIn(one) !== "" || (one.error?.subject === "link" && one.error.cause !== "")),
   );
   if (!own.isFatal || earlier?.error == null || own.error?.subject !== "link") {
     const other = /\bdial (?:tcp|unix) ([^\s"\\]+): /.exec(own.fact.fields.message)?.[1];

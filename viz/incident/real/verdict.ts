@@ -4,7 +4,14 @@ import { facts, type Timeline } from "../../timeline/index.js";
 import type { Problem, StoryLine } from "../problems/problem.js";
 import type { RootCause } from "../rules/root-cause.js";
 import { concernOf } from "./alarms.js";
-import { byWeight, type Complaint, complaintsNear, complaintsOf, weightOf } from "./complaints.js";
+import {
+  byWeight,
+  type Complaint,
+  complaintsNear,
+  complaintsOf,
+  countOf,
+  weightOf,
+} from "./complaints.js";
 import { COURSES } from "./course.js";
 import { sourceOf } from "./imported.js";
 import { isAlike, isOfUnit } from "./unexplained.js";
@@ -59,7 +66,7 @@ export function bestLines(
   }
   return groups.flatMap((group) => {
     const source = group[0] && sourceOf(group[0].fact);
-    const count = group.reduce((sum, { fact }) => sum + fact.fields.count, 0);
+    const count = countOf(group);
     const from = group.reduce((at, one) => Math.min(at, one.from), timeline.duration);
     const to = group.reduce((at, one) => Math.max(at, one.to), 0);
     const course = COURSES.find((each) => group.some((one) => one.course === each)) ?? "over";

@@ -1,4 +1,6 @@
-import { type Fields, textOf } from "../../../../core/view/index.js";
+import { isIP } from "node:net";
+import { type Fields, textOf, UNNAMED_HOST } from "../../../../core/view/index.js";
+import { isNameOfContent } from "../../containers/index.js";
 import type { Finding, Pass } from "../../program.js";
 import { Directory, type Label, withoutSuffix } from "./directory.js";
 import { IDENTITY, isOfEtcd } from "./row.js";
@@ -105,6 +107,10 @@ function withOwnHosts(facts: readonly Finding[]): readonly Finding[] {
     const speaks = kind.startsWith("raft.") || kind === "etcd.peer-reached";
     if (speaks && peer !== self && ids.get(host)?.has(peer)) shared.add(host);
   }
+  // Several such members must stay apart, so they keep the names of their files.
+  const nameless = [...new Set(facts.filter(isOfEtcd).map(({ host }) => host))].filter(
+    isNameOfContent,
+  );
   return facts.map((fact) => {
     const { host, entry } = fact;
     if (shared.has(host) && isOfEtcd(fact)) {
@@ -113,7 +119,9 @@ function withOwnHosts(facts: readonly Finding[]): readonly Finding[] {
       return id === "" ? fact : { ...fact, host: names.get(id) ?? `member ${id.slice(0, 6)}` };
     }
     const name = withoutSuffix(names.get(host) ?? "");
-    const isUnnamed = entry.hostFrom === "none" && name !== "" && name !== "default";
-    return isUnnamed && !shared.has(host) ? { ...fact, host: name } : fact;
+    const isLabel = entry.hostFrom === "none" || (isIP(host) !== 0 && !entry.file.includes(host));
+    if (!isLabel || shared.has(host)) return fact;
+    if (name !== "" && name !== "default") return { ...fact, host: name };
+    return nameless.length === 1 && nameless[0] === host ? { ...fact, host: UNNAMED_HOST } : fact;
   });
 }

@@ -43,6 +43,23 @@ const POOLER_CODES: readonly (readonly [message: RegExp, code: string])[] = [
   [/unsupported startup parameter/, "42704"],
 ];
 
+/** Where `pg` and libpq differ in TLS. A weaker mode is never chosen for the user. */
+const TLS_ADVICE: readonly (readonly [message: RegExp, advice: string])[] = [
+  [
+    /self.signed cert|unable to (?:verify|get) .*cert|certificate's altnames|certificate has expired/i,
+    "Unlike psql, Orrery verifies the certificate and its name with each sslmode that encrypts. Add sslrootcert=FILE, or add uselibpqcompat=true for psql's weaker checks.",
+  ],
+  [
+    /does not support SSL/,
+    "Unlike psql, Orrery never falls back to plain text. Write sslmode=disable if that is meant.",
+  ],
+  [
+    /no encryption$|SSL off$|SSL required/,
+    "Unlike psql, Orrery encrypts only on request. Add sslmode=verify-full, or check pg_hba.conf.",
+  ],
+  [/open 'system'/, "Leave out sslrootcert=system, and Node's own authorities apply."],
+];
+
 /** Whether an error means that the server is out of reach, so that the same request may succeed later. */
 export function isPassing(error: unknown): boolean {
   const code = codeOf(error);
@@ -65,6 +82,8 @@ export function explain(error: unknown, server: string, schema = "orrery"): Data
   if (error instanceof DatabaseError) return error;
   const found = messageOf(error);
   const code = codeOf(error);
+  const [, advice] = TLS_ADVICE.find(([form]) => form.test(found)) ?? [];
+  if (advice) return new DatabaseError(found, `settings of TLS that fit ${server}`, advice);
   if (code.startsWith("28") || /password must be a string/.test(found)) {
     return new DatabaseError(
       code.startsWith("28") ? found : "no password",

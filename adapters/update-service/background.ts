@@ -13,7 +13,7 @@ import {
 } from "rxjs";
 import { reasonOf } from "../live/index.js";
 
-/** Work in the background that calls another server. */
+/** Work in the background that calls another server, or reads a folder. */
 export interface BackgroundTask {
   /** Why the last attempt failed, in sentences; null if it didn't. It may contain the other server's text. */
   readonly problem: string | null;

@@ -5,7 +5,7 @@
  *     await serveWeb({ ...web, before: hostRoutes(port), api: adminApi(port), open: monitoring(port) });
  */
 export { adminApi } from "./admin/index.js";
-export { hostRoutes, PayloadFolder, refusingUnusable } from "./hosts/index.js";
+export { hostRoutes, PayloadFolder, refusingUnusable, watchPayloads } from "./hosts/index.js";
 export {
   importAll,
   importRoutes,

@@ -141,7 +141,7 @@ const COUNTERS: readonly (readonly [ServerFact["kind"], name: string, help: stri
 /**
  * `/metrics` for Prometheus, and `/health`. A standby refuses all routes that follow them.
  *
- * @param tasks - the webhook and the upstream server, by name, as far as they are in use
+ * @param tasks - those of `Service`, by name, as far as they are in use
  */
 export function monitoring(
   port: ServicePort,
@@ -160,10 +160,13 @@ export function monitoring(
     };
     const metric = new Type({ name, ...about, registers, collect });
   };
-  const failing = perService("1 if the last call to another server failed.", ["peer"], () =>
-    Object.entries(tasks).flatMap(([name, task]): Sample[] =>
-      task ? [[Number(task.problem !== null), name]] : [],
-    ),
+  const failing = perService(
+    "1 if the last call to another server failed, or a payload is unusable.",
+    ["peer"],
+    () =>
+      Object.entries(tasks).flatMap(([name, task]): Sample[] =>
+        task ? [[Number(task.problem !== null), name]] : [],
+      ),
   );
   add(Gauge, `${PREFIX}writable`, WRITABLE);
   // prom-client's own metrics of the process would start a timer of 10 ms that cannot be stopped.

@@ -7,11 +7,11 @@ import {
   serviceOverview,
   versionView,
 } from "../../core/dashboard/index.js";
-import { type Change, isFull, type ServerState } from "../../core/update-server/index.js";
+import { type Change, isFull } from "../../core/update-server/index.js";
 import type { ServiceForecaster } from "../../sim/plan/index.js";
 import { type DashboardSource, OPERATOR_CHANGES } from "../web/index.js";
 import type { BackgroundTask } from "./background.js";
-import { ownFolderOf, type PayloadFolder, refusingUnusable } from "./hosts/index.js";
+import { type PayloadFolder, refusingUnusable } from "./hosts/index.js";
 import { type ServicePort, Unavailable } from "./port.js";
 
 /** The parts of a running service. */
@@ -20,27 +20,16 @@ export interface Service {
   readonly forecaster: ServiceForecaster;
   /** A service on a database may have none. */
   readonly payloads: PayloadFolder | undefined;
-  /** The webhook and the upstream, as far as they run. */
+  /** The webhook, the upstream and the watch of the payloads, as far as they run. */
   readonly tasks: Record<string, BackgroundTask>;
 }
 
-const NO_PAYLOADS =
-  "A published release is in the payload folder, but this process has none. Start it with --payloads.";
-
-function offersOwnPayload({ rollouts, apps }: ServerState): boolean {
-  return [...rollouts.values()].some(({ isCurrent, appId, releaseId }) => {
-    const spec = isCurrent ? apps.get(appId)?.releases.get(releaseId)?.spec : undefined;
-    return spec !== undefined && spec.filename !== "" && ownFolderOf(spec.url) !== null;
-  });
-}
-
 /** Returns what is wrong besides the log, in sentences. */
-export function troublesOf({ port, payloads, tasks }: Service): string[] {
+export function troublesOf({ port, tasks }: Service): string[] {
   const { hostsMax } = port.state.settings;
   const full = `The limit of ${hostsMax} hosts is reached, so new ones get no update. Forget hosts that are gone, or raise --max-hosts.`;
   return [
     ...(isFull(port.state) ? [full] : []),
-    ...(payloads === undefined && offersOwnPayload(port.state) ? [NO_PAYLOADS] : []),
     ...Object.values(tasks).flatMap(({ problem }) => problem ?? []),
   ];
 }

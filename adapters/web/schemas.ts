@@ -106,7 +106,15 @@ const of = <Kind extends string, Shape extends z.ZodRawShape>(kind: Kind, shape:
 /** The changes that people make. Only the service itself makes the others. */
 export type OperatorChange = Exclude<
   Change,
-  { readonly kind: "restore" | "set-clock" | "configure" | "set-forecast" | "mark-notified" }
+  {
+    readonly kind:
+      | "restore"
+      | "set-clock"
+      | "configure"
+      | "set-forecast"
+      | "mark-notified"
+      | "withhold-release";
+  }
 >;
 
 const CHANGES = {

@@ -66,6 +66,13 @@ export type Change =
   | { readonly kind: "configure"; readonly settings: ServerSettings }
   | { readonly kind: "set-forecast"; readonly rollout: number; readonly band: ForecastBand }
   /** The webhook has got all activity up to this number. */
+  /** The files of a release have become unusable, or are usable again. */
+  | {
+      readonly kind: "withhold-release";
+      readonly appId: string;
+      readonly releaseId: string;
+      readonly isWithheld: boolean;
+    }
   | { readonly kind: "mark-notified"; readonly activity: number };
 
 /** Why a change was not made. Nothing of it was. */

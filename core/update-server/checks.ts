@@ -72,7 +72,9 @@ function answerProbe(
   const path = isBehind ? pathTo("fixed", app, group, target, version) : [];
   const hops = syncer === undefined ? path.slice(0, 1) : path;
   const [first] = hops;
-  const isStopped = hops.some(({ item }) => records.stops?.has(item.version));
+  const isStopped = hops.some(
+    ({ item }) => records.stops?.has(item.version) || records.releases.get(item.id)?.isWithheld,
+  );
   const cannotRead = syncer === "one-release" && hops.some(({ isFloor }) => isFloor);
   const offered =
     first === undefined || isStopped || cannotRead

@@ -97,6 +97,7 @@ export function holdOf(
     return null;
   const next = nextPackage("fixed", app, group, target, version);
   if (records.stops?.has(next.version)) return "rollout-halted";
+  if (records.releases.get(next.id)?.isWithheld) return "payload-unusable";
   const rollout = rolloutOf(state, scope);
   if (rollout?.version === target.version) {
     if (earlierStages(state, { ...scope, rollout }).length > 0) return "earlier-stage";

@@ -82,6 +82,8 @@ export interface ReleaseRecord extends Created {
   readonly createdBy: string;
   /** Null while it waits for approval. */
   approvedBy: string | null;
+  /** No host is offered it, because its files are missing or unusable. */
+  isWithheld?: boolean;
   wasDownloaded?: true;
   /** Those since the last download that worked, with the first of their hosts. */
   failedDownloads?: { readonly since: Micros; attempts: number; readonly hosts: string[] };

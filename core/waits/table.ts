@@ -126,6 +126,10 @@ export const DENIALS = {
   },
   soaking: { why: "earlier hosts have not run the release for the soak time yet" },
   "slow-start": { why: "the slow start waits until earlier hosts have survived the release" },
+  "payload-unusable": {
+    why: "the files of the release are missing or unusable",
+    next: "The service's overview names them.",
+  },
   "release-untried": {
     why: "the release has worked on no host yet, and enough hosts are trying it",
     next: "One of them has to succeed.",

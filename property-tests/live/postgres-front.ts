@@ -18,8 +18,11 @@ function withPort(url: string, port: number): string {
   return Object.assign(new URL(url), { port: String(port) }).href;
 }
 
-/** Starts a real PgBouncer in session mode, with its default settings otherwise. */
-export async function startPooler(url: string): Promise<Front> {
+/** Starts a real PgBouncer, with its default settings but for the mode. */
+export async function startPooler(
+  url: string,
+  mode: "session" | "transaction" = "session",
+): Promise<Front> {
   const { port: target, username, password, pathname } = new URL(url);
   const [port = 0] = await freePorts(1);
   const folder = mkdtempSync(join(tmpdir(), "orrery-pooler-"));
@@ -33,7 +36,7 @@ export async function startPooler(url: string): Promise<Front> {
     "unix_socket_dir =",
     "auth_type = scram-sha-256",
     "auth_file = users.txt",
-    "pool_mode = session",
+    `pool_mode = ${mode}`,
   ];
   writeFileSync(join(folder, "pgbouncer.ini"), `${settings.join("\n")}\n`);
   writeFileSync(join(folder, "users.txt"), `"${username}" "${decodeURIComponent(password)}"\n`);

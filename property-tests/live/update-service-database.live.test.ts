@@ -244,11 +244,37 @@ describe.skipIf(whyNot("postgres") !== null)("an update service on PostgreSQL", 
       extra_files: [],
     });
     expect((await send(first.url, "GET /payloads/update.gz")).text).toBe("2.0.0");
+    const standby = await start(url, ["--payloads", payloads]);
+    expect((await send(standby.url, "GET /payloads/update.gz")).text).toBe("2.0.0");
+    await standby.stop();
     const second = await start(url);
     await first.stop();
     await until(10, "the warning", () => second.output().includes("Start it with --payloads"));
     expect(first.output()).not.toContain("--payloads");
+    expect(await checkIn(second, "a")).toContain("noupdate");
   });
+
+  test("a URL that means something else to psql is refused with the cause, or gets a warning", async () => {
+    const url = database("urls");
+    const open = (data: string) => run("update-service", "token", "list", "--data", data);
+    expect(await open(`${url}?sslmode=prefer`)).toEqual(failure("never falls back to plain text"));
+    expect(await open(url.replace("@", "@127.0.0.1:1,"))).toEqual(failure("several hosts"));
+    expect(await open(`${url}?dbname=other`)).toEqual(failure("ignores dbname"));
+  });
+
+  test.skipIf(whyNot("pgbouncer") !== null)(
+    "a pooler in transaction mode is refused, and the leader serves on",
+    async () => {
+      const url = database("transactions");
+      const leader = await start(url);
+      const pooler = await startPooler(url, "transaction");
+      onTestFinished(pooler.close);
+      expect(await run("update-service", "--data", pooler.url, "--listen", "0")).toEqual(
+        failure("a pooler in transaction mode"),
+      );
+      expect((await send(leader.url, "GET /health")).status).toBe(200);
+    },
+  );
 
   test("a folder in format 1 moves into a database, and nothing is paused", async () => {
     const [url, from] = [database("old"), join(root, "old")];

@@ -174,6 +174,7 @@ const WAITS: Readonly<Record<HostWait, Wait>> = {
   "registration-failed": "disabled",
   "update-in-progress": "disabled",
   "no-package": "disabled",
+  "payload-unusable": "disabled",
   "updates-disabled": "disabled",
   "failed-before": "disabled",
   "rollout-halted": "disabled",

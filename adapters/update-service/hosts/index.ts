@@ -3,3 +3,4 @@ export { type Downloads, filesOf, type Measured, mismatchOf } from "./files.js";
 export { codebaseOf, HOSTED_FOLDER, ownFolderOf, PayloadFolder } from "./payload-folder.js";
 export { hostRoutes } from "./routes.js";
 export { flawOf, refusingUnusable } from "./usable.js";
+export { watchPayloads } from "./watch-payloads.js";

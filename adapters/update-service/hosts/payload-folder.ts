@@ -1,4 +1,4 @@
-import { readdir, realpath, stat } from "node:fs/promises";
+import { open, readdir, realpath, stat } from "node:fs/promises";
 import { join, posix, sep } from "node:path";
 import { unescape as percentDecoded } from "node:querystring";
 import { Router } from "express";
@@ -12,6 +12,9 @@ import type { Measured } from "./files.js";
 const EXTRA_FILE = /^(oem|flatcar)-[a-z][\w.-]*\.gz$/;
 
 const LISTED_MAX = 2_000;
+
+/** Enough for the signature of a disk image, which follows its first sector. */
+const START_BYTES = 520;
 
 /** Nebraska serves its own payloads below this name (-host-flatcar-packages), and the URLs of imported releases still have it. */
 export const HOSTED_FOLDER = "flatcar";
@@ -59,6 +62,22 @@ export class PayloadFolder {
     const some = paths.sort().slice(-LISTED_MAX);
     const files = await Promise.all(some.map((path) => this.#find(path)));
     return some.filter((_, i) => files[i] !== null);
+  }
+
+  /** Reads only the size and the first bytes of a file. Returns null if there is no such file, or it cannot be read. */
+  async peek(path: string): Promise<{ readonly sizeBytes: number; readonly start: string } | null> {
+    const real = await this.#find(path);
+    const file = real === null ? null : await open(real).catch(() => null);
+    if (file === null) return null;
+    try {
+      const { buffer, bytesRead } = await file.read(Buffer.alloc(START_BYTES), 0, START_BYTES, 0);
+      return {
+        sizeBytes: (await file.stat()).size,
+        start: buffer.toString("latin1", 0, bytesRead),
+      };
+    } finally {
+      await file.close();
+    }
   }
 
   /** Hashes a file. Returns null if there is no such file. */

@@ -1,19 +1,23 @@
-import { writeFileSync } from "node:fs";
+import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
+import { byAda, FCOS } from "../../../core/update-server/testing/questions.js";
 import { adminApi } from "../admin/index.js";
+import { PATIENT } from "../testing/mock-peer.js";
 import { downloadsOf, newFolder } from "../testing/moving-in.js";
 import { APP, checkIn, FLOORS, hashOf, packageOf, publish, servedNew } from "../testing/served.js";
 import { refusingUnusable } from "./usable.js";
+import { watchPayloads } from "./watch-payloads.js";
 
 async function start() {
   const payloads = newFolder();
   writeFileSync(join(payloads.path, "update.gz"), "payload");
+  writeFileSync(join(payloads.path, "page.gz"), "<html>");
   const service = await servedNew("fixed", (port) => ({
     api: adminApi(refusingUnusable(port, payloads)),
   }));
   onTestFinished(service.close);
-  return service;
+  return { ...service, payloads };
 }
 
 const own = (files: Record<string, string>) => ({ ...downloadsOf(files), url: "/payloads/" });
@@ -25,6 +29,7 @@ test.each([
     "has no file payloads/oem-qemu.gz",
     own({ "update.gz": btoa("payload"), "oem-qemu.gz": btoa("oem") }),
   ],
+  ["is a web page", { ...own({ "update.gz": btoa("<html>") }), filename: "page.gz" }],
   ["has 7 bytes instead of 8", { ...OWN, size: "8" }],
   ["has the SHA-256", own({ "update.gz": btoa("PAYLOAD") })],
   ["has the SHA-1", { ...OWN, hash: hashOf("sha1", "other") }],
@@ -48,6 +53,38 @@ test.each([
     ).rejects.toThrow(flaw);
   },
 );
+
+test("a release is withheld while its file is missing, and a placeholder gets a warning", async () => {
+  const service = await start();
+  await publish(service, "2.0.0", OWN);
+  const file = join(service.payloads.path, "update.gz");
+  rmSync(file);
+  const watch = watchPayloads(service.port, service.payloads);
+  onTestFinished(watch.close);
+  await expect
+    .poll(() => watch.problem, PATIENT)
+    .toMatch(/^2.0.0 is offered to no host.*update.gz/);
+  expect(await checkIn(service, "a")).toContain("noupdate");
+  writeFileSync(file, "payload");
+  await expect.poll(() => watch.problem, PATIENT).toContain("will fail on real hosts");
+  expect(await checkIn(service, "a")).toContain('version="2.0.0"');
+  writeFileSync(file, "CrAU123");
+  await expect.poll(() => watch.problem, PATIENT).toBeNull();
+});
+
+const DIGEST = `@sha256:${"0a".repeat(32)}`;
+
+test.each([
+  [`images.test/fedora/fedora-coreos${DIGEST}`, true],
+  [`images.test:5000/os:stable${DIGEST}`, true],
+  ["images.test/os:stable", false],
+  [`https://images.test/os${DIGEST}`, false],
+  [`images.test/os${DIGEST.slice(0, -1)}`, false],
+])("the image %s can be published: %s", async (image, ok) => {
+  const port = refusingUnusable((await start()).port, undefined);
+  await port.ask(byAda(FCOS.release("2.0.0", { image })));
+  expect(await port.ask(byAda(FCOS.publish("2.0.0")))).toMatchObject({ ok });
+});
 
 test("hashes are kept as entered, and sent in the encodings that hosts read", async () => {
   const service = await start();

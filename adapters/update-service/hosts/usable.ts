@@ -1,3 +1,4 @@
+import type { Dialect, ExtraFile } from "../../../core/update/index.js";
 import type {
   Answer,
   Change,
@@ -17,15 +18,22 @@ export function refusingUnusable(
 ): OperatorPort {
   const ask = async (question: Question): Promise<Answer> => {
     if (question.kind !== "change") return port.ask(question);
-    const spec = newlyOffered(port.state, question.change);
+    const { change } = question;
+    const spec = newlyOffered(port.state, change);
     if (spec === undefined) return port.ask(question);
-    const flaw = flawOf(spec) ?? (await flawOfOwnFiles(spec, payloads));
-    if (flaw !== null) {
+    const dialect = "appId" in change ? port.state.apps.get(change.appId)?.spec.dialect : undefined;
+    const flaw =
+      dialect === "zincati"
+        ? flawOfImage(spec)
+        : (flawOf(spec) ??
+          (await flawOfHashes(spec, payloads)) ??
+          (await glanceAt(spec, dialect, payloads)));
+    if (flaw !== null && !flaw.isTolerated) {
       const message = `No host could use ${spec.version}, because ${flaw.what}. ${flaw.advice}.`;
       return { ok: false, problem: "invalid", message };
     }
     // Somebody may have edited the release while its files were read.
-    return newlyOffered(port.state, question.change) === spec ? port.ask(question) : ask(question);
+    return newlyOffered(port.state, change) === spec ? port.ask(question) : ask(question);
   };
   return {
     get state() {
@@ -39,7 +47,7 @@ export function refusingUnusable(
 /** Returns the release whose files hosts would be sent to after a change, and are not now. */
 function newlyOffered({ apps, service }: ServerState, change: Change): ReleaseSpec | undefined {
   const app = "appId" in change ? apps.get(change.appId) : undefined;
-  if (app === undefined || app.spec.dialect === "zincati") return undefined;
+  if (app === undefined) return undefined;
   const channels = service.applications.get(app.spec.id)?.channels;
   const specOf = (id: string | null): ReleaseSpec | undefined => app.releases.get(id ?? "")?.spec;
   switch (change.kind) {
@@ -68,12 +76,15 @@ function newlyOffered({ apps, service }: ServerState, change: Change): ReleaseSp
   }
 }
 
-const downloadsOf = (spec: ReleaseSpec): string => JSON.stringify([spec.url, filesOf(spec)]);
+const downloadsOf = (spec: ReleaseSpec): string =>
+  JSON.stringify([spec.url, spec.image, filesOf(spec)]);
 
 /** Why no host could use a release, as a clause, and what to do about it. */
 interface Flaw {
   readonly what: string;
   readonly advice: string;
+  /** It is offered anyway, with a warning. */
+  readonly isTolerated?: boolean;
 }
 
 /** Only a release with a SHA-256 is for Flatcar's clients. Those of other applications read hashes and URLs in their own ways. */
@@ -105,28 +116,85 @@ export function flawOf(spec: Downloads): Flaw | null {
   return null;
 }
 
-async function flawOfOwnFiles(
+/** A reference of the OCI distribution spec. Zincati cannot deploy one without a digest. */
+const IMAGE =
+  /^(?:(?:[\w.-]+|\[[\da-f:]+\])(?::\d+)?\/)?[a-z\d][a-z\d._/-]*(?::\w[\w.-]*)?@(?:sha256:[\da-f]{64}|sha512:[\da-f]{128})$/;
+
+function flawOfImage({ image = "" }: ReleaseSpec): Flaw | null {
+  if (image === "" || IMAGE.test(image)) return null;
+  return {
+    what: `${JSON.stringify(image)} is not the name of an image with its digest`,
+    advice: "Write it as REGISTRY/NAME@sha256: and 64 hex digits",
+  };
+}
+
+const COPY_AGAIN = "Copy the file again, or edit the release";
+
+/** Reads the release's own files whole. */
+async function flawOfHashes(
   spec: ReleaseSpec,
   payloads: PayloadFolder | undefined,
 ): Promise<Flaw | null> {
-  const folder = ownFolderOf(spec.url);
-  if (folder === null || spec.filename === "") return null;
-  if (payloads === undefined)
-    return {
-      what: "its URL is a path, and the service has no payloads",
-      advice: "Start it with --payloads",
-    };
-  for (const stated of filesOf(spec)) {
-    const path = `${folder}${stated.name}`;
-    const found = await payloads.measure(path);
-    if (found === null)
-      return { what: `the service has no file payloads/${path}`, advice: "Copy it there first" };
-    const mismatch = mismatchOf(found, stated);
-    if (mismatch !== null)
-      return {
-        what: `payloads/${path} has ${mismatch}`,
-        advice: "Copy the file again, or edit the release",
-      };
+  for (const [path, stated] of ownFilesOf(spec)) {
+    const found = await payloads?.measure(path);
+    const mismatch = found && mismatchOf(found, stated);
+    if (mismatch) return { what: `payloads/${path} has ${mismatch}`, advice: COPY_AGAIN };
   }
   return null;
+}
+
+/** The files of a release that the service serves itself, with their paths. */
+function ownFilesOf(spec: ReleaseSpec): (readonly [path: string, ExtraFile])[] {
+  const folder = ownFolderOf(spec.url);
+  if (folder === null || spec.filename === "") return [];
+  return filesOf(spec).map((file) => [folder + file.name, file]);
+}
+
+/** Looks for the flaws of a release's own files that show without reading them whole. */
+export async function glanceAt(
+  spec: ReleaseSpec,
+  dialect: Dialect | undefined,
+  payloads: PayloadFolder | undefined,
+): Promise<Flaw | null> {
+  let ofContent: Flaw | null = null;
+  for (const [path, { name, sizeBytes }] of dialect === "zincati" ? [] : ownFilesOf(spec)) {
+    if (payloads === undefined)
+      return {
+        what: "its URL is a path, and the service has no payloads",
+        advice: "Start it with --payloads",
+      };
+    const found = await payloads.peek(path);
+    if (found === null)
+      return {
+        what: `the service has no file payloads/${path} that it can read`,
+        advice: "Copy it there, or mount the folder",
+      };
+    if (sizeBytes > 0 && found.sizeBytes !== sizeBytes)
+      return {
+        what: `payloads/${path} has ${found.sizeBytes} bytes instead of ${sizeBytes}`,
+        advice: COPY_AGAIN,
+      };
+    if (dialect === "flatcar" && name === spec.filename)
+      ofContent = flawOfContent(path, found.start);
+  }
+  return ofContent;
+}
+
+/** What a download leaves behind that has gone wrong, or that was of the wrong file. */
+const NO_PAYLOADS: readonly (readonly [start: RegExp, what: string])[] = [
+  [/^(?:\xef\xbb\xbf)?\s*[<{][\s -~]{5}/, "a web page or a server's message"],
+  [/^(?:.\x8b[\b]|BZh|\xfd7zXZ|\x28\xb5\x2f\xfd|PK[^ -~]{2})/s, "a compressed file"],
+  [/^(?:QFI\xfb|hsqs|.{512}EFI PART)/s, "a disk image"],
+  [/^version https:\/\/git-lfs/, "a pointer of Git LFS"],
+];
+
+/** Despite its name, a payload is no gzip file. Content of an unknown kind is tolerated, because tests of scripts use placeholders. */
+function flawOfContent(path: string, start: string): Flaw | null {
+  if (start.startsWith("CrAU")) return null;
+  const [, kind] = NO_PAYLOADS.find(([form]) => form.test(start)) ?? [];
+  return {
+    what: `payloads/${path} is ${kind === undefined ? "" : `${kind}, and `}no payload of update_engine, which begins with CrAU`,
+    advice: "Use the release's flatcar_production_update.gz as it was downloaded",
+    isTolerated: kind === undefined,
+  };
 }

@@ -20,6 +20,7 @@ import {
   StoredService,
   sourceOf,
   troublesOf,
+  watchPayloads,
 } from "../../../adapters/update-service/index.js";
 import { addToken, type WebServer } from "../../../adapters/web/index.js";
 import { DAY } from "../../../core/kernel/index.js";
@@ -115,7 +116,8 @@ function listen(service: Service, options: ServiceOptions): Promise<WebServer> {
     tokens: options.storage.tokens,
     source,
     before: hostRoutes(port, { proxy, publicUrl, rate, etcdTls, suffix, onError: reportError }),
-    open: Router().use(monitoring(port, tasks), payloads?.routes() ?? []),
+    // A host with a grant needs its payload also while the database is down.
+    open: Router().use(payloads?.routes() ?? Router(), monitoring(port, tasks)),
     api: Router().use(
       adminApi(refusingUnusable(port, payloads), source),
       importRoutes(port, payloads),
@@ -157,6 +159,7 @@ function startTasks(service: Service, options: ServiceOptions, url: string): () 
   const { webhook, upstream, mirror } = options;
   // After a takeover, the settings are those of another process.
   void prepare(port, options);
+  tasks.payloads = watchPayloads(port, payloads);
   if (webhook !== undefined)
     tasks.webhook = notifyWebhook(port, { url: webhook, pageUrl: `${url}/` });
   if (upstream !== undefined)

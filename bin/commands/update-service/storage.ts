@@ -1,10 +1,12 @@
 import { writeProblem } from "../../../adapters/logfile/index.js";
+import { ignoredParameters } from "../../../adapters/postgres/index.js";
 import {
   DatabaseStorage,
   DataProblem,
   FolderStorage,
   type Storage,
 } from "../../../adapters/update-service/index.js";
+import { printable } from "../../../core/view/index.js";
 import { FlagError, refuse } from "../../flags/live.js";
 
 /** A mistyped URL must not become a folder with a password in its name. */
@@ -21,7 +23,10 @@ export function readStorage(flag: string, text: string | undefined): Storage {
       `Add ${flag} ./updates`,
     );
   try {
-    return URL_LIKE.test(text) ? new DatabaseStorage(text) : new FolderStorage(text);
+    if (!URL_LIKE.test(text)) return new FolderStorage(text);
+    const storage = new DatabaseStorage(text);
+    for (const warning of ignoredParameters(text)) console.error(printable(`warning: ${warning}`));
+    return storage;
   } catch (error) {
     if (!(error instanceof DataProblem)) throw error;
     const { found, expected, advice } = error.diagnostic;

@@ -62,7 +62,9 @@ const contentOf = ({ sha256, commit, image }: ReleaseSpec): string =>
 const hasVersion = ({ records }: AppScope, version: string): boolean =>
   [...records.releases.values()].some(({ spec }) => spec.version === version);
 
-export const RELEASES: Rows<"put-release" | "approve-release" | "delete-release"> = {
+export const RELEASES: Rows<
+  "put-release" | "approve-release" | "withhold-release" | "delete-release"
+> = {
   "put-release"(step, { appId, release: spec, isApproved }) {
     const scope = findApp(step, appId);
     const { releases } = scope.records;
@@ -112,6 +114,16 @@ export const RELEASES: Rows<"put-release" | "approve-release" | "delete-release"
     release.approvedBy = step.author;
     const { version } = release.spec;
     return { text: `approved the release ${version}`, version };
+  },
+
+  "withhold-release"(step, { appId, releaseId, isWithheld }) {
+    const release = findRelease(findApp(step, appId), releaseId);
+    release.isWithheld = isWithheld;
+    const { version } = release.spec;
+    const text = isWithheld
+      ? `withheld the release ${version}, because no host could use its files`
+      : `found the files of the release ${version} usable again`;
+    return { text, version };
   },
 
   "delete-release"(step, { appId, releaseId }) {

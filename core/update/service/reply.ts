@@ -26,6 +26,7 @@ const DENIAL_STATUS: Readonly<Record<DenialReason, string | null>> = {
   "earlier-stage": null,
   soaking: null,
   "slow-start": null,
+  "payload-unusable": null,
   "release-untried": null,
 };
 

@@ -281,6 +281,7 @@ export type DenialReason =
   | "earlier-stage"
   | "soaking"
   | "slow-start"
+  | "payload-unusable"
   /** The payload has worked on no host yet, and enough hosts of any group are trying it. */
   | "release-untried";
 

@@ -1,9 +1,11 @@
 import { Socket } from "node:net";
-import { explain, withoutPassword } from "../../../postgres/index.js";
+import { DatabaseError, explain, withoutPassword } from "../../../postgres/index.js";
 import { DataProblem } from "../storage.js";
 
 /** The part of `pg` that is used here. It is an optional dependency, so the code must compile without its types. */
 interface PgClient {
+  /** The id that the peer has given for cancellations. A pooler makes one up. */
+  readonly processID: number;
   connect(): Promise<void>;
   query<Row>(
     query: Statement & { readonly values: readonly unknown[] },
@@ -20,6 +22,9 @@ export interface Statement {
 
 /** A server that is silent for so long during a statement counts as lost. */
 const SILENCE_MS_MAX = 8_000;
+
+/** Other clients of a pooler may hide its mode for a moment. */
+const SESSION_ROUNDS = 5;
 
 /** An answer must not precede the commit's way to the disk. At a stricter level of isolation, a new token would fail a write. */
 const SETTINGS = `
@@ -85,6 +90,33 @@ export class Connection {
       socket.destroy();
       throw error instanceof DataProblem ? error : problemOf(error, name);
     }
+  }
+
+  /**
+   * A pooler in transaction mode would hand the lock to whoever comes next. It shows when this connection changes its server
+   * process, or shares it with a second connection. @throws DataProblem
+   */
+  async expectSession(url: string): Promise<void> {
+    const own = await this.#backend();
+    if (own === this.#client.processID) return;
+    // A pooler that has no room for a second client keeps sessions.
+    const other = await Connection.open(url).catch(() => null);
+    try {
+      for (let round = 0; other !== null && round < SESSION_ROUNDS; round++) {
+        const next = [await this.#backend(), await this.#backend()];
+        if (next.every((pid) => pid === own) && (await other.#backend()) !== own) continue;
+        const advice = "Set pool_mode = session, or connect to PostgreSQL itself.";
+        throw this.fail(
+          new DatabaseError("a pooler in transaction mode", "one that keeps sessions", advice),
+        );
+      }
+    } finally {
+      await other?.close();
+    }
+  }
+
+  async #backend(): Promise<number> {
+    return (await this.row<{ pid: number }>("SELECT pg_backend_pid() AS pid")).pid;
   }
 
   get isOpen(): boolean {

@@ -92,7 +92,10 @@ export class DatabaseStorage implements Storage {
   async claim(): Promise<void> {
     if (this.#term?.isOver === false) return;
     const connection = await this.#connect();
-    if (this.#mayCreate) await createTables(connection);
+    if (this.#mayCreate) {
+      await connection.expectSession(this.#url);
+      await createTables(connection);
+    }
     this.#mayCreate = false;
     const term = await this.#election.attempt(connection);
     if (term === null) {

@@ -17,6 +17,7 @@ import { ADMIN, send, serveForTest } from "../adapters/web/testing/client.js";
 import { HOUR } from "../core/kernel/index.js";
 import { ERROR_CODE } from "../core/update/index.js";
 import { DEFAULT_SETTINGS, firstChanges, hostCount } from "../core/update-server/index.js";
+import { runCrowd } from "../core/update-server/testing/fleet/crowd.js";
 import { byAda, FLATCAR, omaha } from "../core/update-server/testing/questions.js";
 import { ServiceForecaster } from "../sim/plan/index.js";
 import { dashboardAssets } from "../viz/dashboard/index.js";
@@ -205,6 +206,25 @@ describe.skipIf(isSkipped).each(WIDTHS)("with the keyboard alone, at %i px", (wi
       await ada.sees(shows);
       await ada.inspect(`screen-${name}`, width);
     }
+  });
+
+  test("a halt for losses shows the control group, and recommends a slow start", async () => {
+    const kills = { share: 0.3, after: 30, platform: "vmware" };
+    const policy = { maxUpdatesPerPeriod: 999_999 };
+    const { state } = runCrowd({
+      seed: 1,
+      hosts: 60,
+      publishedAt: 2_200,
+      sleepers: 0.1,
+      kills,
+      policy,
+    });
+    const halted = memoryPort({ profile: "fixed", epoch: 0 });
+    halted.advance(state.tickedAt);
+    Object.assign(halted.state, state);
+    await visit("#/rollout?id=1", halted);
+    await ada.sees(/fell silent, all on vmware.*Hosts that fell silent.*Slow start recommended/);
+    await ada.inspect("control-group", width);
   });
 });
 

@@ -6,13 +6,7 @@ import {
   type Instance,
   targetOf,
 } from "../update/index.js";
-import {
-  type AppScope,
-  type HostRecord,
-  historyOf,
-  isGone,
-  isLostAfterUpdate,
-} from "../update-server/index.js";
+import { type AppScope, type HostRecord, historyOf, isGone } from "../update-server/index.js";
 import { compareNames, updateErrorText } from "../view/index.js";
 import { platformOf } from "./hosts.js";
 import type { Moment } from "./moment.js";
@@ -37,7 +31,7 @@ const isDenied = ({ state }: Moment, { host, lastUpdateVersion }: Instance): boo
 /** Returns why a host's last update has gone wrong; null if it has not. */
 export function causeOf(
   moment: Moment,
-  { app, records }: AppScope,
+  { app }: AppScope,
   instance: Instance,
   host: HostRecord,
 ): string | null {
@@ -46,11 +40,9 @@ export function causeOf(
   if (granted === null || policy === undefined) return null;
   const { heardAt, updatedAt = -Infinity } = host;
   const { soak = 0 } = policy;
+  if (isLost) return "silence";
   if (updateInProgress || (status === "Complete" && soak > 0 && heardAt < updatedAt + soak))
-    return isLost || isGone(moment, policy, heardAt) ? "silence" : null;
-  // While the release goes on, later losses are as many as usual.
-  if (records.stops?.has(granted) && isLostAfterUpdate(moment, policy, instance, host))
-    return "silence";
+    return isGone(moment, policy, heardAt) ? "silence" : null;
   if (status !== "Error" && !isDenied(moment, instance)) return null;
   if (compareVersions(instance.version, granted) >= 0) return null;
   const error = historyOf(host).findLast((event) => event.status === "Error");

@@ -49,11 +49,15 @@ export const HOST_SENTENCES: Readonly<
     ];
   },
   updating: (moment, scope) => [stageText(moment, scope) + delayText(moment, scope)],
-  silent: (moment, scope) => [
-    scope.instance.isLost
-      ? `${stageText(moment, scope)}; it has been silent for more than ${exactDuration(scope.group.policy.updateTimeout)}, so its result is unknown and its place is free`
-      : "Has not checked for a day or more, so its state is unknown",
-  ],
+  silent(moment, scope) {
+    const { isLost, updateInProgress, version } = scope.instance;
+    if (!isLost) return ["Has not checked for a day or more, so its state is unknown"];
+    if (!updateInProgress)
+      return [`Fell silent after its update to ${version}, so its state is unknown`];
+    return [
+      `${stageText(moment, scope)}; it has been silent for more than ${exactDuration(scope.group.policy.updateTimeout)}, so its result is unknown and its place is free`,
+    ];
+  },
   waiting: pending,
   failed: pending,
 };

@@ -25,7 +25,6 @@ export {
   compareRelease,
   comparisonText,
   isExcess,
-  isLostAfterUpdate,
   LOST_AFTER,
 } from "./control-group/index.js";
 export {

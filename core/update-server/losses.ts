@@ -1,7 +1,13 @@
 /** Halts a release whose hosts fall silent. */
 
 import type { Group, RolloutPolicy } from "../update/index.js";
-import { compareRelease, comparisonText, isSleeper, WATCHED_FOR } from "./control-group/index.js";
+import {
+  compareRelease,
+  comparisonText,
+  isLostAfterUpdate,
+  isSleeper,
+  WATCHED_FOR,
+} from "./control-group/index.js";
 import { lossLimit, outcomesOf, triersWith } from "./promotion.js";
 import { halted } from "./rollouts.js";
 import { isGone, MISSED_AFTER } from "./silence.js";
@@ -28,6 +34,18 @@ export function judgeByControlGroup(step: Step, inApp: AppScope): void {
       .sort((a, b) => lost(b) - lost(a));
     if (blamed !== undefined && decided === undefined && !inApp.records.stops?.has(version))
       halted(step, blamed, "silent", comparisonText(comparison));
+    if (rollouts.some(({ rollout }) => rollout.haltReason === "silent"))
+      markLost(step, inApp, version);
+  }
+}
+
+/** The hosts for whose loss a release has halted must not show as done. */
+function markLost(step: Step, { app, records }: AppScope, version: string): void {
+  for (const instance of app.instances.values()) {
+    if (instance.version !== version || instance.updateInProgress) continue;
+    const [group, host] = [app.groups.get(instance.groupId), records.hosts.get(instance.host)];
+    if (group && host && isLostAfterUpdate(step, group.policy, instance, host))
+      instance.isLost = true;
   }
 }
 

@@ -226,7 +226,7 @@ export function evidenceOf(
     if (isAway && hasGot && (isSoaking || instance.updateInProgress)) found.lost++;
     else if (standing === "failed" && (!isAway || blamed?.has(instance.host))) found.failed++;
     else if (standing === "silent" && hasGot && instance.status === "Error") found.lost++;
-    else if (standing === "silent" && !isSoaking && !instance.isLost) continue;
+    else if (standing === "silent" && !isSoaking && !instance.updateInProgress) continue;
     else if (standing === "done" && !isSoaking) found.good++;
     else if (isNew) found.newcomers++;
     else if (isAway) found.absent++;

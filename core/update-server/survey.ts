@@ -26,7 +26,8 @@ export function standingOf(
   instance: Instance,
   now: Micros,
 ): Standing {
-  if (instance.updateInProgress) return instance.isLost ? "silent" : "updating";
+  if (instance.isLost) return "silent";
+  if (instance.updateInProgress) return "updating";
   if (now - instance.lastCheck >= DAY) return "silent";
   const group = app.groups.get(instance.groupId);
   const target = group === undefined ? null : targetOf(app, group);

@@ -47,6 +47,8 @@ export function cohortsOf(
   const firstStart = Math.min(...starts.values());
   const byPlatform = new Map<string, Map<string, Cohort>>();
   const cohortOf = (groupId: string, named = ""): Cohort => {
+    const known = byPlatform.get(named)?.get(groupId);
+    if (known !== undefined) return known;
     const platform = byPlatform.size < PLATFORMS_MAX || byPlatform.has(named) ? named : "";
     if (!byPlatform.has(platform)) byPlatform.set(platform, new Map());
     const byGroup = byPlatform.get(platform) as Map<string, Cohort>;
@@ -111,7 +113,6 @@ function expose(
   if (update === null) return;
   control.add(life, Math.max(from, update.to + WATCHED_FOR), to);
   if (!hasRelease) return;
-  WINDOWS.forEach((window, i) => {
+  for (const [i, window] of WINDOWS.entries())
     updated[i]?.add(life, Math.max(from, update.from), Math.min(to, update.to + window));
-  });
 }

@@ -21,6 +21,8 @@ const WITNESSES_MIN = 10;
 interface Rated {
   readonly cohort: Cohort;
   readonly isFirstDay: boolean;
+  /** So many of the latest hours are left out, because their losses may be hosts that sleep. */
+  readonly unknownHours: number;
   readonly control: Losses;
   readonly rates: readonly number[];
   /** Whether the losses of an hour may be a first night, because the service has never seen that time of day without the release. */
@@ -79,28 +81,24 @@ function rated(cohorts: readonly Cohort[]): Rated[] {
   const strata = cohorts.flatMap((cohort) => {
     const { firstDay, later, sleepers, updated, others } = cohort;
     const maySleep = sleepers * HOSTS_PER_SLEEPER > updated.hosts + others.hosts;
-    return (maySleep ? [later] : [firstDay, later]).map((stratum) => ({
-      cohort,
-      isFirstDay: stratum === firstDay,
-      updated: stratum.updated,
-      hours: stratum.control.byHour(),
-    }));
+    return [firstDay, later].map((stratum) => {
+      const isFirstDay = stratum === firstDay;
+      const unknownHours = isFirstDay && maySleep ? HOURS_ASLEEP_MAX : 0;
+      const hours = stratum.control.byHour(unknownHours);
+      return { cohort, isFirstDay, unknownHours, updated: stratum.updated, hours };
+    });
   });
-  const [ofFirstDays, ofLater] = [true, false].map((isFirstDay) =>
-    joined(strata.filter((one) => one.isFirstDay === isFirstDay).map(({ hours }) => hours)).map(
-      rateOf,
-    ),
+  const [ofFirstDays = [], ofLater = []] = [true, false].map((isFirstDay) =>
+    joined(strata.filter((one) => one.isFirstDay === isFirstDay).map(({ hours }) => hours)),
   );
-  const seen = joined(
-    strata.map(({ hours }) => hours),
-    24,
-  );
+  const seen = joined([ofFirstDays, ofLater], 24);
+  const [firstPeaks, laterPeaks] = [ofFirstDays, ofLater].map(peaksOf);
   return strata.map(({ hours, ...stratum }) => {
     const control = sum(hours);
-    const daily = joined([hours], 24).map(rateOf);
-    const ofAll = stratum.isFirstDay ? ofFirstDays : ofLater;
-    const rates = hours.map((own, hour) =>
-      Math.max(rateOf(control), daily[hour % 24] ?? 0, rateOf(own), ofAll?.[hour] ?? 0),
+    const daily = peaksOf(joined([hours], 24));
+    const ofAll = stratum.isFirstDay ? firstPeaks : laterPeaks;
+    const rates = peaksOf(hours).map((own, hour) =>
+      Math.max(rateOf(control), daily[hour % 24] ?? 0, own, ofAll?.[hour] ?? 0),
     );
     const mayBeNight = (hour: number): boolean =>
       stratum.isFirstDay &&
@@ -110,17 +108,27 @@ function rated(cohorts: readonly Cohort[]): Rated[] {
   });
 }
 
+/** The rates of the hours that stand out, and 0 for the others. Otherwise each chance loss would excuse several. */
+function peaksOf(hours: readonly Losses[]): number[] {
+  const mean = rateOf(sum(hours));
+  return hours.map((hour) => {
+    const isMany = hour.lost >= 2 + 2 * mean * hour.minutes;
+    const isLargeShare = 60 * WITNESSES_MIN * hour.lost >= hour.minutes;
+    return isMany || isLargeShare ? rateOf(hour) : 0;
+  });
+}
+
 function excessIn(strata: readonly Rated[]): number {
   const control = sum(strata.map((stratum) => stratum.control));
   const usual = rateOf(control);
   const found = WINDOWS.map((_, window) => {
     const updated = { hosts: 0, lost: 0, minutes: 0 };
     let doubtful = 0;
-    for (const { rates, mayBeNight, updated: exposures } of strata) {
+    for (const { rates, mayBeNight, unknownHours, updated: exposures } of strata) {
       const exposure = exposures[window];
       if (!exposure?.hosts) continue;
       updated.hosts += exposure.hosts;
-      exposure.byHour().forEach(({ lost, minutes }, hour) => {
+      exposure.byHour(unknownHours).forEach(({ lost, minutes }, hour) => {
         updated.lost += lost;
         if (window > 0 && mayBeNight(hour)) doubtful += lost;
         // A minute counts as several where losses are more common.

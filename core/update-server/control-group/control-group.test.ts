@@ -19,8 +19,8 @@ test.each([
   [16, 1, false],
   [50_000, 50_000, false],
   [100_000, 10, true],
-])("%d losses against %d in twice the time are an excess: %s", (lost, others, expected) => {
-  expect(isExcess({ lost, minutes: 100 }, { lost: others, minutes: 200 })).toBe(expected);
+])("%d losses against %d in 1.5 times the time are an excess: %s", (lost, others, expected) => {
+  expect(isExcess({ lost, minutes: 100 }, { lost: others, minutes: 150 })).toBe(expected);
 });
 
 test.each(
@@ -50,6 +50,7 @@ test("losses withdraw a rollout's done, and after a resume they count no more", 
     "rollout-done",
     "rollout-halted",
   ]);
+  expect(rollout.progress.at(-1)?.silent).toBe(rollout.comparison?.updated.lost);
   const resume = byAda({ kind: "steer-rollout", rollout: 1, action: "resume" });
   stepInPlace(updateServer, state, resume, state.tickedAt);
   stepInPlace(updateServer, state, { kind: "tick" }, state.tickedAt + 5 * MINUTE);

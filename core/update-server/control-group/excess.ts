@@ -4,7 +4,7 @@ import type { Losses } from "../state.js";
 const FALSE_ALARM = 1e-4;
 
 /** A release must multiply the usual losses by more than this, because no two sets of hosts are quite alike. */
-const TOLERATED_RATIO = 2;
+const TOLERATED_RATIO = 1.5;
 
 /**
  * Whether the updated hosts have lost too many for chance. If both sets had the same rate, each loss would fall to a set by its

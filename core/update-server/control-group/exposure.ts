@@ -43,13 +43,14 @@ export class Exposure {
     return hour;
   }
 
-  byHour(): Losses[] {
+  /** @param leftOut - so many of the latest hours are empty */
+  byHour(leftOut: number): Losses[] {
     const hours: Losses[] = [];
     for (let hour = 0, hosts = 0; hour < this.#period.hours; hour++) {
       hosts += this.#joined[hour] as number;
       const minutes = 60 * hosts + (this.#minutes[hour] as number);
       hours.push({ lost: this.#lost[hour] as number, minutes });
     }
-    return hours;
+    return hours.fill({ lost: 0, minutes: 0 }, Math.max(0, hours.length - leftOut));
   }
 }

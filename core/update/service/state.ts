@@ -168,7 +168,7 @@ export interface Instance {
    * The boot in which the last grant was given. A later boot with another version means a rollback.
    */
   grantBootId: string;
-  /** It fell silent during its update, and takes no place until it is heard of again. */
+  /** It fell silent during its update, or after one that has halted for that. It takes no place until it is heard of again. */
   isLost?: true;
   /** It has waited long for the reboot of its last update, and takes no place until its next grant. */
   awaitsReboot?: true;

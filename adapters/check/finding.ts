@@ -30,6 +30,8 @@ export interface FailedRun extends RunOrigin {
   readonly faultsDrawn: number;
   /** Whether the run was tried without each of the faults, and did not fail. */
   readonly minimal: boolean;
+  /** True if one simple fault stands in for those of the seed. */
+  readonly replaced?: true | undefined;
   /** Units that the properties ask for. */
   readonly units: readonly string[];
   /** Given if the run cannot be executed again. */
@@ -37,7 +39,9 @@ export interface FailedRun extends RunOrigin {
 }
 
 /** A failed run, as every report tells it. All times are in µs of the run. */
-export interface Finding extends Explanation, Pick<FailedRun, "first" | "faultsDrawn" | "minimal"> {
+export interface Finding
+  extends Explanation,
+    Pick<FailedRun, "first" | "faultsDrawn" | "minimal" | "replaced"> {
   /** An early warning is a broken rule of which users notice nothing yet. */
   readonly kind: "damage" | "early-warning" | "crash";
   /** Violated invariants with their meaning, failed expectations, and a violated property. */
@@ -58,7 +62,7 @@ export interface Finding extends Explanation, Pick<FailedRun, "first" | "faultsD
 
 /** Runs a failure again, up to the violation, and tells what happened. */
 export function findingOf(run: FailedRun): Finding {
-  const { first, broken, faultsDrawn, minimal, units, recording, ...origin } = run;
+  const { first, broken, faultsDrawn, minimal, replaced, units, recording, ...origin } = run;
   const { scenario, seed, plan } = origin;
   const about = {
     first,
@@ -71,6 +75,7 @@ export function findingOf(run: FailedRun): Finding {
     faultsDrawn,
     // A run in real time has more faults than those of its plan.
     minimal: minimal && recording === undefined,
+    ...(replaced ? { replaced } : {}),
   };
   if (first.kind === "crash") {
     const sentence = crashSentence(first.detail);

@@ -37,10 +37,12 @@ export function violationLines({ first, seed, violated }: Finding): string[] {
   return [`${sentenceOf(first)} (seed ${seed})`, ...[...detail, ...meanings].map(indented)];
 }
 
-function faultLines({ begun, faults, faultsDrawn, minimal }: Finding): string[] {
+function faultLines({ begun, faults, faultsDrawn, minimal, replaced }: Finding): string[] {
   if (begun === null) return faults.length === 0 ? [] : ["Faults:", ...faults.map(indented)];
   if (begun.length === 0) return [faultsDrawn === 0 ? "No fault had begun." : "It needs no fault."];
-  const needed = `${begun.length} of the seed's ${faultsDrawn} ${plural(begun.length, "is", "are")} needed`;
+  const needed = replaced
+    ? `1 of a simple kind is enough, in place of the seed's ${faultsDrawn}`
+    : `${begun.length} of the seed's ${faultsDrawn} ${plural(begun.length, "is", "are")} needed`;
   if (minimal) return [`Faults (${needed}):`, ...begun.map(timed)];
   const last = begun.length > FAULTS_MAX ? `the last ${FAULTS_MAX} of ${begun.length}; ` : "";
   return [`Faults (${last}it may need fewer):`, ...begun.slice(-FAULTS_MAX).map(timed)];

@@ -206,7 +206,12 @@ export function againOf(scenario: Scenario, { seed, drawn, plan }: PropertyFailu
 /** Tells what a failure is, the faults behind it, the events before it, and the state of the cluster at that time. */
 export function storyOf(scenario: Scenario, failure: PropertyFailure): string {
   const { seed, broken: first, plan, drawn, shrunk, units, invariants } = failure;
-  const faults = { plan, faultsDrawn: drawn.faults.length, minimal: shrunk?.minimal === true };
+  const faults = {
+    plan,
+    faultsDrawn: drawn.faults.length,
+    minimal: shrunk?.minimal === true,
+    replaced: shrunk?.replaced,
+  };
   const broken = first.kind === "crash" ? [] : [labelOf(first)];
   const finding = findingOf({ scenario, seed, invariants, ...faults, first, broken, units });
   return storyLines(finding).join("\n");

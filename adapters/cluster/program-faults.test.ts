@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { type LogRecord, SECOND } from "../../core/kernel/index.js";
 import { createSimulation } from "../../sim/campaign/index.js";
 import { StoredKeys } from "../../sim/campaign/stored-keys.js";
-import { drawFaultPlan, writeFaultPlan } from "../../sim/faults/index.js";
+import { drawFaultPlan, simpleFaults, writeFaultPlan } from "../../sim/faults/index.js";
 import { parseFaultPlan, type Traffic } from "../../sim/scenario/index.js";
 import { cluster } from "./cluster.js";
 
@@ -71,6 +71,43 @@ test("a unit is killed at the very write that the fault names, until the fault e
   expect(["host-1", "host-2", "host-1"].map(heldAfter)).toEqual([[], [], [unit]]);
   run.advance(12 * SECOND);
   expect(heldAfter("host-1")).toEqual([]);
+});
+
+/** The simple faults for a claim of app-2. */
+function aimedAt(second: number, options: Parameters<typeof cluster>[0] = {}) {
+  const { scenario } = cluster(options).program("app.service", new URL(import.meta.url));
+  const claim = { at: second * SECOND, host: "app-2", unit: "app.service" };
+  return { scenario, faults: simpleFaults(scenario, [claim]) };
+}
+
+test.each([3, 10, 38])(
+  "simple faults for a claim at %i s keep to the budget's times, and can be read back",
+  (second) => {
+    const { scenario, faults } = aimedAt(second);
+    expect(new Set(faults.map(({ kind }) => kind)).size).toBe(3);
+    for (const fault of faults) {
+      expect(fault.at).toBeGreaterThanOrEqual(8 * SECOND);
+      expect(fault.at + fault.duration).toBeLessThanOrEqual(40 * SECOND);
+      const plan = { faults: [fault] };
+      expect(parseFaultPlan(writeFaultPlan(scenario, plan), "plan", scenario)).toMatchObject({
+        value: plan,
+      });
+    }
+  },
+);
+
+test("a simple fault is one that the scenario allows", () => {
+  const budget = {
+    from: "8s",
+    until: "40s",
+    partition: { count: 2, for: "1s..2s" },
+    pause: { count: 1, for: "5s", hosts: ["app-1"] },
+  };
+  expect(aimedAt(10, { faults: { budget } }).faults).toMatchObject([
+    { kind: "partition", duration: 2 * SECOND },
+  ]);
+  const plan = [{ at: "9s", for: "5s", kind: "pause", host: "app-2" }];
+  expect(aimedAt(10, { faults: { plan } }).faults).toEqual([]);
 });
 
 test("the default plans of programs have all kinds, end in calm, and can be written and read", () => {

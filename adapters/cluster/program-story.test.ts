@@ -47,6 +47,11 @@ test("a lock without fencing reads like an incident", () => {
   );
 });
 
+test("a write that was sent after the lease ran out is the program's own deed", () => {
+  const facts = [...LOCK.slice(0, 5), put(7, "app-2", "invoice"), issued(7, "app-2")];
+  expect(told(facts, { claims: [4, 6] })).toMatch(/, and app-2 wrote "invoice" anyway$/);
+});
+
 test("a property of one's own gets the claim that broke it", () => {
   expect(told(LOCK)).toMatch(
     /^"it" was false: .*, and it said issued 9, as app-1 had 1.0 s before$/,

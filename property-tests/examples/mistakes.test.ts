@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
-import { expect, test, vi } from "vitest";
+import { assert, expect, test, vi } from "vitest";
 import { cluster, propertiesOf, runWatched } from "../../adapters/cluster/index.js";
+import { runCheck, THIS_THREAD } from "../../sim/campaign/index.js";
 import { loadPlugins } from "../../sim/index.js";
 
 vi.mock("orrery", () => import("../../adapters/cluster/index.js"));
@@ -24,6 +25,18 @@ test.each(["payment", "registration"])(
   },
   120_000,
 );
+
+test("one pause replaces the faults of the guide's failure, in two runs", async () => {
+  const list = propertiesOf(await import(fileOf("lock/properties.mjs").pathname));
+  const { scenario } = cluster().program("app.service", fileOf("lock/wrong.mjs"));
+  const subject = { scenario, properties: { list, module: null } };
+  const here = { seeds: THIS_THREAD, again: THIS_THREAD };
+  const failure = (await runCheck(here, [subject], { from: 5, seeds: 1 })).rows[0]?.failure;
+  assert(failure);
+  const { shrunk, first } = failure;
+  expect(shrunk).toMatchObject({ runs: 2, replaced: true, plan: { faults: [{ kind: "pause" }] } });
+  expect(runWatched({ scenario, seed: 5, plan: shrunk.plan }, list).broken).toEqual(first);
+}, 120_000);
 
 test("the guide shows the shipped example", () => {
   const guide = readFileSync(new URL("../../docs/guides/programs.md", import.meta.url), "utf8");

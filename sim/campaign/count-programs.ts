@@ -1,5 +1,6 @@
-import type { LogRecord } from "../../core/kernel/index.js";
+import type { LogRecord, Micros } from "../../core/kernel/index.js";
 import { type Fields, fieldsOf, textOf } from "../../core/view/index.js";
+import type { ClaimSite } from "../faults/index.js";
 import { IO_AT_LOAD, UNCALLED_EXPORT } from "../simulation/index.js";
 import { addCalls, addEndings, type TestedEnding, type TestedProgram } from "./tested.js";
 
@@ -10,12 +11,18 @@ const TEXT_MAX = 300;
 
 /** Counts what the processes of users' programs do in one run, and how they end. */
 export class ProgramCounter {
+  /** The claims with the traced word. */
+  readonly traced: ClaimSite[] = [];
+  readonly #tracedWord: string | undefined;
+  /** The claims whose word differs from the one before. */
+  readonly #words: { readonly at: Micros; readonly word: string }[] = [];
   readonly #seed: number;
   readonly #programs = new Map<string, Counts>();
   /** The latest process of each unit of each host. */
   readonly #processes = new Map<string, { readonly program: Counts; lastLine: string }>();
 
-  constructor(seed: number) {
+  constructor(seed: number, tracedWord?: string) {
+    this.#tracedWord = tracedWord;
     this.#seed = seed;
   }
 
@@ -24,7 +31,7 @@ export class ProgramCounter {
   }
 
   /** Takes the next record. */
-  record({ kind, host, data }: LogRecord): void {
+  record({ kind, at, host, data }: LogRecord): void {
     if (!kind.startsWith("program.")) return;
     const fields = fieldsOf(data);
     const key = `${host} ${textOf(fields, "unit")}`;
@@ -35,6 +42,7 @@ export class ProgramCounter {
     switch (kind) {
       case "program.said":
         program.said++;
+        this.#noteClaim(textOf(fields, "what"), { at, host, unit: textOf(fields, "unit") });
         return;
       case "program.wrote":
       case "program.read":
@@ -55,6 +63,16 @@ export class ProgramCounter {
   communicated(host: string, unit: string): void {
     const process = this.#processes.get(`${host} ${unit}`);
     if (process !== undefined) process.program.communicated++;
+  }
+
+  /** The word of the last claim up to a time; null if there was none. */
+  lastWordBy(time: Micros): string | null {
+    return this.#words.findLast(({ at }) => at <= time)?.word ?? null;
+  }
+
+  #noteClaim(word: string, site: ClaimSite): void {
+    if (word !== this.#words.at(-1)?.word) this.#words.push({ at: site.at, word });
+    if (word === this.#tracedWord) this.traced.push(site);
   }
 
   #start(key: string, name: string): void {

@@ -1,5 +1,6 @@
 import { type LogRecord, type Micros, SECOND } from "../../core/kernel/index.js";
 import { isEarlyWarning, type SituationName } from "../../core/selfcheck/checks/index.js";
+import type { ClaimSite } from "../faults/index.js";
 import type { RunObserver, Simulation } from "../simulation/index.js";
 import type { Measurement } from "../verdict/index.js";
 import { type Broken, brokenByCrash, brokenIn, isProperty, labelOf } from "./broken.js";
@@ -22,6 +23,10 @@ export interface RunVerdict {
   readonly broken: readonly string[];
   /** The one of these that ended the run, or else the first, or else the crash. Absent if nothing broke. */
   readonly first?: Broken;
+  /** The word of the last claim before a property was violated. Absent without either. */
+  readonly lastWord?: string;
+  /** The claims with `JudgeOptions.tracedWord`. Absent without that option. */
+  readonly traced?: readonly ClaimSite[];
   /** Measured values of expectations, in the order of the file. */
   readonly measured: readonly Measurement[];
   /** Whether the check of the clients' history reached its search limit without a result. */
@@ -62,6 +67,8 @@ export interface JudgeOptions {
   readonly until?: Micros | null;
   /** Checked in addition to invariants and expectations. */
   readonly properties?: readonly Property[] | undefined;
+  /** The verdict tells where and when programs said this word. */
+  readonly tracedWord?: string | undefined;
   /** Called after each simulated second. */
   readonly onProgress?: () => void;
 }
@@ -84,9 +91,9 @@ export function judge(origin: RunOrigin, hashed = false, options: JudgeOptions =
 export function* judging(
   origin: RunOrigin,
   hashed: boolean,
-  { ends = "complete", until = null, properties }: JudgeOptions,
+  { ends = "complete", until = null, properties, tracedWord }: JudgeOptions,
 ): Generator<void, RunVerdict> {
-  const found = new Findings(origin, ends);
+  const found = new Findings(origin, ends, tracedWord);
   let simulation: Simulation | undefined;
   try {
     const watched = properties === undefined ? null : new WatchedRun(origin, properties, found);
@@ -108,12 +115,15 @@ export function* judging(
     const summary = until === null && property === null ? simulation.finish(hashed) : null;
     const findings = found.summary();
     const { unseenUnits } = simulation.expectations;
+    const lastWord = property === null ? null : found.programs.lastWordBy(property.at);
     return {
       seed: origin.seed,
       failed: summary === null ? findings.broken.length > 0 : summary.verdict === "violated",
       events: simulation.events,
       at: simulation.at,
       ...findings,
+      ...(lastWord === null ? {} : { lastWord }),
+      ...(tracedWord === undefined ? {} : { traced: found.programs.traced }),
       reached: summary?.reached ?? [],
       ...(unseenUnits.length === 0 ? {} : { unseenUnits }),
       ...(watched === null ? {} : { coverage: watched.monitor.coverage }),
@@ -185,10 +195,14 @@ class Findings implements RunObserver {
   readonly #measured: Measurement[] = [];
   readonly #expected: ReadonlySet<string>;
 
-  constructor({ scenario: { expect, programs }, seed }: RunOrigin, ends: RunEnd) {
+  constructor(
+    { scenario: { expect, programs }, seed }: RunOrigin,
+    ends: RunEnd,
+    tracedWord?: string,
+  ) {
     // The start of a program is a fact of its host.
     this.skipsHosts = programs === undefined;
-    this.programs = new ProgramCounter(seed);
+    this.programs = new ProgramCounter(seed, tracedWord);
     this.#ends = ends;
     this.#expected = new Set(
       expect.flatMap((e) => (e.kind === "invariant" && e.is === "violated" ? [e.name] : [])),

@@ -23,6 +23,8 @@ export interface RunTask extends Subject {
   readonly ends: RunEnd;
   /** See `JudgeOptions.until`. */
   readonly until?: Micros | null;
+  /** See `JudgeOptions.tracedWord`. */
+  readonly tracedWord?: string | undefined;
   /** Whether to see first that the scenario's programs run and repeat, which takes two more runs. */
   readonly triesPrograms?: boolean;
 }
@@ -59,13 +61,13 @@ export async function execute(
   onProgress: () => void,
   signal?: AbortSignal,
 ): Promise<RunVerdict> {
-  const { scenario, seed, plan, invariants, ends, until = null, properties } = task;
+  const { scenario, seed, plan, invariants, ends, until = null, properties, tracedWord } = task;
   await loadTrials(scenario, invariants);
   const loaded = await loadPlugins(scenario);
   if (!loaded.ok) throw new PluginError(loaded.diagnostics.map(formatDiagnostic).join("\n"));
   const origin = { scenario, seed, invariants, ...(plan === null ? {} : { plan }) };
   const doubts = task.triesPrograms === true ? tryPrograms(origin, onProgress) : null;
-  const seconds = judging(origin, false, { ends, until, properties: properties?.list });
+  const seconds = judging(origin, false, { ends, until, tracedWord, properties: properties?.list });
   for (let step = seconds.next(), lookedMs = Date.now(); ; step = seconds.next()) {
     if (step.done === true) return doubts === null ? step.value : { ...step.value, doubts };
     onProgress();

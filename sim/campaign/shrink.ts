@@ -3,13 +3,15 @@ import {
   drawFaultPlan,
   faultFlag,
   type Shrunk,
+  SIMPLE_FAULTS_MAX,
   shrinkFaultPlan,
   shrunkPlan,
+  simpleFaults,
 } from "../faults/index.js";
-import { type FaultPlan, faultPlan, type Scenario } from "../scenario/index.js";
+import { type FaultPlan, faultPlan, NO_FAULTS, type Scenario, settle } from "../scenario/index.js";
 import type { Broken } from "./broken.js";
 import type { RunVerdict } from "./judge.js";
-import type { Runner, Subject } from "./runner.js";
+import type { Runner, RunTask, Subject } from "./runner.js";
 
 /** A seed that failed, with a smaller fault plan that still fails. */
 export interface Failure {
@@ -25,7 +27,7 @@ export interface Failure {
 
 /** How a failure is shrunk. */
 export interface ShrinkLimits {
-  /** Most runs for shrinking. Default: 400, and 50 with programs. */
+  /** Most runs for shrinking. Default: 400, and 55 with programs. */
   readonly shrinkRunsMax?: number | undefined;
   /** Most time for shrinking, in ms. Default: 30 s, and no limit with programs. */
   readonly shrinkMs?: number | undefined;
@@ -41,7 +43,7 @@ export interface ShrinkLimits {
  */
 const BUDGETS = {
   scenario: { runs: 400, ms: 30_000 },
-  programs: { runs: 50, ms: Number.POSITIVE_INFINITY },
+  programs: { runs: 50 + SIMPLE_FAULTS_MAX, ms: Number.POSITIVE_INFINITY },
 } as const;
 
 /** An endless loop takes seconds in each run. */
@@ -77,27 +79,36 @@ export async function shrinkFailure(
   const latest = Math.min(scenario.duration, hasPrograms ? failedAt + LATER_MAX : Infinity);
   const drawn = drawFaultPlan(scenario, seed);
   const verdicts = new Map([[keyOf(drawn), verdict]]);
-  const run = async (plan: FaultPlan): Promise<RunVerdict> => {
-    const ends = broken.length === 0 ? "complete" : broken;
-    const found = await runner.run({
-      ...subject,
-      seed,
-      plan,
-      ends,
-      until: isEarly ? latest : null,
-    });
+  const ends = broken.length === 0 ? "complete" : broken;
+  const task = { ...subject, seed, ends, until: isEarly ? latest : null } as const;
+  const run: Rerun = async (plan, options) => {
+    const found = verdicts.get(keyOf(plan)) ?? (await runner.run({ ...task, plan, ...options }));
     verdicts.set(keyOf(plan), found);
     return found;
   };
+  const isOver = () => signal?.aborted === true || Date.now() >= endMs;
+  const begun = hasPrograms && isEarly ? upTo(drawn, failedAt) : drawn;
+  const runs = () => verdicts.size - 1;
+  if (isEarly && begun.faults.length > 1) {
+    const isSpent = () => isOver() || runs() >= runsMax;
+    const simple = await findSimplePlan(scenario, verdict, latest, run, isSpent);
+    if (simple !== null) {
+      onSmaller?.(simple, runs());
+      const shrunk: Shrunk = { ...shrunkPlan(drawn, simple, runs(), true), replaced: true };
+      return failureOf(scenario, verdict, drawn, shrunk, verdicts.get(keyOf(simple))?.first);
+    }
+  }
+  // The search below begins with the run without faults, and counts that itself.
+  const missed = Math.max(0, runs() - 1);
   const found = await shrinkFaultPlan(
-    hasPrograms && isEarly ? upTo(drawn, failedAt) : drawn,
+    begun,
     async (plan) => sameFailure(await run(plan), verdict),
     {
       // A run of programs has two threads already, and runs that start ahead would slow the needed one down.
       parallel: hasPrograms ? Math.ceil(runner.size / 2) : runner.size,
-      runsMax,
+      runsMax: runsMax - missed,
       isTimingSensitive: hasPrograms,
-      isOver: () => signal?.aborted === true || Date.now() >= endMs,
+      isOver,
       ...(onSmaller === undefined ? {} : { onSmaller }),
     },
   );
@@ -105,8 +116,37 @@ export async function shrinkFailure(
   const endedAt = verdicts.get(keyOf(found.plan))?.at ?? failedAt;
   const plan = isEarly && found.runs > 0 ? upTo(found.plan, endedAt) : found.plan;
   const last = verdicts.get(keyOf(plan)) ?? (signal?.aborted === true ? verdict : await run(plan));
-  const shrunk = shrunkPlan(drawn, plan, found.runs, found.minimal);
+  const shrunk = shrunkPlan(drawn, plan, missed + found.runs, found.minimal);
   return failureOf(scenario, verdict, drawn, shrunk, last.first ?? verdict.first);
+}
+
+/** Runs the seed of a failure with another plan. */
+type Rerun = (
+  plan: FaultPlan,
+  options?: Pick<RunTask, "until" | "tracedWord">,
+) => Promise<RunVerdict>;
+
+/**
+ * Looks for one simple fault with which programs violate the same property by `latest`. Dropping faults often cannot
+ * find it, because an irrelevant fault changes what the programs are doing when the relevant one begins.
+ */
+async function findSimplePlan(
+  scenario: Scenario,
+  verdict: RunVerdict,
+  latest: Micros,
+  run: Rerun,
+  isSpent: () => boolean,
+): Promise<FaultPlan | null> {
+  if (verdict.lastWord === undefined || isSpent()) return null;
+  const calm = await run(NO_FAULTS, { tracedWord: verdict.lastWord });
+  if (calm.failed) return null;
+  for (const fault of simpleFaults(settle(scenario, verdict.seed), calm.traced ?? [])) {
+    if (isSpent()) break;
+    const plan = faultPlan([fault]);
+    const until = Math.min(latest, fault.at + fault.duration + LATER_MAX);
+    if (sameFailure(await run(plan, { until }), verdict)) return plan;
+  }
+  return null;
 }
 
 /** Limits the runs for a failure that takes long to show. */

@@ -37,3 +37,4 @@ export {
   shrinkFaultPlan,
   shrunkPlan,
 } from "./shrink.js";
+export { type ClaimSite, SIMPLE_FAULTS_MAX, simpleFaults } from "./simple.js";

@@ -32,6 +32,8 @@ export interface Shrunk {
   readonly durationAfter: number;
   /** Whether every fault is necessary: the run was tried without each of them and did not fail. */
   readonly minimal: boolean;
+  /** Present if the plan is one simple fault that does not come from the original plan. */
+  readonly replaced?: true;
 }
 
 /**

@@ -86,7 +86,7 @@ export async function reportOn(
         });
   screen.show({ title: "running the failure again, to tell what happened" });
   const runOf = ({ verdict: { seed, broken }, shrunk, first }: Failure): FailedRun => {
-    const { plan, faultsBefore: faultsDrawn, minimal } = shrunk;
+    const { plan, faultsBefore: faultsDrawn, minimal, replaced } = shrunk;
     const units = [...tally.units.keys()];
     return {
       scenario,
@@ -97,6 +97,7 @@ export async function reportOn(
       broken,
       faultsDrawn,
       minimal,
+      replaced,
       units,
       recording,
     };

@@ -86,8 +86,12 @@ function lostLease(scene: Scene): Clause[] {
       clauses.push({ who: "", text: "nobody wrote that key again", facts: [expiry] });
     // A write with a lease begins something new.
     if (still !== undefined && textOf(still.data, "lease") === "") {
-      const verb = sentOf(still) < expiry.at ? "arrived" : "followed";
-      clauses.push({ who, text: { its: `${writeOf(still)} ${verb} anyway` }, facts: [still] });
+      const verb = /delete/.test(opOf(still)) ? "deleted" : "wrote";
+      const text =
+        sentOf(still) < expiry.at
+          ? { its: `${writeOf(still)} arrived anyway` }
+          : `${verb} ${quoted(keyOf(still))} anyway`;
+      clauses.push({ who, text, facts: [still] });
     }
     return [clauses];
   });

@@ -37,7 +37,7 @@ const TRIED = [
   "update_profile=fixed",
 ];
 
-/** Faults, actions and defects that are left out, one at a time. */
+/** Suspects that are left out, one at a time. */
 const LEFT_OUT_MAX = 12;
 
 /** All runs that differ in one thing: the scenario's own counterfactual, a safeguard, a lock, or a suspect before the problem. */

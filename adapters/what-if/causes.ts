@@ -1,11 +1,13 @@
 import type { CauseTest, CauseTests, Problem } from "../../viz/incident/index.js";
 import type { Timeline } from "../../viz/timeline/index.js";
 import { originOf } from "../rerun/index.js";
+import { type Budget, budgetOf } from "./budget.js";
 import { sameProblems } from "./execute.js";
 import { experimentOn } from "./experiment.js";
 import type { WhatIfOptions } from "./other-runs.js";
 import { Runs, Stopped } from "./runs.js";
-import { search } from "./search.js";
+import { type Experiment, type Finding, search } from "./search.js";
+import type { Removable } from "./suspects.js";
 
 export interface TestOptions extends WhatIfOptions {
   /** The log was read from a file, so a first run must show that this program still gives the same problem. */
@@ -14,14 +16,14 @@ export interface TestOptions extends WhatIfOptions {
   readonly obstacle?: string;
 }
 
-/** The share of the time after which only the first problem is still tested. */
+/** The share of the budget after which only the first problem is still tested. */
 const OTHERS_SHARE = 0.25;
 
 /** Nobody reads the causes of more problems. */
 const PROBLEMS_MAX = 20;
 
 /**
- * Tests the causes of problems of a run, the first one first, by running it again without its faults, actions and defects. Other
+ * Tests the causes of problems of a run, the first one first, by running it again without its suspects. Other
  * logs than those of runs get no tests.
  */
 export function testCauses(
@@ -45,11 +47,13 @@ export function testCauses(
   const origin = originOf(timeline, "");
   if (!origin.ok) return untested("this version cannot read the scenario in the log");
   const runs = new Runs(timeline, origin.value, options.onProgress);
-  const began = Date.now();
+  const budget = budgetOf(options);
+  // The first run of a stored log counts apart, so that the log gets the same tests as its scenario.
+  const replay = options.isStored ? budgetOf(options) : null;
   return new Map(
     testable.map((problem, i) => {
-      const deadline = began + ((i === 0 ? 1 : OTHERS_SHARE) * options.time) / 1_000;
-      return [problem, testCause(timeline, problem, runs, deadline, options.isStored)];
+      const part = budget.part(i === 0 ? 1 : OTHERS_SHARE);
+      return [problem, testCause(timeline, problem, runs, part, replay)];
     }),
   );
 }
@@ -58,26 +62,48 @@ function testCause(
   timeline: Timeline,
   problem: Problem,
   runs: Runs,
-  deadline: number,
-  isStored: boolean,
+  budget: Budget,
+  replay: Budget | null,
 ): CauseTest {
-  const experiment = experimentOn(timeline, problem, runs, deadline);
+  const experiment = experimentOn(timeline, problem, runs, budget);
   const { suspects, isBlamed, runCount } = experiment;
+  const settings = runs.suspects.filter(({ role }) => role === "configures");
   try {
-    if (suspects.length === 0)
+    if (suspects.length + settings.length === 0)
       throw new Stopped("the run has no fault, harmful action or defect to leave out");
-    if (isStored && !experiment.comesBack())
+    if (replay !== null && !experiment.comesBack(replay))
       throw new Stopped("the problem does not come back when this version runs the scenario");
-    const found = search(suspects, experiment);
+    const ofFaults = suspects.length === 0 ? null : search(suspects, experiment);
+    const found = withSettings(ofFaults, settings, experiment);
     if (found === null)
-      throw new Stopped("no fault, action or defect decides it, apart from chance and setup");
+      throw new Stopped("no fault, action, defect or changed setting that was tried decides it");
     if (found.needed.length > 0 || !suspects.some(isBlamed)) return { ...found, runs: runCount() };
-    const other = runs.execute(suspects, deadline);
+    const other = runs.execute(suspects, budget);
     const [same] = sameProblems(other, problem);
     const unprovoked = same && { timeline: other, problem: same };
     return { ...found, runs: runCount(), ...(unprovoked && { unprovoked }) };
   } catch (error) {
     if (error instanceof Stopped) return { failure: error.message, runs: runCount() };
+    throw error;
+  }
+}
+
+/** Adds the settings that the problem needs. They are tried last and apart, because another setting shifts the whole run. */
+function withSettings(
+  found: Finding<Removable> | null,
+  settings: readonly Removable[],
+  experiment: Experiment<Removable>,
+): Finding<Removable> | null {
+  if (settings.length === 0) return found;
+  try {
+    const groups = search(settings, experiment)?.needed ?? [];
+    if (groups.length === 0) return found;
+    const faults = found?.needed.length ? found.needed : [[]];
+    const needed = faults.flatMap((some) => groups.map((group) => [...some, ...group]));
+    // No setting counts as refuted, because its default may be wrong for this cluster too.
+    return { needed, refuted: found?.refuted ?? [], left: experiment.share(needed.flat()) };
+  } catch (error) {
+    if (error instanceof Stopped && found !== null) return found;
     throw error;
   }
 }

@@ -2,6 +2,7 @@ import type { Micros } from "../../core/kernel/index.js";
 import type { RunOrigin } from "../../sim/campaign/index.js";
 import type { Problem } from "../../viz/incident/index.js";
 import type { Timeline } from "../../viz/timeline/index.js";
+import type { Budget } from "./budget.js";
 import { execute, sameProblems } from "./execute.js";
 
 /** When a problem became certain: from then on, it happens with other random numbers, too. */
@@ -20,17 +21,17 @@ const SEEDS = 5;
 /** Halvings of the time until the problem. */
 const STEPS = 5;
 
-/** Finds out from when on a problem was certain. Null if there was no time, or if it never was. */
+/** Finds out from when on a problem was certain. Null if the budget ran out, or if it never was. */
 export function certaintyOf(
   origin: RunOrigin,
   { store }: Timeline,
   problem: Problem,
-  deadline: number,
+  budget: Budget,
 ): Certainty | null {
   const count = (at: Micros): number | null => {
     let found = 0;
     for (let seed = 1; seed <= SEEDS; seed++) {
-      const timeline = execute(origin, deadline, { at, seed });
+      const timeline = execute(origin, budget, { at, seed });
       if (timeline === null) return null;
       if (sameProblems(timeline, problem).length > 0) found++;
     }

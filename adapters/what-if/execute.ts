@@ -2,8 +2,9 @@ import type { Micros } from "../../core/kernel/index.js";
 import { createSimulation, type RunOrigin, runHeader } from "../../sim/campaign/index.js";
 import { type Problem, problemsIn } from "../../viz/incident/index.js";
 import { Timeline } from "../../viz/timeline/index.js";
+import type { Budget } from "./budget.js";
 
-/** Simulated time between two looks at the clock. */
+/** Simulated time between two looks at the budget. */
 const SLICE: Micros = 10_000_000;
 
 /** Other random numbers from some time on. */
@@ -22,23 +23,24 @@ export interface End {
 /**
  * Executes a run for its log.
  *
- * @param deadline - `Date.now()` at which the run is given up
- * @returns null if there was no time for it
+ * @returns null if the budget ran out
  */
 export function execute(
   origin: RunOrigin,
-  deadline: number,
+  budget: Budget,
   turn?: Turn,
   end: End = { at: origin.scenario.duration, isFinal: true },
 ): Timeline | null {
-  if (Date.now() > deadline) return null;
+  if (budget.isSpent()) return null;
   const timeline = new Timeline(runHeader(origin));
   const simulation = createSimulation(origin, { record: (record) => timeline.append(record) });
   const reaches = (until: Micros): boolean => {
     for (let before = -1; before < simulation.at && simulation.at < until; ) {
-      if (Date.now() > deadline) return false;
+      if (budget.isSpent()) return false;
       before = simulation.at;
+      const { events } = simulation;
       simulation.advance(Math.min(before + SLICE, until));
+      budget.spend(simulation.events - events);
     }
     return true;
   };

@@ -9,6 +9,7 @@ import {
   problemsIn,
 } from "../../viz/incident/index.js";
 import type { Span, Timeline } from "../../viz/timeline/index.js";
+import type { Budget } from "./budget.js";
 import { isSameProblem, type Turn } from "./execute.js";
 import type { Runs } from "./runs.js";
 import type { Experiment } from "./search.js";
@@ -18,17 +19,17 @@ import type { Removable } from "./suspects.js";
 export interface ProblemExperiment extends Experiment<Removable> {
   readonly suspects: readonly Removable[];
   /** Whether the scenario as it is gives the same problem as the log. */
-  comesBack(): boolean;
+  comesBack(budget: Budget): boolean;
   /** The number of runs that it has looked at. */
   runCount(): number;
 }
 
-/** @param deadline - `Date.now()` after which its methods throw `Stopped` if they need a new run */
+/** @param budget - once it is spent, the methods throw `Stopped` if they need a new run */
 export function experimentOn(
   timeline: Timeline,
   problem: Problem,
   runs: Runs,
-  deadline: number,
+  budget: Budget,
 ): ProblemExperiment {
   const { during, why } = claimOf(timeline, problem);
   const isBlamed = (suspect: Removable) => blames(why, suspect);
@@ -40,8 +41,8 @@ export function experimentOn(
     amountOf(all, problem, window, timeline.duration);
   const logged = problemsIn(timeline);
   const used = new Set<readonly Problem[]>();
-  const rerun = (gone: readonly Removable[], turn?: Turn) => {
-    const problems = runs.problems(gone, deadline, turn);
+  const rerun = (gone: readonly Removable[], turn?: Turn, within = budget) => {
+    const problems = runs.problems(gone, within, turn);
     used.add(problems);
     return problems;
   };
@@ -55,7 +56,7 @@ export function experimentOn(
         one.at <= end && (one.role === "harms" || (one.role === "prepares" && isBlamed(one))),
     ),
     isBlamed,
-    comesBack: () => amount(rerun([])) === amount(logged),
+    comesBack: (within) => amount(rerun([], undefined, within)) === amount(logged),
     runCount: () => used.size,
     share: (gone) => amount(run(gone)) / amount(logged),
     shareOfAllTimes: (gone) => amount(run(gone), ever) / amount(logged, ever),

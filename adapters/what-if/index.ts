@@ -1,7 +1,7 @@
 /**
  * Runs a scenario again with changes, to test the cause of a problem and to find out what would have prevented it.
  *
- *     const tests = testCauses(timeline, [problem], { time: 10 * SECOND, isStored: true });
+ *     const tests = testCauses(timeline, [problem], { events: 3_000_000, isStored: true });
  *     console.log(storyOf(timeline, problem, tests).sentence);
  *
  *     const tried = tryOthers(timeline, "run.orlog", problem, { time: 30 * SECOND });

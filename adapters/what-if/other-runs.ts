@@ -1,30 +1,28 @@
-import type { Micros, Parsed } from "../../core/kernel/index.js";
+import type { Parsed } from "../../core/kernel/index.js";
 import type { RunOrigin } from "../../sim/campaign/index.js";
 import { isImported, type Problem } from "../../viz/incident/index.js";
 import type { Timeline } from "../../viz/timeline/index.js";
 import { originOf } from "../rerun/index.js";
 import { type Alternative, alternativesOf } from "./alternatives.js";
+import { type Budget, budgetOf, type Limit } from "./budget.js";
 import { execute } from "./execute.js";
 
 /** The limit of all runs, and who hears of them. */
-export interface WhatIfOptions {
-  /** For all runs, in µs. */
-  readonly time: Micros;
+export interface WhatIfOptions extends Limit {
   /** Called before each run with what it is about. */
   readonly onProgress?: (text: string) => void;
 }
 
-/** What is left when all runs with one thing changed are done, or the time is over. */
+/** What is left when all runs with one thing changed are done, or the budget is spent. */
 export interface Rest {
   readonly origin: Required<RunOrigin>;
   /** Changes for which there was no time. */
   readonly skipped: number;
-  /** `Date.now()` at which the time is over. */
-  readonly deadline: number;
+  readonly budget: Budget;
 }
 
 /**
- * Runs the scenario of a log again with one thing changed at a time, as long as there is time. Fails if the log is not that of
+ * Runs the scenario of a log again with one thing changed at a time, within a budget. Fails if the log is not that of
  * a run.
  *
  * @param onRun - called with each run and its log
@@ -33,7 +31,7 @@ export function runOthers(
   timeline: Timeline,
   path: string,
   problem: Problem,
-  { time, onProgress }: WhatIfOptions,
+  { onProgress, ...limit }: WhatIfOptions,
   onRun: (alternative: Alternative, other: Timeline) => void,
 ): Parsed<Rest> {
   const { header } = timeline;
@@ -53,14 +51,14 @@ export function runOthers(
   if (!read.ok) return read;
   const origin = read.value;
   const alternatives = alternativesOf(origin, timeline, problem);
-  const deadline = Date.now() + time / 1_000;
+  const budget = budgetOf(limit);
   let done = 0;
   for (const alternative of alternatives) {
     onProgress?.(`${done + 1} of ${alternatives.length}: ${alternative.name}`);
-    const other = execute(alternative.origin, deadline);
+    const other = execute(alternative.origin, budget);
     if (other === null) break;
     onRun(alternative, other);
     done++;
   }
-  return { ...read, value: { origin, skipped: alternatives.length - done, deadline } };
+  return { ...read, value: { origin, skipped: alternatives.length - done, budget } };
 }

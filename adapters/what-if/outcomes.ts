@@ -22,7 +22,7 @@ export interface WhatIf {
   readonly certainty: Certainty | null;
 }
 
-/** Runs the scenario of a log again with one thing changed at a time, as long as there is time. */
+/** Runs the scenario of a log again with one thing changed at a time, within a budget. */
 export function tryOthers(
   timeline: Timeline,
   path: string,
@@ -34,9 +34,9 @@ export function tryOthers(
     outcomes.push(outcomeOf(change, other, problem, timeline.duration)),
   );
   if (!rest.ok) return rest;
-  const { deadline, origin, skipped } = rest.value;
+  const { budget, origin, skipped } = rest.value;
   options.onProgress?.("other seeds");
-  const certainty = certaintyOf(origin, timeline, problem, deadline);
+  const certainty = certaintyOf(origin, timeline, problem, budget);
   return { ...rest, value: { outcomes, skipped, certainty } };
 }
 

@@ -1,6 +1,7 @@
 import type { RunOrigin } from "../../sim/campaign/index.js";
 import { type Problem, problemsIn } from "../../viz/incident/index.js";
 import { cutShort, type Timeline } from "../../viz/timeline/index.js";
+import type { Budget } from "./budget.js";
 import { execute, type Turn } from "./execute.js";
 import type { WhatIfOptions } from "./other-runs.js";
 import { type Removable, suspectsOf, without } from "./suspects.js";
@@ -28,22 +29,23 @@ export class Runs {
     this.suspects = suspectsOf(origin, timeline);
   }
 
-  /** @throws Stopped if the time is over */
-  problems(gone: readonly Removable[], deadline: number, turn?: Turn): readonly Problem[] {
+  /** @throws Stopped if the budget is spent */
+  problems(gone: readonly Removable[], budget: Budget, turn?: Turn): readonly Problem[] {
     const key = JSON.stringify([this.suspects.map((one) => Number(gone.includes(one))), turn]);
     const known = this.#done.get(key);
     if (known !== undefined) return known;
-    const problems = problemsIn(this.execute(gone, deadline, turn));
+    const problems = problemsIn(this.execute(gone, budget, turn));
     this.#done.set(key, problems);
     return problems;
   }
 
-  /** Logs are large, so only their problems are kept. @throws Stopped if the time is over */
-  execute(gone: readonly Removable[], deadline: number, turn?: Turn): Timeline {
+  /** Logs are large, so only their problems are kept. @throws Stopped if the budget is spent */
+  execute(gone: readonly Removable[], budget: Budget, turn?: Turn): Timeline {
     this.#onProgress?.(`testing the cause: run ${this.#done.size + 1}`);
     const end = { at: this.#timeline.duration, isFinal: cutShort(this.#timeline) === null };
-    const other = execute(without(this.#origin, gone), deadline, turn, end);
-    if (other === null) throw new Stopped("the time ran out; give more with --for");
+    const other = execute(without(this.#origin, gone), budget, turn, end);
+    if (other === null)
+      throw new Stopped("the budget for runs is spent; give them time with --for");
     return other;
   }
 }

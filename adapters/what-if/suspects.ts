@@ -1,21 +1,25 @@
 import { fieldsOf } from "../../core/view/index.js";
 import type { RunOrigin } from "../../sim/campaign/index.js";
-import type { Action, Defect, Fault, TimelineEntry } from "../../sim/scenario/index.js";
+import type { Action, Defect, Fault, Scenario, TimelineEntry } from "../../sim/scenario/index.js";
 import { defectSuspect, type Suspect, suspectOf } from "../../viz/incident/index.js";
 import { facts, type LoggedFact, type Timeline } from "../../viz/timeline/index.js";
+import { changedSettings } from "./settings.js";
 
 /** A suspect, with the parts of the scenario that it stands for. */
 export interface Removable extends Suspect {
   readonly parts: readonly (Fault | TimelineEntry | Defect)[];
   readonly role: Role;
+  /** Puts a setting back to its default. */
+  readonly reset?: (scenario: Scenario) => Scenario;
 }
 
 /**
  * - `harms`: a fault, a defect, or an action that takes something away or changes it
  * - `prepares`: ordinary work that decides where a later fault strikes. It is a cause only if the log leads to it
  * - `enables`: no update fails without its release, but that does not make publishing it the cause
+ * - `configures`: a setting that differs from its default
  */
-type Role = "harms" | "prepares" | "enables";
+type Role = "harms" | "prepares" | "enables" | "configures";
 
 /** Actions that don't harm. Null for those that only repair, or start what should run: a run without them proves nothing. */
 const ROLES: Partial<Record<Action["kind"], Role | null>> = {
@@ -47,7 +51,7 @@ const REPAIRS: Partial<Record<Action["kind"], Action["kind"]>> = {
   "member-remove": "member-add",
 };
 
-/** The faults and actions that a log shows, and the defects of its releases, in order of time. */
+/** The faults and actions that a log shows, the defects of its releases and its changed settings, in order of time. */
 export function suspectsOf(
   { scenario, plan }: Required<RunOrigin>,
   timeline: Timeline,
@@ -65,7 +69,8 @@ export function suspectsOf(
       }),
     ),
   );
-  return [...faults, ...actionsOf(scenario.timeline, timeline), ...defects].sort(
+  const settings = changedSettings(scenario, timeline);
+  return [...settings, ...faults, ...actionsOf(scenario.timeline, timeline), ...defects].sort(
     (a, b) => a.at - b.at,
   );
 }
@@ -107,11 +112,11 @@ export function without(
   const gone = new Set(suspects.flatMap(({ parts }) => parts));
   const rest = <Part extends Removable["parts"][number]>(parts: readonly Part[]) =>
     parts.filter((part) => !gone.has(part));
-  const { scenario, plan } = origin;
+  const scenario = suspects.reduce((one, { reset }) => reset?.(one) ?? one, origin.scenario);
   const releases = scenario.releases.map((one) => ({ ...one, defects: rest(one.defects) }));
   return {
     ...origin,
     scenario: { ...scenario, releases, timeline: rest(scenario.timeline) },
-    plan: { faults: rest(plan.faults) },
+    plan: { faults: rest(origin.plan.faults) },
   };
 }

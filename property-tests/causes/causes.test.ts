@@ -58,7 +58,7 @@ test.each<
   [
     "a crash loop",
     { ...box(service("a", "Restart=always\nRestartSec=20")), ...exits("a", 1) },
-    /^a\.service was down .* failed 9 times, because it exited with 1$/,
+    /^a\.service was down .* failed 9 times, because it exited with 1 after .* as set in the scenario's `processes`$/,
     "process-failed",
     "unhealthy",
   ],
@@ -75,7 +75,7 @@ test.each<
   [
     "the start limit",
     { ...box(service("a", "Restart=always")), ...exits("a", 3) },
-    /exited with 3, and systemd gave up on it/,
+    /exited with 3 .*, and systemd gave up on it/,
     "process-failed",
     "unhealthy",
   ],

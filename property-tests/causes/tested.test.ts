@@ -1,4 +1,4 @@
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { testCauses } from "../../adapters/what-if/index.js";
 import { MINUTE } from "../../core/kernel/index.js";
 import { problemsIn, storyOf } from "../../viz/incident/index.js";
@@ -168,4 +168,60 @@ test("a fault that meets an action is the cause, and a unit at its start limit n
   const { rootCause, next } = testedStory(logOf(JSON.stringify(scenario), 1));
   expect(rootCause.kind).toBe("service-unreachable");
   expect(next).toContain("reset-failed web.service");
+});
+
+const KILL = {
+  plan: [{ at: "60s", for: "1s", kind: "kill-process", host: "h-1", unit: "db.service" }],
+};
+
+test("a budget in events gives the same answer on a slow machine", () => {
+  const log = run(1, { faults: KILL });
+  let now = 0;
+  const clock = vi.spyOn(Date, "now").mockImplementation(() => 3_600_000 * now++);
+  onTestFinished(() => clock.mockRestore());
+  const bases = [{}, { events: 1 }, { time: MINUTE }].map((limit) => {
+    const tests = testCauses(log, problemsIn(log), { ...limit, isStored: true });
+    return storyOf(log, undefined, tests).rootCause.basis;
+  });
+  expect(bases).toEqual(["seen", "inferred", "inferred"]);
+});
+
+test("only a unit that is not restarted is advised Restart=", () => {
+  expect(storyOf(run(1, { faults: KILL })).next).toContain("Restart=always");
+  expect(storyOf(run(1, { faults: KILL }, "Restart=always")).next).toBe(
+    "find out what killed db.service",
+  );
+});
+
+/** Three members of etcd in three zones. */
+function members(scenario: object) {
+  const url = `https://discovery.example.net/${"a".repeat(32)}`;
+  const etcd2 = { discovery: url, "initial-advertise-peer-urls": "http://$private_ipv4:2380" };
+  const units = [{ name: "etcd2.service", command: "start" }];
+  const cloud_config = `#cloud-config\ncoreos: ${JSON.stringify({ etcd2, units })}\n`;
+  const hosts = [{ group: "h", count: 3, zones: ["a", "b", "c"], os, cloud_config }];
+  return run(3, {
+    hosts,
+    discovery: { url, size: 3 },
+    processes: {},
+    duration: "90s",
+    ...scenario,
+  });
+}
+
+test("of two changed settings, only the one that the problem needs is its cause", () => {
+  const etcd = { heartbeat: "20ms", election: "100ms", snapshot_count: 500 };
+  const log = members({ etcd, network: { between_zones: { latency: "120ms..140ms" } } });
+  expect(testedStory(log).rootCause).toMatchObject({
+    kind: "bad-configuration",
+    basis: "seen",
+    test: { needed: [[expect.stringContaining("election timeout")]] },
+  });
+});
+
+test("a cluster with a reboot lock is not advised to get one", () => {
+  const reboot = { strategy: "etcd-lock", max_reboots: 3 };
+  const { next, rootCause } = testedStory(members({ ...update(), reboot, duration: "10m" }));
+  expect(rootCause.kind).toBe("reboots-not-coordinated");
+  expect(next).toBe("lower the number of hosts that may reboot at a time");
 });

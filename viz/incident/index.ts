@@ -34,8 +34,10 @@ export {
   blames,
   type CauseTest,
   type CauseTests,
+  type ChangedSetting,
   claimOf,
   defectSuspect,
   type Suspect,
+  settingSuspect,
   suspectOf,
 } from "./tested/index.js";

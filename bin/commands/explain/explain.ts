@@ -64,7 +64,7 @@ export function explainCommand(): Command {
     .addOption(formatOption())
     .option(
       "--what-if",
-      "also run it again without each fault, action or defect, and with each safeguard; an outage in real logs is rebuilt first",
+      "also run it again without each fault, action, defect or changed setting, and with each safeguard; an outage in real logs is rebuilt first",
     )
     .option(
       "--save-scenario <file>",

@@ -7,8 +7,8 @@ import { printOutcomes } from "./what-if.js";
 
 /** Flags of `orrery explain` for real logs. */
 export interface RebuildFlags {
-  /** Time for `--what-if`, in µs. */
-  readonly for: number;
+  /** Time for `--what-if`, in µs. Without it, all changes to a rebuilt outage are tried. */
+  readonly for?: number;
   readonly saveScenario?: string;
 }
 
@@ -20,7 +20,11 @@ export function rebuildOutage(
   problems: readonly Problem[],
   flags: RebuildFlags,
 ): Saved {
-  const rebuilt = rebuild(timeline, problems, Date.now() + flags.for / 1_000);
+  const rebuilt = rebuild(
+    timeline,
+    problems,
+    Date.now() + (flags.for ?? Number.POSITIVE_INFINITY) / 1_000,
+  );
   const { saveScenario: path } = flags;
   const isAsked = path !== undefined && rebuilt.scenario !== "";
   const isSaved = isAsked && saveOutput({ path, kind: "file", content: rebuilt.scenario });

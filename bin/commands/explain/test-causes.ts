@@ -1,6 +1,6 @@
 import { type Command, Option } from "commander";
 import { testCauses } from "../../../adapters/what-if/index.js";
-import { MINUTE, type Micros, SECOND } from "../../../core/kernel/index.js";
+import type { Micros } from "../../../core/kernel/index.js";
 import { fieldsOf, listOf } from "../../../core/view/index.js";
 import type { CauseTests, Problem } from "../../../viz/incident/index.js";
 import type { Timeline } from "../../../viz/timeline/index.js";
@@ -8,17 +8,15 @@ import { readDurationFlag } from "../../flags/live.js";
 import { loadCodeOf } from "../../input/log-code.js";
 import { liveScreen } from "../../terminal/live-screen.js";
 
-/** The time for testing causes unless more is asked for, so that an ordinary answer stays quick. */
-const TEST_TIME: Micros = 10 * SECOND;
+/** The budget for testing causes unless more is asked for, so that an ordinary answer stays quick. */
+const TEST_EVENTS = 3_000_000;
 
 /** `--for`, which limits all runs of a scenario after the first. */
 export function timeOption(): Option {
   return new Option(
     "--for <time>",
-    "time for testing the cause by running again, and for --what-if",
-  )
-    .argParser((text) => readDurationFlag("--for", text))
-    .default(MINUTE, "10s, and 1m for --what-if");
+    "time for testing the cause by running again, and for --what-if (default: 3 million simulated events, and 15 million with --what-if)",
+  ).argParser((text) => readDurationFlag("--for", text));
 }
 
 /** Tests the causes of problems, the first one first. */
@@ -35,8 +33,8 @@ export async function testerOf(
   isStored: boolean,
   command: Command,
 ): Promise<Tester> {
-  const flags = command.opts<{ readonly for: Micros; readonly whatIf?: true }>();
-  const isAsked = flags.whatIf === true || command.getOptionValueSource("for") === "cli";
+  const flags = command.opts<{ readonly for?: Micros; readonly whatIf?: true }>();
+  const isAsked = flags.whatIf === true || flags.for !== undefined;
   if (isAsked) await loadCodeOf(timeline.header, path);
   const scenario = fieldsOf(timeline.header.origin.scenario);
   // Reading somebody's log must not execute the modules that it names.
@@ -45,7 +43,7 @@ export async function testerOf(
   return (problems) => {
     const screen = liveScreen();
     const tests = testCauses(timeline, problems, {
-      time: isAsked ? flags.for : TEST_TIME,
+      ...(isAsked ? { time: flags.for } : { events: TEST_EVENTS }),
       isStored,
       ...(isStored && hasCode && !isAsked && { obstacle }),
       onProgress: (title) => screen.show({ title }),

@@ -5,7 +5,10 @@ import { accept } from "../../flags/scenario.js";
 import { liveScreen } from "../../terminal/live-screen.js";
 
 /** Runs an engine of `adapters/what-if` with its progress on a terminal. Ends the program if the log is not that of a run. */
-export function withProgress<T>(time: Micros, run: (options: WhatIfOptions) => Parsed<T>): T {
+export function withProgress<T>(
+  time: Micros | undefined,
+  run: (options: WhatIfOptions) => Parsed<T>,
+): T {
   const screen = liveScreen();
   const result = run({ time, onProgress: (title) => screen.show({ title }) });
   screen.close();

@@ -43,7 +43,7 @@ interface ReportFlags extends RealLogFlags {
   readonly json?: true;
   readonly whatIf?: true;
   /** Time for `--what-if`, in µs. */
-  readonly for: Micros;
+  readonly for?: Micros;
   readonly markdown?: true;
   readonly seed?: number;
 }

@@ -8,10 +8,14 @@ import { withProgress } from "../explain/what-if.js";
 /**
  * Runs the scenario of a log again with one thing changed at a time, and says when the worst problem was there each time.
  *
- * @param time - for all runs, in µs
+ * @param time - for all runs, in µs; undefined for the default budget in events
  * @returns null if nothing went wrong
  */
-export function whatIfRuns(timeline: Timeline, path: string, time: Micros): WhatIfRuns | null {
+export function whatIfRuns(
+  timeline: Timeline,
+  path: string,
+  time: Micros | undefined,
+): WhatIfRuns | null {
   const [problem] = problemsIn(timeline);
   if (problem === undefined) return null;
   const runs: WhatIfRun[] = [];

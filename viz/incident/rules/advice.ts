@@ -5,6 +5,7 @@ import { quorumOutages } from "../problems/outages.js";
 import { isImported } from "../real/imported.js";
 import { History } from "../real/member-history.js";
 import { nextStep, type Situation } from "./causes.js";
+import { stepLeft } from "./precautions.js";
 import { basisOf, type RootCause } from "./root-cause.js";
 
 /** What the operator should do about a cause, as things stand at the end of the log. */
@@ -12,7 +13,8 @@ export function adviceOn(timeline: Timeline, cause: RootCause): string {
   const { kind, hosts, unit = "", next } = cause;
   const isSeen = basisOf(cause) === "seen";
   const quorum = () => quorumWithout(timeline, hosts);
-  return next ?? nextStep(kind, { hosts: listNames(hosts), unit, isSeen, quorum });
+  const situation = { hosts: listNames(hosts), unit, isSeen, quorum };
+  return next ?? nextStep(kind, situation, stepLeft(timeline, cause));
 }
 
 function quorumWithout(

@@ -266,15 +266,19 @@ export interface Situation {
   quorum(): "remains" | "unknown" | "impossible";
 }
 
-/** The operator's next step for a kind of cause; "" if there is none. */
-export function nextStep(kind: string, { hosts, unit, isSeen, quorum }: Situation): string {
+/** The operator's next step for a kind of cause; "" if there is none. `instead` replaces the usual step. */
+export function nextStep(
+  kind: string,
+  { hosts, unit, isSeen, quorum }: Situation,
+  instead: string | null = null,
+): string {
   const { next = "", destructive } = causeNamed(kind) ?? {};
   const left = destructive === undefined ? "unknown" : quorum();
   const step = destructive && isSeen && hosts !== "" && left === "remains" ? destructive : next;
   const peers = left === "impossible" ? "" : "the other members";
   const words: Readonly<Record<string, string>> = { HOST: hosts, UNIT: unit, PEERS: peers };
   const isKnown = (text: string): boolean => (text.match(WORDS) ?? []).every((word) => words[word]);
-  return step
+  return (instead ?? step)
     .replace(/\{(.*?)\}/g, (_, choices: string) => choices.split("|").find(isKnown) ?? "")
     .replace(/ o[nf] HOST/g, (phrase) => (hosts === "" ? "" : phrase))
     .replace(WORDS, (word) => words[word] ?? "");

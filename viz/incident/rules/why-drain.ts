@@ -1,6 +1,8 @@
 import { MINUTE } from "../../../core/kernel/index.js";
+import { fieldsOf, listOf, numberOf } from "../../../core/view/index.js";
 import { causeText, holdupOf } from "../../explain/index.js";
 import { factAt, factsBack, lastFact, phraseOf, type Timeline } from "../../timeline/index.js";
+import { scenarioOf } from "../settings.js";
 import type { Rule } from "./question.js";
 import { clause, joinReasons } from "./reason.js";
 import { rootCause } from "./root-cause.js";
@@ -54,7 +56,15 @@ export const podsLost: Rule = (timeline, question) => {
   );
   if (pod?.at === from && /^(?:evicted|preempted|deleted)$/.test(pod.fields.event)) {
     const cause = rootCause("reboot-by-update", [pod.host], pod);
-    const next = "run more than one replica, with a PodDisruptionBudget that keeps one ready";
+    const isReplicated = listOf(
+      fieldsOf(fieldsOf(scenarioOf(timeline).kubernetes).cluster),
+      "owners",
+    )
+      .map((owner) => fieldsOf(fieldsOf(owner).scale))
+      .some((scale) => scale.name === question.name && numberOf(scale, "replicas") > 1);
+    const next = isReplicated
+      ? "see why no PodDisruptionBudget kept a replica ready"
+      : "run more than one replica, with a PodDisruptionBudget that keeps one ready";
     return { ...clause(phraseOf(timeline, pod), pod), cause: { ...cause, next } };
   }
   const until = timeline.seekTime(from - NOTICED_MAX);

@@ -2,6 +2,7 @@ import { SECOND } from "../../../core/kernel/index.js";
 import {
   agreeing,
   fieldsOf,
+  formatDuration,
   ITS,
   numberOf,
   ofOne,
@@ -323,8 +324,11 @@ export const exited: Rule = (timeline, question) => {
     exits.code !== undefined &&
     (exits.code === 0) === (result === "success")
   ) {
+    const how = exits.code === 0 ? "without an error" : `with ${numberOf(exits, "code")}`;
+    const ends = ["low", "high"].map((end) => formatDuration(numberOf(fieldsOf(exits.after), end)));
+    const after = [...new Set(ends)].join(" to ");
     return say(
-      exits.code === 0 ? "exited without an error" : `exited with ${numberOf(exits, "code")}`,
+      `exited ${how} after ${after} as set in the scenario's \`processes\``,
       "process-failed",
     );
   }

@@ -2,6 +2,12 @@
  * Causes that were tested by running a scenario again. `adapters/what-if` does the runs; this folder names the suspects in a log,
  * and makes a story agree with the result.
  */
-export { defectSuspect, type Suspect, suspectOf } from "./suspects.js";
+export {
+  type ChangedSetting,
+  defectSuspect,
+  type Suspect,
+  settingSuspect,
+  suspectOf,
+} from "./suspects.js";
 export { type CauseTest, type CauseTests, testLine, toldTest } from "./test.js";
 export { blames, claimOf, reasonFor } from "./why-problem.js";

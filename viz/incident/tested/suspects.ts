@@ -7,7 +7,7 @@ import { rootCause } from "../rules/root-cause.js";
 import { reasonOf } from "../rules/why-apart.js";
 import { publication, versionAt } from "../rules/why-down.js";
 
-/** A fault, an action or a defect of a release, which a run can do without. */
+/** A fault, an action, a defect of a release or a changed setting, which a run can do without. */
 export interface Suspect {
   /** In the words of the scenario: `crash on h-1 at 0:00:30`. */
   readonly name: string;
@@ -87,6 +87,33 @@ export function suspectOf(
       one !== undefined && cause === undefined
         ? reasonOf(timeline, one)
         : { ...words, facts: [fact], cause: { ...root, unit } },
+  };
+}
+
+/** A setting whose value is not its default. */
+export interface ChangedSetting {
+  readonly name: string;
+  readonly value: string;
+  readonly usual: string;
+  /** The kind of root cause. Default: `bad-configuration`. */
+  readonly kind?: string;
+  /** A rule that blames the setting cites the first fact of this kind. */
+  readonly shownBy?: "etcd.started";
+}
+
+/** A setting counts as an action at the start of the run. */
+export function settingSuspect(timeline: Timeline, setting: ChangedSetting): Suspect {
+  const { name, value, usual, kind = "bad-configuration", shownBy } = setting;
+  const [first = null] = shownBy === undefined ? [] : facts(timeline, [shownBy]);
+  const cause = { ...rootCause(kind, [], first), next: `set ${name} back to ${usual}` };
+  const about = `${name} was ${value} (default: ${usual})`;
+  return {
+    name: `${name} set to ${value}`,
+    about,
+    isAction: true,
+    at: 0,
+    records: cause.facts.map(({ index }) => index),
+    reason: { ...clause(about), cause, isAside: true },
   };
 }
 

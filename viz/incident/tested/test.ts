@@ -34,7 +34,7 @@ export function toldTest(test: CauseTest): ToldTest {
     return { isTested: false, text: test.failure, runs, needed: [], refuted: [] };
   const needed = test.needed.map((group) => group.map(({ name }) => name));
   const refuted = test.refuted.map(({ name }) => name);
-  const all = needed.flat();
+  const all = [...new Set(test.needed.flat())].map(({ name }) => name);
   const percent = Math.round(100 * test.left);
   const gone = percent === 0 ? "it does not happen" : `${percent} % of it is left`;
   const how =

@@ -50,6 +50,17 @@ type Copy = LivingCopy & { readonly latest: Map<string, Said>; readonly unit: un
 
 /** What users' programs have said so far, and which of their copies live. */
 export class Claims {
+  /** The kinds of facts that `append` reads. */
+  static readonly KINDS: readonly string[] = [
+    "program.said",
+    "program.started",
+    "program.ended",
+    "criu.frozen",
+    "criu.restored",
+    "host.down",
+    "fault.begin",
+    "fault.end",
+  ];
   readonly #said = new Map<string, Said[]>();
   readonly #living = new Map<string, Copy>();
   /** Copies in a checkpoint. They return with what they had said. */

@@ -39,7 +39,14 @@ export {
   WAS,
   wording,
 } from "../words/index.js";
-export { Claims, copyOf, type ProgramNow, type Said, valueSaid } from "./claims.js";
+export {
+  Claims,
+  copyOf,
+  type LivingCopy,
+  type ProgramNow,
+  type Said,
+  valueSaid,
+} from "./claims.js";
 export { Draft, initialView } from "./draft.js";
 export { errorIn, errorNamed, type KnownError } from "./errors.js";
 export {
@@ -69,6 +76,7 @@ export {
   isMinorFact,
   isUnanswered,
   type LoggedKind,
+  lookUp,
   nodeNames,
   type TypedFact,
   typedFact,
@@ -139,4 +147,4 @@ export {
   type UnitView,
   type Verdict,
 } from "./view.js";
-export { describeFields } from "./words.js";
+export { describeFields, fieldsInWords } from "./words.js";

@@ -15,6 +15,19 @@ export function describeFields(fields: Fields, without: readonly string[] = []):
   return parts.join(" ");
 }
 
+/** Formats the simple fields of an object for a sentence: `last term 2, granted`. Empty and nested ones are left out. */
+export function fieldsInWords(fields: Fields): string {
+  const parts = Object.entries(fields).flatMap(([key, value]) => {
+    const name = printable(key).replace(/[A-Z]/g, (capital) => ` ${capital.toLowerCase()}`);
+    if (typeof value === "boolean") return value ? name : `not ${name}`;
+    const items = [value]
+      .flat()
+      .filter((item) => typeof item !== "object" && item !== undefined && item !== "");
+    return items.length === 0 ? [] : `${name} ${cut(printable(items.join(" ")))}`;
+  });
+  return parts.join(", ");
+}
+
 export function describeValue(value: unknown): string {
   if (typeof value === "string") return value === "" ? '""' : cut(printable(value));
   if (typeof value !== "object" || value === null) return String(value);

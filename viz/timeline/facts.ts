@@ -34,7 +34,7 @@ export interface Scope {
 }
 
 /** Records of real hosts. Some say the same as a fact of a run. */
-const OBSERVED = ["observed.put", "observed.delete", "link.up", "link.down"];
+export const OBSERVED = ["observed.put", "observed.delete", "link.up", "link.down"];
 
 /** Returns the facts of some kinds from a record on, in order. They have the types of these kinds, if the compiler knows them. */
 export function facts<Kind extends LoggedKind>(

@@ -28,6 +28,9 @@ export { type Clock, clockOf } from "./clock.js";
 export { cutShort } from "./cut-short.js";
 export { isRebootOfDaemon, recentDaemonFacts } from "./daemons.js";
 export { type Change, diffViews } from "./diff.js";
+export { drainHistoryOf } from "./drain-history.js";
+export { driverHistoryOf } from "./driver-history.js";
+export { eventSentence, isBookkeeping } from "./events.js";
 export {
   type ByKind,
   byKind,
@@ -46,8 +49,11 @@ export {
 export type { Marks } from "./history.js";
 export { TimelineIndexer } from "./indexer.js";
 export { Indexes } from "./indexes.js";
+export { programHistoryOf } from "./program-history.js";
 export { isFailureOf, phaseAt, ServiceHistory, servedStanding } from "./service-history.js";
+export { SEVERITIES, type Severity, type State, type States } from "./states.js";
 export { RecordStore } from "./store.js";
 export { StoredRecords, type TimelineIndex } from "./stored-records.js";
+export { type Subject, subjectsOf } from "./subjects.js";
 export { runWithin } from "./time-limit.js";
 export { Timeline } from "./timeline.js";

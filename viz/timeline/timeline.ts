@@ -138,6 +138,11 @@ export class Timeline {
       return factSentence({ kind, host: "", data: fieldsOf(data) }, names);
     const text =
       this.plugins.sentence(kind, store.host(index), data, names) ?? describe(kind, data, names);
+    return this.withMemberNames(text);
+  }
+
+  /** A text in which etcd members have the names of their hosts. */
+  withMemberNames(text: string): string {
     return text.replace(MEMBER_ID, (id) => printable(this.memberName(id)));
   }
 

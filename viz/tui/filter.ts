@@ -1,4 +1,4 @@
-import { Indexes, type RecordStore, runWithin } from "../timeline/index.js";
+import { Indexes, isBookkeeping, type RecordStore, runWithin } from "../timeline/index.js";
 
 interface Term {
   readonly on: "host" | "kind" | "all";
@@ -18,7 +18,9 @@ export interface Filter {
  *     raft|etcd        a regular expression for `host kind {data as JSON}`
  *     host:^a1$        for the host only
  *     kind:^fault\.    for the kind only
- *     !checkpoint      records that do not match; works with each form
+ *     !systemd         records that do not match; works with each form
+ *
+ * Checkpoints, stimuli and effects match only if a term names their kind.
  */
 export function parseFilter(
   text: string,
@@ -63,6 +65,7 @@ export class Matches {
   /** By kind id: true if the terms for kinds match it; undefined until it is tested. */
   readonly #kinds: (boolean | undefined)[] = [];
   readonly #hosts: (boolean | undefined)[] = [];
+  readonly #named: (boolean | undefined)[] = [];
   readonly #rest: readonly Term[];
   readonly #isQuick: boolean;
   #read = 0;
@@ -85,7 +88,7 @@ export class Matches {
     return this.filter.terms.length === 0;
   }
 
-  /** Matches found so far. */
+  /** Matches found so far. Without a filter, all records. */
   get count(): number {
     return this.all ? this.#store.length : this.#found.length;
   }
@@ -116,7 +119,7 @@ export class Matches {
 
   /** True if a record matches. */
   test(index: number): boolean {
-    if (this.all) return true;
+    if (this.all) return !isBookkeeping(this.#store, index);
     if (index < this.#read) return this.#found.has(index);
     let matches = false;
     if (!this.#tooSlow)
@@ -138,6 +141,10 @@ export class Matches {
     const kind = store.kindIdAt(index);
     this.#kinds[kind] ??= this.#holds("kind", store.kind(index));
     if (this.#kinds[kind] === false) return false;
+    this.#named[kind] ??= this.filter.terms.some(
+      ({ on, inverse, pattern }) => on !== "host" && !inverse && pattern.test(store.kind(index)),
+    );
+    if (!this.#named[kind] && isBookkeeping(store, index)) return false;
     const host = store.hostIdAt(index);
     this.#hosts[host] ??= this.#holds("host", store.host(index));
     if (this.#hosts[host] === false) return false;
@@ -155,8 +162,9 @@ export class Matches {
   /** The next or previous match from an index; -1 if there is none, or none near in records not searched yet. */
   beyond(index: number, direction: 1 | -1): number {
     if (this.all) {
-      const next = index + direction;
-      return next >= 0 && next < this.#store.length ? next : -1;
+      for (let next = index + direction; next >= 0 && next < this.#store.length; next += direction)
+        if (this.test(next)) return next;
+      return -1;
     }
     if (direction === 1 && index + 1 < this.#read) {
       const found = this.#found.after(index);

@@ -1,6 +1,7 @@
 import type { Micros } from "../../core/kernel/index.js";
 import { type ClusterView, isServiceLog, type MemberView } from "../../core/view/index.js";
 import {
+  isImported,
   type Problem,
   problemsIn,
   requestOutages,
@@ -30,7 +31,17 @@ const SEARCHED_MAX = 200_000_000;
 const CUT_KINDS = ["operator.action"];
 
 /** Records about updates that concern several hosts. */
-const ROLLOUT_KINDS = ["service.", "lock."];
+const ROLLOUT_KINDS = [
+  "service.",
+  "lock.",
+  "fleetlock.",
+  "kubernetes.lock-taken",
+  "kubernetes.lock-released",
+  "rollout.started",
+  "rollout.updated",
+  "rollout.failed",
+  "rollout.ended",
+];
 
 /**
  * What went wrong in a log, and why. Each answer is computed when it is first needed. There is one instance per
@@ -41,6 +52,7 @@ export class Findings {
   readonly #timeline: Timeline;
   #problems: readonly Problem[] | null = null;
   #failures: ReturnType<typeof requestOutages> | null = null;
+  #allClear: string | null = null;
   readonly #stories = new Map<Problem, Story>();
   /** Faults are not among them: `timeline.marks` has those. */
   readonly #actions: RareRecords;
@@ -67,9 +79,11 @@ export class Findings {
   /** What can be said of a log without problems. */
   get allClear(): string {
     const timeline = this.#timeline;
-    return isServiceLog(timeline.header)
-      ? storyOf(timeline, null).sentence
-      : "nothing went wrong in this log";
+    this.#allClear ??=
+      isServiceLog(timeline.header) || isImported(timeline)
+        ? storyOf(timeline, null).sentence
+        : "nothing went wrong in this log";
+    return this.#allClear;
   }
 
   /** The worst one first. */
@@ -84,6 +98,12 @@ export class Findings {
     return story;
   }
 
+  /** The hosts and units in the story of a problem, those that matter most first. */
+  namedIn(problem: Problem): string[] {
+    const { rootCause, steps } = this.story(problem);
+    return [...rootCause.hosts, ...problem.names, ...steps.map(({ host }) => host).reverse()];
+  }
+
   /** When requests of users began to fail, if they fail at this time; else null. */
   failingSince(at: Micros): Micros | null {
     this.#failures ??= requestOutages(this.#timeline);
@@ -95,6 +115,7 @@ export class Findings {
   refresh(): void {
     this.#problems = null;
     this.#failures = null;
+    this.#allClear = null;
     this.#stories.clear();
   }
 

@@ -9,8 +9,7 @@ import { footLine, helpLines } from "./panels/foot.js";
 import { headerLines } from "./panels/header.js";
 import type { Scene } from "./panels/scene.js";
 import { scrubLines } from "./panels/scrub.js";
-import { unitColumns, unitLines } from "./panels/units.js";
-import { ABOUT, type Draw, panelsOf } from "./panels/views.js";
+import { ABOUT, compactRows, type Draw, panelsOf } from "./panels/views.js";
 import type { Panel, UiState } from "./ui-state.js";
 
 export const COLUMNS_MIN = 60;
@@ -35,7 +34,7 @@ export function frame(
   const isWhy = ui.about === "why" && !ui.help;
   const top = headerLines(scene, columns);
   // The story begins with the sentence.
-  if (!isWhy) top.push(...bannerLines(scene, columns, rows < 22 ? 1 : rows < 30 ? 2 : 4));
+  if (!isWhy) top.push(...bannerLines(scene, columns, rows < 22 ? 1 : 4));
   const middle = rows - top.length - FOOT_ROWS;
   const body = ui.help
     ? helpLines(columns, middle, ui.helpScroll)
@@ -85,7 +84,7 @@ function stack(scene: Scene, parts: readonly Part[], width: number, height: numb
 
 /** One column: hosts, units, events, details. The focused panel gets the remaining rows. */
 function narrowBody(scene: Scene, columns: number, rows: number): Line[] {
-  const { ui, view } = scene;
+  const { ui } = scene;
   const { hosts, hostRows, others } = panelsOf(scene);
   const about = ABOUT[ui.about];
   const heavier = (panel: Panel, weight: number) => (ui.panel === panel ? 4 : weight);
@@ -99,15 +98,12 @@ function narrowBody(scene: Scene, columns: number, rows: number): Line[] {
     ];
     return stack(scene, parts, columns, rows);
   }
-  const isCompact = others === unitLines;
-  const hasNone = isCompact && view.units.size === 0 && ui.panel !== "units";
-  const unitRows = Math.ceil(view.units.size / unitColumns(view.units.keys(), columns)) + 1;
-  const otherRows = hasNone ? 0 : isCompact ? unitRows : others(scene, columns, rows).length;
+  const otherRows = compactRows(scene, others, columns, rows);
   const detailRows = ui.panel === "details" || ui.panel === "hosts" ? rows : 4;
   const isLow = rows < 18;
   const parts = [
     { draw: hosts, min: 3, want: hostRows, weight: heavier("hosts", 3) },
-    { draw: others, min: isCompact ? 2 : 4, want: otherRows, weight: heavier("units", 2) },
+    { draw: others, min: 4, want: otherRows, weight: heavier("units", 2) },
     { draw: eventLines, min: ui.panel === "events" && !isLow ? 6 : 4, want: rows, weight: 0 },
     { draw: about, min: isLow ? 2 : 3, want: detailRows, weight: heavier("details", 1) },
   ];
@@ -116,7 +112,7 @@ function narrowBody(scene: Scene, columns: number, rows: number): Line[] {
 
 /** Two columns: hosts above events on the left, units above details on the right. */
 function wideBody(scene: Scene, columns: number, rows: number): Line[] {
-  const { ui, view } = scene;
+  const { ui } = scene;
   const { hosts, hostRows, others } = panelsOf(scene);
   const gap = 1;
   const left = Math.floor((columns - gap) * 0.58);
@@ -124,7 +120,7 @@ function wideBody(scene: Scene, columns: number, rows: number): Line[] {
   const heavier = (panel: Panel) => (ui.panel === panel ? 3 : 2);
   // Many hosts leave room for events, unless they have the focus.
   const hostsMax = ui.panel === "hosts" ? rows : Math.ceil(rows * 0.6);
-  const otherRows = others === unitLines ? view.units.size + 1 : rows;
+  const otherRows = others(scene, right, rows).length;
   return beside(
     stack(
       scene,

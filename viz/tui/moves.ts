@@ -26,11 +26,11 @@ export function jump(ui: UiState, timeline: Timeline, index: number, otherwise: 
 
 /** Moves by a number of records that the filter shows. */
 export function stepShown(ui: UiState, timeline: Timeline, matches: Matches, by: number): UiState {
-  if (matches.all) return moveTo(ui, timeline, ui.cursor + by);
   const direction = by > 0 ? 1 : -1;
   let to = ui.cursor;
   for (let left = Math.abs(by); left > 0; left--) {
     const next = matches.beyond(to, direction);
+    if (next < 0 && matches.all) return moveTo(ui, timeline, direction * Infinity);
     if (next < 0) break;
     to = next;
   }

@@ -138,3 +138,17 @@ test("colour is for terminals that want it", () => {
   expect(wantsColour({}, { FORCE_COLOR: "1" })).toBe(true);
   expect(wantsColour({}, { FORCE_COLOR: "1", NO_COLOR: "1" })).toBe(false);
 });
+
+test("steps skip checkpoints, unless the filter names them", () => {
+  const kindsWith = (filter: string) => {
+    const player = new Player(timeline, { ...initialUi(), filter });
+    return Array.from({ length: 200 }, () => {
+      player.dispatch({ kind: "step", by: 1 });
+      return timeline.store.kind(player.ui.cursor);
+    });
+  };
+  const found = ["", "a1", "kind:.", "checkp"].map((filter) =>
+    kindsWith(filter).includes("checkpoint"),
+  );
+  expect(found).toEqual([false, false, true, true]);
+});

@@ -29,7 +29,7 @@ test("a step reads the event, and the state only if it changed", () => {
   player.dispatch({ kind: "step", by: -1 });
   const lines = heard(player, { kind: "step", by: 1 });
   expect(lines).toEqual([
-    expect.stringContaining("etcd.role"),
+    expect.stringContaining("a1 became leader"),
     expect.stringContaining("leader a1"),
   ]);
   expect(heard(player, { kind: "step", by: 1 })).toHaveLength(1);

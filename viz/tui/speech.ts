@@ -1,6 +1,6 @@
 import type { HostView } from "../../core/view/index.js";
 import { formatDuration, printable } from "../../core/view/index.js";
-import type { Timeline } from "../timeline/index.js";
+import { eventSentence, type Timeline } from "../timeline/index.js";
 import { textOfLine } from "./cells.js";
 import type { Matches } from "./filter.js";
 import { sceneOf } from "./frame.js";
@@ -151,14 +151,8 @@ function eventTexts(before: UiState, after: UiState, scene: Scene): string[] {
   return count > EVENTS_MAX ? [...texts, `and ${count - EVENTS_MAX} more events`] : texts;
 }
 
-function eventText(scene: Scene, index: number): string {
-  const { clock } = scene;
-  const { store } = scene.timeline;
-  const host = store.host(index) || "cluster";
-  const about = scene.timeline.describe(index);
-  return printable(
-    `${clock.format(store.at(index))} ${host} ${store.kind(index)} ${about}`,
-  ).trimEnd();
+function eventText({ clock, timeline }: Scene, index: number): string {
+  return `${clock.format(timeline.store.at(index))} ${eventSentence(timeline, index)}`;
 }
 
 /** The header as texts. Durations are left out, because they change all the time. */

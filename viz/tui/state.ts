@@ -1,7 +1,7 @@
 import type { Micros } from "../../core/kernel/index.js";
 import { unreachable } from "../../core/kernel/index.js";
 import type { Timeline } from "../timeline/index.js";
-import { ServiceHistory } from "../timeline/index.js";
+import { ServiceHistory, subjectsOf } from "../timeline/index.js";
 import { type Matches, parseFilter, quoted } from "./filter.js";
 import { noteAt, toggleBookmark, toggleChanges, writeNote } from "./marks.js";
 import {
@@ -18,6 +18,7 @@ import {
   toLandmark,
   wordFor,
 } from "./moves.js";
+import { workRows } from "./panels/work.js";
 import { changeSpeed, tick, togglePlay } from "./playback.js";
 import { chooseWorst, moveStep, nextProblem, renewProblem, toggleWhy } from "./story-steps.js";
 import type { Note, Panel, UiState, View } from "./ui-state.js";
@@ -102,7 +103,7 @@ export function reduceUi(
     case "toggle-changes":
       return toggleChanges(ui);
     case "view":
-      return { ...ui, view: action.view, unitScroll: 0, help: false, message: "" };
+      return chooseView(ui, timeline, action.view);
     case "panel": {
       const place = PANELS.indexOf(ui.panel) + action.by + PANELS.length;
       return { ...ui, panel: PANELS[place % PANELS.length] ?? "events", message: "" };
@@ -145,6 +146,12 @@ export function reduceUi(
   }
 }
 
+function chooseView(ui: UiState, timeline: Timeline, view: View): UiState {
+  if (view === "raft" && !subjectsOf(timeline).has("etcd"))
+    return { ...ui, message: "this log has no etcd" };
+  return { ...ui, view, unitScroll: 0, help: false, message: "" };
+}
+
 /** Stays at the end of a growing log, if that is selected. */
 function grow(ui: UiState, timeline: Timeline, isOver: boolean): UiState {
   const { message, live } = ui;
@@ -170,7 +177,8 @@ function move(ui: UiState, timeline: Timeline, matches: Matches, by: number): Ui
       return { ...ui, host: Math.max(0, Math.min(last, ui.host + by)), message: "" };
     }
     case "units": {
-      const last = Math.max(0, timeline.latest.units.size - 1);
+      const last =
+        Math.max(1, timeline.latest.units.size, workRows(timeline, ui.cursor).length) - 1;
       return { ...ui, unitScroll: Math.max(0, Math.min(last, ui.unitScroll + by)) };
     }
     case "details":

@@ -5,6 +5,12 @@ import { cycleSentence } from "./real-hosts.js";
 import { because, lookUp, plain, type Rows } from "./row.js";
 import { TROUBLES } from "./troubles.js";
 
+const SLOT_CHANGES: Readonly<Record<string, string>> = {
+  "mark-good": "was marked good",
+  "mark-bad": "was marked bad",
+  activate: "was chosen for the next boot",
+};
+
 export { UNREACHABLE };
 
 /** Why a real host counts as down: its registration in etcd has ended. */
@@ -115,6 +121,8 @@ export const HOST: Rows<"host" | "cloudinit" | "criu" | "status" | "systemd"> = 
   "host.slot-changed": {
     about: "A rollout wrote, marked or activated an OS slot, or `start` set the slots",
     line: ({ text }) => `${text("change")} ${text("slot")}, ${text("version") || "empty"}`,
+    sentence: ({ host, text }) =>
+      `the slot ${text("slot")} of ${host}, with ${text("version") || "no release"}, ${lookUp(SLOT_CHANGES, text("change")) ?? "was changed"}`,
     isMinor: () => true,
   },
   "host.slot-chosen": {
@@ -151,6 +159,8 @@ export const HOST: Rows<"host" | "cloudinit" | "criu" | "status" | "systemd"> = 
     about: "The whole status of a real host, whenever it has changed",
     line: ({ data }) =>
       printable(["os", "version"].map((key) => textOf(fieldsOf(data.status), key)).join(" ")),
+    sentence: ({ host, data }) =>
+      `${host} answered with a new status, on ${printable(textOf(fieldsOf(data.status), "version")) || "an unknown version"}`,
     isMinor: () => true,
   },
   "systemd.cycle-broken": {

@@ -30,7 +30,7 @@ export {
   UNREACHABLE,
   withoutErrorName,
 } from "./host.js";
-export { nodeNames } from "./row.js";
+export { lookUp, nodeNames } from "./row.js";
 export { activeUnitIn, activeUnitText, clientName, UNNAMED_HOST } from "./simulator.js";
 export {
   describe,

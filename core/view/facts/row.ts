@@ -67,7 +67,7 @@ export interface Row<Field extends string = string> {
   readonly about: string;
   /** The details for a list that also shows host and kind. Default: all fields. */
   readonly line?: Words<Field>;
-  /** What happened, in the past tense and without a full stop. Default: host, kind and line. */
+  /** What happened, in the past tense and without a full stop. Default: `about` with the host and the line. */
   readonly sentence?: Words<Field>;
   /** Whether a short story skips the fact, because it is routine or another fact says the same. */
   readonly isMinor?: (fact: Reader<Field>) => boolean;

@@ -19,6 +19,13 @@ test("every kind prints whatever an old or damaged log has as its data", () => {
   }
 });
 
+test("a kind without a sentence of its own gets one from its meaning", () => {
+  expect(sentence("raft.vote-requested", { to: "a2", lastTerm: 1 }, "a1")).toBe(
+    "a1 requested a vote: to a2, last term 1",
+  );
+  expect(sentence("docker.up", {}, "a1")).toBe("on a1, the docker daemon serves");
+});
+
 test("a fact of an unknown kind prints its fields", () => {
   expect(sentence("kubelet.ready", { pods: 3 }, "a1")).toBe("a1: kubelet.ready pods=3");
   expect(describe("constructor", { pods: 3 })).toBe("pods=3");

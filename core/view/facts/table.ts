@@ -1,7 +1,7 @@
 import { printable } from "../../words/index.js";
 import { fieldsOf } from "../fields.js";
 import { HostNames } from "../host-names.js";
-import { describeFields } from "../words.js";
+import { describeFields, fieldsInWords } from "../words.js";
 import { CONTAINERS } from "./containers.js";
 import { ETCD } from "./etcd.js";
 import { ETCD_HEALTH } from "./etcd-health.js";
@@ -13,7 +13,7 @@ import { PROGRAMS } from "./programs.js";
 import { RAFT } from "./raft.js";
 import { REAL_HOSTS } from "./real-hosts.js";
 import { ROLLOUT } from "./rollout.js";
-import { type MachineFactKind, type Row, readerOf } from "./row.js";
+import { type MachineFactKind, type Reader, type Row, readerOf } from "./row.js";
 import { CHECKPOINT, SIMULATOR, VERDICTS } from "./simulator.js";
 import { AGENTS, UPDATE } from "./update.js";
 import { UPDATE_SERVER } from "./update-server.js";
@@ -97,11 +97,25 @@ interface Told {
 
 /** Says what happened, in the past tense and without a full stop. */
 export function factSentence({ kind, host, data }: Told, names: HostNames): string {
-  const sentence = ROWS.get(kind)?.sentence?.(readerOf(host, fieldsOf(data), names));
-  return (
-    sentence ??
-    `${printable(`${host && `${host}: `}${kind}`)} ${describe(kind, data, names)}`.trim()
-  );
+  const row = ROWS.get(kind);
+  if (row === undefined)
+    return `${printable(`${host && `${host}: `}${kind}`)} ${describe(kind, data, names)}`.trim();
+  const reader = readerOf(host, fieldsOf(data), names);
+  return row.sentence?.(reader) ?? sentenceFromMeaning(row, reader);
+}
+
+/** The subjects in `about` that stand for the host of the record. */
+const OWN_HOST =
+  /^(?:A (?:member|host|machine|follower|candidate)|An agent|The leader)\b(?! that)|\ba (?:real )?host\b/;
+
+/** Makes a sentence of what a kind means, for a row without one of its own. */
+function sentenceFromMeaning({ about, line }: Row, reader: Reader): string {
+  const { host, data, names } = reader;
+  const meaning = about.replace(/ \(.*\)$/, "");
+  const named = host === "" ? meaning : meaning.replace(OWN_HOST, () => host);
+  const clause = named.replace(/^(?:An?|The|All|More) /, (word) => word.toLowerCase());
+  const details = names.inText(line?.(reader) ?? fieldsInWords(data));
+  return `${host !== "" && named === meaning ? `on ${host}, ` : ""}${clause}${details && `: ${details}`}`;
 }
 
 /** Whether a short story skips a fact, because it is routine or another fact says the same. */

@@ -104,7 +104,11 @@ export const UPDATE: Rows<"lock" | "locksmith" | "service" | "update"> = {
     about: "A host marked its running OS slot as good",
     sentence: ({ host, text }) => `${host} marked its slot ${text("slot")} as good`,
   },
-  "update.slots": { about: "The OS slots of a host changed", line: slotsLine },
+  "update.slots": {
+    about: "The OS slots of a host changed",
+    line: slotsLine,
+    sentence: slotsSentence,
+  },
   "update.status": {
     about: "The status of a host's updater changed",
     line: ({ text }) => `${text("status")} ${text("version")}`.trimEnd(),
@@ -167,3 +171,15 @@ export const isLockTaken = (reason: string): boolean => /semaphore/i.test(reason
 
 /** The reason of `lock.waiting` without the word that says what locksmithd tried. */
 export const withoutPurpose = (reason: string): string => reason.replace(/^release: /, "");
+
+function slotsSentence({ host, data }: Reader<"slots">): string {
+  const slots = listOf(data, "slots")
+    .filter(isFields)
+    .map((slot) => {
+      const state =
+        slot.successful === true ? "good" : slot.complete === false ? "partial" : "not marked good";
+      const version = textOf(slot, "version");
+      return `${version === "" ? "nothing" : `${version} (${state})`} in ${textOf(slot, "name")}`;
+    });
+  return `${host} had ${printable(slots.join(" and ")) || "no slots"}`;
+}

@@ -6,10 +6,11 @@ import {
   quorumOutages,
   requestOutages,
 } from "../../incident/index.js";
-import { facts, phraseOf, type Span, type Timeline } from "../../timeline/index.js";
+import { drainHistoryOf, facts, phraseOf, type Span, type Timeline } from "../../timeline/index.js";
 import { toldFaults } from "../faults.js";
 import { packed, simplified } from "./bars.js";
 import type { Bar, Lane, Tone } from "./incident.js";
+import { barsOf } from "./work-lanes.js";
 
 /** Rows of faults that overlap, and of hosts that hold the reboot lock at a time. */
 const ROWS_MAX = 4;
@@ -31,6 +32,9 @@ export function clusterLanes(timeline: Timeline, barsMax: number): Lane[] {
   const locks = chronicle.locks.map(
     ({ from, holder, to }): Bar => [from, to ?? duration, "lock", printable(holder)],
   );
+  const ofController = drainHistoryOf(timeline).locks.tracks.flatMap((track) =>
+    barsOf(track, duration, "lock"),
+  );
   const quorums = quorumOutages(timeline);
   const etcd = [
     ...bars(leaderOutages(timeline) ?? [], "warn", "no leader"),
@@ -42,7 +46,7 @@ export function clusterLanes(timeline: Timeline, barsMax: number): Lane[] {
     ...rows("users", bars(requestOutages(timeline), "bad", "requests fail")),
     ...rows("etcd", withoutOverlaps(etcd)),
     ...members(timeline),
-    ...rows("reboot lock", locks),
+    ...rows("reboot lock", [...locks, ...ofController]),
   ];
   return lanes.map((lane) => ({ ...lane, bars: simplified(lane.bars, barsMax) }));
 }

@@ -267,10 +267,12 @@ function folded({ lanes }: Incident, leftOut: number, what: string): Html {
     leftOut === 0 ? "" : tag("p", { class: "faint" }, `The picture lacks ${leftOut} more ${what}.`);
   if (plainLanes.length === 0) return missing;
   const hosts = plainLanes.filter(({ group }) => group === "host").length;
-  const units = plainLanes.length - hosts;
+  const units = plainLanes.filter(({ group }) => group === "unit").length;
+  const others = plainLanes.length - hosts - units;
   const words = [
     ...(hosts > 0 ? [counted(hosts, "more host")] : []),
     ...(units > 0 ? [counted(units, "more unit")] : []),
+    ...(others > 0 ? [counted(others, "other lane")] : []),
   ].join(" and ");
   const attributes = { type: "button", "data-do": "unfold", "aria-pressed": "false" };
   return `<p data-script hidden>${tag("button", attributes, `Show ${words}`)}</p>${missing}`;

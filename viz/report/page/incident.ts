@@ -28,7 +28,7 @@ export type MemberCount = readonly [at: Micros, alive: number, needed: number, v
 export interface Lane {
   /** "" if it continues the lane above. */
   readonly name: string;
-  readonly group: "cluster" | "host" | "unit";
+  readonly group: "cluster" | "work" | "host" | "unit";
   readonly bars: readonly Bar[];
   /** The OS versions of a host, as indexes of `Incident.versions`. */
   readonly versions?: readonly (readonly [from: Micros, to: Micros, version: number])[];

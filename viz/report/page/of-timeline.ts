@@ -16,6 +16,7 @@ import type { Incident, Lane, Range, ToldProblem } from "./incident.js";
 import { chooseRecords } from "./records.js";
 import { serviceLanes } from "./service-lanes.js";
 import { hostUnitLanes, unitLanes } from "./unit-lanes.js";
+import { workLanes } from "./work-lanes.js";
 
 /** Problems that are told. The others are only counted. */
 export const PROBLEMS_MAX = 12;
@@ -71,17 +72,23 @@ export function incidentOf(timeline: Timeline, tests?: CauseTests): TimelineInci
   const hosts = hostLanes(timeline, versions, barsMax, (name) => openHosts.has(name));
   const units = unitLanes(timeline, barsMax, (name) => openUnits.has(name));
   const ofHosts = hostUnitLanes(timeline, barsMax, (name) => special.has(name));
+  const work = workLanes(timeline, special);
   const shownHosts = specialFirst(hosts);
-  // Beside the units of fleet, those of the hosts are the operating system's, and matter only if they have a problem.
+  // Beside the units of fleet and other work, those of the hosts are the operating system's, and matter only if they have a problem.
   const shownUnits = [
     ...specialFirst(units),
-    ...specialFirst(ofHosts, units.length === 0 ? FEW : 0),
+    ...specialFirst(ofHosts, units.length + work.lanes.length === 0 ? FEW : 0),
   ];
   const history = ServiceHistory.of(timeline);
   const lanes =
     history !== null
       ? serviceLanes(timeline, history, special)
-      : [...clusterLanes(timeline, Math.max(barsMax, 200)), ...shownHosts, ...shownUnits];
+      : [
+          ...clusterLanes(timeline, Math.max(barsMax, 200)),
+          ...work.lanes,
+          ...shownHosts,
+          ...shownUnits,
+        ];
   const centres = stories.flatMap(({ steps }) => steps.map(({ index }) => index));
   const { leftOut, names, records } = chooseRecords(
     timeline,
@@ -100,7 +107,7 @@ export function incidentOf(timeline: Timeline, tests?: CauseTests): TimelineInci
   const lanesLeftOut =
     history !== null
       ? history.hosts().length - lanes.filter(({ group }) => group === "host").length
-      : count + ofHosts.length - shownHosts.length - shownUnits.length;
+      : count + work.leftOut + ofHosts.length - shownHosts.length - shownUnits.length;
   return { incident, stories, others: problems.length - told.length, leftOut, lanesLeftOut };
 }
 

@@ -1,6 +1,6 @@
 import { fieldsOf, printable } from "../../../core/view/index.js";
 import { type Source, sourceOf } from "../../incident/index.js";
-import type { Timeline } from "../../timeline/index.js";
+import { eventSentence, type Timeline } from "../../timeline/index.js";
 import type { PageRecord } from "./incident.js";
 
 /** Longest text of a record. */
@@ -45,7 +45,7 @@ export function chooseRecords(
     if (index < 0 || index >= store.length || chosen.has(index)) return;
     if (store.type(index) === "checkpoint") return;
     const source = sourceOf({ data: fieldsOf(store.data(index)) });
-    const words = timeline.describe(index).slice(0, TEXT_MAX);
+    const words = eventSentence(timeline, index).slice(0, TEXT_MAX);
     const text = source === null ? words : `${words} · ${originalLine(source)}`;
     const [host, kind] = [idOf(printable(store.host(index))), idOf(printable(store.kind(index)))];
     const record = [store.seq(index), store.at(index), host, kind, text] as const;

@@ -5,6 +5,7 @@ import { statesAt } from "./states.js";
 
 const GROUPS = [
   ["cluster", "Cluster"],
+  ["work", "Work"],
   ["host", "Hosts"],
   ["unit", "Units"],
 ] as const;

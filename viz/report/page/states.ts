@@ -17,7 +17,7 @@ export function statesAt(incident: Incident, at: Micros, isUnfolded: boolean): L
   const lanes = incident.lanes.filter(({ isPlain }) => isUnfolded || !isPlain);
   return named(lanes).flatMap(({ group, name, parts }) => {
     const text = parts.flatMap((lane) => wordsOf(lane, incident.versions, at)).join(", ");
-    if (text === "" && group === "cluster") return [];
+    if (text === "" && (group === "cluster" || group === "work")) return [];
     const isBad = parts.some(({ bars }) => bars.some((bar) => isIn(bar, at) && BAD.has(bar[2])));
     return [{ name, group, text, isBad }];
   });

@@ -8,25 +8,17 @@ export function bannerLines(scene: Scene, width: number, rows: number): Line[] {
   const { problems } = findings;
   if (ui.problem === null) {
     const text = problems.length === 0 ? noProblem(findings) : "p shows the worst problem";
-    return [lineOf([span(` ${text}`, "dim")], width)];
+    return wrapText(text, width - 1)
+      .slice(0, rows)
+      .map((part) => lineOf([span(` ${part}`, "dim")], width));
   }
   const { sentence } = findings.story(ui.problem);
   const place = problemPlace(ui.problem, problems) + 1;
-  const count = problems.length > 1 ? `${place} of ${problems.length} ` : "";
-  const texts = wrapText(`${sentence}.`, width - 3 - count.length);
-  const shown = texts.slice(0, rows);
-  return shown.map((text, row) => {
+  const count = problems.length > 1 ? ` (${place}/${problems.length})` : "";
+  const texts = wrapText(`${sentence}.${count}`, width - 3);
+  return texts.slice(0, rows).map((text, row) => {
     const isCut = row === rows - 1 && texts.length > rows;
-    return lineOf(
-      [
-        span(row === 0 ? " ✗ " : "   ", "bad"),
-        span(row === 0 ? count : " ".repeat(count.length), "dim"),
-        span(
-          isCut ? `${text.slice(0, Math.max(0, width - count.length - 14))}… w: all` : text,
-          "bold",
-        ),
-      ],
-      width,
-    );
+    const shown = isCut ? `${text.slice(0, Math.max(0, width - 14))}… w: all` : text;
+    return lineOf([span(row === 0 ? " ✗ " : "   ", "bad"), span(shown, "bold")], width);
   });
 }

@@ -1,7 +1,7 @@
 import { fieldsOf, formatDuration, isServiceLog, printable } from "../../../core/view/index.js";
 import { sourceOf } from "../../incident/index.js";
-import { type Cause, type Change, diffViews } from "../../timeline/index.js";
-import { type Line, lineOf, type Span, span, toWidth, widthOf } from "../cells.js";
+import { type Cause, type Change, diffViews, eventSentence } from "../../timeline/index.js";
+import { type Line, lineOf, type Span, span, widthOf, wrapText } from "../cells.js";
 import { EFFECTS_AHEAD_MAX } from "../moves.js";
 import { hostDetails } from "./host-details.js";
 import { rule, type Scene } from "./scene.js";
@@ -21,7 +21,7 @@ export function detailLines(scene: Scene, width: number, height: number): Line[]
     const title = rule(scene, "details", "selected host", "", width);
     return [title, ...hostDetails(scene, width).slice(0, Math.max(0, height - 1))];
   }
-  const at = ui.cursor < 0 ? "" : `#${store.seq(ui.cursor)} ${store.type(ui.cursor)}`;
+  const at = ui.cursor < 0 ? "" : `#${store.seq(ui.cursor)} ${printable(store.kind(ui.cursor))}`;
   const title = rule(scene, "details", "details", at, width);
   if (height < 2) return [title];
   if (ui.cursor < 0) return [title, lineOf([span(" before the first event", "dim")], width)];
@@ -34,12 +34,7 @@ function detailBody(scene: Scene, width: number): Line[] {
   const { timeline } = scene;
   const { store } = timeline;
   const index = scene.ui.cursor;
-  const host = store.host(index);
-  const lines: Line[] = wrapped(
-    [span(`${host === "" ? "cluster" : printable(host)} ${printable(store.kind(index))}`, "bold")],
-    `  ${scene.timeline.describe(index)}`,
-    width,
-  );
+  const lines = wrapped([], eventSentence(timeline, index), width);
   const seq = store.seq(index);
   for (const note of scene.ui.notes) {
     if (note.seq === seq)
@@ -47,7 +42,7 @@ function detailBody(scene: Scene, width: number): Line[] {
   }
   const source = sourceOf({ data: fieldsOf(store.data(index)) });
   if (source !== null) {
-    const place = span(` ${printable(source.file)}:${source.line} `, "dim");
+    const place = span(`${printable(source.file)}:${source.line} `, "dim");
     return [...lines, ...wrapped([place], printable(source.text), width)];
   }
   const outside = store.cause(index) === null;
@@ -60,8 +55,9 @@ function detailBody(scene: Scene, width: number): Line[] {
     );
   }
   lines.push(...effectLines(scene, index, width));
-  if (outside) lines.push(lineOf([span(" ← came from outside", "dim")], width));
-  lines.push(...wrapped([span(" data ", "dim")], printable(store.dataText(index)), width));
+  if (outside) lines.push(lineOf([span(" ← the log names no cause of this record", "dim")], width));
+  if (scene.ui.panel === "details")
+    lines.push(...wrapped([span("data ", "dim")], printable(store.dataText(index)), width));
   return lines;
 }
 
@@ -138,13 +134,11 @@ function relation(scene: Scene, from: number, to: number, sign: string, width: n
   const { store } = timeline;
   const apart = Math.abs(store.at(to) - store.at(from));
   const when = `${formatDuration(apart)} ${to < from ? "before" : "later"}`;
-  const host = printable(store.host(to)) || "cluster";
   return lineOf(
     [
       span(sign, "accent"),
       span(`#${store.seq(to)} ${clock.format(store.at(to))} `, "dim"),
-      span(`${host} `, "bold"),
-      span(`${printable(store.kind(to))} ${scene.timeline.describe(to)}`),
+      span(eventSentence(timeline, to)),
       span(`  (${apart === 0 ? "at once" : when})`, "dim"),
     ],
     width,
@@ -153,18 +147,11 @@ function relation(scene: Scene, from: number, to: number, sign: string, width: n
 
 /** Wraps a text. Its first line follows `head`. */
 function wrapped(head: readonly Span[], text: string, width: number): Line[] {
-  const indent = head.reduce((sum, part) => sum + widthOf(part.text), 0) + 1;
-  const room = Math.max(10, width - 1);
-  const lines: Line[] = [];
-  let rest = text;
-  let first = true;
-  do {
-    const cells = first ? Math.max(10, room - indent) : room - 2;
-    const piece = toWidth(rest, cells).trimEnd();
-    const cut = widthOf(rest) > cells ? rest.slice(0, piece.length - 1) : rest;
-    lines.push(lineOf(first ? [span(" "), ...head, span(cut)] : [span("   "), span(cut)], width));
-    rest = rest.slice(cut.length);
-    first = false;
-  } while (rest !== "" && lines.length < 40);
-  return lines;
+  const indent = head.reduce((sum, part) => sum + widthOf(part.text), 1);
+  const isBeside = indent < width / 3;
+  const parts = wrapText(text, width - (isBeside ? indent : 3)).slice(0, 40);
+  return (isBeside ? parts : ["", ...parts]).map((part, row) => {
+    const start = row === 0 ? [span(" "), ...head] : [span(" ".repeat(isBeside ? indent : 3))];
+    return lineOf([...start, span(part)], width);
+  });
 }

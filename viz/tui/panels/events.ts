@@ -1,16 +1,15 @@
-import { isServiceLog, printable } from "../../../core/view/index.js";
-import type { Timeline } from "../../timeline/index.js";
-import { type Line, lineOf, restyle, type Style, span, toWidth } from "../cells.js";
-import type { Matches } from "../filter.js";
+import { fieldsOf, printable } from "../../../core/view/index.js";
+import { sourceOf } from "../../incident/index.js";
+import { eventSentence, type Timeline } from "../../timeline/index.js";
+import { type Line, lineOf, restyle, type Style, span } from "../cells.js";
 import { rule, type Scene } from "./scene.js";
 
 /** The records around the cursor. Later ones are dimmed. */
 export function eventLines(scene: Scene, width: number, height: number): Line[] {
   const title = rule(scene, "events", "events", note(scene), width);
-  const indexes = around(scene.matches, scene.ui.cursor, height - 1);
+  const indexes = around(scene, height - 1);
   const chain = causeChain(scene.timeline, scene.ui.cursor);
-  const layout = columnsFor(scene.timeline, width);
-  return [title, ...indexes.map((index) => eventLine(scene, index, chain, layout, width))];
+  return [title, ...indexes.map((index) => eventLine(scene, index, chain, width))];
 }
 
 function note(scene: Scene): string {
@@ -21,11 +20,13 @@ function note(scene: Scene): string {
 }
 
 /** The records to show: as many around the cursor as fit, two thirds of them before it. */
-function around(matches: Matches, cursor: number, height: number): number[] {
+function around({ matches, ui: { cursor, playing, live } }: Scene, height: number): number[] {
   if (height <= 0) return [];
   const before: number[] = [];
   const want = Math.ceil(height * 0.66);
-  let at = cursor >= 0 && matches.test(cursor) ? cursor : matches.beyond(cursor, -1);
+  // A note or a jump may lead to a record that the list hides.
+  const isChosen = matches.all && !playing && !live;
+  let at = cursor >= 0 && (isChosen || matches.test(cursor)) ? cursor : matches.beyond(cursor, -1);
   while (at >= 0 && before.length < want) {
     before.unshift(at);
     at = matches.beyond(at, -1);
@@ -42,29 +43,19 @@ function around(matches: Matches, cursor: number, height: number): number[] {
   return before;
 }
 
-interface Layout {
-  readonly host: number;
-  readonly kind: number;
+/** What a list says of a record: the line of a real log that it was read from, or else its sentence. */
+function eventText(timeline: Timeline, index: number): string {
+  const { store } = timeline;
+  const sourceAt = (at: number) => (at < 0 ? null : sourceOf({ data: fieldsOf(store.data(at)) }));
+  const [source, host] = [sourceAt(index), store.host(index)];
+  const before = source && sourceAt(index - 1);
+  // One line may lead to several facts.
+  if (!source?.text || host === "" || (before?.line === source.line && before.file === source.file))
+    return eventSentence(timeline, index);
+  return printable(`${host} │ ${source.text}`);
 }
 
-function columnsFor(timeline: Timeline, width: number): Layout {
-  const names = timeline.latest.hosts.map((host) => host.name.length);
-  const kinds = timeline.store.kinds.map((kind) => kind.length);
-  // The sentences of an update service name their host.
-  if (isServiceLog(timeline.header)) return { host: 0, kind: 20 };
-  return {
-    host: Math.min(Math.max(4, ...names.slice(0, 1000)), width < 100 ? 8 : 16),
-    kind: Math.min(Math.max(8, ...kinds), width < 100 ? 18 : 24),
-  };
-}
-
-function eventLine(
-  scene: Scene,
-  index: number,
-  chain: ReadonlySet<number>,
-  layout: Layout,
-  width: number,
-): Line {
+function eventLine(scene: Scene, index: number, chain: ReadonlySet<number>, width: number): Line {
   const { store } = scene.timeline;
   const { cursor, bookmarks, notes, panel } = scene.ui;
   const kind = store.kind(index);
@@ -82,9 +73,7 @@ function eventLine(
     [
       span(sign, "accent"),
       span(`${scene.clock.format(store.at(index))} `, "dim"),
-      span(`${toWidth(printable(store.host(index)) || "–", layout.host)} `, late ? "dim" : "bold"),
-      span(`${toWidth(printable(kind), layout.kind)} `, late ? "dim" : style),
-      span(scene.timeline.describe(index), late ? "dim" : style === "bad" ? style : "plain"),
+      span(eventText(scene.timeline, index), late ? "dim" : style),
     ],
     width,
   );
@@ -100,6 +89,9 @@ const KIND_STYLE: Readonly<Record<string, Style>> = {
   "server.rollout": "warn",
   "server.changed": "accent",
   "host.down": "bad",
+  "kubernetes.drain-blocked": "bad",
+  "kubernetes.workload-down": "bad",
+  "rollout.failed": "bad",
   "host.rebooting": "warn",
   "host.powering-off": "warn",
   "fault.begin": "warn",

@@ -1,5 +1,10 @@
 import { formatDuration, formatTime, isTerminated, printable } from "../../../core/view/index.js";
-import { ServiceHistory } from "../../timeline/index.js";
+import {
+  drainHistoryOf,
+  driverHistoryOf,
+  ServiceHistory,
+  subjectsOf,
+} from "../../timeline/index.js";
 import { type Line, lineOf, type Span, type Style, span, toWidth, widthOf } from "../cells.js";
 import type { Membership } from "../findings.js";
 import type { Scene } from "./scene.js";
@@ -121,7 +126,12 @@ export function clusterState(scene: Scene): Item[] {
     const running = units.filter((unit) => unit.activeOn.length > 0).length;
     add("units", `${running}/${units.length}`, running === units.length ? "good" : "bad");
   }
-  add("faults", String(view.faults.length), view.faults.length > 0 ? "warn" : "plain");
+  for (const state of subjectsOf(timeline).has("driver")
+    ? driverHistoryOf(timeline).status.at(view.index)
+    : [])
+    add(state.name, state.text, state.severity);
+  if (timeline.marks.faults.length > 0)
+    add("faults", String(view.faults.length), view.faults.length > 0 ? "warn" : "plain");
   if (total > 0) {
     const count = view.violations === total ? String(total) : `${view.violations} of ${total}`;
     add("violations", count, view.violations > 0 ? "bad" : "plain");
@@ -129,14 +139,27 @@ export function clusterState(scene: Scene): Item[] {
   if (view.end !== null) add("verdict", view.end.verdict, verdictStyle(view.end.verdict));
   if (units.length > 0)
     add("engine", view.engine?.machine ?? "none", view.engine ? "plain" : "warn");
-  const { holders, max } = view.lock;
-  const lock = holders.length === 0 ? "free" : holders.join(" ");
-  add("lock", max > 1 ? `${lock} ${holders.length}/${max}` : lock);
+  const lock = lockState(scene);
+  if (lock !== null) add("lock", lock);
   if (view.observed !== null) {
     const { connected, revision } = view.observed;
     add("connection", connected ? `rev ${revision}` : "lost", connected ? "good" : "bad");
   }
   return items;
+}
+
+/** Who holds the reboot lock, be it locksmith's or a controller's; null if the log has none. */
+export function lockState({ timeline, view }: Scene): string | null {
+  const subjects = subjectsOf(timeline);
+  const ofController = subjects.has("kubernetes") ? drainHistoryOf(timeline).locks : null;
+  if (!subjects.has("lock") && (ofController?.isEmpty ?? true)) return null;
+  const { max } = view.lock;
+  const holders = [
+    ...view.lock.holders,
+    ...(ofController?.at(view.index) ?? []).map(({ name }) => name),
+  ];
+  const who = holders.length === 0 ? "free" : printable(`held by ${holders.join(", ")}`);
+  return max > 1 ? `${who} (${holders.length} of ${max})` : who;
 }
 
 /** `3 of 5 members, 3 needed`. */

@@ -1,10 +1,20 @@
 import type { HostView } from "../../../core/view/index.js";
-import { type Line, lineOf, restyle, type Span, type Style, span, toWidth } from "../cells.js";
+import {
+  type Line,
+  lineOf,
+  restyle,
+  type Span,
+  type Style,
+  span,
+  toWidth,
+  widthOf,
+} from "../cells.js";
 import type { Scene } from "./scene.js";
 
 /** A column of a table with a row for each host. Columns are separated by one space. */
 export interface HostColumn {
   readonly title: string;
+  /** At the least. It gets what is free if its cells need more. */
   readonly width: number;
   readonly align?: "left" | "right";
   readonly cell: (host: HostView, scene: Scene) => readonly [text: string, style: Style];
@@ -31,7 +41,39 @@ function fitting(
   return fitting(others, rest, width);
 }
 
-/** A heading, then as many hosts as fit, with the selected one among them. */
+/** Gives the free cells of a row to the columns whose texts would be cut, from the left. */
+function widened(
+  columns: readonly HostColumn[],
+  hosts: readonly HostView[],
+  scene: Scene,
+  width: number,
+): HostColumn[] {
+  let free = columns.reduce((left, column) => left - column.width - 1, width);
+  return columns.map((column) => {
+    const longest = Math.max(...hosts.map((host) => widthOf(column.cell(host, scene)[0])));
+    const more = Math.max(0, Math.min(free, longest - column.width));
+    free -= more;
+    return { ...column, width: column.width + more };
+  });
+}
+
+/** The hosts that fit: those around the selected one while the table has the focus, and else first those of the problem. */
+function shownOf(
+  all: readonly HostView[],
+  selected: number,
+  { ui, findings }: Scene,
+  rows: number,
+): readonly HostView[] {
+  const first = scrollTo(selected, all.length, rows);
+  const around = all.slice(first, first + rows);
+  if (all.length <= rows || ui.panel === "hosts" || ui.problem === null) return around;
+  const byName = new Map(all.map((host) => [host.name, host]));
+  const named = findings.namedIn(ui.problem).flatMap((name) => byName.get(name) ?? []);
+  const shown = new Set([...new Set([...named, ...around])].slice(0, rows));
+  return all.filter((host) => shown.has(host));
+}
+
+/** A heading, then as many hosts as fit. */
 export function hostTableLines(
   table: HostTable,
   scene: Scene,
@@ -39,17 +81,26 @@ export function hostTableLines(
   height: number,
 ): Line[] {
   if (height <= 0) return [];
-  const columns = fitting(table.columns(scene, width), table.leastImportant, width);
   const all = table.rows(scene);
   const selected = all.findIndex(({ name }) => name === scene.view.hosts[scene.ui.host]?.name);
-  const note = all.length > height - 1 ? ` ${selected + 1} of ${all.length} ` : "";
+  const shown = shownOf(all, selected, scene, height - 1);
+  const columns = widened(
+    fitting(table.columns(scene, width), table.leastImportant, width),
+    shown,
+    scene,
+    width,
+  );
   const focused = scene.ui.panel === "hosts";
+  const place = focused
+    ? ` ${selected + 1} of ${all.length} `
+    : ` ${all.length - shown.length} more `;
+  const note = shown.length < all.length ? place : "";
   const title = headings(columns, width, focused, note);
-  const first = scrollTo(selected, all.length, height - 1);
-  const rows = all.slice(first, first + height - 1).map((host, i) => {
+  const rows = shown.map((host) => {
     const line = hostLine(host, columns, scene, width);
-    if (first + i !== selected) return line;
-    return restyle(line, focused ? "select" : "selectDim");
+    // Without the focus it keeps its colours, which may show what is wrong.
+    if (host !== all[selected]) return line;
+    return focused ? restyle(line, "select") : [span("›", "dim"), ...line.slice(1)];
   });
   return [title, ...rows];
 }
@@ -63,7 +114,7 @@ function headings(
 ): Line {
   const text = columns.map((c) => toWidth(c.title, c.width, c.align)).join(" ");
   const style = focused ? "title" : "dim";
-  const titles = toWidth(`${focused ? "▸" : " "}${text}`, width - note.length);
+  const titles = toWidth(`${focused ? "▸" : " "}${text.trimEnd()}`, width - note.length);
   return lineOf([span(titles, style), span(note, style)], width);
 }
 

@@ -5,40 +5,101 @@ import {
   roleLabel,
   stagedSlot,
 } from "../../../core/view/index.js";
+import {
+  drainHistoryOf,
+  driverHistoryOf,
+  programHistoryOf,
+  type States,
+  subjectsOf,
+} from "../../timeline/index.js";
 import type { Style } from "../cells.js";
 import type { HostColumn, HostTable } from "./host-table.js";
 import type { Scene } from "./scene.js";
 
 export const hostsTable: HostTable = {
   columns: hostColumns,
-  leastImportant: ["GROUP", "ZONE", "COMMIT", "SLOT", "TERM"],
+  leastImportant: ["GROUP", "ZONE", "COMMIT", "SLOT", "TERM", "UNITS"],
   rows: ({ view }) => view.hosts,
 };
 
+/** A column is there if the log has something for it. */
 function hostColumns(scene: Scene, width: number): HostColumn[] {
-  const roomy = width >= 110;
-  const { hosts } = scene.view;
+  const { timeline } = scene;
+  const { hosts } = timeline.latest;
+  const subjects = subjectsOf(timeline);
   const longest = (text: (host: HostView) => string, min: number, max: number): number =>
     hosts.reduce((most, host) => Math.min(max, Math.max(most, text(host).length)), min);
-  return [
-    { title: "HOST", width: longest((h) => h.name, 4, roomy ? 24 : 14), cell: nameCell },
-    { title: "ZONE", width: longest((h) => h.zone, 4, roomy ? 10 : 4), cell: zoneCell },
-    { title: "GROUP", width: longest((h) => h.group, 5, roomy ? 10 : 5), cell: groupCell },
+  const differ = (key: "zone" | "group" | "version"): boolean =>
+    hosts.some((host) => host[key] !== hosts[0]?.[key]);
+  const updates = subjects.has("updates");
+  const programs = subjects.has("programs") && programHistoryOf(timeline);
+  return present([
+    { title: "HOST", width: longest((h) => h.name, 4, 14), cell: nameCell },
+    differ("zone") && { title: "ZONE", width: 4, cell: zoneCell },
+    differ("group") && { title: "GROUP", width: 5, cell: groupCell },
     { title: "UP", width: 4, cell: powerCell },
-    { title: "OS", width: longest((h) => h.version, 8, roomy ? 14 : 10), cell: osCell },
-    { title: "SLOT", width: 7, cell: slotCell },
-    { title: "ETCD", width: 9, cell: roleCell },
-    {
+    (differ("version") || (updates && hosts.some(({ version }) => version))) && {
+      title: "OS",
+      width: longest((h) => h.version, 2, 10),
+      cell: osCell,
+    },
+    updates && hosts.some(({ slot }) => slot) && { title: "SLOT", width: 7, cell: slotCell },
+    hosts.some(({ etcd }) => etcd) && { title: "ETCD", width: 9, cell: roleCell },
+    hosts.some(({ etcd }) => etcd?.term) && {
       title: "TERM",
       width: 4,
       align: "right",
       cell: (host) => [etcdNumber(host, "term"), "plain"],
     },
-    { title: "COMMIT", width: roomy ? 9 : 6, align: "right", cell: commitCell },
-    { title: "UPDATE", width: roomy ? 18 : 11, cell: (host) => updateCell(host, roomy) },
-    { title: "REBOOT", width: 8, cell: rebootCell },
-    { title: "UNITS", width: 9, align: "right", cell: unitsCell },
-  ];
+    hosts.some(({ etcd }) => etcd?.commit) && {
+      title: "COMMIT",
+      width: 6,
+      align: "right",
+      cell: commitCell,
+    },
+    ...updateColumns(scene, width),
+    programs && stateColumn("PROGRAM", 11, programs.copies),
+    programs && stateColumn("CLAIMS", 24, programs.claims),
+    hosts.some(({ units }) => units.size > 0) && {
+      title: "UNITS",
+      width: 9,
+      align: "right",
+      cell: unitsCell,
+    },
+  ]);
+}
+
+/** The columns of whoever updates and reboots the hosts: their own agents, a driver, or a controller of Kubernetes. */
+export function updateColumns({ timeline }: Scene, width: number): HostColumn[] {
+  const subjects = subjectsOf(timeline);
+  const driver = subjects.has("driver") && driverHistoryOf(timeline);
+  const drains = subjects.has("kubernetes") && drainHistoryOf(timeline);
+  const hasAgents = subjects.has("updates") && !driver;
+  const hasLocksmith =
+    hasAgents && !drains && timeline.latest.hosts.some(({ locksmith }) => locksmith);
+  const roomy = width >= 110;
+  return present([
+    hasAgents && {
+      title: "UPDATE",
+      width: roomy ? 20 : 11,
+      cell: (host) => updateCell(host, roomy),
+    },
+    (subjects.has("lock") || hasLocksmith) && { title: "REBOOT", width: 14, cell: rebootCell },
+    driver && stateColumn("WAVE", 4, driver.waves),
+    driver && stateColumn("ROLLOUT", 11, driver.phases),
+    drains && stateColumn("NODE", 17, drains.nodes),
+  ]);
+}
+
+const present = (columns: readonly (HostColumn | false)[]): HostColumn[] =>
+  columns.filter((column) => column !== false);
+
+function stateColumn(title: string, width: number, states: States): HostColumn | false {
+  const cell: HostColumn["cell"] = ({ name }, { ui }) => {
+    const state = states.of(name, ui.cursor);
+    return state === undefined ? ["–", "dim"] : [state.text, state.severity];
+  };
+  return !states.isEmpty && { title, width, cell };
 }
 
 export function nameCell(host: HostView): readonly [string, Style] {
@@ -111,13 +172,13 @@ const STATUS_SHORT: Readonly<Record<string, string>> = {
 };
 
 /** Shows the staged version, else an error, else what the update engine is doing. */
-export function updateCell(host: HostView, roomy: boolean): readonly [string, Style] {
+function updateCell(host: HostView, roomy: boolean): readonly [string, Style] {
   const staged = stagedSlot(host);
   if (staged !== null) return [`to ${printable(staged.version)}`, "accent"];
   if (host.updateError !== "") return [`✗ ${printable(host.updateError)}`, "bad"];
   const short =
     STATUS_SHORT[host.updateStatus] ?? host.updateStatus.toLowerCase().replaceAll("_", " ");
-  if (short === "idle" || short === "") return [short, "dim"];
+  if (short === "idle" || short === "") return [short || "–", "dim"];
   return [
     printable(roomy && host.updateVersion !== "" ? `${short} ${host.updateVersion}` : short),
     "info",
@@ -125,9 +186,9 @@ export function updateCell(host: HostView, roomy: boolean): readonly [string, St
 }
 
 /** Whether a host has the reboot lock, else what its locksmithd does. */
-export function rebootCell(host: HostView, scene: Scene): readonly [string, Style] {
+function rebootCell(host: HostView, scene: Scene): readonly [string, Style] {
   const hasLock = scene.view.lock.holders.includes(host.name);
-  return hasLock ? ["has lock", "accent"] : [printable(host.locksmith), "dim"];
+  return hasLock ? ["has lock", "accent"] : [printable(host.locksmith) || "–", "dim"];
 }
 
 function unitsCell(host: HostView): readonly [string, Style] {

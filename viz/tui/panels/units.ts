@@ -17,7 +17,7 @@ const CELL_WIDTH_MAX = 40;
 const TABLE_WIDTH_MIN = 70;
 
 /** Number of columns for units in a panel of this width. */
-export function unitColumns(names: Iterable<string>, width: number): number {
+function unitColumns(names: Iterable<string>, width: number): number {
   let longest = 0;
   let count = 0;
   for (const name of names) {
@@ -27,6 +27,11 @@ export function unitColumns(names: Iterable<string>, width: number): number {
   const least = count <= FEW_UNITS ? CELL_WIDTH_FEW : CELL_WIDTH_MIN;
   const cell = Math.min(CELL_WIDTH_MAX, Math.max(least, longest + 13));
   return Math.max(1, Math.floor(width / cell));
+}
+
+/** The rows that the units need in columns, with their title; 0 without any. */
+export function unitRows({ view: { units } }: Scene, width: number): number {
+  return units.size === 0 ? 0 : Math.ceil(units.size / unitColumns(units.keys(), width)) + 1;
 }
 
 function shortName(name: string): string {

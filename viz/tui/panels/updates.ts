@@ -6,24 +6,26 @@ import {
   printable,
   stagedSlot,
 } from "../../../core/view/index.js";
+import { eventSentence } from "../../timeline/index.js";
 import { type Line, lineOf, type Style, span } from "../cells.js";
+import { lockState } from "./header.js";
 import type { HostColumn, HostTable } from "./host-table.js";
-import { nameCell, powerCell, rebootCell, updateCell } from "./hosts.js";
+import { nameCell, powerCell, updateColumns } from "./hosts.js";
 import { rule, type Scene } from "./scene.js";
 
 /** For each host, its slots, what its update engine does and whether it waits for the reboot lock. */
 export const updatesTable: HostTable = {
-  columns: updateColumns,
+  columns: slotColumns,
   leastImportant: ["GROUP"],
   rows: ({ view }) => view.hosts,
 };
 
-function updateColumns(scene: Scene, width: number): HostColumn[] {
+function slotColumns(scene: Scene, width: number): HostColumn[] {
   const { hosts } = scene.view;
   const longest = (text: (host: HostView) => string, least: number): number =>
     hosts.reduce((most, host) => Math.max(most, text(host).length), least);
   const slots = hosts.reduce((most, host) => Math.max(most, host.slots.length), 0);
-  const slotColumns = Array.from({ length: slots }, (_, i): HostColumn => {
+  const ofSlots = Array.from({ length: slots }, (_, i): HostColumn => {
     const width = longest((host) => slotText(host, i)[0], 6);
     return { title: `SLOT ${"ABCDEFGH"[i] ?? ""}`, width, cell: (host) => slotText(host, i) };
   });
@@ -45,13 +47,8 @@ function updateColumns(scene: Scene, width: number): HostColumn[] {
       ),
       cell: (h) => [printable(h.group), "dim"],
     },
-    ...slotColumns,
-    {
-      title: "UPDATE",
-      width: width < 100 ? 11 : 20,
-      cell: (host) => updateCell(host, width >= 100),
-    },
-    { title: "REBOOT", width: 8, cell: rebootCell },
+    ...ofSlots,
+    ...updateColumns(scene, width),
   ];
 }
 
@@ -78,14 +75,12 @@ const BAR_CELLS = 10;
 /** How far each version is, who has the lock, and the last decisions of the update service and the lock. */
 export function rolloutLines(scene: Scene, width: number, height: number): Line[] {
   const { timeline, view, clock, findings } = scene;
-  const lines = [...versionLines(scene, width), lockLine(scene, width)];
+  const lines = [...versionLines(scene, width), ...lockLines(scene, width)];
   const records = findings.rollout;
   const last = records.countUpTo(view.index) - 1;
   for (let place = last; place >= 0 && lines.length < 200 && place > last - 200; place--) {
     const index = records.at(place);
-    const kind = timeline.store.kind(index);
-    const host = timeline.store.host(index);
-    const text = `${host === "" ? "" : `${printable(host)} `}${printable(kind)} ${timeline.describe(index)}`;
+    const text = eventSentence(timeline, index);
     const time = clock.format(timeline.store.at(index));
     lines.push(lineOf([span(` ${time} `, "dim"), span(text)], width));
   }
@@ -124,9 +119,7 @@ function versionLines({ view }: Scene, width: number): Line[] {
   });
 }
 
-function lockLine({ view }: Scene, width: number): Line {
-  const { holders, max } = view.lock;
-  const who = holders.length === 0 ? "free" : `held by ${holders.map(printable).join(", ")}`;
-  const text = max > 1 ? `${who} (${holders.length} of ${max})` : who;
-  return lineOf([span(" reboot lock  ", "bold"), span(text)], width);
+function lockLines(scene: Scene, width: number): Line[] {
+  const lock = lockState(scene);
+  return lock === null ? [] : [lineOf([span(" reboot lock  ", "bold"), span(lock)], width)];
 }

@@ -9,16 +9,34 @@ import { faultLines, networkTable } from "./network.js";
 import { electionLines, raftTable } from "./raft.js";
 import type { Scene } from "./scene.js";
 import { servedHostLines, servedRolloutLines } from "./service.js";
-import { unitLines } from "./units.js";
+import { unitLines, unitRows } from "./units.js";
 import { rolloutLines, updatesTable } from "./updates.js";
 import { whyLines } from "./why.js";
+import { workLines } from "./work.js";
 
 /** Draws a panel of at most `height` lines. */
 export type Draw = (scene: Scene, width: number, height: number) => Line[];
 
+/** What runs on the hosts: the subject of the log, and the units of fleet if it has any. */
+function runningLines(scene: Scene, width: number, height: number): Line[] {
+  if (scene.timeline.latest.units.size === 0) return workLines(scene, width, height);
+  const work = workLines(
+    scene,
+    width,
+    height - Math.min(unitRows(scene, width), Math.floor(height / 2)),
+  );
+  return [...work, ...unitLines(scene, width, height - work.length)];
+}
+
+/** The rows that a panel needs in one column, where units stand side by side. */
+export function compactRows(scene: Scene, draw: Draw, width: number, height: number): number {
+  if (draw !== runningLines) return draw(scene, width, height).length;
+  return workLines(scene, width, Math.ceil(height / 2)).length + unitRows(scene, width);
+}
+
 /** The parts of a view: a row for each host, and a panel beside or below it. */
 export const VIEWS: Readonly<Record<View, readonly [hosts: HostTable, others: Draw]>> = {
-  hosts: [hostsTable, unitLines],
+  hosts: [hostsTable, runningLines],
   raft: [raftTable, electionLines],
   network: [networkTable, faultLines],
   updates: [updatesTable, rolloutLines],

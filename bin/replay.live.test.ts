@@ -1,0 +1,84 @@
+import { execFileSync } from "node:child_process";
+import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { openLog } from "../adapters/logfile/index.js";
+import { whyNot } from "../property-tests/live/needs.js";
+import { until } from "../property-tests/live/until.js";
+import { incidentOf } from "../viz/report/page/index.js";
+import { eventSentence, Timeline } from "../viz/timeline/index.js";
+import { INCIDENTS, logOf } from "./testing/incidents.js";
+import { PROGRAM, scratch } from "./testing/program.js";
+
+const folder = scratch();
+const hasTmux = whyNot("tmux") === null;
+let terminals = 0;
+
+/** Opens a log in a tmux server of its own. */
+function replay(log: string, columns: number, rows: number) {
+  const socket = folder.at(`tmux-${terminals++}`);
+  const tmux = (...words: string[]) =>
+    execFileSync("tmux", ["-u", "-f", "/dev/null", "-S", socket, ...words], { encoding: "utf8" });
+  tmux("new-session", "-d", "-x", `${columns}`, "-y", `${rows}`, ...PROGRAM, "replay", log);
+  onTestFinished(() => void tmux("kill-server"));
+  const screen = () => tmux("capture-pane", "-p");
+  return {
+    screen,
+    press: (key: string) => tmux("send-keys", key),
+    shows: (text: string) => until(5, text, () => screen().includes(text)),
+  };
+}
+
+/** The titles in the table of hosts below which every row is blank. */
+function emptyColumns(screen: string): string[] {
+  const [head = "", ...below] = screen.slice(screen.indexOf("\n HOST ") + 1).split("\n");
+  const rows = below.slice(
+    0,
+    below.findIndex((line) => /^[─▸]/.test(line)),
+  );
+  expect([head.slice(0, 5), rows.length > 1]).toEqual([" HOST", true]);
+  return [...head.matchAll(/[A-Z]{2,}/g)]
+    .filter(({ 0: title, index }) =>
+      rows.every((row) => /^[ –]*$/.test(row.slice(index, index + title.length))),
+    )
+    .map(([title]) => title);
+}
+
+describe.each(Object.entries(INCIDENTS))("%s", (name, { screen: wanted, cause, loss }) => {
+  let log = "";
+  beforeAll(async () => {
+    log = await logOf(name, folder);
+  });
+
+  test.skipIf(!hasTmux).each([
+    [80, 24],
+    [160, 50],
+  ])(
+    "is plain on the first screen of %d × %d, and one key leads to its cause",
+    async (columns, rows) => {
+      const { screen, press, shows } = replay(log, columns, rows);
+      await shows("q quit");
+      const first = screen();
+      for (const each of wanted) expect(first).toMatch(each);
+      expect(first).not.toMatch(/w: all|checkpoint|^[^│\n]*\w=/m);
+      expect(emptyColumns(first)).toEqual([]);
+      press("w");
+      await shows("▸ why");
+      await expect.poll(screen).toMatch(cause);
+    },
+  );
+
+  test("has its loss in an open lane of the page, and a sentence for each record", () => {
+    const opened = openLog(log);
+    if (!opened.ok) throw new Error(`${log} cannot be read`);
+    const timeline = Timeline.of(opened.value.header, opened.value.records());
+    const red = incidentOf(timeline)
+      .incident.lanes.filter(({ isPlain }) => !isPlain)
+      .flatMap(({ name, bars }) =>
+        bars.flatMap(([, , tone, text]) => (tone === "bad" ? `${name}: ${text}` : [])),
+      );
+    expect(red.join("\n")).toMatch(loss);
+    const sentences = Array.from({ length: timeline.length }, (_, index) =>
+      eventSentence(timeline, index),
+    );
+    expect(sentences.filter((sentence) => /\w=/.test(sentence))).toEqual([]);
+  });
+});

@@ -1,0 +1,35 @@
+import type { Timeline } from "./timeline.js";
+
+/** The kinds of facts by which a log shows each subject. */
+const KINDS = {
+  etcd: /^(?:etcd|raft)\./,
+  updates: /^(?:service|graph|zincati|bottlerocket|brupop|rollout)\./,
+  lock: /^(?:lock|fleetlock)\./,
+  kubernetes: /^(?:kubernetes\.|drain\.|node\.condition$|rollout\.node$)/,
+  driver: /^rollout\.started$/,
+  programs: /^program\./,
+} as const;
+
+export type Subject = keyof typeof KINDS;
+
+const KNOWN = new WeakMap<Timeline, readonly [length: number, ReadonlySet<Subject>]>();
+
+/** What a log is about. The whole log decides, so that a screen keeps its layout during playback. One that grows may gain subjects. */
+export function subjectsOf(timeline: Timeline): ReadonlySet<Subject> {
+  const [length, known] = KNOWN.get(timeline) ?? [];
+  if (length === timeline.length && known !== undefined) return known;
+  const { store, latest, chronicle, header } = timeline;
+  const all = Object.keys(KINDS) as Subject[];
+  const subjects = new Set(all.filter((one) => store.kinds.some((kind) => KINDS[one].test(kind))));
+  // Recordings have the states of hosts in place of such facts. A simulated host has an updater, even if nothing ever updates.
+  const hasUpdater =
+    header.kind !== "run" && latest.hosts.some((host) => host.updateStatus || host.updateError);
+  const hasUpdate = latest.hosts.some(
+    ({ slots }) => slots.filter(({ version }) => version).length > 1,
+  );
+  if (hasUpdater || hasUpdate) subjects.add("updates");
+  if (latest.hosts.some(({ etcd }) => etcd !== null)) subjects.add("etcd");
+  if (chronicle.locks.length > 0) subjects.add("lock");
+  KNOWN.set(timeline, [timeline.length, subjects]);
+  return subjects;
+}

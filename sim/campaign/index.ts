@@ -30,6 +30,7 @@ export { ProgramCounter } from "./count-programs.js";
 export { allocateYoung, keepHeapSmall } from "./heap.js";
 export { type Investigation, investigate } from "./investigate.js";
 export {
+  JudgedRun,
   type JudgeOptions,
   judge,
   type RunEnd,
@@ -87,3 +88,9 @@ export {
   type TestedProperty,
 } from "./tested.js";
 export { runWatched, WatchedRun } from "./watched-run.js";
+export {
+  factsFromThread,
+  verdictFromThread,
+  type WholeRun,
+  type WholeRunResult,
+} from "./whole-run.js";

@@ -91,33 +91,77 @@ export function judge(origin: RunOrigin, hashed = false, options: JudgeOptions =
 export function* judging(
   origin: RunOrigin,
   hashed: boolean,
-  { ends = "complete", until = null, properties, tracedWord }: JudgeOptions,
+  options: JudgeOptions,
 ): Generator<void, RunVerdict> {
-  const found = new Findings(origin, ends, tracedWord);
-  let simulation: Simulation | undefined;
+  const found = new Findings(origin, options);
+  let run: JudgedRun | undefined;
   try {
-    const watched = properties === undefined ? null : new WatchedRun(origin, properties, found);
-    simulation = watched?.simulation ?? createSimulation(origin, found);
-    const faults = new FaultCounter(origin, simulation);
-    const running = watched ?? simulation;
-    const violated = (): Broken | null => {
-      const broken = watched?.monitor.broken ?? null;
-      return broken !== null && isProperty(broken) ? broken : null;
-    };
-    found.onEnd = () => simulation?.stop();
-    const end = until ?? Number.POSITIVE_INFINITY;
-    while (simulation.at < end && violated() === null) {
-      if (!running.advance(Math.min(simulation.at + SECOND, end))) break;
+    run = new JudgedRun(origin, options, createSimulation, found);
+    const running = run.watched ?? run.simulation;
+    for (let stop = run.nextStop; stop !== null && running.advance(stop); stop = run.nextStop)
       yield;
-    }
-    const property = violated();
+    return run.verdict(hashed);
+  } catch (error) {
+    if (error instanceof PropertyMistake) throw error;
+    return {
+      ...verdictOf(origin.seed, brokenByCrash(error, run?.simulation.at ?? 0)),
+      ...found.summary(),
+    };
+  }
+}
+
+/** A run with all that its verdict needs. The caller advances it, because the programs' thread cannot do that synchronously. */
+export class JudgedRun {
+  readonly simulation: Simulation;
+  /** Null without properties. */
+  readonly watched: WatchedRun | null;
+  readonly #seed: number;
+  readonly #options: JudgeOptions;
+  readonly #found: Findings;
+  readonly #faults: FaultCounter;
+
+  constructor(
+    origin: RunOrigin,
+    options: JudgeOptions,
+    create: typeof createSimulation,
+    found: Findings = new Findings(origin, options),
+  ) {
+    const { properties } = options;
+    this.watched =
+      properties === undefined ? null : new WatchedRun(origin, properties, found, create);
+    this.simulation = this.watched?.simulation ?? create(origin, found);
+    this.#seed = origin.seed;
+    this.#options = options;
+    this.#found = found;
+    this.#faults = new FaultCounter(origin, this.simulation);
+    found.onEnd = () => this.simulation.stop();
+  }
+
+  /** The time to advance to, at most a second ahead; null if the verdict needs no more. */
+  get nextStop(): Micros | null {
+    const { at } = this.simulation;
+    const end = this.#options.until ?? Number.POSITIVE_INFINITY;
+    return at < end && this.#violated === null ? Math.min(at + SECOND, end) : null;
+  }
+
+  get #violated(): Broken | null {
+    const broken = this.watched?.monitor.broken ?? null;
+    return broken !== null && isProperty(broken) ? broken : null;
+  }
+
+  /** Ends the run. */
+  verdict(hashed: boolean): RunVerdict {
+    const { simulation, watched } = this;
+    const { until = null, tracedWord } = this.#options;
+    const found = this.#found;
+    const property = this.#violated;
     if (property !== null) found.blame(property);
     const summary = until === null && property === null ? simulation.finish(hashed) : null;
     const findings = found.summary();
     const { unseenUnits } = simulation.expectations;
     const lastWord = property === null ? null : found.programs.lastWordBy(property.at);
     return {
-      seed: origin.seed,
+      seed: this.#seed,
       failed: summary === null ? findings.broken.length > 0 : summary.verdict === "violated",
       events: simulation.events,
       at: simulation.at,
@@ -129,19 +173,13 @@ export function* judging(
       ...(watched === null ? {} : { coverage: watched.monitor.coverage }),
       tested: {
         runs: 1,
-        faults: faults.counts,
+        faults: this.#faults.counts,
         programs: found.programs.counts,
         properties: watched?.monitor.tested ?? [],
         histories: countHistory(simulation, found.isHistoryDecided),
       },
       crash: null,
       hash: summary?.hash ?? "",
-    };
-  } catch (error) {
-    if (error instanceof PropertyMistake) throw error;
-    return {
-      ...verdictOf(origin.seed, brokenByCrash(error, simulation?.at ?? 0)),
-      ...found.summary(),
     };
   }
 }
@@ -197,8 +235,7 @@ class Findings implements RunObserver {
 
   constructor(
     { scenario: { expect, programs }, seed }: RunOrigin,
-    ends: RunEnd,
-    tracedWord?: string,
+    { ends = "complete", tracedWord }: JudgeOptions,
   ) {
     // The start of a program is a fact of its host.
     this.skipsHosts = programs === undefined;

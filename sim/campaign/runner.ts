@@ -6,6 +6,7 @@ import { loadPlugins, loadTrials } from "../simulation/index.js";
 import { judging, type RunEnd, type RunVerdict } from "./judge.js";
 import type { PropertySet } from "./property-module.js";
 import { tryPrograms } from "./try-programs.js";
+import { verdictFromThread } from "./whole-run.js";
 
 /** What is checked with many seeds. */
 export interface Subject {
@@ -45,21 +46,27 @@ export const THIS_THREAD: Runner = {
   async run(task, signal) {
     // A run blocks the process, so timers and the messages of a test runner get through in between.
     await setImmediate();
-    return execute(task, () => {}, signal);
+    return execute(task, { signal });
   },
 };
+
+interface Execution {
+  /** Called while simulated time passes. */
+  readonly onProgress?: () => void;
+  readonly signal?: AbortSignal | undefined;
+  /** Whether the programs' thread may judge. That blocks for the whole run, and the caller must watch for a property that hangs. */
+  readonly mayDelegate?: boolean;
+}
 
 /**
  * Loads the code of a run, and judges it. Without a signal, the run does not pause: two runs of programs that took turns
  * would each begin again after every pause.
  *
- * @param onProgress - called after each simulated second
  * @throws PluginError if a plugin or a program cannot be loaded
  */
 export async function execute(
   task: RunTask,
-  onProgress: () => void,
-  signal?: AbortSignal,
+  { onProgress = () => {}, signal, mayDelegate = false }: Execution,
 ): Promise<RunVerdict> {
   const { scenario, seed, plan, invariants, ends, until = null, properties, tracedWord } = task;
   await loadTrials(scenario, invariants);
@@ -67,9 +74,15 @@ export async function execute(
   if (!loaded.ok) throw new PluginError(loaded.diagnostics.map(formatDiagnostic).join("\n"));
   const origin = { scenario, seed, invariants, ...(plan === null ? {} : { plan }) };
   const doubts = task.triesPrograms === true ? tryPrograms(origin, onProgress) : null;
+  const withDoubts = (verdict: RunVerdict) => (doubts === null ? verdict : { ...verdict, doubts });
+  const module = properties?.module;
+  if (mayDelegate && module !== null) {
+    const verdict = verdictFromThread(origin, { ends, until, tracedWord, module }, onProgress);
+    if (verdict !== null) return withDoubts(verdict);
+  }
   const seconds = judging(origin, false, { ends, until, tracedWord, properties: properties?.list });
   for (let step = seconds.next(), lookedMs = Date.now(); ; step = seconds.next()) {
-    if (step.done === true) return doubts === null ? step.value : { ...step.value, doubts };
+    if (step.done === true) return withDoubts(step.value);
     onProgress();
     if (signal === undefined || Date.now() - lookedMs < SLICE_MS) continue;
     await setImmediate(undefined, { signal });

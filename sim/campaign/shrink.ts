@@ -104,7 +104,7 @@ export async function shrinkFailure(
     begun,
     async (plan) => sameFailure(await run(plan), verdict),
     {
-      // A run of programs has two threads already, and runs that start ahead would slow the needed one down.
+      // V8 compiles much beside a run of programs, and runs that start ahead would slow the needed one down.
       parallel: hasPrograms ? Math.ceil(runner.size / 2) : runner.size,
       runsMax: runsMax - missed,
       isTimingSensitive: hasPrograms,

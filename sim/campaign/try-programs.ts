@@ -3,6 +3,7 @@ import { type LogRecord, SECOND } from "../../core/kernel/index.js";
 import { describe, fieldsOf, formatTime, printable, textOf } from "../../core/view/index.js";
 import { NO_FAULTS } from "../scenario/index.js";
 import { createSimulation, type RunOrigin } from "./run.js";
+import { factsFromThread } from "./whole-run.js";
 
 /** What makes a check of programs worthless, in sentences. */
 export interface ProgramDoubts {
@@ -13,6 +14,8 @@ export interface ProgramDoubts {
 }
 
 function factsOf(origin: RunOrigin, onProgress: () => void): LogRecord[] {
+  const known = factsFromThread(origin, onProgress);
+  if (known !== null) return known;
   const facts: LogRecord[] = [];
   const record = (each: LogRecord) => void (each.type === "fact" && facts.push(each));
   const simulation = createSimulation(origin, { record });

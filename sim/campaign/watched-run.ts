@@ -10,8 +10,13 @@ export class WatchedRun {
   readonly simulation: Simulation;
   readonly monitor: PropertyMonitor;
 
-  constructor(origin: RunOrigin, properties: readonly Property[], observer?: RunObserver) {
-    this.simulation = createSimulation(origin, {
+  constructor(
+    origin: RunOrigin,
+    properties: readonly Property[],
+    observer?: RunObserver,
+    create: typeof createSimulation = createSimulation,
+  ) {
+    this.simulation = create(origin, {
       ...observer,
       skipsHosts: false,
       communicated: (host, unit) => observer?.communicated?.(host, unit),
@@ -29,15 +34,21 @@ export class WatchedRun {
    * continues after that.
    */
   advance(until: Micros): boolean {
-    const { simulation, monitor } = this;
+    const { simulation } = this;
     const end = Math.min(until, simulation.scenario.duration);
     for (;;) {
       const next = Math.min(end, simulation.nextAt, nextSecond(simulation.at));
       const more = simulation.advance(next);
-      monitor.settle(next);
-      if (!more && simulation.at >= simulation.scenario.duration) monitor.finish(simulation.at);
+      this.settle(next);
       if (!more || next >= end) return more;
     }
+  }
+
+  /** Evaluates the properties. Call it once after the last event of each time, and at each full second. */
+  settle(at: Micros): void {
+    const { simulation, monitor } = this;
+    monitor.settle(at);
+    if (simulation.at >= simulation.scenario.duration) monitor.finish(simulation.at);
   }
 }
 

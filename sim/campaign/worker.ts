@@ -25,7 +25,7 @@ async function replyTo(message: WorkerMessage): Promise<WorkerReply> {
   if (loaded === null) return { cannotLoad: true };
   try {
     const properties = loaded && { list: loaded.properties, module };
-    return await execute({ ...run, scenario, properties }, onProgress);
+    return await execute({ ...run, scenario, properties }, { onProgress, mayDelegate: true });
   } catch (error) {
     if (error instanceof PropertyMistake) return { mistake: error.message };
     return verdictOfCrash(run.seed, String(error));

@@ -24,6 +24,8 @@ export {
   type TimedAct,
   UNCALLED_EXPORT,
 } from "./program-protocol.js";
+export { programThread } from "./program-thread.js";
+export { pathsOf } from "./programs.js";
 export {
   type Intervention,
   interventionFromJson,

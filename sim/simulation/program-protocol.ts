@@ -49,11 +49,15 @@ export interface ProgramSetup {
 export type ProgramRequest =
   /** Loads a program and what it imports, without running it. */
   | { readonly kind: "load"; readonly path: string }
+  /** Executes a run that the caller does not follow. `campaign/whole-run.ts` defines the task and its result. */
+  | { readonly kind: "whole-run"; readonly setup: ProgramSetup; readonly task: object }
   /** Continues the thread's run, or begins another one. */
   | { readonly kind: "run"; readonly setup: ProgramSetup | null; readonly until: Micros };
 
 export interface ProgramReply {
   readonly acts: readonly TimedAct[];
+  /** Of a whole run that has ended. */
+  readonly result?: object;
   /** Why the request failed. */
   readonly error?: string;
   /** The run cannot go on, and the thread is unusable. */
@@ -77,6 +81,8 @@ export const SHARED = {
   progress: 1,
   /** Number of the present turn in its run; 0 between turns, and at most 0 while a package loads. */
   turn: 2,
+  /** Counts the simulated seconds of whole runs since the caller last looked. */
+  seconds: 3,
 } as const;
 
 /** The `workerData` of the programs' thread. */

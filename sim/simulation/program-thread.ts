@@ -101,23 +101,30 @@ export class ProgramThread {
     this.#port.postMessage(request);
   }
 
-  /** Returns the reply, or the number of a turn that seems endless. The thread is closed then. */
-  wait(): ProgramReply | number {
+  /**
+   * Returns the reply, or the number of a turn that seems endless. The thread is closed then.
+   *
+   * @param onProgress - called while the simulated time of a whole run passes
+   */
+  wait(onProgress?: () => void): ProgramReply | number {
     const shared = this.#shared;
     this.isBusy = false;
     let [progress, looks] = [-1, 0];
     while (Atomics.load(shared, SHARED.replied) === 0) {
       // The notice of the previous reply may come late, and end this wait.
       if (Atomics.wait(shared, SHARED.replied, 0, LOOK_MS) !== "timed-out") continue;
+      const hasAdvanced = Atomics.exchange(shared, SHARED.seconds, 0) > 0;
+      if (hasAdvanced) onProgress?.();
       const now = Atomics.load(shared, SHARED.progress);
-      looks = now === progress ? looks + 1 : 0;
+      looks = now === progress && !hasAdvanced ? looks + 1 : 0;
       progress = now;
       const turn = Atomics.load(shared, SHARED.turn);
       if (looks < (turn > 0 ? TURN_LOOKS : SILENT_LOOKS) || isDebugged()) continue;
       this.close();
       return turn > 0 ? turn : { acts: [], error: "the thread of the programs does not reply" };
     }
-    const reply = JSON.parse(receiveMessageOnPort(this.#port)?.message) as ProgramReply;
+    const message = receiveMessageOnPort(this.#port)?.message;
+    const reply: ProgramReply = typeof message === "string" ? JSON.parse(message) : message;
     this.isWorn = reply.isWorn === true;
     if (reply.isStuck === true) this.close();
     return reply;

@@ -3,11 +3,12 @@
  * next one. A `vm` context would be simpler, but in one `instanceof` fails for Node's objects.
  */
 import { createRequire } from "node:module";
-import type { Process } from "./interfaces.js";
 import { kept } from "./kept.js";
 
 /** Undefined stands for a property that does not exist. */
 type Properties = Map<PropertyKey, PropertyDescriptor | undefined>;
+/** A process, or the properties of a check. */
+type Tenant = object;
 type Snapshot = Map<object, Properties>;
 
 /** The modules of Node that packages commonly patch. */
@@ -22,9 +23,9 @@ const getterOf = Reflect.get(Object.prototype, "__lookupGetter__") as (key: Prop
 /** `globalThis`, its values, Node's modules, and the prototypes of their classes. */
 const builtIns = new Set<object>();
 /** The properties that each process has changed. They hold its own values while it waits, and the shared ones while it runs. */
-const changes = new WeakMap<Process, Snapshot>();
+const changes = new WeakMap<Tenant, Snapshot>();
 /** The process whose globals are in place. */
-let present: Process | null = null;
+let present: Tenant | null = null;
 let sharedGlobals: Properties = new Map();
 /** Of the shared globals. -1 if a property may have been added that `countGlobals` misses. */
 let sharedCount = 0;
@@ -92,7 +93,7 @@ function exchange(own: Snapshot): void {
 }
 
 /** Puts the globals of a process in place. With null, the changes that follow are for all processes. */
-export function switchGlobals(process: Process | null): void {
+export function switchGlobals(process: Tenant | null): void {
   if (process === present) return;
   if (present === null) {
     sharedGlobals = propertiesOf(globalThis);
@@ -126,6 +127,23 @@ export function withSharedGlobals<T>(load: () => T): T {
   } finally {
     switchGlobals(process);
     if (wasWatching) watchBuiltIns();
+  }
+}
+
+/**
+ * Calls `task` between two turns, with globals of its own. It still sees the patches of built-in objects that the present
+ * process has made since the last switch, because finding those takes too long.
+ */
+export function withGlobalsOf<T>(tenant: Tenant, task: () => T): T {
+  const process = present;
+  const watched = beforeLoad;
+  beforeLoad = null;
+  switchGlobals(tenant);
+  try {
+    return task();
+  } finally {
+    switchGlobals(process);
+    beforeLoad = watched;
   }
 }
 

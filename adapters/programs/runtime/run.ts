@@ -13,6 +13,7 @@ import {
   type ProgramSetup,
   SHARED,
   Simulation,
+  type SimulationOptions,
   type TimedAct,
 } from "../../../sim/simulation/index.js";
 import { placeOfLoop, TURN_MS_MAX } from "./endless.js";
@@ -41,6 +42,12 @@ const CHANGING: ReadonlySet<string> = new Set([
 /** Called with the acts up to the requested time. `isStuck`: a turn did not end, so the run and the thread are over. */
 type Done = (acts: readonly TimedAct[], isStuck: boolean) => void;
 
+/** What watches a run that the caller does not follow. */
+export interface Checks {
+  readonly invariants: SimulationOptions["invariants"];
+  readonly observer?: SimulationOptions["observer"];
+}
+
 /** A process in which the runtime's own code runs. */
 class OwnProcess extends SimulatedProcess {
   override note(): void {}
@@ -61,6 +68,9 @@ export class Run implements ProcessRun {
   readonly seed: number;
   readonly processes = new Set<SimulatedProcess>();
 
+  /** Called once for each time that the run reaches, after its last event and task. */
+  onSettled: (at: Micros) => void = () => {};
+
   readonly #setup: ProgramSetup;
   readonly #shared: Int32Array;
   readonly #extensions: readonly Extension[];
@@ -75,13 +85,19 @@ export class Run implements ProcessRun {
   readonly #paused = new Set<SimulatedProcess>();
   readonly #daemons = new Map<NodeIndex, SimulatedProcess>();
   readonly #communicated = new WeakSet<Process>();
+  #settledAt: Micros = -1;
   #reseeds = 0;
   #turns = 0;
   #turnsBefore = { at: 0, turns: 0 };
   #until: Micros = 0;
   #done: Done = () => {};
 
-  constructor(setup: ProgramSetup, parts: readonly Part[], shared: Int32Array) {
+  constructor(
+    setup: ProgramSetup,
+    parts: readonly Part[],
+    shared: Int32Array,
+    { observer, invariants }: Checks = { invariants: "cluster" },
+  ) {
     const { scenario, seed, plan } = setup;
     this.#setup = setup;
     this.#shared = shared;
@@ -90,9 +106,15 @@ export class Run implements ProcessRun {
       scenario,
       seed,
       plan,
-      invariants: "cluster",
+      invariants,
       hasPrograms: "here",
-      observer: { record: (record) => this.#noteFact(record) },
+      observer: {
+        record: (record) => {
+          this.#noteFact(record);
+          observer?.record(record);
+        },
+        communicated: (host, unit) => observer?.communicated?.(host, unit),
+      },
       outside: (from, packet) =>
         this.schedule(this.at, () => {
           for (const extension of this.#extensions) extension.packet?.(from, packet);
@@ -151,7 +173,9 @@ export class Run implements ProcessRun {
     if (this.#communicated.has(process)) return;
     this.#communicated.add(process);
     const { host, unit } = process;
-    this.#acts.push([this.at, this.simulation.events, { kind: "communicated", host, unit }]);
+    const act = { kind: "communicated", host, unit } as const;
+    this.#acts.push([this.at, this.simulation.events, act]);
+    this.simulation.act(act);
   }
 
   violate(invariant: "program-io" | "program-loop", detail: string, node: NodeIndex): void {
@@ -208,8 +232,10 @@ export class Run implements ProcessRun {
     }
     const { at, nextAt } = simulation;
     const due = this.#queue.peekTime();
+    if (Math.min(due, nextAt) > at) this.#settle();
     if (simulation.isStopped || Math.min(due, nextAt) > this.#until) {
       simulation.advance(this.#until);
+      this.#settle();
       this.#reply(false);
       return false;
     }
@@ -222,6 +248,12 @@ export class Run implements ProcessRun {
     const task = this.#tasks[slot] as Task;
     this.#tasks[slot] = null;
     return this.#perform(task);
+  }
+
+  #settle(): void {
+    if (this.#settledAt === this.at) return;
+    this.#settledAt = this.at;
+    this.onSettled(this.at);
   }
 
   #perform(task: Task): boolean {
@@ -257,6 +289,7 @@ export class Run implements ProcessRun {
     if (this.#pending.length === 0) return;
     const { simulation } = this;
     for (const act of this.#pending.splice(0)) {
+      if (simulation.isStopped) return;
       this.#acts.push([simulation.at, simulation.events, act]);
       simulation.act(act);
       simulation.advance(simulation.at);

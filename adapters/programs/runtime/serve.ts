@@ -1,6 +1,7 @@
 import { syncBuiltinESMExports } from "node:module";
 import { getHeapStatistics } from "node:v8";
 import { formatDiagnostic } from "../../../core/kernel/index.js";
+import type { WholeRun } from "../../../sim/campaign/index.js";
 import {
   loadPlugins,
   loadTrials,
@@ -20,9 +21,12 @@ import { disableStorages } from "./storages.js";
 import { strays, whileLoading } from "./strays.js";
 import { turn } from "./turn.js";
 import { installWatchdog } from "./watchdog.js";
+import { runWhole } from "./whole-run.js";
 
 /** Packages may keep something of each run. A thread whose heap has grown to this size is replaced. */
 const HEAP_BYTES_MAX = 400_000_000;
+
+const isWorn = (): boolean => getHeapStatistics().used_heap_size > HEAP_BYTES_MAX;
 
 async function loadCode({ scenario, paths }: ProgramSetup): Promise<void> {
   await loadTrials(scenario, "cluster");
@@ -47,8 +51,8 @@ export function serve({ port, shared }: ProgramThreadData, parts: readonly Part[
   installWatchdog(shared);
   installGlobals();
   const reply = (message: ProgramReply): void => {
-    // As text, thousands of small objects take less time than as a structured clone.
-    port.postMessage(JSON.stringify(message));
+    // As text, thousands of small objects take less time than as a structured clone. But a verdict may hold Infinity.
+    port.postMessage(message.result === undefined ? JSON.stringify(message) : message);
     Atomics.store(shared, SHARED.replied, 1);
     Atomics.notify(shared, SHARED.replied);
   };
@@ -73,10 +77,17 @@ export function serve({ port, shared }: ProgramThreadData, parts: readonly Part[
       disableStorages();
       const { setup } = request;
       await whileLoading(() => loadCode(setup));
-      run = new Run(setup, parts, shared);
     }
-    run?.advance(request.until, (acts, isStuck) =>
-      reply({ acts, isStuck, isWorn: getHeapStatistics().used_heap_size > HEAP_BYTES_MAX }),
-    );
+    if (request.kind === "whole-run") {
+      const result = await runWhole(request.task as WholeRun, shared, (checks) => {
+        run = new Run(request.setup, parts, shared, checks);
+        return run;
+      });
+      return reply(
+        result === null ? { acts: [], isStuck: true } : { acts: [], result, isWorn: isWorn() },
+      );
+    }
+    if (request.setup !== null) run = new Run(request.setup, parts, shared);
+    run?.advance(request.until, (acts, isStuck) => reply({ acts, isStuck, isWorn: isWorn() }));
   });
 }

@@ -1,0 +1,72 @@
+/**
+ * Leaves a whole run to the programs' thread, so that its hosts are simulated only there. If that gives no result, the caller
+ * repeats the run with a simulation of its own, which can tell where a loop is and what happened before a crash.
+ */
+import type { LogRecord } from "../../core/kernel/index.js";
+import { drawFaultPlan } from "../faults/index.js";
+import type { PluginSpec, Scenario } from "../scenario/index.js";
+import { pathsOf, programThread } from "../simulation/index.js";
+import type { JudgeOptions, RunVerdict } from "./judge.js";
+import { PropertyMistake } from "./property.js";
+import type { RunOrigin } from "./run.js";
+
+/** How the thread judges a run. */
+export interface VerdictOptions extends Pick<JudgeOptions, "ends" | "until" | "tracedWord"> {
+  /** The module of the properties; undefined without any. */
+  readonly module: PluginSpec | undefined;
+}
+
+/** What the thread is asked. */
+export interface WholeRun {
+  readonly origin: RunOrigin;
+  /** Null asks for the facts instead of a verdict. */
+  readonly options: VerdictOptions | null;
+}
+
+/** What the thread answers. */
+export interface WholeRunResult {
+  readonly verdict?: RunVerdict;
+  readonly facts?: LogRecord[];
+  /** The message of a `PropertyMistake`. */
+  readonly mistake?: string;
+  /** What properties wrote to the console. */
+  readonly printed?: string;
+}
+
+/** Scenarios with a run that gave no result. Each further attempt could cost seconds and a thread. */
+const unfit = new WeakSet<Scenario>();
+
+function ask(task: WholeRun, onProgress: () => void): WholeRunResult {
+  const { scenario, seed } = task.origin;
+  if (scenario.programs === undefined || unfit.has(scenario)) return {};
+  const plan = task.origin.plan ?? drawFaultPlan(scenario, seed);
+  const setup = { scenario, seed, plan, paths: pathsOf(scenario), suspects: [], reseeds: [] };
+  const thread = programThread(null);
+  thread.post({ kind: "whole-run", setup, task });
+  const reply = thread.wait(onProgress);
+  if (typeof reply !== "number" && reply.result !== undefined) return reply.result;
+  unfit.add(scenario);
+  thread.close();
+  return {};
+}
+
+/** Returns the facts of a run, or null if the caller has to simulate it. */
+export function factsFromThread(origin: RunOrigin, onProgress: () => void): LogRecord[] | null {
+  return ask({ origin, options: null }, onProgress).facts ?? null;
+}
+
+/**
+ * Returns the same as `judge`, or null if the caller has to simulate the run.
+ *
+ * @throws PropertyMistake if a property cannot be evaluated
+ */
+export function verdictFromThread(
+  origin: RunOrigin,
+  options: VerdictOptions,
+  onProgress: () => void,
+): RunVerdict | null {
+  const { verdict = null, mistake, printed = "" } = ask({ origin, options }, onProgress);
+  if (printed !== "") process.stderr.write(printed);
+  if (mistake !== undefined) throw new PropertyMistake(mistake);
+  return verdict;
+}

@@ -77,7 +77,11 @@ test.each([
   const log = logOf(cluster(settings), 1);
   expect(all(log, "kubernetes.drain-blocked").map(({ data }) => data.cause)).toContain(cause);
   expect(violated(log)).toContain("drain-finishes");
-  expect(storyOf(log).rootCause.kind).toBe("drain-blocked");
+  const { rootCause, sentence, because, steps } = storyOf(log);
+  expect(rootCause.kind).toBe("drain-blocked");
+  expect(sentence).toMatch(/^the drain of \S+ has been stuck/);
+  expect(sentence).toContain(`, because ${because}`);
+  expect(steps.find(({ role }) => role === "loss")?.text).toContain("(invariant drain-finishes)");
 });
 
 test("a reboot after a drain's timeout takes down the pod that its budget protects", () => {

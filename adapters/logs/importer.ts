@@ -1,5 +1,5 @@
 import type { Micros } from "../../core/kernel/index.js";
-import type { Fields } from "../../core/view/index.js";
+import { type Fields, NO_LOG } from "../../core/view/index.js";
 import { ComplaintStore } from "./complaints.js";
 import type { TimeOptions } from "./containers/index.js";
 import { FileReader } from "./file-reader.js";
@@ -60,7 +60,7 @@ export class Importer implements FileSink<FileReader> {
     const { file } = reader.name;
     const pathHost = reader.place.hostFrom === "path" ? reader.place.host : "";
     if (!reader.isLog) {
-      this.skip(file, reader.isEmpty ? "it is empty" : "it is not a log");
+      this.skip(file, reader.isEmpty ? NO_LOG.empty : NO_LOG.otherText);
       if (reader.isEmpty && pathHost !== "" && /\.(?:log|json)$/.test(file))
         this.#silent.push(pathHost);
       return;

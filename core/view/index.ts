@@ -50,6 +50,7 @@ export {
 export { Draft, initialView } from "./draft.js";
 export { errorIn, errorNamed, type KnownError } from "./errors.js";
 export {
+  actionLead,
   actionText,
   activeUnitIn,
   activeUnitText,
@@ -65,6 +66,7 @@ export {
   type FactKind,
   factFields,
   factSentence,
+  faultLead,
   faultSentence,
   GONE,
   haltRuleText,
@@ -77,6 +79,7 @@ export {
   isUnanswered,
   type LoggedKind,
   lookUp,
+  NO_LOG,
   nodeNames,
   type TypedFact,
   typedFact,

@@ -16,8 +16,9 @@ export function describeFields(fields: Fields, without: readonly string[] = []):
 }
 
 /** Formats the simple fields of an object for a sentence: `last term 2, granted`. Empty and nested ones are left out. */
-export function fieldsInWords(fields: Fields): string {
+export function fieldsInWords(fields: Fields, without: readonly string[] = []): string {
   const parts = Object.entries(fields).flatMap(([key, value]) => {
+    if (without.includes(key)) return [];
     const name = printable(key).replace(/[A-Z]/g, (capital) => ` ${capital.toLowerCase()}`);
     if (typeof value === "boolean") return value ? name : `not ${name}`;
     const items = [value]

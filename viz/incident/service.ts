@@ -313,6 +313,7 @@ function storyOfTrouble(timeline: Timeline, { gap }: ServiceHistory, trouble: Tr
   return {
     problem: { kind, names, text, ...span, spans: [span], index: Math.max(0, from.index) },
     sentence: finding === null ? text : `${text}, because ${finding.text}`,
+    because: finding?.text ?? "",
     steps: [...new Map(all.map((step) => [step.index, step])).values()].sort(
       (a, b) => a.index - b.index,
     ),

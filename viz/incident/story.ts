@@ -2,7 +2,7 @@ import {
   compareNames,
   formatDuration,
   listNames,
-  ofOne,
+  printable,
   textOf,
   textsOf,
   UNNAMED_HOST,
@@ -35,6 +35,7 @@ import { isImported, sourceOf } from "./real/imported.js";
 import { endingOf } from "./real/order.js";
 import { bestLines, quietVerdict, unreadLogs } from "./real/verdict.js";
 import { adviceOn } from "./rules/advice.js";
+import { advisesRestart } from "./rules/causes.js";
 import type { Reason } from "./rules/reason.js";
 import { basisOf, type RootCause, rootCause } from "./rules/root-cause.js";
 import { serviceStory } from "./service.js";
@@ -68,6 +69,7 @@ export function storyOf(
   return {
     problem,
     sentence: `${problem.text}${because}${ending}`,
+    because: why.text,
     ...(ending !== "" && { ending }),
     steps: stepsOf(timeline, problem, shown, cause),
     rootCause: { ...told(cause), ...(test && { test: toldTest(test) }) },
@@ -79,8 +81,8 @@ export function storyOf(
 
 /** A unit that has hit its start limit stays down when its cause is gone. */
 function withRestart(advice: string, { kind, names: [unit], to }: Problem, why: Reason): string {
-  const isStuck = kind === "unit" && to === null && ofOne(why.text).includes("(start limit)");
-  if (!isStuck || advice.includes("reset-failed")) return advice;
+  const isStuck = kind === "unit" && to === null && why.isAtStartLimit;
+  if (!isStuck || (why.cause && advisesRestart(why.cause))) return advice;
   return [advice, `\`systemctl reset-failed ${unit}; systemctl start ${unit}\``]
     .filter(Boolean)
     .join("; then ");
@@ -98,7 +100,9 @@ function joinMissing({ latest }: Timeline, missing: readonly string[]): string[]
     const key = host === "" ? text : words.map((word) => (word === host ? "\0" : word)).join("");
     groups.set(key, [...(groups.get(key) ?? []), host]);
   }
-  return [...groups].map(([key, hosts]) => key.replaceAll("\0", () => listNames(hosts)));
+  return [...groups].map(([key, hosts]) =>
+    key.replaceAll("\0", () => listNames(hosts.sort(compareNames))),
+  );
 }
 
 function told(cause: RootCause): ToldCause {
@@ -181,7 +185,7 @@ function violationStory(timeline: Timeline, problem: Problem): Story {
     const role = index === problem.index ? "loss" : isOrigin ? "origin" : "step";
     return { index, seq, at, host, text, role, basis: "seen" };
   });
-  return { ...base, sentence: story.sentence, steps };
+  return { ...base, sentence: story.sentence, because: story.sentence, steps };
 }
 
 /** The worst problem that a unit has. */
@@ -286,7 +290,11 @@ function stepsOf(
   const head = Math.floor(STEPS_MAX / 2);
   const kept =
     all.length < STEPS_MAX ? all : [...all.slice(0, head), ...all.slice(head - STEPS_MAX + 1)];
-  const { index, text, basis = "seen" } = problem;
+  const { index, basis = "seen" } = problem;
+  const isUnnamed = problem.kind === "invariant" && problem.asks?.length;
+  const text = isUnnamed
+    ? `${problem.text} (invariant ${printable(problem.what ?? "")})`
+    : problem.text;
   const { store } = timeline;
   const at = store.at(index);
   const loss: StoryStep = { index, seq: store.seq(index), at, host: "", text, role: "loss", basis };

@@ -1,5 +1,6 @@
 import { pipeline, Readable } from "node:stream";
 import { createGunzip } from "node:zlib";
+import { NO_LOG } from "../../../core/view/index.js";
 import { encodingOf, LineSplitter } from "./lines.js";
 import { type Member, type Name, problemOf, type Source } from "./walk.js";
 
@@ -53,7 +54,7 @@ const OTHERS: readonly (readonly [start: string, reason: string])[] = [
   ],
   ["\x28\xb5\x2f\xfd", "it is compressed with zstd; use `zstd -dc FILE | orrery explain -`"],
   ["BZh9", "it is compressed with bzip2; use `bzip2 -dc FILE | orrery explain -`"],
-  ['{"orrery":', "it is a log of Orrery, which can only be opened alone"],
+  ['{"orrery":', NO_LOG.ofOrrery],
 ];
 
 /** Programs and documents that are ZIP archives too. */
@@ -102,7 +103,7 @@ export class Unpacker<Lines extends LineSink> {
     else if (isTar) await this.#readTar(source, input, depth);
     else if (isZip) await this.#readZip(source, input, depth);
     else if (other !== undefined) this.#sink.skip(file, other[1]);
-    else if (encoding === null) this.#sink.skip(file, "it is not text");
+    else if (encoding === null) this.#sink.skip(file, NO_LOG.binary);
     else if (head.length > 0 || input.failure === null) {
       const lines = this.#sink.open(source);
       const splitter = new LineSplitter(encoding, (line) => lines.push(line));

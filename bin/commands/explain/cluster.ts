@@ -164,7 +164,7 @@ function jsonOfNothing(timeline: Timeline): object {
 function jsonOfProblem(timeline: Timeline, problem: Problem, tests: CauseTests): object[] {
   const { kind, names, from, to, text } = problem;
   const story = storyOf(timeline, problem, tests);
-  const { sentence, ending = "", steps, rootCause, lines, next, notKnown } = story;
+  const { sentence, because: cause = "", steps, rootCause, lines, next, notKnown } = story;
   if (kind === "update" && !isImported(timeline)) {
     return names.flatMap((name) => {
       const why = explainHost(timeline, name, timeline.duration);
@@ -173,9 +173,6 @@ function jsonOfProblem(timeline: Timeline, problem: Problem, tests: CauseTests):
         : [{ ...jsonOfHost(why), kind, names, from, to, steps, rootCause, notKnown }];
     });
   }
-  const cause = sentence
-    .slice(text.length, sentence.length - ending.length)
-    .replace(/^.*?because /, "");
   const host = kind === "host" ? (names[0] ?? "") : "";
   const explanation = { host, state: text, cause, next, isStuck: false, moments: [] };
   return [

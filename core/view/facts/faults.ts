@@ -1,13 +1,20 @@
 import { formatDuration, plural, printable } from "../../words/index.js";
 import { type Fields, fieldsOf, numberOf, textOf } from "../fields.js";
 import type { HostNames } from "../host-names.js";
-import { describeFields } from "../words.js";
+import { describeFields, fieldsInWords } from "../words.js";
 import { CERTIFICATE_PROBLEMS } from "./etcd-health.js";
 import { lookUp, nodeNames, type Reader, readerOf, type Words } from "./row.js";
 
 const PPM = 1_000_000;
 
-/** What faults did. A kind that is missing here gets a sentence from its fields. */
+/** What faults did on a host, whose name follows. */
+const ON_HOST: Readonly<Record<string, Words>> = {
+  hang: ({ text }) => `${text("unit")} hung on`,
+  "kill-process": ({ text }) => `${text("unit")} was killed on`,
+  "out-of-memory": ({ text }) => `memory ran short for ${text("unit")} on`,
+};
+
+/** What other faults did. A kind that neither table has gets a sentence from its fields. */
 const FAULTS: Readonly<Record<string, Words>> = {
   "bad-certificate": ({ host, text }) =>
     `${host} had ${lookUp(CERTIFICATE_PROBLEMS, text("problem")) ?? "a bad certificate"} (${text("of")})`,
@@ -25,18 +32,15 @@ const FAULTS: Readonly<Record<string, Words>> = {
   "disk-error": ({ host }) => `the disk of ${host} began to fail`,
   "disk-full": ({ host }) => `the disk of ${host} filled up`,
   "finalize-fails": ({ host }) => `${host} became unable to finalize updates`,
-  hang: ({ host, text }) => `${text("unit")} hung on ${host}`,
   "isolate-member": ({ host }) => `${host} was cut off from the other members`,
   "kill-after-write": ({ host, text, data }) =>
     `a fault ${data.restart === true ? "restarted" : "watched"} ${text("unit")} on ${host}, to kill it after a write`,
   "drop-replies-to-copy": ({ host }) => `the replies to ${host} were lost`,
   "kill-copy": ({ host }) => `${host} was killed and stayed down`,
-  "kill-process": ({ host, text }) => `${text("unit")} was killed on ${host}`,
   link: ({ data, list, number }) =>
     `the network between ${list("from")} and ${list("to")} ${linkPhrase(number("lossPpm"))}${delayOf(data)}`,
   "lose-replies": ({ host }) => `the replies to writes of ${host} did not get through`,
   "member-change": ({ host }) => `the etcd member of ${host} was replaced`,
-  "out-of-memory": ({ host, text }) => `memory ran short for ${text("unit")} on ${host}`,
   partition: cutOff,
   pause: ({ host }) => `${host} stopped executing`,
   "pause-copy": ({ host }) => `${host} was paused`,
@@ -67,15 +71,23 @@ function cutOff({ data, list, names }: Reader): string {
   return `${list("from")} ${verb} cut off from ${list("to")}`;
 }
 
+/** The words of `faultSentence` before the host that ends it; "" if it ends otherwise. */
+export const faultLead = (fault: Fields, names: HostNames): string =>
+  lookUp(ON_HOST, textOf(fault, "kind"))?.(readerOf("", fault, names)) ?? "";
+
 /** What a fault did, as a sentence in the past tense. */
 export function faultSentence(fault: Fields, names: HostNames): string {
   const [host] = nodeNames(names, fault, "host");
   const reader = readerOf(host ?? "a host", fault, names);
+  const lead = faultLead(fault, names);
+  if (lead !== "") return `${lead} ${reader.host}`;
   const words = lookUp(FAULTS, textOf(fault, "kind"));
   const lacksSides = words === cutOff && reader.list("from") === "";
   if (words !== null && !lacksSides) return words(reader);
   const where = reader.list("host") || reader.list("hosts");
-  const rest = describeFault({ ...fault, host: null, hosts: null, duration: null }, names);
+  // A partition without `from` has its sides in nested lists, which words would leave out.
+  const format = lacksSides ? describeFields : fieldsInWords;
+  const rest = detailsOf({ ...fault, host: null, hosts: null, duration: null }, names, format);
   return `the fault ${reader.text("kind")} began${where && ` on ${where}`}${rest && ` (${rest})`}`;
 }
 
@@ -105,6 +117,10 @@ export function hostsOfFault(fault: Fields, names: HostNames): string[] {
 
 /** Describes a fault in a few words: its targets, its duration, then its other fields. */
 export function describeFault(fault: Fields, names: HostNames): string {
+  return detailsOf(fault, names, describeFields);
+}
+
+function detailsOf(fault: Fields, names: HostNames, format: typeof describeFields): string {
   const parts: string[] = [];
   for (const name of NODES) {
     const nodes = printable(nodeNames(names, fault, name).join());
@@ -114,6 +130,6 @@ export function describeFault(fault: Fields, names: HostNames): string {
   if (typeof duration === "number") parts.push(`for ${formatDuration(duration)}`);
   const worded = Object.keys(DETAILS).filter((name) => name in fault);
   parts.push(...worded.map((name) => DETAILS[name]?.(readerOf("", fault, names)) ?? ""));
-  parts.push(describeFields(fault, ["id", "kind", "at", "duration", ...NODES, ...worded]));
+  parts.push(format(fault, ["id", "kind", "at", "duration", ...NODES, ...worded]));
   return parts.filter((part) => part !== "").join(" ");
 }

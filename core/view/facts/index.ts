@@ -14,14 +14,14 @@
  *
  * Functions that tell reasons apart by their words stand beside the rows, so that no reader of logs knows these words.
  */
-export { actionText, isUnanswered } from "./actions.js";
+export { actionLead, actionText, isUnanswered } from "./actions.js";
 export {
   CERTIFICATE_PROBLEMS,
   ETCD_FAILURES,
   ETCD_UNIT,
   isClockDifference,
 } from "./etcd-health.js";
-export { describeFault, faultSentence, hostsOfFault } from "./faults.js";
+export { describeFault, faultLead, faultSentence, hostsOfFault } from "./faults.js";
 export { isAgentExit, isDeliberate, isMachineGone, isStoppedOnRequest } from "./fleet.js";
 export {
   GONE,
@@ -31,7 +31,7 @@ export {
   withoutErrorName,
 } from "./host.js";
 export { lookUp, nodeNames } from "./row.js";
-export { activeUnitIn, activeUnitText, clientName, UNNAMED_HOST } from "./simulator.js";
+export { activeUnitIn, activeUnitText, clientName, NO_LOG, UNNAMED_HOST } from "./simulator.js";
 export {
   describe,
   FACT_DESCRIPTIONS,

@@ -8,6 +8,14 @@ import { plain, type Reader, type Row } from "./row.js";
 /** The host of a real log that neither its lines nor its path name. */
 export const UNNAMED_HOST = "unnamed-host";
 
+/** Why an import skips files that every bundle has. Stored logs have these values, so they must not change. */
+export const NO_LOG = {
+  empty: "it is empty",
+  otherText: "it is not a log",
+  binary: "it is not text",
+  ofOrrery: "it is a log of Orrery, which can only be opened alone",
+} as const;
+
 /** Facts that the simulator records. No machine gives them a type, so their rows define the kinds. */
 export const SIMULATOR = {
   "cluster.leader": {

@@ -34,9 +34,9 @@ test("a fact of an unknown kind prints its fields", () => {
 test("a fault or an action of a new kind has a sentence without a row", () => {
   const fault = { id: 1, kind: "full-disk", at: 5, duration: 9, host: 1, free: 0 };
   expect(sentence("fault.begin", { id: 1, fault })).toBe(
-    "the fault full-disk began on a2 (free=0)",
+    "the fault full-disk began on a2 (free 0)",
   );
-  expect(sentence("operator.action", { do: "drain", hosts: ["a1"] })).toBe(
-    "an operator did: drain hosts=a1",
+  expect(sentence("operator.action", { do: "drain", hosts: ["a1"], maxPods: 2 })).toBe(
+    "an operator ran the action drain on a1 (max pods 2)",
   );
 });

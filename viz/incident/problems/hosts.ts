@@ -2,18 +2,18 @@ import { SECOND } from "../../../core/kernel/index.js";
 import {
   compareNames,
   fieldsOf,
+  groupBy,
   isTerminated,
   listNames,
   listOf,
   numberOf,
   ofMany,
   ofOne,
-  type Predicate,
   says,
   WAS,
 } from "../../../core/view/index.js";
 import { explainStuckHosts, sinceOf } from "../../explain/index.js";
-import { facts, type LoggedFact, type Span, type Timeline } from "../../timeline/index.js";
+import { facts, type Span, type Timeline } from "../../timeline/index.js";
 import { type Disturbance, disturbances, isTotal, NOTICED_MIN } from "../disturbances.js";
 import { lastOn, versionAt } from "../rules/why-down.js";
 import { scenarioOf, specOf } from "../settings.js";
@@ -23,20 +23,12 @@ import { ASKS_MAX, spanned, spannedByHost } from "./spanned.js";
 
 /** Releases on which hosts panicked, or from which they went back. */
 export function releaseProblems(timeline: Timeline): Problem[] {
-  const bad = new Map<
-    string,
-    { hosts: Set<string>; index: number; at: number; last: number; times: number }
-  >();
-  for (const { host, fields, index, at } of facts(timeline, ["host.down"])) {
-    if (fields.reason !== "panic") continue;
-    const version = versionAt(timeline, host, index);
-    const found = bad.get(version) ?? { hosts: new Set(), index, at, last: at, times: 0 };
-    bad.set(version, found);
-    found.hosts.add(host);
-    found.last = at;
-    found.times++;
-  }
-  return [...bad].map(([version, { hosts, index, at, last, times }]) => {
+  const panics = [...facts(timeline, ["host.down"])].filter(({ data }) => data.reason === "panic");
+  const bad = groupBy(panics, ({ host, index }) => versionAt(timeline, host, index));
+  return [...bad].map(([version, all]) => {
+    const [{ index, at }] = all;
+    const last = all.at(-1)?.at ?? at;
+    const hosts = new Set(all.map(({ host }) => host));
     const names = [...hosts].sort(compareNames);
     const installs = [...facts(timeline, ["update.status"], index)].filter(
       ({ fields, host }) =>
@@ -44,7 +36,7 @@ export function releaseProblems(timeline: Timeline): Problem[] {
     );
     const how =
       installs.length > 0 ? "and installed it again after each fallback" : "without falling back";
-    const again = times > names.length ? `, ${times} times in all, ${how}` : "";
+    const again = all.length > names.length ? `, ${all.length} times in all, ${how}` : "";
     const text = `${listNames(names)} panicked on ${version}${again}`;
     return {
       kind: "release",
@@ -62,13 +54,9 @@ export function releaseProblems(timeline: Timeline): Problem[] {
 
 /** Releases on which hosts were not healthy in time. */
 export function gateProblems(timeline: Timeline): Problem[] {
-  const failed = new Map<string, LoggedFact[]>();
-  for (const fact of facts(timeline, ["gate.failed"])) {
-    const version = versionAt(timeline, fact.host, fact.index);
-    failed.set(version, [...(failed.get(version) ?? []), fact]);
-  }
+  const all = [...facts(timeline, ["gate.failed"])];
+  const failed = groupBy(all, ({ host, index }) => versionAt(timeline, host, index));
   return [...failed].flatMap(([version, [first, ...others]]): Problem[] => {
-    if (first === undefined) return [];
     const names = [...new Set([first, ...others].map(({ host }) => host))].sort(compareNames);
     const { index, at: from, data } = first;
     const span = { from, to: others.at(-1)?.at ?? from };
@@ -104,22 +92,13 @@ export function updateProblems(timeline: Timeline): Problem[] {
   const up = new Set(
     timeline.latest.hosts.filter(({ power }) => power === "up").map(({ name }) => name),
   );
-  const groups = new Map<
-    string,
-    { readonly names: string[]; readonly from: number; readonly state: Predicate }
-  >();
-  for (const why of explainStuckHosts(timeline, timeline.duration)) {
-    if (!up.has(why.host) || runsNewest(timeline, why.host)) continue;
-    const key = `${why.state} ${why.cause}`;
-    const group = groups.get(key) ?? {
-      names: [],
-      from: sinceOf(why) ?? timeline.duration,
-      state: why.words.state,
-    };
-    groups.set(key, group);
-    group.names.push(why.host);
-  }
-  return [...groups.values()].map(({ names, from, state }) => {
+  const stuck = explainStuckHosts(timeline, timeline.duration).filter(
+    ({ host }) => up.has(host) && !runsNewest(timeline, host),
+  );
+  return [...groupBy(stuck, ({ state, cause }) => `${state} ${cause}`).values()].map((group) => {
+    const names = group.map(({ host }) => host);
+    const from = sinceOf(group[0]) ?? timeline.duration;
+    const { state } = group[0].words;
     const index = timeline.seekTime(from);
     const text = `${listNames(names)} ${names.length === 1 ? ofOne(state) : ofMany(state)}`;
     const asks = names.slice(0, ASKS_MAX).map((host) => ({

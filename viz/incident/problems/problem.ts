@@ -71,6 +71,8 @@ export interface Problem {
   readonly what?: string;
   /** What was wrong, as a main clause: `etcd had no quorum for 20.0 s`. */
   readonly text: string;
+  /** Unlike others of its kind, `text` does not begin with `names`. */
+  readonly hasOtherSubject?: boolean;
   /** Default: `seen`. */
   readonly basis?: Basis;
   /** The questions whose answers explain it. */
@@ -144,6 +146,8 @@ export interface Story {
   readonly problem: Problem | null;
   /** One sentence with the problem and its cause, without a full stop. */
   readonly sentence: string;
+  /** The part of `sentence` that gives the cause. */
+  readonly because?: string;
   /** Of real logs: the last part of `sentence`, if it says that the problem has passed. */
   readonly ending?: string;
   /** What led to the problem, in order of time: at most nine moments. */

@@ -1,7 +1,7 @@
 import { SEVERAL_COPIES } from "../../../core/cluster/index.js";
 import { SECOND } from "../../../core/kernel/index.js";
 import { activeUnitIn, printable } from "../../../core/view/index.js";
-import { factOfKind, ServiceHistory, type Timeline } from "../../timeline/index.js";
+import { factOfKind, ServiceHistory, type Timeline, withNames } from "../../timeline/index.js";
 import { violationAt } from "../../violation/index.js";
 import { cached } from "../cached.js";
 import { propertyProblems } from "../programs/index.js";
@@ -32,7 +32,7 @@ import { requestOutages } from "./outages.js";
 import type { Problem } from "./problem.js";
 import { rolloutProblems } from "./rollouts.js";
 import { withServiceOutages, workloadProblems } from "./services.js";
-import { spanned } from "./spanned.js";
+import { lengthOf, spanned } from "./spanned.js";
 import { failedUpdateProblems, hangProblems, setupProblems } from "./troubles.js";
 import {
   cloudConfigProblems,
@@ -107,23 +107,15 @@ function unitsOfHosts(timeline: Timeline): Problem[] {
 }
 
 function violations(timeline: Timeline): Problem[] {
-  return timeline.chronicle.violations.map(({ index, at, text, hosts }) => ({
-    kind: "invariant",
-    names: hosts,
-    from: at,
-    to: null,
-    index,
-    spans: [{ from: at, to: null }],
-    text,
-    what: violationAt(timeline, index)?.invariant ?? "",
-    asks: askedAbout(timeline, index).map((subject) => ({
-      ...subject,
-      hosts,
-      index,
-      from: at,
-      to: null,
-    })),
-  }));
+  return timeline.chronicle.violations.map(({ index, at, hosts }) => {
+    const { invariant: what = "", detail = "" } = violationAt(timeline, index) ?? {};
+    const span = { from: at, to: null };
+    const asks = askedAbout(timeline, index).map((ask) => ({ ...ask, hosts, index, ...span }));
+    // Where no cause follows, the detail alone may not say what is wrong with it.
+    const words = asks.length > 0 ? detail : `the invariant ${what} was violated: ${detail}`;
+    const text = withNames(timeline, words);
+    return { kind: "invariant", names: hosts, ...span, index, spans: [span], text, what, asks };
+  });
 }
 
 /** The questions that explain the violation of an invariant. */
@@ -137,8 +129,7 @@ function askedAbout(timeline: Timeline, index: number): Pick<Question, "why" | "
 
 function requests(timeline: Timeline): Problem[] {
   const spans = requestOutages(timeline);
-  const total = spans.reduce((sum, { from, to }) => sum + (to ?? timeline.duration) - from, 0);
-  if (total < SECOND) return [];
+  if (lengthOf({ spans }, timeline.duration) < SECOND) return [];
   return spanned(timeline, "requests", [], "requests of users failed", spans, { why: "requests" });
 }
 

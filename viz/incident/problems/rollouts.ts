@@ -64,6 +64,7 @@ export function rolloutProblems(timeline: Timeline): Problem[] {
         index,
         spans: [span],
         text,
+        hasOtherSubject: true,
         asks,
       },
     ];

@@ -5,7 +5,7 @@ import type { Question } from "../rules/question.js";
 import { isEtcdUnit } from "../rules/why-ended.js";
 import { overlap } from "./outages.js";
 import type { Problem } from "./problem.js";
-import { ASKS_MAX, joinEqual, lengthOf, OTHER_TIMES_MAX, spanned } from "./spanned.js";
+import { ASKS_MAX, extentOf, joinEqual, lengthOf, OTHER_TIMES_MAX, spanned } from "./spanned.js";
 import { isService, stopCommand } from "./units.js";
 
 /** The record with which a copy stopped running. */
@@ -105,7 +105,8 @@ export function withServiceOutages(timeline: Timeline, ofHosts: readonly Problem
       });
     }
   }
-  return [...problems, ...joinEqual(added)];
+  const restOf = ({ spans }: Problem) => ` ran on no host${extentOf(timeline, spans)}`;
+  return [...problems, ...joinEqual(added.map((one) => [one, restOf(one)]))];
 }
 
 /** Nobody misses a job that is done, or a service whose last copy an operator has stopped on purpose. */

@@ -2,6 +2,7 @@ import type { Micros } from "../../../core/kernel/index.js";
 import {
   compareNames,
   formatDuration,
+  groupBy,
   listNames,
   ofMany,
   ofOne,
@@ -41,6 +42,10 @@ export function forHowLong({ duration }: Timeline, spans: readonly Span[]): stri
   return total < 1_000 ? "" : ` for ${formatDuration(total)}`;
 }
 
+/** ` for 28.4 s, 3 times`. */
+export const extentOf = (timeline: Timeline, spans: readonly Span[]): string =>
+  `${forHowLong(timeline, spans)}${spans.length === 1 ? "" : `, ${spans.length} times`}`;
+
 /** One problem for all times in which something was lost. Its questions are about the longest, and by default about `names`. */
 export function spanned(
   timeline: Timeline,
@@ -53,7 +58,6 @@ export function spanned(
   const [first] = spans;
   const last = spans.at(-1);
   if (first === undefined || last === undefined) return [];
-  const times = spans.length === 1 ? "" : `, ${spans.length} times`;
   const length = ({ from, to }: Span) => (to ?? timeline.duration) - from;
   const longest = spans.reduce((best, span) => (length(span) > length(best) ? span : best));
   // Of many short ones that are alike, the first says most.
@@ -67,7 +71,7 @@ export function spanned(
       to: last.to,
       index,
       spans,
-      text: `${text}${forHowLong(timeline, spans)}${times}`,
+      text: `${text}${extentOf(timeline, spans)}`,
       asks: asks.map((ask) => ({
         hosts: names,
         name: "",
@@ -125,21 +129,12 @@ export function spannedByHost(
   });
 }
 
-/** Joins the problems whose texts differ only in the name that they begin with. `many` words the rest for several names. */
-export function joinEqual(problems: readonly Problem[], many = (rest: string) => rest): Problem[] {
-  const groups = new Map<string, [Problem, ...Problem[]]>();
-  for (const problem of problems) {
-    const rest = problem.text.slice(listNames(problem.names).length);
-    const key = `${problem.to === null} ${rest}`;
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [problem]);
-    else group.push(problem);
-  }
-  return [...groups.values()].map((group) => {
-    const [first] = group;
-    const rest = first.text.slice(listNames(first.names).length);
-    return group.length === 1 ? first : together(group, many(rest));
-  });
+/** Joins the problems that are alike but for their names. `rest` is the text after several names. */
+export function joinEqual(all: readonly (readonly [problem: Problem, rest: string])[]): Problem[] {
+  const groups = groupBy(all, ([{ to }, rest]) => `${to === null} ${rest}`);
+  return [...groups.values()].map(([[first, rest], ...others]) =>
+    others.length === 0 ? first : together([first, ...others.map(([one]) => one)], rest),
+  );
 }
 
 /** One problem for several. `rest` is its text after their names. */

@@ -1,4 +1,4 @@
-import { compareNames, counted, listNames, textOf } from "../../../core/view/index.js";
+import { compareNames, counted, groupBy, listNames, textOf } from "../../../core/view/index.js";
 import { facts, type Span, type Timeline } from "../../timeline/index.js";
 import { disturbances, NOTICED_MIN } from "../disturbances.js";
 import type { Question } from "../rules/question.js";
@@ -25,8 +25,7 @@ function joined(
   const noticed = cases.filter(
     (one) => lengthOf({ spans: [one] }, timeline.duration) >= NOTICED_MIN,
   );
-  return [...new Set(noticed.map(({ name }) => name))].flatMap((name) => {
-    const own = noticed.filter((one) => one.name === name);
+  return [...groupBy(noticed, ({ name }) => name)].flatMap(([name, own]) => {
     const hosts = [...new Set(own.map(({ host }) => host))].sort(compareNames);
     const [kind, text] = say(name, listNames(hosts));
     const asks = own
@@ -73,18 +72,22 @@ export function setupProblems(timeline: Timeline): Problem[] {
 /** Hosts whose updates failed because of their disk or their boot loader. */
 export function failedUpdateProblems(timeline: Timeline): Problem[] {
   const problems = [...failedUpdates(timeline)].flatMap(([host, all]) =>
-    all.flatMap(({ attempts, from, to }): Problem[] => {
+    all.map(({ attempts, from, to }): [Problem, string] => {
       const index = attempts[0]?.index ?? 0;
       const times = new Set(attempts.map(({ at }) => at));
       const reboots = [...facts(timeline, ["host.rebooting"], index, { host })].filter(({ at }) =>
         times.has(at),
       ).length;
       const count = counted(attempts.length, "attempt");
-      const text = `${host} could not finish its update (${count}${reboots === 0 ? "" : `, and ${counted(reboots, "reboot")} in vain`})`;
+      const tried = `(${count}${reboots === 0 ? "" : `, and ${counted(reboots, "reboot")} in vain`})`;
+      const text = `${host} could not finish its update ${tried}`;
       const span = { from, to };
       const asks = [{ why: "waits" as const, hosts: [host], name: "", index, ...span }];
-      return [{ kind: "release", names: [host], ...span, index, spans: [span], text, asks }];
+      return [
+        { kind: "release", names: [host], ...span, index, spans: [span], text, asks },
+        ` could not finish their updates ${tried}`,
+      ];
     }),
   );
-  return joinEqual(problems, (rest) => rest.replace("its update", "their updates"));
+  return joinEqual(problems);
 }

@@ -428,8 +428,9 @@ export function cloudConfigProblems(timeline: Timeline): Problem[] {
       { why, hosts: [host], name: textOf(data, "unit"), index, from, to: null },
     ];
     const text = `${isIgnition ? "Ignition on" : "the cloud-config of"} ${listNames(names)} ${what}`;
+    const spans = [{ from, to: null }];
     return [
-      { kind: "setup", names, from, to: null, index, spans: [{ from, to: null }], text, asks },
+      { kind: "setup", names, from, to: null, index, spans, text, hasOtherSubject: true, asks },
     ];
   });
 }

@@ -65,9 +65,11 @@ export function storyOfProperty(timeline: Timeline, problem: Problem): Story {
     ...claims,
   ];
   const evidence = faults.map(({ fact }) => ({ seq: fact.seq }));
+  const because = clauses.length === 0 ? "" : joinClauses(clauses);
   return {
     problem,
-    sentence: clauses.length === 0 ? problem.text : `${problem.text}: ${joinClauses(clauses)}`,
+    sentence: `${problem.text}${because && `: ${because}`}`,
+    because,
     steps: stepsOf(timeline, problem, facts, shown, from),
     rootCause: { kind: "unknown", hosts: [...new Set(faults.flatMap(victimsOf))], evidence },
     next: "",

@@ -1,5 +1,6 @@
 import { MINUTE } from "../../../core/kernel/index.js";
-import { factsBack, type LoggedFact, phraseOf, type Timeline } from "../../timeline/index.js";
+import { formatDuration, numberOf } from "../../../core/view/index.js";
+import { factsBack, type LoggedFact, type Timeline } from "../../timeline/index.js";
 import type { Harm, Sign } from "../rules/sign.js";
 import { UNCLEAN, whyBootEnded } from "./host-boots.js";
 import { around, isRecent, said } from "./host-facts.js";
@@ -79,10 +80,10 @@ export const HOST_SIGNS: readonly Sign[] = [
       : "unknown",
   })),
   sign("host.unclean-boot", uncleanBoot),
-  condition("RuntimeHung", (fact, timeline) => ({
+  condition("RuntimeHung", (fact) => ({
     cause: "container-runtime-hung",
     text: `the kubelet on ${fact.host} could not manage its pods`,
-    because: phraseOf(timeline, fact).replace(` on ${fact.host}`, ""),
+    because: `the container runtime had not answered for ${formatDuration(numberOf(fact.data, "stalled"))}`,
   })),
   sign("host.settings-rejected", (fact) => ({
     cause: "bad-configuration",

@@ -200,11 +200,8 @@ export const byFailureOfUnit: Rule = (timeline, question) => {
   ];
   if (words === undefined || signal === "KILL")
     return { who: [], text: signal && `it was killed by SIG${signal}`, facts: shown, missing };
-  const reason = {
-    who: [],
-    text: `it ended with "${printable(words.fields.message)}"`,
-    facts: shown,
-  };
+  const lastWords = printable(words.fields.message);
+  const reason = { who: [], text: `it ended with "${lastWords}"`, lastWords, facts: shown };
   const error = errorNamed(words.fields.error);
   if (error?.cause) return { ...reason, cause: { ...causeOfError(error, [host], words), unit } };
   // An error of a connection or of a disk has its cause elsewhere.

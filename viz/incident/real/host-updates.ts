@@ -230,8 +230,17 @@ function standstills(timeline: Timeline): Problem[] {
             `${host} runs a release without updates (${printable(fact.fields.deadEnd)})`;
     const span = { from: at, to: null };
     const asks = [{ why: "waits" as const, hosts: [host], name: "", index, ...span }];
+    const words = { text, hasOtherSubject: kind === "lock.semaphore" };
     if (text !== "" && !found.has(text))
-      found.set(text, { kind: "setup", names: [host], ...span, index, spans: [span], text, asks });
+      found.set(text, {
+        kind: "setup",
+        names: [host],
+        ...span,
+        index,
+        spans: [span],
+        ...words,
+        asks,
+      });
   }
   return [...found.values()];
 }

@@ -73,8 +73,7 @@ export function complaintProblems(timeline: Timeline, problems: readonly Problem
     .sort((a, b) => urgencyOf(a) - urgencyOf(b) || byWeight(a, b));
   const groups = groupBy(open, (one) => `${one.program || one.host} ${causeIn(one)}`);
   return [...groups.values()]
-    .flatMap(([first, ...others]) => {
-      if (first === undefined) return [];
+    .map(([first, ...others]) => {
       const all = [first, ...others.slice(0, 1_000).filter((one) => isAlike(one, first))];
       const hostTime = all.reduce((sum, { from, to }) => sum + to - from, 0);
       // What ends a program or names a cause tells more than any length.

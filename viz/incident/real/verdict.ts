@@ -1,5 +1,12 @@
 import { SECOND } from "../../../core/kernel/index.js";
-import { fieldsOf, listNames, listOf, printable, textOf } from "../../../core/view/index.js";
+import {
+  fieldsOf,
+  listNames,
+  listOf,
+  NO_LOG,
+  printable,
+  textOf,
+} from "../../../core/view/index.js";
 import { facts, type Timeline } from "../../timeline/index.js";
 import type { Problem, StoryLine } from "../problems/problem.js";
 import type { RootCause } from "../rules/root-cause.js";
@@ -89,14 +96,15 @@ interface Verdict {
   readonly notKnown: readonly string[];
 }
 
-/** Every bundle has such files. A binary one counts only if it is named like a log. */
-const NO_LOG = /^it is (?:not a log|empty|a log of Orrery|not text(?!.*\.log\b))/;
+/** A binary file counts only if it is named like a log. */
+const mayBeLog = (file: string, reason: string): boolean =>
+  reason === NO_LOG.binary ? /\.log\b/.test(file) : !Object.values<string>(NO_LOG).includes(reason);
 
 /** What is not known because logs were skipped, or not read to their end. */
 export function unreadLogs({ header }: Timeline): string[] {
   const unread = listOf(header.origin, "skipped")
     .map(fieldsOf)
-    .filter((file) => !NO_LOG.test(`${textOf(file, "reason")} ${textOf(file, "file")}`))
+    .filter((file) => mayBeLog(textOf(file, "file"), textOf(file, "reason")))
     .map((file) => printable(textOf(file, "file")));
   return unread.length === 0 ? [] : [`what is in ${listNames(unread)}: it was not read`];
 }

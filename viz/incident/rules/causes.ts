@@ -6,6 +6,8 @@ interface Cause {
    * with its "on" or "of".
    */
   readonly next: string;
+  /** After `next`, the failed unit has to be started again. */
+  readonly restarts?: true;
   /** A step that deletes data or members. It replaces `next` only if the cause was seen, its hosts are named, and a quorum remains without them. */
   readonly destructive?: string;
   /** The causes that a class stands for. */
@@ -142,7 +144,7 @@ export const CAUSES: Readonly<Record<string, Cause>> = {
     next: "save the trace from the console or pstore of HOST, and boot the previous release",
   },
   "host-frozen": { next: "{check HOST|look} for a paused VM or swapping" },
-  "disk-full": { next: `free space on HOST, then ${RESTART}` },
+  "disk-full": { next: "free space on HOST", restarts: true },
   "disk-error": { next: "check `dmesg` and SMART on HOST, and replace the disk" },
   "disk-pressure": { next: "free space on HOST, for example by removing unused images" },
   "slow-disk": { next: "check the disk of HOST with `iostat -x`; give etcd a disk of its own" },
@@ -163,9 +165,10 @@ export const CAUSES: Readonly<Record<string, Cause>> = {
     next: "find out what killed {UNIT|it}; with Restart=always systemd starts it again",
   },
   "process-failed": {
-    next: `read {\`journalctl -u UNIT\`|its log} on HOST, fix the error, then ${RESTART}`,
+    next: "read {`journalctl -u UNIT`|its log} on HOST, fix the error",
+    restarts: true,
   },
-  "bad-configuration": { next: `correct the setting on HOST, then ${RESTART}` },
+  "bad-configuration": { next: "correct the setting on HOST", restarts: true },
   "ignition-failed": {
     next: "correct the Butane config of HOST or its source, and install the host again",
   },
@@ -256,6 +259,13 @@ export const isRoutine = (kind: string): boolean => causeNamed(kind)?.isRoutine 
 export const candidatesOf = (kind: string): readonly string[] | undefined =>
   causeNamed(kind)?.oneOf;
 
+/** Whether the advice on a cause has the command that starts its unit again. */
+export const advisesRestart = (cause: {
+  kind: string;
+  unit?: string;
+  restarts?: boolean;
+}): boolean => cause.restarts ?? Boolean(cause.unit && causeNamed(cause.kind)?.restarts);
+
 /** What is known of a cause when advice is given. */
 export interface Situation {
   /** In words; "" if they are not known. */
@@ -272,13 +282,13 @@ export function nextStep(
   { hosts, unit, isSeen, quorum }: Situation,
   instead: string | null = null,
 ): string {
-  const { next = "", destructive } = causeNamed(kind) ?? {};
+  const { next = "", destructive, restarts } = causeNamed(kind) ?? {};
   const left = destructive === undefined ? "unknown" : quorum();
   const step = destructive && isSeen && hosts !== "" && left === "remains" ? destructive : next;
   const peers = left === "impossible" ? "" : "the other members";
   const words: Readonly<Record<string, string>> = { HOST: hosts, UNIT: unit, PEERS: peers };
   const isKnown = (text: string): boolean => (text.match(WORDS) ?? []).every((word) => words[word]);
-  return (instead ?? step)
+  return (instead ?? (restarts ? `${step}, then ${RESTART}` : step))
     .replace(/\{(.*?)\}/g, (_, choices: string) => choices.split("|").find(isKnown) ?? "")
     .replace(/ o[nf] HOST/g, (phrase) => (hosts === "" ? "" : phrase))
     .replace(WORDS, (word) => words[word] ?? "");

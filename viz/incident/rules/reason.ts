@@ -26,6 +26,10 @@ export interface Reason {
   readonly isEffect?: boolean;
   /** It says why something lasted rather than why it began, so it comes last. */
   readonly isAside?: boolean;
+  /** systemd refuses to start the unit again. */
+  readonly isAtStartLimit?: boolean;
+  /** The message with which the unit ended, if `text` only quotes that. */
+  readonly lastWords?: string;
   /** The reasons that it was joined from, if these may still be joined with others. */
   readonly parts?: readonly Reason[];
 }
@@ -52,6 +56,7 @@ export const ETCD_ON = "etcd on";
 /** A reason whose text is a whole clause. */
 export interface Joined extends Reason {
   readonly text: string;
+  readonly clauses: readonly string[];
 }
 
 /** Different reasons in one sentence. The others are left out. */
@@ -110,11 +115,11 @@ export function joinReasons(all: readonly Reason[], subject: readonly string[] =
     )
       clauses[i] = head;
   }
-  const last = clauses.pop() ?? "";
-  const text = clauses.length === 0 ? last : `${clauses.join(", ")}, and ${last}`;
   return {
     who: [],
-    text,
+    text: [clauses.slice(0, -1).join(", "), clauses.at(-1)].filter(Boolean).join(", and "),
+    clauses,
+    isAtStartLimit: reasons.some(({ isAtStartLimit }) => isAtStartLimit),
     facts: reasons.flatMap(({ facts }) => facts),
     cause: jointCause(reasons.flatMap(({ cause }) => cause ?? [])),
     missing: [...new Set(reasons.flatMap(({ missing }) => missing ?? []))],

@@ -18,6 +18,8 @@ export interface RootCause {
   readonly unit?: string;
   /** The next step, if the usual one for its kind has been taken. */
   readonly next?: string;
+  /** Whether `next` starts the failed unit again. */
+  readonly restarts?: boolean;
   /** Default: `one-of` with `oneOf`, else `inferred`. */
   readonly basis?: Basis;
   /** The causes that the facts cannot tell apart, in words: `a frozen process`. */

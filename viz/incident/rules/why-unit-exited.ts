@@ -276,8 +276,10 @@ export const exited: Rule = (timeline, question) => {
   if (result === "success" && detaches(timeline, host, name))
     return say("ended at once, since `docker run -d` leaves no process", "bad-configuration");
   if (result === "watchdog") return say(says`did not answer ${ITS} watchdog`, "watchdog-timeout");
-  if (/start-limit/.test(result))
-    return say(says`${WAS} started too often (start limit)`, "bad-configuration");
+  if (/start-limit/.test(result)) {
+    const reason = say(says`${WAS} started too often (start limit)`, "bad-configuration");
+    return { ...reason, isAtStartLimit: true };
+  }
   if (result === "protocol") return say("ended before it was ready", "process-failed");
   if (
     !/^(?:exit-code|success)$/.test(result) ||

@@ -499,7 +499,7 @@ export const notRestarted: Rule = (timeline, { host, name }) => {
     before.fields.active !== "deactivating" &&
     job?.fields.result === "failed";
   if (isRefused || /start-limit/.test(last.fields.result))
-    return { ...say("systemd gave up on", "(start limit)"), facts: [last] };
+    return { ...say("systemd gave up on", "(start limit)"), facts: [last], isAtStartLimit: true };
   if (
     !unitTexts(timeline, host).some(
       ({ unit }) => unit === name || unit === name.replace(/@.*\./, "@."),

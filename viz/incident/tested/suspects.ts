@@ -1,5 +1,14 @@
 import { type Micros, nameMatches } from "../../../core/kernel/index.js";
-import { type Fields, formatTime, listNames, printable, textOf } from "../../../core/view/index.js";
+import {
+  actionLead,
+  type Fields,
+  faultLead,
+  formatTime,
+  listNames,
+  lookUp,
+  printable,
+  textOf,
+} from "../../../core/view/index.js";
 import { facts, type LoggedFact, phraseOf, type Timeline } from "../../timeline/index.js";
 import { disturbances } from "../disturbances.js";
 import { clause, type Reason } from "../rules/reason.js";
@@ -69,12 +78,12 @@ export function suspectOf(
   const named = isFault ? [] : [fact.fields.host, ...fact.fields.hosts];
   const hosts = one?.hosts ?? named.filter((host) => host !== "");
   const unit = printable(textOf(fields, "unit"));
-  const cause = Object.hasOwn(CAUSES, kind) ? CAUSES[kind] : undefined;
+  const cause = lookUp(CAUSES, kind);
   const isExpired = fields.problem === "expired";
   const root = rootCause(isExpired ? "tls-expired" : (cause ?? "operator-action"), hosts, fact);
   const about = phraseOf(timeline, fact);
   // The same action on several hosts is told once.
-  const lead = about.endsWith(` ${hosts.join()}`) ? about.slice(0, about.lastIndexOf(" ")) : "";
+  const lead = hosts.length === 1 ? (isFault ? faultLead : actionLead)(fields, timeline.names) : "";
   const words = lead === "" ? { who: [], text: about } : { lead, who: hosts, text: "" };
   const what = printable([kind, textOf(fields, "verb"), unit].filter(Boolean).join(" "));
   const where = hosts.length === 0 ? "" : ` on ${listNames(hosts)}`;
@@ -84,7 +93,7 @@ export function suspectOf(
     at: fact.at,
     records: [fact, ...repairs].map(({ index }) => index),
     reason:
-      one !== undefined && cause === undefined
+      one !== undefined && cause === null
         ? reasonOf(timeline, one)
         : { ...words, facts: [fact], cause: { ...root, unit } },
   };

@@ -1,10 +1,10 @@
-import { formatDuration, listNames, ofOne } from "../../../core/view/index.js";
+import { formatDuration, ofOne } from "../../../core/view/index.js";
 import type { LoggedFact, Span, Timeline } from "../../timeline/index.js";
 import type { Problem, ProblemKind } from "../problems/problem.js";
 import { ASKS_MAX, lengthOf, OTHER_TIMES_MAX } from "../problems/spanned.js";
 import { adviceOn } from "../rules/advice.js";
 import { explain } from "../rules/ask.js";
-import { isRoutine } from "../rules/causes.js";
+import { advisesRestart, isRoutine } from "../rules/causes.js";
 import type { Question } from "../rules/question.js";
 import { type Joined, joinReasons, type Reason } from "../rules/reason.js";
 import { unrefuted } from "../rules/refuted.js";
@@ -33,8 +33,8 @@ const BEGIN_WITH_NAMES: ReadonlySet<ProblemKind> = new Set([
 ]);
 
 /** The names for which the reasons of a problem say `it` or `they`. */
-function subjectOf({ kind, names, text, asks = [] }: Problem): readonly string[] {
-  if (!BEGIN_WITH_NAMES.has(kind) || !text.startsWith(listNames(names))) return [];
+function subjectOf({ kind, names, hasOtherSubject, asks = [] }: Problem): readonly string[] {
+  if (!BEGIN_WITH_NAMES.has(kind) || hasOtherSubject) return [];
   // The answers for some of many hosts, which had the same, stand for all.
   const isSample = kind === "update" || (kind === "host" && names.length > ASKS_MAX);
   return isSample ? asks.flatMap(({ hosts }) => hosts[0] ?? []) : names;
@@ -59,7 +59,8 @@ export function claimOf(timeline: Timeline, problem: Problem): Claim {
     const why = joinReasons([...reasons, ...others.flat()], subject);
     return { ...whole, questions: [...asks, ...otherTimes.flat()], why };
   }
-  if (isAlike && joined.every((other) => main.text.startsWith(other.text))) return whole;
+  const isTold = ({ clauses }: Joined) => clauses.every((one, i) => one === main.clauses[i]);
+  if (isAlike && joined.every(isTold)) return whole;
   const [{ from, to } = problem] = asks;
   const length = (to ?? timeline.duration) - from;
   return length > 0.9 * lengthOf(problem, timeline.duration)
@@ -156,6 +157,7 @@ function provenCause(
   if (main === undefined || advice.length < 2) return main;
   return {
     ...main,
+    restarts: causes.some(advisesRestart),
     next: [...new Set(advice.filter(Boolean))].slice(0, ADVICE_MAX).join("; and "),
   };
 }

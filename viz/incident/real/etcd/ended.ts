@@ -5,8 +5,6 @@ import {
   errorNamed,
   ITS,
   type LoggedKind,
-  listNames,
-  ofOne,
   says,
   textOf,
   WAS,
@@ -14,7 +12,7 @@ import {
 import type { LoggedFact } from "../../../timeline/index.js";
 import type { Asked } from "../../rules/question.js";
 import { joinReasons, type Reason } from "../../rules/reason.js";
-import { type Downtime, distinct, type History, touch } from "../member-history.js";
+import { type Downtime, type History, touch } from "../member-history.js";
 import { blame, type MemberRule, rulesOf, seen } from "./blame.js";
 import { complained } from "./faults.js";
 
@@ -164,11 +162,10 @@ const killed: EndRule = (history, down) => {
 const unitFailed: EndRule = (history, down, question) => {
   const exit = exitOf(history, down);
   const reason = exit && question.ask("unit", { name: exit.fields.unit, index: exit.index });
-  const words = ofOne(reason?.text ?? "");
-  if (!reason || !words.startsWith("it ended")) return reason?.cause ? reason : null;
+  if (reason?.lastWords === undefined) return reason?.cause ? reason : null;
   if (down.failures.length > 0) return null;
   // "It" would be unclear beside the reasons of other members.
-  return { ...reason, who: [down.host], text: words.slice("it ".length) };
+  return { ...reason, who: [down.host], text: `ended with "${reason.lastWords}"` };
 };
 
 /** Its last lines name a cause. What it said before an orderly stop did not end it. */
@@ -257,26 +254,8 @@ const onDowntime =
 
 const several: MemberRule = (_, question) => {
   if (question.hosts.length < 2) return null;
-  return joinEnds(
-    question.hosts,
-    question.hosts.map((host) => question.explain("ended", { hosts: [host] })),
-  );
+  return joinReasons(question.hosts.map((host) => question.explain("ended", { hosts: [host] })));
 };
-
-/** Joins the reasons of several hosts. What is not known of each alike is said once. */
-export function joinEnds(hosts: readonly string[], reasons: readonly Reason[]): Reason {
-  const gaps = new Map<string, string[]>();
-  for (const [i, host] of hosts.entries()) {
-    for (const gap of reasons[i]?.missing ?? []) {
-      const key = gap.replaceAll(host, "\0");
-      gaps.set(key, [...(gaps.get(key) ?? []), host]);
-    }
-  }
-  const missing = [...gaps].map(([gap, names]) =>
-    gap.replaceAll("\0", () => listNames(distinct(names))),
-  );
-  return { ...joinReasons(reasons), missing };
-}
 
 /** Why did the member of a host not run? */
 export const ENDED_RULES = rulesOf(

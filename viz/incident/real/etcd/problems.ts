@@ -3,7 +3,7 @@ import { formatDuration, listNames } from "../../../../core/view/index.js";
 import type { LoggedFact, Span } from "../../../timeline/index.js";
 import { cached } from "../../cached.js";
 import type { Problem, ProblemKind } from "../../problems/problem.js";
-import { spanned } from "../../problems/spanned.js";
+import { lengthOf, spanned } from "../../problems/spanned.js";
 import type { Why } from "../../rules/question.js";
 import { isImported } from "../imported.js";
 import {
@@ -74,7 +74,7 @@ function problem(
     );
   const isLonger = spans.at(-1)?.to === null || marked("orEarlier");
   const bound = marked("orLater") ? "up to " : isLonger ? "at least " : "";
-  const total = spans.reduce((sum, { from, to }) => sum + (to ?? timeline.duration) - from, 0);
+  const total = lengthOf({ spans }, timeline.duration);
   const length = `for ${bound}${formatDuration(total)}`;
   const whole = `${text}${total < SECOND ? "" : ` ${length}`}${spans.length > 1 ? `, ${spans.length} times` : ""}`;
   const ask = (times: readonly Span[]) => spanned(timeline, kind, names, text, times, ...asks);
@@ -88,7 +88,13 @@ function problem(
   const isSeen =
     kind === "member" ? downtimes.some(isOwnEnd) : kind === "writes" || kind === "error";
   const basis = isSeen ? "seen" : "inferred";
-  return ask(spans).map((found) => ({ ...found, ...main, text: whole, basis }));
+  return ask(spans).map((found) => ({
+    ...found,
+    ...main,
+    text: whole,
+    hasOtherSubject: true,
+    basis,
+  }));
 }
 
 /** etcd 2 does not hand its leadership over, and no version does when the leader is removed. Such a planned end costs an election. */

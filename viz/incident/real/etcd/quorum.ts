@@ -15,7 +15,6 @@ import {
 } from "../member-history.js";
 import { heardFrom } from "./apart.js";
 import { blame, firstOfEach, logOf, type MemberRule, rulesOf } from "./blame.js";
-import { joinEnds } from "./ended.js";
 import { forced, LINK_RULES, slowDisk } from "./faults.js";
 import { episodesOf, isTimeout } from "./symptoms.js";
 
@@ -48,7 +47,7 @@ const tooFewRan: LossRule = (history, { outage, voters, downs }, question) => {
   );
   if (removed !== undefined) return removed;
   const hosts = downs.map(({ host }) => host);
-  const ends = joinEnds(hosts, reasons);
+  const ends = joinReasons(reasons);
   const isPartial = history.all("etcd.member-added").some(({ data }) => data.isWhole === false);
   const more = isPartial ? ["whether etcd has more members: see `etcdctl member list`"] : [];
   const joined = { ...ends, missing: [...(ends.missing ?? []), ...more] };

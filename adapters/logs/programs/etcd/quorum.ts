@@ -160,8 +160,10 @@ class Quorum {
     const [lead, term] = [textOf(data, "lead"), numberOf(data, "term")];
     if (lead === "") {
       // With whole seconds, the votes for a leader may seem to follow its election.
-      if (this.#term > 0 && at - (this.#reign?.from ?? 0) < OUTAGE_MIN && term <= this.#term)
-        return;
+      // A voter that only now enters the new term may lag further, and has lost no leader.
+      const isLate = data.role === "follower" && !("was" in data) && host !== this.#reign?.leader;
+      const lag = isLate ? 3 * OUTAGE_MIN : OUTAGE_MIN;
+      if (this.#term > 0 && at - (this.#reign?.from ?? 0) < lag && term <= this.#term) return;
       if (!this.#leaderless.has(host)) this.#leaderless.set(host, at);
       if (this.#reign?.leader !== host || this.#starting.has(host)) return;
       const isAlone = at - this.#steppedDownAt < SECOND;

@@ -164,6 +164,8 @@ export class FileReader {
       this.#origin = message.origin;
       this.#place = message.origin === "" ? this.place : placeOf(message.origin);
     }
+    // Its host has the lines of etcd too, so a panic here must not reach that table.
+    if (this.#place.isLocal) message.program ||= this.#place.program;
     const matcher =
       message.program === ""
         ? this.#matchers.ofContainer(this.#place.program)
@@ -201,7 +203,7 @@ export class FileReader {
   #logOf(timed: Timed): HostLog {
     const { host, origin } = timed.message;
     if (host !== this.#named && isName(host)) this.#named = host;
-    const isNamed = this.#named !== "" && (host !== "" || origin === "");
+    const isNamed = this.#named !== "" && (host !== "" || origin === "" || this.#place.isLocal);
     const own = isNamed ? this.#named : this.#place.host;
     const name = this.hosts.size < HOSTS_MAX || this.hosts.has(own) ? own : OTHER_HOSTS;
     let log = this.hosts.get(name);

@@ -26,6 +26,9 @@ const LEADING = /^[\x00\ufeff]+/;
 
 const HEADER_TIME = /(\d{4}-\d\d-\d\d \d\d:\d\d:\d\d) ([A-Z]{1,5}|[+-]\d{2,4})\b/g;
 
+/** `kubectl cluster-info dump` puts the logs of containers between its lists of objects. */
+const DUMPED = /^==== (START|END) logs for container ([\w.-]+) of pod [\w.-]+\/([\w.-]+) ====$/;
+
 /** What a decoder finds in a file. */
 export interface Decoded {
   message(message: Collected): void;
@@ -40,6 +43,8 @@ export class Decoder {
   #pending: Collected | null = null;
   #line = 0;
   #blocks: Blocks | null = null;
+  /** The reader of a dump's objects, which goes on after the log of each container. */
+  #objects: Blocks | null = null;
   readonly #events = new EventTable();
   readonly #labels = new Labels();
   /** Whether there was nothing yet but empty lines and marks. */
@@ -83,7 +88,7 @@ export class Decoder {
     const lines = raws.map((raw) =>
       plain(raw.charCodeAt(0) % 0xfeff === 0 ? raw.replace(LEADING, "") : raw),
     );
-    if (this.#blocks === null) this.#labels.survey(lines);
+    if (this.#objects === null) this.#labels.survey(lines);
     const split = (line: string): readonly [Label | null, string] =>
       this.#labels.split(line) ?? [null, line];
     if (this.#line === 0) this.#width = widthOf(lines.map((line) => split(line)[1]));
@@ -91,10 +96,22 @@ export class Decoder {
       this.#line++;
       if (this.isEmpty) this.#blocks = blocksFor(line, (message) => this.#add(message));
       this.isEmpty &&= this.#blocks === null;
+      if (this.#turnsInDump(line)) continue;
       if (this.#blocks === null) this.#read(...split(line));
       // In an export, the length of a field can begin with 0.
       else this.#blocks.push(raws[i]?.startsWith("\0") ? raws[i] : line, this.#line);
     }
+  }
+
+  #turnsInDump(line: string): boolean {
+    this.#objects ??= this.#blocks;
+    const found = this.#objects && DUMPED.exec(line);
+    if (found === null) return false;
+    const [, edge, container, pod] = found;
+    this.#blocks?.end();
+    this.#blocks = edge === "END" ? this.#objects : null;
+    this.#turnTo(unlabelled(edge === "END" ? "" : `pods/${pod}/${container}/0.log`));
+    return true;
   }
 
   #read(label: Label | null, text: string): void {

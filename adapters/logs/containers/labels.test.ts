@@ -129,3 +129,21 @@ test("a pasted error is read, but not a document, a script or the output of a to
   });
   expect(skipped.map(({ file }) => file)).toEqual([...others, "install", "wgetrc", "manual.md"]);
 });
+
+test("the logs between the objects of a cluster's dump are read", () => {
+  const list = '{\n  "items": []\n}';
+  const logs = [1, 2].map((i) => {
+    const name = `logs for container etcd of pod kube-system/etcd-cp-${i} ====`;
+    return `==== START ${name}\n${zap(10 * i)}\n==== END ${name}\n${list}`;
+  });
+  expect(read({ "dump.txt": [list, ...logs].join("\n") }).seen).toEqual(["cp-1 10", "cp-2 20"]);
+});
+
+test("the containers in the logs of minikube are on its one host", () => {
+  const lines = [
+    "==> Docker <==\nMar 04 05:06:07 h1 dockerd[7]: up",
+    `==> etcd [0123456789ab] <==\n${zap(20)}`,
+    `==> etcd [ba9876543210] <==\n${zap(10)}`,
+  ];
+  expect(read({ "logs.txt": lines.join("\n") }).hosts).toEqual(["h1"]);
+});

@@ -6,6 +6,8 @@ export interface Place {
   readonly hostFrom: Entry["hostFrom"];
   /** The name of the container; "" if the path has none. */
   readonly program: string;
+  /** It is on the host that the other lines of its file name, if they name one. */
+  readonly isLocal?: true;
 }
 
 /** The paths of the logs of pods: on a node, in a must-gather, and in a support bundle. */
@@ -31,6 +33,7 @@ const GENERAL = new RegExp(
     "etcd[23]?|etcd-member|k3s|rke2(?:-server)?|kubelet|crio|containerd|dockerd?|kured|zincati|locksmithd?|update[-_]engine|fleetd?|rauc|rpm-ostreed?",
     "kubeadm|kube-(?:apiserver|controller-manager|scheduler|proxy)|machine-config-daemon|coredns|patroni|postgres(?:ql.*)?|(?:docker-)?compose|ticket",
     "sos_commands|host_service_logs|masters|workers|host-collectors|cluster-resources|namespaces|core|.*_service",
+    String.raw`inspection-report.*|apparmor|snap\..+`,
     String.raw`\d+|[0-9a-f]{64}(?:-json)?|[.-]*`,
   ].join("|")})$`,
   "i",
@@ -64,6 +67,9 @@ export const isNameOfContent = (name: string): boolean =>
  * @param own - the end of the path, whose folders may be named after a host
  */
 export function placeOf(path: string, own = path): Place {
+  // A section of `minikube logs`. A container that was restarted has two, with different IDs.
+  const container = /^([\w.-]+) \[[\da-f]{12,64}\]$/.exec(path)?.[1];
+  if (container) return { host: container, hostFrom: "none", program: container, isLocal: true };
   for (const pattern of POD_PATHS) {
     const { pod, program = "" } = pattern.exec(path)?.groups ?? {};
     if (pod === undefined) continue;

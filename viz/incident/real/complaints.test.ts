@@ -372,3 +372,32 @@ describe("an answer claims only what was seen:", () => {
     expect(storyOf(read(...QUIET, ...noise, kill)).rootCause.kind).toBe("oom-kill");
   });
 });
+
+test("a voter that enters the new term a second late does not end the quorum again", () => {
+  const raft = (second: number, msg: string): string =>
+    JSON.stringify({ level: "info", ts: at(second), logger: "raft", msg });
+  const [a, b, c] = ["a", "b", "c"].map((digit) => digit.repeat(16));
+  const elected = (id = ""): string => `raft.node: ${id} elected leader ${a} at term 3`;
+  const voter = (id = ""): string =>
+    [raft(1, `${id} became follower at term 3`), raft(2, elected(id))].join("\n");
+  const { records } = importTexts({
+    "h1.log": [raft(0, `${a} became leader at term 3`), raft(0, elected(a))].join("\n"),
+    "h2.log": voter(b),
+    "h3.log": voter(c),
+  });
+  expect(records.findLast(({ kind }) => kind === "cluster.quorum")?.data).toMatchObject({
+    is: "held",
+  });
+});
+
+test.each([
+  [10, false],
+  [1_000, true],
+])("errors %i s after the first line of a pod are a problem: %s", (from, isProblem) => {
+  const say = (second: number, level: string, msg: string): string =>
+    JSON.stringify({ level, ts: at(second), msg });
+  const errors = [0, 10, 20].map((i) => say(from + i, "error", "failed to sync"));
+  const text = [say(0, "info", "hello"), ...errors, say(7_200, "info", "hello")].join("\n");
+  const { header, records } = importTexts({ "kube-system/kube-proxy-x7/logs.txt": text });
+  expect(storyOf(Timeline.of(header, records)).problem !== null).toBe(isProblem);
+});

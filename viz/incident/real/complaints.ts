@@ -43,7 +43,9 @@ export const VITAL =
 export const UPDATING =
   /zincati|ostree|bootc|update.(?:engine|agent)|locksmith|kured|rauc|machine-config(?:-daemon)?/;
 
-const IN_PATH = new RegExp(`(?<![a-z])(?:${VITAL.source}|${UPDATING.source})(?![a-z])`);
+/** In the names of their pods, that of the node follows. */
+const STATIC = "kube-(?:apiserver|controller-manager|scheduler|proxy)";
+const IN_PATH = new RegExp(`(?<![a-z])(?:${STATIC}|${VITAL.source}|${UPDATING.source})(?![a-z])`);
 
 /** Where a bundle has the logs of everything on a host or in a cluster. */
 export const COLLECTED = /(?:^|\/)(?:var\/log|sos_\w+|namespaces|pods|containers)\//;
@@ -82,8 +84,9 @@ function programOf(timeline: Timeline, fact: Fact): string {
   const [first = "", second] = programs.filter((name) => name !== "systemd");
   const inPath = IN_PATH.exec(file.split("/").slice(-2).join("/"))?.[0] ?? "";
   const known = second === undefined ? first : "";
-  // A container can have any name.
-  return (fields.isOfContainer ? known : "") || fields.program || known || inPath;
+  // A container can have any name, but one file may have all static pods of a node.
+  const isAlias = fields.isOfContainer && !fields.program.startsWith("kube-");
+  return (isAlias ? known : "") || fields.program || known || inPath;
 }
 
 function writerOf(timeline: Timeline, fact: Fact, program: string): Writer {
@@ -158,7 +161,10 @@ function startBefore(timeline: Timeline, fact: Fact): Micros | null {
   const { host, at, fields } = fact;
   const own = fields.unit || `${fields.program}.service`;
   const starts = startsOf(timeline).get(isOfPod(fact) ? "" : host) ?? [];
-  return starts.findLast((one) => one.at <= at && (one.isOfAll || one.unit === own))?.at ?? null;
+  const start = starts.findLast((one) => one.at <= at && (one.isOfAll || one.unit === own));
+  // Without a journal, only its first line shows when a pod started. That of a short log may be where it was cut.
+  const { from } = logOf(timeline, host, fileOf(fact));
+  return start?.at ?? (isOfPod(fact) && timeline.duration - from > HOUR ? from : null);
 }
 
 /** The end of the logs that would show a complaint again. A program that is well may write nothing, so its own file does not tell. */
@@ -170,7 +176,8 @@ function endOf(timeline: Timeline, fact: Fact, writer: Writer): Micros {
   // Files that name no host need not be of the same one.
   const { to } = logOf(timeline, host, host === UNNAMED_HOST ? fileOf(fact) : "");
   // The sections of a file were collected together. Their zones may differ, so they overrule only a brief complaint.
-  const hasGoneOn = fields.program === "" && !fields.isLast && fields.lasted < REPEATED.time;
+  const isSection = fields.program === "" || fields.isOfContainer;
+  const hasGoneOn = isSection && !fields.isLast && fields.lasted < REPEATED.time;
   return hasGoneOn ? Math.max(to, logOf(timeline, "", fileOf(fact)).to) : to;
 }
 

@@ -251,8 +251,12 @@ export const updateFailed: Rule = (timeline, { host, from, to }) => {
   if (first === undefined || last === undefined) return null;
   const reason = whyUpdateFailed(last);
   const origin = originOf(timeline, last, "disk-full", "disk-error", "boot-full", "finalize-fails");
-  const cause = rootCause(reason.cause?.kind ?? "unknown", [host], origin, first);
-  return { ...reason, facts: [...cause.facts, last], cause };
+  // A failed write alone may be a bad payload, but a run also shows the fault.
+  const isDisk = last.data.step === "write" && originOf(timeline, last, "disk-error") !== null;
+  const kind = isDisk ? "disk-error" : (reason.cause?.kind ?? "unknown");
+  const cause = rootCause(kind, [host], origin, first);
+  const ofDisk = isDisk && { text: "its disk failed", missing: [] };
+  return { ...reason, ...ofDisk, facts: [...cause.facts, last], cause };
 };
 
 /** With systemd's default timeouts, a shutdown has killed what hangs within this time. */

@@ -71,6 +71,7 @@ export {
   GONE,
   haltRuleText,
   hostsOfFault,
+  isBuiltInKind,
   isClockDifference,
   isLockTaken,
   isMachineGone,

@@ -1,6 +1,12 @@
 /** Records as lists show them to people. */
 
-import { fieldsInWords, fieldsOf, isServiceLog, printable } from "../../core/view/index.js";
+import {
+  fieldsInWords,
+  fieldsOf,
+  isBuiltInKind,
+  isServiceLog,
+  printable,
+} from "../../core/view/index.js";
 import { factAt, lastFact, OBSERVED, phraseOf } from "./facts.js";
 import type { RecordStore } from "./store.js";
 import type { Timeline } from "./timeline.js";
@@ -22,10 +28,13 @@ export function eventSentence(timeline: Timeline, index: number): string {
 }
 
 function wordsOf(timeline: Timeline, index: number): string {
-  const { store, names } = timeline;
+  const { store, names, header } = timeline;
   if (store.type(index) === "checkpoint") return `checkpoint: ${timeline.describe(index)}`;
   const fact = factAt(timeline, index);
-  if (isBookkeeping(store, index) || OBSERVED.includes(fact.kind)) {
+  // The machines that only run against real servers have no sentences.
+  const isRaw =
+    header.kind !== "run" && !isBuiltInKind(fact.kind) && fact.data.source === undefined;
+  if (isBookkeeping(store, index) || isRaw) {
     const details = names.inText(fieldsInWords(fieldsOf(store.data(index))));
     return `${printable(store.kind(index))}${details && ` (${details})`}`;
   }

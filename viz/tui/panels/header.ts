@@ -29,10 +29,9 @@ function whatAndWhere(scene: Scene, width: number): Line {
     : ui.playing
       ? span(isNarrow ? "▶" : "▶ playing", "good")
       : span(isNarrow ? "❚❚" : "❚❚ paused", "warn");
-  // The times of an update service have their day.
-  const date = clock
-    .date(ui.clock)
-    .replace(ServiceHistory.of(timeline) === null ? "" : /^\S+ /, "");
+  // The times of a long log have their day.
+  const hasDay = clock.format(ui.clock).includes(" ");
+  const date = clock.date(ui.clock).replace(hasDay ? /^\S+ / : "", "");
   const right = [
     span(date === "" ? "" : `${date} `, "dim"),
     span(clock.format(ui.clock), "bold"),
@@ -120,7 +119,8 @@ export function clusterState(scene: Scene): Item[] {
   const add = (name: string, value: string, style: Style = "plain"): void => {
     items.push({ name, value: printable(value), style });
   };
-  add("hosts", `${up}/${hosts.length}`, up === hosts.length ? "good" : "warn");
+  if (timeline.latest.hosts.length > 0)
+    add("hosts", `${up}/${hosts.length}`, up === hosts.length ? "good" : "warn");
   const units = [...view.units.values()];
   if (units.length > 0) {
     const running = units.filter((unit) => unit.activeOn.length > 0).length;
@@ -136,7 +136,7 @@ export function clusterState(scene: Scene): Item[] {
     const count = view.violations === total ? String(total) : `${view.violations} of ${total}`;
     add("violations", count, view.violations > 0 ? "bad" : "plain");
   }
-  if (view.end !== null) add("verdict", view.end.verdict, verdictStyle(view.end.verdict));
+  if (view.end?.verdict) add("verdict", view.end.verdict, verdictStyle(view.end.verdict));
   if (units.length > 0)
     add("engine", view.engine?.machine ?? "none", view.engine ? "plain" : "warn");
   const lock = lockState(scene);

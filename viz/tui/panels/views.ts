@@ -59,7 +59,7 @@ export function panelsOf(scene: Scene): {
   const [table, others] = VIEWS[scene.ui.view];
   return {
     hosts: (...of) => hostTableLines(table, ...of),
-    hostRows: table.rows(scene).length + 1,
+    hostRows: scene.timeline.latest.hosts.length === 0 ? 0 : table.rows(scene).length + 1,
     others,
   };
 }

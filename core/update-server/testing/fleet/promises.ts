@@ -158,6 +158,12 @@ function ending({ story, rollouts, state }: World, reached: ReadonlySet<Host>): 
   if (defect?.share === ALL && defect.kind !== "dies" && defect.kind !== "returns")
     return statuses.includes("done") ? "done: with a release that works nowhere" : null;
   if (defect !== null || has(story, "abort")) return null;
+  // With lost messages, a place serves about one host an hour. New hosts may come faster than that.
+  const isOutrun = groups.some(
+    ({ hosts }, index) =>
+      (hosts * story.replaced) / ALL > policyOf(story, index).maxUpdatesPerPeriod,
+  );
+  if (isOutrun && !statuses.includes("halted")) return null;
   // Nobody can tell a host that is replaced during its update from one that the release has killed.
   const vanished = [...reached].filter(({ isGone }) => isGone).length;
   if (vanished > 0 && groups.some(({ policy }) => policy.keepsPlaces)) return null;

@@ -5,9 +5,9 @@ import { type Budget, budgetOf } from "./budget.js";
 import { sameProblems } from "./execute.js";
 import { experimentOn } from "./experiment.js";
 import type { WhatIfOptions } from "./other-runs.js";
+import type { Removable } from "./removable.js";
 import { Runs, Stopped } from "./runs.js";
 import { type Experiment, type Finding, search } from "./search.js";
-import type { Removable } from "./suspects.js";
 
 export interface TestOptions extends WhatIfOptions {
   /** The log was read from a file, so a first run must show that this program still gives the same problem. */

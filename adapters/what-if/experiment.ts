@@ -11,9 +11,9 @@ import {
 import type { Span, Timeline } from "../../viz/timeline/index.js";
 import type { Budget } from "./budget.js";
 import { isSameProblem, type Turn } from "./execute.js";
+import type { Removable } from "./removable.js";
 import type { Runs } from "./runs.js";
 import type { Experiment } from "./search.js";
-import type { Removable } from "./suspects.js";
 
 /** The experiment on one problem. It is about the times that the story of the problem is about. */
 export interface ProblemExperiment extends Experiment<Removable> {

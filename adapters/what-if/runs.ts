@@ -4,7 +4,8 @@ import { cutShort, type Timeline } from "../../viz/timeline/index.js";
 import type { Budget } from "./budget.js";
 import { execute, type Turn } from "./execute.js";
 import type { WhatIfOptions } from "./other-runs.js";
-import { type Removable, suspectsOf, without } from "./suspects.js";
+import type { Removable } from "./removable.js";
+import { suspectsOf, without } from "./suspects.js";
 
 /** Ends a test that cannot go on. The message says why. */
 export class Stopped extends Error {}

@@ -2,7 +2,7 @@ import { formatDuration } from "../../core/view/index.js";
 import { electionDefaults, parseScenario, type Scenario } from "../../sim/scenario/index.js";
 import { type ChangedSetting, settingSuspect } from "../../viz/incident/index.js";
 import type { Timeline } from "../../viz/timeline/index.js";
-import type { Removable } from "./suspects.js";
+import type { Removable } from "./removable.js";
 
 interface Setting extends Omit<ChangedSetting, "value" | "usual"> {
   /** Its value in words. */

@@ -1,25 +1,10 @@
 import { fieldsOf } from "../../core/view/index.js";
 import type { RunOrigin } from "../../sim/campaign/index.js";
-import type { Action, Defect, Fault, Scenario, TimelineEntry } from "../../sim/scenario/index.js";
-import { defectSuspect, type Suspect, suspectOf } from "../../viz/incident/index.js";
+import type { Action, TimelineEntry } from "../../sim/scenario/index.js";
+import { defectSuspect, suspectOf } from "../../viz/incident/index.js";
 import { facts, type LoggedFact, type Timeline } from "../../viz/timeline/index.js";
+import type { Removable, Role } from "./removable.js";
 import { changedSettings } from "./settings.js";
-
-/** A suspect, with the parts of the scenario that it stands for. */
-export interface Removable extends Suspect {
-  readonly parts: readonly (Fault | TimelineEntry | Defect)[];
-  readonly role: Role;
-  /** Puts a setting back to its default. */
-  readonly reset?: (scenario: Scenario) => Scenario;
-}
-
-/**
- * - `harms`: a fault, a defect, or an action that takes something away or changes it
- * - `prepares`: ordinary work that decides where a later fault strikes. It is a cause only if the log leads to it
- * - `enables`: no update fails without its release, but that does not make publishing it the cause
- * - `configures`: a setting that differs from its default
- */
-type Role = "harms" | "prepares" | "enables" | "configures";
 
 /** Actions that don't harm. Null for those that only repair, or start what should run: a run without them proves nothing. */
 const ROLES: Partial<Record<Action["kind"], Role | null>> = {

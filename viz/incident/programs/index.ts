@@ -7,5 +7,6 @@
  * // 9 was issued twice: app-2 was cut off for 5.0 s, its lease ran out, app-1 took "lock", and …
  * ```
  */
+export { conflictsOf } from "./conflicts.js";
 export { propertyProblems, storyOfProperty } from "./story.js";
 export { withVerdict } from "./violation.js";

@@ -1,4 +1,4 @@
-import { type Micros, SECOND } from "../../core/kernel/index.js";
+import { type LogRecord, type Micros, SECOND } from "../../core/kernel/index.js";
 import type { RunObserver, Simulation } from "../simulation/index.js";
 import { brokenByCrash } from "./broken.js";
 import { type Property, PropertyMistake } from "./property.js";
@@ -16,17 +16,21 @@ export class WatchedRun {
     observer?: RunObserver,
     create: typeof createSimulation = createSimulation,
   ) {
+    // A warm-up logs the state that it left while the simulation is created, before the monitor can have its hosts.
+    const opening: LogRecord[] = [];
     this.simulation = create(origin, {
       ...observer,
       skipsHosts: false,
       communicated: (host, unit) => observer?.communicated?.(host, unit),
       record: (record) => {
         observer?.record(record);
-        this.monitor.record(record);
+        if (this.monitor === undefined) opening.push(record);
+        else this.monitor.record(record);
       },
     });
     const { hosts } = this.simulation;
     this.monitor = new PropertyMonitor(runHeader(origin), properties, hosts);
+    for (const record of opening) this.monitor.record(record);
   }
 
   /**

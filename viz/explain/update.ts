@@ -139,8 +139,11 @@ function rollback(inquiry: Inquiry, host: HostView): Explanation | null {
     ({ fields }) => fields.status === "UPDATED_NEED_REBOOT",
   );
   if (installed === null || up === null || up.seq < installed.seq) return null;
-  const tried = installed.fields.version;
+  const tried = installed.fields.version || "the other slot";
   if (tried === host.version) return null;
+  // Not every host knows the version in its other slot. One that runs another version than before has arrived there.
+  const before = inquiry.lastWith(["host.up"], ({ seq }) => seq < installed.seq);
+  if (!installed.fields.version && before?.fields.version !== host.version) return null;
   const cancelled = inquiry.lastAnywhere(["operator.action"], ({ fields, seq }) => {
     const isOwn = fields.do === "cancel-update" && fields.hosts.includes(host.name);
     return isOwn && fields.keepsSlot && seq > installed.seq && seq < up.seq;

@@ -3,7 +3,7 @@ import type { Runner, RunTask, Subject } from "./runner.js";
 import { runSeeds, type SeedOptions } from "./seeds.js";
 import { type Failure, type ShrinkLimits, shrinkFailure, unshrunkFailure } from "./shrink.js";
 import type { Tally } from "./tally.js";
-import type { ProgramDoubts } from "./try-programs.js";
+import type { ProgramDoubts } from "./tested.js";
 
 /** Where the runs of a check are executed. */
 export interface Runners {

@@ -10,8 +10,7 @@ import { ProgramCounter } from "./count-programs.js";
 import { type Property, PropertyMistake } from "./property.js";
 import type { Coverage } from "./property-monitor.js";
 import { createSimulation, type RunOrigin } from "./run.js";
-import type { Tested } from "./tested.js";
-import type { ProgramDoubts } from "./try-programs.js";
+import type { ProgramDoubts, Tested } from "./tested.js";
 import { WatchedRun } from "./watched-run.js";
 
 /** The verdict on a run, as campaigns collect it. */

@@ -3,8 +3,8 @@ import type { SituationName } from "../../core/selfcheck/checks/index.js";
 import type { Measurement } from "../verdict/index.js";
 import type { RunVerdict } from "./judge.js";
 import type { Subject } from "./runner.js";
+import type { ProgramDoubts } from "./tested.js";
 import { addTested, NOTHING_TESTED, type Tested } from "./tested.js";
-import type { ProgramDoubts } from "./try-programs.js";
 
 /** The measured values of one expectation over all runs, in the unit of `Measurement.value`. */
 export interface MeasureSummary {

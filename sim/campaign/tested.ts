@@ -196,3 +196,11 @@ function sum<Field extends string, Row extends Readonly<Record<Field, number>>>(
   const sums = fields.map((field) => [field, one[field] + other[field]]);
   return { ...one, ...Object.fromEntries(sums) };
 }
+
+/** What makes a check of programs worthless, in sentences. */
+export interface ProgramDoubts {
+  /** The first difference between two runs of the same seed; null if there is none. */
+  readonly difference: string | null;
+  /** Programs that never run, or only crash. */
+  readonly untested: readonly string[];
+}

@@ -3,15 +3,8 @@ import { type LogRecord, SECOND } from "../../core/kernel/index.js";
 import { describe, fieldsOf, formatTime, printable, textOf } from "../../core/view/index.js";
 import { NO_FAULTS } from "../scenario/index.js";
 import { createSimulation, type RunOrigin } from "./run.js";
+import type { ProgramDoubts } from "./tested.js";
 import { factsFromThread } from "./whole-run.js";
-
-/** What makes a check of programs worthless, in sentences. */
-export interface ProgramDoubts {
-  /** The first difference between two runs of the same seed; null if there is none. */
-  readonly difference: string | null;
-  /** Programs that never run, or only crash. */
-  readonly untested: readonly string[];
-}
 
 function factsOf(origin: RunOrigin, onProgress: () => void): LogRecord[] {
   const known = factsFromThread(origin, onProgress);

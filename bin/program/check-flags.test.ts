@@ -10,10 +10,14 @@ import { orrery } from "../testing/reused.js";
 
 const { at, file } = scratch();
 
-/** Each thread that loads a module with this line leaves its number in the file that `THREADS` names. */
+/**
+ * Each thread that loads a module with this line leaves its number in the file that `THREADS` names. The threads of
+ * programs load properties too, but they are no workers, and only they have the flag for modules.
+ */
 const NOTES_THREAD = `import { appendFileSync } from "node:fs";
 import { threadId } from "node:worker_threads";
-if (process.env.THREADS) appendFileSync(process.env.THREADS, threadId + "\\n");`;
+const runsPrograms = process.execArgv.includes("--experimental-vm-modules");
+if (process.env.THREADS && !runsPrograms) appendFileSync(process.env.THREADS, threadId + "\\n");`;
 
 file("plugin.mjs", `${NOTES_THREAD}\nexport default { invariants: {} };`);
 const properties = file(

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { LogWriter, openLog } from "../adapters/logfile/index.js";
+import { LogWriter, openLog } from "../adapters/files/orlog/index.js";
 import { LogDecoder, LogEncoder, type LogHeader, type LogRecord } from "../core/kernel/index.js";
 import { figure, print } from "./report.js";
 

@@ -1,4 +1,4 @@
-import { cluster } from "../adapters/cluster/index.js";
+import { cluster } from "../adapters/check/cluster/index.js";
 import { type RunOrigin, type RunVerdict, verdictFromThread } from "../sim/campaign/index.js";
 import { judge, loadPlugins, type Scenario } from "../sim/index.js";
 import { print } from "./report.js";

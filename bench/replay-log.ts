@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { LogWriter } from "../adapters/logfile/index.js";
+import { LogWriter } from "../adapters/files/orlog/index.js";
 import { type LogCause, type LogRecord, MINUTE } from "../core/kernel/index.js";
 import { createSimulation, NO_FAULTS, parseScenario, runHeader } from "../sim/index.js";
 

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { PassThrough, Writable } from "node:stream";
 import { fileURLToPath } from "node:url";
-import { IndexedPart, openLog, writeIndex } from "../adapters/logfile/index.js";
+import { IndexedPart, openLog, writeIndex } from "../adapters/files/orlog/index.js";
 import { createGenerator, nextBelow } from "../core/kernel/index.js";
 import { Timeline, type TimelineIndex, TimelineIndexer } from "../viz/timeline/index.js";
 import { openReplay } from "../viz/tui/index.js";

@@ -5,13 +5,13 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } 
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { type Reply, type Sent, send } from "../adapters/protocols/web/testing/client.js";
 import { omahaXml } from "../adapters/update-service/testing/omaha-xml.js";
 import {
   type StartedService,
   startUpdateService,
 } from "../adapters/update-service/testing/process.js";
 import { ELSEWHERE } from "../adapters/update-service/testing/served.js";
-import { type Reply, type Sent, send } from "../adapters/web/testing/client.js";
 import { DAY } from "../core/kernel/index.js";
 import type { OmahaEvent } from "../core/update/index.js";
 import { FLATCAR, omaha } from "../core/update-server/testing/questions.js";

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { LogWriter } from "../adapters/logfile/index.js";
+import { LogWriter } from "../adapters/files/orlog/index.js";
 import { DAY, HOUR, MINUTE, SECOND } from "../core/kernel/index.js";
 import {
   createSimulation,

@@ -8,8 +8,8 @@ import { Duplex, PassThrough } from "node:stream";
 import { text } from "node:stream/consumers";
 import { fileURLToPath } from "node:url";
 import ssh2 from "ssh2";
-import { SCRIPT_BEGINS } from "../adapters/ssh/index.js";
-import { lookAt } from "../adapters/status/testing/mock-host.js";
+import { SCRIPT_BEGINS } from "../adapters/clients/ssh/index.js";
+import { lookAt } from "../adapters/twin/status/testing/mock-host.js";
 import { print } from "./report.js";
 
 const PROGRAM = fileURLToPath(new URL("../dist/bin/orrery.js", import.meta.url));

@@ -2,7 +2,7 @@ import { chmodSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { buildSync } from "esbuild";
-import { thisProgram } from "../adapters/logfile/index.js";
+import { thisProgram } from "../adapters/files/orlog/index.js";
 import { bundleDashboard } from "../viz/dashboard/index.js";
 import { licencesOf, OPTIONAL_PARTS, packageOf, withCommonJs } from "./bundled-packages.js";
 import { enclose } from "./enclose.js";
@@ -14,7 +14,7 @@ const ROOT = fileURLToPath(new URL("..", import.meta.url));
 const STARTED = {
   // The pool of threads expects it beside its own file.
   "chunks/worker": "sim/campaign/worker.ts",
-  "chunks/programs": "adapters/programs/thread.ts",
+  "chunks/programs": "adapters/check/programs/thread.ts",
   "chunks/plan-worker": "sim/plan/plan-worker.ts",
   "chunks/service-worker": "sim/plan/service-worker.ts",
   "bench/alone": "bench/alone.ts",

@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { openLog } from "../adapters/logfile/index.js";
+import { openLog } from "../adapters/files/orlog/index.js";
 import { whyNot } from "../property-tests/live/needs.js";
 import { until } from "../property-tests/live/until.js";
 import { incidentOf } from "../viz/report/page/index.js";

@@ -1,8 +1,8 @@
 import { connect } from "node:net";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { reservePorts } from "../adapters/serve/index.js";
-import { ServedCluster, withoutEnd } from "../adapters/served/cluster.js";
+import { reservePorts } from "../adapters/protocols/etcd/index.js";
+import { ServedCluster, withoutEnd } from "../adapters/serve/cluster/cluster.js";
 import { runs } from "../core/kernel/testing/sample.js";
 import { NO_FAULTS, parseScenario } from "../sim/index.js";
 

@@ -3,6 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from "vitest";
 import { readCsv } from "../adapters/inventory/table/csv.js";
+import type { WebServer } from "../adapters/protocols/web/index.js";
+import { ADMIN, send, serveForTest } from "../adapters/protocols/web/testing/client.js";
 import { PayloadFolder } from "../adapters/update-service/hosts/index.js";
 import { sourceOf } from "../adapters/update-service/index.js";
 import { type ServicePort, Unavailable } from "../adapters/update-service/port.js";
@@ -12,8 +14,6 @@ import {
   PAYLOAD,
 } from "../adapters/update-service/testing/halted-fleet.js";
 import { type MemoryPort, memoryPort } from "../adapters/update-service/testing/memory-port.js";
-import type { WebServer } from "../adapters/web/index.js";
-import { ADMIN, send, serveForTest } from "../adapters/web/testing/client.js";
 import { HOUR } from "../core/kernel/index.js";
 import { ERROR_CODE } from "../core/update/index.js";
 import { DEFAULT_SETTINGS, firstChanges, hostCount } from "../core/update-server/index.js";

@@ -4,7 +4,7 @@ import {
   Cluster,
   ClusterSeries,
   PropertyViolation,
-} from "../adapters/cluster/index.js";
+} from "../adapters/check/cluster/index.js";
 import { counted, printable } from "../core/view/index.js";
 import type { Tested } from "../sim/campaign/index.js";
 import type { FaultPlan, Scenario } from "../sim/index.js";

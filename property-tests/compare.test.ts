@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { modelOf } from "../adapters/compare/model.js";
+import { modelOf } from "../adapters/explain/compare/model.js";
 import { LiveWorld, Recorder, rederive } from "../adapters/live/index.js";
-import { HostRecorder } from "../adapters/status/index.js";
+import { HostRecorder } from "../adapters/twin/status/index.js";
 import { compareWithModel } from "../core/compare/index.js";
 import { statusOf } from "../core/host/index.js";
 import {

@@ -186,7 +186,7 @@ function examples(): string[] {
   return readdirSync(folder).map((name) =>
     readFileSync(join(folder, name), "utf8")
       .replace(/"\.\.\/\.\.\/(\w+)\/index\.js"/g, '"orrery/$1"')
-      .replaceAll('"../../adapters/cluster/index.js"', '"orrery"')
+      .replaceAll('"../../adapters/check/cluster/index.js"', '"orrery"')
       .replaceAll('"../index.js"', '"orrery/property-tests"'),
   );
 }
@@ -204,7 +204,7 @@ test("code in the pages is that of the tested examples", () => {
 
 test("each entry point begins with an example that compiles", () => {
   const sources = examples();
-  const entries = ["core", "sim", "adapters", "viz", "property-tests", "adapters/cluster"];
+  const entries = ["core", "sim", "adapters", "viz", "property-tests", "adapters/check/cluster"];
   const untested = entries.filter((entry) => {
     const [comment = ""] = /^\/\*\*[\s\S]*?\*\//.exec(read(`${entry}/index.ts`)) ?? [];
     const [, , code = ""] = [...comment.replace(/^ \* ?/gm, "").matchAll(FENCE)][0] ?? [];

@@ -1,6 +1,6 @@
 import type { InventoryHost } from "../../core/capacity/index.js";
 import type { AgentStatus, LockStatus } from "../../core/status/index.js";
-import { readDestination } from "../ssh/index.js";
+import { readDestination } from "../clients/ssh/index.js";
 import { type Problems, quoted, type Spot } from "./problems.js";
 
 /** A host and how SSH reaches it. What is absent is left to `~/.ssh/config`. */

@@ -11,7 +11,7 @@ import {
   readParts,
   readRest,
   readStart,
-} from "../input/index.js";
+} from "../files/input/index.js";
 import { dumpOf } from "./dumps.js";
 import { type InventoryFormat, inventoryBytesMax } from "./formats.js";
 import { isStreamed } from "./json-stream.js";

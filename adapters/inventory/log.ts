@@ -4,7 +4,7 @@ import {
   type LogHeader,
   type LogRecord,
 } from "../../core/kernel/index.js";
-import { type LogStatus, logProblem } from "../logfile/index.js";
+import { type LogStatus, logProblem } from "../files/orlog/index.js";
 import { isObject } from "./field.js";
 import { type Problems, START } from "./problems.js";
 import { type Described, describedHosts } from "./records.js";

@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test } from "vitest";
 import { runCrowd } from "../../core/update-server/testing/fleet/crowd.js";
-import { send } from "../web/testing/client.js";
+import { send } from "../protocols/web/testing/client.js";
 import { mockPeer, PATIENT } from "./testing/mock-peer.js";
 import { APP, servedNew } from "./testing/served.js";
 import { notifyWebhook } from "./webhook.js";

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { HOUR, MINUTE } from "../../core/kernel/index.js";
-import { send } from "../web/testing/client.js";
+import { send } from "../protocols/web/testing/client.js";
 import type { BackgroundTask } from "./background.js";
 import { Unavailable } from "./port.js";
 import { type MockPeer, mockPeer, PATIENT } from "./testing/mock-peer.js";

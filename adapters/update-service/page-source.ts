@@ -9,7 +9,7 @@ import {
 } from "../../core/dashboard/index.js";
 import { type Change, isFull } from "../../core/update-server/index.js";
 import type { ServiceForecaster } from "../../sim/plan/index.js";
-import { type DashboardSource, OPERATOR_CHANGES } from "../web/index.js";
+import { type DashboardSource, OPERATOR_CHANGES } from "../protocols/web/index.js";
 import type { BackgroundTask } from "./background.js";
 import { type PayloadFolder, refusingUnusable } from "./hosts/index.js";
 import { type ServicePort, Unavailable } from "./port.js";

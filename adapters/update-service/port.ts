@@ -8,7 +8,7 @@ import type {
   ServerFact,
   ServerState,
 } from "../../core/update-server/index.js";
-import { HttpProblem } from "../web/index.js";
+import { HttpProblem } from "../protocols/web/index.js";
 
 /** A running update service, as its routes see it. */
 export interface ServicePort {

@@ -1,13 +1,13 @@
 import { existsSync } from "node:fs";
 import type { Command } from "commander";
-import { InputError } from "../../adapters/input/index.js";
+import { OpenSshShell } from "../../adapters/clients/ssh/index.js";
+import { InputError } from "../../adapters/files/input/index.js";
 import {
   filesOf,
   type HostList,
   type ListedHost,
   readHostList,
 } from "../../adapters/inventory/index.js";
-import { OpenSshShell } from "../../adapters/ssh/index.js";
 import { isSample } from "../input/samples.js";
 import { keepInput } from "../output/index.js";
 import { diagnosticText } from "../terminal/diagnostic.js";

@@ -1,7 +1,6 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { hostname, userInfo } from "node:os";
 import { createSecureContext } from "node:tls";
-import { reportError } from "../../adapters/terminal/index.js";
 import {
   type Certificate,
   type DashboardSource,
@@ -9,7 +8,8 @@ import {
   serveWeb,
   type WebOptions,
   type WebServer,
-} from "../../adapters/web/index.js";
+} from "../../adapters/protocols/web/index.js";
+import { reportError } from "../../adapters/terminal/index.js";
 import { printable } from "../../core/view/index.js";
 import { dashboardAssets } from "../../viz/dashboard/index.js";
 import { FlagError, readFileFlag, refuse } from "./live.js";

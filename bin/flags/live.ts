@@ -1,6 +1,6 @@
 import { type Command, Option } from "commander";
-import type { Credentials, TlsFiles } from "../../adapters/etcd/index.js";
-import { FileTooLarge, readInput } from "../../adapters/input/index.js";
+import type { Credentials, TlsFiles } from "../../adapters/clients/etcd/index.js";
+import { FileTooLarge, readInput } from "../../adapters/files/input/index.js";
 import type { Diagnostic, Micros } from "../../core/kernel/index.js";
 import { readDuration } from "../../sim/scenario/index.js";
 import { diagnosticText } from "../terminal/diagnostic.js";

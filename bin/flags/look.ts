@@ -1,5 +1,5 @@
 import type { Command } from "commander";
-import type { ReadOptions } from "../../adapters/status/index.js";
+import type { ReadOptions } from "../../adapters/twin/status/index.js";
 import { MILLISECOND } from "../../core/kernel/index.js";
 import { type HostsFlags, hostsOptions } from "./hosts.js";
 import { readCountFlag, readDurationFlag, refuse } from "./live.js";

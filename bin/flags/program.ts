@@ -1,6 +1,6 @@
 import { basename } from "node:path";
 import { Option } from "commander";
-import { cluster, type Settings } from "../../adapters/cluster/index.js";
+import { cluster, type Settings } from "../../adapters/check/cluster/index.js";
 import { readText, type Scenario } from "../../sim/scenario/index.js";
 import { keepInput } from "../output/index.js";
 import {

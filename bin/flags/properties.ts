@@ -1,7 +1,7 @@
 import { Console } from "node:console";
 import { Option } from "commander";
-import { sentenceOf } from "../../adapters/check/index.js";
-import { ownBudget } from "../../adapters/cluster/index.js";
+import { ownBudget } from "../../adapters/check/cluster/index.js";
+import { sentenceOf } from "../../adapters/check/report/index.js";
 import { isFields, printable } from "../../core/view/index.js";
 import {
   importProperties,

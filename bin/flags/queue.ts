@@ -1,6 +1,6 @@
-import { thisProgram } from "../../adapters/logfile/index.js";
-import { DatabaseError } from "../../adapters/postgres/index.js";
-import { QueueDatabase } from "../../adapters/queue/index.js";
+import { QueueDatabase } from "../../adapters/check/queue/index.js";
+import { DatabaseError } from "../../adapters/clients/postgres/index.js";
+import { thisProgram } from "../../adapters/files/orlog/index.js";
 import { printable } from "../../core/view/index.js";
 import { FlagError } from "./live.js";
 

@@ -1,6 +1,6 @@
 import { existsSync, renameSync } from "node:fs";
+import { followLinks, LogWriter, openLog } from "../../adapters/files/orlog/index.js";
 import type { RecordSink, Segments } from "../../adapters/live/index.js";
-import { followLinks, LogWriter, openLog } from "../../adapters/logfile/index.js";
 import {
   type Diagnostic,
   LOG_VERSION,

@@ -5,7 +5,7 @@ import {
   InputError,
   readSafeguard,
   SEED_MAX,
-} from "../../adapters/input/index.js";
+} from "../../adapters/files/input/index.js";
 import { INVARIANTS, type InvariantMode, MEANINGS } from "../../core/cluster/index.js";
 import type { Diagnostic, Parsed } from "../../core/kernel/index.js";
 import { drawFaultPlan, keepFaults, readFaultIds } from "../../sim/faults/index.js";

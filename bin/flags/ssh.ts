@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 import type { Command } from "commander";
-import { type OpenSshOptions, readDestination } from "../../adapters/ssh/index.js";
+import { type OpenSshOptions, readDestination } from "../../adapters/clients/ssh/index.js";
 import { readFileFlag, refuse } from "./live.js";
 
 /** Values of the options that {@link sshOptions} adds. */

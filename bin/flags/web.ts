@@ -1,5 +1,5 @@
 import { type Command, Option } from "commander";
-import type { DashboardSource } from "../../adapters/web/index.js";
+import type { DashboardSource } from "../../adapters/protocols/web/index.js";
 
 /** Values of the options that {@link webOptions} adds. */
 export interface WebFlags {

@@ -1,4 +1,4 @@
-import { startOfFile } from "../../adapters/logfile/index.js";
+import { startOfFile } from "../../adapters/files/orlog/index.js";
 import type { Diagnostic } from "../../core/kernel/index.js";
 import { kindOf, type LintKind } from "../../sim/lint/index.js";
 import { commandLine } from "../terminal/invocation.js";

@@ -1,11 +1,11 @@
-import type { LogReader } from "../../adapters/logfile/index.js";
 import {
   locateModule,
   originOf,
   type Rerun,
   type RerunOptions,
   rerun,
-} from "../../adapters/rerun/index.js";
+} from "../../adapters/explain/rerun/index.js";
+import type { LogReader } from "../../adapters/files/orlog/index.js";
 import type { LogHeader } from "../../core/kernel/index.js";
 import { loadPlugins, loadTrials } from "../../sim/simulation/index.js";
 import { accept, orRefuse } from "../flags/scenario.js";

@@ -3,7 +3,7 @@ import {
   type LogStatus,
   logProblem,
   openLog,
-} from "../../adapters/logfile/index.js";
+} from "../../adapters/files/orlog/index.js";
 import { accept, refuse } from "../flags/scenario.js";
 import { diagnosticText } from "../terminal/diagnostic.js";
 import { wrongKind } from "./file-kind.js";

@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import type { Command } from "commander";
-import { startOfFile } from "../../adapters/logfile/index.js";
-import type { ServiceLog } from "../../adapters/service-log/index.js";
+import type { ServiceLog } from "../../adapters/explain/service-log/index.js";
+import { startOfFile } from "../../adapters/files/orlog/index.js";
 import { SERVICE_PROGRAM } from "../../core/view/index.js";
 import { REAL_LOG_FLAGS } from "../commands/import/real-logs.js";
 import { statusOf } from "../output/index.js";

@@ -15,7 +15,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { LogWriter, openLog } from "../../adapters/logfile/index.js";
+import { LogWriter, openLog } from "../../adapters/files/orlog/index.js";
 import type { LogRecord } from "../../core/kernel/index.js";
 import { createSimulation, NO_FAULTS, parseScenario, runHeader } from "../../sim/index.js";
 import { Timeline } from "../../viz/timeline/index.js";

@@ -8,7 +8,7 @@ import {
   type LogStatus,
   removeIndex,
   writeIndex,
-} from "../../adapters/logfile/index.js";
+} from "../../adapters/files/orlog/index.js";
 import type { LogRecord } from "../../core/kernel/index.js";
 import {
   StoredRecords,

@@ -1,4 +1,4 @@
-import { ServiceLog } from "../../adapters/service-log/index.js";
+import { ServiceLog } from "../../adapters/explain/service-log/index.js";
 import { DataProblem } from "../../adapters/update-service/index.js";
 import { diagnosticText } from "../terminal/diagnostic.js";
 import { EXIT } from "../terminal/exit.js";

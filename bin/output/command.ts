@@ -1,7 +1,7 @@
 import type { BigIntStats } from "node:fs";
 import { join } from "node:path";
 import type { Command, Option } from "commander";
-import { checkNoWriter, followLinks, startOfFile } from "../../adapters/logfile/index.js";
+import { checkNoWriter, followLinks, startOfFile } from "../../adapters/files/orlog/index.js";
 import type { Diagnostic } from "../../core/kernel/index.js";
 import { diagnosticText } from "../terminal/diagnostic.js";
 import { EXIT } from "../terminal/exit.js";

@@ -15,7 +15,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { dirname, join } from "node:path";
-import { followLinks, writeProblem } from "../../adapters/logfile/index.js";
+import { followLinks, writeProblem } from "../../adapters/files/orlog/index.js";
 import type { Diagnostic } from "../../core/kernel/index.js";
 import type { Chunk, Output } from "./kinds.js";
 

@@ -8,7 +8,7 @@ import { type AddressInfo, createServer as createSocket } from "node:net";
 import { dirname, join } from "node:path";
 import type { Command } from "commander";
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from "vitest";
-import { SCRIPT_BEGINS } from "../../adapters/ssh/index.js";
+import { SCRIPT_BEGINS } from "../../adapters/clients/ssh/index.js";
 import { raucHost } from "../../sim/twin/testing.js";
 import { wholeProgram } from "../commands/program.js";
 import { requestLog } from "../commands/serve/save-log.js";

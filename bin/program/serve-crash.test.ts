@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { EtcdGrpcClient } from "../../adapters/etcd/index.js";
-import { openLog } from "../../adapters/logfile/index.js";
-import { reservePorts } from "../../adapters/serve/index.js";
+import { EtcdGrpcClient } from "../../adapters/clients/etcd/index.js";
+import { openLog } from "../../adapters/files/orlog/index.js";
+import { reservePorts } from "../../adapters/protocols/etcd/index.js";
 import { runs } from "../../core/kernel/testing/sample.js";
 import { scratch, start } from "../testing/program.js";
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { send } from "../../adapters/web/testing/client.js";
+import { send } from "../../adapters/protocols/web/testing/client.js";
 import { orrery, scratch, start } from "../testing/program.js";
 
 const { at } = scratch();

@@ -1,11 +1,16 @@
 import { createHash } from "node:crypto";
 import { expect, test } from "vitest";
+import { addToken, TokenFolder } from "../../adapters/protocols/web/index.js";
+import {
+  PAGE_ROUTES,
+  routesOf,
+  type Sent,
+  send,
+} from "../../adapters/protocols/web/testing/client.js";
 import { adminApi } from "../../adapters/update-service/index.js";
 import { memoryPort } from "../../adapters/update-service/testing/memory-port.js";
 import { mockPeer, PATIENT } from "../../adapters/update-service/testing/mock-peer.js";
 import { APP, GROUP, haltRollout } from "../../adapters/update-service/testing/served.js";
-import { addToken, TokenFolder } from "../../adapters/web/index.js";
-import { PAGE_ROUTES, routesOf, type Sent, send } from "../../adapters/web/testing/client.js";
 import { FCOS_APP_ID } from "../../core/update-server/index.js";
 import { check, GRAPH, RECORDED } from "../testing/clients/requests.js";
 import { scratch } from "../testing/program.js";

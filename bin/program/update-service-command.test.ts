@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { expect, onTestFinished, test } from "vitest";
+import { send } from "../../adapters/protocols/web/testing/client.js";
 import { startUpdateService } from "../../adapters/update-service/testing/process.js";
-import { send } from "../../adapters/web/testing/client.js";
 import { FLATCAR } from "../../core/update-server/testing/questions.js";
 import { orrery, PROGRAM, scratch } from "../testing/program.js";
 

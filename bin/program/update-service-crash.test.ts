@@ -1,6 +1,7 @@
 import { rmSync, writeFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
+import { send } from "../../adapters/protocols/web/testing/client.js";
 import { readServiceState } from "../../adapters/update-service/index.js";
 import { omahaXml } from "../../adapters/update-service/testing/omaha-xml.js";
 import {
@@ -8,7 +9,6 @@ import {
   startUpdateService,
 } from "../../adapters/update-service/testing/process.js";
 import { ELSEWHERE } from "../../adapters/update-service/testing/served.js";
-import { send } from "../../adapters/web/testing/client.js";
 import { createGenerator, DAY, nextBelow } from "../../core/kernel/index.js";
 import { runs } from "../../core/kernel/testing/sample.js";
 import type { Change } from "../../core/update-server/index.js";

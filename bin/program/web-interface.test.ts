@@ -1,9 +1,9 @@
 import { createHash } from "node:crypto";
 import { mkdirSync } from "node:fs";
 import { describe, expect, onTestFinished, test } from "vitest";
+import { send } from "../../adapters/protocols/web/testing/client.js";
 import { omahaXml } from "../../adapters/update-service/testing/omaha-xml.js";
 import { startUpdateService } from "../../adapters/update-service/testing/process.js";
-import { send } from "../../adapters/web/testing/client.js";
 import type { Overview } from "../../core/dashboard/index.js";
 import { DAY, HOUR, SECOND } from "../../core/kernel/index.js";
 import { ERROR_CODE, type OmahaEvent } from "../../core/update/index.js";

@@ -1,6 +1,6 @@
 /** Writes the README's picture: the first screen of `orrery replay` for the log that is named on the command line. */
 import { writeFileSync } from "node:fs";
-import { openLog } from "../../adapters/logfile/index.js";
+import { openLog } from "../../adapters/files/orlog/index.js";
 import { Timeline } from "../../viz/timeline/index.js";
 import { type Line, type Style, widthOf } from "../../viz/tui/cells.js";
 import { frame } from "../../viz/tui/frame.js";

@@ -1,4 +1,4 @@
-import { testCauses } from "../../adapters/what-if/index.js";
+import { testCauses } from "../../adapters/explain/what-if/index.js";
 import { MINUTE, SECOND } from "../../core/kernel/index.js";
 import { createSimulation, drawFaultPlan, parseScenario, runHeader } from "../../sim/index.js";
 import {

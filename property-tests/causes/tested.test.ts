@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test, vi } from "vitest";
-import { testCauses } from "../../adapters/what-if/index.js";
+import { testCauses } from "../../adapters/explain/what-if/index.js";
 import { MINUTE } from "../../core/kernel/index.js";
 import { problemsIn, storyOf } from "../../viz/incident/index.js";
 import { scenarioText } from "./incidents.js";

@@ -1,5 +1,5 @@
 import { readFileSync, writeFileSync } from "node:fs";
-import { LogWriter, openLog } from "../../adapters/logfile/index.js";
+import { LogWriter, openLog } from "../../adapters/files/orlog/index.js";
 import { createSimulation, type RunOrigin, runHeader } from "../../sim/index.js";
 import type { Finding } from "./finding.js";
 

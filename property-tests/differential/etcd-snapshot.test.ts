@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { readSnapshotFile, writeSnapshotFile } from "../../adapters/etcd/index.js";
+import { readSnapshotFile, writeSnapshotFile } from "../../adapters/clients/etcd/index.js";
 import { hasProgram } from "../../adapters/lab/index.js";
 import {
   bucketsOf,

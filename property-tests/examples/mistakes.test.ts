@@ -1,10 +1,10 @@
 import { readFileSync } from "node:fs";
 import { assert, expect, test, vi } from "vitest";
-import { cluster, propertiesOf, runWatched } from "../../adapters/cluster/index.js";
+import { cluster, propertiesOf, runWatched } from "../../adapters/check/cluster/index.js";
 import { runCheck, THIS_THREAD } from "../../sim/campaign/index.js";
 import { loadPlugins } from "../../sim/index.js";
 
-vi.mock("orrery", () => import("../../adapters/cluster/index.js"));
+vi.mock("orrery", () => import("../../adapters/check/cluster/index.js"));
 
 const fileOf = (name: string) => new URL(`../../scenarios/programs/${name}`, import.meta.url);
 

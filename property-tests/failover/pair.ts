@@ -1,8 +1,8 @@
+import { type Reply, type Sent, send } from "../../adapters/protocols/web/testing/client.js";
 import {
   type StartedService,
   startUpdateService,
 } from "../../adapters/update-service/testing/process.js";
-import { type Reply, type Sent, send } from "../../adapters/web/testing/client.js";
 import { type Relay, startRelay } from "../live/postgres-front.js";
 import { until } from "../live/until.js";
 

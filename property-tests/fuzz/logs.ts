@@ -1,5 +1,5 @@
-import { importTexts, redacted } from "../../adapters/logs/index.js";
-import { FORMS, WRITTEN } from "../../adapters/logs/testing/forms.js";
+import { importTexts, redacted } from "../../adapters/explain/import/index.js";
+import { FORMS, WRITTEN } from "../../adapters/explain/import/testing/forms.js";
 import { LogEncoder } from "../../core/kernel/index.js";
 import { fieldsOf, numberOf } from "../../core/view/index.js";
 import { problemsIn, storyOf } from "../../viz/incident/index.js";

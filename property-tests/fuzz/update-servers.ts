@@ -1,5 +1,5 @@
 import { XMLValidator } from "fast-xml-parser";
-import { answerGraph, answerOmaha, readTarget } from "../../adapters/serve/index.js";
+import { answerGraph, answerOmaha, readTarget } from "../../adapters/protocols/etcd/index.js";
 import { MINUTE, stepInPlace } from "../../core/kernel/index.js";
 import {
   fcosGraph,

@@ -2,7 +2,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { EtcdV2Client } from "../../adapters/etcd/index.js";
+import { EtcdV2Client } from "../../adapters/clients/etcd/index.js";
+import { SshConnection } from "../../adapters/clients/ssh/index.js";
 import {
   type LabHost,
   labDown,
@@ -11,7 +12,6 @@ import {
   labUp,
   testLabSettings,
 } from "../../adapters/lab/index.js";
-import { SshConnection } from "../../adapters/ssh/index.js";
 import {
   type NamedUnit,
   parseUnit,

@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { reservePorts } from "../../adapters/serve/index.js";
+import { reservePorts } from "../../adapters/protocols/etcd/index.js";
 import { freeze } from "./freeze.js";
 
 /** Options of a real etcd member. */

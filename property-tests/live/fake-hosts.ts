@@ -1,8 +1,8 @@
 import { spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { DrivenHost, type Image } from "../../adapters/rollout/index.js";
-import type { RemoteShell } from "../../adapters/ssh/index.js";
+import type { RemoteShell } from "../../adapters/clients/ssh/index.js";
+import { DrivenHost, type Image } from "../../adapters/twin/steps/index.js";
 
 // The programs of these systems are scripts here, which do what their manuals say. `$S` holds their state: the version
 // that runs, the deployments in boot order, and the one that is staged.

@@ -1,12 +1,12 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { EtcdV2Client } from "../../adapters/etcd/index.js";
+import { EtcdV2Client } from "../../adapters/clients/etcd/index.js";
 import {
   type FleetTransport,
   httpTransport,
   readFleetEndpoint,
   Unreachable,
-} from "../../adapters/fleet/index.js";
+} from "../../adapters/protocols/fleet/index.js";
 import type { V2Request } from "../../core/etcd/index.js";
 import type { FleetHttpRequest, FleetHttpResponse } from "../../core/fleet/index.js";
 import { SECOND } from "../../core/kernel/index.js";

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
-import { EtcdV2Client } from "../../adapters/etcd/index.js";
+import { EtcdV2Client } from "../../adapters/clients/etcd/index.js";
 import type { V2Request } from "../../core/etcd/index.js";
 import type { RpcRequest } from "../../core/fleet/index.js";
 import {

@@ -2,8 +2,8 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { createInterface } from "node:readline";
 import { afterAll, beforeAll } from "vitest";
-import { EtcdV2Client } from "../../adapters/etcd/index.js";
-import type { FleetTransport } from "../../adapters/fleet/index.js";
+import { EtcdV2Client } from "../../adapters/clients/etcd/index.js";
+import type { FleetTransport } from "../../adapters/protocols/fleet/index.js";
 import type { EtcdReply, V2Node, V2Request } from "../../core/etcd/index.js";
 import type {
   FleetHttpRequest,

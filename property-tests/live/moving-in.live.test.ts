@@ -6,6 +6,7 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { networkInterfaces } from "node:os";
 import { text } from "node:stream/consumers";
 import { expect, onTestFinished, test, vi } from "vitest";
+import { send } from "../../adapters/protocols/web/testing/client.js";
 import { listening, proxyTo } from "../../adapters/update-service/testing/loopback.js";
 import { PATIENT } from "../../adapters/update-service/testing/mock-peer.js";
 import {
@@ -29,7 +30,6 @@ import {
   type Script,
   scriptFor,
 } from "../../adapters/update-service/testing/served.js";
-import { send } from "../../adapters/web/testing/client.js";
 import { orrery, scratch, spawned } from "../../bin/testing/program.js";
 import { serviceForTest } from "../../bin/testing/service-with-release.js";
 import { FLATCAR_APP_ID } from "../../core/update-server/index.js";

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { pipeline } from "node:stream";
 import { createServer } from "node:tls";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
-import { EtcdV2Client, EtcdV3Client, isUnreachable } from "../../adapters/etcd/index.js";
+import { EtcdV2Client, EtcdV3Client, isUnreachable } from "../../adapters/clients/etcd/index.js";
 import type { LogRecord } from "../../core/kernel/index.js";
 import { EtcdServer } from "./etcd-server.js";
 import { whyNot } from "./needs.js";

@@ -1,8 +1,8 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { inject } from "vitest";
+import { openLog } from "../../adapters/files/orlog/index.js";
 import { type Rederived, rederive } from "../../adapters/live/index.js";
-import { openLog } from "../../adapters/logfile/index.js";
 import type { LogRecord } from "../../core/kernel/index.js";
 import { until } from "./until.js";
 

@@ -5,7 +5,7 @@ import {
   QueueCampaign,
   QueueDatabase,
   QueueWorker,
-} from "../../adapters/queue/index.js";
+} from "../../adapters/check/queue/index.js";
 import { verdictOfCrash } from "../../sim/campaign/index.js";
 import { whyNot } from "./needs.js";
 import { startPooler, startRelay } from "./postgres-front.js";

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { LiveWorld, Recorder, realClock } from "../../adapters/live/index.js";
-import type { DrivenHost } from "../../adapters/rollout/index.js";
+import type { DrivenHost } from "../../adapters/twin/steps/index.js";
 import {
   type Change,
   DEFAULT_DRIVER_POLICY,

@@ -2,6 +2,7 @@ import { mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { OpenSshShell } from "../../adapters/clients/ssh/index.js";
 import {
   type LabDefect,
   type LabHost,
@@ -9,8 +10,7 @@ import {
   labPaths,
   testLabSettings,
 } from "../../adapters/lab/index.js";
-import { OpenSshShell } from "../../adapters/ssh/index.js";
-import { readStatus } from "../../adapters/status/index.js";
+import { readStatus } from "../../adapters/twin/status/index.js";
 import type { RolloutFact } from "../../core/rollout/index.js";
 import type { HostStatus } from "../../core/status/index.js";
 import type { Rehearsal } from "../../sim/twin/index.js";

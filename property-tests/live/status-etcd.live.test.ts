@@ -8,7 +8,7 @@ import {
   ensureEtcdCertificates,
   testLabSettings,
 } from "../../adapters/lab/index.js";
-import { readStatus } from "../../adapters/status/index.js";
+import { readStatus } from "../../adapters/twin/status/index.js";
 import type { HostStatus } from "../../core/status/index.js";
 import { whyNot } from "./needs.js";
 

@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, inject, onTestFinished, test } from "vitest";
+import { send } from "../../adapters/protocols/web/testing/client.js";
 import {
   type StartedService,
   startUpdateService,
@@ -13,7 +14,6 @@ import {
   publish,
   scriptFor,
 } from "../../adapters/update-service/testing/served.js";
-import { send } from "../../adapters/web/testing/client.js";
 import { whyNot } from "./needs.js";
 import { startPooler } from "./postgres-front.js";
 import { PostgresServer } from "./postgres-server.js";

@@ -1,7 +1,7 @@
 import * as z from "zod";
 import { DAY, type Micros } from "../../../core/kernel/index.js";
 import type { Activity } from "../../../core/update-server/index.js";
-import { fields } from "../../web/index.js";
+import { fields } from "../../protocols/web/index.js";
 import type { Call, Json, Route } from "./call.js";
 import { anyText } from "./values.js";
 

@@ -3,7 +3,7 @@ import * as z from "zod";
 import type { Micros } from "../../../core/kernel/index.js";
 import type { Application } from "../../../core/update/index.js";
 import type { AppRecord, Change, ServerState } from "../../../core/update-server/index.js";
-import { fields, HttpProblem, problemOf, read } from "../../web/index.js";
+import { fields, HttpProblem, problemOf, read } from "../../protocols/web/index.js";
 import type { OperatorPort } from "../port.js";
 import { utcOf } from "../utc.js";
 

@@ -18,7 +18,7 @@ import {
   readIds,
   sendCsv,
   timeText,
-} from "../../web/index.js";
+} from "../../protocols/web/index.js";
 import { type Call, type Json, missing, type Route } from "./call.js";
 
 // A misspelt condition must not be dropped, because more hosts would match.

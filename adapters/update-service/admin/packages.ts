@@ -2,7 +2,7 @@ import { randomUUID } from "node:crypto";
 import * as z from "zod";
 import { compareVersions } from "../../../core/update/index.js";
 import { ARCHES, type ReleaseRecord, type ReleaseSpec } from "../../../core/update-server/index.js";
-import { fields, read } from "../../web/index.js";
+import { fields, read } from "../../protocols/web/index.js";
 import { type App, type Call, type Json, lookUp, type Route } from "./call.js";
 import { anyText, arch, orEmpty } from "./values.js";
 

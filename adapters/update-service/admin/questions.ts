@@ -1,7 +1,7 @@
 import type { Response } from "express";
 import * as z from "zod";
 import type { Outlook } from "../../../core/dashboard/index.js";
-import { type DashboardSource, fields, forecastOf } from "../../web/index.js";
+import { type DashboardSource, fields, forecastOf } from "../../protocols/web/index.js";
 import { type Call, type Json, missing, type Route } from "./call.js";
 import { GROUP, groupFrom, groupJson, groupOf } from "./groups.js";
 import { bandJson, secondsJson } from "./rollouts.js";

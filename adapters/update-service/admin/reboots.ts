@@ -1,6 +1,6 @@
 import * as z from "zod";
 import type { RebootGroup } from "../../../core/update-server/index.js";
-import { rebootGroup } from "../../web/index.js";
+import { rebootGroup } from "../../protocols/web/index.js";
 import { type Call, type Json, lookUp, type Route } from "./call.js";
 
 // A misspelt gate must not be dropped. The name and the holders are what a script has read before.

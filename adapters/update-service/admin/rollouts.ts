@@ -11,7 +11,7 @@ import {
   type RolloutStatus,
   type ServerState,
 } from "../../../core/update-server/index.js";
-import { fields, timeText } from "../../web/index.js";
+import { fields, timeText } from "../../protocols/web/index.js";
 import { utcOf } from "../utc.js";
 import { type Call, type Json, missing, type Route } from "./call.js";
 import { anyText } from "./values.js";

@@ -2,7 +2,7 @@
 
 import * as z from "zod";
 import type { RolloutPolicy } from "../../../core/update/index.js";
-import { fields } from "../../web/index.js";
+import { fields } from "../../protocols/web/index.js";
 import type { Json } from "./call.js";
 import { interval, writeInterval } from "./values.js";
 

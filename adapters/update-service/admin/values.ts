@@ -1,7 +1,7 @@
 import * as z from "zod";
 import { DAY, HOUR, MINUTE, type Micros, SECOND } from "../../../core/kernel/index.js";
 import { ARCHES } from "../../../core/update-server/index.js";
-import { fields } from "../../web/index.js";
+import { fields } from "../../protocols/web/index.js";
 
 /** Like Go, reads null and a missing field as the empty value. */
 export const orEmpty = <T>(schema: z.ZodType<T>, empty: T): z.ZodType<T> =>

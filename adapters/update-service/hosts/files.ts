@@ -1,6 +1,6 @@
 import type { ExtraFile } from "../../../core/update/index.js";
 import type { ReleaseSpec } from "../../../core/update-server/index.js";
-import { digestIn, type Payload } from "../../serve/index.js";
+import { digestIn, type Payload } from "../../protocols/etcd/index.js";
 
 /** What a release says of its downloads. */
 export type Downloads = Pick<

@@ -2,7 +2,7 @@ import { request as httpRequest } from "node:http";
 import { request as httpsRequest, type RequestOptions } from "node:https";
 import * as z from "zod";
 import type { Health, RebootGroupSpec } from "../../../core/update-server/index.js";
-import type { TlsFiles } from "../../etcd/index.js";
+import type { TlsFiles } from "../../clients/etcd/index.js";
 import { bodyOf } from "./body.js";
 
 const TIMEOUT_MS = 5_000;

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 import { firstChanges, hostCount } from "../../../core/update-server/index.js";
 import { byAda, FLATCAR, fleetLock, omaha } from "../../../core/update-server/testing/questions.js";
-import { send, serveForTest } from "../../web/testing/client.js";
+import { send, serveForTest } from "../../protocols/web/testing/client.js";
 import { memoryPort } from "../testing/memory-port.js";
 import { omahaXml } from "../testing/omaha-xml.js";
 import { hostRoutes, PayloadFolder } from "./index.js";

@@ -4,8 +4,8 @@ import { unescape as percentDecoded } from "node:querystring";
 import { Router } from "express";
 import type { FoundPayload } from "../../../core/dashboard/index.js";
 import type { ExtraFile } from "../../../core/update/index.js";
-import { payloadFrom } from "../../serve/index.js";
-import { HttpProblem } from "../../web/index.js";
+import { payloadFrom } from "../../protocols/etcd/index.js";
+import { HttpProblem } from "../../protocols/web/index.js";
 import type { Measured } from "./files.js";
 
 /** Flatcar's names for the files that go with a payload: the platform's tools, and system extensions. */

@@ -8,21 +8,21 @@ import {
   type RebootGroupSpec,
   slotRequestOf,
 } from "../../../core/update-server/index.js";
-import type { TlsFiles } from "../../etcd/index.js";
+import type { TlsFiles } from "../../clients/etcd/index.js";
 import {
   type AnsweredApp,
   isKnown,
   readOmahaRequest,
   writeOmahaResponse,
   XML_HEADER,
-} from "../../serve/index.js";
+} from "../../protocols/etcd/index.js";
 import {
   clientAddress,
   HttpProblem,
   sendError,
   type TrustedProxy,
   type WebOptions,
-} from "../../web/index.js";
+} from "../../protocols/web/index.js";
 import type { ServicePort } from "../port.js";
 import { bodyOf } from "./body.js";
 import { lookAt } from "./health.js";

@@ -6,7 +6,7 @@ import type {
   ReleaseSpec,
   ServerState,
 } from "../../../core/update-server/index.js";
-import { digestIn } from "../../serve/index.js";
+import { digestIn } from "../../protocols/etcd/index.js";
 import type { OperatorPort } from "../port.js";
 import { type Downloads, filesOf, mismatchOf } from "./files.js";
 import { ownFolderOf, type PayloadFolder } from "./payload-folder.js";

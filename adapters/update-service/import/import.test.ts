@@ -2,7 +2,7 @@ import { Router } from "express";
 import { expect, onTestFinished, test } from "vitest";
 import { FCOS_APP_ID } from "../../../core/update-server/index.js";
 import { byAda, FLATCAR } from "../../../core/update-server/testing/questions.js";
-import { ADMIN, send } from "../../web/testing/client.js";
+import { ADMIN, send } from "../../protocols/web/testing/client.js";
 import { adminApi } from "../admin/index.js";
 import { listening } from "../testing/loopback.js";
 import { newFolder, offerFor, recorded } from "../testing/moving-in.js";

@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { fields } from "../../web/index.js";
+import { fields } from "../../protocols/web/index.js";
 
 const common = {
   /** What people call it, such as `Flatcar: package 4152.2.0 (amd64)`. */

@@ -3,7 +3,7 @@
 import * as z from "zod";
 import { ARCHES } from "../../../core/update-server/index.js";
 import { reasonOf } from "../../live/index.js";
-import { read } from "../../web/index.js";
+import { read } from "../../protocols/web/index.js";
 import { HOSTED_FOLDER } from "../hosts/index.js";
 import type { ProxiedClient } from "../upstream/index.js";
 import type { Item } from "./item.js";

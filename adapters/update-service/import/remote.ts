@@ -3,7 +3,7 @@
 import { Router } from "express";
 import * as z from "zod";
 import { reasonOf } from "../../live/index.js";
-import { fields, HttpProblem, read } from "../../web/index.js";
+import { fields, HttpProblem, read } from "../../protocols/web/index.js";
 import type { PayloadFolder } from "../hosts/index.js";
 import type { OperatorPort } from "../port.js";
 import { loadUndici } from "../upstream/index.js";

@@ -8,7 +8,7 @@ import {
   type ServerState,
 } from "../../../core/update-server/index.js";
 import { reasonOf } from "../../live/index.js";
-import { HttpProblem, problemOf } from "../../web/index.js";
+import { HttpProblem, problemOf } from "../../protocols/web/index.js";
 import { appFrom, channelFrom, groupFrom, reasonFrom, releaseFrom } from "../admin/index.js";
 import { filesOf, HOSTED_FOLDER, type PayloadFolder, refusingUnusable } from "../hosts/index.js";
 import { type OperatorPort, Unavailable } from "../port.js";

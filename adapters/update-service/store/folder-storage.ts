@@ -12,8 +12,8 @@ import {
 import { readFile, rename, rm, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { type LogHeader, MILLISECOND, type Micros } from "../../../core/kernel/index.js";
-import { LOCKED, LogWriter, lockFile, syncFolder, writeProblem } from "../../logfile/index.js";
-import { TokenFolder } from "../../web/index.js";
+import { LOCKED, LogWriter, lockFile, syncFolder, writeProblem } from "../../files/orlog/index.js";
+import { TokenFolder } from "../../protocols/web/index.js";
 import { DataFolder } from "./folder.js";
 import {
   type Archive,

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import type { Parsed } from "../../../core/kernel/index.js";
-import { type LogReader, openLog } from "../../logfile/index.js";
+import { type LogReader, openLog } from "../../files/orlog/index.js";
 import { type Archive, fileName, type Part, SUFFIXES } from "./storage.js";
 
 /** Reads the numbered files of a service. Methods throw the errors of the file system. */

@@ -2,7 +2,7 @@ import { existsSync, statSync } from "node:fs";
 import { basename, dirname, resolve } from "node:path";
 import type { LogHeader, LogRecord } from "../../../core/kernel/index.js";
 import { isServiceLog } from "../../../core/view/index.js";
-import { type FilePlace, type LogReader, logProblem, openLog } from "../../logfile/index.js";
+import { type FilePlace, type LogReader, logProblem, openLog } from "../../files/orlog/index.js";
 import { DataFolder } from "./folder.js";
 import { readSnapshot, type Snapshot } from "./snapshot.js";
 import { accept, DataProblem } from "./storage.js";

@@ -5,8 +5,8 @@ import {
   type Micros,
   type Parsed,
 } from "../../../core/kernel/index.js";
-import type { FilePlace, LogReader, LogWriter } from "../../logfile/index.js";
-import type { TokenStore } from "../../web/index.js";
+import type { FilePlace, LogReader, LogWriter } from "../../files/orlog/index.js";
+import type { TokenStore } from "../../protocols/web/index.js";
 
 /** The data cannot be read or written. */
 export class DataProblem extends Error {

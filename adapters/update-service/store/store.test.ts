@@ -25,7 +25,7 @@ import {
 } from "../../../core/update-server/index.js";
 import { course } from "../../../core/update-server/testing/course.js";
 import { byAda, FLATCAR, omaha } from "../../../core/update-server/testing/questions.js";
-import { openLog } from "../../logfile/index.js";
+import { openLog } from "../../files/orlog/index.js";
 import { DataFolder } from "./folder.js";
 import { copyData, FolderStorage, readServiceState, rederiverFor, StoredService } from "./index.js";
 import { firstSnapshot } from "./recover.js";

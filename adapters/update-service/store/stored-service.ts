@@ -12,7 +12,7 @@ import {
   updateServer,
 } from "../../../core/update-server/index.js";
 import { counted } from "../../../core/words/index.js";
-import { writeProblem } from "../../logfile/index.js";
+import { writeProblem } from "../../files/orlog/index.js";
 import { type ServicePort, Unavailable, withZone, type ZoneLookup } from "../port.js";
 import { ServiceClock } from "./clock.js";
 import { firstSnapshot, provenanceOf, recover } from "./recover.js";

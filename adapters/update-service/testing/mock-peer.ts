@@ -1,6 +1,6 @@
 import { text } from "node:stream/consumers";
 import { onTestFinished } from "vitest";
-import { serveForTest } from "../../web/testing/client.js";
+import { serveForTest } from "../../protocols/web/testing/client.js";
 
 /** A busy machine is no reason to fail. */
 export const PATIENT = { timeout: 120_000, interval: 10 };

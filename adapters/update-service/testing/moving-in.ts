@@ -7,7 +7,7 @@ import { gunzipSync, gzipSync } from "node:zlib";
 import fc from "fast-check";
 import { onTestFinished } from "vitest";
 import { FLATCAR_APP_ID } from "../../../core/update-server/index.js";
-import { send } from "../../web/testing/client.js";
+import { send } from "../../protocols/web/testing/client.js";
 import { PayloadFolder } from "../hosts/index.js";
 import { listening } from "./loopback.js";
 import { checkIn, hashOf } from "./served.js";

@@ -4,7 +4,7 @@ import { basename, dirname, join } from "node:path";
 import { pipeline } from "node:stream/promises";
 import type { ExtraFile } from "../../../core/update/index.js";
 import { reasonOf } from "../../live/index.js";
-import { payloadFrom } from "../../serve/index.js";
+import { payloadFrom } from "../../protocols/etcd/index.js";
 import { type Measured, mismatchOf, type PayloadFolder } from "../hosts/index.js";
 import type { ProxiedClient } from "./client.js";
 

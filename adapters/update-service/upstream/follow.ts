@@ -8,7 +8,7 @@ import {
   type ServerState,
 } from "../../../core/update-server/index.js";
 import { post, reasonOf } from "../../live/index.js";
-import { digestIn } from "../../serve/index.js";
+import { digestIn } from "../../protocols/etcd/index.js";
 import { type BackgroundTask, repeated } from "../background.js";
 import { flawOf, ownFolderOf, type PayloadFolder } from "../hosts/index.js";
 import type { ServicePort } from "../port.js";

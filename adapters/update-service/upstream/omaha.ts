@@ -1,8 +1,8 @@
 import * as z from "zod";
 import { parseVersion } from "../../../core/update/index.js";
 import { type Arch, FLATCAR_APP_ID, type ReleaseSpec } from "../../../core/update-server/index.js";
-import { type Element, parseXml, writeElement } from "../../serve/index.js";
-import { fields, read } from "../../web/index.js";
+import { type Element, parseXml, writeElement } from "../../protocols/etcd/index.js";
+import { fields, read } from "../../protocols/web/index.js";
 
 /** The processors for which Flatcar is built, as a request names them. */
 export const BOARDS: Readonly<Partial<Record<Arch, readonly [arch: string, board: string]>>> = {

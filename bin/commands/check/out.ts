@@ -8,8 +8,8 @@ import {
   settingsOf,
   testText,
   type WrittenFailure,
-} from "../../../adapters/check/index.js";
-import { type LogSink, LogWriter, writeProblem } from "../../../adapters/logfile/index.js";
+} from "../../../adapters/check/report/index.js";
+import { type LogSink, LogWriter, writeProblem } from "../../../adapters/files/orlog/index.js";
 import type { LogHeader, LogRecord } from "../../../core/kernel/index.js";
 import { printable } from "../../../core/view/index.js";
 import {

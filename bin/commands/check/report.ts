@@ -4,7 +4,7 @@ import {
   gapsIn,
   type SubjectReport,
   unrepeatedIn,
-} from "../../../adapters/check/index.js";
+} from "../../../adapters/check/report/index.js";
 import {
   type CheckRow,
   type Failure,

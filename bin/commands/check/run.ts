@@ -5,7 +5,7 @@ import {
   reportLines,
   type SubjectReport,
   USUAL_SEEDS,
-} from "../../../adapters/check/index.js";
+} from "../../../adapters/check/report/index.js";
 import { printableJson } from "../../../adapters/terminal/index.js";
 import { counted } from "../../../core/view/index.js";
 import {
@@ -162,7 +162,7 @@ async function explain(
   runners: OpenRunners | null,
 ): Promise<void> {
   if (exec !== undefined) {
-    const { NothingChecked } = await import("../../../adapters/exec/index.js");
+    const { NothingChecked } = await import("../../../adapters/check/exec/index.js");
     if (!(error instanceof NothingChecked)) throw error;
     const recording = runners?.realTime?.recording ?? null;
     if (out !== undefined && recording !== null) writeLogOnly(out, recording);

@@ -1,4 +1,4 @@
-import type { RealTimeRunner } from "../../../adapters/exec/index.js";
+import type { RealTimeRunner } from "../../../adapters/check/exec/index.js";
 import { SECOND } from "../../../core/kernel/index.js";
 import { counted } from "../../../core/view/index.js";
 import { Pool, type Runners } from "../../../sim/campaign/index.js";
@@ -24,7 +24,7 @@ export async function openRunners(
   signal: AbortSignal,
 ): Promise<OpenRunners> {
   if (exec !== undefined) {
-    const { RealTimeRunner } = await import("../../../adapters/exec/index.js");
+    const { RealTimeRunner } = await import("../../../adapters/check/exec/index.js");
     const realTime = new RealTimeRunner(exec, timeMs * 1000, (seed, run, length) => {
       const [done, total] = [Math.floor(run.elapsed / SECOND), Math.round(length / SECOND)];
       const work = `${counted(run.claims, "claim")}, ${counted(run.faults?.count ?? 0, "fault")}`;
@@ -35,7 +35,7 @@ export async function openRunners(
   const pool = new Pool(workers);
   const local = { seeds: pool, again: pool, realTime: null, close: () => pool.close() };
   if (queue === undefined) return local;
-  const { QueueRunner } = await import("../../../adapters/queue/index.js");
+  const { QueueRunner } = await import("../../../adapters/check/queue/index.js");
   const { openQueue, sayOfQueue } = await import("../../flags/queue.js");
   const onNotice = (notice: string) => screen.above(() => sayOfQueue(notice));
   const remote = new QueueRunner(await openQueue(queue, signal), {

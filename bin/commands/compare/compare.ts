@@ -1,6 +1,6 @@
 import { Command } from "commander";
-import { modelOf } from "../../../adapters/compare/index.js";
-import { originOf } from "../../../adapters/rerun/index.js";
+import { modelOf } from "../../../adapters/explain/compare/index.js";
+import { originOf } from "../../../adapters/explain/rerun/index.js";
 import { compareWithModel } from "../../../core/compare/index.js";
 import { formatModelComparison } from "../../../viz/status/index.js";
 import { accept, EXIT, readScenario } from "../../flags/scenario.js";

@@ -7,7 +7,7 @@ import {
   CONTROL_SOCKET,
   controlHelp,
   sendControl,
-} from "../../../adapters/served/index.js";
+} from "../../../adapters/serve/cluster/index.js";
 import { printableLines } from "../../../adapters/terminal/index.js";
 import { EXIT } from "../../terminal/exit.js";
 import { requestLog } from "../serve/save-log.js";

@@ -1,6 +1,5 @@
 import { randomInt } from "node:crypto";
 import { Command } from "commander";
-import { DiscoveryServer, LocalRegistry } from "../../../adapters/discovery/index.js";
 import {
   LiveWorld,
   Recorder,
@@ -8,6 +7,7 @@ import {
   Rederiver,
   realClock,
 } from "../../../adapters/live/index.js";
+import { DiscoveryServer, LocalRegistry } from "../../../adapters/protocols/discovery/index.js";
 import { reportError, surviveErrors } from "../../../adapters/terminal/index.js";
 import {
   discoveryRegistry,

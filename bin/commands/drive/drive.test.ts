@@ -4,15 +4,7 @@ import { join } from "node:path";
 import { setImmediate as turn } from "node:timers/promises";
 import { NEVER } from "rxjs";
 import { afterAll, afterEach, expect, test, vi } from "vitest";
-import {
-  EtcdShadow,
-  FleetPerformer,
-  type SystemdPort,
-  SystemdShadow,
-  withChanges,
-} from "../../../adapters/drive/index.js";
-import { DriveOutcome } from "../../../adapters/drive/outcome.js";
-import { isRoutine } from "../../../adapters/drive/routine.js";
+import { openLog } from "../../../adapters/files/orlog/index.js";
 import {
   type LiveClock,
   LiveWorld,
@@ -21,7 +13,15 @@ import {
   type RunningMachine,
   rederive,
 } from "../../../adapters/live/index.js";
-import { openLog } from "../../../adapters/logfile/index.js";
+import {
+  EtcdShadow,
+  FleetPerformer,
+  type SystemdPort,
+  SystemdShadow,
+  withChanges,
+} from "../../../adapters/twin/fleet/index.js";
+import { DriveOutcome } from "../../../adapters/twin/fleet/outcome.js";
+import { isRoutine } from "../../../adapters/twin/fleet/routine.js";
 import {
   createUnitFile,
   FLEET_DEFAULTS,

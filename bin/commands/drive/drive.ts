@@ -1,5 +1,7 @@
 import { hostname } from "node:os";
 import { Command, Option } from "commander";
+import { EtcdV2Client } from "../../../adapters/clients/etcd/index.js";
+import { packRoutine, Recorder, type RecordSink, realClock } from "../../../adapters/live/index.js";
 import {
   DriverLock,
   driverKey,
@@ -7,9 +9,7 @@ import {
   isRoutine,
   LOST_HOST_POLICIES,
   type LostHostPolicy,
-} from "../../../adapters/drive/index.js";
-import { EtcdV2Client } from "../../../adapters/etcd/index.js";
-import { packRoutine, Recorder, type RecordSink, realClock } from "../../../adapters/live/index.js";
+} from "../../../adapters/twin/fleet/index.js";
 import { FLEET_DEFAULTS, type FleetConfig, type FleetProfile } from "../../../core/fleet/index.js";
 import { type Micros, SECOND } from "../../../core/kernel/index.js";
 import { printable } from "../../../core/view/index.js";

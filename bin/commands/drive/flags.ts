@@ -1,9 +1,9 @@
-import type { OpenSshHost } from "../../../adapters/drive/index.js";
 import {
   type OpenSshOptions,
   readDestination,
   type SshDestination,
-} from "../../../adapters/ssh/index.js";
+} from "../../../adapters/clients/ssh/index.js";
+import type { OpenSshHost } from "../../../adapters/twin/fleet/index.js";
 import { refuse } from "../../flags/live.js";
 
 /** Reads hosts written as `[NAME=][ssh://][USER@]HOST[:PORT]`. @throws FlagError, also if a host is given twice */

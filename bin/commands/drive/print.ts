@@ -1,5 +1,5 @@
-import type { HeldUnit } from "../../../adapters/drive/index.js";
 import type { LinkFact } from "../../../adapters/live/index.js";
+import type { HeldUnit } from "../../../adapters/twin/fleet/index.js";
 import type { V2Request } from "../../../core/etcd/index.js";
 import type { FleetFact } from "../../../core/fleet/index.js";
 import { unreachable } from "../../../core/kernel/index.js";

@@ -1,4 +1,4 @@
-import type { EtcdV2Client } from "../../../adapters/etcd/index.js";
+import type { EtcdV2Client } from "../../../adapters/clients/etcd/index.js";
 import type { V2Node } from "../../../core/etcd/index.js";
 import { SECOND } from "../../../core/kernel/index.js";
 import { refuse } from "../../flags/live.js";

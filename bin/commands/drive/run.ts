@@ -1,4 +1,5 @@
 import { Subscription } from "rxjs";
+import { type LiveClock, LiveWorld, type Recorder } from "../../../adapters/live/index.js";
 import {
   Custody,
   changesSchedule,
@@ -11,8 +12,7 @@ import {
   StartGate,
   SystemdShadow,
   withChanges,
-} from "../../../adapters/drive/index.js";
-import { type LiveClock, LiveWorld, type Recorder } from "../../../adapters/live/index.js";
+} from "../../../adapters/twin/fleet/index.js";
 import { type Micros, SECOND } from "../../../core/kernel/index.js";
 import { printable } from "../../../core/view/index.js";
 import { stopRequests } from "../../terminal/stop-requests.js";

@@ -1,4 +1,4 @@
-import { tryOthers } from "../../../adapters/what-if/index.js";
+import { tryOthers } from "../../../adapters/explain/what-if/index.js";
 import { formatTime, listNames, printable } from "../../../core/view/index.js";
 import { type Explanation, explainHost, sentenceOf } from "../../../viz/explain/index.js";
 import {

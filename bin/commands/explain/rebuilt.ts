@@ -1,4 +1,4 @@
-import { type Rebuilt, rebuild } from "../../../adapters/rebuild/index.js";
+import { type Rebuilt, rebuild } from "../../../adapters/explain/rebuild/index.js";
 import { formatDuration, printable } from "../../../core/view/index.js";
 import type { Problem } from "../../../viz/incident/index.js";
 import type { Timeline } from "../../../viz/timeline/index.js";

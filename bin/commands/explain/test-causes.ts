@@ -1,5 +1,5 @@
 import { type Command, Option } from "commander";
-import { testCauses } from "../../../adapters/what-if/index.js";
+import { testCauses } from "../../../adapters/explain/what-if/index.js";
 import type { Micros } from "../../../core/kernel/index.js";
 import { fieldsOf, listOf } from "../../../core/view/index.js";
 import type { CauseTests, Problem } from "../../../viz/incident/index.js";

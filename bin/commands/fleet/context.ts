@@ -1,5 +1,5 @@
-import type { FleetClient } from "../../../adapters/fleet/index.js";
-import type { FleetContext, Voice } from "../../../adapters/fleetctl/index.js";
+import type { FleetClient } from "../../../adapters/protocols/fleet/index.js";
+import type { FleetContext, Voice } from "../../../adapters/serve/fleetctl/index.js";
 import { type FleetFlags, keyPrefix } from "./flags.js";
 import { inTerminal, runOnMachine } from "./ssh.js";
 

@@ -1,5 +1,5 @@
 import { type Command, Option } from "commander";
-import type { TlsFiles } from "../../../adapters/etcd/index.js";
+import type { TlsFiles } from "../../../adapters/clients/etcd/index.js";
 import { FLEET_DEFAULTS } from "../../../core/fleet/index.js";
 import { readTls, refuse } from "../../flags/live.js";
 

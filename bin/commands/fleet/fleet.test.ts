@@ -4,25 +4,27 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { reservePorts } from "../../../adapters/protocols/etcd/index.js";
 import {
   FleetClient,
   httpTransport,
   readFleetEndpoint,
   Unreachable,
-} from "../../../adapters/fleet/index.js";
-import { explanationText, pictureThroughApi } from "../../../adapters/fleetctl/explain.js";
-import type { FleetContext } from "../../../adapters/fleetctl/index.js";
-import { journal } from "../../../adapters/fleetctl/journal.js";
-import { listMachines, listUnitFiles, listUnits } from "../../../adapters/fleetctl/list.js";
-import { cat } from "../../../adapters/fleetctl/look.js";
-import { ssh, status } from "../../../adapters/fleetctl/remote.js";
-import { simulatedTransport } from "../../../adapters/fleetctl/simulated.js";
+} from "../../../adapters/protocols/fleet/index.js";
+import { ServedCluster, withoutEnd } from "../../../adapters/serve/cluster/cluster.js";
+import { explanationText, pictureThroughApi } from "../../../adapters/serve/fleetctl/explain.js";
+import type { FleetContext } from "../../../adapters/serve/fleetctl/index.js";
+import { journal } from "../../../adapters/serve/fleetctl/journal.js";
+import { listMachines, listUnitFiles, listUnits } from "../../../adapters/serve/fleetctl/list.js";
+import { cat } from "../../../adapters/serve/fleetctl/look.js";
+import { ssh, status } from "../../../adapters/serve/fleetctl/remote.js";
+import { simulatedTransport } from "../../../adapters/serve/fleetctl/simulated.js";
 import {
   MACHINE_COLUMNS,
   tabbed,
   UNIT_COLUMNS,
   UNIT_FILE_COLUMNS,
-} from "../../../adapters/fleetctl/table.js";
+} from "../../../adapters/serve/fleetctl/table.js";
 import {
   destroy,
   start,
@@ -30,10 +32,8 @@ import {
   submit,
   type UnitCommand,
   unload,
-} from "../../../adapters/fleetctl/units.js";
-import type { Patience } from "../../../adapters/fleetctl/wait.js";
-import { reservePorts } from "../../../adapters/serve/index.js";
-import { ServedCluster, withoutEnd } from "../../../adapters/served/cluster.js";
+} from "../../../adapters/serve/fleetctl/units.js";
+import type { Patience } from "../../../adapters/serve/fleetctl/wait.js";
 import { INVARIANTS } from "../../../core/cluster/index.js";
 import {
   type ApiMachine,

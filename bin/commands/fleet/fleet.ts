@@ -1,6 +1,10 @@
 import { Command, Option } from "commander";
-import { FleetApiError, FleetClient, Unreachable } from "../../../adapters/fleet/index.js";
-import type { FleetContext, SshPortFlag, Voice } from "../../../adapters/fleetctl/index.js";
+import {
+  FleetApiError,
+  FleetClient,
+  Unreachable,
+} from "../../../adapters/protocols/fleet/index.js";
+import type { FleetContext, SshPortFlag, Voice } from "../../../adapters/serve/fleetctl/index.js";
 import {
   cat,
   destroy,
@@ -26,7 +30,7 @@ import {
   UNIT_FILE_FIELDS,
   type UnitCommand,
   unload,
-} from "../../../adapters/fleetctl/index.js";
+} from "../../../adapters/serve/fleetctl/index.js";
 import { printableJson, printableLines } from "../../../adapters/terminal/index.js";
 import { guarded } from "../../flags/live.js";
 import { wholeNumber } from "../../flags/scenario.js";

@@ -1,4 +1,5 @@
-import { EtcdV2Client } from "../../../adapters/etcd/index.js";
+import { EtcdV2Client } from "../../../adapters/clients/etcd/index.js";
+import { type SshConnection, SshError } from "../../../adapters/clients/ssh/index.js";
 import {
   etcdTransport,
   type FleetEndpoint,
@@ -6,9 +7,8 @@ import {
   httpTransport,
   readFleetEndpoint,
   Unreachable,
-} from "../../../adapters/fleet/index.js";
-import { simulatedTransport } from "../../../adapters/fleetctl/index.js";
-import { type SshConnection, SshError } from "../../../adapters/ssh/index.js";
+} from "../../../adapters/protocols/fleet/index.js";
+import { simulatedTransport } from "../../../adapters/serve/fleetctl/index.js";
 import { MILLISECOND } from "../../../core/kernel/index.js";
 import { readCountFlag, readDurationFlag, readEndpoints, refuse } from "../../flags/live.js";
 import { refusePrograms } from "../../flags/program.js";

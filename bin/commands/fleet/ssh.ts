@@ -3,15 +3,15 @@ import { appendFileSync, existsSync, mkdirSync, readFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { dirname, join } from "node:path";
 import { createInterface } from "node:readline/promises";
-import { Unreachable } from "../../../adapters/fleet/index.js";
-import type { MachineRun } from "../../../adapters/fleetctl/index.js";
 import {
   SshConnection,
   SshError,
   type SshOptions,
   type SshTarget,
   type SshTerminal,
-} from "../../../adapters/ssh/index.js";
+} from "../../../adapters/clients/ssh/index.js";
+import { Unreachable } from "../../../adapters/protocols/fleet/index.js";
+import type { MachineRun } from "../../../adapters/serve/fleetctl/index.js";
 import type { ApiMachine } from "../../../core/fleet/index.js";
 import { printable } from "../../../core/view/index.js";
 import { readFileFlag, refuse } from "../../flags/live.js";

@@ -1,6 +1,6 @@
 import { Command } from "commander";
-import { thisProgram } from "../../../adapters/logfile/index.js";
-import type { Imported } from "../../../adapters/logs/index.js";
+import type { Imported } from "../../../adapters/explain/import/index.js";
+import { thisProgram } from "../../../adapters/files/orlog/index.js";
 import { LogEncoder } from "../../../core/kernel/index.js";
 import { aligned, counted, printable } from "../../../core/view/index.js";
 import { clockOf } from "../../../viz/timeline/index.js";

@@ -1,8 +1,8 @@
 import { fstatSync } from "node:fs";
 import { extname } from "node:path";
 import { type Command, InvalidArgumentError } from "commander";
-import { startOfFile } from "../../../adapters/logfile/index.js";
-import type { Imported, ImportOrigin, Skipped } from "../../../adapters/logs/index.js";
+import type { Imported, ImportOrigin, Skipped } from "../../../adapters/explain/import/index.js";
+import { startOfFile } from "../../../adapters/files/orlog/index.js";
 import type { Diagnostic } from "../../../core/kernel/index.js";
 import { counted, printable } from "../../../core/view/index.js";
 import { accept, collect, refuse } from "../../flags/scenario.js";
@@ -114,7 +114,7 @@ async function read(
     );
   }
   const { importLogs, offsetOfZone, readTables, TooLarge } = await import(
-    "../../../adapters/logs/index.js"
+    "../../../adapters/explain/import/index.js"
   );
   const { year, zone, messages = [] } = flags;
   const offset = zone === undefined ? undefined : offsetOfZone(zone.toUpperCase());
@@ -188,7 +188,7 @@ async function checked(
   }
   const isRedacted = command.opts<RealLogFlags>().redact === true;
   const imported = isRedacted
-    ? (await import("../../../adapters/logs/index.js")).redacted(read)
+    ? (await import("../../../adapters/explain/import/index.js")).redacted(read)
     : read;
   printSkipped(imported.header.origin.skipped);
   return imported;

@@ -1,7 +1,12 @@
 import { basename, dirname, isAbsolute, join, relative, resolve, sep } from "node:path";
 import { createInterface, type Interface } from "node:readline/promises";
 import { Command, InvalidArgumentError, Option } from "commander";
-import { type Answers, FAULTS, SYSTEMS, scenarioText } from "../../../adapters/starter/index.js";
+import {
+  type Answers,
+  FAULTS,
+  SYSTEMS,
+  scenarioText,
+} from "../../../adapters/files/starter/index.js";
 import { quoteWord } from "../../../core/shell/index.js";
 import { RenamedOption } from "../../flags/renamed.js";
 import { refuse, wholeNumber } from "../../flags/scenario.js";

@@ -1,6 +1,6 @@
 import { Command, InvalidArgumentError, Option } from "commander";
-import type { LogReader } from "../../../adapters/logfile/index.js";
-import { describeVersions, isOfOtherVersion } from "../../../adapters/rerun/index.js";
+import { describeVersions, isOfOtherVersion } from "../../../adapters/explain/rerun/index.js";
+import type { LogReader } from "../../../adapters/files/orlog/index.js";
 import {
   globMatches,
   type LogHeader,

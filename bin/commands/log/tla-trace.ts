@@ -1,5 +1,5 @@
-import type { LogReader } from "../../../adapters/logfile/index.js";
-import { describeVersions, isOfOtherVersion } from "../../../adapters/rerun/index.js";
+import { describeVersions, isOfOtherVersion } from "../../../adapters/explain/rerun/index.js";
+import type { LogReader } from "../../../adapters/files/orlog/index.js";
 import { clusterIdOf } from "../../../core/cluster/index.js";
 import { type Diagnostic, globMatches, type Micros } from "../../../core/kernel/index.js";
 import { type TraceEvent, traceJson } from "../../../core/raft/index.js";

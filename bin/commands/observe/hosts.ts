@@ -1,8 +1,8 @@
 import type { Subscription } from "rxjs";
 import type { LiveWorld, Rederiver } from "../../../adapters/live/index.js";
-import { pollHosts } from "../../../adapters/observe/index.js";
-import { HostRecorder, readAll } from "../../../adapters/status/index.js";
 import { printableJson } from "../../../adapters/terminal/index.js";
+import { pollHosts } from "../../../adapters/twin/observe/index.js";
+import { HostRecorder, readAll } from "../../../adapters/twin/status/index.js";
 import { MILLISECOND, MINUTE } from "../../../core/kernel/index.js";
 import type { ClusterFact, StatusFact } from "../../../core/status/index.js";
 import {

@@ -1,5 +1,5 @@
 import { Command, Option } from "commander";
-import { EtcdV2Client, EtcdV3Client } from "../../../adapters/etcd/index.js";
+import { EtcdV2Client, EtcdV3Client } from "../../../adapters/clients/etcd/index.js";
 import {
   type Divergence,
   packRoutine,
@@ -16,7 +16,7 @@ import {
   type Source,
   sourcesOf,
   stateOf,
-} from "../../../adapters/observe/index.js";
+} from "../../../adapters/twin/observe/index.js";
 import type { LogHeader } from "../../../core/kernel/index.js";
 import { OBSERVER_DEFAULTS, type ObserveFact, observer } from "../../../core/observe/index.js";
 import { printable } from "../../../core/view/index.js";

@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { badValue } from "../../../adapters/input/index.js";
+import { badValue } from "../../../adapters/files/input/index.js";
 import { readQuantity } from "../../../adapters/inventory/index.js";
 import {
   type CapacityQuestion,

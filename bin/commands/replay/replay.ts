@@ -2,7 +2,7 @@ import { openSync } from "node:fs";
 import { resolve } from "node:path";
 import { ReadStream } from "node:tty";
 import { Command } from "commander";
-import { logTail, notesFile } from "../../../adapters/replay/index.js";
+import { logTail, notesFile } from "../../../adapters/explain/replay/index.js";
 import { openReplay, parseAddress } from "../../../viz/tui/index.js";
 import { checkLog, openLogFile } from "../../input/open-log.js";
 import { openServiceLog } from "../../input/open-service.js";

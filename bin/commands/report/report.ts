@@ -1,6 +1,6 @@
 import { basename } from "node:path";
 import { Command } from "commander";
-import { describeProgram } from "../../../adapters/logfile/index.js";
+import { describeProgram } from "../../../adapters/files/orlog/index.js";
 import type { Micros } from "../../../core/kernel/index.js";
 import { printable } from "../../../core/view/index.js";
 import { createSimulation, runHeader } from "../../../sim/campaign/index.js";

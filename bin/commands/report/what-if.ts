@@ -1,4 +1,4 @@
-import { runOthers, sameProblems } from "../../../adapters/what-if/index.js";
+import { runOthers, sameProblems } from "../../../adapters/explain/what-if/index.js";
 import type { Micros } from "../../../core/kernel/index.js";
 import { problemsIn } from "../../../viz/incident/index.js";
 import type { WhatIfRun, WhatIfRuns } from "../../../viz/report/index.js";

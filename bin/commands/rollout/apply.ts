@@ -1,7 +1,7 @@
 import { filter, interval, lastValueFrom, Subject, tap } from "rxjs";
 import { Recorder, realClock } from "../../../adapters/live/index.js";
-import type { DrivenHost, DrivenNodes, Image } from "../../../adapters/rollout/index.js";
-import { postHalt, ROLLOUT_PROGRAM, runRollout } from "../../../adapters/rollout-driver/index.js";
+import { postHalt, ROLLOUT_PROGRAM, runRollout } from "../../../adapters/twin/rollout/index.js";
+import type { DrivenHost, DrivenNodes, Image } from "../../../adapters/twin/steps/index.js";
 import {
   type RolloutConfig,
   type RolloutStimulus,

@@ -1,5 +1,5 @@
 /** Tells two builds of one version apart. To RAUC a version is free text, which a new build need not change. */
-import type { Part } from "../../../adapters/rollout/index.js";
+import type { Part } from "../../../adapters/twin/steps/index.js";
 import { armedSlot, bootedSlot, type SlotStatus } from "../../../core/status/index.js";
 import type { Examined, Finding } from "./evidence.js";
 

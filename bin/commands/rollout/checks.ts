@@ -1,6 +1,6 @@
 /** The checks of the checklist that ask whether the hosts and their cluster are ready. */
 
-import { gateName } from "../../../adapters/rollout/index.js";
+import { gateName } from "../../../adapters/twin/steps/index.js";
 import { quorumOf } from "../../../core/policy/index.js";
 import { hindrance, isServing, threatToWayBack } from "../../../core/rollout/index.js";
 import { groupBy, type MemberStatus } from "../../../core/status/index.js";

@@ -1,4 +1,4 @@
-import { surveyNodes } from "../../../adapters/rollout/index.js";
+import { surveyNodes } from "../../../adapters/twin/steps/index.js";
 import type { DrainVerdict } from "../../../core/kubernetes/index.js";
 import type { DrainPolicy, HostLook, Preview } from "../../../core/rollout/index.js";
 import type { SurveyedNode } from "../../../core/status/index.js";

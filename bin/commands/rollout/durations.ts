@@ -1,4 +1,4 @@
-import { openLog } from "../../../adapters/logfile/index.js";
+import { openLog } from "../../../adapters/files/orlog/index.js";
 import type { PolicyTimes } from "../../../sim/scenario/index.js";
 import { durationsOfRollout, type KnownDurations } from "../../../sim/twin/index.js";
 import { refuse } from "../../flags/live.js";

@@ -8,7 +8,7 @@ import {
   readBundle,
   readPayload,
   readPremises,
-} from "../../../adapters/rollout/index.js";
+} from "../../../adapters/twin/steps/index.js";
 import {
   type GateResult,
   gatesOf,

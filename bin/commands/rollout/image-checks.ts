@@ -7,7 +7,7 @@ import {
   type Pin,
   pinOf,
   transportOf,
-} from "../../../adapters/rollout/index.js";
+} from "../../../adapters/twin/steps/index.js";
 import { spareSlot } from "../../../core/rollout/index.js";
 import { bootedSlot } from "../../../core/status/index.js";
 import { compareBuilds, slotWith } from "./builds.js";

@@ -1,14 +1,14 @@
 import { createHash } from "node:crypto";
 import { createReadStream, existsSync, statSync } from "node:fs";
 import { basename } from "node:path";
+import { readStatus } from "../../../adapters/twin/status/index.js";
 import {
   type Image,
   type ImageFile,
   isInRegistry,
   type Pin,
   resolveImage,
-} from "../../../adapters/rollout/index.js";
-import { readStatus } from "../../../adapters/status/index.js";
+} from "../../../adapters/twin/steps/index.js";
 import type { Hosts } from "../../flags/hosts.js";
 import { refuse } from "../../flags/live.js";
 import { keepInput } from "../../output/index.js";

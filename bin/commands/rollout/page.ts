@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
-import { type RunningDriver, rolloutSource } from "../../../adapters/rollout-driver/index.js";
-import type { DashboardSource } from "../../../adapters/web/index.js";
+import type { DashboardSource } from "../../../adapters/protocols/web/index.js";
+import { type RunningDriver, rolloutSource } from "../../../adapters/twin/rollout/index.js";
 import { DrivenRollout } from "../../../core/dashboard/index.js";
 import type { RolloutConfig } from "../../../core/rollout/index.js";
 import { bandOf, type Rehearsal } from "../../../sim/twin/index.js";

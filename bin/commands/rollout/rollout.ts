@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { hostname } from "node:os";
 import { Command, Option } from "commander";
-import { DrivenHost, DrivenNodes, kubectlFor, pinOf } from "../../../adapters/rollout/index.js";
+import { DrivenHost, DrivenNodes, kubectlFor, pinOf } from "../../../adapters/twin/steps/index.js";
 import {
   DRIVER_REVISION,
   fingerprint,

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import type { Image } from "../../../adapters/rollout/index.js";
+import type { Image } from "../../../adapters/twin/steps/index.js";
 import type { RolloutConfig } from "../../../core/rollout/index.js";
 import { readFileFlag, refuse } from "../../flags/live.js";
 import { saveOutput } from "../../output/index.js";

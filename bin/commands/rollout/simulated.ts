@@ -1,4 +1,4 @@
-import { LogWriter } from "../../../adapters/logfile/index.js";
+import { LogWriter } from "../../../adapters/files/orlog/index.js";
 import type { Diagnostic } from "../../../core/kernel/index.js";
 import {
   type HostLook,

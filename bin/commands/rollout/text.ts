@@ -1,5 +1,5 @@
-import { BACKENDS } from "../../../adapters/rollout/index.js";
 import { printableJson } from "../../../adapters/terminal/index.js";
+import { BACKENDS } from "../../../adapters/twin/steps/index.js";
 import type {
   EndCause,
   HostLook,

@@ -5,8 +5,8 @@ import {
   type Property,
   runWatched,
   WatchedRun,
-} from "../../../adapters/cluster/index.js";
-import { LogWriter } from "../../../adapters/logfile/index.js";
+} from "../../../adapters/check/cluster/index.js";
+import { LogWriter } from "../../../adapters/files/orlog/index.js";
 import { LogEncoder, type LogRecord } from "../../../core/kernel/index.js";
 import { printable } from "../../../core/view/index.js";
 import {

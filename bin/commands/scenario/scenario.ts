@@ -1,7 +1,7 @@
 import { basename } from "node:path";
 import { Command, InvalidArgumentError } from "commander";
-import { readInput } from "../../../adapters/input/index.js";
-import { startOfFile } from "../../../adapters/logfile/index.js";
+import { readInput } from "../../../adapters/files/input/index.js";
+import { startOfFile } from "../../../adapters/files/orlog/index.js";
 import type { Diagnostic, Micros } from "../../../core/kernel/index.js";
 import { parseTime } from "../../../core/view/index.js";
 import {

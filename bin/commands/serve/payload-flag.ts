@@ -1,5 +1,5 @@
-import { type Payload, Payloads, payloadFrom } from "../../../adapters/serve/index.js";
-import { Refusal } from "../../../adapters/served/index.js";
+import { type Payload, Payloads, payloadFrom } from "../../../adapters/protocols/etcd/index.js";
+import { Refusal } from "../../../adapters/serve/cluster/index.js";
 import type { Scenario } from "../../../sim/scenario/index.js";
 
 /** Reads the files of `--payload VERSION=FILE`. @throws Refusal if a version or a file is unknown */

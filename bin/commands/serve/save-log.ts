@@ -1,9 +1,9 @@
 import { closeSync, mkdtempSync, openSync, readSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import type { LogWriter } from "../../../adapters/logfile/index.js";
-import type { ControlAnswer } from "../../../adapters/served/index.js";
-import { sendControl } from "../../../adapters/served/index.js";
+import type { LogWriter } from "../../../adapters/files/orlog/index.js";
+import type { ControlAnswer } from "../../../adapters/serve/cluster/index.js";
+import { sendControl } from "../../../adapters/serve/cluster/index.js";
 import { formatDiagnostic } from "../../../core/kernel/index.js";
 import { isStream, writeOutputs } from "../../output/index.js";
 

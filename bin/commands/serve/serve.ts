@@ -2,8 +2,8 @@ import { chmodSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Command, InvalidArgumentError } from "commander";
-import { LogWriter } from "../../../adapters/logfile/index.js";
-import { listenProblem, PortTaken, reservePorts } from "../../../adapters/serve/index.js";
+import { LogWriter } from "../../../adapters/files/orlog/index.js";
+import { listenProblem, PortTaken, reservePorts } from "../../../adapters/protocols/etcd/index.js";
 import {
   CONTROL_FOLDER,
   CONTROL_MODE,
@@ -16,7 +16,7 @@ import {
   ServedCluster,
   SPEED_MAX,
   withoutEnd,
-} from "../../../adapters/served/index.js";
+} from "../../../adapters/serve/cluster/index.js";
 import { reportError, surviveErrors } from "../../../adapters/terminal/index.js";
 import { formatDiagnostic, type LogHeader, type LogRecord } from "../../../core/kernel/index.js";
 import { formatTime, printable } from "../../../core/view/index.js";
@@ -255,7 +255,7 @@ async function serve(path: string, flags: ServeFlags, command: Command): Promise
     console.log(`  etcdctl --endpoints ${listed.map(({ index }) => addressOf(index)).join(",")}`);
   console.log(`  ${commandLine("ctl", "--socket", socket, "status")}`);
   if (flags.web === true) {
-    const { SimulatedSource } = await import("../../../adapters/served-web/index.js");
+    const { SimulatedSource } = await import("../../../adapters/serve/page/index.js");
     await openDashboard(new SimulatedSource(world, control), flags).catch((error: unknown) => {
       if (!(error instanceof FlagError)) throw error;
       console.error(error.message);

@@ -1,8 +1,8 @@
 import { Command } from "commander";
 import type { ListedHost } from "../../../adapters/inventory/index.js";
-import { surveyNodes } from "../../../adapters/rollout/index.js";
-import { readAll } from "../../../adapters/status/index.js";
 import { printableJson } from "../../../adapters/terminal/index.js";
+import { readAll } from "../../../adapters/twin/status/index.js";
+import { surveyNodes } from "../../../adapters/twin/steps/index.js";
 import { type HostReading, survey } from "../../../core/status/index.js";
 import { formatSurvey } from "../../../viz/status/index.js";
 import {

@@ -1,4 +1,5 @@
 import { Command } from "commander";
+import { HttpProblem } from "../../../adapters/protocols/web/index.js";
 import {
   importAll,
   isWhole,
@@ -10,7 +11,6 @@ import {
   takerOf,
   Unreadable,
 } from "../../../adapters/update-service/index.js";
-import { HttpProblem } from "../../../adapters/web/index.js";
 import { printable } from "../../../core/view/index.js";
 import { guarded, readFileFlag, readUrl, refuse } from "../../flags/live.js";
 import { RenamedOption } from "../../flags/renamed.js";

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { Networks, type TrustedProxy } from "../../../adapters/web/index.js";
+import { Networks, type TrustedProxy } from "../../../adapters/protocols/web/index.js";
 import { DAY, HOUR, MILLISECOND, type Micros, SECOND } from "../../../core/kernel/index.js";
 import { readSize } from "../../../sim/scenario/index.js";
 import { readPlace } from "../../flags/listen.js";

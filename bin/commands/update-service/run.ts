@@ -3,6 +3,7 @@ import { mkdirSync } from "node:fs";
 import { isDeepStrictEqual } from "node:util";
 import { Router } from "express";
 import { NEVER, Observable, switchMap } from "rxjs";
+import { addToken, type WebServer } from "../../../adapters/protocols/web/index.js";
 import { reportError, surviveErrors } from "../../../adapters/terminal/index.js";
 import {
   adminApi,
@@ -22,7 +23,6 @@ import {
   troublesOf,
   watchPayloads,
 } from "../../../adapters/update-service/index.js";
-import { addToken, type WebServer } from "../../../adapters/web/index.js";
 import { DAY } from "../../../core/kernel/index.js";
 import { FLATCAR_APP_ID, firstChanges } from "../../../core/update-server/index.js";
 import { printable } from "../../../core/view/index.js";

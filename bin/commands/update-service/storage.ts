@@ -1,5 +1,5 @@
-import { writeProblem } from "../../../adapters/logfile/index.js";
-import { ignoredParameters } from "../../../adapters/postgres/index.js";
+import { ignoredParameters } from "../../../adapters/clients/postgres/index.js";
+import { writeProblem } from "../../../adapters/files/orlog/index.js";
 import {
   DatabaseStorage,
   DataProblem,

@@ -1,5 +1,5 @@
 import { Command, Option } from "commander";
-import { addToken, TOKEN_NAME, type TokenStore } from "../../../adapters/web/index.js";
+import { addToken, TOKEN_NAME, type TokenStore } from "../../../adapters/protocols/web/index.js";
 import type { Identity } from "../../../core/dashboard/index.js";
 import { guarded, refuse } from "../../flags/live.js";
 import { expectService, readStorage, withData } from "./storage.js";

@@ -1,12 +1,12 @@
 import { Command } from "commander";
-import { Rederiver } from "../../../adapters/live/index.js";
-import type { LogReader } from "../../../adapters/logfile/index.js";
 import {
   describeVersions,
   isOfOtherVersion,
   originOf,
   type Rerun,
-} from "../../../adapters/rerun/index.js";
+} from "../../../adapters/explain/rerun/index.js";
+import type { LogReader } from "../../../adapters/files/orlog/index.js";
+import { Rederiver } from "../../../adapters/live/index.js";
 import { rederiverFor, SERVICE_PROGRAM } from "../../../adapters/update-service/index.js";
 import { formatDiagnostic, type LogRecord } from "../../../core/kernel/index.js";
 import { formatTime, printable } from "../../../core/view/index.js";

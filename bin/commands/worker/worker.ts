@@ -1,15 +1,15 @@
 import { availableParallelism } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Command, Option } from "commander";
-import { describeProgram, thisProgram } from "../../../adapters/logfile/index.js";
-import { DatabaseError } from "../../../adapters/postgres/index.js";
 import {
   Crew,
   type ForeignCampaign,
   type QueueDatabase,
   type QueueTask,
   QueueWorker,
-} from "../../../adapters/queue/index.js";
+} from "../../../adapters/check/queue/index.js";
+import { DatabaseError } from "../../../adapters/clients/postgres/index.js";
+import { describeProgram, thisProgram } from "../../../adapters/files/orlog/index.js";
 import { printableLines } from "../../../adapters/terminal/index.js";
 import { printable } from "../../../core/view/index.js";
 import { allocateYoung } from "../../../sim/campaign/index.js";

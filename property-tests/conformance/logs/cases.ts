@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { sourcesAt, Unpacker } from "../../../adapters/logs/testing/reading.js";
+import { sourcesAt, Unpacker } from "../../../adapters/explain/import/testing/reading.js";
 import type { Micros } from "../../../core/kernel/index.js";
 
 /** What was done to a cluster, or what a public report established. Times are in ISO 8601. */

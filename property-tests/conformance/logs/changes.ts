@@ -1,4 +1,4 @@
-import { placeOf } from "../../../adapters/logs/testing/reading.js";
+import { placeOf } from "../../../adapters/explain/import/testing/reading.js";
 
 /** Logs by their paths. */
 export type Files = Readonly<Record<string, string>>;

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { importTexts } from "../../../adapters/logs/index.js";
+import { importTexts } from "../../../adapters/explain/import/index.js";
 import { quorumOutages, storyOf } from "../../../viz/incident/index.js";
 import { Timeline } from "../../../viz/timeline/index.js";
 

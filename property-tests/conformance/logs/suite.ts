@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { importTexts } from "../../../adapters/logs/index.js";
-import { rebuild } from "../../../adapters/rebuild/index.js";
+import { importTexts } from "../../../adapters/explain/import/index.js";
+import { rebuild } from "../../../adapters/explain/rebuild/index.js";
 import { problemsIn, quorumOutages, storyOf } from "../../../viz/incident/index.js";
 import { Timeline } from "../../../viz/timeline/index.js";
 import type { Report, Suite } from "../suite.js";

@@ -1,5 +1,6 @@
 import { Ajv } from "ajv";
 import { parse } from "yaml";
+import { ADMIN, routesOf, send } from "../../../adapters/protocols/web/testing/client.js";
 import { adminApi } from "../../../adapters/update-service/index.js";
 import {
   APP,
@@ -12,7 +13,6 @@ import {
   type Served,
   servedNew,
 } from "../../../adapters/update-service/testing/served.js";
-import { ADMIN, routesOf, send } from "../../../adapters/web/testing/client.js";
 import type { Report, Suite } from "../suite.js";
 import { witnessFile } from "../witness.js";
 

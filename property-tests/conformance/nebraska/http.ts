@@ -1,7 +1,7 @@
-import { type Element, parseXml, writeElement } from "../../../adapters/serve/index.js";
+import { type Element, parseXml, writeElement } from "../../../adapters/protocols/etcd/index.js";
+import { ADMIN, send } from "../../../adapters/protocols/web/testing/client.js";
 import { memoryPort } from "../../../adapters/update-service/testing/memory-port.js";
 import { packageOf, type Served, served } from "../../../adapters/update-service/testing/served.js";
-import { ADMIN, send } from "../../../adapters/web/testing/client.js";
 import { type Micros, SECOND } from "../../../core/kernel/index.js";
 import type { OmahaRequest } from "../../../core/update/index.js";
 import { FLATCAR_APP_ID, firstChanges } from "../../../core/update-server/index.js";

@@ -1,4 +1,4 @@
-import type { CallName } from "../../../adapters/etcd/index.js";
+import type { CallName } from "../../../adapters/clients/etcd/index.js";
 import type { Permission, V3Request } from "../../../core/etcd/index.js";
 import { createGenerator } from "../../../core/kernel/index.js";
 import { agree, canonical, type Plain } from "./canonical.js";

@@ -1,11 +1,11 @@
-import type { CallName, Wire } from "../../../adapters/etcd/index.js";
+import type { CallName, Wire } from "../../../adapters/clients/etcd/index.js";
 import {
   isCallResult,
   pathOf,
   WATCH_PATH,
   watchResponseMessage,
   writeResult,
-} from "../../../adapters/etcd/index.js";
+} from "../../../adapters/clients/etcd/index.js";
 import {
   type ClientReply,
   type ClientRequest,

@@ -8,7 +8,7 @@ import {
   Metadata,
   type ServiceError,
 } from "@grpc/grpc-js";
-import type { CallName, CallRequest, Wire } from "../../../adapters/etcd/index.js";
+import type { CallName, CallRequest, Wire } from "../../../adapters/clients/etcd/index.js";
 import {
   etcdPackage,
   failureOf,
@@ -16,7 +16,7 @@ import {
   WATCH_PATH,
   watchRequestMessage,
   writeRequest,
-} from "../../../adapters/etcd/index.js";
+} from "../../../adapters/clients/etcd/index.js";
 import type { V3Failure, WatchMessage } from "../../../core/etcd/index.js";
 import { EtcdServer } from "../../live/etcd-server.js";
 

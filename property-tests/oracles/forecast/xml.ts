@@ -1,4 +1,4 @@
-import { type Element, parseXml, writeElement } from "../../../adapters/serve/index.js";
+import { type Element, parseXml, writeElement } from "../../../adapters/protocols/etcd/index.js";
 import type { OmahaRequest, OmahaResponse } from "../../../core/update/index.js";
 
 /** Writes a request as update_engine does. */

@@ -2,6 +2,7 @@ import { spawnSync } from "node:child_process";
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { createConnection } from "node:net";
 import { dirname, join } from "node:path";
+import { SystemBus } from "../../../adapters/clients/systemd/index.js";
 import {
   hasProgram,
   type LabSettings,
@@ -10,7 +11,6 @@ import {
   labSettings,
   labUp,
 } from "../../../adapters/lab/index.js";
-import { SystemBus } from "../../../adapters/systemd/index.js";
 import { MOUNT_SLOW, PROGRAM } from "./behaviour.js";
 import { FILES, OUTSIDE } from "./unit-set.js";
 

@@ -13,7 +13,7 @@ import {
 import { constants } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { BusError, type BusSignal } from "../../../adapters/systemd/index.js";
+import { BusError, type BusSignal } from "../../../adapters/clients/systemd/index.js";
 import { type Container, callManager, DESTINATION, getProperty, MANAGER } from "./container.js";
 import { orderedPairs } from "./model.js";
 import { linksOf, type Outcome, outcomeOf, type ReportedEvent } from "./outcome.js";

@@ -1,5 +1,5 @@
 /**
- * Causes that were tested by running a scenario again. `adapters/what-if` does the runs; this folder names the suspects in a log,
+ * Causes that were tested by running a scenario again. `adapters/explain/what-if` does the runs; this folder names the suspects in a log,
  * and makes a story agree with the result.
  */
 export {

@@ -1,5 +1,5 @@
 import { gunzipSync } from "node:zlib";
-import { openLogBytes } from "../../../logfile/index.js";
+import { openLogBytes } from "../../../files/orlog/index.js";
 import { type Archive, fileName, type Part, type Storage } from "../storage.js";
 
 /** Downloads what a recovery reads: the newest intact snapshot, and the log from there. @param place - of the database */

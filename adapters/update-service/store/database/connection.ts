@@ -1,5 +1,5 @@
 import { Socket } from "node:net";
-import { DatabaseError, explain, withoutPassword } from "../../../postgres/index.js";
+import { DatabaseError, explain, withoutPassword } from "../../../clients/postgres/index.js";
 import { DataProblem } from "../storage.js";
 
 /** The part of `pg` that is used here. It is an optional dependency, so the code must compile without its types. */

@@ -1,5 +1,5 @@
 import type { LogHeader, Micros } from "../../../../core/kernel/index.js";
-import { type FilePlace, type LogSink, LogWriter } from "../../../logfile/index.js";
+import { type FilePlace, type LogSink, LogWriter } from "../../../files/orlog/index.js";
 import {
   type Archive,
   accept,

@@ -1,5 +1,5 @@
 import { MILLISECOND, type Micros } from "../../../../core/kernel/index.js";
-import type { StoredToken } from "../../../web/index.js";
+import type { StoredToken } from "../../../protocols/web/index.js";
 import type { Connection, Statement } from "./connection.js";
 import { tokensIn } from "./tokens.js";
 

@@ -1,5 +1,10 @@
 import type { Identity } from "../../../../core/dashboard/index.js";
-import { ownerOf, type StoredToken, type TokenList, type TokenStore } from "../../../web/index.js";
+import {
+  ownerOf,
+  type StoredToken,
+  type TokenList,
+  type TokenStore,
+} from "../../../protocols/web/index.js";
 import type { Connection } from "./connection.js";
 
 export function tokensIn(connection: Connection): Promise<StoredToken[]> {

@@ -1,0 +1,60 @@
+import { type Micros, SECOND } from "../../../core/kernel/index.js";
+import { writeDuration } from "../../../sim/scenario/index.js";
+
+/** etcd has a leader and the programs are at work by then. */
+const BEGIN: Micros = 8 * SECOND;
+
+/** Least time without faults at the end: for TCP's backoff after the longest partition, and then for a lease to expire. */
+const CALM: Micros = 30 * SECOND;
+
+/**
+ * Returns the default faults of a cluster with programs, as the value of a scenario's `faults`. Outages may be longer than
+ * usual leases and deadlines. Clocks do not drift, because correct users of leases rely on their rate.
+ *
+ * @param units - the units of the programs. The hosts of `app.service` are the group `app`
+ */
+export function programFaults(
+  duration: Micros,
+  units: readonly string[],
+): Readonly<Record<string, unknown>> {
+  const hosts = units.map((unit) => unit.replace(/\.service$/, ""));
+  // A glob makes a kill look for a host on which the unit runs.
+  const running = ["etcd2.service", ...units].map((unit) => `${unit}*`);
+  const members = ["leader", "follower"];
+  const calm = Math.min(Math.max(CALM, duration / 4), duration / 2);
+  return {
+    budget: {
+      from: writeDuration(Math.min(BEGIN, Math.floor(duration / 8))),
+      until: writeDuration(Math.floor(duration - calm)),
+      keep: "nothing",
+      hosts_at_once: 3,
+      swarm: true,
+      optional: true,
+      partition: { count: "1..2", for: "1s..20s", one_way: "20%" },
+      link: { count: "1..2", for: "1s..20s", loss: "0%..50%", delay: "0..800ms" },
+      crash: { count: "1..2", for: "1s..10s", aim: [...members, "any"] },
+      "kill-process": { count: "1..3", for: "1ms..2s", units: running },
+      pause: { count: "1..2", for: "500ms..15s", hosts },
+      "clock-step": { count: "1..2", for: "5s..20s", by: "-30s..30s", hosts },
+      "slow-disk": { count: 1, for: "1s..15s", delay: "10ms..800ms", aim: members },
+      "reset-connections": { count: "1..2", for: "1ms..3s" },
+      "isolate-member": { count: "1..2", for: "3s..20s", aim: members },
+      "lose-replies": { count: "1..2", for: "1s..12s", reset: "50%", hosts },
+      "delay-writes": { count: "1..2", for: "1s..12s", hosts },
+      "break-watches": { count: "1..2", for: "1s..10s", compact: "40%", again: "40%", hosts },
+      "kill-after-write": {
+        count: "1..2",
+        for: "3s..20s",
+        hosts,
+        units,
+        writes: "1..3",
+        restart: "50%",
+      },
+    },
+  };
+}
+
+/** Returns the `faults` of a run of 70 s with a user's kinds of faults, by default at the usual times. */
+export function ownBudget(kinds: object): Readonly<Record<string, unknown>> {
+  return { budget: { from: writeDuration(BEGIN), until: "40s", keep: "nothing", ...kinds } };
+}

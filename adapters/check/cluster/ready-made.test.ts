@@ -1,0 +1,119 @@
+import { describe, expect, onTestFinished, test, vi } from "vitest";
+import type { LogRecord } from "../../../core/kernel/index.js";
+import { runHeader } from "../../../sim/campaign/index.js";
+import { type Predicate, property } from "../../../sim/campaign/property.js";
+import { PropertyMonitor } from "../../../sim/campaign/property-monitor.js";
+import { NO_FAULTS } from "../../../sim/scenario/index.js";
+import { cluster } from "./cluster.js";
+import { exclusive, linearizable, oneLeader, unique } from "./ready-made.js";
+
+const header = runHeader({ scenario: cluster().scenario, seed: 1, plan: NO_FAULTS });
+
+type Fact = readonly [host: string, kind: string, data?: object];
+const says = (host: string, what: string, value?: unknown): Fact => [
+  host,
+  "program.said",
+  { what, ...(value === undefined ? {} : { value: JSON.stringify(value) }) },
+];
+const [A, B] = ["host-1", "host-2"];
+
+/** What breaks when two copies start and these facts follow, one each second; null if nothing does. */
+function judged(holds: Predicate, ...facts: readonly Fact[]): string | null {
+  const monitor = new PropertyMonitor(header, [property("always", "it", holds)]);
+  const all: Fact[] = [[A, "program.started"], [B, "program.started"], ...facts];
+  for (const [seq, [host, kind, data = {}]] of all.entries()) {
+    const at = seq * 1_000_000;
+    monitor.record({ seq, at, host, type: "fact", kind, data, cause: null } as LogRecord);
+    monitor.settle(at);
+  }
+  return monitor.broken?.detail ?? null;
+}
+
+test("properties see all claims, but only the living copies with the claims of their process", () => {
+  const seen: unknown[] = [];
+  const look: Predicate = (now) => seen.push([now.said("n"), now.programs]) > 0;
+  judged(look, says(A, "n", 0.5), says(B, "n", 2), [A, "program.started"], [B, "host.down"]);
+  expect(seen.at(-2)).toMatchObject([{ length: 2 }, [{ name: A }, { name: B, n: 2 }]]);
+  expect(seen.at(-1)).toEqual([
+    [
+      { who: A, what: "n", value: 0.5, seconds: 2, seq: 2 },
+      { who: B, what: "n", value: 2, seconds: 3, seq: 3 },
+    ],
+    [{ name: A }],
+  ]);
+});
+
+test("unique compares values, not the order of their fields", () => {
+  const issued = unique("issued");
+  expect(judged(issued, says(A, "issued", 9), says(B, "issued", "9"))).toBeNull();
+  expect(judged(issued, says(A, "issued", 9), says(B, "issued", 9))).toBe("9 was issued twice");
+  const twice = [says(A, "id", { a: 1, b: 2 }), says(A, "id", { b: 2, a: 1 })];
+  expect(judged(unique("id"), ...twice)).toBe('id {"b":2,"a":1} was said twice');
+});
+
+test("a word that nobody says leaves its property untested", async () => {
+  const quiet = cluster({ duration: "8s", faults: "none" }).always("once", unique("isued"));
+  await expect(quiet.check({ seeds: 1 })).rejects.toThrow('"once" waits for say("isued")');
+});
+
+test("an unknown option of check gets a warning", async () => {
+  const warn = vi.spyOn(console, "warn").mockImplementation(() => {});
+  onTestFinished(() => warn.mockRestore());
+  const options = { seeds: 1, workers: 2 };
+  await cluster({ hosts: 1, duration: "10s", faults: "none" }).check(options);
+  expect(warn).toHaveBeenCalledWith(expect.stringContaining("the option workers has no effect"));
+});
+
+test("a leader counts unless it has resigned, ended or is paused", () => {
+  const [first, second] = [says(A, "leads", true), says(B, "leads", true)];
+  const pause: Fact = ["", "fault.begin", { id: 1, fault: { kind: "pause", host: 0 } }];
+  const both = "host-1 and host-2 led at the same time";
+  expect(judged(oneLeader(), first, second)).toBe(both);
+  expect(judged(oneLeader(), first, says(A, "leads", false), second)).toBeNull();
+  expect(judged(oneLeader(), first, [A, "program.ended"], second)).toBeNull();
+  expect(judged(oneLeader(), first, pause, second)).toBeNull();
+  expect(judged(oneLeader(), first, pause, second, ["", "fault.end", { id: 1 }])).toBe(both);
+});
+
+test("two copies may hold different locks, and a restart releases one", () => {
+  const [first, second] = [says(A, "enter", "x"), says(B, "enter", "x")];
+  expect(judged(exclusive(), first, second)).toBe('host-1 and host-2 held "x" at the same time');
+  expect(judged(exclusive(), first, says(B, "enter", "y"))).toBeNull();
+  expect(judged(exclusive(), first, says(A, "leave", "x"), second)).toBeNull();
+  expect(judged(exclusive(), first, [A, "program.started"], second)).toBeNull();
+});
+
+describe("linearizable", () => {
+  const write = says(A, "call", { op: "write", key: "k", value: "new" });
+  const read = (value: unknown, key = "k") => [
+    says(B, "call", { op: "read", key }),
+    says(B, "return", { value }),
+  ];
+
+  test("names a stale read", () => {
+    expect(judged(linearizable(), write, says(A, "return"), ...read(null))).toBe(
+      `host-2's read of "k" returned null, which no order of the operations explains`,
+    );
+  });
+
+  test("lets a write without a result take effect late, but only once and on its key", () => {
+    expect(
+      judged(linearizable(), write, ...read(null), ...read("new"), ...read(null, "j")),
+    ).toBeNull();
+    expect(judged(linearizable(), write, ...read("new"), ...read(null))).toMatch(/returned null/);
+  });
+
+  test("finds two swaps from the same value", () => {
+    const swap = (who: string) => [
+      says(who, "call", { op: "cas", from: null, to: who }),
+      says(who, "return", { swapped: true }),
+    ];
+    expect(judged(linearizable(), ...swap(A), ...swap(B))).toMatch(/^host-2's cas succeeded/);
+  });
+
+  test("refuses a result without a call", () => {
+    expect(() => judged(linearizable(), says(A, "return"))).toThrow(
+      /expected say\("call"\) before/,
+    );
+  });
+});

@@ -1,0 +1,128 @@
+import type { Packet } from "../../../../core/host/index.js";
+import type { LogRecord, NodeIndex } from "../../../../core/kernel/index.js";
+import type { Extension, Process, ProgramRun } from "../runtime/index.js";
+import { Members } from "./members.js";
+import { type Address, End, type Kernels, type Listener, type Receiver } from "./tcp.js";
+
+/** Linux's ip_local_port_range. */
+const EPHEMERAL_FIRST = 32_768;
+const EPHEMERAL_COUNT = 28_232;
+
+export const LOOPBACK = "127.0.0.1";
+const LOCAL = /^(localhost|127(\.\d+){3}|0\.0\.0\.0|\[?::1?\]?|)$/;
+
+/** A port that a program has opened. */
+export interface OpenPort extends Listener<Buffer> {
+  /** Only its own host can connect. */
+  readonly isLocal: boolean;
+}
+
+const networks = new WeakMap<ProgramRun, ProgramNetwork>();
+
+/** The names, ports and connections of one run. */
+export class ProgramNetwork implements Extension, Kernels {
+  readonly open: Kernels["open"] = new Set();
+  readonly outages: number[] = [];
+  readonly members: Members;
+  /** By `node:port`. */
+  readonly #ports = new Map<string, OpenPort>();
+  #ephemeral = 0;
+
+  constructor(readonly run: ProgramRun) {
+    this.members = new Members(run, (server) => this.ended(server, false));
+    networks.set(run, this);
+    run.simulation.connections.resetPrograms = (node) => {
+      for (const end of [...this.open]) {
+        if (end.owner.node === node && end.remote.node !== node) end.interrupt("reset");
+      }
+    };
+  }
+
+  static of({ run }: Process): ProgramNetwork {
+    return networks.get(run) ?? new ProgramNetwork(run);
+  }
+
+  /** Finds a host by its name or address. */
+  find(process: Process, name: string): Omit<Address, "port"> | undefined {
+    const wanted = name.toLowerCase().replace(/\.$/, "");
+    if (LOCAL.test(wanted)) return { node: process.node, ip: LOOPBACK };
+    const { hosts } = this.run.simulation.scenario;
+    const host = hosts.find((one) => one.address === wanted || one.name.toLowerCase() === wanted);
+    return host && { node: host.index, ip: host.address };
+  }
+
+  /** The address of a port on a host. Fails the run and throws if the simulation has no such host. */
+  resolve(process: Process, name: string, port: number): Address {
+    const host = this.find(process, name);
+    if (host !== undefined) return { ...host, port };
+    throw process.refuse(`the address ${name}:${port}`);
+  }
+
+  /** Opens a connection to whatever `find` gives when its first segment arrives. */
+  connect<Message>(
+    process: Process,
+    remote: Address,
+    find: () => Listener<Message> | null,
+    receiver: Receiver<Message>,
+  ): End<Message> {
+    const ip = remote.ip === LOOPBACK ? LOOPBACK : process.address;
+    const local = { node: process.node, ip, port: this.freePort() };
+    return End.connect(this, process, [local, remote], find, {
+      ...receiver,
+      failed: (error) => {
+        const peer = this.run.simulation.name(remote.node);
+        const why = { ECONNREFUSED: "refused", ECONNRESET: "reset", ETIMEDOUT: "timeout" }[error];
+        this.run.record(process.host, "program.disconnected", { unit: process.unit, peer, why });
+        receiver.failed(error);
+      },
+    });
+  }
+
+  freePort(): number {
+    return EPHEMERAL_FIRST + (this.#ephemeral++ % EPHEMERAL_COUNT);
+  }
+
+  /** The program or member that takes a stream of bytes at an address. */
+  listenerAt(address: Address): Listener<Buffer> | null {
+    const port = this.#ports.get(`${address.node}:${address.port}`);
+    if (port === undefined) return this.members.at(address)?.http ?? null;
+    if (port.owner.frozenAt !== null) return null;
+    return port.isLocal && address.ip !== LOOPBACK ? null : port;
+  }
+
+  /** Opens a port. Returns the function that closes it, or null if it is in use. */
+  listen(port: number, listener: OpenPort): (() => void) | null {
+    const { node } = listener.owner;
+    if (this.listenerAt({ node, ip: LOOPBACK, port }) !== null) return null;
+    const key = `${node}:${port}`;
+    this.#ports.set(key, listener);
+    return () => void this.#ports.delete(key);
+  }
+
+  ended(process: Process, isSilent: boolean): void {
+    for (const [key, { owner }] of this.#ports) if (owner === process) this.#ports.delete(key);
+    if (isSilent) this.#forget(process.node);
+    else for (const end of [...this.open]) if (end.owner === process) end.close();
+  }
+
+  /** A checkpoint keeps the ports of a process, but not its connections. It learns of that when it goes on. */
+  frozen(process: Process): void {
+    for (const end of [...this.open]) if (end.owner === process) end.interrupt("reset");
+  }
+
+  fact({ kind, host }: LogRecord): void {
+    if (kind !== "host.down" && kind !== "etcd.stopped") return;
+    const node = this.run.simulation.nodeNamed(host);
+    if (kind === "host.down") this.#forget(node);
+    this.members.stopped(node);
+  }
+
+  packet(_from: NodeIndex, packet: Packet): void {
+    if (packet.kind === "etcd-response") this.members.replied(packet.call, packet.reply);
+  }
+
+  #forget(node: NodeIndex): void {
+    this.outages[node] = (this.outages[node] ?? 0) + 1;
+    for (const end of this.open) if (end.owner.node === node) this.open.delete(end);
+  }
+}

@@ -1,0 +1,96 @@
+import type { AsyncResource } from "node:async_hooks";
+import type { Packet } from "../../../../core/host/index.js";
+import type { Generator, LogRecord, Micros, NodeIndex } from "../../../../core/kernel/index.js";
+import type { Simulation } from "../../../../sim/simulation/index.js";
+
+/** A run, as the code in the programs' thread sees it. */
+export interface ProgramRun {
+  /**
+   * This thread's copy of the simulation, to read only. The caller's copy gets nothing but the calls of `send`, `record`,
+   * `violate` and `delay`, so any other change would make the two differ.
+   */
+  readonly simulation: Simulation;
+  readonly seed: number;
+  /** Simulated time. */
+  readonly at: Micros;
+  /** The processes that live, oldest first. */
+  readonly processes: ReadonlySet<Process>;
+  /** Returns a process on a host for code of Orrery that needs promises or timers. It has no facts and no hooks, and never ends. */
+  daemon(node: NodeIndex): Process;
+  /** Returns a new random stream of the run's seed. */
+  generator(name: string): Generator;
+  /** Calls `task` at a simulated time, outside of any process. Tasks of the same time keep their order. */
+  schedule(at: Micros, task: () => void): void;
+  /** `Network.delay` for a packet that is sent now, on a stream: its travel time, or `LOST`. */
+  delay(from: NodeIndex, to: NodeIndex, bytes: number): Micros;
+  /** Hands a packet to a host, without delay or loss, after the present task. Replies go to `Extension.packet`. */
+  send(to: NodeIndex, packet: Packet): void;
+  /** Records a fact, after the present task. */
+  record(host: string, kind: string, data: Readonly<Record<string, unknown>>): void;
+  /** Notes that a process has exchanged data with a peer, so that a check does not call it idle. */
+  communicated(process: Process): void;
+  /** Fails the run with a violated invariant. */
+  violate(invariant: "program-io" | "program-loop", detail: string, node: NodeIndex): void;
+}
+
+/** One process of a program, from its start to its end. A restart is another one. */
+export interface Process {
+  readonly run: ProgramRun;
+  readonly node: NodeIndex;
+  /** Name of its host. */
+  readonly host: string;
+  /** IPv4 address of its host. */
+  readonly address: string;
+  readonly unit: string;
+  readonly pid: number;
+  readonly isAlive: boolean;
+  /** Since when it is in a checkpoint; null if it is not. */
+  readonly frozenAt: Micros | null;
+  /**
+   * Calls `task` as a turn of this process at a simulated time (default: now, after the present task), with all its
+   * microtasks. The task waits while the host is paused, and is dropped if the process has ended.
+   *
+   * @param context - gives the stores of `AsyncLocalStorage`. Within a turn of this process, the default is the present one
+   */
+  enter(task: () => void, at?: Micros, context?: AsyncResource): void;
+  /**
+   * Keeps the process alive until the returned function is called, as an open socket does. A process with no timer and
+   * nothing that keeps it alive exits, as in Node.
+   */
+  keepAlive(): () => void;
+  /** Whether a package makes the present call as part of its loading. */
+  isLoadingPackage(): boolean;
+  /** Calls `task` in a later turn that still counts as that loading. */
+  continueLoad(task: () => void): void;
+  /**
+   * Fails the run (`program-io`) with the line that tried `what`, such as `fs.readFile`, or warns if a package is loading.
+   * Returns an error to throw.
+   */
+  refuse(what: string): Error;
+  /** The same for a call between two turns, which any process may have made. */
+  refuseStray(what: string): Error;
+}
+
+/** What a part of the runtime, such as the network, does in one run. Its hooks are tasks of their own, outside of any process. */
+export interface Extension {
+  /** Before the first turn of a process. */
+  started?(process: Process): void;
+  /** `isSilent`: its host is down, so nothing closes its connections. */
+  ended?(process: Process, isSilent: boolean): void;
+  /** Its dump has begun. It may go on after the next boot. */
+  frozen?(process: Process): void;
+  /** Each fact of the run. */
+  fact?(record: LogRecord): void;
+  /** A host's reply to a packet of `send`. */
+  packet?(from: NodeIndex, packet: Packet): void;
+}
+
+/** A part of the runtime. `parts.ts` lists them. */
+export interface Part {
+  /** Called once in each thread, after time and chance are replaced and before any program is loaded. */
+  install?(): void;
+  /** Called with the path and exports of each CommonJS file of a package, when it was loaded and before anything uses it. */
+  loaded?(file: string, exports: unknown): void;
+  /** Called at the start of each run. */
+  begin?(run: ProgramRun): Extension;
+}

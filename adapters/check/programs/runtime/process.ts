@@ -1,0 +1,241 @@
+import { AsyncResource } from "node:async_hooks";
+import { EventEmitter } from "node:events";
+import { inspect } from "node:util";
+import type { Daemon, ProgramCommand } from "../../../../core/host/index.js";
+import type { Generator, Micros, NodeIndex } from "../../../../core/kernel/index.js";
+import { IO_AT_LOAD } from "../../../../sim/simulation/index.js";
+import type { Clock } from "../../../../sim/world/index.js";
+import type { Process, ProgramRun } from "./interfaces.js";
+import { deepError, firstPlace, framesOf, isUsers, originOfCall, placeOf } from "./place.js";
+import { swap, turn } from "./turn.js";
+
+/** How a process ended, as in the fact `program.ended`. */
+export type Ending =
+  | { readonly reason: "exit"; readonly code: number }
+  | { readonly reason: "error"; readonly code: number; readonly error: string }
+  | { readonly reason: "signal"; readonly signal: string }
+  | { readonly reason: "killed" | "host-down" };
+
+/** Something to do at a simulated time. */
+export interface Task {
+  /** Null for a task of the runtime. */
+  readonly process: SimulatedProcess | null;
+  /** Null once it is cancelled. */
+  run: (() => void) | null;
+  /** When it is due, without the time that its process has spent in checkpoints. */
+  due?: Micros;
+  /** Carries the stores of `AsyncLocalStorage` into its turn. */
+  readonly context?: AsyncResource | undefined;
+}
+
+/** The run, as its processes use it. */
+export interface ProcessRun extends ProgramRun {
+  add(at: Micros, task: Task): void;
+  /** Lets no simulated time pass until real work is done, such as loading a module. */
+  hold(work: Promise<unknown>): void;
+  ended(process: SimulatedProcess, ending: Ending): void;
+}
+
+/** Signals that don't end a process without a handler. */
+const IGNORED: ReadonlySet<string> = new Set(
+  "SIGCONT SIGCHLD SIGPIPE SIGURG SIGUSR1 SIGWINCH".split(" "),
+);
+
+/** A process of a program: what Node would keep for it. */
+export class SimulatedProcess implements Process {
+  readonly host: string;
+  readonly address: string;
+  readonly unit: string;
+  pid: number;
+  readonly argv: string[];
+  readonly random: Generator;
+  readonly clock: Clock;
+  readonly startedAt: Micros;
+  /** Client addresses of the etcd members. */
+  readonly endpoints: readonly string[];
+  /** The listeners of `process.on`. */
+  readonly events = new EventEmitter();
+  /** Tasks that came due while the host was paused, or the process frozen. */
+  readonly held: Task[] = [];
+  /** Output after the last line break. */
+  readonly unfinished = { out: "", err: "" };
+  env: Record<string, string | undefined>;
+  exitCode: number | undefined;
+  isAlive = true;
+  /** Number of timers and sockets that keep it alive. */
+  references = 0;
+  /** Since when it is in a checkpoint; null if it is not. */
+  frozenAt: Micros | null = null;
+  /** Time that it has spent in checkpoints. Its monotonic clocks leave that out, as in a time namespace. */
+  frozenFor: Micros = 0;
+  /** Whether its present turn answers a call that a package made while it loaded. */
+  continuesLoad = false;
+  /** The errors that packages got for I/O while they loaded. */
+  readonly #refusedAtLoad = new WeakSet<object>();
+  #isExiting = false;
+
+  /** @param path - of the program's file */
+  constructor(
+    readonly run: ProcessRun,
+    readonly node: NodeIndex,
+    public daemon: Daemon,
+    readonly path: string,
+    { args }: ProgramCommand,
+  ) {
+    const { hosts, clocks } = run.simulation;
+    const { config, boots } = hosts[node] as (typeof hosts)[number];
+    this.host = config.name;
+    this.address = config.address;
+    this.unit = daemon.unit;
+    this.pid = daemon.pid;
+    this.argv = ["/usr/bin/node", path, ...args];
+    this.random = run.generator(`program ${node} ${boots} ${daemon.pid}`);
+    this.clock = clocks[node] as Clock;
+    this.startedAt = run.at;
+    this.endpoints = run.simulation.scenario.hosts
+      .filter(({ member }) => member)
+      .map(({ address }) => `${address}:2379`);
+    this.env = {
+      HOSTNAME: this.host,
+      NAME: this.host,
+      ORRERY_NAME: this.host,
+      ETCD_ENDPOINTS: this.endpoints.join(),
+      ...daemon.environment,
+    };
+  }
+
+  /** The time on the host's wall clock, in whole ms since 1970. */
+  get wallMs(): number {
+    return Math.floor(this.clock.read(this.run.at) / 1000);
+  }
+
+  /** Time since its start, which no step of the clock changes. */
+  get uptime(): Micros {
+    return this.run.at - this.startedAt - this.frozenFor;
+  }
+
+  enter(task: () => void, at: Micros = this.run.at, context?: AsyncResource): void {
+    if (!this.isAlive) return;
+    context ??= turn.process === this ? new AsyncResource("Task") : undefined;
+    this.run.add(at, { process: this, run: task, context });
+  }
+
+  keepAlive(): () => void {
+    let isHeld = true;
+    this.references++;
+    return () => {
+      if (!isHeld) return;
+      isHeld = false;
+      // The end of a turn is where a process notices that nothing is left to do.
+      if (--this.references === 0) this.enter(() => {});
+    };
+  }
+
+  isLoadingPackage(): boolean {
+    const origin = originOfCall(this.path);
+    return origin === null ? this.continuesLoad : origin === "load";
+  }
+
+  continueLoad(task: () => void): void {
+    const release = this.keepAlive();
+    this.enter(() => {
+      release();
+      this.continuesLoad = true;
+      task();
+    });
+  }
+
+  refuse(what: string): Error {
+    const error = deepError(`${what} is not simulated`);
+    if (this.isLoadingPackage()) {
+      const place = firstPlace(
+        framesOf(error).filter(([file]) => !isUsers(file)),
+        this.path,
+      );
+      const text = `${IO_AT_LOAD}${what}${place && ` at ${place}`}`;
+      this.note("program.printed", { stream: "err", text });
+      this.#refusedAtLoad.add(error);
+      return error;
+    }
+    const place = placeOf(error, this.path);
+    const detail = `${this.host} used ${what}${place && ` at ${place}`}, which is not simulated`;
+    if (this.isAlive) this.run.violate("program-io", detail, this.node);
+    return error;
+  }
+
+  refuseStray(what: string): Error {
+    const error = deepError(`${what} was called outside of the simulation`);
+    const place = placeOf(error, this.path);
+    const detail = `a program used ${what}${place && ` at ${place}`} after it had waited for something that is not simulated, such as a MessageChannel`;
+    // A process that waits for nothing else has already ended.
+    this.run.violate("program-io", detail, this.node);
+    return error;
+  }
+
+  /** Records a fact of this process, unless it has ended. */
+  note(kind: string, data: Readonly<Record<string, unknown>>): void {
+    if (this.isAlive) this.run.record(this.host, kind, { unit: this.unit, pid: this.pid, ...data });
+  }
+
+  /** Delivers a signal, within a turn. */
+  signal(signal: string): void {
+    if (this.events.emit(signal, signal) || IGNORED.has(signal)) return;
+    this.end({ reason: "signal", signal });
+  }
+
+  /** Takes an error that nothing caught, within a turn. */
+  fail(error: unknown, origin: "uncaughtException" | "unhandledRejection"): void {
+    if (!this.isAlive) return;
+    if (origin === "unhandledRejection" && this.#refusedAtLoad.has(Object(error))) return;
+    let fatal = error;
+    try {
+      if (origin === "unhandledRejection" && this.events.emit(origin, error)) return;
+      if (this.events.emit("uncaughtException", error, origin)) return;
+    } catch (second) {
+      fatal = second;
+    }
+    const text = fatal instanceof Error ? `${fatal.name}: ${fatal.message}` : inspect(fatal);
+    const place = placeOf(fatal, this.path);
+    this.exit({ reason: "error", code: 1, error: place === "" ? text : `${text} (${place})` });
+  }
+
+  /** Calls the listeners of `exit` and ends, within a turn. */
+  exit(ending: Ending & { readonly code: number }): void {
+    if (!this.isAlive) return;
+    try {
+      if (!this.#isExiting) {
+        this.#isExiting = true;
+        this.events.emit("exit", ending.code);
+      }
+    } catch {
+      // The process ends anyway.
+    }
+    this.end(ending);
+  }
+
+  /** Ends if nothing keeps it alive, within a turn. */
+  exitIfIdle(): void {
+    if (this.references > 0) return;
+    this.events.emit("beforeExit", this.exitCode ?? 0);
+    if (this.references === 0) this.exit({ reason: "exit", code: this.exitCode ?? 0 });
+  }
+
+  end(ending: Ending): void {
+    for (const stream of ["out", "err"] as const) {
+      const text = this.unfinished[stream];
+      if (text !== "") this.note("program.printed", { stream, text });
+    }
+    if (!this.isAlive) return;
+    this.note("program.ended", ending);
+    this.isAlive = false;
+    this.run.ended(this, ending);
+  }
+}
+
+/** `swap`, for the runtime's own functions, which know more of a process than its parts do. */
+export const replace = swap as <Arguments extends unknown[]>(
+  owner: object,
+  name: string,
+  fake: (process: SimulatedProcess, ...given: Arguments) => unknown,
+  isIo?: () => boolean,
+) => void;

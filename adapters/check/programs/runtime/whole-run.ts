@@ -1,0 +1,70 @@
+/** Executes a run that the caller does not follow, and judges it in the programs' thread. */
+import { type LogRecord, type Micros, SECOND } from "../../../../core/kernel/index.js";
+import {
+  JudgedRun,
+  PropertyMistake,
+  type WholeRun,
+  type WholeRunResult,
+} from "../../../../sim/campaign/index.js";
+import { loadTrials, SHARED } from "../../../../sim/simulation/index.js";
+import { loadProperties, takePrinted } from "./properties.js";
+import type { Checks, Run } from "./run.js";
+import { whileLoading } from "./strays.js";
+import { outside } from "./turn.js";
+
+type Begin = (checks: Checks) => Run;
+
+/** Advances until the run ends or `nextStop` returns null. Returns false if a program is stuck. */
+async function drive(
+  run: Run,
+  shared: Int32Array,
+  nextStop: () => Micros | null,
+): Promise<boolean> {
+  const { duration } = run.simulation.scenario;
+  for (let stop = nextStop(); stop !== null; stop = nextStop()) {
+    const until = Math.min(stop, duration);
+    const isStuck = await new Promise((resolve) =>
+      run.advance(until, (_, stuck) => resolve(stuck)),
+    );
+    if (isStuck) return false;
+    Atomics.add(shared, SHARED.seconds, 1);
+    if (run.simulation.isStopped || until === duration) break;
+  }
+  return true;
+}
+
+/** Returns null if a program is stuck. @throws if the properties cannot be loaded */
+export async function runWhole(
+  { origin, options }: WholeRun,
+  shared: Int32Array,
+  begin: Begin,
+): Promise<WholeRunResult | null> {
+  const { scenario, invariants } = origin;
+  await whileLoading(() => loadTrials(scenario, invariants));
+  if (options === null) {
+    const facts: LogRecord[] = [];
+    const record = (each: LogRecord) => void (each.type === "fact" && facts.push(each));
+    const run = begin({ invariants, observer: { record } });
+    return (await drive(run, shared, () => run.at + SECOND)) ? { facts } : null;
+  }
+  const properties = options.module && (await loadProperties(options.module));
+  let run!: Run;
+  const judged = new JudgedRun(origin, { ...options, properties }, (_, observer) => {
+    run = begin({ invariants, observer });
+    return run.simulation;
+  });
+  let mistake: string | undefined;
+  run.onSettled = (at) => {
+    try {
+      outside(() => judged.watched?.settle(at));
+    } catch (error) {
+      if (!(error instanceof PropertyMistake)) throw error;
+      mistake = error.message;
+      run.simulation.stop();
+    }
+  };
+  if (!(await drive(run, shared, () => judged.nextStop))) return null;
+  const printed = takePrinted();
+  if (mistake !== undefined) return { mistake, printed };
+  return { verdict: outside(() => judged.verdict(false)), printed };
+}

@@ -1,0 +1,111 @@
+import { basename } from "node:path";
+import { formatDiagnostic } from "../../../core/kernel/index.js";
+import {
+  Pool,
+  type PropertySet,
+  type Runner,
+  runSeeds,
+  type Subject,
+  verdictOfCrash,
+} from "../../../sim/campaign/index.js";
+import { type PluginSpec, scenarioFromJson } from "../../../sim/scenario/index.js";
+import type { QueueTask } from "./runner.js";
+import type { CampaignTask, SeedRange } from "./worker.js";
+
+/** Options of a `Crew`. A campaign names its code by a hash, and the worker must have agreed to run that file. */
+export interface CrewOptions {
+  readonly threads: number;
+  readonly programs: readonly PluginSpec[];
+  readonly properties: readonly PropertySet[];
+  /** Called for a seed that this machine could not run. */
+  readonly onGivenBack: (seed: number, campaign: string, reason: string) => void;
+}
+
+interface CampaignPool {
+  readonly pool: Pool;
+  readonly subject: Subject;
+  usedAt: number;
+}
+
+const THREADS_IDLE_MS = 60_000;
+
+/** The threads of a worker. Each campaign has its own as long as it has seeds for this worker. */
+export class Crew {
+  readonly #pools = new Map<string, CampaignPool>();
+  readonly #options: CrewOptions;
+
+  constructor(options: CrewOptions) {
+    this.#options = options;
+  }
+
+  /**
+   * Runs consecutive seeds, up to one that crashes, as when memory runs out. That may be the fault of this
+   * machine, so the check command runs that seed again, and the others return to the queue.
+   */
+  async judge(
+    campaign: CampaignTask<QueueTask>,
+    { from, seeds, signal, onVerdict }: SeedRange,
+  ): Promise<void> {
+    const entry = this.#pools.get(campaign.id) ?? this.#start(campaign);
+    const { pool, subject } = entry;
+    const saving: Runner = {
+      size: pool.size,
+      // Runs that have begun are finished, whatever the signal says.
+      run: async (task) => {
+        const { seed } = task;
+        const verdict = await pool
+          .run({ ...task, ends: campaign.task.ends })
+          .catch((error: unknown) => verdictOfCrash(seed, String(error)));
+        onVerdict(seed, verdict);
+        const { crash } = verdict;
+        if (crash !== null) this.#options.onGivenBack(seed, campaign.name, crash);
+        return { ...verdict, failed: crash !== null };
+      },
+    };
+    await runSeeds(saving, [subject], { from, seeds, signal });
+    entry.usedAt = Date.now();
+    await this.#endIdle();
+  }
+
+  #start({ id, name, task }: CampaignTask<QueueTask>): CampaignPool {
+    const { threads, programs: ownPrograms, properties: ownProperties } = this.#options;
+    const read = scenarioFromJson(task.scenario, name);
+    if (!read.ok) throw new Error(read.diagnostics.map(formatDiagnostic).join("\n"));
+    if (read.value.plugins !== undefined) {
+      throw new Error(`${name} has plugins, which workers do not run`);
+    }
+    const missing = ({ module, hash }: PluginSpec, option: string): never => {
+      throw new Error(
+        `${name} runs ${basename(module)} with SHA-256 ${hash}; give this worker that file with ${option}`,
+      );
+    };
+    const programs = read.value.programs?.map(
+      (spec) => ownPrograms.find((own) => isSame(own, spec)) ?? missing(spec, "--program"),
+    );
+    const wanted = task.properties;
+    const properties =
+      wanted &&
+      (ownProperties.find(({ module }) => isSame(module, wanted)) ??
+        missing(wanted, "--properties"));
+    const subject = {
+      scenario: { ...read.value, programs },
+      invariants: task.invariants,
+      properties,
+    };
+    const entry = { pool: new Pool(threads), subject, usedAt: Date.now() };
+    this.#pools.set(id, entry);
+    return entry;
+  }
+
+  async #endIdle(): Promise<void> {
+    for (const [id, { pool, usedAt }] of this.#pools) {
+      if (Date.now() - usedAt < THREADS_IDLE_MS) continue;
+      this.#pools.delete(id);
+      await pool.close();
+    }
+  }
+}
+
+function isSame(own: PluginSpec | null, { module, hash }: PluginSpec): boolean {
+  return own?.hash === hash && basename(own.module) === basename(module);
+}

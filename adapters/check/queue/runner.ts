@@ -1,0 +1,101 @@
+import type { InvariantMode } from "../../../core/cluster/index.js";
+import type { RunEnd, Runner, RunTask, RunVerdict } from "../../../sim/campaign/index.js";
+import type { PluginSpec } from "../../../sim/scenario/index.js";
+import { describeProgram } from "../../files/orlog/index.js";
+import { type CampaignSpec, QueueCampaign } from "./campaign.js";
+import type { QueueDatabase } from "./database.js";
+
+/** What workers need for every seed of a campaign. */
+export interface QueueTask {
+  /** A scenario as JSON. */
+  readonly scenario: unknown;
+  readonly invariants: InvariantMode | undefined;
+  readonly ends: RunEnd;
+  /** Names the module of properties. Like a program, it does not travel through the queue. */
+  readonly properties?: PluginSpec | undefined;
+}
+
+/** Options of a `QueueRunner`. */
+export interface QueueRunnerOptions extends Pick<CampaignSpec, "from" | "seeds"> {
+  /** Executes the runs that stay on this machine. */
+  readonly local: Runner;
+  readonly signal: AbortSignal;
+  /** Called with what the user should know, such as that there are no workers. */
+  readonly onNotice: (notice: string) => void;
+}
+
+/** After so long without a worker, the user is told to start one. */
+const HINT_MS = 3_000;
+
+/**
+ * Lets the workers of a queue run the seeds of one subject. The first task starts a campaign with all seeds. Tasks must
+ * come in the order of their seeds, and only wait for their verdicts.
+ */
+export class QueueRunner implements Runner {
+  readonly size = 1;
+  readonly #database: QueueDatabase;
+  readonly #options: QueueRunnerOptions;
+  #campaign: QueueCampaign<RunVerdict> | null = null;
+  #verdicts: AsyncIterator<RunVerdict, void> | null = null;
+  #hint: NodeJS.Timeout | undefined;
+
+  constructor(database: QueueDatabase, options: QueueRunnerOptions) {
+    this.#database = database;
+    this.#options = options;
+  }
+
+  /** @throws DatabaseError */
+  async run(task: RunTask, signal?: AbortSignal): Promise<RunVerdict> {
+    const { local, onNotice } = this.#options;
+    // A program that does not run should be noticed before any worker gets it.
+    if (task.triesPrograms === true) return local.run(task, signal);
+    this.#verdicts ??= await this.#start(task);
+    for (;;) {
+      const next = await this.#verdicts.next();
+      if (next.done === true) throw signal?.reason ?? new RangeError(`no seed ${task.seed}`);
+      const { seed, crash } = next.value;
+      if (seed < task.seed) continue;
+      if (crash === null) return next.value;
+      // The worker may have less memory than this machine.
+      onNotice(`a worker gave back seed ${seed} (${crash.split("\n", 1)}); running it here`);
+      return local.run(task, signal);
+    }
+  }
+
+  /** Ends the campaign and closes the database. The verdicts of an interrupted campaign stay for its next start. */
+  async close(): Promise<void> {
+    const { signal, onNotice } = this.#options;
+    clearTimeout(this.#hint);
+    // The result is known, whatever happens to the database now.
+    await this.#campaign?.close(!signal.aborted).catch((error: Error) => onNotice(error.message));
+    if (signal.aborted) onNotice("run the same command again to continue");
+    await this.#database.close();
+  }
+
+  async #start({
+    scenario,
+    invariants,
+    ends,
+    properties,
+  }: RunTask): Promise<AsyncIterator<RunVerdict, void>> {
+    const { from, seeds, signal, onNotice } = this.#options;
+    const task: QueueTask = {
+      scenario,
+      invariants,
+      ends,
+      properties: properties?.module ?? undefined,
+    };
+    const spec = { name: scenario.name, task, from, seeds };
+    const campaign = await QueueCampaign.start<RunVerdict>(this.#database, spec);
+    this.#campaign = campaign;
+    if (campaign.resumed > 0) {
+      onNotice(`continuing: ${campaign.resumed} of ${seeds} seeds are checked already`);
+    }
+    this.#hint = setTimeout(async () => {
+      if ((await campaign.workers().catch(() => null)) !== 0) return;
+      const program = describeProgram(this.#database.options.program);
+      onNotice(`waiting for workers of ${program}: start them with \`orrery worker URL\``);
+    }, HINT_MS);
+    return campaign.verdicts(signal);
+  }
+}

@@ -1,0 +1,153 @@
+import { isSelfCheck, MEANINGS } from "../../../core/cluster/index.js";
+import type { Micros } from "../../../core/kernel/index.js";
+import { isEarlyWarning } from "../../../core/selfcheck/checks/index.js";
+import {
+  type Claims,
+  type ClusterView,
+  factSentence,
+  formatDuration,
+  formatTime,
+  nowOf,
+  numberOf,
+} from "../../../core/view/index.js";
+import { type Broken, type RunOrigin, runHeader, runToEnd } from "../../../sim/campaign/index.js";
+import { writeFault } from "../../../sim/faults/index.js";
+import type { FaultPlan, Scenario } from "../../../sim/scenario/index.js";
+import { pluginsOf } from "../../../sim/simulation/index.js";
+import { facts, Timeline } from "../../../viz/timeline/index.js";
+import { type Explanation, explanationOf } from "./moments.js";
+import { type Recording, Replay } from "./replay.js";
+import { type RunSettings, settingsOf } from "./settings.js";
+
+/** A run that failed, with the fewest faults that were found. */
+export interface FailedRun extends RunOrigin {
+  readonly plan: FaultPlan;
+  /** The violation to explain. */
+  readonly first: Broken;
+  /** All that it violated, as in `RunVerdict.broken`. */
+  readonly broken: readonly string[];
+  /** Number of faults of the seed. */
+  readonly faultsDrawn: number;
+  /** Whether the run was tried without each of the faults, and did not fail. */
+  readonly minimal: boolean;
+  /** True if one simple fault stands in for those of the seed. */
+  readonly replaced?: true | undefined;
+  /** Units that the properties ask for. */
+  readonly units: readonly string[];
+  /** Given if the run cannot be executed again. */
+  readonly recording?: Recording | undefined;
+}
+
+/** A failed run, as every report tells it. All times are in µs of the run. */
+export interface Finding
+  extends Explanation,
+    Pick<FailedRun, "first" | "faultsDrawn" | "minimal" | "replaced"> {
+  /** An early warning is a broken rule of which users notice nothing yet. */
+  readonly kind: "damage" | "early-warning" | "crash";
+  /** Violated invariants with their meaning, failed expectations, and a violated property. */
+  readonly violated: readonly { readonly name: string; readonly meaning: string }[];
+  /** Only self-checks failed, and without a deliberate bug: the mistake is in Orrery. */
+  readonly isOrrerysFault: boolean;
+  readonly seed: number;
+  /** When it broke. */
+  readonly at: Micros;
+  readonly settings: RunSettings;
+  /** The faults that are left, as scenarios write them. */
+  readonly faults: readonly string[];
+  /** The faults that had begun when it broke, in words. Null after a crash, whose run is not repeated. */
+  readonly begun: readonly { readonly at: Micros; readonly text: string }[] | null;
+  /** The state of the cluster at that time, in lines. */
+  readonly state: readonly string[];
+}
+
+/** Runs a failure again, up to the violation, and tells what happened. */
+export function findingOf(run: FailedRun): Finding {
+  const { first, broken, faultsDrawn, minimal, replaced, units, recording, ...origin } = run;
+  const { scenario, seed, plan } = origin;
+  const about = {
+    first,
+    violated: broken.map((name) => ({ name, meaning: meaningOf(name, scenario) })),
+    isOrrerysFault: scenario.bugs.length === 0 && broken.length > 0 && broken.every(isSelfCheck),
+    seed,
+    at: first.at,
+    settings: settingsOf(scenario, seed),
+    faults: plan.faults.map((fault) => writeFault(scenario, fault)),
+    faultsDrawn,
+    // A run in real time has more faults than those of its plan.
+    minimal: minimal && recording === undefined,
+    ...(replaced ? { replaced } : {}),
+  };
+  if (first.kind === "crash") {
+    const sentence = crashSentence(first.detail);
+    return { kind: "crash", sentence, moments: [], ...about, begun: null, state: [] };
+  }
+  const replay = recording ? Replay.ofRecording(recording, first) : Replay.of(origin, first);
+  const { timeline, claims } = replay;
+  return {
+    kind: broken.every(isEarlyWarning) ? "early-warning" : "damage",
+    ...explanationOf(replay, first, units, recording ? null : () => wholeLog(origin)),
+    ...about,
+    begun: begunFaults(timeline),
+    state: [...latestClaims(claims), ...stateOf(timeline.latest, units, about.settings)],
+  };
+}
+
+/** @param stack - of the error, which begins with its name */
+function crashSentence(stack: string): string {
+  const [reason = ""] = stack.split("\n", 1);
+  return reason.startsWith("PluginError: ")
+    ? reason.replace("PluginError", "a plugin failed")
+    : `the simulator crashed: ${reason}`;
+}
+
+function wholeLog(origin: RunOrigin): Timeline {
+  const timeline = new Timeline(runHeader(origin));
+  runToEnd(origin, { record: (record) => timeline.append(record) }, false);
+  return timeline;
+}
+
+/** What an invariant says; "" for a failed expectation, which says it itself. */
+export function meaningOf(name: string, scenario: Scenario): string {
+  const own = pluginsOf(scenario).find(({ invariants }) => invariants?.[name] !== undefined);
+  return MEANINGS.get(name) ?? own?.invariants?.[name]?.about ?? "";
+}
+
+/** From the log, because an aimed fault finds its host only when it begins. */
+function begunFaults(timeline: Timeline): Finding["begun"] {
+  return [...facts(timeline, ["fault.begin"])].map((fact) => {
+    const duration = formatDuration(numberOf(fact.fields.fault, "duration"));
+    return { at: fact.at, text: `${factSentence(fact, timeline.names)}, for ${duration}` };
+  });
+}
+
+/** Longest line with the claims of a copy. */
+const CLAIMS_MAX = 160;
+
+function latestClaims({ living }: Claims): string[] {
+  return living.map(({ name, latest }) => {
+    const claims = [...latest.values()].map(({ what, value, seconds }) => {
+      const claim = value === undefined ? what : `${what} ${JSON.stringify(value)}`;
+      return `${claim} (${formatTime(Math.round(seconds * 1e6))})`;
+    });
+    const text = claims.length === 0 ? "has said nothing" : `last said ${claims.join(", ")}`;
+    const shown = text.length > CLAIMS_MAX ? `${text.slice(0, CLAIMS_MAX)}…` : text;
+    return `${name} ${shown}`;
+  });
+}
+
+/** More hosts are not listed. */
+const HOSTS_MAX = 10;
+
+function stateOf(view: ClusterView, units: readonly string[], settings: RunSettings): string[] {
+  const now = nowOf(view);
+  const hosts = now.hosts.map(({ name, up, etcd }) => {
+    return `${name} ${up ? "up" : "down"}${up && etcd !== "none" ? `, etcd ${etcd}` : ""}`;
+  });
+  const leader = now.leader();
+  const etcd = `${leader === null ? "no leader" : `${leader} leads`}, quorum ${now.quorum() ? "held" : "lost"}`;
+  return [
+    ...units.map((unit) => `${unit}: ${now.running(unit).join(", ") || "not running"}`),
+    ...(settings.etcd === null && leader === null ? [] : [`etcd: ${etcd}`]),
+    ...(hosts.length > HOSTS_MAX ? [] : [`hosts: ${hosts.join("; ")}`]),
+  ];
+}

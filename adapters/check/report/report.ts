@@ -1,0 +1,276 @@
+import { SECOND } from "../../../core/kernel/index.js";
+import { SITUATIONS } from "../../../core/selfcheck/checks/index.js";
+import { counted, printable } from "../../../core/view/index.js";
+import {
+  addTested,
+  type CheckResult,
+  type CheckRow,
+  NOTHING_TESTED,
+  suiteResultOf,
+  type Tested,
+} from "../../../sim/campaign/index.js";
+import { writeDuration } from "../../../sim/scenario/index.js";
+import { showValue } from "../../../sim/verdict/index.js";
+import type { Finding } from "./finding.js";
+import { storyLines, violationLines } from "./story.js";
+import { inRuns, testedLines, uncaughtLines } from "./tested.js";
+import { type Gaps, gapsOf, sometimesOf } from "./untested.js";
+
+/** What was written to the folder of `--out`. Paths begin with the folder. */
+export interface WrittenFailure {
+  readonly log: string;
+  readonly scenario: string;
+  readonly test: string;
+  /** Hosts of the written scenario. */
+  readonly hosts: readonly string[];
+  /** Length of the run, in µs. */
+  readonly duration: number;
+  /** Whether the test passes without the deliberate bugs; null if there are none. */
+  readonly passesWithoutBugs: boolean | null;
+  readonly reproduce: string;
+}
+
+/** What is reported of one subject. */
+export interface SubjectReport extends CheckRow, Gaps {
+  /** What the text calls it. */
+  readonly name: string;
+  /** Damage comes first, then the early warning of it. Each has the command that runs it again. */
+  readonly findings: readonly (Finding & { readonly reproduce: string })[];
+  /** The command that runs `failure` again; null without one. */
+  readonly reproduce: string | null;
+  /** Runs in which damage was looked for after an early warning. */
+  readonly searched: number;
+  /** Null without `--out`, and if it keeps only a log. */
+  readonly written: WrittenFailure | null;
+  /** The log that `--out` has written; null if it has written none. */
+  readonly log: string | null;
+  /** Lines about these files. */
+  readonly files: readonly string[];
+}
+
+/** What only runs of real processes have. */
+export interface RealTimeTotals {
+  readonly claims: number;
+  readonly faults: number;
+  /** Limits of the check that are no reason to fail, in sentences. */
+  readonly notes: readonly string[];
+}
+
+/** The result of `orrery check`, in any mode. */
+export interface CheckReport extends CheckResult {
+  readonly rows: readonly SubjectReport[];
+  /** `one`: a scenario. `own`: one with a user's properties or program. `suite`: several. `packaged`: all of Orrery's. */
+  readonly kind: "one" | "own" | "suite" | "packaged";
+  readonly interrupted: boolean;
+  /** Seeds of each subject that were asked for; null if only the time was limited. */
+  readonly seeds: number | null;
+  readonly realTime: RealTimeTotals | null;
+}
+
+/** So many seeds must be enough to reach the situations that a scenario names. */
+export const USUAL_SEEDS = 100;
+
+const isSuite = ({ kind }: CheckReport): boolean => kind === "suite" || kind === "packaged";
+
+const sum = ({ rows }: CheckReport, of: (tally: CheckRow["tally"]) => number): number =>
+  rows.reduce((total, { tally }) => total + of(tally), 0);
+
+const testedIn = ({ rows }: CheckReport): Tested =>
+  rows.map(({ tally }) => tally.tested).reduce(addTested, NOTHING_TESTED);
+
+/** `untested`: nothing failed, but the runs did not reach what they were meant to test. */
+export function outcomeOf(report: CheckReport): "failed" | "untested" | "interrupted" | "passed" {
+  const { rows, interrupted } = report;
+  if (rows.some(({ failure }) => failure !== null)) return "failed";
+  if (rows.some(({ untested }) => untested.length > 0)) return "untested";
+  if (interrupted) return "interrupted";
+  // Each scenario that the user has named must run. The packaged ones run as far as there is time.
+  if (report.kind === "suite" && rows.some(({ tally }) => tally.runs === 0)) return "untested";
+  const isEnough = !isSuite(report) && sum(report, ({ runs }) => runs) >= USUAL_SEEDS;
+  return isEnough && unreachedIn(report).length > 0 ? "untested" : "passed";
+}
+
+/** The situations that no run reached: of those that the scenario names, or of all if all scenarios have run. */
+function unreachedIn(report: CheckReport): readonly string[] {
+  const { kind, rows, failed, interrupted } = report;
+  const isWhole = kind === "packaged" && failed < 0 && !interrupted;
+  const named = isSuite(report) ? [] : (rows[0]?.tally.subject.scenario.sometimes ?? []);
+  const reached: readonly string[] = suiteResultOf(report).reached;
+  return (isWhole ? Object.keys(SITUATIONS) : named).filter((name) => !reached.includes(name));
+}
+
+/**
+ * The report as data. Every mode has the same fields, which are those of the subject that failed first. A suite adds
+ * `scenarios` and `failedAfterMs`, and real time its totals.
+ */
+export function reportJson(report: CheckReport): object {
+  const { rows, failed, failedAfterMs, interrupted, realTime } = report;
+  const main = rows[failed] ?? rows.find(({ untested }) => untested.length > 0) ?? rows[0];
+  const { failure = null, tally } = main ?? {};
+  const suite = suiteResultOf(report);
+  const scenarios = rows.map(({ name, reproduce, findings, written, tally: { tested } }, i) => {
+    return { scenario: name, ...suite.rows[i], reproduce, findings, written, tested };
+  });
+  return {
+    interrupted,
+    runs: sum(report, ({ runs }) => runs),
+    events: sum(report, ({ events }) => events),
+    reached: isSuite(report) ? suite.reached : Object.fromEntries(reachedIn(report)),
+    unreached: unreachedIn(report),
+    tested: testedIn(report),
+    untested: main?.untested ?? [],
+    difference: main?.doubts?.difference ?? undefined,
+    measures: isSuite(report) ? [] : (tally?.measures ?? []),
+    failedSeeds: tally?.failedSeeds ?? [],
+    undecidedSeeds: tally?.undecidedSeeds ?? [],
+    warnings: rows.flatMap(({ warnings }) => warnings),
+    failure,
+    violated: failure === null ? null : { seed: failure.verdict.seed, ...failure.first },
+    reproduce: main?.reproduce ?? null,
+    findings: main?.findings ?? [],
+    written: main?.written ?? null,
+    log: main?.log ?? null,
+    ...(isSuite(report) ? { scenarios, failedAfterMs } : {}),
+    ...realTime,
+  };
+}
+
+function reachedIn({ kind, rows: [row] }: CheckReport): Iterable<readonly [string, number]> {
+  if (row === undefined) return [];
+  if (kind !== "own") return row.tally.situations;
+  return [...sometimesOf(row.tally)].map(([{ name }, count]) => [name, count]);
+}
+
+/**
+ * The report in lines: each failure with its story, what was not tested, and then the totals.
+ *
+ * @param listedMax - most seeds in a list
+ */
+export function reportLines(report: CheckReport, listedMax = Number.POSITIVE_INFINITY): string[] {
+  const { rows, interrupted, seeds } = report;
+  const paragraphs = rows.flatMap((row) => {
+    const parts = [failureLines(row, report), gapLines(row), row.files];
+    const [, first, ...rest] = parts.flatMap((lines) => (lines.length === 0 ? [] : ["", ...lines]));
+    if (first === undefined) return [];
+    return [isSuite(report) ? `${row.name}: ${first}` : first, ...rest, ""];
+  });
+  const runs = sum(report, ({ runs }) => runs);
+  const done =
+    seeds === null || isSuite(report) ? counted(runs, "run") : `${runs} of ${seeds} seeds`;
+  return [
+    ...paragraphs,
+    ...(interrupted ? [`interrupted after ${done}: the check is incomplete`] : []),
+    ...(isSuite(report) ? suiteTotals(report) : rows.flatMap((row) => totals(row, report))),
+    ...rows.flatMap(({ name, tally, untested, warnings }) => {
+      const of = isSuite(report) ? ` of ${name}` : "";
+      const { undecidedSeeds: undecided, failedSeeds: failed } = tally;
+      // The reason for no verdict causes other zeros, whose warnings would bury it.
+      const shown = report.kind === "packaged" || untested.length > 0 ? [] : warnings;
+      return [
+        ...shown.map((warning) => `warning${of}: ${warning}`),
+        ...(undecided.length === 0
+          ? []
+          : [
+              `undecided client histories${of} (search limit reached): seeds ${list(undecided, listedMax)}`,
+            ]),
+        ...(failed.length > 1 ? [`failed seeds${of}: ${list(failed, listedMax)}`] : []),
+      ];
+    }),
+  ];
+}
+
+function failureLines({ findings, searched }: SubjectReport, { realTime }: CheckReport): string[] {
+  const [main, ...others] = findings;
+  if (main === undefined) return [];
+  return [
+    ...storyLines(main),
+    "",
+    realTime === null
+      ? "reproduce:"
+      : "Real processes do not repeat exactly. The same seed tries the same faults, and may need several runs:",
+    `  ${main.reproduce}`,
+    ...(main.kind === "early-warning" && searched > 0
+      ? [`early warning: users notice nothing yet, and no damage followed in ${searched} runs`]
+      : []),
+    ...others.flatMap((other) => [
+      "",
+      `early warning in seed ${other.seed}: ${printable(other.sentence)}`,
+      ...violationLines(other).map((line) => `  ${printable(line)}`),
+      `  ${other.reproduce}`,
+    ]),
+  ];
+}
+
+function gapLines({ untested, doubts, tally }: SubjectReport): string[] {
+  if (untested.length === 0) return [];
+  const difference = doubts?.difference ?? undefined;
+  const hasProperties = tally.subject.properties !== undefined;
+  return gapsOf({ untested, difference, hasProperties }).split("\n");
+}
+
+/** `2 failed`, but never `0 failed` unless the check has passed. */
+function failedText(report: CheckReport, failures: number): string {
+  const outcome = outcomeOf(report);
+  return outcome === "failed" || outcome === "passed" ? `${failures} failed` : "no verdict";
+}
+
+function totals({ name, tally }: SubjectReport, report: CheckReport): string[] {
+  const { tookMs, realTime } = report;
+  const { sometimes = [], skipInvariants } = tally.subject.scenario;
+  const situations: ReadonlyMap<string, number> = tally.situations;
+  const work =
+    realTime === null
+      ? `${tally.events} events, ${((1000 * tally.runs) / Math.max(tookMs, 1)).toFixed(1)} seeds/s`
+      : `${counted(realTime.faults, "fault")} and ${counted(realTime.claims, "claim")} in ${seconds(tookMs * 1000)}`;
+  const details = [
+    ...(tally.firstFailed === null ? testedLines(tally.tested) : uncaughtLines(tally.tested)),
+    ...tally.measures.map(({ line, kind, least, median, most }) => {
+      const [low, middle, high] = [least, median, most].map((value) => showValue(kind, value));
+      return `line ${line}, ${kind}: median ${middle}, ${low} to ${high}`;
+    }),
+    ...sometimes.map((each) => `sometimes ${each}: ${inRuns(situations.get(each))}`),
+    ...[...sometimesOf(tally)].map(([each, count]) => `${each.name}: ${inRuns(count)}`),
+    ...(skipInvariants === undefined ? [] : [`not checked: ${skipInvariants.join(", ")}`]),
+    ...(tally.firstFailed === null ? (realTime?.notes ?? []) : []),
+  ];
+  const failed = failedText(report, tally.failedSeeds.length);
+  return [
+    `${name}: ${counted(tally.runs, "seed")} checked, ${failed}, ${work}`,
+    ...details.map((line) => `  ${line}`),
+  ].map(printable);
+}
+
+function suiteTotals(report: CheckReport): string[] {
+  const { rows, failed, interrupted, tookMs } = report;
+  const begun = rows.filter(({ tally }) => tally.runs > 0).length;
+  const failures = failedText(report, rows.filter(({ failure }) => failure !== null).length);
+  const simulated = seconds(sum(report, ({ simulated }) => simulated));
+  const unreached = unreachedIn(report);
+  const hadNoTime =
+    failed < 0 &&
+    !interrupted &&
+    begun < rows.length &&
+    rows.every(({ untested }) => untested.length === 0);
+  return [
+    `${counted(
+      sum(report, ({ runs }) => runs),
+      "run",
+    )} of ${counted(begun, "scenario")}, ${failures}, ` +
+      `${simulated} simulated in ${seconds(tookMs * 1000)}`,
+    ...(hadNoTime
+      ? [`no time for ${counted(rows.length - begun, "scenario")}: give more with --for`]
+      : []),
+    ...(failed < 0 ? testedLines(testedIn(report)) : uncaughtLines(testedIn(report))),
+    ...(unreached.length === 0 ? [] : ["situations that no run reached:"]),
+    ...Object.entries(SITUATIONS).flatMap(([name, meaning]) =>
+      unreached.includes(name) ? `  ${name}: ${meaning}` : [],
+    ),
+  ];
+}
+
+const seconds = (us: number): string => writeDuration(Math.round(us / SECOND) * SECOND);
+
+function list(seeds: readonly number[], most: number): string {
+  const shown = seeds.slice(0, most).join(", ");
+  return seeds.length <= most ? shown : `${shown}, … (${seeds.length})`;
+}

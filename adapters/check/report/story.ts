@@ -1,0 +1,55 @@
+import { SELF_CHECK_ADVICE } from "../../../core/cluster/index.js";
+import type { Micros } from "../../../core/kernel/index.js";
+import { formatTime, plural, printable } from "../../../core/view/index.js";
+import { isProperty } from "../../../sim/campaign/index.js";
+import type { Finding } from "./finding.js";
+import { sentenceOf } from "./moments.js";
+import { settingsText } from "./settings.js";
+
+/** A run in real time may have many faults, of which the last ones matter most. */
+const FAULTS_MAX = 12;
+
+/** The story of a failure: what broke and why, the faults behind it, what happened before, and the state of the cluster. */
+export function storyLines(finding: Finding): string[] {
+  const { sentence, first, moments, settings, state, isOrrerysFault } = finding;
+  const paragraphs = [
+    sentence === sentenceOf(first) ? [] : [sentence],
+    violationLines(finding),
+    faultLines(finding),
+    moments.length === 0 ? [] : ["What happened before:", ...moments.map(timed)],
+    ["The cluster at that time:", ...[settingsText(settings), ...state].map(indented)],
+    isOrrerysFault ? [SELF_CHECK_ADVICE] : [],
+  ];
+  return paragraphs
+    .flatMap((lines) => (lines.length === 0 ? [] : ["", ...lines.map(printable)]))
+    .slice(1);
+}
+
+/** What was violated and when, and what that means. */
+export function violationLines({ first, seed, violated }: Finding): string[] {
+  // The explanation has the detail of all others, with names for ids.
+  const hasDetail = first.kind === "crash" || (isProperty(first) && first.claims === undefined);
+  const detail = hasDetail && first.detail !== "" ? first.detail.split("\n") : [];
+  const meanings = violated.flatMap(({ name, meaning }) => {
+    if (isProperty(first) || name === first.name) return meaning === "" ? [] : meaning;
+    return `also ${name}${meaning === "" ? "" : `: ${meaning}`}`;
+  });
+  return [`${sentenceOf(first)} (seed ${seed})`, ...[...detail, ...meanings].map(indented)];
+}
+
+function faultLines({ begun, faults, faultsDrawn, minimal, replaced }: Finding): string[] {
+  if (begun === null) return faults.length === 0 ? [] : ["Faults:", ...faults.map(indented)];
+  if (begun.length === 0) return [faultsDrawn === 0 ? "No fault had begun." : "It needs no fault."];
+  const needed = replaced
+    ? `1 of a simple kind is enough, in place of the seed's ${faultsDrawn}`
+    : `${begun.length} of the seed's ${faultsDrawn} ${plural(begun.length, "is", "are")} needed`;
+  if (minimal) return [`Faults (${needed}):`, ...begun.map(timed)];
+  const last = begun.length > FAULTS_MAX ? `the last ${FAULTS_MAX} of ${begun.length}; ` : "";
+  return [`Faults (${last}it may need fewer):`, ...begun.slice(-FAULTS_MAX).map(timed)];
+}
+
+const indented = (line: string): string => `  ${line}`;
+
+function timed({ at, text }: { readonly at: Micros; readonly text: string }): string {
+  return indented(`${formatTime(at)}  ${text}`);
+}

@@ -1,0 +1,137 @@
+import { counted, type PropertyInput, printable } from "../../../core/view/index.js";
+import type {
+  Tested,
+  TestedEnding,
+  TestedFault,
+  TestedHistories,
+  TestedInput,
+  TestedProgram,
+  TestedProperty,
+} from "../../../sim/campaign/index.js";
+
+/** Most errors of a program, and empty inputs of a property, that are printed. */
+const LISTED_MAX = 5;
+
+/** Inputs as a property writes them. */
+const INPUTS: Readonly<Record<PropertyInput, (name: string) => string>> = {
+  cluster: () => "the cluster",
+  programs: () => "programs",
+  field: (name) => `programs[].${name}`,
+  said: (name) => `said("${name}")`,
+  running: (name) => `running("${name}")`,
+  stored: (name) => `stored("${name}")`,
+  keys: () => "keys",
+  lockHolders: () => "lockHolders",
+  "ready-made": (name) => name,
+};
+
+/** Tells what runs have tested. Properties of kind `sometimes` are left out, because every report lists them. */
+export function testedLines({ runs, faults, programs, properties, histories }: Tested): string[] {
+  if (runs === 0) return [];
+  return [
+    ...faultLines(faults),
+    ...programs.flatMap(programLines),
+    ...(histories === null ? [] : [historyLine(histories)]),
+    ...properties.filter(({ kind }) => kind !== "sometimes").map(propertyLine),
+  ].map(printable);
+}
+
+/** The uncaught errors of programs with their places, for reports that leave out the other counts. */
+export function uncaughtLines({ programs }: Tested): string[] {
+  return programs.flatMap(({ name, endings }) =>
+    limited(
+      endings
+        .filter(({ reason }) => reason === "error")
+        .flatMap(errorLines)
+        .map((line) => printable(`${name} had an uncaught error ${line}`)),
+    ),
+  );
+}
+
+/** `in 3 runs`, or `in no run`. */
+export function inRuns(count = 0): string {
+  return count === 0 ? "in no run" : `in ${counted(count, "run")}`;
+}
+
+function faultLines(faults: readonly TestedFault[]): string[] {
+  const struck = faults.flatMap(({ kind, struck }) => (struck > 0 ? `${struck} ${kind}` : []));
+  const missed = faults.filter(({ struck }) => struck === 0);
+  const groups = [...new Set(missed.map(whyMissed))].map((why) => {
+    const kinds = missed.filter((fault) => whyMissed(fault) === why).map(({ kind }) => kind);
+    return `${kinds.join(", ")} (${why})`;
+  });
+  return [
+    `faults that struck: ${struck.join(", ") || "none"}`,
+    ...(groups.length === 0 ? [] : [`never struck: ${groups.join("; ")}`]),
+  ];
+}
+
+function whyMissed({ wanted, planned }: TestedFault): string {
+  if (wanted === 0) return "not drawn";
+  return planned === 0 ? "outside the budget's limits" : "found no target";
+}
+
+function programLines({ name, started, said, endings }: TestedProgram): string[] {
+  const ways = new Map<string, number>();
+  for (const ending of endings) {
+    const way = wayOf(ending);
+    ways.set(way, (ways.get(way) ?? 0) + ending.count);
+  }
+  const ended = [...ways].map(([way, count]) => `${count} ${way}`).join(", ") || "none ended";
+  return [
+    `${name}: ${counted(started, "process", "processes")} made ${counted(said, "claim")}; ${ended}`,
+    ...limited(endings.flatMap(errorLines)).map((line) => `  ${line}`),
+  ];
+}
+
+function wayOf({ reason, detail }: TestedEnding): string {
+  switch (reason) {
+    case "exit":
+      return `exited with ${detail}`;
+    case "error":
+      return "had an uncaught error";
+    case "signal":
+      return `ended by ${detail}`;
+    case "host-down":
+      return "ended with the host";
+    default:
+      return "killed";
+  }
+}
+
+function errorLines({ reason, detail, count, seed, error, lastLine }: TestedEnding): string[] {
+  const when = count === 1 ? `in seed ${seed}` : `${count} times, first in seed ${seed}`;
+  if (reason === "error") return [`${when}: ${error}`];
+  const hasGivenUp = reason === "exit" && detail !== "0" && lastLine !== "";
+  return hasGivenUp ? [`${when}: exit status ${detail} after "${lastLine}"`] : [];
+}
+
+function historyLine({ decided, undecided, requests, succeeded, reads }: TestedHistories): string {
+  const verdicts = `${decided} decided${undecided === 0 ? "" : `, ${undecided} undecided`}`;
+  return `client histories: ${verdicts}; ${succeeded} of ${counted(requests, "request")} succeeded, with ${counted(reads, "read")}`;
+}
+
+function propertyLine({ kind, name, judged, satisfied, pending, inputs }: TestedProperty): string {
+  const empty = emptyInputs(inputs);
+  return [
+    `${name}: ${judged === 0 ? "had nothing to judge" : `judged ${inRuns(judged)}`}`,
+    ...(empty.length === 0 ? [] : [`always empty: ${empty.join(", ")}`]),
+    ...(satisfied === 0 && pending > 0 ? [`never ${kind !== "never"}`] : []),
+    ...(pending === 0 ? [] : [`${counted(pending, "run")} ended during an exception`]),
+  ].join("; ");
+}
+
+/** An input as a property writes it. */
+export function inputText({ kind, name }: TestedInput): string {
+  return INPUTS[kind](name);
+}
+
+/** The first of the inputs that were empty in all runs. */
+export function emptyInputs(inputs: readonly TestedInput[]): readonly string[] {
+  return limited(inputs.filter(({ found }) => found === 0).map(inputText));
+}
+
+function limited(items: readonly string[]): readonly string[] {
+  const more = items.length - LISTED_MAX;
+  return more <= 0 ? items : [...items.slice(0, LISTED_MAX), `and ${more} more (see --json)`];
+}

@@ -1,0 +1,146 @@
+import { printable } from "../../../core/view/index.js";
+import {
+  type CheckRow,
+  isProperty,
+  type Property,
+  type Tally,
+  THIS_THREAD,
+  wordOf,
+} from "../../../sim/campaign/index.js";
+import { IO_AT_LOAD, loadPlugins, UNCALLED_EXPORT } from "../../../sim/simulation/index.js";
+import { propertyZeros } from "./property-zeros.js";
+import { faultZeros, historyZeros, programZeros } from "./zeros.js";
+
+const NOT_DETERMINISTIC = "a program is not deterministic";
+
+/** What runs that violated nothing have left untested, in sentences. */
+export interface Gaps {
+  /** Why they are still no pass. */
+  readonly untested: readonly string[];
+  /** What chance or the user's intent can explain, and therefore fails no check. */
+  readonly warnings: readonly string[];
+}
+
+/** `one-seed`: the caller chose the seed, as fast-check does, so its other calls may test the rest. */
+export type Extent = "complete" | "one-seed" | "interrupted";
+
+/** How a check was called. */
+interface Call {
+  readonly extent: Extent;
+  /** Names in addition to the scenario's `allow_untested`. */
+  readonly allowed?: readonly string[] | undefined;
+  /** How this caller adds a name to `allow_untested`. */
+  readonly howToAllow: (name: string) => string;
+}
+
+/** Judges what the runs of a subject have tested. */
+export async function gapsIn(
+  { tally, failure, doubts }: CheckRow,
+  { extent, allowed = [], howToAllow }: Call,
+): Promise<Gaps> {
+  if (doubts !== null) {
+    const untested = doubts.difference === null ? doubts.untested : [NOT_DETERMINISTIC];
+    return { untested, warnings: [] };
+  }
+  if (failure !== null || extent === "interrupted") return { untested: [], warnings: [] };
+  const isComplete = extent === "complete";
+  const untested = isComplete ? await propertyGaps(tally) : [];
+  const warnings = tally.unseenUnits.map(
+    (unit) => `an expectation is about ${unit}, which no host had in any run`,
+  );
+  const zeros = [
+    ...programZeros(tally.tested),
+    ...faultZeros(tally),
+    ...historyZeros(tally),
+    ...propertyZeros(tally),
+  ];
+  for (const { name, text, fails } of zeros) {
+    if (allowed.includes(name) || tally.subject.scenario.allowUntested?.includes(name)) continue;
+    const sentences = `${text}. If this is meant, ${howToAllow(name)}`;
+    (fails && isComplete ? untested : warnings).push(sentences);
+  }
+  // These fail no check by themselves, but may be why nothing was tested.
+  const notes = untested.length > 0 ? untested : warnings;
+  for (const { name, hasUncalledExport, ioAtLoad = [] } of tally.tested.programs) {
+    if (hasUncalledExport) notes.push(`${name}: ${UNCALLED_EXPORT}`);
+    for (const call of ioAtLoad) {
+      notes.push(`${name}: ${IO_AT_LOAD}${call}. The package may behave differently under Node`);
+    }
+  }
+  return { untested: untested.map(printable), warnings: warnings.map(printable) };
+}
+
+async function propertyGaps(tally: Tally): Promise<string[]> {
+  const { scenario, properties } = tally.subject;
+  if (properties === undefined) return [];
+  const loaded = await loadPlugins(scenario);
+  return [
+    ...(loaded.ok ? loaded.warnings : []).map(
+      ({ found, advice }) => `there is ${found}. ${advice}`,
+    ),
+    ...unreached(tally),
+  ];
+}
+
+/**
+ * Says so if a violated property holds when its run is repeated. Call it in a thread that has not evaluated the
+ * properties yet, because what one keeps from run to run would make it fail again.
+ */
+export async function unrepeatedIn({ tally: { subject }, failure }: CheckRow): Promise<string[]> {
+  if (failure === null || !isProperty(failure.first)) return [];
+  const {
+    first,
+    shrunk,
+    verdict: { seed },
+  } = failure;
+  const violated = subject.properties?.list.find(({ name }) => name === first.name);
+  // Ready-made properties are known to repeat.
+  if (violated === undefined || wordOf(violated.holds) !== null) return [];
+  const again = await THIS_THREAD.run({ ...subject, seed, plan: shrunk.plan, ends: "failure" });
+  if (again.failed) return [];
+  return [
+    `"${first.name}" failed in seed ${seed}, but not when that run was repeated; a property must not keep state between runs`,
+  ];
+}
+
+/** In how many runs each property of kind `sometimes` was true. */
+export function sometimesOf({ subject, reached }: Tally): ReadonlyMap<Property, number> {
+  const all = subject.properties?.list ?? [];
+  return new Map(
+    all.flatMap((each, i) => (each.kind === "sometimes" ? [[each, reached.get(i) ?? 0]] : [])),
+  );
+}
+
+function unreached(tally: Tally): string[] {
+  const runs = tally.runs === 1 ? "the run" : `any of ${tally.runs} runs`;
+  if (!tally.started) {
+    return [`nothing started in ${runs}: neither etcd, nor fleet, nor a unit of the properties`];
+  }
+  const missing = [...tally.units].flatMap(([unit, found]) => (found ? [] : [unit]));
+  const declared = new Set(tally.subject.scenario.units.map(({ name }) => name));
+  return [
+    ...missing.map((unit) =>
+      declared.has(unit) || declared.has(unit.replace(/@[^.]*\./, "@."))
+        ? `no host loaded ${unit} in ${runs}; start it, as with .at("10s", "start ${unit}")`
+        : `no host had a unit ${unit} in ${runs}; the cluster declares ${[...declared].join(", ") || "no unit"}`,
+    ),
+    ...[...sometimesOf(tally)].flatMap(([{ name }, count]) =>
+      count === 0 ? [`"${name}" was never true in ${runs}`] : [],
+    ),
+  ];
+}
+
+/** Tells what was not tested. */
+export function gapsOf({
+  untested,
+  difference,
+  hasProperties = true,
+}: {
+  readonly untested: readonly string[];
+  readonly difference?: string | undefined;
+  readonly hasProperties?: boolean;
+}): string {
+  if (difference !== undefined) return difference;
+  const heading = hasProperties ? "The properties were not tested:" : "The runs tested too little:";
+  return [heading, ...untested.map((gap) => `  ${gap}`)].join("\n");
+}

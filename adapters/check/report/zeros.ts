@@ -1,0 +1,111 @@
+import { counted } from "../../../core/view/index.js";
+import type { Tally, Tested, TestedEnding, TestedFault } from "../../../sim/campaign/index.js";
+import { type Obstacle, obstacleTo } from "../../../sim/faults/index.js";
+
+/** Something that no run of a check has tested. */
+export interface Zero {
+  /** Its name in `allow_untested`. */
+  readonly name: string;
+  /** What was not tested, why, and what to change. */
+  readonly text: string;
+  /** False if chance or the user's intent can explain it. It is then only a warning. */
+  readonly fails: boolean;
+}
+
+/** So many faults don't all miss by chance: for a target on one of three hosts, the odds are 1 in 3,000. */
+const MISSES_MIN = 20;
+
+const OBSTACLES: Readonly<Record<Obstacle, string>> = {
+  quorum:
+    "it would cost etcd its quorum, which the budget keeps; use three or more members, or a budget with keep: nothing",
+  "hosts-at-once": "it affects more hosts than the budget allows; raise hosts_at_once",
+  time: "it lasts longer than the time between the budget's from and until; shorten it, or allow more time",
+  hosts: "the cluster has no hosts or links for it; add hosts",
+};
+
+/** Kinds of faults that were asked for and never struck. */
+export function faultZeros({ subject: { scenario }, tested }: Tally): Zero[] {
+  const isOptional = scenario.faults.kind === "budget" && scenario.faults.budget.optional === true;
+  return tested.faults.flatMap((fault) => {
+    const { kind: name, planned, struck } = fault;
+    if (struck > 0) return [];
+    const obstacle = planned === 0 ? obstacleTo(scenario, name) : null;
+    if (obstacle === null) return isOptional ? [] : missed(fault, tested);
+    const text = `no ${name} fault can strike, because ${OBSTACLES[obstacle]}`;
+    return { name, text, fails: !isOptional };
+  });
+}
+
+function missed({ kind: name, wanted, planned }: TestedFault, { runs, faults }: Tested): Zero[] {
+  const fails = runs > 1 && (planned || wanted) >= MISSES_MIN;
+  // A few seeds seldom have every kind, and the totals list those that are missing.
+  if (!fails && planned === 0 && faults.some(({ struck }) => struck > 0)) return [];
+  const why =
+    planned > 0
+      ? "none found its target; check its hosts, unit and time"
+      : fails
+        ? "other faults left no room in the budget; ask for fewer, or allow more time"
+        : "no seed had one; run more seeds";
+  return [{ name, text: `no ${name} fault struck, because ${why}`, fails }];
+}
+
+/** Programs that showed no sign of work. */
+export function programZeros({ runs, programs }: Tested): Zero[] {
+  const silent = programs.filter(({ said, requests }) => said + requests === 0);
+  const idle = silent.filter(({ communicated }) => communicated === 0);
+  // Beside a program that works, an idle one may be a standby.
+  const fails = runs > 1 && idle.length === programs.length;
+  return silent.flatMap(({ name, started, communicated, endings }) => {
+    const own = endings.filter(({ reason }) => reason === "exit" || reason === "error");
+    const [usual] = own.sort((a, b) => b.count - a.count);
+    const hasGivenUp = usual !== undefined && usual.detail !== "0" && 2 * usual.count > started;
+    const advice = 'let it report its work, as with console.log("say done")';
+    const ended = usual === undefined ? "" : `, and ${endingText(usual, started)}`;
+    if (communicated > 0) {
+      // It may give up after reading its settings, or exit on purpose whenever a fault breaks its connection.
+      const text = `${name} made no claim or write${ended}; ${advice}`;
+      return hasGivenUp ? { name, text, fails: false } : [];
+    }
+    const fix = hasGivenUp
+      ? "check its arguments and environment, which has none of your variables"
+      : `${usual === undefined ? "" : "check that it calls its main function, and "}${advice}`;
+    const text = `${name} never got to work: it made no claim and exchanged no data${ended}; ${fix}`;
+    return { name, text, fails: fails || hasGivenUp };
+  });
+}
+
+function endingText(
+  { reason, detail, count, error, lastLine }: TestedEnding,
+  started: number,
+): string {
+  const after = lastLine === "" ? "" : ` after "${lastLine}"`;
+  const how = reason === "error" ? `ended with ${error}` : `exited with ${detail}${after}`;
+  return `${count} of ${counted(started, "process", "processes")} ${how}`;
+}
+
+/** Says so if the clients' histories show nothing about linearizability. */
+export function historyZeros({
+  subject: { scenario },
+  tested: { runs, histories, properties },
+}: Tally): Zero[] {
+  if (histories === null) return [];
+  const { decided, undecided, succeeded, reads } = histories;
+  const zero = (text: string, fails: boolean) => [{ name: "histories", text, fails }];
+  if (decided === 0 && undecided > 0) {
+    const advice = "use fewer clients or more keys";
+    return zero(`no client history was decided within the search limit; ${advice}`, runs > 1);
+  }
+  const roles = new Set(scenario.clients.map(({ does }) => does.kind));
+  if (!roles.has("requests")) return [];
+  if (succeeded === 0) {
+    const advice = "set their from and until to a time at which etcd is up";
+    return zero(`no request of the clients succeeded; ${advice}`, runs > 1);
+  }
+  // Writes are often only the load for something else that is checked.
+  const isLoad =
+    roles.has("watches") ||
+    properties.length > 0 ||
+    scenario.expect.some(({ kind }) => kind !== "invariant");
+  if (reads > 0 || isLoad) return [];
+  return zero("the clients read nothing, so no stale read could show; add get to their mix", false);
+}

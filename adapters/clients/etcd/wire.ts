@@ -1,0 +1,76 @@
+import type { ResponseHeader, V3Response, V3Result } from "../../../core/etcd/index.js";
+import { authCalls } from "./wire-auth.js";
+import type { CallName, CallRequest, CallResult, Calls } from "./wire-calls.js";
+import { clusterCalls } from "./wire-cluster.js";
+import { headerMessage, readHeader, type Wire } from "./wire-fields.js";
+import { kvCalls } from "./wire-kv.js";
+import { leaseCalls } from "./wire-lease.js";
+import { maintenanceCalls } from "./wire-maintenance.js";
+
+/**
+ * Converts the calls of etcd's v3 API between the values of `core/etcd` and protobuf messages. Watches are in
+ * wire-watch.ts; the parts of a snapshot need no conversion.
+ */
+const CALLS: Calls<CallName> = {
+  ...kvCalls,
+  ...leaseCalls,
+  ...authCalls,
+  ...clusterCalls,
+  ...maintenanceCalls,
+};
+
+const NAMES = new Map<string, CallName>(
+  Object.entries(CALLS).flatMap(([name, call]) => (isCall(name) ? [[call.path, name]] : [])),
+);
+
+/** Name of the call with this gRPC path; null if it is a stream or not etcd's. */
+export function callAt(path: string): CallName | null {
+  return NAMES.get(path) ?? null;
+}
+
+/** gRPC path of a call, such as `/etcdserverpb.KV/Range`. */
+export function pathOf(name: CallName): string {
+  return CALLS[name].path;
+}
+
+/** Converts a request to protobuf; used by clients. */
+export function writeRequest<Name extends CallName>(name: Name, request: CallRequest<Name>): Wire {
+  return CALLS[name].writeRequest(request);
+}
+
+/**
+ * Reads a request; used by servers. Throws a `WireRefusal` for a message that etcd refuses and that has no
+ * equivalent value.
+ */
+export function readRequest<Name extends CallName>(name: Name, message: Wire): CallRequest<Name> {
+  return CALLS[name].readRequest(message);
+}
+
+/** Converts a result and its header to protobuf; used by servers. */
+export function writeResult<Name extends CallName>(
+  name: Name,
+  header: ResponseHeader,
+  result: CallResult<Name>,
+): Wire {
+  const answer = CALLS[name].writeResult(result, header);
+  return hasHeader(header) ? { header: headerMessage(header), ...answer } : answer;
+}
+
+/** Some responses of etcd have no header. */
+function hasHeader({ clusterId, memberId, revision, raftTerm }: ResponseHeader): boolean {
+  return clusterId !== "" || memberId !== "" || revision !== 0 || raftTerm !== 0;
+}
+
+/** Reads a response; used by clients. */
+export function readResponse(name: CallName, message: Wire): V3Response {
+  return { ok: true, header: readHeader(message), result: CALLS[name].readResult(message) };
+}
+
+/** True for the result of a call with one response message, which `writeResult` accepts. */
+export function isCallResult(result: V3Result): result is CallResult<CallName> {
+  return isCall(result.op);
+}
+
+function isCall(name: string): name is CallName {
+  return Object.hasOwn(CALLS, name);
+}

@@ -1,0 +1,188 @@
+import { parse } from "yaml";
+import { type Fields, fieldsOf, listOf } from "../../../../core/view/index.js";
+import { type Collected, collected, parseCutObject, parseObject } from "./collected.js";
+import { eventOf } from "./events.js";
+import { journalEntry } from "./journal.js";
+import { inZone, isoStamp } from "./stamp.js";
+
+/** A form in which a message has several lines, none of which can be read alone. It lasts to the end of its file. */
+export interface Blocks {
+  /** Takes the line with this number. */
+  push(text: string, line: number): void;
+  end(): void;
+}
+
+type Emit = (message: Collected) => void;
+
+/** Of a larger block only the beginning is kept. */
+const BLOCK_MAX = 100_000;
+
+const VERBOSE = /^\S{2,8} (\d{4}-\d\d-\d\d [\d:.]{8,18}) (\S{1,6}) \[s=\w{32};/;
+
+/** Returns the reader of a file that begins with this line; null if its lines can be read one by one. */
+export function blocksFor(first: string, emit: Emit): Blocks | null {
+  if (/^__(?:CURSOR|REALTIME_TIMESTAMP)=/.test(first) || VERBOSE.test(first))
+    return new JournalFields(emit);
+  if (/^(?:[[{]\s*$|\[?\{ ?"(?:apiVersion|kind|items|metadata)" ?:)/.test(first))
+    return new JsonItems(emit);
+  return /^(?:---\s*$|(?:apiVersion|kind): \S+\s*(?:#|$)|items:|- apiVersion: )/.test(first)
+    ? new YamlItems(emit)
+    : null;
+}
+
+/** The lines of one message. */
+class Block {
+  text = "";
+  lines = 0;
+
+  constructor(readonly line: number) {}
+
+  add(text: string): void {
+    if (this.text.length < BLOCK_MAX) this.text += this.lines === 0 ? text : `\n${text}`;
+    this.lines++;
+  }
+
+  emit(message: Collected | null, emit: Emit): void {
+    if (message !== null) emit(Object.assign(message, { line: this.line, lines: this.lines }));
+  }
+}
+
+/** journalctl's `export` and `verbose`: a line for each field. */
+class JournalFields implements Blocks {
+  #block: Block | null = null;
+  #fields = new Map<string, string>();
+  #name = "";
+  #verbose: RegExpExecArray | null = null;
+
+  constructor(readonly emit: Emit) {}
+
+  push(text: string, line: number): void {
+    const verbose = VERBOSE.exec(text);
+    const [start = "", name, isText] = /^(?: {4})?([A-Z_][A-Z_\d]{0,63})(?:(=)|$)/.exec(text) ?? [];
+    if (
+      verbose !== null ||
+      name === "__CURSOR" ||
+      (name === "__REALTIME_TIMESTAMP" && this.#fields.has(name))
+    )
+      this.end();
+    this.#verbose ??= verbose;
+    this.#block ??= new Block(line);
+    this.#block.lines++;
+    const value = this.#fields.get(this.#name);
+    if (name !== undefined && !this.#fields.has(name) && this.#fields.size < 200) {
+      this.#name = name;
+      this.#fields.set(name, isText === undefined ? "" : text.slice(start.length));
+    } else if (
+      value !== undefined &&
+      value.length < BLOCK_MAX &&
+      text !== "" &&
+      name === undefined
+    ) {
+      // A field with a newline or other control characters begins with its length in 8 bytes, of which the last are 0.
+      const after = value.length < 4 ? text.lastIndexOf("\0", 7) : -1;
+      this.#fields.set(this.#name, after >= 0 ? text.slice(after + 1) : `${value}\n${text.trim()}`);
+    }
+  }
+
+  end(): void {
+    const entry = journalEntry(Object.fromEntries(this.#fields));
+    const [, time = "", zone = ""] = this.#verbose ?? [];
+    if (entry !== null) entry.stamp ??= inZone(isoStamp(time), zone);
+    this.#block?.emit(entry, this.emit);
+    [this.#block, this.#fields, this.#verbose] = [null, new Map(), null];
+  }
+}
+
+/** An event, an entry of the journal or a structured line, each as an object. */
+function messageOf(item: Fields): Collected | null {
+  const known = eventOf(item) ?? journalEntry(item);
+  if (known !== null || typeof item.msg !== "string") return known;
+  const flat = Object.entries(item).filter(([, value]) => typeof value !== "object");
+  return collected(JSON.stringify(Object.fromEntries(flat)));
+}
+
+/** Indented JSON: objects one after the other, or the items of a list. Each is parsed alone, so that it has a line and a list can be cut. */
+class JsonItems implements Blocks {
+  #block: Block | null = null;
+  #closing = "";
+
+  constructor(readonly emit: Emit) {}
+
+  push(text: string, line: number): void {
+    const block = this.#block;
+    if (block === null) {
+      const trimmed = text.trim();
+      if (trimmed === "{") {
+        this.#block = new Block(line);
+        this.#block.add("{");
+        this.#closing = `${text.slice(0, text.indexOf("{"))}}`;
+      } else if (/^\[?\{/.test(trimmed)) this.#compact(trimmed, line);
+    } else if (this.#closing === "}" && /^\s{1,8}"items" ?: ?\[\s*$/.test(text)) this.#block = null;
+    else {
+      const isLast = text.startsWith(this.#closing);
+      block.add(isLast ? "}" : text);
+      if (isLast) this.end();
+    }
+  }
+
+  end(): void {
+    const block = this.#block;
+    this.#block = null;
+    block?.emit(messageOf(parseObject(block.text) ?? parseCutObject(block.text)), this.emit);
+  }
+
+  #compact(text: string, line: number): void {
+    const whole = parseObject(text.startsWith("[") ? `{"items":${text}}` : text) ?? {};
+    for (const item of Array.isArray(whole.items) ? listOf(whole, "items") : [whole]) {
+      const message = messageOf(fieldsOf(item));
+      if (message !== null) this.emit(Object.assign(message, { line }));
+    }
+  }
+}
+
+/** Events in YAML: documents, or the items of a list. */
+class YamlItems implements Blocks {
+  #block: Block | null = null;
+  /** What begins an item; "" right after `items:`, and null outside a list. */
+  #dash: string | null = "";
+
+  constructor(readonly emit: Emit) {}
+
+  push(text: string, line: number): void {
+    if (this.#dash === "") this.#dash = /^ {0,8}- /.exec(text)?.[0] ?? null;
+    const dash = this.#dash;
+    const isItem = dash !== null && text.startsWith(dash);
+    const isOutside =
+      /^(?:---|items:)/.test(text) || (dash !== null && !isItem && /^\S/.test(text));
+    if (isItem || isOutside) this.end();
+    if (isOutside) this.#dash = text.startsWith("items:") ? "" : null;
+    else {
+      this.#block ??= new Block(line);
+      this.#block.add(text.slice(dash?.length ?? 0));
+    }
+  }
+
+  end(): void {
+    const block = this.#block;
+    this.#block = null;
+    // Bundles have many other objects, and parsing them would take minutes.
+    if (
+      block === null ||
+      block.text.length > 20_000 ||
+      !/^(?:involvedObject|regarding):/m.test(block.text)
+    )
+      return;
+    let item: unknown = null;
+    try {
+      item = parse(block.text, {
+        logLevel: "silent",
+        uniqueKeys: false,
+        maxAliasCount: 0,
+        prettyErrors: false,
+      });
+    } catch {
+      // The other items of the list are read all the same.
+    }
+    block.emit(eventOf(fieldsOf(item)), this.emit);
+  }
+}

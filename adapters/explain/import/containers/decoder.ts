@@ -1,0 +1,234 @@
+import { DAY } from "../../../../core/kernel/index.js";
+import { type Blocks, blocksFor } from "./blocks.js";
+import { type Collected, collected } from "./collected.js";
+import { EventTable } from "./events.js";
+import { originAfter } from "./heading.js";
+import { type Label, Labels } from "./labels.js";
+import { readLogger } from "./logger.js";
+import { readPrefix } from "./prefix.js";
+import { inZone, isoStamp, type Stamp } from "./stamp.js";
+
+/** Longer messages are cut. */
+const MESSAGE_MAX = 65_536;
+
+/** So many lines are looked at together, to find their labels. */
+const WINDOW = 256;
+
+/** No terminal is narrower. */
+const WIDTH_MIN = 72;
+
+// biome-ignore lint/suspicious/noControlCharactersInRegex: the escape sequences of terminals
+const COLOUR = /\x1b\[[\d;?]{0,32}[A-Za-z]/g;
+
+/** A byte order mark, or the NULs that a power cut leaves where lines were. */
+// biome-ignore lint/suspicious/noControlCharactersInRegex: see above
+const LEADING = /^[\x00\ufeff]+/;
+
+const HEADER_TIME = /(\d{4}-\d\d-\d\d \d\d:\d\d:\d\d) ([A-Z]{1,5}|[+-]\d{2,4})\b/g;
+
+/** `kubectl cluster-info dump` puts the logs of containers between its lists of objects. */
+const DUMPED = /^==== (START|END) logs for container ([\w.-]+) of pod [\w.-]+\/([\w.-]+) ====$/;
+
+/** What a decoder finds in a file. */
+export interface Decoded {
+  message(message: Collected): void;
+  /** A line that is no message has a date, such as the header of journalctl. */
+  date(stamp: Stamp): void;
+}
+
+/** Joins the lines of one file into messages, and removes the layer of their collector. Each line may have another form. */
+export class Decoder {
+  readonly #out: Decoded;
+  #window: string[] = [];
+  #pending: Collected | null = null;
+  #line = 0;
+  #blocks: Blocks | null = null;
+  /** The reader of a dump's objects, which goes on after the log of each container. */
+  #objects: Blocks | null = null;
+  readonly #events = new EventTable();
+  readonly #labels = new Labels();
+  /** Whether there was nothing yet but empty lines and marks. */
+  isEmpty = true;
+  /** Whose lines these are. A line without a label belongs to the one before it. */
+  #label: Label = unlabelled("");
+  #isHeaded = false;
+  /** In Markdown, whether this is outside the fences of code. */
+  #isProse: boolean | null;
+  /** The width at which a terminal seems to have broken the lines, and whether the last line reached it. */
+  #width = -1;
+  #isBroken = false;
+
+  /** @param isMarkdown - whether the lines are pasted into a text, which is no part of them */
+  constructor(out: Decoded, isMarkdown = false) {
+    this.#out = out;
+    this.#isProse = isMarkdown ? true : null;
+  }
+
+  /** What was guessed, with `FILES` for the name of the file. */
+  get assumed(): string[] {
+    if (this.#blocks !== null) return [];
+    const headed = "the lines of FILES are from the host in the prompt or heading above them";
+    return [this.#labels.assumed, this.#isHeaded ? headed : ""].filter((text) => text !== "");
+  }
+
+  /** Takes the next line, without its end. */
+  push(raw: string): void {
+    if (this.#window.push(raw) >= WINDOW) this.#readWindow();
+  }
+
+  end(): void {
+    this.#readWindow();
+    this.#blocks?.end();
+    this.#flush();
+  }
+
+  #readWindow(): void {
+    const raws = this.#window;
+    this.#window = [];
+    const lines = raws.map((raw) =>
+      plain(raw.charCodeAt(0) % 0xfeff === 0 ? raw.replace(LEADING, "") : raw),
+    );
+    if (this.#objects === null) this.#labels.survey(lines);
+    const split = (line: string): readonly [Label | null, string] =>
+      this.#labels.split(line) ?? [null, line];
+    if (this.#line === 0) this.#width = widthOf(lines.map((line) => split(line)[1]));
+    for (const [i, line] of lines.entries()) {
+      this.#line++;
+      if (this.isEmpty) this.#blocks = blocksFor(line, (message) => this.#add(message));
+      this.isEmpty &&= this.#blocks === null;
+      if (this.#turnsInDump(line)) continue;
+      if (this.#blocks === null) this.#read(...split(line));
+      // In an export, the length of a field can begin with 0.
+      else this.#blocks.push(raws[i]?.startsWith("\0") ? raws[i] : line, this.#line);
+    }
+  }
+
+  #turnsInDump(line: string): boolean {
+    this.#objects ??= this.#blocks;
+    const found = this.#objects && DUMPED.exec(line);
+    if (found === null) return false;
+    const [, edge, container, pod] = found;
+    this.#blocks?.end();
+    this.#blocks = edge === "END" ? this.#objects : null;
+    this.#turnTo(unlabelled(edge === "END" ? "" : `pods/${pod}/${container}/0.log`));
+    return true;
+  }
+
+  #read(label: Label | null, text: string): void {
+    const wasBroken = this.#isBroken;
+    this.#isBroken = text.length === this.#width;
+    if (label !== null && label !== this.#label) this.#turnTo(label);
+    const message = readPrefix(text) ?? this.#events.read(text);
+    if (message === null) {
+      // A comment precedes the lines.
+      if (this.#mark(text) || (this.isEmpty && /^(?:#|\/\/) /.test(text))) return;
+      const pending = this.#pending;
+      if (pending !== null && (wasBroken || /^[ \t]/.test(text))) {
+        this.#extend(pending, wasBroken ? text : `\n${text.trim()}`);
+        return;
+      }
+    }
+    this.isEmpty = false;
+    if (message === null && this.#isProse === true && readLogger(text) === null) return;
+    const read = message ?? collected(text);
+    if (label !== null || this.#label.origin !== "") complete(read, this.#label);
+    this.#add(read);
+  }
+
+  #turnTo(label: Label): void {
+    this.#flush();
+    this.#label = label;
+  }
+
+  #add(message: Collected): void {
+    const pending = this.#pending;
+    if (pending?.isPart === true) {
+      pending.isPart = message.isPart;
+      this.#extend(pending, message.text);
+    } else if (pending !== null && continuesValue(pending, message)) {
+      this.#extend(pending, `\n${message.text.trim()}`);
+    } else {
+      this.#flush();
+      message.line ||= this.#line;
+      message.boot ||= this.#label.boot;
+      message.origin ||= this.#label.origin;
+      this.#pending = message;
+    }
+  }
+
+  #extend(message: Collected, text: string): void {
+    message.lines++;
+    if (message.text.length < MESSAGE_MAX) message.text += text;
+  }
+
+  #flush(): void {
+    const message = this.#pending;
+    if (message === null) return;
+    this.#pending = null;
+    if (message.text.length > MESSAGE_MAX) message.text = message.text.slice(0, MESSAGE_MAX);
+    // JSON hides colours from the check of the line.
+    message.text = plain(message.text).trimEnd();
+    this.#out.message(message);
+  }
+
+  /** Reads a line that a tool, such as journalctl or tail, or a person writes between the messages. */
+  #mark(text: string): boolean {
+    if (text.trim() === "") return true;
+    const file = /^==> (.{1,999}) <==$/.exec(text)?.[1];
+    const origin = file ?? originAfter(text);
+    if (origin !== null) {
+      if (origin !== "") this.#turnTo(unlabelled(origin));
+      this.#isHeaded ||= origin !== "" && file === undefined;
+      return true;
+    }
+    if (this.#isProse !== null && text.startsWith("```")) this.#isProse = !this.#isProse;
+    if (/^-- (?:Logs begin|Journal begins) at |^ {1,8}Active: /.test(text)) {
+      const [, time = "", zone = ""] = [...text.slice(0, 200).matchAll(HEADER_TIME)].at(-1) ?? [];
+      const stamp = inZone(isoStamp(time), zone);
+      // With -f the header has only the beginning, which the lines follow within a year.
+      const ahead = /^-- (?!.* ends? at )/.test(text) ? 360 * DAY : 0;
+      if (stamp !== null) this.#out.date({ ...stamp, clock: stamp.clock + ahead });
+    }
+    const boot = /^-- (?:Boot ([0-9a-f]{32})|Reboot) --/.exec(text);
+    if (boot !== null) this.#label.boot = boot[1] ?? `after line ${this.#line}`;
+    return /^(?:--(?: |$)|░░|lines \d+-\d+|Hint: |```|Attaching to \S|[+-] .{1,400} › )/.test(text);
+  }
+}
+
+const unlabelled = (origin: string): Label => ({ origin, host: "", boot: "", stamp: null });
+
+/** Gives a line the host and the time that it lacks from its own origin, because the line before it may be of another. */
+function complete(message: Collected, label: Label): void {
+  if (/^(?:localhost(?:\.|$)|$)/.test(message.host)) message.host = label.host;
+  else label.host = message.host;
+  const stamp = message.stamp ?? readLogger(message.text)?.stamp ?? null;
+  if (stamp === null) message.stamp = label.stamp;
+  else label.stamp = stamp;
+}
+
+/** The length of the longest lines, if several have it and go on in a line without a prefix; otherwise -1. */
+function widthOf(lines: readonly string[]): number {
+  const width = Math.max(...lines.map(({ length }) => length));
+  const rests = lines.filter((_, i) => lines[i - 1]?.length === width);
+  const isFormed = (line: string): boolean => (readPrefix(line) ?? readLogger(line)) !== null;
+  const isBroken = rests.length > 1 && rests.filter(isFormed).length <= rests.length / 10;
+  return width >= WIDTH_MIN && isBroken && lines.some(isFormed) ? width : -1;
+}
+
+/** Removes colours, and replaces the no-break spaces of text that was copied from a web page. */
+function plain(text: string): string {
+  const spaced = text.includes("\u00a0") ? text.replaceAll("\u00a0", " ") : text;
+  return spaced.includes("\x1b") ? spaced.replace(COLOUR, "") : spaced;
+}
+
+/** klog writes a value of several lines as `key=<`, indented lines and ` >`. The journal makes an entry of each. */
+function continuesValue(pending: Collected, next: Collected): boolean {
+  const first = next.text.charCodeAt(0);
+  if ((first !== 9 && first !== 32) || next.pid !== pending.pid || next.host !== pending.host)
+    return false;
+  const { text } = pending;
+  return (
+    text.endsWith("=<") ||
+    (pending.lines > 1 && pending.lines < 200 && text.includes("=<\n") && !text.endsWith("\n>"))
+  );
+}

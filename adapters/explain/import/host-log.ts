@@ -1,0 +1,164 @@
+import type { Micros } from "../../../core/kernel/index.js";
+import type { Complaints, Standing } from "./complaints.js";
+import { type Collected, type Guess, type Logged, readLogger } from "./containers/index.js";
+import type { Entry } from "./entry.js";
+import { FailedUnits } from "./failed-units.js";
+import type { Context, Program } from "./program.js";
+import { TROUBLE } from "./programs/said.js";
+import type { Kept } from "./series.js";
+
+/** A message with its time. It becomes an `Entry` only if a table wants it. */
+export interface Timed {
+  readonly message: Collected;
+  readonly logged: Logged | null;
+  readonly at: Micros;
+  readonly guess: Guess;
+  /** Counts the messages of a file, oldest first. */
+  readonly order: number;
+}
+
+/** Enough to reach the first line of a short stack trace. */
+const LAST_WORDS = 12;
+const PROCESSES_MAX = 64;
+const PROGRAMS_MAX = 10_000;
+const MEMORY_MAX = 5_000;
+
+/** A crash is followed by its stack, which must not push it out of the last words. */
+const STACK =
+  /^(?:goroutine \d+ |created by |\s|[\w./*()[\]-]{1,200}\.[\w*().[\]]{1,200}\(.{0,400}\)$|\/\S{1,400}\.(?:go|s):\d|$)/;
+
+/** What one file has of one host. */
+export class HostLog {
+  lines = 0;
+  understood = 0;
+  /** The programs whose tables know some of its lines. */
+  readonly programs = new Set<string>();
+  readonly failed = new FailedUnits();
+  first: Timed;
+  last: Timed;
+  previous: Timed | null = null;
+  readonly #contexts = new Map<Program, Context>();
+  /** The last words by process. */
+  readonly #processes = new Map<string, Timed[]>();
+
+  readonly #complaints: Complaints;
+  /** By program, the place of its last line that reports no trouble. */
+  readonly #calm = new Map<string, number>();
+
+  constructor(
+    readonly file: string,
+    readonly host: string,
+    readonly hostFrom: Entry["hostFrom"],
+    first: Timed,
+    complaints: Complaints,
+  ) {
+    this.#complaints = complaints;
+    this.first = first;
+    this.last = first;
+  }
+
+  /** Counts a message, after the tables have seen it. */
+  add(timed: Timed, standing: Standing): void {
+    const { message } = timed;
+    this.lines += message.lines;
+    this.previous = timed;
+    if (timed.guess === this.first.guess && timed.at < this.first.at) this.first = timed;
+    if (timed.guess !== this.last.guess || timed.at >= this.last.at) this.last = timed;
+    if (timed.logged === null && STACK.test(message.text)) {
+      this.#complaints.addFrame(message.text, timed.order);
+      return;
+    }
+    if (reportsTrouble(timed, standing))
+      this.#complaints.add(this.entryOf(timed), timed.guess, timed.order, standing);
+    else if (this.#calm.size < PROGRAMS_MAX) this.#calm.set(message.program, timed.order);
+    const key = message.pid || message.program;
+    const words = this.#processes.get(key);
+    if (words === undefined) {
+      if (this.#processes.size >= 2 * PROCESSES_MAX) this.#forget();
+      this.#processes.set(key, [timed]);
+    } else if (words.push(timed) >= 2 * LAST_WORDS) words.splice(0, LAST_WORDS);
+  }
+
+  complaints(): Kept[] {
+    return this.#complaints.facts(this.#calm);
+  }
+
+  entryOf({ message, logged: known, at }: Timed): Entry {
+    const logged = known ?? readLogger(message.text);
+    const own = logged?.fields?.();
+    return {
+      file: this.file,
+      line: message.line,
+      at,
+      host: this.host,
+      hostFrom: this.hostFrom,
+      program: message.program,
+      pid: message.pid,
+      unit: message.unit,
+      boot: message.boot,
+      level: logged?.level || message.level,
+      message: logged?.message ?? message.text,
+      original: message.text,
+      fields: message.fields === null ? (own ?? {}) : { ...message.fields, ...own },
+    };
+  }
+
+  contextOf(program: Program): Context {
+    let context = this.#contexts.get(program);
+    if (context === undefined) {
+      context = {
+        memory: new Map(),
+        previous: () => this.previous && this.entryOf(this.previous),
+        lastWords: (of) => this.#lastWords(of ?? {}),
+      };
+      this.#contexts.set(program, context);
+    }
+    if (context.memory.size > MEMORY_MAX) {
+      for (const key of [...context.memory.keys()].slice(0, MEMORY_MAX / 2))
+        context.memory.delete(key);
+    }
+    return context;
+  }
+
+  #lastWords({ pid, unit, program }: NonNullable<Parameters<Context["lastWords"]>[0]>): Entry[] {
+    const isAny = !pid && !unit && !program;
+    const words =
+      (pid ? this.#processes.get(pid) : undefined) ??
+      (unit ? this.#latest((last) => last.unit === unit) : undefined) ??
+      (program ? this.#latest((last) => last.program === program) : undefined) ??
+      (isAny ? this.#latest((last) => !/^(?:systemd|kernel)$/.test(last.program)) : undefined);
+    return (words ?? []).slice(-LAST_WORDS).map((timed) => this.entryOf(timed));
+  }
+
+  #latest(fits: (last: Collected) => boolean): Timed[] | undefined {
+    let latest: Timed[] | undefined;
+    for (const words of this.#processes.values()) {
+      const last = words.at(-1);
+      if (
+        last !== undefined &&
+        fits(last.message) &&
+        (latest === undefined || byTime(words, latest) > 0)
+      )
+        latest = words;
+    }
+    return latest;
+  }
+
+  #forget(): void {
+    const oldest = [...this.#processes].sort(([, a], [, b]) => byTime(a, b));
+    for (const [key] of oldest.slice(0, PROCESSES_MAX)) this.#processes.delete(key);
+  }
+}
+
+/** Below warning, or without a level, only the words tell. The table of a program knows better than they do. */
+export function reportsTrouble({ message, logged }: Timed, standing: Standing): boolean {
+  const level = logged?.level || message.level;
+  if (level === "warning" || level === "error" || level === "fatal") return true;
+  // The facts of systemd say all that its lines do.
+  const isTold = standing === "routine" || (standing === "facts" && message.program === "systemd");
+  return level !== "debug" && !isTold && TROUBLE.test(message.text.slice(0, 1_000));
+}
+
+function byTime(a: readonly Timed[], b: readonly Timed[]): number {
+  return (a.at(-1)?.order ?? 0) - (b.at(-1)?.order ?? 0);
+}

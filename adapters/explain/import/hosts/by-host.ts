@@ -1,0 +1,32 @@
+import type { Fields } from "../../../../core/view/index.js";
+import type { Finding, Pass } from "../program.js";
+
+/** Rewrites the facts of one host, which it gets in the order of the host's clock. */
+export type HostPass = (facts: readonly Finding[]) => readonly Finding[];
+
+/** Applies steps to each host by itself. */
+export function byHost(...steps: readonly HostPass[]): Pass {
+  return (findings) => {
+    const hosts = new Map<string, Finding[]>();
+    // A step reads neighbouring facts as neighbouring events, which complaints are not.
+    const complaints = findings.facts.filter(({ kind }) => kind === "log.complaint");
+    for (const fact of findings.facts) {
+      if (fact.kind === "log.complaint") continue;
+      const own = hosts.get(fact.host);
+      if (own === undefined) hosts.set(fact.host, [fact]);
+      else own.push(fact);
+    }
+    const facts = [...hosts.values()].flatMap((own) =>
+      steps.reduce<readonly Finding[]>(
+        (all, step) => step(all),
+        own.sort((a, b) => a.at - b.at),
+      ),
+    );
+    return { ...findings, facts: [...facts, ...complaints] };
+  };
+}
+
+/** A fact with further or other fields. */
+export function amended(fact: Finding, fields: Fields): Finding {
+  return { ...fact, data: { ...fact.data, ...fields } };
+}

@@ -1,0 +1,135 @@
+import type { Micros } from "../../../core/kernel/index.js";
+import { type Fields, NO_LOG } from "../../../core/view/index.js";
+import { ComplaintStore } from "./complaints.js";
+import type { TimeOptions } from "./containers/index.js";
+import { FileReader } from "./file-reader.js";
+import type { HostLog, Timed } from "./host-log.js";
+import { type Matchers, matchersOf } from "./matcher.js";
+import { PASSES } from "./passes.js";
+import type { Findings, Program } from "./program.js";
+import { PROGRAMS } from "./programs/table.js";
+import { type Imported, importedOf, type Skipped } from "./records.js";
+import { copiedEntry, FactStore, type Kept, keptOf } from "./series.js";
+import {
+  aliasesOf,
+  type ReadFile,
+  settledFacts,
+  settleTimes,
+  withoutDuplicates,
+} from "./settle.js";
+import type { FileSink, Name } from "./sources/index.js";
+
+export interface ImportOptions extends TimeOptions {
+  /** Tables that are tried before the built-in ones. */
+  readonly programs?: readonly Program[];
+  /** From how many facts the repeated ones are thinned. */
+  readonly factsMax?: number;
+}
+
+/** Collects the facts of files, one after the other, and makes one log of them. */
+export class Importer implements FileSink<FileReader> {
+  readonly #options: ImportOptions;
+  readonly #matchers: Matchers;
+  readonly #store: FactStore;
+  readonly #files: ReadFile[] = [];
+  readonly #complaints = new ComplaintStore();
+  readonly #names = new Set<string>();
+  readonly #skipped: Skipped[] = [];
+  /** The hosts whose file is empty. */
+  readonly #silent: string[] = [];
+
+  constructor(options: ImportOptions = {}) {
+    const { programs = [] } = options;
+    this.#options = options;
+    this.#matchers = matchersOf(programs.length === 0 ? PROGRAMS : [...programs, ...PROGRAMS]);
+    this.#store = new FactStore(options.factsMax);
+  }
+
+  open(name: Name): FileReader {
+    // An archive can have a name twice.
+    const file = this.#names.has(name.file) ? `${name.file} (${this.#names.size})` : name.file;
+    this.#names.add(file);
+    return new FileReader({ ...name, file }, this.#options, this.#matchers, (finding, guess) =>
+      this.#store.add(finding, guess),
+    );
+  }
+
+  close(reader: FileReader): void {
+    reader.end();
+    this.#store.endFile();
+    const { file } = reader.name;
+    const pathHost = reader.place.hostFrom === "path" ? reader.place.host : "";
+    if (!reader.isLog) {
+      this.skip(file, reader.isEmpty ? NO_LOG.empty : NO_LOG.otherText);
+      if (reader.isEmpty && pathHost !== "" && /\.(?:log|json)$/.test(file))
+        this.#silent.push(pathHost);
+      return;
+    }
+    const logs = [...reader.hosts.values()];
+    const began = logs.map((log) =>
+      mark("log.began", log, log.first, { programs: [...log.programs].sort() }),
+    );
+    const ended = logs.map((log) =>
+      mark("log.ended", log, log.last, { lines: log.lines, understood: log.understood }),
+    );
+    for (const log of logs) this.#complaints.add(log.complaints());
+    const { assumed, clock } = reader;
+    this.#files.push({ file, pathHost, began, ended, offset: clock.shown, assumed });
+  }
+
+  skip(file: string, reason: string): void {
+    this.#skipped.push({ file, reason });
+  }
+
+  finish(): Imported {
+    const files = this.#files;
+    const assumed = settleTimes(files);
+    const aliases = aliasesOf(files);
+    for (const [alias, host] of [...aliases].slice(0, 10)) {
+      if (!alias.startsWith(`${host}.`)) assumed.push(`the lines of ${alias} are those of ${host}`);
+    }
+    const { dropped } = this.#store;
+    if (dropped > 0)
+      assumed.push(
+        `${dropped} facts that repeat others were left out; the first and last of each burst are kept`,
+      );
+    const kept = [...this.#store.facts(), ...this.#complaints.facts()];
+    const facts = withoutDuplicates(settledFacts(files, kept, aliases));
+    const named = facts.filter(({ kind }) => kind === "log.began").map(({ host }) => host);
+    const read: Findings = { facts, hosts: [...new Set([...named, ...this.#silent])], assumed };
+    const [offset = 0, ...others] = new Set(files.map((file) => file.offset));
+    const findings = PASSES.reduce((each, pass) => pass(each), read);
+    return importedOf(
+      findings,
+      this.#skipped,
+      others.length === 0 ? offset : (this.#options.offset ?? 0),
+    );
+  }
+}
+
+function mark(kind: string, log: HostLog, timed: Timed, fields: Fields): Kept {
+  const { file, host } = log;
+  const finding = {
+    kind,
+    data: { file, ...fields },
+    host,
+    at: timed.at,
+    entry: copiedEntry(log.entryOf(timed)),
+  };
+  return keptOf(finding, timed.guess);
+}
+
+/** Imports texts by their paths, as if they were files written at `modified`. */
+export function importTexts(
+  texts: Readonly<Record<string, string>>,
+  options: ImportOptions = {},
+  modified: Micros = Date.now() * 1_000,
+): Imported {
+  const importer = new Importer(options);
+  for (const [file, text] of Object.entries(texts)) {
+    const reader = importer.open({ file, own: file, modified });
+    for (const line of text.split(/\r?\n/)) reader.push(line);
+    importer.close(reader);
+  }
+  return importer.finish();
+}

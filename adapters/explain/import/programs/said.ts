@@ -1,0 +1,84 @@
+import { errorIn, type Fields, type KnownError, shortened } from "../../../../core/view/index.js";
+import type { Entry } from "../entry.js";
+import type { Message, Said } from "../program.js";
+import { withoutSecrets } from "../secrets.js";
+
+/** Words by which a line without a level reports trouble. */
+export const TROUBLE = new RegExp(
+  String.raw`\b(?:${[
+    "errors?|fail(?:ed|ures?|s)?|fatal|panic|emerg|unable|cannot|can't|could(?: not|n't)|invalid|corrupt(?:ed|ion)?",
+    "denied|refused|rejected|forbidden|expired|x509|unreachable|timed out|deadline exceeded|unknown (?:flag|option)",
+    "not (?:found|defined|permitted|supported)|no (?:such|space|route)|too many|out ?of ?memory\\w*|already in use|read-only file",
+  ].join("|")})\b`,
+  "i",
+);
+
+/** Longest text that a fact quotes. */
+const QUOTE_MAX = 240;
+
+/** A message in one line, as a fact quotes it. Its secrets go first, since a part of one is not recognised. */
+export function quoted(text: string): string {
+  const line = text.slice(0, 16_000).replace(/\s+/g, " ").trim();
+  return line.length <= QUOTE_MAX ? line : shortened(withoutSecrets(line), QUOTE_MAX);
+}
+
+/** Whether a field of a logger says why. Those of the journal are in capitals, and a request is a client's text. */
+const isReason = ([key, value]: readonly [string, unknown]): boolean =>
+  typeof value === "string" &&
+  /^(?!stack|request|msg$)[a-z]/.test(key) &&
+  value.includes(" ") &&
+  (/reason|cause|err/i.test(key) || TROUBLE.test(value));
+
+/** The message of an entry with its reason, which structured loggers put into a field. */
+export function withError({ message, fields, level }: Entry): string {
+  const isTrouble = level === "warning" || level === "error" || level === "fatal";
+  const error =
+    fields.err ?? fields.error ?? (isTrouble && Object.entries(fields).find(isReason)?.[1]);
+  return typeof error === "string" && !message.includes(error) ? `${message}: ${error}` : message;
+}
+
+/** Words by which a program says that it does without what failed. */
+const TOLERATED =
+  /\b(?:ignoring|falling back|continuing|proceeding|using (?:the )?defaults?|non-?fatal)\b/i;
+
+/** The error of an entry, unless its program tolerates it. Programs probe for optional features and settings at every start. */
+export function errorOf(entry: Entry): KnownError | null {
+  const text = withError(entry);
+  const error = errorIn(text);
+  if (!error?.cause || entry.level === "fatal") return error;
+  const isProbe = /info|warning/.test(entry.level) && /kernel-feature|settings/.test(error.name);
+  return isProbe || TOLERATED.test(text) ? null : error;
+}
+
+/** A row whose fact has these fields and the named groups of its pattern. */
+export function row(match: Message["match"], kind: string, fields: Fields = {}): Message {
+  return { match, says: (groups) => ({ kind, data: { ...fields, ...quotedGroups(groups) } }) };
+}
+
+/** Like `row`, and the fact quotes the entry as its `message`. */
+export function quoting(match: Message["match"], kind: string, fields: Fields = {}): Message {
+  const says = (groups: Readonly<Record<string, string>>, entry: Entry): Said => ({
+    kind,
+    data: { message: quoted(withError(entry)), ...fields, ...quotedGroups(groups) },
+  });
+  return { match, says };
+}
+
+/** A row whose line is a problem with this root cause, like a row of `--messages`. */
+export function cause(
+  match: Message["match"],
+  kind: string,
+  text: (host: string) => string,
+): Message {
+  const says = (_: unknown, { host, program, unit }: Entry): Said => ({
+    kind: "log.problem",
+    data: { cause: kind, text: text(host), program, unit },
+  });
+  return { match, says };
+}
+
+function quotedGroups(groups: Readonly<Record<string, string | undefined>>): Fields {
+  return Object.fromEntries(
+    Object.entries(groups).flatMap(([name, text]) => (text ? [[name, quoted(text)]] : [])),
+  );
+}

@@ -1,0 +1,57 @@
+import { basename, dirname, isAbsolute, join, relative, resolve, sep } from "node:path";
+import type { Parsed } from "../../../core/kernel/index.js";
+import { type PluginSpec, pluginSpecOf, readText } from "../../../sim/scenario/index.js";
+
+/**
+ * Finds the file of a plugin or a program of a log's run, by its hash. A log may come from anyone, so it can only name modules in
+ * its own folder or in the working directory.
+ */
+export function locateModule(
+  spec: PluginSpec,
+  log: string,
+  given: readonly string[],
+): Parsed<string> {
+  const folder = dirname(log);
+  const named =
+    spec.module === ""
+      ? []
+      : [spec.module, join(folder, spec.module), join(folder, basename(spec.module))];
+  const near = named.filter((path) => isBelow(".", path) || isBelow(folder, path));
+  const hashes = new Map([...given, ...near].map((path) => [path, hashOf(path)]));
+  for (const [path, hash] of hashes) {
+    if (hash === spec.hash) return { ok: true, value: path, warnings: [] };
+  }
+  const other = [...hashes].find(([, hash]) => hash !== null)?.[0];
+  const [found, advice] =
+    spec.module === ""
+      ? [
+          "a run whose plugin was passed as an object",
+          "Pass the plugin by its path, and run the scenario again.",
+        ]
+      : [
+          other === undefined
+            ? "no such module beside the log or in the working directory"
+            : `${other} with another content`,
+          "Put that version beside the log, or name it: orrery verify LOG --plugin FILE.",
+        ];
+  const expected =
+    spec.module === "" ? "a module" : `the run's module ${spec.module}, with SHA-256 ${spec.hash}`;
+  const position = { file: log, line: 1, column: 1 };
+  return {
+    ok: false,
+    diagnostics: [{ code: "E_PLUGIN", severity: "error", position, found, expected, advice }],
+  };
+}
+
+function hashOf(path: string): string | null {
+  const text = readText(path);
+  return text.ok ? pluginSpecOf(path, text.value).hash : null;
+}
+
+/** Installed packages don't count, because every project has many programs in them. */
+function isBelow(folder: string, path: string): boolean {
+  const way = relative(resolve(folder), resolve(path));
+  return (
+    !isAbsolute(way) && !way.split(sep).some((part) => part === ".." || part === "node_modules")
+  );
+}

@@ -1,0 +1,67 @@
+import type { Micros } from "../../../core/kernel/index.js";
+import { createSimulation, type RunOrigin, runHeader } from "../../../sim/campaign/index.js";
+import { type Problem, problemsIn } from "../../../viz/incident/index.js";
+import { Timeline } from "../../../viz/timeline/index.js";
+import type { Budget } from "./budget.js";
+
+/** Simulated time between two looks at the budget. */
+const SLICE: Micros = 10_000_000;
+
+/** Other random numbers from some time on. */
+export interface Turn {
+  readonly at: Micros;
+  readonly seed: number;
+}
+
+/** Where a log ends. */
+export interface End {
+  readonly at: Micros;
+  /** The run was over there, so what is checked at its end was checked. */
+  readonly isFinal: boolean;
+}
+
+/**
+ * Executes a run for its log.
+ *
+ * @returns null if the budget ran out
+ */
+export function execute(
+  origin: RunOrigin,
+  budget: Budget,
+  turn?: Turn,
+  end: End = { at: origin.scenario.duration, isFinal: true },
+): Timeline | null {
+  if (budget.isSpent()) return null;
+  const timeline = new Timeline(runHeader(origin));
+  const simulation = createSimulation(origin, { record: (record) => timeline.append(record) });
+  const reaches = (until: Micros): boolean => {
+    for (let before = -1; before < simulation.at && simulation.at < until; ) {
+      if (budget.isSpent()) return false;
+      before = simulation.at;
+      const { events } = simulation;
+      simulation.advance(Math.min(before + SLICE, until));
+      budget.spend(simulation.events - events);
+    }
+    return true;
+  };
+  if (turn !== undefined) {
+    if (!reaches(turn.at)) return null;
+    simulation.reseed(turn.seed);
+  }
+  if (!reaches(end.at)) return null;
+  if (end.isFinal) simulation.finish(false);
+  return timeline;
+}
+
+/** Whether a problem is the same as one of another log: of its kind and sort, and about one of its names. */
+export function isSameProblem({ kind, what, names }: Problem, problem: Problem): boolean {
+  const isShared = names.length === 0 || names.some((name) => problem.names.includes(name));
+  // Which host violates an invariant first is often chance.
+  const isAnyHost = kind === "invariant" || problem.names.length === 0;
+  return kind === problem.kind && what === problem.what && (isShared || isAnyHost);
+}
+
+/** The problems of a log that are the same as one of another log. */
+export function sameProblems(timeline: Timeline, problem: Problem): readonly Problem[] {
+  return problemsIn(timeline).filter((other) => isSameProblem(other, problem));
+}

@@ -1,0 +1,275 @@
+import { readFileSync } from "node:fs";
+import fc from "fast-check";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { servedAgain } from "../../../bin/testing/again.js";
+import { INVARIANTS } from "../../../core/cluster/index.js";
+import type { GroupView, ReleaseView } from "../../../core/dashboard/index.js";
+import { APP_ID as appId } from "../../../core/host/index.js";
+import { type LogRecord, MINUTE } from "../../../core/kernel/index.js";
+import { runs } from "../../../core/kernel/testing/sample.js";
+import type { RolloutPolicy } from "../../../core/update/index.js";
+import type { Change, RolloutAction } from "../../../core/update-server/index.js";
+import { NO_FAULTS, parseScenario } from "../../../sim/index.js";
+import { withoutEnd } from "../cluster/cluster.js";
+import { Control } from "../cluster/control.js";
+import { CONTROL_COMMANDS } from "../cluster/control-help.js";
+import { ServedWorld } from "../cluster/world.js";
+import { SimulatedSource } from "./source.js";
+
+const shipped = (name: string): string =>
+  readFileSync(new URL(`../../../scenarios/${name}.yaml`, import.meta.url), "utf8");
+
+const small = (profile = "fixed", os = ""): string => `orrery: 1
+name: small
+duration: 1h
+safeguards: { update_profile: ${profile} }
+reboot: { strategy: reboot }
+hosts: [{ group: web, count: 4, os: { version: 1.0.0${os} } }]
+releases: [{ version: 1.0.0 }, { version: 2.0.0 }, { version: 3.0.0, defects: [{ kind: panic-on-boot }] }]
+update:
+  first_check: 10s..40s
+  check_every: 1m..2m
+  groups: { stable: { channel: stable, version: 1.0.0 }, other: { channel: beta, version: 2.0.0 } }
+`;
+
+/** Serves a scenario without ports, with all self-checks, on a clock that the test moves. */
+function serve(text: string, hasPlanner = false) {
+  const parsed = parseScenario(text, { file: "test", invariants: Object.keys(INVARIANTS) });
+  if (!parsed.ok) throw new Error(JSON.stringify(parsed.diagnostics));
+  const scenario = { ...withoutEnd(parsed.value), shipped: true as const };
+  const records: LogRecord[] = [];
+  const [ignore, forbidden] = [(): void => {}, (why?: unknown) => expect.unreachable(String(why))];
+  const world = new ServedWorld({
+    scenario,
+    seed: 1,
+    plan: NO_FAULTS,
+    speed: 0,
+    urlOf: String,
+    changed: ignore,
+    silenceChanged: ignore,
+    fleetChanged: ignore,
+    serviceChanged: ignore,
+    onError: forbidden,
+    failed: forbidden,
+    observer: { record: (record) => records.push(JSON.parse(JSON.stringify(record))) },
+  });
+  const control = new Control({ world, addressOf: String, saveLog: forbidden, stop: forbidden }, 1);
+  const source = new SimulatedSource(world, control);
+  const { simulation } = world;
+  if (!hasPlanner) source.close();
+  onTestFinished(() => source.close());
+  world.start();
+  const change = (what: Change) => source.change(what, "ada");
+  const group = () =>
+    source.overview().apps[0]?.groups.find(({ id }) => id === "stable") as GroupView;
+  const rollout = () => source.rollout(group().rollout ?? 0);
+  return {
+    source,
+    records,
+    change,
+    group,
+    rollout,
+    cluster: () => source.overview().cluster,
+    hosts: () => source.hosts({ offset: 0, limit: 100 }).hosts,
+    wait: (minutes: number) => simulation.advance(simulation.at + minutes * MINUTE),
+    publish: (releaseId: string | null) =>
+      change({ kind: "publish", appId, channelId: "stable", releaseId }),
+    steer: (action: RolloutAction) =>
+      change({ kind: "steer-rollout", rollout: group().rollout ?? 0, action }),
+    setPolicy: (rules: Partial<RolloutPolicy>) =>
+      change({
+        kind: "put-group",
+        appId,
+        group: { ...group(), policy: { ...group().policy, ...rules } },
+      }),
+    add(id: string, version: string) {
+      const like = source.overview().apps[0]?.releases[0] as ReleaseView;
+      const release = { ...like, id, version, url: "", sizeBytes: 0 };
+      return change({ kind: "put-release", appId, release, isApproved: true });
+    },
+    /** No check has failed, and the log alone gives the same run. */
+    verify(): void {
+      simulation.advance(simulation.at);
+      expect(simulation.invariants.violations).toEqual([]);
+      expect(servedAgain(scenario, records, simulation.at)).toEqual({
+        records,
+        stateHash: simulation.stateHash(),
+      });
+    },
+  };
+}
+
+test("in the demonstration a bad release halts, is aborted, and a new one reaches all hosts", async () => {
+  const { source, records, wait, hosts, rollout, publish, steer, add, verify } = serve(
+    shipped("update/groups"),
+    true,
+  );
+  wait(9);
+  expect(rollout()).toMatchObject({
+    version: "1010.0.0",
+    status: "running",
+    startedAt: 8 * MINUTE,
+  });
+  expect(hosts().find(({ until }) => until === 20 * MINUTE)?.sentence).toBe(
+    "Waits for 1010.0.0, because it is in wave 3 of 3, which is not open yet",
+  );
+  await vi.waitUntil(() => rollout()?.band, { timeout: 600_000 });
+  wait(17);
+  expect(rollout()).toMatchObject({ status: "done", counts: { done: 10 } });
+  const question = { appId, groupId: "stable", version: "1020.0.0" };
+  expect(await source.forecast(question, new AbortController().signal)).toMatchObject({
+    present: { band: { hosts: 10 } },
+  });
+  await publish("1020.0.0");
+  wait(12);
+  expect(rollout()).toMatchObject({ status: "halted", author: "ada", counts: { done: 0 } });
+  expect(rollout()?.failures[0]?.sentence).toMatch(/^The update to 1020.0.0 failed: .*old version/);
+  await steer("abort");
+  expect(rollout()?.sentence).toContain("The group is offered 1010.0.0");
+  await add("mine", "1021.0.0");
+  await publish("mine");
+  wait(20);
+  expect(rollout()).toMatchObject({ version: "1021.0.0", status: "done", counts: { done: 10 } });
+  expect(records.map(({ data }) => data)).toContainEqual({
+    do: "mark",
+    label: "ada aborted the rollout of 1020.0.0 to stable",
+  });
+  verify();
+});
+
+test("the waves stand still during a pause, also if the rollout halts meanwhile", async () => {
+  const { wait, rollout, publish, steer, setPolicy, verify } = serve(small());
+  const waves = [0, 30].map((minutes) => ({ at: minutes * MINUTE, share: 1_000_000 }));
+  await setPolicy({ waves, halt: { failures: 1 } });
+  await publish("3.0.0");
+  wait(1);
+  await steer("pause");
+  wait(10);
+  expect(rollout()?.status).toBe("halted");
+  await steer("resume");
+  expect(rollout()?.waves[1]?.opensAt).toBe(40 * MINUTE);
+  verify();
+});
+
+test("a pause also holds back hosts that don't report, and the page says that it leaves them out", async () => {
+  const { source, wait, publish, steer, cluster } = serve(
+    small("fixed", ", family: fedora-coreos"),
+  );
+  expect(source.overview().problems).toEqual([expect.stringContaining("web-1 to web-4")]);
+  await publish("2.0.0");
+  await steer("pause");
+  wait(20);
+  expect(cluster()?.hosts[0]?.version).toBe("1.0.0");
+  await steer("resume");
+  wait(20);
+  expect(cluster()?.hosts[0]?.version).toBe("2.0.0");
+});
+
+const minutes = (max: number) => fc.integer({ min: 1, max }).map((count) => count * MINUTE);
+
+const move = fc.oneof(
+  fc.record({ publish: fc.constantFrom("1.0.0", "2.0.0", "3.0.0", "mine", null) }),
+  fc.record({ steer: fc.constantFrom("pause", "resume", "abort") }),
+  fc.record({ channelId: fc.constantFrom("stable", "stable", "beta", null) }),
+  fc.record({
+    words: fc.constantFrom(
+      "publish 3.0.0",
+      "set-policy enabled=true",
+      "set-policy enabled=false",
+      "crash web-1 --for 5m",
+      "update-down --for 2m",
+    ),
+  }),
+  fc.record({
+    rules: fc.record(
+      {
+        updatesEnabled: fc.boolean(),
+        safeMode: fc.boolean(),
+        officeHours: fc.boolean(),
+        timezone: fc.constantFrom("Asia/Tokyo", "UTC"),
+        maxUpdatesPerPeriod: fc.integer({ min: 1, max: 3 }),
+        periodInterval: minutes(5),
+        updateTimeout: minutes(5),
+        waves: minutes(9).map((at) => [
+          { at: 0, share: 500_000 },
+          { at, share: 1_000_000 },
+        ]),
+        halt: fc.constantFrom({ failures: 1 }, { failures: 2 }, { silent: 1 }),
+      },
+      { requiredKeys: [], noNullPrototype: true },
+    ),
+  }),
+);
+
+// Catches a change or a view that touches the simulation without a record, and an order that the checks don't know.
+test("whatever an operator does, the checks hold and the log gives the same run", async () => {
+  const moves = fc.array(fc.tuple(move, fc.nat(4)), { maxLength: 20, size: "max" });
+  const property = fc.asyncProperty(
+    fc.constantFrom("fixed", "faithful"),
+    moves,
+    async (profile, all) => {
+      const served = serve(small(profile));
+      await served.add("mine", "4.0.0");
+      for (const [next, pause] of all) {
+        if ("publish" in next) await served.publish(next.publish);
+        else if ("steer" in next) await served.steer(next.steer);
+        else if ("rules" in next) await served.setPolicy(next.rules);
+        else if ("words" in next) await served.source.control(next.words.split(" "));
+        else
+          await served.change({ kind: "put-group", appId, group: { ...served.group(), ...next } });
+        if (pause > 0) served.wait(pause);
+        for (const said of [...served.hosts(), served.rollout()])
+          expect(said?.sentence ?? "").not.toMatch(/undefined|null|NaN|the rule /);
+      }
+      served.verify();
+    },
+  );
+  await fc.assert(property, { numRuns: runs(30) });
+});
+
+test("changes that a simulation cannot make are refused, and leave no record", async () => {
+  const { change, add, group, setPolicy, records } = serve(small());
+  const results = [
+    await change({ kind: "delete-group", appId, groupId: "stable" }),
+    await change({ kind: "put-group", appId, group: { ...group(), id: "new" } }),
+    await change({ kind: "put-group", appId, group: { ...group(), track: "new" } }),
+    await add("3.0.0", "5.0.0"),
+    await add("twin", "3.0.0"),
+    await add("early", "5.0.0-rc.1"),
+    await setPolicy({ officeHours: true, timezone: "Mars/Olympus" }),
+  ];
+  expect(results.filter(({ ok }) => ok)).toEqual([]);
+  expect(records.filter(({ type }) => type === "stimulus")).toEqual([]);
+});
+
+test("the page has all commands of ctl but those that touch files or end the program", async () => {
+  const { source } = serve(small());
+  const refused: string[] = [];
+  for (const [command = ""] of CONTROL_COMMANDS.map(([usage]) => usage.split(" "))) {
+    const { text } = await source.control([command]);
+    if (text.startsWith("The web interface has no command")) refused.push(command);
+  }
+  expect(refused).toEqual(["log", "stop"]);
+});
+
+test("without an update service the page shows etcd, and each button works, also while the time stands", async () => {
+  const { source, cluster, wait, publish, hosts, verify } = serve(shipped("serve-three"));
+  wait(0.5);
+  expect(source.overview()).toMatchObject({ apps: [], changes: [], hasForecasts: false });
+  expect([hosts(), (await publish("2.0.0")).ok]).toEqual([[], false]);
+  expect(cluster()?.etcd).toEqual({ voters: 3, up: 3, leader: expect.any(String) });
+  expect(cluster()?.hosts[0]?.units).toContainEqual({ name: "etcd2.service", state: "active" });
+  for (const { words } of cluster()?.hosts[0]?.buttons ?? []) {
+    expect(await source.control(words)).toMatchObject({ ok: true });
+    wait(0.1);
+    for (const { end } of cluster()?.faults ?? [])
+      expect((await source.control(end.words)).ok).toBe(true);
+    wait(0.3);
+  }
+  await source.control(["crash", "n-1"]);
+  await source.control(["pause", "n-2"]);
+  await new Promise(setImmediate);
+  verify();
+  expect(cluster()?.etcd).toEqual({ voters: 3, up: 1, leader: null });
+  expect(cluster()?.hosts[0]?.buttons).toEqual([{ label: "Power on", words: ["start", "n-1"] }]);
+});

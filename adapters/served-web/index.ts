@@ -1,2 +1,0 @@
-/** A served cluster in the web interface. It is apart from `adapters/served`, so that only `serve --web` loads a web server. */
-export { SimulatedSource } from "./source.js";

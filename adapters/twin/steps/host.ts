@@ -1,0 +1,274 @@
+import type {
+  Change,
+  ChangeResult,
+  Gate,
+  GateResult,
+  HostEffect,
+  HostLook,
+  RolloutStimulus,
+} from "../../../core/rollout/index.js";
+import type { AgentStatus, HostStatus } from "../../../core/status/index.js";
+import { type RemoteShell, SshError } from "../../clients/ssh/index.js";
+import { parseClaim, parseNote, preamble, readStatus, withoutSecrets } from "../status/index.js";
+import { BACKENDS, type Backend } from "./backends.js";
+import { type Commands, commandsBackend, commandsScript, withCommands } from "./commands.js";
+import { inTermsOf, withDigests } from "./digests.js";
+import { gateProblem, gateResult, gateScript } from "./gates.js";
+import { runLocally } from "./hooks.js";
+import { type Image, pinOf } from "./image.js";
+import {
+  changeScript,
+  claimScript,
+  extensionScript,
+  hookScript,
+  lookScript,
+  MARK,
+  renewScript,
+  type Seen,
+} from "./scripts.js";
+
+const LOOK_MS = 15_000;
+const COMMAND_MS = 60_000;
+const GATE_MS = 30_000;
+
+/** The driver waits longer than a host's own time limit, so that it can tell a hung command from a lost connection. */
+const withMargin = (timeoutMs: number): number => Math.min(timeoutMs + 15_000, 2 ** 31 - 1);
+
+const RESULTS: readonly ChangeResult[] = ["ok", "failed", "fenced", "stale"];
+
+type Changed = RolloutStimulus & { kind: "changed" };
+
+interface Options {
+  readonly image: Image | null;
+  /** They take the place of the host's own update system. */
+  readonly commands?: Commands | null;
+  /** The folder for claim and note; null to find one. */
+  readonly stateDir: string | null;
+  /** The limit for an installation or a hook. */
+  readonly stepTimeoutMs: number;
+  /** Agents that the host itself doesn't show, such as an operator of Kubernetes. */
+  readonly agents?: readonly AgentStatus[];
+  /** The folder that stands for `/`. */
+  readonly root?: string;
+}
+
+/** One real host of a rollout. */
+export class DrivenHost {
+  readonly name: string;
+  /** Why the host can't take part although it answers, as of the last look; "" if it can. */
+  flaw = "";
+  readonly #shell: RemoteShell;
+  readonly #options: Options;
+  #seen: Seen | null = null;
+  /** The last status as it was read, without digests and commands. */
+  #last: HostStatus | null = null;
+  #isRenewing = false;
+
+  constructor(name: string, shell: RemoteShell, options: Options) {
+    this.name = name;
+    this.#shell = shell;
+    this.#options = options;
+  }
+
+  /** Carries out an effect, and returns its reply if it has one. A host that can't be reached is no error. */
+  async perform(effect: HostEffect): Promise<RolloutStimulus | null> {
+    switch (effect.kind) {
+      case "look":
+        return { kind: "looked", ...(await this.look()) };
+      case "check":
+        return { kind: "checked", host: this.name, ...(await this.#check(effect.gate)) };
+      case "hook":
+        return { kind: "hooked", host: this.name, ...(await this.#hook(effect)) };
+      case "claim":
+        return inTurn(() => this.#write(claimScript(effect.claim, effect.replaces)));
+      case "release":
+        return inTurn(() => this.#write(renewScript(effect.driver, null)));
+      case "renew":
+        if (this.#isRenewing) return null;
+        this.#isRenewing = true;
+        await this.#write(renewScript(effect.claim.driver, effect.claim));
+        this.#isRenewing = false;
+        return null;
+      case "change":
+        return this.#change(effect);
+    }
+  }
+
+  /** How the host installs releases, as of the last look; undefined if it has no slots. */
+  get backend(): Backend | undefined {
+    return this.#seen?.backend;
+  }
+
+  /** Reads status, claim and note. It writes nothing on the host. */
+  async look(attempts = 3): Promise<HostLook> {
+    const { name } = this;
+    const { commands = null, image } = this.#options;
+    const more = commands === null ? "" : `\n${commandsScript(commands, MARK)}`;
+    let output = "";
+    const run: RemoteShell["run"] = async (script, options) => {
+      const result = await this.#run(lookScript(script + more), options);
+      output = result.stdout;
+      return result;
+    };
+    const options = {
+      timeoutMs: LOOK_MS,
+      sudo: false,
+      last: this.#last,
+      root: this.#options.root,
+    };
+    const reading = await inTurn(() => readStatus({ run }, name, options));
+    const unread = (error: string): HostLook => ({
+      reading: { name, status: null, error },
+      claim: null,
+      note: null,
+    });
+    if (reading.status === null) return unread(reading.error);
+    const [folder, first, noteText, claimText] = ["folder", "first", "note", "claim"].map((key) =>
+      lineOf(output, key),
+    );
+    if (noteText === undefined || claimText === undefined) return unread("its output was cut off");
+    if (first !== noteText)
+      return attempts > 1 ? this.look(attempts - 1) : unread("it keeps changing");
+    const [claim, note] = [parseClaim(claimText), parseNote(noteText)];
+    this.flaw = "";
+    if (folder === "")
+      this.flaw = "no folder is known that all its slots share; name one with --state-dir";
+    else if (claim === undefined || note === undefined) {
+      this.flaw = `${folder}/${note === undefined ? "note" : "claim"} is damaged; check the host, then remove the file`;
+    }
+    if (this.flaw !== "") return unread(this.flaw);
+    const agents = [...reading.status.agents, ...(this.#options.agents ?? [])];
+    const read = { ...reading.status, agents };
+    const status =
+      commands === null
+        ? withDigests(read, note ?? null, pinOf(image))
+        : withCommands(read, note ?? null, (key) => lineOf(output, key));
+    const backend = commands === null ? BACKENDS[status.system] : commandsBackend(commands);
+    this.#last = reading.status;
+    this.#seen = { status, note: noteText, backend };
+    const understood = note ? inTermsOf(status, note, pinOf(image)) : null;
+    return { reading: { name, status }, claim: claim ?? null, note: understood };
+  }
+
+  /** As the effect `check`, but it waits for its turn, so it can be called for all hosts at once. */
+  tryGate(gate: Gate): Promise<GateResult> {
+    return inTurn(() => this.#check(gate));
+  }
+
+  /** Runs a script that changes nothing, as root and in its turn. Returns its output, or why there is none. */
+  async ask(script: string): Promise<string | SshError> {
+    try {
+      return (await inTurn(() => this.#run(script, { timeoutMs: COMMAND_MS }))).stdout;
+    } catch (error) {
+      if (error instanceof SshError) return error;
+      throw error;
+    }
+  }
+
+  close(): Promise<void> {
+    return this.#shell.close();
+  }
+
+  #run(script: string, options: Parameters<RemoteShell["run"]>[1]) {
+    const { stateDir, root = "" } = this.#options;
+    return this.#shell.run(preamble(stateDir, root) + script, { ...options, root: true });
+  }
+
+  async #change(change: Change): Promise<Changed> {
+    const { image, stepTimeoutMs } = this.#options;
+    if (this.#seen === null) throw new Error(`a change of ${this.name} before a look at it`);
+    const { kind } = change.step;
+    // The controller waits once more for an installation that has given no reply in time.
+    const limitMs = kind === "install" ? 2 * stepTimeoutMs : stepTimeoutMs;
+    const script = changeScript(change, this.#seen, image, limitMs);
+    if (kind === "note" || kind === "reboot") return this.#write(script);
+    if (kind !== "install") return this.#write(script, withMargin(limitMs));
+    if (image?.kind !== "file") return this.#write(script, stepTimeoutMs);
+    for (const file of image.extensions ?? []) {
+      const reply = await this.#write(
+        extensionScript(change.driver, file),
+        stepTimeoutMs,
+        file.path,
+      );
+      if (reply.result !== "ok") return reply;
+    }
+    return this.#write(script, stepTimeoutMs, image.path);
+  }
+
+  async #write(script: string, timeoutMs = COMMAND_MS, input?: string): Promise<Changed> {
+    const reply = { kind: "changed", host: this.name } as const;
+    try {
+      const { stdout, stderr } = await this.#run(script, {
+        timeoutMs,
+        ...(input !== undefined && { input }),
+      });
+      const result = RESULTS.find((each) => each === lineOf(stdout, "result")) ?? "unknown";
+      const said = result === "unknown" ? stderr : stdout.slice(0, stdout.lastIndexOf(MARK));
+      return {
+        ...reply,
+        result,
+        error: errorIn(said) || (result === "failed" ? "no reason given" : ""),
+      };
+    } catch (error) {
+      if (!(error instanceof SshError)) throw error;
+      return { ...reply, result: "unknown", error: error.message };
+    }
+  }
+
+  async #hook(effect: HostEffect & { kind: "hook" }): Promise<Pick<Changed, "result" | "error">> {
+    const { stepTimeoutMs } = this.#options;
+    if (effect.hook.where === "local") {
+      const error = await runLocally(effect, stepTimeoutMs);
+      return { result: error === "" ? "ok" : "failed", error };
+    }
+    const { result, error } = await this.#write(
+      hookScript(effect, stepTimeoutMs),
+      withMargin(stepTimeoutMs),
+    );
+    return { result, error };
+  }
+
+  async #check(gate: Gate): Promise<GateResult> {
+    try {
+      const { code, stdout, stderr } = await this.#shell.run(gateScript(gate, GATE_MS), {
+        timeoutMs: withMargin(GATE_MS),
+        root: true,
+      });
+      return gateResult(gate, code, stdout || stderr);
+    } catch (error) {
+      if (!(error instanceof SshError)) throw error;
+      return { problem: gateProblem(gate, error.message), isUnknown: true };
+    }
+  }
+}
+
+/** Limits the ssh processes of requests that go to all hosts at once. */
+const AT_ONCE = 48;
+const turns = { running: 0, waiting: [] as (() => void)[] };
+
+async function inTurn<Result>(work: () => Promise<Result>): Promise<Result> {
+  if (turns.running < AT_ONCE) turns.running++;
+  else await new Promise<void>((resolve) => turns.waiting.push(resolve));
+  try {
+    return await work();
+  } finally {
+    const next = turns.waiting.shift();
+    if (next === undefined) turns.running--;
+    else next();
+  }
+}
+
+function lineOf(output: string, key: string): string | undefined {
+  const start = `${MARK} ${key} `;
+  return output
+    .split("\n")
+    .findLast((line) => line.startsWith(start))
+    ?.slice(start.length);
+}
+
+/** The line of a program's output that says why it failed. RAUC's is not its last. */
+function errorIn(output: string): string {
+  const lines = output.trim().split("\n");
+  const own = lines.find((line) => line.startsWith("LastError: "))?.slice("LastError: ".length);
+  return withoutSecrets(own ?? lines.at(-1) ?? "");
+}

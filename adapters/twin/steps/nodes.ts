@@ -1,0 +1,225 @@
+import { z } from "zod";
+import { ownerKind, selectorOf, selects } from "../../../core/kubernetes/index.js";
+import type {
+  DrainPolicy,
+  NodeChanged,
+  NodeEffect,
+  NodeLook,
+  NodePod,
+  RolloutStimulus,
+} from "../../../core/rollout/index.js";
+import { POD_STAYS } from "../../../core/rollout/index.js";
+import { type HostIdentity, type NodeStatus, nodeOf } from "../../../core/status/index.js";
+import { type Kubectl, KubectlFailure, listed } from "./kubectl.js";
+
+const labels = z.record(z.string(), z.string()).default({});
+
+const nodeSchema = z.object({
+  metadata: z.object({ name: z.string() }),
+  spec: z.object({ unschedulable: z.boolean().default(false) }).prefault({}),
+  status: z
+    .object({
+      conditions: z.array(z.object({ type: z.string(), status: z.string() })).default([]),
+      nodeInfo: z
+        .object({ machineID: z.string().default(""), bootID: z.string().default("") })
+        .prefault({}),
+    })
+    .prefault({}),
+});
+
+const podSchema = z.object({
+  metadata: z.object({
+    name: z.string(),
+    namespace: z.string(),
+    uid: z.string(),
+    labels,
+    annotations: labels,
+    deletionTimestamp: z.string().optional(),
+    ownerReferences: z
+      .array(
+        z.object({
+          apiVersion: z.string().default(""),
+          kind: z.string(),
+          controller: z.boolean().optional(),
+        }),
+      )
+      .default([]),
+  }),
+  spec: z.object({ volumes: z.array(z.object({ emptyDir: z.object({}).optional() })).default([]) }),
+  status: z.object({ phase: z.string().optional() }).prefault({}),
+});
+
+const requirement = z.object({
+  key: z.string(),
+  operator: z.enum(["In", "NotIn", "Exists", "DoesNotExist"]),
+  values: z.array(z.string()).default([]),
+});
+
+const budgetSchema = z.object({
+  metadata: z.object({ name: z.string(), namespace: z.string() }),
+  spec: z.object({
+    selector: z
+      .object({ matchLabels: labels, matchExpressions: z.array(requirement).default([]) })
+      .optional(),
+  }),
+  status: z
+    .object({ currentHealthy: z.int().default(0), desiredHealthy: z.int().default(0) })
+    .prefault({}),
+});
+
+type Pod = z.output<typeof podSchema>;
+
+/** Each eviction is a process. */
+const EVICTIONS_AT_ONCE = 4;
+
+/** Lists the nodes of a cluster, or the one with a name. @throws KubectlFailure */
+export async function listNodes(kubectl: Kubectl, name?: string): Promise<NodeStatus[]> {
+  const only = name === undefined ? [] : [`--field-selector=metadata.name=${name}`];
+  const nodes = await listed(kubectl, nodeSchema, "nodes", ...only);
+  return nodes.map(({ metadata, spec, status: { conditions, nodeInfo } }) => ({
+    name: metadata.name,
+    isReady: conditions.some(({ type, status }) => type === "Ready" && status === "True"),
+    isCordoned: spec.unschedulable,
+    machineId: nodeInfo.machineID,
+    bootId: nodeInfo.bootID,
+  }));
+}
+
+/** The real nodes of a rollout. */
+export class DrivenNodes {
+  readonly #kubectl: Kubectl;
+  readonly #policy: DrainPolicy;
+  /** By host: its node, so that a look need not list all; and the pods that the last look found there. */
+  readonly #names = new Map<string, string>();
+  readonly #pods = new Map<string, readonly Pod[]>();
+
+  constructor(kubectl: Kubectl, policy: DrainPolicy) {
+    this.#kubectl = kubectl;
+    this.#policy = policy;
+  }
+
+  /** Carries out an effect, and returns its reply. An API that doesn't answer is no error. */
+  async perform({ host, machineId, bootId, request }: NodeEffect): Promise<RolloutStimulus> {
+    if (request.kind === "look") {
+      const sight = await this.#look({ name: host, machineId, bootId }, request.withPods).catch(
+        (error: unknown) => ({ node: null, pods: [], error: failureOf(error).message }),
+      );
+      return { kind: "node-looked", host, sight };
+    }
+    const { kind, node } = request;
+    const reply: NodeChanged = {
+      kind: "node-changed",
+      host,
+      node,
+      request: kind,
+      error: "",
+      evicted: [],
+      refusals: [],
+    };
+    if (request.kind === "evict") return { ...reply, ...(await this.#evict(host, request.pods)) };
+    return this.#kubectl([kind, "--", node]).then(
+      () => reply,
+      (error: unknown) => ({ ...reply, error: failureOf(error).message }),
+    );
+  }
+
+  async #look(host: HostIdentity, withPods: boolean): Promise<NodeLook> {
+    const known = this.#names.get(host.name);
+    const { node, error } = nodeOf(host, await listNodes(this.#kubectl, known));
+    if (node === null) {
+      // The host may have joined again under another name.
+      return this.#names.delete(host.name) ? this.#look(host, withPods) : { node, error, pods: [] };
+    }
+    this.#names.set(host.name, node.name);
+    if (!withPods) return { node, error, pods: [] };
+    const onNode = ["--all-namespaces", `--field-selector=spec.nodeName=${node.name}`];
+    const pods = await listed(this.#kubectl, podSchema, "pods", ...onNode);
+    this.#pods.set(host.name, pods);
+    return { node, error, pods: pods.flatMap((pod) => leaving(pod, this.#policy) ?? []) };
+  }
+
+  async #evict(host: string, pods: readonly NodePod[]) {
+    const queue = this.#pods.get(host)?.filter(({ metadata }) => isAmong(metadata.uid, pods)) ?? [];
+    const evicted: string[] = [];
+    const refusals: string[] = [];
+    let error = "";
+    const work = async (): Promise<void> => {
+      for (let pod = queue.shift(); pod !== undefined && error === ""; pod = queue.shift()) {
+        const failure = await evict(this.#kubectl, pod).then(() => null, failureOf);
+        if (failure === null) evicted.push(nameOf(pod));
+        else if (GONE.includes(failure.reason)) continue;
+        else if (isRefusal(failure)) refusals.push(await this.#refusal(pod, failure));
+        else error = failure.message;
+      }
+    };
+    await Promise.all(Array.from({ length: EVICTIONS_AT_ONCE }, work));
+    return { error, evicted: evicted.sort(), refusals: refusals.sort() };
+  }
+
+  /** The API names the budget, but kubectl doesn't print that part of its reply. */
+  async #refusal(pod: Pod, { message }: KubectlFailure): Promise<string> {
+    const { namespace, labels } = pod.metadata;
+    const where = ["poddisruptionbudgets.policy", `--namespace=${namespace}`];
+    const all = await listed(this.#kubectl, budgetSchema, ...where).catch(() => []);
+    const own = all.filter(
+      ({ spec: { selector } }) =>
+        selector !== undefined &&
+        selects([...selectorOf(selector.matchLabels), ...selector.matchExpressions], labels),
+    );
+    const [budget] = own;
+    if (budget === undefined || !/disruption ?budget/i.test(message)) {
+      return `${nameOf(pod)}: ${message}`;
+    }
+    if (own.length > 1) return POD_STAYS.budgets(nameOf(pod), own.map(nameOf));
+    const { desiredHealthy, currentHealthy } = budget.status;
+    return POD_STAYS.budget(nameOf(pod), nameOf(budget), desiredHealthy, currentHealthy);
+  }
+}
+
+/** The pod is gone, or another one has its name. */
+const GONE: readonly string[] = ["NotFound", "Conflict"];
+
+/** A budget or a webhook keeps this pod. Other failures are those of the API, or of the user's rights. */
+const isRefusal = ({ reason, message }: KubectlFailure): boolean =>
+  reason === "TooManyRequests" ||
+  /disruption ?budget|denied the request|being terminated/i.test(message);
+
+const isAmong = (uid: string, pods: readonly NodePod[]): boolean =>
+  pods.some((pod) => pod.uid === uid);
+
+const nameOf = ({ metadata }: { metadata: { namespace: string; name: string } }): string =>
+  `${metadata.namespace}/${metadata.name}`;
+
+function failureOf(error: unknown): KubectlFailure {
+  if (error instanceof KubectlFailure) return error;
+  throw error;
+}
+
+/** The uid spares a replacement with the same name, as a StatefulSet makes it. */
+function evict(kubectl: Kubectl, { metadata: { name, namespace, uid } }: Pod): Promise<string> {
+  const eviction = {
+    apiVersion: "policy/v1",
+    kind: "Eviction",
+    metadata: { name, namespace },
+    deleteOptions: { preconditions: { uid } },
+  };
+  const path = `/api/v1/namespaces/${namespace}/pods/${name}/eviction`;
+  return kubectl(["create", `--raw=${path}`, "--filename=-"], JSON.stringify(eviction));
+}
+
+/** The filters of `kubectl drain --ignore-daemonsets`. Null for a pod that stays on its node. */
+function leaving(pod: Pod, { force, deleteEmptyDirData }: DrainPolicy): NodePod | null {
+  const { annotations, deletionTimestamp, ownerReferences, uid } = pod.metadata;
+  const owner = ownerReferences.find(({ controller }) => controller === true);
+  const isLive = pod.status.phase !== "Succeeded" && pod.status.phase !== "Failed";
+  if ("kubernetes.io/config.mirror" in annotations) return null;
+  if (isLive && owner && ownerKind(owner.kind, owner.apiVersion) === "DaemonSet") return null;
+  const name = nameOf(pod);
+  let obstacle = "";
+  if (isLive && owner === undefined && !force) {
+    obstacle = POD_STAYS["no-controller"](name);
+  } else if (isLive && !deleteEmptyDirData && pod.spec.volumes.some(({ emptyDir }) => emptyDir)) {
+    obstacle = POD_STAYS["empty-dir"](name);
+  }
+  return { name, uid, isTerminating: deletionTimestamp !== undefined, obstacle };
+}

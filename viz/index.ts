@@ -39,6 +39,7 @@ export {
   type HostNow,
   type HostView,
   LiveView,
+  type LogEnding as Verdict,
   type Now,
   type NowOptions,
   nowOf,
@@ -50,7 +51,6 @@ export {
   stagedSlot,
   type UnitInstance,
   type UnitView,
-  type Verdict,
 } from "../core/view/index.js";
 export {
   type Problem,

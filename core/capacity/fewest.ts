@@ -2,7 +2,7 @@ import type { Cluster } from "./cluster.js";
 import type { Fewest } from "./forecast.js";
 import type { Kind } from "./kinds.js";
 import { Placer } from "./placer.js";
-import type { Policy } from "./ranking.js";
+import type { RankingPolicy } from "./ranking.js";
 import { Space } from "./space.js";
 
 /**
@@ -90,7 +90,11 @@ function emptied(
  * Fills the hosts in use, the fullest first. Only if none has room, another one is used: one with much of what the pod needs, and
  * little else.
  */
-function fullHostsFirst(space: Space, empty: Int32Array, largest: readonly number[]): Policy {
+function fullHostsFirst(
+  space: Space,
+  empty: Int32Array,
+  largest: readonly number[],
+): RankingPolicy {
   const count = largest.length;
   const share = (host: number, i: number): number => space.freeOf(host, i) / (largest[i] ?? 1);
   return {

@@ -1,9 +1,9 @@
 import { type Generator, nextBelow } from "../kernel/index.js";
-import type { Policy } from "./ranking.js";
+import type { RankingPolicy } from "./ranking.js";
 import type { Space } from "./space.js";
 
 /** All hosts with room are equal, so the first one is taken. */
-export const firstFit: Policy = { score: () => 0 };
+export const firstFit: RankingPolicy = { score: () => 0 };
 
 /** Scores are whole numbers up to this one, as in Kubernetes. */
 export const SCORE_MAX = 100;
@@ -12,7 +12,7 @@ export const SCORE_MAX = 100;
  * Prefers the host with the least left over, as a share of the largest host. Counts the CPU and the GPUs, or the memory if the
  * cluster has no GPUs, as the best-fit policy in the publication of OpenB does ("Beware of Fragmentation", USENIX ATC 2023).
  */
-export function bestFit(space: Space): Policy {
+export function bestFit(space: Space): RankingPolicy {
   const largest = space.resources.map((_, i) =>
     space.hosts.reduce((most, { capacity }) => Math.max(most, capacity?.[i] ?? 0), 0),
   );
@@ -35,7 +35,7 @@ function countedResources({ gpu, hosts, resources }: Space): number[] {
 }
 
 /** Hosts are chosen by chance, and so are GPUs. */
-export function randomFit(space: Space, chance: Generator): Policy {
+export function randomFit(space: Space, chance: Generator): RankingPolicy {
   return {
     score: () => 0,
     card(host, { requests }) {

@@ -1,7 +1,7 @@
 import { CARD, type Cards, parts, takeCards } from "./cards.js";
 import { SCORE_MAX } from "./fits.js";
 import type { Kind } from "./kinds.js";
-import type { Policy } from "./ranking.js";
+import type { RankingPolicy } from "./ranking.js";
 import type { Space } from "./space.js";
 import { type TypicalKind, typicalKinds } from "./typical.js";
 
@@ -12,7 +12,7 @@ import { type TypicalKind, typicalKinds } from "./typical.js";
  *
  * @param pods - the workload whose typical pods the GPUs are to be useful for
  */
-export function fragmentation(space: Space, pods: readonly Kind[]): Policy {
+export function fragmentation(space: Space, pods: readonly Kind[]): RankingPolicy {
   const gauge = new Gauge(space, pods);
   const bestCard = (
     host: number,

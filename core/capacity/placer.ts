@@ -3,7 +3,7 @@ import { bestFit, firstFit, randomFit } from "./fits.js";
 import type { Packing } from "./forecast.js";
 import { fragmentation } from "./fragmentation.js";
 import type { Kind } from "./kinds.js";
-import { type Policy, Ranking } from "./ranking.js";
+import { Ranking, type RankingPolicy } from "./ranking.js";
 import type { Space } from "./space.js";
 
 /** Rankings keep a few numbers for each host. So many numbers of hosts are kept at the same time. */
@@ -15,12 +15,12 @@ const TRIES = 20;
 /** Places pods on the hosts of a space, as one of the packings does. */
 export class Placer {
   readonly #space: Space;
-  readonly #policy: Policy;
+  readonly #policy: RankingPolicy;
   /** Null if the policy decides. */
   readonly #chance: Generator | null;
   readonly #rankings = new Map<Kind, Ranking>();
 
-  constructor(space: Space, policy: Policy, chance: Generator | null = null) {
+  constructor(space: Space, policy: RankingPolicy, chance: Generator | null = null) {
     this.#space = space;
     this.#policy = policy;
     this.#chance = chance;

@@ -2,7 +2,7 @@ import type { Kind } from "./kinds.js";
 import type { Space } from "./space.js";
 
 /** Which host suits a pod. */
-export interface Policy {
+export interface RankingPolicy {
   /** How well a host with room suits a pod of this kind, from 0. Depends on nothing but the kind and what is free on the host. */
   score(host: number, kind: Kind): number;
   /** The GPU for a pod that needs a part of one. By default the fullest with room. */
@@ -19,7 +19,7 @@ const NO = -1;
 export class Ranking {
   readonly #space: Space;
   readonly #kind: Kind;
-  readonly #policy: Policy;
+  readonly #policy: RankingPolicy;
   readonly #accepting: Uint8Array;
   readonly #scores: Float64Array;
   readonly #versions: Int32Array;
@@ -29,7 +29,7 @@ export class Ranking {
   /** How many changes of the space are known. */
   #known = 0;
 
-  constructor(space: Space, kind: Kind, policy: Policy) {
+  constructor(space: Space, kind: Kind, policy: RankingPolicy) {
     this.#space = space;
     this.#kind = kind;
     this.#policy = policy;

@@ -10,13 +10,13 @@ import {
   type Place,
   standingOf,
 } from "../rollout/index.js";
-import type { Standing } from "../update-server/index.js";
+import type { ReleaseProgress } from "../update-server/index.js";
 import { type Wait, waitCause, waitSentence } from "../waits/index.js";
 
 type Host = Place["host"];
 
 /** Where a host of a driven rollout stands. One that doesn't answer is silent, unless its update explains that. */
-export function drivenStanding(state: DriverState, host: Host, now: Micros): Standing {
+export function drivenStanding(state: DriverState, host: Host, now: Micros): ReleaseProgress {
   const standing = standingOf(state, host);
   if (failureOf(state, host) !== null) return "failed";
   if (standing === "updating") return isSilent({ state, now }, host) ? "silent" : standing;

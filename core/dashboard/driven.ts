@@ -16,8 +16,8 @@ import type {
   Activity,
   ForecastBand,
   Progress,
+  ReleaseProgress,
   RolloutStatus,
-  Standing,
 } from "../update-server/index.js";
 import { compareNames, counted, factSentence, HostNames, isMinorFact } from "../view/index.js";
 import { doings, drivenStanding } from "./driven-hosts.js";
@@ -221,7 +221,7 @@ export class DrivenRollout {
   }
 
   #counts(now: Micros, hosts = ownHosts(this.#state)): Counts {
-    const counts: Record<Standing, number> = {
+    const counts: Record<ReleaseProgress, number> = {
       done: 0,
       updating: 0,
       failed: 0,

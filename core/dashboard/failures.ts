@@ -1,5 +1,5 @@
 import {
-  compareVersions,
+  compareNebraskaVersions,
   denialKey,
   ERROR_CODE,
   ERROR_FLAG_TEST_SERVER,
@@ -44,7 +44,7 @@ export function causeOf(
   if (updateInProgress || (status === "Complete" && soak > 0 && heardAt < updatedAt + soak))
     return isGone(moment, policy, heardAt) ? "silence" : null;
   if (status !== "Error" && !isDenied(moment, instance)) return null;
-  if (compareVersions(instance.version, granted) >= 0) return null;
+  if (compareNebraskaVersions(instance.version, granted) >= 0) return null;
   const error = historyOf(host).findLast((event) => event.status === "Error");
   // Nebraska takes a rollback for a success, and only the bar tells of it.
   if (error?.version !== granted) return isDenied(moment, instance) ? "rollback" : "unknown";
@@ -67,7 +67,7 @@ export function hasTried({ app }: AppScope, instance: Instance, version: string)
   return floors.some((id) => app.packages.get(id)?.version === granted);
 }
 
-interface Failure {
+interface HostFailure {
   readonly cause: string;
   readonly platform: string;
   readonly isBarred: boolean;
@@ -81,7 +81,7 @@ export function failuresOf(
   version: string,
   groupId?: string,
 ): Failures {
-  const found: Failure[] = [];
+  const found: HostFailure[] = [];
   const tried = new Map<string, number>();
   for (const instance of scope.app.instances.values()) {
     if (instance.groupId !== (groupId ?? instance.groupId) || !hasTried(scope, instance, version))
@@ -130,14 +130,17 @@ function missingFile(
   return release.extraFiles.some(({ name }) => name === file) ? null : file;
 }
 
-const countsOf = (failures: readonly Failure[]): FailureCounts => ({
+const countsOf = (failures: readonly HostFailure[]): FailureCounts => ({
   hosts: failures.length,
   barred: failures.filter(({ isBarred }) => isBarred).length,
   silent: failures.filter(({ cause }) => cause === "silence").length,
 });
 
-function grouped(failures: readonly Failure[], key: "cause" | "platform"): [string, Failure[]][] {
-  const groups = new Map<string, Failure[]>();
+function grouped(
+  failures: readonly HostFailure[],
+  key: "cause" | "platform",
+): [string, HostFailure[]][] {
+  const groups = new Map<string, HostFailure[]>();
   for (const failure of failures) {
     const group = groups.get(failure[key]);
     if (group === undefined) groups.set(failure[key], [failure]);

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { DAY, HOUR, type Micros, stepInPlace } from "../kernel/index.js";
 import { runs } from "../kernel/testing/sample.js";
-import type { RolloutPolicy } from "../update/index.js";
+import type { NebraskaPolicy } from "../update/index.js";
 import {
   DEFAULT_SETTINGS,
   firstChanges,
@@ -25,7 +25,7 @@ import {
 
 const CONFIG = { profile: "fixed", epoch: 7 * DAY } as const;
 
-function service(rules: Partial<RolloutPolicy> = {}) {
+function service(rules: Partial<NebraskaPolicy> = {}) {
   const state = updateServer.create(CONFIG);
   let now = 0;
   const step = (...all: ServerStimulus[]): void => {

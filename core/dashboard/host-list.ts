@@ -6,8 +6,8 @@ import {
   groupName,
   groupScopes,
   type HostRecord,
+  type ReleaseProgress,
   type ServerState,
-  type Standing,
   standingOf,
 } from "../update-server/index.js";
 import { compareNames } from "../view/index.js";
@@ -21,7 +21,7 @@ import { pageInOrder } from "./page-order.js";
 const PLATFORMS_MAX = 50;
 
 /** Sorted by their standing, the hosts that need somebody come first. */
-export const URGENCY: Readonly<Record<Standing, number>> = {
+export const URGENCY: Readonly<Record<ReleaseProgress, number>> = {
   failed: 0,
   silent: 1,
   updating: 2,

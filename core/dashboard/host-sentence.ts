@@ -1,6 +1,6 @@
 import { DAY, type Micros } from "../kernel/index.js";
 import {
-  compareVersions,
+  compareNebraskaVersions,
   denialKey,
   type Instance,
   type InstanceStatus,
@@ -16,8 +16,8 @@ import {
   type HostRecord,
   historyOf,
   holdOf,
+  type ReleaseProgress,
   rolloutOf,
-  type Standing,
 } from "../update-server/index.js";
 import { exactDuration, updateErrorText } from "../view/index.js";
 import { type Wait, waitCause } from "../waits/index.js";
@@ -36,12 +36,12 @@ type Said = readonly [text: string, until?: Micros | null];
 
 /** What a host does or why it waits, by its standing. */
 export const HOST_SENTENCES: Readonly<
-  Record<Standing, (moment: Moment, scope: HostScope) => Said>
+  Record<ReleaseProgress, (moment: Moment, scope: HostScope) => Said>
 > = {
   done(_, { app, group, instance: { version }, host }) {
     const offered = targetOf(app, group)?.version ?? version;
     const runs =
-      compareVersions(version, offered) === 0
+      compareNebraskaVersions(version, offered) === 0
         ? `Runs ${version}, the release of its group`
         : `Runs ${version}, which is newer than its group's ${offered}; no host is downgraded`;
     return [

@@ -1,7 +1,7 @@
 import type { Micros } from "../kernel/index.js";
 import {
   type Application,
-  compareVersions,
+  compareNebraskaVersions,
   denialKey,
   type Instance,
   type InstanceStatus,
@@ -62,7 +62,7 @@ export function isBarred({ service }: ServerState, app: Application, instance: I
   const { host, version: own, lastUpdateVersion } = instance;
   if (lastUpdateVersion === null || service.denied.size === 0) return false;
   for (const { version } of app.packages.values()) {
-    if (service.denied.has(denialKey(host, version)) && compareVersions(own, version) < 0)
+    if (service.denied.has(denialKey(host, version)) && compareNebraskaVersions(own, version) < 0)
       return true;
   }
   return false;

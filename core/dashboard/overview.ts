@@ -1,5 +1,5 @@
 import type { Micros } from "../kernel/index.js";
-import type { RolloutPolicy } from "../update/index.js";
+import type { NebraskaPolicy } from "../update/index.js";
 import type {
   Activity,
   AppSpec,
@@ -11,10 +11,10 @@ import type {
   GroupSpec,
   Progress,
   RebootGroupSpec,
+  ReleaseProgress,
   ReleaseSpec,
   RolloutAction,
   RolloutStatus,
-  Standing,
   Stop,
   Stray,
 } from "../update-server/index.js";
@@ -76,7 +76,7 @@ export interface ChannelView extends ChannelSpec {
   readonly floors: readonly string[];
 }
 
-export type Counts = Readonly<Record<Standing, number>>;
+export type Counts = Readonly<Record<ReleaseProgress, number>>;
 
 export interface GroupView extends GroupSpec {
   /** Its name, with its processor if another group has the same name. */
@@ -109,7 +109,7 @@ export interface RolloutSummary {
 
 export interface RolloutView extends RolloutSummary {
   /** The group's, as it is now. Null if the rollout is no longer the group's. */
-  readonly policy: RolloutPolicy | null;
+  readonly policy: NebraskaPolicy | null;
   /** Empty without waves. */
   readonly waves: readonly WaveView[];
   /** The oldest first. `at` is an `Instant`, and `done` includes `doneBefore`. */
@@ -217,7 +217,7 @@ export const HOST_MARKS = ["barred", "refused", "shared"] as const;
 export interface HostFilter {
   readonly appId?: string | undefined;
   readonly groupId?: string | undefined;
-  readonly standing?: Standing | undefined;
+  readonly standing?: ReleaseProgress | undefined;
   /** A part of the name, id, address or version, in any case. */
   readonly search?: string | undefined;
   readonly platform?: string | undefined;
@@ -268,7 +268,7 @@ export interface HostRow {
   readonly isShared: boolean;
   /** Why its last request for a reboot was refused, as a clause; null if it was not. */
   readonly refusal: string | null;
-  readonly standing: Standing;
+  readonly standing: ReleaseProgress;
   readonly heardAt: Instant | null;
   /** What the host does or why it waits, without a time and without a full stop. */
   readonly sentence: string;

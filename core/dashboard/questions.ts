@@ -1,6 +1,6 @@
 import type { Micros } from "../kernel/index.js";
 import type { Range } from "../plan/index.js";
-import type { RolloutPolicy } from "../update/index.js";
+import type { NebraskaPolicy } from "../update/index.js";
 import type { ForecastBand, ReleaseSpec } from "../update-server/index.js";
 
 /** Who uses the page. */
@@ -16,7 +16,7 @@ export interface ForecastQuestion {
   /** The release to publish. Without it: the one that the group is offered if hosts still need it, and else a new one. */
   readonly version?: string | undefined;
   /** The policy to save. */
-  readonly policy?: RolloutPolicy | undefined;
+  readonly policy?: NebraskaPolicy | undefined;
   /** These have precedence over what the service has observed. */
   readonly assume?: Partial<Assumptions> | undefined;
 }

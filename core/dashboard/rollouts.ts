@@ -7,9 +7,9 @@ import {
   type GroupScope,
   groupName,
   groupScope,
+  type ReleaseProgress,
   type Rollout,
   type ServerState,
-  type Standing,
   standingOf,
 } from "../update-server/index.js";
 import { failuresOf } from "./failures.js";
@@ -36,7 +36,7 @@ export function briefly(activity: readonly Activity[]): Activity[] {
     .reverse();
 }
 
-export const noHosts = (): Record<Standing, number> => ({
+export const noHosts = (): Record<ReleaseProgress, number> => ({
   done: 0,
   updating: 0,
   failed: 0,

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { DAY, HOUR, hashState, MINUTE, type Micros, stepInPlace } from "../kernel/index.js";
 import { runs } from "../kernel/testing/sample.js";
-import { type RolloutPolicy, stateForHash, turnOf } from "../update/index.js";
+import { type NebraskaPolicy, stateForHash, turnOf } from "../update/index.js";
 import {
   type Change,
   firstChanges,
@@ -28,7 +28,7 @@ const INSTALLED = { type: 3, result: 1 };
 const BAD_HASH = { type: 3, result: 0, errorCode: 10 };
 
 /** A service that has just published 2.0.0 to the hosts a and b, which run 1.0.0. */
-function service(rules: Partial<RolloutPolicy> = {}) {
+function service(rules: Partial<NebraskaPolicy> = {}) {
   const state = updateServer.create({ profile: "fixed", epoch: EPOCH });
   let now = 0;
   const step = (...all: ServerStimulus[]): void => {
@@ -54,7 +54,7 @@ function service(rules: Partial<RolloutPolicy> = {}) {
   };
 }
 
-test.each<[string, Partial<RolloutPolicy>, Micros | null]>([
+test.each<[string, Partial<NebraskaPolicy>, Micros | null]>([
   ["updates are disabled for its group", { updatesEnabled: false }, null],
   [
     "it is outside office hours (Monday to Friday, 9:00 to 17:00, UTC)",

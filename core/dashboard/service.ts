@@ -1,5 +1,5 @@
 import type { Micros } from "../kernel/index.js";
-import { compareVersions, targetOf } from "../update/index.js";
+import { compareNebraskaVersions, targetOf } from "../update/index.js";
 import {
   type AppScope,
   appScopes,
@@ -60,7 +60,7 @@ function catalogOf({ epoch }: Moment, { app, records }: AppScope): Omit<AppView,
         ...authors,
         createdAt: epoch + createdAt,
       }))
-      .sort((a, b) => compareVersions(b.version, a.version)),
+      .sort((a, b) => compareNebraskaVersions(b.version, a.version)),
     channels: [...records.channels.values()].map(({ spec, floors }) => ({
       ...spec,
       releaseId: app.channels.get(spec.id)?.packageId ?? null,

@@ -2,11 +2,11 @@ import type { Micros } from "../kernel/index.js";
 import {
   appScope,
   type GroupSurvey,
+  type ReleaseProgress,
   type RolloutStatus,
   releaseActions,
   rolloutScopes,
   type ServerState,
-  type Standing,
   type Stop,
   surveyOf,
 } from "../update-server/index.js";
@@ -48,7 +48,7 @@ export function versionView(
     );
   const counts = noHosts();
   for (const rollout of rollouts.filter(({ status }) => status !== "aborted")) {
-    for (const standing of Object.keys(counts) as Standing[])
+    for (const standing of Object.keys(counts) as ReleaseProgress[])
       counts[standing] += rollout.counts[standing];
   }
   let running = 0;

@@ -1,7 +1,7 @@
-import { placeOf, type RolloutPolicy, type Wave } from "../update/index.js";
+import { type NebraskaPolicy, placeOf, type Wave } from "../update/index.js";
 
 /** The waves of a policy in the order in which they open. */
-export function wavesOf({ waves = [] }: RolloutPolicy): Wave[] {
+export function wavesOf({ waves = [] }: NebraskaPolicy): Wave[] {
   return waves.toSorted((a, b) => a.at - b.at);
 }
 

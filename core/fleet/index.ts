@@ -197,6 +197,7 @@ export {
   orderCounts,
   orderMatters,
   type PassOrder,
+  type PlacementDecision as Verdict,
   passDraws,
   passOrder,
   passOutcomes,
@@ -209,7 +210,6 @@ export {
   replacesOneWay,
   secondVisit,
   type UnitExplanation,
-  type Verdict,
   wholeEngine,
   wrongMachineReason,
 } from "./schedule/index.js";

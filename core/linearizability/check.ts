@@ -1,8 +1,8 @@
 import { MemoryBudget, OutOfMemory } from "./memory.js";
 import type { History, Model } from "./model.js";
-import { Search, type Standing } from "./search.js";
+import { Search, type SearchStatus } from "./search.js";
 
-export type Verdict = "linearizable" | "not-linearizable" | "unknown";
+export type LinearizabilityVerdict = "linearizable" | "not-linearizable" | "unknown";
 
 /** Limits of a check. If one is reached, the verdict is "unknown". */
 export interface CheckOptions {
@@ -25,7 +25,7 @@ export interface CheckOptions {
 export interface PartitionResult {
   /** The partition's key from the model; "" if the model has no partitions. */
   readonly key: string;
-  readonly verdict: Verdict;
+  readonly verdict: LinearizabilityVerdict;
   readonly operations: readonly number[];
   /**
    * An order that explains the history, or null. Operations that never returned are included only if their
@@ -40,7 +40,7 @@ export interface PartitionResult {
 }
 
 export interface CheckResult {
-  readonly verdict: Verdict;
+  readonly verdict: LinearizabilityVerdict;
   /** Why the verdict is "unknown", or null. */
   readonly bound: "memory" | "steps" | "stopped" | null;
   readonly steps: number;
@@ -57,7 +57,7 @@ interface Part<State, Input, Output> {
   readonly key: string;
   readonly members: readonly number[];
   search: Search<State, Input, Output> | null;
-  standing: Standing;
+  standing: SearchStatus;
 }
 
 /**

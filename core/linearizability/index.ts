@@ -17,8 +17,8 @@ export {
   type CheckOptions,
   type CheckResult,
   checkLinearizable,
+  type LinearizabilityVerdict as Verdict,
   type PartitionResult,
-  type Verdict,
 } from "./check.js";
 export {
   type Foresight,

@@ -5,7 +5,7 @@ import type { History, Model } from "./model.js";
 import { NEVER, type Schedule, schedule } from "./schedule.js";
 
 /** State of a search. All but `running` are final. */
-export type Standing = "running" | "linearizable" | "not-linearizable" | "out-of-memory";
+export type SearchStatus = "running" | "linearizable" | "not-linearizable" | "out-of-memory";
 
 /** Replaces every state that no result will observe. Other states count from 1. */
 const FORGOTTEN = -1;
@@ -50,7 +50,7 @@ export class Search<State, Input, Output> implements Progress {
    */
   private deadline = 0;
   private cursor: number;
-  private standing: Standing = "running";
+  private standing: SearchStatus = "running";
   private readonly longest: (readonly number[] | undefined)[] | null;
   /** Candidates tried so far. */
   steps = 0;
@@ -94,7 +94,7 @@ export class Search<State, Input, Output> implements Progress {
   }
 
   /** Tries up to `steps` more candidates. */
-  run(steps: number): Standing {
+  run(steps: number): SearchStatus {
     if (this.standing !== "running") return this.standing;
     try {
       this.standing = this.advance(steps);
@@ -125,7 +125,7 @@ export class Search<State, Input, Output> implements Progress {
     this.interner.free();
   }
 
-  private advance(steps: number): Standing {
+  private advance(steps: number): SearchStatus {
     const { plan, next, placed, interner } = this;
     const end = this.steps + steps;
     while (this.steps < end) {

@@ -10,7 +10,7 @@ export interface Range {
 }
 
 /** What a host waits for before it runs a release. */
-export type Wait =
+export type PlannedWait =
   /** Its next check for updates. */
   | "check"
   | "wave"
@@ -34,7 +34,7 @@ export type Wait =
 /** The answer of `orrery plan rollout`. Times are in µs since the release was published; null is later than the horizon. */
 export interface RolloutForecast {
   readonly format: 1;
-  readonly verdict: Verdict;
+  readonly verdict: PlanVerdict;
   /** Why the answer may be wrong: what a plan leaves out, and could change it. */
   readonly unknown: readonly string[];
   /** Drains that never end, the most likely first. */
@@ -70,7 +70,7 @@ export interface RolloutForecast {
   readonly bad: BadRelease;
   readonly without: readonly WithoutRule[];
   /** Shares of the hosts' time in ppm, largest first. */
-  readonly waits: readonly { readonly wait: Wait; readonly ppm: number }[];
+  readonly waits: readonly { readonly wait: PlannedWait; readonly ppm: number }[];
   readonly away: Away;
   /** The ways to reboot. Absent unless the policy names a method, a checkpoint or a warm-up. */
   readonly downtime?: readonly Downtime[];
@@ -108,7 +108,7 @@ export interface ImpliedDriver {
  * - `may-hang`: that depends on the scheduler's choices, or on the order of hosts and evictions
  * - `unknown`: something that plans leave out could change this
  */
-export type Verdict = "done" | "incomplete" | "hangs" | "may-hang" | "unknown";
+export type PlanVerdict = "done" | "incomplete" | "hangs" | "may-hang" | "unknown";
 
 /** Something that happens to the drain of a host. */
 export interface Trouble {

@@ -11,6 +11,10 @@ export {
   isWithin,
   type Limit,
   type LimitResult,
+  type PlannedWait,
+  type PlannedWait as Wait,
+  type PlanVerdict,
+  type PlanVerdict as Verdict,
   type Quorum,
   type Range,
   type RolloutForecast,
@@ -18,7 +22,5 @@ export {
   rangeOf,
   type Trouble,
   type TroubledPod,
-  type Verdict,
-  type Wait,
   type WithoutRule,
 } from "./forecast.js";

@@ -1,4 +1,4 @@
-import type { Failure, Note } from "./events.js";
+import type { HostUpdateFailure, Note } from "./events.js";
 import { lateFailureIn } from "./state.js";
 
 /** A note remembers so many releases that have failed. */
@@ -8,7 +8,8 @@ const FAILURES_KEPT = 8;
 export function earlierFailures(old: Note | null, version: string): Pick<Note, "earlier"> {
   const late = lateFailureIn(old);
   // Older drivers call a note damaged if they don't know a cause.
-  const failure: Failure | null = old?.failure ?? (late && { ...late, cause: "unhealthy" });
+  const failure: HostUpdateFailure | null =
+    old?.failure ?? (late && { ...late, cause: "unhealthy" });
   const last = old === null || failure === null ? [] : [{ version: old.version, ...failure }];
   const earlier = [...last, ...(old?.earlier ?? [])]
     .filter((failed) => failed.version !== version)

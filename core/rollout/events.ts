@@ -25,13 +25,13 @@ export type FailureCause =
   /** An operator has asked for the old slot. */
   | "taken-back";
 
-export interface Failure {
+export interface HostUpdateFailure {
   readonly cause: FailureCause;
   readonly detail: string;
 }
 
 /** What a driver last saw of a host that was done and then had trouble. */
-export type Verdict =
+export type LateHealth =
   /** `unhealthy`: not yet for long enough to have failed. */
   | { readonly state: "unhealthy" | "failed"; readonly detail: string }
   /** Its soak time counts from `at`: UTC in µs since 1970. */
@@ -64,9 +64,9 @@ export interface Note {
   /** When the rollout and this host's update began: UTC in µs since 1970. */
   readonly rolloutAt: Micros;
   readonly hostAt: Micros;
-  readonly failure: Failure | null;
+  readonly failure: HostUpdateFailure | null;
   /** Other releases that have failed on the host, the latest first. Absent if there is none. */
-  readonly earlier?: readonly (Failure & { readonly version: string })[];
+  readonly earlier?: readonly (HostUpdateFailure & { readonly version: string })[];
   /** The node that the rollout has cordoned, or is about to. Absent if it was cordoned before. */
   readonly cordoned?: string;
   /** Present if the policy's `before` commands may have run, and its `after` commands have not. */
@@ -76,7 +76,7 @@ export interface Note {
   /** The update has ended without `after`, because the host was not healthy. Its next update owes them. */
   readonly isLeftOut?: true;
   /** Only in the phase `confirmed`. Absent if the host has had no trouble. */
-  readonly verdict?: Verdict;
+  readonly verdict?: LateHealth;
 }
 
 /** One look at a host. Claim and note are null if it has none or doesn't answer. */
@@ -331,7 +331,11 @@ export type RolloutFact =
   | ({ readonly kind: "rollout.booted"; readonly took: Micros | null } & OfHost)
   /** `took`: from that answer until the gates began to pass. */
   | ({ readonly kind: "rollout.updated"; readonly took: Micros | null } & OfHost)
-  | ({ readonly kind: "rollout.failed"; readonly host: string; readonly version: string } & Failure)
+  | ({
+      readonly kind: "rollout.failed";
+      readonly host: string;
+      readonly version: string;
+    } & HostUpdateFailure)
   /** After a failure, the host runs its old slot. */
   | ({ readonly kind: "rollout.returned" } & OfHost)
   | {

@@ -6,10 +6,10 @@ import type { HostLook, RolloutEnded, RolloutFact, RolloutStimulus } from "./eve
 import { queueOf } from "./queue.js";
 import {
   failureOf,
+  type HostProgress,
   isObserved,
   isStoring,
   leftBecause,
-  type Standing,
   standingOf,
 } from "./state.js";
 import { spareSlot } from "./steps.js";
@@ -18,7 +18,7 @@ import type { Tracked } from "./tracked.js";
 /** What a driver would do to a host if nothing fails. */
 export interface HostPreview {
   readonly host: string;
-  readonly standing: Standing;
+  readonly standing: HostProgress;
   /** The steps in words, or why there are none. */
   readonly steps: string;
 }
@@ -30,7 +30,7 @@ export interface Preview {
   readonly ended: RolloutEnded | null;
 }
 
-const ORDER: readonly Standing[] = ["done", "failed", "unknown", "updating", "todo", "left"];
+const ORDER: readonly HostProgress[] = ["done", "failed", "unknown", "updating", "todo", "left"];
 
 /**
  * Shows the controller one look at each host, and carries out none of its effects.

@@ -1,6 +1,6 @@
 import type { Micros } from "../kernel/index.js";
 import type { Turn } from "../policy/index.js";
-import { type DriverState, type Standing, standingOf } from "./state.js";
+import { type DriverState, type HostProgress, standingOf } from "./state.js";
 import type { Tracked } from "./tracked.js";
 import { beganAt, scheduleOf, windowOpensAt } from "./turn.js";
 
@@ -13,7 +13,7 @@ export interface Place {
   readonly turn: Turn | null;
 }
 
-const RANKS: Readonly<Record<Standing, number>> = {
+const RANKS: Readonly<Record<HostProgress, number>> = {
   done: 0,
   failed: 0,
   updating: 1,

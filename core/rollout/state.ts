@@ -3,7 +3,7 @@ import { bootedSlot, type HostStatus } from "../status/index.js";
 import { keptSlot } from "./back.js";
 import type { RolloutConfig } from "./config.js";
 import type {
-  Failure,
+  HostUpdateFailure,
   Note,
   RolloutEffect,
   RolloutEnded,
@@ -102,7 +102,7 @@ export function isSilent({ state, now }: Omit<Context, "out">, host: Tracked): b
 }
 
 /** The failure of the release on a host, unless the driver was told to try again. */
-export function failureOf(state: DriverState, host: Tracked): Failure | null {
+export function failureOf(state: DriverState, host: Tracked): HostUpdateFailure | null {
   const { version, retry, driver, back } = state.config;
   const { note, status } = host;
   if (host.soak.lateFailure !== null) return host.soak.lateFailure;
@@ -127,7 +127,7 @@ export function failureOf(state: DriverState, host: Tracked): Failure | null {
 }
 
 /** The failure of a host that was done, as its note has it. */
-export function lateFailureIn(note: Note | null): Failure | null {
+export function lateFailureIn(note: Note | null): HostUpdateFailure | null {
   const verdict = note?.verdict;
   return verdict?.state === "failed" ? { cause: "failed-late", detail: verdict.detail } : null;
 }
@@ -137,9 +137,9 @@ function hasFallenBack(status: HostStatus, { version, from }: Note): boolean {
 }
 
 /** `left`: the host is only looked at, keeps a newer release, or has no slot to go back to. */
-export type Standing = "unknown" | "todo" | "updating" | "done" | "failed" | "left";
+export type HostProgress = "unknown" | "todo" | "updating" | "done" | "failed" | "left";
 
-export function standingOf(state: DriverState, host: Tracked): Standing {
+export function standingOf(state: DriverState, host: Tracked): HostProgress {
   const { status, note } = host;
   const { version, driver, back, allowsDowngrade } = state.config;
   if (isObserved(state, host)) return "left";

@@ -3,7 +3,7 @@ import { keptSlot } from "./back.js";
 import { change, type Subject } from "./change.js";
 import { nodeSymptom, uncordoned } from "./drain.js";
 import { earlierFailures } from "./earlier-failures.js";
-import type { Failure, Note, Step } from "./events.js";
+import type { HostUpdateFailure, Note, Step } from "./events.js";
 import { symptomOf } from "./health.js";
 import { runBooted, runHooks } from "./hooks.js";
 import { guardOf, reboot } from "./reboot.js";
@@ -14,7 +14,10 @@ import { rolloutStart } from "./turn.js";
 
 const BOOTING: Symptom = { detail: "it is still booting", isOwn: true };
 
-const TAKEN_BACK: Failure = { cause: "taken-back", detail: "an operator took the release back" };
+const TAKEN_BACK: HostUpdateFailure = {
+  cause: "taken-back",
+  detail: "an operator took the release back",
+};
 
 /** The slot that an installation writes; undefined if the host adds a deployment. */
 export function spareSlot(status: HostStatus): SlotStatus | undefined {
@@ -263,7 +266,7 @@ export function tellFailure(
   { out }: Context,
   host: Tracked,
   version: string,
-  failure: Failure,
+  failure: HostUpdateFailure,
 ): void {
   if (host.update.failure !== null) return;
   host.update.failure = failure;
@@ -271,7 +274,7 @@ export function tellFailure(
 }
 
 /** Ends an update on a host that isn't known to work, so it stays out of service. */
-function leave(subject: Subject, note: Note, { cause, detail }: Failure): void {
+function leave(subject: Subject, note: Note, { cause, detail }: HostUpdateFailure): void {
   const { isOut, ...rest } = note;
   const cordon = note.cordoned === undefined ? "" : `; its node ${note.cordoned} stays cordoned`;
   const hooks = isOut ? "; the commands of reboot.after were not run" : "";
@@ -284,7 +287,7 @@ function leave(subject: Subject, note: Note, { cause, detail }: Failure): void {
   });
 }
 
-function fail(subject: Subject, note: Note, failure: Failure): void {
+function fail(subject: Subject, note: Note, failure: HostUpdateFailure): void {
   const { state, host, status } = subject;
   tellFailure(subject, host, note.version, failure);
   host.update.isCleared = false;
@@ -303,7 +306,7 @@ function fail(subject: Subject, note: Note, failure: Failure): void {
 }
 
 /** The steps from a failure to the old slot. */
-function goBack(subject: Subject, note: Note, failure: Failure): void {
+function goBack(subject: Subject, note: Note, failure: HostUpdateFailure): void {
   const { host, status } = subject;
   const old = status.slots.find((slot) => slot.name === note.from);
   if (old?.isBooted) {

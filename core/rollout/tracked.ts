@@ -2,14 +2,22 @@
 import type { Micros } from "../kernel/index.js";
 import type { HostStatus } from "../status/index.js";
 import type { Gate, HookTime, RolloutConfig } from "./config.js";
-import type { Claim, Failure, NodeLook, Note, Step, Verdict, WaitReason } from "./events.js";
+import type {
+  Claim,
+  HostUpdateFailure,
+  LateHealth,
+  NodeLook,
+  Note,
+  Step,
+  WaitReason,
+} from "./events.js";
 
 /** Steps are derived from `status` and `note`; the rest only paces them. */
-export interface Tracked extends Sight, Pace {
+export interface Tracked extends LastLook, Pace {
   readonly name: string;
   readonly claiming: Claiming;
   readonly update: Update;
-  readonly trial: Trial;
+  readonly trial: Probation;
   readonly soak: Soak;
   readonly checkup: Checkup;
   /** Absent unless the driver drains nodes. */
@@ -17,7 +25,7 @@ export interface Tracked extends Sight, Pace {
 }
 
 /** In every phase: the host's last answers. They are kept while it is silent. */
-interface Sight {
+interface LastLook {
   status: HostStatus | null;
   /** Whether that status has a newer release than the rollout's. */
   isAhead: boolean;
@@ -83,13 +91,13 @@ interface Update {
   /** A pause has begun to disarm it. That is finished even after a resume, because its drain is void. */
   isWithdrawn?: true;
   /** A failure that the note may not have yet. */
-  failure: Failure | null;
+  failure: HostUpdateFailure | null;
   /** Whether the way back failed too, so that no step is left. */
   isAbandoned: boolean;
 }
 
 /** The part of the update between the boot of the release and its confirmation. Both times are null outside it. */
-interface Trial {
+interface Probation {
   healthySince: Micros | null;
   /** Since when nothing could be learned of its health. */
   unjudgedSince: Micros | null;
@@ -105,9 +113,9 @@ interface Soak {
   unhealthy: { readonly detail: string; readonly since: Micros | null } | null;
   /** When it last had trouble from which it recovered. */
   flappedAt: Micros | null;
-  lateFailure: Failure | null;
+  lateFailure: HostUpdateFailure | null;
   /** This driver's last verdict, for the next driver. No tries are left once the host has stored it, or cannot. */
-  judged?: { readonly verdict: Verdict; triesLeft: number; sentAtLook: number };
+  judged?: { readonly verdict: LateHealth; triesLeft: number; sentAtLook: number };
 }
 
 /** In every phase: the round of gates that follows a look. It ends at the first gate that doesn't pass. */

@@ -6,7 +6,7 @@ import type { HostStatus } from "../status/index.js";
 import { keptSlot } from "./back.js";
 import { change } from "./change.js";
 import { earlierFailures } from "./earlier-failures.js";
-import type { ChangeResult, Note, Verdict } from "./events.js";
+import type { ChangeResult, LateHealth, Note } from "./events.js";
 import { follows } from "./revision.js";
 import {
   type Context,
@@ -24,13 +24,13 @@ import { rolloutStart } from "./turn.js";
 const TRIES = 10;
 
 /** The last verdict about this release on a host, by any driver. */
-export function verdictOf({ config }: DriverState, host: Tracked): Verdict | undefined {
+export function verdictOf({ config }: DriverState, host: Tracked): LateHealth | undefined {
   const stored = host.note?.version === config.version ? host.note.verdict : undefined;
   return host.soak.judged?.verdict ?? stored;
 }
 
 /** Makes a verdict due to be stored, if it is news. */
-export function setVerdict(state: DriverState, host: Tracked, verdict: Verdict): void {
+export function setVerdict(state: DriverState, host: Tracked, verdict: LateHealth): void {
   const { config } = state;
   if (!follows(config, "stores-verdicts") || config.back || isObserved(state, host)) return;
   const last = verdictOf(state, host)?.state;

@@ -1,5 +1,5 @@
 import type { Micros } from "../kernel/index.js";
-import type { Dialect, ExtraFile, RolloutPolicy } from "../update/index.js";
+import type { Dialect, ExtraFile, NebraskaPolicy } from "../update/index.js";
 
 /** Processors, by Nebraska's names and in the order of its numbers. `all` matches every host. */
 export const ARCHES = ["all", "amd64", "aarch64", "x86", "ppc64le", "s390x"] as const;
@@ -58,7 +58,7 @@ export interface GroupSpec {
   /** What its hosts send as `GROUP`. They may also send the id. Groups for other processors may have the same track. */
   readonly track: string;
   readonly channelId: string | null;
-  readonly policy: RolloutPolicy;
+  readonly policy: NebraskaPolicy;
   /** The policy's period and timeout as a script has written them. They are stale if they mean other durations. */
   readonly intervals?: Readonly<Record<"period" | "timeout", string>>;
 }

@@ -1,7 +1,7 @@
 import { interned, stepInPlace } from "../kernel/index.js";
 import {
   type Advice,
-  compareVersions,
+  compareNebraskaVersions,
   EVENT_RESULT,
   isVersion,
   type OmahaManifest,
@@ -68,7 +68,7 @@ function answerProbe(
   { appId, syncer, version, updateCheck: isCheck }: OmahaRequest,
 ): OmahaResponse {
   const target = isBlocked(group) ? null : targetOf(app, group);
-  const isBehind = target !== null && compareVersions(version, target.version) < 0;
+  const isBehind = target !== null && compareNebraskaVersions(version, target.version) < 0;
   const path = isBehind ? pathTo("fixed", app, group, target, version) : [];
   const hops = syncer === undefined ? path.slice(0, 1) : path;
   const [first] = hops;

@@ -1,5 +1,5 @@
 import { DAY, HOUR, MINUTE } from "../kernel/index.js";
-import { FLATCAR_APP_ID, type RolloutPolicy } from "../update/index.js";
+import { FLATCAR_APP_ID, type NebraskaPolicy } from "../update/index.js";
 import type { ServerSettings } from "./catalog.js";
 import type { Change } from "./change.js";
 
@@ -12,12 +12,12 @@ export const DEFAULT_SETTINGS: ServerSettings = { expireAfter: 30 * DAY, hostsMa
 export const DEFAULT_HALT = { failures: 2 } as const;
 
 /** Gives a policy a halt rule if it has none. */
-export function withHalt(policy: RolloutPolicy): RolloutPolicy {
+export function withHalt(policy: NebraskaPolicy): NebraskaPolicy {
   return Object.keys(policy.halt ?? {}).length > 0 ? policy : { ...policy, halt: DEFAULT_HALT };
 }
 
 /** One host first, then two at a time. The second failure halts a rollout. */
-export const DEFAULT_POLICY: Readonly<RolloutPolicy> = {
+export const DEFAULT_POLICY: Readonly<NebraskaPolicy> = {
   updatesEnabled: true,
   safeMode: true,
   officeHours: false,

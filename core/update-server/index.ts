@@ -68,6 +68,7 @@ export type {
   Losses,
   Progress,
   RebootGroup,
+  ReleaseProgress,
   ReleaseRecord,
   Rollout,
   RolloutEvent,
@@ -75,7 +76,6 @@ export type {
   ServerConfig,
   ServerState,
   SilentHosts,
-  Standing,
   Stop,
   Stray,
 } from "./state.js";

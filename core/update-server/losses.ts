@@ -1,6 +1,6 @@
 /** Halts a release whose hosts fall silent. */
 
-import type { Group, RolloutPolicy } from "../update/index.js";
+import type { Group, NebraskaPolicy } from "../update/index.js";
 import {
   compareRelease,
   comparisonText,
@@ -14,7 +14,7 @@ import { isGone, MISSED_AFTER } from "./silence.js";
 import { type AppScope, type RolloutScope, rolloutScopes, type Step } from "./step.js";
 
 /** The fewest losses at which the comparison halts a release. A single one is no rate. */
-export const haltingLosses = (policy: RolloutPolicy): number => Math.max(2, lossLimit(policy));
+export const haltingLosses = (policy: NebraskaPolicy): number => Math.max(2, lossLimit(policy));
 
 /** Compares each release that is under way with its control group, and halts it if it loses too many hosts. */
 export function judgeByControlGroup(step: Step, inApp: AppScope): void {

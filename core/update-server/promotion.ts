@@ -2,12 +2,12 @@
 
 import type { Micros } from "../kernel/index.js";
 import {
-  compareVersions,
+  compareNebraskaVersions,
   type DenialReason,
   type Group,
+  type NebraskaPolicy,
   nextPackage,
   type Package,
-  type RolloutPolicy,
   targetOf,
   turnOf,
   UNCOUNTED_UPDATES,
@@ -69,7 +69,7 @@ export function triersWith(scope: GroupScope, version: string): Group[] {
 }
 
 /** How many hosts a release may cost, by failure or silence, before it has worked on more. */
-export function lossLimit({ halt }: RolloutPolicy): number {
+export function lossLimit({ halt }: NebraskaPolicy): number {
   return halt?.silent ?? Math.max(DEFAULT_HALT.failures, halt?.failures ?? 0);
 }
 
@@ -93,7 +93,7 @@ export function holdOf(
 ): DenialReason | null {
   const { app, group, records } = scope;
   const target = targetOf(app, group);
-  if (!isFixed(state) || target === null || compareVersions(version, target.version) >= 0)
+  if (!isFixed(state) || target === null || compareNebraskaVersions(version, target.version) >= 0)
     return null;
   const next = nextPackage("fixed", app, group, target, version);
   if (records.stops?.has(next.version)) return "rollout-halted";
@@ -138,7 +138,7 @@ function awaitsSoak(
  * How many hosts may try a version that has neither worked nor failed. A group without a limit, as Terraform makes it by default,
  * would try it on all hosts before the first has failed.
  */
-export function trierLimit(policy: RolloutPolicy): number {
+export function trierLimit(policy: NebraskaPolicy): number {
   const { safeMode, maxUpdatesPerPeriod: max } = policy;
   if (safeMode) return 1;
   return max < UNCOUNTED_UPDATES ? max : lossLimit(policy);

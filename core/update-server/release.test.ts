@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { HOUR, MINUTE } from "../kernel/index.js";
-import type { RolloutPolicy } from "../update/index.js";
+import type { NebraskaPolicy } from "../update/index.js";
 import { type Change, DEFAULT_POLICY, type RolloutAction } from "./index.js";
 import { byAda, FLATCAR, omaha } from "./testing/questions.js";
 import { Service } from "./testing/service.js";
@@ -16,13 +16,13 @@ const armChannel = (releaseId: string | null): Change => ({
   releaseId,
 });
 
-function armGroup(rules: Partial<RolloutPolicy> = {}): Change {
+function armGroup(rules: Partial<NebraskaPolicy> = {}): Change {
   const group = { id: "arm", name: "arm", description: "", track: "arm", channelId: "arm" };
   return { kind: "put-group", appId, group: { ...group, policy: { ...DEFAULT_POLICY, ...rules } } };
 }
 
 /** Rollout 1 is that of the group `arm`, and 2 that of `stable`. */
-function twoGroups(ofArm: Partial<RolloutPolicy> = {}, ofStable: Partial<RolloutPolicy> = {}) {
+function twoGroups(ofArm: Partial<NebraskaPolicy> = {}, ofStable: Partial<NebraskaPolicy> = {}) {
   const releases = [release("2.0.0"), release("2.0.0", { id: "2-arm", arch: "aarch64" })];
   return new Service(
     policy(ofStable),

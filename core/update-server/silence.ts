@@ -1,5 +1,5 @@
 import { HOUR, type Micros } from "../kernel/index.js";
-import type { RolloutPolicy } from "../update/index.js";
+import type { NebraskaPolicy } from "../update/index.js";
 import type { ServerState } from "./state.js";
 import type { Step } from "./step.js";
 
@@ -16,7 +16,7 @@ export const silenceOf = ({ listeningSince }: ServerState, heardAt: Micros, now:
 /** Whether a host has been silent for longer than an update may take, and has missed more than one check. */
 export function isGone(
   { state, now }: Pick<Step, "state" | "now">,
-  policy: RolloutPolicy,
+  policy: NebraskaPolicy,
   heardAt: Micros,
 ): boolean {
   return silenceOf(state, heardAt, now) > Math.max(policy.updateTimeout, MISSED_AFTER);

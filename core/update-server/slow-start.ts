@@ -1,7 +1,7 @@
 /** Without a limit, all hosts have a release before the first is missed. A slow start lets it spread only as hosts survive it. */
 
 import type { Micros } from "../kernel/index.js";
-import { type Instance, type RolloutPolicy, UNCOUNTED_UPDATES } from "../update/index.js";
+import { type Instance, type NebraskaPolicy, UNCOUNTED_UPDATES } from "../update/index.js";
 import { isSleeper } from "./control-group/index.js";
 import { CHECK_ROUND, isGone, MISSED_AFTER, silenceOf } from "./silence.js";
 import type { HostRecord, Rollout } from "./state.js";
@@ -14,7 +14,7 @@ export const SURVIVED_AFTER: Micros = MISSED_AFTER;
 export const slowStartLimit = (survivors: number): number => 5 + 3 * survivors;
 
 /** Whether nothing in a policy keeps a release from reaching all hosts within one round of checks. */
-export function needsSlowStart(policy: RolloutPolicy): boolean {
+export function needsSlowStart(policy: NebraskaPolicy): boolean {
   const { maxUpdatesPerPeriod, slowStart, waves, throttle } = policy;
   return maxUpdatesPerPeriod >= UNCOUNTED_UPDATES && !(slowStart || waves || throttle);
 }

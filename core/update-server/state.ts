@@ -231,9 +231,9 @@ export interface Comparison extends Readonly<Record<"updated" | "others", Silent
 }
 
 /** Where a host stands with the release of its group. A `silent` host has not been heard of for a day, or has lost its place. */
-export type Standing = "done" | "updating" | "failed" | "waiting" | "silent";
+export type ReleaseProgress = "done" | "updating" | "failed" | "waiting" | "silent";
 
-export type Progress = { readonly at: Micros } & Readonly<Record<Standing, number>>;
+export type Progress = { readonly at: Micros } & Readonly<Record<ReleaseProgress, number>>;
 
 export interface RebootGroup {
   spec: RebootGroupSpec;

@@ -1,7 +1,7 @@
 import { DAY, type Micros } from "../kernel/index.js";
 import {
   type Application,
-  compareVersions,
+  compareNebraskaVersions,
   denialKey,
   type Instance,
   type InstanceStatus,
@@ -9,14 +9,14 @@ import {
   type ServiceState,
   targetOf,
 } from "../update/index.js";
-import type { Census, Standing } from "./state.js";
+import type { Census, ReleaseProgress } from "./state.js";
 
 /** Hosts choose their versions, so a census names only so many. */
 const VERSIONS_MAX = 8;
 
 export interface GroupSurvey {
   readonly census: Census;
-  readonly counts: Record<Standing, number>;
+  readonly counts: Record<ReleaseProgress, number>;
 }
 
 /** A host that holds a place is `updating`, even if it is silent. The hosts of a group without a release are `waiting`. */
@@ -25,7 +25,7 @@ export function standingOf(
   app: Application,
   instance: Instance,
   now: Micros,
-): Standing {
+): ReleaseProgress {
   if (instance.isLost) return "silent";
   if (instance.updateInProgress) return "updating";
   if (now - instance.lastCheck >= DAY) return "silent";
@@ -33,7 +33,8 @@ export function standingOf(
   const target = group === undefined ? null : targetOf(app, group);
   if (group === undefined || target === null) return "waiting";
   const { host, status, version, lastUpdateVersion } = instance;
-  if (version === target.version || compareVersions(version, target.version) >= 0) return "done";
+  if (version === target.version || compareNebraskaVersions(version, target.version) >= 0)
+    return "done";
   if (lastUpdateVersion === null || lastUpdateVersion === version) return "waiting";
   const next = nextPackage(service.config.profile, app, group, target, version).version;
   const hasFailed = status === "Error" && lastUpdateVersion === next;
@@ -79,7 +80,7 @@ function censusOf(tally: Tally, at: Micros): Census {
     for (const [status, hosts] of tally.get(version) ?? []) count(tally, "", status, hosts);
     tally.delete(version);
   }
-  const versions = totals().sort(([left], [right]) => compareVersions(right, left));
+  const versions = totals().sort(([left], [right]) => compareNebraskaVersions(right, left));
   const statuses = versions.flatMap(([version]) =>
     [...(tally.get(version) ?? [])].map(([status, hosts]) => [status, version, hosts] as const),
   );

@@ -1,5 +1,5 @@
 import {
-  compareVersions,
+  compareNebraskaVersions,
   EVENT_RESULT,
   EVENT_TYPE,
   fcosGraph,
@@ -69,7 +69,7 @@ function check(
   const record = records.hosts.get(host);
   if (record !== undefined && record.offers >= OFFERS_MAX) record.boots += 1;
   const target = targetOf(app, group);
-  const isBehind = target !== null && compareVersions(version, target.version) < 0;
+  const isBehind = target !== null && compareNebraskaVersions(version, target.version) < 0;
   const next = isBehind ? nextPackage("fixed", app, group, target, version) : undefined;
   const payload = records.releases.get(next?.id ?? "")?.spec[isImage ? "image" : "commit"];
   const updateCheck = !isBehind || Boolean(payload);

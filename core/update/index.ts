@@ -191,9 +191,10 @@ export type {
   GroupConfig,
   Instance,
   InstanceStatus,
+  NebraskaPolicy,
+  NebraskaPolicy as RolloutPolicy,
   Package,
   PendingGrant,
-  RolloutPolicy,
   ServiceConfig,
   ServiceEffect,
   ServiceFact,
@@ -206,7 +207,8 @@ export type {
 export { placeOf, turnOf } from "./service/turn.js";
 export { peekVerdict } from "./service/verdict.js";
 export {
-  compareVersions,
+  compareNebraskaVersions,
+  compareNebraskaVersions as compareVersions,
   isVersion,
   parseVersion,
   type SemanticVersion,

@@ -142,6 +142,7 @@ export {
   type EtcdView,
   type HostView,
   isTerminated,
+  type LogEnding,
   type MemberView,
   type RoleLabel,
   roleLabel,
@@ -149,6 +150,5 @@ export {
   stagedSlot,
   type UnitInstance,
   type UnitView,
-  type Verdict,
 } from "./view.js";
 export { describeFields, fieldsInWords } from "./words.js";

@@ -109,7 +109,7 @@ export interface ActiveFault {
   readonly since: Micros;
 }
 
-export interface Verdict {
+export interface LogEnding {
   readonly verdict: string;
   /** Checksum in the end record; "" if it has none. */
   readonly sum: string;
@@ -154,7 +154,7 @@ export interface ClusterView {
   } | null;
   /** Number of facts that no part of a view depends on. */
   readonly unknown: number;
-  readonly end: Verdict | null;
+  readonly end: LogEnding | null;
 }
 
 /** Whether an operator has removed the host for good. It is not down, but gone. */

@@ -19,10 +19,10 @@ import { drawIncident, type Incident, scenarioText } from "./incidents.js";
  * - `false`: a named event is harmless or has no part in the problem, or the kind or the hosts are those of no named event
  * - `quiet`: there was no problem
  */
-export type Verdict = "right" | "stays" | "unknown" | "false" | "quiet";
+export type CauseGrade = "right" | "stays" | "unknown" | "false" | "quiet";
 
 export interface Judged {
-  readonly verdict: Verdict;
+  readonly verdict: CauseGrade;
   readonly sentence: string;
   readonly isTested: boolean;
 }
@@ -82,7 +82,7 @@ export function judgeStory(
   seed: number,
   timeline: Timeline,
   story: Story,
-): Verdict {
+): CauseGrade {
   const { events } = incident;
   const { problem, rootCause, sentence } = story;
   if (problem === null) return "quiet";

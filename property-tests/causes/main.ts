@@ -1,7 +1,7 @@
 import { parseArgs } from "node:util";
 import { integer, runCommand } from "../command-line.js";
 import { drawIncident, scenarioText } from "./incidents.js";
-import { falseAlarm, judgeIncident, type Verdict } from "./judge.js";
+import { type CauseGrade, falseAlarm, judgeIncident } from "./judge.js";
 
 const USAGE =
   "usage: npm run causes -- [--incidents 500] [--harmless 200] [--first-seed 1] [--show SEED]";
@@ -36,7 +36,7 @@ async function run({
     console.log(JSON.stringify(JSON.parse(scenarioText(incident, incident.events)), null, 2));
     return 0;
   }
-  const counts: Record<Verdict, number> = { right: 0, stays: 0, unknown: 0, false: 0, quiet: 0 };
+  const counts: Record<CauseGrade, number> = { right: 0, stays: 0, unknown: 0, false: 0, quiet: 0 };
   let tested = 0;
   for (let seed = first; seed - first - counts.quiet < incidents; seed++) {
     const { verdict, sentence, isTested } = judgeIncident(seed);

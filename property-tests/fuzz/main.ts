@@ -1,7 +1,7 @@
 import { parseArgs } from "node:util";
 import { isMainThread, parentPort, Worker, workerData } from "node:worker_threads";
 import { integer, runCommand } from "../command-line.js";
-import { type Failure, LINEAGE_MAX, noTally, Run, type Tally } from "./run.js";
+import { type FailingInput, LINEAGE_MAX, noTally, Run, type Tally } from "./run.js";
 import { TARGETS, type Target } from "./targets.js";
 
 const USAGE = `usage: npm run fuzz -- [--inputs N] [--seed S] [--target NAME,…] [--from N] [--json]
@@ -41,7 +41,7 @@ interface Job {
 
 type Word =
   | { readonly kind: "answered"; readonly tally: Tally; readonly next: number }
-  | { readonly kind: "failed"; readonly failure: Failure; readonly tally: Tally }
+  | { readonly kind: "failed"; readonly failure: FailingInput; readonly tally: Tally }
   | { readonly kind: "over"; readonly tally: Tally };
 
 /** The result of a target. */
@@ -49,7 +49,7 @@ interface Result {
   readonly target: string;
   readonly tally: Tally;
   readonly seconds: number;
-  readonly failure: Failure | null;
+  readonly failure: FailingInput | null;
 }
 
 /** Parses the command line. @throws Error with the reason if it is invalid */
@@ -91,7 +91,7 @@ function ask(job: Job): Promise<Result> {
     const worker = startWorker(job);
     let tally = noTally();
     let heard = performance.now();
-    const end = (failure: Failure | null): void => {
+    const end = (failure: FailingInput | null): void => {
       clearInterval(watch);
       resolve({ target: job.target, tally, seconds: seconds(), failure });
       worker.terminate();
@@ -141,11 +141,11 @@ function answer(job: Job, tell: (word: Word) => void): void {
   tell(failure === null ? { kind: "over", tally } : { kind: "failed", failure, tally });
 }
 
-function one(run: Run, lineage: readonly number[], growth: boolean): Failure | null {
+function one(run: Run, lineage: readonly number[], growth: boolean): FailingInput | null {
   return growth ? run.grow(lineage) : run.only(lineage);
 }
 
-function range(run: Run, { from, to }: Job, tell: (word: Word) => void): Failure | null {
+function range(run: Run, { from, to }: Job, tell: (word: Word) => void): FailingInput | null {
   for (let at = from; at < to; ) {
     const until = Math.min(to, at + BATCH);
     const probed = (until - from) % PROBE_EVERY === 0;

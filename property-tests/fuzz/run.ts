@@ -5,7 +5,7 @@ import { inputOf, shrink } from "./mutate.js";
 import type { Target } from "./targets.js";
 
 /** An input for which a target breaks a guarantee. */
-export interface Failure {
+export interface FailingInput {
   readonly target: string;
   /** The numbers of the mutations that led to the input, its own last. */
   readonly lineage: readonly number[];
@@ -90,7 +90,7 @@ export class Run {
   }
 
   /** Runs the inputs from `from` up to, but not including, `to`. Stops at the first failure. */
-  inputs(from: number, to: number): Failure | null {
+  inputs(from: number, to: number): FailingInput | null {
     for (let number = from; number < to; number++) {
       const { text, lineage } = this.#next(number);
       const failure = this.#give(text, lineage);
@@ -100,7 +100,7 @@ export class Run {
   }
 
   /** Runs the input of a lineage. */
-  only(lineage: readonly number[]): Failure | null {
+  only(lineage: readonly number[]): FailingInput | null {
     return this.#give(this.textOf(lineage), lineage);
   }
 
@@ -121,7 +121,7 @@ export class Run {
     return { text, lineage: [...(parent?.lineage ?? []), number] };
   }
 
-  #give(text: string, lineage: readonly number[]): Failure | null {
+  #give(text: string, lineage: readonly number[]): FailingInput | null {
     const { tally } = this;
     this.#atWork(lineage, false);
     const began = performance.now();
@@ -155,7 +155,7 @@ export class Run {
     this.#kept[this.tally.kept++ % KEPT_MAX] = { text, lineage };
   }
 
-  #failure(lineage: readonly number[], text: string, problem: string): Failure {
+  #failure(lineage: readonly number[], text: string, problem: string): FailingInput {
     const head = firstLine(problem);
     const fails = (part: string): boolean => {
       const answer = answerOf(this.#target, part);
@@ -174,12 +174,12 @@ export class Run {
   }
 
   /** Runs a growth test with one of the texts current at input `number`. */
-  probe(number: number): Failure | null {
+  probe(number: number): FailingInput | null {
     return this.grow(this.#next(number).lineage);
   }
 
   /** Runs the growth test that the last number of a lineage selects, on a seed or on the text of the lineage. */
-  grow(lineage: readonly number[]): Failure | null {
+  grow(lineage: readonly number[]): FailingInput | null {
     const { name } = this.#target;
     this.#atWork(lineage, true);
     this.tally.probes++;

@@ -43,13 +43,13 @@ interface Options extends ForecastRuns {
 }
 
 /** The common part of all reports. */
-interface Verdict {
+interface Comparison {
   readonly difference: object | null;
   readonly skipped: string | null;
 }
 
 /** Runs a comparison. Returns its report as data and as text. */
-type Ask = (chosen: Options) => Promise<{ readonly report: Verdict; readonly text: string }>;
+type Ask = (chosen: Options) => Promise<{ readonly report: Comparison; readonly text: string }>;
 
 const ORACLES = {
   raft: async ({ scripts, seed }) => told(await raftOracle(scripts, seed), describeReport),
@@ -68,7 +68,7 @@ const ORACLES = {
     told(await systemdOracle(chosen, (line) => console.error(line)), describeSystemdReport),
 } as const satisfies Readonly<Record<string, Ask>>;
 
-function told<Report extends Verdict>(report: Report, describe: (report: Report) => string) {
+function told<Report extends Comparison>(report: Report, describe: (report: Report) => string) {
   return { report, text: describe(report) };
 }
 

@@ -3,7 +3,7 @@ import type { FaultPlan, Scenario } from "../scenario/index.js";
 import { runCheck } from "./check.js";
 import type { RunVerdict } from "./judge.js";
 import { Pool } from "./pool.js";
-import type { Failure } from "./shrink.js";
+import type { ShrunkFailure } from "./shrink.js";
 import { type MeasureSummary, Tally } from "./tally.js";
 
 /** Options of `runCampaign`. */
@@ -44,7 +44,7 @@ export interface CampaignResult {
   /** Seeds whose histories could not be checked within the search limit, ascending. */
   readonly undecidedSeeds: readonly number[];
   /** The failure with the lowest seed, with its fault plan shrunk; null if no seed failed. */
-  readonly failure: Failure | null;
+  readonly failure: ShrunkFailure | null;
 }
 
 /**

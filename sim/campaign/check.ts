@@ -1,7 +1,7 @@
 import type { RunVerdict } from "./judge.js";
 import type { Runner, RunTask, Subject } from "./runner.js";
 import { runSeeds, type SeedOptions } from "./seeds.js";
-import { type Failure, type ShrinkLimits, shrinkFailure, unshrunkFailure } from "./shrink.js";
+import { type ShrinkLimits, type ShrunkFailure, shrinkFailure, unshrunkFailure } from "./shrink.js";
 import type { Tally } from "./tally.js";
 import type { ProgramDoubts } from "./tested.js";
 
@@ -23,7 +23,7 @@ export interface CheckLimits extends SeedOptions, Omit<ShrinkLimits, "signal"> {
 export interface CheckRow {
   readonly tally: Tally;
   /** The failure with the lowest seed, with its faults shrunk; null if no seed failed, or if there are doubts. */
-  readonly failure: Failure | null;
+  readonly failure: ShrunkFailure | null;
   /** Why the runs say nothing about the scenario's programs; null if they do. */
   readonly doubts: ProgramDoubts | null;
 }

@@ -64,7 +64,7 @@ export {
 export { type Runner, type RunTask, type Subject, THIS_THREAD } from "./runner.js";
 export { writeScenario } from "./scenario-text.js";
 export { runSeeds } from "./seeds.js";
-export type { Failure } from "./shrink.js";
+export type { ShrunkFailure } from "./shrink.js";
 export type { ScenarioSource, ShrunkScenario } from "./shrink-scenario.js";
 export { StoredKeys } from "./stored-keys.js";
 export {

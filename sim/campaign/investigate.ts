@@ -1,6 +1,6 @@
 import { findDamage, isOnlyWarning } from "./damage.js";
 import type { Runner, Subject } from "./runner.js";
-import { type Failure, shrinkFailure } from "./shrink.js";
+import { type ShrunkFailure, shrinkFailure } from "./shrink.js";
 import { type ScenarioSource, type ShrunkScenario, shrinkScenario } from "./shrink-scenario.js";
 
 /** Options of `investigate`. */
@@ -20,7 +20,7 @@ export interface InvestigationOptions {
 /** More about a failure. */
 export interface Investigation {
   /** The damage that the failure announced, with its faults shrunk; null if it is damage itself, or none was found. */
-  readonly damage: Failure | null;
+  readonly damage: ShrunkFailure | null;
   /** Runs in which damage was looked for. */
   readonly searched: number;
   /** A smaller scenario with the same failure or damage; null without `source`, or if there is none. */
@@ -41,7 +41,7 @@ const SCENARIO_RUNS_MAX = 300;
 export async function investigate(
   runner: Runner,
   subject: Subject,
-  failure: Failure,
+  failure: ShrunkFailure,
   options: InvestigationOptions,
 ): Promise<Investigation> {
   const { source, signal, shrink = true, timeMs = TIME_MS, onProgress = () => {} } = options;

@@ -14,7 +14,7 @@ import type { RunVerdict } from "./judge.js";
 import type { Runner, RunTask, Subject } from "./runner.js";
 
 /** A seed that failed, with a smaller fault plan that still fails. */
-export interface Failure {
+export interface ShrunkFailure {
   readonly verdict: RunVerdict;
   /** Fault plan of the seed. */
   readonly drawn: FaultPlan;
@@ -53,7 +53,7 @@ const LOOP_RUNS_MAX = 2;
 const LATER_MAX: Micros = 10 * SECOND;
 
 /** A failure whose fault plan was not shrunk. */
-export function unshrunkFailure({ scenario }: Subject, verdict: RunVerdict): Failure {
+export function unshrunkFailure({ scenario }: Subject, verdict: RunVerdict): ShrunkFailure {
   const drawn = drawFaultPlan(scenario, verdict.seed);
   const shrunk = shrunkPlan(drawn, drawn, 0, drawn.faults.length === 0);
   return failureOf(scenario, verdict, drawn, shrunk, verdict.first);
@@ -65,7 +65,7 @@ export async function shrinkFailure(
   subject: Subject,
   verdict: RunVerdict,
   { shrinkRunsMax, shrinkMs, onSmaller, signal }: ShrinkLimits,
-): Promise<Failure> {
+): Promise<ShrunkFailure> {
   const { scenario } = subject;
   const { seed, broken, crash } = verdict;
   const hasPrograms = scenario.programs !== undefined;
@@ -162,7 +162,7 @@ function failureOf(
   drawn: FaultPlan,
   shrunk: Shrunk,
   first: Broken = UNNAMED,
-): Failure {
+): ShrunkFailure {
   const faults = faultFlag(scenario, drawn, shrunk.plan);
   const flags = [`--seed ${verdict.seed}`, ...(faults === null ? [] : [faults])].join(" ");
   return { verdict, drawn, shrunk, first, flags };

@@ -7,7 +7,7 @@ import type { RunVerdict } from "./judge.js";
 import { Pool } from "./pool.js";
 import { suiteInvariants } from "./run.js";
 import type { Subject } from "./runner.js";
-import type { Failure } from "./shrink.js";
+import type { ShrunkFailure } from "./shrink.js";
 
 /** Options of `runSuite`. */
 export interface SuiteOptions {
@@ -48,7 +48,7 @@ export interface SuiteRow {
   /** Real time of all runs, in ms. */
   readonly spentMs: number;
   /** The first failure; null if there is none. */
-  readonly failure: Failure | null;
+  readonly failure: ShrunkFailure | null;
 }
 
 /** The result of a suite. */

@@ -37,7 +37,7 @@ const ADVANCING: ReadonlySet<NodePhase> = new Set([
 ]);
 
 /** The last failure of a node's drain. */
-interface Failure {
+interface FailedDrain {
   readonly next: AfterFailure;
   readonly pods: readonly TroubledPod[];
 }
@@ -47,7 +47,7 @@ interface Run {
   readonly maintenance: Maintenance;
   readonly plane: ControlPlane | null;
   readonly troubles: DrainTroubles | null;
-  readonly failures: Map<number, Failure>;
+  readonly failures: Map<number, FailedDrain>;
   /** Hosts that have the release installed, and haven't rebooted. */
   readonly waiting: Set<number>;
   /** Drains that were given up since the last news. */
@@ -185,7 +185,7 @@ export class ControlledReboots implements RebootStrategy {
       order: (pods) => permutation(random, pods.length).map((i) => pods[i] as number),
       obstructed: (node) => this.#actions.refused(node),
     });
-    const failures = new Map<number, Failure>();
+    const failures = new Map<number, FailedDrain>();
     return {
       maintenance,
       plane,

@@ -28,7 +28,7 @@ export type HostWait =
   | "no-boot";
 
 /** One possible course of a rollout. Times are since the release was published; Infinity if it doesn't happen. */
-export interface Future {
+export interface SampledRollout {
   /** From when a host may have the release, as far as waves or a throttle decide. */
   readonly offered: Float64Array;
   /** When the service granted a host the release. */
@@ -57,14 +57,17 @@ export interface Future {
 }
 
 /** A future while it is executed. */
-export type FutureDraft = Omit<Future, "failed" | "isHalted" | "troubles" | "interrupted"> & {
+export type FutureDraft = Omit<
+  SampledRollout,
+  "failed" | "isHalted" | "troubles" | "interrupted"
+> & {
   readonly waits: (HostWait | null)[];
   readonly waited: Map<HostWait, Micros>;
   readonly waves?: Map<number, number>;
   failed: number;
   isHalted: boolean;
-  troubles: Future["troubles"];
-  interrupted?: Future["interrupted"];
+  troubles: SampledRollout["troubles"];
+  interrupted?: SampledRollout["interrupted"];
 };
 
 /** Returns a future in which nothing has happened yet. */

@@ -1,7 +1,7 @@
 import { createGenerator, type Micros, nextUint32 } from "../../core/kernel/index.js";
 import type { Trouble } from "../../core/plan/index.js";
 import { previousPeriod, zoneOf } from "../../core/update/index.js";
-import type { Future, HostWait } from "./course.js";
+import type { HostWait, SampledRollout } from "./course.js";
 import { epochOf, windowOf } from "./reboots.js";
 import { PUBLISHED_AT, type RolloutPlan } from "./rollout-plan.js";
 
@@ -59,7 +59,7 @@ export function zonesOf({ hosts }: RolloutPlan): readonly string[] {
 export function digestOf(
   plan: RolloutPlan,
   needing: readonly number[],
-  future: Future,
+  future: SampledRollout,
   seed: number,
   questions: Questions,
 ): Digest {
@@ -171,7 +171,7 @@ interface Change {
 
 function quorumOf(
   plan: RolloutPlan,
-  { back, down }: Future,
+  { back, down }: SampledRollout,
   seed: number,
   failures: Failures | null,
 ): { readonly margin: number; readonly marginZero: Micros } {

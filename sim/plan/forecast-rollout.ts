@@ -1,7 +1,7 @@
 import { type Micros, SECOND } from "../../core/kernel/index.js";
 import type { Assumption, RolloutForecast, WithoutRule } from "../../core/plan/index.js";
 import { exactDuration } from "../../core/view/index.js";
-import type { Future, HostWait } from "./course.js";
+import type { HostWait, SampledRollout } from "./course.js";
 import type { Digest } from "./digest.js";
 import {
   exampleOf,
@@ -10,7 +10,7 @@ import {
   plansWithoutRules,
   withoutRule,
 } from "./forecast.js";
-import { PlanRunner } from "./future.js";
+import { PlanRunner } from "./plan-runner.js";
 import { remarksOn } from "./remarks.js";
 import type { PlannedRollout } from "./request.js";
 import type { PlannedSpan, RolloutPlan } from "./rollout-plan.js";
@@ -106,7 +106,7 @@ function reasonOf({ groups, hosts, reboots }: RolloutPlan, host: number, wait: H
 function neverUpdated(
   plan: RolloutPlan,
   futures: PlanRunner,
-  { down, installed, up, waits }: Future,
+  { down, installed, up, waits }: SampledRollout,
 ): RolloutForecast["never"] {
   const found = new Map<string, string[]>();
   plan.hosts.forEach(({ budgets, name }, host) => {

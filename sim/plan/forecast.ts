@@ -3,20 +3,20 @@ import {
   type Curve,
   type Example,
   type Limit,
+  type PlannedWait,
   type Range,
   type RolloutForecast,
   type Rule,
   rangeOf,
   type Trouble,
   type TroubledPod,
-  type Wait,
   type WithoutRule,
 } from "../../core/plan/index.js";
 import { quorumOf } from "../../core/policy/index.js";
 import type { DriverPolicy } from "../../core/rollout/index.js";
-import type { Future, HostWait } from "./course.js";
+import type { HostWait, SampledRollout } from "./course.js";
 import { type Digest, digestOf, type Questions, zonesOf } from "./digest.js";
-import { PlanRunner } from "./future.js";
+import { PlanRunner } from "./plan-runner.js";
 import type { RolloutPlan } from "./rollout-plan.js";
 import { needsOf } from "./versions.js";
 
@@ -167,7 +167,7 @@ interface Joined {
   futures: number;
 }
 
-const WAITS: Readonly<Record<HostWait, Wait>> = {
+const WAITS: Readonly<Record<HostWait, PlannedWait>> = {
   check: "check",
   "unknown-application": "disabled",
   "unknown-group": "disabled",
@@ -202,7 +202,7 @@ const WAITS: Readonly<Record<HostWait, Wait>> = {
 };
 
 function waitsOf(digests: readonly Digest[]): RolloutForecast["waits"] {
-  const sums = new Map<Wait, number>();
+  const sums = new Map<PlannedWait, number>();
   let total = 0;
   for (const { waited } of digests) {
     for (const [wait, span] of waited) {
@@ -224,7 +224,7 @@ export function curveOf(digests: readonly Digest[], read: (digest: Digest) => Fl
 }
 
 /** Returns the times of each host in one future. */
-export function exampleOf({ hosts }: RolloutPlan, future: Future, seed: number): Example {
+export function exampleOf({ hosts }: RolloutPlan, future: SampledRollout, seed: number): Example {
   const list = (times: Float64Array) => Array.from(times, finite);
   return {
     seed,

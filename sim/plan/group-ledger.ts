@@ -3,9 +3,9 @@ import {
   type DenialReason,
   type GroupView,
   haltCauseOf,
+  type NebraskaPolicy,
   newTrial,
   type PolicyVerdict,
-  type RolloutPolicy,
   rolloutPolicy,
   type ServiceConfig,
   type UpdateStats,
@@ -41,7 +41,7 @@ const LATE = 2;
  */
 export class GroupLedger implements GroupView {
   readonly #config: ServiceConfig;
-  readonly #policy: RolloutPolicy;
+  readonly #policy: NebraskaPolicy;
   readonly #size: number;
   /** Grants in the order in which they were given. */
   readonly #times: Float64Array;
@@ -77,7 +77,7 @@ export class GroupLedger implements GroupView {
    */
   constructor(
     config: ServiceConfig,
-    policy: RolloutPolicy,
+    policy: NebraskaPolicy,
     size: number,
     hosts: number,
     initial?: InitialHosts,

@@ -7,13 +7,13 @@
  * - `ServiceForecaster`: the same for a group of a running update service, from its hosts as they are now
  */
 
-export type { Future, HostWait } from "./course.js";
+export type { HostWait, SampledRollout } from "./course.js";
 export type { Digest, Failures, Questions } from "./digest.js";
 export { FINDABLE, type Findable, type Found, findFastest, withValues } from "./find-fastest.js";
 export { digestsOf, type ForecastOptions, HORIZON } from "./forecast.js";
 export { forecastRollout } from "./forecast-rollout.js";
-export { PlanRunner } from "./future.js";
 export { planRollout, TIME_MAX } from "./plan-rollout.js";
+export { PlanRunner } from "./plan-runner.js";
 export type { PlannedRollout, RolloutRequest } from "./request.js";
 export type {
   PlannedFamily,

@@ -1,5 +1,5 @@
 import { createGenerator, type Micros, nextBelow, TimeHeap } from "../../core/kernel/index.js";
-import { type RolloutPolicy, turnOf } from "../../core/update/index.js";
+import { type NebraskaPolicy, turnOf } from "../../core/update/index.js";
 import { Crowd } from "./crowd.js";
 import type { Engine, Family } from "./family.js";
 import { drawFrom, type HostTimes } from "./host-times.js";
@@ -24,7 +24,7 @@ export class KnownHosts {
   /** When the updates under way are reported. */
   readonly reports: TimeHeap;
   readonly #initial: InitialHosts;
-  readonly #policy: RolloutPolicy;
+  readonly #policy: NebraskaPolicy;
   readonly #family: Family;
   #turns: Float64Array | null = null;
   /** How long the operator takes to publish. It only shifts the checks, which come in bunches after a rollout. */
@@ -32,7 +32,7 @@ export class KnownHosts {
 
   constructor({ groups, version }: RolloutPlan, initial: InitialHosts, family: Family) {
     this.#initial = initial;
-    this.#policy = groups[0]?.policy as RolloutPolicy;
+    this.#policy = groups[0]?.policy as NebraskaPolicy;
     this.version = version;
     this.#family = family;
     this.hops = initial.hops.slice();

@@ -2,7 +2,7 @@ import type { ControllerSettings } from "../../core/drain-controller/index.js";
 import { HOUR, type Micros } from "../../core/kernel/index.js";
 import type { Node, Snapshot } from "../../core/kubernetes/index.js";
 import type { DriverPolicy } from "../../core/rollout/index.js";
-import type { RolloutPolicy, ServiceProfile, ZoneTable } from "../../core/update/index.js";
+import type { NebraskaPolicy, ServiceProfile, ZoneTable } from "../../core/update/index.js";
 import type { InitialHosts } from "./initial-hosts.js";
 
 /**
@@ -76,7 +76,7 @@ export interface PlannedHost {
 
 export interface PlannedGroup {
   readonly name: string;
-  readonly policy: RolloutPolicy;
+  readonly policy: NebraskaPolicy;
 }
 
 export interface RebootPolicy {

@@ -1,11 +1,11 @@
 import type { ForecastAnswer, Outlook } from "../../core/dashboard/index.js";
 import { rangeOf } from "../../core/plan/index.js";
-import { type RolloutPolicy, UTC_TABLE } from "../../core/update/index.js";
+import { type NebraskaPolicy, UTC_TABLE } from "../../core/update/index.js";
 import { DEFAULT_HALT, type ForecastBand } from "../../core/update-server/index.js";
 import type { HostWait } from "./course.js";
 import { type Digest, digestOf } from "./digest.js";
 import { curveOf, HORIZON, hostsNeeding, plansWithoutRules, withoutRule } from "./forecast.js";
-import { PlanRunner } from "./future.js";
+import { PlanRunner } from "./plan-runner.js";
 import type { PlannedHost, PlannedSpan, RolloutPlan } from "./rollout-plan.js";
 import type { ServiceCase } from "./service-case.js";
 import { reachedUntilMissed } from "./service-losses.js";
@@ -53,7 +53,10 @@ function bandFrom({ counts }: ServiceCase, digests: readonly Digest[]): Forecast
   return { hosts: counts.needing, running: curveOf(digests, ({ running }) => running) };
 }
 
-function outlookOf(asked: ServiceCase, policy: RolloutPolicy): readonly [Outlook, futures: number] {
+function outlookOf(
+  asked: ServiceCase,
+  policy: NebraskaPolicy,
+): readonly [Outlook, futures: number] {
   const plan = planOf(asked, policy);
   const good = execute(asked, plan, FOR_BAND);
   // For a release that has worked nowhere, the service adds a number of failures to rules without one.
@@ -119,7 +122,7 @@ function execute(
   return outcomes;
 }
 
-function planOf(asked: ServiceCase, policy: RolloutPolicy): RolloutPlan {
+function planOf(asked: ServiceCase, policy: NebraskaPolicy): RolloutPlan {
   const { dialect, initial, profile, start, version, zones } = asked;
   // The outset has all that differs between hosts, and all durations.
   const done: PlannedHost = {

@@ -3,15 +3,15 @@ import type { ForecastQuestion } from "../../core/dashboard/index.js";
 import { DAY, HOUR, MINUTE, type Micros } from "../../core/kernel/index.js";
 import {
   type Application,
-  compareVersions,
+  compareNebraskaVersions,
   type Dialect,
   denialKey,
   type Group,
   type Instance,
   isVersion,
+  type NebraskaPolicy,
   nextPackage,
   type Package,
-  type RolloutPolicy,
   type ServiceState,
   targetOf,
   wavesSince,
@@ -37,8 +37,8 @@ export interface ServiceCase extends Pick<RolloutPlan, "version" | "start" | "pr
   readonly initial: InitialHosts;
   readonly counts: Readonly<HostCounts>;
   readonly dialect: Dialect;
-  readonly present: RolloutPolicy;
-  readonly proposed: RolloutPolicy | null;
+  readonly present: NebraskaPolicy;
+  readonly proposed: NebraskaPolicy | null;
   /** The forecast is that of a rollout which is resumed now. */
   readonly stopped: "paused" | "halted" | null;
   /** The lowest stage of the other groups that are yet to pass the release, or will get it with this one. */
@@ -267,7 +267,7 @@ function pathsTo(
     let path = known.get(from);
     if (path !== undefined) return path;
     path = [];
-    for (let at = from; compareVersions(at, version) < 0; path.push(at)) {
+    for (let at = from; compareNebraskaVersions(at, version) < 0; path.push(at)) {
       at = nextPackage(config.profile, app, group, target, at).version;
     }
     known.set(from, path);

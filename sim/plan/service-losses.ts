@@ -1,5 +1,5 @@
 import { MINUTE } from "../../core/kernel/index.js";
-import type { RolloutPolicy } from "../../core/update/index.js";
+import type { NebraskaPolicy } from "../../core/update/index.js";
 import {
   haltingLosses,
   isExcess,
@@ -8,16 +8,16 @@ import {
   MISSED_AFTER,
   SURVIVED_AFTER,
 } from "../../core/update-server/index.js";
-import type { Future } from "./course.js";
+import type { SampledRollout } from "./course.js";
 
 /**
  * Counts the hosts that get a release which kills each of them after its first check, until the comparison with the control group
  * halts it. Until the first of them is missed, such a release takes the course of a good one, so that is the `future`.
  */
 export function reachedUntilMissed(
-  { granted, up }: Future,
+  { granted, up }: SampledRollout,
   needing: readonly number[],
-  policy: RolloutPolicy,
+  policy: NebraskaPolicy,
   usual: Losses,
 ): number {
   const updates = needing

@@ -1,6 +1,6 @@
 import { MINUTE } from "../../core/kernel/index.js";
 import type { Range, Rule, WithoutRule } from "../../core/plan/index.js";
-import type { Dialect, RolloutPolicy } from "../../core/update/index.js";
+import type { Dialect, NebraskaPolicy } from "../../core/update/index.js";
 import { counted, formatDuration } from "../../core/view/index.js";
 import type { HostWait } from "./course.js";
 import type { PlannedSpan } from "./rollout-plan.js";
@@ -30,7 +30,7 @@ const sentences = (...all: readonly (string | false)[]): string[] =>
 /** The answer in one sentence. `missing` counts the hosts that don't run the release at the horizon. */
 export function sentenceOf(
   asked: ServiceCase,
-  policy: RolloutPolicy,
+  policy: NebraskaPolicy,
   done: Range | null,
   missing: Range,
 ): string {
@@ -50,12 +50,12 @@ export function sentenceOf(
   return `${who} will run ${release} in about ${time(done.middle)}${band}${condition}.`;
 }
 
-function capText({ maxUpdatesPerPeriod: cap, periodInterval }: RolloutPolicy): string {
+function capText({ maxUpdatesPerPeriod: cap, periodInterval }: NebraskaPolicy): string {
   return `the limit of ${counted(cap, "update")} per ${time(periodInterval)} and at a time`;
 }
 
 /** Says why hosts never get the release. */
-export function neverText({ counts }: ServiceCase, policy: RolloutPolicy, wait: HostWait): string {
+export function neverText({ counts }: ServiceCase, policy: NebraskaPolicy, wait: HostWait): string {
   const slow = `The rollout takes more than a year with ${capText(policy)}.`;
   const places = policy.safeMode ? 1 : policy.maxUpdatesPerPeriod;
   const texts: Partial<Record<HostWait, string | false>> = {
@@ -76,7 +76,7 @@ export function neverText({ counts }: ServiceCase, policy: RolloutPolicy, wait: 
 /** Names the rules that cost time, the most expensive first, and then what no policy changes. */
 export function limitsOf(
   asked: ServiceCase,
-  policy: RolloutPolicy,
+  policy: NebraskaPolicy,
   done: Range,
   without: readonly WithoutRule[],
 ): string[] {

@@ -1,5 +1,5 @@
 import type { Micros } from "../../core/kernel/index.js";
-import { type RolloutPolicy, turnOf } from "../../core/update/index.js";
+import { type NebraskaPolicy, turnOf } from "../../core/update/index.js";
 import { CHECK_ROUND } from "../../core/update-server/index.js";
 import type { InitialHosts } from "./initial-hosts.js";
 import { PUBLISHED_AT } from "./rollout-plan.js";
@@ -31,7 +31,7 @@ export class SoakGate {
   #soakedAt: Micros | null = null;
   readonly #held = new Map<number, Micros>();
 
-  constructor(policy: RolloutPolicy, version: string, initial: InitialHosts, checks: Checks) {
+  constructor(policy: NebraskaPolicy, version: string, initial: InitialHosts, checks: Checks) {
     const { soak = 0, waves } = policy;
     const { ids, hops, granted, updating, openTurn } = initial;
     this.#soak = soak;

@@ -10,9 +10,9 @@ import {
 import {
   isWithin,
   type Limit,
+  type PlanVerdict,
   type RolloutForecast,
   type Trouble,
-  type Verdict,
 } from "../../core/plan/index.js";
 import type { Digest } from "./digest.js";
 import type { Forecast } from "./forecast.js";
@@ -42,7 +42,7 @@ export async function judge(
   // These can only hold hosts back, so they can't break a limit on hosts that are down or exposed.
   const worse = hung.length === digests.length ? [] : await worries(plan, digests, run);
   const unknown = [...anyWay, ...worse];
-  let verdict: Verdict = forecast.unfinishedPpm > 0 ? "incomplete" : "done";
+  let verdict: PlanVerdict = forecast.unfinishedPpm > 0 ? "incomplete" : "done";
   if (hung.length > 0) verdict = hung.length === digests.length ? "hangs" : "may-hang";
   return {
     verdict: unknown.length > 0 ? "unknown" : verdict,

@@ -1,10 +1,10 @@
 import type { z } from "zod";
 import type { Diagnostic, Parsed } from "../../core/kernel/index.js";
 import { type Action, holdsNodes } from "./actions/index.js";
-import type { Fault, FaultPlan } from "./fault-plan.js";
 import { type Scenario, serviceNodes } from "./scenario.js";
 import { faultPlanJson, scenarioJson } from "./schema/stored.js";
-import { hostsOfStart } from "./start.js";
+import type { Fault, FaultPlan } from "./spec/fault-plan.js";
+import { hostsOfStart } from "./spec/start.js";
 
 /**
  * Reads the scenario in the header of a log. Checks types and ranges, and that all node indexes exist.

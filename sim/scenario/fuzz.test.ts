@@ -7,7 +7,7 @@ import { runs, sampled } from "../../core/kernel/testing/sample.js";
 import { parseScenario } from "./parse.js";
 import type { Scenario } from "./scenario.js";
 import { SMALL } from "./testing.js";
-import { decodeText } from "./text.js";
+import { decodeText } from "./yaml/text.js";
 
 const FOLDER = new URL("../../scenarios/", import.meta.url).pathname;
 const GOOD = [

@@ -37,44 +37,9 @@ export {
   type Target,
   type TimelineEntry,
 } from "./actions/index.js";
-export {
-  BUGS,
-  type BugName,
-  electionDefaults,
-  type FleetProfile,
-  isAtLeast,
-  NO_SAFEGUARDS,
-  QUIET_TIMES,
-  type QuietTimeMode,
-  quietTimeLines,
-  SAFEGUARDS,
-  type SafeguardName,
-  type Safeguards,
-  WORTH_SLEEPING,
-} from "./catalogue.js";
-export type { ContainersSpec, ImageSpec, UsersSpec } from "./containers.js";
-export { readDate, YEARS } from "./date.js";
-export { type Path, SourceDocument } from "./document.js";
-export type { Expectation, ExpectationKind, MeasureKind, Moment } from "./expectation.js";
-export type { FaultAllowance, FaultBudget } from "./fault-budget.js";
 export { type FaultKind, faultRow, parametersOf } from "./fault-kinds/index.js";
-export {
-  type Aim,
-  type Fault,
-  type FaultPlan,
-  faultPlan,
-  isAimed,
-  NO_FAULTS,
-} from "./fault-plan.js";
-export { filesDirOf, provisionHost, updateVariables } from "./first-boot.js";
 export { faultPlanFromJson, scenarioFromJson } from "./from-json.js";
-export type { ClockSpec, DiskSpec, HostSpec } from "./host-spec.js";
-export type { ReadFile } from "./include.js";
-export { nearest } from "./issues.js";
-export { type KubernetesSpec, restoreCluster, storeCluster } from "./kubernetes-spec.js";
 export { loadScenario, readBeside, readIn, readText, unreadable } from "./load.js";
-export { lockGroups } from "./lock-groups.js";
-export { mergeCloudConfig } from "./merge-cloud-config.js";
 export { type ParseOptions, parseScenario } from "./parse.js";
 export { parseFaultPlan } from "./parse-plan.js";
 export { type ControllerPolicy, type HostsAtOnce, WEEKDAYS } from "./policy/controller.js";
@@ -82,23 +47,13 @@ export { changedPolicy, servicePolicy } from "./policy/core-policy.js";
 export { parseDriverPolicy } from "./policy/driver-file.js";
 export { paceJson } from "./policy/driver-json.js";
 export { type PlanSetting, type PolicyFile, parsePolicyFile } from "./policy/file.js";
-export type { PolicyChange, RolloutPolicy } from "./policy/rollout-policy.js";
+export type { GroupPolicySpec, PolicyChange } from "./policy/rollout-policy.js";
 export type { PolicyTimes } from "./policy/schema.js";
-export {
-  DURATION_MAX,
-  type QuantityReader,
-  readCount,
-  readCountSpan,
-  readDrift,
-  readDuration,
-  readRate,
-  readShare,
-  readSize,
-  readSpan,
-  writeDuration,
-} from "./quantity.js";
+export { filesDirOf, provisionHost, updateVariables } from "./resolve/first-boot.js";
 export { ignitionFormat } from "./resolve/ignition.js";
+export { lockGroups } from "./resolve/lock-groups.js";
 export { pluginSpecOf } from "./resolve/plugins.js";
+export { eachLink, hostsOn } from "./resolve/sides.js";
 export { updateGroupOf } from "./resolve/update.js";
 export {
   type ClientSpec,
@@ -127,17 +82,62 @@ export {
   type UnitSpec,
   variantOf,
 } from "./scenario.js";
-export type { Setting, SettingDraw } from "./setting-draw.js";
 export { settle } from "./settle.js";
-export { eachLink, hostsOn } from "./sides.js";
-export { drawFrom, drawSpan, type Span } from "./span.js";
-export type { Interceptor, LinkDisturbance, Stage, Traffic } from "./stage.js";
-export type { HostStart, SlotStart, StartSpec } from "./start.js";
-export { parseStatusFile, statusJson } from "./status-file.js";
-export { decodeText, FILE_BYTES_MAX } from "./text.js";
-export { zoneTable } from "./time-zone.js";
+export {
+  BUGS,
+  type BugName,
+  electionDefaults,
+  type FleetProfile,
+  isAtLeast,
+  NO_SAFEGUARDS,
+  QUIET_TIMES,
+  type QuietTimeMode,
+  quietTimeLines,
+  SAFEGUARDS,
+  type SafeguardName,
+  type Safeguards,
+  WORTH_SLEEPING,
+} from "./spec/catalogue.js";
+export type { ContainersSpec, ImageSpec, UsersSpec } from "./spec/containers.js";
+export type { Expectation, ExpectationKind, MeasureKind, Moment } from "./spec/expectation.js";
+export type { FaultAllowance, FaultBudget } from "./spec/fault-budget.js";
+export {
+  type Aim,
+  type Fault,
+  type FaultPlan,
+  faultPlan,
+  isAimed,
+  NO_FAULTS,
+} from "./spec/fault-plan.js";
+export type { ClockSpec, DiskSpec, HostSpec } from "./spec/host.js";
+export { type KubernetesSpec, restoreCluster, storeCluster } from "./spec/kubernetes.js";
+export type { Setting, SettingDraw } from "./spec/setting-draw.js";
+export type { HostStart, SlotStart, StartSpec } from "./spec/start.js";
 export {
   type UpdateChecks,
   type UpdateSpec,
   updateGroups,
-} from "./update-spec.js";
+} from "./spec/update.js";
+export type { Interceptor, LinkDisturbance, Stage, Traffic } from "./stage.js";
+export { parseStatusFile, statusJson } from "./status-file.js";
+export { readDate, YEARS } from "./values/date.js";
+export {
+  DURATION_MAX,
+  type QuantityReader,
+  readCount,
+  readCountSpan,
+  readDrift,
+  readDuration,
+  readRate,
+  readShare,
+  readSize,
+  readSpan,
+  writeDuration,
+} from "./values/quantity.js";
+export { drawFrom, drawSpan, type Span } from "./values/span.js";
+export { zoneTable } from "./values/time-zone.js";
+export { type Path, SourceDocument } from "./yaml/document.js";
+export type { ReadFile } from "./yaml/include.js";
+export { nearest } from "./yaml/issues.js";
+export { mergeCloudConfig } from "./yaml/merge-cloud-config.js";
+export { decodeText, FILE_BYTES_MAX } from "./yaml/text.js";

@@ -12,11 +12,11 @@ import {
 import { dirname, join, normalize, sep } from "node:path";
 import type { TreeEntry } from "../../core/butane/index.js";
 import type { Diagnostic, Parsed } from "../../core/kernel/index.js";
-import type { ReadFile } from "./include.js";
 import { parseScenario } from "./parse.js";
 import type { Scenario } from "./scenario.js";
 import { isShipped } from "./shipped.js";
-import { decodeText, FILE_BYTES_MAX } from "./text.js";
+import type { ReadFile } from "./yaml/include.js";
+import { decodeText, FILE_BYTES_MAX } from "./yaml/text.js";
 
 /**
  * Reads and parses a scenario file. Included files must be in its folder or below, also after symbolic

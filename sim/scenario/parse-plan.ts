@@ -1,13 +1,13 @@
 import { z } from "zod";
 import type { NodeIndex, Parsed } from "../../core/kernel/index.js";
-import { SourceDocument } from "./document.js";
-import type { FaultPlan } from "./fault-plan.js";
-import { reportIssues } from "./issues.js";
 import { resolvePlan } from "./resolve/faults.js";
 import { Names } from "./resolve/names.js";
 import type { Scenario } from "./scenario.js";
 import { faultSchema } from "./schema/faults.js";
-import { checkText } from "./text.js";
+import type { FaultPlan } from "./spec/fault-plan.js";
+import { SourceDocument } from "./yaml/document.js";
+import { reportIssues } from "./yaml/issues.js";
+import { checkText } from "./yaml/text.js";
 
 const planSchema = z.array(faultSchema).max(10_000);
 

@@ -3,9 +3,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { linkBetween, loadScenario, nodeName, parseScenario, scenarioFromJson } from "./index.js";
-import { DURATION_MAX } from "./quantity.js";
 import { counterfactual, variantOf } from "./scenario.js";
 import { problemsOf, SMALL, scenarioOf } from "./testing.js";
+import { DURATION_MAX } from "./values/quantity.js";
 
 const SCENARIOS = new URL("../../scenarios/", import.meta.url).pathname;
 

@@ -1,10 +1,4 @@
 import type { Diagnostic, NodeIndex, Parsed } from "../../core/kernel/index.js";
-import { electionDefaults, NO_SAFEGUARDS, type Safeguards } from "./catalogue.js";
-import { type Path, SourceDocument } from "./document.js";
-import { unitsOfFirstBoot } from "./first-boot.js";
-import { Includes, type ReadFile } from "./include.js";
-import { reportIssues } from "./issues.js";
-import { lockGroups } from "./lock-groups.js";
 import { type PlacedUnit, unitsOfCloudConfig, warnOfImages } from "./resolve/check-programs.js";
 import { checkUnitFile } from "./resolve/check-texts.js";
 import { nameClients, resolveClients } from "./resolve/clients.js";
@@ -12,9 +6,11 @@ import { resolveContainers, resolveUsers } from "./resolve/containers.js";
 import { resolveDraws } from "./resolve/draws.js";
 import { resolveExpectations } from "./resolve/expect.js";
 import { resolveFaults } from "./resolve/faults.js";
+import { unitsOfFirstBoot } from "./resolve/first-boot.js";
 import { resolveHosts } from "./resolve/hosts.js";
 import { userDataKey } from "./resolve/ignition.js";
 import { resolveKubernetes } from "./resolve/kubernetes.js";
+import { lockGroups } from "./resolve/lock-groups.js";
 import { Names } from "./resolve/names.js";
 import { resolveOperators } from "./resolve/operators.js";
 import { resolvePlugins, resolveSkipped } from "./resolve/plugins.js";
@@ -36,7 +32,11 @@ import {
 } from "./scenario.js";
 import { checkLimits } from "./schema/limits.js";
 import { type RawSafeguards, type RawScenario, scenarioSchema } from "./schema/schema.js";
-import { checkText, FILE_BYTES_MAX } from "./text.js";
+import { electionDefaults, NO_SAFEGUARDS, type Safeguards } from "./spec/catalogue.js";
+import { type Path, SourceDocument } from "./yaml/document.js";
+import { Includes, type ReadFile } from "./yaml/include.js";
+import { reportIssues } from "./yaml/issues.js";
+import { checkText, FILE_BYTES_MAX } from "./yaml/text.js";
 
 /** Options of `parseScenario`. */
 export interface ParseOptions {

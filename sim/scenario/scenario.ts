@@ -2,17 +2,17 @@ import type { Bytes, Micros, NodeIndex } from "../../core/kernel/index.js";
 import type { RestoreObstacle, ZoneTable } from "../../core/update/index.js";
 import type { ExploredApi, Mix, WatcherConfig } from "../../core/workload/index.js";
 import type { FleetctlAction, SystemctlVerb, TimelineEntry } from "./actions/index.js";
-import type { BugName, QuietTimeMode, Safeguards } from "./catalogue.js";
-import type { ContainersSpec, UsersSpec } from "./containers.js";
-import type { Expectation } from "./expectation.js";
-import type { FaultBudget } from "./fault-budget.js";
-import type { FaultPlan } from "./fault-plan.js";
-import type { HostSpec } from "./host-spec.js";
-import type { KubernetesSpec } from "./kubernetes-spec.js";
-import type { SettingDraw } from "./setting-draw.js";
-import type { Span } from "./span.js";
-import type { StartSpec } from "./start.js";
-import type { UpdateSpec } from "./update-spec.js";
+import type { BugName, QuietTimeMode, Safeguards } from "./spec/catalogue.js";
+import type { ContainersSpec, UsersSpec } from "./spec/containers.js";
+import type { Expectation } from "./spec/expectation.js";
+import type { FaultBudget } from "./spec/fault-budget.js";
+import type { FaultPlan } from "./spec/fault-plan.js";
+import type { HostSpec } from "./spec/host.js";
+import type { KubernetesSpec } from "./spec/kubernetes.js";
+import type { SettingDraw } from "./spec/setting-draw.js";
+import type { StartSpec } from "./spec/start.js";
+import type { UpdateSpec } from "./spec/update.js";
+import type { Span } from "./values/span.js";
 
 /** UTC at which a run without a date begins: 2017-03-01T00:00:00Z, in µs since 1970. */
 export const START: Micros = 1_488_326_400_000_000;

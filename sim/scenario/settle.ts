@@ -7,8 +7,8 @@ import {
 } from "../../core/kernel/index.js";
 import type { Action, FleetctlAction, SystemctlVerb, TimelineEntry } from "./actions/index.js";
 import type { ClientSpec, Defect, FaultSource, OperatorSpec, Scenario } from "./scenario.js";
-import type { Setting } from "./setting-draw.js";
-import { drawFrom, type Span } from "./span.js";
+import type { Setting } from "./spec/setting-draw.js";
+import { drawFrom, type Span } from "./values/span.js";
 
 /**
  * Returns the scenario as this seed runs it, with a value for each setting that the seed draws. A scenario

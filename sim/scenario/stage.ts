@@ -1,9 +1,9 @@
 import type { InvariantMonitor } from "../../core/cluster/index.js";
 import type { CertificateFlaw, HostState, HostStimulus, Packet } from "../../core/host/index.js";
 import type { Bytes, Micros, NodeIndex } from "../../core/kernel/index.js";
-import type { Safeguards } from "./catalogue.js";
-import type { HostSpec } from "./host-spec.js";
 import type { PolicyChange } from "./policy/rollout-policy.js";
+import type { Safeguards } from "./spec/catalogue.js";
+import type { HostSpec } from "./spec/host.js";
 
 /** The parts of a `Scenario` that faults and actions read. They cannot import it, because it contains them. */
 export interface Setup {

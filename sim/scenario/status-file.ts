@@ -1,9 +1,9 @@
 import { z } from "zod";
 import type { Parsed } from "../../core/kernel/index.js";
 import type { HostReading, HostStatus, LockStatus } from "../../core/status/index.js";
-import { SourceDocument } from "./document.js";
-import { reportIssues } from "./issues.js";
-import { checkText } from "./text.js";
+import { SourceDocument } from "./yaml/document.js";
+import { reportIssues } from "./yaml/issues.js";
+import { checkText } from "./yaml/text.js";
 
 const text = z.string().max(4_096);
 const count = z.int().min(0);

@@ -11,9 +11,9 @@ const QUIET: Micros = 10 * SECOND;
 /** Longest key in a fact, in characters. */
 const KEY_MAX = 100;
 
-const NO_REPLY: Failure = { error: "no reply", code: "" };
-const LATE_REPLY: Failure = { error: "late reply", code: "" };
-const CLOSED: Failure = { error: "connection closed", code: "" };
+const NO_REPLY: RequestFailure = { error: "no reply", code: "" };
+const LATE_REPLY: RequestFailure = { error: "late reply", code: "" };
+const CLOSED: RequestFailure = { error: "connection closed", code: "" };
 
 /** The run, as far as requests from outside need it. */
 interface Run {
@@ -34,7 +34,7 @@ interface Pending {
 }
 
 /** Why a request failed. */
-interface Failure {
+interface RequestFailure {
   /** etcd's text, `no reply`, `late reply` or `connection closed`. */
   readonly error: string;
   /** gRPC code of etcd's error; "" for all others. */
@@ -42,7 +42,7 @@ interface Failure {
 }
 
 /** Equal failures of a member's clients, each within `QUIET` of the one before. */
-interface Row extends Failure {
+interface Row extends RequestFailure {
   readonly host: string;
   /** `seq` of the fact about the first one. */
   readonly first: number;
@@ -118,7 +118,7 @@ export class OutsideRequests {
     return pending;
   }
 
-  #note({ node, since, request, client, seq }: Pending, failure: Failure): void {
+  #note({ node, since, request, client, seq }: Pending, failure: RequestFailure): void {
     const { at } = this.#run;
     const { error, code } = failure;
     const key = `${node} ${error}`;
@@ -157,7 +157,7 @@ function isStream({ op }: ClientRequest): boolean {
 }
 
 /** The failure in a reply; null for success, and for a condition of the v2 API that did not hold (`Key not found`). */
-function failureOf(reply: ClientReply): Failure | null {
+function failureOf(reply: ClientReply): RequestFailure | null {
   if (reply.ok) return null;
   if ("unreachable" in reply) return { error: `connection ${reply.unreachable}`, code: "" };
   if ("code" in reply) return { error: reply.message, code: reply.code };

@@ -31,7 +31,7 @@ type Counted = Exclude<
 >;
 type Tallied = Expectation & { readonly kind: "facts" };
 
-type Verdict = "open" | "met" | "failed";
+type ExpectationStatus = "open" | "met" | "failed";
 
 /** Checks the scenario's expectations during a run. */
 export class ExpectationMonitor {
@@ -43,7 +43,7 @@ export class ExpectationMonitor {
   readonly #tallies: readonly (readonly [Tallied, Measure])[];
   readonly #steps: ReadonlyMap<Expectation, UnitSteps>;
   readonly #keys = new Map<Expectation, { store: V2Store; index: number; count: number }>();
-  readonly #verdicts: Verdict[];
+  readonly #verdicts: ExpectationStatus[];
   readonly #units = new Map<string, Set<number>>();
   /** Holders of the reboot lock that was written last, for clusters whose store is not visible. */
   readonly #holders: Set<string> = new Set();
@@ -80,7 +80,7 @@ export class ExpectationMonitor {
           : [],
       ),
     );
-    this.#verdicts = scenario.expect.map((): Verdict => "open");
+    this.#verdicts = scenario.expect.map((): ExpectationStatus => "open");
   }
 
   /** Number of failed expectations. */
@@ -190,7 +190,7 @@ export class ExpectationMonitor {
     for (const measure of this.#measures.values()) measure.read(at, reading);
   }
 
-  #decide(verdictOf: (expectation: Expectation) => Verdict): ExpectationOutcome[] {
+  #decide(verdictOf: (expectation: Expectation) => ExpectationStatus): ExpectationOutcome[] {
     const outcomes: ExpectationOutcome[] = [];
     for (const [index, expectation] of this.#scenario.expect.entries()) {
       if (this.#verdicts[index] !== "open") continue;
@@ -214,7 +214,7 @@ export class ExpectationMonitor {
     return outcomes;
   }
 
-  #verdictAt(expectation: Expectation, at: Micros): Verdict {
+  #verdictAt(expectation: Expectation, at: Micros): ExpectationStatus {
     const { when } = expectation;
     if (expectation.kind === "invariant") return "open";
     if (isMeasured(expectation) || expectation.kind === "unit-steps") {

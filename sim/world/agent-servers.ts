@@ -12,7 +12,7 @@ import {
   bottlerocket,
   fcosGraph,
   fleetlock,
-  type RolloutPolicy,
+  type NebraskaPolicy,
   targetOf,
   wavesSince,
 } from "../../core/update/index.js";
@@ -25,7 +25,7 @@ interface Offer {
   readonly floors: readonly string[];
   /** When the channel got it, on the service's clock. */
   readonly since: Micros;
-  readonly policy: RolloutPolicy;
+  readonly policy: NebraskaPolicy;
 }
 
 /** What these servers record. */

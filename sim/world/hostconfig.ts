@@ -6,7 +6,7 @@ import {
   isAgentless,
 } from "../../core/host/index.js";
 import { interned, type Micros } from "../../core/kernel/index.js";
-import { compareVersions, parseGoDuration, zincati } from "../../core/update/index.js";
+import { compareNebraskaVersions, parseGoDuration, zincati } from "../../core/update/index.js";
 import type { Defect, HostSpec, Scenario, Span } from "../scenario/index.js";
 import { defectsOf, isAtLeast, START, updateGroupOf } from "../scenario/index.js";
 import { imageOf } from "./registry.js";
@@ -243,7 +243,9 @@ function etcdReleaseOf({
 function hostDefect(defect: Defect, { date = START, releases }: Scenario): HostDefect[] {
   const { skipping } = defect;
   const older = (floor: string) =>
-    releases.map(({ version }) => version).filter((version) => compareVersions(version, floor) < 0);
+    releases
+      .map(({ version }) => version)
+      .filter((version) => compareNebraskaVersions(version, floor) < 0);
   const from = {
     ...(defect.from === undefined ? {} : { from: date + defect.from }),
     ...(skipping === undefined ? {} : { comingFrom: older(skipping) }),

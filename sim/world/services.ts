@@ -21,8 +21,8 @@ import {
 } from "../../core/kernel/index.js";
 import type { RolloutOrder } from "../../core/selfcheck/checks/index.js";
 import {
+  type NebraskaPolicy,
   type OmahaReply,
-  type RolloutPolicy,
   type ServiceEffect,
   type ServiceFact,
   type ServiceState,
@@ -65,7 +65,7 @@ interface PendingRequest {
 /** What the operators have set for an update group. */
 interface Order {
   readonly channel: string;
-  readonly policy: RolloutPolicy;
+  readonly policy: NebraskaPolicy;
 }
 
 /** Sees each step of the update service. It must not change the run. */

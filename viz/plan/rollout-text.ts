@@ -1,11 +1,11 @@
 import { DAY, HOUR, MINUTE, type Micros } from "../../core/kernel/index.js";
-import type { Limit, Range, RolloutForecast, Rule, Wait } from "../../core/plan/index.js";
+import type { Limit, PlannedWait, Range, RolloutForecast, Rule } from "../../core/plan/index.js";
 import { counted, labelled, namesText, printable } from "../../core/view/index.js";
 import { downtimeRows } from "./downtime-text.js";
 import { headline, helpRows, interruptionRows, percent, troubleRows } from "./verdict-text.js";
 
 /** What hosts wait for, in a few words. */
-export const WAITS: Readonly<Record<Wait, string>> = {
+export const WAITS: Readonly<Record<PlannedWait, string>> = {
   check: "next check",
   wave: "wave",
   cap: "cap",

@@ -1,4 +1,4 @@
-import { compareVersions } from "../../core/update/index.js";
+import { compareNebraskaVersions } from "../../core/update/index.js";
 import {
   compareNames,
   FORGET_HOST,
@@ -30,7 +30,8 @@ export function servedStanding(
   const { version, failure } = host;
   if (holdsGrant(host)) return "updating";
   if (rollout === undefined) return failure === null ? "waiting" : "failed";
-  if (version === rollout.version || compareVersions(version, rollout.version) > 0) return "done";
+  if (version === rollout.version || compareNebraskaVersions(version, rollout.version) > 0)
+    return "done";
   return isFailureOf(rollout, host) ? "failed" : "waiting";
 }
 

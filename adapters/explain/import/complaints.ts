@@ -15,7 +15,7 @@ const RETRY = /\b(?:waiting|retry(?:ing)?|requeu\w+|try(?:ing)? again|back(?:ing
 const RETRIES_MIN = 3;
 
 /** What a table made of a line. `effect`: its row says nothing, since other lines show the cause. "": it has no row. */
-export type Standing = "facts" | "routine" | "effect" | "";
+export type LineRole = "facts" | "routine" | "effect" | "";
 
 /** Lines of one template, none more than `PAUSE_MAX` after the one before. */
 interface Burst {
@@ -31,7 +31,7 @@ interface Burst {
   isPartial?: true;
   readonly template: string;
   readonly message: string;
-  readonly standing: Standing;
+  readonly standing: LineRole;
   count: number;
   last: Micros;
   /** The place of its last line among those of the file. */
@@ -109,7 +109,7 @@ export class Complaints {
   constructor(readonly shared: { templates: number }) {}
 
   /** @param entry - at warning or above, or with words of trouble */
-  add(entry: Entry, guess: Guess, order: number, standing: Standing): void {
+  add(entry: Entry, guess: Guess, order: number, standing: LineRole): void {
     const text = withError(entry);
     const level = entry.level || (FATAL.test(text) ? "fatal" : "");
     // k3s and many others report at level info what they will try again, also for ever.

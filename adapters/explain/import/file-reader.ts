@@ -1,5 +1,5 @@
 import { type Micros, SECOND } from "../../../core/kernel/index.js";
-import { Complaints, type Standing } from "./complaints.js";
+import { Complaints, type LineRole } from "./complaints.js";
 import {
   type Collected,
   Decoder,
@@ -220,7 +220,7 @@ export class FileReader {
     return log;
   }
 
-  #say({ program, row, groups }: Match, log: HostLog, timed: Timed): Standing {
+  #say({ program, row, groups }: Match, log: HostLog, timed: Timed): LineRole {
     log.understood += timed.message.lines;
     let said: Said | readonly Said[] | null = [];
     if (row.says !== undefined) {

@@ -1,5 +1,5 @@
 import type { Micros } from "../../../core/kernel/index.js";
-import type { Complaints, Standing } from "./complaints.js";
+import type { Complaints, LineRole } from "./complaints.js";
 import { type Collected, type Guess, type Logged, readLogger } from "./containers/index.js";
 import type { Entry } from "./entry.js";
 import { FailedUnits } from "./failed-units.js";
@@ -58,7 +58,7 @@ export class HostLog {
   }
 
   /** Counts a message, after the tables have seen it. */
-  add(timed: Timed, standing: Standing): void {
+  add(timed: Timed, standing: LineRole): void {
     const { message } = timed;
     this.lines += message.lines;
     this.previous = timed;
@@ -151,7 +151,7 @@ export class HostLog {
 }
 
 /** Below warning, or without a level, only the words tell. The table of a program knows better than they do. */
-export function reportsTrouble({ message, logged }: Timed, standing: Standing): boolean {
+export function reportsTrouble({ message, logged }: Timed, standing: LineRole): boolean {
   const level = logged?.level || message.level;
   if (level === "warning" || level === "error" || level === "fatal") return true;
   // The facts of systemd say all that its lines do.

@@ -6,7 +6,7 @@ import {
   HOST_SORTS,
   type HostQuery,
 } from "../../../core/dashboard/index.js";
-import type { RolloutPolicy } from "../../../core/update/index.js";
+import type { NebraskaPolicy } from "../../../core/update/index.js";
 import { ARCHES, type Change } from "../../../core/update-server/index.js";
 import { paceJson } from "../../../sim/scenario/index.js";
 import {
@@ -35,7 +35,7 @@ const arch = z.enum(ARCHES);
 const pace = paceJson({ duration, share, count, names: list(id, 1_000) });
 
 // A misspelt rule must not be dropped, so policies may have no other fields.
-const policy: z.ZodType<RolloutPolicy> = z.strictObject({
+const policy: z.ZodType<NebraskaPolicy> = z.strictObject({
   updatesEnabled: flag,
   safeMode: flag,
   officeHours: flag,

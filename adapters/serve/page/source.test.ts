@@ -7,7 +7,7 @@ import type { GroupView, ReleaseView } from "../../../core/dashboard/index.js";
 import { APP_ID as appId } from "../../../core/host/index.js";
 import { type LogRecord, MINUTE } from "../../../core/kernel/index.js";
 import { runs } from "../../../core/kernel/testing/sample.js";
-import type { RolloutPolicy } from "../../../core/update/index.js";
+import type { NebraskaPolicy } from "../../../core/update/index.js";
 import type { Change, RolloutAction } from "../../../core/update-server/index.js";
 import { NO_FAULTS, parseScenario } from "../../../sim/index.js";
 import { withoutEnd } from "../cluster/cluster.js";
@@ -76,7 +76,7 @@ function serve(text: string, hasPlanner = false) {
       change({ kind: "publish", appId, channelId: "stable", releaseId }),
     steer: (action: RolloutAction) =>
       change({ kind: "steer-rollout", rollout: group().rollout ?? 0, action }),
-    setPolicy: (rules: Partial<RolloutPolicy>) =>
+    setPolicy: (rules: Partial<NebraskaPolicy>) =>
       change({
         kind: "put-group",
         appId,

@@ -32,3 +32,12 @@ export type Image =
 
 export const pinOf = (image: Image | null): Pin | undefined =>
   image?.kind === "reference" ? image.pin : undefined;
+
+/** Names an image without secrets: a URL may have a token. */
+export function imageName(image: Image | null): string {
+  if (image === null) return "";
+  if (image.kind === "file")
+    return [image, ...(image.extensions ?? [])].map(({ sha256 }) => `sha256:${sha256}`).join(" ");
+  if (image.pin !== undefined) return `${image.pin.repository}@${image.pin.digest}`;
+  return image.reference.replace(/(:\/\/)[^/]*@/, "$1").replace(/\?.*/, "");
+}

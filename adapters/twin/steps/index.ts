@@ -11,7 +11,7 @@ export { askForBundle, type Contents, type Part, readBundle, readPayload } from 
 export { labelOf, transportOf } from "./digests.js";
 export { gateName } from "./gates.js";
 export { DrivenHost } from "./host.js";
-export { type Image, type ImageFile, type Pin, pinOf } from "./image.js";
+export { type Image, type ImageFile, imageName, type Pin, pinOf } from "./image.js";
 export { kubectlFor } from "./kubectl.js";
 export { DrivenNodes } from "./nodes.js";
 export { type Premises, readPremises } from "./premises.js";

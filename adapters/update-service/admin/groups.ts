@@ -1,6 +1,6 @@
 import { randomUUID } from "node:crypto";
 import * as z from "zod";
-import type { Group, RolloutPolicy } from "../../../core/update/index.js";
+import type { Group, NebraskaPolicy } from "../../../core/update/index.js";
 import type { GroupSpec } from "../../../core/update-server/index.js";
 import { fields, read } from "../../protocols/web/index.js";
 import { type App, type Call, type Json, lookUp, type Route } from "./call.js";
@@ -84,10 +84,10 @@ async function put(call: Call, old: Group | null): Promise<Json> {
 }
 
 /** Reads Nebraska's `group`. @throws HttpProblem */
-export function groupFrom(json: unknown, id: string, old: RolloutPolicy | undefined): GroupSpec {
+export function groupFrom(json: unknown, id: string, old: NebraskaPolicy | undefined): GroupSpec {
   const { name, description, track, channel_id: channelId, ...given } = read(config, json);
   const { policy_period_interval: period, policy_update_timeout: timeout } = given;
-  const policy: RolloutPolicy = {
+  const policy: NebraskaPolicy = {
     ...old,
     updatesEnabled: given.policy_updates_enabled,
     safeMode: given.policy_safe_mode,

@@ -1,6 +1,6 @@
 import { randomUUID } from "node:crypto";
 import * as z from "zod";
-import { compareVersions } from "../../../core/update/index.js";
+import { compareNebraskaVersions } from "../../../core/update/index.js";
 import { ARCHES, type ReleaseRecord, type ReleaseSpec } from "../../../core/update-server/index.js";
 import { fields, read } from "../../protocols/web/index.js";
 import { type App, type Call, type Json, lookUp, type Route } from "./call.js";
@@ -63,7 +63,7 @@ export function releaseOf(call: Call, id: string = call.part("package")): Releas
 /** All releases, the highest version first. */
 export function newestReleases({ releases }: App): ReleaseRecord[] {
   return [...releases.values()].sort((left, right) =>
-    compareVersions(right.spec.version, left.spec.version),
+    compareNebraskaVersions(right.spec.version, left.spec.version),
   );
 }
 

@@ -1,7 +1,7 @@
 /** The keys of a group's policy that Nebraska doesn't have. */
 
 import * as z from "zod";
-import type { RolloutPolicy } from "../../../core/update/index.js";
+import type { NebraskaPolicy } from "../../../core/update/index.js";
 import { fields } from "../../protocols/web/index.js";
 import type { Json } from "./call.js";
 import { interval, writeInterval } from "./values.js";
@@ -47,9 +47,9 @@ export const ownRules = z.object({
   policy_remembers_failures: fields.flag.nullish(),
 });
 
-export function withOwnRules(old: RolloutPolicy, given: z.infer<typeof ownRules>): RolloutPolicy {
+export function withOwnRules(old: NebraskaPolicy, given: z.infer<typeof ownRules>): NebraskaPolicy {
   const policy = { ...old };
-  const set = <Key extends keyof RolloutPolicy>(key: Key, value?: RolloutPolicy[Key] | null) => {
+  const set = <Key extends keyof NebraskaPolicy>(key: Key, value?: NebraskaPolicy[Key] | null) => {
     if (value === null) delete policy[key];
     else if (value !== undefined) policy[key] = value;
   };
@@ -64,7 +64,7 @@ export function withOwnRules(old: RolloutPolicy, given: z.infer<typeof ownRules>
   return policy;
 }
 
-export function ownRulesJson(policy: RolloutPolicy): Json {
+export function ownRulesJson(policy: NebraskaPolicy): Json {
   const { halt, stage, soak, waves, throttle, keepsPlaces, slowStart, remembersFailures } = policy;
   const { rate, ...counts } = halt ?? {};
   return {

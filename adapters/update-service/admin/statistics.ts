@@ -1,5 +1,9 @@
 import { DAY } from "../../../core/kernel/index.js";
-import { compareVersions, type InstanceStatus, targetOf } from "../../../core/update/index.js";
+import {
+  compareNebraskaVersions,
+  type InstanceStatus,
+  targetOf,
+} from "../../../core/update/index.js";
 import type { Census } from "../../../core/update-server/index.js";
 import { STATUSES } from "../../../core/update-server/index.js";
 import { type Call, type Json, lookUp, type Route } from "./call.js";
@@ -24,7 +28,7 @@ function tally<Key>(keys: readonly Key[]): Map<Key, number> {
 function versionBreakdown(call: Call): Json[] {
   const versions = recentInstances(call, DAY).map(({ version }) => version);
   return [...tally(versions)]
-    .sort(([left], [right]) => compareVersions(right, left))
+    .sort(([left], [right]) => compareNebraskaVersions(right, left))
     .map(([version, instances]) => ({
       version,
       instances,

@@ -1,9 +1,9 @@
 import { HOUR, MINUTE } from "../../../core/kernel/index.js";
 import {
   ERROR_CODE,
+  type NebraskaPolicy,
   type OmahaEvent,
   type OmahaRequest,
-  type RolloutPolicy,
 } from "../../../core/update/index.js";
 import {
   type Arch,
@@ -36,7 +36,7 @@ const ERRORS: readonly (readonly [host: number, code: number])[] = [
   [14, ERROR_CODE.rolledBack],
 ];
 
-function groupFor(track: string, channelId: string, rules: Partial<RolloutPolicy> = {}): Change {
+function groupFor(track: string, channelId: string, rules: Partial<NebraskaPolicy> = {}): Change {
   const policy = {
     ...DEFAULT_POLICY,
     maxUpdatesPerPeriod: 100,

@@ -1,5 +1,5 @@
 import { createHash, randomUUID } from "node:crypto";
-import { compareVersions } from "../../../core/update/index.js";
+import { compareNebraskaVersions } from "../../../core/update/index.js";
 import {
   type Change,
   type ChannelSpec,
@@ -90,7 +90,7 @@ async function followChannel(round: Round, channel: ChannelSpec): Promise<void> 
     readOffer(await post(url, "text/xml", writeCheck({ ...asker, version, as }), closed, via));
   for (let hop = 0; hop < HOPS_MAX; hop++) {
     const offer = await ask("server");
-    if (offer === null || compareVersions(offer.release.version, version) <= 0) return;
+    if (offer === null || compareNebraskaVersions(offer.release.version, version) <= 0) return;
     const release = (offer.isTarget ? offer : await ask("host"))?.release;
     if (release?.version !== offer.release.version) {
       throw new Error(
@@ -164,7 +164,7 @@ function newestKnown(state: ServerState, channel: ChannelSpec): string {
   const versions = releasesFor(state, channel)
     .filter(({ spec }) => spec.foundOn === channel.name || spec.id === current)
     .map(({ spec }) => spec.version);
-  return versions.sort(compareVersions).at(-1) ?? "0.0.0";
+  return versions.sort(compareNebraskaVersions).at(-1) ?? "0.0.0";
 }
 
 /** A release that an operator has withdrawn from the channel, or deleted, must not be published again. */

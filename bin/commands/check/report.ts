@@ -7,9 +7,9 @@ import {
 } from "../../../adapters/check/report/index.js";
 import {
   type CheckRow,
-  type Failure,
   type Investigation,
   investigate,
+  type ShrunkFailure,
   type ShrunkScenario,
 } from "../../../sim/campaign/index.js";
 import { drawFaultPlan, faultOption } from "../../../sim/faults/index.js";
@@ -85,7 +85,7 @@ export async function reportOn(
           onProgress,
         });
   screen.show({ title: "running the failure again, to tell what happened" });
-  const runOf = ({ verdict: { seed, broken }, shrunk, first }: Failure): FailedRun => {
+  const runOf = ({ verdict: { seed, broken }, shrunk, first }: ShrunkFailure): FailedRun => {
     const { plan, faultsBefore: faultsDrawn, minimal, replaced } = shrunk;
     const units = [...tally.units.keys()];
     return {
@@ -102,7 +102,7 @@ export async function reportOn(
       recording,
     };
   };
-  const told = (each: Failure) => ({
+  const told = (each: ShrunkFailure) => ({
     ...findingOf(runOf(each)),
     reproduce: reproduction(subject, each, flags),
   });
@@ -135,7 +135,7 @@ function smallerRun(run: FailedRun, { scenario, verdict }: ShrunkScenario): Fail
 /** The command that runs a failure again. */
 function reproduction(
   { scenario, invariants, words }: NamedSubject,
-  { verdict, drawn, shrunk }: Failure,
+  { verdict, drawn, shrunk }: ShrunkFailure,
   { exec }: CheckFlags,
 ): string {
   const seed = String(verdict.seed);

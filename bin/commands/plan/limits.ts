@@ -3,7 +3,7 @@ import type { Limit } from "../../../core/plan/index.js";
 import { readCount, readDuration, readShare } from "../../../sim/scenario/index.js";
 
 export const LIMITS_HELP = `
-Limits (each must hold in 95 % of the futures):
+Limits (each must hold in 95 % of the runs):
   done=7d       all hosts run the release within this time
   exposed=5%    at most so many hosts run a bad release when it is found (a number or a share)
   down=3        at most so many hosts are down at the same time

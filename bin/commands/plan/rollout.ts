@@ -119,7 +119,7 @@ export function rolloutCommand(): Command {
       time,
     )
     .addOption(timeOption("--repair <time>", "how long a failed host is away", "1h"))
-    .option("-n, --seeds <n>", "number of possible futures", wholeNumber(1, 1_000_000), 200)
+    .option("-n, --seeds <n>", "number of simulated rollouts", wholeNumber(1, 1_000_000), 200)
     .addOption(
       new RenamedOption("--first-seed <n>", "-s, --seed", "first random seed")
         .argParser(wholeNumber(0, SEED_MAX))
@@ -137,7 +137,7 @@ export function rolloutCommand(): Command {
       "after",
       `${LIMITS_HELP}
 
-The exit code is also 1 if a drain hangs in any future.
+The exit code is also 1 if a drain hangs in any run.
 
 Examples:
   kubectl get nodes,pods,pdb -A -o json > cluster.json

@@ -2,6 +2,7 @@ import { filter, interval, lastValueFrom, Subject, tap } from "rxjs";
 import { Recorder, realClock } from "../../../adapters/live/index.js";
 import { postHalt, ROLLOUT_PROGRAM, runRollout } from "../../../adapters/twin/rollout/index.js";
 import type { DrivenHost, DrivenNodes, Image } from "../../../adapters/twin/steps/index.js";
+import { imageName } from "../../../adapters/twin/steps/index.js";
 import {
   type RolloutConfig,
   type RolloutStimulus,
@@ -11,7 +12,6 @@ import { printable } from "../../../core/view/index.js";
 import { openRecording, type Recording } from "../../flags/recording.js";
 import { Interruption } from "../../terminal/interruption.js";
 import { liveScreen } from "../../terminal/live-screen.js";
-import { imageName } from "./image.js";
 import type { RolloutPage } from "./page.js";
 import { HostTable } from "./screen.js";
 import { exitCodeOf, printEnd, printFact } from "./text.js";

@@ -1,7 +1,13 @@
 import { expect, test } from "vitest";
+import {
+  checklistOf,
+  correctSteps,
+  type Evidence,
+  type Examined,
+  isInTheWay,
+} from "../../../adapters/twin/checklist/index.js";
 import { DEFAULT_DRIVER_POLICY, type Note } from "../../../core/rollout/index.js";
-import { checklistOf, correctSteps, enforce, isInTheWay } from "./checklist.js";
-import type { Evidence, Examined } from "./evidence.js";
+import { enforce } from "./checklist.js";
 
 const hostOf = (host: string, problem: string): Examined => ({
   host,

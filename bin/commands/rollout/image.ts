@@ -107,12 +107,3 @@ export async function pinImage(
     `Nothing was changed. Check the name, or write it as ${first.pin.repository}@sha256:DIGEST`,
   );
 }
-
-/** Names an image without secrets: a URL may have a token. */
-export function imageName(image: Image | null): string {
-  if (image === null) return "";
-  if (image.kind === "file")
-    return [image, ...(image.extensions ?? [])].map(({ sha256 }) => `sha256:${sha256}`).join(" ");
-  if (image.pin !== undefined) return `${image.pin.repository}@${image.pin.digest}`;
-  return image.reference.replace(/(:\/\/)[^/]*@/, "$1").replace(/\?.*/, "");
-}

@@ -1,6 +1,13 @@
 import { randomBytes } from "node:crypto";
 import { hostname } from "node:os";
 import { Command, Option } from "commander";
+import {
+  checklistOf,
+  correctSteps,
+  drainsDue,
+  gather,
+  isInTheWay,
+} from "../../../adapters/twin/checklist/index.js";
 import { DrivenHost, DrivenNodes, kubectlFor, pinOf } from "../../../adapters/twin/steps/index.js";
 import {
   DRIVER_REVISION,
@@ -27,17 +34,9 @@ import { declareOutputs } from "../../output/index.js";
 import { EXIT } from "../../terminal/exit.js";
 import { apply, openRolloutLog } from "./apply.js";
 import { checkBack, wayBack } from "./back.js";
-import {
-  checklistOf,
-  correctSteps,
-  enforce,
-  isInTheWay,
-  printChecklist,
-  readAccepted,
-} from "./checklist.js";
-import { drainsDue, forecastDrains } from "./drains.js";
+import { enforce, printChecklist, readAccepted } from "./checklist.js";
+import { forecastDrains } from "./drains.js";
 import { readDurations } from "./durations.js";
-import { gather } from "./evidence.js";
 import { pinImage, readImage } from "./image.js";
 import { openPage, type RolloutPage } from "./page.js";
 import { readSaved, saveRehearsal } from "./saved.js";
@@ -266,9 +265,9 @@ async function rollout(flags: RolloutFlags, command: Command): Promise<number> {
     if (rehearsal !== null) printRehearsal(rehearsal, json);
     if (json && drains !== null && steps.ended === null)
       printJson({ kind: "drains", hosts: drainsDue(drains, steps) });
-    const seen = ownLooks.map((sight) => ({
-      host: sight.reading.name,
-      fingerprint: fingerprint(sight),
+    const seen = ownLooks.map((look) => ({
+      host: look.reading.name,
+      fingerprint: fingerprint(look),
     }));
     if (flags.save !== undefined && !isRefused) saveRehearsal(flags.save, subject, seen);
     if (recording !== null) {

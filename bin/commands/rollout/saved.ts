@@ -1,9 +1,9 @@
 import { z } from "zod";
 import type { Image } from "../../../adapters/twin/steps/index.js";
+import { imageName } from "../../../adapters/twin/steps/index.js";
 import type { RolloutConfig } from "../../../core/rollout/index.js";
 import { readFileFlag, refuse } from "../../flags/live.js";
 import { saveOutput } from "../../output/index.js";
-import { imageName } from "./image.js";
 
 /** What a rehearsal is about, besides the state of the hosts. `policy` is the text of the file. */
 interface Subject {

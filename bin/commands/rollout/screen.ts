@@ -7,7 +7,7 @@ import {
   type RolloutConfig,
   type rolloutDriver,
 } from "../../../core/rollout/index.js";
-import type { Standing } from "../../../core/update-server/index.js";
+import type { ReleaseProgress } from "../../../core/update-server/index.js";
 import { counted, formatDuration } from "../../../core/view/index.js";
 import { type Rehearsal, type RehearsalOptions, rehearse } from "../../../sim/twin/index.js";
 import type { LiveView } from "../../../viz/live/index.js";
@@ -32,7 +32,7 @@ export async function rehearseLive(
 }
 
 /** Hosts that need attention come first, because a terminal has room for few. */
-const ORDER: readonly Standing[] = ["failed", "silent", "updating", "waiting", "done"];
+const ORDER: readonly ReleaseProgress[] = ["failed", "silent", "updating", "waiting", "done"];
 
 /** The table of hosts of `--apply`. It says what the web interface says. */
 export class HostTable {

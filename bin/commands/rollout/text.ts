@@ -74,7 +74,7 @@ export function printSteps(
     printJson({ kind: "steps", version, ...(back && { back }), hosts: steps.hosts });
     return;
   }
-  const byName = new Map(looks.map((sight) => [sight.reading.name, sight]));
+  const byName = new Map(looks.map((look) => [look.reading.name, look]));
   const open = steps.hosts.filter(
     ({ standing }) => standing !== "done" && standing !== "left",
   ).length;

@@ -14,7 +14,7 @@ export interface NamedUnit {
  * map order decides which one fleet gives. `replaced` lists the units of which one has to move.
  * fleet searches for it again, so it may not be the one that the reason names.
  */
-export type Verdict =
+export type PlacementDecision =
   | { readonly action: "schedule" }
   | { readonly action: "unschedule"; readonly reasons: readonly string[] }
   | {
@@ -33,7 +33,7 @@ export function ableToRun(
   candidate: NamedUnit,
   machine: MachineState,
   placed: readonly NamedUnit[],
-): Verdict {
+): PlacementDecision {
   const { requiredTarget, metadata, peers } = candidate.requirements;
   if (requiredTarget !== null && !matchesMachine(machine.id, requiredTarget)) {
     return unable(wrongMachineReason(machine.id, requiredTarget));
@@ -49,7 +49,7 @@ export function ableToRun(
   return { action: "schedule" };
 }
 
-function unable(reason: string): Verdict {
+function unable(reason: string): PlacementDecision {
   return { action: "unschedule", reasons: [reason] };
 }
 

@@ -26,9 +26,9 @@ export {
   matchesMachine,
   missingPeerReason,
   type NamedUnit,
+  type PlacementDecision,
   replaceReason,
   replacesOneWay,
-  type Verdict,
   wrongMachineReason,
 } from "./able-to-run.js";
 export type { AgentTaskType } from "./agent-task-type.js";

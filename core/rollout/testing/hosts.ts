@@ -226,8 +226,8 @@ export class FakeHosts {
           claim: null,
           note: null,
         };
-        const sight = isUp ? { reading: { name, status: this.status(host) }, claim, note } : silent;
-        return reply({ kind: "looked", ...sight });
+        const look = isUp ? { reading: { name, status: this.status(host) }, claim, note } : silent;
+        return reply({ kind: "looked", ...look });
       }
       if (effect.kind === "check") {
         const restarts = host.restarts > 0 && { restarts: { count: host.restarts, ago: 0 } };

@@ -1,4 +1,4 @@
-import { compareVersions, createChannel, targetOf } from "../../update/index.js";
+import { compareNebraskaVersions, createChannel, targetOf } from "../../update/index.js";
 import type { ChannelSpec, ReleaseSpec } from "../catalog.js";
 import { recordProgress, retire } from "../rollouts.js";
 import type { ChannelRecord, ReleaseRecord } from "../state.js";
@@ -38,7 +38,7 @@ function checkFit({ id, name, arch }: ChannelSpec, spec: ReleaseSpec): void {
 
 /** A floor may wait for approval only while no host would pass it on its way to the target. */
 function checkFloor({ spec, approvedBy }: ReleaseRecord, target: string): void {
-  if (approvedBy !== null || compareVersions(spec.version, target) > 0) return;
+  if (approvedBy !== null || compareNebraskaVersions(spec.version, target) > 0) return;
   refuse(
     "conflict",
     `The floor ${spec.version} on the way to ${target} waits for approval. Approve it first.`,

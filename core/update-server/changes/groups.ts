@@ -1,7 +1,7 @@
 import {
   createApplication,
   createGroup,
-  type RolloutPolicy,
+  type NebraskaPolicy,
   wavesSince,
 } from "../../update/index.js";
 import type { GroupSpec } from "../catalog.js";
@@ -34,7 +34,7 @@ import {
 const APPS_MAX = 50;
 const GROUPS_MAX = 200;
 
-function checkPolicy({ zone }: ChangeStep, policy: RolloutPolicy): void {
+function checkPolicy({ zone }: ChangeStep, policy: NebraskaPolicy): void {
   const { officeHours, timezone, waves, throttle, periodInterval, updateTimeout } = policy;
   const hasZone = !officeHours || timezone === "UTC" || zone !== undefined;
   expectValid(
@@ -66,7 +66,7 @@ function checkTrack(scope: AppScope, { id, track, channelId }: GroupSpec): void 
 }
 
 /** The parts of a group that decide about updates, in the words of the activity. */
-const PARTS: Readonly<Record<keyof RolloutPolicy | "channelId" | "track", string>> = {
+const PARTS: Readonly<Record<keyof NebraskaPolicy | "channelId" | "track", string>> = {
   track: "track",
   channelId: "channel",
   updatesEnabled: "updates on or off",

@@ -1,7 +1,7 @@
 /** What the requests of one host say about its life. */
 
 import { DAY, HOUR, MINUTE, type Micros } from "../../kernel/index.js";
-import type { Instance, RolloutPolicy } from "../../update/index.js";
+import type { Instance, NebraskaPolicy } from "../../update/index.js";
 import { MISSED_AFTER, silenceOf } from "../silence.js";
 import type { HostRecord } from "../state.js";
 import type { Step } from "../step.js";
@@ -46,7 +46,7 @@ export interface Lifetime {
 
 export function lifetimeOf(
   { state, now }: Moment,
-  policy: RolloutPolicy,
+  policy: NebraskaPolicy,
   { updateInProgress, lastGranted: from, lastUpdateVersion, version }: Instance,
   host: HostRecord,
 ): Lifetime {
@@ -64,7 +64,7 @@ export function lifetimeOf(
 /** Whether a host has fallen silent during its last update, or soon enough after it to count against the release. */
 export function isLostAfterUpdate(
   moment: Moment,
-  policy: RolloutPolicy,
+  policy: NebraskaPolicy,
   instance: Instance,
   host: HostRecord,
 ): boolean {

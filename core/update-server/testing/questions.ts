@@ -1,4 +1,4 @@
-import type { OmahaEvent, RolloutPolicy } from "../../update/index.js";
+import type { NebraskaPolicy, OmahaEvent } from "../../update/index.js";
 import {
   type Change,
   DEFAULT_POLICY,
@@ -59,7 +59,7 @@ function changesOf(appId: string) {
       reason: "",
     }),
     /** Without a canary and halt rules, and for 100 hosts at a time, unless `rules` say otherwise. */
-    policy(rules: Partial<RolloutPolicy> = {}): Change {
+    policy(rules: Partial<NebraskaPolicy> = {}): Change {
       const { halt, ...plain } = DEFAULT_POLICY;
       const policy = { ...plain, safeMode: false, maxUpdatesPerPeriod: 100, ...rules };
       return { kind: "put-group", appId, group: { ...group, policy } };

@@ -6,7 +6,7 @@ import { type RequestContext, type ServiceOut, setStatus, trialOf } from "./inst
 import { ERROR_CODE, EVENT_RESULT, EVENT_TYPE, FAILED_CHECKS, type OmahaEvent } from "./omaha.js";
 import { setUpdates } from "./operator.js";
 import type { Group, Instance, InstanceStatus, ServiceState } from "./state.js";
-import { compareVersions, isVersion } from "./version.js";
+import { compareNebraskaVersions, isVersion } from "./version.js";
 
 /** Handles an event. It is dropped if the host is not known to update or was silent for a day. */
 export function registerEvent(
@@ -102,7 +102,7 @@ export function noticeReturn(state: ServiceState, context: RequestContext, out: 
   if (instance?.status !== "Complete" || !isVersion(app.dialect, request.version)) return;
   // A request from the boot of the grant is only late.
   if (instance.grantBootId === request.bootId) return;
-  if (compareVersions(request.version, instance.lastUpdateVersion ?? "") >= 0) return;
+  if (compareNebraskaVersions(request.version, instance.lastUpdateVersion ?? "") >= 0) return;
   const trial = trialOf(app, instance);
   if (trial !== undefined) heard(trial, instance.host, now);
   instance.version = request.version;

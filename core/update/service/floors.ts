@@ -1,6 +1,6 @@
 import type { Micros } from "../../kernel/index.js";
 import type { Application, Channel, Group, Package, ServiceProfile } from "./state.js";
-import { compareReleases, compareVersions } from "./version.js";
+import { compareNebraskaVersions, compareReleases } from "./version.js";
 
 /** Floors in one reply of Nebraska. */
 const FLOORS_MAX = 5;
@@ -34,7 +34,7 @@ export function pathTo(
   target: Package,
   version: string,
 ): readonly [Hop, ...Hop[]] {
-  const compare = profile === "fixed" ? compareVersions : compareReleases;
+  const compare = profile === "fixed" ? compareNebraskaVersions : compareReleases;
   const floors = (channelOf(app, group)?.floors ?? [])
     .flatMap((id) => app.packages.get(id) ?? [])
     .filter((floor) => compare(floor.version, version) > 0)

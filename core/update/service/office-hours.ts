@@ -1,6 +1,6 @@
 import { HOUR, type Micros, SECOND } from "../../kernel/index.js";
 import { UTC_TABLE, type ZoneTable, zoneOf } from "../../policy/index.js";
-import type { RolloutPolicy, ServiceConfig } from "./state.js";
+import type { NebraskaPolicy, ServiceConfig } from "./state.js";
 
 const DAY_SECONDS = 86_400;
 
@@ -8,7 +8,7 @@ const DAY_SECONDS = 86_400;
  * Whether it is Monday to Friday, 09:00 to 16:59, in the policy's time zone. In an unknown zone it
  * never is.
  */
-export function isOfficeHour(config: ServiceConfig, policy: RolloutPolicy, now: Micros): boolean {
+export function isOfficeHour(config: ServiceConfig, policy: NebraskaPolicy, now: Micros): boolean {
   const table = tableOf(config, policy);
   if (table === null) return false;
   const seconds = Math.floor((config.epoch + now) / SECOND);
@@ -18,7 +18,7 @@ export function isOfficeHour(config: ServiceConfig, policy: RolloutPolicy, now: 
 /** Returns the beginning of the next office hours, or `now` within them. Null in an unknown zone. */
 export function nextOfficeHour(
   config: ServiceConfig,
-  policy: RolloutPolicy,
+  policy: NebraskaPolicy,
   now: Micros,
 ): Micros | null {
   const table = tableOf(config, policy);
@@ -35,7 +35,7 @@ export function nextOfficeHour(
   return null;
 }
 
-function tableOf(config: ServiceConfig, { timezone }: RolloutPolicy): ZoneTable | null {
+function tableOf(config: ServiceConfig, { timezone }: NebraskaPolicy): ZoneTable | null {
   if (timezone === "UTC" || config.plantedBugs?.["update-office-in-utc"]) return UTC_TABLE;
   return config.zones.find(({ name }) => name === timezone)?.table ?? null;
 }

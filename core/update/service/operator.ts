@@ -1,8 +1,8 @@
 import type { Micros } from "../../kernel/index.js";
 import { targetOf } from "./floors.js";
 import type { ServiceOut } from "./instances.js";
-import type { Application, Channel, Group, RolloutPolicy } from "./state.js";
-import { compareVersions } from "./version.js";
+import type { Application, Channel, Group, NebraskaPolicy } from "./state.js";
+import { compareNebraskaVersions } from "./version.js";
 
 /** Points a channel at another package. Its rollout begins, also if the version was tried before. */
 export function setChannel(
@@ -29,7 +29,7 @@ export function beginAnew(group: Group): void {
   delete group.steering;
 }
 
-export function setPolicy(group: Group, policy: RolloutPolicy, now: Micros): void {
+export function setPolicy(group: Group, policy: NebraskaPolicy, now: Micros): void {
   if (policy.updatesEnabled && !group.policy.updatesEnabled) resume(group, now);
   group.policy = { ...policy };
 }
@@ -82,7 +82,8 @@ function testedSinceOf(app: Application, channel: Channel, source: Channel): Mic
   const next = app.packages.get(source.packageId ?? "");
   if (next === undefined || next.channelsBlacklist.includes(channel.id)) return null;
   const current = app.packages.get(channel.packageId ?? "");
-  if (current !== undefined && compareVersions(next.version, current.version) <= 0) return null;
+  if (current !== undefined && compareNebraskaVersions(next.version, current.version) <= 0)
+    return null;
   let since = source.since;
   for (const { channelId, policy, resumedAt, steering, trials } of app.groups.values()) {
     if (channelId !== source.id) continue;

@@ -3,9 +3,9 @@ import { expect, test } from "vitest";
 import { DAY, HOUR, MINUTE, type Micros, stepInPlace } from "../../kernel/index.js";
 import {
   type Following,
+  type NebraskaPolicy,
   type OmahaEvent,
   placeOf,
-  type RolloutPolicy,
   type ServiceFact,
   type ServiceProfile,
   type ServiceStimulus,
@@ -29,7 +29,7 @@ class Service {
   readonly #state;
 
   constructor(
-    policy: Partial<RolloutPolicy>,
+    policy: Partial<NebraskaPolicy>,
     profile: ServiceProfile = "faithful",
     follows?: Following,
   ) {

@@ -1,6 +1,6 @@
 import type { Micros } from "../../kernel/index.js";
 import { isOfficeHour, nextOfficeHour } from "./office-hours.js";
-import type { DenialReason, RolloutPolicy, ServiceConfig, UpdateStats } from "./state.js";
+import type { DenialReason, NebraskaPolicy, ServiceConfig, UpdateStats } from "./state.js";
 
 /** A group with a cap this large is not counted, unless it is in safe mode. */
 export const UNCOUNTED_UPDATES = 900_000;
@@ -8,7 +8,7 @@ export const UNCOUNTED_UPDATES = 900_000;
 /** What a policy decides on, besides itself. */
 export interface PolicyCase {
   readonly config: ServiceConfig;
-  readonly policy: RolloutPolicy;
+  readonly policy: NebraskaPolicy;
   /** Whether the version has failed on this host. */
   readonly hasFailed: boolean;
   readonly isHalted: boolean;
@@ -63,7 +63,7 @@ export function rolloutPolicy(question: PolicyCase, now: Micros): PolicyVerdict 
 /** Whether safe mode allows only one update. For Nebraska, a canary that has failed is enough to end that. */
 export function needsCanary(
   { profile }: ServiceConfig,
-  { safeMode }: RolloutPolicy,
+  { safeMode }: NebraskaPolicy,
   { attempted, succeeded }: UpdateStats,
 ): boolean {
   return safeMode && (profile === "fixed" ? succeeded : attempted) === 0;

@@ -31,7 +31,7 @@ import type {
   ServiceStimulus,
 } from "./state.js";
 import { verdictOf } from "./verdict.js";
-import { compareVersions } from "./version.js";
+import { compareNebraskaVersions } from "./version.js";
 
 /** Handles one `<app>`: first its events, then the ping, then the update check. */
 export function requested(
@@ -133,8 +133,9 @@ function freePlace(
 /** Whether a host on `version` needs no update to `target`. */
 function isCurrent({ plantedBugs }: ServiceConfig, version: string, target: string): boolean {
   if (plantedBugs?.["update-version-as-text"]) return version >= target;
-  if (plantedBugs?.["update-offers-running-version"]) return compareVersions(version, target) > 0;
-  return compareVersions(version, target) >= 0;
+  if (plantedBugs?.["update-offers-running-version"])
+    return compareNebraskaVersions(version, target) > 0;
+  return compareNebraskaVersions(version, target) >= 0;
 }
 
 /** With `fixed`, the running version proves an update, not an event that may be lost. */
@@ -177,7 +178,7 @@ function granted(
 ): void {
   const { lastUpdateVersion } = instance;
   const hasArrived =
-    lastUpdateVersion === null || compareVersions(request.version, lastUpdateVersion) >= 0;
+    lastUpdateVersion === null || compareNebraskaVersions(request.version, lastUpdateVersion) >= 0;
   if (isBlacklisted(group, target) || hasArrived) {
     setStatus(state, app, instance, "Complete", now, out);
     respond(id, request.appId, "ok", { status: "noupdate" }, out);

@@ -12,10 +12,10 @@ import {
 import { runs } from "../../kernel/testing/sample.js";
 import {
   type Instance,
+  type NebraskaPolicy,
   type OmahaEvent,
   type OmahaRequest,
   type OmahaResponse,
-  type RolloutPolicy,
   type ServiceConfig,
   type ServiceFact,
   type ServiceState,
@@ -105,7 +105,7 @@ class Desk {
 }
 
 function desk(
-  policy: Partial<RolloutPolicy> = {},
+  policy: Partial<NebraskaPolicy> = {},
   more: Partial<ServiceConfig> = {},
   target = NEW,
 ): Desk {

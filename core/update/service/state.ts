@@ -44,7 +44,7 @@ export interface Following {
  * A group's rollout policy. The defaults in Nebraska's seed, form and database differ, so every field of Nebraska is
  * required. The optional ones are rules that Nebraska doesn't have.
  */
-export interface RolloutPolicy {
+export interface NebraskaPolicy {
   updatesEnabled: boolean;
   safeMode: boolean;
   officeHours: boolean;
@@ -119,7 +119,7 @@ export interface Group {
   /** The value of `track` in the hosts' requests. */
   readonly track: string;
   channelId: string | null;
-  policy: RolloutPolicy;
+  policy: NebraskaPolicy;
   rolloutInProgress: boolean;
   /** When an operator last enabled updates. */
   resumedAt: Micros;
@@ -203,7 +203,7 @@ export interface GroupConfig {
   readonly id: string;
   readonly track: string;
   readonly channelId: string | null;
-  readonly policy: RolloutPolicy;
+  readonly policy: NebraskaPolicy;
 }
 
 export interface ApplicationConfig {
@@ -345,7 +345,7 @@ export type ServiceStimulus =
       readonly kind: "set-policy";
       readonly appId: string;
       readonly groupId: string;
-      readonly policy: RolloutPolicy;
+      readonly policy: NebraskaPolicy;
       /** Switching updates on ends no halt, and the halt rules go on counting. */
       readonly keepsOutcomes?: true;
     }

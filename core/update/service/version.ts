@@ -47,7 +47,7 @@ export function isVersion(dialect: Dialect, text: string): boolean {
  * Compares two versions, which may have a fourth number: the result is below, equal to or above 0. As in Nebraska, an invalid
  * version counts as 0.0.0.
  */
-export function compareVersions(a: string, b: string): number {
+export function compareNebraskaVersions(a: string, b: string): number {
   const x = readVersion(a);
   const y = readVersion(b);
   return (

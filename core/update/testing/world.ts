@@ -6,11 +6,11 @@ import {
   copySlots,
   finishSlotWrite,
   installedSlots,
+  type NebraskaPolicy,
   nextBoot,
   type OmahaReply,
   type Package,
   type PayloadVerdict,
-  type RolloutPolicy,
   type ServiceConfig,
   type ServiceEffect,
   type ServiceFact,
@@ -48,7 +48,7 @@ export function packageOf(version: string, more: Partial<Package> = {}): Package
   };
 }
 
-export const OPEN_POLICY: RolloutPolicy = {
+export const OPEN_POLICY: NebraskaPolicy = {
   updatesEnabled: true,
   safeMode: false,
   officeHours: false,
@@ -61,7 +61,7 @@ export const OPEN_POLICY: RolloutPolicy = {
 export function serviceConfig(
   versions: readonly string[],
   target: string,
-  more: Partial<ServiceConfig> & { readonly policy?: Partial<RolloutPolicy> } = {},
+  more: Partial<ServiceConfig> & { readonly policy?: Partial<NebraskaPolicy> } = {},
 ): ServiceConfig {
   const { policy, ...rest } = more;
   return {

@@ -2,13 +2,16 @@ import type { Story } from "../../../viz/incident/index.js";
 import { laterBy, type Truth } from "./cases.js";
 
 /** Only `false` misleads an operator. */
-export type Verdict = "right" | "false" | "unknown" | "other hosts" | "no evidence";
+export type AnswerGrade = "right" | "false" | "unknown" | "other hosts" | "no evidence";
 
 const same = (a: readonly string[], b: readonly string[]): boolean =>
   a.toSorted().join() === b.toSorted().join();
 
 /** An answer is right if it has the kind and the hosts of the true cause, and cites a line. */
-export function judgeCause(truth: Truth, { kind, hosts, evidence }: Story["rootCause"]): Verdict {
+export function judgeCause(
+  truth: Truth,
+  { kind, hosts, evidence }: Story["rootCause"],
+): AnswerGrade {
   if (truth.fault === false || truth.cause === "none")
     return ["none", truth.cause].includes(kind) ? "right" : "false";
   if (kind === "unknown") return truth.derivable === "no" ? "right" : "unknown";

@@ -1,9 +1,9 @@
 import { type Micros, SECOND, stepInPlace } from "../../../core/kernel/index.js";
 import {
   type InstanceStatus,
+  type NebraskaPolicy,
   type OmahaResponse,
   type Package,
-  type RolloutPolicy,
   type ServiceFact,
   type ServiceState,
   type ServiceStimulus,
@@ -243,7 +243,7 @@ function numberOf(status: InstanceStatus | null): number {
   return status === null ? 0 : STATUS[status];
 }
 
-function policyOf(policy: StoryPolicy): RolloutPolicy {
+function policyOf(policy: StoryPolicy): NebraskaPolicy {
   return {
     updatesEnabled: policy.on,
     safeMode: policy.safe,

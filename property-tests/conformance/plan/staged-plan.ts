@@ -1,8 +1,8 @@
 import { DAY, MINUTE, type Micros, SECOND } from "../../../core/kernel/index.js";
-import { type RolloutPolicy, UTC_TABLE } from "../../../core/update/index.js";
+import { type NebraskaPolicy, UTC_TABLE } from "../../../core/update/index.js";
 import type { RolloutPlan } from "../../../sim/index.js";
 
-const POLICY: RolloutPolicy = {
+const POLICY: NebraskaPolicy = {
   updatesEnabled: true,
   safeMode: false,
   officeHours: false,
@@ -17,7 +17,7 @@ export function openPlan(
   hosts: number,
   reboot: Micros,
   more: Partial<Omit<RolloutPlan, "reboots">> & {
-    readonly policy?: Partial<RolloutPolicy>;
+    readonly policy?: Partial<NebraskaPolicy>;
     readonly reboots?: Partial<RolloutPlan["reboots"]>;
   } = {},
 ): RolloutPlan {

@@ -1,6 +1,6 @@
 import { HOUR, MINUTE, type Micros } from "../../../core/kernel/index.js";
 import type { Range } from "../../../core/plan/index.js";
-import type { RolloutPolicy, ServiceProfile } from "../../../core/update/index.js";
+import type { NebraskaPolicy, ServiceProfile } from "../../../core/update/index.js";
 import type { ServiceForecaster } from "../../../sim/plan/index.js";
 import {
   CHANNEL,
@@ -22,7 +22,7 @@ export interface Comparison {
 }
 
 /** Four waves within four hours, and a twentieth of the hosts in 15 minutes. */
-export function wavesPolicy(hosts: number): RolloutPolicy {
+export function wavesPolicy(hosts: number): NebraskaPolicy {
   return {
     ...capped(hosts / 20, 15 * MINUTE),
     waves: [
@@ -34,7 +34,7 @@ export function wavesPolicy(hosts: number): RolloutPolicy {
   };
 }
 
-function capped(cap: number, periodInterval: Micros): RolloutPolicy {
+function capped(cap: number, periodInterval: Micros): NebraskaPolicy {
   return {
     ...UNLIMITED,
     maxUpdatesPerPeriod: Math.ceil(cap),
@@ -100,7 +100,7 @@ async function untilHalt(stage: VirtualStage): Promise<Comparison> {
 }
 
 interface Case {
-  readonly policy: (hosts: number) => RolloutPolicy;
+  readonly policy: (hosts: number) => NebraskaPolicy;
   readonly run?: (stage: VirtualStage) => Promise<Comparison>;
   readonly profile?: ServiceProfile;
 }

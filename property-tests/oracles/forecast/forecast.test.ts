@@ -1,6 +1,6 @@
 import { afterAll, expect, test } from "vitest";
 import { DAY, HOUR, MINUTE } from "../../../core/kernel/index.js";
-import type { RolloutPolicy } from "../../../core/update/index.js";
+import type { NebraskaPolicy } from "../../../core/update/index.js";
 import { FCOS_APP_ID } from "../../../core/update-server/index.js";
 import { runCrowd } from "../../../core/update-server/testing/fleet/crowd.js";
 import { FLATCAR } from "../../../core/update-server/testing/questions.js";
@@ -12,7 +12,7 @@ import { VirtualStage } from "./virtual.js";
 const forecaster = new ServiceForecaster();
 afterAll(() => forecaster.close());
 
-async function prepared(policy: RolloutPolicy, hosts = 20): Promise<VirtualStage> {
+async function prepared(policy: NebraskaPolicy, hosts = 20): Promise<VirtualStage> {
   const stage = new VirtualStage(forecaster, hosts, 1);
   await prepare(stage, policy);
   return stage;

@@ -1,6 +1,6 @@
 import type { ForecastAnswer, ForecastQuestion } from "../../../core/dashboard/index.js";
 import { HOUR, type Micros } from "../../../core/kernel/index.js";
-import type { RolloutPolicy } from "../../../core/update/index.js";
+import type { NebraskaPolicy } from "../../../core/update/index.js";
 import {
   type Change,
   DEFAULT_POLICY,
@@ -24,7 +24,7 @@ export const CHANNEL = { appId: FLATCAR_APP_ID, channelId: TRACK } as const;
 /** Releases have their versions as ids. */
 export const [EARLIER, FLOOR, RELEASE] = ["1.1.0", "1.2.0", "2.0.0"] as const;
 
-export const UNLIMITED: RolloutPolicy = {
+export const UNLIMITED: NebraskaPolicy = {
   ...DEFAULT_POLICY,
   safeMode: false,
   maxUpdatesPerPeriod: 999_999,
@@ -33,7 +33,7 @@ export const UNLIMITED: RolloutPolicy = {
 /** No rollout of these comparisons takes longer. */
 const HOURS_MAX = 2_000;
 
-export function setPolicy(stage: Stage, policy: RolloutPolicy): Promise<void> {
+export function setPolicy(stage: Stage, policy: NebraskaPolicy): Promise<void> {
   const group = { id: TRACK, name: TRACK, description: "", track: TRACK, channelId: TRACK, policy };
   return stage.change({ kind: "put-group", appId: GROUP.appId, group });
 }
@@ -55,8 +55,8 @@ export async function finish(stage: Stage): ReturnType<Stage["rollout"]> {
 /** Adds the group and the releases, and lets the service observe one rollout under `earlier`. Then the group gets `policy`. */
 export async function prepare(
   stage: Stage,
-  policy: RolloutPolicy,
-  earlier: RolloutPolicy = UNLIMITED,
+  policy: NebraskaPolicy,
+  earlier: NebraskaPolicy = UNLIMITED,
 ): Promise<void> {
   const { appId } = GROUP;
   const channel = { id: TRACK, name: TRACK, color: "", arch: "amd64" } as const;

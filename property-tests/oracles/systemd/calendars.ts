@@ -3,7 +3,7 @@ import { type GeneratedSpec, generateSpec } from "./calendar-specs.js";
 import type { Container } from "./container.js";
 
 /** The result for a calendar event: its normal form and its elapses in whole seconds, or "bad". */
-type Verdict = "bad" | { readonly form: string; readonly elapses: readonly string[] };
+type CalendarResult = "bad" | { readonly form: string; readonly elapses: readonly string[] };
 
 /** How many calendar events were compared, and the differences. */
 export interface CalendarsReport {
@@ -45,15 +45,19 @@ export function compareCalendars(
   return { specs: count, bad, elapses, equal: count - differences.length, differences };
 }
 
-function describe({ text, after }: GeneratedSpec, real: Verdict, ours: Verdict): string {
+function describe(
+  { text, after }: GeneratedSpec,
+  real: CalendarResult,
+  ours: CalendarResult,
+): string {
   const moment = `${second(after)} and ${after % 1_000_000} µs`;
   return `OnCalendar=${text} after ${moment}\n  systemd: ${show(real)}\n  model:   ${show(ours)}`;
 }
 
-const show = (verdict: Verdict): string =>
+const show = (verdict: CalendarResult): string =>
   verdict === "bad" ? verdict : `${verdict.form}: ${verdict.elapses.join(", ")}`;
 
-function read({ text, after }: GeneratedSpec): Verdict {
+function read({ text, after }: GeneratedSpec): CalendarResult {
   const spec = parseCalendar(text);
   if (spec === null) return "bad";
   const elapses: string[] = [];
@@ -72,7 +76,10 @@ const second = (at: number): string =>
  * Returns one result for each spec. For zones other than UTC the model has no elapses, so none are
  * compared.
  */
-function analyze(container: Pick<Container, "run">, specs: readonly GeneratedSpec[]): Verdict[] {
+function analyze(
+  container: Pick<Container, "run">,
+  specs: readonly GeneratedSpec[],
+): CalendarResult[] {
   const after = specs[0]?.after ?? 0;
   const micros = String(after % 1_000_000).padStart(6, "0");
   const base = `@${Math.floor(after / 1_000_000)}.${micros}`;
@@ -83,7 +90,7 @@ function analyze(container: Pick<Container, "run">, specs: readonly GeneratedSpe
     "--",
     ...specs.map(({ text }) => text),
   ]);
-  const verdicts: Verdict[] = specs.map(() => "bad");
+  const verdicts: CalendarResult[] = specs.map(() => "bad");
   // Empty lines separate the results of the specs.
   for (const [index, block] of blocksOf(stdout).entries()) {
     const form = /^Normalized form: (.*)$/m.exec(block)?.[1];

@@ -1,7 +1,7 @@
 import { USER_DATA } from "../../../core/host/index.js";
-import { mergeCloudConfig } from "../merge-cloud-config.js";
 import { hosts, text } from "../schema/fields.js";
 import * as json from "../schema/json-fields.js";
+import { mergeCloudConfig } from "../yaml/merge-cloud-config.js";
 import { defineAction } from "./define.js";
 
 /** Adds to the user data of hosts, and has coreos-cloudinit apply it. */

@@ -3,12 +3,12 @@ import type { StoreImage } from "../../../core/etcd/index.js";
 import type { FleetHttpRequest, FleetHttpResponse } from "../../../core/fleet/index.js";
 import type { Micros, NodeIndex } from "../../../core/kernel/index.js";
 import type { DrainPolicy, DriverPolicy } from "../../../core/rollout/index.js";
-import type { Path, SourceDocument } from "../document.js";
 import type { Names } from "../resolve/names.js";
-import type { Sides } from "../sides.js";
-import type { Span } from "../span.js";
+import type { Sides } from "../resolve/sides.js";
+import type { UpdateSpec } from "../spec/update.js";
 import type { Stage } from "../stage.js";
-import type { UpdateSpec } from "../update-spec.js";
+import type { Span } from "../values/span.js";
+import type { Path, SourceDocument } from "../yaml/document.js";
 import type { Target } from "./clusters.js";
 import type { Session } from "./etcd-sessions.js";
 

@@ -1,6 +1,6 @@
 import { z } from "zod";
+import { hostsOn, ONE_WAY, resolveSides, sideKeys } from "../resolve/sides.js";
 import * as json from "../schema/json-fields.js";
-import { hostsOn, ONE_WAY, resolveSides, sideKeys } from "../sides.js";
 import { defineAction } from "./define.js";
 
 export const partition = defineAction({

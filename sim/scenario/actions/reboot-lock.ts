@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { lockGroupOf, lockGroups } from "../lock-groups.js";
+import { lockGroupOf, lockGroups } from "../resolve/lock-groups.js";
 import { text, via } from "../schema/fields.js";
 import * as json from "../schema/json-fields.js";
 import { clusterIds, clusterOf, inCluster } from "./clusters.js";

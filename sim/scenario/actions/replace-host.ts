@@ -1,7 +1,7 @@
 import type { Member } from "../../../core/etcd/index.js";
-import { show } from "../document.js";
 import { duration, text } from "../schema/fields.js";
 import * as json from "../schema/json-fields.js";
+import { show } from "../yaml/document.js";
 import { clusterOf, peerUrl } from "./clusters.js";
 import { defineAction } from "./define.js";
 import { joinAs, memberAdd, memberRemove } from "./etcd-sessions.js";

@@ -3,7 +3,7 @@ import { policyChangeJson } from "../policy/rollout-policy.js";
 import { name, text, version } from "../schema/fields.js";
 import * as json from "../schema/json-fields.js";
 import { policyFields } from "../schema/update.js";
-import { updateGroups } from "../update-spec.js";
+import { updateGroups } from "../spec/update.js";
 import { defineAction, type EntryContext } from "./define.js";
 
 const groupKey = text.optional().describe("Update group. Default: the first one");

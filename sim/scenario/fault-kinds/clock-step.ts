@@ -1,6 +1,6 @@
 import type { Micros } from "../../../core/kernel/index.js";
-import { writeDuration } from "../quantity.js";
 import { signedDuration, signedDurationSpan } from "../schema/fields.js";
+import { writeDuration } from "../values/quantity.js";
 import { defineFault } from "./define.js";
 import { amount } from "./parameters.js";
 import { HOST } from "./targets.js";

@@ -1,10 +1,10 @@
 import { z } from "zod";
 import type { Trouble } from "../../../core/host/index.js";
 import type { NodeIndex } from "../../../core/kernel/index.js";
-import { writeDuration } from "../quantity.js";
 import { oneOrMore, positiveDuration, positiveDurationSpan, unitGlob } from "../schema/fields.js";
 import * as json from "../schema/json-fields.js";
 import type { Stage } from "../stage.js";
+import { writeDuration } from "../values/quantity.js";
 import { defineFault } from "./define.js";
 import { hasProcess } from "./kill-process.js";
 import { amount, flag, oneOf, type Parameter, writeUnit } from "./parameters.js";

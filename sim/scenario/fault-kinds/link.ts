@@ -1,7 +1,7 @@
 import { chance, permutation, pick } from "../../../core/kernel/index.js";
+import { eachLink } from "../resolve/sides.js";
 import { durationSpan } from "../schema/fields.js";
-import { eachLink } from "../sides.js";
-import type { Span } from "../span.js";
+import type { Span } from "../values/span.js";
 import { defineFault } from "./define.js";
 import { delay, share, steadier } from "./parameters.js";
 import { drawSides, links } from "./targets.js";

@@ -1,9 +1,9 @@
 import { z } from "zod";
 import { chance, type Generator, pick } from "../../../core/kernel/index.js";
-import { writeDuration } from "../quantity.js";
 import * as yaml from "../schema/fields.js";
 import * as json from "../schema/json-fields.js";
-import { drawFrom, type Span } from "../span.js";
+import { writeDuration } from "../values/quantity.js";
+import { drawFrom, type Span } from "../values/span.js";
 
 /** A parameter of a fault: a `Value` in a plan, and in a budget the `Range` from which a seed draws it. */
 export interface Parameter<Value, Range> {

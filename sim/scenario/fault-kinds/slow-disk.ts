@@ -1,6 +1,6 @@
 import { createGenerator } from "../../../core/kernel/index.js";
 import { positiveDurationSpan } from "../schema/fields.js";
-import { drawSpan } from "../span.js";
+import { drawSpan } from "../values/span.js";
 import { defineFault } from "./define.js";
 import { delay } from "./parameters.js";
 import { HOST } from "./targets.js";

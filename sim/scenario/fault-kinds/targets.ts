@@ -1,11 +1,11 @@
 import type { z } from "zod";
 import { chance, type Generator, type NodeIndex, pick } from "../../../core/kernel/index.js";
-import type { Path, SourceDocument } from "../document.js";
 import type { Names } from "../resolve/names.js";
+import { ONE_WAY, resolveSides, type Sides, sideKeys } from "../resolve/sides.js";
 import { text } from "../schema/fields.js";
 import * as json from "../schema/json-fields.js";
-import { ONE_WAY, resolveSides, type Sides, sideKeys } from "../sides.js";
 import type { Setup } from "../stage.js";
+import type { Path, SourceDocument } from "../yaml/document.js";
 import { flag, type Parameter } from "./parameters.js";
 
 /** What a seed draws the target of a fault from. */

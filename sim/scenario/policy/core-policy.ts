@@ -1,14 +1,14 @@
 import { MINUTE, type NodeIndex } from "../../../core/kernel/index.js";
 import type { HaltRules } from "../../../core/policy/index.js";
-import type { RolloutPolicy as ServicePolicy } from "../../../core/update/index.js";
-import type { PolicyChange, RolloutPolicy } from "./rollout-policy.js";
+import type { NebraskaPolicy as ServicePolicy } from "../../../core/update/index.js";
+import type { GroupPolicySpec, PolicyChange } from "./rollout-policy.js";
 import type { Pace } from "./schema.js";
 
 /** The hosts of a scenario, for waves that name some. */
 type Hosts = readonly { readonly machineId: string }[];
 
 /** A policy in the words of `core/update`. */
-export function servicePolicy(policy: RolloutPolicy, hosts: Hosts = []): ServicePolicy {
+export function servicePolicy(policy: GroupPolicySpec, hosts: Hosts = []): ServicePolicy {
   return {
     updatesEnabled: policy.enabled,
     safeMode: policy.safeMode,

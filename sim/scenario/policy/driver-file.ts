@@ -1,7 +1,7 @@
 import { globMatches, type Micros, type Parsed } from "../../../core/kernel/index.js";
 import type { DrainPolicy, DriverPolicy } from "../../../core/rollout/index.js";
-import { excerpt, type Path, type SourceDocument } from "../document.js";
-import { nearest } from "../issues.js";
+import { excerpt, type Path, type SourceDocument } from "../yaml/document.js";
+import { nearest } from "../yaml/issues.js";
 import { resolveDrain, resolveDriverPolicy } from "./driver-policy.js";
 import { enforce, objectionsOf, type PolicyDocument, paceOf, pathOf, readPolicy } from "./read.js";
 import type { PolicyTimes, WrittenPolicy } from "./schema.js";

@@ -9,9 +9,9 @@ import {
   type PolicyGate,
 } from "../../../core/rollout/index.js";
 import { counted } from "../../../core/words/index.js";
-import type { Path, SourceDocument } from "../document.js";
-import { writeDuration } from "../quantity.js";
-import { checkZone, zoneTable } from "../time-zone.js";
+import { writeDuration } from "../values/quantity.js";
+import { checkZone, zoneTable } from "../values/time-zone.js";
+import type { Path, SourceDocument } from "../yaml/document.js";
 import { haltRules } from "./core-policy.js";
 import type { DriverRules } from "./schema.js";
 import { resolveWindow } from "./window.js";

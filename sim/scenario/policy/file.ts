@@ -3,8 +3,8 @@ import type { Micros, Parsed } from "../../../core/kernel/index.js";
 import type { ImpliedDriver } from "../../../core/plan/index.js";
 import type { DriverPolicy } from "../../../core/rollout/index.js";
 import type { MethodSettings } from "../../../core/update/index.js";
-import type { SourceDocument } from "../document.js";
-import { checkZone } from "../time-zone.js";
+import { checkZone } from "../values/time-zone.js";
+import type { SourceDocument } from "../yaml/document.js";
 import { CONTROLLER_KEYS, type ControllerPolicy } from "./controller.js";
 import { driverRulesOf, type Setting } from "./driver-file.js";
 import { NEEDS_DRIVER } from "./keys.js";
@@ -19,7 +19,7 @@ import {
 } from "./read.js";
 import { methodSettingsOf } from "./reboot-method.js";
 import { resolveServicePolicy } from "./resolve.js";
-import type { RolloutPolicy } from "./rollout-policy.js";
+import type { GroupPolicySpec } from "./rollout-policy.js";
 import type { PolicyTimes, WrittenPolicy } from "./schema.js";
 import { resolveWindow } from "./window.js";
 
@@ -28,8 +28,8 @@ export interface PolicyFile {
   /** Whose programs update the hosts. */
   readonly family: "coreos" | "fedora-coreos" | "bottlerocket";
   /** The policy of groups that have none of their own. */
-  readonly policy: RolloutPolicy;
-  readonly groups: Readonly<Record<string, RolloutPolicy>>;
+  readonly policy: GroupPolicySpec;
+  readonly groups: Readonly<Record<string, GroupPolicySpec>>;
   readonly reboot: {
     readonly strategy: "reboot" | "etcd-lock" | "rolling";
     readonly max: number;

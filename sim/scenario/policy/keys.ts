@@ -1,4 +1,4 @@
-import type { RolloutPolicy } from "../../../core/update/index.js";
+import type { NebraskaPolicy } from "../../../core/update/index.js";
 import type { Pace, WrittenPolicy } from "./schema.js";
 
 /** `predicted` is a plan with the strategy `driver`, and `plan` one with any other. */
@@ -33,7 +33,7 @@ export interface KeyRow extends Partial<Readonly<Record<Engine, readonly Clause[
   readonly means: string;
   readonly usual?: string;
   /** Its field in the API of the update service, which refuses all others. */
-  readonly service?: keyof RolloutPolicy;
+  readonly service?: keyof NebraskaPolicy;
 }
 
 const clause =

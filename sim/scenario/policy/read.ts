@@ -1,7 +1,7 @@
 import type { Diagnostic, Parsed } from "../../../core/kernel/index.js";
-import { type Path, SourceDocument } from "../document.js";
-import { reportIssues } from "../issues.js";
-import { checkText } from "../text.js";
+import { type Path, SourceDocument } from "../yaml/document.js";
+import { reportIssues } from "../yaml/issues.js";
+import { checkText } from "../yaml/text.js";
 import { type Clause, clausesOf, type Engine, KEY_ROWS, type Reading } from "./keys.js";
 import { type Pace, policySchema, type WrittenPolicy } from "./schema.js";
 

@@ -1,7 +1,7 @@
 import { HOUR, MINUTE, type NodeIndex } from "../../../core/kernel/index.js";
-import type { Path } from "../document.js";
 import type { Names } from "../resolve/names.js";
-import type { PolicyChange, RolloutPolicy } from "./rollout-policy.js";
+import type { Path } from "../yaml/document.js";
+import type { GroupPolicySpec, PolicyChange } from "./rollout-policy.js";
 import type { Pace } from "./schema.js";
 
 /** Where a scenario has a policy, and its names. Only a scenario's service has waves with hosts. */
@@ -11,7 +11,7 @@ interface Scope {
 }
 
 /** Resolves the policy of an update group, in a scenario or in a plan. */
-export function resolveServicePolicy(pace: Pace, scope?: Scope): RolloutPolicy {
+export function resolveServicePolicy(pace: Pace, scope?: Scope): GroupPolicySpec {
   return {
     enabled: pace.enabled ?? true,
     maxUpdatesPerPeriod: pace.max_updates_per_period ?? 999_999,
@@ -40,7 +40,7 @@ export function resolvePolicyChange(pace: Pace, scope: Scope): PolicyChange {
 function resolveExtensions(
   { timezone, waves, throttle, halt, remember_failures: remembersFailures }: Pace,
   scope: Scope | undefined,
-): Pick<RolloutPolicy, "timezone" | "waves" | "throttle" | "halt" | "remembersFailures"> {
+): Pick<GroupPolicySpec, "timezone" | "waves" | "throttle" | "halt" | "remembersFailures"> {
   const only = (hosts: readonly string[] | undefined, wave: number): { hosts?: NodeIndex[] } =>
     hosts && scope
       ? { hosts: scope.names.hostList([...scope.path, "waves", wave, "hosts"], hosts) }

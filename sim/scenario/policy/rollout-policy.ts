@@ -3,10 +3,10 @@ import type { Micros, NodeIndex } from "../../../core/kernel/index.js";
 import { count, duration, micros, nodes, ppm, text } from "../schema/json-fields.js";
 
 /** New values of a policy; null leaves a field unchanged. */
-export type PolicyChange = { readonly [K in keyof RolloutPolicy]: RolloutPolicy[K] | null };
+export type PolicyChange = { readonly [K in keyof GroupPolicySpec]: GroupPolicySpec[K] | null };
 
 /** Rollout policy of an update group, as in Nebraska and CoreUpdate. */
-export interface RolloutPolicy {
+export interface GroupPolicySpec {
   readonly enabled: boolean;
   readonly maxUpdatesPerPeriod: number;
   readonly period: Micros;
@@ -54,7 +54,7 @@ const extensions = {
 };
 
 /** Schemas for log headers. */
-export const policyJson: z.ZodType<RolloutPolicy> = z.strictObject({
+export const policyJson: z.ZodType<GroupPolicySpec> = z.strictObject({
   enabled: z.boolean(),
   maxUpdatesPerPeriod: count,
   period: duration,

@@ -1,5 +1,5 @@
 import { parseWindow, type RebootWindow } from "../../../core/policy/index.js";
-import type { Path, SourceDocument } from "../document.js";
+import type { Path, SourceDocument } from "../yaml/document.js";
 import type { DriverRules } from "./schema.js";
 
 /** Null without a window, or after an error. `parent` is the path of the map with its keys. */

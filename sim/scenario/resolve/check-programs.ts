@@ -1,9 +1,9 @@
 import { embeddedUnits } from "../../../core/cloudconfig/index.js";
 import { imageReference, parseDocker, parseRkt } from "../../../core/container/index.js";
 import type { Diagnostic, Position } from "../../../core/kernel/index.js";
-import type { ContainersSpec } from "../containers.js";
-import type { Path, SourceDocument } from "../document.js";
-import { nearest } from "../issues.js";
+import type { ContainersSpec } from "../spec/containers.js";
+import type { Path, SourceDocument } from "../yaml/document.js";
+import { nearest } from "../yaml/issues.js";
 
 /** A unit file of a scenario. `at` returns the position of one of its lines, from 1. */
 export interface PlacedUnit {

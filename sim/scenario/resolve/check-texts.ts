@@ -6,7 +6,7 @@ import {
 } from "../../../core/cloudconfig/index.js";
 import { parseUnit } from "../../../core/fleet/index.js";
 import type { Diagnostic } from "../../../core/kernel/index.js";
-import { excerpt, type Path, type SourceDocument } from "../document.js";
+import { excerpt, type Path, type SourceDocument } from "../yaml/document.js";
 
 /**
  * Checks user data as coreos-cloudinit does. A cloud-config that cannot be applied is an error. Findings

@@ -1,9 +1,9 @@
 import { type Mix, NO_REQUESTS, WORKLOAD_OPS } from "../../../core/workload/index.js";
-import type { Path, SourceDocument } from "../document.js";
-import type { HostSpec } from "../host-spec.js";
-import { writeDuration } from "../quantity.js";
 import type { ClientSpec } from "../scenario.js";
 import type { RawClientGroup } from "../schema/clients.js";
+import type { HostSpec } from "../spec/host.js";
+import { writeDuration } from "../values/quantity.js";
+import type { Path, SourceDocument } from "../yaml/document.js";
 import type { Names } from "./names.js";
 
 /** Named mixes of requests. `etcd` is the default. */

@@ -1,8 +1,8 @@
 import { imageReference } from "../../../core/container/index.js";
 import type { NodeIndex } from "../../../core/kernel/index.js";
-import type { ContainersSpec, ImageSpec, UsersSpec } from "../containers.js";
-import type { SourceDocument } from "../document.js";
 import type { RawContainers, RawUsers } from "../schema/containers.js";
+import type { ContainersSpec, ImageSpec, UsersSpec } from "../spec/containers.js";
+import type { SourceDocument } from "../yaml/document.js";
 import type { Names } from "./names.js";
 
 /**

@@ -1,10 +1,10 @@
-import type { SourceDocument } from "../document.js";
-import type { HostSpec } from "../host-spec.js";
-import { writeDuration } from "../quantity.js";
 import type { ClientSpec, Scenario } from "../scenario.js";
 import type { RawScenario } from "../schema/schema.js";
-import type { Setting, SettingDraw } from "../setting-draw.js";
-import type { Span } from "../span.js";
+import type { HostSpec } from "../spec/host.js";
+import type { Setting, SettingDraw } from "../spec/setting-draw.js";
+import { writeDuration } from "../values/quantity.js";
+import type { Span } from "../values/span.js";
+import type { SourceDocument } from "../yaml/document.js";
 
 /** etcd refuses an election timeout below this many heartbeats (embed/config.go). */
 const HEARTBEATS_PER_ELECTION = 5;

@@ -1,9 +1,9 @@
 import { FACT_KINDS } from "../../../core/view/index.js";
-import type { Path, SourceDocument } from "../document.js";
-import type { Expectation, ExpectationKind, Moment } from "../expectation.js";
-import { readDuration, readSpan, writeDuration } from "../quantity.js";
 import type { RawExpectation } from "../schema/timeline.js";
-import type { Span } from "../span.js";
+import type { Expectation, ExpectationKind, Moment } from "../spec/expectation.js";
+import { readDuration, readSpan, writeDuration } from "../values/quantity.js";
+import type { Span } from "../values/span.js";
+import type { Path, SourceDocument } from "../yaml/document.js";
 import type { Names } from "./names.js";
 
 const SUBJECTS = [

@@ -1,11 +1,11 @@
-import type { Path, SourceDocument } from "../document.js";
-import type { FaultAllowance, FaultBudget } from "../fault-budget.js";
 import { FAULT_ROWS, type FaultKind, faultRow, parametersOf } from "../fault-kinds/index.js";
-import { type Fault, type FaultPlan, faultPlan, NO_FAULTS } from "../fault-plan.js";
-import { writeDuration } from "../quantity.js";
 import type { FaultSource } from "../scenario.js";
 import type { RawAllowance, RawBudget, RawFault } from "../schema/faults.js";
 import type { RawScenario } from "../schema/schema.js";
+import type { FaultAllowance, FaultBudget } from "../spec/fault-budget.js";
+import { type Fault, type FaultPlan, faultPlan, NO_FAULTS } from "../spec/fault-plan.js";
+import { writeDuration } from "../values/quantity.js";
+import type { Path, SourceDocument } from "../yaml/document.js";
 import type { Names } from "./names.js";
 
 /** Resolves `faults`: an explicit plan or a budget. Without either, the plan has no faults. */

@@ -5,13 +5,13 @@ import {
 } from "../../../core/cloudconfig/index.js";
 import { isAgentless } from "../../../core/host/index.js";
 import { createGenerator, type Diagnostic, nextUint32 } from "../../../core/kernel/index.js";
-import type { Path, SourceDocument } from "../document.js";
-import type { HostSpec } from "../host-spec.js";
-import type { Includes } from "../include.js";
-import { mergeCloudConfig } from "../merge-cloud-config.js";
 import { version } from "../schema/fields.js";
 import { resolvePackages } from "../schema/packages.js";
 import type { RawHostGroup, RawScenario } from "../schema/schema.js";
+import type { HostSpec } from "../spec/host.js";
+import type { Path, SourceDocument } from "../yaml/document.js";
+import type { Includes } from "../yaml/include.js";
+import { mergeCloudConfig } from "../yaml/merge-cloud-config.js";
 import { checkCloudConfig } from "./check-texts.js";
 import { IgnitionConfigs, ignitionFormat } from "./ignition.js";
 import { Names } from "./names.js";

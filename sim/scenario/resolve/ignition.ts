@@ -13,11 +13,11 @@ import {
 } from "../../../core/ignition/index.js";
 import type { Diagnostic, Position } from "../../../core/kernel/index.js";
 import { zincati } from "../../../core/update/index.js";
-import { excerpt, type Path, type SourceDocument } from "../document.js";
-import { filesDirOf, provisionHost, type Sources } from "../first-boot.js";
-import type { HostSpec } from "../host-spec.js";
-import type { Includes } from "../include.js";
 import type { RawHostGroup, RawScenario } from "../schema/schema.js";
+import type { HostSpec } from "../spec/host.js";
+import { excerpt, type Path, type SourceDocument } from "../yaml/document.js";
+import type { Includes } from "../yaml/include.js";
+import { filesDirOf, provisionHost, type Sources } from "./first-boot.js";
 
 /** The keys with which a group can give a config. Each also exists with `_file`. */
 const KEYS = ["butane", "ignition", "cloud_config"] as const;

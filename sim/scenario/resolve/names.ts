@@ -1,7 +1,7 @@
 import { type NodeIndex, nameMatches } from "../../../core/kernel/index.js";
-import { excerpt, type Path, type SourceDocument } from "../document.js";
-import type { HostSpec } from "../host-spec.js";
-import { nearest } from "../issues.js";
+import type { HostSpec } from "../spec/host.js";
+import { excerpt, type Path, type SourceDocument } from "../yaml/document.js";
+import { nearest } from "../yaml/issues.js";
 
 /** The names in a scenario. Resolves them to indexes, and reports names that do not exist. */
 export class Names {

@@ -1,7 +1,7 @@
-import type { Path, SourceDocument } from "../document.js";
-import { writeDuration } from "../quantity.js";
 import type { OperatorSpec, Scenario } from "../scenario.js";
 import type { RawOperator } from "../schema/timeline.js";
+import { writeDuration } from "../values/quantity.js";
+import type { Path, SourceDocument } from "../yaml/document.js";
 import type { Names } from "./names.js";
 
 /** Resolves the operators who run random commands. */

@@ -1,8 +1,8 @@
 import { createHash } from "node:crypto";
 import { dirname, join, sep } from "node:path";
-import type { Includes } from "../include.js";
 import type { PluginSpec, Scenario } from "../scenario.js";
 import type { RawScenario } from "../schema/schema.js";
+import type { Includes } from "../yaml/include.js";
 import type { Names } from "./names.js";
 
 /** Describes the module at `path`, whose content is `text`. Its line ends don't count, because checkouts change them. */

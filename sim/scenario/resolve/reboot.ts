@@ -1,11 +1,11 @@
 import { parseWindow } from "../../../core/update/index.js";
-import type { Path, SourceDocument } from "../document.js";
-import type { HostSpec } from "../host-spec.js";
-import { mergeCloudConfig } from "../merge-cloud-config.js";
 import { methodSettingsOf } from "../policy/reboot-method.js";
 import type { RebootGate } from "../policy/reboot-spec.js";
 import type { RawReboot } from "../schema/reboot.js";
 import type { RawHostGroup, RawScenario } from "../schema/schema.js";
+import type { HostSpec } from "../spec/host.js";
+import type { Path, SourceDocument } from "../yaml/document.js";
+import { mergeCloudConfig } from "../yaml/merge-cloud-config.js";
 
 type Settings = Pick<HostSpec, "timezone" | "gate" | "reboot"> & { readonly cloudConfig: string };
 

@@ -1,10 +1,10 @@
 import { type NodeIndex, SECOND } from "../../../core/kernel/index.js";
-import type { Path, SourceDocument } from "../document.js";
-import type { HostSpec } from "../host-spec.js";
-import { lockGroupOf, lockGroups } from "../lock-groups.js";
 import { runsEtcd, type Scenario } from "../scenario.js";
 import type { RawScenario } from "../schema/schema.js";
-import type { HostStart, RawStart, SlotStart, StartSpec } from "../start.js";
+import type { HostSpec } from "../spec/host.js";
+import type { HostStart, RawStart, SlotStart, StartSpec } from "../spec/start.js";
+import type { Path, SourceDocument } from "../yaml/document.js";
+import { lockGroupOf, lockGroups } from "./lock-groups.js";
 import type { Names } from "./names.js";
 
 type RawHost = RawStart["hosts"][string];

@@ -1,8 +1,8 @@
 import { zincati } from "../../../core/update/index.js";
-import type { Path, SourceDocument } from "../document.js";
 import { type Scenario, START } from "../scenario.js";
 import type { RawScenario } from "../schema/schema.js";
-import { checkZone, zoneTable } from "../time-zone.js";
+import { checkZone, zoneTable } from "../values/time-zone.js";
+import type { Path, SourceDocument } from "../yaml/document.js";
 
 /** Returns the offsets of all time zones that the scenario names. */
 export function resolveTimeZones(

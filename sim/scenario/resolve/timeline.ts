@@ -5,11 +5,11 @@ import {
   type RawTimelineEntry,
   type TimelineEntry,
 } from "../actions/index.js";
-import type { Path, SourceDocument } from "../document.js";
-import { writeDuration } from "../quantity.js";
 import { type Scenario, START } from "../scenario.js";
 import * as json from "../schema/json-fields.js";
 import type { RawScenario } from "../schema/schema.js";
+import { writeDuration } from "../values/quantity.js";
+import type { Path, SourceDocument } from "../yaml/document.js";
 import type { Names } from "./names.js";
 
 /** Resolves the timeline, sorted by time. Entries with the same time keep their order. */

@@ -1,19 +1,19 @@
 import { parseCloudConfig } from "../../../core/cloudconfig/index.js";
 import type { Diagnostic, NodeIndex } from "../../../core/kernel/index.js";
-import type { Path, SourceDocument } from "../document.js";
-import { updateVariables } from "../first-boot.js";
-import type { HostSpec } from "../host-spec.js";
-import { nearest } from "../issues.js";
 import { resolveServicePolicy } from "../policy/resolve.js";
-import type { RolloutPolicy } from "../policy/rollout-policy.js";
+import type { GroupPolicySpec } from "../policy/rollout-policy.js";
 import type { RawScenario } from "../schema/schema.js";
 import type { RawPolicy, RawUpdate } from "../schema/update.js";
+import type { HostSpec } from "../spec/host.js";
 import {
   type NodeOperatorSpec,
   type UpdateGroup,
   type UpdateSpec,
   updateGroups,
-} from "../update-spec.js";
+} from "../spec/update.js";
+import type { Path, SourceDocument } from "../yaml/document.js";
+import { nearest } from "../yaml/issues.js";
+import { updateVariables } from "./first-boot.js";
 import { userDataKey } from "./ignition.js";
 import type { Names } from "./names.js";
 
@@ -120,7 +120,7 @@ export function defaultUpdateGroup(update: RawUpdate | undefined): string {
   return names.includes("stable") ? "stable" : "default";
 }
 
-function resolvePolicy(path: Path, raw: Partial<RawPolicy>, names: Names): RolloutPolicy {
+function resolvePolicy(path: Path, raw: Partial<RawPolicy>, names: Names): GroupPolicySpec {
   // Each run draws its own value of a range.
   const lowest = {
     max_updates_per_period: raw.max_updates_per_period?.low,

@@ -1,8 +1,8 @@
-import { ChangedValues } from "../changes.js";
-import type { Path, SourceDocument } from "../document.js";
-import { reportIssues } from "../issues.js";
 import type { Counterfactual, Scenario, ScenarioChanges } from "../scenario.js";
 import { type RawScenario, type RawVariant, scenarioSchema } from "../schema/schema.js";
+import { ChangedValues } from "../yaml/changes.js";
+import type { Path, SourceDocument } from "../yaml/document.js";
+import { reportIssues } from "../yaml/issues.js";
 
 type Values = Readonly<Record<string, unknown>>;
 

@@ -10,16 +10,16 @@ import {
   type Snapshot,
   selectorOf,
 } from "../../../core/kubernetes/index.js";
-import { excerpt, type Path, type SourceDocument } from "../document.js";
-import type { HostSpec } from "../host-spec.js";
-import type { Includes } from "../include.js";
+import type { RawKubernetes } from "../schema/kubernetes.js";
+import type { HostSpec } from "../spec/host.js";
 import {
   clusterJson,
   restoreCluster,
   type StoredCluster,
   storeCluster,
-} from "../kubernetes-spec.js";
-import type { RawKubernetes } from "../schema/kubernetes.js";
+} from "../spec/kubernetes.js";
+import { excerpt, type Path, type SourceDocument } from "../yaml/document.js";
+import type { Includes } from "../yaml/include.js";
 import type { Names } from "./names.js";
 
 type RawWorkload = RawKubernetes["workloads"][string];

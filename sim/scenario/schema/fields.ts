@@ -1,8 +1,7 @@
 import { z } from "zod";
 import { FAMILIES, type Family } from "../../../core/host/index.js";
 import type { DiagnosticCode } from "../../../core/kernel/index.js";
-import { readDate, YEARS } from "../date.js";
-import { show } from "../document.js";
+import { readDate, YEARS } from "../values/date.js";
 import {
   DURATION_MAX,
   DURATION_UNITS,
@@ -20,8 +19,9 @@ import {
   SHARE_UNITS,
   SIZE_UNITS,
   writeDuration,
-} from "../quantity.js";
-import type { Span } from "../span.js";
+} from "../values/quantity.js";
+import type { Span } from "../values/span.js";
+import { show } from "../yaml/document.js";
 
 /** A problem with the value of a field. `issues.ts` adds its position. */
 export interface FieldProblem {

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import type { Span } from "../span.js";
+import type { Span } from "../values/span.js";
 
 // Values of a resolved scenario, as log headers store them.
 

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { NAMES } from "../changes.js";
+import { NAMES } from "../yaml/changes.js";
 import { scenarioSchema } from "./schema.js";
 
 /**

@@ -1,4 +1,4 @@
-import type { Path, SourceDocument } from "../document.js";
+import type { Path, SourceDocument } from "../yaml/document.js";
 import type { RawScenario } from "./schema.js";
 
 const MIB = 2 ** 20;

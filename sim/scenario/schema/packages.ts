@@ -1,9 +1,9 @@
 import { z } from "zod";
 import type { BootSetup, PackageUpdates } from "../../../core/host/index.js";
 import { isUtc, parseCalendar } from "../../../core/systemd/index.js";
-import type { Path } from "../document.js";
-import type { HostSpec } from "../host-spec.js";
 import type { Names } from "../resolve/names.js";
+import type { HostSpec } from "../spec/host.js";
+import type { Path } from "../yaml/document.js";
 import { duration, hosts, keys, oneOrMore, text, unitGlob, unitName } from "./fields.js";
 import * as json from "./json-fields.js";
 

@@ -1,8 +1,8 @@
 import { z } from "zod";
 import { SITUATIONS, type SituationName } from "../../../core/selfcheck/checks/index.js";
 import { RESTORE_OBSTACLES } from "../../../core/update/index.js";
-import { BUGS, QUIET_TIMES, SAFEGUARDS } from "../catalogue.js";
-import { startSchema } from "../start.js";
+import { BUGS, QUIET_TIMES, SAFEGUARDS } from "../spec/catalogue.js";
+import { startSchema } from "../spec/start.js";
 import { clientGroupSchema } from "./clients.js";
 import { containersSchema, usersSchema } from "./containers.js";
 import { faultsSchema } from "./faults.js";

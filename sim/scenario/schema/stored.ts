@@ -2,13 +2,7 @@ import { z } from "zod";
 import { RESTORE_OBSTACLES } from "../../../core/update/index.js";
 import { EXPLORED_APIS, type Mix } from "../../../core/workload/index.js";
 import { ACTION_ROWS, type Action, FLEETCTL_ACTIONS, SYSTEMCTL_VERBS } from "../actions/index.js";
-import { BUGS, QUIET_TIMES, type Safeguards } from "../catalogue.js";
-import type { ContainersSpec, UsersSpec } from "../containers.js";
-import type { Expectation } from "../expectation.js";
-import type { FaultAllowance, FaultBudget } from "../fault-budget.js";
 import { FAULT_ROWS, faultRow, parametersOf } from "../fault-kinds/index.js";
-import type { Fault, FaultPlan } from "../fault-plan.js";
-import { kubernetesJson } from "../kubernetes-spec.js";
 import { methodJson } from "../policy/reboot-method.js";
 import { policyJson as policy } from "../policy/rollout-policy.js";
 import type {
@@ -18,8 +12,14 @@ import type {
   Scenario,
   ScenarioChanges,
 } from "../scenario.js";
-import type { Setting } from "../setting-draw.js";
-import { startJson } from "../start.js";
+import { BUGS, QUIET_TIMES, type Safeguards } from "../spec/catalogue.js";
+import type { ContainersSpec, UsersSpec } from "../spec/containers.js";
+import type { Expectation } from "../spec/expectation.js";
+import type { FaultAllowance, FaultBudget } from "../spec/fault-budget.js";
+import type { Fault, FaultPlan } from "../spec/fault-plan.js";
+import { kubernetesJson } from "../spec/kubernetes.js";
+import type { Setting } from "../spec/setting-draw.js";
+import { startJson } from "../spec/start.js";
 import { FAMILY_NAMES, unionOf } from "./fields.js";
 import { firstBootJson } from "./ignition.js";
 import {

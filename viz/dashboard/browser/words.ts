@@ -1,6 +1,6 @@
 import type { AppView, ChannelView, Counts } from "../../../core/dashboard/index.js";
 import type { Micros } from "../../../core/kernel/index.js";
-import type { Standing } from "../../../core/update-server/index.js";
+import type { ReleaseProgress } from "../../../core/update-server/index.js";
 import {
   formatCount,
   listNames,
@@ -9,7 +9,13 @@ import {
   roughDuration,
 } from "../../../core/view/index.js";
 
-export const STANDINGS: readonly Standing[] = ["done", "updating", "failed", "waiting", "silent"];
+export const STANDINGS: readonly ReleaseProgress[] = [
+  "done",
+  "updating",
+  "failed",
+  "waiting",
+  "silent",
+];
 
 /** Parts per million in one percent. */
 export const PERCENT = 10_000;

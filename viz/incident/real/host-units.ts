@@ -31,7 +31,7 @@ const CAUSE_MAX = 15 * SECOND;
 const FAILURES_MAX = 20;
 
 /** A failure of a unit, with what happened on its host just before. */
-interface Failure {
+interface LoggedUnitFailure {
   readonly fact: LoggedFact;
   readonly unit: string;
   readonly host: string;
@@ -39,7 +39,7 @@ interface Failure {
 }
 
 /** A cause, a clause that follows "because", and the fact that shows it beside the failure. */
-type Verdict = readonly [cause: string, text: string, evidence: LoggedFact];
+type UnitCause = readonly [cause: string, text: string, evidence: LoggedFact];
 
 const EVIDENCE = [
   "host.out-of-memory",
@@ -61,7 +61,7 @@ function isAbout(fact: LoggedFact, unit: string): boolean {
 }
 
 function own<Kind extends LoggedKind>(
-  { near, unit }: Failure,
+  { near, unit }: LoggedUnitFailure,
   kind: Kind,
 ): LoggedFact<Kind> | undefined {
   return near.filter((fact) => isFact(fact, [kind])).find((fact) => isAbout(fact, unit));
@@ -73,7 +73,7 @@ function basisOfVerdict(evidence: LoggedFact, unit: string): Basis {
 }
 
 /** Each finds one cause of a failure. The first that does decides. */
-const VERDICTS: readonly ((failure: Failure) => Verdict | false | undefined)[] = [
+const VERDICTS: readonly ((failure: LoggedUnitFailure) => UnitCause | false | undefined)[] = [
   (failure) => {
     const { fact, near, host } = failure;
     const isKilled = fact.data.signal === "KILL" || fact.data.status === 137;
@@ -169,7 +169,7 @@ export const byFailureOfUnit: Rule = (timeline, question) => {
   const { host, name: unit } = question;
   const all = failuresOf(timeline, question);
   const limit = all.filter(({ fields }) => fields.result === "start-limit-hit").slice(0, 1);
-  const failures = all.slice(0, FAILURES_MAX).map((fact): Failure => {
+  const failures = all.slice(0, FAILURES_MAX).map((fact): LoggedUnitFailure => {
     return { fact, unit, host, near: around(timeline, fact, EVIDENCE, CAUSE_MAX, SECOND) };
   });
   for (const failure of failures) {

@@ -90,7 +90,7 @@ function lastLines(timeline: Timeline): StoryLine[] {
 }
 
 /** What can be said of real logs in which no problem was found. */
-interface Verdict {
+interface NoProblemFound {
   readonly kind: "none" | "unknown";
   readonly sentence: string;
   readonly notKnown: readonly string[];
@@ -123,7 +123,7 @@ const UNDECIDED = [
 ] as const;
 
 /** "No incident" needs logs that would have shown one: those of a program whose failures Orrery knows. */
-export function quietVerdict(timeline: Timeline): Verdict {
+export function quietVerdict(timeline: Timeline): NoProblemFound {
   const logs = [...facts(timeline, ["log.began"])];
   if (logs.some(({ data }) => !("programs" in data))) {
     const sentence = "No problem was found, but this import has only the lines that a table knew";

@@ -26,7 +26,7 @@ import { actionOn, lastOn, publication } from "./why-down.js";
 import { byKubernetes } from "./why-drain.js";
 
 /** What a host waits for: a kind of cause, or a further question. */
-type Wait = string | Further;
+type WaitCause = string | Further;
 
 type Further = (timeline: Timeline, question: Asked, fact: LoggedFact) => Reason | null;
 
@@ -139,7 +139,7 @@ const rebootedTooSoon: Further = (_, question, { host, index }) => {
   return why?.cause === undefined || why.cause.kind === "bad-release" ? null : why;
 };
 
-const ZINCATI: Readonly<Record<string, readonly Wait[]>> = {
+const ZINCATI: Readonly<Record<string, readonly WaitCause[]>> = {
   disabled: ["rollout-policy"],
   "lock-release": [unreachable, "lock-service-unreachable"],
   "no-update": [unreachable, "update-server-error"],
@@ -150,7 +150,7 @@ const ZINCATI: Readonly<Record<string, readonly Wait[]>> = {
 };
 
 /** What to ask, by the last fact of the host's explanation. The first that answers decides. */
-function waitsFor({ kind, fields }: LoggedFact): readonly Wait[] {
+function waitsFor({ kind, fields }: LoggedFact): readonly WaitCause[] {
   switch (kind) {
     case "lock.waiting": {
       const { reason } = fields;

@@ -89,29 +89,36 @@ export function reasonFor(timeline: Timeline, problem: Problem, test?: CauseTest
     suspects.flatMap(({ records }) => records.map((index) => [index, isNeeded] as const));
   const tested = new Map([...marked(test.refuted, false), ...marked(needed, true)]);
   const answers = claim.questions.map((one) => explain(timeline, { ...one, tested }));
-  const kept = unrefuted(answers, { tested });
+  const unrefutedReasons = unrefuted(answers, { tested });
   // Why something lasted says nothing without why it began.
-  const told = kept.every(({ isAside }) => isAside === true) && needed.length === 0 ? [] : kept;
-  const found = told.filter((reason) => needed.some((suspect) => blames(reason, suspect)));
-  const untold = needed.filter((suspect) => !found.some((reason) => blames(reason, suspect)));
+  const claimed =
+    unrefutedReasons.every(({ isAside }) => isAside === true) && needed.length === 0
+      ? []
+      : unrefutedReasons;
+  const confirmed = claimed.filter((reason) => needed.some((suspect) => blames(reason, suspect)));
+  const unblamed = needed.filter((suspect) => !confirmed.some((reason) => blames(reason, suspect)));
   // A defect comes first, because the others only brought it out.
-  const missed = [...untold.filter(isDefect), ...untold.filter((one) => !isDefect(one))];
-  const added = missed
-    .filter((one) => !isDefect(one) || !told.some(({ facts }) => shows(facts, one)))
+  const overlooked = [...unblamed.filter(isDefect), ...unblamed.filter((one) => !isDefect(one))];
+  const added = overlooked
+    .filter((one) => !isDefect(one) || !claimed.some(({ facts }) => shows(facts, one)))
     .map(({ reason }) => reason);
-  const ordered = found.length > 0 ? [...told, ...added] : [...added, ...told];
+  const ordered = confirmed.length > 0 ? [...claimed, ...added] : [...added, ...claimed];
   const why = joinReasons(ordered, subjectOf(problem));
-  const proven = provenCause(timeline, [...found, ...missed.map(({ reason }) => reason)], needed);
-  const way = found.length > 0 ? undefined : joinReasons(told).cause;
-  const cause = proven === undefined ? untested(why.cause) : seen(timeline, proven, way);
-  const stand = (all: readonly LoggedFact[]) =>
+  const proven = provenCause(
+    timeline,
+    [...confirmed, ...overlooked.map(({ reason }) => reason)],
+    needed,
+  );
+  const ruleCause = confirmed.length > 0 ? undefined : joinReasons(claimed).cause;
+  const cause = proven === undefined ? untested(why.cause) : seen(timeline, proven, ruleCause);
+  const withoutRefuted = (all: readonly LoggedFact[]) =>
     all.filter(({ index }) => tested.get(index) !== false);
   return {
     ...claim,
     why: {
       ...why,
-      facts: stand(why.facts),
-      cause: cause && { ...cause, facts: stand(cause.facts) },
+      facts: withoutRefuted(why.facts),
+      cause: cause && { ...cause, facts: withoutRefuted(cause.facts) },
       ...(proven !== undefined && { missing: [] }),
     },
   };
@@ -130,7 +137,7 @@ function provenCause(
   const causes = [...proofs.filter(isOfFault), ...proofs.filter((one) => !isOfFault(one))].flatMap(
     ({ cause }) => cause ?? [],
   );
-  const told = jointCause(causes);
+  const claimed = jointCause(causes);
   const own = jointCause(
     needed.flatMap(({ reason: { cause } }) =>
       cause?.kind === "operator-action" ? [] : (cause ?? []),
@@ -138,8 +145,11 @@ function provenCause(
   );
   // Routine work that met a suspect was not tested, and is not the cause.
   const isMet =
-    told !== undefined && own !== undefined && isRoutine(told.kind) && own.kind !== told.kind;
-  const main = isMet ? { ...own, facts: told.facts } : told;
+    claimed !== undefined &&
+    own !== undefined &&
+    isRoutine(claimed.kind) &&
+    own.kind !== claimed.kind;
+  const main = isMet ? { ...own, facts: claimed.facts } : claimed;
   const kinds = [...new Set([main?.kind, ...causes.map(({ kind }) => kind)])];
   const advice = kinds.flatMap((kind) => {
     const cause =
@@ -177,19 +187,19 @@ const WEAK_SPOTS: ReadonlySet<string> = new Set(["container-name-in-use", "stale
 /** Kinds that say more precisely how a release was bad. */
 const OF_RELEASES: ReadonlySet<string> = new Set(["kernel-not-tried", "restore-failed"]);
 
-/** A tested cause. `way` is where the rules ended, if they did not reach it. */
+/** A tested cause. `ruleCause` is where the rules ended, if they did not reach it. */
 function seen(
   timeline: Timeline,
   { oneOf: _, ...cause }: RootCause,
-  way: RootCause | undefined,
+  ruleCause: RootCause | undefined,
 ): RootCause {
   const tested = { ...cause, basis: "seen" as const };
-  if (way === undefined) return tested;
+  if (ruleCause === undefined) return tested;
   // The rules know the hosts better, and what an action without a kind of its own has done.
-  const isSame = cause.kind === (OF_RELEASES.has(way.kind) ? "bad-release" : way.kind);
+  const isSame = cause.kind === (OF_RELEASES.has(ruleCause.kind) ? "bad-release" : ruleCause.kind);
   if (isSame || cause.kind === "operator-action")
-    return { ...way, basis: "seen", facts: [...cause.facts, ...way.facts] };
-  if (!WEAK_SPOTS.has(way.kind)) return tested;
-  const advice = [tested, way].map((one) => adviceOn(timeline, one));
+    return { ...ruleCause, basis: "seen", facts: [...cause.facts, ...ruleCause.facts] };
+  if (!WEAK_SPOTS.has(ruleCause.kind)) return tested;
+  const advice = [tested, ruleCause].map((one) => adviceOn(timeline, one));
   return { ...tested, next: advice.filter(Boolean).join("; ") };
 }

@@ -1,6 +1,6 @@
 import { MINUTE, type Micros, SECOND, stepInPlace } from "../../../../core/kernel/index.js";
 import {
-  compareVersions,
+  compareNebraskaVersions,
   fcosGraph,
   type Group,
   type ServiceState,
@@ -23,7 +23,7 @@ export function answerGraph({ service, now }: ServiceView, query: fcosGraph.Grap
   const [app] = service.applications.values();
   const streams = [...(app?.channels.values() ?? [])].map((channel) => {
     const packages = [...(app?.packages.values() ?? [])].toSorted((a, b) =>
-      compareVersions(a.version, b.version),
+      compareNebraskaVersions(a.version, b.version),
     );
     const group = [...(app?.groups.values() ?? [])].find((each) => each.channelId === channel.id);
     const rollout =

@@ -40,7 +40,7 @@ const REST: Micros = 20 * SECOND;
  * requests for many minutes. Returns the first difference from what etcd promises; null if there is none.
  */
 export function tryEtcd(seed: number, plantedBugs?: Bugs<EtcdBug>): string | null {
-  return differenceIn(() => new Trial(createGenerator(seed, "etcd"), seed, plantedBugs).run());
+  return differenceIn(() => new EtcdTrial(createGenerator(seed, "etcd"), seed, plantedBugs).run());
 }
 
 /** What a trial is about. */
@@ -84,7 +84,7 @@ function drawCompaction(g: Generator): AutoCompaction | null {
   }
 }
 
-class Trial {
+class EtcdTrial {
   readonly #g: Generator;
   readonly #plan: Plan;
   readonly #cluster: TrialCluster;

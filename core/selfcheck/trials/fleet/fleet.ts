@@ -66,7 +66,7 @@ const CREATING: ReadonlySet<FleetctlCommand> = new Set(["submit", "load", "start
  * some time without trouble, nothing may be left to do. Returns the first difference from that; null if there is none.
  */
 export function tryFleet(seed: number, plantedBugs?: Bugs<FleetBug>): string | null {
-  return differenceIn(() => new Trial(createGenerator(seed, "fleet"), plantedBugs).run());
+  return differenceIn(() => new FleetTrial(createGenerator(seed, "fleet"), plantedBugs).run());
 }
 
 /** The rules while nothing happens: fleet doesn't do anything either. */
@@ -76,7 +76,7 @@ class QuietRules extends TrialRules {
   }
 }
 
-class Trial {
+class FleetTrial {
   readonly #g: Generator;
   readonly #world: TrialWorld;
   readonly #config: FleetConfig;

@@ -7,7 +7,7 @@ import {
   nextBetween,
   stepInPlace,
 } from "../../../kernel/index.js";
-import type { OmahaEvent, RolloutPolicy } from "../../../update/index.js";
+import type { NebraskaPolicy, OmahaEvent } from "../../../update/index.js";
 import {
   DEFAULT_POLICY,
   firstChanges,
@@ -26,7 +26,7 @@ export interface Crowd {
   readonly seed: number;
   readonly hosts: number;
   readonly publishedAt: number;
-  readonly policy?: Partial<RolloutPolicy>;
+  readonly policy?: Partial<NebraskaPolicy>;
   /** Of the hosts, each day. */
   readonly replaced?: number;
   readonly sleepers?: number;

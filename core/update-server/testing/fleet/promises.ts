@@ -1,7 +1,7 @@
 /** Judges a service by the true state of its hosts. It reads facts, and shares no rule with the service. */
 
 import { HOUR, type Micros } from "../../../kernel/index.js";
-import { type RolloutPolicy, turnOf } from "../../../update/index.js";
+import { type NebraskaPolicy, turnOf } from "../../../update/index.js";
 import { DEFAULT_POLICY, type ServerFact } from "../../index.js";
 import type { Host } from "./clients.js";
 import { ALL, NEW, type Story } from "./story.js";
@@ -15,7 +15,7 @@ export interface Judged {
   readonly violations: readonly string[];
 }
 
-const policyOf = ({ groups }: Story, group: number): RolloutPolicy => ({
+const policyOf = ({ groups }: Story, group: number): NebraskaPolicy => ({
   ...DEFAULT_POLICY,
   ...groups[group]?.policy,
 });

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { HOUR, MINUTE, type Micros } from "../../../kernel/index.js";
-import type { RolloutPolicy } from "../../../update/index.js";
+import type { NebraskaPolicy } from "../../../update/index.js";
 import type { Arch } from "../../index.js";
 
 export const OLD = "1.0.0";
@@ -15,7 +15,7 @@ export type Defect = "download" | "rollback" | "no-boot" | "dies" | "returns";
 export interface GroupStory {
   readonly arch: Arch;
   readonly hosts: number;
-  readonly policy: Partial<RolloutPolicy>;
+  readonly policy: Partial<NebraskaPolicy>;
 }
 
 /**

@@ -1,7 +1,7 @@
 import { type ReactNode, useEffect, useRef, useState } from "react";
 import type { GroupView } from "../../../../core/dashboard/index.js";
 import { HOUR } from "../../../../core/kernel/index.js";
-import { type RolloutPolicy, UNCOUNTED_UPDATES } from "../../../../core/update/index.js";
+import { type NebraskaPolicy, UNCOUNTED_UPDATES } from "../../../../core/update/index.js";
 import { withHalt } from "../../../../core/update-server/index.js";
 import { Dialog, Opener, type Submit } from "../parts/dialog.js";
 import { Choice, Duration, Field, textIn } from "../parts/fields.js";
@@ -36,7 +36,7 @@ function PolicyDialog({ appId, group, version }: PolicyProps): ReactNode {
   const { can, overview } = useSession();
   const [initial] = useState(group.policy);
   /** A text says what is wrong with the form. */
-  const [draft, setDraft] = useState<RolloutPolicy | string>();
+  const [draft, setDraft] = useState<NebraskaPolicy | string>();
   const fields = useRef<HTMLFieldSetElement>(null);
   // An edit may add or remove fields, so the form is read after it was rendered.
   const [edits, setEdits] = useState(0);
@@ -104,12 +104,12 @@ function PolicyDialog({ appId, group, version }: PolicyProps): ReactNode {
 
 const SHARE = { type: "number", min: 0, max: 100, step: "any" };
 
-const FIRST_WAVES: NonNullable<RolloutPolicy["waves"]> = [
+const FIRST_WAVES: NonNullable<NebraskaPolicy["waves"]> = [
   { at: 0, share: 10 * PERCENT },
   { at: 4 * HOUR, share: 100 * PERCENT },
 ];
 
-function Order({ policy, onEdit }: { policy: RolloutPolicy; onEdit: () => void }): ReactNode {
+function Order({ policy, onEdit }: { policy: NebraskaPolicy; onEdit: () => void }): ReactNode {
   const { waves = FIRST_WAVES, throttle = { over: 6 * HOUR, from: 5 * PERCENT } } = policy;
   const [order, setOrder] = useState(policy.waves ? "waves" : policy.throttle ? "throttle" : "");
   // A row's id is its index in the policy, or beyond the last if the row is new.
@@ -179,7 +179,7 @@ function Order({ policy, onEdit }: { policy: RolloutPolicy; onEdit: () => void }
   );
 }
 
-function Limits({ policy }: { policy: RolloutPolicy }): ReactNode {
+function Limits({ policy }: { policy: NebraskaPolicy }): ReactNode {
   const { maxUpdatesPerPeriod: max } = policy;
   return (
     <>
@@ -206,7 +206,7 @@ function Limits({ policy }: { policy: RolloutPolicy }): ReactNode {
   );
 }
 
-function HaltRules({ policy }: { policy: RolloutPolicy }): ReactNode {
+function HaltRules({ policy }: { policy: NebraskaPolicy }): ReactNode {
   const { halt = {} } = withHalt(policy);
   const count = { type: "number", min: 0, placeholder: "no rule" };
   const check = (fieldset: HTMLFieldSetElement) => {
@@ -236,7 +236,7 @@ function HaltRules({ policy }: { policy: RolloutPolicy }): ReactNode {
 }
 
 /** A simulated service knows none of these. */
-function Promotion({ policy }: { policy: RolloutPolicy }): ReactNode {
+function Promotion({ policy }: { policy: NebraskaPolicy }): ReactNode {
   return (
     <>
       <fieldset>
@@ -276,7 +276,7 @@ function Promotion({ policy }: { policy: RolloutPolicy }): ReactNode {
   );
 }
 
-function OfficeHours({ policy }: { policy: RolloutPolicy }): ReactNode {
+function OfficeHours({ policy }: { policy: NebraskaPolicy }): ReactNode {
   return (
     <>
       <Field
@@ -299,7 +299,7 @@ function OfficeHours({ policy }: { policy: RolloutPolicy }): ReactNode {
 }
 
 /** Reads a valid form. What the form doesn't show is kept from `initial`. */
-function policyIn(form: FormData, initial: RolloutPolicy): RolloutPolicy {
+function policyIn(form: FormData, initial: NebraskaPolicy): NebraskaPolicy {
   const { waves, throttle: _, stage, soak, keepsPlaces, slowStart, ...kept } = initial;
   const has = (name: string) => textIn(form, name) !== "";
   const count = (name: string) => Number(textIn(form, name));

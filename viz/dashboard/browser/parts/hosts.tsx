@@ -1,6 +1,6 @@
 import type { ReactNode } from "react";
 import type { HostRow } from "../../../../core/dashboard/index.js";
-import type { Standing } from "../../../../core/update-server/index.js";
+import type { ReleaseProgress } from "../../../../core/update-server/index.js";
 import { capitalised } from "../../../../core/view/index.js";
 import { addressOf } from "../address.js";
 import { useSession } from "../session.js";
@@ -8,7 +8,7 @@ import type { Tone } from "../verdict.js";
 import { Badge, type ColumnSort, Empty, Table } from "./layout.js";
 import { Time } from "./time.js";
 
-const TONES: Readonly<Record<Standing, Tone>> = {
+const TONES: Readonly<Record<ReleaseProgress, Tone>> = {
   done: "good",
   updating: "active",
   failed: "bad",

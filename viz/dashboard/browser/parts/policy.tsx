@@ -1,5 +1,5 @@
 import type { ReactNode } from "react";
-import { type RolloutPolicy, UNCOUNTED_UPDATES } from "../../../../core/update/index.js";
+import { type NebraskaPolicy, UNCOUNTED_UPDATES } from "../../../../core/update/index.js";
 import { needsSlowStart } from "../../../../core/update-server/index.js";
 import { counted, exactDuration } from "../../../../core/view/index.js";
 import { useSession } from "../session.js";
@@ -7,7 +7,7 @@ import { hostsText, shareText } from "../words.js";
 import { Badge, Facts } from "./layout.js";
 
 /** A policy in words. */
-export function PolicyFacts({ policy }: { policy: RolloutPolicy }): ReactNode {
+export function PolicyFacts({ policy }: { policy: NebraskaPolicy }): ReactNode {
   const { waves, throttle, halt = {}, maxUpdatesPerPeriod: max } = policy;
   const isExposed = useSession().overview.mode === "service" && needsSlowStart(policy);
   const rules = [

@@ -1,0 +1,196 @@
+/** The checks of the checklist that ask whether the hosts and their cluster are ready. */
+
+import { quorumOf } from "../../../core/policy/index.js";
+import { hindrance, isServing, threatToWayBack } from "../../../core/rollout/index.js";
+import { groupBy, type MemberStatus } from "../../../core/status/index.js";
+import { counted } from "../../../core/view/index.js";
+import { gateName } from "../steps/index.js";
+import type { Evidence, Examined, Finding } from "./evidence.js";
+
+const isDue = ({ standing }: Examined): boolean => standing === "todo";
+
+export function hosts({ config, examined, silent, isResuming }: Evidence): Finding[] {
+  const unknown = isResuming ? "remark" : "unknown";
+  const lacking = examined.filter(isDue).flatMap(({ host, premises }): Finding[] => {
+    if (typeof premises === "string")
+      return [{ host, result: unknown, text: "could not be examined", detail: premises }];
+    return (premises?.missing ?? []).map((name) => ({
+      host,
+      result: "fails",
+      text: `has no program ${name}`,
+    }));
+  });
+  const unanswered = silent.map(({ host, error }): Finding => {
+    const result = config.observed?.includes(host) ? "remark" : unknown;
+    return { host, result, text: "no answer", detail: error };
+  });
+  const inhibited = examined.filter(isDue).flatMap(({ host, status }) =>
+    (status.inhibitors ?? []).map(
+      (holder): Finding => ({
+        host,
+        result: "remark",
+        text: `its reboot waits for the inhibitor lock of ${holder}`,
+      }),
+    ),
+  );
+  return [...lacking, ...unanswered, ...inhibited];
+}
+
+export function gates({ examined }: Evidence): Finding[] {
+  return examined.flatMap(({ host, standing, gates: tried }) =>
+    tried.map(({ gate, problem, isUnknown }): Finding => {
+      if (problem === "") return { host, result: "ok", text: `${gateName(gate)} passes` };
+      const text = `${gateName(gate)} ${isUnknown ? "could not be asked" : "fails today"}`;
+      // The rollout doesn't change such a host, and only counts it as down.
+      const isLeft = standing === "left" || standing === "failed";
+      return {
+        host,
+        result: isLeft ? "remark" : isUnknown ? "unknown" : "fails",
+        text,
+        detail: problem,
+      };
+    }),
+  );
+}
+
+const ROLES: Readonly<Partial<Record<MemberStatus["role"], string>>> = {
+  down: "its member doesn't answer",
+  "no-leader": "its member has no leader",
+  unknown: "its member could not be asked",
+};
+
+const TROUBLES: Readonly<Record<NonNullable<MemberStatus["trouble"]>, string>> = {
+  behind: "its member lags behind the leader",
+  "no-read": "its member fails a linearizable read",
+};
+
+export function etcd({ config, examined }: Evidence): Finding[] {
+  const members = examined.flatMap((each) =>
+    each.status.etcd === null ? [] : [{ ...each, member: each.status.etcd }],
+  );
+  const result = config.policy.keepsQuorum && members.some(isDue) ? "fails" : "remark";
+  const troubled = members.flatMap((each): Finding[] => {
+    const { host, member, status } = each;
+    const text = ROLES[member.role] ?? (member.trouble && TROUBLES[member.trouble]);
+    if (text === undefined) return [];
+    if (member.role !== "unknown")
+      return [{ host, result: isDue(each) ? "fails" : "remark", text }];
+    const detail = status.unknown?.find((reason) => reason.startsWith("etcd"));
+    return [
+      { host, result: result === "fails" ? "unknown" : result, text, ...(detail && { detail }) },
+    ];
+  });
+  const answering = members.filter(({ member }) => member.voters !== null);
+  const clusters = groupBy(answering, ({ member }) => member.cluster ?? "").flatMap(
+    ([, same]): Finding[] => {
+      const voters = Math.max(...same.map(({ member }) => member.voters ?? 0));
+      const working = same.filter(
+        ({ status, member }) => isServing(status) && member.role !== "learner",
+      ).length;
+      const needed = quorumOf(voters);
+      const text = `${working} of ${counted(voters, "member")} work, and the quorum needs ${needed}`;
+      const alarms = [...new Set(same.flatMap(({ member }) => member.alarms ?? []))];
+      return [
+        { result: working > needed ? "ok" : result, text },
+        ...alarms.map(
+          (alarm): Finding => ({
+            result,
+            text: `the alarm ${alarm} is raised; see etcdctl alarm list`,
+          }),
+        ),
+      ];
+    },
+  );
+  return [...troubled, ...clusters];
+}
+
+function isHealthy({ note, standing, gates: tried }: Examined): boolean {
+  const passes = tried.every(({ problem }) => problem === "");
+  return passes && standing !== "updating" && !note?.isLeftOut;
+}
+
+export function groups({ config, examined }: Evidence): Finding[] {
+  return (config.policy.groups ?? []).map(({ name, machines, min }): Finding => {
+    const names = new Set(machines);
+    const own = examined.filter(({ host }) => names.has(host));
+    const healthy = own.filter(isHealthy).length;
+    const text = `${name} has ${healthy} of ${counted(machines.length, "host")} healthy, and needs ${min}`;
+    if (!own.some(isDue)) return { result: healthy < min ? "remark" : "ok", text };
+    return healthy > min
+      ? { result: "ok", text }
+      : { result: "fails", text: `${text}, so it can spare none` };
+  });
+}
+
+export function agents({ config, examined }: Evidence): Finding[] {
+  return examined.flatMap((each): Finding[] => {
+    const { host, status } = each;
+    const detail = status.unknown?.find((reason) => reason.startsWith("units"));
+    if (detail !== undefined)
+      return [
+        {
+          host,
+          result: isDue(each) ? "unknown" : "remark",
+          text: "they could not be read",
+          detail,
+        },
+      ];
+    const texts = status.agents.map((agent) => hindrance(agent, config.version)).filter(Boolean);
+    if (texts.length === 0)
+      return [{ host, result: "ok", text: "none interferes, now or after the next boot" }];
+    return texts.map((text) => ({ host, result: isDue(each) ? "fails" : "remark", text }));
+  });
+}
+
+/** No agent holds up a way back. Hosts that are back already are at risk too. */
+export function agentsOnWayBack({ config, examined }: Evidence): Finding[] {
+  return examined
+    .filter(({ host }) => !config.observed?.includes(host))
+    .flatMap(({ host, status }) => {
+      const isUnread = status.unknown?.some((reason) => reason.startsWith("units"));
+      const texts = isUnread ? ["they could not be read"] : status.agents.map(threatToWayBack);
+      return texts.filter(Boolean).map((text): Finding => ({ host, result: "remark", text }));
+    });
+}
+
+export function wayBack({ config, examined }: Evidence): Finding[] {
+  return examined.flatMap((each): Finding[] => {
+    const { host, standing, status, images } = each;
+    if (config.back && standing === "left" && !config.observed?.includes(host))
+      return [
+        { host, result: "fails", text: `no good slot from before ${config.version} is kept` },
+      ];
+    if (!isDue(each)) return [];
+    if (config.back)
+      return [{ host, result: "ok", text: `the slot from before ${config.version} is kept` }];
+    if (config.version === "" && !status.slots.some(({ isNext, isBooted }) => isNext && !isBooted))
+      return [{ host, result: "remark", text: "a plain reboot is not taken back" }];
+    if (images === null) return [];
+    const kept = "the running slot is kept";
+    if (status.hasGuard)
+      return [{ host, result: "ok", text: `${kept}, and the guard unit is installed` }];
+    const text = `${kept}, but without the guard unit, a release that breaks SSH is not taken back`;
+    return [{ host, result: "remark", text }];
+  });
+}
+
+export function policy({ config, examined }: Evidence): Finding[] {
+  const { gates: all, soak, waves, healthyFor } = config.policy;
+  const due = examined.filter(isDue);
+  const hasSoak = (soak ?? 0) > 0 || waves.length > 1 || healthyFor > 0;
+  const ungated = due.filter(({ gates: own }) => own.length === 0);
+  const text = "no gate in reboot.healthy, so a release that breaks a service counts as good";
+  return [
+    ...ungated.map(
+      ({ host }): Finding => ({ result: "remark", text, ...(all.length > 0 && { host }) }),
+    ),
+    ...(hasSoak || due.length < 2
+      ? []
+      : [
+          {
+            result: "remark",
+            text: "no waves or soak, so a release that fails late may reach every host",
+          } as const,
+        ]),
+  ];
+}

@@ -1,0 +1,198 @@
+import { z } from "zod";
+import {
+  type AfterFailure,
+  CONTROLLER_NAMES,
+  type ControllerName,
+  type Pool,
+  type WeeklyWindow,
+} from "../../../core/drain-controller/index.js";
+import type { Micros, NodeIndex } from "../../../core/kernel/index.js";
+import type { Pod, PodSpec, Snapshot } from "../../../core/kubernetes/index.js";
+import {
+  count,
+  duration,
+  micros,
+  nodes,
+  positiveSpan,
+  text,
+  textMap,
+  texts,
+  zoneTable,
+} from "../schema/json-fields.js";
+import type { Span } from "../values/span.js";
+
+/** A snapshot as JSON. Pods name their spec by its number, because equal pods must share one. */
+export interface StoredCluster extends Omit<Snapshot, "pods"> {
+  readonly specs: readonly PodSpec[];
+  readonly pods: readonly (Omit<Pod, "spec"> & { readonly spec: number })[];
+}
+
+/** The Kubernetes cluster whose nodes some hosts are. */
+export interface KubernetesSpec {
+  /** The host of each node. */
+  readonly hosts: readonly NodeIndex[];
+  /** Pods without a node are placed when the run begins. */
+  readonly cluster: StoredCluster;
+  readonly podStart: Span;
+  readonly podStop: Span;
+  /** A drain or a lock that lasts longer violates an invariant. */
+  readonly stuckAfter: Micros;
+  readonly controller: ControllerName;
+  /** The remaining settings are null where the controller's default applies. */
+  readonly maxReboots: Pool["max"] | null;
+  readonly window: WeeklyWindow | null;
+  readonly period: Micros | null;
+  readonly lockExpiry: Micros | null;
+  readonly drainTimeout: Micros | null;
+  readonly afterFailure: AfterFailure | null;
+  readonly force: boolean | null;
+}
+
+export function storeCluster({ pods, ...rest }: Snapshot): StoredCluster {
+  const numbers = new Map([...new Set(pods.map(({ spec }) => spec))].map((spec, i) => [spec, i]));
+  const stored = pods.map((pod) => ({ ...pod, spec: numbers.get(pod.spec) as number }));
+  return { ...rest, specs: [...numbers.keys()], pods: stored };
+}
+
+export function restoreCluster({ pods, specs, ...rest }: StoredCluster): Snapshot {
+  return { ...rest, pods: pods.map((pod) => ({ ...pod, spec: specs[pod.spec] as PodSpec })) };
+}
+
+const flag = z.boolean();
+const quantities = z.record(text, z.number().min(0));
+const effect = z.enum(["NoSchedule", "PreferNoSchedule", "NoExecute"]);
+const operator = z.enum(["In", "NotIn", "Exists", "DoesNotExist", "Gt", "Lt"]);
+const selector = z.array(z.strictObject({ key: text, operator, values: texts }));
+const nodeTerms = z.array(z.array(selector));
+const affinity = z.array(
+  z.strictObject({
+    selector: selector.nullable(),
+    namespaces: texts,
+    namespaceSelector: selector.nullable(),
+    topologyKey: text,
+  }),
+);
+
+const podSpec = z.strictObject({
+  namespace: text,
+  labels: textMap,
+  requests: quantities,
+  priority: z.int(),
+  mayPreempt: flag,
+  tolerations: z.array(
+    z.strictObject({
+      key: text,
+      value: text.nullable(),
+      effect: effect.nullable(),
+      duration: z.number().exactOptional(),
+    }),
+  ),
+  nodeAffinity: nodeTerms,
+  volumes: nodeTerms,
+  exclusiveClaims: texts,
+  ports: z.array(z.strictObject({ port: count, protocol: text, address: text })),
+  affinity,
+  antiAffinity: affinity,
+  spread: z.array(
+    z.strictObject({
+      selector: selector.nullable(),
+      topologyKey: text,
+      maxSkew: count,
+      minDomains: count,
+      honorsAffinity: flag,
+      honorsTaints: flag,
+    }),
+  ),
+  hasEmptyDir: flag,
+  gracePeriod: z.number().min(0),
+  doubts: texts,
+  holds: z
+    .array(z.strictObject({ on: z.enum(["eviction", "deletion"]), reason: text }))
+    .exactOptional(),
+});
+
+const pod = z.strictObject({
+  name: text,
+  generation: count,
+  spec: count,
+  requests: quantities,
+  node: count.nullable(),
+  owner: count.nullable(),
+  phase: z.enum(["Pending", "Running", "Ended", "Gone"]),
+  isReady: flag,
+  isFailing: flag,
+  isTerminating: flag,
+  due: micros.nullable(),
+});
+
+const node = z.strictObject({
+  name: text,
+  labels: textMap,
+  taints: z.array(z.strictObject({ key: text, value: text, effect })),
+  allocatable: quantities,
+  isCordoned: flag,
+  isReady: flag,
+});
+
+const owner = z.strictObject({
+  kind: text,
+  name: text,
+  scale: z.strictObject({ name: text, replicas: count }).nullable(),
+  isOrdered: flag,
+});
+
+const amount = { value: count, isPercent: flag };
+
+const budget = z.strictObject({
+  name: text,
+  namespace: text,
+  selector: selector.nullable(),
+  limit: z.strictObject({ kind: z.enum(["minAvailable", "maxUnavailable", "allowed"]), ...amount }),
+  alwaysEvictsUnready: flag,
+  expectedPods: count.nullable(),
+  doubt: text.nullable(),
+  releasedAfter: micros.exactOptional(),
+});
+
+export const clusterJson: z.ZodType<StoredCluster> = z
+  .strictObject({
+    nodes: z.array(node),
+    owners: z.array(owner),
+    budgets: z.array(budget),
+    namespaces: z.array(z.strictObject({ name: text, labels: textMap })),
+    specs: z.array(podSpec),
+    pods: z.array(pod),
+  })
+  .refine(
+    (all) =>
+      all.pods.every(
+        (each) =>
+          each.spec < all.specs.length &&
+          (each.node ?? -1) < all.nodes.length &&
+          (each.owner ?? -1) < all.owners.length,
+      ),
+    "a pod has an unknown spec, node or owner",
+  );
+
+export const kubernetesJson: z.ZodType<KubernetesSpec> = z
+  .strictObject({
+    hosts: nodes,
+    cluster: clusterJson,
+    podStart: positiveSpan,
+    podStop: positiveSpan,
+    stuckAfter: duration,
+    controller: z.enum(CONTROLLER_NAMES),
+    maxReboots: z.strictObject(amount).nullable(),
+    window: z
+      .strictObject({
+        spans: z.array(z.strictObject({ start: micros, end: micros })),
+        zone: zoneTable,
+      })
+      .nullable(),
+    period: duration.nullable(),
+    lockExpiry: duration.nullable(),
+    drainTimeout: duration.nullable(),
+    afterFailure: z.enum(["retry", "reboot", "release", "fail", "skip"]).nullable(),
+    force: flag.nullable(),
+  })
+  .refine(({ cluster, hosts }) => hosts.length === cluster.nodes.length, "a node has no host");

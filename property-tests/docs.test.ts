@@ -11,6 +11,7 @@ const root = resolve(dirname(fileURLToPath(import.meta.url)), "..");
 const read = (file: string): string => readFileSync(join(root, file), "utf8");
 const pages = [
   "README.md",
+  "CONTRIBUTING.md",
   ...readdirSync(join(root, "docs"), { recursive: true }).map((name) => `docs/${name}`),
 ]
   .filter((name) => name.endsWith(".md"))
@@ -54,7 +55,7 @@ test("every relative link leads to a file, and every anchor to a heading", () =>
 });
 
 test("every relative link leads to a file that the package contains", () => {
-  const packed = /^(docs|scenarios)(\/|$)|^(README\.md|CHANGELOG\.md|LICENSE)$/;
+  const packed = /^(docs|scenarios)(\/|$)|^(README\.md|CHANGELOG\.md|CONTRIBUTING\.md|LICENSE)$/;
   const missing = pages.flatMap(({ file, text }) =>
     linksOf(text)
       .filter((link) => !link.startsWith("#"))
@@ -67,7 +68,7 @@ test("every relative link leads to a file that the package contains", () => {
 test("the manual's index links to every page", () => {
   const linked = new Set(linksOf(read("docs/README.md")).map((link) => `docs/${link}`));
   const missing = pages.map(({ file }) => file).filter((file) => !linked.has(file));
-  expect(missing).toEqual(["README.md", "docs/README.md"]);
+  expect(missing).toEqual(["README.md", "CONTRIBUTING.md", "docs/README.md"]);
 });
 
 /** Code as written in a page: blocks, and spans within the text. */

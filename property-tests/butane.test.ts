@@ -149,6 +149,44 @@ timeline: [{ at: 10s, do: attempt-update, hosts: a }]`;
   for (const story of stories) expect(story).toContain("unknown strategy: etcd_lock");
 });
 
+const NO_ENGINE = units({ name: "update-engine.service", mask: true });
+
+test.each([
+  ["runs", ""],
+  ["is masked", NO_ENGINE],
+])("with the strategy off, Flatcar's locksmithd ends once if update_engine %s", (_, engine) => {
+  const butane = FLATCAR + file(UPDATE_CONF, "REBOOT_STRATEGY=off") + engine;
+  const { timeline, matching } = run(scenarioOf({ butane }, "duration: 3m"));
+  expect(problemsIn(timeline)).toEqual([]);
+  expect(matching(/locksmith\.state.*exited/)).toHaveLength(1);
+});
+
+test("a locksmithd that fails without update_engine is explained by that, and not by etcd", () => {
+  const { timeline } = run(scenarioOf({ butane: FLATCAR + NO_ENGINE }, "duration: 3m"));
+  const stories = problemsIn(timeline).map((problem) => JSON.stringify(storyOf(timeline, problem)));
+  expect(stories).toEqual([expect.stringContaining("update-engine.service stopped or masked")]);
+});
+
+const WANTED = "[Install]\nWantedBy=multi-user.target";
+const CHECK = "[Unit]\nBefore=boot-complete.target\n[Install]\nRequiredBy=boot-complete.target";
+
+test.each([
+  ["starts after a oneshot that ends", WANTED, { after: "5s", code: 0 }, 1],
+  ["starts after a oneshot that fails", WANTED, { after: "5s", code: 1 }, 1],
+  ["waits for a oneshot that never ends", WANTED, "never", 0],
+  ["starts after a boot check that passes", CHECK, { after: "5s", code: 0 }, 1],
+  ["does not start after a boot check that fails", CHECK, { after: "5s", code: 1 }, 0],
+])("Zincati %s", (_, links, exits, active) => {
+  const contents = `[Service]\nType=oneshot\nExecStart=/opt/bin/app\n${links}\n`;
+  const butane = FCOS + units({ name: "app.service", enabled: true, contents });
+  const rest = `duration: 1m
+processes: ${JSON.stringify({ app: { exits } })}
+expect:
+  - { unit: zincati.service, active: 0, at: 4s }
+  - { unit: zincati.service, active: ${active}, at: 1m }`;
+  expect(brokenIn({ butane }, rest)).toEqual([]);
+});
+
 test("no-overwrite is explained by its config, and its counterfactual holds", () => {
   const loaded = loadScenario("scenarios/butane/no-overwrite.yaml");
   const fixed = loaded.ok ? counterfactual(loaded.value) : null;

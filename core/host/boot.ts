@@ -24,7 +24,7 @@ import { goDown, shortcutOf, stopMember } from "./power.js";
 import { REBOOT_REASONS } from "./reboot-reason.js";
 import { stepSystemd } from "./systemdlink.js";
 import { bootId } from "./updater.js";
-import { FLATCAR_UNITS, vendorUnits } from "./vendor.js";
+import { vendorUnits } from "./vendor.js";
 
 /** Firmware and boot loader: selects a slot, uses up one of its tries and loads the kernel. */
 export function loadSlot(step: HostStep): void {
@@ -88,7 +88,6 @@ export function kernelUp(step: HostStep): void {
   const vendor = [
     ...packageUnits(host.config),
     ...vendorUnits(host.config.oemConfig !== undefined, familyOf(host.config)),
-    ...(host.config.flatcar ? FLATCAR_UNITS : []),
     ...(host.containers === undefined ? [] : CONTAINER_UNITS),
   ];
   stepSystemd(step, {

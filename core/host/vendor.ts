@@ -1,17 +1,11 @@
-import { type Family, isAgentless } from "./family.js";
+import type { Family } from "./family.js";
 import type { OsFamily } from "./state.js";
 
-/**
- * Unit files in /usr/lib/systemd/system of an OS image: those of CoreOS that cloud-configs refer
- * to. Their ExecStart= names the daemons that this simulator models.
- */
-const VENDOR_UNITS: Readonly<Record<string, string>> = {
-  "multi-user.target": `[Unit]
-Description=Multi-User System
-Requires=basic.target
-After=basic.target
-Wants=user-cloudinit.service update-engine.service locksmithd.service
-`,
+/** Files in /usr/lib/systemd/system, by name. Their ExecStart= names the daemons that are modelled. */
+type Units = Readonly<Record<string, string>>;
+
+/** The units that cloud-configs refer to, as CoreOS had them. Hosts of every family accept a cloud-config. */
+const COMMON_UNITS: Units = {
   "basic.target": `[Unit]
 Description=Basic System
 Wants=network-online.target
@@ -32,35 +26,6 @@ After=network-online.target
 Type=oneshot
 RemainAfterExit=yes
 ExecStart=/usr/bin/coreos-cloudinit --from-file=/var/lib/coreos-install/user_data
-
-[Install]
-WantedBy=multi-user.target
-`,
-  "update-engine.service": `[Unit]
-Description=Update Engine
-After=network-online.target
-
-[Service]
-Type=simple
-Restart=always
-RestartSec=30
-ExecStart=/usr/sbin/update_engine -foreground -logtostderr
-
-[Install]
-WantedBy=multi-user.target
-`,
-  "locksmithd.service": `[Unit]
-Description=Cluster reboot manager
-After=update-engine.service
-Requires=update-engine.service
-
-[Service]
-Type=simple
-Restart=always
-RestartSec=10
-EnvironmentFile=-/usr/share/coreos/update.conf
-EnvironmentFile=-/etc/coreos/update.conf
-ExecStart=/usr/lib/locksmith/locksmithd
 
 [Install]
 WantedBy=multi-user.target
@@ -95,7 +60,7 @@ export const OEM_CLOUDINIT = "system-cloudinit@usr-share-oem-cloud\\x2dconfig.ym
  * config follows even if the first one failed, so its settings take precedence (coreos-cloudinit
  * 1.14, units/).
  */
-const OEM_UNITS: Readonly<Record<string, string>> = {
+const OEM_UNITS: Units = {
   "system-config.target": `[Unit]
 Description=Load system-provided cloud configs
 Requires=${OEM_CLOUDINIT}
@@ -117,13 +82,91 @@ After=system-config.target
 `,
 };
 
+/** On Flatcar, /etc/coreos is a link to this file's folder. Here both files count, and this one wins. */
+export const FLATCAR_UPDATE_CONF = "/etc/flatcar/update.conf";
+
 /** The unit that updates hosts of another OS family, in place of update_engine and locksmithd. */
-const AGENT_UNITS: Readonly<Record<OsFamily, { readonly name: string; readonly text: string }>> = {
-  "fedora-coreos": {
-    name: "zincati.service",
-    text: `[Unit]
-Description=Zincati Update Agent
+const AGENTS: Readonly<Record<OsFamily, string>> = {
+  "fedora-coreos": "zincati.service",
+  bottlerocket: "apiserver.service",
+};
+
+/** CoreOS keeps the units of its time. */
+const COREOS_UPDATERS: Units = {
+  "update-engine.service": `[Unit]
+Description=Update Engine
 After=network-online.target
+
+[Service]
+Type=simple
+Restart=always
+RestartSec=30
+ExecStart=/usr/sbin/update_engine -foreground -logtostderr
+
+[Install]
+WantedBy=multi-user.target
+`,
+  "locksmithd.service": `[Unit]
+Description=Cluster reboot manager
+After=update-engine.service
+Requires=update-engine.service
+
+[Service]
+Type=simple
+Restart=always
+RestartSec=10
+EnvironmentFile=-/usr/share/coreos/update.conf
+EnvironmentFile=-/etc/coreos/update.conf
+ExecStart=/usr/lib/locksmith/locksmithd
+
+[Install]
+WantedBy=multi-user.target
+`,
+};
+
+/**
+ * After systemd/ of flatcar/update_engine (33c1cab8) and flatcar/locksmith (439d44f2). With the strategy `off`,
+ * locksmithd exits with 0 and stays stopped. update_engine is ready at once, where the real one takes a name on D-Bus.
+ */
+const FLATCAR_UPDATERS: Units = {
+  "update-engine.service": `[Unit]
+Description=Update Engine
+
+[Service]
+Type=simple
+Restart=always
+RestartSec=30
+ExecStart=/usr/sbin/update_engine -foreground -logtostderr
+
+[Install]
+WantedBy=multi-user.target
+`,
+  "locksmithd.service": `[Unit]
+Description=Cluster reboot manager
+After=update-engine.service
+
+[Service]
+Type=simple
+Restart=on-failure
+RestartSec=10
+EnvironmentFile=-/usr/share/coreos/update.conf
+EnvironmentFile=-/etc/coreos/update.conf
+EnvironmentFile=-${FLATCAR_UPDATE_CONF}
+ExecStart=/usr/lib/locksmith/locksmithd
+
+[Install]
+WantedBy=multi-user.target
+`,
+};
+
+/**
+ * After dist/systemd/ of coreos/zincati (0203478b). It waits for the end of the boot, so that a release that breaks
+ * the boot doesn't spread. It is ready at once, where the real one notifies systemd.
+ */
+const ZINCATI = `[Unit]
+Description=Zincati Update Agent
+Requires=boot-complete.target
+After=network.target multi-user.target boot-complete.target
 
 [Service]
 Type=simple
@@ -133,11 +176,16 @@ ExecStart=/usr/libexec/zincati agent
 
 [Install]
 WantedBy=multi-user.target
-`,
-  },
-  bottlerocket: {
-    name: "apiserver.service",
-    text: `[Unit]
+`;
+
+/** Users' health checks attach to this target with RequiredBy= and Before= (systemd.special(7)). */
+const BOOT_COMPLETE = `[Unit]
+Description=Boot Completion Check
+Requires=sysinit.target
+After=sysinit.target
+`;
+
+const BOTTLEROCKET_API = `[Unit]
 Description=Bottlerocket API server
 After=network-online.target
 
@@ -149,19 +197,49 @@ ExecStart=/usr/bin/apiserver
 
 [Install]
 WantedBy=multi-user.target
-`,
+`;
+
+/** What the image of a family has besides the common units. */
+interface FamilyUnits {
+  /** The units that multi-user.target wants. */
+  readonly enabled: Units;
+  /** The units that start only if another one needs them. */
+  readonly others?: Units;
+}
+
+const FAMILY_UNITS: Readonly<Record<Family, FamilyUnits>> = {
+  coreos: { enabled: COREOS_UPDATERS },
+  flatcar: { enabled: FLATCAR_UPDATERS },
+  "fedora-coreos": {
+    enabled: { [AGENTS["fedora-coreos"]]: ZINCATI },
+    others: { "boot-complete.target": BOOT_COMPLETE },
   },
+  bottlerocket: { enabled: { [AGENTS.bottlerocket]: BOTTLEROCKET_API } },
+  rauc: { enabled: {} },
+  sysupdate: { enabled: {} },
+  bootc: { enabled: {} },
+  packages: { enabled: {} },
 };
 
-/** Whether `vendorUnits` contains a unit of this name. */
-export const isVendorUnit = (name: string): boolean => name in VENDOR_UNITS || name in OEM_UNITS;
+function multiUserTarget(enabled: Units): string {
+  return `[Unit]
+Description=Multi-User System
+Requires=basic.target
+After=basic.target
+Wants=user-cloudinit.service ${Object.keys(enabled).join(" ")}
+`;
+}
+
+/** Whether `vendorUnits` contains a unit of this name for CoreOS and Flatcar. */
+export const isVendorUnit = (name: string): boolean =>
+  name in COMMON_UNITS || name in COREOS_UPDATERS || name in OEM_UNITS;
 
 /** Whether this unit updates hosts of this family. */
 export const isAgentUnit = (family: OsFamily | undefined, unit: string): boolean =>
-  family !== undefined && AGENT_UNITS[family].name === unit;
+  family !== undefined && AGENTS[family] === unit;
 
 /** Returns the name of the unit that updates hosts of this family. */
-export const agentUnit = (family: OsFamily): string => AGENT_UNITS[family].name;
+export const agentUnit = (family: OsFamily): string => AGENTS[family];
 
 /**
  * Returns the files in /usr/lib/systemd/system.
@@ -172,27 +250,13 @@ export function vendorUnits(
   oem: boolean,
   family: Family = "coreos",
 ): { readonly name: string; readonly text: string }[] {
-  const units = { ...VENDOR_UNITS, ...(oem ? OEM_UNITS : {}) };
-  const all = Object.entries(units).map(([name, text]) => ({ name, text }));
-  if (family === "coreos" || family === "flatcar") return all;
-  const agents = isAgentless(family) ? [] : [AGENT_UNITS[family]];
-  const wanted = agents.map(({ name }) => name).join(" ");
-  return all
-    .filter(({ name }) => !COREOS_UPDATERS.includes(name))
-    .map(({ name, text }) => ({ name, text: text.replace(COREOS_UPDATERS.join(" "), wanted) }))
-    .concat(agents);
+  const { enabled, others } = FAMILY_UNITS[family];
+  const units = {
+    "multi-user.target": multiUserTarget(enabled),
+    ...COMMON_UNITS,
+    ...enabled,
+    ...others,
+    ...(oem ? OEM_UNITS : {}),
+  };
+  return Object.entries(units).map(([name, text]) => ({ name, text }));
 }
-
-/** On Flatcar, /etc/coreos is a link to this file's folder. Here both files count, and this one wins. */
-export const FLATCAR_UPDATE_CONF = "/etc/flatcar/update.conf";
-
-/** What Flatcar's units have in addition to those of CoreOS. */
-export const FLATCAR_UNITS = [
-  {
-    name: "locksmithd.service.d/10-flatcar.conf",
-    text: `[Service]\nEnvironmentFile=-${FLATCAR_UPDATE_CONF}\n`,
-  },
-];
-
-/** As listed in multi-user.target. */
-const COREOS_UPDATERS: readonly string[] = ["update-engine.service", "locksmithd.service"];

@@ -229,6 +229,19 @@ export function usesEtcd(timeline: Timeline, { host, name }: Asked): boolean {
   );
 }
 
+/** Whether locksmithd ended at its start, when it asks update_engine for its status, and that was not running. */
+function lacksUpdateEngine(timeline: Timeline, { host, name, index }: Asked): boolean {
+  if (name !== "locksmithd.service") return false;
+  const start = findFact(
+    factsBack(timeline, ["locksmith.state"], index, { host }),
+    ({ fields }) => fields.state === "running",
+  );
+  return (
+    start?.at === timeline.store.at(index) &&
+    stateOf(timeline, host, "update-engine.service", index)?.fields.active !== "active"
+  );
+}
+
 /** How long a request to etcd may take to fail. */
 const REQUEST_MAX = 10 * SECOND;
 
@@ -286,7 +299,7 @@ export const exited: Rule = (timeline, question) => {
     lapseAt(timeline, host, name, index)?.isByJob === true
   )
     return null;
-  // The updaters exit with an error only because of their settings, and say so only the first time.
+  // The updaters report bad settings only the first time.
   const rejected = findFact(
     factsBack(timeline, ["host.settings-rejected"], index, { host }),
     ({ fields }) => fields.unit === name && /^(?:locksmithd|zincati)$/.test(fields.program),
@@ -297,6 +310,8 @@ export const exited: Rule = (timeline, question) => {
       "bad-configuration",
       rejected,
     );
+  if (result === "exit-code" && lacksUpdateEngine(timeline, question))
+    return say("found update-engine.service stopped or masked", "bad-configuration");
   const etcd = usesEtcd(timeline, question)
     ? question.ask("writes", { from: at - REQUEST_MAX, to: at })
     : null;

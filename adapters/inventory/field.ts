@@ -5,7 +5,7 @@ export type Path = readonly (string | number)[];
 
 /** Where the values of a document are in its text. */
 export interface Origin {
-  readonly problems: Problems;
+  readonly problems: Pick<Problems, "file" | "refuse">;
   readonly find: (path: Path) => Place;
   /** Where the document is in its file, if it is an item of a list that is read in parts. */
   readonly path?: Path;

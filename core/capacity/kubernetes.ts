@@ -9,6 +9,7 @@ import {
   PLAIN_SPEC,
   type PodSpec,
   pendingPod,
+  replacementSpec,
   type Snapshot,
 } from "../kubernetes/index.js";
 import type { Lack, Outcome, Unplaced } from "./forecast.js";
@@ -61,7 +62,9 @@ export class KubernetesPlaces {
         unplaced: this.#describe(waiting, nodes.length),
         gone: notes.filter(({ owner }) => owner === null).map(({ name }) => name),
         preempted,
-        doubts: notes.flatMap(({ name, spec }) => spec.doubts.map((each) => `${name}: ${each}`)),
+        doubts: notes.flatMap(({ name, spec }) =>
+          replacementSpec(spec).doubts.map((each) => `${name}: ${each}`),
+        ),
       };
     });
   }
@@ -75,7 +78,13 @@ export class KubernetesPlaces {
     return this.#plane.tentatively(() => {
       const needed = order.filter((node) => {
         const [mark, pods] = [cluster.mark, this.#movable(node)];
-        for (const id of pods) cluster.changePod(id, { node: null });
+        for (const id of pods) {
+          const { next } = cluster.pod(id).spec;
+          cluster.changePod(id, {
+            node: null,
+            ...(next && { spec: next, requests: next.requests }),
+          });
+        }
         this.#block(node);
         const isEmpty = pods.every((id) => {
           const pod = cluster.pod(id);

@@ -56,6 +56,7 @@ export class Cluster {
   constructor(snapshot: Snapshot, more: readonly PodSpec[] = []) {
     const { budgets, namespaces, nodes, owners, pods } = snapshot;
     const specs = new Set([...pods.map(({ spec }) => spec), ...more]);
+    for (const { next } of specs) if (next !== undefined) specs.add(next);
     const resources = new Set(["cpu", "memory", "pods"]);
     let lowest = Number.POSITIVE_INFINITY;
     for (const { priority, requests } of specs) {

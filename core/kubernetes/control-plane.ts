@@ -2,7 +2,15 @@ import { type Generator, MINUTE, type Micros, TimeHeap } from "../kernel/index.j
 import type { Cluster } from "./cluster.js";
 import { type Refusal, refusalOf } from "./eviction.js";
 import { Fit } from "./filters.js";
-import { isHeld, isLive, type Pod, type PodSpec, pendingPod, type Taint } from "./objects.js";
+import {
+  isHeld,
+  isLive,
+  type Pod,
+  type PodSpec,
+  pendingPod,
+  replacementSpec,
+  type Taint,
+} from "./objects.js";
 import { ownerOf, replacingOf, waitsForSibling } from "./owners.js";
 import { findPreemption } from "./preemption.js";
 import { type Choice, chooseNode } from "./scheduler.js";
@@ -267,7 +275,7 @@ export class ControlPlane {
 
   #replace({ generation, isFailing, name, owner, spec }: Pod): void {
     const fails = isFailing && this.behaviour.failuresLast === true;
-    const pod = pendingPod(name, spec, owner, generation + 1);
+    const pod = pendingPod(name, replacementSpec(spec), owner, generation + 1);
     this.create(fails ? { ...pod, isFailing: true } : pod);
   }
 

@@ -14,7 +14,7 @@ import {
 } from "./drain.js";
 import { idleBudgets, interruptedBy, mayReturn } from "./harms.js";
 import type { NodeDrain } from "./node-drain.js";
-import { isHeld, isLive, type Snapshot } from "./objects.js";
+import { isHeld, isLive, replacementSpec, type Snapshot } from "./objects.js";
 
 /** The answer of `orrery plan drain`. */
 export interface DrainForecast {
@@ -134,7 +134,7 @@ function judge(
   const pods = nodes.flatMap((node) => beginDrain(cluster, node, options).waiting);
   const unsure = pods.flatMap((id) => {
     const { name, spec } = cluster.pod(id);
-    return spec.doubts.map((doubt) => ({ pod: name, doubt }));
+    return replacementSpec(spec).doubts.map((doubt) => ({ pod: name, doubt }));
   });
   const run = (attempt: number, more: Partial<Behaviour> = {}): Outcome =>
     outcomeOf(plane, nodes, options, { ...behaviourOf(attempt), ...more }, attempt > 0);

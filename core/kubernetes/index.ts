@@ -50,6 +50,7 @@ export {
   podTitle,
   type Quantities,
   type Requirement,
+  replacementSpec,
   type Selector,
   type Snapshot,
   type Spread,

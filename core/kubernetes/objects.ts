@@ -86,7 +86,7 @@ export interface HostPort {
   readonly address: string;
 }
 
-/** What a pod has in common with its replacement. Equal pods should share one object, because rules are prepared once for each. */
+/** What a pod asks of the cluster. Equal pods should share one object, because rules are prepared once for each. */
 export interface PodSpec {
   readonly namespace: string;
   readonly labels: Labels;
@@ -110,7 +110,12 @@ export interface PodSpec {
   readonly doubts: readonly string[];
   /** Why it may never leave its node. Absent if nothing holds it. */
   readonly holds?: readonly Hold[];
+  /** The spec of its replacement, which has no `next` itself. Absent if the replacement is equal. */
+  readonly next?: PodSpec;
 }
+
+/** The spec with which a pod comes back after its deletion. */
+export const replacementSpec = (spec: PodSpec): PodSpec => spec.next ?? spec;
 
 /** Something outside of the model that decides whether a pod is evicted, or whether it is gone after its deletion. */
 export interface Hold {

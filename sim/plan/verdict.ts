@@ -5,6 +5,7 @@ import {
   NODE_NAME,
   type Pod,
   podTitle,
+  replacementSpec,
   type Snapshot,
 } from "../../core/kubernetes/index.js";
 import {
@@ -88,7 +89,9 @@ async function worries(plan: RolloutPlan, digests: readonly Digest[], run: Run):
         : [],
     ),
     "doubts-come-true": pods.flatMap(({ name, spec }) =>
-      spec.doubts.map((doubt) => `a drain fails if ${name} finds no place, and ${doubt}`),
+      replacementSpec(spec).doubts.map(
+        (doubt) => `a drain fails if ${name} finds no place, and ${doubt}`,
+      ),
     ),
   };
   const found = drains.replaces ? some(pods.filter(isTied).map(tiedText)) : [];
@@ -127,7 +130,8 @@ function moves({ owners }: Snapshot, { owner }: Pod): boolean {
 
 /** Whether the pod or its volume asks for a node by name. */
 function isTied({ spec }: Pod): boolean {
-  return [...spec.volumes, ...spec.nodeAffinity]
+  const { nodeAffinity, volumes } = replacementSpec(spec);
+  return [...volumes, ...nodeAffinity]
     .flat(2)
     .some(
       ({ key, operator }) =>

@@ -28,7 +28,9 @@ export function scenarioFromCluster(
   const stored = storeCluster(cluster);
   const unknown = new Set([
     ...doubts,
-    ...cluster.pods.flatMap(({ name, spec }) => spec.doubts.map((doubt) => `${name}: ${doubt}`)),
+    ...cluster.pods.flatMap(({ name, spec }) =>
+      (spec.next ?? spec).doubts.map((doubt) => `${name}: ${doubt}`),
+    ),
     ...cluster.budgets.flatMap(({ doubt, name }) => (doubt === null ? [] : `${name}: ${doubt}`)),
   ]);
   const assumptions = [

@@ -73,7 +73,7 @@ const affinity = z.array(
   }),
 );
 
-const podSpec = z.strictObject({
+const ownSpec = z.strictObject({
   namespace: text,
   labels: textMap,
   requests: quantities,
@@ -110,6 +110,8 @@ const podSpec = z.strictObject({
     .array(z.strictObject({ on: z.enum(["eviction", "deletion"]), reason: text }))
     .exactOptional(),
 });
+
+const podSpec = ownSpec.extend({ next: ownSpec.exactOptional() });
 
 const pod = z.strictObject({
   name: text,

@@ -8,7 +8,11 @@ import type { PodDraft } from "./pods.js";
 import { nameOf, readInteger } from "./values.js";
 import { WORKLOAD_KINDS, type Workloads } from "./workloads.js";
 
-export type DraftedPod = PodDraft & { readonly spec: SpecDraft };
+export type DraftedPod = PodDraft & {
+  readonly spec: SpecDraft;
+  /** The JSON of `heritageOf`, if its controller has a template that can change. */
+  readonly heritage?: string;
+};
 
 /** What manifests change. Pods and budgets are keyed by `namespace/name`. */
 export interface Drafts {

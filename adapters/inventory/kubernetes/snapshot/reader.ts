@@ -22,6 +22,8 @@ import {
 import { EvictionWebhooks, overdueHold } from "./holds.js";
 import { readSpec, type SpecDraft } from "./pod-spec.js";
 import { readPod } from "./pods.js";
+import { heritageOf } from "./replacement.js";
+import { nextSpec, replacementOf, TEMPLATE_KINDS } from "./templates.js";
 import {
   type Controller,
   conditionOf,
@@ -47,6 +49,7 @@ export class SnapshotReader {
   readonly #nodes: Node[] = [];
   readonly #pods = new Map<string, DraftedPod>();
   readonly #specs = new Map<string, SpecDraft>();
+  readonly #heritages = new Map<string, string>();
   readonly #budgets = new Map<string, BudgetDraft>();
   readonly #namespaces = new Map<string, Labels>();
   readonly #workloads = new Workloads();
@@ -133,8 +136,7 @@ export class SnapshotReader {
     }));
     const drafts = [...this.#pods.values()];
     const budgets = [...this.#budgets.values()];
-    const distinct = new Set(drafts.map(({ spec }) => spec));
-    const specs = new Map([...distinct].map((each) => [each, this.#resolve(each)]));
+    const specs = this.#specsOf(drafts);
     const owners = new Map<string, { readonly id: number; readonly owner: Owner }>();
     const ownerId = (controller: Controller, labels: Labels): number => {
       const key = `${controller.kind} ${controller.name}`;
@@ -148,7 +150,7 @@ export class SnapshotReader {
     const pods = drafts.flatMap((draft): Pod[] => {
       const node = draft.node === "" ? null : numbers.get(draft.node);
       if (node === undefined) return [];
-      const shared = specs.get(draft.spec) as PodSpec;
+      const shared = specs.get(draft) as PodSpec;
       const overdue = overdueHold(draft.deadline, this.#nowMs);
       const spec =
         overdue === null ? shared : { ...shared, holds: [...(shared.holds ?? []), overdue] };
@@ -177,9 +179,10 @@ export class SnapshotReader {
     };
     const cluster = new Cluster(snapshot);
     const doubted = this.#refused.size;
-    for (const { isTerminating, isUnschedulable, spec } of drafts) {
+    for (const draft of drafts) {
+      const { isTerminating, isUnschedulable, spec } = draft;
       if (!isUnschedulable || isTerminating || this.#refused.has(spec)) continue;
-      if (nodesFor(cluster, specs.get(spec) as PodSpec).length > 0) this.#refused.add(spec);
+      if (nodesFor(cluster, specs.get(draft) as PodSpec).length > 0) this.#refused.add(spec);
     }
     if (this.#refused.size > doubted) return this.finish();
     return { snapshot: { ...snapshot, budgets: checkedBudgets(cluster, budgets) }, cluster };
@@ -210,12 +213,48 @@ export class SnapshotReader {
   }
 
   #addPod(object: Field): void {
-    const draft = readSpec(object, namespaceIn(object));
-    const id = JSON.stringify(draft);
-    const spec = this.#specs.get(id) ?? draft;
-    if (spec === draft) this.#specs.set(id, spec);
+    const spec = this.#shared(readSpec(object, namespaceIn(object)));
     const pod = Object.assign(readPod(object, spec.requests), { spec });
+    if (TEMPLATE_KINDS.includes(pod.owner?.kind ?? "")) {
+      // Its owner may come later in the input.
+      const text = JSON.stringify(heritageOf(object));
+      Object.assign(pod, { heritage: cached(this.#heritages, text, () => text) });
+    }
     this.#pods.set(keyOf(pod), pod);
+  }
+
+  #shared(draft: SpecDraft): SpecDraft {
+    return cached(this.#specs, JSON.stringify(draft), () => draft);
+  }
+
+  /** Pods share a spec if they and their replacements are equal. */
+  #specsOf(pods: readonly DraftedPod[]): Map<DraftedPod, PodSpec> {
+    const plain = new Map<SpecDraft, PodSpec>();
+    const resolved = (draft: SpecDraft): PodSpec =>
+      cached(plain, draft, () => this.#resolve(draft));
+    const pairs = new Map<SpecDraft, Map<SpecDraft, PodSpec>>();
+    const known = new Map<string, Map<string, PodSpec>>();
+    const specOf = ({ heritage, name, owner, spec }: DraftedPod): PodSpec => {
+      const template = owner && this.#workloads.templateOf(owner);
+      if (heritage === undefined || owner === null || template === null) return resolved(spec);
+      // Only in a StatefulSet does the name of a pod matter.
+      const key = `${owner.kind} ${owner.kind === "StatefulSet" ? name : owner.name}`;
+      return cached(
+        cached(known, heritage, () => new Map()),
+        key,
+        () => {
+          const next = nextSpec(replacementOf(name, JSON.parse(heritage), template), spec);
+          if (next === spec) return resolved(spec);
+          const shared = this.#shared(next);
+          return cached(
+            cached(pairs, spec, () => new Map()),
+            shared,
+            () => ({ ...resolved(spec), next: resolved(shared) }),
+          );
+        },
+      );
+    };
+    return new Map(pods.map((pod) => [pod, specOf(pod)]));
   }
 
   #addPriority(object: Field): void {
@@ -265,6 +304,12 @@ export class SnapshotReader {
       ...(holds.length > 0 && { holds }),
     };
   }
+}
+
+function cached<Key, Value>(map: Map<Key, Value>, key: Key, make: () => Value): Value {
+  const value = map.get(key) ?? make();
+  map.set(key, value);
+  return value;
 }
 
 const labelsOf = (object: Field): Labels => readLabels(object.get("metadata", "labels"));

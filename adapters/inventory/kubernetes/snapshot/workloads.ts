@@ -1,5 +1,6 @@
 import { type Labels, type Owner, workloadName } from "../../../../core/kubernetes/index.js";
 import type { Field } from "../../field.js";
+import { readTemplate, TEMPLATE_KINDS, type Template } from "./templates.js";
 import { type Controller, controllerOf, nameOf, namespaceIn, readInteger } from "./values.js";
 
 /** The kinds that have replicas, by their names in lower case. */
@@ -14,6 +15,7 @@ interface Workload {
   readonly replicas: number;
   readonly parent: Controller | null;
   readonly isParallel: boolean;
+  readonly template: Template | null;
 }
 
 /** The objects that have replicas, by titles such as "Deployment shop/web". */
@@ -28,7 +30,16 @@ export class Workloads {
 
   set(title: string, object: Field, replicas: number): void {
     const isParallel = object.get("spec", "podManagementPolicy").text() === "Parallel";
-    this.#all.set(title, { replicas, parent: controllerOf(object), isParallel });
+    // Most ReplicaSets are old revisions without pods, whose templates would only take memory.
+    const makesPods = replicas > 0 && TEMPLATE_KINDS.some((kind) => title.startsWith(`${kind} `));
+    const template = makesPods
+      ? readTemplate(object, this.#all.get(title)?.template ?? null)
+      : null;
+    this.#all.set(title, { replicas, parent: controllerOf(object), isParallel, template });
+  }
+
+  templateOf({ kind, name }: Controller): Template | null {
+    return this.#all.get(`${kind} ${name}`)?.template ?? null;
   }
 
   replicasOf(title: string): number | undefined {

@@ -204,6 +204,18 @@ test("the history that a member replays adds nobody, but a member that is added 
   );
   expect(grown.cause).toBe("member-added-not-started");
   expect(grown.sentence).toContain("10.0.0.2 was added");
+  // The quorum is lost until the second member runs, which is an incident only if that takes long.
+  const joinedAt = (second: number) => {
+    const elected: Line[] = [
+      [12, `raft: ${A} stepped down to follower since quorum is not active`],
+      [second - 1, `rafthttp: peer ${B} became active`],
+      [second, `raft: ${A} became leader at term 5`],
+      [90, "mvcc: store.index: compact 5"],
+    ];
+    return explain({ n1: [...start, added(10, B, 2), ...elected] }, capnslog);
+  };
+  expect(joinedAt(16).cause).toBe("none");
+  expect(joinedAt(60).sentence).toContain("no quorum");
 });
 
 test("a learner does not count for the quorum until raft lists it as a voter", () => {

@@ -37,7 +37,7 @@ export interface Complaint {
 
 /** The programs without which a host does not serve its cluster. */
 export const VITAL =
-  /etcd|kube(?:let|-[a-z-]*[a-z])?|k3s|rke2|k0s|docker|containerd|crio|fleet|flannel|patroni|talos/;
+  /etcd|(?<!mini)kube(?:let|-[a-z-]*[a-z])?|k3s|rke2|k0s|docker|containerd|crio|fleet|flannel|patroni|talos/;
 
 /** Those that update and reboot it. */
 export const UPDATING =

@@ -139,8 +139,9 @@ test("the logs between the objects of a cluster's dump are read", () => {
   expect(read({ "dump.txt": [list, ...logs].join("\n") }).seen).toEqual(["cp-1 10", "cp-2 20"]);
 });
 
-test("the containers in the logs of minikube are on its one host", () => {
+test("in the logs of minikube, the containers are on its one host, and the tool is none", () => {
   const lines = [
+    "==> Last Start <==\nW0304 05:06:01.000000 7 logs.go:284] No container was found",
     "==> Docker <==\nMar 04 05:06:07 h1 dockerd[7]: up",
     `==> etcd [0123456789ab] <==\n${zap(20)}`,
     `==> etcd [ba9876543210] <==\n${zap(10)}`,

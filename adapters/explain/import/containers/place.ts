@@ -22,6 +22,13 @@ const POD_PATHS = [
 const TALOS_PATH =
   /(?:^|\/)(?<node>[^/]+)\/(?:service-logs\/|kubernetes-logs\/[^/]+\/|(?=controller-runtime\.))(?<program>[^/]+?)(?:-exited)?\.log$/;
 
+/** A container's section in `minikube logs`. One that was restarted has two, with different IDs. */
+const MINIKUBE_SECTION = /^([\w.-]+) \[[\da-f]{12,64}\]$/;
+
+/** The sections there that the tool itself has written. It runs outside of the node, and often in another time zone. */
+const MINIKUBE_OWN = /^(?:Audit|Last Start)$/;
+const MINIKUBE_TOOL: Place = { host: "minikube-cli", hostFrom: "none", program: "minikube-cli" };
+
 /** The name of a static pod ends with that of its node. */
 const STATIC_POD = /^(?:etcd|kube-(?:apiserver|controller-manager|scheduler))-(.+)$/;
 
@@ -67,8 +74,8 @@ export const isNameOfContent = (name: string): boolean =>
  * @param own - the end of the path, whose folders may be named after a host
  */
 export function placeOf(path: string, own = path): Place {
-  // A section of `minikube logs`. A container that was restarted has two, with different IDs.
-  const container = /^([\w.-]+) \[[\da-f]{12,64}\]$/.exec(path)?.[1];
+  const container = MINIKUBE_SECTION.exec(path)?.[1];
+  if (MINIKUBE_OWN.test(path)) return MINIKUBE_TOOL;
   if (container) return { host: container, hostFrom: "none", program: container, isLocal: true };
   for (const pattern of POD_PATHS) {
     const { pod, program = "" } = pattern.exec(path)?.groups ?? {};

@@ -6,7 +6,7 @@ import { withoutSecrets } from "../secrets.js";
 /** Words by which a line without a level reports trouble. */
 export const TROUBLE = new RegExp(
   String.raw`\b(?:${[
-    "errors?|fail(?:ed|ures?|s)?|fatal|panic|emerg|unable|cannot|can't|could(?: not|n't)|invalid|corrupt(?:ed|ion)?",
+    "errors?|(?<!on-)fail(?:ed|ures?|s)?|fatal|panic|emerg|unable|cannot|can't|could(?: not|n't)|invalid|corrupt(?:ed|ion)?",
     "denied|refused|rejected|forbidden|expired|x509|unreachable|timed out|deadline exceeded|unknown (?:flag|option)",
     "not (?:found|defined|permitted|supported)|no (?:such|space|route)|too many|out ?of ?memory\\w*|already in use|read-only file",
   ].join("|")})\b`,

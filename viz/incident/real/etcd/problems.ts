@@ -111,10 +111,24 @@ function isPlanned(history: History, outage: Outage): boolean {
   });
 }
 
+/** A member that is started right after it was added costs at most this time. */
+const JOIN_OUTAGE_MAX = 10 * SECOND;
+
+/** A cluster that grows from one member elects that one, and then has no quorum from the addition of the second until that runs. */
+function isGrowth(history: History, { fact, from, to, isElection }: Outage): boolean {
+  const { length } = fact.fields.members;
+  if (length === 1) return isElection;
+  if (length !== 2 || to === null || to - from > JOIN_OUTAGE_MAX) return false;
+  const added = history.within({ from: to - JOIN_OUTAGE_MAX, to: from }, 0, "etcd.member-added");
+  return added.some(({ data }) => data.initial !== true);
+}
+
 function outages(history: History): Problem[] {
   const clusters = [...new Set(history.outages.map(({ fact }) => fact.fields.cluster))];
   return clusters.flatMap((name) => {
-    const own = history.outages.filter(({ fact }) => fact.data.cluster === name);
+    const own = history.outages.filter(
+      (one) => one.fact.data.cluster === name && !isGrowth(history, one),
+    );
     const members = distinct(own.flatMap(({ fact }) => fact.fields.members));
     // The etcd of a single host is down whenever its member is.
     if (members.length < 2) return [];

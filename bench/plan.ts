@@ -9,7 +9,7 @@ import { runAlone } from "./simulation.js";
 /** Answers of `orrery plan`, in CPU time. Each process runs one, as the command does. */
 export const PLANS: Readonly<Record<string, () => void>> = {
   "plan-month": () => measure("10,000 hosts for 30 days", planOf(10_000, 14), 1),
-  "plan-futures": () => measure("1,000 futures of 1,000 hosts", planOf(1_000, 20), 1_000),
+  "plan-futures": () => measure("1,000 rollouts of 1,000 hosts", planOf(1_000, 20), 1_000),
   "plan-large": () => measure("100,000 hosts", planOf(100_000, 140, 50), 1),
   "plan-pods": measureDrainingRollouts,
   "plan-capacity": measureOpenb,

@@ -117,7 +117,7 @@ describe("drains in a rollout", () => {
       "reboot: { pools: [{ name: rest, hosts: [n2, n3], paused: true }] }",
     );
     expect(answer.verdict).toBe("may-hang");
-    expect(firstLine(answer)).toMatch(/may hang.* on n1 in \d+ % of the futures: shop\/big-/);
+    expect(firstLine(answer)).toMatch(/may hang.* on n1 in \d+ % of the runs: shop\/big-/);
   });
 
   test.each([

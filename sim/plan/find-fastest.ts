@@ -11,7 +11,7 @@ export type Findable = (typeof FINDABLE)[number];
 
 export type Found = Readonly<Partial<Record<Findable, number>>>;
 
-/** Hosts in all futures of one trial. More make the search slow, and hardly more exact. */
+/** Hosts in all runs of one trial. More make the search slow, and hardly more exact. */
 const HOSTS_PER_TRIAL = 20_000;
 const FUTURES_MAX = 20;
 

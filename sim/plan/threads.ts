@@ -11,7 +11,7 @@ export interface Batch {
   readonly count: number;
 }
 
-/** With fewer hosts in all futures, starting threads takes longer than the futures. */
+/** With fewer hosts in all runs, starting threads takes longer than the futures. */
 const HOSTS_PER_THREAD = 100_000;
 
 /** Executes a plan's futures, on several threads if they are many. The result doesn't depend on their number. */

@@ -119,7 +119,7 @@ export function updatedOf({ done, hosts, missing }: RolloutForecast): Range {
 function failureRows({ failures }: RolloutForecast): (readonly [string, string])[] {
   if (failures === null) return [];
   const { haltedPpm, hosts } = failures;
-  const halted = haltedPpm === 0 ? "never halts" : `halts in ${percent(haltedPpm)} of the futures`;
+  const halted = haltedPpm === 0 ? "never halts" : `halts in ${percent(haltedPpm)} of the runs`;
   return [["fails on", `${rangeText(hosts, String)} hosts; the rollout ${halted}`]];
 }
 
@@ -155,7 +155,7 @@ function downText({ away, quorum }: RolloutForecast): string {
   const text =
     lostPpm === 0
       ? "etcd keeps quorum"
-      : `etcd loses its quorum in ${percent(lostPpm)} of the futures`;
+      : `etcd loses its quorum in ${percent(lostPpm)} of the runs`;
   const margin = marginZero.middle > 0 ? `, margin 0 for ${spanText(marginZero.middle)}` : "";
   const { down } = quorum;
   const dead = down.length === 0 ? "" : `; members that are down already: ${namesText(down)}`;

@@ -30,7 +30,7 @@ function verdictSentence(forecast: RolloutForecast): string {
       return `The rollout hangs on ${hang?.host}${others}: ${podsText(hang?.pods ?? [], 1)}.`;
     }
     case "may-hang":
-      return `The rollout may hang, depending on the scheduler's choices and the order of evictions. It does on ${hang?.host} in ${percent(hang?.ppm ?? 0)} of the futures: ${podsText(hang?.pods ?? [], 1)}.`;
+      return `The rollout may hang, depending on the scheduler's choices and the order of evictions. It does on ${hang?.host} in ${percent(hang?.ppm ?? 0)} of the runs: ${podsText(hang?.pods ?? [], 1)}.`;
     case "incomplete": {
       const [first] = never;
       const lost = (quorum?.lostPpm ?? 0) > 0 ? ", and etcd may lose its quorum" : "";
@@ -66,7 +66,7 @@ export function troubleRows({ hangs, troubles }: RolloutForecast): (readonly [st
   return Object.entries(TROUBLES).flatMap(([kind, name]) => {
     const all = [...hangs, ...troubles].filter((trouble) => trouble.kind === kind);
     const lines = all.slice(0, HOSTS_MAX).map(({ host, pods, ppm }) => {
-      const share = ppm === CERTAIN ? "" : ` (${percent(ppm)} of the futures)`;
+      const share = ppm === CERTAIN ? "" : ` (${percent(ppm)} of the runs)`;
       return printable(`${host}${share}: ${podsText(pods, PODS_MAX)}`);
     });
     if (all.length > HOSTS_MAX) lines.push(`and ${counted(all.length - HOSTS_MAX, "more host")}`);
@@ -83,7 +83,7 @@ export function interruptionRows({
   return (
     [
       [true, "no ready pod for a time"],
-      [false, "no ready pod in some futures"],
+      [false, "no ready pod in some runs"],
     ] as const
   ).flatMap(([isCertain, words]) => {
     const names = interrupted.flatMap(({ ppm, workload }) =>

@@ -87,7 +87,7 @@ function badSentence({ bad: { foundAfter, installed, running } }: RolloutForecas
 function quorumSentence({ quorum }: RolloutForecast): Html {
   if (quorum === null) return "";
   if (quorum.lostPpm > 0) {
-    return bad(`Etcd loses its quorum in ${percent(quorum.lostPpm)} of the futures.`);
+    return bad(`Etcd loses its quorum in ${percent(quorum.lostPpm)} of the runs.`);
   }
   const { marginZero } = quorum;
   const but =

@@ -10,7 +10,7 @@ import { hostTicks } from "./states.js";
 const HEIGHT = 90;
 const COLUMNS = 250;
 
-/** Draws how many hosts are down at the same time, in one of the futures. */
+/** Draws how many hosts are down at the same time, in one of the runs. */
 export function downPlot({ example, limits, start }: RolloutForecast, end: Micros): Html {
   const columns = mostDown(example, end);
   const allowed = limits.flatMap(({ limit }) => (limit.kind === "down" ? [limit.hosts] : []));

@@ -23,7 +23,7 @@ interface Row {
 }
 
 /**
- * Draws each host that needs the release over time in one of the futures, sorted by zone. If there are many, a row is a group of
+ * Draws each host that needs the release over time in one of the runs, sorted by zone. If there are many, a row is a group of
  * hosts.
  */
 export function heatMap(forecast: RolloutForecast, end: Micros): Html {

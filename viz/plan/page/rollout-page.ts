@@ -55,7 +55,7 @@ function lead(forecasts: readonly RolloutForecast[], first: RolloutForecast): Ht
     const name = forecasts.length === 1 ? "" : `${tag("strong", {}, plain(forecast.policy))}: `;
     return tag("p", { class: "answer" }, name, answer(forecast));
   });
-  const source = `A forecast from ${counted(futures, "possible future")} of a rollout that starts on ${date(start)}`;
+  const source = `A forecast from ${counted(futures, "simulated run")} of a rollout that starts on ${date(start)}`;
   const zone = `times are in ${tag("span", { "data-zone": "" }, "UTC")}`;
   const best = forecasts.length === 1 ? "" : tag("p", { class: "answer" }, bestPolicies(forecasts));
   return `${best}${answers.join("")}${tag("p", { class: "faint" }, `${source}; ${zone}.`)}`;
@@ -68,7 +68,7 @@ function overview(forecasts: readonly RolloutForecast[]): Html {
     comparison(forecasts),
     tag("h3", {}, "Until all hosts run it"),
     note(
-      "Each bar begins with the first host, and is pale until half of them run it. The thin line spans 90 % of the futures.",
+      "Each bar begins with the first host, and is pale until half of them run it. The thin line spans 90 % of the runs.",
     ),
     completionBars(forecasts),
     tag("h3", {}, "Hosts on a bad release, by the time until it is found"),
@@ -121,10 +121,10 @@ function policyPictures(forecast: RolloutForecast, i: number): Html {
     statesPlot(forecast, end),
     tag("p", { class: "told", "data-track": i }),
     tag("h3", {}, size === 1 ? "Host by host" : `Groups of up to ${size} hosts`),
-    note(`In the future of seed ${seed}, one of ${futures}.${before}`),
+    note(`In the run of seed ${seed}, one of ${futures}.${before}`),
     heatMap(forecast, end),
     tag("h3", {}, "Hosts down at the same time"),
-    note("Over time in the same future, then the most in each zone in all futures."),
+    note("Over time in the same run, then the most in each zone in all runs."),
     downPlot(forecast, end),
     zoneBars(forecast),
     quorum === null ? "" : `${tag("h3", {}, "Members of etcd")}${quorumPicture(quorum)}`,

@@ -43,7 +43,7 @@ export function scheduleTable(forecast: RolloutForecast): Html {
     time(example.down[host]),
     why === undefined ? time(example.up[host]) : `never: ${why}`,
   ]);
-  const about = `Times are in ${timezone}, and those of seed ${example.seed}, one of ${futures} futures.`;
+  const about = `Times are in ${timezone}, and those of seed ${example.seed}, one of ${futures} runs.`;
   return `${tag("h3", {}, "Schedule")}${note(about)}${rows}`;
 }
 

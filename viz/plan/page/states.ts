@@ -37,7 +37,7 @@ export function statesKey(forecast: RolloutForecast, end: Micros): Html {
     "div",
     { class: "key" },
     ...items,
-    tag("span", {}, band, "90 % of the futures"),
+    tag("span", {}, band, "90 % of the runs"),
     ...limitsOf(forecast, end).map(limitKey),
   );
 }

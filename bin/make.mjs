@@ -76,7 +76,8 @@ function makePackage() {
   const hash = hashOfSources();
   if (isCurrent("types", hash) && isCurrent("program", hash)) return;
   rmSync(DIST, { recursive: true, force: true });
-  node("node_modules/tsc7/bin/tsc", "-p", "tsconfig.build.json");
+  // `npm run typecheck` checks the types, which would take as long again here.
+  node("node_modules/tsc7/bin/tsc", "-p", "tsconfig.build.json", "--noCheck");
   node("--import", "tsx", "bin/build.ts", "--mark-internal");
   writeFileSync(stampOf("types"), hash);
   writeFileSync(stampOf("program"), hash);

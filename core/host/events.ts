@@ -25,6 +25,7 @@ import type {
 } from "../update/index.js";
 import type { PackageFact, PackageRelease } from "./package-state.js";
 import type { Packet } from "./packet.js";
+import type { StandIn } from "./services.js";
 import type { InstallFailure } from "./state.js";
 import type { Trouble, TroubleFact } from "./trouble-state.js";
 
@@ -287,14 +288,14 @@ export type HostFact =
    *
    * `instead` is what models it: `containers` (the scenario needs `containers:`), `coreos.etcd2`
    * (the unit runs etcd 0.4, which is not modelled), or "" if nothing does. With `restart`, only the
-   * unit's checkpoint is not modelled.
+   * unit's checkpoint is not modelled. A {@link StandIn} has its own values, and makes the verdict unknown.
    */
   | {
       readonly kind: "host.not-modelled";
       readonly unit: string;
       /** Base name of the program. */
       readonly program: string;
-      readonly instead: "containers" | "coreos.etcd2" | "restart" | "";
+      readonly instead: StandIn["instead"] | "containers" | "restart" | "";
     }
   /** A modelled daemon rejects its settings and exits. `message` is its error message. */
   | {

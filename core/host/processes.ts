@@ -5,6 +5,8 @@ import { type DaemonKind, type HostStep, reap } from "./context.js";
 import { armDefects, currentDefects, strikes } from "./defects.js";
 import { hangProcess, isHung } from "./hang.js";
 import { exitProgram, isOneshot, runProgram, signalProgram } from "./programs.js";
+import { baseName } from "./services.js";
+import { noteProcess } from "./stand-ins.js";
 import type { Daemon, HostState } from "./state.js";
 import { isStockProgram } from "./stock-units.js";
 import { failsAtStart } from "./trouble-start.js";
@@ -36,7 +38,9 @@ export function exec(step: HostStep, child: ExecProcess): void {
 export function startProcess(step: HostStep, child: ExecProcess, kind = kindOf(step, child)): void {
   const { host } = step;
   if (kind === undefined || child.role !== "main") {
-    if (isStockService(host, child) || !runProgram(step, child)) runUnknown(step, child);
+    const isStock = isStockService(host, child);
+    if (kind === undefined) noteProcess(step, child, isStock);
+    if (isStock || !runProgram(step, child)) runUnknown(step, child);
     return;
   }
   const { pid, unit, environment } = child;
@@ -78,8 +82,7 @@ function runUnknown(step: HostStep, child: ExecProcess): void {
   if ((needsEngine || isStock) && !isDescribed && host.notModelled?.has(unit) !== true) {
     host.notModelled ??= new Set();
     host.notModelled.add(unit);
-    const isEtcd = isStock && program === "etcd";
-    const instead = needsEngine ? "containers" : isEtcd ? "coreos.etcd2" : "";
+    const instead = needsEngine ? "containers" : "";
     out.facts.push({ kind: "host.not-modelled", unit, program, instead });
   }
   out.effects.push(isOneshot(host, unit) ? { ...child, oneshot: true } : child);
@@ -100,8 +103,6 @@ function isStockService({ systemd, containers }: HostState, child: ExecProcess):
     (containers !== undefined && CONTAINER_UNITS.some(({ name }) => name === unit));
   return !isModelled && isStockProgram(unit, argv[0] ?? "");
 }
-
-const baseName = (path: string): string => path.slice(path.lastIndexOf("/") + 1);
 
 /** Sends SIGHUP to every process of a unit, as `systemctl kill --signal=HUP` does. */
 export function hangUpUnit(step: HostStep, unit: string): void {

@@ -155,7 +155,7 @@ function programName(path: string): string {
 }
 
 /** Returns the script of `sh -c SCRIPT`, `sh FILE`, or a file that begins with `#!/bin/sh`; null for other commands. */
-function sourceOf(
+export function sourceOf(
   { files }: HostState,
   [path = "", ...args]: readonly string[],
 ): { readonly text: string; readonly isInline: boolean } | null {

@@ -21,6 +21,7 @@ import type {
 } from "../update/index.js";
 import type { ContainerHost, HostContainerConfig, Programs } from "./container-state.js";
 import type { BootSetup, PackageRelease, PackageUpdates } from "./package-state.js";
+import type { ServiceRole, StandIn } from "./services.js";
 import type { Trouble } from "./trouble-state.js";
 
 /**
@@ -77,6 +78,13 @@ export interface HostConfig {
   readonly packageUpdates?: PackageUpdates;
   /** Absent if no restart of a unit harms its network. */
   readonly bootSetup?: readonly BootSetup[];
+  /** What the scenario says of services that the host doesn't model itself. Absent if it says nothing. */
+  readonly described?: {
+    /** The patterns of `processes:`. */
+    readonly processes: readonly string[];
+    /** What the world simulates for this host. */
+    readonly roles: readonly ServiceRole[];
+  };
 }
 
 /**
@@ -370,6 +378,8 @@ export interface HostState {
   sessions?: number;
   /** Units whose program was reported as not modelled. Absent if there is none. */
   notModelled?: Set<string>;
+  /** Services that matter and do nothing. Absent if there is none. */
+  standIns?: readonly StandIn[];
   /** Container engines, programs of units and the balancer. Absent if `config.containers` is. */
   containers?: ContainerHost;
   /** Updates the host instead of update_engine. Absent on CoreOS. */

@@ -135,6 +135,7 @@ export {
   type Since,
   unknownHost,
 } from "./service.js";
+export { type StandInWords, standInWords } from "./stand-ins.js";
 export {
   type ActiveFault,
   type ClusterView,

@@ -1,5 +1,6 @@
 import { type LogRecord, type Micros, SECOND } from "../../core/kernel/index.js";
 import { isEarlyWarning, type SituationName } from "../../core/selfcheck/checks/index.js";
+import { standInWords } from "../../core/view/index.js";
 import type { ClaimSite } from "../faults/index.js";
 import type { RunObserver, Simulation } from "../simulation/index.js";
 import type { Measurement } from "../verdict/index.js";
@@ -34,6 +35,8 @@ export interface RunVerdict {
   readonly reached: readonly SituationName[];
   /** Units in expectations that no host has had. Absent if there are none. */
   readonly unseenUnits?: readonly string[];
+  /** Services that matter and did nothing, in sentences. Absent if there are none. */
+  readonly standIns?: readonly string[];
   /** Absent in a run without properties. */
   readonly coverage?: Coverage;
   /** What the run has tested. Absent if the simulator crashed. */
@@ -158,6 +161,11 @@ export class JudgedRun {
     const summary = until === null && property === null ? simulation.finish(hashed) : null;
     const findings = found.summary();
     const { unseenUnits } = simulation.expectations;
+    const standIns = new Set(
+      simulation.hosts
+        .flatMap((host) => host.standIns ?? [])
+        .flatMap((one) => standInWords(one)?.text ?? []),
+    );
     const lastWord = property === null ? null : found.programs.lastWordBy(property.at);
     return {
       seed: this.#seed,
@@ -169,6 +177,7 @@ export class JudgedRun {
       ...(tracedWord === undefined ? {} : { traced: found.programs.traced }),
       reached: summary?.reached ?? [],
       ...(unseenUnits.length === 0 ? {} : { unseenUnits }),
+      ...(standIns.size === 0 ? {} : { standIns: [...standIns] }),
       ...(watched === null ? {} : { coverage: watched.monitor.coverage }),
       tested: {
         runs: 1,

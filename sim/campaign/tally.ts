@@ -36,6 +36,8 @@ export class Tally {
   started = false;
   /** Units in expectations that no host has had in any run. */
   unseenUnits: readonly string[] = [];
+  /** Services that matter and did nothing in some run, in sentences. */
+  readonly standIns = new Set<string>();
   tested: Tested = NOTHING_TESTED;
   readonly failedSeeds: number[] = [];
   /** Seeds whose histories could not be checked within the search limit. */
@@ -51,6 +53,7 @@ export class Tally {
     const { seed, coverage, unseenUnits: unseen = [] } = verdict;
     this.unseenUnits =
       this.runs === 0 ? unseen : this.unseenUnits.filter((unit) => unseen.includes(unit));
+    for (const text of verdict.standIns ?? []) this.standIns.add(text);
     this.runs++;
     this.events += verdict.events;
     this.simulated += verdict.at;

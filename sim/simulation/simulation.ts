@@ -432,8 +432,13 @@ export class Simulation implements World, ConcludedRun {
 
   /** Returns the hash of all state that determines how the run continues. */
   stateHash(): string {
+    // `described` only decides which facts are recorded, and stored runs have hashes without it.
+    const hosts = this.hosts.map((host) => {
+      const { described, ...config } = host.config;
+      return described === undefined ? host : { ...host, config };
+    });
     return hashState({
-      hosts: this.hosts,
+      hosts,
       services: this.services.states(),
       ...(this.registry === null ? {} : { registry: this.registry.state() }),
       clients: this.clients.states(),

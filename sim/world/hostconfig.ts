@@ -93,10 +93,23 @@ export function hostConfig(
     ...plantedBugs(scenario),
     ...(host.packageUpdates && { packageUpdates: host.packageUpdates }),
     ...(host.bootSetup && { bootSetup: host.bootSetup }),
+    ...describedOf(scenario, host),
     ...containersOf(scenario, host, seed),
     // Each host has a random stream of its own. The world's streams depend only on the seed.
     seed: seed * 4096 + host.index,
   };
+}
+
+function describedOf(scenario: Scenario, { index }: HostSpec): Pick<HostConfig, "described"> {
+  // `*` sets defaults, and says nothing about a particular service.
+  const processes = scenario.processes.flatMap(({ match, hosts }) =>
+    match !== "*" && (hosts?.includes(index) ?? true) ? match : [],
+  );
+  const roles = [
+    ...(scenario.kubernetes?.hosts.includes(index) ? (["kubernetes"] as const) : []),
+    ...(scenario.update?.fleetLock === undefined ? [] : (["lock-server"] as const)),
+  ];
+  return processes.length + roles.length === 0 ? {} : { described: { processes, roles } };
 }
 
 /** The directory of each scenario, because its hosts share it. */

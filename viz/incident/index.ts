@@ -29,6 +29,7 @@ export { isImported, readingOf, type Source, sourceOf } from "./real/imported.js
 export { unreadLogs } from "./real/verdict.js";
 export { claimText, lineText, remarksOf } from "./remarks.js";
 export { hostsBy } from "./service.js";
+export { standInsOf } from "./stand-ins.js";
 export { problemOfUnit, stoppedUnits, storyOf, storyOfUnit, unitNames } from "./story.js";
 export {
   blames,

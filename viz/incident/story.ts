@@ -39,6 +39,7 @@ import { advisesRestart } from "./rules/causes.js";
 import type { Reason } from "./rules/reason.js";
 import { basisOf, type RootCause, rootCause } from "./rules/root-cause.js";
 import { serviceStory } from "./service.js";
+import { standInsOf } from "./stand-ins.js";
 import { joinSteps, stepOf } from "./step.js";
 import { type CauseTests, reasonFor, toldTest } from "./tested/index.js";
 import { lapses } from "./unit-history.js";
@@ -75,7 +76,11 @@ export function storyOf(
     rootCause: { ...told(cause), ...(test && { test: toldTest(test) }) },
     ...(isImported(timeline) && { lines: bestLines(timeline, problem, cause) }),
     next: withRestart(adviceOn(timeline, cause), problem, why),
-    notKnown: [...unreadLogs(timeline), ...joinMissing(timeline, missing).slice(0, MISSING_MAX)],
+    notKnown: [
+      ...unreadLogs(timeline),
+      ...standInsOf(timeline).map(({ text }) => text),
+      ...joinMissing(timeline, missing).slice(0, MISSING_MAX),
+    ],
   };
 }
 
@@ -130,6 +135,15 @@ function withoutProblem(timeline: Timeline): Story {
   if (isImported(timeline)) {
     const { sentence, kind, notKnown } = quietVerdict(timeline);
     return { ...plainStory(sentence, kind), lines: bestLines(timeline, null), notKnown };
+  }
+  const [standIn, ...others] = standInsOf(timeline);
+  if (standIn !== undefined) {
+    const text = `The run cannot tell whether anything went wrong, because ${standIn.what}`;
+    return {
+      ...plainStory(text, "unknown"),
+      next: standIn.advice,
+      notKnown: others.map((other) => other.text),
+    };
   }
   const { header, latest } = timeline;
   const unobserved = unobservedTime(timeline);

@@ -110,11 +110,12 @@ export interface ReportLoss {
 export interface ReportHealth {
   /**
    * `recovered`: nothing is lost at the end. `unhealthy`: something is, or a cloud-config or a unit of a
-   * host has failed. `unknown`: the log is that of an update service, which sees no cluster, or real logs leave it open.
+   * host has failed. `unknown`: the log is that of an update service, which sees no cluster, real logs leave it open,
+   * or a service that matters is only a stand-in.
    */
   readonly state: "healthy" | "recovered" | "unhealthy" | "unknown";
   readonly losses: readonly ReportLoss[];
-  /** Why the state of real logs without a loss is unknown. */
+  /** Why the state is unknown, for real logs without a loss and for runs with a stand-in. */
   readonly doubt?: string;
 }
 

@@ -7,6 +7,7 @@ import {
   type Problem,
   problemsIn,
   quorumOutages,
+  standInsOf,
   storyOf,
   unreadLogs,
 } from "../incident/index.js";
@@ -37,12 +38,15 @@ export function healthOf(timeline: Timeline): ReportHealth {
       ...leaderLoss(timeline),
     );
   const state = stateOf(timeline, problems);
+  const [standIn] = standInsOf(timeline);
+  if (state === "unknown" && standIn !== undefined) return { state, losses, doubt: standIn.what };
   const isDoubted = state === "unknown" && losses.length === 0;
   return { state, losses, ...(isDoubted && { doubt: storyOf(timeline).sentence }) };
 }
 
 function stateOf(timeline: Timeline, losses: readonly Problem[]): ReportHealth["state"] {
   if (losses.some(({ to }) => to === null)) return "unhealthy";
+  if (standInsOf(timeline).length > 0) return "unknown";
   if (!isImported(timeline)) return losses.length === 0 ? "healthy" : "recovered";
   if (losses.length === 0)
     return storyOf(timeline).rootCause.kind === "none" ? "healthy" : "unknown";

@@ -6,6 +6,7 @@ import {
   isMasked,
   isUnanswered,
   listOf,
+  standInWords,
   textOf,
   withoutErrorName,
 } from "../../core/view/index.js";
@@ -97,10 +98,13 @@ const DIRECT: ByKind<void, [problems: Problems]> = {
     const runs = {
       containers: `${program}, which does nothing without \`containers:\` in the scenario`,
       restart: `${program}, which is not modelled. It is stopped and started instead`,
-      "coreos.etcd2": "etcd 0.4, which is not modelled. Use coreos.etcd2 and etcd2.service",
     }[fields.instead];
     const other = `${program}, which is not modelled. The process runs but does nothing`;
-    problems.add("not-modelled", host, `${unit} runs ${runs ?? other}`);
+    problems.add(
+      "not-modelled",
+      host,
+      standInWords(fields)?.text ?? `${unit} runs ${runs ?? other}`,
+    );
   },
   "image.pull-failed": ({ host, fields }, problems) => {
     if (fields.reason !== "not-found") return;

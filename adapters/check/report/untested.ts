@@ -48,6 +48,8 @@ export async function gapsIn(
   const warnings = tally.unseenUnits.map(
     (unit) => `an expectation is about ${unit}, which no host had in any run`,
   );
+  for (const text of tally.standIns)
+    warnings.push(`the cluster's health is unknown, because ${text}`);
   const zeros = [
     ...programZeros(tally.tested),
     ...faultZeros(tally),

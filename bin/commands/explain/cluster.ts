@@ -147,12 +147,12 @@ function isUncertain(timeline: Timeline): boolean {
 
 /** The one element of such a log. */
 function jsonOfNothing(timeline: Timeline): object {
-  const { sentence, rootCause, lines, notKnown } = storyOf(timeline);
+  const { sentence, rootCause, lines, next, notKnown } = storyOf(timeline);
   const explanation = {
     host: "",
     state: sentence,
     cause: "",
-    next: "",
+    next,
     isStuck: false,
     moments: [],
   };

@@ -1,0 +1,81 @@
+import { expect, test } from "vitest";
+import { inProcess } from "../../testing/in-process.js";
+import { scratch } from "../../testing/program.js";
+
+const { at, file } = scratch();
+
+const unit = (command: string) => ({
+  systemd: {
+    units: [
+      {
+        name: "a.service",
+        enabled: true,
+        contents: `[Service]\nExecStart=${command}\n[Install]\nWantedBy=multi-user.target\n`,
+      },
+    ],
+  },
+});
+const stored = (path: string, inline: string) => ({
+  storage: { files: [{ path, contents: { inline } }] },
+});
+const quadlet = (image: string) =>
+  stored("/etc/containers/systemd/a.container", `[Container]\nImage=${image}\n`);
+const KUBELET = unit("/opt/bin/kubelet");
+const POD = stored(
+  "/etc/kubernetes/manifests/a.yaml",
+  "spec:\n  containers:\n    - image: registry.k8s.io/etcd:3.5.13-0\n",
+);
+
+function scenario(config: object, extra = ""): string {
+  const butane = JSON.stringify({ variant: "flatcar", version: "1.1.0", ...config });
+  return file(
+    "s.yaml",
+    `orrery: 1
+name: any
+duration: 1m
+hosts: [{ name: box, member: false, os: { version: 4230.2.0 }, butane: ${JSON.stringify(butane)} }]
+${extra}`,
+  );
+}
+
+const CRASH = "faults: { plan: [{ at: 30s, for: 30s, kind: crash, host: box }] }";
+
+test.each([
+  ["a kubelet", "UNKNOWN", KUBELET, ""],
+  ["kured in a container", "UNKNOWN", unit("/usr/bin/podman run kubereboot/kured"), ""],
+  ["a lock server in a quadlet", "UNKNOWN", quadlet("quay.io/coreos/airlock"), ""],
+  ["etcd in a static pod", "UNKNOWN", POD, ""],
+  ["a kubelet and defaults for all processes", "UNKNOWN", KUBELET, 'processes: { "*": {} }'],
+  ["a kubelet and a lasting crash", "UNHEALTHY", KUBELET, CRASH],
+  ["a described kubelet", "HEALTHY", KUBELET, 'processes: { "a.service": {} }'],
+  ["a described static pod", "HEALTHY", POD, "processes: { etcd: {} }"],
+  ["the kubelet of a simulated node", "HEALTHY", KUBELET, "kubernetes: { controller: kured }"],
+  ["a web server", "HEALTHY", unit("/usr/bin/docker run nginx"), ""],
+  ["a web server in a quadlet", "HEALTHY", quadlet("docker.io/nginx"), ""],
+])("a host with %s is %s", async (_, verdict, config, extra) => {
+  const { out, err } = await inProcess(
+    "run",
+    scenario(config, extra),
+    "--out",
+    at("a.orlog"),
+    "--overwrite",
+  );
+  expect(out + err).toMatch(new RegExp(`^cluster +${verdict}$`, "m"));
+});
+
+test("run, explain and check all name a stand-in and how to describe it, and exit with 0", async () => {
+  const path = scenario(KUBELET);
+  const log = at("b.orlog");
+  for (const words of [
+    ["run", path, "--out", log],
+    ["explain", log],
+    ["explain", log, "--json"],
+    ["check", path, "--seeds", "2"],
+  ]) {
+    const { code, out, err } = await inProcess(...words);
+    const text = (out + err).replace(/\s+/g, " ");
+    expect(text).toMatch(/kubelet in a.service is only a stand-in.*`kubernetes:`.*`processes:/);
+    expect(text).not.toContain("Nothing went wrong");
+    expect(code).toBe(0);
+  }
+});

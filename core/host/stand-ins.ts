@@ -1,0 +1,73 @@
+import { nameMatches } from "../kernel/index.js";
+import type { ExecProcess } from "../systemd/index.js";
+import type { HostStep } from "./context.js";
+import { sourceOf } from "./programs.js";
+import {
+  baseName,
+  type Service,
+  type StandIn,
+  serviceOfCommand,
+  serviceOfContainer,
+  serviceOfScript,
+} from "./services.js";
+
+/** Records a process that is no modelled daemon, if it starts a service that matters. */
+export function noteProcess(step: HostStep, { unit, argv }: ExecProcess, isStock: boolean): void {
+  const script = sourceOf(step.host, argv);
+  const service = serviceOfCommand(argv) ?? serviceOfScript(script?.text ?? "");
+  if (service === undefined) return;
+  const instead = isStock && service.role === "etcd" ? "coreos.etcd2" : service.role;
+  note(step, { unit, program: service.name, instead }, [unit, baseName(argv[0] ?? "")]);
+  // A cloud-config writes the manifests after the boot.
+  if (service.role === "kubernetes") noteFiles(step);
+}
+
+const QUADLET = /^\/etc\/containers\/systemd\/.*\.container$/;
+/** Pods of the kubelet, and those that a `.kube` quadlet has beside it. */
+const POD = /^\/etc\/(?:kubernetes\/manifests\/[^./][^/]*|containers\/systemd\/.*\.ya?ml)$/;
+
+/** Records the services in quadlets and static pods, because nothing runs these files. */
+export function noteFiles(step: HostStep): void {
+  for (const [path, text] of step.host.files) {
+    const service = QUADLET.test(path) ? ofQuadlet(text) : POD.test(path) ? ofPod(text) : undefined;
+    if (service === undefined) continue;
+    const unit = baseName(path).replace(/\.\w+$/, ".service");
+    note(step, { unit: path, program: service.name, instead: service.role }, [unit]);
+  }
+}
+
+function ofQuadlet(text: string): Service | undefined {
+  const lines = text.replaceAll("\\\n", " ");
+  const words = (key: string) =>
+    new RegExp(`^[ \\t]*${key}[ \\t]*=(.*)`, "m").exec(lines)?.[1]?.match(/[^\s"']+/g) ?? [];
+  const image = words("Image")
+    .join("")
+    .replace(/\.image$/, "");
+  return serviceOfContainer(image, [...words("Entrypoint"), ...words("Exec")]);
+}
+
+function ofPod(text: string): Service | undefined {
+  return [...text.matchAll(/^[^#\n]*?\bimage"?:\s*["']?([^\s"',]+)/gm)]
+    .map(([, image = ""]) => serviceOfContainer(image, commandOfPod(text)))
+    .find((service) => service !== undefined);
+}
+
+/** Tells a pod that only backs etcd up from a member. */
+const commandOfPod = (text: string): string[] =>
+  /\bsnapshot\W+save\b/.test(text) && !/--(?:data-dir|listen-)/.test(text) ? ["etcdctl"] : [];
+
+/** @param names - under which `processes:` can describe it, besides the name of its program */
+function note({ host, out }: HostStep, standIn: StandIn, names: readonly string[]): void {
+  const { unit, program, instead } = standIn;
+  const { processes = [], roles = [] } = host.config.described ?? {};
+  const all = [program, ...names.flatMap((name) => [name, name.replace(/\.[a-z]+$/, "")])];
+  const isDescribed =
+    roles.some((role) => role === instead) ||
+    processes.some((pattern) => all.some((name) => nameMatches(pattern, name))) ||
+    host.config.bootSetup?.some(({ lostWith }) => lostWith === unit) === true;
+  if (isDescribed || host.standIns?.some((known) => known.unit === unit) === true) return;
+  host.standIns = [...(host.standIns ?? []), standIn];
+  host.notModelled ??= new Set();
+  host.notModelled.add(unit);
+  out.facts.push({ kind: "host.not-modelled", unit, program, instead });
+}

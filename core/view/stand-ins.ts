@@ -1,0 +1,33 @@
+/** The fields of a `host.not-modelled` fact. */
+interface NotModelled {
+  readonly unit: string;
+  readonly program: string;
+  readonly instead: string;
+}
+
+/** How a scenario gets the model of a service that matters, by the fact's `instead`. */
+const MODELS: ReadonlyMap<string, string> = new Map([
+  ["etcd", "run etcd itself as a unit's ExecStart="],
+  ["coreos.etcd2", "use coreos.etcd2 and etcd2.service in place of etcd 0.4"],
+  ["kubernetes", "make its hosts nodes under `kubernetes:`"],
+  ["updater", "use the update units of the host's os.family"],
+  ["lock-server", "add `update.fleet_lock`"],
+]);
+
+/** What is only a stand-in, and how to describe it. */
+export interface StandInWords {
+  readonly what: string;
+  readonly advice: string;
+  /** Both together. */
+  readonly text: string;
+}
+
+/** Puts a stand-in into words. Null if no verdict depends on that program. */
+export function standInWords({ unit, program, instead }: NotModelled): StandInWords | null {
+  const model = MODELS.get(instead);
+  if (model === undefined) return null;
+  const name = JSON.stringify(unit.startsWith("/") ? program : unit);
+  const what = `${program} in ${unit} is only a stand-in that does nothing`;
+  const advice = `${model}, or accept the stand-in with \`processes: { ${name}: {} }\``;
+  return { what, advice, text: `${what}; ${advice}` };
+}

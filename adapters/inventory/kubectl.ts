@@ -48,7 +48,7 @@ const LISTINGS: readonly Listing[] = [
 
 /** The command that saves all that drains depend on. */
 export const COLLECT_COMMAND =
-  "kubectl get no,po,pdb,pv,pvc,ns,rs,rc,deploy,sts,pc,csinodes,validatingwebhookconfigurations,mutatingwebhookconfigurations -A -o json";
+  "kubectl get no,po,pdb,pv,pvc,ns,rs,rc,deploy,sts,pc,quota,limits,csinodes,validatingwebhookconfigurations,mutatingwebhookconfigurations -A -o json";
 
 /** The settings of the system-upgrade-controller. No other ConfigMap is read. */
 const SETTINGS = "--field-selector=metadata.name=default-controller-env";

@@ -78,8 +78,8 @@ export interface Unplaced {
 export type Lack =
   /** The resource that is missing on most of the hosts which the pod accepts. */
   | { readonly kind: "resource"; readonly resource: string }
-  /** No host has the labels that it needs, and no taints that it doesn't tolerate. */
-  | { readonly kind: "rules"; readonly misfit?: Misfit }
+  /** No host has the labels that it needs, and no taints that it doesn't tolerate, or admission refuses it. */
+  | { readonly kind: "rules"; readonly misfit?: Misfit; readonly refusal?: string }
   /** It must not share a host, rack or zone with others. */
   | { readonly kind: "apart"; readonly misfit?: Misfit };
 

@@ -88,7 +88,7 @@ export class KubernetesPlaces {
         this.#block(node);
         const isEmpty = pods.every((id) => {
           const pod = cluster.pod(id);
-          if (pod.spec.doubts.length > 0) return false;
+          if (pod.spec.doubts.length > 0 || pod.spec.refusal !== undefined) return false;
           const place = chooseNode(cluster, pod, "fullest", random);
           cluster.changePod(id, { node: place });
           return place !== null;
@@ -130,6 +130,7 @@ export class KubernetesPlaces {
 
   /** The most common misfit, rather one on nodes that the pod accepts, and not the taint of those that are away. */
   #lackOf(spec: PodSpec, away: number): Lack {
+    if (spec.refusal !== undefined) return { kind: "rules", refusal: spec.refusal };
     const all = misfitsOf(this.#cluster, spec).filter(
       ({ detail }) => away === 0 || detail !== "node.kubernetes.io/unreachable",
     );

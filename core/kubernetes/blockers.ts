@@ -4,11 +4,13 @@ import { budgetStatus } from "./eviction.js";
 import { type Misfit, misfitsOf } from "./filters.js";
 import { podTitle } from "./objects.js";
 
-/** A pod without a place, and why it has none. Without `misfits` it waits for another pod of its StatefulSet. */
+/** A pod without a place, and why it has none. Without `misfits` and `refusal` it waits for another pod of its StatefulSet. */
 export interface Homeless {
   readonly pod: string;
   readonly isReplacement: boolean;
   readonly misfits: readonly (Misfit & { readonly nodes: number })[];
+  /** Why admission refuses it. See `PodSpec.refusal`. */
+  readonly refusal?: string;
 }
 
 /** An obstacle to a drain with names, and with its cause. */
@@ -20,7 +22,7 @@ export type Blocker = { readonly pod: string } & (
       readonly cause: "budget-uncounted" | "budget-needs-all";
     })
   | (BudgetBlock & { readonly cause: "unready-pods"; readonly unready: readonly string[] })
-  | (BudgetBlock & { readonly cause: "no-place"; readonly homeless: Homeless })
+  | (BudgetBlock & { readonly cause: "no-place" | "not-admitted"; readonly homeless: Homeless })
 );
 
 interface BudgetBlock {
@@ -33,6 +35,8 @@ interface BudgetBlock {
 
 export function homelessOf(cluster: Cluster, id: number): Homeless {
   const { generation, name, spec } = cluster.pod(id);
+  const { refusal } = spec;
+  if (refusal !== undefined) return { pod: name, isReplacement: true, misfits: [], refusal };
   const misfits = misfitsOf(cluster, spec);
   const fitsNowhere = misfits.reduce((sum, { nodes }) => sum + nodes, 0) === cluster.nodes.length;
   return { pod: name, isReplacement: generation > 0, misfits: fitsNowhere ? misfits : [] };
@@ -69,12 +73,20 @@ function budgetCause(cluster: Cluster, id: number): WithoutPod<Blocker> {
     const isKept = pod.owner !== null && cluster.initial.owners[pod.owner]?.kind === "StatefulSet";
     return (!pod.isTerminating || isKept) && cluster.rulesOf(pod.spec).budgets.includes(id);
   });
-  const waiting = missing.findLast((each) => cluster.pod(each).node === null);
+  // Later pods of a StatefulSet only wait for a refused one.
+  const waiting =
+    missing.find((each) => cluster.pod(each).spec.refusal !== undefined) ??
+    missing.findLast((each) => cluster.pod(each).node === null);
   if (missing.length === 0 || healthy + missing.length <= desired) {
     return { cause: "budget-needs-all", ...block };
   }
   if (waiting !== undefined) {
-    return { cause: "no-place", ...block, homeless: homelessOf(cluster, waiting) };
+    const homeless = homelessOf(cluster, waiting);
+    return {
+      cause: homeless.refusal === undefined ? "no-place" : "not-admitted",
+      ...block,
+      homeless,
+    };
   }
   const unready = missing.map((each) => podTitle(cluster.pod(each)));
   return { cause: "unready-pods", ...block, unready };

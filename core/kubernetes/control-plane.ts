@@ -297,17 +297,25 @@ export class ControlPlane {
     this.#waiting = [];
     for (const id of pods) {
       const pod = this.cluster.pod(id);
-      if (this.#isHeldBack(pod)) this.#waiting.push(id);
-      else if (this.#isHopeless(pod.spec, before, opened) || !this.#place(id, pod)) {
+      if (this.#isHeldBack(pod)) {
+        this.#waiting.push(id);
+        if (pod.spec.refusal !== undefined) this.#report(id);
+      } else if (this.#isHopeless(pod.spec, before, opened) || !this.#place(id, pod)) {
         this.#stuck.set(pod.spec, this.#stateFor(pod.spec));
         this.#waiting.push(id);
-        if (!this.#reported.has(id)) this.listener?.("no-place", id);
-        this.#reported.add(id);
+        this.#report(id);
       }
     }
   }
 
+  #report(id: number): void {
+    if (!this.#reported.has(id)) this.listener?.("no-place", id);
+    this.#reported.add(id);
+  }
+
+  /** Whether the pod doesn't exist yet in a real cluster, so that the scheduler doesn't see it. */
   #isHeldBack(pod: Pod): boolean {
+    if (pod.spec.refusal !== undefined) return true;
     const siblings = pod.generation === 0 ? undefined : this.#siblings.get(pod.owner ?? -1);
     return siblings !== undefined && waitsForSibling(this.cluster, pod, siblings);
   }

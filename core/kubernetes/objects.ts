@@ -110,6 +110,8 @@ export interface PodSpec {
   readonly doubts: readonly string[];
   /** Why it may never leave its node. Absent if nothing holds it. */
   readonly holds?: readonly Hold[];
+  /** Why the API creates no such pod, as a predicate such as `violates Pod Security "baseline" (hostPort)`. Only in a `next`. */
+  readonly refusal?: string;
   /** The spec of its replacement, which has no `next` itself. Absent if the replacement is equal. */
   readonly next?: PodSpec;
 }

@@ -131,7 +131,7 @@ export interface Trouble {
 export type TroubledPod =
   | Blocker
   | { readonly pod: string; readonly cause: "stopping" }
-  | { readonly pod: string; readonly cause: "homeless"; readonly misfits: Homeless["misfits"] };
+  | ({ readonly cause: "homeless" } & Omit<Homeless, "isReplacement">);
 
 /** A release that turns out to be bad some time after the first host runs it. */
 export interface BadRelease {

@@ -31,8 +31,9 @@ export function namesText(names: readonly string[], shown = 3): string {
 }
 
 /** Such as "the replacement of shop/web-1 has no place (2 nodes: too little cpu)". */
-export function homelessText({ isReplacement, misfits, pod }: Homeless): string {
+export function homelessText({ isReplacement, misfits, pod, refusal }: Homeless): string {
   const name = `${isReplacement ? "the replacement of " : ""}${printable(pod)}`;
+  if (refusal !== undefined) return `${name} ${printable(refusal)}`;
   if (misfits.length === 0) return `${name} waits for another pod`;
   return `${name} has no place (${misfitsText(misfits)})`;
 }
@@ -63,6 +64,7 @@ function budgetText(blocker: Extract<Blocker, { budget: string }>): string {
     case "unready-pods":
       return `${count}; not ready: ${namesText(blocker.unready)}`;
     case "no-place":
+    case "not-admitted":
       return `${count}, and ${homelessText(blocker.homeless)}`;
   }
 }
@@ -91,6 +93,7 @@ const HELP: Readonly<Record<Blocker["cause"], string>> = {
   "budget-needs-all": "add a replica, or let the budget allow one pod to be away",
   "unready-pods": "repair the pods that aren't ready",
   "no-place": "let the budget allow more pods to be away",
+  "not-admitted": "change the pod's template, or the level that its namespace enforces",
 };
 
 /** What would let the drain go on. */

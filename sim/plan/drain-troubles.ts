@@ -52,7 +52,10 @@ export class DrainTroubles {
     if (origin === undefined) return;
     const homeless = this.#homeless.get(spec) ?? homelessOf(this.#cluster, id);
     this.#homeless.set(spec, homeless);
-    this.add("no-place", origin, [{ pod, cause: "homeless", misfits: homeless.misfits }]);
+    const { misfits, refusal } = homeless;
+    this.add("no-place", origin, [
+      { pod, cause: "homeless", misfits, ...(refusal !== undefined && { refusal }) },
+    ]);
   };
 
   /** Explains obstacles at a moment at which pods may still be stopping. */

@@ -301,6 +301,7 @@ function lackText(lack: Lack): string {
     case "resource":
       return `not enough ${printable(lack.resource)}`;
     case "rules":
+      if (lack.refusal !== undefined) return printable(lack.refusal);
       return "no host with the right labels and taints";
     case "apart":
       return "must stay apart from others";

@@ -99,6 +99,7 @@ export function interruptionRows({
 export function whyText(pod: TroubledPod): string {
   if (pod.cause === "stopping") return "it is still stopping when the drain's time is up";
   if (pod.cause !== "homeless") return blockerText(pod);
+  if (pod.refusal !== undefined) return `its replacement ${printable(pod.refusal)}`;
   return `its replacement has to wait${pod.misfits.length === 0 ? "" : ` (${misfitsText(pod.misfits)})`}`;
 }
 

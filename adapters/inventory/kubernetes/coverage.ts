@@ -19,6 +19,15 @@ const NO_WEBHOOKS: Doubt = {
   kind: WEBHOOKS,
 };
 
+/** What decides whether a replacement is created, with the kinds that show it. */
+const OF_ADMISSION: readonly (readonly [words: string, ...kinds: string[]])[] = [
+  ["templates", "replicaset", "statefulset"],
+  ["Pod Security labels", "namespace"],
+  ["quotas", "resourcequota"],
+  ["limit ranges", "limitrange"],
+  ["priority classes", "priorityclass"],
+];
+
 /**
  * Knows which kinds the input has whole. Only a list shows that: a chart's one budget says nothing about the other budgets of a
  * cluster. All kinds are in lower case.
@@ -55,8 +64,19 @@ export class Coverage {
   /** What the input lacks, given what its sources are known to lack. */
   gaps(known: readonly Doubt[]): Pick<Inventory, "doubts" | "unchecked"> {
     const all = this.#open(known);
-    const isSaid = this.seen.has(WEBHOOKS) || all.some(({ kind }) => kind === WEBHOOKS);
-    if (this.seen.has("pod") && !isSaid) all.push(NO_WEBHOOKS);
+    const isSaid = (kind: string): boolean =>
+      this.seen.has(kind) || all.some((each) => each.kind === kind);
+    if (this.seen.has("pod")) {
+      if (!isSaid(WEBHOOKS)) all.push(NO_WEBHOOKS);
+      const missing = OF_ADMISSION.filter(([, ...kinds]) => !kinds.some(isSaid));
+      const words = missing
+        .map(([each]) => each)
+        .join(", ")
+        .replace(/, (?!.*,)/, " or ");
+      const reason = `the input lists no ${words}, which can keep replacements from being created`;
+      const kind = missing[0]?.[1];
+      if (kind !== undefined) all.push({ about: "placement", reason, kind });
+    }
     const doubts = all.filter(
       ({ about, kind }) => about === "policy" || kind === undefined || ESSENTIAL.has(kind),
     );

@@ -140,7 +140,7 @@ export class KubernetesReader {
       file.refuse(START, "E_FILE_TOO_LARGE", "more pods", `at most ${PODS_MAX}`, advice);
       return;
     }
-    const uses = [this.#snapshot.add(kind, object), this.#other(kind, object)];
+    const uses = [this.#snapshot.add(kind, object, isAlone), this.#other(kind, object)];
     if (!isTwin && !uses.includes(true)) this.#leftOut.add(`objects of the kind ${quoted(kind)}`);
     if (kind === "resourcequota" || kind === "limitrange") {
       this.#admissions.set(namespaceOf(object) || "default", object.get("kind").text() || kind);

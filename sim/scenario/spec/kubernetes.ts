@@ -106,6 +106,7 @@ const ownSpec = z.strictObject({
   hasEmptyDir: flag,
   gracePeriod: z.number().min(0),
   doubts: texts,
+  refusal: text.exactOptional(),
   holds: z
     .array(z.strictObject({ on: z.enum(["eviction", "deletion"]), reason: text }))
     .exactOptional(),

@@ -10,7 +10,7 @@ import { WORKLOAD_KINDS, type Workloads } from "./workloads.js";
 
 export type DraftedPod = PodDraft & {
   readonly spec: SpecDraft;
-  /** The JSON of `heritageOf`, if its controller has a template that can change. */
+  /** The JSON of `heritageOf`. A pod that a manifest adds has none. */
   readonly heritage?: string;
 };
 

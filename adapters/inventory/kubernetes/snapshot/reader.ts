@@ -10,6 +10,7 @@ import {
 } from "../../../../core/kubernetes/index.js";
 import type { Field } from "../../field.js";
 import { readAmounts } from "../amounts.js";
+import { Admission, type Candidate } from "./admission/admission.js";
 import { type BudgetDraft, checkedBudgets, readBudget } from "./budgets.js";
 import {
   type Change,
@@ -22,24 +23,18 @@ import {
 import { EvictionWebhooks, overdueHold } from "./holds.js";
 import { readSpec, type SpecDraft } from "./pod-spec.js";
 import { readPod } from "./pods.js";
-import { heritageOf } from "./replacement.js";
-import { nextSpec, replacementOf, TEMPLATE_KINDS } from "./templates.js";
+import { heritageOf, type PodJson } from "./replacement.js";
+import { nextSpec, replacementOf } from "./templates.js";
 import {
   type Controller,
   conditionOf,
   nameOf,
   namespaceIn,
   readEffect,
-  readInteger,
   readLabels,
 } from "./values.js";
 import { Volumes } from "./volumes.js";
 import { WORKLOAD_KINDS, Workloads } from "./workloads.js";
-
-const BUILT_IN_PRIORITIES = [
-  ["system-cluster-critical", { value: 2_000_000_000, mayPreempt: true }],
-  ["system-node-critical", { value: 2_000_001_000, mayPreempt: true }],
-] as const;
 
 const REFUSED =
   "the scheduler refuses such a pod now, for a reason that the inventory doesn't show";
@@ -58,10 +53,7 @@ export class SnapshotReader {
     budgets: this.#budgets,
     workloads: this.#workloads,
   };
-  /** By name; the default class also under "". */
-  readonly #priorities = new Map<string, { value: number; mayPreempt: boolean }>(
-    BUILT_IN_PRIORITIES,
-  );
+  readonly #admission = new Admission();
   readonly #webhooks = new EvictionWebhooks();
   /** The nodes' last heartbeat. The answer must not depend on when the file is read. */
   #nowMs = 0;
@@ -70,7 +62,7 @@ export class SnapshotReader {
   readonly #refused = new Set<SpecDraft>();
 
   /** By kind, in lower case. */
-  readonly #readers = new Map<string, (object: Field) => void>([
+  readonly #readers = new Map<string, (object: Field, isAlone: boolean) => void>([
     ["node", (object) => this.#nodes.push(this.#readNode(object))],
     ["pod", (object) => this.#addPod(object)],
     [
@@ -81,7 +73,9 @@ export class SnapshotReader {
     ["persistentvolume", (object) => this.#volumes.addVolume(object)],
     ["csinode", (object) => this.#volumes.addLimits(object)],
     ["namespace", (object) => this.#namespaces.set(nameOf(object), labelsOf(object))],
-    ["priorityclass", (object) => this.#addPriority(object)],
+    ["priorityclass", (object, isAlone) => this.#admission.addPriority(object, isAlone)],
+    ["resourcequota", (object) => this.#admission.addQuota(object)],
+    ["limitrange", (object) => this.#admission.addLimitRange(object)],
     ...[...WORKLOAD_KINDS.keys()].map(
       (kind) => [kind, (object: Field) => this.#workloads.add(kind, object)] as const,
     ),
@@ -93,10 +87,15 @@ export class SnapshotReader {
     ["job", () => {}],
   ]);
 
-  /** Returns false for a kind that no decision depends on. @param kind - in lower case */
-  add(kind: string, object: Field): boolean {
+  /**
+   * Returns false for a kind that no decision depends on.
+   *
+   * @param kind - in lower case
+   * @param isAlone - whether it is in neither a list nor a dump
+   */
+  add(kind: string, object: Field, isAlone = false): boolean {
     const read = this.#readers.get(kind);
-    read?.(object);
+    read?.(object, isAlone);
     return read !== undefined;
   }
 
@@ -209,17 +208,21 @@ export class SnapshotReader {
   #readNode(object: Field): Node {
     const heartbeat = conditionOf(object, "Ready")?.get("lastHeartbeatTime").text() ?? "";
     this.#nowMs = Math.max(this.#nowMs, Date.parse(heartbeat) || 0);
+    this.#admission.addNode(object);
     return readNode(object);
   }
 
   #addPod(object: Field): void {
     const spec = this.#shared(readSpec(object, namespaceIn(object)));
     const pod = Object.assign(readPod(object, spec.requests), { spec });
-    if (TEMPLATE_KINDS.includes(pod.owner?.kind ?? "")) {
-      // Its owner may come later in the input.
-      const text = JSON.stringify(heritageOf(object));
-      Object.assign(pod, { heritage: cached(this.#heritages, text, () => text) });
-    }
+    // Its owner and its namespace may come later in the input.
+    const heritage = heritageOf(object);
+    // Each pod of a DaemonSet has an affinity for its own node, which would keep them from sharing one text.
+    const shared = isReplaced(pod)
+      ? heritage
+      : { ...heritage, spec: { ...heritage.spec, affinity: undefined } };
+    const text = JSON.stringify(shared);
+    Object.assign(pod, { heritage: cached(this.#heritages, text, () => text) });
     this.#pods.set(keyOf(pod), pod);
   }
 
@@ -233,43 +236,46 @@ export class SnapshotReader {
     const resolved = (draft: SpecDraft): PodSpec =>
       cached(plain, draft, () => this.#resolve(draft));
     const pairs = new Map<SpecDraft, Map<SpecDraft, PodSpec>>();
-    const known = new Map<string, Map<string, PodSpec>>();
-    const specOf = ({ heritage, name, owner, spec }: DraftedPod): PodSpec => {
-      const template = owner && this.#workloads.templateOf(owner);
-      if (heritage === undefined || owner === null || template === null) return resolved(spec);
-      // Only in a StatefulSet does the name of a pod matter.
-      const key = `${owner.kind} ${owner.kind === "StatefulSet" ? name : owner.name}`;
+    const nexts = this.#nextSpecs(pods);
+    const specOf = (pod: DraftedPod): PodSpec => {
+      const { spec } = pod;
+      const next = nexts.get(pod) ?? spec;
+      if (next === spec) return resolved(spec);
       return cached(
-        cached(known, heritage, () => new Map()),
-        key,
-        () => {
-          const next = nextSpec(replacementOf(name, JSON.parse(heritage), template), spec);
-          if (next === spec) return resolved(spec);
-          const shared = this.#shared(next);
-          return cached(
-            cached(pairs, spec, () => new Map()),
-            shared,
-            () => ({ ...resolved(spec), next: resolved(shared) }),
-          );
-        },
+        cached(pairs, spec, () => new Map()),
+        next,
+        () => ({ ...resolved(spec), next: resolved(next) }),
       );
     };
     return new Map(pods.map((pod) => [pod, specOf(pod)]));
   }
 
-  #addPriority(object: Field): void {
-    const priority = {
-      value: readInteger(object.get("value")) ?? 0,
-      mayPreempt: object.get("preemptionPolicy").text() !== "Never",
-    };
-    this.#priorities.set(nameOf(object), priority);
-    if (object.get("globalDefault").flag()) this.#priorities.set("", priority);
+  /** The specs of the replacements, after admission. */
+  #nextSpecs(pods: readonly DraftedPod[]): Map<DraftedPod, SpecDraft> {
+    const nexts = new Map<DraftedPod, SpecDraft>();
+    for (const [namespace, groups] of equalPods(pods)) {
+      const candidates = groups.map(({ first: { name, owner }, heritage, members }): Candidate => {
+        const pod: PodJson = JSON.parse(heritage);
+        const template = owner && this.#workloads.templateOf(owner);
+        return { count: members.length, pod, replacement: replacementOf(name, pod, template) };
+      });
+      const labels = this.#namespaces.get(namespace) ?? {};
+      this.#admission.review(namespace, labels, candidates).forEach((review, i) => {
+        const { first, members } = groups[i] as EqualPods;
+        if (!isReplaced(first)) return;
+        const { refusal } = review;
+        const next = nextSpec(review, first.spec);
+        const shared = this.#shared(refusal === undefined ? next : { ...next, refusal });
+        if (shared !== first.spec) for (const pod of members) nexts.set(pod, shared);
+      });
+    }
+    return nexts;
   }
 
   #resolve(draft: SpecDraft): PodSpec {
     const { claims, priority, priorityClass, runtimeClass } = draft;
     const volumes = this.#volumes.of(draft.namespace, claims);
-    const ofClass = priority === null ? this.#priorities.get(priorityClass) : undefined;
+    const ofClass = priority === null ? this.#admission.priorityOf(priorityClass) : undefined;
     const doubts = [...draft.doubts, ...volumes.doubts];
     if (this.#refused.has(draft)) doubts.push(REFUSED);
     if (runtimeClass !== "") doubts.push(`its runtime class ${runtimeClass} may add rules`);
@@ -302,8 +308,35 @@ export class SnapshotReader {
       mayPreempt: draft.mayPreempt && ofClass?.mayPreempt !== false,
       doubts,
       ...(holds.length > 0 && { holds }),
+      ...(draft.refusal !== undefined && { refusal: draft.refusal }),
     };
   }
+}
+
+/** Whether a controller replaces the pod on another node. */
+const isReplaced = ({ owner }: Pick<DraftedPod, "owner">): boolean =>
+  owner !== null && owner.kind !== "DaemonSet" && owner.kind !== "Node";
+
+interface EqualPods {
+  readonly first: DraftedPod;
+  readonly heritage: string;
+  readonly members: DraftedPod[];
+}
+
+/** By namespace, the groups of pods that have the same replacement. Pods that have ended get none, and use no quota. */
+function equalPods(pods: readonly DraftedPod[]): Map<string, EqualPods[]> {
+  const namespaces = new Map<string, EqualPods[]>();
+  const known = new Map<string, Map<string, EqualPods>>();
+  for (const pod of pods) {
+    const { heritage, name, owner, phase, spec } = pod;
+    if (heritage === undefined || phase === "Ended") continue;
+    // Only in a StatefulSet does the name of a pod matter.
+    const key = `${spec.namespace} ${owner?.kind} ${owner?.kind === "StatefulSet" ? name : owner?.name}`;
+    const groups = cached(known, heritage, () => new Map<string, EqualPods>());
+    const group = cached(groups, key, () => ({ first: pod, heritage, members: [] }));
+    if (group.members.push(pod) === 1) cached(namespaces, spec.namespace, () => []).push(group);
+  }
+  return namespaces;
 }
 
 function cached<Key, Value>(map: Map<Key, Value>, key: Key, make: () => Value): Value {

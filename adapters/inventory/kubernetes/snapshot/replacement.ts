@@ -13,11 +13,52 @@ export interface PodJson {
 export const mapOf = (value: unknown): Json => (isObject(value) ? value : {});
 export const listOf = (value: unknown): Json[] => (Array.isArray(value) ? value.map(mapOf) : []);
 
+export const containersOf = ({ spec }: PodJson): Json[] => [
+  ...listOf(spec.initContainers),
+  ...listOf(spec.containers),
+];
+
 const only = (map: unknown, isKept: (key: string) => boolean): Json =>
   Object.fromEntries(Object.entries(mapOf(map)).filter(([key]) => isKept(key)));
 
 /** Annotations that webhooks leave when they set requests: the Vertical Pod Autoscaler's and GKE Autopilot's. */
 const RESIZERS = ["vpaUpdates", "autopilot.gke.io/resource-adjustment"];
+
+/** Whether a webhook has set the pod's requests, and will do so again. */
+export const isResized = ({ metadata }: PodJson): boolean =>
+  RESIZERS.some((key) => Object.hasOwn(mapOf(metadata.annotations), key));
+
+/** The annotations for AppArmor and seccomp, which Pod Security reads. */
+const profilesIn = ({ annotations }: Json): Json =>
+  only(annotations, (key) => /\.security\.(?:alpha|beta)\.kubernetes\.io\//.test(key));
+
+/** Of a probe or a hook, Pod Security reads only the host. Undefined without one. */
+function hostOf(handler: unknown): Json | undefined {
+  const action = ["httpGet", "tcpSocket"].find((key) => mapOf(mapOf(handler)[key]).host);
+  return action === undefined
+    ? undefined
+    : { [action]: { host: mapOf(mapOf(handler)[action]).host } };
+}
+
+function containerHeritage(container: Json): Json {
+  const { image, lifecycle, name, ports, resources, restartPolicy, securityContext } = container;
+  const [postStart, preStop] = [
+    hostOf(mapOf(lifecycle).postStart),
+    hostOf(mapOf(lifecycle).preStop),
+  ];
+  return {
+    name,
+    image,
+    ports,
+    resources,
+    restartPolicy,
+    securityContext,
+    livenessProbe: hostOf(container.livenessProbe),
+    readinessProbe: hostOf(container.readinessProbe),
+    startupProbe: hostOf(container.startupProbe),
+    lifecycle: (postStart ?? preStop) && { postStart, preStop },
+  };
+}
 
 /** Fields of a spec that differ among equal pods, or that no new pod has. */
 const INDIVIDUAL = ["nodeName", "hostname", "ephemeralContainers"];
@@ -29,26 +70,20 @@ const INDIVIDUAL = ["nodeName", "hostname", "ephemeralContainers"];
 export function heritageOf(pod: Field): PodJson {
   const metadata = mapOf(pod.get("metadata").value);
   const spec = mapOf(pod.get("spec").value);
-  const containers = (list: unknown): Json[] =>
-    listOf(list).map(({ image, name, ports, resources, restartPolicy, securityContext }) => ({
-      name,
-      image,
-      ports,
-      resources,
-      restartPolicy,
-      securityContext,
-    }));
   const resizers = RESIZERS.filter((key) => Object.hasOwn(mapOf(metadata.annotations), key));
   return {
     metadata: {
       labels: metadata.labels,
       finalizers: metadata.finalizers,
-      annotations: Object.fromEntries(resizers.map((key) => [key, ""])),
+      annotations: {
+        ...profilesIn(metadata),
+        ...Object.fromEntries(resizers.map((key) => [key, ""])),
+      },
     },
     spec: {
       ...only(spec, (key) => !INDIVIDUAL.includes(key)),
-      containers: containers(spec.containers),
-      initContainers: containers(spec.initContainers),
+      containers: listOf(spec.containers).map(containerHeritage),
+      initContainers: listOf(spec.initContainers).map(containerHeritage),
       // The volume of the service account's token has a random name.
       volumes: listOf(spec.volumes).filter(
         ({ name }) => !String(name).startsWith("kube-api-access-"),
@@ -72,9 +107,8 @@ const DERIVED = [
  */
 export function admitted(submitted: PodJson, pod: PodJson, isCurrent: boolean): PodJson {
   const [own, old] = [submitted.spec, pod.spec];
-  const isResized = RESIZERS.some((key) => Object.hasOwn(mapOf(pod.metadata.annotations), key));
   const containers = (key: string): Json[] =>
-    mergedContainers(listOf(own[key]), listOf(old[key]), { isCurrent, isResized });
+    mergedContainers(listOf(own[key]), listOf(old[key]), { isCurrent, isResized: isResized(pod) });
   const derived = DERIVED.flatMap(([source, fields]): readonly string[] =>
     (own[source] ?? "") === (old[source] ?? "") ? fields : [],
   );
@@ -90,6 +124,10 @@ export function admitted(submitted: PodJson, pod: PodJson, isCurrent: boolean): 
   return {
     metadata: {
       ...submitted.metadata,
+      annotations: {
+        ...(isCurrent && profilesIn(pod.metadata)),
+        ...mapOf(submitted.metadata.annotations),
+      },
       labels: { ...mapOf(pod.metadata.labels), ...mapOf(submitted.metadata.labels) },
       finalizers: pod.metadata.finalizers ?? submitted.metadata.finalizers,
     },
@@ -129,7 +167,6 @@ function placementOf(own: Json, old: Json): Json {
 
 interface History {
   readonly isCurrent: boolean;
-  /** Whether a webhook has set the pod's requests, and will do so again. */
   readonly isResized: boolean;
 }
 

@@ -22,6 +22,8 @@ export interface Replacement {
   readonly submitted: PodJson | null;
   /** What the pod probably is after mutating admission. Validating admission and the scheduler see this. */
   readonly admitted: PodJson;
+  /** Whether the pod is known to come from the same template. */
+  readonly isCurrent: boolean;
   readonly doubts: readonly string[];
 }
 
@@ -68,7 +70,7 @@ function partitionOf(spec: Json, status: Json): number {
 
 /** @param pod - its heritage */
 export function replacementOf(name: string, pod: PodJson, template: Template | null): Replacement {
-  const copy: Replacement = { submitted: null, admitted: pod, doubts: [] };
+  const copy: Replacement = { submitted: null, admitted: pod, isCurrent: false, doubts: [] };
   if (template === null) return copy;
   const { claims, earlierRevision, metadata, partition, revision, spec } = template;
   const labels = mapOf(pod.metadata.labels);
@@ -99,6 +101,7 @@ export function replacementOf(name: string, pod: PodJson, template: Template | n
   return {
     submitted,
     admitted: admitted(submitted, pod, isCurrent),
+    isCurrent,
     doubts: [
       ...(claimed.length < claims.length && !isCurrent ? ["it needs a new volume"] : []),
       ...(hasNewRuntime ? [`its runtime class ${runtime} may add rules`] : []),

@@ -64,13 +64,15 @@ const NO_RESTART: RestartPolicy = { name: "no", most: 0 };
 const RUN_SWITCHES = [
   "d detach i interactive t tty rm P publish-all privileged read-only sig-proxy oom-kill-disable",
   "disable-content-trust init no-healthcheck",
+  "replace rmi q quiet no-hosts env-host read-only-tmpfs http-proxy tls-verify",
 ];
 
 const SWITCHES: Readonly<Record<string, readonly string[]>> = {
   run: RUN_SWITCHES,
   create: RUN_SWITCHES,
   start: ["a attach i interactive"],
-  rm: ["f force v volumes l link"],
+  stop: ["i ignore"],
+  rm: ["f force v volumes l link i ignore"],
   rmi: ["f force no-prune"],
   pull: ["a all-tags disable-content-trust"],
   logs: ["f follow t timestamps details"],
@@ -93,10 +95,79 @@ export function parseDocker(args: readonly string[]): DockerLine {
     return args.some((arg) => arg === "-d" || arg === "--daemon") ? DAEMON : usage("no command");
   const command = args[at] ?? "";
   if (command === "daemon") return DAEMON;
-  const switches = new Set((SWITCHES[command] ?? []).flatMap((names) => names.split(" ")));
-  const line = readFlags(args.slice(at + 1), switches);
+  const line = readFlags(args.slice(at + 1), switchesOf(command));
   if (line === null) return usage(`flag needs an argument`);
   return readCommand(command, line);
+}
+
+const switchesOf = (command: string): ReadonlySet<string> =>
+  new Set((SWITCHES[command] ?? []).flatMap((names) => names.split(" ")));
+
+/** The flags that matter only if the program in the container is modelled. */
+export interface ContainerSetup {
+  /** `NAME=value`, or `NAME` for the client's value. They take precedence over `envFiles`. */
+  readonly env: readonly string[];
+  readonly envFiles: readonly string[];
+  /** podman's `--env-host`. */
+  readonly inheritsEnv: boolean;
+  /** Paths in the container whose files outlive it. `--volumes-from` may bring any, so it counts as `/`. */
+  readonly volumes: readonly string[];
+  readonly workdir: string;
+  /** podman's `--replace`. */
+  readonly replaces: boolean;
+  /** podman's `--ignore`: a missing container is no error. */
+  readonly ignores: boolean;
+  /** podman's `--sdnotify=conmon`. */
+  readonly isReadyAtOnce: boolean;
+}
+
+/** A command of today's docker or podman. */
+export interface EngineCommand {
+  readonly command: DockerCommand;
+  readonly setup: ContainerSetup;
+}
+
+/** The commands that create a container or act on one. */
+const CONTAINER_COMMAND = /^(?:run|create|start|stop|restart|kill|rm|wait|attach|logs|inspect)$/;
+
+/**
+ * Parses a command for a container, also in the form `container run`. Returns null for other commands.
+ *
+ * @param ofCidFile - the name of the container that `--cidfile` means
+ */
+export function parseEngine(args: readonly string[], ofCidFile = ""): EngineCommand | null {
+  const words =
+    readFlags(args, new Set(["D", "debug", "remote", "syslog", "tls", "tlsverify"]))?.rest ?? [];
+  const [verb = "", ...others] = words[0] === "container" ? words.slice(1) : words;
+  const line = CONTAINER_COMMAND.test(verb) ? readFlags(others, switchesOf(verb)) : null;
+  if (line === null) return null;
+  const { flags } = line;
+  const rest = line.rest.length === 0 && flags.has("cidfile") ? [ofCidFile] : line.rest;
+  const read = readCommand(verb, { flags, rest });
+  return read.kind === "command" ? { command: read.command, setup: readSetup(line) } : null;
+}
+
+function readSetup({ flags }: Line): ContainerSetup {
+  const all = (...names: string[]) => names.flatMap((name) => flags.get(name) ?? []);
+  const on = (name: string) => (all(name).at(-1) ?? "false") !== "false";
+  // A volume without a source is anonymous, so the next container gets another one.
+  const mounts = all("mount").filter((mount) => /(?:^|,)(?:source|src)=/.test(mount));
+  return {
+    env: all("e", "env"),
+    envFiles: all("env-file"),
+    inheritsEnv: on("env-host"),
+    volumes: [
+      ...all("v", "volume").flatMap((volume) => volume.split(":").slice(1, 2)),
+      ...mounts.flatMap(
+        (mount) => /(?:^|,)(?:target|destination|dst)=([^,]+)/.exec(mount)?.[1] ?? [],
+      ),
+      ...(flags.has("volumes-from") ? ["/"] : []),
+    ],
+    workdir: all("w", "workdir").at(-1) ?? "/",
+    replaces: on("replace"),
+    ignores: on("ignore"),
+    isReadyAtOnce: all("sdnotify").at(-1) === "conmon",
+  };
 }
 
 const DAEMON: DockerLine = { kind: "daemon" };

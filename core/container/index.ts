@@ -15,7 +15,15 @@
  * ```
  */
 export { CONTAINER_BUGS, type ContainerBug } from "./bugs.js";
-export { type DockerCommand, type DockerLine, parseDocker } from "./docker-command.js";
+export {
+  type ContainerSetup,
+  type DockerCommand,
+  type DockerLine,
+  type DockerRun,
+  type EngineCommand,
+  parseDocker,
+  parseEngine,
+} from "./docker-command.js";
 export {
   afterPowerLoss,
   answersOn,

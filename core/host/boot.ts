@@ -16,6 +16,7 @@ import { newContainers } from "./containers.js";
 import { armTimer, type HostStep } from "./context.js";
 import { newSystemd, newUpdateEngine } from "./create.js";
 import { currentDefects, strikesAfter } from "./defects.js";
+import { etcdContainerUp } from "./etcd-container.js";
 import { familyOf, slotRulesOf } from "./family.js";
 import { bootAfterIgnition, runIgnition } from "./ignition.js";
 import { stockUnitsAtBoot } from "./image.js";
@@ -87,6 +88,7 @@ export function kernelUp(step: HostStep): void {
   out.facts.push({ kind: "host.up", version, slot: host.running, boot: host.boots });
   out.facts.push({ kind: "update.slots", running: host.running, slots: viewSlots(host.slots) });
   noteFiles(step);
+  etcdContainerUp(step);
   const vendor = [
     ...packageUnits(host.config),
     ...vendorUnits(host.config.oemConfig !== undefined, familyOf(host.config)),
@@ -177,6 +179,7 @@ export function powerLoss(step: HostStep, survivingWrites: number, lost: boolean
   host.checkpoints?.clear();
   host.member = null;
   delete host.etcdSetup;
+  if (host.etcdContainer !== undefined) delete host.etcdContainer;
   host.files.clear();
   host.systemd = newSystemd(host.config);
   host.update = newUpdateEngine(host.config);

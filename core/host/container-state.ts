@@ -30,6 +30,8 @@ export interface Program {
   readonly ends?: true;
   readonly does:
     | { readonly kind: "sleep" }
+    /** docker or podman, with a command for etcd's container. */
+    | { readonly kind: "etcd-container" }
     | { readonly kind: "etcdctl" }
     | SystemctlRun
     /** A command of a script that is not modelled. The world reports its end. */

@@ -31,6 +31,8 @@ export type Inner =
   | { readonly to: "program"; readonly stimulus: EtcdReplied }
   /** A modelled daemon exits by itself: with `code`, or by raising `signal`. */
   | { readonly to: "exit"; readonly pid: number; readonly code: number; readonly signal?: string }
+  /** A client of etcd's container exits. */
+  | { readonly to: "client"; readonly pid: number; readonly code: number }
   /** A request to shut the host down cleanly and to reboot it. */
   | { readonly to: "reboot"; readonly reason: string; readonly method?: RebootMethod | undefined }
   | { readonly to: "power-off"; readonly reason: string }

@@ -34,9 +34,14 @@ export function changeEtcd({ host, out }: HostStep, change: EtcdChange): void {
   }
 }
 
-/** Returns the settings of the release that is installed. `--pre-vote` follows its default, unless the scenario sets it otherwise. */
-export function etcdConfigOf({ config: { etcd }, etcdSetup }: HostState): HostEtcdConfig {
-  const version = etcdSetup?.version;
+const RELEASES = { "3.4": "3.4.23", "3.6": "3.6.16" } as const;
+
+/** Returns the settings of the release that is installed, or that the image's tag names. `--pre-vote` follows its default, unless the scenario sets it otherwise. */
+export function etcdConfigOf({ config: { etcd }, etcdSetup, daemons }: HostState): HostEtcdConfig {
+  const tag = [...daemons.values()].find(({ name }) => name === "etcd")?.version;
+  // Two releases model all others, unless operators change the version during the run.
+  const isExact = tag === undefined || etcd.changesVersion === true;
+  const version = etcdSetup?.version ?? (isExact ? tag : RELEASES[profileOf(tag).line]);
   if (version === undefined) return etcd;
   const isDefault = etcd.preVote === profileOf(etcd.version).preVote;
   const preVote = isDefault ? profileOf(version).preVote : etcd.preVote;
@@ -46,8 +51,9 @@ export function etcdConfigOf({ config: { etcd }, etcdSetup }: HostState): HostEt
 const UNITS = ["etcd-member.service", "etcd2.service", "etcd3.service", "etcd.service"];
 
 /** Returns the unit in which etcd runs, or else the one that the host's configuration mentions. */
-export function etcdUnitOf({ daemons, systemd, config }: HostState): string {
+export function etcdUnitOf({ daemons, systemd, config, etcdContainer }: HostState): string {
   for (const { name, unit } of daemons.values()) if (name === "etcd") return unit;
+  if (etcdContainer !== undefined) return etcdContainer.unit;
   const paths = [...systemd.files.keys(), ...systemd.links.keys()].filter((path) =>
     /^\/(?:etc|run)\//.test(path),
   );

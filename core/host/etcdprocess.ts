@@ -24,6 +24,8 @@ import {
 } from "../etcd/index.js";
 import { type Micros, type NodeIndex, SECOND, unreachable, without } from "../kernel/index.js";
 import { armTimer, type HostStep, rejectSettings } from "./context.js";
+import { notifyReady } from "./etcd-container.js";
+import { nodeAt } from "./etcd-image.js";
 import { etcdConfigOf } from "./etcd-setup.js";
 import { withReplyBugs, withRequestBugs } from "./etcdbugs.js";
 import { etcdAnswered, etcdClosed } from "./etcdlink.js";
@@ -471,7 +473,7 @@ function runProxy(step: HostStep, peers: readonly InitialMember[]): void {
   const { etcd } = step.host;
   if (etcd === null) return;
   etcd.proxyFor = peers.flatMap((peer) => nodesOfUrls(step.host, peer.peerUrls));
-  step.inbox.push({ to: "systemd", stimulus: { kind: "process-ready", pid: etcd.pid } });
+  notifyReady(step, etcd.pid);
 }
 
 function noteFact(step: HostStep, fact: EtcdFact): void {
@@ -479,9 +481,7 @@ function noteFact(step: HostStep, fact: EtcdFact): void {
   step.out.facts.push(fact);
   switch (fact.kind) {
     case "etcd.ready":
-      if (host.etcd !== null) {
-        step.inbox.push({ to: "systemd", stimulus: { kind: "process-ready", pid: host.etcd.pid } });
-      }
+      if (host.etcd !== null) notifyReady(step, host.etcd.pid);
       return;
     case "etcd.role":
       if (fact.lead !== "" && host.locksmith !== null) {
@@ -572,7 +572,7 @@ export function nodeOfPeer(host: HostState, id: number): NodeIndex | null {
 function nodesOfUrls(host: HostState, urls: readonly string[]): NodeIndex[] {
   return urls.flatMap((url) => {
     const address = /^https?:\/\/([^:/]+)/.exec(url)?.[1] ?? "";
-    const node = host.config.directory[address];
+    const node = nodeAt(host.config, address);
     return node === undefined ? [] : [node];
   });
 }

@@ -71,3 +71,20 @@ test("rejected settings are reported once, however often systemd starts etcd aga
     { unit: "etcd2.service", program: "etcd", message: expect.stringContaining("200ms") },
   ]);
 });
+
+test.each([
+  ["v3.5.13", "3.6.16"],
+  ["3.3.27-0", "3.4.23"],
+  ["latest", SCENARIO.version],
+])("etcd from an image with the tag %s is modelled by the release %s", (tag, release) => {
+  const units = `  units:
+    - name: store.service
+      command: start
+      content: |
+        [Service]
+        ExecStart=/usr/bin/podman run -e ETCD_NAME=one localhost:5000/etcd:${tag}
+`;
+  const cluster = new TestCluster([hostConfigOf(0, { cloudConfig: etcdConfig({}, units) })]);
+  const { member } = cluster.powerOn().run(10).host(0);
+  expect(member?.config).toMatchObject({ name: "one", version: release });
+});

@@ -330,7 +330,10 @@ export type HostFact =
   /** Bottlerocket's updater has done what the cluster's operator told it, or an error. */
   | { readonly kind: "bottlerocket.result"; readonly id: number; readonly error: string | null }
   /** An operator has deleted etcd's data directory, or has replaced it with a backup. */
-  | { readonly kind: "host.etcd-data"; readonly change: "deleted" | "restored" }
+  | {
+      readonly kind: "host.etcd-data";
+      readonly change: "deleted" | "deleted with its container" | "restored";
+    }
   /** A process of the unit `by` has run systemctl to change a unit; with "", an operator in a procedure. `error` is systemd's refusal, or "". */
   | {
       readonly kind: "host.systemctl";

@@ -1,5 +1,6 @@
 import { FOREVER } from "../systemd/index.js";
 import { armTimer, type HostStep } from "./context.js";
+import { daemonOf } from "./etcd-container.js";
 import type { HostState } from "./state.js";
 
 /** Timer of a hung process whose unit has WatchdogSec=. Its pid follows. */
@@ -13,11 +14,11 @@ export function hangProcess(step: HostStep, pid: number, unit: string): void {
   const { host, out } = step;
   if (isHung(host, pid)) return;
   out.facts.push({ kind: "host.unit-hung", unit });
-  const daemon = host.daemons.get(pid);
+  const daemon = daemonOf(host, pid);
   host.hung = [...(host.hung ?? []), { pid, ...(daemon && { daemon: daemon.name }) }];
   if (daemon !== undefined) {
     step.table.byName.get(daemon.name)?.stop(step, daemon);
-    host.daemons.delete(pid);
+    host.daemons.delete(daemon.pid);
   }
   const { containers, pods } = host.containers?.engine ?? {};
   for (const app of [...(containers?.values() ?? []), ...(pods?.values() ?? [])]) {

@@ -15,6 +15,7 @@ import { CLOUD_INIT_TIMER, cloudInitWaits } from "./cloudinit.js";
 import { type DaemonTable, type HostStep, type Inner, LazyStep, reap } from "./context.js";
 import { createHost } from "./create.js";
 import { DAEMONS, deliverReply, deliverTimer, fleetRequested, stepFleet } from "./daemons/index.js";
+import { CONTAINER_TIMER, containerTimer } from "./etcd-container.js";
 import { changeEtcd } from "./etcd-setup.js";
 import { armCallTimers, callOfTimer, etcdAnswered, etcdTimedOut } from "./etcdlink.js";
 import {
@@ -55,7 +56,13 @@ import {
   poisoned,
   startProcess,
 } from "./processes.js";
-import { childExited, etcdctlAnswered, programOfTimer, programTimer } from "./programs.js";
+import {
+  childExited,
+  endProgram,
+  etcdctlAnswered,
+  programOfTimer,
+  programTimer,
+} from "./programs.js";
 import { stepQuietly } from "./quiet.js";
 import { REBOOT_REASONS } from "./reboot-reason.js";
 import type { HostConfig, HostState } from "./state.js";
@@ -147,6 +154,9 @@ function handOn(step: HostStep, inner: Inner): void {
       if (daemon !== undefined) endDaemon(step, daemon, signal === null ? code : null, signal);
       return;
     }
+    case "client":
+      endProgram(step, inner.pid, inner.code, null);
+      return;
     case "reaper":
       reap(step, inner.pid, inner.code, inner.signal);
       return;
@@ -416,6 +426,7 @@ function hostTimer(step: HostStep, timer: string): void {
     if (afresh !== null) startProcess(step, afresh);
   } else if (program !== null) programTimer(step, program);
   else if (request !== null) webTimedOut(step, request);
+  else if (timer === CONTAINER_TIMER) containerTimer(step);
   else if (timer.startsWith("defect:")) defectStrikes(step, timer);
   else if (timer.startsWith("omaha:")) omahaAnswered(step, Number(timer.slice(6)), null);
   else if (timer.startsWith("agent:")) agentTimer(step, timer);

@@ -63,6 +63,7 @@ export {
 } from "./packet.js";
 export { messagesIfQuiet, receiveIfQuiet, tickIfQuiet, tickOf } from "./quiet.js";
 export { rebootCauseOf } from "./reboot-reason.js";
+export { serviceOfContainer } from "./services.js";
 export type {
   CloudInitRun,
   Daemon,

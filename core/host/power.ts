@@ -2,6 +2,7 @@ import type { RebootMethod } from "../update/index.js";
 import { checkpointsDown } from "./checkpoints.js";
 import { containersDown } from "./containers.js";
 import type { HostStep } from "./context.js";
+import { CONTAINED_PID, etcdContainerDown } from "./etcd-container.js";
 import { stepMember } from "./etcdprocess.js";
 import type { HostState } from "./state.js";
 
@@ -23,12 +24,16 @@ export function goDown(
 ): void {
   const { host, out } = step;
   checkpointsDown(step);
+  // A detached container outlives the units of a shutdown.
+  if (host.etcd?.pid === CONTAINED_PID && host.member?.run)
+    stopMember(step, Number.MAX_SAFE_INTEGER);
   if (reason !== "reboot" && host.rebootMethod !== undefined) delete host.rebootMethod;
   host.power = "off";
   host.halting = null;
   host.running = null;
   host.daemons.clear();
   for (const kind of step.table.kinds) kind.clear?.(host);
+  etcdContainerDown(step);
   containersDown(host.containers);
   host.calls.clear();
   host.clients.clear();

@@ -3,8 +3,15 @@ import { beginRestore, signalCheckpoint } from "./checkpoints.js";
 import { CONTAINER_UNITS } from "./container-units.js";
 import { type DaemonKind, type HostStep, reap } from "./context.js";
 import { armDefects, currentDefects, strikes } from "./defects.js";
+import { CONTAINED_PID, daemonOf, endEtcdContainer } from "./etcd-container.js";
 import { hangProcess, isHung } from "./hang.js";
-import { exitProgram, isOneshot, runProgram, signalProgram } from "./programs.js";
+import {
+  exitProgram,
+  isOneshot,
+  runProgram,
+  signalProgram,
+  usesEtcdContainer,
+} from "./programs.js";
 import { baseName } from "./services.js";
 import { noteProcess } from "./stand-ins.js";
 import type { Daemon, HostState } from "./state.js";
@@ -30,7 +37,8 @@ export function exec(step: HostStep, child: ExecProcess): void {
     return;
   }
   if (host.troubles !== undefined && failsAtStart(step, child)) return;
-  armDefects(step, child, kind?.name);
+  const isEtcd = kind === undefined && usesEtcdContainer(host, child, child.argv);
+  armDefects(step, child, isEtcd ? "etcd" : kind?.name);
   if (!beginRestore(step, child)) startProcess(step, child, kind);
 }
 
@@ -39,7 +47,8 @@ export function startProcess(step: HostStep, child: ExecProcess, kind = kindOf(s
   const { host } = step;
   if (kind === undefined || child.role !== "main") {
     const isStock = isStockService(host, child);
-    if (kind === undefined) noteProcess(step, child, isStock);
+    if (kind === undefined && !usesEtcdContainer(host, child, child.argv))
+      noteProcess(step, child, isStock);
     if (isStock || !runProgram(step, child)) runUnknown(step, child);
     return;
   }
@@ -118,6 +127,10 @@ export function endDaemon(
   code: number | null,
   signal: string | null,
 ): void {
+  if (daemon.pid === CONTAINED_PID) {
+    endEtcdContainer(step, code, signal);
+    return;
+  }
   step.table.byName.get(daemon.name)?.stop(step, daemon);
   reap(step, daemon.pid, code, signal);
 }
@@ -174,7 +187,7 @@ export function defectStrikes(step: HostStep, timer: string): void {
 export function poisoned(step: HostStep, process: string, code: number): void {
   const { host, out } = step;
   for (const { pid, unit, role } of [...host.systemd.processes.values()]) {
-    if (role !== "main" || !strikes(process, unit, host.daemons.get(pid)?.name)) continue;
+    if (role !== "main" || !strikes(process, unit, daemonOf(host, pid)?.name)) continue;
     out.facts.push({ kind: "host.defect", defect: "poisoned", unit });
     endProcess(step, pid, code, null);
   }

@@ -5,6 +5,14 @@ import { continueShell, type Instruction, parseScript, startShell } from "../she
 import type { ExecProcess, ProcessExited, SystemdEffect, SystemdFact } from "../systemd/index.js";
 import type { Program, Programs, SystemctlRun } from "./container-state.js";
 import { armTimer, type HostStep } from "./context.js";
+import {
+  assumeRemoval,
+  callEtcdContainer,
+  endEtcdContainer,
+  etcdContainerCall,
+  signalClient,
+  standsForEtcd,
+} from "./etcd-container.js";
 import { etcdctlRequest, isEtcdctlModelled } from "./etcdctl.js";
 import { callEtcd, cancelEtcd } from "./etcdlink.js";
 import { isHung } from "./hang.js";
@@ -60,7 +68,7 @@ function add({ host }: HostStep, process: Process, does: Program["does"]): void 
   programsOf(host)?.programs.set(process.pid, { ...process, does, child: 0, ended: 0 });
 }
 
-/** Starts systemctl, or a script. Returns null for other programs. */
+/** Starts systemctl, a client of etcd's container, or a script. Returns null for other programs. */
 function startForAnyHost(
   step: HostStep,
   process: Process,
@@ -80,18 +88,45 @@ function startForAnyHost(
     });
     return true;
   }
+  const call = etcdContainerCall(step.host, process, argv);
+  if (call !== null) {
+    add(step, process, { kind: "etcd-container" });
+    callEtcdContainer(step, process, call);
+    return true;
+  }
   const source = sourceOf(step.host, argv);
   if (source === null) return null;
+  const isForEtcd = usesEtcdContainer(step.host, process, argv);
+  if (!isForEtcd) assumeRemoval(step, process.unit, source.text);
   const mentions = /\bsystemctl\b/.test(source.text);
   const isPlain = source.isInline && step.host.containers !== undefined;
-  if (!mentions && !isPlain && !/\b(?:reboot|poweroff|shutdown)\b/.test(source.text)) return false;
+  if (!isForEtcd && !mentions && !isPlain && !/\b(?:reboot|poweroff|shutdown)\b/.test(source.text))
+    return false;
   const script = parseScript(source.text, process.environment);
   if (!script.ok)
     return mentions && notModelled(step, process, `systemctl in a script with ${script.found}`);
-  if (!script.code.some(runsSystemctl) && !(isPlain && script.code.every(isKnown))) return false;
+  if (!isForEtcd && !script.code.some(runsSystemctl) && !(isPlain && script.code.every(isKnown)))
+    return false;
   add(step, process, { kind: "shell", shell: startShell(script.code) });
   continueProgram(step, process.pid, null);
   return true;
+}
+
+/** Whether a command line, or the script that it runs, has a command for etcd's container. */
+export function usesEtcdContainer(
+  host: HostState,
+  process: Pick<Process, "unit" | "environment">,
+  argv: readonly string[],
+): boolean {
+  const text = sourceOf(host, argv)?.text;
+  if (text === undefined) return etcdContainerCall(host, process, argv) !== null;
+  const script = /\b(?:docker|podman)\b/.test(text) ? parseScript(text, process.environment) : null;
+  if (script?.ok !== true) return false;
+  return script.code.some((instruction) => {
+    if (instruction.op !== "run") return false;
+    const words = instruction.argv.slice(instruction.argv[0] === "exec" ? 1 : 0);
+    return etcdContainerCall(host, process, words) !== null;
+  });
 }
 
 function runsSystemctl(instruction: Instruction): boolean {
@@ -269,6 +304,9 @@ export function signalProgram(step: HostStep, pid: number, signal: string): bool
     case "rkt":
       step.inbox.push({ to: "container", stimulus: { kind: "signal", pid, signal } });
       return true;
+    case "etcd-container":
+      if (signalClient(step, pid, signal)) return true;
+      break;
     case "etcdctl":
       cancelEtcd(step, "program", { kind: "etcd-cancel", id: pid });
       break;
@@ -303,6 +341,7 @@ export function exitProgram(step: HostStep, pid: number, code: number): boolean 
     step.inbox.push({ to: "container", stimulus: { kind: "app-exit", pid, code } });
     return true;
   }
+  if (standsForEtcd(step.host, pid)) endEtcdContainer(step, code, null);
   program.child = 0;
   if (does.kind === "etcdctl") cancelEtcd(step, "program", { kind: "etcd-cancel", id: pid });
   endProgram(step, pid, code, null);

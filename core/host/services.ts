@@ -79,15 +79,10 @@ export function serviceOfCommand([path = "", ...args]: readonly string[]): Servi
   return SERVICES.find((each) => each.program.test(program) && isStartedBy(each, args));
 }
 
-/** Flags of `run` that have no value, and that docker 1.x did not know. */
-const LATER_SWITCHES = /^(?:--(?:replace|rmi|quiet|no-hosts|env-host|read-only-tmpfs)|-q)$/;
-
 function serviceOfEngine(args: readonly string[]): Service | undefined {
   const at = args.findIndex((arg) => arg === "run" || arg === "create");
   // A variable of a script may hold any number of flags.
-  const known = args
-    .slice(at)
-    .filter((arg) => !LATER_SWITCHES.test(arg) && !/^\$\{?\w+\}?$/.test(arg));
+  const known = args.slice(at).filter((arg) => !/^\$\{?\w+\}?$/.test(arg));
   const line = at < 0 ? null : parseDocker(known);
   if (line?.kind !== "command" || line.command.command !== "run") return undefined;
   return serviceOfContainer(line.command.image, line.command.argv);

@@ -1,5 +1,5 @@
 import type { CloudConfigBug, Step as CloudInitStep } from "../cloudconfig/index.js";
-import type { ContainerBug } from "../container/index.js";
+import type { ContainerBug, DockerRun } from "../container/index.js";
 import type { DiscoveryBug, DiscoveryRequest, DiscoveryState } from "../discovery/index.js";
 import type { EtcdBug, EtcdBugs, EtcdState } from "../etcd/index.js";
 import type { FleetBug, FleetProfile, FleetState } from "../fleet/index.js";
@@ -46,6 +46,8 @@ export interface HostConfig {
   readonly metadata: Readonly<Record<string, string>>;
   /** Node of each address, including this host's own. */
   readonly directory: Readonly<Record<string, NodeIndex>>;
+  /** Names of all hosts, by node. Absent if peers are known only by address. */
+  readonly names?: readonly string[];
   /** Nodes of the services; null if the cluster has none. */
   readonly updateNode: NodeIndex | null;
   readonly discoveryNode: NodeIndex | null;
@@ -250,6 +252,8 @@ export interface Daemon {
   readonly pid: number;
   readonly unit: string;
   readonly environment: Readonly<Record<string, string>>;
+  /** The release that its image's tag names. Absent if it has none. */
+  version?: string;
   /** The state and the armed timers of its machine, if `defineDaemon` describes it. */
   machine?: {
     readonly state: unknown;
@@ -275,6 +279,31 @@ export interface EtcdProcess {
   proxyFor: NodeIndex[] | null;
   /** Node of each raft id that was looked up. */
   peers: Map<number, NodeIndex>;
+}
+
+/** The etcd process of a container. */
+export interface ContainedEtcd {
+  readonly argv: readonly string[];
+  readonly environment: Readonly<Record<string, string>>;
+  /** From the image's tag. Absent if the tag names no release. */
+  readonly version?: string;
+  /** Its data directory is on a volume, and so outlives the container. */
+  readonly keepsData: boolean;
+}
+
+/** The container in which a host's etcd runs. */
+export interface EtcdContainer extends ContainedEtcd {
+  readonly engine: "docker" | "podman";
+  /** The name of its unit, if `--name` gives it none. */
+  readonly name: string;
+  /** The unit that has created it. */
+  readonly unit: string;
+  /** `--rm`. */
+  readonly removes: boolean;
+  readonly restart: DockerRun["restart"]["name"];
+  status: "running" | "stopping" | "stopped" | "restarting" | "removed";
+  /** The processes that wait for its end, by pid. Only an attached one passes signals on, and gets the exit status. */
+  readonly clients: Map<number, "attached" | "follows" | "stops" | "restarts">;
 }
 
 /** The client that made a request. The request id of a program is its pid; `daemon:` is followed by a pid. */
@@ -394,6 +423,8 @@ export interface HostState {
   needsReboot?: true;
   /** What operators have changed of etcd: flags that take precedence over its unit's, and its release. Absent if nothing. */
   etcdSetup?: { readonly flags: Readonly<Record<string, string>>; readonly version?: string };
+  /** Absent unless docker or podman has created a container for etcd. */
+  etcdContainer?: EtcdContainer;
   /** The method of the reboot that is under way. Absent if it is an ordinary one that keeps nothing. */
   rebootMethod?: RebootMethod;
   /** By unit. Complete ones are on the disk. Absent if there never was one. */

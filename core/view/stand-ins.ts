@@ -7,7 +7,10 @@ interface NotModelled {
 
 /** How a scenario gets the model of a service that matters, by the fact's `instead`. */
 const MODELS: ReadonlyMap<string, string> = new Map([
-  ["etcd", "run etcd itself as a unit's ExecStart="],
+  [
+    "etcd",
+    "start it from a unit, directly or with docker or podman, with its settings in flags or variables and with hosts of the scenario as peers",
+  ],
   ["coreos.etcd2", "use coreos.etcd2 and etcd2.service in place of etcd 0.4"],
   ["kubernetes", "make its hosts nodes under `kubernetes:`"],
   ["updater", "use the update units of the host's os.family"],

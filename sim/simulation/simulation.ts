@@ -432,10 +432,10 @@ export class Simulation implements World, ConcludedRun {
 
   /** Returns the hash of all state that determines how the run continues. */
   stateHash(): string {
-    // `described` only decides which facts are recorded, and stored runs have hashes without it.
+    // Stored runs have hashes without these two, which only repeat the scenario.
     const hosts = this.hosts.map((host) => {
-      const { described, ...config } = host.config;
-      return described === undefined ? host : { ...host, config };
+      const { described, names, ...config } = host.config;
+      return described === undefined && names === undefined ? host : { ...host, config };
     });
     return hashState({
       hosts,

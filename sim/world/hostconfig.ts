@@ -36,6 +36,7 @@ export function hostConfig(
     ...(host.ignition === undefined ? {} : { ignition: host.ignition }),
     metadata: host.metadata,
     directory: directoryOf(scenario),
+    ...(host.ignition === undefined ? {} : { names: scenario.hosts.map(({ name }) => name) }),
     updateNode: update?.node ?? null,
     discoveryNode: scenario.discovery?.node ?? null,
     etcd: {

@@ -85,7 +85,7 @@ export const HOST: Rows<"host" | "cloudinit" | "criu" | "status" | "systemd"> = 
         : `${host} ${lookUp(DOWN, text("reason")) ?? `went down (${text("reason")})`}`,
   },
   "host.etcd-data": {
-    about: "An operator deleted etcd's data directory, or restored a backup into it",
+    about: "etcd's data directory was deleted, or a backup was restored into it",
     line: ({ text }) => text("change"),
     sentence: ({ host, text }) => `the data directory of etcd on ${host} was ${text("change")}`,
   },

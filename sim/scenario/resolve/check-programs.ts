@@ -1,5 +1,6 @@
 import { embeddedUnits } from "../../../core/cloudconfig/index.js";
 import { imageReference, parseDocker, parseRkt } from "../../../core/container/index.js";
+import { serviceOfContainer } from "../../../core/host/index.js";
 import type { Diagnostic, Position } from "../../../core/kernel/index.js";
 import type { ContainersSpec } from "../spec/containers.js";
 import type { Path, SourceDocument } from "../yaml/document.js";
@@ -53,6 +54,7 @@ export function warnOfImages(
     };
   };
   for (const { unit, text, at } of units) {
+    if (needsNoEngine(text, containers)) continue;
     for (const { line, engine, images } of engineUses(unit, text)) {
       if (containers === null) {
         const found = `${unit}, which needs ${engine}`;
@@ -80,6 +82,14 @@ export function warnOfImages(
       }
     }
   }
+}
+
+/** etcd's container runs without an engine and a declared image. Only a pull goes to the engine, if there is one. */
+function needsNoEngine(text: string, containers: ContainersSpec | null): boolean {
+  if (/\brkt\b/.test(text) || (containers !== null && /\bpull\b/.test(text))) return false;
+  // The image is often in a variable, so every word that looks like one counts.
+  const images = text.split(/[\s="']+/).filter((word) => /^\w[\w.-]*(?::\d+)?\//.test(word));
+  return images.some((image) => serviceOfContainer(image)?.role === "etcd");
 }
 
 interface EngineUse {

@@ -33,7 +33,8 @@ import { type Protocol, RetryingClient } from "./retrying-client.js";
 const ETCD: Protocol<ClientRequest, ClientReply> = {
   noAnswer: "no member answered",
   timeout: 2 * SECOND,
-  runsOn: (host) => host.etcd !== null,
+  // Proxies refuse these requests, and a large cluster has more of them than there are attempts.
+  runsOn: (host) => host.etcd !== null && host.member !== null,
   packet: (call, request) => ({ kind: "etcd-request", call, request }),
   isTransient,
 };

@@ -65,6 +65,8 @@ export class QuietTime {
   readonly #machines = new Map<string, NodeIndex[]>();
   /** Hosts that don't sleep alone. */
   readonly #awake: Set<NodeIndex>;
+  /** What waits for the end of the present sleep. */
+  readonly #resting: (() => void)[] = [];
   /** When the present sleep of the cluster began; null while it is awake. */
   #since: Micros | null = null;
   /** Numbers sleeps and waking times, so that a look from an earlier one is dropped. */
@@ -112,6 +114,12 @@ export class QuietTime {
   /** Whether the clocks of etcd and fleet stand still on all hosts. */
   get isStopped(): boolean {
     return this.#since !== null && this.#clocks !== null;
+  }
+
+  /** Calls `task` now, or at the end of the sleep if the clocks stand still. */
+  whenAwake(task: () => void): void {
+    if (this.isStopped) this.#resting.push(task);
+    else task();
   }
 
   /** Call it with each event that is taken from the agenda. True if it must not be carried out now. */
@@ -215,6 +223,7 @@ export class QuietTime {
     this.#clocks?.startAll();
     this.#extra = nextBelow(this.#draws, 500_000);
     this.#run.record("", "quiet.ended", { since, by }, null);
+    for (const task of this.#resting.splice(0)) task();
     this.#lookAt(this.#run.at + SECOND);
   }
 

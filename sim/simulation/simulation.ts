@@ -27,7 +27,7 @@ import {
 import { Agenda, PACKET, STIMULUS, TASK } from "../agenda/index.js";
 import { type QuietTime, startQuietTime } from "../quiet/index.js";
 import { type FaultPlan, type Scenario, type StartSpec, settle } from "../scenario/index.js";
-import { type ConcludedRun, EtcdView, ExpectationMonitor } from "../verdict/index.js";
+import { type ConcludedRun, EtcdView, ExpectationMonitor, scheduleChecks } from "../verdict/index.js";
 import type { Clock, World } from "../world/index.js";
 import {
   Connections,
@@ -250,9 +250,7 @@ export class Simulation implements World, ConcludedRun {
     for (const entry of scenario.timeline) {
       this.schedule(entry.at, () => this.operator.perform(entry.action));
     }
-    for (const time of expectations.checkTimes()) {
-      this.schedule(time, () => this.#monitor.observeExpectations());
-    }
+    scheduleChecks(this, quiet, scenario.expect, () => this.#monitor.observeExpectations());
     for (const host of scenario.start === undefined ? scenario.hosts : []) {
       if (host.present) this.schedule(0, () => this.powerOn(host.index));
     }

@@ -4,7 +4,7 @@ import type { V2Store } from "../../core/etcd/index.js";
 import type { HostFact, HostState } from "../../core/host/index.js";
 import type { Micros } from "../../core/kernel/index.js";
 import { globMatches, nameMatches } from "../../core/kernel/index.js";
-import type { Expectation, MeasureKind, Moment, Scenario, Span } from "../scenario/index.js";
+import type { Expectation, MeasureKind, Scenario, Span } from "../scenario/index.js";
 import type { Network } from "../world/index.js";
 import { EtcdView } from "./etcd-view.js";
 import { describe, showValue } from "./expectation-text.js";
@@ -96,14 +96,6 @@ export class ExpectationMonitor {
       ),
     );
     return violations.filter((violation) => !asked.has(violation.invariant));
-  }
-
-  /** Times at which `observe` must be called even if nothing happens. */
-  checkTimes(): readonly Micros[] {
-    return this.#scenario.expect.flatMap((expectation) => [
-      ...boundsOf(expectation.when),
-      ...(expectation.kind === "keys" ? keyChecks(expectation.when) : []),
-    ]);
   }
 
   /** Records that a host was removed for good, or with `false` that it exists again. */
@@ -409,25 +401,3 @@ function isMeasured(expectation: Expectation): expectation is Measured {
   return "value" in expectation;
 }
 
-/** Interval between checks of keys, which change without a fact. */
-const KEY_CHECK_INTERVAL: Micros = 100_000;
-
-function keyChecks(when: Moment): readonly Micros[] {
-  if (when.kind === "at" || when.kind === "end") return [];
-  const [from, until] = when.kind === "by" ? [0, when.time] : [when.from, when.until];
-  const count = Math.ceil((until - from) / KEY_CHECK_INTERVAL);
-  return Array.from({ length: count }, (_, i) => from + i * KEY_CHECK_INTERVAL);
-}
-
-function boundsOf(when: Moment): readonly Micros[] {
-  switch (when.kind) {
-    case "by":
-    case "at":
-      return [when.time];
-    case "throughout":
-    case "sometime":
-      return [when.from, when.until];
-    case "end":
-      return [];
-  }
-}

@@ -7,7 +7,7 @@
  * for (const { met, data } of monitor.observe(at)) console.log(met, data.expectation, data.found);
  * ```
  *
- * `observe` must be called after each change of a host, and at all times that `checkTimes` returns.
+ * `observe` must be called after each change of a host, and at the times of `scheduleChecks`.
  */
 
 export { AvailabilityMonitor } from "./availability.js";
@@ -18,3 +18,4 @@ export { ExpectationMonitor } from "./expectations.js";
 export { concludeHistory } from "./histories.js";
 export type { Measurement } from "./measures.js";
 export { ProgressMonitor } from "./progress.js";
+export { scheduleChecks } from "./check-times.js";

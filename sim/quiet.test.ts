@@ -63,6 +63,64 @@ test("fleet publishes each restart of a unit in time, and no key of a sleeping h
   expect([verdict, all("fleet.registered").length]).toEqual(["held", 4]);
 });
 
+/** Two units on many hosts, in the default profile. */
+function large(mode: string, count: number, more: string) {
+  const config = (units: string) =>
+    `"#cloud-config\\ncoreos: { etcd2: { discovery: '${TOKEN}' }, units: [${units}] }"`;
+  const etcd = "{ name: etcd2.service, command: start }";
+  const scenario = scenarioOf(`orrery: 1
+name: large
+duration: 10m
+quiet_time: ${mode}
+discovery: { url: "${TOKEN}", size: 1 }
+hosts:
+  - group: idle
+    count: ${count}
+    os: { version: 1000.0.0 }
+    boot: 20s..25s
+    cloud_config: ${config(count > 60 ? etcd : `${etcd}, { name: fleet.service, command: start }`)}
+  - name: core
+    os: { version: 1000.0.0 }
+    boot: 2s
+    cloud_config: ${config(`${etcd}, { name: fleet.service, command: start }`)}
+units: { web.service: "[Service]\\nExecStart=/opt/web\\n" }
+${more}`);
+  return runToEnd({ scenario, seed: 1 });
+}
+
+const START = "{ at: 12s, do: fleet-start, units: [web.service] }";
+const machines = (count: number, when: string) =>
+  `{ keys: "*/machines/*/object", count: ${count}, ${when} }`;
+
+test("the operator finds the member behind more proxies than it has attempts", () => {
+  const more = `timeline: [${START.replace("12s", "1m")}]
+expect: [{ unit: web.service, active: 1, at: 3m }]`;
+  expect(large("skip", 62, more).verdict).toBe("held");
+});
+
+test("the reboot of a host without units wakes no other worker, and misses nothing", () => {
+  const costOf = (count: number, mode = "skip") => {
+    const reboot = "{ at: 5m, do: reboot, hosts: idle-1 }";
+    const expected = `expect: [${machines(count + 1, "at: 10m")}]`;
+    const rebooted = large(mode, count, `timeline: [${START}, ${reboot}]\n${expected}`);
+    expect(rebooted.verdict).toBe("held");
+    return rebooted.events - large(mode, count, `timeline: [${START}]`).events;
+  };
+  expect(costOf(20)).toBeLessThan(1.5 * costOf(2));
+  costOf(2, "audit");
+});
+
+test("the key of a crashed host without units expires, and is seen to after a sleep", () => {
+  const crashed = (expected: string) =>
+    large(
+      "skip",
+      2,
+      `faults: { plan: [{ at: 5m, for: 4m, kind: crash, host: idle-1 }] }\nexpect: [${expected}]`,
+    ).verdict;
+  expect(crashed(machines(2, "during: 5m40s..9m"))).toBe("held");
+  expect(crashed(machines(3, "during: 2m.."))).not.toBe("held");
+});
+
 test.each([
   ["probe: {}", "the scenario has a probe"],
   [

@@ -1,3 +1,4 @@
+import type { V2Store } from "../../core/etcd/index.js";
 import { FLEET_DEFAULTS } from "../../core/fleet/index.js";
 import type { HostState } from "../../core/host/index.js";
 import { type Micros, type NodeIndex, SECOND } from "../../core/kernel/index.js";
@@ -65,6 +66,32 @@ export function countdownOf({ member, fleet }: HostState): Micros {
   return Math.max(elections, Math.max(agentTtl, 5 * pass, UNIT_SETTLES) + 2 * pass + SECOND);
 }
 
+/** The longest time in which the engine and an agent may react to a machine that has come or gone. */
+export function reactionOf({ fleet }: HostState): Micros {
+  return Math.max(UNIT_SETTLES, 2 * (fleet?.config.engineReconcileInterval ?? 0) + SECOND);
+}
+
+/**
+ * Whether a host can come and go without a countdown anywhere. It has no member and no units, and has left no key behind
+ * that must expire, as it does when it crashes. The caller must rule out the lead engine.
+ */
+export function isBystander(host: HostState, leader: HostState | undefined): boolean {
+  const { member, fleet, config } = host;
+  const store = leader?.member?.run?.stores.v2;
+  if (member !== null || store === undefined) return false;
+  if (fleet !== null) return fleet.agent.cache.size + fleet.publisher.cache.size === 0;
+  return inRegistry(store, "machines", config.machineId, "object") === undefined;
+}
+
+const REGISTRY = FLEET_DEFAULTS.keyPrefix.split("/").filter((name) => name !== "");
+
+function inRegistry(store: V2Store, ...path: readonly string[]): V2Store["root"] | undefined {
+  return [...REGISTRY, ...path].reduce<V2Store["root"] | undefined>(
+    (directory, name) => directory?.children?.get(name),
+    store.root,
+  );
+}
+
 /** Finds news that no fact reports, by comparing the state of hosts with the last look. */
 export class SilentNews {
   /** Number of units in fleet's registry. */
@@ -101,10 +128,7 @@ export class SilentNews {
   hasOtherOrders(node: NodeIndex): boolean {
     const store = this.#hosts[node]?.member?.run?.stores.v2;
     if (store === undefined) return false;
-    const jobs = JOBS.reduce<typeof store.root | undefined>(
-      (dir, name) => dir?.children?.get(name),
-      store.root,
-    );
+    const jobs = inRegistry(store, "job");
     let sum = 0;
     for (const { children } of jobs?.children?.values() ?? []) {
       for (const key of ORDERS) sum += children?.get(key)?.shown.modifiedIndex ?? 0;
@@ -114,7 +138,6 @@ export class SilentNews {
   }
 }
 
-const JOBS = [...FLEET_DEFAULTS.keyPrefix.split("/").filter((name) => name !== ""), "job"];
 const ORDERS = ["object", "target-state"];
 
 function changes(values: Float64Array, index: number, value: number): boolean {

@@ -15,8 +15,10 @@ import { isForSleepers } from "./events.js";
 import {
   CONTACT_SETTLES,
   countdownOf,
+  isBystander,
   type News,
   newsOf,
+  reactionOf,
   SilentNews,
   UNIT_SETTLES,
 } from "./news.js";
@@ -80,6 +82,8 @@ export class QuietTime {
   #lastNews: Obstacle = { reason: "", node: -1 };
   /** The longest countdown of any host so far. */
   #countdown: Micros = 0;
+  /** The same for the time in which fleet reacts to a machine. */
+  #reaction: Micros = UNIT_SETTLES;
   /** Parts per million by which waiting times are longer. It is drawn, so that news meets periodic timers in any phase. */
   #extra: number;
   #engine: NodeIndex = -1;
@@ -178,11 +182,14 @@ export class QuietTime {
     const host = hosts[node];
     if (this.#clocks === null && isOwn && !this.#isAwake(host === undefined ? -1 : node))
       this.#reportMiss(what, node);
-    const isLong = news !== "contact" && news !== "unit";
-    if (isLong && host !== undefined)
+    const mayCount = news !== "contact" && news !== "unit";
+    if (mayCount && host !== undefined) {
       this.#countdown = Math.max(this.#countdown, countdownOf(host));
-    const span =
-      news === "contact" ? CONTACT_SETTLES : Math.max(UNIT_SETTLES, isLong ? this.#countdown : 0);
+      this.#reaction = Math.max(this.#reaction, reactionOf(host));
+    }
+    const isLong = mayCount && (news === "all" || !this.#isBystander(node));
+    const settles = mayCount ? this.#reaction : news === "unit" ? UNIT_SETTLES : CONTACT_SETTLES;
+    const span = isLong ? Math.max(settles, this.#countdown) : settles;
     const until = Math.max(0, at) + span + Math.floor((span * this.#extra) / 1_000_000);
     if (until > this.#busyUntil) {
       this.#busyUntil = until;
@@ -195,6 +202,12 @@ export class QuietTime {
     this.#allUntil = Math.max(this.#allUntil, until);
     if (this.#awake.size < hosts.length)
       for (const other of hosts.keys()) this.#wakeHost(other, until);
+  }
+
+  #isBystander(node: NodeIndex): boolean {
+    const { hosts } = this.#run;
+    const host = hosts[node];
+    return host !== undefined && node !== this.#engine && isBystander(host, hosts[this.#leader]);
   }
 
   #concernsAll(news: News, node: NodeIndex, host: HostState | undefined): boolean {

@@ -27,7 +27,12 @@ import {
 import { Agenda, PACKET, STIMULUS, TASK } from "../agenda/index.js";
 import { type QuietTime, startQuietTime } from "../quiet/index.js";
 import { type FaultPlan, type Scenario, type StartSpec, settle } from "../scenario/index.js";
-import { type ConcludedRun, EtcdView, ExpectationMonitor, scheduleChecks } from "../verdict/index.js";
+import {
+  type ConcludedRun,
+  EtcdView,
+  ExpectationMonitor,
+  scheduleChecks,
+} from "../verdict/index.js";
 import type { Clock, World } from "../world/index.js";
 import {
   Connections,

@@ -400,4 +400,3 @@ function countNodes(node: V2Store["root"], matches: (node: V2Store["root"]) => b
 function isMeasured(expectation: Expectation): expectation is Measured {
   return "value" in expectation;
 }
-

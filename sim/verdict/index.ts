@@ -11,6 +11,7 @@
  */
 
 export { AvailabilityMonitor } from "./availability.js";
+export { scheduleChecks } from "./check-times.js";
 export type { ConcludedRun } from "./concluded-run.js";
 export { EtcdView } from "./etcd-view.js";
 export { showValue } from "./expectation-text.js";
@@ -18,4 +19,3 @@ export { ExpectationMonitor } from "./expectations.js";
 export { concludeHistory } from "./histories.js";
 export type { Measurement } from "./measures.js";
 export { ProgressMonitor } from "./progress.js";
-export { scheduleChecks } from "./check-times.js";

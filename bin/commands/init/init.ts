@@ -15,7 +15,7 @@ import { commandLine } from "../../terminal/invocation.js";
 import { PACKAGE_FOLDER } from "../../terminal/package.js";
 
 /** Larger clusters take minutes to simulate. */
-const HOSTS_MAX = 20;
+const HOSTS_MAX = 1_000;
 const MEMBERS_MAX = 9;
 
 interface InitFlags {

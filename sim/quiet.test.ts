@@ -121,11 +121,30 @@ test("the key of a crashed host without units expires, and is seen to after a sl
   expect(crashed(machines(3, "during: 2m.."))).not.toBe("held");
 });
 
+test.each(["skip", "audit"])(
+  "a worker that is cut off lets all sleep, and returns (%s)",
+  (mode) => {
+    const { verdict, events } = large(
+      mode,
+      2,
+      `timeline: [${START}]
+faults: { plan: [{ at: 2m, for: 6m, kind: partition, isolate: idle-1 }] }
+expect: [${machines(2, "during: 3m..8m")}, ${machines(3, "at: 10m")}]`,
+    );
+    expect(verdict).toBe("held");
+    if (mode === "skip") expect(events).toBeLessThan(large("simulate", 2, "").events * 0.6);
+  },
+);
+
 test.each([
   ["probe: {}", "the scenario has a probe"],
   [
     "faults: { plan: [{ at: 1m, for: 3m, kind: slow-disk, host: core-1, delay: 1ms }] }",
     "a fault of the kind slow-disk lasts",
+  ],
+  [
+    "faults: { plan: [{ at: 1m, for: 3m, kind: partition, between: [[core-1], [core-2, core-3, core-4]], one_way: true }] }",
+    "links are cut or disturbed",
   ],
 ])("a run with %s says why it stays awake", (more, reason) => {
   const { all } = run("skip", "3m30s", more);

@@ -52,7 +52,25 @@ function faults(): boolean {
     }));
     return [`seed ${seed}, profile ${profile}`, scenario, seed];
   });
-  return compare("runs with random faults", runs);
+  return compare("runs with random faults", [...runs, ...seedsOf(4).map(cutOffRun)]);
+}
+
+/** A rollout on hosts of which few have units. One is cut off for most of it, and is a worker in most seeds. */
+function cutOffRun(seed: number): Run {
+  const profile = seed % 2 === 0 ? "fixed" : "faithful";
+  const scenario = firstLightWith(FIRST_LIGHT, (old) => ({
+    duration: "1h",
+    discovery: { ...old.discovery, size: 3 },
+    hosts: old.hosts.map((group) => ({ ...group, count: 8 })),
+    safeguards: { fleet_profile: profile },
+    timeline: [
+      { at: "1m", do: "fleet-start", units: ["web@1.service"] },
+      { at: "6m", do: "publish", version: "1010.0.0" },
+    ],
+    faults: { plan: [{ at: "4m", for: "45m", kind: "partition", isolate: "core-8" }] },
+    expect: [{ unit: "web@*.service", active: 1, at: "1h" }],
+  }));
+  return [`seed ${seed} with a cut, profile ${profile}`, scenario, seed];
 }
 
 type Run = readonly [name: string, scenario: Scenario, seed: number];

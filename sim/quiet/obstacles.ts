@@ -7,8 +7,9 @@ import type { SleepingRun } from "./run.js";
 /** Says why there can be no sleep; false if this is no obstacle. */
 type Row<Subject> = (subject: Subject) => string | false;
 
-/** Faults that change nothing for etcd and fleet while they last. */
+/** Faults that change nothing for etcd and fleet while they last. A partition is judged by the links that it cuts. */
 const STEADY_FAULTS = new Set([
+  "partition",
   "crash",
   "clock-step",
   "update-down",
@@ -53,7 +54,7 @@ const OF_RUN: readonly Row<SleepingRun>[] = [
     return fault !== undefined && `a fault of the kind ${fault.kind} lasts`;
   },
   ({ isAiming }) => isAiming && "a fault waits for its moment",
-  ({ network }) => network.isImpaired && "links are cut or disturbed",
+  (run) => run.network.isImpairedApartFrom(cutOffIn(run)) && "links are cut or disturbed",
   ({ invariants }) => invariants.isWaiting && "an invariant waits for its deadline",
 ];
 
@@ -74,11 +75,7 @@ const OF_HOST: readonly Row<HostState>[] = [
     etcd !== null && (etcd.joining || etcd.discovery !== null) && "etcd looks for its cluster",
   ({ calls }) =>
     [...calls.values()].some(({ owner }) => owner !== "fleet") && "a program waits for etcd",
-  ({ fleet }) => fleet !== null && fleet.phase !== "running" && "fleetd is not registered",
-  ({ fleet }) =>
-    fleet !== null &&
-    (fleet.server.fenced || fleet.server.reload !== null) &&
-    "fleetd is fenced or reloads",
+  ({ fleet }) => fleet?.server.reload != null && "fleetd is fenced or reloads",
   ({ fleet }) =>
     fleet !== null &&
     (fleet.engine.missing.size + fleet.engine.garbage.size > 0 ||
@@ -95,6 +92,23 @@ const OF_HOST: readonly Row<HostState>[] = [
     return key !== null && `the key ${key} has a TTL`;
   },
 ];
+
+/** The same, unless the host is cut off. Its retries then fail in the same way until the cut ends, which wakes it. */
+const OF_CONNECTED_HOST: readonly Row<HostState>[] = [
+  ({ fleet }) => fleet !== null && fleet.phase !== "running" && "fleetd is not registered",
+  ({ fleet }) => fleet?.server.fenced === true && "fleetd is fenced or reloads",
+];
+
+/** Returns a test for hosts without a member that are cut off from all members, in both directions. */
+function cutOffIn({ hosts, network }: SleepingRun): (node: NodeIndex) => boolean {
+  let members: NodeIndex[] | undefined;
+  return (node) => {
+    if (hosts[node]?.member !== null) return false;
+    members ??= hosts.flatMap(({ member }, index) => (member === null ? [] : index));
+    const isCut = (other: NodeIndex) => network.isCut(node, other) && network.isCut(other, node);
+    return members.length > 0 && members.every(isCut);
+  };
+}
 
 /** Why there is no sleep now. */
 export interface Obstacle {
@@ -116,7 +130,14 @@ export function obstacleForAll(run: SleepingRun, awake: Iterable<NodeIndex>): Ob
 
 /** Returns what keeps one of these hosts awake. */
 export function obstacleOn(run: SleepingRun, nodes: Iterable<NodeIndex>): Obstacle | null {
-  return firstOn(OF_HOST, run, nodes);
+  const own = firstOn(OF_HOST, run, nodes);
+  if (own !== null) return own;
+  const isCutOff = cutOffIn(run);
+  for (const node of nodes) {
+    const obstacle = firstOn(OF_CONNECTED_HOST, run, [node]);
+    if (obstacle !== null && !isCutOff(node)) return obstacle;
+  }
+  return null;
 }
 
 /** The name of a daemon of the host that rules out sleep; null if it has none. */

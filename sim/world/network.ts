@@ -47,8 +47,8 @@ export class Network {
   readonly #services: number;
   /** By sender and receiver, counted from the first service. All hosts talk to services, and few to the last host. */
   readonly #links: (Link | undefined)[][];
-  /** Directions that are cut now, counted once for each fault. */
-  #cuts = 0;
+  /** The directions that are cut now. */
+  readonly #cuts = new Map<Link, readonly [from: number, to: number]>();
   /** Disturbances and stalled streams now. */
   #troubles = 0;
   /** Whether any link in use has ever duplicated packets, which is rare. */
@@ -156,12 +156,19 @@ export class Network {
 
   /** Whether any link is cut, disturbed or stalled. */
   get isImpaired(): boolean {
-    return this.#cuts + this.#troubles > 0;
+    return this.isImpairedApartFrom(() => false);
+  }
+
+  /** The same, but the cuts to and from `excused` nodes don't count. */
+  isImpairedApartFrom(excused: (node: number) => boolean): boolean {
+    if (this.#troubles > 0) return true;
+    for (const [from, to] of this.#cuts.values()) if (!excused(from) && !excused(to)) return true;
+    return false;
   }
 
   /** Whether no packets pass from one node to another. */
   isCut(from: number, to: number): boolean {
-    if (this.#cuts === 0) return false;
+    if (this.#cuts.size === 0) return false;
     return (this.#links[from]?.[this.#position(to)]?.cuts ?? 0) > 0;
   }
 
@@ -204,7 +211,8 @@ export class Network {
     this.onImpair?.();
     const link = this.#link(from, to);
     link.cuts += by;
-    this.#cuts += by;
+    if (link.cuts > 0) this.#cuts.set(link, [from, to]);
+    else this.#cuts.delete(link);
     if (link.cuts < 0) throw new RangeError(`restored link ${from} -> ${to}, which is not cut`);
   }
 

@@ -19,6 +19,7 @@ const KINDS = new Map([
   ["priorityclasses", "priorityclass"],
   ["resourcequotas", "resourcequota"],
   ["resourcequota", "resourcequota"],
+  ["services", "service"],
   ["limitranges", "limitrange"],
   ["node", "node"],
   ["pod", "pod"],

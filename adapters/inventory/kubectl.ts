@@ -30,6 +30,7 @@ const LISTINGS: readonly Listing[] = [
   { resource: "replicationcontrollers", about: "evictions" },
   { resource: "validatingwebhookconfigurations.admissionregistration.k8s.io", about: "evictions" },
   { resource: "mutatingwebhookconfigurations.admissionregistration.k8s.io", about: "evictions" },
+  { resource: "services", about: "placement" },
   { resource: "resourcequotas", about: "placement" },
   { resource: "limitranges", about: "placement" },
   { resource: "persistentvolumeclaims", about: "placement" },
@@ -48,7 +49,7 @@ const LISTINGS: readonly Listing[] = [
 
 /** The command that saves all that drains depend on. */
 export const COLLECT_COMMAND =
-  "kubectl get no,po,pdb,pv,pvc,ns,rs,rc,deploy,sts,pc,quota,limits,csinodes,validatingwebhookconfigurations,mutatingwebhookconfigurations -A -o json";
+  "kubectl get no,po,pdb,pv,pvc,ns,svc,rs,rc,deploy,sts,pc,quota,limits,csinodes,validatingwebhookconfigurations,mutatingwebhookconfigurations -A -o json";
 
 /** The settings of the system-upgrade-controller. No other ConfigMap is read. */
 const SETTINGS = "--field-selector=metadata.name=default-controller-env";

@@ -2,10 +2,11 @@ import type { Cluster } from "./cluster.js";
 import type { Obstacle } from "./drain.js";
 import { budgetStatus } from "./eviction.js";
 import { type Misfit, misfitsOf } from "./filters.js";
+import { type GateWait, gateWaitOf } from "./gates.js";
 import { podTitle } from "./objects.js";
 
 /** A pod without a place, and why it has none. Without `misfits` and `refusal` it waits for another pod of its StatefulSet. */
-export interface Homeless {
+export interface Homeless extends Partial<GateWait> {
   readonly pod: string;
   readonly isReplacement: boolean;
   readonly misfits: readonly (Misfit & { readonly nodes: number })[];
@@ -37,6 +38,8 @@ export function homelessOf(cluster: Cluster, id: number): Homeless {
   const { generation, name, spec } = cluster.pod(id);
   const { refusal } = spec;
   if (refusal !== undefined) return { pod: name, isReplacement: true, misfits: [], refusal };
+  const wait = gateWaitOf(cluster, cluster.pod(id));
+  if (wait !== null) return { pod: name, isReplacement: true, misfits: [], ...wait };
   const misfits = misfitsOf(cluster, spec);
   const fitsNowhere = misfits.reduce((sum, { nodes }) => sum + nodes, 0) === cluster.nodes.length;
   return { pod: name, isReplacement: generation > 0, misfits: fitsNowhere ? misfits : [] };
@@ -76,6 +79,7 @@ function budgetCause(cluster: Cluster, id: number): WithoutPod<Blocker> {
   // Later pods of a StatefulSet only wait for a refused one.
   const waiting =
     missing.find((each) => cluster.pod(each).spec.refusal !== undefined) ??
+    missing.find((each) => gateWaitOf(cluster, cluster.pod(each)) !== null) ??
     missing.findLast((each) => cluster.pod(each).node === null);
   if (missing.length === 0 || healthy + missing.length <= desired) {
     return { cause: "budget-needs-all", ...block };

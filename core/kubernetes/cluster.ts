@@ -246,7 +246,7 @@ const isUnready = (pod: Pod): boolean => !pod.isReady && isLive(pod);
 
 /** Several times faster than spreading both into a new object. */
 function changed(pod: Pod, change: Partial<Pod>): Pod {
-  return {
+  const next: Pod = {
     name: change.name ?? pod.name,
     generation: change.generation ?? pod.generation,
     spec: change.spec ?? pod.spec,
@@ -259,4 +259,5 @@ function changed(pod: Pod, change: Partial<Pod>): Pod {
     isTerminating: change.isTerminating ?? pod.isTerminating,
     due: change.due === undefined ? pod.due : change.due,
   };
+  return (change.isGated ?? pod.isGated) ? { ...next, isGated: true } : next;
 }

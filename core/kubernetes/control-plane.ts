@@ -2,6 +2,7 @@ import { type Generator, MINUTE, type Micros, TimeHeap } from "../kernel/index.j
 import type { Cluster } from "./cluster.js";
 import { type Refusal, refusalOf } from "./eviction.js";
 import { Fit } from "./filters.js";
+import { shutGates } from "./gates.js";
 import {
   isHeld,
   isLive,
@@ -28,7 +29,7 @@ export interface Behaviour {
   stopTime(pod: Pod): Micros;
   /** Whether the replacement of a failing pod fails too. */
   readonly failuresLast?: boolean;
-  /** Whether pods with `doubts` find no place. */
+  /** Whether pods with `doubts` find no place, and gates with a `doubt` apply. */
   readonly doubtsComeTrue?: boolean;
   /** Whether pods with a hold on their deletion stay for ever. */
   readonly holdsLast?: boolean;
@@ -275,7 +276,8 @@ export class ControlPlane {
 
   #replace({ generation, isFailing, name, owner, spec }: Pod): void {
     const fails = isFailing && this.behaviour.failuresLast === true;
-    const pod = pendingPod(name, replacementSpec(spec), owner, generation + 1);
+    const pending = pendingPod(name, replacementSpec(spec), owner, generation + 1);
+    const pod = pending.spec.gates === undefined ? pending : { ...pending, isGated: true };
     this.create(fails ? { ...pod, isFailing: true } : pod);
   }
 
@@ -299,8 +301,11 @@ export class ControlPlane {
       const pod = this.cluster.pod(id);
       if (this.#isHeldBack(pod)) {
         this.#waiting.push(id);
-        if (pod.spec.refusal !== undefined) this.#report(id);
-      } else if (this.#isHopeless(pod.spec, before, opened) || !this.#place(id, pod)) {
+        if (this.#isRefused(pod)) this.#report(id);
+        continue;
+      }
+      if (pod.isGated) this.cluster.changePod(id, { isGated: false });
+      if (this.#isHopeless(pod.spec, before, opened) || !this.#place(id, pod)) {
         this.#stuck.set(pod.spec, this.#stateFor(pod.spec));
         this.#waiting.push(id);
         this.#report(id);
@@ -315,9 +320,17 @@ export class ControlPlane {
 
   /** Whether the pod doesn't exist yet in a real cluster, so that the scheduler doesn't see it. */
   #isHeldBack(pod: Pod): boolean {
-    if (pod.spec.refusal !== undefined) return true;
+    if (this.#isRefused(pod)) return true;
     const siblings = pod.generation === 0 ? undefined : this.#siblings.get(pod.owner ?? -1);
     return siblings !== undefined && waitsForSibling(this.cluster, pod, siblings);
+  }
+
+  #isRefused({ isGated, spec }: Pod): boolean {
+    if (spec.refusal !== undefined) return true;
+    if (!isGated) return false;
+    return shutGates(this.cluster, spec).some(
+      ({ gate }) => gate.doubt === undefined || this.behaviour.doubtsComeTrue,
+    );
   }
 
   /** Like the scheduler's queueing hints, this spares a pod without a place another look at all nodes. */

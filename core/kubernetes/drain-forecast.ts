@@ -12,6 +12,7 @@ import {
   heldText,
   holdsOf,
 } from "./drain.js";
+import { gateWaitOf } from "./gates.js";
 import { idleBudgets, interruptedBy, mayReturn } from "./harms.js";
 import type { NodeDrain } from "./node-drain.js";
 import { isHeld, isLive, replacementSpec, type Snapshot } from "./objects.js";
@@ -120,7 +121,11 @@ function behaviourOf(attempt: number): Behaviour {
 
 type Outcome = Required<
   Pick<NodeDrain, "blockers" | "homeless" | "preempted" | "interrupted" | "lost" | "returning">
->;
+> & {
+  /** Clauses about replacements that still wait for a webhook at the end, and about those that always will. */
+  readonly gated: readonly string[];
+  readonly lockedOut: readonly string[];
+};
 
 function judge(
   plane: ControlPlane,
@@ -136,14 +141,30 @@ function judge(
     const { name, spec } = cluster.pod(id);
     return replacementSpec(spec).doubts.map((doubt) => ({ pod: name, doubt }));
   });
-  const run = (attempt: number, more: Partial<Behaviour> = {}): Outcome =>
-    outcomeOf(plane, nodes, options, { ...behaviourOf(attempt), ...more }, attempt > 0);
+  const lockedOut = new Set<string>();
+  const run = (attempt: number, more: Partial<Behaviour> = {}): Outcome => {
+    const behaviour = { ...behaviourOf(attempt), ...more };
+    const outcome = outcomeOf(plane, nodes, options, behaviour, attempt > 0);
+    if (lockedOut.size === 0) for (const each of outcome.lockedOut) lockedOut.add(each);
+    return outcome;
+  };
   const likely = run(0);
   const isOpen = waitsForBudget(plane, nodes, options, pods);
-  const { blockers, doubts, verdict } = verdictOf(likely, run, isOpen ? tries : 0, {
+  let { blockers, doubts, verdict } = verdictOf(likely, run, isOpen ? tries : 0, {
     failing: pods.map((id) => cluster.pod(id)).flatMap((pod) => (pod.isFailing ? [pod.name] : [])),
     unsure,
   });
+  const hasDoubtedGate = pods.some((id) =>
+    replacementSpec(cluster.pod(id).spec).gates?.some(({ doubt }) => doubt !== undefined),
+  );
+  if (hasDoubtedGate && (verdict === "drains" || verdict === "unknown")) {
+    const worst = run(0, { doubtsComeTrue: true });
+    if (worst.blockers.some(({ cause }) => cause === "not-admitted")) {
+      [verdict, blockers, doubts] = ["unknown", worst.blockers, [...worst.gated, ...doubts]];
+    }
+  }
+  // kubectl may well succeed, but only a race with the webhook's last moments then saves the cluster.
+  if (verdict === "drains" && lockedOut.size > 0) [verdict, doubts] = ["unknown", [...lockedOut]];
   return {
     nodes: nodes.map((node) => cluster.node(node).name),
     verdict: verdict === "drains" && objections.length > 0 ? "needs-flags" : verdict,
@@ -239,7 +260,16 @@ function outcomeOf(
     const returning = replacements
       .filter((pod) => mayReturn(cluster, pod, nodes))
       .map(({ name }) => name);
+    const waits = plane.waiting.flatMap((id) => {
+      const pod = cluster.pod(id);
+      const wait = gateWaitOf(cluster, pod);
+      return wait === null
+        ? []
+        : { ...wait, text: `the replacement of ${pod.name} ${wait.refusal}` };
+    });
     return {
+      gated: waits.map(({ text }) => text),
+      lockedOut: waits.flatMap(({ isLockedOut, text }) => (isLockedOut ? text : [])),
       blockers,
       preempted,
       interrupted: [...interrupted],

@@ -35,6 +35,7 @@ export type { DrainVerdict, NodeDrain } from "./node-drain.js";
 export {
   type AffinityTerm,
   type Budget,
+  type Gate,
   type Hold,
   type HostPort,
   isLive,

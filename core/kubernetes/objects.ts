@@ -112,12 +112,24 @@ export interface PodSpec {
   readonly holds?: readonly Hold[];
   /** Why the API creates no such pod, as a predicate such as `violates Pod Security "baseline" (hostPort)`. Only in a `next`. */
   readonly refusal?: string;
+  /** The webhooks that must answer before the API creates it. Only in a `next`. */
+  readonly gates?: readonly Gate[];
   /** The spec of its replacement, which has no `next` itself. Absent if the replacement is equal. */
   readonly next?: PodSpec;
 }
 
 /** The spec with which a pod comes back after its deletion. */
 export const replacementSpec = (spec: PodSpec): PodSpec => spec.next ?? spec;
+
+/** An admission webhook that fails closed, and so refuses new pods while its Service has no ready pod. */
+export interface Gate {
+  readonly webhook: string;
+  /** `namespace/name` */
+  readonly service: string;
+  readonly pods: PodQuery;
+  /** Why it may not stop the pod after all, as a clause. */
+  readonly doubt?: string;
+}
 
 /** Something outside of the model that decides whether a pod is evicted, or whether it is gone after its deletion. */
 export interface Hold {
@@ -147,6 +159,8 @@ export interface Pod {
   /** It doesn't get ready by waiting: it crashes, fails its probe or lacks its image. */
   readonly isFailing: boolean;
   readonly isTerminating: boolean;
+  /** A replacement that has yet to pass its `gates`. Once it has, it exists, and needs no webhook to be scheduled. */
+  readonly isGated?: boolean;
   /** When it gets ready, is gone, or is deleted from a node that is down; null if nothing is under way. */
   readonly due: Micros | null;
 }

@@ -1,4 +1,4 @@
-import type { AffinityTerm, Budget, PodQuery, PodSpec, Selector, Spread } from "./objects.js";
+import type { AffinityTerm, Budget, Gate, PodQuery, PodSpec, Selector, Spread } from "./objects.js";
 import type { PodSet, PodSets, Repulsion } from "./pod-sets.js";
 import { selects } from "./selectors.js";
 
@@ -19,6 +19,8 @@ export interface Rules {
   readonly spread: readonly PodSet[];
   /** For each exclusive claim, its users. */
   readonly claims: readonly PodSet[];
+  /** For each gate, the ready pods of its Service. */
+  readonly gates: readonly { readonly gate: Gate; readonly ready: PodSet }[];
   /** All sets that its filters read. */
   readonly watches: readonly PodSet[];
 }
@@ -54,7 +56,7 @@ export function prepareRules(
   return { rules: new Map(rules), healthy };
 }
 
-type OwnRules = Pick<Rules, "spec" | "attractedBy" | "avoids" | "spread" | "claims"> & {
+type OwnRules = Pick<Rules, "spec" | "attractedBy" | "avoids" | "spread" | "claims" | "gates"> & {
   readonly holds: readonly PodSet[];
 };
 
@@ -80,6 +82,10 @@ function ownRules(spec: PodSpec, sets: PodSets): OwnRules {
     })),
     holds: spec.antiAffinity.map((term) => sets.holding(term)),
     spread: spec.spread.map(counted),
+    gates: (spec.gates ?? []).map((gate) => ({
+      gate,
+      ready: sets.selected([gate.pods], "healthy"),
+    })),
     claims: spec.exclusiveClaims.map((claim) =>
       sets.named(`claim ${spec.namespace}/${claim}`, "placed"),
     ),

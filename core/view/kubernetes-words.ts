@@ -101,6 +101,9 @@ export function blockerHelp(blocker: Blocker): string {
   if (blocker.cause === "unready-pods" && blocker.unready.includes(blocker.pod)) {
     return `${HELP[blocker.cause]}, or set unhealthyPodEvictionPolicy: AlwaysAllow`;
   }
+  if (blocker.cause === "not-admitted" && blocker.homeless.webhook !== undefined) {
+    return "keep a ready pod of the webhook on another node, and exempt the webhook's own namespace from it";
+  }
   if (blocker.cause !== "no-place") return HELP[blocker.cause];
   // Nodes that were never meant for the pod say least about what it lacks.
   const rank = ({ filter }: Misfit): number =>

@@ -41,7 +41,7 @@ export class DrainTroubles {
     const workload = interruptedBy(this.#cluster, event, id);
     if (workload !== null) this.interrupted.add(workload);
     if (event !== "evicted" && event !== "no-place") return;
-    const { name: pod, node, owner, phase, spec } = this.#cluster.pod(id);
+    const { isGated, name: pod, node, owner, phase, spec } = this.#cluster.pod(id);
     if (node !== null) {
       this.#origins.set(pod, node);
       if (owner === null && phase !== "Ended")
@@ -50,11 +50,19 @@ export class DrainTroubles {
     }
     const origin = this.#origins.get(pod);
     if (origin === undefined) return;
-    const homeless = this.#homeless.get(spec) ?? homelessOf(this.#cluster, id);
-    this.#homeless.set(spec, homeless);
-    const { misfits, refusal } = homeless;
+    // Webhooks come and go, so a wait for one isn't cached.
+    const known = isGated ? undefined : this.#homeless.get(spec);
+    const homeless = known ?? homelessOf(this.#cluster, id);
+    if (!isGated) this.#homeless.set(spec, homeless);
+    const { isLockedOut, misfits, refusal } = homeless;
     this.add("no-place", origin, [
-      { pod, cause: "homeless", misfits, ...(refusal !== undefined && { refusal }) },
+      {
+        pod,
+        cause: "homeless",
+        misfits,
+        ...(refusal !== undefined && { refusal }),
+        ...(isLockedOut && { isLockedOut }),
+      },
     ]);
   };
 

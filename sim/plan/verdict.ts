@@ -94,16 +94,25 @@ async function worries(plan: RolloutPlan, digests: readonly Digest[], run: Run):
       ),
     ),
   };
+  const gates = pods.flatMap(({ spec }) => replacementSpec(spec).gates ?? []);
+  const ofGates = gates.flatMap(({ doubt, webhook }) =>
+    doubt === undefined ? [] : `the webhook ${webhook} may refuse replacements, and ${doubt}`,
+  );
+  reasons["doubts-come-true"].unshift(...new Set(ofGates));
   const found = drains.replaces ? some(pods.filter(isTied).map(tiedText)) : [];
   found.push(...some(lastingHolds(drains, snapshot)));
+  found.push(...some([...new Set(digests.flatMap(lockedOut))]));
+  const mayMatter = snapshot.budgets.length > 0 || ofGates.length > 0;
   for (const worry of ["failures-last", "doubts-come-true"] as const) {
-    if (reasons[worry].length === 0 || snapshot.budgets.length === 0) continue;
+    if (reasons[worry].length === 0 || !mayMatter) continue;
     const others = await run(
       { ...plan, drains: { ...drains, worry } },
       Math.min(digests.length, FUTURES_OF_WORRY),
     );
-    const isWorse = others.some(
-      (other, i) => failedDrains(other) > failedDrains(digests[i] as Digest),
+    const isWorse = others.some((other, i) =>
+      [failedDrains, (each: Digest) => lockedOut(each).length].some(
+        (count) => count(other) > count(digests[i] as Digest),
+      ),
     );
     if (isWorse) found.push(...some(reasons[worry]));
   }
@@ -117,6 +126,18 @@ function lastingHolds({ settings }: PlannedDrains, snapshot: Snapshot): string[]
   return snapshot.pods
     .flatMap((pod) => (pod.node === null ? [] : holdsOf(snapshot, pod, drain)))
     .map(heldText);
+}
+
+/** Replacements that wait for a webhook for ever, although the rollout may end. */
+function lockedOut({ troubles }: Digest): string[] {
+  if (troubles.some(({ kind }) => kind === "hang")) return [];
+  return troubles
+    .flatMap(({ pods }) => pods)
+    .flatMap((each) =>
+      each.cause === "homeless" && each.isLockedOut
+        ? `the replacement of ${each.pod} ${each.refusal}`
+        : [],
+    );
 }
 
 function failedDrains({ troubles }: Digest): number {

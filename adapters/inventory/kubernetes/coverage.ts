@@ -61,8 +61,15 @@ export class Coverage {
     else this.#cut.add(kind);
   }
 
-  /** What the input lacks, given what its sources are known to lack. */
-  gaps(known: readonly Doubt[]): Pick<Inventory, "doubts" | "unchecked"> {
+  /**
+   * What the input lacks, given what its sources are known to lack.
+   *
+   * @param ofWebhooks - missing kinds that its webhooks refer to
+   */
+  gaps(
+    known: readonly Doubt[],
+    ofWebhooks: readonly string[],
+  ): Pick<Inventory, "doubts" | "unchecked"> {
     const all = this.#open(known);
     const isSaid = (kind: string): boolean =>
       this.seen.has(kind) || all.some((each) => each.kind === kind);
@@ -76,6 +83,10 @@ export class Coverage {
       const reason = `the input lists no ${words}, which can keep replacements from being created`;
       const kind = missing[0]?.[1];
       if (kind !== undefined) all.push({ about: "placement", reason, kind });
+      for (const kind of ofWebhooks) {
+        const reason = `the input lists no ${kind}s, which show whether a replacement waits for a webhook`;
+        all.push({ about: "placement", reason, kind });
+      }
     }
     const doubts = all.filter(
       ({ about, kind }) => about === "policy" || kind === undefined || ESSENTIAL.has(kind),

@@ -182,13 +182,13 @@ test("selectors, affinity and tolerations of pods, with the labels that they nee
 
 test("other kinds, and pods of a deleted node, are named as left out", () => {
   const longhorn = { apiVersion: "longhorn.io/v1beta2", kind: "Node", metadata: { name: "n-1" } };
-  const text = list(node("n-1"), pod("a", { nodeName: "n-9" }), { kind: "Service" }, longhorn);
+  const text = list(node("n-1"), pod("a", { nodeName: "n-9" }), { kind: "Ingress" }, longhorn);
   expect(readInventory(text, { file: "f" })).toMatchObject({
     warnings: [{ found: 'the pod "shop/a" on the unknown host "n-9"' }],
     value: {
       pods: [],
       leftOut: [
-        'objects of the kind "service" (1)',
+        'objects of the kind "ingress" (1)',
         'objects of the kind "node.longhorn.io" (1)',
         "pods of nodes that aren't listed: shop/a",
       ],

@@ -112,7 +112,7 @@ export class KubernetesReader {
   /** What the objects lack, given what their sources are known to lack. Call it after `finish`. */
   gaps(known: readonly Doubt[]): Pick<Inventory, "doubts" | "unchecked"> {
     const unapplied = this.#unapplied.map((reason): Doubt => ({ about: "pods", reason }));
-    return this.#coverage.gaps([...known, ...unapplied]);
+    return this.#coverage.gaps([...known, ...unapplied], this.#snapshot.missingForWebhooks());
   }
 
   /** @param isAlone - whether it is in neither a list nor a dump */

@@ -64,14 +64,18 @@ const effect = z.enum(["NoSchedule", "PreferNoSchedule", "NoExecute"]);
 const operator = z.enum(["In", "NotIn", "Exists", "DoesNotExist", "Gt", "Lt"]);
 const selector = z.array(z.strictObject({ key: text, operator, values: texts }));
 const nodeTerms = z.array(z.array(selector));
-const affinity = z.array(
-  z.strictObject({
-    selector: selector.nullable(),
-    namespaces: texts,
-    namespaceSelector: selector.nullable(),
-    topologyKey: text,
-  }),
-);
+const podQuery = z.strictObject({
+  selector: selector.nullable(),
+  namespaces: texts,
+  namespaceSelector: selector.nullable(),
+});
+const affinity = z.array(podQuery.extend({ topologyKey: text }));
+const gate = z.strictObject({
+  webhook: text,
+  service: text,
+  pods: podQuery,
+  doubt: text.exactOptional(),
+});
 
 const ownSpec = z.strictObject({
   namespace: text,
@@ -107,6 +111,7 @@ const ownSpec = z.strictObject({
   gracePeriod: z.number().min(0),
   doubts: texts,
   refusal: text.exactOptional(),
+  gates: z.array(gate).exactOptional(),
   holds: z
     .array(z.strictObject({ on: z.enum(["eviction", "deletion"]), reason: text }))
     .exactOptional(),
@@ -125,6 +130,7 @@ const pod = z.strictObject({
   isReady: flag,
   isFailing: flag,
   isTerminating: flag,
+  isGated: flag.exactOptional(),
   due: micros.nullable(),
 });
 

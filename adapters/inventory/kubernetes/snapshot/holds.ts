@@ -48,7 +48,7 @@ const KNOWN_WEBHOOKS: ReadonlyMap<string, Selector | null> = new Map([
   ],
 ]);
 
-const NAMESPACE_NAME = "kubernetes.io/metadata.name";
+export const NAMESPACE_NAME = "kubernetes.io/metadata.name";
 
 interface Webhook {
   readonly name: string;
@@ -90,13 +90,17 @@ export class EvictionWebhooks {
 }
 
 /** A plain `*` among the resources covers no subresource. */
-function coversEvictions(rule: Field): boolean {
+const coversEvictions = (rule: Field): boolean =>
+  coversCreation(rule, /^(?:pods|\*)\/(?:eviction|\*)$/);
+
+/** Whether a webhook's rule covers the creation of one of these namespaced resources of the core group. */
+export function coversCreation(rule: Field, resources: RegExp): boolean {
   const has = (key: string, form: RegExp): boolean =>
     readTexts(rule.get(key)).some((each) => form.test(each));
   return (
     has("apiGroups", /^\*?$/) &&
     has("operations", /^(?:CREATE|\*)$/) &&
-    has("resources", /^(?:pods|\*)\/(?:eviction|\*)$/) &&
+    has("resources", resources) &&
     rule.get("scope").text() !== "Cluster"
   );
 }

@@ -1,5 +1,6 @@
 import {
   Cluster,
+  type Gate,
   type Labels,
   type Node,
   nodesFor,
@@ -7,10 +8,12 @@ import {
   type Pod,
   type PodSpec,
   type Snapshot,
+  selects,
 } from "../../../../core/kubernetes/index.js";
 import type { Field } from "../../field.js";
 import { readAmounts } from "../amounts.js";
 import { Admission, type Candidate } from "./admission/admission.js";
+import { CreationWebhooks } from "./admission/webhooks.js";
 import { type BudgetDraft, checkedBudgets, readBudget } from "./budgets.js";
 import {
   type Change,
@@ -55,6 +58,7 @@ export class SnapshotReader {
   };
   readonly #admission = new Admission();
   readonly #webhooks = new EvictionWebhooks();
+  readonly #gates = new CreationWebhooks();
   /** The nodes' last heartbeat. The answer must not depend on when the file is read. */
   #nowMs = 0;
   readonly #volumes = new Volumes();
@@ -80,8 +84,9 @@ export class SnapshotReader {
       (kind) => [kind, (object: Field) => this.#workloads.add(kind, object)] as const,
     ),
     ...["mutatingwebhookconfiguration", "validatingwebhookconfiguration"].map(
-      (kind) => [kind, (object: Field) => this.#webhooks.add(kind, object)] as const,
+      (kind) => [kind, (object: Field) => this.#addWebhooks(kind, object)] as const,
     ),
+    ["service", (object, isAlone) => this.#gates.addService(object, isAlone)],
     // Their pods say all about them.
     ["daemonset", () => {}],
     ["job", () => {}],
@@ -205,6 +210,16 @@ export class SnapshotReader {
     return this.#resolve(readSpec(pod, namespaceIn(manifest)));
   }
 
+  /** The kinds that the input lacks to tell which replacements wait for a webhook. */
+  missingForWebhooks(): string[] {
+    return this.#gates.missingKinds(this.#namespaces.size > 0);
+  }
+
+  #addWebhooks(kind: string, configuration: Field): void {
+    this.#webhooks.add(kind, configuration);
+    this.#gates.add(kind, configuration);
+  }
+
   #readNode(object: Field): Node {
     const heartbeat = conditionOf(object, "Ready")?.get("lastHeartbeatTime").text() ?? "";
     this.#nowMs = Math.max(this.#nowMs, Date.parse(heartbeat) || 0);
@@ -253,19 +268,31 @@ export class SnapshotReader {
   /** The specs of the replacements, after admission. */
   #nextSpecs(pods: readonly DraftedPod[]): Map<DraftedPod, SpecDraft> {
     const nexts = new Map<DraftedPod, SpecDraft>();
+    const served = new Map<string, boolean>();
+    const hasPods = (service: string, { namespaces, selector }: Gate["pods"]): boolean =>
+      cached(served, service, () =>
+        pods.some(
+          ({ spec }) => namespaces.includes(spec.namespace) && selects(selector, spec.labels),
+        ),
+      );
     for (const [namespace, groups] of equalPods(pods)) {
       const candidates = groups.map(({ first: { name, owner }, heritage, members }): Candidate => {
         const pod: PodJson = JSON.parse(heritage);
         const template = owner && this.#workloads.templateOf(owner);
         return { count: members.length, pod, replacement: replacementOf(name, pod, template) };
       });
-      const labels = this.#namespaces.get(namespace) ?? {};
-      this.#admission.review(namespace, labels, candidates).forEach((review, i) => {
+      const labels = this.#namespaces.get(namespace);
+      this.#admission.review(namespace, labels ?? {}, candidates).forEach((review, i) => {
         const { first, members } = groups[i] as EqualPods;
         if (!isReplaced(first)) return;
         const { refusal } = review;
+        const gates = this.#gates.gatesOf(review, namespace, labels, hasPods);
         const next = nextSpec(review, first.spec);
-        const shared = this.#shared(refusal === undefined ? next : { ...next, refusal });
+        const shared = this.#shared({
+          ...next,
+          ...(refusal !== undefined && { refusal }),
+          ...(gates.length > 0 && { gates }),
+        });
         if (shared !== first.spec) for (const pod of members) nexts.set(pod, shared);
       });
     }
@@ -309,6 +336,7 @@ export class SnapshotReader {
       doubts,
       ...(holds.length > 0 && { holds }),
       ...(draft.refusal !== undefined && { refusal: draft.refusal }),
+      ...(draft.gates !== undefined && { gates: draft.gates }),
     };
   }
 }

@@ -112,6 +112,8 @@ export interface ContainerSetup {
   readonly inheritsEnv: boolean;
   /** Paths in the container whose files outlive it. `--volumes-from` may bring any, so it counts as `/`. */
   readonly volumes: readonly string[];
+  /** The paths of the host or the named volumes, each with its path in the container. */
+  readonly mounts: readonly { readonly source: string; readonly target: string }[];
   readonly workdir: string;
   /** podman's `--replace`. */
   readonly replaces: boolean;
@@ -150,19 +152,23 @@ export function parseEngine(args: readonly string[], ofCidFile = ""): EngineComm
 function readSetup({ flags }: Line): ContainerSetup {
   const all = (...names: string[]) => names.flatMap((name) => flags.get(name) ?? []);
   const on = (name: string) => (all(name).at(-1) ?? "false") !== "false";
+  const pairs = [
+    ...all("v", "volume").map((volume) => volume.split(":")),
+    ...all("mount").map((mount) => [
+      /(?:^|,)(?:source|src)=([^,]*)/.exec(mount)?.[1],
+      /(?:^|,)(?:target|destination|dst)=([^,]+)/.exec(mount)?.[1],
+    ]),
+  ];
   // A volume without a source is anonymous, so the next container gets another one.
-  const mounts = all("mount").filter((mount) => /(?:^|,)(?:source|src)=/.test(mount));
+  const mounts = pairs.flatMap(([source, target]) =>
+    source === undefined || target === undefined ? [] : { source, target },
+  );
   return {
     env: all("e", "env"),
     envFiles: all("env-file"),
     inheritsEnv: on("env-host"),
-    volumes: [
-      ...all("v", "volume").flatMap((volume) => volume.split(":").slice(1, 2)),
-      ...mounts.flatMap(
-        (mount) => /(?:^|,)(?:target|destination|dst)=([^,]+)/.exec(mount)?.[1] ?? [],
-      ),
-      ...(flags.has("volumes-from") ? ["/"] : []),
-    ],
+    volumes: [...mounts.map(({ target }) => target), ...(flags.has("volumes-from") ? ["/"] : [])],
+    mounts,
     workdir: all("w", "workdir").at(-1) ?? "/",
     replaces: on("replace"),
     ignores: on("ignore"),

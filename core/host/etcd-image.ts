@@ -1,5 +1,6 @@
 import type { ContainerSetup, DockerRun } from "../container/index.js";
 import type { NodeIndex } from "../kernel/index.js";
+import { fileOf, readConfigFile } from "./etcd-config-file.js";
 import { withFlags } from "./etcdsettings.js";
 import { baseName, serviceOfCommand, serviceOfContainer } from "./services.js";
 import type { ContainedEtcd, HostConfig, HostState } from "./state.js";
@@ -14,7 +15,7 @@ type Environment = Readonly<Record<string, string>>;
  */
 export function containedEtcd(
   host: HostState,
-  { image, argv: command = [] }: DockerRun,
+  { image, argv: command = [], ports }: DockerRun,
   setup: ContainerSetup,
   client: Environment,
 ): ContainedEtcd | null {
@@ -25,26 +26,57 @@ export function containedEtcd(
   if (serviceOfCommand([program])?.role !== "etcd" || !first.startsWith("-")) return null;
   const environment = environmentOf(host, setup, client);
   if (environment === null) return null;
-  const settings = withFlags(environment, argv);
-  if (settings.ETCD_CONFIG_FILE || settings.ETCD_DISCOVERY_SRV) return null;
+  const given = withFlags(environment, argv);
+  const file = given.ETCD_CONFIG_FILE;
+  const configFile = file ? mountedFile(host, setup, file) : undefined;
+  if (file && configFile === undefined) return null;
+  const read = file ? readConfigFile(file, configFile ?? "") : given;
+  // The process itself reports a file that it cannot parse.
+  const settings = typeof read === "string" ? {} : read;
+  if (settings.ETCD_DISCOVERY_SRV) return null;
   if (hasUnknownPeer(host.config, settings.ETCD_INITIAL_CLUSTER ?? "")) return null;
   const version = versionOfImage(image);
   const ofImage = /\bbitnami/.test(image) ? "/bitnami/etcd/data" : "default.etcd";
   const directory = settings.ETCD_DATA_DIR || ofImage;
-  const path = directory.startsWith("/") ? directory : `${setup.workdir}/${directory}`;
-  const keepsData = setup.volumes.some((volume) => folder(path).startsWith(folder(volume)));
-  return { argv, environment, keepsData, ...(version === undefined ? {} : { version }) };
+  const keepsData = setup.volumes.some((volume) =>
+    inside(setup, directory).startsWith(folder(volume)),
+  );
+  return {
+    argv,
+    environment,
+    keepsData,
+    ...(version !== undefined && { version }),
+    ...(configFile !== undefined && { configFile }),
+    ...(ports.length > 0 && { publishesPorts: true }),
+  };
 }
+
+/** Returns the text of a file in the container, if the innermost mount around it brings it from the host. */
+function mountedFile(host: HostState, setup: ContainerSetup, file: string): string | undefined {
+  const path = inside(setup, file);
+  const [mount] = setup.mounts
+    .filter(({ target }) => path.startsWith(folder(target)))
+    .sort((a, b) => b.target.length - a.target.length);
+  if (mount === undefined) return undefined;
+  return fileOf(
+    host,
+    (folder(mount.source) + path.slice(folder(mount.target).length)).slice(0, -1),
+  );
+}
+
+/** Returns an absolute path in the container, with a final slash. */
+const inside = ({ workdir }: ContainerSetup, path: string): string =>
+  folder(path.startsWith("/") ? path : `${workdir}/${path}`);
 
 const folder = (path: string): string => `${path}/`.replace(/\/(?:\.?\/)+/g, "/");
 
 /** Null if a file is missing, because a program that is not modelled may write it. Unlike systemd, docker keeps quotes. */
 function environmentOf(
-  { files, systemd }: HostState,
+  host: HostState,
   setup: ContainerSetup,
   client: Environment,
 ): Environment | null {
-  const texts = setup.envFiles.map((path) => files.get(path) ?? systemd.files.get(path));
+  const texts = setup.envFiles.map((path) => fileOf(host, path));
   if (texts.includes(undefined)) return null;
   const environment: Record<string, string> = setup.inheritsEnv ? { ...client } : {};
   for (const line of [...texts.join("\n").split(/\r?\n/), ...setup.env]) {

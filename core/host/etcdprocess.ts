@@ -24,8 +24,17 @@ import {
 } from "../etcd/index.js";
 import { type Micros, type NodeIndex, SECOND, unreachable, without } from "../kernel/index.js";
 import { armTimer, type HostStep, rejectSettings } from "./context.js";
-import { notifyReady } from "./etcd-container.js";
+import { fileOf, readConfigFile } from "./etcd-config-file.js";
+import { CONTAINED_PID, notifyReady } from "./etcd-container.js";
 import { nodeAt } from "./etcd-image.js";
+import {
+  listenRefusal,
+  noteNotListening,
+  openListeners,
+  peerPacket,
+  refusesPeer,
+  v2Refusal,
+} from "./etcd-listeners.js";
 import { etcdConfigOf } from "./etcd-setup.js";
 import { withReplyBugs, withRequestBugs } from "./etcdbugs.js";
 import { etcdAnswered, etcdClosed } from "./etcdlink.js";
@@ -34,6 +43,7 @@ import { isEtcdHung } from "./hang.js";
 import { MemberOutput } from "./member-output.js";
 import { type Packet, packetBytes } from "./packet.js";
 import { planted } from "./planted-bugs.js";
+import { noteEtcd } from "./stand-ins.js";
 import type { Daemon, EtcdProcess, HostState } from "./state.js";
 import { failsHandshake } from "./trouble.js";
 import { failOnDisk, failOnPort } from "./trouble-etcd.js";
@@ -46,12 +56,8 @@ import { failOnDisk, failOnPort } from "./trouble-etcd.js";
 export function startEtcd(step: HostStep, daemon: Daemon, argv: readonly string[]): void {
   const { host } = step;
   const { pid } = daemon;
-  const environment = { ...withFlags(daemon.environment, argv), ...host.etcdSetup?.flags };
-  const read = memberSettings(environment, etcdConfigOf(host));
-  if (!read.ok) {
-    rejectSettings(step, daemon, read.error);
-    return;
-  }
+  const environment = acceptSettings(step, daemon, argv);
+  if (environment === null) return;
   delete host.rejectedSettings;
   if (failOnPort(step, daemon, environment)) return;
   if (!isProxy(environment) && failOnDisk(step, daemon)) return;
@@ -72,6 +78,9 @@ export function startEtcd(step: HostStep, daemon: Daemon, argv: readonly string[
     peers: new Map(),
   };
   const initial = parseInitialCluster(environment.ETCD_INITIAL_CLUSTER ?? "");
+  openListeners(host, daemon, argv, self(host).peerUrls);
+  // A member without peers needs no port for them.
+  if (initial.length > 1 && !isProxy(environment)) noteNotListening(step);
   if (host.member !== null) {
     applySettings(step);
     runMember(step);
@@ -84,6 +93,37 @@ export function startEtcd(step: HostStep, daemon: Daemon, argv: readonly string[
   } else {
     bootstrapStatic(step, environment);
   }
+}
+
+/** Returns the settings of a process that starts. Null if it rejects them, or if they are unknown. */
+function acceptSettings(
+  step: HostStep,
+  daemon: Daemon,
+  argv: readonly string[],
+): Environment | null {
+  const { host } = step;
+  let given: Environment | string = withFlags(daemon.environment, argv);
+  const path = given.ETCD_CONFIG_FILE;
+  if (path) {
+    const text = daemon.pid === CONTAINED_PID ? host.etcdContainer?.configFile : fileOf(host, path);
+    if (text === undefined) {
+      // A program that is not modelled may write the file.
+      noteEtcd(step, daemon.unit);
+      notifyReady(step, daemon.pid);
+      return null;
+    }
+    given = readConfigFile(path, text);
+  }
+  if (typeof given === "string") {
+    rejectSettings(step, daemon, given);
+    return null;
+  }
+  const environment = { ...given, ...host.etcdSetup?.flags };
+  const read = memberSettings(environment, etcdConfigOf(host));
+  const refusal = read.ok ? listenRefusal(environment, argv) : read.error;
+  if (refusal === null) return environment;
+  rejectSettings(step, daemon, refusal);
+  return null;
 }
 
 /** etcd always asks whether it was a member before. In a host's first boot it was not, unless an operator was there. */
@@ -127,6 +167,13 @@ export function stopEtcd(step: HostStep): void {
 export function stepMember(step: HostStep, stimulus: EtcdStimulus): void {
   const { host } = step;
   if (host.member === null || host.etcd === null || !host.etcd.serving) return;
+  if (stimulus.kind === "client-request") {
+    const refusal = v2Refusal(step, stimulus.request);
+    if (refusal !== null) {
+      answerClient(step, stimulus.id, refusal, true);
+      return;
+    }
+  }
   const output = new MemberOutput();
   etcd.step(host.member, stimulus, step.now - (host.slept ?? 0), output);
   passOn(step, output);
@@ -155,6 +202,7 @@ export function receivePeer(
   from: NodeIndex,
   packet: Packet & { kind: "peer" },
 ): void {
+  if (refusesPeer(step.host, packet)) return;
   noteRemovedPeer(step.host, from, packet.from);
   stepMember(step, { kind: "peer-message", from: packet.from, message: packet.message });
 }
@@ -199,7 +247,7 @@ export function receiveClient(
 export function sendMembers(step: HostStep, to: NodeIndex): void {
   const { host } = step;
   const run = host.member?.run ?? null;
-  if (host.member === null || run === null) return;
+  if (host.member === null || run === null || noteNotListening(step)) return;
   const packet = {
     kind: "members-response",
     clusterId: run.clusterId,
@@ -303,6 +351,7 @@ function discovered(step: HostStep, members: readonly InitialMember[]): void {
   if (etcd === null) return;
   const observer = etcd.discovery?.observer === true;
   etcd.discovery = null;
+  if (!observer && members.length > 1) noteNotListening(step);
   if (observer) runProxy(step, members);
   else bootstrap(step, members, etcd.environment.ETCD_DISCOVERY);
 }
@@ -500,11 +549,7 @@ function performMember(step: HostStep, effect: EtcdEffect): void {
       if (host.member === null) return;
       const node = nodeOfPeer(host, effect.to);
       if (node === null) return;
-      const packet: Packet = {
-        kind: "peer",
-        from: host.member.run?.id ?? lastRaftId(host),
-        message: effect.message,
-      };
+      const packet = peerPacket(host, host.member.run?.id ?? lastRaftId(host), effect.message);
       out.effects.push({ kind: "send", to: node, packet, bytes: effect.sizeBytes });
       return;
     }

@@ -9,10 +9,17 @@ type Environment = Readonly<Record<string, string>>;
 
 /** Flags of etcd that take no value. */
 const SWITCHES = new Set(
-  "client-cert-auth debug enable-pprof enable-v2 force-new-cluster peer-client-cert-auth pre-vote strict-reconfig-check version".split(
+  "auto-tls client-cert-auth debug enable-pprof enable-v2 force-new-cluster peer-auto-tls peer-client-cert-auth pre-vote strict-reconfig-check version".split(
     " ",
   ),
 );
+
+/** Returns the variable of a flag, such as `ETCD_DATA_DIR` for `data-dir`. */
+export const variableOf = (flag: string): string =>
+  `ETCD_${flag.toUpperCase().replaceAll("-", "_")}`;
+
+/** Whether a value is true for Go's strconv.ParseBool. */
+export const isOn = (text = ""): boolean => /^(1|t|T|TRUE|true|True)$/.test(text);
 
 /**
  * Returns the environment of an etcd process with the flags of its command line as variables:
@@ -23,8 +30,9 @@ export function withFlags(environment: Environment, argv: readonly string[]): En
   for (let at = 1; at < argv.length; at++) {
     const [, name = "", value] = /^--?([a-z][\w-]*)(?:=(.*))?$/s.exec(argv[at] ?? "") ?? [];
     if (name === "") continue;
-    const variable = `ETCD_${name.toUpperCase().replaceAll("-", "_")}`;
-    flags[variable] = value ?? (SWITCHES.has(name) ? "true" : (argv[++at] ?? ""));
+    // A switch that is not in the list must not swallow the next flag.
+    const isSwitch = SWITCHES.has(name) || argv[at + 1]?.startsWith("--") === true;
+    flags[variableOf(name)] = value ?? (isSwitch ? "true" : (argv[++at] ?? ""));
   }
   return Object.keys(flags).length === 0 ? environment : { ...environment, ...flags };
 }
@@ -144,7 +152,7 @@ function numberOf(environment: Environment, variable: string): number | null {
 function flagOf(environment: Environment, variable: string): boolean | null {
   const text = environment[variable] ?? "";
   if (text === "") return null;
-  if (/^(1|t|T|TRUE|true|True)$/.test(text)) return true;
+  if (isOn(text)) return true;
   if (/^(0|f|F|FALSE|false|False)$/.test(text)) return false;
   const reason = `strconv.ParseBool: parsing ${quote(toBytes(text))}: invalid syntax`;
   throw new Rejected(`${invalid(variable, text)}: ${reason}`);

@@ -304,6 +304,14 @@ export type HostFact =
       readonly program: string;
       readonly message: string;
     }
+  /** A member that has peers listens at none of the peer URLs that it advertises. */
+  | {
+      readonly kind: "etcd.not-listening";
+      readonly advertised: readonly string[];
+      readonly listens: readonly string[];
+    }
+  /** A member without the v2 API has answered its first v2 request with 404. */
+  | { readonly kind: "etcd.v2-refused" }
   /** A process of a user's program starts. The world runs its code. */
   | {
       readonly kind: "program.started";

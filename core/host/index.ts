@@ -33,6 +33,7 @@ export {
   programCommandOf,
   programKindOf,
 } from "./daemons/index.js";
+export { peerPacket, refusesPeer } from "./etcd-listeners.js";
 export { etcdUnitOf } from "./etcd-setup.js";
 export { callOfTimer } from "./etcdlink.js";
 export { lastRaftId, nodeOfPeer, noteRemovedPeer } from "./etcdprocess.js";
@@ -48,7 +49,7 @@ export type {
 export { FAMILIES, type Family, familyOf, isAgentless, slotRulesOf } from "./family.js";
 export { isHealthy } from "./health.js";
 export { completeStep, hostMachine, hostMachineWith, stepFully } from "./host.js";
-export type { MemberOutput } from "./member-output.js";
+export { MemberOutput } from "./member-output.js";
 export type { Surroundings } from "./member-status.js";
 export type { BootSetup, PackageUpdates } from "./package-state.js";
 export {

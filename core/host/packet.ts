@@ -17,7 +17,13 @@ import type { bottlerocket, OmahaReply, OmahaRequest, zincati } from "../update/
  */
 export type Packet =
   /** Between etcd members. */
-  | { readonly kind: "peer"; readonly from: RaftId; readonly message: PeerMessage }
+  | {
+      readonly kind: "peer";
+      readonly from: RaftId;
+      readonly message: PeerMessage;
+      /** The sender doesn't listen at its peer URL, so the receiver cannot dial it. */
+      readonly isSenderClosed?: true;
+    }
   /** From a client of etcd to a member, and the reply. */
   | {
       readonly kind: "etcd-request";

@@ -1,5 +1,6 @@
 import { messageBytes, type RaftMessage, receiveQuietly, tickQuietly } from "../etcd/index.js";
 import type { Micros, Out } from "../kernel/index.js";
+import { peerPacket, refusesPeer } from "./etcd-listeners.js";
 import { nodeOfPeer } from "./etcdprocess.js";
 import type { HostEffect, HostFact, HostStimulus } from "./events.js";
 import type { Packet } from "./packet.js";
@@ -24,13 +25,14 @@ export function tickIfQuiet(
 
 /** The same for a message of another member. */
 export function receiveIfQuiet(
-  { member, etcd, slept = 0 }: HostState,
-  { from, message }: Packet & { readonly kind: "peer" },
+  host: HostState,
+  packet: Packet & { readonly kind: "peer" },
   now: Micros,
   wasQuiet = false,
 ): readonly RaftMessage[] | null {
-  if (member === null || etcd === null || !etcd.serving) return null;
-  return receiveQuietly(member, from, message, now - slept, wasQuiet);
+  const { member, etcd, slept = 0 } = host;
+  if (member === null || etcd === null || !etcd.serving || refusesPeer(host, packet)) return null;
+  return receiveQuietly(member, packet.from, packet.message, now - slept, wasQuiet);
 }
 
 /** The same for any event. */
@@ -61,7 +63,7 @@ export function stepQuietly(
   for (const message of messages) {
     const to = nodeOfPeer(host, message.to);
     if (to === null) continue;
-    const packet = { kind: "peer", from, message } as const;
+    const packet = peerPacket(host, from, message);
     effects.push({ kind: "send", to, packet, bytes: messageBytes(message) });
   }
   return true;

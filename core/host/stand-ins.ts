@@ -22,6 +22,11 @@ export function noteProcess(step: HostStep, { unit, argv }: ExecProcess, isStock
   if (service.role === "kubernetes") noteFiles(step);
 }
 
+/** Records an etcd whose settings are unknown. */
+export function noteEtcd(step: HostStep, unit: string): void {
+  note(step, { unit, program: "etcd", instead: "etcd" }, [unit]);
+}
+
 const QUADLET = /^\/etc\/containers\/systemd\/.*\.container$/;
 /** Pods of the kubelet, and those that a `.kube` quadlet has beside it. */
 const POD = /^\/etc\/(?:kubernetes\/manifests\/[^./][^/]*|containers\/systemd\/.*\.ya?ml)$/;

@@ -279,6 +279,14 @@ export interface EtcdProcess {
   proxyFor: NodeIndex[] | null;
   /** Node of each raft id that was looked up. */
   peers: Map<number, NodeIndex>;
+  /** Present if it listens at none of the peer URLs that it advertises. */
+  notListening?: {
+    readonly advertised: readonly string[];
+    readonly listens: readonly string[];
+    isReported: boolean;
+  };
+  /** Present if it doesn't serve the v2 API. */
+  withoutV2?: { isReported: boolean };
 }
 
 /** The etcd process of a container. */
@@ -289,6 +297,10 @@ export interface ContainedEtcd {
   readonly version?: string;
   /** Its data directory is on a volume, and so outlives the container. */
   readonly keepsData: boolean;
+  /** The text of its `--config-file` when the container was created. */
+  readonly configFile?: string;
+  /** It has `-p`, so its own ports and addresses may differ from those that peers dial. */
+  readonly publishesPorts?: true;
 }
 
 /** The container in which a host's etcd runs. */

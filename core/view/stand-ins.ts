@@ -9,7 +9,7 @@ interface NotModelled {
 const MODELS: ReadonlyMap<string, string> = new Map([
   [
     "etcd",
-    "start it from a unit, directly or with docker or podman, with its settings in flags or variables and with hosts of the scenario as peers",
+    "start it from a unit, directly or with docker or podman, with its settings in flags, variables or a file that the host is given, and with hosts of the scenario as peers",
   ],
   ["coreos.etcd2", "use coreos.etcd2 and etcd2.service in place of etcd 0.4"],
   ["kubernetes", "make its hosts nodes under `kubernetes:`"],

@@ -156,7 +156,7 @@ interface Seat {
 }
 
 /** A folder in memory if possible, because tests do not need durable data. */
-function memoryFolder(): string {
+export function memoryFolder(): string {
   return existsSync("/dev/shm") ? "/dev/shm" : tmpdir();
 }
 

@@ -12,11 +12,13 @@ import {
   type HostFact,
   type HostState,
   type HostStimulus,
-  type MemberOutput,
+  MemberOutput,
   noteRemovedPeer,
   type Packet,
+  peerPacket,
   receiveAlone,
   receiveIfQuiet,
+  refusesPeer,
   stepFully,
   syncAlone,
   tickIfQuiet,
@@ -128,6 +130,10 @@ export class HostSteps {
     const seq = this.#journal.packet(at, this.#world.name(node), from, packet, cause);
     const messages = receiveIfQuiet(host, packet, now, this.#wasQuiet[node] === 1);
     if (messages === null) {
+      if (refusesPeer(host, packet)) {
+        this.#complete(node, host, new MemberOutput(), seq);
+        return;
+      }
       noteRemovedPeer(host, from, packet.from);
       this.#complete(node, host, receiveAlone(host, packet.from, packet.message, now), seq);
       return;
@@ -198,7 +204,7 @@ export class HostSteps {
     seq: number,
   ): void {
     const peer = (this.#peers[node] as PeerNodes).of(host, to);
-    if (peer !== null) this.#world.send(node, peer, { kind: "peer", from, message }, bytes, seq);
+    if (peer !== null) this.#world.send(node, peer, peerPacket(host, from, message), bytes, seq);
   }
 
   #carryOut(

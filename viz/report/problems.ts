@@ -80,6 +80,15 @@ const DIRECT: ByKind<void, [problems: Problems]> = {
     const text = `${fields.unit} rejects its settings: ${fields.message}`;
     problems.add("settings", host, text);
   },
+  "etcd.not-listening": ({ host, fields }, problems) => {
+    const text = `peers cannot connect to etcd at ${fields.advertised.join(",")}, because it listens on ${fields.listens.join(",")}. Correct --listen-peer-urls`;
+    problems.add("settings", host, text);
+  },
+  "etcd.v2-refused": ({ host }, problems) => {
+    const text =
+      "etcd answers v2 requests, such as those of locksmithd and fleet, with 404. Start etcd 3.5 or older with --enable-v2";
+    problems.add("settings", host, text);
+  },
   "host.ignition": ({ host, fields }, problems) => {
     if (fields.result === "applied") return;
     const verb = fields.result === "failed" ? "failed" : "retries for ever";

@@ -17,6 +17,12 @@ ETCD_LISTEN_PEER_URLS=http://0.0.0.0:2380
 ETCD_INITIAL_CLUSTER=${HOSTS.map((host) => `${host}=http://${host}.example.com:2380`).join(",")}
 `;
 
+const asYaml = (variables: string) =>
+  variables.replace(
+    /^ETCD_(\w+)=/gm,
+    (_, name: string) => `${name.toLowerCase().replaceAll("_", "-")}: `,
+  );
+
 /** Runs three hosts that have these lines in the unit of their etcd. Returns the report and the records. */
 async function run(lines: string, extra = "") {
   const contents = `[Service]\nRestart=always\nRestartSec=2\n${lines}\n[Install]\nWantedBy=multi-user.target\n`;
@@ -26,7 +32,12 @@ async function run(lines: string, extra = "") {
     butane: JSON.stringify({
       variant: "flatcar",
       version: "1.1.0",
-      storage: { files: [{ path: "/etc/etcd.env", contents: { inline: settingsOf(name) } }] },
+      storage: {
+        files: [
+          { path: "/etc/etcd.env", contents: { inline: settingsOf(name) } },
+          { path: "/etc/etcd/etcd.yaml", contents: { inline: asYaml(settingsOf(name)) } },
+        ],
+      },
       systemd: { units: [{ name: "store.service", enabled: true, contents }] },
     }),
   }));
@@ -48,6 +59,10 @@ const REMOVED = `ExecStart=/usr/bin/docker run --rm ${FLAGS} ${IMAGE}`;
 
 test.each([
   ["docker run --rm", REMOVED],
+  [
+    "docker with a configuration file",
+    `ExecStart=docker run --rm --net host ${VOLUME} -v /etc/etcd:/conf:ro ${IMAGE} etcd --config-file /conf/etcd.yaml`,
+  ],
   [
     "docker run -d and logs -f",
     `ExecStartPre=docker run -d ${FLAGS} ${IMAGE}\nExecStart=docker logs -f etcd\nExecStop=docker stop etcd\nExecStopPost=docker rm etcd`,
@@ -114,4 +129,11 @@ test.each([
   ["a subcommand", `${REMOVED} etcd gateway start`],
 ])("a container with %s stays a stand-in", async (_, lines) => {
   expect((await run(lines)).report).toMatch(/etcd in store.service is only a\s+stand-in/);
+});
+
+test("the report and explain name the peer URL on which no member listens", async () => {
+  const { code, report } = await run(`${REMOVED} etcd --listen-peer-urls http://127.0.0.1:2380`);
+  expect(report).toContain("peers cannot connect to etcd at http://a.example.com:2380");
+  expect(code).toBe(1);
+  expect((await inProcess("explain", at("a.orlog"))).out).toContain("--listen-peer-urls");
 });

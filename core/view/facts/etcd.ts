@@ -72,6 +72,13 @@ export const ETCD: Omit<
   "etcd.member-added": change("A member applied the addition of a member", "added as a member"),
   "etcd.member-promoted": plain("A member applied the promotion of a learner"),
   "etcd.member-removed": change("A member applied the removal of a member", "removed"),
+  "etcd.not-listening": {
+    about: "A member listens at none of the peer URLs that it advertises",
+    sentence: ({ host, data }) => {
+      const urls = (name: string) => printable(listOf(data, name).join(","));
+      return `etcd on ${host} advertised ${urls("advertised")} to its peers, but listened on ${urls("listens")}`;
+    },
+  },
   "etcd.ready": plain("A member has published its name and serves clients"),
   "etcd.restored": plain("A snapshot from disk or from the leader replaced a member's stores"),
   "etcd.role": {
@@ -112,4 +119,8 @@ export const ETCD: Omit<
   "explorer.asked": plain("A client that explores etcd's API sent a request"),
   "explorer.hung-up": plain("A client that explores etcd's API no longer waits for its reply"),
   "explorer.told": plain("A client that explores etcd's API received a reply"),
+  "etcd.v2-refused": {
+    about: "A member without the v2 API answered its first v2 request with 404",
+    sentence: ({ host }) => `etcd on ${host} answered a v2 request with 404`,
+  },
 };

@@ -89,6 +89,7 @@ export const SHAPES = {
   "etcd.member-added": { initial: flag, learner: flag, member: text, peerUrls: texts },
   "etcd.member-promoted": { member: text },
   "etcd.member-removed": { member: text },
+  "etcd.not-listening": { advertised: texts, listens: texts },
   "etcd.peer-reached": { peer: text },
   "etcd.peer-unreachable": { dialed: text, how: text },
   "etcd.role": { lead: text, role: text, term: optionalNumber, was: text },

@@ -404,6 +404,44 @@ const neverFormed: Rule = (timeline, question) => {
   return { ...clause("its members were set up for different clusters", mismatch), cause };
 };
 
+/** The first fact of a kind on each host. */
+function firstOnEach(
+  timeline: Timeline,
+  kind: "etcd.not-listening" | "etcd.v2-refused",
+): LoggedFact[] {
+  const first = new Map<string, LoggedFact>();
+  for (const fact of facts(timeline, [kind])) if (!first.has(fact.host)) first.set(fact.host, fact);
+  return [...first.values()];
+}
+
+function misconfigured(text: string, next: string, shown: readonly LoggedFact[]): Reason {
+  const hosts = shown.map(({ host }) => host);
+  const cause = { ...rootCause("bad-configuration", hosts, ...shown), next };
+  return { ...clause(text, ...shown), cause };
+}
+
+/** Two members reach each other unless both listen elsewhere, so one such member explains nothing. */
+const notListening: Rule = (timeline, { hosts }) => {
+  const shown = firstOnEach(timeline, "etcd.not-listening");
+  const isAffected = (name: string) => shown.some(({ host }) => host === name);
+  const explains =
+    hosts.length > 0 ? hosts.every(isAffected) : timeline.chronicle.reigns.length === 0;
+  if (shown.length < 2 || !explains) return null;
+  const next =
+    "make --listen-peer-urls cover the scheme, address and port of --initial-advertise-peer-urls";
+  return misconfigured("its members did not listen at their advertised peer URLs", next, shown);
+};
+
+/** The question names the clients' hosts, whose programs use the member there. */
+const withoutV2: Rule = (timeline, { hosts }) => {
+  const shown = firstOnEach(timeline, "etcd.v2-refused").filter(
+    ({ host }) => hosts.length === 0 || hosts.includes(host),
+  );
+  if (shown.length === 0) return null;
+  const next = "start etcd 3.5 or older with --enable-v2, or use clients of the v3 API";
+  return misconfigured("etcd did not serve the v2 API", next, shown);
+};
+
 /** A candidate starts over if a majority has not replied within its timeout. */
 const votesTooLate: Rule = (timeline, { to }) => {
   const { voters, needed } = membersAt(timeline, "", timeline.seekTime(to ?? timeline.duration));
@@ -424,6 +462,7 @@ const votesTooLate: Rule = (timeline, { to }) => {
 
 export const LEADER: readonly Rule[] = [
   neverFormed,
+  notListening,
   outsiders,
   leaderMoved,
   leaderEnded,
@@ -493,6 +532,7 @@ const noEtcd: Rule = (timeline) => {
 
 /** Why etcd did not serve some hosts, or the clients of some members. */
 export const UNSERVED: readonly Rule[] = [
+  withoutV2,
   noQuorum,
   hostsApart,
   handshakeFailed,

@@ -160,3 +160,13 @@ test("a trouble of a host keeps the cluster awake, unless only updates run into 
   expect(reasonsWith("disk-full")).toEqual(["a fault of the kind disk-full lasts"]);
   expect(reasonsWith("boot-full")).toEqual([]);
 });
+
+test("the log of a long run has the results of checks for updates, and the hosts that change", () => {
+  const more = "releases: [{ version: 1000.0.0 }]\nupdate: { version: 1000.0.0 }";
+  const { all } = run("skip", "3h", more);
+  expect(all("update.checked").length).toBeGreaterThan(10);
+  expect(all("update.status").length).toBeLessThanOrEqual(4 * 2);
+  expect(all("checkpoint").at(-1)?.data).toEqual({
+    hosts: [expect.objectContaining({ etcd: expect.objectContaining({ role: "leader" }) })],
+  });
+});

@@ -152,6 +152,9 @@ const HASHED_AS: ReadonlyMap<string, string> = new Map([
   ["reportedTerm", "toldTerm"],
 ]);
 
+/** Fields that the hash leaves out. Thousands of entries of etcd's log refer to the same large map of the keys of sleeping hosts. */
+const UNHASHED: ReadonlySet<string> = new Set(["spared"]);
+
 /** A field of records: its place among their keys, and the name that the hash is made of. */
 interface Field {
   readonly at: number;
@@ -181,6 +184,7 @@ function fieldsOf(keys: readonly string[]): readonly Field[] {
   for (const layout of similar) if (isSame(layout.keys, keys)) return layout.fields;
   const fields = keys
     .map((key, at) => ({ at, name: HASHED_AS.get(key) ?? key }))
+    .filter(({ name }) => !UNHASHED.has(name))
     .sort((left, right) => (left.name < right.name ? -1 : 1));
   similar.push({ keys, fields });
   return fields;

@@ -1,6 +1,7 @@
 import type { HostFact, HostState, HostStimulus, Packet } from "../../core/host/index.js";
 import type { LogRecord, Micros, NodeIndex } from "../../core/kernel/index.js";
 import type { TraceEvent } from "../../core/raft/index.js";
+import { Abridged } from "./abridged.js";
 import { Causes } from "./causes.js";
 import { checkpointOf } from "./checkpoint.js";
 import { Opening } from "./opening.js";
@@ -12,12 +13,14 @@ export class Journal {
   /** Whether nobody reads facts of hosts and checkpoints. They still get their numbers. */
   readonly #skipsHosts: boolean;
   readonly #causes: Causes | null;
+  readonly #abridged: Abridged | null;
   #seq = 0;
   #action = -1;
   /** Present during a warm-up, whose events are neither numbered nor recorded. */
   #opening: Opening | null = null;
 
-  constructor(observer: RunObserver | undefined) {
+  constructor(observer: RunObserver | undefined, isAbridged = false) {
+    this.#abridged = isAbridged ? new Abridged() : null;
     this.#observer = observer;
     this.#skipsHosts = observer === undefined || observer.skipsHosts === true;
     this.#causes = observer?.causes === true ? new Causes() : null;
@@ -99,15 +102,20 @@ export class Journal {
 
   /** The same for a fact of a host. */
   hostFact(at: Micros, host: string, fact: HostFact, cause: number): number {
-    if (this.#skipsHosts && this.#opening === null) return this.#seq++;
+    if (this.#opening === null && (this.#skipsHosts || this.#abridged?.omits(host, fact)))
+      return this.#seq++;
     const { kind, ...data } = fact;
     return this.fact(at, host, kind, data, cause);
   }
 
   /** Records the state of all hosts in short. */
   checkpoint(at: Micros, hosts: readonly HostState[]): void {
-    if (this.#skipsHosts) this.#seq++;
-    else this.#global("checkpoint", at, { hosts: hosts.map((host) => checkpointOf(host)) });
+    if (this.#skipsHosts) {
+      this.#seq++;
+      return;
+    }
+    const recorded = this.#abridged?.changed(hosts) ?? hosts;
+    this.#global("checkpoint", at, { hosts: recorded.map((host) => checkpointOf(host)) });
   }
 
   /** Records how the run ended. */

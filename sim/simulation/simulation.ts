@@ -137,7 +137,7 @@ export class Simulation implements World, ConcludedRun {
     this.scenario = scenario;
     this.plan = plan;
     this.#observer = options.observer;
-    this.#journal = new Journal(options.observer);
+    this.#journal = new Journal(options.observer, scenario.quietTime === "skip");
     this.#outside = options.outside;
     const stream = (name: string) => createGenerator(seed, name);
     this.#draws = {

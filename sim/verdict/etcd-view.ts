@@ -11,6 +11,9 @@ type V2Node = Run["stores"]["v2"]["root"];
 export class EtcdView {
   readonly #hosts: readonly HostState[];
   readonly #network: Network;
+  /** Where to look first. The quorum is checked after each change of any host, and few of a thousand are members. */
+  #lastWithQuorum: NodeIndex = -1;
+  readonly #lastNodeOf = new Map<number, NodeIndex>();
 
   constructor(hosts: readonly HostState[], network: Network) {
     this.#hosts = hosts;
@@ -32,7 +35,9 @@ export class EtcdView {
 
   /** Whether any member reaches a quorum of its voters. */
   hasQuorum(): boolean {
-    return this.#hosts.some((_, node) => this.#reachesQuorum(node));
+    if (this.#reachesQuorum(this.#lastWithQuorum)) return true;
+    this.#lastWithQuorum = this.#hosts.findIndex((_, node) => this.#reachesQuorum(node));
+    return this.#lastWithQuorum >= 0;
   }
 
   /** Returns the members that reach a quorum of their voters. */
@@ -125,7 +130,13 @@ export class EtcdView {
   #votersOf(node: NodeIndex): readonly NodeIndex[] {
     const raft = this.#hosts[node]?.member?.run?.node ?? null;
     const ids = raft === null ? [] : raft.tracker.config.incoming;
-    return ids.map((id) => this.#hosts.findIndex((host) => host.member?.run?.id === id));
+    return ids.map((id) => {
+      const last = this.#lastNodeOf.get(id) ?? -1;
+      if (this.#hosts[last]?.member?.run?.id === id) return last;
+      const found = this.#hosts.findIndex((host) => host.member?.run?.id === id);
+      this.#lastNodeOf.set(id, found);
+      return found;
+    });
   }
 }
 

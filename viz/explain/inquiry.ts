@@ -1,12 +1,14 @@
 import type { Micros } from "../../core/kernel/index.js";
-import { type LoggedKind, type Predicate, textOf } from "../../core/view/index.js";
+import type { LoggedKind, Predicate } from "../../core/view/index.js";
 import {
   clockOf,
+  factsAbout,
   factsBack,
   findFact,
   type LoggedFact,
   recentDaemonFacts,
   type Timeline,
+  type Whose,
 } from "../timeline/index.js";
 import { type Cause, type Explanation, inOrder, worded } from "./explanation.js";
 
@@ -67,8 +69,7 @@ export class Inquiry {
     kinds: readonly Kind[],
     isIt: (moment: LoggedFact<Kind>) => boolean,
   ): LoggedFact<Kind> | null {
-    const scope = { until: this.#end - SEARCHED_MAX, host: this.host };
-    return findFact(factsBack(this.timeline, kinds, this.#end, scope), isIt);
+    return findFact(this.#about(kinds, "own"), isIt);
   }
 
   /** The last fact of one of these kinds, wherever it happened. */
@@ -81,11 +82,7 @@ export class Inquiry {
 
   /** The last fact of the update service about the host. */
   lastOfService<Kind extends LoggedKind>(...kinds: readonly Kind[]): LoggedFact<Kind> | null {
-    const { names } = this.timeline;
-    return this.lastAnywhere(
-      kinds,
-      ({ data }) => names.ofMachine(textOf(data, "host")) === this.host,
-    );
+    return findFact(this.#about(kinds, "named"), () => true);
   }
 
   /** The last facts of the daemons of plugins on the host. */
@@ -99,15 +96,21 @@ export class Inquiry {
     isSame: (moment: LoggedFact<Kind>) => boolean,
   ): LoggedFact<Kind> {
     let first: LoggedFact<Kind> = last;
-    for (const moment of this.back<Kind>([last.kind], last.index - 1)) {
-      const isAbout =
-        moment.host === this.host ||
-        this.timeline.names.ofMachine(textOf(moment.data, "host")) === this.host;
-      if (!isAbout) continue;
+    const subject = last.host === this.host ? "own" : "named";
+    for (const moment of this.#about<Kind>([last.kind], subject, last.index - 1)) {
       if (!isSame(moment)) break;
       first = moment;
     }
     return first;
+  }
+
+  #about<Kind extends LoggedKind>(
+    kinds: readonly Kind[],
+    subject: Whose,
+    from = this.#end,
+  ): Generator<LoggedFact<Kind>> {
+    const until = this.#end - SEARCHED_MAX;
+    return factsAbout(this.timeline, kinds, { host: this.host, subject, from, until });
   }
 
   /** The facts of some kinds up to a record, the last one first. */

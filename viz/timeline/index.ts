@@ -46,6 +46,7 @@ export {
   phraseOf,
   withNames,
 } from "./facts.js";
+export { factsAbout, type Whose } from "./facts-about.js";
 export type { Marks } from "./history.js";
 export { TimelineIndexer } from "./indexer.js";
 export { Indexes } from "./indexes.js";

@@ -2,6 +2,8 @@ import { SECOND } from "../../../core/kernel/index.js";
 import { compareNames, listNames, plural, textOf } from "../../../core/view/index.js";
 import {
   facts,
+  factsBack,
+  findFact,
   type LoggedFact,
   lastFact,
   type Span,
@@ -133,21 +135,16 @@ export function stopCommand(
   unit: string,
   index: number,
 ): LoggedFact<"operator.action"> | null {
-  const last = lastFact(
-    timeline,
-    ["operator.action", "systemd.unit"],
-    index,
-    ({ kind, fields, host: where }) => {
-      if (kind === "systemd.unit")
-        return where === host && fields.unit === unit && fields.active === "active";
-      if (fields.do !== "systemctl" || !fields.hosts.includes(host)) return false;
-      return (
-        fields.verb === "isolate" ||
-        (fields.unit === unit && /stop|restart|sighup/.test(fields.verb))
-      );
-    },
-  );
-  return last?.kind === "operator.action" ? last : null;
+  const command = lastFact(timeline, ["operator.action"], index, ({ fields }) => {
+    if (fields.do !== "systemctl" || !fields.hosts.includes(host)) return false;
+    return (
+      fields.verb === "isolate" || (fields.unit === unit && /stop|restart|sighup/.test(fields.verb))
+    );
+  });
+  if (command === null) return null;
+  const since = factsBack(timeline, ["systemd.unit"], index, { host, until: command.index });
+  const start = findFact(since, ({ fields }) => fields.unit === unit && fields.active === "active");
+  return start === null ? command : null;
 }
 
 /** A restart may take this long. */

@@ -1,12 +1,13 @@
 import { chmodSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import { buildSync } from "esbuild";
+import { type BuildOptions, buildSync } from "esbuild";
 import { thisProgram } from "../adapters/files/orlog/index.js";
 import { bundleDashboard } from "../viz/dashboard/index.js";
 import { licencesOf, OPTIONAL_PARTS, packageOf, withCommonJs } from "./bundled-packages.js";
 import { enclose } from "./enclose.js";
 import { markInternal } from "./public-api.js";
+import { bundleQuick } from "./quick/build.js";
 
 const ROOT = fileURLToPath(new URL("..", import.meta.url));
 
@@ -37,19 +38,10 @@ const MANIFEST = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8")) as
  */
 export function bundle(folder: string, packages: "bundle" | "external" = "external"): void {
   rmSync(join(folder, "chunks"), { recursive: true, force: true });
-  const { metafile } = buildSync({
+  const common: BuildOptions = {
     absWorkingDir: ROOT,
-    metafile: true,
-    entryPoints: { ...STARTED, ...publicFiles() },
-    outdir: folder,
-    chunkNames: "chunks/[name]-[hash]",
     bundle: true,
-    splitting: true,
-    external: [
-      ...OPTIONAL_PARTS,
-      ...(packages === "bundle" ? [] : Object.keys(MANIFEST.dependencies)),
-    ],
-    format: "esm",
+    external: [...OPTIONAL_PARTS],
     platform: "node",
     target: "node20",
     jsx: "automatic",
@@ -61,7 +53,21 @@ export function bundle(folder: string, packages: "bundle" | "external" = "extern
       ORRERY_DASHBOARD: JSON.stringify(JSON.stringify(bundleDashboard())),
     },
     logLevel: "warning",
+  };
+  const { metafile } = buildSync({
+    ...common,
+    metafile: true,
+    entryPoints: { ...STARTED, ...publicFiles() },
+    outdir: folder,
+    chunkNames: "chunks/[name]-[hash]",
+    splitting: true,
+    external: [
+      ...OPTIONAL_PARTS,
+      ...(packages === "bundle" ? [] : Object.keys(MANIFEST.dependencies)),
+    ],
+    format: "esm",
   });
+  const ofScript = bundleQuick(ROOT, folder, common);
   for (const [file, { inputs }] of Object.entries(metafile.outputs)) {
     const sources = Object.keys(inputs);
     const path = resolve(ROOT, file);
@@ -73,7 +79,7 @@ export function bundle(folder: string, packages: "bundle" | "external" = "extern
   }
   writeFileSync(
     join(folder, "THIRD-PARTY-LICENSES.txt"),
-    licencesOf(ROOT, Object.keys(metafile.inputs)),
+    licencesOf(ROOT, [...Object.keys(metafile.inputs), ...ofScript]),
   );
   chmodSync(join(folder, "bin", "orrery.js"), 0o755);
 }

@@ -1,6 +1,8 @@
 #!/usr/bin/env node
-import { runProgram } from "./commands/program.js";
-import { endWithOutput } from "./terminal/standard-output.js";
+import { QUICK_SCRIPT, quickCommand } from "./quick/commands.js";
+import { startScript } from "./quick/start.js";
 
-endWithOutput();
-await runProgram(process.argv.slice(2));
+const quick = quickCommand(process.argv.slice(2));
+if (quick === null || !startScript(new URL(`../${QUICK_SCRIPT}`, import.meta.url), quick)) {
+  await (await import("./main.js")).main();
+}

@@ -1,0 +1,38 @@
+import { spawnSync } from "node:child_process";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { QUICK_COMMANDS } from "../quick/commands.js";
+import { PROGRAM, scratch } from "../testing/program.js";
+
+const { at, file } = scratch();
+
+function orrery(cache: string, ...words: string[]) {
+  const [node, program] = PROGRAM;
+  const env = { ...process.env, XDG_CACHE_HOME: cache };
+  const { status, stdout, stderr } = spawnSync(node, [program, ...words], {
+    env,
+    encoding: "utf8",
+  });
+  return { status, stdout, stderr };
+}
+
+test.each(QUICK_COMMANDS)("the script prints the help of %s as the whole program does", (name) => {
+  const help = orrery(at("helps"), name, "--help");
+  expect(help.stdout).toContain(`Usage: orrery ${name}`);
+  expect(help).toEqual(orrery(at("helps"), "help", name));
+});
+
+test("lint says the same without a cache, with one, with a damaged one, and if it can store none", () => {
+  const unit = file("web.service", "[Service]\nExecStart=/opt/wéb\nRestart=sometimes\n");
+  const first = orrery(at("cache"), "lint", unit);
+  expect([first.status, first.stdout]).toEqual([1, expect.stringContaining("Restart")]);
+  const folder = at("cache/orrery/code");
+  const [name = "", ...others] = readdirSync(folder);
+  expect(others).toEqual([]);
+  expect(orrery(at("cache"), "lint", unit)).toEqual(first);
+  writeFileSync(join(folder, name), "damaged");
+  expect(orrery(at("cache"), "lint", unit)).toEqual(first);
+  expect(readFileSync(join(folder, name)).length).toBeGreaterThan(1_000);
+  expect(orrery(unit, "lint", unit)).toEqual(first);
+});

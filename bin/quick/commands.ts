@@ -1,0 +1,23 @@
+/**
+ * The commands that start from a script with a code cache. A user's module would import a second copy of Orrery, and a script
+ * has no `import()`, so these must load nothing late.
+ */
+const WHOLE: readonly string[] = ["bugs", "lint", "samples"];
+
+/** Of these, only the help is that simple. */
+const HELP_ONLY: readonly string[] = ["check", "explain", "init", "plan", "run"];
+
+/** The commands that the script contains. */
+export const QUICK_COMMANDS: readonly string[] = [...WHOLE, ...HELP_ONLY];
+
+/** The script's place in `dist`. */
+export const QUICK_SCRIPT = "chunks/quick.js";
+
+/** Returns the name of the cache for a command line; null if the script cannot run it. */
+export function quickCommand(words: readonly string[]): string | null {
+  const [first = "", second] = words;
+  const isHelp = (word = ""): boolean => word === "--help" || word === "-h";
+  if (words.length === 1 && (isHelp(first) || first === "--version")) return "help";
+  const asksForHelp = words.length === 2 && isHelp(second) && HELP_ONLY.includes(first);
+  return asksForHelp || WHOLE.includes(first) ? first : null;
+}

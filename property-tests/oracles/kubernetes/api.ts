@@ -21,6 +21,8 @@ export interface Item {
     readonly uid?: string;
     readonly generation?: number;
     readonly deletionTimestamp?: string;
+    readonly deletionGracePeriodSeconds?: number;
+    readonly finalizers?: readonly string[];
     readonly labels?: Readonly<Record<string, string>>;
     readonly annotations?: Readonly<Record<string, string>>;
     readonly ownerReferences?: readonly object[];
@@ -40,6 +42,12 @@ const VERSIONS = {
   Pod: "v1",
   PersistentVolume: "v1",
   PersistentVolumeClaim: "v1",
+  Service: "v1",
+  ResourceQuota: "v1",
+  LimitRange: "v1",
+  PriorityClass: "scheduling.k8s.io/v1",
+  MutatingWebhookConfiguration: "admissionregistration.k8s.io/v1",
+  ValidatingWebhookConfiguration: "admissionregistration.k8s.io/v1",
   PodDisruptionBudget: "policy/v1",
   Job: "batch/v1",
   Deployment: "apps/v1",
@@ -64,7 +72,8 @@ export const item = (kind: Kind, metadata: Item["metadata"], rest: object = {}):
 function collection(kind: string, namespace?: string): string {
   const version = VERSIONS[kind as Kind];
   const scope = namespace === undefined ? "" : `/namespaces/${namespace}`;
-  return `/${version === "v1" ? "api" : "apis"}/${version}${scope}/${kind.toLowerCase()}s`;
+  const plural = kind.toLowerCase() + (kind.endsWith("s") ? "es" : "s");
+  return `/${version === "v1" ? "api" : "apis"}/${version}${scope}/${plural}`;
 }
 
 export const pathOf = ({ kind, metadata }: Item): string =>
@@ -75,7 +84,10 @@ export const nameOf = ({ metadata }: Item): string => `${metadata.namespace}/${m
 export const conditionOf = (object: Item | undefined, type: string): Condition | undefined =>
   object?.status?.conditions?.find((each) => each.type === type);
 
-/** Polls until there is a result. @throws Error after two minutes, which no busy machine needs */
+/** The lab did not reach a state that it waited for. */
+export class Timeout extends Error {}
+
+/** Polls until there is a result. @throws Timeout after two minutes, which no busy machine needs */
 export async function until<Result>(
   what: string,
   ask: () => Promise<Result | undefined | false> | Result | undefined | false,
@@ -85,7 +97,7 @@ export async function until<Result>(
     const result = await ask();
     if (result !== undefined && result !== false) return result;
   }
-  throw new Error(`the lab waited in vain for ${what}`);
+  throw new Timeout(`the lab waited in vain for ${what}`);
 }
 
 const AT_ONCE = { gracePeriodSeconds: 0 };
@@ -110,6 +122,16 @@ export class Api {
 
   create(object: Item): Promise<Item> {
     return this.#demand("POST", collection(object.kind, object.metadata.namespace), object);
+  }
+
+  /** Returns null if admission refuses the object. A webhook that fails closed gives the code 500. */
+  async submit(object: Item, query: "" | "?dryRun=All" = ""): Promise<Item | null> {
+    const path = collection(object.kind, object.metadata.namespace) + query;
+    const { code, body } = await this.send("POST", path, object);
+    if (code < 300) return body as Item;
+    const { message } = body as Error;
+    if (code === 403 || message.includes("webhook")) return null;
+    throw new Error(`POST ${path}: ${message}`);
   }
 
   get(object: Item): Promise<Item> {

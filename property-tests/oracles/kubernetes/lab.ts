@@ -95,13 +95,16 @@ export class KubernetesLab {
     });
   }
 
-  /** Starts etcd, the API server, the scheduler and the controller of budgets. */
-  static async start(): Promise<KubernetesLab> {
+  /**
+   * Starts etcd, the API server, the scheduler and the controller of budgets. With `hasPriorityClasses`, a pod gets its priority
+   * from a class that must exist. Without, it states its own.
+   */
+  static async start({ hasPriorityClasses = false } = {}): Promise<KubernetesLab> {
     const [port = 0, extenderPort = 0] = await freePorts(2);
     const etcd = await EtcdServer.create({ program: find("etcd") ?? "etcd", v2: false });
     const lab = new KubernetesLab(etcd, port);
     try {
-      await lab.#startApi(port);
+      await lab.#startApi(port, hasPriorityClasses);
       await lab.#startScheduler(extenderPort);
       lab.#startControllers("disruption");
       await lab.api.watch("Pod", (pod, isGone) => lab.#saw(pod, isGone));
@@ -112,10 +115,12 @@ export class KubernetesLab {
     return lab;
   }
 
-  /** Without this, owners are only objects, and a cordon adds no taint. Nodes need no heartbeats for a day. */
+  /** Without this, owners are only objects, no quota is counted, and a cordon adds no taint. Nodes need no heartbeats for a day. */
   startOwners(): void {
     this.hasKubelets = true;
-    this.#startControllers("replicaset,deployment,statefulset,daemonset,nodelifecycle");
+    this.#startControllers(
+      "replicaset,deployment,statefulset,daemonset,nodelifecycle,resourcequota",
+    );
   }
 
   #startControllers(names: string): void {
@@ -158,16 +163,22 @@ export class KubernetesLab {
     rmSync(this.#folder, { recursive: true, force: true, maxRetries: 3 });
   };
 
-  /** Without these admission plugins, pods need no account or priority class, new nodes get no taint, and claims no finalizer. */
-  async #startApi(port: number): Promise<void> {
+  /**
+   * Without these admission plugins, pods need no account, new nodes get no taint, and claims no finalizer.
+   *
+   * The server would dial the cluster address of a webhook's Service, which isn't on loopback. With aggregator routing it looks for
+   * the Service's endpoints instead, so nothing in the lab may create any.
+   */
+  async #startApi(port: number, hasPriorityClasses: boolean): Promise<void> {
+    const priority = hasPriorityClasses ? "" : ",Priority";
     this.#spawn(
       "kube-apiserver",
       `--etcd-servers ${this.#etcd.url} --bind-address 127.0.0.1 --advertise-address 127.0.0.1 --secure-port ${port}
       --endpoint-reconciler-type none --tls-cert-file crt --tls-private-key-file key --token-auth-file tokens
       --authorization-mode AlwaysAllow --service-cluster-ip-range 10.96.0.0/24 --service-account-key-file key
       --service-account-signing-key-file key --service-account-issuer https://127.0.0.1:${port}
-      --disable-admission-plugins ServiceAccount,Priority,TaintNodesByCondition,StorageObjectInUseProtection
-      --enable-priority-and-fairness=false --profiling=false`,
+      --disable-admission-plugins ServiceAccount,TaintNodesByCondition,StorageObjectInUseProtection${priority}
+      --enable-aggregator-routing --enable-priority-and-fairness=false --profiling=false`,
     );
     const hasDefault = () => this.api.send("GET", "/api/v1/namespaces/default").catch(() => null);
     await this.until("the API server", async () => (await hasDefault())?.code === 200, 200);

@@ -2,6 +2,7 @@ import { mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
+import { Timeout } from "./api.js";
 import { clusters, prepare } from "./clusters.js";
 import { KubernetesLab, whyNoKubernetes } from "./lab.js";
 import { type Count, Difference, Questions } from "./questions.js";
@@ -19,7 +20,7 @@ export interface KubernetesReport {
   readonly seed: number;
   /** By question and answer, how often both agreed. */
   readonly equal: Record<string, Record<string, number>>;
-  /** One text for each cluster that differs; null if none does. */
+  /** One text for each cluster that differs or timed out; null if there is none. */
   readonly difference: readonly string[] | null;
   readonly skipped: string | null;
 }
@@ -42,28 +43,43 @@ export async function kubernetesOracle(
   async function compare<Case>(
     flag: "clusters" | "rollouts",
     cases: fc.Arbitrary<Case>,
-    ask: (generated: Case, id: string) => Promise<void>,
+    ask: (lab: KubernetesLab, generated: Case, id: string) => Promise<void>,
   ): Promise<void> {
-    for (let i = 0; i < options[flag]; i++) {
-      const [generated] = fc.sample(cases, { seed: seed + i, numRuns: 1, unbiased: true });
-      await ask(generated as Case, `${flag[0]}${i}`).catch((error) => {
-        if (!(error instanceof Difference)) throw error;
-        differences.push(`--${flag} 1 --seed ${seed + i}: ${error.message}\n  ${save(error)}`);
-        tell(differences.at(-1) ?? "");
-      });
-      if (i % 10 === 9) tell(`${i + 1} ${flag}: ${JSON.stringify(equal)}`);
+    let lab: KubernetesLab | null = null;
+    try {
+      for (let i = 0; i < options[flag]; i++) {
+        const [generated] = fc.sample(cases, { seed: seed + i, numRuns: 1, unbiased: true });
+        if (lab === null) {
+          lab = await KubernetesLab.start({ hasPriorityClasses: flag === "rollouts" });
+          await prepare(lab);
+          if (flag === "rollouts") lab.startOwners();
+        }
+        try {
+          await ask(lab, generated as Case, `${flag[0]}${i}`);
+        } catch (error) {
+          if (!(error instanceof Difference || error instanceof Timeout)) throw error;
+          const detail = error instanceof Difference ? save(error) : "Nothing was compared.";
+          differences.push(`--${flag} 1 --seed ${seed + i}: ${error.message}\n  ${detail}`);
+          tell(differences.at(-1) ?? "");
+          if (error instanceof Timeout) {
+            // Its state is unknown, so the next cluster gets a new control plane.
+            await lab.stop();
+            lab = null;
+          }
+        }
+        if (i % 10 === 9) tell(`${i + 1} ${flag}: ${JSON.stringify(equal)}`);
+      }
+    } finally {
+      await lab?.stop();
     }
   }
 
-  const lab = await KubernetesLab.start();
-  try {
-    await prepare(lab);
-    await compare("clusters", clusters, (each, id) => new Questions(lab, each, id, count).askAll());
-    if (options.rollouts > 0) lab.startOwners();
-    await compare("rollouts", runningClusters, (each, id) => compareRollout(lab, each, id, count));
-  } finally {
-    await lab.stop();
-  }
+  await compare("clusters", clusters, (lab, each, id) =>
+    new Questions(lab, each, id, count).askAll(),
+  );
+  await compare("rollouts", runningClusters, (lab, each, id) =>
+    compareRollout(lab, each, id, count),
+  );
   return { seed, equal, difference: differences.length > 0 ? differences : null, skipped };
 }
 
@@ -82,6 +98,8 @@ export function describeKubernetes({ seed, equal, difference, skipped }: Kuberne
     return `${question}: ${total} equal (${parts.sort().join("; ")})`;
   });
   const verdict =
-    difference === null ? "no difference" : `clusters that differ: ${difference.length}`;
+    difference === null
+      ? "no difference"
+      : `clusters that differ or timed out: ${difference.length}`;
   return [...(difference ?? []), ...lines, `${verdict}; seed ${seed}`].join("\n");
 }

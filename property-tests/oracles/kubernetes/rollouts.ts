@@ -1,18 +1,24 @@
-import { type Item, nameOf } from "./api.js";
+import { type Item, nameOf, pathOf } from "./api.js";
 import { type Hang, judge, predict } from "./forecast.js";
 import type { KubernetesLab } from "./lab.js";
 import { type Count, Difference } from "./questions.js";
-import { atRest, isUnchanged, type State } from "./rest.js";
+import { atRest, isHeld, isUnchanged, type State } from "./rest.js";
 import { OWNER, objectsOf, type RunningCluster } from "./workloads.js";
 
-/** Parents come first, so that nothing is created again. */
+/** In the order of deletion: webhooks could refuse a change, and parents would create their pods again. */
 const KINDS = [
+  "MutatingWebhookConfiguration",
+  "ValidatingWebhookConfiguration",
   "Deployment",
   "ReplicaSet",
   "StatefulSet",
   "DaemonSet",
   "Pod",
   "PodDisruptionBudget",
+  "Service",
+  "ResourceQuota",
+  "LimitRange",
+  "PriorityClass",
   "Node",
 ] as const;
 
@@ -37,7 +43,8 @@ export async function compareRollout(
   throw new Difference("Where does the rollout hang?", real, said, lists.flat());
 }
 
-async function roll(
+/** Drains and uncordons one node after another. Returns the first drain that hangs. */
+export async function roll(
   lab: KubernetesLab,
   objects: readonly Item[],
   start: State,
@@ -56,7 +63,7 @@ async function roll(
   return null;
 }
 
-/** Returns the pods that never leave: the cluster is at rest, and the API refuses to evict any of them. */
+/** Returns the pods that never leave: the cluster is at rest, and each is held, or the API refuses to evict it. */
 async function drain(lab: KubernetesLab, objects: readonly Item[], node: string): Promise<Item[]> {
   let kubectl = startDrain(lab, node);
   const ask = async (): Promise<Item[] | false> => {
@@ -71,12 +78,12 @@ async function drain(lab: KubernetesLab, objects: readonly Item[], node: string)
       throw new Error(`kubectl drain ended with ${code} and left ${left.length} pods: ${said}`);
     }
     if (left.length === 0) return code === 0 && [];
-    if (codes.every((each) => each === 429 || each === 500)) {
+    if (left.every((pod, i) => isHeld(pod) || codes[i] === 429 || codes[i] === 500)) {
       return (await isUnchanged(lab, state)) && left;
     }
     // After a refusal kubectl sleeps for 5 s. A new one asks at once.
     const isRefused = (pod: Item): boolean => said.includes(`evicting pods/"${pod.metadata.name}"`);
-    if (left.every((pod, i) => codes[i] === 500 || isRefused(pod))) {
+    if (left.every((pod, i) => isHeld(pod) || codes[i] === 500 || isRefused(pod))) {
       kubectl.stop();
       kubectl = startDrain(lab, node);
     }
@@ -99,12 +106,21 @@ function startDrain(lab: KubernetesLab, node: string) {
   return run;
 }
 
-async function clear({ api, until }: KubernetesLab): Promise<void> {
+const isBuiltIn = ({ metadata: { name } }: Item): boolean =>
+  name === "kubernetes" || name.startsWith("system-");
+
+/** Deletes a cluster's objects, also those that finalizers hold. */
+export async function clear({ api, until }: KubernetesLab): Promise<void> {
   await until("an empty cluster", async () => {
     let found = 0;
     for (const kind of KINDS) {
-      const objects = await api.list(kind);
+      const objects = (await api.list(kind)).filter((each) => !isBuiltIn(each));
       found += objects.length;
+      const held = objects.filter(({ metadata }) => metadata.finalizers !== undefined);
+      // Unlike `patch`, this accepts that the object is gone.
+      const free = (each: Item) =>
+        api.send("PATCH", pathOf(each), { metadata: { finalizers: null } });
+      await Promise.all(held.map(free));
       await Promise.all(objects.map((each) => api.remove(each)));
     }
     return found === 0;

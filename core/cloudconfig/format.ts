@@ -8,16 +8,30 @@ export interface OtherFormat {
 }
 
 const BUTANE = "a Butane config";
+const OLD_IGNITION = "an Ignition config before specification 3";
+const CONTAINER_LINUX = "a Container Linux Config";
 const NOT_READ =
   "Orrery applies cloud-configs, scripts, Butane configs, and Ignition configs from 3.0 on.";
 const NOT_APPLIED = "coreos-cloudinit doesn't recognize the file and applies nothing.";
 
+const ADVICE: Readonly<Record<string, string>> = {
+  [BUTANE]: `${NOT_APPLIED} Check it with orrery lint --as butane.`,
+  [OLD_IGNITION]:
+    "Orrery reads 3.0 and later. Convert it with ign-converter (github.com/coreos/ign-converter).",
+  [CONTAINER_LINUX]:
+    "Orrery reads its successor, Butane, which begins with variant: and version:. Port it to that, or convert it with ct, the Config Transpiler, and then with ign-converter.",
+};
+
+/** Names a text in one of Container Linux's formats, which Butane and today's Ignition refuse. Null for all others. */
+export function formerFormat(text: string): OtherFormat | null {
+  const format = foreignFormat(text);
+  return format?.found === OLD_IGNITION || format?.found === CONTAINER_LINUX ? format : null;
+}
+
 /** Names the format of a configuration for other tools: Ignition, Butane, cloud-init and others. */
 export function foreignFormat(text: string): OtherFormat | null {
   const found = foreignName(text.replace(/^\uFEFF/, ""));
-  const advice =
-    found === BUTANE ? `${NOT_APPLIED} Check it with orrery lint --as butane.` : NOT_READ;
-  return found === null ? null : { found, line: 1, advice };
+  return found === null ? null : { found, line: 1, advice: ADVICE[found] ?? NOT_READ };
 }
 
 /**
@@ -28,11 +42,15 @@ export function otherFormat(text: string): OtherFormat | null {
   return foreignFormat(text) ?? firstLineProblem(text);
 }
 
+const CONTAINER_LINUX_SECTION =
+  /^(?:systemd|storage|networkd|passwd|locksmith|etcd)\s*:\s*\n(?:\s*#.*\n)*\s+(?:units|files|filesystems|disks|directories|links|users|reboot_strategy|\w+_urls)\s*:/m;
+
 function foreignName(text: string): string | null {
   const key = (pattern: string) => new RegExp(`^["']?(?:${pattern})["']?\\s*:`, "m").test(text);
   if (/^\s*\{/.test(text)) {
     if (/"ignition(?:Version)?"\s*:/.test(text)) {
-      return "an Ignition config";
+      const isOld = /"version"\s*:\s*"2\.\d|"ignitionVersion"/.test(text);
+      return isOld ? OLD_IGNITION : "an Ignition config";
     }
     return /"kind"\s*:\s*"[A-Z]/.test(text) && /"apiVersion"/.test(text)
       ? "a Kubernetes manifest"
@@ -46,9 +64,7 @@ function foreignName(text: string): string | null {
   if (key("services") && /^ {2,4}\S+:\s*\n\s+(?:image|build)\s*:/m.test(text)) {
     return "a Docker Compose file";
   }
-  if (/^(?:systemd|storage|networkd|passwd)\s*:\s*\n\s+(?:units|files|users)\s*:/m.test(text)) {
-    return "a Container Linux Config";
-  }
+  if (!key("variant|version") && CONTAINER_LINUX_SECTION.test(text)) return CONTAINER_LINUX;
   if (/^Content-Type:\s*multipart\//im.test(text) || /^MIME-Version:/im.test(text)) {
     return "a MIME archive of cloud-init";
   }

@@ -28,7 +28,7 @@ export type {
 } from "./config.js";
 export { decodeContent } from "./content.js";
 export { lineBeyondDepth } from "./depth.js";
-export { foreignFormat, otherFormat } from "./format.js";
+export { foreignFormat, formerFormat, otherFormat } from "./format.js";
 export { gunzip } from "./gzip.js";
 export { CLOUD_CONFIG_MAX_CHARS, parseCloudConfig } from "./parse.js";
 export { resolvePlain } from "./scalar.js";

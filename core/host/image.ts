@@ -188,7 +188,8 @@ export function filesFor(host: HostState, text: string): { path: string; text: s
     if (content !== undefined) files.set(path, content(host));
   }
   for (const [, path = ""] of text.matchAll(/^\s*EnvironmentFile=(\/\S+)/gm)) {
-    if (!files.has(path) && isWrittenByProgram(host, path)) files.set(path, "");
+    const isAssumed = isWrittenByProgram(host, path) || isFromInstaller(host, path);
+    if (!files.has(path) && isAssumed) files.set(path, "");
   }
   // The contents of programs don't matter, so they are only there for the conditions that ask for them.
   for (const [, path = ""] of text.matchAll(/^\s*(?:Condition|Assert)\w+=[|!\s]*(\/\S+)/gm)) {
@@ -226,6 +227,11 @@ function isWrittenByProgram({ config }: HostState, path: string): boolean {
   return [config.cloudConfig, ...Object.values(config.ignition?.files ?? {})]
     .flatMap((text) => text.split("\n"))
     .some((line) => line.includes(path) && !line.includes("EnvironmentFile="));
+}
+
+/** Whether a file is on the boot or OEM partition, which whoever installs the host fills before Ignition runs. */
+function isFromInstaller({ config }: HostState, path: string): boolean {
+  return config.ignition !== undefined && /^\/(?:boot|oem|usr\/share\/oem)\//.test(path);
 }
 
 /**

@@ -27,11 +27,13 @@ export function noteEtcd(step: HostStep, unit: string): void {
   note(step, { unit, program: "etcd", instead: "etcd" }, [unit]);
 }
 
-const QUADLET = /^\/etc\/containers\/systemd\/.*\.container$/;
+/** Those of users. Root's quadlets become units. */
+const QUADLET =
+  /(?:^\/etc\/containers\/systemd\/users|\/\.config\/containers\/systemd)\/.*\.container$/;
 /** Pods of the kubelet, and those that a `.kube` quadlet has beside it. */
 const POD = /^\/etc\/(?:kubernetes\/manifests\/[^./][^/]*|containers\/systemd\/.*\.ya?ml)$/;
 
-/** Records the services in quadlets and static pods, because nothing runs these files. */
+/** Records the services in rootless quadlets and static pods, because nothing runs these files. */
 export function noteFiles(step: HostStep): void {
   for (const [path, text] of step.host.files) {
     const service = QUADLET.test(path) ? ofQuadlet(text) : POD.test(path) ? ofPod(text) : undefined;

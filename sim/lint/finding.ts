@@ -12,6 +12,7 @@ export const LINT_CODES = {
   SYSTEMD_VALUE: "systemd rejects a value",
   SYSTEMD_OLD: "a setting or value is obsolete",
   SYSTEMD_LOAD: "systemd does not load or start the unit",
+  QUADLET_FILE: "podman generates no service from the quadlet",
   FLEET_NAME: "fleet rejects the name of the unit",
   FLEET_FILE: "fleet cannot parse the unit file",
   FLEET_OPTIONS: "fleet rejects the [X-Fleet] options",

@@ -1,11 +1,11 @@
-import { dirname } from "node:path";
+import { basename, dirname } from "node:path";
 import { translateButane } from "../../core/butane/index.js";
+import { formerFormat } from "../../core/cloudconfig/index.js";
 import { FLATCAR_UPDATE_CONF } from "../../core/host/index.js";
 import {
   follow,
   formatPath,
   type IgnitionConfig,
-  isOldIgnition,
   isRefusal,
   isVolatile,
   type KeyPath,
@@ -15,11 +15,22 @@ import {
   UNKNOWN_CONTENTS,
 } from "../../core/ignition/index.js";
 import { printable } from "../../core/view/index.js";
-import { filesDirOf, provisionHost, readIn } from "../scenario/index.js";
+import {
+  describeTemplate,
+  filesDirOf,
+  type Placeholder,
+  provisionHost,
+  quadletAt,
+  RENDER_FIRST,
+  readIn,
+  readQuadlets,
+  templateIn,
+} from "../scenario/index.js";
 import type { LintOptions } from "./comments.js";
 import type { LintCode, LintFinding, Places } from "./finding.js";
 import { unitOfDropIn } from "./kind.js";
-import { placeholdersIn } from "./placeholders.js";
+import { placeholdersIn, placeholdersInValue } from "./placeholders.js";
+import { lintQuadlet } from "./quadlet.js";
 import { lintUnit } from "./unit.js";
 import { type InFile, updateConfProblems, zincatiProblems } from "./update-settings.js";
 
@@ -48,10 +59,6 @@ export function lintIgnition(
   places: Places,
   { os, filesDir = dirname(file) }: LintOptions,
 ): LintFinding[] {
-  if (kind === "ignition" && isOldIgnition(text)) {
-    const message = "found an Ignition config before specification 3. Orrery reads 3.0 and later.";
-    return [{ position: places.at(1), severity: "error", code: "ORRERY_FORMAT", message }];
-  }
   const read =
     kind === "butane"
       ? translateButane(text, filesDirOf(readIn(filesDir)))
@@ -70,7 +77,7 @@ export function lintIgnition(
       message: printable(where + message.text.replace(/\s*\n\s*/g, " ")),
     };
   });
-  if (read.config === null) return verdicts;
+  if (read.config === null) return causeOfRefusal(text, places) ?? verdicts;
   const family = read.variant === "fcos" ? "fedora-coreos" : "flatcar";
   const { failures, files } = firstBoot(read.config, { family, version: os });
   const written = writtenBy(read.config, files);
@@ -78,9 +85,82 @@ export function lintIgnition(
     ...failures,
     ...traps(read.config, family === "flatcar"),
     ...written.flatMap(unitMistakes),
+    ...quadletMistakes(written, files),
     ...settingsMistakes(written, family === "flatcar"),
   ];
-  return [...verdicts, ...mistakes.map((mistake) => placed(mistake, read, places))];
+  const findings = [...verdicts, ...mistakes.map((mistake) => placed(mistake, read, places))];
+  const unfilled = [...inValues(read.config, []), ...written.flatMap(inContents)];
+  const placeholders = unfilled
+    .map((each) => ({ line: placed(each, read, places).position.line, found: each.message }))
+    .sort((left, right) => left.line - right.line);
+  if (placeholders.length === 0) return findings;
+  const severity = unfilled.some((each) => each.severity === "error") ? "error" : "warning";
+  const lines = new Set(severity === "error" ? placeholders.map(({ line }) => line) : []);
+  const template = templateFinding(placeholders, severity, places);
+  // A condition or a loop changes the lines around it too.
+  if (severity === "error" && placeholders.some(({ found }) => /^(?:%\{|\{%)/.test(found)))
+    return [template];
+  return [template, ...findings.filter(({ position }) => !lines.has(position.line))];
+}
+
+/** One finding in place of the tool's messages, if the text is a template or has a former format. */
+function causeOfRefusal(text: string, places: Places): LintFinding[] | null {
+  const former = formerFormat(text);
+  if (former !== null) {
+    const message = `found ${former.found}. ${former.advice}`;
+    return [{ position: places.at(1), severity: "error", code: "ORRERY_FORMAT", message }];
+  }
+  const placeholders = templateIn(text);
+  return placeholders.length === 0 ? null : [templateFinding(placeholders, "error", places)];
+}
+
+function templateFinding(
+  placeholders: readonly Placeholder[],
+  severity: LintFinding["severity"],
+  places: Places,
+): LintFinding {
+  const message = printable(`found ${describeTemplate(placeholders)}. ${RENDER_FIRST}`);
+  return { position: places.at(placeholders[0]?.line ?? 1), severity, code: PLACEHOLDER, message };
+}
+
+const PLACEHOLDER: LintCode = "ORRERY_PLACEHOLDER";
+
+/** Finds placeholders in all values but the contents of files and units. Each message is the placeholder itself. */
+function inValues(value: unknown, at: KeyPath): Mistake[] {
+  if (typeof value === "string") {
+    const found =
+      at.at(-1) === "contents" || value.startsWith("data:") ? [] : placeholdersInValue(value);
+    return found.map((message) => ({ at, severity: "error", code: PLACEHOLDER, message }));
+  }
+  if (typeof value !== "object" || value === null) return [];
+  return Object.entries(value).flatMap(([key, inner]) =>
+    inValues(inner, [...at, Array.isArray(value) ? Number(key) : key]),
+  );
+}
+
+/** Files that have neither variables nor markup. */
+const PLAIN_FILE = /^\/etc\/(?:hostname|hosts)$|^\/etc\/zincati\/|\.nmconnection$/;
+
+function inContents({ at, path, text }: Written): Mistake[] {
+  const isPlain = PLAIN_FILE.test(path);
+  const isUnit = path.startsWith(`${UNITS}/`) || quadletAt(path) !== null;
+  const found = isPlain
+    ? text.split("\n").flatMap((content, index) =>
+        placeholdersInValue(content.replace(/#.*/, "")).map((found) => ({
+          line: index + 1,
+          found,
+        })),
+      )
+    : placeholdersIn(text, !isUnit);
+  // Another file may be a template that the host renders itself.
+  const severity = isPlain || isUnit ? "error" : "warning";
+  return found.map(({ line, found: message }) => ({
+    at,
+    severity,
+    code: PLACEHOLDER,
+    message,
+    within: { text, line },
+  }));
 }
 
 function placed(
@@ -172,21 +252,32 @@ function unitMistakes({ at, path, text }: Written): Mistake[] {
   const dropInOf = unitOfDropIn(name);
   if (dropInOf === null && name.includes("/")) return [];
   const item = { unit: dropInOf ?? name, text, isDropIn: dropInOf !== null, forFleet: false };
-  const placeholders = placeholdersIn(text).map(({ line, found }) => ({
-    position: { line },
-    severity: "error" as const,
-    code: "ORRERY_PLACEHOLDER" satisfies LintCode,
-    message: `found the placeholder ${found}. Replace it with its value.`,
-  }));
-  return [...lintUnit(path, item), ...placeholders].map(
-    ({ position, severity, code, message }) => ({
-      at,
-      severity,
-      code,
-      message: `${name}: ${message}`,
-      within: { text, line: position.line },
-    }),
-  );
+  return lintUnit(path, item).map((finding) => inFile({ at, path, text }, name, finding));
+}
+
+function quadletMistakes(
+  written: readonly Written[],
+  files: Readonly<Record<string, string>>,
+): Mistake[] {
+  const faults = readQuadlets(files).flatMap((quadlet) => quadlet.faults);
+  return written
+    .filter(({ path }) => quadletAt(path) !== null)
+    .flatMap((file) =>
+      lintQuadlet(file.path, file.text, faults).map((finding) =>
+        inFile(file, basename(file.path), finding),
+      ),
+    );
+}
+
+function inFile({ at, text }: Written, name: string, finding: LintFinding): Mistake {
+  const { position, severity, code, message } = finding;
+  return {
+    at,
+    severity,
+    code,
+    message: `${name}: ${message}`,
+    within: { text, line: position.line },
+  };
 }
 
 function settingsMistakes(written: readonly Written[], isFlatcar: boolean): Mistake[] {

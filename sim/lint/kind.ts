@@ -28,14 +28,18 @@ const UNIT_EXTENSIONS: ReadonlySet<string> = new Set([
   ".timer",
 ]);
 
+const TEMPLATE_ENDING = /\.(?:tmpl|tpl|tftpl|gotmpl|template|j2|jinja2?|erb|in|example|sample)$/;
+
 /** Detects the kind of a file by its name and first line. Null if it is unknown. */
 export function kindOf(path: string, text: string): LintKind | null {
   const extension = extname(path);
   if (UNIT_EXTENSIONS.has(extension) || unitOfDropIn(path) !== null) return "unit";
-  if (extension === ".bu" || extension === ".butane") return "butane";
-  if (extension === ".ign") return "ignition";
-  // Manuals and templates contain such configs too.
-  const format = /^(?:\.(?:ya?ml|json|fcc))?$/.test(extension) ? ignitionFormat(text) : null;
+  if (extension === ".container") return "unit";
+  const rendered = extname(path.replace(TEMPLATE_ENDING, ""));
+  if (rendered === ".bu" || rendered === ".butane") return "butane";
+  if (rendered === ".ign") return "ignition";
+  // Manuals and programs contain such configs too.
+  const format = /^(?:\.(?:ya?ml|json|fcc))?$/.test(rendered) ? ignitionFormat(text) : null;
   if (format !== null) return format;
   if (/^\uFEFF?#cloud-config\s*$/m.test(text.slice(0, 200))) return "cloud-config";
   if (

@@ -1,11 +1,5 @@
 import { VARIABLES } from "../../core/cloudconfig/index.js";
-
-/** A placeholder of a template that was not replaced. */
-export interface Placeholder {
-  /** From 1. */
-  readonly line: number;
-  readonly found: string;
-}
+import { expressionsIn, type Placeholder } from "../scenario/index.js";
 
 /**
  * Placeholders that no unit file, script or configuration file has on purpose. Their length is
@@ -18,6 +12,7 @@ const CERTAIN = [
   /(?<![\w/])__(?!FILE|DIR|LINE|FUNCTION|CLASS|NAMESPACE|METHOD)[A-Z][A-Z0-9_]*__/g,
   /@@[A-Za-z_][\w-]*@@/g,
   /\b(?:CHANGE|REPLACE)_?ME\b|\bYOUR[-_][A-Z][A-Z0-9_-]*/g,
+  /%\{~? ?(?:if|for) [^{}]{1,80}\}/g,
 ] as const;
 
 /** Placeholders in angle brackets or percent signs, which need a second look in files with markup. */
@@ -42,12 +37,23 @@ const IN_VALUES = [
   /(?<=[\w/"'=:.-])\{[A-Za-z_]\w{0,80}\}/g,
 ] as const;
 
-/** Finds placeholders in a file that a template made, such as a unit file. */
-export function placeholdersIn(text: string): readonly Placeholder[] {
+/** Finds placeholders in a value of a Butane config, such as a path or a key. */
+export function placeholdersInValue(value: string): string[] {
+  const others = matches(value, [...CERTAIN, ANGLES, /^\$[A-Za-z_]\w*$/g], 1);
+  return [...new Set([...expressionsIn(value), ...others.map(({ found }) => found)])];
+}
+
+/**
+ * Finds placeholders in a file that a template made.
+ *
+ * @param isAnyFile - whether it may be a script or a manual, in which `<a-b>` and `%abc%` are usual
+ */
+export function placeholdersIn(text: string, isAnyFile = false): readonly Placeholder[] {
   const hasMarkup = /<\/|<\w+\s*\/>|<<-?\s*['"]?\w/.test(text);
   const isTemplate = /\{\{-?\s*(?:end|range|if|with|getv)\b/.test(text);
-  const patterns = [...(isTemplate ? CERTAIN.slice(3) : CERTAIN), PERCENTS];
-  if (!hasMarkup) patterns.push(ANGLES);
+  const patterns = [...(isTemplate ? CERTAIN.slice(3) : CERTAIN)];
+  if (!isAnyFile) patterns.push(PERCENTS);
+  if (!isAnyFile && !hasMarkup) patterns.push(ANGLES);
   return text.split("\n").flatMap((content, index) => {
     if (/^\s*[#;]/.test(content)) return [];
     // `docker inspect --format {{ID}}` and the like.

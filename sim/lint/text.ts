@@ -13,6 +13,7 @@ import { type LintCode, type LintFinding, Places } from "./finding.js";
 import { lintIgnition } from "./ignition.js";
 import { type LintKind, unitOfDropIn } from "./kind.js";
 import { placeholdersIn, placeholdersInConfig } from "./placeholders.js";
+import { lintQuadlet } from "./quadlet.js";
 import { lintUnit } from "./unit.js";
 
 /**
@@ -60,7 +61,9 @@ function findingsOf(
       const dropInOf = unitOfDropIn(path);
       const unit = dropInOf ?? basename(path);
       const forFleet = kind === "fleet-unit";
-      const found = lintUnit(path, { unit, text, isDropIn: dropInOf !== null, forFleet });
+      const found = path.endsWith(".container")
+        ? lintQuadlet(path, text)
+        : lintUnit(path, { unit, text, isDropIn: dropInOf !== null, forFleet });
       return [...found, ...placeholderFindings(places, placeholdersIn(text))];
     }
     case "scenario":

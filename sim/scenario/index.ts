@@ -53,7 +53,16 @@ export { filesDirOf, provisionHost, updateVariables } from "./resolve/first-boot
 export { ignitionFormat } from "./resolve/ignition.js";
 export { lockGroups } from "./resolve/lock-groups.js";
 export { pluginSpecOf } from "./resolve/plugins.js";
+export { type QuadletFault, readQuadlets } from "./resolve/quadlet.js";
+export { CONTAINER_KEYS, QUADLET_TYPES, quadletAt } from "./resolve/quadlet-format.js";
 export { eachLink, hostsOn } from "./resolve/sides.js";
+export {
+  describeTemplate,
+  expressionsIn,
+  type Placeholder,
+  RENDER_FIRST,
+  templateIn,
+} from "./resolve/template.js";
 export { updateGroupOf } from "./resolve/update.js";
 export {
   type ClientSpec,

@@ -19,7 +19,10 @@ const stored = (path: string, inline: string) => ({
   storage: { files: [{ path, contents: { inline } }] },
 });
 const quadlet = (image: string) =>
-  stored("/etc/containers/systemd/a.container", `[Container]\nImage=${image}\n`);
+  stored(
+    "/etc/containers/systemd/a.container",
+    `[Container]\nImage=${image}\n[Install]\nWantedBy=multi-user.target\n`,
+  );
 const KUBELET = unit("/opt/bin/kubelet");
 const POD = stored(
   "/etc/kubernetes/manifests/a.yaml",

@@ -1,6 +1,6 @@
 import { posix } from "node:path";
 import { isButane, translateButane } from "../../../core/butane/index.js";
-import { utf8 } from "../../../core/cloudconfig/index.js";
+import { formerFormat, utf8 } from "../../../core/cloudconfig/index.js";
 import { FLATCAR_UPDATE_CONF } from "../../../core/host/index.js";
 import {
   type FirstBoot,
@@ -18,6 +18,8 @@ import type { HostSpec } from "../spec/host.js";
 import { excerpt, type Path, type SourceDocument } from "../yaml/document.js";
 import type { Includes } from "../yaml/include.js";
 import { filesDirOf, provisionHost, type Sources } from "./first-boot.js";
+import { withQuadlets } from "./quadlet.js";
+import { describeTemplate, RENDER_FIRST, templateIn } from "./template.js";
 
 /** The keys with which a group can give a config. Each also exists with `_file`. */
 const KEYS = ["butane", "ignition", "cloud_config"] as const;
@@ -158,7 +160,8 @@ export class IgnitionConfigs {
   #run({ group, path, config, family, sources }: GroupConfig, added: readonly number[]): FirstBoot {
     const additions = added.flatMap((number) => this.#additions[number] ?? []);
     const os = { family, version: group.os.version };
-    const { firstBoot, unknown, devices } = provisionHost(config, os, sources, additions);
+    const { unknown, devices, ...ignited } = provisionHost(config, os, sources, additions);
+    const { quadlets, ...firstBoot } = withQuadlets(ignited.firstBoot);
     const position = this.#source.position(path);
     const warn = (found: string, expected: string, advice: string) =>
       this.#tell({ severity: "warning", position, found, expected, advice });
@@ -183,13 +186,14 @@ export class IgnitionConfigs {
         advice,
       );
     }
-    for (const file of Object.keys(firstBoot.files)) {
-      if (!/^\/etc\/containers\/systemd\/.*\.(?:container|kube|pod)$/.test(file)) continue;
-      warn(
-        `the quadlet ${file}`,
-        "a unit under systemd.units",
-        "Quadlets are not modelled, so nothing runs it.",
-      );
+    for (const { path: file, isRootless, faults } of quadlets) {
+      if (faults.length > 0) {
+        const advice = "It gets no service. orrery lint on the config says why.";
+        warn(`the quadlet ${file}`, "one that podman accepts", advice);
+      } else if (isRootless) {
+        const advice = "The services of users are not modelled, so nothing runs it.";
+        warn(`the rootless quadlet ${file}`, "one in /etc/containers/systemd", advice);
+      }
     }
     const fragments = zincati.readFragments(Object.entries(firstBoot.files));
     const { update } = this.#raw;
@@ -208,14 +212,21 @@ export class IgnitionConfigs {
         ? translateButane(text, filesDirOf(this.#includes.reader, folder))
         : { ...parseIgnition(text), variant: null };
     const tool = format === "butane" ? "Butane" : "Ignition";
+    const at = (line: number, column: number): Position =>
+      file === null ? this.#source.positionWithin(path, line, column) : { file, line, column };
+    const other = (read.config === null ? formerFormat(text) : null) ?? asTemplate(text);
+    if (other !== null) {
+      const { found, line, advice } = other;
+      const severity = read.config === null ? "error" : "warning";
+      const expected = `a config that ${tool} can use as it is`;
+      this.#tell({ severity, position: at(line, 1), found, expected, advice });
+      // The tool's messages would only be consequences.
+      if (read.config === null) return null;
+    }
     for (const message of read.messages) {
-      const { line = 1, column = 1 } = message;
-      const position: Position =
-        file === null ? this.#source.positionWithin(path, line, column) : { file, line, column };
+      const position = at(message.line ?? 1, message.column ?? 1);
       const where = message.path === null ? "" : ` at ${formatPath(message.path)}`;
-      const refusal = isOldIgnition(text)
-        ? "Convert it to specification 3, which is the one that Orrery reads."
-        : `Correct it. ${tool} refuses the config.`;
+      const refusal = `Correct it. ${tool} refuses the config.`;
       this.#tell({
         severity: isRefusal(message) ? "error" : "warning",
         position,
@@ -253,6 +264,13 @@ export class IgnitionConfigs {
     const whole: Diagnostic = { code: "E_IGNITION", ...diagnostic };
     if (!list.some((each) => JSON.stringify(each) === JSON.stringify(whole))) list.push(whole);
   }
+}
+
+function asTemplate(text: string): ReturnType<typeof formerFormat> {
+  const placeholders = templateIn(text);
+  const line = placeholders[0]?.line;
+  if (line === undefined) return null;
+  return { found: describeTemplate(placeholders), line, advice: RENDER_FIRST };
 }
 
 /** The keys of `reboot` that become locksmithd's environment, with the variables of update.conf that would hide them. */

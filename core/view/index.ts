@@ -93,6 +93,7 @@ export {
   withoutErrorName,
   withoutPurpose,
 } from "./facts/index.js";
+export { fileLoss } from "./facts/program-network.js";
 export { type Fields, fieldsOf, isFields, listOf, numberOf, textOf, textsOf } from "./fields.js";
 export { applyRecord, foldRecord } from "./fold.js";
 export type { FoldRecord } from "./fold-record.js";

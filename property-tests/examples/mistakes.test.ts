@@ -8,7 +8,7 @@ vi.mock("orrery", () => import("../../adapters/check/cluster/index.js"));
 
 const fileOf = (name: string) => new URL(`../../scenarios/programs/${name}`, import.meta.url);
 
-test.each(["payment", "registration"])(
+test.each(["payment", "registration", "replaced-file"])(
   "the default faults find the mistake %s, and the same seed passes its correction",
   async (name) => {
     const properties = propertiesOf(await import(fileOf(`${name}/properties.mjs`).pathname));

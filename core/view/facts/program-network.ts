@@ -49,6 +49,10 @@ export const PROGRAM_NETWORK = {
       `${host}'s connection to ${text("peer")} ${lookUp(DISCONNECTED, text("why")) ?? "failed"}`,
     isMinor: () => true,
   },
+  "program.file-lost": {
+    about: "A power loss undid changes of a program's file that were not synced",
+    sentence: ({ host, text }) => `${host} ${fileLoss(text("file"), text("how"))}`,
+  },
   "program.interrupted": {
     about: "A fault reset or silenced a connection at a moment of a request",
     sentence: ({ host, text, data }) => {
@@ -61,3 +65,14 @@ export const PROGRAM_NETWORK = {
     },
   },
 } satisfies Readonly<Record<string, Row>>;
+
+/** What a power loss has done to a file, as a predicate of its host. */
+export function fileLoss(file: string, how: string): string {
+  const outcomes = {
+    missing: "is gone",
+    returned: "is back",
+    empty: "is empty",
+    torn: "ends in the middle of a write",
+  };
+  return `lost power before it had synced ${file}, which ${lookUp(outcomes, how) ?? "has earlier contents"}`;
+}

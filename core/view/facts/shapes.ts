@@ -193,6 +193,7 @@ export const SHAPES = {
   },
   "outside.packet": { packet: object },
   "program.ended": { error: text, reason: text },
+  "program.file-lost": { file: text, how: text },
   "program.interrupted": { method: text, phase: text },
   "program.read": { member: text, revision: number },
   "program.request": { method: text, path: text },

@@ -1,6 +1,7 @@
 import { SECOND } from "../../../core/kernel/index.js";
 import {
   counted,
+  fileLoss,
   formatDuration,
   type LoggedKind,
   numberOf,
@@ -15,6 +16,7 @@ type Effect = (scene: Scene) => readonly Clause[];
 
 /** The first one that the facts show is told. */
 export const EFFECTS: readonly Effect[] = [
+  lostFile,
   lostLease,
   unknownOutcome,
   overtakenWrite,
@@ -249,6 +251,13 @@ export function killsAfterWrites(
     const what = keyOf(write) === "" ? opOf(write) : writeOf(write);
     return [{ who: whoOf(end), text: `was killed right after its ${what}`, facts: [write, end] }];
   });
+}
+
+function lostFile(scene: Scene): Clause[] {
+  const [loss] = recent(scene, "program.file-lost");
+  if (loss === undefined) return [];
+  const text = fileLoss(quoted(loss.fields.file), loss.fields.how);
+  return [{ who: whoOf(loss), text, facts: [loss] }];
 }
 
 function crashed(scene: Scene): Clause[] {

@@ -4,3 +4,4 @@
  */
 
 export { network } from "./part.js";
+export { refuseIf } from "./refusals.js";

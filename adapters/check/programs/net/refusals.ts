@@ -3,7 +3,6 @@ import childProcess from "node:child_process";
 import crypto from "node:crypto";
 import dgram from "node:dgram";
 import dns from "node:dns";
-import fs from "node:fs";
 import http2 from "node:http2";
 import { PassThrough } from "node:stream";
 import tls from "node:tls";
@@ -11,10 +10,6 @@ import threads from "node:worker_threads";
 import zlib from "node:zlib";
 import { guard, swap, turn } from "../runtime/index.js";
 import { answerAtLoad } from "./at-load.js";
-
-const CHANGES_FILES =
-  /^(appendFile|[fl]?chmod|[fl]?chown|copyFile|cp|f?truncate|[fl]?utimes|link|mkdir|mkdtemp|rename|rm|rmdir|symlink|unlink|writeFile|writev?)Sync$/;
-const WRITE_FLAGS = fs.constants.O_WRONLY | fs.constants.O_RDWR | fs.constants.O_CREAT;
 
 /** The names of an object's own methods that match, without its classes. */
 function methodsOf(owner: object, pattern = /^[a-z]/): string[] {
@@ -34,7 +29,6 @@ function refused(): (readonly [string, object, readonly string[]])[] {
   const lookups = /^(lookupService|resolve|reverse)/;
   const resolvers = [dns, dns.promises, dns.Resolver.prototype, dns.promises.Resolver.prototype];
   const subtle = Object.getPrototypeOf(crypto.webcrypto.subtle);
-  const streams = ["createReadStream", "createWriteStream", "watch", "watchFile", "openAsBlob"];
   return [
     ["child_process", childProcess, methodsOf(childProcess)],
     ["child_process", childProcess.ChildProcess.prototype, ["spawn"]],
@@ -43,9 +37,6 @@ function refused(): (readonly [string, object, readonly string[]])[] {
     ["dgram", dgram, ["createSocket"]],
     ["dgram", dgram.Socket.prototype, ["bind", "connect", "send"]],
     ...resolvers.map((owner) => ["dns", owner, methodsOf(owner, lookups)] as const),
-    ["fs", fs, [...asynchronousOf(fs), ...streams, ...methodsOf(fs, CHANGES_FILES)]],
-    ["fs.realpath", fs.realpath, ["native"]],
-    ["fs.promises", fs.promises, methodsOf(fs.promises)],
     ["http2", http2, ["connect", "createServer", "createSecureServer"]],
     ["tls", tls, ["connect", "createServer"]],
     ["tls.TLSSocket", tls.TLSSocket.prototype, ["connect", "_start", "write", "end"]],
@@ -58,20 +49,6 @@ export function installRefusals(): void {
   for (const [module, owner, names] of refused()) {
     for (const name of names) refuseIf(owner, name, `${module}.${name}`, () => true);
   }
-  // Loggers write to the standard streams in this way.
-  swap(
-    fs,
-    "writeSync",
-    (owner, fd: number, data: string | Uint8Array) => {
-      if (fd !== 1 && fd !== 2) throw owner.refuse("fs.writeSync");
-      (fd === 1 ? process.stdout : process.stderr).write(data);
-      return Buffer.byteLength(data);
-    },
-    (fd) => fd !== 1 && fd !== 2,
-  );
-  refuseIf(fs, "openSync", "fs.openSync for writing", (_, flags = "r") =>
-    typeof flags === "number" ? (flags & WRITE_FLAGS) !== 0 : /[wa+]/.test(String(flags)),
-  );
   for (const name of ["sign", "verify"]) {
     const hasCallback = (...given: unknown[]): boolean => typeof given.at(-1) === "function";
     refuseIf(crypto, name, `crypto.${name} with a callback`, hasCallback);
@@ -89,7 +66,8 @@ export function installRefusals(): void {
   );
 }
 
-function refuseIf(
+/** Makes a call of `owner[name]` fail the run, or warn if a package is loading. */
+export function refuseIf(
   owner: object,
   name: string,
   what: string,

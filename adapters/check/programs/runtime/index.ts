@@ -11,4 +11,4 @@
 export { installRuntime } from "./install.js";
 export type { Extension, Part, Process, ProgramRun } from "./interfaces.js";
 export { serve } from "./serve.js";
-export { guard, swap, turn } from "./turn.js";
+export { guard, outside, swap, turn } from "./turn.js";

@@ -203,16 +203,15 @@ test("an ended process is collected, even with cyclic imports and an open reques
 });
 
 test.each([
-  ["fs.mkdirSync", "cjs", "fs.mkdirSync(path)"],
-  ["fs.writeFile", "cjs", "fs.mkdir(path, () => fs.writeFile(path, '', () => {}))"],
-  ["fs.promises.open", "cjs", "fs.promises.open(path, 'w')"],
+  ["child_process.spawnSync", "cjs", "require('child_process').spawnSync('mkdir', [path])"],
+  ["fs.cp", "cjs", "fs.statfs(path, () => fs.cp(__filename, path, () => {}))"],
+  ["fs.promises.cp", "cjs", "fs.promises.cp(__filename, path)"],
   [
     "child_process.execSync",
     "cjs",
     "try { require('child_process').execSync('mkdir ' + path) } catch {}",
   ],
-  ["fs.mkdirSync", "mjs", "await (async () => { await 0; fs.mkdirSync(path) })()"],
-  ["fs.promises.readFile", "mjs", "(await fs.promises.readFile(new URL(import.meta.url))).length"],
+  ["fs.watch", "mjs", "await (async () => { await 0; fs.watch(path) })().catch(() => {})"],
 ])(
   "%s gets a warning while a package loads (%s), and changes nothing",
   async (what, kind, code) => {
@@ -234,11 +233,11 @@ test.each([
 
 test("I/O that the program asks of a package fails the run, also in its first turn", async () => {
   const text =
-    "async function save(path) { await 0; require('fs').mkdirSync(path) } exports.save = save;";
+    "async function save(path) { await 0; require('fs').watch(path) } exports.save = save;";
   file(text, "node_modules/saves.js");
   const program = `console.log("say up"); require("saves").save(__filename + ".d").catch(() => {}); ${STAY}`;
   await expect(one(file(program, "asks.cjs")).check({ seeds: 1 })).rejects.toThrow(
-    "used fs.mkdirSync at saves.js:1",
+    "used fs.watch at saves.js:1",
   );
 });
 

@@ -4,7 +4,6 @@ import { pbkdf2, subtle } from "node:crypto";
 import { createSocket } from "node:dgram";
 import { lookupService } from "node:dns/promises";
 import fs from "node:fs";
-import { readFile } from "node:fs/promises";
 import http2 from "node:http2";
 import https from "node:https";
 import net from "node:net";
@@ -18,11 +17,8 @@ export default async function main({ name, say }) {
   net.connect(port, "127.0.0.1").on("error", (error) => say("loopback", error.code));
   await new Promise((resolve) => setTimeout(resolve, 100));
   for (const attempt of [
-    () => fs.writeFileSync(file, "changed"),
-    () => fs.openSync(file, "w"),
-    () => fs.unlink(file, () => {}),
-    () => fs.createWriteStream(file),
-    () => readFile(file),
+    () => fs.cpSync(file, `${file}.copy`),
+    () => fs.watch(file),
     () => execFileSync(process.execPath, ["--version"]),
     () => new Worker("", { eval: true }),
     () => lookupService("127.0.0.1", port),

@@ -1,0 +1,233 @@
+import fs from "node:fs";
+import { constants } from "node:os";
+import { dirname } from "node:path";
+import type { Volume } from "memfs";
+import {
+  type Generator,
+  type Micros,
+  type NodeIndex,
+  nextBelow,
+} from "../../../../core/kernel/index.js";
+import type { Span } from "../../../../sim/scenario/index.js";
+import { outside, type Process, type ProgramRun } from "../runtime/index.js";
+import { type Entry, type Inode, Journal, PAGE_BYTES } from "./journal.js";
+import { Overlay } from "./overlay.js";
+
+/** Above the descriptors that a shared package may have opened for real while it loaded. */
+const FIRST_DESCRIPTOR = 10_000;
+
+/** The time of a call in Node's pool of threads, µs. */
+const CALL: Span = { low: 30, high: 300 };
+
+const { O_CREAT, O_DSYNC, O_RDWR, O_TRUNC, O_WRONLY } = fs.constants;
+
+/** An open file. */
+export interface OpenFile {
+  readonly owner: Process;
+  /** The volume, or the real files if it only reads one of those. */
+  readonly on: Volume | typeof fs;
+  readonly fd: number;
+  /** Null unless it is a file of the volume. */
+  readonly inode: Inode | null;
+  /** `O_SYNC` or `O_DSYNC`. */
+  readonly syncs: boolean;
+  /** Whether its opening has emptied a file that existed. */
+  readonly replaces: boolean;
+}
+
+/** What a power loss has done to a file. */
+export interface Loss {
+  readonly path: string;
+  readonly how: "missing" | "returned" | "empty" | "older" | "torn";
+}
+
+/** An error as Node reports it for a system call. */
+export function fileError(code: "EBADF" | "EIO" | "ENOSPC", syscall: string): Error {
+  const text = {
+    EBADF: "bad file descriptor",
+    EIO: "i/o error",
+    ENOSPC: "no space left on device",
+  };
+  const error = new Error(`${code}: ${text[code]}, ${syscall}`);
+  return Object.assign(error, { errno: -constants.errno[code], code, syscall });
+}
+
+/** Reads the flags of `open`, such as `a+`, as far as the disk needs them. */
+export function modeOf(flags: unknown): { writes: boolean; truncates: boolean; syncs: boolean } {
+  const has = (bits: number, letters: RegExp): boolean =>
+    typeof flags === "number" ? (flags & bits) !== 0 : letters.test(String(flags ?? "r"));
+  return {
+    writes: has(O_WRONLY | O_RDWR | O_CREAT, /[wa+]/),
+    truncates: has(O_TRUNC, /w/),
+    syncs: has(O_DSYNC, /s/),
+  };
+}
+
+/** The disk of one host. Every change goes through here, so that the journal knows of it. */
+export class Disk {
+  /** The unit that changed it last. */
+  writer = "";
+  readonly #run: ProgramRun;
+  readonly #node: NodeIndex;
+  readonly #random: Generator;
+  readonly #journal = new Journal();
+  readonly #overlay = new Overlay(this.#journal.names);
+  readonly #open = new Map<number, OpenFile>();
+  #descriptors = FIRST_DESCRIPTOR;
+  #hasLostPower = false;
+
+  constructor(run: ProgramRun, node: NodeIndex) {
+    this.#run = run;
+    this.#node = node;
+    this.#random = run.generator(`files ${node}`);
+  }
+
+  /** Use it only in a turn. */
+  get overlay(): Overlay {
+    if (this.#hasLostPower) this.#overlay.restore();
+    this.#hasLostPower = false;
+    return this.#overlay;
+  }
+
+  /** Draws how long an asynchronous call takes. */
+  latency(isSync: boolean): Micros {
+    const draw = ({ low, high }: Span): Micros => low + nextBelow(this.#random, high - low + 1);
+    if (!isSync) return draw(CALL);
+    const { scenario, activeFaults } = this.#run.simulation;
+    let time = draw(scenario.hosts[this.#node]?.disk.fsync ?? CALL);
+    for (const fault of activeFaults.values())
+      if (fault.kind === "slow-disk" && fault.host === this.#node) time += draw(fault.delay);
+    return Math.max(1, time);
+  }
+
+  /** Undefined for a descriptor that is not the simulation's. @throws EBADF */
+  file(owner: Process, fd: number, syscall: string): OpenFile | undefined {
+    const file = this.#open.get(fd);
+    if (fd < FIRST_DESCRIPTOR || file?.owner === owner) return file;
+    throw fileError("EBADF", syscall);
+  }
+
+  open(owner: Process, path: string, flags: unknown, mode: unknown): number {
+    const { overlay } = this;
+    const { writes, truncates, syncs } = modeOf(flags);
+    if (!writes && overlay.isReal(path)) {
+      const fd = outside(() => fs.openSync(path, flags as string));
+      return this.#add({ owner, on: fs, fd, inode: null, syncs, replaces: false });
+    }
+    const { volume } = overlay;
+    const own = overlay.own(path);
+    const existed = volume.existsSync(own);
+    const open = (): number => volume.openSync(own, (flags ?? "r") as string, mode as number);
+    if (writes) this.#begin(owner, "open", !existed);
+    const fd = existed ? open() : this.changeNames(owner, "open", [own], open);
+    const inode = volume.fstatSync(fd).isFile() ? overlay.inodeOf(fd) : null;
+    const replaces = existed && truncates;
+    if (replaces && inode !== null)
+      this.#journal.add(this.#run.at, { kind: "truncate", inode, size: 0 });
+    return this.#add({ owner, on: volume, fd, inode, syncs, replaces });
+  }
+
+  /** Calls `write`, which changes the data of an open file. */
+  write<T>({ owner, inode, syncs }: OpenFile, write: () => T): T {
+    if (inode === null) throw fileError("EBADF", "write");
+    this.#begin(owner, "write", true);
+    const result = write();
+    this.#journal.wrote(this.#run.at, inode);
+    if (syncs) this.#journal.sync(inode);
+    return result;
+  }
+
+  truncate({ owner, inode, fd }: OpenFile, size: number): void {
+    if (inode === null) throw fileError("EBADF", "ftruncate");
+    this.#begin(owner, "ftruncate", false);
+    this.overlay.volume.ftruncateSync(fd, size);
+    this.#journal.add(this.#run.at, { kind: "truncate", inode, size });
+  }
+
+  sync({ owner, inode }: OpenFile): void {
+    this.#begin(owner, "fsync", false);
+    this.#journal.sync(inode);
+  }
+
+  close(fd: number): void {
+    const file = this.#open.get(fd);
+    this.#open.delete(fd);
+    if (file === undefined) return;
+    outside(() => file.on.closeSync(file.fd));
+    if (file.replaces) this.#allocate(file.inode);
+  }
+
+  /** Closes the files of a process that has ended, or all. */
+  closeAll(owner?: Process): void {
+    for (const [fd, file] of this.#open) if (file.owner === (owner ?? file.owner)) this.close(fd);
+  }
+
+  /** Calls `change`, which adds, moves or removes names at and below some paths of the volume, or adds directories above them. */
+  changeNames<T>(owner: Process, syscall: string, paths: readonly string[], change: () => T): T {
+    const { overlay } = this;
+    this.#begin(owner, syscall, !/^(?:unlink|rm|rmdir|rename)$/.test(syscall));
+    const roots = paths.map((path) => highestMissing(overlay.volume, path));
+    const list = () => new Map(roots.flatMap((root) => [...overlay.tree(root)]));
+    const before = list();
+    const result = change();
+    const names = new Map<string, Entry | null>([...before.keys()].map((path) => [path, null]));
+    for (const [path, entry] of list()) {
+      names.set(path, entry);
+      const old = before.get(path);
+      if (entry.kind === "file" && old?.kind === "file" && old.inode !== entry.inode)
+        this.#allocate(entry.inode);
+    }
+    this.#journal.add(this.#run.at, { kind: "names", names });
+    return result;
+  }
+
+  /** The host goes down. Returns the files that are not as their programs left them. */
+  shutDown(isOrderly: boolean): Loss[] {
+    if (this.#hasLostPower) return [];
+    const seen = new Map(this.#overlay.tree("/"));
+    const journal = this.#journal;
+    journal.advance(isOrderly ? Number.POSITIVE_INFINITY : this.#run.at);
+    journal.losePower(this.#random);
+    // The processes end later, and must not close their files in order.
+    for (const [fd, { on }] of this.#open) if (on !== fs) this.#open.delete(fd);
+    this.#hasLostPower = true;
+    return [...new Set([...seen.keys(), ...journal.names.keys()])].flatMap((path) => {
+      const how = lossOf(seen.get(path), journal.names.get(path));
+      return how === null ? [] : { path, how };
+    });
+  }
+
+  #add(file: OpenFile): number {
+    this.#open.set(this.#descriptors, file);
+    return this.#descriptors++;
+  }
+
+  #allocate(inode: Inode | null): void {
+    if (inode !== null)
+      this.#journal.add(this.#run.at, { kind: "allocate", inode, data: inode.read() });
+  }
+
+  /** @throws the error of a disk that is broken, or full if the call needs space */
+  #begin({ unit }: Process, syscall: string, needsSpace: boolean): void {
+    for (const { kind } of this.#run.simulation.hosts[this.#node]?.troubles ?? []) {
+      if (kind === "disk-error") throw fileError("EIO", syscall);
+      if (kind === "disk-full" && needsSpace) throw fileError("ENOSPC", syscall);
+    }
+    this.writer = unit;
+    this.#journal.advance(this.#run.at);
+  }
+}
+
+/** The first directory on the way to a path that does not exist, or else the path. */
+export function highestMissing(volume: Volume, path: string): string {
+  return volume.existsSync(dirname(path)) ? path : highestMissing(volume, dirname(path));
+}
+
+function lossOf(seen: Entry | undefined, kept: Entry | undefined): Loss["how"] | null {
+  if (kept?.kind !== "file") return seen?.kind === "file" ? "missing" : null;
+  if (seen?.kind !== "file") return "returned";
+  const [written, { durable }] = [seen.inode.read(), kept.inode];
+  if (durable.equals(written)) return null;
+  if (durable.length === 0) return "empty";
+  return seen.inode === kept.inode && durable.length % PAGE_BYTES === 0 ? "torn" : "older";
+}

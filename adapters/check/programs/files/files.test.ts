@@ -1,0 +1,74 @@
+import { execFileSync } from "node:child_process";
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { expect, onTestFinished, test } from "vitest";
+import { runCase } from "../net/testing/run.js";
+
+function project(): string {
+  const folder = mkdtempSync(join(tmpdir(), "orrery-files-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  mkdirSync(join(folder, "real/deep"), { recursive: true });
+  for (const name of ["kept", "real/a", "real/b", "real/deep/d"])
+    writeFileSync(join(folder, name), name);
+  return folder;
+}
+
+test("each host sees what Node sees, and the real files stay as they are", async () => {
+  const program = new URL("testing/uses-files.mjs", import.meta.url);
+  const folder = project();
+  const before = readdirSync(folder, { recursive: true });
+  const run = await runCase(program.href, folder, [], "12s");
+  expect(readdirSync(folder, { recursive: true })).toEqual(before);
+  const real = execFileSync(process.execPath, [fileURLToPath(program), folder], {
+    encoding: "utf8",
+  });
+  for (const host of ["app-1", "app-2"]) {
+    const claims = run.of("program.said").filter((claim) => claim.host === host);
+    expect(claims.map(({ data }) => `say saw ${data.value}\n`).join("")).toBe(real);
+  }
+  expect(run.violations).toEqual([]);
+});
+
+/** Runs a program that writes every second, with a fault at 20 s. */
+async function writer(body: string, kind: string, more = {}) {
+  const folder = project();
+  const text = `import fs from "node:fs"; const file = process.argv[2] + "/kept";
+    console.log("say found", JSON.stringify(fs.readFileSync(file, "utf8")));
+    let n = 0; setInterval(() => { try { ${body} } catch (error) { console.log("say failed", error.code); } }, 1000);`;
+  writeFileSync(join(folder, "app.mjs"), text);
+  const fault = { at: "20s", for: "3s", kind, host: "app-1", ...more };
+  return runCase(`file://${folder}/app.mjs`, folder, [fault]);
+}
+
+test("a power loss keeps what was synced", async () => {
+  const run = await writer(
+    'fs.appendFileSync(file, " " + ++n, { flush: true }); if (process.env.NAME === "app-1") console.log("say synced", n);',
+    "crash",
+  );
+  const last = run.said("synced")[run.times("synced").findLastIndex((at) => at < 20)];
+  expect(run.said("found").at(-1)).toMatch(new RegExp(`^kept 1 2 .* ${last}$`));
+  expect(run.of("program.file-lost")).toEqual([]);
+});
+
+test("a power loss undoes a replacement that was not synced, and the log says so", async () => {
+  const run = await writer(
+    'fs.writeFileSync(file + ".new", "v" + ++n); fs.renameSync(file + ".new", file);',
+    "crash",
+  );
+  expect(run.said("found").at(-1)).toMatch(/^v\d+$/);
+  expect(run.of("program.file-lost").map(({ data }) => data)).toContainEqual({
+    unit: "app.service",
+    file: "kept",
+    how: "older",
+  });
+});
+
+test.each([
+  ["disk-full", "ENOSPC"],
+  ["disk-error", "EIO"],
+])("writes fail while the fault %s lasts", async (kind, code) => {
+  const run = await writer('fs.appendFileSync(file, "x");', kind);
+  expect(run.said("failed")).toEqual([code, code, code]);
+});

@@ -1,0 +1,8 @@
+/**
+ * The files of users' programs. Each host has a disk in memory over a read-only view of the real files, and a power loss
+ * takes from it what ext4 might have lost.
+ *
+ *     node:fs (node-fs.ts) ──▶ Disk ──▶ Overlay (what programs see)
+ *                                 └───▶ Journal (what survives)
+ */
+export { files } from "./part.js";

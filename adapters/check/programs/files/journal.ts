@@ -1,0 +1,98 @@
+/**
+ * What ext4 has made durable, with its default options `data=ordered` and `auto_da_alloc` (Linux's
+ * Documentation/admin-guide/ext4.rst). Changes of names and truncations are committed in order, within 5 s or at any fsync.
+ * Data is written within 30 s or at its own fsync, page by page.
+ */
+import { type Generator, type Micros, nextBelow, SECOND } from "../../../../core/kernel/index.js";
+
+const COMMIT_INTERVAL: Micros = 5 * SECOND;
+const DIRTY_EXPIRES: Micros = 30 * SECOND;
+export const PAGE_BYTES = 4_096;
+
+/** The data of a file, under all its names. */
+export interface Inode {
+  /** What a read would return now. */
+  read(): Buffer;
+  durable: Buffer;
+}
+
+/** What a name stands for. */
+export type Entry =
+  | { readonly kind: "directory"; readonly mode: number }
+  | { readonly kind: "link"; readonly target: string }
+  | { readonly kind: "file"; readonly mode: number; readonly inode: Inode };
+
+/** A change that reaches the disk whole or not at all. */
+export type Change =
+  | { readonly kind: "names"; readonly names: ReadonlyMap<string, Entry | null> }
+  | { readonly kind: "truncate"; readonly inode: Inode; readonly size: number }
+  /** ext4 writes a file that replaces another one before it commits the replacement. */
+  | { readonly kind: "allocate"; readonly inode: Inode; readonly data: Buffer };
+
+export class Journal {
+  /** The durable names, by path. */
+  readonly names = new Map<string, Entry>();
+  #pending: { readonly at: Micros; readonly change: Change }[] = [];
+  /** Since when each file has had data that is not durable, the oldest first. */
+  readonly #dirty = new Map<Inode, Micros>();
+
+  add(at: Micros, change: Change): void {
+    this.#pending.push({ at, change });
+  }
+
+  wrote(at: Micros, inode: Inode): void {
+    if (!this.#dirty.has(inode)) this.#dirty.set(inode, at);
+  }
+
+  /** Does what the kernel has done by itself up to now. Call it before each change. */
+  advance(now: Micros): void {
+    const due = this.#pending.findIndex(({ at }) => now - at < COMMIT_INTERVAL);
+    this.#commit(due < 0 ? this.#pending.length : due);
+    for (const [inode, since] of this.#dirty) {
+      if (now - since < DIRTY_EXPIRES) break;
+      this.sync(inode);
+    }
+  }
+
+  /** An fsync of a file, or with null of a directory. */
+  sync(inode: Inode | null): void {
+    this.#commit(this.#pending.length);
+    if (inode !== null && this.#dirty.delete(inode)) inode.durable = inode.read();
+  }
+
+  /** Keeps some of the changes that are not durable. Half of the time the kernel has not begun with them. */
+  losePower(random: Generator): void {
+    const isBegun = (): boolean => nextBelow(random, 2) === 0;
+    this.#commit(isBegun() ? nextBelow(random, this.#pending.length + 1) : 0);
+    // What was written after a truncation went to other blocks.
+    for (const { change } of this.#pending.splice(0))
+      if (change.kind === "truncate") this.#dirty.delete(change.inode);
+    for (const inode of this.#dirty.keys())
+      if (isBegun()) inode.durable = partlyWritten(inode.durable, inode.read(), random);
+    this.#dirty.clear();
+  }
+
+  #commit(count: number): void {
+    for (const { change } of this.#pending.splice(0, count)) {
+      if (change.kind === "allocate") change.inode.durable = change.data;
+      else if (change.kind === "truncate")
+        change.inode.durable = Buffer.concat([change.inode.durable], change.size);
+      else {
+        for (const [path, entry] of change.names)
+          if (entry === null) this.names.delete(path);
+          else this.names.set(path, entry);
+      }
+    }
+  }
+}
+
+/** Each page within the old size is old or new. The size grows only over pages that were written. */
+function partlyWritten(old: Buffer, latest: Buffer, random: Generator): Buffer {
+  const first = Math.floor(old.length / PAGE_BYTES);
+  const pages = Math.max(1, Math.ceil(latest.length / PAGE_BYTES) - first);
+  const size = Math.min(latest.length, (first + 1 + nextBelow(random, pages)) * PAGE_BYTES);
+  const data = Buffer.from(latest.subarray(0, size));
+  for (let at = 0; at < first * PAGE_BYTES; at += PAGE_BYTES)
+    if (nextBelow(random, 2) === 0) old.copy(data, Math.min(at, size), at, at + PAGE_BYTES);
+  return data;
+}

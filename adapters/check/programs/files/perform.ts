@@ -1,0 +1,68 @@
+import type { Process } from "../runtime/index.js";
+import { CALLS } from "./calls.js";
+import { Disks } from "./disks.js";
+import { TooMuchCopied } from "./overlay.js";
+import { type Procedure, procedureOf } from "./procedures.js";
+
+type Step = ReturnType<Procedure["next"]>;
+
+/** Makes the call of a step, and returns the next step. */
+function take(
+  owner: Process,
+  procedure: Procedure,
+  [name, ...given]: readonly [string, ...unknown[]],
+): Step {
+  let result: unknown;
+  try {
+    // The code after `process.exit` runs on until the end of its turn.
+    if (!owner.isAlive) throw new Error("the process has exited");
+    result = CALLS[name]?.(Disks.of(owner), owner, ...(given as never[]));
+  } catch (error) {
+    return procedure.throw(error instanceof TooMuchCopied ? owner.refuse(error.message) : error);
+  }
+  return procedure.next(result);
+}
+
+/** Performs a function of `node:fs` at once. */
+export function performNow(owner: Process, name: string, given: readonly unknown[]): unknown {
+  const procedure = procedureOf(name, given);
+  let step = procedure.next();
+  while (step.done !== true) step = take(owner, procedure, step.value);
+  return step.value;
+}
+
+/** Performs it with each system call in a later turn. Calls that are under way together may overtake each other, as in Node. */
+export function performLater(
+  owner: Process,
+  name: string,
+  given: readonly unknown[],
+  done: (error: unknown, result?: unknown) => void,
+): void {
+  const procedure = procedureOf(name, given);
+  const schedule = (call: readonly [string, ...unknown[]]): void => {
+    const release = owner.keepAlive();
+    const latency = Disks.of(owner).latency(/^f(?:data)?sync$/.test(call[0]));
+    owner.enter(() => {
+      release();
+      let step: Step;
+      try {
+        step = take(owner, procedure, call);
+      } catch (error) {
+        return done(error);
+      }
+      if (step.done === true) done(null, step.value);
+      else schedule(step.value);
+    }, owner.run.at + latency);
+  };
+  const first = procedure.next();
+  if (first.done !== true) schedule(first.value);
+}
+
+/** The same, with a promise. */
+export function promised<T>(owner: Process, name: string, ...given: unknown[]): Promise<T> {
+  return new Promise((resolve, reject) =>
+    performLater(owner, name, given, (error, result) =>
+      error === null ? resolve(result as T) : reject(error),
+    ),
+  );
+}

@@ -1,5 +1,5 @@
 import type { Packet } from "../../../../core/host/index.js";
-import type { LogRecord, NodeIndex } from "../../../../core/kernel/index.js";
+import type { Generator, LogRecord, NodeIndex } from "../../../../core/kernel/index.js";
 import type { Extension, Process, ProgramRun } from "../runtime/index.js";
 import { Members } from "./members.js";
 import { type Address, End, type Kernels, type Listener, type Receiver } from "./tcp.js";
@@ -24,12 +24,14 @@ export class ProgramNetwork implements Extension, Kernels {
   readonly open: Kernels["open"] = new Set();
   readonly outages: number[] = [];
   readonly members: Members;
+  readonly reads: Generator;
   /** By `node:port`. */
   readonly #ports = new Map<string, OpenPort>();
   #ephemeral = 0;
 
   constructor(readonly run: ProgramRun) {
     this.members = new Members(run, (server) => this.ended(server, false));
+    this.reads = run.generator("reads");
     networks.set(run, this);
     run.simulation.connections.resetPrograms = (node) => {
       for (const end of [...this.open]) {

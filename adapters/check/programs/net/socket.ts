@@ -23,6 +23,7 @@ export function systemError(syscall: string, code: TcpError | "EADDRINUSE", at?:
   });
 }
 
+const ends = new WeakMap<Socket, End<Buffer>>();
 const idleTimers = new WeakMap<Socket, NodeJS.Timeout>();
 
 /** `Socket.setTimeout` on the simulated clock. Node's own uses internal timers. */
@@ -73,7 +74,7 @@ function receiverOf(socket: Socket, remote: Address): Receiver<Buffer> {
     received: (bytes) => {
       if (socket.destroyed) return;
       idleTimers.get(socket)?.refresh();
-      socket.push(bytes);
+      if (!socket.push(bytes)) ends.get(socket)?.setReading(false);
     },
     ended: () => {
       socket.push(null);
@@ -110,6 +111,7 @@ function attach(socket: Socket, end: End<Buffer>, writes: (bytes: Buffer) => voi
   const { owner, local, remote } = end;
   const alive = reference(owner);
   openSockets.add(socket);
+  ends.set(socket, end);
   let burst = 0;
   let written = 0;
   const whenConnected = (task: () => void): void =>
@@ -123,8 +125,9 @@ function attach(socket: Socket, end: End<Buffer>, writes: (bytes: Buffer) => voi
       }
       written += bytes.length;
       burst += bytes.length;
-      if (burst < BURST_BYTES) return done();
-      owner.enter(done, owner.run.at + Math.ceil((burst / BURST_BYTES) * MILLISECOND));
+      if (burst < BURST_BYTES) return end.whenWritable(done);
+      const resume = (): void => end.whenWritable(done);
+      owner.enter(resume, owner.run.at + Math.ceil((burst / BURST_BYTES) * MILLISECOND));
       burst = 0;
     });
   const chained =
@@ -134,7 +137,7 @@ function attach(socket: Socket, end: End<Buffer>, writes: (bytes: Buffer) => voi
       return socket;
     };
   Object.assign(socket, {
-    _read: () => {},
+    _read: () => end.setReading(true),
     _write: (chunk: Chunk["chunk"], encoding: BufferEncoding, done: Done) =>
       write(copyOf({ chunk, encoding }), done),
     _writev: (chunks: Chunk[], done: Done) => write(Buffer.concat(chunks.map(copyOf)), done),

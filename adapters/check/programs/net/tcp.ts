@@ -1,10 +1,18 @@
 /**
  * TCP connections over the simulated network, with the timers of Linux. Messages arrive in order or not at all. A lost
- * segment holds up all that follow until it is sent again, and the time between attempts doubles. Windows are not modelled.
+ * segment holds up all that follow until it is sent again, and the time between attempts doubles. Streams of bytes are
+ * read in other pieces than they were written, and have a window. The messages of gRPC stay whole.
  */
 import { AsyncResource } from "node:async_hooks";
-import { MILLISECOND, type Micros, type NodeIndex, SECOND } from "../../../../core/kernel/index.js";
+import {
+  type Generator,
+  MILLISECOND,
+  type Micros,
+  type NodeIndex,
+  SECOND,
+} from "../../../../core/kernel/index.js";
 import type { Process, ProgramRun } from "../runtime/index.js";
+import { Inbox } from "./inbox.js";
 
 const RTO_MIN: Micros = 204 * MILLISECOND;
 const RTO_MAX: Micros = 120 * SECOND;
@@ -16,6 +24,8 @@ const RETRIES = 15;
 const PROBES = 10;
 const LOOPBACK_DELAY: Micros = 30;
 const HEADER_BYTES = 66;
+/** What the buffers of both kernels hold together. Linux lets them grow to a few times this. */
+const BUFFERED_BYTES = 1 << 20;
 
 export type TcpError = "ECONNREFUSED" | "ECONNRESET" | "ETIMEDOUT";
 
@@ -40,6 +50,8 @@ export interface Listener<Message> {
 /** What the ends of a run share. */
 export interface Kernels {
   readonly run: ProgramRun;
+  /** Decides where reads end. */
+  readonly reads: Generator;
   /** The ends that a process has open. */
   readonly open: Set<Pick<End<unknown>, "owner" | "remote" | "close" | "interrupt">>;
   /** How often each host went down. A host forgets its connections then. */
@@ -84,6 +96,14 @@ export class End<Message> {
   #silentUntil: Micros = -Infinity;
   #heard: Micros;
   #keepAlives = 0;
+  readonly #inbox = new Inbox();
+  /** Whether the peer's close waits behind the inbox. */
+  #hasFin = false;
+  #isReading = true;
+  /** Bytes that were sent, and that the peer's process has not read. */
+  #unread = 0;
+  /** Waits for room in the buffers. */
+  #writer: (() => void) | null = null;
 
   private constructor(
     kernels: Kernels,
@@ -112,7 +132,35 @@ export class End<Message> {
   }
 
   send(message: Message, bytes: number): void {
-    if (!this.#hasSentFin) this.#push({ kind: "data", message }, bytes);
+    if (this.#hasSentFin) return;
+    if (message instanceof Uint8Array) this.#unread += bytes;
+    this.#push({ kind: "data", message }, bytes);
+  }
+
+  /** Calls `task` at once if the buffers have room, and otherwise in a turn after the peer has read enough. */
+  whenWritable(task: () => void): void {
+    if (this.#unread <= BUFFERED_BYTES) {
+      task();
+      return;
+    }
+    const { run } = this.#kernels;
+    this.#writer = task;
+    // The probes of a closed window find a peer that is gone.
+    const probe = (): void => {
+      if (this.#writer !== task || this.#state !== "open" || !this.#isThere()) return;
+      const { peer } = this;
+      const isGone = peer !== null && (peer.#state !== "open" || !peer.#isThere());
+      if (isGone && this.#isReachable()) this.#fail("ECONNRESET");
+      else run.schedule(run.at + SECOND, probe);
+    };
+    run.schedule(run.at + RTO_MIN, probe);
+  }
+
+  /** Stops or resumes the reads of a stream of bytes. */
+  setReading(isReading: boolean): void {
+    const resumes = isReading && !this.#isReading;
+    this.#isReading = isReading;
+    if (resumes) this.#deliver(() => this.#read());
   }
 
   /** Tells the peer that nothing more follows. This end still receives. */
@@ -283,16 +331,49 @@ export class End<Message> {
     this.#heard = this.#kernels.run.at;
     if (segments[0]?.kind === "syn-ack") this.#isEstablished = true;
     if (segments.every(({ kind }) => kind === "syn")) return;
-    const end = segments.at(-1)?.kind === "fin";
-    this.#deliver(() => {
-      for (const segment of segments) {
-        if (this.#state === "closed") return;
-        if (segment.kind === "data") this.#receiver?.received(segment.message);
-        else if (segment.kind === "syn-ack") this.#receiver?.connected?.();
-      }
-    });
-    // The end of a stream is a read of its own, so the process first handles the data.
-    if (end) this.#deliver(() => this.#state === "closed" || this.#receiver?.ended());
+    const whole: Segment<Message>[] = [];
+    for (const segment of segments) {
+      if (segment.kind === "fin") this.#hasFin = true;
+      else if (segment.kind === "data" && segment.message instanceof Uint8Array)
+        this.#inbox.add(segment.message);
+      else whole.push(segment);
+    }
+    if (whole.length > 0) {
+      this.#deliver(() => {
+        for (const segment of whole) {
+          if (this.#state === "closed") return;
+          if (segment.kind === "data") this.#receiver?.received(segment.message);
+          else if (segment.kind === "syn-ack") this.#receiver?.connected?.();
+        }
+      });
+    }
+    if (this.#hasFin || !this.#inbox.isEmpty) this.#deliver(() => this.#read());
+  }
+
+  /** One read, which has all that has arrived by now. The end of a stream is a read of its own. */
+  #read(): void {
+    if (this.#state === "closed") return;
+    if (this.#inbox.isEmpty) {
+      const hasFin = this.#hasFin;
+      this.#hasFin = false;
+      if (hasFin) this.#receiver?.ended();
+      return;
+    }
+    if (!this.#isReading) return;
+    const bytes = this.#inbox.read(
+      this.local.node === this.remote.node ? null : this.#kernels.reads,
+    );
+    if (this.peer !== null) this.peer.#wasRead(bytes.length);
+    if (this.#hasFin || !this.#inbox.isEmpty) this.#deliver(() => this.#read());
+    this.#receiver?.received(bytes as Message);
+  }
+
+  #wasRead(bytes: number): void {
+    this.#unread -= bytes;
+    const writer = this.#writer;
+    if (writer === null || this.#unread > BUFFERED_BYTES) return;
+    this.#writer = null;
+    this.#deliver(writer);
   }
 
   /** The other host answers with a reset, which is sent only once. False if it is lost. */

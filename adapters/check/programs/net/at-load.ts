@@ -17,7 +17,7 @@ export function answerAtLoad(
 ): unknown {
   const later = (): Promise<unknown> =>
     new Promise<void>((done) => process.continueLoad(done)).then(() => resultOf(what, error));
-  if (/^(fs\.promises|crypto\.subtle)\./.test(what)) return later();
+  if (what.startsWith("fs.promises.")) return later();
   const callback = given.at(-1);
   // The last argument of these is a listener, which takes no error.
   if (typeof callback !== "function" || /\.(create|connect|watch)/.test(what)) {

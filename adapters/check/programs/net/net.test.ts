@@ -177,7 +177,7 @@ test("other I/O is refused before it happens, with the line that tried it", asyn
   const run = await runCase("escapes.mjs", JSON.stringify({ file, port, socket }));
   await new Promise(setImmediate);
   expect(run.said("allowed")).toEqual([]);
-  expect(run.said("refused")).toHaveLength(14);
+  expect(run.said("refused")).toHaveLength(10);
   expect(run.violations[0]?.detail).toMatch(/fs\.cpSync.*escapes\.mjs:\d+/);
   expect([...run.said("read"), ...run.said("loopback")]).toEqual(["unchanged", "ECONNREFUSED"]);
   expect([readFileSync(file, "utf8"), connections]).toEqual(["unchanged", 0]);

@@ -3,6 +3,7 @@ import { installFetch } from "./fetch.js";
 import { replaceChannel } from "./grpc-channel.js";
 import { installMachine } from "./machine.js";
 import { ProgramNetwork } from "./network.js";
+import { installDgram } from "./node-dgram.js";
 import { installDns } from "./node-dns.js";
 import { installHttp } from "./node-http.js";
 import { installNet } from "./node-net.js";
@@ -15,6 +16,7 @@ export const network: Part = {
     installMachine();
     installNet();
     installDns();
+    installDgram();
     installHttp();
     installFetch();
     installRefusals();

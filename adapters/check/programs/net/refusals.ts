@@ -1,13 +1,11 @@
 /** I/O that the simulation does not have. It would reach the real machine, or end at a time that does not repeat. */
 import childProcess from "node:child_process";
-import crypto from "node:crypto";
 import dgram from "node:dgram";
 import dns from "node:dns";
 import http2 from "node:http2";
 import { PassThrough } from "node:stream";
 import tls from "node:tls";
 import threads from "node:worker_threads";
-import zlib from "node:zlib";
 import { guard, swap, turn } from "../runtime/index.js";
 import { answerAtLoad } from "./at-load.js";
 
@@ -19,28 +17,18 @@ function methodsOf(owner: object, pattern = /^[a-z]/): string[] {
     .filter((name) => name !== "constructor");
 }
 
-/** The functions that have a synchronous twin. */
-function asynchronousOf(owner: object): string[] {
-  return methodsOf(owner).filter((name) => `${name}Sync` in owner);
-}
-
 /** Each row: the name in messages, the object, and its functions that are refused. */
 function refused(): (readonly [string, object, readonly string[]])[] {
   const lookups = /^(lookupService|resolve|reverse)/;
   const resolvers = [dns, dns.promises, dns.Resolver.prototype, dns.promises.Resolver.prototype];
-  const subtle = Object.getPrototypeOf(crypto.webcrypto.subtle);
   return [
     ["child_process", childProcess, methodsOf(childProcess)],
     ["child_process", childProcess.ChildProcess.prototype, ["spawn"]],
-    ["crypto", crypto, asynchronousOf(crypto).filter((name) => !name.startsWith("random"))],
-    ["crypto.subtle", subtle, methodsOf(subtle)],
-    ["dgram", dgram, ["createSocket"]],
     ["dgram", dgram.Socket.prototype, ["bind", "connect", "send"]],
     ...resolvers.map((owner) => ["dns", owner, methodsOf(owner, lookups)] as const),
     ["http2", http2, ["connect", "createServer", "createSecureServer"]],
     ["tls", tls, ["connect", "createServer"]],
     ["tls.TLSSocket", tls.TLSSocket.prototype, ["connect", "_start", "write", "end"]],
-    ["zlib", zlib, [...asynchronousOf(zlib), ...methodsOf(zlib, /^create/)]],
   ];
 }
 
@@ -49,13 +37,6 @@ export function installRefusals(): void {
   for (const [module, owner, names] of refused()) {
     for (const name of names) refuseIf(owner, name, `${module}.${name}`, () => true);
   }
-  for (const name of ["sign", "verify"]) {
-    const hasCallback = (...given: unknown[]): boolean => typeof given.at(-1) === "function";
-    refuseIf(crypto, name, `crypto.${name} with a callback`, hasCallback);
-  }
-  // The base of all zlib's streams; the synchronous functions don't pass through it.
-  const zlibBase = Object.getPrototypeOf(Object.getPrototypeOf(zlib.Gzip.prototype));
-  refuseIf(zlibBase, "_transform", "a stream of zlib", () => true);
   refuseClass(threads, "Worker", "worker_threads.Worker");
   // http2-wrapper, which got uses, makes a client without a peer as it loads, to find a class of Node. Its use is refused.
   refuseClass(

@@ -5,7 +5,7 @@ import { MILLISECOND, SECOND } from "../../../../core/kernel/index.js";
 import type { Process } from "../runtime/index.js";
 import { openSockets } from "./parsers.js";
 import { clientWrites, serverWrites } from "./requests.js";
-import type { Address, End, Receiver, TcpError } from "./tcp.js";
+import type { Address, End, Receiver } from "./tcp.js";
 
 /** A writer waits after this many bytes, so that an endless stream takes time: about a gigabit a second. */
 const BURST_BYTES = 128 << 10;
@@ -13,7 +13,11 @@ const BURST_BYTES = 128 << 10;
 type Done = (error?: Error | null) => void;
 
 /** An error as Node reports it for a system call. */
-export function systemError(syscall: string, code: TcpError | "EADDRINUSE", at?: Address): Error {
+export function systemError(
+  syscall: string,
+  code: keyof typeof constants.errno,
+  at?: Address,
+): Error {
   const where = at === undefined ? "" : ` ${at.ip}:${at.port}`;
   return Object.assign(new Error(`${syscall} ${code}${where}`), {
     errno: -constants.errno[code],

@@ -3,6 +3,7 @@ import { installChance } from "./chance.js";
 import { installOutput } from "./output.js";
 import { installProcess } from "./process-object.js";
 import { installStorages } from "./storages.js";
+import { installThreadPool } from "./thread-pool.js";
 import { installTime } from "./time.js";
 import { installWebAssembly } from "./webassembly.js";
 
@@ -14,5 +15,6 @@ export function installRuntime(): void {
   installWebAssembly();
   installProcess();
   installStorages();
+  installThreadPool();
   syncBuiltinESMExports();
 }

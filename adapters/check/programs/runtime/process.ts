@@ -237,5 +237,5 @@ export const replace = swap as <Arguments extends unknown[]>(
   owner: object,
   name: string,
   fake: (process: SimulatedProcess, ...given: Arguments) => unknown,
-  isIo?: () => boolean,
+  isIo?: (...given: unknown[]) => boolean,
 ) => void;

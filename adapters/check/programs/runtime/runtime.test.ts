@@ -396,3 +396,19 @@ test.each([
   await expect(subject.check({ seeds: 1 })).rejects.toThrow(new RegExp(`used ${name} at \\S+:\\d`));
   expect(existsSync(path)).toBe(false);
 });
+
+test("asynchronous zlib and crypto give the results of their twins, and take no time", async () => {
+  const program = file(`import crypto from "node:crypto"; import zlib from "node:zlib";
+    import { promisify } from "node:util"; import { buffer } from "node:stream/consumers";
+    const [start, data] = [performance.now(), crypto.randomBytes(100_000)];
+    const packed = await promisify(zlib.gzip)(data);
+    const brotli = await buffer(zlib.createBrotliCompress().end("abc").pipe(zlib.createBrotliDecompress()));
+    const damaged = await promisify(zlib.gunzip)(data.subarray(0, 99)).catch(({ code }) => code);
+    const key = await promisify(crypto.pbkdf2)("a", "b", 9, 8, "sha256");
+    const { publicKey } = await promisify(crypto.generateKeyPair)("ed25519");
+    const digests = await Promise.all([data, "x"].map((each) => crypto.subtle.digest("SHA-1", Buffer.from(each))));
+    console.log(zlib.gunzipSync(packed).equals(data), String(brotli), damaged, key.equals(crypto.pbkdf2Sync("a", "b", 9, 8, "sha256")),
+      publicKey.type, Buffer.from(digests[1]).toString("hex", 0, 2), performance.now() - start);
+    ${STAY}`);
+  expect((await run(one(program))).printed).toEqual(["true abc Z_DATA_ERROR true public 11f6 0"]);
+});

@@ -1,6 +1,5 @@
 // Tries I/O that is refused. The argument is a file and a port on loopback that the test has made.
 import { execFileSync } from "node:child_process";
-import { pbkdf2, subtle } from "node:crypto";
 import { createSocket } from "node:dgram";
 import { lookupService } from "node:dns/promises";
 import fs from "node:fs";
@@ -8,7 +7,6 @@ import http2 from "node:http2";
 import https from "node:https";
 import net from "node:net";
 import { Worker } from "node:worker_threads";
-import zlib from "node:zlib";
 
 export default async function main({ name, say }) {
   if (name !== "app-1") return;
@@ -22,15 +20,11 @@ export default async function main({ name, say }) {
     () => execFileSync(process.execPath, ["--version"]),
     () => new Worker("", { eval: true }),
     () => lookupService("127.0.0.1", port),
-    () => createSocket("udp4"),
+    () => createSocket("udp6"),
     () => net.connect(socket),
     () => http2.connect(`http://127.0.0.1:${port}`),
     () => https.get(`https://127.0.0.1:${port}`),
     () => fetch(`https://127.0.0.1:${port}`),
-    () => pbkdf2("a", "b", 1, 8, "sha256", () => {}),
-    () => subtle.digest("SHA-256", Buffer.alloc(1)),
-    () => zlib.gzip("a", () => {}),
-    () => new zlib.Gzip().write("a"),
   ]) {
     try {
       await attempt();

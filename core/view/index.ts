@@ -68,6 +68,7 @@ export {
   factSentence,
   faultLead,
   faultSentence,
+  fileLoss,
   GONE,
   haltRuleText,
   hostsOfFault,
@@ -93,7 +94,6 @@ export {
   withoutErrorName,
   withoutPurpose,
 } from "./facts/index.js";
-export { fileLoss } from "./facts/program-network.js";
 export { type Fields, fieldsOf, isFields, listOf, numberOf, textOf, textsOf } from "./fields.js";
 export { applyRecord, foldRecord } from "./fold.js";
 export type { FoldRecord } from "./fold-record.js";

@@ -26,6 +26,18 @@ test.each(["payment", "registration", "replaced-file"])(
   120_000,
 );
 
+test("the mistake torn-record needs a power loss at a bad moment, which its correction survives", async () => {
+  const module = await import(fileOf("torn-record/properties.mjs").pathname);
+  const faults = { budget: { from: "8s", until: "40s", keep: "nothing", ...module.faults } };
+  const check = (file: string) =>
+    cluster({ faults })
+      .program("app.service", fileOf(`torn-record/${file}`))
+      .eventually("all store", module.eventually["every copy stores readings"])
+      .check({ seeds: 8 });
+  await expect(check("wrong.mjs")).rejects.toThrow(/had not synced "readings", which was cut off/);
+  await check("right.mjs");
+});
+
 test("one pause replaces the faults of the guide's failure, in two runs", async () => {
   const list = propertiesOf(await import(fileOf("lock/properties.mjs").pathname));
   const { scenario } = cluster().program("app.service", fileOf("lock/wrong.mjs"));

@@ -69,10 +69,10 @@ export const PROGRAM_NETWORK = {
 /** What a power loss has done to a file, as a predicate of its host. */
 export function fileLoss(file: string, how: string): string {
   const outcomes = {
-    missing: "is gone",
-    returned: "is back",
-    empty: "is empty",
-    torn: "ends in the middle of a write",
+    missing: "was lost",
+    returned: "came back",
+    empty: "was left empty",
+    torn: "was cut off within a write",
   };
-  return `lost power before it had synced ${file}, which ${lookUp(outcomes, how) ?? "has earlier contents"}`;
+  return `had not synced ${file}, which ${lookUp(outcomes, how) ?? "went back to earlier contents"}`;
 }

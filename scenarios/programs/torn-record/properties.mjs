@@ -1,7 +1,7 @@
 export const eventually = {
   "every copy stores readings": (now) => {
     const recent = now.said("stored").filter(({ seconds }) => seconds > now.seconds - 5);
-    return new Set(recent.map(({ host }) => host)).size === 3;
+    return new Set(recent.map(({ who }) => who)).size === 3;
   },
 };
 

@@ -254,7 +254,9 @@ export function killsAfterWrites(
 }
 
 function lostFile(scene: Scene): Clause[] {
-  const [loss] = recent(scene, "program.file-lost");
+  const losses = recent(scene, "program.file-lost");
+  // A temporary file that comes back says less than the one that it had replaced.
+  const loss = losses.find(({ fields }) => fields.how !== "returned") ?? losses[0];
   if (loss === undefined) return [];
   const text = fileLoss(quoted(loss.fields.file), loss.fields.how);
   return [{ who: whoOf(loss), text, facts: [loss] }];

@@ -84,6 +84,11 @@ export const nameOf = ({ metadata }: Item): string => `${metadata.namespace}/${m
 export const conditionOf = (object: Item | undefined, type: string): Condition | undefined =>
   object?.status?.conditions?.find((each) => each.type === type);
 
+export const isLive = (pod: Item): boolean => pod.metadata.deletionTimestamp === undefined;
+
+export const isReady = (pod: Item): boolean =>
+  isLive(pod) && conditionOf(pod, "Ready")?.status === "True";
+
 /** The lab did not reach a state that it waited for. */
 export class Timeout extends Error {}
 

@@ -1,9 +1,11 @@
 import { readInventory } from "../../../adapters/inventory/index.js";
 import { CONTROLLERS } from "../../../core/drain-controller/index.js";
 import { HOUR, MINUTE } from "../../../core/kernel/index.js";
+import { drainForecast, KUBECTL_DRAIN, type NodeDrain } from "../../../core/kubernetes/index.js";
 import type { RolloutForecast } from "../../../core/plan/index.js";
 import { forecastRollout, planRollout } from "../../../sim/plan/index.js";
 import { parsePolicyFile } from "../../../sim/scenario/index.js";
+import { snapshotOf } from "../../conformance/kubernetes.js";
 import type { Item } from "./api.js";
 
 /** The first drain that doesn't end. */
@@ -32,8 +34,39 @@ export function predict(items: readonly Item[]): Promise<RolloutForecast> {
   return forecastRollout(planned, { policy: "rolling", futures: 200, seed: 1, ...questions }, 1);
 }
 
-/** Says what was predicted and what happened. Returns null if the plan was wrong. */
-export function judge({ hangs, verdict }: RolloutForecast, real: Hang | null): string | null {
+/** What `orrery plan drain` says about a node. */
+export function predictDrain(items: readonly Item[], node: string): NodeDrain {
+  const snapshot = snapshotOf(items);
+  const index = snapshot.nodes.findIndex(({ name }) => name === node);
+  return drainForecast(snapshot, [[index]], KUBECTL_DRAIN).drains[0] as NodeDrain;
+}
+
+const areExcused = (reasons: readonly string[], excuses: readonly RegExp[]): boolean =>
+  reasons.every((reason) => [/^and \d+ more/, ...excuses].some((each) => each.test(reason)));
+
+/** As `judge`, for one drain. */
+export function judgeDrain(
+  { doubts, verdict }: Pick<NodeDrain, "doubts" | "verdict">,
+  hasEnded: boolean,
+  excuses: readonly RegExp[],
+): string | null {
+  if (verdict === "depends" || (verdict === "unknown" && areExcused(doubts, excuses))) {
+    return `${verdict}, and ${hasEnded ? "ended" : "hung"}`;
+  }
+  return verdict === (hasEnded ? "drains" : "blocked") ? verdict : null;
+}
+
+/**
+ * Says what was predicted and what happened. Returns null if the plan was wrong.
+ *
+ * @param excuses - the reasons for which it may say "unknown"
+ */
+export function judge(
+  { hangs, unknown, verdict }: Pick<RolloutForecast, "hangs" | "unknown" | "verdict">,
+  real: Hang | null,
+  excuses: readonly RegExp[],
+): string | null {
+  if (!areExcused(unknown, excuses)) return null;
   if (real === null) {
     if (verdict === "hangs" || verdict === "incomplete") return null;
     return verdict === "done" ? "done" : `${verdict}, and ended`;

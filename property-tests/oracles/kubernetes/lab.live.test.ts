@@ -5,9 +5,7 @@ import { prepare } from "./clusters.js";
 import { KubernetesLab } from "./lab.js";
 import { atRest } from "./rest.js";
 import { clear, roll } from "./rollouts.js";
-import { NAMESPACE, objectsOf, type RunningCluster } from "./workloads.js";
-
-type Workload = RunningCluster["workloads"][number];
+import { NAMESPACE, objectsOf, type Workload } from "./workloads.js";
 
 const PAIR: Workload = {
   kind: "Deployment",
@@ -18,6 +16,9 @@ const PAIR: Workload = {
   crashes: undefined,
   budget: { maxUnavailable: 1 },
   hasSecondBudget: undefined,
+  security: "baseline",
+  change: undefined,
+  isHeld: undefined,
 };
 
 const quotaOf = (pods: number): Item =>

@@ -7,7 +7,8 @@ import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { json } from "node:stream/consumers";
 import { EtcdServer, freePorts } from "../../live/etcd-server.js";
-import { Api, type Item, nameOf, until } from "./api.js";
+import { Api, type Item, isReady, nameOf, until } from "./api.js";
+import { StandInWebhook } from "./webhook.js";
 
 /** A pod with this annotation is never bound. The lab notes the nodes on which it fits. */
 export const PROBE = "lab.example/probe";
@@ -35,17 +36,18 @@ export function whyNoKubernetes(): string | null {
 }
 
 /** The status that a kubelet reports for a pod that it has started. */
-export function runningStatus(isReady: boolean): object {
-  const conditions = [{ type: "Ready", status: isReady ? "True" : "False" }];
-  const state = isReady ? { running: {} } : { waiting: { reason: "CrashLoopBackOff" } };
-  const container = { name: "main", image: "none", imageID: "", restartCount: isReady ? 0 : 9 };
-  const containerStatuses = [{ ...container, ready: isReady, state }];
+export function runningStatus(ready: boolean): object {
+  const conditions = [{ type: "Ready", status: ready ? "True" : "False" }];
+  const state = ready ? { running: {} } : { waiting: { reason: "CrashLoopBackOff" } };
+  const container = { name: "main", image: "none", imageID: "", restartCount: ready ? 0 : 9 };
+  const containerStatuses = [{ ...container, ready, state }];
   return { phase: "Running", conditions, containerStatuses };
 }
 
 /** A real control plane on loopback. Its nodes are only objects, and no container runs. */
 export class KubernetesLab {
   readonly api: Api;
+  readonly webhook: StandInWebhook;
   /** For kubectl: nothing of the user's own configuration is read or written. */
   readonly env: Readonly<Record<"PATH" | "KUBECONFIG" | "KUBECACHEDIR" | "KUBERC", string>>;
   /** All pods by `namespace/name`, as of the last event. */
@@ -85,7 +87,12 @@ export class KubernetesLab {
       KUBECACHEDIR: join(cwd, "cache"),
       KUBERC: "off",
     };
-    this.api = new Api(port, token, readFileSync(join(cwd, "crt")));
+    const cert = readFileSync(join(cwd, "crt"));
+    this.api = new Api(port, token, cert);
+    // `pods` could lag behind an eviction.
+    this.webhook = new StandInWebhook(readFileSync(join(cwd, "key")), cert, async (app) =>
+      (await this.api.list("Pod")).some((pod) => pod.metadata.labels?.app === app && isReady(pod)),
+    );
     this.#etcd = etcd;
     this.#extender = createServer((request, response) => {
       json(request).then(
@@ -104,6 +111,7 @@ export class KubernetesLab {
     const etcd = await EtcdServer.create({ program: find("etcd") ?? "etcd", v2: false });
     const lab = new KubernetesLab(etcd, port);
     try {
+      await lab.webhook.listen();
       await lab.#startApi(port, hasPriorityClasses);
       await lab.#startScheduler(extenderPort);
       lab.#startControllers("disruption");
@@ -152,6 +160,7 @@ export class KubernetesLab {
   async stop(): Promise<void> {
     this.hasKubelets = false;
     this.api.close();
+    this.webhook.close();
     this.#extender.close().closeAllConnections();
     process.off("exit", this.#kill);
     this.#kill();

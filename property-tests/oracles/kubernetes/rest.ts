@@ -1,6 +1,6 @@
 import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
-import { conditionOf, type Item, item, type Kind, nameOf } from "./api.js";
+import { conditionOf, type Item, isLive, isReady, item, type Kind, nameOf } from "./api.js";
 import { type KubernetesLab, PROBE } from "./lab.js";
 import { NAMESPACE, OWNER } from "./workloads.js";
 
@@ -60,10 +60,6 @@ const isCordoned = (node: Item): boolean => node.spec?.unschedulable === true;
 const hasItsTaints = (node: Item): boolean =>
   isCordoned(node) === (node.spec?.taints !== undefined);
 
-const isLive = (pod: Item): boolean => pod.metadata.deletionTimestamp === undefined;
-
-const isReady = (pod: Item): boolean => isLive(pod) && conditionOf(pod, "Ready")?.status === "True";
-
 /** Whether the kubelet is done with a deleted pod, and only a finalizer keeps it. */
 export const isHeld = ({ metadata }: Item): boolean =>
   metadata.deletionGracePeriodSeconds === 0 && (metadata.finalizers ?? []).length > 0;
@@ -77,9 +73,12 @@ function selectedBy({ spec }: Item, { pods }: State): Item[] {
   return pods.filter(({ metadata }) => metadata.labels?.[OWNER] === selector.matchLabels[OWNER]);
 }
 
+const hasItsReplicas = (owner: Item, state: State): boolean =>
+  selectedBy(owner, state).filter(isLive).length === owner.spec?.replicas;
+
 const HAS_ITS_PODS: Partial<Record<Kind, (owner: Item, state: State) => boolean>> = {
-  Deployment: (owner, state) =>
-    selectedBy(owner, state).filter(isLive).length === owner.spec?.replicas,
+  Deployment: hasItsReplicas,
+  ReplicaSet: hasItsReplicas,
   DaemonSet: (owner, state) => selectedBy(owner, state).length === state.nodes.length,
   StatefulSet: (owner, state) => {
     // A held pod keeps its name, so it is not replaced.
@@ -96,7 +95,13 @@ const HAS_ITS_PODS: Partial<Record<Kind, (owner: Item, state: State) => boolean>
 
 /** Asks admission about the owner's next pod. The owner's condition could be left from an earlier refusal, and a StatefulSet has none. */
 async function isRefused({ api }: KubernetesLab, owner: Item): Promise<boolean> {
-  const template = (await api.get(owner)).spec?.template as Pick<Item, "metadata" | "spec">;
+  // The template of a paused Deployment isn't the one in use.
+  const sets = owner.kind === "Deployment" ? await api.list("ReplicaSet") : [];
+  const set = sets.find(({ metadata }) => metadata.labels?.[OWNER] === owner.metadata.name);
+  const template = (set ?? (await api.get(owner))).spec?.template as Pick<
+    Item,
+    "metadata" | "spec"
+  >;
   const metadata = {
     ...template.metadata,
     name: `${owner.metadata.name}-next`,

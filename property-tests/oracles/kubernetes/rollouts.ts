@@ -1,5 +1,6 @@
+import { behindService, excusesOf, loosen, tighten } from "./admission.js";
 import { type Item, nameOf, pathOf } from "./api.js";
-import { type Hang, judge, predict } from "./forecast.js";
+import { type Hang, judge, judgeDrain, predict, predictDrain } from "./forecast.js";
 import type { KubernetesLab } from "./lab.js";
 import { type Count, Difference } from "./questions.js";
 import { atRest, isHeld, isUnchanged, type State } from "./rest.js";
@@ -22,7 +23,7 @@ const KINDS = [
   "Node",
 ] as const;
 
-/** Lets Orrery predict a rollout, then drains and uncordons one node after another with kubectl. @throws Difference */
+/** Drains and uncordons one node after another with kubectl. Orrery predicts the rollout, and each drain when it is next. @throws Difference */
 export async function compareRollout(
   lab: KubernetesLab,
   cluster: RunningCluster,
@@ -32,15 +33,32 @@ export async function compareRollout(
   const { api } = lab;
   const objects = objectsOf(cluster, id);
   for (const object of objects) await api.create(object);
+  await atRest(lab, objects);
+  await tighten(lab, cluster, id);
   const start = await atRest(lab, objects);
-  const lists = await Promise.all([...KINDS, "Namespace" as const].map((kind) => api.list(kind)));
-  const forecast = await predict(lists.flat());
-  const real = await roll(lab, objects, start);
+  const first = await inventoryOf(lab);
+  const forecast = await predict(first);
+  const next = new Map<string, Item[]>();
+  const real = await roll(lab, objects, start, async (node) => {
+    next.set(node, await inventoryOf(lab));
+  });
   await clear(lab);
-  const answer = judge(forecast, real);
+  const excuses = excusesOf(cluster);
+  for (const [node, items] of next) {
+    const [said, hasEnded] = [predictDrain(items, node), node !== real?.node];
+    const answer = judgeDrain(said, hasEnded, excuses);
+    if (answer === null) throw new Difference(`Does ${node} drain?`, hasEnded || real, said, items);
+    count("drain", answer);
+  }
+  const answer = judge(forecast, real, excuses);
   if (answer !== null) return count("rollout", answer);
-  const said = { verdict: forecast.verdict, hangs: forecast.hangs };
-  throw new Difference("Where does the rollout hang?", real, said, lists.flat());
+  const { hangs, unknown, verdict } = forecast;
+  throw new Difference("Where does the rollout hang?", real, { verdict, unknown, hangs }, first);
+}
+
+async function inventoryOf({ api }: KubernetesLab): Promise<Item[]> {
+  const lists = await Promise.all([...KINDS, "Namespace" as const].map((kind) => api.list(kind)));
+  return lists.flat().flatMap(behindService);
 }
 
 /** Drains and uncordons one node after another. Returns the first drain that hangs. */
@@ -48,6 +66,7 @@ export async function roll(
   lab: KubernetesLab,
   objects: readonly Item[],
   start: State,
+  beforeDrain?: (node: string) => Promise<void>,
 ): Promise<Hang | null> {
   const first = start.pods.map(nameOf);
   const namesOf = (pod: Item): string[] =>
@@ -55,6 +74,7 @@ export async function roll(
       ? [nameOf(pod)]
       : first.filter((name) => name.includes(`/${pod.metadata.labels?.[OWNER]}-`));
   for (const node of start.nodes) {
+    await beforeDrain?.(node.metadata.name);
     const left = await drain(lab, objects, node.metadata.name);
     if (left.length > 0) return { node: node.metadata.name, pods: left.map(namesOf) };
     await lab.api.patch(node, { spec: { unschedulable: null } });
@@ -110,7 +130,8 @@ const isBuiltIn = ({ metadata: { name } }: Item): boolean =>
   name === "kubernetes" || name.startsWith("system-");
 
 /** Deletes a cluster's objects, also those that finalizers hold. */
-export async function clear({ api, until }: KubernetesLab): Promise<void> {
+export async function clear(lab: KubernetesLab): Promise<void> {
+  const { api, until } = lab;
   await until("an empty cluster", async () => {
     let found = 0;
     for (const kind of KINDS) {
@@ -125,4 +146,5 @@ export async function clear({ api, until }: KubernetesLab): Promise<void> {
     }
     return found === 0;
   });
+  await loosen(lab);
 }

@@ -190,7 +190,7 @@ export class Disk {
     journal.losePower(this.#random);
     // The processes end later, and must not close their files in order.
     for (const [fd, { on }] of this.#open) if (on !== fs) this.#open.delete(fd);
-    this.#hasLostPower = true;
+    this.#hasLostPower = !isOrderly;
     return [...new Set([...seen.keys(), ...journal.names.keys()])].flatMap((path) => {
       const how = lossOf(seen.get(path), journal.names.get(path));
       return how === null ? [] : { path, how };

@@ -50,13 +50,14 @@ function shows(output, shown) {
   });
 }
 
-for (const name of ["test", "outage", "plan", "rollout"]) {
+for (const name of ["test", "outage", "plan", "rollout", "write-a-scenario"]) {
   mkdirSync(name);
   const blocks = page(`docs/tutorials/${name}.md`).matchAll(
-    /(?:Save it as `(.+)`:\n\n```\w+|```console)\n([\s\S]*?)```/g,
+    /(?:(Save it as|Append this to) `(.+)`:\n\n```\w+|```console)\n([\s\S]*?)```/g,
   );
-  for (const [, file, block] of blocks) {
-    if (file !== undefined) writeFileSync(`${name}/${file}`, block);
+  for (const [, verb, file, block] of blocks) {
+    const flag = verb === "Append this to" ? "a" : "w";
+    if (file !== undefined) writeFileSync(`${name}/${file}`, block, { flag });
     for (const step of file === undefined ? block.split(/^\$ /m).slice(1) : []) {
       const [line, ...shown] = step.split("\n");
       const { text, works } = await run(line, name);

@@ -18,6 +18,24 @@ test("init writes a scenario that runs, and whose expectation can fail", async (
   expect(await orrery("run", "first.yaml", "-q")).toMatchObject({ code: 1 });
 });
 
+test("by default, three hosts run etcd however many there are, and kured updates all", async () => {
+  await orrery("init", "five.yaml", "--host-count", "5");
+  const { code, out } = await orrery("run", "five.yaml", "-q", "--verbose");
+  expect(out).toContain("5 on 4230.2.1; 5 reboots");
+  expect(out.match(/^ +\S+(?=.* USR-B +(leader|follower) )/gm)?.map((host) => host.trim())).toEqual(
+    ["node-1", "node-2", "node-3"],
+  );
+  expect(out).not.toMatch(/UNKNOWN|UNHEALTHY|^problems/m);
+  expect(code).toBe(0);
+});
+
+test("init --os coreos writes a cluster whose fleet runs the service", async () => {
+  await orrery("init", "coreos.yaml", "--os", "coreos", "--host-count", "1", "--no-update");
+  const { code, out } = await orrery("run", "coreos.yaml", "-q", "--verbose");
+  expect(out).toContain("✓ 1 active web@*.service");
+  expect(code).toBe(0);
+});
+
 test("init never overwrites a file", async () => {
   writeFileSync(at("mine.yaml"), "mine");
   const { code, err } = await orrery("init", "mine", "--yes");

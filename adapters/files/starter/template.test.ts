@@ -1,14 +1,16 @@
+import { readFileSync } from "node:fs";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { lintText, parseScenario } from "../../../sim/index.js";
-import { FAULTS, SYSTEMS, scenarioText } from "./template.js";
+import { type Answers, FAULTS, SYSTEMS } from "./system.js";
+import { scenarioText } from "./template.js";
 
 const answers = fc
   .record({
     os: fc.constantFrom(...SYSTEMS),
     hosts: fc.integer({ min: 1, max: 20 }),
     members: fc.integer({ min: 1, max: 9 }),
-    unit: fc.constantFrom("web", "my-app", null),
+    unit: fc.constantFrom("web", "my-app", "web-", "etcd", "true", "null", null),
     update: fc.boolean(),
     fault: fc.constantFrom(...FAULTS),
   })
@@ -23,4 +25,30 @@ test("whatever the answers, the scenario is valid and lint finds nothing in it",
       expect(lintText("cluster.yaml", text, "scenario")).toEqual([]);
     }),
   );
+});
+
+const SAMPLE: Answers = {
+  os: "flatcar",
+  hosts: 3,
+  members: 3,
+  unit: "web",
+  update: true,
+  fault: "crash",
+};
+const sampleText = (changes: Partial<Answers> = {}): string =>
+  scenarioText(
+    "sample-cluster",
+    { ...SAMPLE, ...changes },
+    { file: "sample-cluster", schema: "schema.json" },
+  );
+
+test("the shipped sample cluster is the one that init writes", () => {
+  expect(readFileSync("scenarios/sample-cluster.yaml", "utf8")).toBe(sampleText());
+});
+
+test("the tutorial quotes the sample cluster as it is", () => {
+  const page = readFileSync("docs/tutorials/write-a-scenario.md", "utf8");
+  const quotes = [...page.matchAll(/(?<!`cluster\.yaml`:\n\n)```yaml\n([^`]*)```/g)];
+  expect(quotes.length).toBeGreaterThan(0);
+  for (const [, quote] of quotes) expect(sampleText()).toContain(quote);
 });

@@ -50,7 +50,7 @@ export function initCommand(): Command {
     .addOption(
       new Option(
         "--os <name>",
-        "coreos with a cloud-config and fleet, or flatcar with Butane (default: coreos)",
+        "flatcar with Butane, etcd in containers and kured, or coreos with a cloud-config and fleet (default: flatcar)",
       ).choices(SYSTEMS),
     )
     .option("-y, --yes", "use the defaults instead of asking")
@@ -61,7 +61,7 @@ Prompts for each value that is not set by an option. Without a terminal, uses th
 
 Examples:
   orrery init
-  orrery init --os flatcar
+  orrery init --os coreos
   orrery init web.yaml --host-count 5 --fault partition --yes && orrery run web.yaml`,
     )
     .action(init);
@@ -87,7 +87,7 @@ async function init(path: string, flags: InitFlags): Promise<void> {
 
 /** The answers that the options give, and the defaults for the rest. */
 function answersFor(flags: InitFlags): Answers {
-  const { os = "coreos", unit = "web", update = true, fault = "crash" } = flags;
+  const { os = "flatcar", unit = "web", update = true, fault = "crash" } = flags;
   const { hosts = Math.max(3, flags.members ?? 3) } = flags;
   const { members = Math.min(hosts, 3) } = flags;
   if (members > hosts) {
@@ -130,7 +130,7 @@ async function ask(flags: InitFlags): Promise<Answers> {
     flags.fault ??
     (await question(terminal, `Fault (${FAULTS.join(", ")})`, "crash", oneOf(FAULTS)));
   const os =
-    flags.os ?? (await question(terminal, `OS (${SYSTEMS.join(", ")})`, "coreos", oneOf(SYSTEMS)));
+    flags.os ?? (await question(terminal, `OS (${SYSTEMS.join(", ")})`, "flatcar", oneOf(SYSTEMS)));
   terminal.removeAllListeners("close");
   terminal.close();
   return answersFor({ os, hosts, members, unit, update, fault });

@@ -104,6 +104,8 @@ const DIRECT: ByKind<void, [problems: Problems]> = {
   },
   "host.not-modelled": ({ host, fields }, problems) => {
     const { unit, program } = fields;
+    // etcd's container runs without it, and each other client of docker has a line of its own.
+    if (program === "dockerd" && fields.instead === "containers") return;
     const runs = {
       containers: `${program}, which does nothing without \`containers:\` in the scenario`,
       restart: `${program}, which is not modelled. It is stopped and started instead`,

@@ -125,7 +125,7 @@ const ORDER: Record<string, readonly string[]> = {
   "adapters/clients": ["ssh postgres", "etcd systemd"],
   "adapters/protocols": ["etcd web", "discovery fleet"],
   "adapters/serve": ["cluster", "page fleetctl"],
-  "adapters/twin": ["status fleet", "observe steps", "checklist rollout"],
+  "adapters/twin": ["status fleet", "observe steps", "checklist rollout dry-run"],
   "adapters/check": ["report programs queue", "cluster exec"],
   "adapters/explain": ["import rerun rebuild compare service-log", "what-if replay"],
   viz: [

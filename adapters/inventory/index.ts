@@ -16,6 +16,7 @@ export { filesOf, nameOf, wholeFile } from "./files.js";
 export { INVENTORY_FORMATS, type InventoryFormat, inventoryBytesMax } from "./formats.js";
 export { readHostList } from "./host-list.js";
 export { COLLECT_COMMAND, KubectlError, listCluster } from "./kubectl.js";
+export { submissionOf } from "./kubernetes/index.js";
 export { readQuantity } from "./quantity.js";
 export {
   type InventoryOptions,

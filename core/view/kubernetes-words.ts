@@ -93,7 +93,7 @@ const HELP: Readonly<Record<Blocker["cause"], string>> = {
   "budget-needs-all": "add a replica, or let the budget allow one pod to be away",
   "unready-pods": "repair the pods that aren't ready",
   "no-place": "let the budget allow more pods to be away",
-  "not-admitted": "change the pod's template, or the level that its namespace enforces",
+  "not-admitted": "change the pod's template, or the rule that refuses it",
 };
 
 /** What would let the drain go on. */

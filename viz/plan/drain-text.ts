@@ -17,6 +17,7 @@ import {
   namesText,
   printable,
 } from "../../core/view/index.js";
+import { type Verification, type VerifiedDrain, verificationRows } from "./verification-text.js";
 
 type Row = readonly [label: string, text: string];
 
@@ -25,6 +26,7 @@ export interface InputRemarks extends Required<Pick<Inventory, "changes" | "left
   /** What it lacks, in clauses, and the command that collects all. */
   readonly unchecked: readonly string[];
   readonly collect: string;
+  readonly verification?: Verification;
 }
 
 /** Worst first. */
@@ -65,7 +67,7 @@ export function drainText(forecast: DrainForecast, input: InputRemarks): string 
       ...labelled(drainRows(drain, LINES_SHOWN)),
     ]),
     "",
-    ...labelled([...others, ...assumptionRows(forecast, input)]),
+    ...labelled([...others, ...assumptionRows(forecast, input, LINES_SHOWN)]),
   ].join("\n");
 }
 
@@ -133,7 +135,7 @@ export function workloadRows(
 }
 
 /** What there is to say about one drain, with at most `shown` lines of each kind. */
-export function drainRows(drain: NodeDrain, shown = Number.POSITIVE_INFINITY): Row[] {
+export function drainRows(drain: VerifiedDrain, shown = Number.POSITIVE_INFINITY): Row[] {
   const rows = (label: string, lines: readonly string[]): Row[] => {
     const more = lines.length > shown ? [`and ${lines.length - shown} more`] : [];
     return [...lines.slice(0, shown), ...more].map((line) => [label, line]);
@@ -143,14 +145,18 @@ export function drainRows(drain: NodeDrain, shown = Number.POSITIVE_INFINITY): R
   const named = new Set(
     drain.blockers.map((each) => ("homeless" in each ? each.homeless.pod : "")),
   );
-  const { held = [], lost = [], returning = [] } = drain;
+  const { held = [], lost = [], refusedEvictions = [], returning = [] } = drain;
   const isUnknown = drain.verdict === "unknown";
   const blockers = [...(isUnknown && isAssumed(drain) ? [] : drain.blockers), ...drain.objections];
   const help = [...new Set(blockers.map(blockerHelp))];
   if (isUnknown && !isAssumed(drain)) help.push("if an operator lifts the budget, pass --released");
+  const refused = refusedEvictions.map(({ message, pod }) =>
+    printable(`${pod}: its eviction is refused in a dry run: ${message}`),
+  );
+  if (refused.length > 0) help.push("change the rule that refuses the eviction");
   return [
     ...rows("unknown", (isUnknown ? drain.doubts : held.map(heldText)).map(printable)),
-    ...rows("stays", grouped(blockers, shown)),
+    ...rows("stays", [...refused, ...grouped(blockers, shown)]),
     ...rows("would help", help),
     ...rows("no place", drain.homeless.filter(({ pod }) => !named.has(pod)).map(homelessText)),
     ...rows("preempts", names(drain.preempted)),
@@ -192,7 +198,8 @@ const FLAGS: readonly (readonly [option: keyof DrainOptions, flag: string])[] = 
 
 export function assumptionRows(
   forecast: DrainForecast,
-  { changes, collect, leftOut, unchecked }: InputRemarks,
+  { changes, collect, leftOut, unchecked, verification }: InputRemarks,
+  shown = Number.POSITIVE_INFINITY,
 ): Row[] {
   const { budgets, drains, idleBudgets, options, pods } = forecast;
   const flags = FLAGS.flatMap(([option, flag]) => (options[option] === true ? [flag] : []));
@@ -205,6 +212,7 @@ export function assumptionRows(
     ["read", `${counted(pods, "pod")}, ${counted(budgets, "budget")}`],
     ...idle.map((names): Row => ["warning", `budgets that select no pod: ${names}`]),
     ...changes.map((what): Row => ["changed", printable(what)]),
+    ...(verification === undefined ? [] : verificationRows(verification, shown)),
     ...gaps.map((what): Row => ["not checked", printable(what)]),
     ...leftOut.map((what): Row => ["left out", printable(what)]),
   ];

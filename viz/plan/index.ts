@@ -3,3 +3,4 @@ export { capacityText } from "./capacity-text.js";
 export { drainText } from "./drain-text.js";
 export { capacityPage, drainPage, rolloutPage } from "./page/index.js";
 export { rolloutText } from "./rollout-text.js";
+export type { Verification, VerifiedDrain } from "./verification-text.js";

@@ -12,7 +12,7 @@ export { labelOf, transportOf } from "./digests.js";
 export { gateName } from "./gates.js";
 export { DrivenHost } from "./host.js";
 export { type Image, type ImageFile, imageName, type Pin, pinOf } from "./image.js";
-export { kubectlFor } from "./kubectl.js";
+export { type Kubectl, KubectlFailure, kubectlFor } from "./kubectl.js";
 export { DrivenNodes } from "./nodes.js";
 export { type Premises, readPremises } from "./premises.js";
 export { isInRegistry, resolveImage } from "./registry.js";

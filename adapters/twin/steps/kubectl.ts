@@ -5,11 +5,14 @@ import { withoutSecrets } from "../status/index.js";
 /** kubectl has failed. `reason` is that of the API server, such as `NotFound`; "" if it gave none. */
 export class KubectlFailure extends Error {
   readonly reason: string;
+  /** All that it has printed, which may hold secrets. */
+  readonly stderr: string;
 
-  constructor(said: string) {
+  constructor(said: string, stderr = said) {
     const [, reason = "", message = said] = /^Error from server \((\w+)\): (.*)/.exec(said) ?? [];
     super(withoutSecrets(message).slice(0, 300));
     this.reason = reason;
+    this.stderr = stderr;
   }
 }
 
@@ -31,7 +34,8 @@ export function kubectlFor(context: string, env = process.env): Kubectl {
         if (error === null) return resolve(stdout);
         const own = error.killed ? "kubectl got no answer" : `kubectl failed (${error.code})`;
         const said = stderr.trim().split("\n").at(-1) || own;
-        reject(new KubectlFailure(error.code === "ENOENT" ? "kubectl is not on the PATH" : said));
+        if (error.code === "ENOENT") reject(new KubectlFailure("kubectl is not on the PATH"));
+        else reject(new KubectlFailure(said, stderr.trim() || own));
       });
       // A kubectl that ends before it reads says why.
       child.stdin?.on("error", () => undefined).end(input);

@@ -1,5 +1,12 @@
 import { Command, InvalidArgumentError } from "commander";
 import { COLLECT_COMMAND } from "../../../adapters/inventory/index.js";
+import {
+  dryRuns,
+  verificationOf,
+  withReplacements,
+  withVerdicts,
+} from "../../../adapters/twin/dry-run/index.js";
+import { type Kubectl, kubectlFor } from "../../../adapters/twin/steps/index.js";
 import type { Micros } from "../../../core/kernel/index.js";
 import { globMatches } from "../../../core/kernel/index.js";
 import {
@@ -24,6 +31,7 @@ interface DrainFlags extends DataFlags, InventoryFlags {
   readonly disableEviction?: true;
   readonly skipWaitForDelete?: true;
   readonly released?: readonly string[];
+  readonly verify?: true;
   readonly html?: string;
 }
 
@@ -52,6 +60,10 @@ export function drainCommand(): Command {
       "budgets that an operator lifts, such as longhorn-system/*",
       list,
     )
+    .option(
+      "--verify",
+      "with --context: ask the server by dry run to evict each pod and to create each replacement; changes nothing",
+    )
     .option("--json", "print the answer as JSON")
     .addOption(formatOption())
     .option("--html <file>", "also write a page with every node, which needs no network")
@@ -64,6 +76,7 @@ Examples:
   kubectl get nodes,pods,pdb,pv,pvc -A -o json > cluster.json
   orrery plan drain cluster.json --delete-emptydir-data
   orrery plan drain cluster.json --node 'zone-a-*' --together
+  orrery plan drain --context prod --node node-1 --verify
   helm template web ./chart | orrery plan drain cluster.json -`,
     )
     .action(planDrain);
@@ -71,6 +84,7 @@ Examples:
 }
 
 async function planDrain(paths: string[], flags: DrainFlags): Promise<void> {
+  const kubectl = flags.verify === true ? verifier(paths, flags) : null;
   const {
     changes = [],
     doubts = [],
@@ -90,26 +104,35 @@ async function planDrain(paths: string[], flags: DrainFlags): Promise<void> {
     return { name, after: 0 };
   });
   const nodes = chosenNodes(kubernetes, flags);
-  const forecast = await withProgress("simulating drains", (progress) =>
+  const options = {
+    ...KUBECTL_DRAIN,
+    force: flags.force === true,
+    deleteEmptyDirData: flags.deleteEmptydirData === true,
+    disableEviction: flags.disableEviction === true,
+    skipsStuckPods: flags.skipWaitForDelete === true,
+  };
+  const runs =
+    kubectl === null
+      ? []
+      : await withProgress("asking the server by dry run", (progress) =>
+          dryRuns(kubectl, kubernetes, nodes, options, progress),
+        );
+  const simulated = await withProgress("simulating drains", (progress) =>
     drainForecast(
-      withReleasedBudgets(kubernetes, released),
+      withReleasedBudgets(withReplacements(kubernetes, runs), released),
       flags.together === true ? [nodes] : nodes.map((node) => [node]),
-      {
-        ...KUBECTL_DRAIN,
-        force: flags.force === true,
-        deleteEmptyDirData: flags.deleteEmptydirData === true,
-        disableEviction: flags.disableEviction === true,
-        skipsStuckPods: flags.skipWaitForDelete === true,
-      },
+      options,
       doubts.flatMap(({ about, reason }) => (about === "policy" ? [] : [reason])),
       progress,
     ),
   );
+  const forecast = withVerdicts(simulated, runs);
   const input = {
     leftOut,
     changes,
     unchecked: unchecked.map(({ reason }) => reason),
     collect: COLLECT_COMMAND,
+    ...(kubectl !== null && { verification: verificationOf(runs) }),
   };
   if (flags.html !== undefined) {
     saveOutput({
@@ -121,6 +144,19 @@ async function planDrain(paths: string[], flags: DrainFlags): Promise<void> {
   console.log(flags.json ? dataText({ ...forecast, ...input }, flags) : drainText(forecast, input));
   const isGood = forecast.pods > 0 && forecast.drains.every(({ verdict }) => verdict === "drains");
   if (!isGood) process.exitCode = EXIT.violated;
+}
+
+/** The kubectl for `--verify`. Ends the program unless the plan is about the cluster as its server has it. */
+function verifier(paths: readonly string[], { context }: DrainFlags): Kubectl {
+  if (context === undefined) {
+    const advice = "Pass --context NAME in place of the files. See kubectl config get-contexts.";
+    refuseFlag("--verify", "no --context", "a cluster whose API server can be asked", advice);
+  }
+  if (paths.length > 0) {
+    const advice = "The server doesn't know their changes. Leave out the files or --verify.";
+    refuseFlag("--verify", "files beside --context", "only the cluster", advice);
+  }
+  return kubectlFor(context);
 }
 
 function chosenNodes({ nodes }: Snapshot, { node: patterns = ["*"] }: DrainFlags): number[] {

@@ -8,5 +8,6 @@
 
 export type { Change } from "./changes.js";
 export { SnapshotReader } from "./reader.js";
+export { submissionOf } from "./submission.js";
 export { readSelector } from "./values.js";
 export { WORKLOAD_KINDS } from "./workloads.js";

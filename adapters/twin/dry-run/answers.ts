@@ -1,0 +1,113 @@
+import type { Quantities } from "../../../core/kubernetes/index.js";
+import { readQuantity } from "../../inventory/index.js";
+import { withoutSecrets } from "../status/index.js";
+
+/**
+ * - `admitted`: admission has no objection. A budget or a full quota may still make the request wait
+ * - `refused`: admission refuses it, however often it is repeated
+ * - `refused-now`: admission refuses it, but the drain itself may change that
+ * - `failed`: the dry run says nothing about the real request
+ * - `no-template`: there is nothing to send
+ */
+export type Outcome = "admitted" | "refused" | "refused-now" | "failed" | "no-template";
+
+export interface Answer {
+  readonly outcome: Outcome;
+  /** In the server's words, on one line. */
+  readonly message: string;
+}
+
+export const ADMITTED: Answer = { outcome: "admitted", message: "" };
+
+const MESSAGE_MAX = 1_000;
+
+/** kubectl prints the server's reason, if there is one, but not its status code. */
+function complaintIn(stderr: string): { readonly reason: string; readonly message: string } {
+  const lines = stderr.split("\n").filter((line) => !/^(Warning: |[IWE]\d{4} )/.test(line));
+  // A plugin that logs in may have printed something before.
+  const start = lines.findIndex((line) => /^(Error from server|The .* is invalid)/.test(line));
+  const words = lines.slice(Math.max(start, 0)).join(" ").trim().split(/\s+/);
+  const text = words.map(withoutSecrets).join(" ");
+  const [prefix = "", named] = /^Error from server(?: \((\w+)\))?: /.exec(text) ?? [];
+  const [subject = "", what] =
+    /^(?:The )?\w+(?: "[^"]*")? is (forbidden|invalid)[: ]*/.exec(text.slice(prefix.length)) ?? [];
+  return {
+    reason: named ?? (what === "invalid" ? "Invalid" : ""),
+    // Without the pod's name, equal complaints can share a line.
+    message: text.slice(prefix.length + subject.length).slice(0, MESSAGE_MAX),
+  };
+}
+
+export const failure = (stderr: string): Answer => ({
+  outcome: "failed",
+  message: complaintIn(stderr).message,
+});
+
+const DENIED = /^(admission webhook "[^"]*"|ValidatingAdmissionPolicy .*?) denied (the )?request/;
+/** The server doesn't call a webhook with side effects, and a webhook may also reject dry runs itself. */
+const NO_DRY_RUN = /^admission webhook "[^"]*" .*\bdry[ -]?run/i;
+/** The user's permissions, and a quota that isn't counted yet, also give `Forbidden`. */
+const NO_REFUSAL = /^(User ".*" cannot |cannot set |status unknown for quota|not yet ready)/;
+
+/** Reads what kubectl has printed about a failed eviction. */
+export function evictionAnswer(stderr: string): Answer {
+  const { message, reason } = complaintIn(stderr);
+  if (NO_DRY_RUN.test(message)) return { outcome: "failed", message };
+  if (DENIED.test(message)) {
+    // kubectl drain repeats an eviction after 429, which a denial without a reason may be.
+    const mayPass = reason === "" || reason === "TooManyRequests";
+    return { outcome: mayPass ? "refused-now" : "refused", message };
+  }
+  // Budgets are asked after admission, and the simulation knows them.
+  const isBudget = /disruption budget|more than one PodDisruptionBudget/.test(message);
+  const isGoing = /^pods "[^"]*" not found|because it is being terminated/.test(message);
+  return isBudget || isGoing ? ADMITTED : { outcome: "failed", message };
+}
+
+/** Reads what kubectl has printed about a failed creation. @param freed - the requests of the pod that is replaced */
+export function creationAnswer(stderr: string, freed: Quantities): Answer {
+  const { message, reason } = complaintIn(stderr);
+  // A StatefulSet reuses the name, which is looked up after admission.
+  if (reason === "AlreadyExists" && !DENIED.test(message)) return ADMITTED;
+  if (NO_DRY_RUN.test(message) || NO_REFUSAL.test(message)) return { outcome: "failed", message };
+  if (message.startsWith("exceeded quota: ")) {
+    const outcome = quotaOutcome(message, freed);
+    return outcome === "admitted" ? ADMITTED : { outcome, message };
+  }
+  // A proxy in front of the server may say `Forbidden` too, but not about a pod.
+  const isOfPod = / is (forbidden|invalid)/.test(stderr);
+  const isRefused = DENIED.test(message) || (isOfPod && /^(Forbidden|Invalid)$/.test(reason));
+  return { outcome: isRefused ? "refused" : "failed", message };
+}
+
+/**
+ * The old pod still counts during a dry run. Quotas are the last step of admission, so a pod that only a full quota stops has passed
+ * all others. An exceeded quota is no sure refusal, because the drain may evict other pods that use it.
+ */
+function quotaOutcome(message: string, freed: Quantities): Outcome {
+  const [, ...lists] = /requested: (\S+), used: (\S+), limited: (\S+)/.exec(message) ?? [];
+  const [requested, used, limited] = lists.map(amountsIn);
+  if (requested === undefined) return "failed";
+  let outcome: Outcome = "admitted";
+  for (const [name, amount] of requested) {
+    const limit = limited?.get(name) ?? Number.NaN;
+    if (amount > limit) return "refused";
+    const old = freed[name.replace(/^requests\./, "")] ?? amount;
+    const fits = (used?.get(name) ?? Number.NaN) - old + amount <= limit;
+    if (!fits) outcome = "refused-now";
+  }
+  return outcome;
+}
+
+/** Reads a list such as `pods=1,requests.cpu=250m`. */
+function amountsIn(list: string): Map<string, number> {
+  return new Map(
+    list.split(",").map((pair) => {
+      const [name = "", amount = ""] = pair.split("=");
+      return [
+        name,
+        readQuantity(amount, /(^|\.)cpu$/.test(name) ? "milli" : "whole") ?? Number.NaN,
+      ];
+    }),
+  );
+}

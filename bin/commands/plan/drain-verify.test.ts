@@ -1,0 +1,137 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { budget, list, nodes, plan, pods } from "./testing/cluster.js";
+
+interface Server {
+  /** What kubectl complains about these requests. */
+  readonly create?: string;
+  readonly evict?: string;
+  readonly owner?: string;
+  readonly hasBudget?: false;
+  /** Whether the pods violate the level of their namespace. */
+  readonly violates?: true;
+}
+
+const OWNER = {
+  apiVersion: "apps/v1",
+  kind: "ReplicaSet",
+  metadata: { name: "web-7f9", namespace: "shop", uid: "u1" },
+  spec: { template: { spec: { containers: [{ name: "main", args: ["secret"] }] } } },
+};
+
+/** Verifies the drain of two pods of 100m, whose budget lets the second go only when the first is replaced. */
+async function verify(server: Server, flags = "") {
+  const folder = mkdtempSync(join(tmpdir(), "orrery-kubectl-"));
+  onTestFinished(() => {
+    vi.unstubAllEnvs();
+    rmSync(folder, { recursive: true });
+  });
+  const print = (object: object): string => `echo '${JSON.stringify(object)}'`;
+  const reply = (complaint: string | undefined, object = {}): string =>
+    complaint === undefined ? print(object) : `echo '${complaint}' >&2; exit 1`;
+  const labels = { "pod-security.kubernetes.io/enforce": "baseline" };
+  const budgets = server.hasBudget === false ? [] : [budget("web", { minAvailable: 1 })];
+  const script = `#!/bin/sh
+case $4 in --raw=*) read -r body; echo "$3 $4 $body" >> '${folder}/requests' ;; esac
+case "$2 $4" in
+  nodes*) ${print(list(...nodes(2)))} ;;
+  pods*) ${print(list(...pods("web", [1, 1], {}, { hostNetwork: server.violates })))} ;;
+  poddis*) ${print(list(...budgets))} ;;
+  namespaces*) ${print(list({ kind: "Namespace", metadata: { name: "shop", labels } }))} ;;
+  */eviction?dryRun=All) ${reply(server.evict)} ;;
+  */pods?dryRun=All) ${reply(server.create)} ;;
+  */replicasets/web-7f9) ${reply(server.owner, OWNER)} ;;
+  *) ${print(list())} ;;
+esac`;
+  writeFileSync(join(folder, "kubectl"), script, { mode: 0o755 });
+  vi.stubEnv("PATH", folder);
+  const answer = await plan(`drain --context prod --node n1 --verify${flags}`, {});
+  return { ...answer, requests: readFileSync(join(folder, "requests"), "utf8").trim().split("\n") };
+}
+
+const forbidden = (why: string): string =>
+  `Error from server (Forbidden): pods "web-x" is forbidden: ${why}`;
+const quota = (requested: string, used: string, limited: string): string =>
+  forbidden(
+    `exceeded quota: team, requested: requests.cpu=${requested}, used: requests.cpu=${used}, limited: requests.cpu=${limited}`,
+  );
+const RBAC = forbidden('User "ann" cannot create resource "pods" in API group ""');
+const HOOK = 'admission webhook "w.example"';
+const DENIED = `Warning: old API\nError from server: ${HOOK} denied the request:\n\n not signed`;
+const NO_OWNER = "Error from server (NotFound): replicasets.apps not found";
+const [DRAINS, BLOCKED, UNKNOWN] = ["n1 can be drained", "n1 cannot be drained", "Unknown for n1"];
+
+test.each<[string, string, Server, RegExp]>([
+  ["no objection", DRAINS, {}, /dry runs +the server has judged 2 evictions and 2 replacements/],
+  ["an exemption from Pod Security", DRAINS, { violates: true }, /no remarks/],
+  ["a denial of several lines", BLOCKED, { create: DENIED }, /stays .*request: not signed/],
+  ["a denial without a budget", DRAINS, { create: DENIED, hasBudget: false }, /no place .*signed/],
+  ["a quota that is full", DRAINS, { create: quota("100m", "1", "1") }, /no remarks/],
+  ["a pod that outgrows its quota", UNKNOWN, { create: quota("200m", "1", "1") }, /refused now/],
+  ["a pod larger than its quota", BLOCKED, { create: quota("2", "1", "1") }, /exceeded quota/],
+  ["no permission to create", UNKNOWN, { create: RBAC }, /not checked +the replacement .*"ann"/],
+  ["no permission to evict", UNKNOWN, { evict: RBAC, hasBudget: false }, /not checked +the evict/],
+  ["no permission to read the owner", UNKNOWN, { owner: RBAC }, /not checked +the replacement/],
+  ["no permission, and a known violation", BLOCKED, { create: RBAC, violates: true }, /baseline/],
+  ["a missing template", UNKNOWN, { owner: NO_OWNER }, /not checked .*ReplicaSet shop\/web-7f9/],
+  ["a proxy's refusal", UNKNOWN, { create: "Error from server (Forbidden): no" }, /not checked/],
+  [
+    "a webhook with side effects",
+    UNKNOWN,
+    { create: `Error from server (BadRequest): ${HOOK} does not support dry run` },
+    /not checked .*does not support dry run/,
+  ],
+  [
+    "a webhook that denies dry runs",
+    UNKNOWN,
+    { evict: `Error from server (Forbidden): ${HOOK} denied the request: no dry-run here` },
+    /not checked .*no dry-run here/,
+  ],
+  [
+    "a denied eviction",
+    BLOCKED,
+    { evict: `Error from server (Forbidden): ${HOOK} denied the request: \u001b[2Jkeep` },
+    /stays +shop\/web-0: its eviction is refused in a dry run: .*keep/,
+  ],
+])("with %s, --verify says: %s", async (_, title, server, row) => {
+  const { code, text } = await verify(server);
+  expect(text.slice(0, title.length)).toBe(title);
+  expect(text).toMatch(row);
+  expect(text).not.toContain("\u001b");
+  expect(code).toBe(title === DRAINS ? 0 : 1);
+});
+
+test("--verify sends only dry runs, and each template once", async () => {
+  const { requests, text } = await verify({}, " --json");
+  expect(requests.map((line) => line.split(" ", 2).join(" ")).sort()).toEqual([
+    "create --raw=/api/v1/namespaces/shop/pods/web-0/eviction?dryRun=All",
+    "create --raw=/api/v1/namespaces/shop/pods/web-1/eviction?dryRun=All",
+    "create --raw=/api/v1/namespaces/shop/pods?dryRun=All",
+    "get --raw=/apis/apps/v1/namespaces/shop/replicasets/web-7f9",
+  ]);
+  expect(requests.join()).toMatch(/"ownerReferences":.*"uid":"u1".*"args":\["secret"\]/);
+  expect(text).not.toContain("secret");
+});
+
+test("--verify tries no eviction with --disable-eviction", async () => {
+  const { requests } = await verify({}, " --disable-eviction");
+  expect(requests.join()).not.toContain("/eviction");
+});
+
+test.each([
+  ["drain --verify", "Pass --context NAME"],
+  ["drain --verify --context prod", "Leave out the files or --verify"],
+])("%s with a file is refused", async (words, advice) => {
+  const error = vi.spyOn(console, "error").mockImplementation(() => {});
+  const exit = vi.spyOn(process, "exit").mockImplementation(() => {
+    throw new Error("exit");
+  });
+  onTestFinished(() => {
+    error.mockRestore();
+    exit.mockRestore();
+  });
+  await expect(plan(words, { "cluster.json": list(...nodes(1)) })).rejects.toThrow("exit");
+  expect(error.mock.calls.join()).toContain(advice);
+});

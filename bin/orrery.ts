@@ -1,8 +1,8 @@
 #!/usr/bin/env node
-import { QUICK_SCRIPT, quickCommand } from "./quick/commands.js";
+import { quickCommand, scriptOf } from "./quick/commands.js";
 import { startScript } from "./quick/start.js";
 
 const quick = quickCommand(process.argv.slice(2));
-if (quick === null || !startScript(new URL(`../${QUICK_SCRIPT}`, import.meta.url), quick)) {
+if (quick === null || !startScript(new URL(`../${scriptOf(quick)}`, import.meta.url), quick)) {
   await (await import("./main.js")).main();
 }

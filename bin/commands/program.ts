@@ -44,7 +44,7 @@ const COMMANDS: Readonly<Record<string, Entry>> = {
   run: {
     group: TEST,
     summary: "run a scenario and report what happened",
-    load: async () => (await import("./run/run.js")).runCommand(),
+    load: async () => (await import("./run/command.js")).runCommand(),
   },
   check: {
     group: TEST,

@@ -1,8 +1,9 @@
 import { spawnSync } from "node:child_process";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
-import { QUICK_COMMANDS } from "../quick/commands.js";
+import { formatFinding, lintText } from "../../sim/lint/index.js";
+import { QUICK_COMMANDS, scriptOf } from "../quick/commands.js";
 import { PROGRAM, scratch } from "../testing/program.js";
 
 const { at, file } = scratch();
@@ -21,6 +22,27 @@ test.each(QUICK_COMMANDS)("the script prints the help of %s as the whole program
   const help = orrery(at("helps"), name, "--help");
   expect(help.stdout).toContain(`Usage: orrery ${name}`);
   expect(help).toEqual(orrery(at("helps"), "help", name));
+});
+
+test("the help of run loads no schemas, and neither it nor lint loads the simulator", () => {
+  const script = (name: string) =>
+    readFileSync(join(dirname(PROGRAM[1]), "..", scriptOf(name)), "latin1");
+  const has = (name: string) =>
+    ["sim/scenario/schema/schema.ts", "sim/simulation/journal.ts", "zod/v4/locales/de.js"].map(
+      (source) => script(name).includes(source),
+    );
+  expect(has("run")).toEqual([false, false, false]);
+  expect(has("lint")).toEqual([true, false, false]);
+  expect(has("check").slice(0, 2)).toEqual([true, true]);
+});
+
+test("the script of lint finds in a scenario what the library finds", () => {
+  const text =
+    "orrery: 1\nname: 7\nduration: soon\nhosts: [{ name: a, count: -1 }]\nbugs: [no]\nzone: a\n";
+  const path = file("broken.yaml", text);
+  const lines = lintText(path, text, "scenario").map((finding) => `${formatFinding(finding)}\n`);
+  expect(lines.length).toBeGreaterThan(3);
+  expect(orrery(at("scenario"), "lint", path).stdout).toBe(lines.join(""));
 });
 
 test("lint says the same without a cache, with one, with a damaged one, and if it can store none", () => {

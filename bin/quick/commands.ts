@@ -7,13 +7,21 @@ const WHOLE: readonly string[] = ["bugs", "lint", "samples"];
 /** Of these, only the help is that simple. */
 const HELP_ONLY: readonly string[] = ["check", "explain", "init", "plan", "run"];
 
-/** The commands that the script contains. */
+/** The commands that the scripts contain. */
 export const QUICK_COMMANDS: readonly string[] = [...WHOLE, ...HELP_ONLY];
 
-/** The script's place in `dist`. */
-export const QUICK_SCRIPT = "chunks/quick.js";
+/**
+ * These have a script of their own. A script evaluates all that any of its commands uses of a folder, and its cache describes every
+ * function in it, so sharing one costs time. But each script adds to the package and to the time of a build.
+ */
+const ALONE: readonly string[] = ["lint", "run"];
 
-/** Returns the name of the cache for a command line; null if the script cannot run it. */
+/** The place in `dist` of the script that contains a command. */
+export function scriptOf(command: string): string {
+  return `chunks/quick${ALONE.includes(command) ? `-${command}` : ""}.js`;
+}
+
+/** Returns the name of the cache for a command line; null if no script can run it. */
 export function quickCommand(words: readonly string[]): string | null {
   const [first = "", second] = words;
   const isHelp = (word = ""): boolean => word === "--help" || word === "-h";

@@ -5,7 +5,7 @@ import { homedir } from "node:os";
 import { join } from "node:path";
 import { Script } from "node:vm";
 
-/** Other builds and versions of Node leave caches behind. Each has about 3 MB. */
+/** Other builds and versions of Node leave caches behind. Each has up to 3 MB. */
 const CACHES_MAX = 20;
 
 /**

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import type { NodeIndex, Parsed } from "../../core/kernel/index.js";
 import { resolvePlan } from "./resolve/faults.js";
 import { Names } from "./resolve/names.js";

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import type { Parsed } from "../../core/kernel/index.js";
 import type { HostReading, HostStatus, LockStatus } from "../../core/status/index.js";
 import { SourceDocument } from "./yaml/document.js";

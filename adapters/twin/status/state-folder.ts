@@ -1,5 +1,5 @@
 /** The folder in which a rollout keeps its `note` and `claim` on a host. */
-import { z } from "zod";
+import * as z from "zod";
 import { SECOND } from "../../../core/kernel/index.js";
 import { type Claim, lateFailureIn, type Note } from "../../../core/rollout/index.js";
 import { type RolloutTrace, UNREAD } from "../../../core/status/index.js";

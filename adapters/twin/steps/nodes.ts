@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { ownerKind, selectorOf, selects } from "../../../core/kubernetes/index.js";
 import type {
   DrainPolicy,

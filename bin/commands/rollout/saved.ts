@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import type { Image } from "../../../adapters/twin/steps/index.js";
 import { imageName } from "../../../adapters/twin/steps/index.js";
 import type { RolloutConfig } from "../../../core/rollout/index.js";

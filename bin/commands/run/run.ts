@@ -1,5 +1,5 @@
 import { dirname } from "node:path/posix";
-import { Command, Help, Option } from "commander";
+import { type Command, Help } from "commander";
 import {
   headerOf,
   type Property,
@@ -28,37 +28,26 @@ import {
 } from "../../../viz/report/index.js";
 import { Timeline } from "../../../viz/timeline/index.js";
 import { wantsColour } from "../../../viz/tui/index.js";
-import { type ProgramFlags, programOption } from "../../flags/program.js";
-import {
-  openWithProperties,
-  propertiesOption,
-  propertyLines,
-  refuseMistake,
-} from "../../flags/properties.js";
+import type { ProgramFlags } from "../../flags/program.js";
+import { openWithProperties, propertyLines } from "../../flags/properties.js";
 import {
   accept,
   choosePlan,
   EXIT,
-  invariantsOption,
-  logOptions,
   openScenario,
   type PlanFlags,
-  planOptions,
-  SCENARIO_ARGUMENT,
   type ScenarioFlags,
-  SEED_MAX,
-  scenarioOptions,
-  wholeNumber,
 } from "../../flags/scenario.js";
 import { indexLog } from "../../input/open-timeline.js";
 import { scenarioNames, scenarioSummary } from "../../input/scenarios.js";
 import { failAfterResult, isStream } from "../../output/index.js";
-import { type DataFlags, formatOption, printData } from "../../terminal/data.js";
+import { type DataFlags, printData } from "../../terminal/data.js";
 import { Interruption } from "../../terminal/interruption.js";
 import { commandLine } from "../../terminal/invocation.js";
 import { Progress } from "./progress.js";
 
-interface RunFlags extends ScenarioFlags, PlanFlags, DataFlags, ProgramFlags {
+/** The options of `orrery run`. */
+export interface RunFlags extends ScenarioFlags, PlanFlags, DataFlags, ProgramFlags {
   readonly seed: number;
   readonly out?: string;
   readonly overwrite?: true;
@@ -69,40 +58,12 @@ interface RunFlags extends ScenarioFlags, PlanFlags, DataFlags, ProgramFlags {
   readonly properties?: string;
 }
 
-/** `orrery run SCENARIO`: runs a scenario once, writes its log and prints a report. */
-export function runCommand(): Command {
-  const command = new Command("run")
-    .description("run a scenario in the simulator and report what happened")
-    .argument("[scenario]", `${SCENARIO_ARGUMENT}; without it, the command lists these`)
-    .option("-s, --seed <n>", "random seed", wholeNumber(0, SEED_MAX), 1)
-    .option("--json", "print the report as JSON")
-    .addOption(formatOption())
-    .option("-q, --quiet", "hide the progress")
-    .option("--verbose", "on a terminal, print the whole report, as in a pipe")
-    .addOption(
-      new Option("--brief", "in a pipe, print one screen, as on a terminal").conflicts([
-        "verbose",
-        "json",
-        "format",
-      ]),
-    )
-    .addOption(invariantsOption())
-    .addOption(programOption().conflicts("counterfactual"))
-    .addOption(propertiesOption());
-  return planOptions(scenarioOptions(logOptions(command)))
-    .addHelpText(
-      "after",
-      `
-Examples:
-  orrery run
-  orrery run first-light --seed 42 --out run.orlog && orrery replay run.orlog
-  orrery run etcd-855-update-cascade --counterfactual
-  orrery run first-light --seed 3 --faults 1,2 --bug raft-vote-not-persisted`,
-    )
-    .action((...given: Parameters<typeof run>) => run(...given).catch(refuseMistake));
-}
-
-async function run(path: string | undefined, flags: RunFlags, command: Command): Promise<void> {
+/** The action of `orrery run`. */
+export async function run(
+  path: string | undefined,
+  flags: RunFlags,
+  command: Command,
+): Promise<void> {
   if (path === undefined && flags.program === undefined) return listScenarios(command);
   keepHeapSmall();
   const { scenario, properties: module } = await openWithProperties(path, flags);

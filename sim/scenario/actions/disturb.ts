@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { duration, hosts, positiveCount, positiveDuration, text } from "../schema/fields.js";
 import * as json from "../schema/json-fields.js";
 import { DISTURBANCES, DRIVER_COMMANDS, defineAction } from "./define.js";

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { DRIVER_REVISION } from "../../../core/rollout/index.js";
 import { drainJson, driverPolicyJson } from "../policy/driver-json.js";
 import { resolveDrain, resolveDriverPolicy } from "../policy/driver-policy.js";

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { etcdUnitOf } from "../../../core/host/index.js";
 import { viewUnit } from "../../../core/systemd/index.js";
 import { hosts, via } from "../schema/fields.js";

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { backupOf, type Member, type StoreImage } from "../../../core/etcd/index.js";
 import { type EtcdChange, etcdUnitOf, type HostState } from "../../../core/host/index.js";
 import { MILLISECOND, MINUTE, type NodeIndex, SECOND } from "../../../core/kernel/index.js";

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { hosts, share } from "../schema/fields.js";
 import * as json from "../schema/json-fields.js";
 import { defineAction } from "./define.js";

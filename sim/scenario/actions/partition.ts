@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { hostsOn, ONE_WAY, resolveSides, sideKeys } from "../resolve/sides.js";
 import * as json from "../schema/json-fields.js";
 import { defineAction } from "./define.js";

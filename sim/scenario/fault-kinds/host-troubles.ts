@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import type { Trouble } from "../../../core/host/index.js";
 import type { NodeIndex } from "../../../core/kernel/index.js";
 import { oneOrMore, positiveDuration, positiveDurationSpan, unitGlob } from "../schema/fields.js";

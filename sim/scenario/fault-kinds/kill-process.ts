@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import type { HostState } from "../../../core/host/index.js";
 import { createGenerator, nameMatches, pick } from "../../../core/kernel/index.js";
 import { viewUnit } from "../../../core/systemd/index.js";

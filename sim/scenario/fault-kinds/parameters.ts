@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { chance, type Generator, pick } from "../../../core/kernel/index.js";
 import * as yaml from "../schema/fields.js";
 import * as json from "../schema/json-fields.js";

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { CONTROLLER_NAMES } from "../../../core/drain-controller/index.js";
 import {
   countOrShare,

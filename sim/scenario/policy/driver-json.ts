@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import type { DrainPolicy, DriverPolicy } from "../../../core/rollout/index.js";
 import * as json from "../schema/json-fields.js";
 

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { z } from "zod";
+import * as z from "zod";
 import { formatDiagnostic } from "../../../core/kernel/index.js";
 import { parseDriverPolicy } from "./driver-file.js";
 import { type PlanSetting, parsePolicyFile } from "./file.js";

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import type { Micros, NodeIndex } from "../../../core/kernel/index.js";
 import { count, duration, micros, nodes, ppm, text } from "../schema/json-fields.js";
 

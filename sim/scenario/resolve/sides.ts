@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import type { NodeIndex } from "../../../core/kernel/index.js";
 import { hosts } from "../schema/fields.js";
 import type { Path, SourceDocument } from "../yaml/document.js";

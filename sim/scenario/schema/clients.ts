@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { EXPLORED_APIS } from "../../../core/workload/index.js";
 import {
   duration,

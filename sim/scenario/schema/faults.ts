@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { FAULT_ROWS, type FaultKind, type FaultRow } from "../fault-kinds/index.js";
 import {
   countSpan,

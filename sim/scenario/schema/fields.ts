@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { FAMILIES, type Family } from "../../../core/host/index.js";
 import type { DiagnosticCode } from "../../../core/kernel/index.js";
 import { readDate, YEARS } from "../values/date.js";

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { keys, longText, text } from "./fields.js";
 
 /** The keys of a host group for Butane and Ignition. */

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import type { Span } from "../values/span.js";
 
 // Values of a resolved scenario, as log headers store them.

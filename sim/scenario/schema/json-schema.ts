@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { NAMES } from "../yaml/changes.js";
 import { scenarioSchema } from "./schema.js";
 

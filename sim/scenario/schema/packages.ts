@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import type { BootSetup, PackageUpdates } from "../../../core/host/index.js";
 import { isUtc, parseCalendar } from "../../../core/systemd/index.js";
 import type { Names } from "../resolve/names.js";

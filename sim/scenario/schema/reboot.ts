@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { methodFields } from "../policy/reboot-method.js";
 import { duration, keys, positiveCount, positiveDuration, text } from "./fields.js";
 

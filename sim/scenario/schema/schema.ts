@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { SITUATIONS, type SituationName } from "../../../core/selfcheck/checks/index.js";
 import { RESTORE_OBSTACLES } from "../../../core/update/index.js";
 import { BUGS, QUIET_TIMES, SAFEGUARDS } from "../spec/catalogue.js";

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { RESTORE_OBSTACLES } from "../../../core/update/index.js";
 import { EXPLORED_APIS, type Mix } from "../../../core/workload/index.js";
 import { ACTION_ROWS, type Action, FLEETCTL_ACTIONS, SYSTEMCTL_VERBS } from "../actions/index.js";

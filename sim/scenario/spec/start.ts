@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import type { Micros, NodeIndex } from "../../../core/kernel/index.js";
 import type { Note } from "../../../core/rollout/index.js";
 import type { SlotHealth } from "../../../core/update/index.js";

@@ -1,0 +1,51 @@
+import { Command, Option } from "commander";
+import { programOption } from "../../flags/program.js";
+import { propertiesOption, refuseMistake } from "../../flags/properties.js";
+import {
+  invariantsOption,
+  logOptions,
+  planOptions,
+  SCENARIO_ARGUMENT,
+  SEED_MAX,
+  scenarioOptions,
+  wholeNumber,
+} from "../../flags/scenario.js";
+import { formatOption } from "../../terminal/data.js";
+import type { RunFlags } from "./run.js";
+
+/** `orrery run SCENARIO`: runs a scenario once, writes its log and prints a report. */
+export function runCommand(): Command {
+  const command = new Command("run")
+    .description("run a scenario in the simulator and report what happened")
+    .argument("[scenario]", `${SCENARIO_ARGUMENT}; without it, the command lists these`)
+    .option("-s, --seed <n>", "random seed", wholeNumber(0, SEED_MAX), 1)
+    .option("--json", "print the report as JSON")
+    .addOption(formatOption())
+    .option("-q, --quiet", "hide the progress")
+    .option("--verbose", "on a terminal, print the whole report, as in a pipe")
+    .addOption(
+      new Option("--brief", "in a pipe, print one screen, as on a terminal").conflicts([
+        "verbose",
+        "json",
+        "format",
+      ]),
+    )
+    .addOption(invariantsOption())
+    .addOption(programOption().conflicts("counterfactual"))
+    .addOption(propertiesOption());
+  return planOptions(scenarioOptions(logOptions(command)))
+    .addHelpText(
+      "after",
+      `
+Examples:
+  orrery run
+  orrery run first-light --seed 42 --out run.orlog && orrery replay run.orlog
+  orrery run etcd-855-update-cascade --counterfactual
+  orrery run first-light --seed 3 --faults 1,2 --bug raft-vote-not-persisted`,
+    )
+    .action(async (path: string | undefined, flags: RunFlags) => {
+      // Loaded late, so that the script which prints the help can leave the simulator out.
+      const { run } = await import("./run.js");
+      await run(path, flags, command).catch(refuseMistake);
+    });
+}

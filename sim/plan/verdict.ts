@@ -43,11 +43,13 @@ export async function judge(
   // These can only hold hosts back, so they can't break a limit on hosts that are down or exposed.
   const worse = hung.length === digests.length ? [] : await worries(plan, digests, run);
   const unknown = [...anyWay, ...worse];
+  // These leave the verdict as it is, but the rollout may hang on another host than the named one.
+  const earlier = hung.length === digests.length ? lastingHolds(plan) : [];
   let verdict: PlanVerdict = forecast.unfinishedPpm > 0 ? "incomplete" : "done";
   if (hung.length > 0) verdict = hung.length === digests.length ? "hangs" : "may-hang";
   return {
     verdict: unknown.length > 0 ? "unknown" : verdict,
-    unknown,
+    unknown: [...unknown, ...some(earlier)],
     limits: limits.map((limit) => {
       const holds = isWithin(forecast, limit);
       // The share of futures that hang is no probability, since the scheduler's real choices aren't known.
@@ -100,7 +102,7 @@ async function worries(plan: RolloutPlan, digests: readonly Digest[], run: Run):
   );
   reasons["doubts-come-true"].unshift(...new Set(ofGates));
   const found = drains.replaces ? some(pods.filter(isTied).map(tiedText)) : [];
-  found.push(...some(lastingHolds(drains, snapshot)));
+  found.push(...some(lastingHolds(plan)));
   found.push(...some([...new Set(digests.flatMap(lockedOut))]));
   const mayMatter = snapshot.budgets.length > 0 || ofGates.length > 0;
   for (const worry of ["failures-last", "doubts-come-true"] as const) {
@@ -120,7 +122,9 @@ async function worries(plan: RolloutPlan, digests: readonly Digest[], run: Run):
 }
 
 /** A controller that reboots a node when the drain's time is up waits for no pod for ever. */
-function lastingHolds({ settings }: PlannedDrains, snapshot: Snapshot): string[] {
+function lastingHolds({ drains }: RolloutPlan): string[] {
+  if (drains?.snapshot == null) return [];
+  const { settings, snapshot } = drains;
   const { afterTimeout, drain, drainTimeout } = settings;
   if (drain === null || (drainTimeout !== null && afterTimeout === "reboot")) return [];
   return snapshot.pods

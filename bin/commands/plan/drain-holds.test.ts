@@ -72,3 +72,13 @@ test("a held pod makes a rollout unknown, unless the controller reboots anyway",
   });
   expect((await plan(`${rollout} --policy fluo`, files)).code).toBe(0);
 });
+
+test("a rollout that is sure to hang also names the pod that may stop it earlier", async () => {
+  const blocked = [...pods("db", [2]), budget("db", { maxUnavailable: 0 })];
+  const files = { a: list(...nodes(2), ...pods("web", [1], FINALIZER), ...blocked) };
+  const { text } = await plan("rollout -n 2 -w 1 --json", files);
+  expect(JSON.parse(text).rollouts[0]).toMatchObject({
+    verdict: "hangs",
+    unknown: [expect.stringMatching(/^shop\/web-0: .*finalizer/)],
+  });
+});

@@ -25,6 +25,12 @@ test("a false green and a false alarm are both wrong", () => {
   expect(judge({ verdict: "hangs", hangs: [], unknown: [] }, null, [])).toBeNull();
 });
 
+test("a hang on another node is right only on a pod that was named as held", () => {
+  const said = { verdict: "hangs", hangs: [], unknown: [HELD] } as const;
+  expect(judge(said, { node: "n1", pods: [["shop/web-0"]] }, [/finalizer/])).toMatch(/earlier/);
+  expect(judge(said, { node: "n1", pods: [["shop/web-1"]] }, [/finalizer/])).toBeNull();
+});
+
 test.each([
   [{ isHeld: true }, "unknown, and ended"],
   [{ crashes: true }, null],

@@ -74,7 +74,11 @@ export function judge(
   const named = hangs.find(({ host }) => host === real.node)?.pods.map(({ pod }) => pod) ?? [];
   const isNamed = real.pods.every((names) => names.some((name) => named.includes(name)));
   if (verdict === "unknown") return `unknown, and hung on ${isNamed ? "named" : "other"} pods`;
-  if (!isNamed) return null;
+  const isHeld = (name: string): boolean => unknown.some((why) => why.startsWith(`${name}: `));
+  if (!isNamed) {
+    const isWarned = verdict === "hangs" && real.pods.every((names) => names.some(isHeld));
+    return isWarned ? "hangs, but earlier, on pods named as held" : null;
+  }
   if (verdict !== "hangs") return `${verdict}, and hung on named pods`;
   const isExact = hangs.length === 1 && named.length === real.pods.length;
   return isExact ? "hangs on just these pods" : "hangs on some of the named pods";

@@ -27,7 +27,7 @@ test("a false green and a false alarm are both wrong", () => {
 
 test("a hang on another node is right only on a pod that was named as held", () => {
   const said = { verdict: "hangs", hangs: [], unknown: [HELD] } as const;
-  expect(judge(said, { node: "n1", pods: [["shop/web-0"]] }, [/finalizer/])).toMatch(/earlier/);
+  expect(judge(said, { node: "n1", pods: [["shop/web-0"]] }, [/finalizer/])).toMatch(/as held/);
   expect(judge(said, { node: "n1", pods: [["shop/web-1"]] }, [/finalizer/])).toBeNull();
 });
 

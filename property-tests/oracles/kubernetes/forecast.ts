@@ -74,10 +74,11 @@ export function judge(
   const named = hangs.find(({ host }) => host === real.node)?.pods.map(({ pod }) => pod) ?? [];
   const isNamed = real.pods.every((names) => names.some((name) => named.includes(name)));
   if (verdict === "unknown") return `unknown, and hung on ${isNamed ? "named" : "other"} pods`;
-  const isHeld = (name: string): boolean => unknown.some((why) => why.startsWith(`${name}: `));
   if (!isNamed) {
-    const isWarned = verdict === "hangs" && real.pods.every((names) => names.some(isHeld));
-    return isWarned ? "hangs, but earlier, on pods named as held" : null;
+    const isWarnedOf = (name: string): boolean =>
+      named.includes(name) || unknown.some((why) => why.startsWith(`${name}: `));
+    const isRight = verdict === "hangs" && real.pods.every((names) => names.some(isWarnedOf));
+    return isRight ? "hangs, also on pods named as held" : null;
   }
   if (verdict !== "hangs") return `${verdict}, and hung on named pods`;
   const isExact = hangs.length === 1 && named.length === real.pods.length;

@@ -106,12 +106,8 @@ function acceptSettings(
   const path = given.ETCD_CONFIG_FILE;
   if (path) {
     const text = daemon.pid === CONTAINED_PID ? host.etcdContainer?.configFile : fileOf(host, path);
-    if (text === undefined) {
-      // A program that is not modelled may write the file.
-      noteEtcd(step, daemon.unit);
-      notifyReady(step, daemon.pid);
-      return null;
-    }
+    // A program that is not modelled may write the file.
+    if (text === undefined) return runStandIn(step, daemon);
     given = readConfigFile(path, text);
   }
   if (typeof given === "string") {
@@ -121,8 +117,18 @@ function acceptSettings(
   const environment = { ...given, ...host.etcdSetup?.flags };
   const read = memberSettings(environment, etcdConfigOf(host));
   const refusal = read.ok ? listenRefusal(environment, argv) : read.error;
-  if (refusal === null) return environment;
-  rejectSettings(step, daemon, refusal);
+  if (refusal !== null) {
+    rejectSettings(step, daemon, refusal);
+    return null;
+  }
+  // There is no DNS. A member with data doesn't ask it.
+  const asksDns = host.member === null && (environment.ETCD_DISCOVERY_SRV ?? "") !== "";
+  return asksDns ? runStandIn(step, daemon) : environment;
+}
+
+function runStandIn(step: HostStep, { pid, unit }: Daemon): null {
+  noteEtcd(step, unit);
+  notifyReady(step, pid);
   return null;
 }
 

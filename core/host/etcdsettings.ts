@@ -59,8 +59,7 @@ type MemberSettings = Pick<
  * Reads the settings of an etcd process from its environment. Settings that are not there come from
  * the scenario.
  *
- * @returns the settings, or the message with which etcd exits: in etcd's own words, or saying what
- *   is not modelled
+ * @returns the settings, or the message with which etcd exits
  */
 export function memberSettings(
   environment: Environment,
@@ -97,9 +96,6 @@ function checkBootstrap(environment: Environment): void {
     throw new Rejected(
       'multiple discovery or bootstrap flags are set. Choose one of "initial-cluster", "discovery" or "discovery-srv"',
     );
-  }
-  if ((environment.ETCD_DISCOVERY_SRV ?? "") !== "") {
-    throw new Rejected("discovery-srv is not modelled: use discovery or initial-cluster");
   }
 }
 

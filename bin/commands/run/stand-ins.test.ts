@@ -47,6 +47,7 @@ test.each([
   ["a kubelet", "UNKNOWN", KUBELET, ""],
   ["kured in a container", "UNKNOWN", unit("/usr/bin/podman run kubereboot/kured"), ""],
   ["a lock server in a quadlet", "UNKNOWN", quadlet("quay.io/coreos/airlock"), ""],
+  ["etcd with peers in DNS", "UNKNOWN", unit("/usr/bin/etcd --discovery-srv example.com"), ""],
   ["etcd in a static pod", "UNKNOWN", POD, ""],
   ["a kubelet and defaults for all processes", "UNKNOWN", KUBELET, 'processes: { "*": {} }'],
   ["a kubelet and a lasting crash", "UNHEALTHY", KUBELET, CRASH],

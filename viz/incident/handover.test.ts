@@ -54,6 +54,20 @@ test("a handover is no time without a leader, unless it is slow", () => {
   expect(outages(7000)).toEqual([{ from: 5_002_000, to: 7_000_000 }]);
 });
 
+test("polls that come late show no time without a leader, unless a member reported one", () => {
+  const header = { orrery: 2, kind: "recording", origin: { program: "orrery rollout" } } as const;
+  const stopped: Line = [5000, "a1", "etcd.stopped", { reason: "stopped" }];
+  const outages = (...lines: readonly Line[]) =>
+    leaderOutages(Timeline.of(header, recordsOf(stopped, ...lines, role(9000, "a2", "leader", 3))));
+  expect(outages()).toEqual([]);
+  expect(outages(role(6000, "a3", "follower", 2))).toEqual([{ from: 6_000_000, to: 9_000_000 }]);
+  const restart: Line[] = [
+    [5000, "a2", "etcd.stopped", { reason: "stopped" }],
+    [8000, "a2", "etcd.started", { member: "a2", cluster: "c" }],
+  ];
+  expect(outages(...restart)).toEqual([{ from: 5_000_000, to: 9_000_000 }]);
+});
+
 test("a stop that waited in vain for a successor is still traced to the operator", () => {
   const { sentence, steps } = storyOf(
     timelineOf(

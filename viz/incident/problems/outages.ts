@@ -11,6 +11,7 @@ import {
   separates,
 } from "../disturbances.js";
 import { membersAt } from "../members.js";
+import { isImported } from "../real/imported.js";
 import { availability } from "./availability.js";
 
 /** The times in which an etcd cluster was without its quorum or leader. */
@@ -114,11 +115,38 @@ export const leaderOutages = cached((timeline): readonly Span[] | null => {
       next !== null &&
       next - to < HANDOVER_MAX &&
       handovers.some((fact) => fact.host === host && fact.at >= from && fact.at <= to);
-    return isHandover ? [] : [{ from: to, to: next }];
+    if (isHandover) return [];
+    const gap = { from: to, to: next };
+    return isPolled(timeline) ? seenLeaderless(timeline, gap, reigns[i + 1]?.host) : [gap];
   });
   const cut = outages(timeline, "cluster.leader").flatMap(({ spans }) => spans);
   return merged([...gaps, ...cut, ...lostLeaders(timeline)]);
 });
+
+/** `observe` and `rollout` ask the members from time to time, so they see each change late. */
+const isPolled = (timeline: Timeline): boolean =>
+  timeline.header.kind === "recording" && !isImported(timeline);
+
+/**
+ * The part of a gap between two reigns in which a member said that it had no leader. The rest may be only the time between two
+ * polls. If the successor did not run throughout, there may have been no member to ask, so the whole gap counts.
+ */
+function seenLeaderless(timeline: Timeline, gap: Span, successor: string | undefined): Span[] {
+  if (gap.to === null) return [gap];
+  const end = gap.to;
+  const seen = [
+    ...facts(timeline, ["etcd.role", "etcd.started"], timeline.seekTime(gap.from - 1), {
+      until: timeline.seekTime(end) + 1,
+    }),
+  ].filter(({ at }) => at >= gap.from && at <= end);
+  if (seen.some(({ kind, host }) => kind === "etcd.started" && host === successor)) return [gap];
+  const roles = seen.filter(({ kind }) => kind === "etcd.role");
+  const first = roles.findIndex(({ data }) => textOf(data, "lead") === "");
+  const from = roles[first]?.at;
+  if (from === undefined) return [];
+  const to = roles.slice(first).find(({ data }) => textOf(data, "lead") !== "")?.at ?? end;
+  return to > from ? [{ from, to }] : [];
+}
 
 /** A handover takes one round of votes. If it takes longer than this, clients notice. */
 const HANDOVER_MAX = 300_000;

@@ -55,7 +55,7 @@ const INCIDENTS: readonly (readonly [name: string, sentence: RegExp])[] = [
   ["etcd-855-update-cascade", /^etcd had no quorum .* 349\.0\.0, .* makes the other members crash/],
   [
     "coreos-1838-two-reboots",
-    /^app@1\.service .* fleet could not renew the registration of worker-\d .*network between .* lost 97 %/,
+    /^app@1\.service\b.* fleet could not renew the registration of worker-\d .*network between .* lost 97 %/,
   ],
   ["partial-partition/cloudflare-2020", /elections .* because etcd-1 was cut off from etcd-3/],
 ];

@@ -106,6 +106,9 @@ stop_steps() {
 # Ends with the output of what failed, where a reader of a long text looks first.
 conclude() {
   local failed=0 name
+  if [ "${#chosen[@]}" -eq "${#names[@]}" ]; then
+    for name in "${chosen[@]}"; do printf '%-16s %s\n' "$name" "$(cat "$outputs/$name.time")"; done
+  fi
   for name in "${chosen[@]}"; do
     [ "${codes[$name]}" -ne 0 ] || continue
     failed=$((failed + 1))

@@ -106,6 +106,8 @@ export interface PodSpec {
   readonly spread: readonly Spread[];
   readonly hasEmptyDir: boolean;
   readonly gracePeriod: Micros;
+  /** Absent if no container has such a hook. */
+  readonly preStop?: PreStop;
   /** Why it may have fewer places than these rules say, each as a clause such as "its claim db isn't in the inventory". */
   readonly doubts: readonly string[];
   /** Why it may never leave its node. Absent if nothing holds it. */
@@ -117,6 +119,18 @@ export interface PodSpec {
   /** The spec of its replacement, which has no `next` itself. Absent if the replacement is equal. */
   readonly next?: PodSpec;
 }
+
+/** What the `preStop` hooks of a pod do before its containers get SIGTERM. */
+export interface PreStop {
+  /** The longest sleep among them. */
+  readonly sleep: Micros;
+  /** One of them runs something else, which may take the whole grace period. */
+  readonly isOpenEnded: boolean;
+}
+
+/** How long a pod takes to stop, if its containers take `time` after SIGTERM. The kubelet kills them after the grace period. */
+export const stopTimeOf = ({ gracePeriod, preStop }: PodSpec, time: Micros): Micros =>
+  Math.min(gracePeriod, (preStop?.sleep ?? 0) + time);
 
 /** The spec with which a pod comes back after its deletion. */
 export const replacementSpec = (spec: PodSpec): PodSpec => spec.next ?? spec;

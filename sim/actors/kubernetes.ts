@@ -8,7 +8,7 @@ import {
 } from "../../core/drain-controller/index.js";
 import { bootIdOf, type HostFact, type HostState } from "../../core/host/index.js";
 import { type Generator, type Micros, type NodeIndex, SECOND } from "../../core/kernel/index.js";
-import { type Behaviour, Cluster, ControlPlane } from "../../core/kubernetes/index.js";
+import { type Behaviour, Cluster, ControlPlane, stopTimeOf } from "../../core/kubernetes/index.js";
 import {
   answerFromModel,
   type DrainPolicy,
@@ -249,7 +249,7 @@ function startPlane(
   plane.behaviour = {
     ...atOnce,
     startTime: () => drawFrom(random, spec.podStart),
-    stopTime: (pod) => Math.min(pod.spec.gracePeriod, drawFrom(random, spec.podStop)),
+    stopTime: (pod) => stopTimeOf(pod.spec, drawFrom(random, spec.podStop)),
   };
   return plane;
 }

@@ -14,7 +14,13 @@ import {
   type Micros,
   permutation,
 } from "../../core/kernel/index.js";
-import { type Choice, Cluster, ControlPlane, replacingOf } from "../../core/kubernetes/index.js";
+import {
+  type Choice,
+  Cluster,
+  ControlPlane,
+  replacingOf,
+  stopTimeOf,
+} from "../../core/kubernetes/index.js";
 import type { Trouble, TroubledPod } from "../../core/plan/index.js";
 import { DrainTroubles } from "./drain-troubles.js";
 import { drawFrom, type HostTimes } from "./host-times.js";
@@ -205,7 +211,10 @@ export class ControlledReboots implements RebootStrategy {
       choice: CHOICES[seed % CHOICES.length] ?? "emptiest",
       random,
       startTime: () => drawFrom(podStart, random),
-      stopTime: ({ spec }) => Math.min(spec.gracePeriod, drawFrom(podStop, random)),
+      stopTime: ({ spec }) => {
+        const time = stopTimeOf(spec, drawFrom(podStop, random));
+        return worry === "hooks-last" && spec.preStop?.isOpenEnded ? spec.gracePeriod : time;
+      },
       failuresLast: worry === "failures-last",
       doubtsComeTrue: worry === "doubts-come-true",
     });

@@ -54,7 +54,7 @@ export interface PlannedDrains {
   readonly podStart: PlannedSpan;
   readonly podStop: PlannedSpan;
   /** Something that the snapshot doesn't say turns out badly. See `Behaviour`. */
-  readonly worry?: "failures-last" | "doubts-come-true";
+  readonly worry?: "failures-last" | "doubts-come-true" | "hooks-last";
 }
 
 export interface PlannedHost {

@@ -1,3 +1,4 @@
+import type { Micros } from "../../core/kernel/index.js";
 import {
   heldText,
   holdsOf,
@@ -15,6 +16,7 @@ import {
   type RolloutForecast,
   type Trouble,
 } from "../../core/plan/index.js";
+import { formatDuration } from "../../core/view/index.js";
 import type { Digest } from "./digest.js";
 import type { Forecast } from "./forecast.js";
 import type { PlannedDrains, RolloutPlan } from "./rollout-plan.js";
@@ -84,6 +86,7 @@ async function worries(plan: RolloutPlan, digests: readonly Digest[], run: Run):
   if (drains?.snapshot == null) return [];
   const { snapshot } = drains;
   const pods = snapshot.pods.filter((pod) => isLive(pod) && moves(snapshot, pod));
+  const patience = patienceOf(drains);
   const reasons: Record<NonNullable<PlannedDrains["worry"]>, string[]> = {
     "failures-last": pods.flatMap((pod) =>
       pod.isFailing
@@ -95,6 +98,11 @@ async function worries(plan: RolloutPlan, digests: readonly Digest[], run: Run):
         (doubt) => `a drain fails if ${name} finds no place, and ${doubt}`,
       ),
     ),
+    "hooks-last": pods.flatMap(({ name, spec }) =>
+      spec.preStop?.isOpenEnded && spec.gracePeriod >= patience
+        ? `a drain fails if the preStop hook of ${name} uses its grace period of ${formatDuration(spec.gracePeriod)}`
+        : [],
+    ),
   };
   const gates = pods.flatMap(({ spec }) => replacementSpec(spec).gates ?? []);
   const ofGates = gates.flatMap(({ doubt, webhook }) =>
@@ -105,8 +113,8 @@ async function worries(plan: RolloutPlan, digests: readonly Digest[], run: Run):
   found.push(...some(lastingHolds(plan)));
   found.push(...some([...new Set(digests.flatMap(lockedOut))]));
   const mayMatter = snapshot.budgets.length > 0 || ofGates.length > 0;
-  for (const worry of ["failures-last", "doubts-come-true"] as const) {
-    if (reasons[worry].length === 0 || !mayMatter) continue;
+  for (const worry of ["failures-last", "doubts-come-true", "hooks-last"] as const) {
+    if (reasons[worry].length === 0 || !(mayMatter || worry === "hooks-last")) continue;
     const others = await run(
       { ...plan, drains: { ...drains, worry } },
       Math.min(digests.length, FUTURES_OF_WORRY),
@@ -119,6 +127,15 @@ async function worries(plan: RolloutPlan, digests: readonly Digest[], run: Run):
     if (isWorse) found.push(...some(reasons[worry]));
   }
   return found;
+}
+
+/** The shortest time after which the controller gives up a drain. One that only retries waits for ever. */
+function patienceOf({ settings }: PlannedDrains): Micros {
+  const limits = settings.pools.flatMap(({ procedure }) => {
+    const { afterTimeout, deadline, drainTimeout } = { ...settings, ...procedure };
+    return [deadline, afterTimeout === "retry" ? null : drainTimeout];
+  });
+  return Math.min(...limits.map((limit) => limit ?? Number.POSITIVE_INFINITY));
 }
 
 /** A controller that reboots a node when the drain's time is up waits for no pod for ever. */

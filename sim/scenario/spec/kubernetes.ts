@@ -109,6 +109,7 @@ const ownSpec = z.strictObject({
   ),
   hasEmptyDir: flag,
   gracePeriod: z.number().min(0),
+  preStop: z.strictObject({ sleep: z.number().min(0), isOpenEnded: flag }).exactOptional(),
   doubts: texts,
   refusal: text.exactOptional(),
   gates: z.array(gate).exactOptional(),

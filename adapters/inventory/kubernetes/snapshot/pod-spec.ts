@@ -14,6 +14,7 @@ import {
 import type { Field } from "../../field.js";
 import { requestsOf } from "../requests.js";
 import { finalizerHolds } from "./holds.js";
+import { joinHooks, readHook } from "./pre-stop.js";
 import {
   readEffect,
   readInteger,
@@ -44,6 +45,11 @@ export function readSpec(pod: Field, namespace: string): SpecDraft {
   const selector = selectorOf(readLabels(spec.get("nodeSelector")));
   const volumes = spec.get("volumes").items();
   const priority = readInteger(spec.get("priority"));
+  const preStop = joinHooks(
+    lastingContainers(spec).flatMap(
+      (each) => readHook(each.get("lifecycle", "preStop").value) ?? [],
+    ),
+  );
   const terms = (kind: string): AffinityTerm[] =>
     spec
       .get("affinity", kind, REQUIRED)
@@ -73,6 +79,7 @@ export function readSpec(pod: Field, namespace: string): SpecDraft {
       .map((each) => readSpread(each, labels)),
     hasEmptyDir: volumes.some((each) => !each.get("emptyDir").isMissing),
     gracePeriod: (readInteger(spec.get("terminationGracePeriodSeconds")) ?? 30) * SECOND,
+    ...(preStop !== null && { preStop }),
     holds: finalizerHolds(pod),
     doubts: DOUBTS.flatMap(([applies, doubt]) => (applies(spec) ? [doubt] : [])),
   };
@@ -108,14 +115,19 @@ function readToleration(toleration: Field): Toleration {
   };
 }
 
-/** Those of containers and sidecars. In the host's network every port is one of the host. */
-function readPorts(spec: Field): HostPort[] {
+/** The containers and the sidecars. */
+function lastingContainers(spec: Field): Field[] {
   const sidecars = spec
     .get("initContainers")
     .items()
     .filter((each) => each.get("restartPolicy").text() === "Always");
+  return [...sidecars, ...spec.get("containers").items()];
+}
+
+/** In the host's network every port is one of the host. */
+function readPorts(spec: Field): HostPort[] {
   const isOfHost = spec.get("hostNetwork").flag();
-  return [...sidecars, ...spec.get("containers").items()]
+  return lastingContainers(spec)
     .flatMap((container) => container.get("ports").items())
     .map((each) => ({
       port:

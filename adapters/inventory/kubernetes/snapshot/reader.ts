@@ -334,6 +334,7 @@ export class SnapshotReader {
       priority: priority ?? ofClass?.value ?? 0,
       mayPreempt: draft.mayPreempt && ofClass?.mayPreempt !== false,
       doubts,
+      ...(draft.preStop !== undefined && { preStop: draft.preStop }),
       ...(holds.length > 0 && { holds }),
       ...(draft.refusal !== undefined && { refusal: draft.refusal }),
       ...(draft.gates !== undefined && { gates: draft.gates }),

@@ -1,5 +1,6 @@
 import { type Field, isObject } from "../../field.js";
 import { readQuantity } from "../../quantity.js";
+import { withoutCommand } from "./pre-stop.js";
 
 export type Json = Readonly<Record<string, unknown>>;
 
@@ -42,10 +43,9 @@ function hostOf(handler: unknown): Json | undefined {
 
 function containerHeritage(container: Json): Json {
   const { image, lifecycle, name, ports, resources, restartPolicy, securityContext } = container;
-  const [postStart, preStop] = [
-    hostOf(mapOf(lifecycle).postStart),
-    hostOf(mapOf(lifecycle).preStop),
-  ];
+  const postStart = hostOf(mapOf(lifecycle).postStart);
+  const hook = withoutCommand(mapOf(lifecycle).preStop);
+  const preStop = hook && { ...hook, ...hostOf(mapOf(lifecycle).preStop) };
   return {
     name,
     image,

@@ -19,6 +19,7 @@ const KINDS = new Map([
   ["priorityclasses", "priorityclass"],
   ["resourcequotas", "resourcequota"],
   ["resourcequota", "resourcequota"],
+  ["nodepools", "nodepool"],
   ["services", "service"],
   ["limitranges", "limitrange"],
   ["node", "node"],
@@ -81,7 +82,7 @@ const LAYOUTS: readonly Layout[] = [
     // The support bundle of Troubleshoot
     sign: /(?:^|\/)cluster-resources\/nodes\.json$/,
     files: [
-      /(?:^|\/)cluster-resources\/custom-resources\/(plans(?=\.upgrade\.cattle)|machineconfigpools)[^/]*(?:\/[^/]+)?(?<!-errors)\.json$/,
+      /(?:^|\/)cluster-resources\/custom-resources\/(plans(?=\.upgrade\.cattle)|nodepools(?=\.karpenter)|machineconfigpools)[^/]*(?:\/[^/]+)?(?<!-errors)\.json$/,
       /(?:^|\/)cluster-resources\/([^/]+)(?:\/[^/]+)?\.json$/,
     ],
     doubts: bundleDoubts,

@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { isatty } from "node:tty";
 import type { Doubt } from "../../core/capacity/index.js";
+import { AUTOSCALER_STATUS } from "./kubernetes/index.js";
 import type { InventoryFile } from "./read.js";
 
 /** kubectl could not be run, or could not list the nodes. The message is its own. */
@@ -15,6 +16,8 @@ interface Listing {
   readonly about: Doubt["about"] | null;
   /** A cluster without this custom resource doesn't have its controller either. */
   readonly isCustom?: true;
+  /** Only objects of this name are listed, because the others may be large or secret. */
+  readonly name?: string;
 }
 
 const PLANS = "plans.upgrade.cattle.io";
@@ -38,6 +41,8 @@ const LISTINGS: readonly Listing[] = [
   { resource: "csinodes.storage.k8s.io", about: "placement" },
   { resource: "namespaces", about: "placement" },
   { resource: "priorityclasses.scheduling.k8s.io", about: "placement" },
+  { resource: "nodepools.karpenter.sh", about: "placement", isCustom: true },
+  { resource: "configmaps", about: "placement", name: AUTOSCALER_STATUS },
   { resource: "daemonsets.apps", about: "policy" },
   {
     resource: "machineconfigpools.machineconfiguration.openshift.io",
@@ -51,8 +56,12 @@ const LISTINGS: readonly Listing[] = [
 export const COLLECT_COMMAND =
   "kubectl get no,po,pdb,pv,pvc,ns,svc,rs,rc,deploy,sts,pc,quota,limits,csinodes,validatingwebhookconfigurations,mutatingwebhookconfigurations -A -o json";
 
-/** The settings of the system-upgrade-controller. No other ConfigMap is read. */
-const SETTINGS = "--field-selector=metadata.name=default-controller-env";
+/** The settings of the system-upgrade-controller. */
+const SETTINGS: Listing = {
+  resource: "configmaps",
+  about: "policy",
+  name: "default-controller-env",
+};
 
 /** For each listing. kubectl asks for 500 objects at a time, and each of these requests has the shorter limit. */
 const TIMEOUT_MS = 30 * 60_000;
@@ -67,10 +76,13 @@ export function* listCluster(
   context: string,
   program = "kubectl",
 ): Generator<InventoryFile | Doubt> {
-  function* list(
-    { about, isCustom, resource }: Listing,
-    ...more: string[]
-  ): Generator<InventoryFile | Doubt> {
+  function* list({
+    about,
+    isCustom,
+    name: only,
+    resource,
+  }: Listing): Generator<InventoryFile | Doubt> {
+    const more = only === undefined ? [] : [`--field-selector=metadata.name=${only}`];
     const [name = ""] = resource.split(".");
     const kind = name.replace(/(?<=ss)es$|s$/, "");
     const flags = ["--all-namespaces", "--output=json", `--context=${context}`, REQUEST_TIMEOUT];
@@ -79,7 +91,7 @@ export function* listCluster(
       const failure = run(program, ["get", resource, ...flags, ...more], output);
       if (failure === null) {
         yield { file: `kubectl get ${name}`, kind, content: { parts: partsOf(output) } };
-        if (resource === PLANS) yield* list({ resource: "configmaps", about }, SETTINGS);
+        if (resource === PLANS) yield* list(SETTINGS);
       } else if (about === null) throw new KubectlError(failure);
       else if (/forbidden/i.test(failure))
         yield { about, kind, reason: `kubectl may not list ${name}` };

@@ -4,6 +4,7 @@ import { budgetStatus } from "./eviction.js";
 import { type Misfit, misfitsOf } from "./filters.js";
 import { type GateWait, gateWaitOf } from "./gates.js";
 import { podTitle } from "./objects.js";
+import { growthDoubt } from "./pools.js";
 
 /** A pod without a place, and why it has none. Without `misfits` and `refusal` it waits for another pod of its StatefulSet. */
 export interface Homeless extends Partial<GateWait> {
@@ -41,7 +42,8 @@ export function homelessOf(cluster: Cluster, id: number): Homeless {
   const wait = gateWaitOf(cluster, cluster.pod(id));
   if (wait !== null) return { pod: name, isReplacement: true, misfits: [], ...wait };
   const misfits = misfitsOf(cluster, spec);
-  const fitsNowhere = misfits.reduce((sum, { nodes }) => sum + nodes, 0) === cluster.nodes.length;
+  const existing = cluster.nodes.filter(({ isSpare }) => !isSpare).length;
+  const fitsNowhere = misfits.reduce((sum, { nodes }) => sum + nodes, 0) === existing;
   return { pod: name, isReplacement: generation > 0, misfits: fitsNowhere ? misfits : [] };
 }
 
@@ -86,11 +88,9 @@ function budgetCause(cluster: Cluster, id: number): WithoutPod<Blocker> {
   }
   if (waiting !== undefined) {
     const homeless = homelessOf(cluster, waiting);
-    return {
-      cause: homeless.refusal === undefined ? "no-place" : "not-admitted",
-      ...block,
-      homeless,
-    };
+    if (homeless.refusal !== undefined) return { cause: "not-admitted", ...block, homeless };
+    const growth = growthDoubt(cluster, cluster.pod(waiting).spec);
+    return { cause: "no-place", ...block, doubt: doubt ?? growth, homeless };
   }
   const unready = missing.map((each) => podTitle(cluster.pod(each)));
   return { cause: "unready-pods", ...block, unready };

@@ -42,6 +42,8 @@ export class Cluster {
   /** For each owner, its workload. */
   readonly workloads: readonly Workload[];
   readonly lowestPriority: number;
+  /** The nodes from this number on are or were spare. */
+  readonly firstSpare: number;
   readonly #nodes: Node[];
   readonly #pods: Pod[];
   readonly #podsOn: number[][];
@@ -73,6 +75,7 @@ export class Cluster {
     this.owned = owners.map(() => new PodSet("staying"));
     this.workloads = workloadsOf(snapshot);
     this.lowestPriority = lowest;
+    this.firstSpare = nodes.findLastIndex(({ copy }) => copy === undefined) + 1;
     this.#rules = rules;
     this.#nodes = [...nodes];
     this.#pods = [...pods];
@@ -140,8 +143,11 @@ export class Cluster {
     return amounts;
   }
 
-  /** Changes whether a node is cordoned or ready, or its taints. */
-  changeNode(id: number, change: Partial<Pick<Node, "isCordoned" | "isReady" | "taints">>): void {
+  /** Changes whether a node is cordoned, ready or spare, or its taints. */
+  changeNode(
+    id: number,
+    change: Partial<Pick<Node, "isCordoned" | "isReady" | "isSpare" | "taints">>,
+  ): void {
     const was = this.node(id);
     this.#steps.push({ node: id, was });
     this.#nodes[id] = { ...was, ...change };

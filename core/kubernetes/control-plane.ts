@@ -13,6 +13,7 @@ import {
   type Taint,
 } from "./objects.js";
 import { ownerOf, replacingOf, waitsForSibling } from "./owners.js";
+import { spareFor } from "./pools.js";
 import { findPreemption } from "./preemption.js";
 import { type Choice, chooseNode } from "./scheduler.js";
 import { CORDON, covers, NOT_READY, selectsNode, UNREACHABLE } from "./selectors.js";
@@ -29,7 +30,7 @@ export interface Behaviour {
   stopTime(pod: Pod): Micros;
   /** Whether the replacement of a failing pod fails too. */
   readonly failuresLast?: boolean;
-  /** Whether pods with `doubts` find no place, and gates with a `doubt` apply. */
+  /** Whether pods with `doubts` find no place, gates with a `doubt` apply, and pools with one don't grow. */
   readonly doubtsComeTrue?: boolean;
   /** Whether pods with a hold on their deletion stay for ever. */
   readonly holdsLast?: boolean;
@@ -49,6 +50,9 @@ export type PodEvent =
 
 /** The API adds this toleration to pods that have none for a node that is down. */
 const DEFAULT_TOLERATION: Micros = 5 * MINUTE;
+
+/** From a pod without a place until a new node is ready for it. */
+const NODE_START: Micros = 2 * MINUTE;
 
 const NONE_STUCK: ReadonlyMap<PodSpec, number> = new Map();
 
@@ -368,9 +372,15 @@ export class ControlPlane {
       ? preferred
       : chooseNode(cluster, pod, behaviour.choice, behaviour.random);
     const preemption = chosen === null ? findPreemption(cluster, pod.spec) : null;
-    const node = chosen ?? preemption?.node;
-    if (node === undefined) return false;
+    const node =
+      chosen ?? preemption?.node ?? spareFor(cluster, pod.spec, behaviour.doubtsComeTrue === true);
+    if (node === null) return false;
     let free = this.#now;
+    if (cluster.node(node).isSpare) {
+      cluster.changeNode(node, { isSpare: false });
+      this.#open(node);
+      free += NODE_START;
+    }
     for (const victim of preemption?.victims ?? []) {
       this.#delete(victim, "preempted");
       free = Math.max(free, cluster.pod(victim).due ?? free);

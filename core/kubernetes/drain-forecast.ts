@@ -15,7 +15,8 @@ import {
 import { gateWaitOf } from "./gates.js";
 import { idleBudgets, interruptedBy, mayReturn } from "./harms.js";
 import type { NodeDrain } from "./node-drain.js";
-import { isHeld, isLive, replacementSpec, type Snapshot } from "./objects.js";
+import { isHeld, isLive, type NodePool, replacementSpec, type Snapshot } from "./objects.js";
+import { addedNodes, poolDoubt, poolOf, withSpareNodes } from "./pools.js";
 
 /** The answer of `orrery plan drain`. */
 export interface DrainForecast {
@@ -40,12 +41,14 @@ const triesFor = (pods: number): number => Math.max(3, Math.min(40, Math.floor(1
  * @param gaps - what the snapshot is known to lack, as clauses. With any, no drain is sure to end.
  */
 export function drainForecast(
-  snapshot: Snapshot,
+  given: Snapshot,
   lists: readonly (readonly number[])[],
   options: DrainOptions,
   gaps: readonly string[] = [],
   progress?: (done: number, total: number) => void,
 ): DrainForecast {
+  const atOnce = lists.reduce((most, { length }) => Math.max(most, length), 1);
+  const snapshot = withSpareNodes(given, atOnce, false);
   const plane = new ControlPlane(new Cluster(snapshot), behaviourOf(0));
   plane.settle();
   const pods = snapshot.pods.filter(isLive).length;
@@ -125,6 +128,8 @@ type Outcome = Required<
   /** Clauses about replacements that still wait for a webhook at the end, and about those that always will. */
   readonly gated: readonly string[];
   readonly lockedOut: readonly string[];
+  /** The pool of each node that the drain has made it add. */
+  readonly grown: readonly NodePool[];
 };
 
 function judge(
@@ -177,6 +182,7 @@ function judge(
     interrupted: likely.interrupted,
     lost: given.force ? likely.lost : [],
     returning: likely.returning,
+    ...(likely.grown.length > 0 && { added: likely.grown.map(({ title }) => title) }),
     unsure,
   };
 }
@@ -206,7 +212,13 @@ function verdictOf(
       { failuresLast: true },
       failing.map((pod) => `${pod} isn't ready, so its replacement may not be`),
     ],
-    [{ doubtsComeTrue: true }, unsure.map(({ doubt, pod }) => `${pod}: ${doubt}`)],
+    [
+      { doubtsComeTrue: true },
+      [
+        ...new Set(likely.grown.flatMap(poolDoubt)),
+        ...unsure.map(({ doubt, pod }) => `${pod}: ${doubt}`),
+      ],
+    ],
   ] as const;
   for (const [more, doubts] of tries === 0 ? [] : worries) {
     const blockers = doubts.length === 0 ? [] : run(0, more).blockers;
@@ -239,6 +251,7 @@ function outcomeOf(
 ): Outcome {
   const { cluster } = plane;
   const first = cluster.pods.length;
+  const earlier = new Set(addedNodes(cluster));
   const shuffle = (pods: number[]): number[] =>
     isShuffled ? permutation(behaviour.random, pods.length).map((i) => pods[i] as number) : pods;
   return plane.tentatively(() => {
@@ -268,6 +281,9 @@ function outcomeOf(
         : { ...wait, text: `the replacement of ${pod.name} ${wait.refusal}` };
     });
     return {
+      grown: addedNodes(cluster).flatMap((node) =>
+        earlier.has(node) ? [] : (poolOf(cluster, node) ?? []),
+      ),
       gated: waits.map(({ text }) => text),
       lockedOut: waits.flatMap(({ isLockedOut, text }) => (isLockedOut ? text : [])),
       blockers,

@@ -67,11 +67,11 @@ export class Fit {
   isWelcome(id: number): boolean {
     const node = this.#cluster.node(id);
     const { tolerations } = this.#rules.spec;
-    if (node.isCordoned && !tolerates(tolerations, CORDON)) return false;
+    if (node.isSpare || (node.isCordoned && !tolerates(tolerations, CORDON))) return false;
     return barringTaint(node, tolerations) === null;
   }
 
-  /** The first filter that any node fails; null if the pod fits. */
+  /** The first filter that any node fails, also a spare one; null if the pod fits. */
   misfit(id: number): Misfit | null {
     const node = this.#cluster.node(id);
     const { nodeAffinity, tolerations, volumes } = this.#rules.spec;
@@ -170,7 +170,8 @@ export function nodesFor(cluster: Cluster, spec: PodSpec): number[] {
 /** Why a pod fits on no more nodes, like the scheduler's "0/5 nodes are available". The most common reason comes first. */
 export function misfitsOf(cluster: Cluster, spec: PodSpec): (Misfit & { nodes: number })[] {
   const fit = new Fit(cluster, spec);
-  const { candidates } = fit;
+  const exists = (node: number): boolean => !cluster.node(node).isSpare;
+  const candidates = fit.candidates.filter(exists);
   const reasons = new Map<string, Misfit & { nodes: number }>();
   const add = (misfit: Misfit | null, nodes: number): void => {
     if (misfit === null || nodes === 0) return;
@@ -178,8 +179,11 @@ export function misfitsOf(cluster: Cluster, spec: PodSpec): (Misfit & { nodes: n
     reasons.set(id, { ...misfit, nodes: nodes + (reasons.get(id)?.nodes ?? 0) });
   };
   for (const node of candidates) add(fit.misfit(node), 1);
-  const wanted = cluster.topology.selected(spec.nodeAffinity).length;
-  add({ filter: "node-affinity", detail: "" }, cluster.nodes.length - wanted);
+  const wanted = cluster.topology.selected(spec.nodeAffinity).filter(exists).length;
+  add(
+    { filter: "node-affinity", detail: "" },
+    cluster.nodes.filter(({ isSpare }) => !isSpare).length - wanted,
+  );
   add({ filter: "volume", detail: "" }, wanted - candidates.length);
   return [...reasons.values()].sort((a, b) => b.nodes - a.nodes);
 }

@@ -42,6 +42,7 @@ export {
   type Labels,
   NODE_NAME,
   type Node,
+  type NodePool,
   type NodeTerms,
   type Owner,
   PLAIN_SPEC,
@@ -62,6 +63,7 @@ export {
   withReleasedBudgets,
 } from "./objects.js";
 export { ownerKind, ownerOf, replacingOf } from "./owners.js";
+export { poolDoubt, withSpareNodes } from "./pools.js";
 export { findPreemption, type Preemption } from "./preemption.js";
 export { type Choice, chooseNode } from "./scheduler.js";
 export { CORDON, selectorOf, selects, selectsNode } from "./selectors.js";

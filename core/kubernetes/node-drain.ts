@@ -27,6 +27,8 @@ export interface NodeDrain {
   readonly preempted: readonly string[];
   /** Workloads that are without a ready pod for some time, such as "Deployment shop/web". */
   readonly interrupted: readonly string[];
+  /** For each node that is added to make room, the title of its pool. Absent if there is none. */
+  readonly added?: readonly string[];
   /** Pods that may never leave, and for which the drain would then wait. */
   readonly held?: readonly HeldPod[];
   /** Pods that `--force` deletes, and that nothing replaces. */

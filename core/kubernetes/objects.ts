@@ -8,6 +8,25 @@ export interface Snapshot {
   readonly budgets: readonly Budget[];
   /** Those with labels that rules may select. Others have only the label with their name. */
   readonly namespaces: readonly { readonly name: string; readonly labels: Labels }[];
+  /** Absent if no platform adds nodes. */
+  readonly pools?: readonly NodePool[];
+}
+
+/** Nodes of which a platform can make more. */
+export interface NodePool {
+  /** Such as "Karpenter's pool default". */
+  readonly title: string;
+  readonly nodes: readonly number[];
+  /** An autoscaler adds a node for each pod without a place. A surge adds one to a zone, and only while the platform upgrades the pool. */
+  readonly growth: "autoscaler" | "surge";
+  /** What new nodes may have in all, with their number as `nodes`. Other resources have no limit. */
+  readonly room: Quantities;
+  /** It also makes nodes of other sizes than the present ones. */
+  readonly choosesSizes?: true;
+  /** Why it may not grow after all, as a clause. */
+  readonly doubt?: string;
+  /** Why the platform itself doesn't replace some of the nodes, as clauses. */
+  readonly holds?: readonly string[];
 }
 
 export type Labels = Readonly<Record<string, string>>;
@@ -55,6 +74,10 @@ export interface Node {
   readonly isCordoned: boolean;
   /** Whether its kubelet starts and stops pods. The scheduler doesn't look at this, only at the taints that follow from it. */
   readonly isReady: boolean;
+  /** It doesn't exist until its pool adds it. See `withSpareNodes`. */
+  readonly isSpare?: boolean;
+  /** For a node that is or was spare: the number of its pool, and that of the node which it is a copy of. */
+  readonly copy?: { readonly pool: number; readonly of: number };
 }
 
 /** Pods with some labels, in the listed namespaces and those that `namespaceSelector` matches. */

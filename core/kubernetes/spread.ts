@@ -44,7 +44,8 @@ function countingOf(cluster: Cluster, rules: Rules, index: number): Counting {
   const key = keysOf(rules)[index] as string;
   const known = countings.get(cluster) ?? new Map<string, Counting>();
   countings.set(cluster, known);
-  const nodeVersion = honorsTaints ? cluster.nodeVersion : 0;
+  const canGrow = cluster.firstSpare < cluster.nodes.length;
+  const nodeVersion = honorsTaints || canGrow ? cluster.nodeVersion : 0;
   const last = known.get(key);
   if (last?.nodeVersion === nodeVersion) return last;
   const needed = spread.map((each) => cluster.topology.domains(each.topologyKey));
@@ -53,7 +54,7 @@ function countingOf(cluster: Cluster, rules: Rules, index: number): Counting {
   const isSeen = new Uint8Array(cluster.nodes.length);
   let domains = 0;
   for (const node of cluster.topology.selected(honorsAffinity ? nodeAffinity : [])) {
-    if (needed.some((of) => of[node] === -1)) continue;
+    if (needed.some((of) => of[node] === -1) || cluster.node(node).isSpare) continue;
     if (honorsTaints && barringTaint(cluster.node(node), tolerations) !== null) continue;
     isCounted[node] = 1;
     const domain = domainOf[node] as number;

@@ -1,7 +1,8 @@
 import type { Inventory } from "../../core/capacity/index.js";
 import { globMatches } from "../../core/kernel/index.js";
-import { isLive } from "../../core/kubernetes/index.js";
+import { isLive, type NodePool } from "../../core/kubernetes/index.js";
 import { relationOf } from "../../core/policy/index.js";
+import { namesText } from "../../core/view/index.js";
 import { emptyPools } from "./plan-drains.js";
 import type { PlannedRollout, RolloutRequest } from "./request.js";
 import type { PlannedDrains, RolloutPlan } from "./rollout-plan.js";
@@ -73,6 +74,7 @@ function warningsOf(
       groups.has(name) ? [] : `no host is in the group ${name}`,
     ),
     ...assumedFlags(policy, drains),
+    ...assumedGrowth(drains),
     ...emptyPools(drains?.nodes ?? [], pools).map((name) => `no host is in the pool ${name}`),
     ...released.flatMap(({ name }) =>
       budgets.some((each) => globMatches(name, each.name)) ? [] : `no budget is named ${name}`,
@@ -110,4 +112,20 @@ function assumedFlags(
       ? []
       : `the plan evicts ${pod.name}, but orrery rollout does so only with drain: { ${key}: true }`,
   );
+}
+
+function assumedGrowth(drains: PlannedDrains | undefined): string[] {
+  const titles = (wanted: NodePool["growth"]): string[] =>
+    (drains?.snapshot?.pools ?? []).flatMap(({ growth, title }) =>
+      growth === wanted ? title : [],
+    );
+  const [scaled, surging] = [titles("autoscaler"), drains?.isByPlatform ? titles("surge") : []];
+  return [
+    ...(scaled.length > 0 ? [`pods without a place get a new node in ${namesText(scaled)}`] : []),
+    ...(surging.length > 0
+      ? [
+          `the upgrade adds a surge node to ${namesText(surging)}; if the nodes only reboot, set reboot: { replace: false }`,
+        ]
+      : []),
+  ];
 }

@@ -20,6 +20,7 @@ import {
   ControlPlane,
   replacingOf,
   stopTimeOf,
+  withSpareNodes,
 } from "../../core/kubernetes/index.js";
 import type { Trouble, TroubledPod } from "../../core/plan/index.js";
 import { DrainTroubles } from "./drain-troubles.js";
@@ -61,6 +62,16 @@ interface Run {
   isHalted: boolean;
 }
 
+function clusterOf({ isByPlatform = false, settings, snapshot }: PlannedDrains): Cluster | null {
+  if (snapshot === null) return null;
+  const atOnce = settings.pools.reduce(
+    (sum, { max: { isPercent, value } }) =>
+      sum + (isPercent ? Math.max(1, Math.floor((value * snapshot.nodes.length) / 100)) : value),
+    0,
+  );
+  return new Cluster(withSpareNodes(snapshot, atOnce, isByPlatform));
+}
+
 /** A controller such as kured drains and reboots the hosts, on a control plane if there are pods. */
 export class ControlledReboots implements RebootStrategy {
   /** The controller picks after all hosts of an instant have asked. */
@@ -78,7 +89,7 @@ export class ControlledReboots implements RebootStrategy {
     this.#plan = plan;
     this.#drains = drains;
     this.#actions = actions;
-    this.#cluster = drains.snapshot === null ? null : new Cluster(drains.snapshot);
+    this.#cluster = clusterOf(drains);
     this.#mark = this.#cluster?.mark ?? 0;
     this.#numbers = new Map(drains.nodes.map(({ name }, node) => [name, node]));
     this.#run = this.#start(0);

@@ -89,13 +89,18 @@ function drainsOf(request: RolloutRequest, zone: ZoneTable): PlannedDrains | nul
   const hasPods = kubernetes !== undefined && kubernetes.pods.length > 0;
   const isPlain = !hasPods && policy.reboot.controller === undefined && policy.fails === undefined;
   if (controller === undefined && (policy.reboot.strategy !== "rolling" || isPlain)) return null;
-  const { budgets = [], pools = [], replace = false } = policy.reboot.controller ?? {};
+  const { budgets = [], pools = [], replace } = policy.reboot.controller ?? {};
   const released = budgets.map(({ name, released_after }) => ({ name, after: released_after }));
+  const settings = controller ?? settingsOf(policy, zone);
+  const isByPlatform =
+    kubernetes?.pools !== undefined &&
+    (replace ?? (settings.name === "rolling" && policy.driver === undefined));
   return {
-    settings: controller ?? settingsOf(policy, zone),
+    settings,
+    ...(isByPlatform && { isByPlatform }),
     nodes: nodesOf(inventory, pools),
     snapshot: hasPods ? withReleasedBudgets(kubernetes, released) : null,
-    replaces: replace,
+    replaces: replace === true,
     podStart: spanOf(request, "pod_start"),
     podStop: spanOf(request, "pod_stop"),
   };

@@ -6,6 +6,7 @@ import {
   NODE_NAME,
   type Pod,
   podTitle,
+  poolDoubt,
   replacementSpec,
   type Snapshot,
 } from "../../core/kubernetes/index.js";
@@ -108,7 +109,10 @@ async function worries(plan: RolloutPlan, digests: readonly Digest[], run: Run):
   const ofGates = gates.flatMap(({ doubt, webhook }) =>
     doubt === undefined ? [] : `the webhook ${webhook} may refuse replacements, and ${doubt}`,
   );
-  reasons["doubts-come-true"].unshift(...new Set(ofGates));
+  reasons["doubts-come-true"].unshift(
+    ...new Set(ofGates),
+    ...(snapshot.pools ?? []).flatMap(poolDoubt),
+  );
   const found = drains.replaces ? some(pods.filter(isTied).map(tiedText)) : [];
   found.push(...some(lastingHolds(plan)));
   found.push(...some([...new Set(digests.flatMap(lockedOut))]));
@@ -143,10 +147,14 @@ function lastingHolds({ drains }: RolloutPlan): string[] {
   if (drains?.snapshot == null) return [];
   const { settings, snapshot } = drains;
   const { afterTimeout, drain, drainTimeout } = settings;
-  if (drain === null || (drainTimeout !== null && afterTimeout === "reboot")) return [];
-  return snapshot.pods
-    .flatMap((pod) => (pod.node === null ? [] : holdsOf(snapshot, pod, drain)))
-    .map(heldText);
+  const ofPools = drains.isByPlatform
+    ? (snapshot.pools ?? []).flatMap(({ holds = [] }) => holds)
+    : [];
+  if (drain === null || (drainTimeout !== null && afterTimeout === "reboot")) return ofPools;
+  const held = snapshot.pods.flatMap((pod) =>
+    pod.node === null ? [] : holdsOf(snapshot, pod, drain),
+  );
+  return [...ofPools, ...held.map(heldText)];
 }
 
 /** Replacements that wait for a webhook for ever, although the rollout may end. */

@@ -149,7 +149,8 @@ export function drainRows(drain: VerifiedDrain, shown = Number.POSITIVE_INFINITY
   const isUnknown = drain.verdict === "unknown";
   const blockers = [...(isUnknown && isAssumed(drain) ? [] : drain.blockers), ...drain.objections];
   const help = [...new Set(blockers.map(blockerHelp))];
-  if (isUnknown && !isAssumed(drain)) help.push("if an operator lifts the budget, pass --released");
+  if (isUnknown && blockers.some((each) => "doubt" in each && /operator/.test(each.doubt ?? "")))
+    help.push("if an operator lifts the budget, pass --released");
   const refused = refusedEvictions.map(({ message, pod }) =>
     printable(`${pod}: its eviction is refused in a dry run: ${message}`),
   );
@@ -159,6 +160,7 @@ export function drainRows(drain: VerifiedDrain, shown = Number.POSITIVE_INFINITY
     ...rows("stays", [...refused, ...grouped(blockers, shown)]),
     ...rows("would help", help),
     ...rows("no place", drain.homeless.filter(({ pod }) => !named.has(pod)).map(homelessText)),
+    ...rows("adds", addedText(drain.added ?? [])),
     ...rows("preempts", names(drain.preempted)),
     ...rows("interrupts", names(drain.interrupted)),
     ...rows("lost", names(lost, ": deleted, and no controller replaces it")),
@@ -173,6 +175,13 @@ export function drainRows(drain: VerifiedDrain, shown = Number.POSITIVE_INFINITY
         : drain.unsure.map(({ doubt, pod }) => printable(`${pod} may have no place: ${doubt}`)),
     ),
   ];
+}
+
+function addedText(pools: readonly string[]): string[] {
+  return [...new Set(pools)].map((pool) => {
+    const count = pools.filter((each) => each === pool).length;
+    return printable(`${counted(count, "node")} in ${pool}`);
+  });
 }
 
 /** Whether the blockers are those of a drain in which the doubts came true. */

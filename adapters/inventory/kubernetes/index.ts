@@ -11,4 +11,4 @@ export { describeNodes } from "./hosts.js";
 export { isKubernetes, KubernetesReader } from "./kubernetes.js";
 export { withTablePods } from "./pods.js";
 export { withScenarioCluster } from "./scenario.js";
-export { readSelector, submissionOf } from "./snapshot/index.js";
+export { AUTOSCALER_STATUS, readSelector, submissionOf } from "./snapshot/index.js";

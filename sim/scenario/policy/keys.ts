@@ -452,7 +452,7 @@ export const POLICY_KEYS: Readonly<Record<string, readonly KeyRow[]>> = {
     {
       key: "reboot.replace",
       means:
-        "with `true`, a new host with the same labels takes the place of the old one, after that is gone",
+        "with `true`, a new host with the same labels takes the place of the old one, after that is gone. It also decides whether [pools surge](kubernetes.md#pools-that-grow)",
       usual: "`false`",
       ...PLAN_ONLY,
       plan: [NO_PODS],

@@ -21,8 +21,8 @@ import {
 } from "../schema/json-fields.js";
 import type { Span } from "../values/span.js";
 
-/** A snapshot as JSON. Pods name their spec by its number, because equal pods must share one. */
-export interface StoredCluster extends Omit<Snapshot, "pods"> {
+/** A snapshot as JSON. Pods name their spec by its number, because equal pods must share one. Its nodes are hosts, so no pool grows. */
+export interface StoredCluster extends Omit<Snapshot, "pods" | "pools"> {
   readonly specs: readonly PodSpec[];
   readonly pods: readonly (Omit<Pod, "spec"> & { readonly spec: number })[];
 }
@@ -48,7 +48,7 @@ export interface KubernetesSpec {
   readonly force: boolean | null;
 }
 
-export function storeCluster({ pods, ...rest }: Snapshot): StoredCluster {
+export function storeCluster({ pods, pools: _, ...rest }: Snapshot): StoredCluster {
   const numbers = new Map([...new Set(pods.map(({ spec }) => spec))].map((spec, i) => [spec, i]));
   const stored = pods.map((pod) => ({ ...pod, spec: numbers.get(pod.spec) as number }));
   return { ...rest, specs: [...numbers.keys()], pods: stored };

@@ -2,6 +2,7 @@ import type { Pod, Quantities } from "../../../../core/kubernetes/index.js";
 import type { Field } from "../../field.js";
 import { fullName } from "../names.js";
 import { requestsOf } from "../requests.js";
+import { isUndisruptable } from "./pools.js";
 import { type Controller, conditionOf, controllerOf } from "./values.js";
 
 /** A pod before its node, owner and spec have numbers. */
@@ -12,6 +13,8 @@ export interface PodDraft
   readonly owner: Controller | null;
   /** Whether the scheduler has tried it, and found no place. */
   readonly isUnschedulable: boolean;
+  /** Whether it asks Karpenter to keep its node. */
+  readonly isUndisruptable?: boolean;
   /** Its `deletionTimestamp`, or "". */
   readonly deadline: string;
   /** What it takes during a resize; otherwise null. */
@@ -49,6 +52,7 @@ export function readPod(object: Field, requests: Quantities): PodDraft {
       phase === "Pending" &&
       conditionOf(object, "PodScheduled")?.get("reason").text() === "Unschedulable",
     isTerminating: deadline !== "",
+    isUndisruptable: isUndisruptable(object),
     deadline,
     held: held.some(([name, amount]) => amount !== requests[name])
       ? Object.fromEntries(held)

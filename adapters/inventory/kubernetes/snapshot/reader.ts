@@ -26,6 +26,7 @@ import {
 import { EvictionWebhooks, overdueHold } from "./holds.js";
 import { readSpec, type SpecDraft } from "./pod-spec.js";
 import { readPod } from "./pods.js";
+import { Pools } from "./pools.js";
 import { heritageOf, type PodJson } from "./replacement.js";
 import { nextSpec, replacementOf } from "./templates.js";
 import {
@@ -62,6 +63,7 @@ export class SnapshotReader {
   /** The nodes' last heartbeat. The answer must not depend on when the file is read. */
   #nowMs = 0;
   readonly #volumes = new Volumes();
+  readonly #pools = new Pools();
   /** Specs for which the real scheduler has found no place, although the objects show one. */
   readonly #refused = new Set<SpecDraft>();
 
@@ -99,6 +101,8 @@ export class SnapshotReader {
    * @param isAlone - whether it is in neither a list nor a dump
    */
   add(kind: string, object: Field, isAlone = false): boolean {
+    if (kind === "nodepool") return this.#pools.addPool(object);
+    if (kind === "configmap") return this.#pools.addStatus(object);
     const read = this.#readers.get(kind);
     read?.(object, isAlone);
     return read !== undefined;
@@ -174,7 +178,9 @@ export class SnapshotReader {
       };
       return [pod];
     });
+    const pools = this.#pools.finish(nodes, drafts);
     const snapshot: Snapshot = {
+      ...(pools.length > 0 && { pools }),
       nodes,
       pods,
       owners: [...owners.values()].map(({ owner }) => owner),
@@ -224,10 +230,12 @@ export class SnapshotReader {
     const heartbeat = conditionOf(object, "Ready")?.get("lastHeartbeatTime").text() ?? "";
     this.#nowMs = Math.max(this.#nowMs, Date.parse(heartbeat) || 0);
     this.#admission.addNode(object);
+    this.#pools.addNode(object);
     return readNode(object);
   }
 
   #addPod(object: Field): void {
+    this.#pools.addPod(object);
     const spec = this.#shared(readSpec(object, namespaceIn(object)));
     const pod = Object.assign(readPod(object, spec.requests), { spec });
     // Its owner and its namespace may come later in the input.

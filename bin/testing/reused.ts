@@ -1,6 +1,6 @@
 /**
  * Runs commands one after the other in one process for each test file, because starting the program and compiling the
- * simulator take longer than most commands of tests. With `ORRERY_TESTS=full` each command gets a process of its own.
+ * simulator take longer than most commands of tests.
  *
  * Use `program.ts` for a test that is about the process: its signals and pipes, or a module of a user that it loads twice.
  */
@@ -8,8 +8,7 @@ import { type ChildProcess, fork } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";
 import { afterAll, inject } from "vitest";
-import { IS_FULL } from "../../core/kernel/testing/sample.js";
-import { type Ended, orreryIn as inNewProcess, ROOT } from "./program.js";
+import { type Ended, ROOT } from "./program.js";
 
 /** A command for `reused-main.ts`. */
 export interface Request {
@@ -38,7 +37,6 @@ export function orrery(...args: readonly string[]): Promise<Ended> {
 
 /** Runs a command to its end, in another folder. */
 export function orreryIn(cwd: string, ...args: readonly string[]): Promise<Ended> {
-  if (IS_FULL) return inNewProcess(cwd, ...args);
   const ended = last.then(() => ask({ args, cwd, env: { ...process.env, NO_COLOR: "1" } }));
   last = ended.catch(() => {});
   return ended;

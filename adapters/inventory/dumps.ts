@@ -20,6 +20,7 @@ const KINDS = new Map([
   ["resourcequotas", "resourcequota"],
   ["resourcequota", "resourcequota"],
   ["nodepools", "nodepool"],
+  ["virtualmachineinstances", "virtualmachineinstance"],
   ["services", "service"],
   ["limitranges", "limitrange"],
   ["node", "node"],

@@ -33,6 +33,7 @@ const LISTINGS: readonly Listing[] = [
   { resource: "replicationcontrollers", about: "evictions" },
   { resource: "validatingwebhookconfigurations.admissionregistration.k8s.io", about: "evictions" },
   { resource: "mutatingwebhookconfigurations.admissionregistration.k8s.io", about: "evictions" },
+  { resource: "virtualmachineinstances.kubevirt.io", about: "evictions", isCustom: true },
   { resource: "services", about: "placement" },
   { resource: "resourcequotas", about: "placement" },
   { resource: "limitranges", about: "placement" },

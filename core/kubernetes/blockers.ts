@@ -18,6 +18,7 @@ export interface Homeless extends Partial<GateWait> {
 /** An obstacle to a drain with names, and with its cause. */
 export type Blocker = { readonly pod: string } & (
   | { readonly cause: "no-controller" | "empty-dir" | "node-down" }
+  | { readonly cause: "operator"; readonly reason: string }
   | { readonly cause: "two-budgets"; readonly budgets: readonly string[] }
   | (BudgetBlock & {
       /** The budget can't count the replicas of its pods, or needs all of them. */
@@ -33,6 +34,8 @@ interface BudgetBlock {
   readonly desired: number;
   /** See `Budget.doubt`. */
   readonly doubt: string | null;
+  /** See `Budget.operator`. */
+  readonly operator?: { readonly rule: string | null };
 }
 
 export function homelessOf(cluster: Cluster, id: number): Homeless {
@@ -59,6 +62,7 @@ export function blockersOf(cluster: Cluster, obstacles: readonly Obstacle[]): Bl
       const names = refusal.budgets.map((id) => cluster.initial.budgets[id]?.name ?? "");
       return { pod, cause: "two-budgets", budgets: names };
     }
+    if (refusal.budget === null) return { pod, cause: "operator", reason: refusal.reason };
     const cause = budgets.get(refusal.budget) ?? budgetCause(cluster, refusal.budget);
     budgets.set(refusal.budget, cause);
     return { pod, ...cause };
@@ -69,8 +73,8 @@ type WithoutPod<T> = T extends BudgetBlock ? Omit<T, "pod"> : never;
 
 function budgetCause(cluster: Cluster, id: number): WithoutPod<Blocker> {
   const { canCount, desired, healthy } = budgetStatus(cluster, id);
-  const { doubt = null, name = "" } = cluster.initial.budgets[id] ?? {};
-  const block = { budget: name, healthy, desired, doubt };
+  const { doubt = null, name = "", operator } = cluster.initial.budgets[id] ?? {};
+  const block = { budget: name, healthy, desired, doubt, ...(operator && { operator }) };
   if (!canCount) return { cause: "budget-uncounted", ...block };
   const missing = cluster.unready().filter((each) => {
     const pod = cluster.pod(each);

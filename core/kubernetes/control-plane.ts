@@ -84,12 +84,18 @@ export class ControlPlane {
   readonly #reported = new Set<number>();
   /** The pods of ordered StatefulSets. After an undo some numbers are those of other pods. */
   readonly #siblings = new Map<number, Set<number>>();
+  /** By node, one of each of the pods that return to it. */
+  readonly #returning = new Map<number, Map<string, Pod>>();
 
   constructor(cluster: Cluster, behaviour: Behaviour, now: Micros = 0) {
     this.cluster = cluster;
     this.behaviour = behaviour;
     this.#now = now;
     cluster.pods.forEach((pod, id) => {
+      if (pod.spec.onDrain === "returns" && pod.node !== null && pod.phase !== "Ended") {
+        const pods = this.#returning.get(pod.node) ?? new Map<string, Pod>();
+        this.#returning.set(pod.node, pods.set(pod.name, pod));
+      }
       if (pod.phase === "Gone") return;
       this.#enter(pod, id);
       if (pod.due !== null) this.#agenda.push(pod.due, id);
@@ -159,6 +165,7 @@ export class ControlPlane {
       taints: isCordoned ? [...taints, CORDON] : taints,
     });
     this.#open(node);
+    this.#restore(node);
   }
 
   /** Call it when the control plane notices that a node is down or back. */
@@ -176,12 +183,14 @@ export class ControlPlane {
       if (wasReady) this.listener?.("unready", id);
       this.#resume(id);
     }
+    this.#restore(node);
   }
 
   /** Asks the eviction API. Returns null if the pod is now being deleted. */
   evict(pod: number): Refusal | null {
     const refusal = refusalOf(this.cluster, pod);
-    const budget = refusal?.code === 429 ? this.cluster.initial.budgets[refusal.budget] : undefined;
+    const budget =
+      refusal?.code === 429 ? this.cluster.initial.budgets[refusal.budget ?? -1] : undefined;
     if (refusal !== null && budget?.releasedAfter === undefined) return refusal;
     // The wait for an operator counts as a part of the pod's time to stop.
     this.#delete(pod, "evicted", budget?.releasedAfter);
@@ -276,6 +285,21 @@ export class ControlPlane {
     else this.#waiting = this.#waiting.filter((each) => each !== id);
     this.listener?.("gone", id);
     if (replacingOf(this.cluster, pod) === "when-gone") this.#replace(pod);
+    if (pod.node !== null) this.#restore(pod.node);
+  }
+
+  /** Makes the missing pods that belong to a node, if it is open. Their operators bind them without the scheduler. */
+  #restore(node: number): void {
+    const { cluster } = this;
+    const pods = this.#returning.get(node);
+    if (pods === undefined || cluster.node(node).isCordoned || !cluster.node(node).isReady) return;
+    const present = new Set(cluster.podsOn(node).map((id) => cluster.pod(id).name));
+    for (const { name, owner, spec } of pods.values()) {
+      if (present.has(name)) continue;
+      const id = this.create({ ...pendingPod(name, spec, owner, 1), node });
+      this.listener?.("bound", id);
+      this.#resume(id);
+    }
   }
 
   #replace({ generation, isFailing, name, owner, spec }: Pod): void {

@@ -13,9 +13,16 @@ import {
   holdsOf,
 } from "./drain.js";
 import { gateWaitOf } from "./gates.js";
-import { idleBudgets, interruptedBy, mayReturn } from "./harms.js";
+import { idleBudgets, interruptedBy, isOrphan, mayReturn } from "./harms.js";
 import type { NodeDrain } from "./node-drain.js";
-import { isHeld, isLive, type NodePool, replacementSpec, type Snapshot } from "./objects.js";
+import {
+  isHeld,
+  isLive,
+  type NodePool,
+  type Pod,
+  replacementSpec,
+  type Snapshot,
+} from "./objects.js";
 import { addedNodes, poolDoubt, poolOf, withSpareNodes } from "./pools.js";
 
 /** The answer of `orrery plan drain`. */
@@ -234,7 +241,8 @@ function waitsForBudget(
   options: DrainOptions,
   pods: readonly number[],
 ): boolean {
-  if (pods.some((id) => !plane.cluster.pod(id).isReady)) return true;
+  const isOpen = ({ isReady, spec }: Pod): boolean => !isReady || spec.onDrain === "migrates";
+  if (pods.some((id) => isOpen(plane.cluster.pod(id)))) return true;
   return plane.tentatively(() =>
     nodes.some(
       (node) => evictWaiting(plane, beginDrain(plane.cluster, node, options), options).length > 0,
@@ -265,7 +273,7 @@ function outcomeOf(
       if (workload !== null) interrupted.add(workload);
       if (event === "preempted") preempted.push(pod.name);
       const isRemoved = event === "evicted" || event === "deleted";
-      if (isRemoved && pod.owner === null && isLive(pod)) lost.push(pod.name);
+      if (isRemoved && isOrphan(pod)) lost.push(pod.name);
     };
     const blockers = blockersOf(cluster, drainToTheEnd(plane, nodes, options, shuffle));
     const homeless = isShuffled ? [] : plane.waiting.filter((id) => id >= first);

@@ -30,7 +30,7 @@ export {
 } from "./drain-forecast.js";
 export { type BudgetStatus, budgetStatus, type Refusal, refusalOf } from "./eviction.js";
 export { type Filter, Fit, type Misfit, misfitsOf, nodesFor } from "./filters.js";
-export { interruptedBy } from "./harms.js";
+export { interruptedBy, isOrphan } from "./harms.js";
 export type { DrainVerdict, NodeDrain } from "./node-drain.js";
 export {
   type AffinityTerm,

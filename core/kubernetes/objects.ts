@@ -135,6 +135,15 @@ export interface PodSpec {
   readonly doubts: readonly string[];
   /** Why it may never leave its node. Absent if nothing holds it. */
   readonly holds?: readonly Hold[];
+  /** Why an operator refuses each eviction, as a clause. */
+  readonly evictionRefusal?: string;
+  /**
+   * What its operator does about a drain.
+   *
+   * - `migrates`: it is evicted only if it has another place, and serves until it is there
+   * - `returns`: it belongs to its node, and is made again when that node is back
+   */
+  readonly onDrain?: "migrates" | "returns";
   /** Why the API creates no such pod, as a predicate such as `violates Pod Security "baseline" (hostPort)`. Only in a `next`. */
   readonly refusal?: string;
   /** The webhooks that must answer before the API creates it. Only in a `next`. */
@@ -229,18 +238,28 @@ export interface Budget {
   readonly expectedPods: number | null;
   /** Why it may allow more than it says, as a clause such as "an operator changes it". */
   readonly doubt: string | null;
-  /** An operator lifts it this long after a drain has asked, as Longhorn, Rook and CloudNativePG do. Only users can say so. */
+  /** An operator lifts it this long after a drain has asked, as Longhorn does. Only users can say so. */
   readonly releasedAfter?: Micros;
+  /** Set if an operator owns it, and would undo a change. `rule` is a clause on what that operator does, if Orrery models it. */
+  readonly operator?: { readonly rule: string | null };
+  /** The failure domain of each pod, by its name. All pods of one domain may be away, while those of the others are ready. */
+  readonly domains?: Readonly<Record<string, string>>;
 }
 
-/** Marks the budgets that an operator lifts during a drain. `name` may have wildcards; the first rule that matches counts. */
+/**
+ * Marks the budgets that an operator lifts during a drain. `name` may have wildcards; the first rule that matches counts.
+ * A budget whose operator is modelled stays as it is.
+ */
 export function withReleasedBudgets(
   snapshot: Snapshot,
   rules: readonly { readonly name: string; readonly after: Micros }[],
 ): Snapshot {
   const budgets = snapshot.budgets.map((budget) => {
     const rule = rules.find(({ name }) => globMatches(name, budget.name));
-    return rule === undefined ? budget : { ...budget, doubt: null, releasedAfter: rule.after };
+    const isModelled = budget.doubt === null && Boolean(budget.operator?.rule);
+    return rule === undefined || isModelled
+      ? budget
+      : { ...budget, doubt: null, releasedAfter: rule.after };
   });
   return { ...snapshot, budgets };
 }

@@ -19,7 +19,8 @@ const REPLACING: ReadonlyMap<string, Replacing> = new Map([
 /** Operators are taken to behave as a StatefulSet does, which is the slower way. */
 export function replacingOf(cluster: Cluster, pod: Pod): Replacing {
   const owner = ownerOf(cluster, pod);
-  if (owner === null || !isLive(pod)) return "never";
+  if (owner === null || !isLive(pod) || pod.spec.onDrain === "returns") return "never";
+  if (pod.spec.onDrain === "migrates") return "at-once";
   return REPLACING.get(owner.kind) ?? "when-gone";
 }
 

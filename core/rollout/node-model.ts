@@ -83,6 +83,7 @@ function leavingPods(cluster: Cluster, node: number, policy: DrainPolicy): NodeP
 function refusalText(cluster: Cluster, pod: string, refusal: Refusal): string {
   const nameOf = (budget: number): string => cluster.initial.budgets[budget]?.name ?? "";
   if (refusal.code === 500) return POD_STAYS.budgets(pod, refusal.budgets.map(nameOf));
+  if (refusal.budget === null) return `${pod}: ${refusal.reason}`;
   const { desired, healthy } = budgetStatus(cluster, refusal.budget);
   return POD_STAYS.budget(pod, nameOf(refusal.budget), desired, healthy);
 }

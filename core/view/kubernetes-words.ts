@@ -49,8 +49,12 @@ export function blockerText(blocker: Blocker): string {
       return "the node isn't ready, so the pod never finishes terminating";
     case "two-budgets":
       return `the eviction API refuses a pod with several budgets (${namesText(blocker.budgets)})`;
-    default:
-      return `budget ${printable(blocker.budget)} ${budgetText(blocker)}`;
+    case "operator":
+      return printable(blocker.reason);
+    default: {
+      const rule = blocker.operator?.rule ? ` (${blocker.operator.rule})` : "";
+      return `budget ${printable(blocker.budget)} ${budgetText(blocker)}${rule}`;
+    }
   }
 }
 
@@ -88,6 +92,7 @@ const HELP: Readonly<Record<Blocker["cause"], string>> = {
   "no-controller": "delete the pod, or pass --force",
   "empty-dir": "pass --delete-emptydir-data if the data may be lost",
   "node-down": "bring the node back, or pass --skip-wait-for-delete",
+  operator: "let the virtual machine migrate, or stop it",
   "two-budgets": "change the selectors so that only one budget covers the pod",
   "budget-uncounted": "give the budget a number as minAvailable, which works for any owner",
   "budget-needs-all": "add a replica, or let the budget allow one pod to be away",
@@ -98,6 +103,9 @@ const HELP: Readonly<Record<Blocker["cause"], string>> = {
 
 /** What would let the drain go on. */
 export function blockerHelp(blocker: Blocker): string {
+  if (blocker.cause === "budget-needs-all" && blocker.operator !== undefined) {
+    return "let the operator run another instance, because it would undo a change to its budget";
+  }
   if (blocker.cause === "unready-pods" && blocker.unready.includes(blocker.pod)) {
     return `${HELP[blocker.cause]}, or set unhealthyPodEvictionPolicy: AlwaysAllow`;
   }

@@ -4,6 +4,7 @@ import {
   type Homeless,
   homelessOf,
   interruptedBy,
+  isOrphan,
   type Obstacle,
   type PodEvent,
   type PodSpec,
@@ -41,10 +42,10 @@ export class DrainTroubles {
     const workload = interruptedBy(this.#cluster, event, id);
     if (workload !== null) this.interrupted.add(workload);
     if (event !== "evicted" && event !== "no-place") return;
-    const { isGated, name: pod, node, owner, phase, spec } = this.#cluster.pod(id);
+    const { isGated, name: pod, node, spec } = this.#cluster.pod(id);
     if (node !== null) {
       this.#origins.set(pod, node);
-      if (owner === null && phase !== "Ended")
+      if (isOrphan(this.#cluster.pod(id)))
         this.add("lost", node, [{ pod, cause: "no-controller" }]);
       return;
     }

@@ -10,11 +10,13 @@ import { type Kubectl, kubectlFor } from "../../../adapters/twin/steps/index.js"
 import type { Micros } from "../../../core/kernel/index.js";
 import { globMatches } from "../../../core/kernel/index.js";
 import {
+  type Budget,
   drainForecast,
   KUBECTL_DRAIN,
   type Snapshot,
   withReleasedBudgets,
 } from "../../../core/kubernetes/index.js";
+import { printable } from "../../../core/view/index.js";
 import { nearest } from "../../../sim/scenario/index.js";
 import { drainPage, drainText } from "../../../viz/plan/index.js";
 import { EXIT, refuse } from "../../flags/scenario.js";
@@ -100,7 +102,13 @@ async function planDrain(paths: string[], flags: DrainFlags): Promise<void> {
   }
   const budgets = kubernetes.budgets.map(({ name }) => name);
   const released = (flags.released ?? []).map((name): { name: string; after: Micros } => {
-    matching("--released", name, budgets);
+    for (const id of matching("--released", name, budgets)) {
+      const { doubt, operator } = kubernetes.budgets[id] as Budget;
+      if (doubt === null && operator?.rule)
+        console.error(
+          `warning: --released doesn't apply to ${printable(budgets[id] ?? "")}: ${operator.rule}`,
+        );
+    }
     return { name, after: 0 };
   });
   const nodes = chosenNodes(kubernetes, flags);

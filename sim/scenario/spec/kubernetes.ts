@@ -112,6 +112,8 @@ const ownSpec = z.strictObject({
   preStop: z.strictObject({ sleep: z.number().min(0), isOpenEnded: flag }).exactOptional(),
   doubts: texts,
   refusal: text.exactOptional(),
+  evictionRefusal: text.exactOptional(),
+  onDrain: z.enum(["migrates", "returns"]).exactOptional(),
   gates: z.array(gate).exactOptional(),
   holds: z
     .array(z.strictObject({ on: z.enum(["eviction", "deletion"]), reason: text }))
@@ -162,6 +164,8 @@ const budget = z.strictObject({
   expectedPods: count.nullable(),
   doubt: text.nullable(),
   releasedAfter: micros.exactOptional(),
+  operator: z.strictObject({ rule: text.nullable() }).exactOptional(),
+  domains: textMap.exactOptional(),
 });
 
 export const clusterJson: z.ZodType<StoredCluster> = z

@@ -1,17 +1,20 @@
-import {
-  type Budget,
-  budgetStatus,
-  type Cluster,
-  ownerOf,
-} from "../../../../core/kubernetes/index.js";
+import { type Budget, budgetStatus, type Cluster } from "../../../../core/kubernetes/index.js";
 import type { Field } from "../../field.js";
 import { fullName } from "../names.js";
-import { controllerOf, namespaceIn, readInteger, readSelector, SAVE_AGAIN } from "./values.js";
+import {
+  type Controller,
+  controllerOf,
+  namespaceIn,
+  readInteger,
+  readSelector,
+  SAVE_AGAIN,
+} from "./values.js";
 
 /** A budget, and how many evictions its status allows; null in a manifest. */
 export interface BudgetDraft {
   readonly budget: Budget;
   readonly allowed: number | null;
+  readonly owner?: Controller | null;
 }
 
 export function readBudget(object: Field): BudgetDraft {
@@ -19,7 +22,6 @@ export function readBudget(object: Field): BudgetDraft {
   const status = object.get("status", "disruptionsAllowed");
   const allowed = readInteger(status);
   if (allowed !== null && allowed < 0) status.refuse("a number of pods", SAVE_AGAIN);
-  const owner = controllerOf(object);
   const budget: Budget = {
     name: fullName(object),
     namespace: namespaceIn(object),
@@ -27,9 +29,9 @@ export function readBudget(object: Field): BudgetDraft {
     limit: readLimit(spec) ?? { kind: "allowed", value: allowed ?? 0, isPercent: false },
     alwaysEvictsUnready: spec.get("unhealthyPodEvictionPolicy").text() === "AlwaysAllow",
     expectedPods: readInteger(object.get("status", "expectedPods")),
-    doubt: owner === null ? null : operatorDoubt(owner.kind),
+    doubt: null,
   };
-  return { budget, allowed };
+  return { budget, allowed, owner: controllerOf(object) };
 }
 
 function readLimit(spec: Field): Budget["limit"] | null {
@@ -43,26 +45,15 @@ function readLimit(spec: Field): Budget["limit"] | null {
   return null;
 }
 
-const BUILT_IN = /^(ReplicaSet|ReplicationController|Deployment|StatefulSet|DaemonSet|Job|Node)$/;
-
-const operatorDoubt = (kind: string): string | null =>
-  BUILT_IN.test(kind) ? null : `the operator of ${kind} may lift it during a drain`;
-
 /**
- * Adds the doubts that follow from the pods of budgets. A status that differs from what the pods give means that pods are
- * missing, or changed while they were listed. The stricter of both then holds.
+ * A status that differs from what the pods give means that pods are missing, or changed while they were listed. The stricter of
+ * both then holds, with a doubt.
  */
 export function checkedBudgets(cluster: Cluster, drafts: readonly BudgetDraft[]): Budget[] {
-  const doubts = drafts.map(({ budget }) => budget.doubt);
-  for (const pod of cluster.pods) {
-    const kind = ownerOf(cluster, pod)?.kind;
-    if (kind === undefined) continue;
-    for (const id of cluster.rulesOf(pod.spec).budgets) doubts[id] ??= operatorDoubt(kind);
-  }
   return drafts.map(({ allowed, budget }, id): Budget => {
     const computed = budgetStatus(cluster, id).allowed;
-    const doubt = doubts[id] ?? null;
-    if (allowed === null || allowed === computed) return { ...budget, doubt };
+    const { doubt } = budget;
+    if (allowed === null || allowed === computed) return budget;
     return {
       ...budget,
       limit:

@@ -38,10 +38,8 @@ export function overdueHold(deadline: string, nowMs: number): Hold | null {
 const KNOWN_WEBHOOKS: ReadonlyMap<string, Selector | null> = new Map([
   // Gatekeeper lists every subresource, whatever its constraints are about.
   ["validation.gatekeeper.sh", null],
-  [
-    "virt-launcher-eviction-interceptor.kubevirt.io",
-    [{ key: "kubevirt.io", operator: "In", values: ["virt-launcher", "hotplug-disk"] }],
-  ],
+  // `OperatedPods` knows what it answers.
+  ["virt-launcher-eviction-interceptor.kubevirt.io", null],
   [
     "strimzi-drain-cleaner.strimzi.io",
     [{ key: "strimzi.io/kind", operator: "In", values: ["Kafka"] }],

@@ -24,6 +24,8 @@ import {
   replicasIn,
 } from "./changes.js";
 import { EvictionWebhooks, overdueHold } from "./holds.js";
+import { OperatedPods } from "./operators/pods.js";
+import { operatedBudgets } from "./operators/table.js";
 import { readSpec, type SpecDraft } from "./pod-spec.js";
 import { readPod } from "./pods.js";
 import { Pools } from "./pools.js";
@@ -64,6 +66,7 @@ export class SnapshotReader {
   #nowMs = 0;
   readonly #volumes = new Volumes();
   readonly #pools = new Pools();
+  readonly #operated = new OperatedPods();
   /** Specs for which the real scheduler has found no place, although the objects show one. */
   readonly #refused = new Set<SpecDraft>();
 
@@ -89,6 +92,7 @@ export class SnapshotReader {
       (kind) => [kind, (object: Field) => this.#addWebhooks(kind, object)] as const,
     ),
     ["service", (object, isAlone) => this.#gates.addService(object, isAlone)],
+    ["virtualmachineinstance", (object) => this.#operated.addMachine(object)],
     // Their pods say all about them.
     ["daemonset", () => {}],
     ["job", () => {}],
@@ -143,7 +147,7 @@ export class SnapshotReader {
       allocatable: { ...node.allocatable, ...this.#volumes.limitsOf(node.name) },
     }));
     const drafts = [...this.#pods.values()];
-    const budgets = [...this.#budgets.values()];
+    const budgets = operatedBudgets([...this.#budgets.values()], drafts);
     const specs = this.#specsOf(drafts);
     const owners = new Map<string, { readonly id: number; readonly owner: Owner }>();
     const ownerId = (controller: Controller, labels: Labels): number => {
@@ -261,8 +265,10 @@ export class SnapshotReader {
     const pairs = new Map<SpecDraft, Map<SpecDraft, PodSpec>>();
     const nexts = this.#nextSpecs(pods);
     const specOf = (pod: DraftedPod): PodSpec => {
-      const { spec } = pod;
-      const next = nexts.get(pod) ?? spec;
+      const traits = this.#operated.traitsOf(pod);
+      const operated = (draft: SpecDraft): SpecDraft =>
+        traits === null ? draft : this.#shared({ ...draft, ...traits });
+      const [spec, next] = [operated(pod.spec), operated(nexts.get(pod) ?? pod.spec)];
       if (next === spec) return resolved(spec);
       return cached(
         cached(pairs, spec, () => new Map()),
@@ -343,6 +349,8 @@ export class SnapshotReader {
       mayPreempt: draft.mayPreempt && ofClass?.mayPreempt !== false,
       doubts,
       ...(draft.preStop !== undefined && { preStop: draft.preStop }),
+      ...(draft.onDrain !== undefined && { onDrain: draft.onDrain }),
+      ...(draft.evictionRefusal !== undefined && { evictionRefusal: draft.evictionRefusal }),
       ...(holds.length > 0 && { holds }),
       ...(draft.refusal !== undefined && { refusal: draft.refusal }),
       ...(draft.gates !== undefined && { gates: draft.gates }),

@@ -89,6 +89,8 @@ export interface Controller {
   readonly kind: string;
   /** `namespace/name` */
   readonly name: string;
+  /** Its API group. Absent for the kinds of Kubernetes itself, and if the reference names none. */
+  readonly group?: string;
 }
 
 /** The kind and name of an object's controller; null without one. Files written by hand don't always say `controller: true`. */
@@ -99,5 +101,7 @@ export function controllerOf(object: Field): Controller | null {
   const owner = owners.find((each) => each.get("controller").flag()) ?? owners.find(isWritten);
   if (owner === undefined) return null;
   const name = `${namespaceIn(object)}/${owner.get("name").text()}`;
-  return { kind: ownerKind(owner.get("kind").text(), owner.get("apiVersion").text()), name };
+  const version = owner.get("apiVersion").text();
+  const [, group] = /^(.*\..*)\//.exec(version) ?? [];
+  return { kind: ownerKind(owner.get("kind").text(), version), name, ...(group && { group }) };
 }

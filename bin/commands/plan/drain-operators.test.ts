@@ -1,0 +1,150 @@
+import { expect, test } from "vitest";
+import { budget, type Item, list, nodes, plan, pods } from "./testing/cluster.js";
+
+const ownedBy = (apiVersion: string, kind: string, name = "main") => ({
+  ownerReferences: [{ apiVersion, kind, name, controller: true }],
+});
+
+async function verdicts(items: readonly object[], flags = ""): Promise<string> {
+  const { text } = await plan(`drain --json${flags}`, { a: list(...nodes(3), ...items) });
+  return JSON.parse(text)
+    .drains.map(({ verdict }: { verdict: string }) => verdict)
+    .join(" ");
+}
+
+async function rollout(items: readonly object[], flags = "") {
+  const { text } = await plan(`rollout --json -n 4 -w 1${flags}`, {
+    a: list(...nodes(3), ...items),
+  });
+  return JSON.parse(text).rollouts[0];
+}
+
+const tiedTo = (node: number) => ({
+  affinity: {
+    nodeAffinity: {
+      requiredDuringSchedulingIgnoredDuringExecution: {
+        nodeSelectorTerms: [
+          { matchFields: [{ key: "metadata.name", operator: "In", values: [`n${node}`] }] },
+        ],
+      },
+    },
+  },
+});
+
+const notReady = (pod: Item | undefined) => ({
+  ...pod,
+  status: { phase: "Running", conditions: [{ type: "Ready", status: "False" }] },
+});
+
+/** Instances with local volumes, of which the first is the primary, and the operator's budgets. */
+function database(on: readonly number[]): Item[] {
+  const owner = ownedBy("postgresql.cnpg.io/v1", "Cluster");
+  const labels = (role: string) => ({ "cnpg.io/cluster": "main", "cnpg.io/instanceRole": role });
+  const budgetOf = (role: string, minAvailable: number) =>
+    budget(role, { minAvailable, selector: { matchLabels: labels(role) } }, owner);
+  return [
+    ...on.flatMap((node, i) =>
+      pods(
+        `db${i}`,
+        [node],
+        { ...owner, labels: labels(i === 0 ? "primary" : "replica") },
+        tiedTo(node),
+      ),
+    ),
+    budgetOf("primary", 1),
+    ...(on.length > 2 ? [budgetOf("replica", on.length - 2)] : []),
+  ];
+}
+
+test.each([
+  [[1], "blocked drains drains"],
+  [[1, 2], "drains drains drains"],
+  [[1, 1], "blocked drains drains"],
+  [[1, 2, 3], "drains drains drains"],
+])("CloudNativePG with instances on the nodes %j: %s", async (on, expected) => {
+  expect(await verdicts(database(on))).toBe(expected);
+});
+
+test("a primary waits for its standbys, whatever --released says", async () => {
+  const [primary, standby, ...rest] = database([1, 2]);
+  const items = [primary as Item, notReady(standby), ...rest];
+  expect(await verdicts(items, " --node n1 --released *")).toBe("blocked");
+  expect(await verdicts(database([1, 2, 3]), " --node n1,n2 --together")).toBe("blocked");
+  expect((await rollout(database([1, 2, 3]))).verdict).toBe("done");
+});
+
+function ceph(name = "rook-ceph-osd", maxUnavailable = 1, more = {}): Item[] {
+  const metadata = { labels: { app: "rook-ceph-osd", ...more } };
+  const osds = [1, 1, 2, 2, 3, 3].flatMap((node, i) => {
+    const owner = ownedBy("apps/v1", "ReplicaSet", `osd${i}`);
+    return pods(`osd${i}`, [node], { ...metadata, ...owner }, tiedTo(node));
+  });
+  const owner = ownedBy("ceph.rook.io/v1", "CephCluster");
+  return [...osds, budget("rook-ceph-osd", { maxUnavailable }, { ...owner, name })];
+}
+
+test("Rook frees one host at a time, while Ceph is clean", async () => {
+  const two = " --node n1,n2 --together";
+  expect(await verdicts(ceph())).toBe("drains drains drains");
+  expect((await rollout(ceph())).verdict).toBe("done");
+  expect(await verdicts(ceph(), two)).toBe("blocked");
+  expect(await verdicts(ceph("rook-ceph-osd", 1, { "topology-location-zone": "a" }), two)).toBe(
+    "unknown",
+  );
+  expect(await verdicts(ceph("rook-ceph-osd-host-n1", 0), " --node n1")).toBe("unknown");
+  const [first, ...rest] = ceph();
+  expect(await verdicts([notReady(first), ...rest], " --node n2")).toBe("unknown");
+  expect(await verdicts(ceph("rook-ceph-mon-pdb"), " --node n1")).toBe("blocked");
+});
+
+const OF_MACHINE = ownedBy("kubevirt.io/v1", "VirtualMachineInstance");
+
+const machine = (evictionStrategy: string, status: string): Item => ({
+  kind: "VirtualMachineInstance",
+  metadata: { namespace: "shop", name: "main" },
+  spec: { evictionStrategy },
+  status: { conditions: [{ type: "LiveMigratable", status }] },
+});
+
+test.each([
+  ["LiveMigrate", "True", {}, "drains"],
+  ["LiveMigrate", "True", tiedTo(1), "blocked"],
+  ["LiveMigrate", "False", {}, "blocked"],
+  ["LiveMigrateIfPossible", "False", {}, "drains"],
+  ["External", "True", {}, "unknown"],
+  ["None", "False", {}, "drains"],
+])("a machine with %s that can migrate (%s), case %#", async (strategy, can, spec, verdict) => {
+  const own = budget("vm", { minAvailable: 1 }, OF_MACHINE);
+  const items = [...pods("vm", [1], OF_MACHINE, spec), machine(strategy, can), own];
+  expect(await verdicts(items, " --node n1")).toBe(verdict);
+});
+
+test("KubeVirt lifts no user's budget, and a migration is no outage", async () => {
+  const launcher = pods("vm", [1], OF_MACHINE);
+  const items = [...launcher, machine("LiveMigrate", "True")];
+  expect(await verdicts(launcher, " --node n1")).toBe("unknown");
+  expect(await verdicts([...items, budget("vm", { minAvailable: 1 })], " --node n1")).toBe(
+    "blocked",
+  );
+  expect((await rollout(items)).interrupted).toEqual([]);
+});
+
+test.each([
+  ["openshift-etcd", "done"],
+  ["shop", "hangs"],
+])("guard pods in %s: the rollout is %s", async (namespace, verdict) => {
+  const guards = pods("guard", [1, 2, 3], { namespace, ownerReferences: [] });
+  const answer = await rollout([...guards, budget("guard", { minAvailable: 2 }, { namespace })]);
+  expect(answer.verdict).toBe(verdict);
+  expect(answer.troubles.length > 0).toBe(verdict === "hangs");
+});
+
+test.each([
+  ["batch/v1", "Job", "unknown"],
+  ["example.com/v1", "Cluster", "unknown"],
+  ["apps.kruise.io/v1beta1", "StatefulSet", "unknown"],
+  ["apps/v1", "StatefulSet", "blocked"],
+])("a budget that needs the only pod of a %s %s: %s", async (version, kind, verdict) => {
+  const items = [...pods("db", [1], ownedBy(version, kind)), budget("db", { minAvailable: 1 })];
+  expect(await verdicts(items, " --node n1")).toBe(verdict);
+});

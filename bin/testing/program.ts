@@ -36,12 +36,6 @@ export function orrery(...args: readonly string[]): Promise<Ended> {
   return start(...args).ended;
 }
 
-/** Runs the program to its end, started in another folder. */
-export function orreryIn(folder: string, ...args: readonly string[]): Promise<Ended> {
-  const [node, file] = PROGRAM;
-  return spawned(node, [file, ...args], folder).ended;
-}
-
 /** Those that run: of a test that failed, one may be left that would never end. */
 const running = new Set<ChildProcess>();
 afterAll(() => {

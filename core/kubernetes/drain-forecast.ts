@@ -123,10 +123,9 @@ function behaviourOf(attempt: number): Behaviour {
   const random = createGenerator(attempt, "scheduler");
   const drawn = (): number => nextBetween(random, 1, 2) * SECOND;
   if (attempt === 0) {
-    return { choice: "emptiest", random, startTime: () => 2 * SECOND, stopTime: () => SECOND };
+    return { choice: "best", random, startTime: () => 2 * SECOND, stopTime: () => SECOND };
   }
-  const choice = (["emptiest", "fullest", "random", "random"] as const)[attempt % 4] ?? "random";
-  return { choice, random, startTime: drawn, stopTime: drawn };
+  return { choice: "near-best", random, startTime: drawn, stopTime: drawn };
 }
 
 type Outcome = Required<

@@ -48,6 +48,7 @@ export {
   PLAIN_SPEC,
   type Pod,
   type PodSpec,
+  type Preferences,
   type PreStop,
   pendingPod,
   podTitle,

@@ -102,6 +102,15 @@ export interface Spread {
   readonly honorsTaints: boolean;
 }
 
+/** The rules by which the scheduler scores the nodes on which a pod fits. */
+export interface Preferences {
+  readonly nodes: readonly { readonly weight: number; readonly selector: Selector }[];
+  /** Anti-affinity has a negative weight. */
+  readonly pods: readonly (AffinityTerm & { readonly weight: number })[];
+  /** The constraints with `ScheduleAnyway`. */
+  readonly spread: readonly Pick<Spread, "maxSkew" | "selector" | "topologyKey">[];
+}
+
 export interface HostPort {
   readonly port: number;
   readonly protocol: string;
@@ -127,6 +136,8 @@ export interface PodSpec {
   readonly affinity: readonly AffinityTerm[];
   readonly antiAffinity: readonly AffinityTerm[];
   readonly spread: readonly Spread[];
+  /** Absent if it has none. */
+  readonly preferences?: Preferences;
   readonly hasEmptyDir: boolean;
   readonly gracePeriod: Micros;
   /** Absent if no container has such a hook. */

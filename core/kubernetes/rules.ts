@@ -17,6 +17,8 @@ export interface Rules {
   readonly avoidedBy: readonly Repulsion[];
   /** For each constraint of the spec, the pods that it counts. */
   readonly spread: readonly PodSet[];
+  /** For each preferred term about pods, and each preferred spread, the pods that it counts. */
+  readonly preferred: Readonly<Record<"pods" | "spread", readonly PodSet[]>>;
   /** For each exclusive claim, its users. */
   readonly claims: readonly PodSet[];
   /** For each gate, the ready pods of its Service. */
@@ -56,7 +58,10 @@ export function prepareRules(
   return { rules: new Map(rules), healthy };
 }
 
-type OwnRules = Pick<Rules, "spec" | "attractedBy" | "avoids" | "spread" | "claims" | "gates"> & {
+type OwnRules = Pick<
+  Rules,
+  "spec" | "attractedBy" | "avoids" | "spread" | "preferred" | "claims" | "gates"
+> & {
   readonly holds: readonly PodSet[];
 };
 
@@ -70,7 +75,7 @@ const ofNewPod = (term: AffinityTerm): AffinityTerm =>
 
 function ownRules(spec: PodSpec, sets: PodSets): OwnRules {
   // An empty selector counts no pods for spreading (countPodsMatchSelector).
-  const counted = ({ selector }: Spread): PodSet =>
+  const counted = ({ selector }: Pick<Spread, "selector">): PodSet =>
     sets.selected(inNamespace(spec.namespace, selector?.length === 0 ? null : selector), "staying");
   return {
     spec,
@@ -82,6 +87,10 @@ function ownRules(spec: PodSpec, sets: PodSets): OwnRules {
     })),
     holds: spec.antiAffinity.map((term) => sets.holding(term)),
     spread: spec.spread.map(counted),
+    preferred: {
+      pods: spec.preferences?.pods.map((term) => sets.selected([term], "placed")) ?? [],
+      spread: spec.preferences?.spread.map(counted) ?? [],
+    },
     gates: (spec.gates ?? []).map((gate) => ({
       gate,
       ready: sets.selected([gate.pods], "healthy"),

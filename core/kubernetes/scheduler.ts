@@ -2,15 +2,24 @@ import { type Generator, nextBelow } from "../kernel/index.js";
 import { type Cluster, CPU, MEMORY, PODS } from "./cluster.js";
 import { Fit } from "./filters.js";
 import type { Pod } from "./objects.js";
+import { scoresOf } from "./scores.js";
 import { tolerates } from "./selectors.js";
 
 /**
- * How one of the fitting nodes is chosen. The real choice depends on scores, preferences and chance.
+ * How one of the fitting nodes is chosen.
  *
- * - `emptiest`: like the default profile. The least allocated node, rather one without the owner's other pods.
- * - `fullest`, `random`: to find out whether an answer depends on the choice.
+ * - `best`: by the scores of the default profile
+ * - `near-best`: the same with noise, to find out whether an answer depends on what the scores don't show
+ * - `emptiest`: a quick estimate of `best` for pods without preferences, which the logs of scenarios repeat
+ * - `fullest`, `random`: to pack nodes, and for tests
  */
-export type Choice = "emptiest" | "fullest" | "random";
+export type Choice = "best" | "near-best" | "emptiest" | "fullest" | "random";
+
+/** In hundreds. It covers images that a node has already, and pods that have come or gone since the snapshot. */
+const NOISE = 0.5;
+
+/** So many fitting nodes are scored for a pod that prefers none. With so much room, more would only take time. */
+const SCORED_ALIKE = 20;
 
 /** In a large cluster the scheduler doesn't score all nodes either (`minFeasibleNodesToFind`). */
 const SCORED = 100;
@@ -30,6 +39,10 @@ export function chooseNode(
   const { candidates } = fit;
   const count = candidates.length;
   if (count === 0) return null;
+  const isEstimated = choice === "emptiest" && pod.spec.preferences === undefined;
+  if (choice !== "fullest" && choice !== "random" && !isEstimated) {
+    return chooseByScores(cluster, pod, fit, choice === "near-best" ? NOISE : 0, random);
+  }
   const scored = choice === "random" ? 0 : SCORED;
   const sign = choice === "fullest" ? -1 : 1;
   let best: number | null = null;
@@ -47,6 +60,30 @@ export function chooseNode(
     bestScore = score;
   }
   return best;
+}
+
+function chooseByScores(
+  cluster: Cluster,
+  pod: Pod,
+  fit: Fit,
+  noise: number,
+  random: Generator,
+): number | null {
+  const { candidates } = fit;
+  const { nodes: wishes = [], pods = [] } = pod.spec.preferences ?? {};
+  const isChoosy = wishes.length > 0 || pods.some(({ weight }) => weight > 0);
+  const wanted = isChoosy ? SCORED : SCORED_ALIKE;
+  const start = nextBelow(random, candidates.length);
+  const nodes: number[] = [];
+  for (let seen = 0; seen < candidates.length && nodes.length < wanted; seen++) {
+    const node = candidates[(start + seen) % candidates.length] as number;
+    if (fit.passes(node)) nodes.push(node);
+  }
+  if (nodes.length < 2) return nodes[0] ?? null;
+  const scores = scoresOf(cluster, pod, nodes).map((score) =>
+    noise === 0 ? score : score + (noise * nextBelow(random, 1_000)) / 1_000,
+  );
+  return nodes[scores.indexOf(Math.max(...scores))] as number;
 }
 
 /** The count of pods stands in for the default requests with which the scheduler scores pods that have none. */

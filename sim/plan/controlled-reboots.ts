@@ -15,7 +15,6 @@ import {
   permutation,
 } from "../../core/kernel/index.js";
 import {
-  type Choice,
   Cluster,
   ControlPlane,
   replacingOf,
@@ -29,9 +28,6 @@ import { epochOf, type RebootActions, type RebootStrategy } from "./reboots.js";
 import type { PlannedDrains, RolloutPlan } from "./rollout-plan.js";
 
 const NEVER = Number.POSITIVE_INFINITY;
-
-/** By seed. The others show whether a drain depends on choices that scores and preferences could bring about. */
-const CHOICES: readonly Choice[] = ["fullest", "emptiest", "emptiest", "random"];
 
 /** Nodes that have given up their drains so often in a row, on average, are taken to do so for ever. */
 const TRIES_MAX = 30;
@@ -219,7 +215,7 @@ export class ControlledReboots implements RebootStrategy {
     const { podStart, podStop, worry } = this.#drains;
     this.#cluster.undo(this.#mark);
     return new ControlPlane(this.#cluster, {
-      choice: CHOICES[seed % CHOICES.length] ?? "emptiest",
+      choice: seed % 2 === 1 ? "best" : "near-best",
       random,
       startTime: () => drawFrom(podStart, random),
       stopTime: ({ spec }) => {

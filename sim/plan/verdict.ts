@@ -22,7 +22,7 @@ import type { Digest } from "./digest.js";
 import type { Forecast } from "./forecast.js";
 import type { PlannedDrains, RolloutPlan } from "./rollout-plan.js";
 
-/** Futures in which a worry comes true: one for each choice of the scheduler. */
+/** Futures in which a worry comes true. */
 const FUTURES_OF_WORRY = 4;
 
 type Run = (plan: RolloutPlan, count: number) => Promise<readonly Digest[]>;

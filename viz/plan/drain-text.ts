@@ -217,7 +217,10 @@ export function assumptionRows(
   const idle = idleBudgets.length === 0 || pods === 0 ? [] : [namesText(idleBudgets, 10)];
   const isTogether = drains.some(({ nodes }) => nodes.length > 1);
   return [
-    ["as with", `${command}, ${isTogether ? "all nodes at once" : "each node by itself"}`],
+    [
+      "as with",
+      `${command}, ${isTogether ? "all nodes at once" : "each node by itself"}, and the default scheduler`,
+    ],
     ["read", `${counted(pods, "pod")}, ${counted(budgets, "budget")}`],
     ...idle.map((names): Row => ["warning", `budgets that select no pod: ${names}`]),
     ...changes.map((what): Row => ["changed", printable(what)]),

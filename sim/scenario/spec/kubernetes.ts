@@ -107,6 +107,15 @@ const ownSpec = z.strictObject({
       honorsTaints: flag,
     }),
   ),
+  preferences: z
+    .strictObject({
+      nodes: z.array(z.strictObject({ weight: z.int(), selector })),
+      pods: z.array(podQuery.extend({ topologyKey: text, weight: z.int() })),
+      spread: z.array(
+        z.strictObject({ maxSkew: count, selector: selector.nullable(), topologyKey: text }),
+      ),
+    })
+    .exactOptional(),
   hasEmptyDir: flag,
   gracePeriod: z.number().min(0),
   preStop: z.strictObject({ sleep: z.number().min(0), isOpenEnded: flag }).exactOptional(),

@@ -5,6 +5,7 @@ import {
   type HostPort,
   type Labels,
   type PodSpec,
+  type Preferences,
   type Requirement,
   type Selector,
   type Spread,
@@ -19,6 +20,7 @@ import {
   readEffect,
   readInteger,
   readLabels,
+  readNodeTerm,
   readNodeTerms,
   readSelector,
   readTexts,
@@ -37,6 +39,7 @@ export interface SpecDraft extends Omit<PodSpec, "volumes" | "exclusiveClaims" |
 }
 
 const REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution";
+const PREFERRED = "preferredDuringSchedulingIgnoredDuringExecution";
 
 /** Reads a pod, or the template of pods. */
 export function readSpec(pod: Field, namespace: string): SpecDraft {
@@ -75,8 +78,9 @@ export function readSpec(pod: Field, namespace: string): SpecDraft {
     spread: spec
       .get("topologySpreadConstraints")
       .items()
-      .filter((each) => each.get("whenUnsatisfiable").text() !== "ScheduleAnyway")
+      .filter((each) => !isPreferred(each))
       .map((each) => readSpread(each, labels)),
+    ...readPreferences(spec, namespace, labels),
     hasEmptyDir: volumes.some((each) => !each.get("emptyDir").isMissing),
     gracePeriod: (readInteger(spec.get("terminationGracePeriodSeconds")) ?? 30) * SECOND,
     ...(preStop !== null && { preStop }),
@@ -84,6 +88,39 @@ export function readSpec(pod: Field, namespace: string): SpecDraft {
     doubts: DOUBTS.flatMap(([applies, doubt]) => (applies(spec) ? [doubt] : [])),
   };
 }
+
+function readPreferences(
+  spec: Field,
+  namespace: string,
+  labels: Labels,
+): { readonly preferences?: Preferences } {
+  const weighted = (kind: string): (readonly [weight: number, term: Field])[] =>
+    spec
+      .get("affinity", kind, PREFERRED)
+      .items()
+      .map((term) => [readInteger(term.get("weight")) ?? 1, term]);
+  const ofPods = (kind: string, sign: number): Preferences["pods"] =>
+    weighted(kind).map(([weight, term]) => ({
+      ...readTerm(term.get("podAffinityTerm"), namespace, labels),
+      weight: sign * weight,
+    }));
+  const nodes = weighted("nodeAffinity")
+    .map(([weight, term]) => ({ weight, selector: readNodeTerm(term.get("preference")) }))
+    .filter(({ selector }) => selector.length > 0);
+  const pods = [...ofPods("podAffinity", 1), ...ofPods("podAntiAffinity", -1)];
+  const spread = spec
+    .get("topologySpreadConstraints")
+    .items()
+    .filter(isPreferred)
+    .map((each) => readSpread(each, labels))
+    .map(({ maxSkew, selector, topologyKey }) => ({ maxSkew, selector, topologyKey }));
+  return nodes.length + pods.length + spread.length === 0
+    ? {}
+    : { preferences: { nodes, pods, spread } };
+}
+
+const isPreferred = (constraint: Field): boolean =>
+  constraint.get("whenUnsatisfiable").text() === "ScheduleAnyway";
 
 /** What decides a pod's place, and isn't modelled. */
 const DOUBTS: readonly (readonly [applies: (spec: Field) => boolean, doubt: string])[] = [

@@ -348,6 +348,7 @@ export class SnapshotReader {
       priority: priority ?? ofClass?.value ?? 0,
       mayPreempt: draft.mayPreempt && ofClass?.mayPreempt !== false,
       doubts,
+      ...(draft.preferences !== undefined && { preferences: draft.preferences }),
       ...(draft.preStop !== undefined && { preStop: draft.preStop }),
       ...(draft.onDrain !== undefined && { onDrain: draft.onDrain }),
       ...(draft.evictionRefusal !== undefined && { evictionRefusal: draft.evictionRefusal }),

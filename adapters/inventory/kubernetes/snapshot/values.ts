@@ -57,19 +57,18 @@ export function readSelector(selector: Field): Selector | null {
   return [...selectorOf(readLabels(selector.get("matchLabels"))), ...expressions];
 }
 
+export const readNodeTerm = (term: Field): Selector => [
+  ...term.get("matchExpressions").items().map(readRequirement),
+  ...term
+    .get("matchFields")
+    .items()
+    .map((field) => ({ ...readRequirement(field), key: NODE_NAME })),
+];
+
 /** Reads the node selector of an affinity or a volume, if it is there. An empty term matches no node. */
 export function readNodeTerms(required: Field): NodeTerms[] {
   if (required.isMissing) return [];
-  const terms = required
-    .get("nodeSelectorTerms")
-    .items()
-    .map((term) => [
-      ...term.get("matchExpressions").items().map(readRequirement),
-      ...term
-        .get("matchFields")
-        .items()
-        .map((field) => ({ ...readRequirement(field), key: NODE_NAME })),
-    ]);
+  const terms = required.get("nodeSelectorTerms").items().map(readNodeTerm);
   return [terms.filter((term) => term.length > 0)];
 }
 

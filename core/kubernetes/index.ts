@@ -66,6 +66,7 @@ export {
 export { ownerKind, ownerOf, replacingOf } from "./owners.js";
 export { poolDoubt, withSpareNodes } from "./pools.js";
 export { findPreemption, type Preemption } from "./preemption.js";
+export { withRemedies } from "./remedies.js";
 export { type Choice, chooseNode } from "./scheduler.js";
 export { CORDON, selectorOf, selects, selectsNode } from "./selectors.js";
 export { workloadName } from "./workloads.js";

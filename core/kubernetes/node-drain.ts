@@ -29,6 +29,10 @@ export interface NodeDrain {
   readonly interrupted: readonly string[];
   /** For each node that is added to make room, the title of its pool. Absent if there is none. */
   readonly added?: readonly string[];
+  /** Commands after which the drain ends in the simulation, and what it then does. See `withRemedies`. */
+  readonly remedy?: Pick<NodeDrain, "homeless" | "interrupted"> & {
+    readonly commands: readonly (readonly string[])[];
+  };
   /** Pods that may never leave, and for which the drain would then wait. */
   readonly held?: readonly HeldPod[];
   /** Pods that `--force` deletes, and that nothing replaces. */

@@ -231,6 +231,8 @@ export interface Owner {
   readonly scale: { readonly name: string; readonly replicas: number } | null;
   /** A StatefulSet with `OrderedReady` makes a pod only when all with lower ordinals are ready. */
   readonly isOrdered: boolean;
+  /** A further replica may not start, because its pods have claims or its namespace has a quota. */
+  readonly isConfined?: true;
 }
 
 export interface Budget {

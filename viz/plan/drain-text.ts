@@ -7,6 +7,7 @@ import {
   heldText,
   type NodeDrain,
 } from "../../core/kubernetes/index.js";
+import { quoteWord } from "../../core/shell/index.js";
 import {
   blockerHelp,
   blockerText,
@@ -159,6 +160,7 @@ export function drainRows(drain: VerifiedDrain, shown = Number.POSITIVE_INFINITY
     ...rows("unknown", (isUnknown ? drain.doubts : held.map(heldText)).map(printable)),
     ...rows("stays", [...refused, ...grouped(blockers, shown)]),
     ...rows("would help", help),
+    ...remedyRows(drain, shown),
     ...rows("no place", drain.homeless.filter(({ pod }) => !named.has(pod)).map(homelessText)),
     ...rows("adds", addedText(drain.added ?? [])),
     ...rows("preempts", names(drain.preempted)),
@@ -174,6 +176,22 @@ export function drainRows(drain: VerifiedDrain, shown = Number.POSITIVE_INFINITY
         ? []
         : drain.unsure.map(({ doubt, pod }) => printable(`${pod} may have no place: ${doubt}`)),
     ),
+  ];
+}
+
+/** All commands are shown, because only together do they help. */
+function remedyRows({ remedy }: NodeDrain, shown: number): Row[] {
+  if (remedy === undefined) return [];
+  const { commands, homeless, interrupted } = remedy;
+  const costs = [
+    ...(homeless.length > 0 ? [`leaves ${counted(homeless.length, "pod")} without a place`] : []),
+    ...(interrupted.length > 0 ? [`interrupts ${namesText(interrupted, shown)}`] : []),
+  ];
+  return [
+    ...commands.map(
+      (words): Row => ["try", printable(["kubectl", ...words.map(quoteWord)].join(" "))],
+    ),
+    ["then", `the simulated drain ends${costs.length > 0 ? `, but ${costs.join(" and ")}` : ""}`],
   ];
 }
 

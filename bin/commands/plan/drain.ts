@@ -11,10 +11,12 @@ import type { Micros } from "../../../core/kernel/index.js";
 import { globMatches } from "../../../core/kernel/index.js";
 import {
   type Budget,
+  type DrainForecast,
   drainForecast,
   KUBECTL_DRAIN,
   type Snapshot,
   withReleasedBudgets,
+  withRemedies,
 } from "../../../core/kubernetes/index.js";
 import { printable } from "../../../core/view/index.js";
 import { nearest } from "../../../sim/scenario/index.js";
@@ -125,16 +127,17 @@ async function planDrain(paths: string[], flags: DrainFlags): Promise<void> {
       : await withProgress("asking the server by dry run", (progress) =>
           dryRuns(kubectl, kubernetes, nodes, options, progress),
         );
+  const snapshot = withReleasedBudgets(withReplacements(kubernetes, runs), released);
   const simulated = await withProgress("simulating drains", (progress) =>
     drainForecast(
-      withReleasedBudgets(withReplacements(kubernetes, runs), released),
+      snapshot,
       flags.together === true ? [nodes] : nodes.map((node) => [node]),
       options,
       doubts.flatMap(({ about, reason }) => (about === "policy" ? [] : [reason])),
       progress,
     ),
   );
-  const forecast = withVerdicts(simulated, runs);
+  const forecast = inContext(withRemedies(withVerdicts(simulated, runs), snapshot), flags);
   const input = {
     leftOut,
     changes,
@@ -152,6 +155,16 @@ async function planDrain(paths: string[], flags: DrainFlags): Promise<void> {
   console.log(flags.json ? dataText({ ...forecast, ...input }, flags) : drainText(forecast, input));
   const isGood = forecast.pods > 0 && forecast.drains.every(({ verdict }) => verdict === "drains");
   if (!isGood) process.exitCode = EXIT.violated;
+}
+
+/** The user's current context may be another cluster, so a printed command names the one that was read. */
+function inContext(forecast: DrainForecast, { context }: DrainFlags): DrainForecast {
+  if (context === undefined) return forecast;
+  const drains = forecast.drains.map(({ remedy, ...drain }) => {
+    const commands = remedy?.commands.map((words) => [...words, `--context=${context}`]) ?? [];
+    return remedy === undefined ? drain : { ...drain, remedy: { ...remedy, commands } };
+  });
+  return { ...forecast, drains };
 }
 
 /** The kubectl for `--verify`. Ends the program unless the plan is about the cluster as its server has it. */

@@ -1,7 +1,12 @@
 import { readInventory } from "../../../adapters/inventory/index.js";
 import { CONTROLLERS } from "../../../core/drain-controller/index.js";
 import { HOUR, MINUTE } from "../../../core/kernel/index.js";
-import { drainForecast, KUBECTL_DRAIN, type NodeDrain } from "../../../core/kubernetes/index.js";
+import {
+  drainForecast,
+  KUBECTL_DRAIN,
+  type NodeDrain,
+  withRemedies,
+} from "../../../core/kubernetes/index.js";
 import type { RolloutForecast } from "../../../core/plan/index.js";
 import { forecastRollout, planRollout } from "../../../sim/plan/index.js";
 import { parsePolicyFile } from "../../../sim/scenario/index.js";
@@ -38,7 +43,8 @@ export function predict(items: readonly Item[]): Promise<RolloutForecast> {
 export function predictDrain(items: readonly Item[], node: string): NodeDrain {
   const snapshot = snapshotOf(items);
   const index = snapshot.nodes.findIndex(({ name }) => name === node);
-  return drainForecast(snapshot, [[index]], KUBECTL_DRAIN).drains[0] as NodeDrain;
+  const forecast = withRemedies(drainForecast(snapshot, [[index]], KUBECTL_DRAIN), snapshot);
+  return forecast.drains[0] as NodeDrain;
 }
 
 const areExcused = (reasons: readonly string[], excuses: readonly RegExp[]): boolean =>

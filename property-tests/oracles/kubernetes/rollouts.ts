@@ -1,3 +1,4 @@
+import { once } from "node:events";
 import { behindService, excusesOf, loosen, tighten } from "./admission.js";
 import { type Item, nameOf, pathOf } from "./api.js";
 import { type Hang, judge, judgeDrain, predict, predictDrain } from "./forecast.js";
@@ -42,7 +43,10 @@ export async function compareRollout(
   const real = await roll(lab, objects, start, async (node) => {
     next.set(node, await inventoryOf(lab));
   });
+  const remedied = real && (await tryRemedy(lab, objects, real.node));
   await clear(lab);
+  if (remedied instanceof Difference) throw remedied;
+  if (remedied !== null) count("remedy", remedied);
   const excuses = excusesOf(cluster);
   for (const [node, items] of next) {
     const [said, hasEnded] = [predictDrain(items, node), node !== real?.node];
@@ -54,6 +58,30 @@ export async function compareRollout(
   if (answer !== null) return count("rollout", answer);
   const { hangs, unknown, verdict } = forecast;
   throw new Difference("Where does the rollout hang?", real, { verdict, unknown, hangs }, first);
+}
+
+/** Runs the commands that Orrery prints for a node whose drain hangs, and drains it again. Returns what happened. */
+async function tryRemedy(
+  lab: KubernetesLab,
+  objects: readonly Item[],
+  node: string,
+): Promise<string | Difference> {
+  const items = await inventoryOf(lab);
+  const { commands } = predictDrain(items, node).remedy ?? {};
+  if (commands === undefined) return "none is printed";
+  for (const words of commands) {
+    const [code] = await once(lab.kubectl(...words), "close");
+    if (code !== 0) return new Difference("Does kubectl take the command?", code, words, items);
+  }
+  // Rest is judged by the replicas that the owners have now.
+  const current = await Promise.all(
+    objects.map((each) => (each.spec?.replicas === undefined ? each : lab.api.get(each))),
+  );
+  await atRest(lab, current);
+  const left = await drain(lab, current, node);
+  if (left.length > 0)
+    return new Difference(`Does ${node} drain then?`, left.map(nameOf), commands, items);
+  return `the drain ends after ${[...new Set(commands.map(([verb]) => verb))].join(" and ")}`;
 }
 
 async function inventoryOf({ api }: KubernetesLab): Promise<Item[]> {

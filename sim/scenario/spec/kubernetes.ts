@@ -160,6 +160,7 @@ const owner = z.strictObject({
   name: text,
   scale: z.strictObject({ name: text, replicas: count }).nullable(),
   isOrdered: flag,
+  isConfined: z.literal(true).exactOptional(),
 });
 
 const amount = { value: count, isPercent: flag };

@@ -150,11 +150,15 @@ export class SnapshotReader {
     const budgets = operatedBudgets([...this.#budgets.values()], drafts);
     const specs = this.#specsOf(drafts);
     const owners = new Map<string, { readonly id: number; readonly owner: Owner }>();
-    const ownerId = (controller: Controller, labels: Labels): number => {
+    const ownerId = (controller: Controller, { claims, labels, namespace }: SpecDraft): number => {
+      const isConfined = claims.length > 0 || this.#admission.hasQuota(namespace);
       const key = `${controller.kind} ${controller.name}`;
       const known = owners.get(key) ?? {
         id: owners.size,
-        owner: this.#workloads.ownerOf(controller, labels),
+        owner: {
+          ...this.#workloads.ownerOf(controller, labels),
+          ...(isConfined && { isConfined }),
+        },
       };
       owners.set(key, known);
       return known.id;
@@ -173,7 +177,7 @@ export class SnapshotReader {
         spec,
         requests: draft.held === null ? spec.requests : { ...spec.requests, ...draft.held },
         node,
-        owner: draft.owner === null ? null : ownerId(draft.owner, spec.labels),
+        owner: draft.owner === null ? null : ownerId(draft.owner, draft.spec),
         phase: draft.phase,
         isReady: draft.isReady,
         isFailing: draft.isFailing && isUp,

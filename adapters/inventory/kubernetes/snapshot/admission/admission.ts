@@ -63,6 +63,10 @@ export class Admission {
     put(this.#quotas, object, readQuota(object));
   }
 
+  hasQuota(namespace: string): boolean {
+    return this.#quotas.has(namespace);
+  }
+
   addLimitRange(object: Field): void {
     put(this.#limits, object, readLimits(object));
   }

@@ -81,7 +81,7 @@ export function bundle(folder: string, packages: "bundle" | "external" = "extern
     join(folder, "THIRD-PARTY-LICENSES.txt"),
     licencesOf(ROOT, [...Object.keys(metafile.inputs), ...ofScript]),
   );
-  chmodSync(join(folder, "bin", "orrery.js"), 0o755);
+  for (const name of Object.keys(MANIFEST.bin)) chmodSync(join(folder, "bin", `${name}.js`), 0o755);
 }
 
 /** Bundles the script of an incident's page for browsers. */

@@ -17,7 +17,7 @@ export interface Homeless extends Partial<GateWait> {
 
 /** An obstacle to a drain with names, and with its cause. */
 export type Blocker = { readonly pod: string } & (
-  | { readonly cause: "no-controller" | "empty-dir" | "node-down" }
+  | { readonly cause: "no-controller" | "empty-dir" | "node-down" | "sleeps" }
   | { readonly cause: "operator"; readonly reason: string }
   | { readonly cause: "two-budgets"; readonly budgets: readonly string[] }
   | (BudgetBlock & {

@@ -68,5 +68,6 @@ export { poolDoubt, withSpareNodes } from "./pools.js";
 export { findPreemption, type Preemption } from "./preemption.js";
 export { withRemedies } from "./remedies.js";
 export { type Choice, chooseNode } from "./scheduler.js";
-export { CORDON, selectorOf, selects, selectsNode } from "./selectors.js";
+export { CORDON, parseSelector, selectorOf, selects, selectsNode } from "./selectors.js";
+export { withTimeLimit } from "./time-limit.js";
 export { workloadName } from "./workloads.js";

@@ -20,6 +20,24 @@ export const nodeLabelOf = (node: Node, key: string): string | null =>
 export const selectorOf = (labels: Labels): Selector =>
   Object.entries(labels).map(([key, value]) => ({ key, operator: "In", values: [value] }));
 
+const TERM = /^(!?)([\w./-]+)\s*(?:(==?|!=)\s*([\w.-]*)|\s(in|notin)\s*\(([^)]*)\))?$/;
+
+/** Reads a selector as `kubectl -l` takes it; null if the text is none. */
+export function parseSelector(text: string): Selector | null {
+  const requirements: Requirement[] = [];
+  for (const term of text.match(/(?:[^,(]|\([^)]*\)?)+/g) ?? []) {
+    const [, not, key, sign, value = "", word, list = ""] = TERM.exec(term.trim()) ?? [];
+    if (key === undefined) return null;
+    const values = word === undefined ? [value] : list.split(",").map((each) => each.trim());
+    requirements.push(
+      sign === undefined && word === undefined
+        ? { key, operator: not === "" ? "Exists" : "DoesNotExist", values: [] }
+        : { key, operator: sign === "!=" || word === "notin" ? "NotIn" : "In", values },
+    );
+  }
+  return requirements;
+}
+
 export const selects = (selector: Selector | null, labels: Labels): boolean =>
   selector?.every((each) => holds(each, labelOf(labels, each.key))) ?? false;
 

@@ -225,6 +225,8 @@ export type Limit =
   | { readonly kind: "exposed"; readonly ppm: number }
   /** At most so many hosts are away at the same time. */
   | { readonly kind: "down"; readonly hosts: number }
+  /** At most so many workloads are without a ready pod in any future. */
+  | { readonly kind: "outages"; readonly workloads: number }
   /** The members of etcd keep their quorum, in every future. */
   | { readonly kind: "quorum" };
 
@@ -237,7 +239,10 @@ export interface LimitResult {
 
 /** Returns whether a forecast is within a limit. */
 export function isWithin(
-  forecast: Pick<RolloutForecast, "all" | "away" | "bad" | "hosts" | "quorum" | "unfinishedPpm">,
+  forecast: Pick<
+    RolloutForecast,
+    "all" | "away" | "bad" | "hosts" | "interrupted" | "quorum" | "unfinishedPpm"
+  >,
   limit: Limit,
 ): boolean {
   switch (limit.kind) {
@@ -249,6 +254,8 @@ export function isWithin(
     }
     case "down":
       return forecast.away.most.high <= limit.hosts;
+    case "outages":
+      return (forecast.interrupted ?? []).length <= limit.workloads;
     case "quorum":
       return forecast.quorum === null || forecast.quorum.lostPpm === 0;
     default:

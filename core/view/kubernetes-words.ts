@@ -47,6 +47,8 @@ export function blockerText(blocker: Blocker): string {
       return "its emptyDir would be lost";
     case "node-down":
       return "the node isn't ready, so the pod never finishes terminating";
+    case "sleeps":
+      return "its preStop hook sleeps until the drain's time is up";
     case "two-budgets":
       return `the eviction API refuses a pod with several budgets (${namesText(blocker.budgets)})`;
     case "operator":
@@ -92,6 +94,7 @@ const HELP: Readonly<Record<Blocker["cause"], string>> = {
   "no-controller": "delete the pod, or pass --force",
   "empty-dir": "pass --delete-emptydir-data if the data may be lost",
   "node-down": "bring the node back, or pass --skip-wait-for-delete",
+  sleeps: "raise --timeout, or pass a shorter --grace-period",
   operator: "let the virtual machine migrate, or stop it",
   "two-budgets": "change the selectors so that only one budget covers the pod",
   "budget-uncounted": "give the budget a number as minAvailable, which works for any owner",

@@ -7,6 +7,7 @@ import {
   heldText,
   type NodeDrain,
 } from "../../core/kubernetes/index.js";
+import type { LimitResult } from "../../core/plan/index.js";
 import { quoteWord } from "../../core/shell/index.js";
 import {
   blockerHelp,
@@ -18,6 +19,7 @@ import {
   namesText,
   printable,
 } from "../../core/view/index.js";
+import { limitText } from "./rollout-text.js";
 import { type Verification, type VerifiedDrain, verificationRows } from "./verification-text.js";
 
 type Row = readonly [label: string, text: string];
@@ -28,6 +30,8 @@ export interface InputRemarks extends Required<Pick<Inventory, "changes" | "left
   readonly unchecked: readonly string[];
   readonly collect: string;
   readonly verification?: Verification;
+  /** With `--require outages=N`. */
+  readonly limits?: readonly LimitResult[];
 }
 
 /** Worst first. */
@@ -61,6 +65,9 @@ export function drainText(forecast: DrainForecast, input: InputRemarks): string 
   if (hidden > 0) workloads.push(`  and ${counted(hidden, "more workload")}: use --html or --json`);
   return [
     drainTitle(forecast),
+    ...(input.limits ?? []).map(
+      ({ holds, limit }) => `  ${limitText(limit)}: ${holds ? "holds" : "doesn't hold"}`,
+    ),
     ...workloads,
     ...shown.flatMap((drain) => [
       "",
@@ -230,6 +237,7 @@ export function assumptionRows(
 ): Row[] {
   const { budgets, drains, idleBudgets, options, pods } = forecast;
   const flags = FLAGS.flatMap(([option, flag]) => (options[option] === true ? [flag] : []));
+  if (options.podSelector.length > 0) flags.push("--pod-selector=…");
   const command = ["kubectl drain --ignore-daemonsets", ...flags].join(" ");
   const gaps = unchecked.length === 0 ? [] : [...unchecked, `to collect all: ${collect}`];
   const idle = idleBudgets.length === 0 || pods === 0 ? [] : [namesText(idleBudgets, 10)];

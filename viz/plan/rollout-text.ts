@@ -173,6 +173,10 @@ export function limitText(limit: Limit): string {
     }
     case "down":
       return `at most ${counted(limit.hosts, "host")} down at once`;
+    case "outages":
+      return limit.workloads === 0
+        ? "every workload keeps a ready pod"
+        : `at most ${counted(limit.workloads, "workload")} without a ready pod`;
     case "quorum":
       return "etcd keeps its quorum";
     default:

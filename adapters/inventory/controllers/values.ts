@@ -4,7 +4,7 @@ import {
   windowOnDays,
 } from "../../../core/drain-controller/index.js";
 import { HOUR, MINUTE, type Micros, SECOND } from "../../../core/kernel/index.js";
-import type { Requirement, Selector } from "../../../core/kubernetes/index.js";
+import { parseSelector, type Selector } from "../../../core/kubernetes/index.js";
 import { parseGoDuration, UTC_TABLE } from "../../../core/update/index.js";
 import type { Field } from "../field.js";
 
@@ -77,18 +77,7 @@ export function readWindow(
   return windowOnDays(all, readClock(start) ?? 0, last, UTC_TABLE);
 }
 
-const TERM = /^(!?)([\w./-]+)\s*(?:(==?|!=)\s*([\w.-]*)|\s(in|notin)\s*\(([^)]*)\))?$/;
-
 /** Reads a selector as `kubectl -l` takes it. */
 export function readSelectorText(setting: Setting): Selector {
-  const terms = setting.text.match(/(?:[^,(]|\([^)]*\)?)+/g) ?? [];
-  return terms.flatMap((term): Requirement[] => {
-    const [, not, key, sign, value = "", word, list = ""] = TERM.exec(term.trim()) ?? [];
-    if (key === undefined) return refused(setting, "a label selector such as app=web") ?? [];
-    if (sign === undefined && word === undefined) {
-      return [{ key, operator: not === "" ? "Exists" : "DoesNotExist", values: [] }];
-    }
-    const values = word === undefined ? [value] : list.split(",").map((each) => each.trim());
-    return [{ key, operator: sign === "!=" || word === "notin" ? "NotIn" : "In", values }];
-  });
+  return parseSelector(setting.text) ?? refused(setting, "a label selector such as app=web") ?? [];
 }

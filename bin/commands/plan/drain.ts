@@ -1,4 +1,4 @@
-import { Command, InvalidArgumentError } from "commander";
+import { Command } from "commander";
 import { COLLECT_COMMAND } from "../../../adapters/inventory/index.js";
 import {
   dryRuns,
@@ -13,37 +13,23 @@ import {
   type Budget,
   type DrainForecast,
   drainForecast,
-  KUBECTL_DRAIN,
   type Snapshot,
+  selects,
   withReleasedBudgets,
   withRemedies,
+  withTimeLimit,
 } from "../../../core/kubernetes/index.js";
 import { printable } from "../../../core/view/index.js";
 import { nearest } from "../../../sim/scenario/index.js";
 import { drainPage, drainText } from "../../../viz/plan/index.js";
 import { EXIT, refuse } from "../../flags/scenario.js";
 import { declareOutputs, saveOutput } from "../../output/index.js";
-import { type DataFlags, dataText, formatOption } from "../../terminal/data.js";
+import { dataText, formatOption } from "../../terminal/data.js";
 import { withProgress } from "../../terminal/progress.js";
-import { type InventoryFlags, inventoryOptions, openInventory, originRows } from "./inventory.js";
+import { type DrainFlags, drainOptions, graceOf, list, optionsOf } from "./drain-flags.js";
+import { inventoryOptions, openInventory, originRows } from "./inventory.js";
 
-interface DrainFlags extends DataFlags, InventoryFlags {
-  readonly node?: readonly string[];
-  readonly together?: true;
-  readonly force?: true;
-  readonly deleteEmptydirData?: true;
-  readonly disableEviction?: true;
-  readonly skipWaitForDelete?: true;
-  readonly released?: readonly string[];
-  readonly verify?: true;
-  readonly html?: string;
-}
-
-const list = (text: string, before: readonly string[] = []): string[] => {
-  const names = text.split(",").map((name) => name.trim());
-  if (names.includes("")) throw new InvalidArgumentError("expected names, separated by commas.");
-  return [...before, ...names];
-};
+const UNTIMED = "how long pods take to start and to stop, which may also use up --timeout";
 
 /** `orrery plan drain INVENTORY`. */
 export function drainCommand(): Command {
@@ -54,16 +40,8 @@ export function drainCommand(): Command {
     );
   inventoryOptions(command)
     .option("--node <names>", "only these nodes, separated by commas; * is a wildcard", list)
-    .option("--together", "drain the nodes at the same time, instead of each by itself")
-    .option("--force", "also evict pods without a controller")
-    .option("--delete-emptydir-data", "also evict pods with an emptyDir")
-    .option("--disable-eviction", "delete pods without asking their budgets")
-    .option("--skip-wait-for-delete", "don't wait for pods that never finish terminating")
-    .option(
-      "--released <budgets>",
-      "budgets that an operator lifts, such as longhorn-system/*",
-      list,
-    )
+    .option("--together", "drain the nodes at the same time, instead of each by itself");
+  drainOptions(command)
     .option(
       "--verify",
       "with --context: ask the server by dry run to evict each pod and to create each replacement; changes nothing",
@@ -74,7 +52,7 @@ export function drainCommand(): Command {
     .addHelpText(
       "after",
       `
-The exit code is 1 unless every node can be drained.
+The exit code is 1 unless every node can be drained, within the limit of --require.
 
 Examples:
   kubectl get nodes,pods,pdb,pv,pvc -A -o json > cluster.json
@@ -87,7 +65,7 @@ Examples:
   return declareOutputs(command, { html: "page" });
 }
 
-async function planDrain(paths: string[], flags: DrainFlags): Promise<void> {
+export async function planDrain(paths: string[], flags: DrainFlags): Promise<void> {
   const kubectl = flags.verify === true ? verifier(paths, flags) : null;
   const {
     changes = [],
@@ -114,13 +92,7 @@ async function planDrain(paths: string[], flags: DrainFlags): Promise<void> {
     return { name, after: 0 };
   });
   const nodes = chosenNodes(kubernetes, flags);
-  const options = {
-    ...KUBECTL_DRAIN,
-    force: flags.force === true,
-    deleteEmptyDirData: flags.deleteEmptydirData === true,
-    disableEviction: flags.disableEviction === true,
-    skipsStuckPods: flags.skipWaitForDelete === true,
-  };
+  const options = optionsOf(flags);
   const runs =
     kubectl === null
       ? []
@@ -137,11 +109,21 @@ async function planDrain(paths: string[], flags: DrainFlags): Promise<void> {
       progress,
     ),
   );
-  const forecast = inContext(withRemedies(withVerdicts(simulated, runs), snapshot), flags);
+  const untimed = inContext(withRemedies(withVerdicts(simulated, runs), snapshot), flags);
+  const { timeout = 0 } = flags;
+  const forecast =
+    timeout > 0 ? withTimeLimit(untimed, snapshot, timeout, graceOf(flags)) : untimed;
+  const outages = forecast.workloads.filter(({ interruptedBy }) => interruptedBy.length > 0).length;
+  const limits = flags.require?.map((limit) => ({
+    limit,
+    holds: outages <= limit.workloads,
+    isUnknown: false,
+  }));
   const input = {
-    leftOut,
+    leftOut: timeout > 0 ? [...leftOut, UNTIMED] : leftOut,
     changes,
     unchecked: unchecked.map(({ reason }) => reason),
+    ...(limits !== undefined && { limits }),
     collect: COLLECT_COMMAND,
     ...(kubectl !== null && { verification: verificationOf(runs) }),
   };
@@ -154,7 +136,7 @@ async function planDrain(paths: string[], flags: DrainFlags): Promise<void> {
   }
   console.log(flags.json ? dataText({ ...forecast, ...input }, flags) : drainText(forecast, input));
   const isGood = forecast.pods > 0 && forecast.drains.every(({ verdict }) => verdict === "drains");
-  if (!isGood) process.exitCode = EXIT.violated;
+  if (!isGood || limits?.some(({ holds }) => !holds)) process.exitCode = EXIT.violated;
 }
 
 /** The user's current context may be another cluster, so a printed command names the one that was read. */
@@ -180,9 +162,16 @@ function verifier(paths: readonly string[], { context }: DrainFlags): Kubectl {
   return kubectlFor(context);
 }
 
-function chosenNodes({ nodes }: Snapshot, { node: patterns = ["*"] }: DrainFlags): number[] {
+function chosenNodes(
+  { nodes }: Snapshot,
+  { node: patterns = ["*"], selector = [] }: DrainFlags,
+): number[] {
   const names = nodes.map(({ name }) => name);
-  return [...new Set(patterns.flatMap((pattern) => matching("--node", pattern, names)))];
+  const named = new Set(patterns.flatMap((pattern) => matching("--node", pattern, names)));
+  const chosen = [...named].filter((id) => selects(selector, nodes[id]?.labels ?? {}));
+  if (chosen.length > 0) return chosen;
+  const advice = "See kubectl get nodes --show-labels.";
+  return refuseFlag("--selector", "labels that no node has", "labels of some nodes", advice);
 }
 
 /** The numbers of the names that match. Ends the program if there is none. */

@@ -7,6 +7,7 @@ Limits (each must hold in 95 % of the runs):
   done=7d       all hosts run the release within this time
   exposed=5%    at most so many hosts run a bad release when it is found (a number or a share)
   down=3        at most so many hosts are down at the same time
+  outages=0     at most so many workloads lose their last ready pod, in all runs together
   quorum        etcd never loses its quorum`;
 
 /** Parses a limit such as `done=7d`, and adds it to those before. */
@@ -33,10 +34,16 @@ function parseLimit(text: string): Limit {
       const hosts = readCount(value);
       return hosts === null ? invalid("down=NUMBER, such as down=3") : { kind, hosts };
     }
+    case "outages": {
+      const workloads = readCount(value);
+      return workloads === null
+        ? invalid("outages=NUMBER, such as outages=0")
+        : { kind, workloads };
+    }
     case "quorum":
       return value === "" ? { kind } : invalid("quorum without a value");
     default:
-      return invalid("done, exposed, down or quorum");
+      return invalid("done, exposed, down, outages or quorum");
   }
 }
 

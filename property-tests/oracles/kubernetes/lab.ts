@@ -104,17 +104,20 @@ export class KubernetesLab {
 
   /**
    * Starts etcd, the API server, the scheduler and the controller of budgets. With `hasPriorityClasses`, a pod gets its priority
-   * from a class that must exist. Without, it states its own.
+   * from a class that must exist. Without, it states its own. With `hasRoles`, other users than the lab's own need permissions.
    */
-  static async start({ hasPriorityClasses = false } = {}): Promise<KubernetesLab> {
+  static async start({
+    hasPriorityClasses = false,
+    hasRoles = false,
+  } = {}): Promise<KubernetesLab> {
     const [port = 0, extenderPort = 0] = await freePorts(2);
     const etcd = await EtcdServer.create({ program: find("etcd") ?? "etcd", v2: false });
     const lab = new KubernetesLab(etcd, port);
     try {
       await lab.webhook.listen();
-      await lab.#startApi(port, hasPriorityClasses);
+      await lab.#startApi(port, hasPriorityClasses, hasRoles);
       await lab.#startScheduler(extenderPort);
-      lab.#startControllers("disruption");
+      lab.#startControllers(hasRoles ? "disruption,clusterrole-aggregation" : "disruption");
       await lab.api.watch("Pod", (pod, isGone) => lab.#saw(pod, isGone));
     } catch (error) {
       await lab.stop();
@@ -178,13 +181,13 @@ export class KubernetesLab {
    * The server would dial the cluster address of a webhook's Service, which isn't on loopback. With aggregator routing it looks for
    * the Service's endpoints instead, so nothing in the lab may create any.
    */
-  async #startApi(port: number, hasPriorityClasses: boolean): Promise<void> {
+  async #startApi(port: number, hasPriorityClasses: boolean, hasRoles: boolean): Promise<void> {
     const priority = hasPriorityClasses ? "" : ",Priority";
     this.#spawn(
       "kube-apiserver",
       `--etcd-servers ${this.#etcd.url} --bind-address 127.0.0.1 --advertise-address 127.0.0.1 --secure-port ${port}
       --endpoint-reconciler-type none --tls-cert-file crt --tls-private-key-file key --token-auth-file tokens
-      --authorization-mode AlwaysAllow --service-cluster-ip-range 10.96.0.0/24 --service-account-key-file key
+      --authorization-mode ${hasRoles ? "RBAC" : "AlwaysAllow"} --service-cluster-ip-range 10.96.0.0/24 --service-account-key-file key
       --service-account-signing-key-file key --service-account-issuer https://127.0.0.1:${port}
       --disable-admission-plugins ServiceAccount,TaintNodesByCondition,StorageObjectInUseProtection${priority}
       --enable-aggregator-routing --enable-priority-and-fairness=false --profiling=false`,

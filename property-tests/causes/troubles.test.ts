@@ -98,6 +98,15 @@ test.each([
   expect(storyOf(timeline).rootCause.kind).toBe("oom-kill");
 });
 
+test("an outage is traced to the faults that stopped two members", () => {
+  const stop = { kind: "stop-unit", unit: "etcd2.service", for: "10s" };
+  const timeline = run({ ...etcd(), ...plan({ ...stop, host: "e-1" }, { ...stop, host: "e-2" }) });
+  expect(storyOf(timeline).rootCause).toMatchObject({
+    kind: "stopped-from-outside",
+    hosts: ["e-1", "e-2"],
+  });
+});
+
 test("each new process is killed for memory, but none after the fault", () => {
   const fault = { kind: "out-of-memory", unit: "a.service", for: "12s", after: "4s" };
   const timeline = run({ ...box("/opt/a\nRestart=always\nRestartSec=1"), ...plan(fault) });

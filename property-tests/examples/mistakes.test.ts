@@ -8,7 +8,7 @@ vi.mock("orrery", () => import("../../adapters/check/cluster/index.js"));
 
 const fileOf = (name: string) => new URL(`../../scenarios/programs/${name}`, import.meta.url);
 
-test.each(["payment", "registration", "replaced-file"])(
+test.each(["payment", "registration", "replaced-file", "torn-record"])(
   "the default faults find the mistake %s, and the same seed passes its correction",
   async (name) => {
     const properties = propertiesOf(await import(fileOf(`${name}/properties.mjs`).pathname));
@@ -18,7 +18,7 @@ test.each(["payment", "registration", "replaced-file"])(
       return (seed: number) => runWatched({ scenario, seed }, properties).broken;
     };
     const [wrong, right] = [await load("wrong.mjs"), await load("right.mjs")];
-    const seeds = Array.from({ length: 100 }, (_, i) => i + 1);
+    const seeds = Array.from({ length: 30 }, (_, i) => i + 1);
     const seed = seeds.find((each) => wrong(each) !== null) ?? 0;
     expect(properties.map((each) => each.name)).toContain(wrong(seed)?.name);
     expect(right(seed)).toBeNull();
@@ -26,16 +26,15 @@ test.each(["payment", "registration", "replaced-file"])(
   120_000,
 );
 
-test("the mistake torn-record needs a power loss at a bad moment, which its correction survives", async () => {
-  const module = await import(fileOf("torn-record/properties.mjs").pathname);
-  const faults = { budget: { from: "8s", until: "40s", keep: "nothing", ...module.faults } };
-  const check = (file: string) =>
-    cluster({ faults })
-      .program("app.service", fileOf(`torn-record/${file}`))
-      .eventually("all store", module.eventually["every copy stores readings"])
-      .check({ seeds: 8 });
-  await expect(check("wrong.mjs")).rejects.toThrow(/had not synced "readings", which was cut off/);
-  await check("right.mjs");
+test("the story of a torn record names the file, its last write and the error", async () => {
+  const { eventually } = await import(fileOf("torn-record/properties.mjs").pathname);
+  const check = cluster()
+    .program("app.service", fileOf("torn-record/wrong.mjs"))
+    .eventually("all store", eventually["every copy stores readings"])
+    .check({ seeds: 30 });
+  await expect(check).rejects.toThrow(
+    /had not synced "readings", which was cut off .* ended with SyntaxError.*last change: write/s,
+  );
 });
 
 test("one pause replaces the faults of the guide's failure, in two runs", async () => {
@@ -43,11 +42,11 @@ test("one pause replaces the faults of the guide's failure, in two runs", async 
   const { scenario } = cluster().program("app.service", fileOf("lock/wrong.mjs"));
   const subject = { scenario, properties: { list, module: null } };
   const here = { seeds: THIS_THREAD, again: THIS_THREAD };
-  const failure = (await runCheck(here, [subject], { from: 5, seeds: 1 })).rows[0]?.failure;
+  const failure = (await runCheck(here, [subject], { from: 3, seeds: 1 })).rows[0]?.failure;
   assert(failure);
   const { shrunk, first } = failure;
   expect(shrunk).toMatchObject({ runs: 2, replaced: true, plan: { faults: [{ kind: "pause" }] } });
-  expect(runWatched({ scenario, seed: 5, plan: shrunk.plan }, list).broken).toEqual(first);
+  expect(runWatched({ scenario, seed: 3, plan: shrunk.plan }, list).broken).toEqual(first);
 }, 120_000);
 
 test("the guide shows the shipped example", () => {

@@ -224,8 +224,8 @@ live("a program and its properties run on a worker that has both files", async (
   const worker = new Orrery("worker", server.url(), ...own, "--workers", "1");
   expect(await queued.exit()).toBe(1);
   expect(JSON.parse(queued.output)).toMatchObject({
-    runs: 5,
-    violated: { seed: 5, kind: "always" },
+    runs: 3,
+    violated: { seed: 3, kind: "always" },
   });
   expect(await worker.end("SIGINT")).toBe(0);
   expect(worker.output).toMatch(/wrong\.mjs: \d+ seeds checked here/);

@@ -18,8 +18,8 @@ export function programFaults(
   units: readonly string[],
 ): Readonly<Record<string, unknown>> {
   const hosts = units.map((unit) => unit.replace(/\.service$/, ""));
-  // A glob makes a kill look for a host on which the unit runs.
-  const running = ["etcd2.service", ...units].map((unit) => `${unit}*`);
+  // A glob makes a kill or a stop look for a host on which the unit runs.
+  const running = units.map((unit) => `${unit}*`);
   const members = ["leader", "follower"];
   const calm = Math.min(Math.max(CALM, duration / 4), duration / 2);
   return {
@@ -32,8 +32,10 @@ export function programFaults(
       optional: true,
       partition: { count: "1..2", for: "1s..20s", one_way: "20%" },
       link: { count: "1..2", for: "1s..20s", loss: "0%..50%", delay: "0..800ms" },
-      crash: { count: "1..2", for: "1s..10s", aim: [...members, "any"] },
-      "kill-process": { count: "1..3", for: "1ms..2s", units: running },
+      // Half of them take the power from a member, and half from the host of a program.
+      crash: { count: "1..3", for: "1s..10s", hosts, aim: [...members, "any", "any"] },
+      "kill-process": { count: "1..3", for: "1ms..2s", units: ["etcd2.service*", ...running] },
+      "stop-unit": { count: "1..2", for: "1s..10s", units: running },
       pause: { count: "1..2", for: "500ms..15s", hosts },
       "clock-step": { count: "1..2", for: "5s..20s", by: "-30s..30s", hosts },
       "slow-disk": { count: 1, for: "1s..15s", delay: "10ms..800ms", aim: members },

@@ -76,3 +76,19 @@ test("a write that is repeated after a timeout is told", () => {
     `its put of "sum" timed out but was applied, it wrote that key again`,
   );
 });
+
+test.each([
+  [{ kind: "disk-full" }, "program.file-failed", `app-1's write of "state" failed with ENOSPC`],
+  [
+    { kind: "stop-unit", unit: "app.service" },
+    "program.file-emptied",
+    `app-1's app.service got SIGTERM, it had emptied "state" and not yet written it`,
+  ],
+])("what %j did to a file is told with the error that follows", (fields, kind, words) => {
+  const sentence = told([
+    fault(1, { ...fields, host: 3 }),
+    [2, "app-1", kind, { file: "state", call: "write", code: "ENOSPC" }],
+    [7, "app-1", "program.ended", { reason: "error", error: "SyntaxError" }],
+  ]);
+  expect(sentence).toContain(`${words}, and it ended with SyntaxError`);
+});

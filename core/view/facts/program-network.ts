@@ -1,3 +1,4 @@
+import { formatDuration } from "../../words/index.js";
 import { lookUp, type Reader, type Row } from "./row.js";
 
 function write({ text, data }: Reader): string {
@@ -49,9 +50,22 @@ export const PROGRAM_NETWORK = {
       `${host}'s connection to ${text("peer")} ${lookUp(DISCONNECTED, text("why")) ?? "failed"}`,
     isMinor: () => true,
   },
+  "program.file-emptied": {
+    about: "A program ended after it had emptied a file, and before it wrote the new contents",
+    sentence: ({ host, text }) => `${host} had emptied ${text("file")} and not yet written it`,
+  },
+  "program.file-failed": {
+    about: "A fault of the disk let a change of a program's file fail for the first time",
+    sentence: ({ host, text }) =>
+      `${host}'s ${text("call")} of ${text("file")} failed with ${text("code")}`,
+  },
   "program.file-lost": {
     about: "A power loss undid changes of a program's file that were not synced",
-    sentence: ({ host, text }) => `${host} ${fileLoss(text("file"), text("how"))}`,
+    sentence: ({ host, text, number }) => {
+      const last =
+        text("call") && ` (last change: ${text("call")}, ${formatDuration(number("age"))} before)`;
+      return `${host} ${fileLoss(text("file"), text("how"))}${last}`;
+    },
   },
   "program.interrupted": {
     about: "A fault reset or silenced a connection at a moment of a request",

@@ -193,6 +193,8 @@ export const SHAPES = {
   },
   "outside.packet": { packet: object },
   "program.ended": { error: text, reason: text },
+  "program.file-emptied": { file: text },
+  "program.file-failed": { call: text, code: text, file: text },
   "program.file-lost": { file: text, how: text },
   "program.interrupted": { method: text, phase: text },
   "program.read": { member: text, revision: number },

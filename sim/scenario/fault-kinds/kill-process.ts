@@ -23,6 +23,8 @@ const unit: Parameter<string, readonly string[]> = {
   write: writeUnit,
 };
 
+const isGlob = (fault: { readonly unit: string }): boolean => /[*?[]/.test(fault.unit);
+
 /** Chooses a unit that matches and runs on this host. */
 function find(
   fault: { readonly id: number; readonly unit: string },
@@ -55,12 +57,53 @@ export const killProcess = defineFault({
   halts: true,
   mayLast: true,
   silences: true,
-  searches: (fault) => /[*?[]/.test(fault.unit),
+  searches: isGlob,
   find,
   hasTarget: hasProcess,
   begin(fault, world) {
     world.deliver(fault.host, { kind: "hold-unit", unit: fault.unit }, -1);
     return () => world.deliver(fault.host, { kind: "release-unit", unit: fault.unit }, -1);
+  },
+});
+
+/**
+ * An orderly stop, as in a deployment. A process that outlasts the fault is killed, because systemd would wait for it
+ * longer than most runs last.
+ */
+export const stopUnit = defineFault({
+  kind: "stop-unit",
+  about:
+    "systemctl stop, which sends SIGTERM; when the fault ends, SIGKILL to what is left, and a start",
+  aboutBudget: "SIGTERM to a unit, and a start when the fault ends",
+  on: HOST,
+  parameters: {
+    unit: {
+      ...unit,
+      plan: unit.plan.describe("Unit to stop, such as app.service, or a glob for a running one"),
+      budget: unit.budget.describe(
+        "Units from which each fault stops one, or globs for running ones",
+      ),
+    },
+  },
+  aims: true,
+  halts: true,
+  silences: true,
+  searches: isGlob,
+  find,
+  hasTarget: hasProcess,
+  begin({ host, unit }, world) {
+    const state = world.hosts[host];
+    // The end must not start a unit that did not run.
+    if (state?.power !== "up" || isGlob({ unit }) || !hasProcess({ unit }, state)) return () => {};
+    world.deliver(host, { kind: "systemctl", verb: "stop", unit }, -1);
+    return () => {
+      const systemd = world.hosts[host]?.systemd;
+      if (systemd && viewUnit(systemd, unit)?.activeState === "deactivating") {
+        world.deliver(host, { kind: "hold-unit", unit }, -1);
+        world.deliver(host, { kind: "release-unit", unit }, -1);
+      }
+      world.deliver(host, { kind: "systemctl", verb: "start", unit }, -1);
+    };
   },
 });
 

@@ -14,7 +14,7 @@ import {
   portInUse,
 } from "./host-troubles.js";
 import { isolateMember } from "./isolate-member.js";
-import { killAfterWrite, killProcess } from "./kill-process.js";
+import { killAfterWrite, killProcess, stopUnit } from "./kill-process.js";
 import { link } from "./link.js";
 import { memberChange } from "./member-change.js";
 import { partition } from "./partition.js";
@@ -53,6 +53,7 @@ const TABLE = [
   portInUse,
   outOfMemory,
   hang,
+  stopUnit,
 ] as const;
 
 type FaultOf<Row> = Row extends FaultRow<infer F> ? F : never;

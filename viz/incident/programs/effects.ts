@@ -9,7 +9,7 @@ import {
 } from "../../../core/view/index.js";
 import { isFact, type LoggedFact } from "../../timeline/index.js";
 import { type Disturbance, disturbances } from "../disturbances.js";
-import { type Clause, keyOf, quoted, type Scene, shortened, whoOf } from "./clause.js";
+import { type Clause, type Deed, keyOf, quoted, type Scene, shortened, whoOf } from "./clause.js";
 
 /** Finds one way in which faults reach a program. Returns no clause if the facts do not show it. */
 type Effect = (scene: Scene) => readonly Clause[];
@@ -23,6 +23,8 @@ export const EFFECTS: readonly Effect[] = [
   staleRead,
   brokenWatch,
   silentWatch,
+  failedFile,
+  emptiedFile,
   crashed,
 ];
 
@@ -259,12 +261,38 @@ function lostFile(scene: Scene): Clause[] {
   const loss = losses.find(({ fields }) => fields.how !== "returned") ?? losses[0];
   if (loss === undefined) return [];
   const text = fileLoss(quoted(loss.fields.file), loss.fields.how);
-  return [{ who: whoOf(loss), text, facts: [loss] }];
+  return withCrash(scene, loss, text);
+}
+
+function failedFile(scene: Scene): Clause[] {
+  const first = recent(scene, "program.file-failed").at(-1);
+  if (first === undefined) return [];
+  const { call, file, code } = first.fields;
+  return withCrash(scene, first, {
+    its: `${shortened(call)} of ${quoted(file)} failed with ${shortened(code)}`,
+  });
+}
+
+function emptiedFile(scene: Scene): Clause[] {
+  const [left] = recent(scene, "program.file-emptied");
+  if (left === undefined) return [];
+  return withCrash(scene, left, `had emptied ${quoted(left.fields.file)} and not yet written it`);
+}
+
+/** What happened to a file, and the first error with which the same copy ended after that. */
+function withCrash(scene: Scene, fact: LoggedFact, text: Deed): Clause[] {
+  const who = whoOf(fact);
+  const end = recent(scene, "program.ended").findLast(
+    (each) => each.fields.reason === "error" && each.index > fact.index && whoOf(each) === who,
+  );
+  return [{ who, text, facts: [fact] }, ...(end === undefined ? [] : [crashClause(end)])];
 }
 
 function crashed(scene: Scene): Clause[] {
   const end = recent(scene, "program.ended").find(({ fields }) => fields.reason === "error");
-  if (end === undefined) return [];
-  const text = `ended with ${shortened(end.fields.error, 100)}`;
-  return [{ who: whoOf(end), text, facts: [end] }];
+  return end === undefined ? [] : [crashClause(end)];
+}
+
+function crashClause(end: LoggedFact<"program.ended">): Clause {
+  return { who: whoOf(end), text: `ended with ${shortened(end.fields.error, 100)}`, facts: [end] };
 }

@@ -11,7 +11,8 @@ import { type PropertyVerdict, verdictIn } from "./violation.js";
 
 const KINDS = [
   ..."started said printed signalled ended wrote read call-failed".split(" "),
-  ..."watching disconnected request interrupted file-lost".split(" "),
+  ..."watching disconnected request interrupted".split(" "),
+  ..."file-emptied file-failed file-lost".split(" "),
 ]
   .map((kind) => `program.${kind}`)
   .concat("etcd.lease-expired", "etcd.role", "operator.done");

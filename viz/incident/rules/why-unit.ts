@@ -62,14 +62,15 @@ const killed: Rule = (timeline, question) => {
   const fault = disturbancesWithin(timeline, pause?.to === at ? pause.from : at, at).find(
     ({ kind, hosts, fields }) => {
       return (
-        kind === "kill-process" &&
+        (kind === "kill-process" || kind === "stop-unit") &&
         hosts.includes(question.host) &&
         nameMatches(textOf(fields, "unit"), question.name)
       );
     },
   );
-  return fault === undefined
-    ? null
+  if (fault === undefined) return null;
+  return fault.kind === "stop-unit"
+    ? unitDid(question, says`${WAS} told to stop`, "stopped-from-outside", fault.fact)
     : unitDid(question, says`${WAS} killed`, "process-killed", fault.fact);
 };
 

@@ -47,6 +47,7 @@ const CAUSES: Readonly<Record<string, string>> = {
   "member-change": "member-replaced",
   "out-of-memory": "oom-kill",
   "port-in-use": "port-in-use",
+  "stop-unit": "stopped-from-outside",
   "cancel-update": "update-not-cancelled",
   "etcd-force-new-cluster": "force-new-cluster",
   "etcd-restore": "backup-restored",

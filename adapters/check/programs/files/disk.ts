@@ -1,8 +1,9 @@
 import fs from "node:fs";
 import { constants } from "node:os";
-import { dirname } from "node:path";
+import { basename, dirname } from "node:path";
 import type { Volume } from "memfs";
 import {
+  chance,
   type Generator,
   type Micros,
   type NodeIndex,
@@ -19,6 +20,8 @@ const FIRST_DESCRIPTOR = 10_000;
 /** The time of a call in Node's pool of threads, µs. */
 const CALL: Span = { low: 30, high: 300 };
 
+export const CERTAIN_PPM = 1_000_000;
+
 const { O_CREAT, O_DSYNC, O_RDWR, O_TRUNC, O_WRONLY } = fs.constants;
 
 /** An open file. */
@@ -27,6 +30,8 @@ export interface OpenFile {
   /** The volume, or the real files if it only reads one of those. */
   readonly on: Volume | typeof fs;
   readonly fd: number;
+  /** The name under which it was opened. */
+  readonly path: string;
   /** Null unless it is a file of the volume. */
   readonly inode: Inode | null;
   /** `O_SYNC` or `O_DSYNC`. */
@@ -39,7 +44,17 @@ export interface OpenFile {
 export interface Loss {
   readonly path: string;
   readonly how: "missing" | "returned" | "empty" | "older" | "torn";
+  /** The last change of its name or data. */
+  readonly last: LastChange | undefined;
 }
+
+interface LastChange {
+  readonly call: string;
+  readonly at: Micros;
+}
+
+/** A power loss or a fault of the disk gets a fact for so many files. */
+export const REPORTED_MAX = 5;
 
 /** An error as Node reports it for a system call. */
 export function fileError(code: "EBADF" | "EIO" | "ENOSPC", syscall: string): Error {
@@ -73,6 +88,10 @@ export class Disk {
   readonly #journal = new Journal();
   readonly #overlay = new Overlay(this.#journal.names);
   readonly #open = new Map<number, OpenFile>();
+  /** Of names by their paths, and of data by its inode. A change of the name replaces that of the data. */
+  readonly #lastChanges = new Map<string | Inode, LastChange>();
+  /** The files whose failure the log has, by the ID of the fault. */
+  readonly #failed = new Map<number, Set<string>>();
   #descriptors = FIRST_DESCRIPTOR;
   #hasLostPower = false;
 
@@ -112,40 +131,40 @@ export class Disk {
     const { writes, truncates, syncs } = modeOf(flags);
     if (!writes && overlay.isReal(path)) {
       const fd = outside(() => fs.openSync(path, flags as string));
-      return this.#add({ owner, on: fs, fd, inode: null, syncs, replaces: false });
+      return this.#add({ owner, on: fs, fd, path, inode: null, syncs, replaces: false });
     }
     const { volume } = overlay;
     const own = overlay.own(path);
     const existed = volume.existsSync(own);
     const open = (): number => volume.openSync(own, (flags ?? "r") as string, mode as number);
-    if (writes) this.#begin(owner, "open", !existed);
+    if (writes) this.#begin(owner, "open", own, !existed);
     const fd = existed ? open() : this.changeNames(owner, "open", [own], open);
     const inode = volume.fstatSync(fd).isFile() ? overlay.inodeOf(fd) : null;
     const replaces = existed && truncates;
-    if (replaces && inode !== null)
-      this.#journal.add(this.#run.at, { kind: "truncate", inode, size: 0 });
-    return this.#add({ owner, on: volume, fd, inode, syncs, replaces });
+    if (replaces && inode !== null) this.#truncated(inode, 0);
+    return this.#add({ owner, on: volume, fd, path: own, inode, syncs, replaces });
   }
 
   /** Calls `write`, which changes the data of an open file. */
-  write<T>({ owner, inode, syncs }: OpenFile, write: () => T): T {
+  write<T>({ owner, path, inode, syncs }: OpenFile, write: () => T): T {
     if (inode === null) throw fileError("EBADF", "write");
-    this.#begin(owner, "write", true);
+    this.#begin(owner, "write", path, true);
     const result = write();
     this.#journal.wrote(this.#run.at, inode);
+    this.#lastChanges.set(inode, { call: "write", at: this.#run.at });
     if (syncs) this.#journal.sync(inode);
     return result;
   }
 
-  truncate({ owner, inode, fd }: OpenFile, size: number): void {
+  truncate({ owner, path, inode, fd }: OpenFile, size: number): void {
     if (inode === null) throw fileError("EBADF", "ftruncate");
-    this.#begin(owner, "ftruncate", false);
+    this.#begin(owner, "ftruncate", path, false);
     this.overlay.volume.ftruncateSync(fd, size);
-    this.#journal.add(this.#run.at, { kind: "truncate", inode, size });
+    this.#truncated(inode, size);
   }
 
-  sync({ owner, inode }: OpenFile): void {
-    this.#begin(owner, "fsync", false);
+  sync({ owner, path, inode }: OpenFile): void {
+    this.#begin(owner, "fsync", path, false);
     this.#journal.sync(inode);
   }
 
@@ -157,6 +176,13 @@ export class Disk {
     if (file.replaces) this.#allocate(file.inode);
   }
 
+  /** The open files that a process has emptied, and not yet written. */
+  emptiedBy(owner: Process): string[] {
+    return [...this.#open.values()]
+      .filter((file) => file.owner === owner && file.replaces && file.inode?.read().length === 0)
+      .map(({ path }) => path);
+  }
+
   /** Closes the files of a process that has ended, or all. */
   closeAll(owner?: Process): void {
     for (const [fd, file] of this.#open) if (file.owner === (owner ?? file.owner)) this.close(fd);
@@ -165,7 +191,7 @@ export class Disk {
   /** Calls `change`, which adds, moves or removes names at and below some paths of the volume, or adds directories above them. */
   changeNames<T>(owner: Process, syscall: string, paths: readonly string[], change: () => T): T {
     const { overlay } = this;
-    this.#begin(owner, syscall, !/^(?:unlink|rm|rmdir|rename)$/.test(syscall));
+    this.#begin(owner, syscall, paths.at(-1) ?? "", !/^(?:unlink|rm|rmdir|rename)$/.test(syscall));
     const roots = paths.map((path) => highestMissing(overlay.volume, path));
     const list = () => new Map(roots.flatMap((root) => [...overlay.tree(root)]));
     const before = list();
@@ -178,12 +204,21 @@ export class Disk {
         this.#allocate(entry.inode);
     }
     this.#journal.add(this.#run.at, { kind: "names", names });
+    for (const [path, entry] of names) {
+      this.#lastChanges.set(path, { call: syscall, at: this.#run.at });
+      if (entry?.kind === "file") this.#lastChanges.delete(entry.inode);
+    }
     return result;
   }
 
-  /** The host goes down. Returns the files that are not as their programs left them. */
-  shutDown(isOrderly: boolean): Loss[] {
+  /**
+   * The host goes down. Returns the files that are not as their programs left them.
+   *
+   * @param losesPpm - the probability that changes which were not synced are at risk; 0 for an orderly shutdown
+   */
+  shutDown(losesPpm: number): Loss[] {
     if (this.#hasLostPower) return [];
+    const isOrderly = losesPpm < CERTAIN_PPM && !chance(this.#random, losesPpm);
     const seen = new Map(this.#overlay.tree("/"));
     const journal = this.#journal;
     journal.advance(isOrderly ? Number.POSITIVE_INFINITY : this.#run.at);
@@ -192,8 +227,10 @@ export class Disk {
     for (const [fd, { on }] of this.#open) if (on !== fs) this.#open.delete(fd);
     this.#hasLostPower = !isOrderly;
     return [...new Set([...seen.keys(), ...journal.names.keys()])].flatMap((path) => {
-      const how = lossOf(seen.get(path), journal.names.get(path));
-      return how === null ? [] : { path, how };
+      const entry = seen.get(path);
+      const how = lossOf(entry, journal.names.get(path));
+      const ofData = entry?.kind === "file" ? this.#lastChanges.get(entry.inode) : undefined;
+      return how === null ? [] : { path, how, last: ofData ?? this.#lastChanges.get(path) };
     });
   }
 
@@ -202,16 +239,29 @@ export class Disk {
     return this.#descriptors++;
   }
 
+  #truncated(inode: Inode, size: number): void {
+    this.#journal.add(this.#run.at, { kind: "truncate", inode, size });
+    this.#lastChanges.set(inode, { call: "truncation", at: this.#run.at });
+  }
+
   #allocate(inode: Inode | null): void {
     if (inode !== null)
       this.#journal.add(this.#run.at, { kind: "allocate", inode, data: inode.read() });
   }
 
   /** @throws the error of a disk that is broken, or full if the call needs space */
-  #begin({ unit }: Process, syscall: string, needsSpace: boolean): void {
-    for (const { kind } of this.#run.simulation.hosts[this.#node]?.troubles ?? []) {
-      if (kind === "disk-error") throw fileError("EIO", syscall);
-      if (kind === "disk-full" && needsSpace) throw fileError("ENOSPC", syscall);
+  #begin({ host, unit }: Process, syscall: string, path: string, needsSpace: boolean): void {
+    for (const { id, kind } of this.#run.simulation.hosts[this.#node]?.troubles ?? []) {
+      if (kind !== "disk-error" && !(kind === "disk-full" && needsSpace)) continue;
+      const code = kind === "disk-error" ? "EIO" : "ENOSPC";
+      // A program may swallow the error, and then only this fact shows it.
+      const told = this.#failed.get(id) ?? new Set();
+      if (!told.has(path) && told.size < REPORTED_MAX) {
+        this.#failed.set(id, told.add(path));
+        const file = basename(path);
+        this.#run.record(host, "program.file-failed", { unit, file, call: syscall, code });
+      }
+      throw fileError(code, syscall);
     }
     this.writer = unit;
     this.#journal.advance(this.#run.at);

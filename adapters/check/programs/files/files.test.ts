@@ -62,8 +62,34 @@ test("a power loss undoes a replacement that was not synced, and the log says so
     unit: "app.service",
     file: "kept",
     how: "older",
+    call: "rename",
+    age: expect.any(Number),
   });
 });
+
+test("a power loss keeps everything with lose_unsynced: 0%, and nothing with lose_disk", async () => {
+  const kept = await writer('fs.appendFileSync(file, "x");', "crash", { lose_unsynced: "0%" });
+  expect(kept.of("program.file-lost")).toEqual([]);
+  expect(kept.said("found").at(-1)).toMatch(/^keptx{15,}$/);
+  const synced = 'fs.appendFileSync(file, "x", { flush: true });';
+  const lost = await writer(synced, "crash", { lose_disk: true });
+  expect(lost.said("found")).toEqual(["kept", "kept", "kept"]);
+});
+
+test.each([
+  ["", "signal"],
+  ['process.on("SIGTERM", () => {});', "killed"],
+])(
+  "a stop ends a program that has emptied a file, and starts it again: %s",
+  async (handler, reason) => {
+    const body = `if (fs.statSync(file).size > 0) { fs.openSync(file, "w"); ${handler} }`;
+    const run = await writer(body, "stop-unit", { unit: "app.service" });
+    const seconds = reason === "signal" ? 20 : 23;
+    expect(run.of("program.ended")).toMatchObject([{ seconds, data: { reason } }]);
+    expect(run.of("program.file-emptied")).toMatchObject([{ seconds, data: { file: "kept" } }]);
+    expect(run.said("found")).toEqual(["kept", "kept", ""]);
+  },
+);
 
 test.each([
   ["disk-full", "ENOSPC"],
@@ -71,4 +97,5 @@ test.each([
 ])("writes fail while the fault %s lasts", async (kind, code) => {
   const run = await writer('fs.appendFileSync(file, "x");', kind);
   expect(run.said("failed")).toEqual([code, code, code]);
+  expect(run.of("program.file-failed")).toMatchObject([{ data: { file: "kept", code } }]);
 });

@@ -44,15 +44,16 @@ export async function judge(
   const isSure = hung.length === digests.length && hung.every(hasSureHang);
   const anyWay = [...doubts, ...(isSure ? [] : budgetDoubts(forecast))];
   // These can only hold hosts back, so they can't break a limit on hosts that are down or exposed.
-  const worse = hung.length === digests.length ? [] : await worries(plan, digests, run);
+  const found = await worries(plan, digests, run);
+  const worse = hung.length === digests.length ? [] : found;
   const unknown = [...anyWay, ...worse];
-  // These leave the verdict as it is, but the rollout may hang on another host than the named one.
-  const earlier = hung.length === digests.length ? lastingHolds(plan) : [];
+  // These leave the verdict as it is, but the rollout may hang on other hosts or pods than the named ones.
+  const earlier = hung.length === digests.length ? found : [];
   let verdict: PlanVerdict = forecast.unfinishedPpm > 0 ? "incomplete" : "done";
   if (hung.length > 0) verdict = hung.length === digests.length ? "hangs" : "may-hang";
   return {
     verdict: unknown.length > 0 ? "unknown" : verdict,
-    unknown: [...unknown, ...some(earlier)],
+    unknown: [...unknown, ...earlier],
     limits: limits.map((limit) => {
       const holds = isWithin(forecast, limit);
       // The share of futures that hang is no probability, since the scheduler's real choices aren't known.
@@ -118,6 +119,7 @@ async function worries(plan: RolloutPlan, digests: readonly Digest[], run: Run):
   const found = drains.replaces ? some(pods.filter(isTied).map(tiedText)) : [];
   found.push(...some(lastingHolds(plan)));
   found.push(...some([...new Set(digests.flatMap(lockedOut))]));
+  const known = new Set(digests.flatMap(hungPods));
   const mayMatter = snapshot.budgets.length > 0 || ofGates.length > 0;
   for (const worry of ["failures-last", "doubts-come-true", "hooks-last"] as const) {
     if (reasons[worry].length === 0 || !(mayMatter || worry === "hooks-last")) continue;
@@ -130,7 +132,8 @@ async function worries(plan: RolloutPlan, digests: readonly Digest[], run: Run):
         (count) => count(other) > count(digests[i] as Digest),
       ),
     );
-    if (isWorse) found.push(...some(reasons[worry]));
+    const hangsElsewhere = others.flatMap(hungPods).some((pod) => !known.has(pod));
+    if (isWorse || hangsElsewhere) found.push(...some(reasons[worry]));
   }
   return found;
 }
@@ -170,6 +173,11 @@ function lockedOut({ troubles }: Digest): string[] {
         : [],
     );
 }
+
+const hungPods = ({ troubles }: Digest): string[] =>
+  troubles.flatMap(({ host, kind, pods }) =>
+    kind === "hang" ? pods.map(({ pod }) => `${host} ${pod}`) : [],
+  );
 
 function failedDrains({ troubles }: Digest): number {
   return troubles.filter(({ kind }) => kind !== "no-place" && kind !== "lost").length;

@@ -82,9 +82,10 @@ export function judge(
   if (verdict === "unknown") return `unknown, and hung on ${isNamed ? "named" : "other"} pods`;
   if (!isNamed) {
     const isWarnedOf = (name: string): boolean =>
-      named.includes(name) || unknown.some((why) => why.startsWith(`${name}: `));
+      named.includes(name) ||
+      unknown.some((why) => why.startsWith(`${name}: `) || why.includes(` if ${name} `));
     const isRight = verdict === "hangs" && real.pods.every((names) => names.some(isWarnedOf));
-    return isRight ? "hangs, also on pods named as held" : null;
+    return isRight ? "hangs, also on pods named as held or doubted" : null;
   }
   if (verdict !== "hangs") return `${verdict}, and hung on named pods`;
   const isExact = hangs.length === 1 && named.length === real.pods.length;

@@ -1,3 +1,4 @@
+import { benchDump } from "./dump.js";
 import { benchFleet } from "./fleet.js";
 import { benchImport } from "./import.js";
 import { benchLinearizability } from "./linearizability.js";
@@ -28,6 +29,7 @@ const BENCHES: Readonly<Record<string, () => void | Promise<void>>> = {
   quiet: benchQuiet,
   programs: benchPrograms,
   plan: benchPlan,
+  dump: benchDump,
   replay: benchReplay,
   import: benchImport,
   service: benchService,

@@ -1,3 +1,4 @@
+import { loadAll } from "js-yaml";
 import {
   type Document,
   isAlias,
@@ -49,7 +50,7 @@ const skipSpace = (text: string, at: number): number => {
   return found < 0 ? at : at + found;
 };
 
-/** Largest YAML text, in characters: its parser needs 100 times as much memory as that of JSON. */
+/** Largest YAML text that is read whole, in characters: the parser that keeps places needs 100 times as much memory as that of JSON. */
 export const YAML_MAX = 32_000_000;
 const DEPTH_MAX = 100;
 
@@ -60,6 +61,10 @@ function readYaml(text: string, problems: Problems): Field[] | null {
     problems.refuse(START, "E_FILE_TOO_LARGE", found, expected, "Save it as JSON: -o json.");
     return null;
   }
+  const finderOf = yamlFinder(text);
+  const plain = plainDocuments(text);
+  if (plain !== null)
+    return plain.map((value, i) => new Field({ problems, find: finderOf(i) }, value));
   const deep = lineBeyondDepth(text, DEPTH_MAX);
   const documents = deep === null ? parse(text) : null;
   if (documents === null) {
@@ -74,7 +79,6 @@ function readYaml(text: string, problems: Problems): Field[] | null {
     return null;
   }
   const budget = { left: ALIASED_MAX };
-  const finderOf = yamlFinder(text);
   return documents.map(({ contents }, i) => {
     return new Field(
       { problems, find: finderOf(i) },
@@ -83,8 +87,21 @@ function readYaml(text: string, problems: Problems): Field[] | null {
   });
 }
 
+/**
+ * The values of YAML as programs write it; null if it has a mistake, an alias, a merge, a tag or a key twice. This parser is many times
+ * faster than the other, but keeps no places.
+ */
+function plainDocuments(text: string): unknown[] | null {
+  if (/<<\s*:/.test(text)) return null;
+  try {
+    return loadAll(text, { maxAliases: 0, maxDepth: DEPTH_MAX });
+  } catch {
+    return null;
+  }
+}
+
 /** Parses the text again if a place is needed, because the trees of all files of a folder would not fit in memory. */
-function yamlFinder(text: string): (document: number) => (path: Path) => Place {
+export function yamlFinder(text: string): (document: number) => (path: Path) => Place {
   let documents: readonly Document.Parsed[] | null = null;
   return (i) => (path) => {
     documents ??= parse(text);

@@ -17,6 +17,7 @@ import { type InventoryFormat, inventoryBytesMax } from "./formats.js";
 import { isStreamed } from "./json-stream.js";
 import { KubectlError, listCluster } from "./kubectl.js";
 import type { InventoryFile } from "./read.js";
+import { indentOfYamlList } from "./yaml-stream.js";
 
 export const nameOf = (path: string): string => (path === "-" ? "standard input" : path);
 
@@ -45,7 +46,7 @@ function* openFile(path: string, mayStream: boolean, kind?: string): Generator<I
   const descriptor = path === "-" ? 0 : orThrow(path, () => openSync(path, "r"));
   const start = orThrow(path, () => readStart(descriptor));
   const content =
-    mayStream && !isWhole(start) && isStreamed(start)
+    mayStream && !isWhole(start) && (isStreamed(start) || indentOfYamlList(start) !== null)
       ? { parts: readParts(descriptor, start) }
       : orThrow(path, () => readRest(descriptor, start, inventoryBytesMax));
   yield { file: nameOf(path), content, ...(kind === undefined ? {} : { kind }) };
@@ -117,7 +118,8 @@ function orThrow<T>(path: string, read: () => T): T {
     if (!(error instanceof FileTooLarge)) {
       throw new InputError(unreadable(path, error, "a readable file with hosts"));
     }
-    const advice = "Save objects of Kubernetes as JSON in UTF-8, which may have any size: -o json.";
+    const advice =
+      "Save objects of Kubernetes as a list in UTF-8, which may have any size: -o json.";
     return fail(nameOf(path), "E_FILE_TOO_LARGE", error.found, error.expected, advice);
   }
 }

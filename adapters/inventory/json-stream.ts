@@ -10,6 +10,12 @@ const ITEM_BYTES_MAX = 32_000_000;
 const END_OF_LOG = Buffer.from("END logs for container");
 
 const [QUOTE, BACKSLASH, NEWLINE, SPACE, COMMA, EQUALS] = [0x22, 0x5c, 0x0a, 0x20, 0x2c, 0x3d];
+const RETURN = 0x0d;
+const INDENT_MAX = 16;
+
+/** V8 keeps longer strings in a space that is slower to allocate. */
+const BATCH_BYTES = 100_000;
+
 const [OPEN_MAP, CLOSE_MAP, OPEN_LIST, CLOSE_LIST] = [0x7b, 0x7d, 0x5b, 0x5d];
 
 /** Whether a file that begins with these bytes is JSON of Kubernetes in UTF-8, which `streamObjects` reads. */
@@ -19,7 +25,7 @@ export function isStreamed(start: Uint8Array): boolean {
 }
 
 /**
- * Reads JSON documents of any size, and has only one of their `items` in memory at a time. Stops at the first mistake.
+ * Reads JSON documents of any size, and has only a few of their `items` in memory at a time. Stops at the first mistake.
  *
  * @param visit - gets each item with the `kind` of its list, and then each document, less its items, with ""
  */
@@ -33,6 +39,12 @@ export function streamObjects(
     if (!splitter.read(part) || problems.isFull) return;
   }
   splitter.end();
+}
+
+/** The place of a character in a text that begins at `start`. */
+function placeIn(text: string, start: Place, offset: number): Place {
+  const { column, line } = placeOf(text, offset)();
+  return { line: start.line + line - 1, column: column + (line > 1 ? 0 : start.column - 1) };
 }
 
 /** Where the reader is: between documents, in one, between its items, in an item, in a log, or in the line that ends a log. */
@@ -60,6 +72,8 @@ class Splitter {
   /** Items without a kind, of a list that names its own only at the end. */
   #unnamed: Field[] = [];
   #matched = 0;
+  /** The offset of the last part in which `#readIndented` has failed. */
+  #failedAt = -1;
 
   constructor(problems: Problems, visit: (object: Field, list: string) => void) {
     this.#problems = problems;
@@ -70,6 +84,12 @@ class Splitter {
   read(part: Uint8Array): boolean {
     const hasMark = this.#offset === 0 && part[0] === 0xef;
     for (let at = hasMark ? 3 : 0; at < part.length; ) {
+      const end =
+        this.#state === "item" && this.#held.length === 0 ? this.#readIndented(part, at) : 0;
+      if (end > 0) {
+        at = end;
+        continue;
+      }
       const isInValue = this.#state === "document" || this.#state === "item";
       at = isInValue ? this.#readValue(part, at) : this.#readBetween(part, at);
       if (at < 0) return false;
@@ -106,6 +126,47 @@ class Splitter {
       } else return this.#refuse(this.#start, "other text", "an object of JSON");
     }
     return at + 1;
+  }
+
+  /**
+   * kubectl closes each item on a line of its own, as far right as it began. If the text up to a later such line is valid
+   * JSON in brackets, it has whole items, and no byte has to be looked at here. Returns the offset after them, or 0 if this fails.
+   */
+  #readIndented(part: Uint8Array, from: number): number {
+    const start = this.#start;
+    const isBroken = part[from + 1] === NEWLINE || part[from + 1] === RETURN;
+    if (!(part instanceof Buffer && isBroken) || start.column > INDENT_MAX) return 0;
+    if (this.#failedAt === this.#offset) return 0;
+    const closing = `\n${" ".repeat(start.column - 1)}}`;
+    const last = part.lastIndexOf(closing, from + BATCH_BYTES);
+    if (last < from) return 0;
+    const end = last + closing.length;
+    const text = `[${part.toString("utf8", from, end)}]`;
+    let values: unknown[];
+    try {
+      values = JSON.parse(text);
+    } catch {
+      // The list has ended before. Many short lists would each cost such a try.
+      this.#failedAt = this.#offset;
+      return 0;
+    }
+    values.forEach((value, i) => {
+      const find = (within: Path): Place =>
+        placeIn(text.slice(1), start, offsetOf(text, 0, [i, ...within]) - 1);
+      const path = ["items", this.#items];
+      this.#addItem(new Field({ problems: this.#problems, find, path }, value));
+    });
+    for (let at = text.indexOf("\n"); at >= 0; at = text.indexOf("\n", at + 1)) this.#line++;
+    this.#lineStart = this.#offset + last + 1;
+    return end;
+  }
+
+  #addItem(object: Field): void {
+    const hasKind = this.#kind !== "" || (isObject(object.value) && "kind" in object.value);
+    if (hasKind) this.#visit(object, this.#kind || "List");
+    else this.#unnamed.push(object);
+    this.#items++;
+    this.#state = "list";
   }
 
   /** Reads to the end of an item or document, to a list at the top of a document, or to the end of the part. */
@@ -166,16 +227,14 @@ class Splitter {
     const isItem = this.#state === "item";
     const text = this.#take();
     const object = isItem
-      ? this.#parse(text, ["items", this.#items++])
+      ? this.#parse(text, ["items", this.#items])
       : this.#parse(this.#head + text, []);
     if (object === null) return false;
-    this.#state = isItem ? "list" : "top";
     if (isItem) {
-      const hasKind = this.#kind !== "" || (isObject(object.value) && "kind" in object.value);
-      if (hasKind) this.#visit(object, this.#kind || "List");
-      else this.#unnamed.push(object);
+      this.#addItem(object);
       return true;
     }
+    this.#state = "top";
     for (const item of this.#unnamed.splice(0))
       this.#visit(item, object.get("kind").text() || "List");
     this.#visit(object, "");
@@ -185,10 +244,7 @@ class Splitter {
 
   #parse(text: string, path: Path): Field | null {
     const start = this.#start;
-    const placeAt = (offset: number): Place => {
-      const { column, line } = placeOf(text, offset)();
-      return { line: start.line + line - 1, column: column + (line > 1 ? 0 : start.column - 1) };
-    };
+    const placeAt = (offset: number): Place => placeIn(text, start, offset);
     try {
       const find = (within: Path): Place => placeAt(offsetOf(text, 0, within));
       return new Field({ problems: this.#problems, find, path }, JSON.parse(text));

@@ -133,7 +133,7 @@ function namelessFile(): number {
 
 function* partsOf(descriptor: number): Generator<Uint8Array> {
   for (let position = 0; ; ) {
-    const part = Buffer.allocUnsafe(1 << 16);
+    const part = Buffer.allocUnsafe(1 << 20);
     const count = readSync(descriptor, part, 0, part.length, position);
     if (count === 0) return;
     position += count;

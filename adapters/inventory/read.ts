@@ -3,8 +3,8 @@ import type { Parsed } from "../../core/kernel/index.js";
 import { checked } from "./access.js";
 import { isAnsible, readAnsible } from "./ansible.js";
 import { ControllerReader, type FoundController } from "./controllers/index.js";
-import { readDocuments } from "./documents.js";
-import { isObject } from "./field.js";
+import { readDocuments, YAML_MAX } from "./documents.js";
+import { type Field, isObject } from "./field.js";
 import { judgeFlaws } from "./flaws.js";
 import { readMachineList } from "./fleet.js";
 import {
@@ -31,6 +31,7 @@ import {
   readPodTable,
 } from "./table/index.js";
 import { decodeInput } from "./text.js";
+import { indentOfYamlList, streamYaml } from "./yaml-stream.js";
 
 export interface InventoryOptions {
   /** Name of the file, for diagnostics. */
@@ -55,7 +56,7 @@ export interface InventoryOptions {
 /** One of the files of an inventory. */
 export interface InventoryFile {
   readonly file: string;
-  /** `parts` is for JSON that `isStreamed`, which may have any size. */
+  /** `parts` is for lists of Kubernetes as JSON or YAML, which may have any size. */
   readonly content: string | Uint8Array | { readonly parts: Iterable<Uint8Array> };
   /** For a file that was found in a folder or listed by kubectl: the kind of objects that name none, or "". It is skipped if it has no objects. */
   readonly kind?: string;
@@ -197,17 +198,55 @@ const withoutLogs = (text: string): string =>
 /** Above this size, parsing a list item by item is faster than keeping it whole. */
 const STREAMED_FROM = 1_000_000;
 
-function readFile({ content, kind }: InventoryFile, reading: Reading, problems: Problems): Rows[] {
+function* inParts(bytes: Uint8Array): Generator<Uint8Array> {
+  for (let at = 0; at < bytes.length; at += STREAMED_FROM)
+    yield bytes.subarray(at, at + STREAMED_FROM);
+}
+
+/** The first parts, up to more than `bytes`, and all parts including those. `isAll` if there are no others. */
+function peek(
+  parts: Iterable<Uint8Array>,
+  bytes: number,
+): { readonly start: Buffer; readonly isAll: boolean; readonly parts: Iterable<Uint8Array> } {
+  const others = parts[Symbol.iterator]();
+  const first: Uint8Array[] = [];
+  let isAll = false;
+  for (let size = 0; size <= bytes && !isAll; ) {
+    const { done, value } = others.next();
+    if (done) isAll = true;
+    else {
+      first.push(value);
+      size += value.length;
+    }
+  }
+  function* all(): Generator<Uint8Array> {
+    yield* first;
+    yield* { [Symbol.iterator]: () => others };
+  }
+  return { start: Buffer.concat(first), isAll, parts: all() };
+}
+
+function readFile(file: InventoryFile, reading: Reading, problems: Problems): Rows[] {
+  const { content, kind } = file;
+  const visit = (object: Field, list: string): void =>
+    reading.objects.add(object, kind ?? "", problems, list);
   const stream = (parts: Iterable<Uint8Array>): [] => {
-    streamObjects(parts, problems, (object, list) => {
-      reading.objects.add(object, kind ?? "", problems, list);
-    });
+    streamObjects(parts, problems, visit);
     return [];
   };
-  if (typeof content === "object" && "parts" in content) return stream(content.parts);
+  if (typeof content === "object" && "parts" in content) {
+    const head = peek(content.parts, 1_000);
+    const indent = indentOfYamlList(head.start);
+    if (indent === null) return stream(head.parts);
+    // Only YAML that is read whole can have aliases across its items, or logs between its lists.
+    const { isAll, parts, start } = peek(head.parts, YAML_MAX);
+    if (isAll) return readFile({ ...file, content: start }, reading, problems);
+    streamYaml(parts, indent, problems, visit);
+    return [];
+  }
   if (content.length > STREAMED_FROM && (reading.options.as ?? "kubernetes") === "kubernetes") {
     const bytes = typeof content === "string" ? Buffer.from(content) : content;
-    if (isStreamed(bytes)) return stream([bytes]);
+    if (isStreamed(bytes)) return stream(inParts(bytes));
   }
   const whole = decodeInput(content, problems);
   if (whole === null) return [];

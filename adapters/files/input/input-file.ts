@@ -70,7 +70,7 @@ export function readRest(
 
 /** Goes on after `readStart`, and yields the whole file in parts. */
 export function* readParts(descriptor: number, start: Buffer): Generator<Buffer> {
-  for (let part = start; part.length > 0; part = readStart(descriptor)) yield part;
+  for (let part = start; part.length > 0; part = readPart(descriptor, 16 * PART_BYTES)) yield part;
 }
 
 /** Reads so many bytes, or fewer at the end. The first ones may have been read already. */

@@ -45,11 +45,15 @@ import { WORKLOAD_KINDS, Workloads } from "./workloads.js";
 const REFUSED =
   "the scheduler refuses such a pod now, for a reason that the inventory doesn't show";
 
+type ReadSpec = Required<Pick<DraftedPod, "heritage" | "spec">>;
+
 /** Keeps only what decisions need of each object, so that the object can be dropped at once. An object replaces an earlier one of its name. */
 export class SnapshotReader {
   readonly #nodes: Node[] = [];
   readonly #pods = new Map<string, DraftedPod>();
   readonly #specs = new Map<string, SpecDraft>();
+  /** By namespace and heritage. */
+  readonly #read = new Map<string, Map<string, ReadSpec>>();
   readonly #heritages = new Map<string, string>();
   readonly #budgets = new Map<string, BudgetDraft>();
   readonly #namespaces = new Map<string, Labels>();
@@ -244,16 +248,23 @@ export class SnapshotReader {
 
   #addPod(object: Field): void {
     this.#pools.addPod(object);
-    const spec = this.#shared(readSpec(object, namespaceIn(object)));
-    const pod = Object.assign(readPod(object, spec.requests), { spec });
+    const namespace = namespaceIn(object);
     // Its owner and its namespace may come later in the input.
-    const heritage = heritageOf(object);
-    // Each pod of a DaemonSet has an affinity for its own node, which would keep them from sharing one text.
-    const shared = isReplaced(pod)
-      ? heritage
-      : { ...heritage, spec: { ...heritage.spec, affinity: undefined } };
-    const text = JSON.stringify(shared);
-    Object.assign(pod, { heritage: cached(this.#heritages, text, () => text) });
+    const whole = heritageOf(object);
+    const text = JSON.stringify(whole);
+    // The heritage has all that a spec is read from, and most pods share it with others.
+    const known = cached(this.#read, namespace, () => new Map<string, ReadSpec>());
+    const { heritage, spec } = cached(known, text, () => ({
+      spec: this.#shared(readSpec(object, namespace)),
+      heritage: text,
+    }));
+    const pod = Object.assign(readPod(object, spec.requests), { spec, heritage });
+    if (!isReplaced(pod) && whole.spec.affinity !== undefined) {
+      // Each pod of a DaemonSet has an affinity for its own node, which would keep them from sharing one text.
+      const shared = JSON.stringify({ ...whole, spec: { ...whole.spec, affinity: undefined } });
+      pod.heritage = cached(this.#heritages, shared, () => shared);
+      known.delete(text);
+    }
     this.#pods.set(keyOf(pod), pod);
   }
 

@@ -1,0 +1,44 @@
+import { spawnSync } from "node:child_process";
+import { fileURLToPath } from "node:url";
+
+const PROGRAM = fileURLToPath(new URL("../dist/bin/orrery.js", import.meta.url));
+
+/** Makes Node print its peak memory, in KiB. */
+const PEAK =
+  "data:text/javascript,process.on('exit',()=>console.error('peak',process.resourceUsage().maxRSS))";
+
+export interface Measured {
+  /** User and system time of all its threads. */
+  readonly seconds: number;
+  readonly megabytes: number;
+  readonly out: string;
+}
+
+/** Runs Orrery as a user does. */
+export function measureOrrery(home: string, ...words: readonly string[]): Measured {
+  return measure(home, process.execPath, "--import", PEAK, PROGRAM, ...words) as Measured;
+}
+
+/** Runs a program; null if it is missing. */
+export function measure(home: string, ...words: readonly string[]): Measured | null {
+  const env = { ...process.env, HOME: home, XDG_CONFIG_HOME: home };
+  const script = '"$@" || exit; times >&2';
+  const { status, stdout, stderr } = spawnSync("sh", ["-c", script, "sh", ...words], {
+    encoding: "utf8",
+    env,
+    maxBuffer: 2 ** 28,
+  });
+  if (status === 127) return null;
+  if (status !== 0) throw new Error(`${words[0]} failed: ${stderr}`);
+  // The last line of `times` has the user and system time of the shell's children.
+  const times = [...stderr.matchAll(/(\d+)m([\d.]+)s/g)].slice(-2);
+  const seconds = times.reduce(
+    (sum, [, minutes, rest]) => sum + Number(minutes) * 60 + Number(rest),
+    0,
+  );
+  return {
+    seconds,
+    megabytes: Math.round((Number(/peak (\d+)/.exec(stderr)?.[1]) * 1024) / 1e6),
+    out: stdout,
+  };
+}

@@ -16,6 +16,7 @@ export class HostNames {
   readonly #machines = new Map<string, string>();
   readonly #nodes: string[] = [];
   readonly #looked = new Set<string>();
+  readonly #withoutMember = new Set<string>();
 
   /** Reads the names from a header. */
   static of(header: LogHeader): HostNames {
@@ -23,6 +24,7 @@ export class HostNames {
     for (const host of headerHosts(header)) {
       const name = textOf(host, "name");
       names.#nodes.push(name);
+      if (host.member === false) names.#withoutMember.add(name);
       names.learn(textOf(host, "machineId"), name);
     }
     for (const client of listOf(fieldsOf(fieldsOf(header.origin).scenario), "clients")) {
@@ -68,6 +70,11 @@ export class HostNames {
   /** Whether the log has the status of a machine, which says more than its keys in etcd. */
   hasStatus(machine: string): boolean {
     return this.#looked.has(machine);
+  }
+
+  /** Whether the scenario says that a host is no member of etcd. */
+  isWithoutMember(host: string): boolean {
+    return this.#withoutMember.has(host);
   }
 
   /** Returns the host with a machine ID, or the ID if it is unknown. */

@@ -33,7 +33,8 @@ const FAULTS: Readonly<Record<string, Words>> = {
   "disk-error": ({ host }) => `the disk of ${host} began to fail`,
   "disk-full": ({ host }) => `the disk of ${host} filled up`,
   "finalize-fails": ({ host }) => `${host} became unable to finalize updates`,
-  "isolate-member": ({ host }) => `${host} was cut off from the other members`,
+  "isolate-member": ({ host, names }) =>
+    `${host} was cut off from ${names.isWithoutMember(host) ? "etcd" : "the other members"}`,
   "kill-after-write": ({ host, text, data }) =>
     `a fault ${data.restart === true ? "restarted" : "watched"} ${text("unit")} on ${host}, to kill it after a write`,
   "drop-replies-to-copy": ({ host }) => `the replies to ${host} were lost`,

@@ -14,7 +14,6 @@ import type { Clause, Deed } from "./clause.js";
 const WORDS: Readonly<Record<string, (one: Disturbance, length: string) => Deed>> = {
   pause: (_, length) => `was paused${length}`,
   crash: (_, length) => `lost power${length}`,
-  "isolate-member": (_, length) => `was cut off from the other members${length}`,
   "clock-step": ({ fields }) => {
     const by = numberOf(fields, "by");
     return { its: `clock jumped ${by < 0 ? "back" : "ahead"} by ${formatDuration(Math.abs(by))}` };
@@ -55,6 +54,10 @@ export function faultClauses(timeline: Timeline, one: Disturbance): Clause[] {
       victims.length === 1 && hosts.length + others.length >= timeline.latest.hosts.length;
     const from = isAlone ? "" : ` from ${listNames(rest)}`;
     return clause(who, `${plural(victims.length, "was", "were")} cut off${from}${length}`);
+  }
+  if (kind === "isolate-member") {
+    const from = timeline.names.isWithoutMember(who) ? "etcd" : "the other members";
+    return clause(who, `was cut off from ${from}${length}`);
   }
   const words = Object.hasOwn(WORDS, kind) ? WORDS[kind] : undefined;
   return words === undefined

@@ -1,6 +1,6 @@
 import { basename } from "node:path";
 import { Option } from "commander";
-import { cluster, type Settings } from "../../adapters/check/cluster/index.js";
+import { cluster, isSameFile, type Settings } from "../../adapters/check/cluster/index.js";
 import { readText, type Scenario } from "../../sim/scenario/index.js";
 import { keepInput } from "../output/index.js";
 import {
@@ -12,9 +12,11 @@ import {
   withFlags,
 } from "./scenario.js";
 
-/** The option that `run` and `check` take in place of a scenario. */
+/** The options that `run` and `check` take in place of a scenario. */
 export interface ProgramFlags {
   readonly program?: string;
+  /** The file of its next version. */
+  readonly upgradeTo?: string;
 }
 
 export function programOption(): Option {
@@ -24,13 +26,31 @@ export function programOption(): Option {
   );
 }
 
+export function upgradeOption(): Option {
+  return new Option(
+    "--upgrade-to <file>",
+    "with --program: roll this next version out host by host, and in odd seeds roll it back",
+  );
+}
+
+/** Says why `--upgrade-to` cannot be used; null if it can, or is not given. */
+export function whyNoUpgrade({ program, upgradeTo }: ProgramFlags): string | null {
+  if (upgradeTo === undefined) return null;
+  if (program === undefined) {
+    return "option '--upgrade-to <file>' needs '--program <file>', the version that the hosts begin with";
+  }
+  return isSameFile(program, upgradeTo)
+    ? "option '--upgrade-to <file>' names the same file as '--program <file>'; give it the file of the next version"
+    : null;
+}
+
 /** Opens the scenario at `path`, or that of `--program`. Ends the program if it can't. */
 export function openSubject(
   path: string | undefined,
   flags: ScenarioFlags & ProgramFlags,
   faults: Settings | "default" = "default",
 ): Promise<Scenario> {
-  const { program } = flags;
+  const { program, upgradeTo } = flags;
   if (program === undefined) return openScenario(path ?? "", flags);
   if (path !== undefined) {
     const position = { file: "--program", line: 1, column: 1 };
@@ -38,9 +58,12 @@ export function openSubject(
     const advice = "A scenario names its programs under `programs:`.";
     refuse([{ code: "E_FLAG", severity: "error", position, found, expected, advice }]);
   }
-  accept(readText(program, "a program"));
-  keepInput(program);
-  const { scenario } = cluster({ faults }).program("app.service", program);
+  for (const file of upgradeTo === undefined ? [program] : [program, upgradeTo]) {
+    accept(readText(file, "a program"));
+    keepInput(file);
+  }
+  const options = upgradeTo === undefined ? {} : { upgradeTo };
+  const { scenario } = cluster({ faults }).program("app.service", program, options);
   return loadCode(withFlags({ ...scenario, name: basename(program) }, flags), flags.invariants);
 }
 

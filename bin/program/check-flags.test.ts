@@ -145,6 +145,16 @@ const FLAGS: Readonly<Record<string, Flag>> = {
       exec: "in place of a simulated program",
     },
   },
+  "--upgrade-to": {
+    words: [program],
+    refused: {
+      scenario: "needs '--program <file>'",
+      suite: "needs '--program <file>'",
+      properties: "needs '--program <file>'",
+      program: "names the same file",
+      exec: "only a simulated program",
+    },
+  },
   "--exec": {
     words: ["true"],
     refused: {

@@ -32,6 +32,7 @@ export {
   type ProgramCommand,
   programCommandOf,
   programKindOf,
+  programNames,
 } from "./daemons/index.js";
 export { peerPacket, refusesPeer } from "./etcd-listeners.js";
 export { etcdUnitOf } from "./etcd-setup.js";

@@ -37,6 +37,18 @@ test("the story of a torn record names the file, its last write and the error", 
   );
 });
 
+test("a version 2 whose file version 1 can't read fails at a rollback, and its correction passes", async () => {
+  const { eventually } = await import(fileOf("rollback/properties.mjs").pathname);
+  const upgrade = (file: string) =>
+    cluster()
+      .program("app.service", fileOf("rollback/v1.mjs"), { upgradeTo: fileOf(`rollback/${file}`) })
+      .eventually("all issue", eventually["every copy issues numbers"]);
+  await expect(upgrade("wrong.mjs").check({ seeds: 30 })).rejects.toThrow(
+    /rolled back from wrong.mjs to v1.mjs, and its v1.mjs ended with SyntaxError.*needs no fault.*ran v1.mjs, then wrong.mjs, then v1.mjs/s,
+  );
+  await upgrade("right.mjs").check({ seeds: 2 });
+}, 120_000);
+
 test("one pause replaces the faults of the guide's failure, in two runs", async () => {
   const list = propertiesOf(await import(fileOf("lock/properties.mjs").pathname));
   const { scenario } = cluster().program("app.service", fileOf("lock/wrong.mjs"));

@@ -75,6 +75,7 @@ export class Operator {
     this.#world = world;
     this.drivers = new Drivers(world, node, seed);
     this.#tools = {
+      seed,
       etcd: (session, target, what, then) => this.#run(session, target, what, then),
       fleet: (session, target, what) => this.#fleets.run(session, target, this.#done(what)),
       cuts: [],

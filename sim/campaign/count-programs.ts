@@ -1,5 +1,11 @@
 import type { LogRecord, Micros } from "../../core/kernel/index.js";
-import { type Fields, fieldsOf, textOf } from "../../core/view/index.js";
+import {
+  type Fields,
+  fieldsOf,
+  textOf,
+  type VersionChange,
+  Versions,
+} from "../../core/view/index.js";
 import type { ClaimSite } from "../faults/index.js";
 import { IO_AT_LOAD, UNCALLED_EXPORT } from "../simulation/index.js";
 import { addCalls, addEndings, type TestedEnding, type TestedProgram } from "./tested.js";
@@ -18,6 +24,7 @@ export class ProgramCounter {
   readonly #words: { readonly at: Micros; readonly word: string }[] = [];
   readonly #seed: number;
   readonly #programs = new Map<string, Counts>();
+  readonly #versions = new Versions();
   /** The latest process of each unit of each host. */
   readonly #processes = new Map<string, { readonly program: Counts; lastLine: string }>();
 
@@ -35,7 +42,9 @@ export class ProgramCounter {
     if (!kind.startsWith("program.")) return;
     const fields = fieldsOf(data);
     const key = `${host} ${textOf(fields, "unit")}`;
-    if (kind === "program.started") this.#start(key, textOf(fields, "module"));
+    if (kind === "program.started") {
+      this.#start(key, textOf(fields, "module"), this.#versions.started(host, fields));
+    }
     const process = this.#processes.get(key);
     if (process === undefined) return;
     const { program, lastLine } = process;
@@ -75,7 +84,7 @@ export class ProgramCounter {
     if (word === this.#tracedWord) this.traced.push(site);
   }
 
-  #start(key: string, name: string): void {
+  #start(key: string, name: string, change: VersionChange | null): void {
     const program = this.#programs.get(name) ?? {
       name,
       started: 0,
@@ -85,6 +94,10 @@ export class ProgramCounter {
       endings: [],
     };
     program.started++;
+    if (change !== null) {
+      const count = change.isRollback ? "rollbacks" : "upgrades";
+      program[count] = (program[count] ?? 0) + 1;
+    }
     this.#programs.set(name, program);
     this.#processes.set(key, { program, lastLine: "" });
   }

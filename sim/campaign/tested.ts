@@ -37,6 +37,10 @@ export interface TestedProgram {
   readonly requests: number;
   /** Simulated processes that had a reply from etcd, or exchanged data over TCP. */
   readonly communicated: number;
+  /** Times that it started in place of another program of the same unit and host, for the first time. Absent if 0. */
+  readonly upgrades?: number;
+  /** Times that it returned there after another program. Absent if 0. */
+  readonly rollbacks?: number;
   /** Present if its default export was not called, because it has several parameters. */
   readonly hasUncalledExport?: true;
   /** The calls, with their places, that packages made while they loaded and that are not simulated. Absent if there is none. */
@@ -144,6 +148,8 @@ function addPrograms(one: TestedProgram, other: TestedProgram): TestedProgram {
   return {
     ...other,
     ...sum(one, other, ["started", "said", "requests", "communicated"]),
+    ...(other.upgrades && { upgrades: (one.upgrades ?? 0) + other.upgrades }),
+    ...(other.rollbacks && { rollbacks: (one.rollbacks ?? 0) + other.rollbacks }),
     ...(other.ioAtLoad && { ioAtLoad: addCalls(one.ioAtLoad, other.ioAtLoad) }),
     endings,
   };

@@ -1,4 +1,4 @@
-import { basename } from "node:path";
+import { programNames } from "../../core/host/index.js";
 import { type LogRecord, SECOND } from "../../core/kernel/index.js";
 import { describe, fieldsOf, formatTime, printable, textOf } from "../../core/view/index.js";
 import { NO_FAULTS } from "../scenario/index.js";
@@ -60,8 +60,7 @@ export function tryPrograms(origin: RunOrigin, onProgress = () => {}): ProgramDo
   if (programs === undefined) return null;
   const facts = factsOf(origin, onProgress);
   const difference = differenceOf(origin.seed, facts, factsOf(origin, onProgress));
-  const untested = programs.flatMap(({ module: path }) => {
-    const module = basename(path);
+  const untested = programNames(programs.map(({ module }) => module)).flatMap((module) => {
     const starts = ({ kind, data }: LogRecord) =>
       kind === "program.started" && fieldsOf(data).module === module;
     if (facts.some(starts) && onlyCrash(facts, module) === null) return [];

@@ -24,7 +24,7 @@ export type { Problem, ProblemKind, Story, StoryStep } from "./problems/problem.
 export { problemsIn } from "./problems/problems.js";
 export { lengthOf } from "./problems/spanned.js";
 export { completedUnits, neverScheduled } from "./problems/units.js";
-export { conflictsOf, withVerdict } from "./programs/index.js";
+export { conflictsOf, versionLines, withVerdict } from "./programs/index.js";
 export { isImported, readingOf, type Source, sourceOf } from "./real/imported.js";
 export { unreadLogs } from "./real/verdict.js";
 export { claimText, lineText, remarksOf } from "./remarks.js";

@@ -7,6 +7,12 @@ const BEGIN: Micros = 8 * SECOND;
 /** Least time without faults at the end: for TCP's backoff after the longest partition, and then for a lease to expire. */
 const CALM: Micros = 30 * SECOND;
 
+/** The part of a run in which programs are disturbed. */
+export function troubledTime(duration: Micros): { readonly from: Micros; readonly until: Micros } {
+  const calm = Math.min(Math.max(CALM, duration / 4), duration / 2);
+  return { from: Math.min(BEGIN, Math.floor(duration / 8)), until: Math.floor(duration - calm) };
+}
+
 /**
  * Returns the default faults of a cluster with programs, as the value of a scenario's `faults`. Outages may be longer than
  * usual leases and deadlines. Clocks do not drift, because correct users of leases rely on their rate.
@@ -21,11 +27,11 @@ export function programFaults(
   // A glob makes a kill or a stop look for a host on which the unit runs.
   const running = units.map((unit) => `${unit}*`);
   const members = ["leader", "follower"];
-  const calm = Math.min(Math.max(CALM, duration / 4), duration / 2);
+  const { from, until } = troubledTime(duration);
   return {
     budget: {
-      from: writeDuration(Math.min(BEGIN, Math.floor(duration / 8))),
-      until: writeDuration(Math.floor(duration - calm)),
+      from: writeDuration(from),
+      until: writeDuration(until),
       keep: "nothing",
       hosts_at_once: 3,
       swarm: true,

@@ -92,3 +92,27 @@ test.each([
   ]);
   expect(sentence).toContain(`${words}, and it ended with SyntaxError`);
 });
+
+test.each([
+  [0, "host-1 was cut off from the other members"],
+  [3, "app-1 was cut off from etcd"],
+])("the isolation of host %i says whether it is a member", (host, words) => {
+  expect(told([fault(1, { kind: "isolate-member", host }), issued(2, "app-1")])).toContain(words);
+});
+
+test.each([
+  ["app-1", "app-1 said issued 9 twice"],
+  ["app-2", "app-1 said issued 9, as did app-2 at the same time"],
+])("the same claim of %s at the same time has no distance", (who, words) => {
+  expect(told([issued(2, who), issued(2, "app-1")])).toBe(`"it" was false: ${words}`);
+});
+
+test("a copy that was not upgraded is told with the upgrade of its peer", () => {
+  const started = (second: number, who: string, module: string): Fact => {
+    return [second, who, "program.started", { unit: "app.service", module }];
+  };
+  const first = [started(1, "app-1", "v1.js"), started(1, "app-2", "v1.js")];
+  expect(told([...first, started(9, "app-2", "v2.js"), issued(10, "app-1")])).toBe(
+    `"it" was false: app-2 was upgraded from v1.js to v2.js, and app-1 said issued 9; by then app-1 had v1.js, and app-2 had v2.js`,
+  );
+});

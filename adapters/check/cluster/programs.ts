@@ -1,5 +1,10 @@
-import { basename, relative, resolve } from "node:path";
+import { existsSync, realpathSync } from "node:fs";
+import { relative, resolve, sep } from "node:path";
 import { fileURLToPath } from "node:url";
+import { programNames } from "../../../core/host/index.js";
+import type { Micros } from "../../../core/kernel/index.js";
+import { writeDuration } from "../../../sim/scenario/index.js";
+import { troubledTime } from "./program-faults.js";
 
 /** How a program runs. */
 export interface ProgramOptions {
@@ -11,6 +16,10 @@ export interface ProgramOptions {
   readonly environment?: Readonly<Record<string, string>>;
   /** `Restart=` of its unit, `always`. A restart comes after a second. */
   readonly restart?: "always" | "on-failure" | "no";
+  /** Path or URL of its next version, which each run rolls out host by host. */
+  readonly upgradeTo?: string | URL;
+  /** Whether odd seeds roll that upgrade back, true. */
+  readonly rollback?: boolean;
 }
 
 /** A program of a cluster. */
@@ -18,6 +27,8 @@ export interface Program extends ProgramOptions {
   readonly unit: string;
   /** From the working directory. */
   readonly path: string;
+  /** The same for `upgradeTo`. */
+  readonly nextPath?: string;
 }
 
 const COPIES_MAX = 50;
@@ -27,31 +38,66 @@ export function programOf(unit: string, file: string | URL, options: ProgramOpti
   const refuse = (problem: string): never => {
     throw new TypeError(`program(${JSON.stringify(unit)}): ${problem}`);
   };
-  const { copies = 3, args, environment, restart, ...others } = options;
+  const { copies = 3, args, environment, restart, upgradeTo, rollback, ...others } = options;
   if (!/^[a-z][a-z0-9-]*\.service$/.test(unit)) refuse("expected a name such as worker.service");
-  if (typeof file !== "string" && !(file instanceof URL)) {
+  if (!isFile(file) || (upgradeTo !== undefined && !isFile(upgradeTo))) {
     refuse("expected the path or URL of a file, because each process loads it afresh");
   }
   if (!Number.isInteger(copies) || copies < 1 || copies > COPIES_MAX) {
     refuse(`copies is ${copies}; expected a number from 1 to ${COPIES_MAX}`);
   }
   for (const key of Object.keys(others)) {
-    refuse(`there is no option ${key}; expected copies, args, environment or restart`);
+    refuse(
+      `there is no option ${key}; expected copies, args, environment, restart, upgradeTo or rollback`,
+    );
   }
+  const program = { ...options, unit, path: pathOf(file) };
+  if (upgradeTo === undefined) {
+    return rollback === undefined ? program : refuse("the option rollback needs upgradeTo");
+  }
+  const nextPath = pathOf(upgradeTo);
+  if (isSameFile(program.path, nextPath)) {
+    refuse("upgradeTo is the program's own file; expected the file of its next version");
+  }
+  return { ...program, nextPath };
+}
+
+const isFile = (file: unknown): boolean => typeof file === "string" || file instanceof URL;
+
+function pathOf(file: string | URL): string {
   const isUrl = typeof file !== "string" || file.startsWith("file:");
-  return { ...options, unit, path: relative(".", resolve(isUrl ? fileURLToPath(file) : file)) };
+  return relative(".", resolve(isUrl ? fileURLToPath(file) : file)).replaceAll(sep, "/");
+}
+
+/** Whether two paths lead to one file. Equal contents are not enough, because two versions may differ only in their imports. */
+export function isSameFile(one: string, other: string): boolean {
+  const real = (path: string): string => (existsSync(path) ? realpathSync(path) : resolve(path));
+  return real(one) === real(other);
+}
+
+/** The files of programs and of their next versions, each once. */
+export function filesOf(programs: readonly Program[]): string[] {
+  return [...new Set(programs.flatMap(({ path, nextPath = path }) => [path, nextPath]))];
 }
 
 /** Quotes a word for a unit file. */
 const quoted = (word: string): string => JSON.stringify(word).replaceAll("%", "%%");
 
-function unitText({ path, args = [], environment = {}, restart = "always" }: Program): string {
-  const words = [`/opt/${basename(path)}`, ...args].map((word) =>
+/** @param files - of all programs of the cluster, among which each has a name of its own */
+function commandOf(path: string, { args = [] }: Program, files: readonly string[]): string {
+  const words = [`/opt/${programNames(files)[files.indexOf(path)]}`, ...args].map((word) =>
     quoted(String(word)).replaceAll("$", "$$$$"),
   );
+  return `/usr/bin/node ${words.join(" ")}`;
+}
+
+function unitText(program: Program, files: readonly string[]): string {
+  const { path, nextPath, environment = {}, restart = "always" } = program;
   return [
     "[Service]",
-    `ExecStart=/usr/bin/node ${words.join(" ")}`,
+    `ExecStart=${commandOf(path, program, files)}`,
+    // systemd's 90 s for a process that ignores SIGTERM would outlast the run.
+    ...(nextPath === undefined ? [] : ["TimeoutStopSec=5"]),
     ...Object.entries(environment).map((entry) => `Environment=${quoted(entry.join("="))}`),
     `Restart=${restart}`,
     "RestartSec=1",
@@ -60,19 +106,46 @@ function unitText({ path, args = [], environment = {}, restart = "always" }: Pro
   ].join("\n");
 }
 
+const groupOf = ({ unit }: Program): string => unit.replace(/\.service$/, "");
+
 /** Returns the groups of hosts that run programs, as a scenario file has them. */
-export function programGroups(programs: readonly Program[]): Readonly<Record<string, unknown>>[] {
+export function programGroups(
+  programs: readonly Program[],
+  files: readonly string[],
+): Readonly<Record<string, unknown>>[] {
   return programs.map((program, i) => {
-    const units = [{ name: program.unit, command: "start", content: unitText(program) }];
+    const units = [{ name: program.unit, command: "start", content: unitText(program, files) }];
     const coreos = { update: { "reboot-strategy": "off" }, units };
     return {
-      group: program.unit.replace(/\.service$/, ""),
+      group: groupOf(program),
       count: program.copies ?? 3,
       address: `10.0.${i + 2}.1`,
       member: false,
       os: { version: "1000.0.0" },
       boot: "1s..2s",
       cloud_config: `#cloud-config\n${JSON.stringify({ coreos })}\n`,
+    };
+  });
+}
+
+/** Returns the entries of a timeline that upgrade programs. They take the time of the default faults, so the run ends in calm. */
+export function programUpgrades(
+  programs: readonly Program[],
+  files: readonly string[],
+  duration: Micros,
+): Readonly<Record<string, unknown>>[] {
+  const { from, until } = troubledTime(duration);
+  return programs.flatMap((program) => {
+    const { unit, nextPath, rollback } = program;
+    if (nextPath === undefined) return [];
+    return {
+      at: writeDuration(from),
+      do: "upgrade-program",
+      unit,
+      hosts: groupOf(program),
+      command: commandOf(nextPath, program, files),
+      within: writeDuration(until - from),
+      rollback,
     };
   });
 }

@@ -17,7 +17,7 @@ import {
 } from "../../../sim/scenario/index.js";
 import { withPlugins } from "../../../sim/simulation/index.js";
 import { programFaults } from "./program-faults.js";
-import { type Program, programGroups } from "./programs.js";
+import { filesOf, type Program, programGroups, programUpgrades } from "./programs.js";
 import type { TimelineAction } from "./words.js";
 
 /** Part of a scenario file, with its keys. */
@@ -52,7 +52,7 @@ export interface ClusterOptions {
   readonly expect?: readonly Settings[];
   /** Names of invariants that are not checked. */
   readonly skip_invariants?: readonly string[];
-  /** What a check may leave untested: kinds of faults, file names of programs, names of properties, or `histories`. */
+  /** What a check may leave untested: kinds of faults, file names of programs, names of properties, `histories`, `upgrades` or `rollbacks`. */
   readonly allow_untested?: readonly string[];
   /** Daemons and invariants of your own, in addition to those of the scenario: objects, or paths or URLs of modules. */
   readonly plugins?: readonly (Plugin | string | URL)[];
@@ -108,7 +108,9 @@ function withoutPlugins(
     Object.values(changes).some((value) => value !== undefined) ||
     additions.units.length + additions.timeline.length + additions.programs.length > 0;
   if (base !== null && !isChanged) return base;
-  const lines = linesOf(rawOf(changes, base, additions), additions);
+  const ownFiles = base?.scenario.programs?.map(({ module }) => module) ?? [];
+  const files = [...ownFiles, ...filesOf(additions.programs)];
+  const lines = linesOf(rawOf(changes, base, additions, files), additions, files);
   const text = `{\n${lines.map(({ json }) => json).join("\n")}\n}\n`;
   const file = base?.path ?? "cluster";
   const parsed = parseScenario(text, {
@@ -128,8 +130,7 @@ function withoutPlugins(
 
 /** The files of programs. They may be anywhere, unlike those that a scenario file names. */
 function specsOf(programs: readonly Program[]): PluginSpec[] {
-  const paths = new Set(programs.map(({ path }) => path));
-  return [...paths].map((path) => pluginSpecOf(path, accepted(readText(path, "a program"))));
+  return filesOf(programs).map((path) => pluginSpecOf(path, accepted(readText(path, "a program"))));
 }
 
 function readGiven(given: string | URL): ScenarioFile {
@@ -166,6 +167,7 @@ function rawOf(
   changes: Omit<ClusterOptions, "scenario">,
   base: ScenarioFile | null,
   { programs, units }: Additions,
+  files: readonly string[],
 ): Settings {
   const { hosts, butane, ...others } = changes;
   const given = Object.fromEntries(
@@ -173,7 +175,7 @@ function rawOf(
   );
   if (base !== null) {
     const raw = parse(base.text) as Settings;
-    const groups = [...(raw.hosts as Settings[]), ...programGroups(programs)];
+    const groups = [...(raw.hosts as Settings[]), ...programGroups(programs, files)];
     if ((hosts ?? butane) === undefined) return { ...raw, hosts: groups, ...given };
     const option = hosts === undefined ? "butane" : "hosts";
     throw new TypeError(
@@ -196,7 +198,7 @@ function rawOf(
     ...given,
     hosts: [
       ...(butane === undefined ? groups : groups.map((group) => withButane(group, butane))),
-      ...programGroups(programs),
+      ...programGroups(programs, files),
     ],
     cloud_config: butane === undefined ? undefined : cloudConfigsOf(groups),
     network: { transport: "tcp", ...changes.network },
@@ -213,7 +215,11 @@ interface Line {
 }
 
 /** Writes the scenario with one line for each option and call, so that a diagnostic can name it. */
-function linesOf(raw: Settings, { units, timeline, programs }: Additions): Line[] {
+function linesOf(
+  raw: Settings,
+  { units, timeline, programs }: Additions,
+  files: readonly string[],
+): Line[] {
   const { units: givenUnits = {}, timeline: givenTimeline = [], faults, duration, ...others } = raw;
   const allUnits = [
     ...Object.entries(givenUnits as Settings).map(([name, value]) => ({
@@ -240,6 +246,10 @@ function linesOf(raw: Settings, { units, timeline, programs }: Additions): Line[
     ...(givenTimeline as Settings[]).map((entry) => ({
       json: JSON.stringify(entry),
       call: "timeline",
+    })),
+    ...programUpgrades(programs, files, readDuration(String(duration)) ?? 0).map((entry) => ({
+      json: JSON.stringify(entry),
+      call: "upgradeTo",
     })),
     ...timeline.map(({ at, action, call }) => ({ json: JSON.stringify({ at, ...action }), call })),
   ];

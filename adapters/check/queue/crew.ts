@@ -1,4 +1,5 @@
 import { basename } from "node:path";
+import { programNames } from "../../../core/host/index.js";
 import { formatDiagnostic } from "../../../core/kernel/index.js";
 import {
   Pool,
@@ -79,9 +80,18 @@ export class Crew {
         `${name} runs ${basename(module)} with SHA-256 ${hash}; give this worker that file with ${option}`,
       );
     };
-    const programs = read.value.programs?.map(
-      (spec) => ownPrograms.find((own) => isSame(own, spec)) ?? missing(spec, "--program"),
-    );
+    const names = namesOf(read.value.programs);
+    const programs = read.value.programs?.map((spec, i) => {
+      const isIt = (own: PluginSpec) =>
+        isSame(own, spec) && `/${own.module}`.endsWith(`/${names[i]}`);
+      return ownPrograms.find(isIt) ?? missing(spec, "--program");
+    });
+    // Units name their programs, so other names would run other files.
+    if (namesOf(programs).join() !== names.join()) {
+      throw new Error(
+        `${name} runs ${names.join(" and ")}; give this worker the files by these paths`,
+      );
+    }
     const wanted = task.properties;
     const properties =
       wanted &&
@@ -108,4 +118,8 @@ export class Crew {
 
 function isSame(own: PluginSpec | null, { module, hash }: PluginSpec): boolean {
   return own?.hash === hash && basename(own.module) === basename(module);
+}
+
+function namesOf(programs: readonly PluginSpec[] = []): string[] {
+  return programNames(programs.map(({ module }) => module));
 }

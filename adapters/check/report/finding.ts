@@ -14,6 +14,7 @@ import { type Broken, type RunOrigin, runHeader, runToEnd } from "../../../sim/c
 import { writeFault } from "../../../sim/faults/index.js";
 import type { FaultPlan, Scenario } from "../../../sim/scenario/index.js";
 import { pluginsOf } from "../../../sim/simulation/index.js";
+import { versionLines } from "../../../viz/incident/index.js";
 import { facts, Timeline } from "../../../viz/timeline/index.js";
 import { type Explanation, explanationOf } from "./moments.js";
 import { type Recording, Replay } from "./replay.js";
@@ -88,7 +89,11 @@ export function findingOf(run: FailedRun): Finding {
     ...explanationOf(replay, first, units, recording ? null : () => wholeLog(origin)),
     ...about,
     begun: begunFaults(timeline),
-    state: [...latestClaims(claims), ...stateOf(timeline.latest, units, about.settings)],
+    state: [
+      ...versionLines(timeline),
+      ...latestClaims(claims),
+      ...stateOf(timeline.latest, units, about.settings),
+    ],
   };
 }
 

@@ -30,6 +30,7 @@ export function testedLines({ runs, faults, programs, properties, histories }: T
   if (runs === 0) return [];
   return [
     ...faultLines(faults),
+    ...rolloutLines(programs),
     ...programs.flatMap(programLines),
     ...(histories === null ? [] : [historyLine(histories)]),
     ...properties.filter(({ kind }) => kind !== "sometimes").map(propertyLine),
@@ -69,6 +70,17 @@ function faultLines(faults: readonly TestedFault[]): string[] {
 function whyMissed({ wanted, planned }: TestedFault): string {
   if (wanted === 0) return "not drawn";
   return planned === 0 ? "outside the budget's limits" : "found no target";
+}
+
+function rolloutLines(programs: readonly TestedProgram[]): string[] {
+  const [upgrades, rollbacks] = (["upgrade", "rollback"] as const).map((word) =>
+    programs
+      .flatMap(({ name, [`${word}s` as const]: count }) =>
+        count === undefined ? [] : `${counted(count, word)} to ${name}`,
+      )
+      .join(", "),
+  );
+  return upgrades === "" ? [] : [`versions: ${upgrades}; ${rollbacks || "no rollback"}`];
 }
 
 function programLines({ name, started, said, endings }: TestedProgram): string[] {

@@ -9,7 +9,7 @@ import {
 } from "../../../sim/campaign/index.js";
 import { IO_AT_LOAD, loadPlugins, UNCALLED_EXPORT } from "../../../sim/simulation/index.js";
 import { propertyZeros } from "./property-zeros.js";
-import { faultZeros, historyZeros, programZeros } from "./zeros.js";
+import { faultZeros, historyZeros, programZeros, upgradeZeros } from "./zeros.js";
 
 const NOT_DETERMINISTIC = "a program is not deterministic";
 
@@ -52,6 +52,7 @@ export async function gapsIn(
     warnings.push(`the cluster's health is unknown, because ${text}`);
   const zeros = [
     ...programZeros(tally.tested),
+    ...upgradeZeros(tally),
     ...faultZeros(tally),
     ...historyZeros(tally),
     ...propertyZeros(tally),

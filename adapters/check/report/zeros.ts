@@ -49,13 +49,30 @@ function missed({ kind: name, wanted, planned }: TestedFault, { runs, faults }: 
   return [{ name, text: `no ${name} fault struck, because ${why}`, fails }];
 }
 
+/** Says so if the timeline upgrades a program, but no host changed its version, or none changed it back. */
+export function upgradeZeros({ subject: { scenario }, tested: { programs } }: Tally): Zero[] {
+  const asked = scenario.timeline.flatMap(({ action }) =>
+    action.kind === "upgrade-program" ? action : [],
+  );
+  if (asked.length === 0) return [];
+  if (programs.every(({ upgrades }) => upgrades === undefined)) {
+    const text =
+      "no host was upgraded, because none started one version after the other; check that the hosts are up, and that the run is long enough";
+    return [{ name: "upgrades", text, fails: true }];
+  }
+  const isTested = programs.some(({ rollbacks }) => rollbacks !== undefined);
+  if (isTested || !asked.some(({ rollback }) => rollback)) return [];
+  const text = "no host was rolled back; run more seeds, because only odd ones roll back";
+  return [{ name: "rollbacks", text, fails: true }];
+}
+
 /** Programs that showed no sign of work. */
 export function programZeros({ runs, programs }: Tested): Zero[] {
   const silent = programs.filter(({ said, requests }) => said + requests === 0);
   const idle = silent.filter(({ communicated }) => communicated === 0);
   // Beside a program that works, an idle one may be a standby.
   const fails = runs > 1 && idle.length === programs.length;
-  return silent.flatMap(({ name, started, communicated, endings }) => {
+  return silent.flatMap(({ name, started, communicated, endings, upgrades }) => {
     const own = endings.filter(({ reason }) => reason === "exit" || reason === "error");
     const [usual] = own.sort((a, b) => b.count - a.count);
     const hasGivenUp = usual !== undefined && usual.detail !== "0" && 2 * usual.count > started;
@@ -70,7 +87,8 @@ export function programZeros({ runs, programs }: Tested): Zero[] {
       ? "check its arguments and environment, which has none of your variables"
       : `${usual === undefined ? "" : "check that it calls its main function, and "}${advice}`;
     const text = `${name} never got to work: it made no claim and exchanged no data${ended}; ${fix}`;
-    return { name, text, fails: fails || hasGivenUp };
+    // A next version is no standby.
+    return { name, text, fails: fails || hasGivenUp || upgrades !== undefined };
   });
 }
 

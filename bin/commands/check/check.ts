@@ -2,7 +2,7 @@ import { availableParallelism } from "node:os";
 import { Command, Option } from "commander";
 import { allocateYoung } from "../../../sim/campaign/index.js";
 import { readDurationFlag } from "../../flags/live.js";
-import { programOption } from "../../flags/program.js";
+import { programOption, upgradeOption } from "../../flags/program.js";
 import { propertiesOption, refuseMistake } from "../../flags/properties.js";
 import { RenamedOption } from "../../flags/renamed.js";
 import {
@@ -48,7 +48,7 @@ export function checkCommand(): Command {
     .option("--keep-going", "continue after a failure, and list all seeds that fail")
     .option(
       "--allow-untested <name>",
-      "pass even if no run tests this kind of fault, program or property, or the clients' histories; can be repeated",
+      "pass even if no run tests this kind of fault, program or property, the clients' histories, upgrades or rollbacks; can be repeated",
       collect,
     )
     .option("--no-shrink", "do not shrink the failure")
@@ -69,6 +69,7 @@ export function checkCommand(): Command {
       ),
     )
     .addOption(programOption())
+    .addOption(upgradeOption())
     .addOption(propertiesOption())
     .addOption(
       new Option(
@@ -82,6 +83,7 @@ export function checkCommand(): Command {
       `
 Examples:
   orrery check --program worker.js --properties mine.mjs --seeds 100
+  orrery check --program v1.js --upgrade-to v2.js --properties mine.mjs
   orrery check --exec 'python3 worker.py' --properties mine.mjs --for 5m
   orrery check --for 2m
   orrery check first-light --seeds 100

@@ -1,5 +1,5 @@
 import type { InvariantMode } from "../../../core/cluster/index.js";
-import type { ProgramFlags } from "../../flags/program.js";
+import { type ProgramFlags, whyNoUpgrade } from "../../flags/program.js";
 import type { ScenarioFlags } from "../../flags/scenario.js";
 
 /** Options of `orrery check`. */
@@ -54,6 +54,12 @@ const REFUSALS: readonly (readonly [
   ],
   [
     ["exec"],
+    "--upgrade-to <file>",
+    ({ upgradeTo }) => upgradeTo !== undefined,
+    "only a simulated program can be upgraded, with --program",
+  ],
+  [
+    ["exec"],
     "--queue <url>",
     ({ queue }) => queue !== undefined,
     "--exec starts its processes on this machine",
@@ -102,6 +108,8 @@ export function whyRefused(
       return `option '${option}' cannot be used here: ${reason}`;
     }
   }
+  const noUpgrade = whyNoUpgrade(flags);
+  if (noUpgrade !== null) return noUpgrade;
   if (mode === "properties" && paths.length !== 1) {
     return "option '--properties <file>' needs one scenario, or --program or --exec";
   }

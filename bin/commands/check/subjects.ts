@@ -31,19 +31,21 @@ export async function openSubjects(
   const mode = modeOf(paths, flags);
   if (mode === "suite")
     return paths.length === 0 ? openPackagedSuite(flags) : openSuite(paths, flags);
-  const { program, exec, properties: module } = flags;
+  const { program, upgradeTo, exec, properties: module } = flags;
   const [path = exec === undefined ? undefined : SERVED] = paths;
   const { scenario, properties } = await openWithProperties(path, flags);
   if (exec !== undefined) refusePrograms(scenario, path ?? SERVED);
   const words = [
     ...(program === undefined ? [path ?? ""] : ["--program", program]),
+    ...(upgradeTo === undefined ? [] : ["--upgrade-to", upgradeTo]),
     ...(module === undefined ? [] : ["--properties", module]),
     ...choiceOf(flags),
     ...changesOf(flags),
   ];
   const invariants =
     exec === undefined ? (flags.invariants ?? affordableInvariants(scenario)) : "cluster";
-  const name = exec ?? program ?? scenario.name;
+  const versions = upgradeTo === undefined ? program : `${program} to ${upgradeTo}`;
+  const name = exec ?? versions ?? scenario.name;
   return [{ scenario, invariants, properties, name, words, variant: flags }];
 }
 

@@ -1,5 +1,5 @@
 import { Command, Option } from "commander";
-import { programOption } from "../../flags/program.js";
+import { programOption, upgradeOption, whyNoUpgrade } from "../../flags/program.js";
 import { propertiesOption, refuseMistake } from "../../flags/properties.js";
 import {
   invariantsOption,
@@ -32,6 +32,7 @@ export function runCommand(): Command {
     )
     .addOption(invariantsOption())
     .addOption(programOption().conflicts("counterfactual"))
+    .addOption(upgradeOption())
     .addOption(propertiesOption());
   return planOptions(scenarioOptions(logOptions(command)))
     .addHelpText(
@@ -44,6 +45,8 @@ Examples:
   orrery run first-light --seed 3 --faults 1,2 --bug raft-vote-not-persisted`,
     )
     .action(async (path: string | undefined, flags: RunFlags) => {
+      const refusal = whyNoUpgrade(flags);
+      if (refusal !== null) command.error(`error: ${refusal}`);
       // Loaded late, so that the script which prints the help can leave the simulator out.
       const { run } = await import("./run.js");
       await run(path, flags, command).catch(refuseMistake);

@@ -5,7 +5,7 @@ const NAME = "user-program";
 
 /** What a host knows of a process of a user's program. Its code runs in the world. */
 export interface ProgramCommand {
-  /** Base name of the program's file. */
+  /** The program's name, as `programNames` gives it. */
   readonly module: string;
   /** The arguments after the file. */
   readonly args: readonly string[];
@@ -16,11 +16,29 @@ const baseName = (path: string): string => path.slice(path.lastIndexOf("/") + 1)
 /** Executables that run the JavaScript file that follows. */
 const LAUNCHERS: ReadonlySet<string> = new Set(["node", "nodejs", "env", "tsx"]);
 
+/**
+ * Returns the names of programs, given the paths of all their files. A name is the base name, with as many folders as it
+ * takes to tell `v1/app.js` from `v2/app.js`.
+ */
+export function programNames(paths: readonly string[]): string[] {
+  const tail = (path: string, count: number): string => path.split("/").slice(-count).join("/");
+  return paths.map((path) => {
+    const others = paths.filter((other) => other !== path);
+    let count = 1;
+    while (others.some((other) => tail(other, count) === tail(path, count))) count++;
+    return tail(path, count);
+  });
+}
+
 /** Returns the row of the table of daemons for users' programs, given the paths of their files. */
 export function programKindOf(paths: readonly string[]): DaemonKind<unknown> {
-  const modules = new Set(paths.map(baseName));
+  const names = programNames(paths);
+  const longestFirst = [...names].sort((a, b) => b.length - a.length);
+  const nameOf = (word: string): string | undefined =>
+    longestFirst.find((name) => `/${word}`.endsWith(`/${name}`)) ??
+    names.find((name) => baseName(name) === baseName(word));
   const indexIn = (argv: readonly string[]): number => {
-    const index = argv.findIndex((word) => modules.has(baseName(word)));
+    const index = argv.findIndex((word) => nameOf(word) !== undefined);
     return index === 0 || LAUNCHERS.has(baseName(argv[0] ?? "")) ? index : -1;
   };
   return {
@@ -29,7 +47,7 @@ export function programKindOf(paths: readonly string[]): DaemonKind<unknown> {
     start({ out }, daemon, argv) {
       const { unit, pid } = daemon;
       const index = indexIn(argv);
-      const command = { module: baseName(argv[index] ?? ""), args: argv.slice(index + 1) };
+      const command = { module: nameOf(argv[index] ?? "") ?? "", args: argv.slice(index + 1) };
       daemon.machine = { state: command, timers: new Set() };
       out.facts.push({ kind: "program.started", unit, pid, ...command });
     },

@@ -24,6 +24,7 @@ const ON_HOSTS: Readonly<Record<string, Words>> = {
   "set-cloud-config": () => "changed the cloud-config of",
   "systemctl-edit": ({ text }) => `edited ${text("unit")} on`,
   systemctl: ({ text }) => `ran \`systemctl ${text("verb")} ${text("unit")}\` on`,
+  "upgrade-program": ({ text }) => `began to upgrade ${text("unit")} on`,
   unlock: () => "released the reboot lock of",
 };
 

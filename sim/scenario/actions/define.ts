@@ -26,6 +26,8 @@ export interface EntryContext {
 
 /** An operator's clients. They retry over the network, and log each result under the name `what`. */
 export interface OperatorTools {
+  /** Of the run, for what an action leaves to chance. */
+  readonly seed: number;
   etcd(session: Session, target: Target, what: string, then?: (result: string) => void): void;
   fleet(
     session: Generator<FleetHttpRequest, string, FleetHttpResponse>,

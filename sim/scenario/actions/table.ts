@@ -23,6 +23,7 @@ import { lock, setMax } from "./reboot-lock.js";
 import { replaceHost } from "./replace-host.js";
 import { pin, publish, setPolicy, skip, unpin } from "./rollout.js";
 import { systemctl, systemctlEdit } from "./systemctl.js";
+import { upgradeProgram } from "./upgrade-program.js";
 
 /** Messages and editors list the actions in this order. */
 const TABLE = [
@@ -63,6 +64,7 @@ const TABLE = [
   etcdDowngrade,
   cancelUpdate,
   publishPackage,
+  upgradeProgram,
 ] as const;
 
 type TypesOf<Row> =

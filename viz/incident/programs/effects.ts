@@ -10,6 +10,7 @@ import {
 import { isFact, type LoggedFact } from "../../timeline/index.js";
 import { type Disturbance, disturbances } from "../disturbances.js";
 import { type Clause, type Deed, keyOf, quoted, type Scene, shortened, whoOf } from "./clause.js";
+import { rolloutIn } from "./versions.js";
 
 /** Finds one way in which faults reach a program. Returns no clause if the facts do not show it. */
 type Effect = (scene: Scene) => readonly Clause[];
@@ -25,6 +26,7 @@ export const EFFECTS: readonly Effect[] = [
   silentWatch,
   failedFile,
   emptiedFile,
+  failedVersion,
   crashed,
 ];
 
@@ -286,6 +288,21 @@ function withCrash(scene: Scene, fact: LoggedFact, text: Deed): Clause[] {
     (each) => each.fields.reason === "error" && each.index > fact.index && whoOf(each) === who,
   );
   return [{ who, text, facts: [fact] }, ...(end === undefined ? [] : [crashClause(end)])];
+}
+
+/** The version that a copy has had since its last upgrade or rollback ended with an error. */
+function failedVersion(scene: Scene): Clause[] {
+  const errors = recent(scene, "program.ended").filter(({ fields }) => fields.reason === "error");
+  const { changes } = rolloutIn(scene.facts);
+  const [last] = errors;
+  const change = changes.findLast(({ fact }) => fact.host === last?.host);
+  if (change === undefined) return [];
+  const first = errors.findLast(({ host, index, fields }) => {
+    return host === last?.host && index > change.fact.index && fields.error === last.fields.error;
+  });
+  if (first === undefined) return [];
+  const its = `${shortened(change.to)} ended with ${shortened(first.fields.error, 100)}`;
+  return [{ who: whoOf(first), text: { its }, facts: [first] }];
 }
 
 function crashed(scene: Scene): Clause[] {

@@ -9,4 +9,5 @@
  */
 export { conflictsOf } from "./conflicts.js";
 export { propertyProblems, storyOfProperty } from "./story.js";
+export { versionLines } from "./versions.js";
 export { withVerdict } from "./violation.js";

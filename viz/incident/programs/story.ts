@@ -7,6 +7,7 @@ import { stepOf } from "../step.js";
 import { type Clause, claimOf, joinClauses, type Scene, shortened, whoOf } from "./clause.js";
 import { EFFECTS, killsAfterWrites } from "./effects.js";
 import { faultClauses, victimsOf } from "./faults.js";
+import { type Change, changeClauses, changeText, rolloutIn, versionsText } from "./versions.js";
 import { type PropertyVerdict, verdictIn } from "./violation.js";
 
 const KINDS = [
@@ -20,6 +21,9 @@ const KINDS = [
 /** A plan with more faults was not shrunk, so not all of them matter. */
 const FAULTS_MAX = 3;
 const STEPS_MAX = 16;
+
+/** Enough for the upgrade and the rollback of three hosts. */
+const CHANGES_MAX = 6;
 
 /** A story with fewer moments is filled with those of uninvolved copies. */
 const STEPS_MIN = 8;
@@ -46,7 +50,11 @@ export function storyOfProperty(timeline: Timeline, problem: Problem): Story {
   const claims = verdict === null ? [] : blamed(verdict, facts);
   const all = disturbances(timeline).filter(({ from }) => from <= problem.from);
   const faults = all.length <= FAULTS_MAX ? all : likeliest(all, problem);
-  const from = faults[0]?.from ?? Math.max(0, problem.from - AFTERMATH);
+  const rollout = rolloutIn(facts);
+  const from = Math.min(
+    faults[0]?.from ?? Math.max(0, problem.from - AFTERMATH),
+    rollout.changes[0]?.fact.at ?? Infinity,
+  );
   const said = verdict?.claims?.length ? [] : claims.flatMap((claim) => twinOf(facts, claim) ?? []);
   const scenes = [
     [...problem.names, ...said.map(whoOf)],
@@ -57,6 +65,7 @@ export function storyOfProperty(timeline: Timeline, problem: Problem): Story {
   const clauses = [
     ...faults.flatMap((one) => faultClauses(timeline, one)),
     ...killsAfterWrites(faults, facts),
+    ...changeClauses(rollout, [...problem.names, ...effects.map(({ who }) => who)]),
     ...effects,
     ...(verdict?.claims?.length ? [] : claimClauses(facts, claims, effects.length > 0, from)),
   ];
@@ -66,12 +75,13 @@ export function storyOfProperty(timeline: Timeline, problem: Problem): Story {
     ...claims,
   ];
   const evidence = faults.map(({ fact }) => ({ seq: fact.seq }));
-  const because = clauses.length === 0 ? "" : joinClauses(clauses);
+  const versions = versionsText(rollout);
+  const because = `${joinClauses(clauses)}${versions && `; by then ${versions}`}`;
   return {
     problem,
     sentence: `${problem.text}${because && `: ${because}`}`,
     because,
-    steps: stepsOf(timeline, problem, facts, shown, from),
+    steps: stepsOf(timeline, problem, facts, shown, rollout.changes, from),
     rootCause: { kind: "unknown", hosts: [...new Set(faults.flatMap(victimsOf))], evidence },
     next: "",
     notKnown:
@@ -151,13 +161,19 @@ function claimClauses(
   const { what } = claim.data;
   const twin = twinOf(facts, claim);
   if (twin !== null) {
-    const earlier = whoOf(twin) === who ? "it" : whoOf(twin);
-    const text = `said ${claimOf(claim)}, as ${earlier} had ${formatDuration(claim.at - twin.at)} before`;
+    const text = `said ${claimOf(claim)}${repetitionOf(twin, claim)}`;
     return [{ who, text, facts: [twin, claim] }];
   }
   const other = before.findLast((fact) => fact.data.what !== what && whoOf(fact) !== who);
   const told = isExplained || other === undefined || other.at < from ? [claim] : [other, claim];
   return told.map((fact) => ({ who: whoOf(fact), text: `said ${claimOf(fact)}`, facts: [fact] }));
+}
+
+/** The words after a claim that was made before. */
+function repetitionOf(twin: LoggedFact, claim: LoggedFact): string {
+  const isOwn = whoOf(twin) === whoOf(claim);
+  if (twin.at === claim.at) return isOwn ? " twice" : `, as did ${whoOf(twin)} at the same time`;
+  return `, as ${isOwn ? "it" : whoOf(twin)} had ${formatDuration(claim.at - twin.at)} before`;
 }
 
 function momentOf(timeline: Timeline, fact: LoggedFact): StoryStep {
@@ -174,9 +190,16 @@ function stepsOf(
   { index, text, from: at }: Problem,
   facts: readonly LoggedFact[],
   shown: readonly LoggedFact[],
+  changes: readonly Change[],
   from: Micros,
 ): StoryStep[] {
-  const kept = new Map(shown.map((fact) => [fact.index, momentOf(timeline, fact)]));
+  const tell = (fact: LoggedFact): StoryStep => {
+    const change = changes.find((each) => each.fact.index === fact.index);
+    const step = momentOf(timeline, fact);
+    return change === undefined ? step : { ...step, text: `${fact.host} ${changeText(change)}` };
+  };
+  const needed = [...shown, ...changes.slice(-CHANGES_MAX).map(({ fact }) => fact)];
+  const kept = new Map(needed.map((fact) => [fact.index, tell(fact)]));
   const hosts = new Set(shown.map(({ host }) => host));
   const rest = facts.filter((fact) => fact.at >= from).reverse();
   const isNear = (fact: LoggedFact) => hosts.has(fact.host) || !fact.kind.startsWith("program.");
@@ -187,7 +210,7 @@ function stepsOf(
     const sort = `${fact.host} ${fact.kind} ${textOf(fact.data, "what")}${textOf(fact.data, "op")}`;
     counts.set(sort, (counts.get(sort) ?? 0) + 1);
     const most = fact.kind === "program.printed" ? 3 : 2;
-    if ((counts.get(sort) ?? 0) <= most) kept.set(fact.index, momentOf(timeline, fact));
+    if ((counts.get(sort) ?? 0) <= most) kept.set(fact.index, tell(fact));
   }
   const loss: StoryStep = {
     index,

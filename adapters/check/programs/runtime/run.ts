@@ -1,5 +1,4 @@
-import { basename } from "node:path";
-import { type Packet, programCommandOf } from "../../../../core/host/index.js";
+import { type Packet, programCommandOf, programNames } from "../../../../core/host/index.js";
 import {
   createGenerator,
   type Generator,
@@ -428,8 +427,8 @@ export class Run implements ProcessRun {
       const command = programCommandOf(daemon);
       if (command === null || known.some((process) => process.daemon === daemon)) continue;
       const { scenario, paths } = this.#setup;
-      const spec = scenario.programs?.find(({ module }) => basename(module) === command.module);
-      const path = paths[spec?.module ?? ""] ?? "";
+      const modules = scenario.programs?.map(({ module }) => module) ?? [];
+      const path = paths[modules[programNames(modules).indexOf(command.module)] ?? ""] ?? "";
       const process = new SimulatedProcess(this, node, daemon, path, command);
       this.processes.add(process);
       for (const extension of this.#extensions) extension.started?.(process);

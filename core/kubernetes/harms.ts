@@ -18,10 +18,16 @@ export function interruptedBy(cluster: Cluster, event: PodEvent, id: number): st
   const isDeleted = event === "evicted" || event === "preempted" || event === "deleted";
   const wasReady = isDeleted ? pod.isReady : event === "unready" && !pod.isTerminating;
   if (!wasReady || replacingOf(cluster, pod) === "never") return null;
-  if (event === "evicted" && pod.spec.onDrain === "migrates") return null;
+  if (event === "evicted" && (pod.spec.onDrain === "migrates" || hasPeers(cluster, pod))) return null;
   const workload = cluster.workloads[pod.owner as number];
   return workload?.ready.total === 0 ? workload.name : null;
 }
+
+/** Whether pods of other failure domains do its work, as for an OSD, which has a Deployment of its own. */
+const hasPeers = (cluster: Cluster, { spec }: Pod): boolean =>
+  cluster
+    .rulesOf(spec)
+    .budgets.some((id) => cluster.initial.budgets[id]?.domains && cluster.healthy[id]?.total);
 
 /** Whether nothing makes this pod again after its deletion. */
 export const isOrphan = (pod: Pod): boolean =>

@@ -86,7 +86,7 @@ function ceph(name = "rook-ceph-osd", maxUnavailable = 1, more = {}): Item[] {
 test("Rook frees one host at a time, while Ceph is clean", async () => {
   const two = " --node n1,n2 --together";
   expect(await verdicts(ceph())).toBe("drains drains drains");
-  expect((await rollout(ceph())).verdict).toBe("done");
+  expect(await rollout(ceph())).toMatchObject({ verdict: "done", interrupted: [] });
   expect(await verdicts(ceph(), two)).toBe("blocked");
   expect(await verdicts(ceph("rook-ceph-osd", 1, { "topology-location-zone": "a" }), two)).toBe(
     "unknown",

@@ -129,8 +129,7 @@ function applyData(
     case "v2-sync": {
       const notices: V2Notice[] = [];
       const isOwnClock = state.config.plantedBugs?.["etcd-v2-expiry-by-own-clock"];
-      if (data.spared !== undefined)
-        spareKeys(stores.v2.expiry, stores.v2.root, data.cutoff, data.spared);
+      spareKeys(stores.v2.expiry, stores.v2.root, data.cutoff, data.spared);
       v2Expire(stores.v2, isOwnClock ? now : data.cutoff, now, notices);
       notifyV2Watchers(run, notices, out);
       return;

@@ -1,5 +1,5 @@
 import type { Micros } from "../../kernel/index.js";
-import { findNode, isFailure, type V2TreeNode } from "./tree.js";
+import { findNode, isFailure, PARKED, type V2TreeNode } from "./tree.js";
 
 /** A deadline. It is outdated once its number is no longer in `live`. */
 interface Deadline {
@@ -18,6 +18,8 @@ export interface V2Expiry {
   nextSeq: number;
   /** Numbers of the current deadlines, one for each node that expires. */
   live: Set<number>;
+  /** Absent until a key has had the deadline `PARKED`. */
+  hasParked?: true;
 }
 
 export function createExpiry(): V2Expiry {
@@ -30,6 +32,7 @@ export function setDeadline(expiry: V2Expiry, node: V2TreeNode, at: Micros | nul
   node.expiresAt = at;
   node.ttlSeq = 0;
   if (at === null) return;
+  if (at === PARKED) expiry.hasParked = true;
   node.ttlSeq = expiry.nextSeq++;
   expiry.live.add(node.ttlSeq);
   push(expiry.heap, { at, seq: node.ttlSeq, key: node.shown.key });
@@ -53,7 +56,7 @@ export function firstToExpire(
   }
 }
 
-/** A key whose renewals a simulator skips. It is extended by `ttl` whenever it is due, or once to `until`. */
+/** A key whose renewals a simulator skips. While `until` is null it is parked, and `ttl` is what it has left. */
 export interface SparedKey {
   readonly ttl: Micros;
   readonly until: Micros | null;
@@ -62,13 +65,23 @@ export interface SparedKey {
 /** Such keys by their names. Real etcd has nothing like this. */
 export type SparedKeys = ReadonlyMap<string, SparedKey>;
 
-/** Extends the spared keys that are due by `cutoff`, without an index or an event. */
+/** The spared keys of each store's last call. With the same ones no parked key can have woken, so this only saves a search. */
+const lastSpared = new WeakMap<V2Expiry, SparedKeys>();
+
+const NONE: SparedKeys = new Map();
+
+/** Parks or extends the spared keys that are due by `cutoff`, and lets the others expire again. No index or event shows it. */
 export function spareKeys(
   expiry: V2Expiry,
   root: V2TreeNode,
   cutoff: Micros,
-  spared: SparedKeys,
+  spared: SparedKeys = NONE,
 ): void {
+  if (expiry.hasParked && lastSpared.get(expiry) !== spared) {
+    lastSpared.set(expiry, spared);
+    unpark(expiry, root, cutoff, spared);
+  }
+  if (spared.size === 0) return;
   const others: Deadline[] = [];
   for (
     let node = firstToExpire(expiry, root, cutoff);
@@ -76,12 +89,23 @@ export function spareKeys(
     node = firstToExpire(expiry, root, cutoff)
   ) {
     const life = spared.get(node.shown.key);
-    const at = life === undefined ? cutoff : (life.until ?? cutoff + life.ttl);
+    const at = life === undefined ? cutoff : (life.until ?? PARKED);
     if (at <= cutoff) others.push(expiry.heap[0] as Deadline);
     pop(expiry.heap);
     if (at > cutoff) setDeadline(expiry, node, at);
   }
   for (const deadline of others) push(expiry.heap, deadline);
+}
+
+function unpark(expiry: V2Expiry, root: V2TreeNode, cutoff: Micros, spared: SparedKeys): void {
+  const woken = expiry.heap.filter(
+    ({ at, key, seq }) => at === PARKED && spared.get(key)?.until !== null && expiry.live.has(seq),
+  );
+  // The order of the heap differs after a restore.
+  for (const key of woken.map((each) => each.key).sort()) {
+    const node = findNode(root, key, 0);
+    if (!isFailure(node)) setDeadline(expiry, node, spared.get(key)?.until ?? cutoff);
+  }
 }
 
 /** Removes outdated deadlines once they are most of the heap. */

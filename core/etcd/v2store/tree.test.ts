@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { directoryNode, fileNode, listNode } from "./tree.js";
+import { directoryNode, fileNode, listNode, PARKED, type V2TreeNode } from "./tree.js";
 
 test("sorted listings are ordered by key, whatever the number and order of the children", () => {
   // Small and large directories are sorted by different means; both lie around sixteen children.
@@ -25,4 +25,33 @@ test("a directory shows its own expiration together with its children", () => {
   directory.expiresAt = 5_000_000;
   const dying = { ...plain, expiration: 5_000_000, ttl: 4 };
   expect(listNode(directory, false, true, 1_500_000)).toEqual(dying);
+});
+
+test("a large directory is listed as a copy of it is, whatever has changed since its last listing", () => {
+  const name = fc.nat(90).map((i) => (i % 30 === 0 ? `_${i}` : `m${i}`));
+  const step = fc.tuple(name, fc.constantFrom("delete", "set", "add", "ttl", "park", "expire"));
+  fc.assert(
+    fc.property(fc.array(step, { minLength: 20, maxLength: 60 }), (steps) => {
+      const directory = directoryNode("/d", 1);
+      const children = directory.children as Map<string, V2TreeNode>;
+      const machine = (id: string): V2TreeNode => {
+        const child = children.get(id) ?? directoryNode(`/d/${id}`, 1);
+        if (!children.has(id)) child.children?.set("a", fileNode(`/d/${id}/a`, "", 1));
+        return children.set(id, child).get(id) as V2TreeNode;
+      };
+      for (let i = 70; i > 0; i--) machine(`m${i}`);
+      steps.forEach(([id, change], now) => {
+        const child = machine(id);
+        const key = child.children?.get("a") as V2TreeNode;
+        if (change === "delete") children.delete(id);
+        else if (change === "set") key.shown = { ...key.shown, value: String(now) };
+        else if (change === "add") child.children?.set("b", fileNode(`/d/${id}/b`, "", now));
+        else (change === "expire" ? child : key).expiresAt = change === "park" ? PARKED : 90e6;
+        const copy = listNode(structuredClone(directory), true, false, now * 1e6);
+        const sorted = copy.nodes?.toSorted((a, b) => (a.key < b.key ? -1 : 1));
+        expect(listNode(directory, true, true, now * 1e6)).toEqual({ ...copy, nodes: sorted });
+      });
+    }),
+    { numRuns: 10 },
+  );
 });

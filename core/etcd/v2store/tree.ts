@@ -15,6 +15,9 @@ export interface V2TreeNode {
   ttlSeq: number;
 }
 
+/** The deadline of a key whose writer sleeps in a simulation. Replies show it without a time to live. */
+export const PARKED: Micros = 2 ** 52;
+
 /** A file node that does not expire. */
 export function fileNode(key: string, value: string, index: Revision): V2TreeNode {
   return {
@@ -58,8 +61,11 @@ export function isFailure(found: V2TreeNode | V2Failure): found is V2Failure {
 
 /** The node without its children, as events and `prevNode` show it. */
 export function showNode(node: V2TreeNode, now: Micros): V2Node {
-  return node.expiresAt === null ? node.shown : withExpiry(node.shown, node.expiresAt, now);
+  return isTimeless(node) ? node.shown : withExpiry(node.shown, node.expiresAt as Micros, now);
 }
+
+const isTimeless = ({ expiresAt }: V2TreeNode): boolean =>
+  expiresAt === null || expiresAt === PARKED;
 
 /** `shown` with its expiration, and with the seconds left unless they round up to 0. */
 function withExpiry(shown: V2Node, expiration: Micros, now: Micros): V2Node {
@@ -89,6 +95,8 @@ export function listNode(
 ): V2Node {
   const shown = showNode(node, now);
   if (node.children === null || node.children.size === 0) return shown;
+  if (recursive && sorted && node.children.size > LARGE)
+    return listLarge(shown, node.children, now);
   // An empty list would reserve space for 17 items at its first push.
   const nodes = new Array<V2Node>(node.children.size);
   const nameAt = shown.key.length + 1;
@@ -104,6 +112,54 @@ export function listNode(
   if (node.expiresAt !== null) return { ...shown, nodes };
   const { key, modifiedIndex, createdIndex } = shown;
   return { key, dir: true, modifiedIndex, createdIndex, nodes };
+}
+
+/** From this size on, a directory remembers its last listing. */
+const LARGE = 64;
+
+/** A child of a large directory, with its last listing. That holds while it has the one timeless key `only`. */
+interface Row {
+  readonly child: V2TreeNode;
+  of: V2Node | null;
+  only: V2Node | null;
+  listing: V2Node;
+}
+
+/** By the children of a directory: these in the order of the map, and the visible ones by key. A copied state has none. */
+const listings = new WeakMap<
+  object,
+  { readonly order: readonly V2TreeNode[]; readonly rows: readonly Row[] }
+>();
+
+/** A sorted, recursive listing. fleet's engine asks for all machines every few seconds, while few of them change. */
+function listLarge(shown: V2Node, children: ReadonlyMap<string, V2TreeNode>, now: Micros): V2Node {
+  const nodes = rowsOf(children, shown.key.length + 1).map((row) => {
+    const { child } = row;
+    const key = child.children?.size === 1 ? child.children.values().next().value : undefined;
+    const only = key?.children === null && isTimeless(key) && isTimeless(child) ? key.shown : null;
+    if (only === null || only !== row.only || child.shown !== row.of) {
+      row.of = child.shown;
+      row.only = only;
+      row.listing = listNode(child, true, true, now);
+    }
+    return row.listing;
+  });
+  return nodes.length === 0 ? shown : { ...shown, nodes };
+}
+
+function rowsOf(children: ReadonlyMap<string, V2TreeNode>, nameAt: number): readonly Row[] {
+  const known = listings.get(children);
+  const order = [...children.values()];
+  if (known?.order.length === order.length && order.every((child, i) => child === known.order[i]))
+    return known.rows;
+  const present = new Set(order);
+  const kept = (known?.rows ?? []).filter(({ child }) => present.delete(child));
+  const added = [...present]
+    .filter((child) => !isHiddenAt(child.shown.key, nameAt))
+    .map((child): Row => ({ child, of: null, only: null, listing: child.shown }));
+  const rows = [...kept, ...added].sort((a, b) => byKey(a.child.shown, b.child.shown));
+  listings.set(children, { order, rows });
+  return rows;
 }
 
 /** Insertion sort for short lists, because most directories are nearly sorted. */

@@ -309,14 +309,14 @@ function decided(step: Step, view: RegistryView, tasks: EngineTask[]): void {
  */
 function exceptMissing(step: Step, view: RegistryView, tasks: readonly EngineTask[]): EngineTask[] {
   const { engine, config } = step.state;
-  const present = new Set(engine.machines.map(({ id }) => id));
+  // Units are on few of many machines.
+  const absent = new Set(view.targets());
+  for (const { id } of engine.machines) if (absent.size > 0) absent.delete(id);
   const remembers = config.plantedBugs?.["fleet-absence-remembered"];
   // A machine that the engine has not seen for a TTL may have been back, and have expired again.
   if (step.now - (engine.missedAt ?? step.now) >= config.agentTtl) engine.missing.clear();
   const missing = new Map<string, Micros>(remembers ? engine.missing : []);
-  for (const machine of view.targets()) {
-    if (!present.has(machine)) missing.set(machine, engine.missing.get(machine) ?? step.now);
-  }
+  for (const machine of absent) missing.set(machine, engine.missing.get(machine) ?? step.now);
   engine.missing = missing;
   if (missing.size === 0) return [...tasks];
   engine.missedAt = step.now;

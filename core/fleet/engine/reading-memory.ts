@@ -24,6 +24,8 @@ export class ListingCache<T> {
     let row = this.#before[this.#at];
     while (row !== undefined && row.key !== key && row.key < key) row = this.#before[++this.#at];
     if (row?.key !== key || !isSame(row.nodes, nodes)) row = { key, nodes, made: make(directory) };
+    // The store repeats the list of a directory that hasn't changed, which is the quickest to compare.
+    else if (row.nodes !== nodes) row = { key, nodes, made: row.made };
     this.#rows.push(row);
     return row.made;
   }
@@ -40,7 +42,8 @@ function isSame(
   before: readonly V2Node[] | undefined,
   now: readonly V2Node[] | undefined,
 ): boolean {
-  if (before === undefined || now === undefined) return before === now;
+  if (before === now) return true;
+  if (before === undefined || now === undefined) return false;
   if (before.length !== now.length) return false;
   for (let i = 0; i < now.length; i++) {
     const [old, node] = [before[i] as V2Node, now[i] as V2Node];

@@ -136,10 +136,17 @@ function loosened(
   ]);
   // `maxUnavailable` still protects the workload when it is scaled up.
   const isScaled = pods.every(({ owner }) => SCALED.includes(owners[owner ?? -1]?.kind ?? ""));
+  const scales = new Map(
+    pods
+      .map(({ owner }) => owners[owner ?? -1]?.scale)
+      .map((scale) => [scale?.name, scale?.replicas ?? 0]),
+  );
+  const replicas = [...scales.values()].reduce((sum, each) => sum + each, 0);
+  const expected = Math.max(pods.length, replicas, budget.expectedPods ?? 0);
   return [...needed].flatMap((count) => {
     if (count < 0) return [];
     const [kind, value] = isScaled
-      ? (["maxUnavailable", pods.length - count] as const)
+      ? (["maxUnavailable", expected - count] as const)
       : (["minAvailable", count] as const);
     const spec = { minAvailable: null, maxUnavailable: null, [kind]: value };
     return patched(budget, spec, { limit: { kind, value, isPercent: false } });
@@ -161,6 +168,9 @@ function scaled(
   const replicas = (owner.scale?.replicas ?? pods.length) + more;
   const grown: Owner = { ...owner, scale: owner.scale && { ...owner.scale, replicas } };
   const spec = replacementSpec(first.spec);
+  // An owner that lacks pods already, or whose next pod is in doubt, may not get another.
+  const isDoubted = spec.doubts.length > 0 || spec.gates?.some(({ doubt }) => doubt !== undefined);
+  if (isDoubted || replicas - more > pods.length) return [];
   const added = Array.from({ length: more }, (_, i) => ({
     ...pendingPod(`${owner.name}-new-${replicas - i}`, spec, first.owner),
     ...(spec.gates !== undefined && { isGated: true }),

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { budget, type Item, list, nodes, plan, pods } from "./testing/cluster.js";
+import { budget, deployment, type Item, list, nodes, plan, pods } from "./testing/cluster.js";
 
 async function commandsFor(...items: readonly object[]): Promise<string[] | undefined> {
   const { text } = await plan("drain --json --node n1", { a: list(...items) });
@@ -29,6 +29,11 @@ test.each([
     "a replica with a claim gets none",
     [...nodes(2), ...pods("web", [1], {}, CLAIM), budget("web", { minAvailable: 1 })],
     [patch("web", allowing(1))],
+  ],
+  [
+    "a Deployment that lacks pods already gets none",
+    [...single, deployment("web", 2)],
+    [patch("web", allowing(2))],
   ],
   [
     "more replicas don't help a budget that allows none",

@@ -2,7 +2,6 @@ import type { Pod, Quantities } from "../../../../core/kubernetes/index.js";
 import type { Field } from "../../field.js";
 import { fullName } from "../names.js";
 import { requestsOf } from "../requests.js";
-import { isUndisruptable } from "./pools.js";
 import { type Controller, conditionOf, controllerOf } from "./values.js";
 
 /** A pod before its node, owner and spec have numbers. */
@@ -20,6 +19,10 @@ export interface PodDraft
   /** What it takes during a resize; otherwise null. */
   readonly held: Quantities | null;
 }
+
+/** Whether Karpenter leaves this pod's node, or this node, alone. Newer versions also take a duration, which ends. */
+export const isUndisruptable = (object: Field): boolean =>
+  object.get("metadata", "annotations", "karpenter.sh/do-not-disrupt").text() === "true";
 
 /** Reasons for which a container waits, and that don't end by themselves. */
 const FAILING = /BackOff|Err|Invalid/;

@@ -1,7 +1,7 @@
 import type { Node, NodePool, Quantities } from "../../../../core/kubernetes/index.js";
 import type { Field } from "../../field.js";
 import { readAmounts } from "../amounts.js";
-import type { DraftedPod } from "./changes.js";
+import { isUndisruptable, type PodDraft } from "./pods.js";
 import { nameOf } from "./values.js";
 
 const KARPENTER = "karpenter.sh/nodepool";
@@ -18,10 +18,6 @@ const CONTROL_PLANE = ["node-role.kubernetes.io/control-plane", "node-role.kuber
 
 /** The ConfigMap in which the Cluster Autoscaler lists its groups. On AKS and GKE nothing else shows that it runs. */
 export const AUTOSCALER_STATUS = "cluster-autoscaler-status";
-
-/** Whether Karpenter leaves this pod's node, or this node, alone. Newer versions also take a duration, which ends. */
-export const isUndisruptable = (object: Field): boolean =>
-  object.get("metadata", "annotations", "karpenter.sh/do-not-disrupt").text() === "true";
 
 /** What matters of Karpenter's NodePool. */
 interface KarpenterPool {
@@ -100,7 +96,7 @@ export class Pools {
     return true;
   }
 
-  finish(nodes: readonly Node[], pods: readonly DraftedPod[]): NodePool[] {
+  finish(nodes: readonly Node[], pods: readonly PodDraft[]): NodePool[] {
     const ofKarpenter = grouped(nodes, ({ labels }) => labels[KARPENTER]);
     const isOther = ({ labels }: Node): boolean => labels[KARPENTER] === undefined;
     const surging = [...SURGING].flatMap(([label, platform]) =>
@@ -124,7 +120,7 @@ export class Pools {
     name: string,
     ids: readonly number[],
     nodes: readonly Node[],
-    pods: readonly DraftedPod[],
+    pods: readonly PodDraft[],
   ): NodePool {
     const title = `Karpenter's pool ${name}`;
     const known = this.#karpenter.get(name);

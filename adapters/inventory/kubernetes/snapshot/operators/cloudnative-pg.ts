@@ -1,6 +1,6 @@
 import { type Selector, selects } from "../../../../../core/kubernetes/index.js";
 import type { BudgetDraft } from "../budgets.js";
-import type { Covering } from "./table.js";
+import type { Covering } from "./covering.js";
 
 /** The label with an instance's role, and its name before 1.21. */
 const ROLES = ["cnpg.io/instanceRole", "role"];

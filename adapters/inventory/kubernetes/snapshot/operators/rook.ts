@@ -1,5 +1,5 @@
 import type { BudgetDraft } from "../budgets.js";
-import type { Covering } from "./table.js";
+import type { Covering } from "./covering.js";
 
 /** The name of the budget for all OSDs, with which those for single failure domains begin. */
 const OSDS = "rook-ceph-osd";

@@ -3,12 +3,8 @@ import type { BudgetDraft } from "../budgets.js";
 import type { DraftedPod } from "../changes.js";
 import type { Controller } from "../values.js";
 import { cloudNativePg } from "./cloudnative-pg.js";
+import type { Covering } from "./covering.js";
 import { rookCluster } from "./rook.js";
-
-/** A budget with the pods that it covers. */
-export interface Covering extends BudgetDraft {
-  readonly pods: readonly DraftedPod[];
-}
 
 /** What an operator does about drains. */
 interface Operator {

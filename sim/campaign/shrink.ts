@@ -8,7 +8,14 @@ import {
   shrunkPlan,
   simpleFaults,
 } from "../faults/index.js";
-import { type FaultPlan, faultPlan, NO_FAULTS, type Scenario, settle } from "../scenario/index.js";
+import {
+  type Fault,
+  type FaultPlan,
+  faultPlan,
+  NO_FAULTS,
+  type Scenario,
+  settle,
+} from "../scenario/index.js";
 import type { Broken } from "./broken.js";
 import type { RunVerdict } from "./judge.js";
 import type { Runner, RunTask, Subject } from "./runner.js";
@@ -108,6 +115,7 @@ export async function shrinkFailure(
       parallel: hasPrograms ? Math.ceil(runner.size / 2) : runner.size,
       runsMax: runsMax - missed,
       isTimingSensitive: hasPrograms,
+      mayLoseAim: (fault) => mayLoseAim(scenario, fault),
       isOver,
       ...(onSmaller === undefined ? {} : { onSmaller }),
     },
@@ -182,4 +190,11 @@ function upTo({ faults }: FaultPlan, end: Micros): FaultPlan {
 function sameFailure(candidate: RunVerdict, original: RunVerdict): boolean {
   if (original.crash !== null) return candidate.crash !== null;
   return candidate.broken.some((name) => original.broken.includes(name));
+}
+
+/** Whether the scenario allows a fault on the host that it was drawn with. An aim finds only members, and that host may be none. */
+function mayLoseAim({ hosts, faults }: Scenario, fault: Fault): boolean {
+  if (!("host" in fault) || hosts[fault.host]?.member === true) return true;
+  const allowances = faults.kind === "budget" ? faults.budget.allowances : [];
+  return allowances.some(({ kind, aims }) => kind === fault.kind && aims?.includes(null));
 }

@@ -316,6 +316,17 @@ test("a failure that needs no fault shrinks to none in one run", async () => {
   expect(shrunk).toMatchObject({ runs: 1, faultsAfter: 0, minimal: true });
 });
 
+test("a fault keeps its aim if its own host is not allowed", async () => {
+  const text = "[{at: 1m, for: 1s, kind: isolate-member, host: worker, aim: leader}]";
+  const parsed = parseFaultPlan(text, "t", scenarioWith(3, "nothing"));
+  if (!parsed.ok) throw new Error(JSON.stringify(parsed.diagnostics));
+  for (const may of [true, false]) {
+    const options = { runsMax: 100, mayLoseAim: () => may };
+    const shrunk = await shrinkFaultPlan(parsed.value, ({ faults }) => faults.length > 0, options);
+    expect(shrunk.plan.faults.map(({ aim }) => aim)).toEqual([may ? undefined : "leader"]);
+  }
+});
+
 test("shrinking simplifies what a fault does, not only how long it takes", async () => {
   const scenario = scenarioWith(5, "quorum");
   const text =

@@ -16,6 +16,8 @@ export interface ShrinkOptions {
    * single faults are also tried a little earlier, and the last runs are kept for dropping faults.
    */
   readonly isTimingSensitive?: boolean;
+  /** Whether a fault may lose its `aim`, and so strike the host that it was drawn with. Default: each may. */
+  readonly mayLoseAim?: (fault: Fault) => boolean;
   /** Called for each smaller plan that still fails. */
   readonly onSmaller?: (plan: FaultPlan, runs: number) => void;
 }
@@ -197,7 +199,8 @@ class Search {
     const fault = this.plan.faults.find((each) => each.id === id);
     if (fault === undefined) return false;
     const others = this.plan.faults.filter((each) => each.id !== id);
-    const plainer = plainerFaults(fault).map((each) => [...others, each]);
+    const mayLoseAim = this.#options.mayLoseAim?.(fault) ?? true;
+    const plainer = plainerFaults(fault, mayLoseAim).map((each) => [...others, each]);
     return ((await this.#tryEach(plainer)) ?? -1) >= 0;
   }
 }
@@ -208,10 +211,10 @@ const ALONE_MAX = 3;
 const EARLIER = [0, SECOND, 2 * SECOND];
 
 /** Returns simpler versions of a fault, the simplest first. */
-function plainerFaults(fault: Fault): Fault[] {
+function plainerFaults(fault: Fault, mayLoseAim: boolean): Fault[] {
   const plainer: Fault[] = [];
   for (const duration of shorter(fault.duration)) plainer.push({ ...fault, duration });
-  if (fault.aim !== undefined) {
+  if (fault.aim !== undefined && mayLoseAim) {
     const { aim: _, ...plain } = fault;
     plainer.push(plain);
   }

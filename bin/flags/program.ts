@@ -17,6 +17,8 @@ export interface ProgramFlags {
   readonly program?: string;
   /** The file of its next version. */
   readonly upgradeTo?: string;
+  /** False with `--no-etcd`. */
+  readonly etcd?: boolean;
 }
 
 export function programOption(): Option {
@@ -33,8 +35,15 @@ export function upgradeOption(): Option {
   );
 }
 
-/** Says why `--upgrade-to` cannot be used; null if it can, or is not given. */
-export function whyNoUpgrade({ program, upgradeTo }: ProgramFlags): string | null {
+export function noEtcdOption(): Option {
+  return new Option("--no-etcd", "with --program: leave out the etcd members and their faults");
+}
+
+/** Says why an option that goes with `--program` cannot be used; null if all that are given can. */
+export function whyNotForProgram({ program, upgradeTo, etcd }: ProgramFlags): string | null {
+  if (etcd === false && program === undefined) {
+    return "option '--no-etcd' needs '--program <file>', because a scenario names its own hosts";
+  }
   if (upgradeTo === undefined) return null;
   if (program === undefined) {
     return "option '--upgrade-to <file>' needs '--program <file>', the version that the hosts begin with";
@@ -63,7 +72,8 @@ export function openSubject(
     keepInput(file);
   }
   const options = upgradeTo === undefined ? {} : { upgradeTo };
-  const { scenario } = cluster({ faults }).program("app.service", program, options);
+  const etcd = flags.etcd === false ? ({ etcd: false } as const) : {};
+  const { scenario } = cluster({ faults, ...etcd }).program("app.service", program, options);
   return loadCode(withFlags({ ...scenario, name: basename(program) }, flags), flags.invariants);
 }
 

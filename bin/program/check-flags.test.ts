@@ -155,6 +155,15 @@ const FLAGS: Readonly<Record<string, Flag>> = {
       exec: "only a simulated program",
     },
   },
+  "--no-etcd": {
+    words: [],
+    refused: {
+      scenario: "needs '--program <file>'",
+      suite: "needs '--program <file>'",
+      properties: "needs '--program <file>'",
+      exec: "needs '--program <file>'",
+    },
+  },
   "--exec": {
     words: ["true"],
     refused: {

@@ -17,9 +17,10 @@ import {
   nowOf,
   textOf,
 } from "../../core/view/index.js";
+import { NO_ETCD } from "../simulation/index.js";
 import { type Broken, brokenIn } from "./broken.js";
 import { InputCounter } from "./count-inputs.js";
-import { evaluate, type Property } from "./property.js";
+import { evaluate, type Property, PropertyMistake } from "./property.js";
 import { StoredKeys } from "./stored-keys.js";
 import type { TestedProperty } from "./tested.js";
 
@@ -61,6 +62,7 @@ export class PropertyMonitor {
   readonly #claims: Claims;
   readonly #open: readonly Open[];
   readonly #keys: StoredKeys | null;
+  readonly #lacksEtcd: boolean;
   readonly #expected: ReadonlySet<string>;
   #changed = true;
   #at: Micros = 0;
@@ -87,6 +89,7 @@ export class PropertyMonitor {
       isSatisfied: false,
     }));
     this.#keys = hosts === null ? null : new StoredKeys(hosts);
+    this.#lacksEtcd = hasOnlyPrograms(header);
     this.#expected = expectedViolations(header);
   }
 
@@ -177,15 +180,20 @@ export class PropertyMonitor {
         ? {}
         : {
             keys: () => {
-              this.#keysRead = keys.changes;
+              this.#noteRead("now.keys", keys);
               return keys.read();
             },
             stored: (prefix) => {
-              this.#keysRead = keys.changes;
+              this.#noteRead("now.stored", keys);
               return keys.under(prefix);
             },
           }),
     });
+  }
+
+  #noteRead(input: string, keys: StoredKeys): void {
+    if (this.#lacksEtcd) throw new PropertyMistake(`${input} reads keys, but ${NO_ETCD}`);
+    this.#keysRead = keys.changes;
   }
 
   #evaluate(at: Micros, ends: boolean): void {
@@ -246,6 +254,13 @@ function expectedViolations({ origin }: LogHeader): ReadonlySet<string> {
   const expected = listOf(fieldsOf(fieldsOf(origin).scenario), "expect").map(fieldsOf);
   const violated = expected.filter(({ kind, is }) => kind === "invariant" && is === "violated");
   return new Set(violated.map((each) => textOf(each, "name")));
+}
+
+/** `lacksEtcd` for the scenario of a log. */
+function hasOnlyPrograms({ origin }: LogHeader): boolean {
+  const scenario = fieldsOf(fieldsOf(origin).scenario);
+  const hasMember = listOf(scenario, "hosts").some((host) => fieldsOf(host).member === true);
+  return scenario.programs !== undefined && !hasMember;
 }
 
 /** The first full second after a time. */

@@ -18,16 +18,31 @@ export function troubledTime(duration: Micros): { readonly from: Micros; readonl
  * usual leases and deadlines. Clocks do not drift, because correct users of leases rely on their rate.
  *
  * @param units - the units of the programs. The hosts of `app.service` are the group `app`
+ * @param hasEtcd - false leaves out the faults that need a member
  */
 export function programFaults(
   duration: Micros,
   units: readonly string[],
+  hasEtcd = true,
 ): Readonly<Record<string, unknown>> {
   const hosts = units.map((unit) => unit.replace(/\.service$/, ""));
   // A glob makes a kill or a stop look for a host on which the unit runs.
   const running = units.map((unit) => `${unit}*`);
   const members = ["leader", "follower"];
   const { from, until } = troubledTime(duration);
+  const ofEtcd = {
+    "slow-disk": { count: 1, for: "1s..15s", delay: "10ms..800ms", aim: members },
+    "isolate-member": { count: "1..2", for: "3s..20s", aim: members },
+    "break-watches": { count: "1..2", for: "1s..10s", compact: "40%", again: "40%", hosts },
+    "kill-after-write": {
+      count: "1..2",
+      for: "3s..20s",
+      hosts,
+      units,
+      writes: "1..3",
+      restart: "50%",
+    },
+  };
   return {
     budget: {
       from: writeDuration(from),
@@ -39,25 +54,24 @@ export function programFaults(
       partition: { count: "1..2", for: "1s..20s", one_way: "20%" },
       link: { count: "1..2", for: "1s..20s", loss: "0%..50%", delay: "0..800ms" },
       // Half of them take the power from a member, and half from the host of a program.
-      crash: { count: "1..3", for: "1s..10s", hosts, aim: [...members, "any", "any"] },
-      "kill-process": { count: "1..3", for: "1ms..2s", units: ["etcd2.service*", ...running] },
+      crash: {
+        count: "1..3",
+        for: "1s..10s",
+        hosts,
+        ...(hasEtcd ? { aim: [...members, "any", "any"] } : {}),
+      },
+      "kill-process": {
+        count: "1..3",
+        for: "1ms..2s",
+        units: hasEtcd ? ["etcd2.service*", ...running] : running,
+      },
       "stop-unit": { count: "1..2", for: "1s..10s", units: running },
       pause: { count: "1..2", for: "500ms..15s", hosts },
       "clock-step": { count: "1..2", for: "5s..20s", by: "-30s..30s", hosts },
-      "slow-disk": { count: 1, for: "1s..15s", delay: "10ms..800ms", aim: members },
       "reset-connections": { count: "1..2", for: "1ms..3s" },
-      "isolate-member": { count: "1..2", for: "3s..20s", aim: members },
       "lose-replies": { count: "1..2", for: "1s..12s", reset: "50%", hosts },
       "delay-writes": { count: "1..2", for: "1s..12s", hosts },
-      "break-watches": { count: "1..2", for: "1s..10s", compact: "40%", again: "40%", hosts },
-      "kill-after-write": {
-        count: "1..2",
-        for: "3s..20s",
-        hosts,
-        units,
-        writes: "1..3",
-        restart: "50%",
-      },
+      ...(hasEtcd ? ofEtcd : {}),
     },
   };
 }

@@ -40,7 +40,8 @@ export interface ClusterOptions {
   readonly faults?: "default" | "none" | Settings;
   /** Default: `fleet_profile: fixed`, which is fleet without its known bugs. */
   readonly safeguards?: Settings;
-  readonly etcd?: Settings;
+  /** `false`: the cluster has only the hosts of its programs, and no etcd. */
+  readonly etcd?: Settings | false;
   readonly fleet?: Settings;
   readonly processes?: Settings;
   /** Default: `transport: tcp`, unless a scenario file is given. */
@@ -108,9 +109,11 @@ function withoutPlugins(
     Object.values(changes).some((value) => value !== undefined) ||
     additions.units.length + additions.timeline.length + additions.programs.length > 0;
   if (base !== null && !isChanged) return base;
+  const hasEtcd = options.etcd !== false;
+  if (!hasEtcd) checkWithoutEtcd(options, additions);
   const ownFiles = base?.scenario.programs?.map(({ module }) => module) ?? [];
   const files = [...ownFiles, ...filesOf(additions.programs)];
-  const lines = linesOf(rawOf(changes, base, additions, files), additions, files);
+  const lines = linesOf(rawOf(changes, base, additions, files), additions, files, hasEtcd);
   const text = `{\n${lines.map(({ json }) => json).join("\n")}\n}\n`;
   const file = base?.path ?? "cluster";
   const parsed = parseScenario(text, {
@@ -126,6 +129,18 @@ function withoutPlugins(
     return { scenario: { ...parsed.value, programs }, text: whole, path: null };
   }
   throw refusal(parsed.diagnostics, ({ position }) => lines[position.line - 2]?.call ?? file);
+}
+
+function checkWithoutEtcd(options: ClusterOptions, { programs, units }: Additions): void {
+  const refuse = (problem: string): never => {
+    throw new TypeError(`cluster: with etcd: false ${problem}`);
+  };
+  for (const option of ["scenario", "hosts", "butane", "fleet", "clients"] as const) {
+    if (options[option] === undefined) continue;
+    refuse(`there are only the hosts of programs; remove the option ${option}`);
+  }
+  if (units.length > 0) refuse("fleet cannot run; remove the calls of unit()");
+  if (programs.length === 0) refuse("there are no hosts; add a program()");
 }
 
 /** The files of programs. They may be anywhere, unlike those that a scenario file names. */
@@ -188,7 +203,7 @@ function rawOf(
   }
   // Programs alone don't need fleet, whose requests would take most of the time of a run.
   const hasFleet = programs.length === 0 || units.length > 0 || changes.fleet !== undefined;
-  const groups = hostGroups(count, hasFleet);
+  const groups = changes.etcd === false ? [] : hostGroups(count, hasFleet);
   return {
     orrery: 1,
     name: "cluster",
@@ -196,6 +211,7 @@ function rawOf(
     ...(programs.length === 0 ? {} : { etcd: { version: "3.4" } }),
     faults: "default",
     ...given,
+    ...(changes.etcd === false ? { etcd: undefined } : {}),
     hosts: [
       ...(butane === undefined ? groups : groups.map((group) => withButane(group, butane))),
       ...programGroups(programs, files),
@@ -219,6 +235,7 @@ function linesOf(
   raw: Settings,
   { units, timeline, programs }: Additions,
   files: readonly string[],
+  hasEtcd: boolean,
 ): Line[] {
   const { units: givenUnits = {}, timeline: givenTimeline = [], faults, duration, ...others } = raw;
   const allUnits = [
@@ -239,6 +256,7 @@ function linesOf(
       ? programFaults(
           readDuration(String(duration)) ?? 0,
           programs.map(({ unit }) => unit),
+          hasEtcd,
         )
       : faultsOf(faults, String(duration), names);
   const options = { ...others, duration, faults: chosen };

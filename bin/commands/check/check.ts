@@ -2,7 +2,7 @@ import { availableParallelism } from "node:os";
 import { Command, Option } from "commander";
 import { allocateYoung } from "../../../sim/campaign/index.js";
 import { readDurationFlag } from "../../flags/live.js";
-import { programOption, upgradeOption } from "../../flags/program.js";
+import { noEtcdOption, programOption, upgradeOption } from "../../flags/program.js";
 import { propertiesOption, refuseMistake } from "../../flags/properties.js";
 import { RenamedOption } from "../../flags/renamed.js";
 import {
@@ -70,6 +70,7 @@ export function checkCommand(): Command {
     )
     .addOption(programOption())
     .addOption(upgradeOption())
+    .addOption(noEtcdOption())
     .addOption(propertiesOption())
     .addOption(
       new Option(

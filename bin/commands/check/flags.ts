@@ -1,5 +1,5 @@
 import type { InvariantMode } from "../../../core/cluster/index.js";
-import { type ProgramFlags, whyNoUpgrade } from "../../flags/program.js";
+import { type ProgramFlags, whyNotForProgram } from "../../flags/program.js";
 import type { ScenarioFlags } from "../../flags/scenario.js";
 
 /** Options of `orrery check`. */
@@ -108,8 +108,8 @@ export function whyRefused(
       return `option '${option}' cannot be used here: ${reason}`;
     }
   }
-  const noUpgrade = whyNoUpgrade(flags);
-  if (noUpgrade !== null) return noUpgrade;
+  const refusal = whyNotForProgram(flags);
+  if (refusal !== null) return refusal;
   if (mode === "properties" && paths.length !== 1) {
     return "option '--properties <file>' needs one scenario, or --program or --exec";
   }

@@ -38,6 +38,7 @@ export async function openSubjects(
   const words = [
     ...(program === undefined ? [path ?? ""] : ["--program", program]),
     ...(upgradeTo === undefined ? [] : ["--upgrade-to", upgradeTo]),
+    ...(flags.etcd === false ? ["--no-etcd"] : []),
     ...(module === undefined ? [] : ["--properties", module]),
     ...choiceOf(flags),
     ...changesOf(flags),

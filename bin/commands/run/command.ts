@@ -1,5 +1,10 @@
 import { Command, Option } from "commander";
-import { programOption, upgradeOption, whyNoUpgrade } from "../../flags/program.js";
+import {
+  noEtcdOption,
+  programOption,
+  upgradeOption,
+  whyNotForProgram,
+} from "../../flags/program.js";
 import { propertiesOption, refuseMistake } from "../../flags/properties.js";
 import {
   invariantsOption,
@@ -33,6 +38,7 @@ export function runCommand(): Command {
     .addOption(invariantsOption())
     .addOption(programOption().conflicts("counterfactual"))
     .addOption(upgradeOption())
+    .addOption(noEtcdOption())
     .addOption(propertiesOption());
   return planOptions(scenarioOptions(logOptions(command)))
     .addHelpText(
@@ -45,7 +51,7 @@ Examples:
   orrery run first-light --seed 3 --faults 1,2 --bug raft-vote-not-persisted`,
     )
     .action(async (path: string | undefined, flags: RunFlags) => {
-      const refusal = whyNoUpgrade(flags);
+      const refusal = whyNotForProgram(flags);
       if (refusal !== null) command.error(`error: ${refusal}`);
       // Loaded late, so that the script which prints the help can leave the simulator out.
       const { run } = await import("./run.js");

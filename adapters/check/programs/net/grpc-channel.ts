@@ -1,9 +1,19 @@
+import type { CallCredentials } from "@grpc/grpc-js";
 import { type Process, turn } from "../runtime/index.js";
-import { Call } from "./grpc-call.js";
+import { CANCELLED, Call } from "./grpc-call.js";
 import { type ChannelOptions, State, Subchannel, UNAVAILABLE } from "./grpc-subchannel.js";
 import { ProgramNetwork } from "./network.js";
 
 const CHANNEL_FILE = /@grpc[\\/]grpc-js[\\/]build[\\/]src[\\/]channel\.js$/;
+
+/** The bits of grpc-js's `propagate`. */
+const PROPAGATE = { deadline: 1, cancellation: 8, defaults: 0xffff };
+
+/** The call that a server is handling while it makes another. */
+interface Parent {
+  getDeadline(): Date | number;
+  on(event: "cancelled", listener: () => void): void;
+}
 
 /**
  * Makes a copy of grpc-js create simulated channels during turns. Its option `channelFactoryOverride` would need a change
@@ -16,13 +26,15 @@ export function replaceChannel(file: string, exports: unknown): void {
     construct: (real, given, target) =>
       turn.process === null
         ? Reflect.construct(real, given, target)
-        : new Channel(turn.process, String(given[0]), given[2] ?? {}),
+        : new Channel(turn.process, String(given[0]), given[1] ?? {}, given[2] ?? {}),
   });
 }
 
+const SCHEME = /^(dns|ipv4|ipv6):(\/\/[^/]*\/|\/)?(?!\d+$)/;
+
 /** The hosts and ports of a target: `host:2379`, `dns:///host:2379` or `ipv4:10.0.0.1:2379,10.0.0.2:2379`. */
 function endpointsOf(target: string): (readonly [string, number])[] {
-  const list = target.replace(/^(dns|ipv4|ipv6):(\/\/[^/]*\/|\/)?(?!\d+$)/, "");
+  const list = target.replace(SCHEME, "");
   return list.split(",").map((endpoint) => {
     const [, host = endpoint, port = "443"] = /^(.*):(\d+)$/.exec(endpoint) ?? [];
     return [host, Number(port)];
@@ -43,24 +55,47 @@ class Channel {
   constructor(
     private readonly process: Process,
     private readonly target: string,
-    options: ChannelOptions,
+    private readonly credentials: { readonly callCredentials?: CallCredentials },
+    private readonly options: ChannelOptions,
   ) {
     const network = ProgramNetwork.of(process);
     this.#subchannels = endpointsOf(target).map(([host, port]) =>
-      Subchannel.of(process, network.resolve(process, host, port), options),
+      Subchannel.of(process, network.dial(process, host, port), options),
     );
     for (const { users } of this.#subchannels) users.add(this.#changed);
     const policy = `${options["grpc.service_config"]} ${options["grpc.lb_policy_name"]}`;
     this.#rotates = policy.includes("round_robin");
   }
 
-  createCall(path: string, deadline: Date | number): Call {
+  createCall(
+    path: string,
+    deadline: Date | number,
+    host?: string | null,
+    parent?: Parent | null,
+    flags?: number | null,
+  ): Call {
     if (this.#state === State.shutdown) throw new Error("Channel has been shut down");
-    return new Call(this.process, path, Number(deadline), this.target, (call) => {
+    const { target, options } = this;
+    const inherits = (bit: number): boolean => ((flags ?? PROPAGATE.defaults) & bit) !== 0;
+    const limit = inherits(PROPAGATE.deadline) ? parent?.getDeadline() : undefined;
+    const settings = {
+      path,
+      target,
+      authority: host ?? String(options["grpc.default_authority"] ?? target.replace(SCHEME, "")),
+      deadline: Math.min(Number(deadline), Number(limit ?? Infinity)),
+      receiveBytesMax: Number(options["grpc.max_receive_message_length"] ?? 4 * 1024 * 1024),
+    };
+    const call = new Call(this.process, settings, () => {
       this.#waiting.add(call);
       if (this.getConnectivityState(true) === State.shutdown) this.close();
       else this.#dispatch();
     });
+    const { callCredentials } = this.credentials;
+    if (callCredentials !== undefined) call.setCredentials(callCredentials);
+    if (inherits(PROPAGATE.cancellation)) {
+      parent?.on("cancelled", () => call.cancelWithStatus(CANCELLED, "Cancelled by parent call"));
+    }
+    return call;
   }
 
   close(): void {

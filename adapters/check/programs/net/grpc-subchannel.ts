@@ -1,6 +1,6 @@
 import { MILLISECOND } from "../../../../core/kernel/index.js";
 import type { Process } from "../runtime/index.js";
-import { type Frame, sendFrame } from "./grpc-server.js";
+import { type Frame, sendFrame } from "./grpc-frames.js";
 import { ProgramNetwork } from "./network.js";
 import type { Address, End } from "./tcp.js";
 
@@ -16,6 +16,8 @@ export type ChannelOptions = Readonly<Record<string, unknown>>;
 export interface Stream {
   received(frame: Frame): void;
   finish(code: number, details: string): void;
+  /** The server went away before it saw the call. */
+  refused(): void;
 }
 
 /** The options that a connection depends on, with the defaults of grpc-js 1.14. */
@@ -36,9 +38,12 @@ const pools = new WeakMap<Process, Map<string, Subchannel>>();
 export class Subchannel {
   state: State = State.idle;
   lastError = "";
+  /** Whether its server is a program, and no member of etcd. */
+  isProgram = false;
   /** The open channels that use it, each with the function that takes a change of its state. */
   readonly users = new Set<() => void>();
-  readonly #streams = new Map<number, Stream>();
+  /** After a `goaway`, some are on an earlier connection. */
+  readonly #streams = new Map<number, { readonly stream: Stream; readonly end: End<Frame> }>();
   #end: End<Frame> | null = null;
   #lastId = 0;
   #failures = 0;
@@ -67,13 +72,14 @@ export class Subchannel {
     if (this.state !== State.idle) return;
     const { process, address } = this;
     const network = ProgramNetwork.of(process);
-    const find = () => network.members.at(address)?.grpc ?? null;
+    const find = () => network.grpcAt(address);
     const end: End<Frame> = network.connect(process, address, find, {
-      received: (frame) => this.#end === end && this.#received(frame),
+      received: (frame) => this.#received(end, frame),
       ended: () => this.#lost(end, "Connection dropped"),
       failed: (error) => {
         const where = `connect ${error} ${address.ip}:${address.port}`;
-        this.#lost(end, this.state === State.ready ? `read ${error}` : where);
+        const isNew = this.#end === end && this.state !== State.ready;
+        this.#lost(end, isNew ? where : `read ${error}`);
       },
     });
     this.#end = end;
@@ -83,7 +89,7 @@ export class Subchannel {
   /** Adds a call to the connection, which must be ready. */
   add(stream: Stream): { readonly id: number; readonly end: End<Frame> } {
     if (this.#end === null) throw new Error("the connection is not ready");
-    this.#streams.set(++this.#lastId, stream);
+    this.#streams.set(++this.#lastId, { stream, end: this.#end });
     return { id: this.#lastId, end: this.#end };
   }
 
@@ -99,15 +105,31 @@ export class Subchannel {
     this.state = State.shutdown;
   }
 
-  #received(frame: Frame): void {
-    if ("id" in frame) {
-      this.#streams.get(frame.id)?.received(frame);
-      return;
+  #received(end: End<Frame>, frame: Frame): void {
+    if ("id" in frame) this.#streams.get(frame.id)?.stream.received(frame);
+    else if (frame.kind === "server-ping") sendFrame(end, frame);
+    else if (frame.kind === "goaway") this.#leave(end, frame.lastId);
+    else if (this.#end === end) {
+      this.#pingLater();
+      if (frame.kind !== "settings") return;
+      this.isProgram = frame.isProgram === true;
+      this.#failures = 0;
+      this.#change(State.ready);
     }
-    this.#pingLater();
-    if (frame.kind !== "settings") return;
-    this.#failures = 0;
-    this.#change(State.ready);
+  }
+
+  /** New calls need another connection. The server closes this one after the calls that it has begun. */
+  #leave(end: End<Frame>, lastId: number): void {
+    if (this.#end !== end) return;
+    this.#end = null;
+    this.#change(State.idle);
+    for (const stream of this.#streamsOn(end, lastId)) stream.refused();
+  }
+
+  #streamsOn(end: End<Frame>, afterId = 0): Stream[] {
+    return [...this.#streams].flatMap(([id, on]) =>
+      on.end === end && id > afterId ? on.stream : [],
+    );
   }
 
   #pingLater(): void {
@@ -126,13 +148,16 @@ export class Subchannel {
   }
 
   #lost(end: End<Frame>, details: string): void {
-    if (this.#end !== end) return;
     end.close();
+    if (this.#end === end) this.#disconnected(details);
+    for (const stream of this.#streamsOn(end)) stream.finish(UNAVAILABLE, details);
+  }
+
+  #disconnected(details: string): void {
     this.#end = null;
     this.lastError = details;
     if (this.state === State.ready) {
       this.#change(State.idle);
-      for (const stream of [...this.#streams.values()]) stream.finish(UNAVAILABLE, details);
       return;
     }
     const { backoffMs, backoffMaxMs } = this.settings;

@@ -1,6 +1,6 @@
 /**
  * The network of users' programs: TCP over the simulator's links, and on it `node:net`, `node:http`, `fetch`, and the
- * channels of grpc-js to etcd's members. All other I/O is refused.
+ * channels and servers of grpc-js. All other I/O is refused.
  */
 
 export { network } from "./part.js";

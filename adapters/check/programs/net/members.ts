@@ -8,12 +8,13 @@ import {
   memberHttpServer,
 } from "../../../protocols/etcd/index.js";
 import type { Process, ProgramRun } from "../runtime/index.js";
-import { type Frame, serveGrpc } from "./grpc-server.js";
+import type { Frame } from "./grpc-frames.js";
+import { serveGrpc } from "./grpc-member.js";
 import { factOf, isWrite } from "./member-facts.js";
 import { acceptSocket } from "./socket.js";
 import type { Address, Listener } from "./tcp.js";
 
-const CLIENT_PORT = 2379;
+export const CLIENT_PORT = 2379;
 
 /** The client port of one process of etcd. */
 interface Member {

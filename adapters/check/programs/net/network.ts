@@ -1,7 +1,9 @@
 import type { Packet } from "../../../../core/host/index.js";
 import type { Generator, LogRecord, NodeIndex } from "../../../../core/kernel/index.js";
+import { lacksEtcd, NO_ETCD } from "../../../../sim/simulation/index.js";
 import type { Extension, Process, ProgramRun } from "../runtime/index.js";
-import { Members } from "./members.js";
+import type { Frame } from "./grpc-frames.js";
+import { CLIENT_PORT, Members } from "./members.js";
 import { type Address, End, type Kernels, type Listener, type Receiver } from "./tcp.js";
 
 /** Linux's ip_local_port_range. */
@@ -15,6 +17,8 @@ const LOCAL = /^(localhost|127(\.\d+){3}|0\.0\.0\.0|\[?::1?\]?|)$/;
 export interface OpenPort extends Listener<Buffer> {
   /** Only its own host can connect. */
   readonly isLocal: boolean;
+  /** Takes the channels of grpc-js, if it is the port of a gRPC server. */
+  readonly grpc?: Listener<Frame>;
 }
 
 const networks = new WeakMap<ProgramRun, ProgramNetwork>();
@@ -60,6 +64,17 @@ export class ProgramNetwork implements Extension, Kernels {
     throw process.refuse(`the address ${name}:${port}`);
   }
 
+  /** `resolve` for a client. It also fails the run if that wants etcd, and the run has none. */
+  dial(process: Process, name: string, port: number): Address {
+    if (port === CLIENT_PORT && lacksEtcd(this.run.simulation.scenario)) {
+      const host = this.find(process, name);
+      if (host === undefined || this.#portAt({ ...host, port }) === undefined) {
+        throw process.refuse(`etcd (${name}:${port})`, `but ${NO_ETCD}`);
+      }
+    }
+    return this.resolve(process, name, port);
+  }
+
   /** Opens a connection to whatever `find` gives when its first segment arrives. */
   connect<Message>(
     process: Process,
@@ -86,10 +101,21 @@ export class ProgramNetwork implements Extension, Kernels {
 
   /** The program or member that takes a stream of bytes at an address. */
   listenerAt(address: Address): Listener<Buffer> | null {
-    const port = this.#ports.get(`${address.node}:${address.port}`);
-    if (port === undefined) return this.members.at(address)?.http ?? null;
-    if (port.owner.frozenAt !== null) return null;
-    return port.isLocal && address.ip !== LOOPBACK ? null : port;
+    const port = this.#portAt(address);
+    return port === undefined ? (this.members.at(address)?.http ?? null) : port;
+  }
+
+  /** The program or member that serves gRPC at an address. */
+  grpcAt(address: Address): Listener<Frame> | null {
+    const port = this.#portAt(address);
+    return (port === undefined ? this.members.at(address) : port)?.grpc ?? null;
+  }
+
+  /** Undefined if no program has the port, and null if it takes no connection to this address now. */
+  #portAt({ node, ip, port: number }: Address): OpenPort | null | undefined {
+    const port = this.#ports.get(`${node}:${number}`);
+    if (port === undefined) return undefined;
+    return port.owner.frozenAt !== null || (port.isLocal && ip !== LOOPBACK) ? null : port;
   }
 
   /** Opens a port. Returns the function that closes it, or null if it is in use. */

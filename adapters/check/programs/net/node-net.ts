@@ -63,7 +63,7 @@ function connect(this: Socket, process: Process, ...given: unknown[]): Socket {
   const [options, callback] = readArguments(given);
   if (options.path) throw process.refuse(`the socket ${options.path}`);
   const network = ProgramNetwork.of(process);
-  const to = network.resolve(process, options.host ?? "localhost", portOf(options));
+  const to = network.dial(process, options.host ?? "localhost", portOf(options));
   if (callback !== undefined) this.once("connect", callback);
   connectSocket(this, to, (receiver) =>
     network.connect(process, to, () => network.listenerAt(to), receiver),

@@ -1,6 +1,7 @@
 import type { Part } from "../runtime/index.js";
 import { installFetch } from "./fetch.js";
 import { replaceChannel } from "./grpc-channel.js";
+import { replaceServer } from "./grpc-listener.js";
 import { installMachine } from "./machine.js";
 import { ProgramNetwork } from "./network.js";
 import { installDgram } from "./node-dgram.js";
@@ -21,7 +22,10 @@ export const network: Part = {
     installFetch();
     installRefusals();
   },
-  loaded: replaceChannel,
+  loaded(file, exports) {
+    replaceChannel(file, exports);
+    replaceServer(file, exports);
+  },
   begin(run) {
     freeParsers();
     return new ProgramNetwork(run);

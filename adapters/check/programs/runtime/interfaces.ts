@@ -65,8 +65,10 @@ export interface Process {
   /**
    * Fails the run (`program-io`) with the line that tried `what`, such as `fs.readFile`, or warns if a package is loading.
    * Returns an error to throw.
+   *
+   * @param why - ends the message, in place of "which is not simulated"
    */
-  refuse(what: string): Error;
+  refuse(what: string, why?: string): Error;
   /** The same for a call between two turns, which any process may have made. */
   refuseStray(what: string): Error;
 }

@@ -3,7 +3,7 @@ import { EventEmitter } from "node:events";
 import { inspect } from "node:util";
 import type { Daemon, ProgramCommand } from "../../../../core/host/index.js";
 import type { Generator, Micros, NodeIndex } from "../../../../core/kernel/index.js";
-import { IO_AT_LOAD } from "../../../../sim/simulation/index.js";
+import { IO_AT_LOAD, lacksEtcd } from "../../../../sim/simulation/index.js";
 import type { Clock } from "../../../../sim/world/index.js";
 import type { Process, ProgramRun } from "./interfaces.js";
 import { deepError, firstPlace, framesOf, isUsers, originOfCall, placeOf } from "./place.js";
@@ -35,6 +35,9 @@ export interface ProcessRun extends ProgramRun {
   hold(work: Promise<unknown>): void;
   ended(process: SimulatedProcess, ending: Ending): void;
 }
+
+/** The endpoint of a run without etcd. A client fails on an empty list in some way of its own, and this gets a clear message. */
+const MISSING_ETCD = "no-etcd:2379";
 
 /** Signals that don't end a process without a handler. */
 const IGNORED: ReadonlySet<string> = new Set(
@@ -92,9 +95,10 @@ export class SimulatedProcess implements Process {
     this.random = run.generator(`program ${node} ${boots} ${daemon.pid}`);
     this.clock = clocks[node] as Clock;
     this.startedAt = run.at;
-    this.endpoints = run.simulation.scenario.hosts
-      .filter(({ member }) => member)
-      .map(({ address }) => `${address}:2379`);
+    const { scenario } = run.simulation;
+    this.endpoints = lacksEtcd(scenario)
+      ? [MISSING_ETCD]
+      : scenario.hosts.filter(({ member }) => member).map(({ address }) => `${address}:2379`);
     this.env = {
       HOSTNAME: this.host,
       NAME: this.host,
@@ -145,7 +149,7 @@ export class SimulatedProcess implements Process {
     });
   }
 
-  refuse(what: string): Error {
+  refuse(what: string, why = "which is not simulated"): Error {
     const error = deepError(`${what} is not simulated`);
     if (this.isLoadingPackage()) {
       const place = firstPlace(
@@ -158,7 +162,7 @@ export class SimulatedProcess implements Process {
       return error;
     }
     const place = placeOf(error, this.path);
-    const detail = `${this.host} used ${what}${place && ` at ${place}`}, which is not simulated`;
+    const detail = `${this.host} used ${what}${place && ` at ${place}`}, ${why}`;
     if (this.isAlive) this.run.violate("program-io", detail, this.node);
     return error;
   }

@@ -11,52 +11,16 @@ import {
   type CallFailure,
   encoderOf,
   failureOf,
-  type MemberCallOptions,
   type MemberPort,
   MemberService,
   readMessage,
   type StreamHandle,
 } from "../../../protocols/etcd/index.js";
 import type { Process } from "../runtime/index.js";
+import { type Frame, methodOf, sendFrame } from "./grpc-frames.js";
 import { intercept } from "./intercept.js";
 import { textOf } from "./member-facts.js";
 import type { End, Receiver } from "./tcp.js";
-
-/** What gRPC needs of HTTP/2. The messages in `data` are encoded, as on a real connection. */
-export type Frame =
-  | { readonly kind: "settings" | "ping" }
-  | {
-      readonly kind: "open";
-      readonly id: number;
-      readonly path: string;
-      readonly options: MemberCallOptions;
-      readonly sent: Micros;
-    }
-  | {
-      readonly kind: "data";
-      readonly id: number;
-      readonly bytes: Buffer;
-      readonly isCreated?: true;
-    }
-  | { readonly kind: "half-close" | "cancel"; readonly id: number }
-  | {
-      readonly kind: "status";
-      readonly id: number;
-      readonly code: number;
-      readonly details: string;
-    };
-
-const FRAME_BYTES = 20;
-
-/** Sends a frame on a connection. */
-export function sendFrame(end: End<Frame>, frame: Frame): void {
-  end.send(frame, FRAME_BYTES + (frame.kind === "data" ? frame.bytes.length : 0));
-}
-
-/** `Put` for `/etcdserverpb.KV/Put`. */
-export function methodOf(path: string): string {
-  return path.slice(path.lastIndexOf("/") + 1);
-}
 
 /** Whether a method may change keys or leases. */
 export function mayWrite(method: string): boolean {

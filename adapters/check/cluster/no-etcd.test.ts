@@ -1,0 +1,51 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, expect, test } from "vitest";
+import { cluster } from "./cluster.js";
+
+const folder = mkdtempSync(join(tmpdir(), "orrery-"));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+function running(name: string, code: string) {
+  const file = join(folder, `${name}.mjs`);
+  writeFileSync(file, `export default ({ hosts, say }) => { ${code} };`);
+  return cluster({ etcd: false }).program("app.service", file);
+}
+
+const ticking = running("ticks", 'setInterval(() => say("tick"), 5000);');
+
+test("without etcd only the programs have hosts, and each default fault strikes", async () => {
+  expect(ticking.scenario.hosts.map(({ name }) => name)).toEqual(["app-1", "app-2", "app-3"]);
+  expect(ticking.toString()).not.toMatch(/etcd|"aim"|isolate-member/);
+  const { faults } = await ticking
+    .eventually("all run", (now) => now.programs.length === 3)
+    .check({ seeds: 10, tested: true });
+  // The program sends nothing.
+  const missed = faults.filter(({ struck }) => struck === 0).map(({ kind }) => kind);
+  expect(missed.sort()).toEqual(["delay-writes", "lose-replies"]);
+});
+
+test.each([
+  ["given", "hosts[0]"],
+  ["local", '"localhost:2379"'],
+])(
+  "a program that dials the %s etcd fails, even if it catches the error",
+  async (name, address) => {
+    const dialing = running(name, `fetch("http://" + ${address}).catch(() => say("failed"));`);
+    await expect(dialing.check({ seeds: 1 })).rejects.toThrow(/used etcd .* this run has no etcd/);
+  },
+);
+
+test("a property that reads keys is a mistake", async () => {
+  const reading = ticking.never("a key", (now) => now.stored("a").length > 0);
+  await expect(reading.check({ seeds: 1 })).rejects.toThrow(
+    '"a key": now.stored reads keys, but this run has no etcd',
+  );
+});
+
+test("what needs etcd's hosts is refused", () => {
+  expect(() => cluster({ etcd: false }).scenario).toThrow("add a program()");
+  expect(() => cluster({ etcd: false, hosts: 3 }).scenario).toThrow("remove the option hosts");
+  expect(() => ticking.unit("a.service", "").scenario).toThrow("fleet cannot run");
+});

@@ -62,6 +62,9 @@ export class Call implements Stream {
   #release = (): void => {};
   #hasHeaders = false;
   #isReading = false;
+  #hasEverRead = false;
+  /** Number of unread messages that flow control has already counted. */
+  #counted = 0;
   #isDelivering = false;
 
   /** @param pick - asks the channel for a connection; it calls `open` or `finish` */
@@ -101,6 +104,7 @@ export class Call implements Stream {
 
   startRead(): void {
     this.#isReading = true;
+    this.#hasEverRead = true;
     this.#deliver();
   }
 
@@ -208,6 +212,11 @@ export class Call implements Stream {
       return;
     }
     this.#unread.push(bytes);
+    // grpc-js first pauses its stream when it passes a message on, so until then it buffers without limit.
+    if (!this.#hasEverRead) {
+      this.#counted++;
+      this.#flow?.read(bytes);
+    }
     this.#deliver();
     if (isCreated && this.#open !== null) intercept(this.#open.end, "watching", "Watch", false);
   }
@@ -262,7 +271,8 @@ export class Call implements Stream {
       this.#isDelivering = false;
       this.#isReading = false;
       this.#unread.shift();
-      if (bytes !== undefined && this.#status === null) this.#flow?.read(bytes);
+      if (this.#counted > 0) this.#counted--;
+      else if (bytes !== undefined && this.#status === null) this.#flow?.read(bytes);
       if ((this.#status?.code ?? OK) === OK) started.listener.onReceiveMessage(bytes);
       this.#deliver();
     });

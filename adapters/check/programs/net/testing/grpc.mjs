@@ -83,7 +83,7 @@ async function serve(address, say, options) {
       else call.end();
     },
     async flood(call) {
-      for (; flooded < 1000; flooded++)
+      for (flooded = 0; flooded < 1000; flooded++)
         if (!call.write("x".repeat(1000))) await once(call, "drain");
       call.end();
     },
@@ -139,9 +139,15 @@ async function calls(client, say) {
   };
   say("cancel", await outcome(cancelled));
   const flood = client.flood("x");
-  await sleep(200);
+  await once(flood, "readable");
+  await sleep(500);
   say("seen", await ask("seen", "x"));
   say("flood", (await flood.toArray()).length);
+  // A client that has never read does not hold the server back.
+  const unread = client.flood("x");
+  await once(unread, "metadata");
+  while ((await ask("seen", "x"))[0].isHeldBack) await sleep(50);
+  say("unread", (await unread.toArray()).length);
   say("graceful", await ask("stop", "try"));
   say("after", await ask("echo", "x"));
 }

@@ -18,7 +18,8 @@ export function interruptedBy(cluster: Cluster, event: PodEvent, id: number): st
   const isDeleted = event === "evicted" || event === "preempted" || event === "deleted";
   const wasReady = isDeleted ? pod.isReady : event === "unready" && !pod.isTerminating;
   if (!wasReady || replacingOf(cluster, pod) === "never") return null;
-  if (event === "evicted" && (pod.spec.onDrain === "migrates" || hasPeers(cluster, pod))) return null;
+  if (event === "evicted" && (pod.spec.onDrain === "migrates" || hasPeers(cluster, pod)))
+    return null;
   const workload = cluster.workloads[pod.owner as number];
   return workload?.ready.total === 0 ? workload.name : null;
 }
@@ -31,7 +32,7 @@ const hasPeers = (cluster: Cluster, { spec }: Pod): boolean =>
 
 /** Whether nothing makes this pod again after its deletion. */
 export const isOrphan = (pod: Pod): boolean =>
-  pod.owner === null && isLive(pod) && pod.spec.onDrain !== "returns";
+  pod.owner === null && isLive(pod) && pod.spec.onDrain === undefined;
 
 /** Whether the replacement of an evicted pod is, or could as well be, on one of these cordoned nodes. */
 export function mayReturn(

@@ -153,8 +153,9 @@ export interface PodSpec {
    *
    * - `migrates`: it is evicted only if it has another place, and serves until it is there
    * - `returns`: it belongs to its node, and is made again when that node is back
+   * - `recreated`: it is made again on any node, although it has no controller
    */
-  readonly onDrain?: "migrates" | "returns";
+  readonly onDrain?: "migrates" | "returns" | "recreated";
   /** Why the API creates no such pod, as a predicate such as `violates Pod Security "baseline" (hostPort)`. Only in a `next`. */
   readonly refusal?: string;
   /** The webhooks that must answer before the API creates it. Only in a `next`. */

@@ -16,11 +16,15 @@ const REPLACING: ReadonlyMap<string, Replacing> = new Map([
   ["Node", "never"],
 ]);
 
+const OPERATED = { migrates: "at-once", recreated: "when-gone", returns: "never" } as const;
+
 /** Operators are taken to behave as a StatefulSet does, which is the slower way. */
 export function replacingOf(cluster: Cluster, pod: Pod): Replacing {
   const owner = ownerOf(cluster, pod);
-  if (owner === null || !isLive(pod) || pod.spec.onDrain === "returns") return "never";
-  if (pod.spec.onDrain === "migrates") return "at-once";
+  const { onDrain } = pod.spec;
+  if (!isLive(pod)) return "never";
+  if (onDrain !== undefined) return OPERATED[onDrain];
+  if (owner === null) return "never";
   return REPLACING.get(owner.kind) ?? "when-gone";
 }
 

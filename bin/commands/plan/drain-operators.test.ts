@@ -139,6 +139,13 @@ test.each([
   expect(answer.troubles.length > 0).toBe(verdict === "hangs");
 });
 
+test("the pod of an operator catalog needs --force, but isn't lost", async () => {
+  const metadata = { ownerReferences: [], labels: { "olm.catalogSource": "community" } };
+  const catalog = pods("catalog", [1], metadata);
+  expect(await verdicts(catalog, " --node n1")).toBe("needs-flags");
+  expect(await rollout(catalog)).toMatchObject({ verdict: "done", troubles: [] });
+});
+
 test.each([
   ["batch/v1", "Job", "unknown"],
   ["example.com/v1", "Cluster", "unknown"],

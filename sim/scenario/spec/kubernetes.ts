@@ -122,7 +122,7 @@ const ownSpec = z.strictObject({
   doubts: texts,
   refusal: text.exactOptional(),
   evictionRefusal: text.exactOptional(),
-  onDrain: z.enum(["migrates", "returns"]).exactOptional(),
+  onDrain: z.enum(["migrates", "returns", "recreated"]).exactOptional(),
   gates: z.array(gate).exactOptional(),
   holds: z
     .array(z.strictObject({ on: z.enum(["eviction", "deletion"]), reason: text }))

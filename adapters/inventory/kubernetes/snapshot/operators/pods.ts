@@ -31,6 +31,8 @@ export class OperatedPods {
     if (isGuard || (owner?.group === "longhorn.io" && owner.kind === "InstanceManager")) {
       return { onDrain: "returns" };
     }
+    // The Operator Lifecycle Manager owns the pods of its catalogs, but isn't their controller.
+    if (owner === null && spec.labels["olm.catalogSource"]) return { onDrain: "recreated" };
     const isMachine = owner?.group === "kubevirt.io" && owner.kind === "VirtualMachineInstance";
     return isMachine ? this.#ofMachine(owner.name, spec) : null;
   }

@@ -41,6 +41,7 @@ export class HostLog {
   /** The last words by process. */
   readonly #processes = new Map<string, Timed[]>();
 
+  #latestEntry: { readonly timed: Timed; readonly entry: Entry } | null = null;
   readonly #complaints: Complaints;
   /** By program, the place of its last line that reports no trouble. */
   readonly #calm = new Map<string, number>();
@@ -83,7 +84,14 @@ export class HostLog {
     return this.#complaints.facts(this.#calm);
   }
 
-  entryOf({ message, logged: known, at }: Timed): Entry {
+  /** A table and the complaints mostly ask for the same line, whose fields are then parsed once. */
+  entryOf(timed: Timed): Entry {
+    if (this.#latestEntry?.timed !== timed)
+      this.#latestEntry = { timed, entry: this.#entry(timed) };
+    return this.#latestEntry.entry;
+  }
+
+  #entry({ message, logged: known, at }: Timed): Entry {
     const logged = known ?? readLogger(message.text);
     const own = logged?.fields?.();
     return {

@@ -5,7 +5,6 @@ const [name = "", file = ""] = process.argv.slice(2);
 const work =
   ALONE[name] ??
   (await import("./plan.js")).PLANS[name] ??
-  (await import("./quiet.js")).QUIET[name] ??
   (await import("./replay.js")).REPLAYS[name];
 if (work === undefined) throw new Error(`no such work: ${name}`);
 await work(file);

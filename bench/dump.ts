@@ -82,25 +82,29 @@ function whole(item: Item): object {
 }
 
 /** Writes a cluster as `kubectl get --show-managed-fields` does. Returns the CPU seconds of `JSON.parse` on each item. */
-export function writeDumps(nodes: number, json: string, yaml: string): number {
+function writeDumps(nodes: number, json: string, yaml: string): number {
   const [asJson, asYaml] = [openSync(json, "w"), openSync(yaml, "w")];
   const { items } = JSON.parse(clusterText(nodes)) as { items: Item[] };
-  let micros = 0;
+  const written: Buffer[] = [];
   writeSync(asJson, '{\n    "apiVersion": "v1",\n    "items": [');
   writeSync(asYaml, "apiVersion: v1\nitems:\n");
   items.map(whole).forEach((item, i) => {
     const bytes = Buffer.from(JSON.stringify(item, null, 4).replace(/^/gm, " ".repeat(8)));
     writeSync(asJson, `${i === 0 ? "" : ","}\n${bytes}`);
     writeSync(asYaml, dump([item], { noRefs: true, seqNoIndent: true }));
-    const before = process.cpuUsage();
-    JSON.parse(bytes.toString());
-    const { system, user } = process.cpuUsage(before);
-    micros += system + user;
+    written.push(bytes);
   });
   writeSync(asJson, '\n    ],\n    "kind": "List"\n}\n');
   writeSync(asYaml, "kind: List\n");
   for (const file of [asJson, asYaml]) closeSync(file);
-  return micros / 1e6;
+  const times = [1, 2].map(() => {
+    const before = process.cpuUsage();
+    for (const bytes of written) JSON.parse(bytes.toString());
+    const { system, user } = process.cpuUsage(before);
+    return (system + user) / 1e6;
+  });
+  // The first round also pays for the garbage of the writing.
+  return Math.min(...times);
 }
 
 /** `orrery plan drain` of one node of a large cluster, which is mostly the reading of its dump. */

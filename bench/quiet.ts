@@ -1,88 +1,71 @@
-import { MINUTE, type Micros } from "../core/kernel/index.js";
-import { firstLightWith, type Rollout, rolloutOf } from "../property-tests/quiet/index.js";
-import { createSimulation, keepHeapSmall, type Scenario } from "../sim/index.js";
+import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { parse, stringify } from "yaml";
+import { measureOrrery } from "./process.js";
 import { figure, print } from "./report.js";
-import { runAlone } from "./simulation.js";
 
-/** Ten minutes in which all hosts run their units, and nothing else happens yet. */
-const STEADY = { from: 5 * MINUTE, to: 15 * MINUTE };
+/** A rollout on the hosts that `orrery init --os coreos` writes. */
+interface LongRun {
+  readonly hosts: number;
+  readonly duration?: string;
+  readonly quietTime?: "simulate";
+  /** Whether the last host is cut off from all others after five minutes. */
+  readonly isCut?: true;
+}
 
-const rollout =
-  (changes: Pick<Rollout, "hosts" | "duration" | "updates" | "profile">) => (file: string) =>
-    measure(rolloutOf(file, { members: 5, publishAt: "15m", ...changes }));
-
-/** Each runs in a process of its own, with the path of first-light. */
-export const QUIET: Readonly<Record<string, (file: string) => void>> = {
-  "first-light for a day": (file) =>
-    measure(
-      firstLightWith(file, () => ({ duration: "24h" })),
-      { from: 30 * MINUTE, to: 40 * MINUTE },
-    ),
-  "a rollout of a week on 5 hosts": rollout({
-    hosts: 5,
-    duration: "168h",
-    updates: [1, "32h"],
-    profile: "faithful",
-  }),
-  "a rollout of a week on 100 hosts": rollout({
-    hosts: 100,
-    duration: "168h",
-    updates: [15, "24h"],
-    profile: "fixed",
-  }),
-  "1,000 hosts for 12 h": rollout({
-    hosts: 1_000,
-    duration: "12h",
-    updates: [6, "1h"],
-    profile: "fixed",
-  }),
+const RUNS: Readonly<Record<string, LongRun>> = {
+  "5 hosts for 6 h, with every heartbeat": { hosts: 5, duration: "6h", quietTime: "simulate" },
+  "5 hosts for a week": { hosts: 5 },
+  "100 hosts for a week": { hosts: 100 },
+  "1,000 hosts for a week": { hosts: 1_000 },
+  "the same with one worker cut off": { hosts: 1_000, isCut: true },
 };
 
-/** Measures the CPU time of long runs with `quiet_time: skip`, and without it. */
+/** Measures `orrery run` of long rollouts as a user starts it, with a log and a report. */
 export function benchQuiet(): void {
-  console.log("quiet: long runs that sleep, and the full mode scaled from ten steady minutes");
-  for (const name of Object.keys(QUIET)) {
-    console.log(` ${name}`);
-    runAlone(name);
+  console.log("quiet: orrery run --out of a rollout to 8 hosts an hour, in CPU time");
+  const folder = mkdtempSync(join(tmpdir(), "orrery-quiet-"));
+  const [file, log] = [join(folder, "week.yaml"), join(folder, "week.orlog")];
+  try {
+    for (const [name, run] of Object.entries(RUNS)) {
+      writeScenario(folder, file, run);
+      const words = ["run", file, "--out", log, "--overwrite", "--quiet"];
+      const { megabytes, out, seconds } = measureOrrery(folder, ...words);
+      const events = Number(/([\d,]+) events/.exec(out)?.[1]?.replaceAll(",", ""));
+      const size = Math.round(statSync(log).size / 1e6);
+      print(
+        name,
+        `${seconds.toFixed(1)} s, ${megabytes} MB; ${figure(events)} events, ${size} MB of log`,
+      );
+    }
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
   }
 }
 
-/** The run that sleeps comes first, so that it pays for the time in which V8 compiles the program. */
-function measure(scenario: Scenario, steady: { from: Micros; to: Micros } = STEADY): void {
-  keepHeapSmall();
-  const skip = cost({ ...scenario, quietTime: "skip" }, 0, scenario.duration);
-  const sample = cost(scenario, steady.from, steady.to);
-  const scale = scenario.duration / (steady.to - steady.from);
-  const [events, seconds] = [sample.events * scale, sample.seconds * scale];
-  print("simulate, scaled", `${figure(events)} events, ${seconds.toFixed(1)} CPU s`);
-  print(
-    `skip, with ${skip.updated} hosts updated`,
-    `${figure(skip.events)} events, ${skip.seconds.toFixed(1)} CPU s`,
-  );
-  print(
-    "less by",
-    `${Math.round(events / skip.events)}× events, ${(seconds / skip.seconds).toFixed(1)}× CPU time`,
-  );
-}
-
-function cost(scenario: Scenario, from: Micros, to: Micros) {
-  let before = process.cpuUsage();
-  const simulation = createSimulation({ scenario, seed: 1 });
-  if (from > 0) {
-    simulation.advance(from);
-    before = process.cpuUsage();
-  }
-  const { events } = simulation;
-  simulation.advance(to);
-  const { user, system } = process.cpuUsage(before);
-  const [violation] = simulation.invariants.violations;
-  if (violation !== undefined) throw new Error(`${violation.invariant}: ${violation.detail}`);
-  const updated = simulation.hosts.filter(
-    ({ slots, running }) => running !== null && slots[running].version === "1010.0.0",
-  );
-  return {
-    events: simulation.events - events,
-    seconds: (user + system) / 1e6,
-    updated: updated.length,
+function writeScenario(folder: string, file: string, run: LongRun): void {
+  const { duration = "168h", hosts, isCut, quietTime = "skip" } = run;
+  const choices = `--os coreos --host-count ${hosts} --members 5 --fault none --yes --overwrite`;
+  measureOrrery(folder, "init", file, ...choices.split(" "));
+  const first = parse(readFileSync(file, "utf8")) as {
+    readonly update: object;
+    readonly timeline: readonly { readonly do: string }[];
   };
+  const names = Array.from({ length: hosts }, (_, i) => `node-${i + 1}`);
+  const cut = { at: "5m", do: "partition", between: [names.slice(-1), names.slice(0, -1)] };
+  const [start, publish] = first.timeline.filter((each) => each.do !== "attempt-update");
+  const scenario = {
+    ...first,
+    duration,
+    quiet_time: quietTime,
+    update: { ...first.update, max_updates_per_period: 8, period: "1h" },
+    timeline: [start, ...(isCut ? [cut] : []), publish],
+    expect: [
+      { quorum: "held", during: "5m.." },
+      { unit: "web@*.service", active: 2, at: duration },
+      { hosts_on: "1010.0.0", count: isCut ? hosts - 1 : hosts, at: duration },
+    ],
+  };
+  writeFileSync(file, stringify(scenario));
 }

@@ -73,7 +73,8 @@ export function streamYaml(
   for (const block of blocksOf(parts, indent)) {
     const { text } = block;
     if (next !== null && /^ *-\s/.test(text)) {
-      const value = read(block)[0]?.items()[0]?.value;
+      // Its strings are slices, and any that is kept would keep its whole part of the file in memory.
+      const value = structuredClone(read(block)[0]?.items()[0]?.value);
       const find = (path: Path): Place => within(block, yamlFinder(text)(0)([0, ...path]));
       const item = new Field({ problems, find, path: ["items", next++] }, value);
       if (isObject(value) && "kind" in value) visit(item, "List");

@@ -116,8 +116,8 @@ function assumedFlags(
 
 function assumedGrowth(drains: PlannedDrains | undefined): string[] {
   const titles = (wanted: NodePool["growth"]): string[] =>
-    (drains?.snapshot?.pools ?? []).flatMap(({ growth, title }) =>
-      growth === wanted ? title : [],
+    (drains?.snapshot?.pools ?? []).flatMap(({ growth, room, title }) =>
+      growth === wanted && !Object.values(room).includes(0) ? title : [],
     );
   const [scaled, surging] = [titles("autoscaler"), drains?.isByPlatform ? titles("surge") : []];
   return [

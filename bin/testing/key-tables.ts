@@ -39,6 +39,7 @@ const LINKS: Readonly<Record<string, string>> = {
   clients: "#clients",
   plugins: "plugins.md",
   programs: "programs.md#what-a-program-is",
+  without_etcd: "programs.md#without-etcd",
   quiet_time: "quiet-time.md",
   allow_untested: "check.md#zero-is-no-pass",
   skip_invariants: "check.md#invariants-and-self-checks",

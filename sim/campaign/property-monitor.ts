@@ -89,7 +89,7 @@ export class PropertyMonitor {
       isSatisfied: false,
     }));
     this.#keys = hosts === null ? null : new StoredKeys(hosts);
-    this.#lacksEtcd = hasOnlyPrograms(header);
+    this.#lacksEtcd = fieldsOf(fieldsOf(header.origin).scenario).withoutEtcd === true;
     this.#expected = expectedViolations(header);
   }
 
@@ -254,13 +254,6 @@ function expectedViolations({ origin }: LogHeader): ReadonlySet<string> {
   const expected = listOf(fieldsOf(fieldsOf(origin).scenario), "expect").map(fieldsOf);
   const violated = expected.filter(({ kind, is }) => kind === "invariant" && is === "violated");
   return new Set(violated.map((each) => textOf(each, "name")));
-}
-
-/** `lacksEtcd` for the scenario of a log. */
-function hasOnlyPrograms({ origin }: LogHeader): boolean {
-  const scenario = fieldsOf(fieldsOf(origin).scenario);
-  const hasMember = listOf(scenario, "hosts").some((host) => fieldsOf(host).member === true);
-  return scenario.programs !== undefined && !hasMember;
 }
 
 /** The first full second after a time. */

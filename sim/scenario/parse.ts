@@ -202,9 +202,29 @@ function resolve(
     variants: {},
     ...resolveDraws(source, raw, hosts, clients),
     ...resolveStart(source, raw, names, safeguards.maxReboots),
+    ...resolveWithoutEtcd(source, raw, hosts),
     ...(raw.quiet_time === undefined ? {} : { quietTime: raw.quiet_time }),
     ...resolveKubernetes(source, raw, hosts, names, includes),
   };
+}
+
+function resolveWithoutEtcd(
+  source: SourceDocument,
+  raw: RawScenario,
+  hosts: Scenario["hosts"],
+): Pick<Scenario, "withoutEtcd"> {
+  if (!raw.without_etcd) return {};
+  const member = hosts.find((host) => host.member);
+  if (member !== undefined) {
+    source.report(
+      ["without_etcd"],
+      "E_SCENARIO_VALUE",
+      `the member ${member.name}`,
+      "no etcd member",
+      "Give its group `member: false`, or remove `without_etcd`.",
+    );
+  }
+  return { withoutEtcd: true };
 }
 
 function resolveDiscovery(

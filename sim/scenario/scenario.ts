@@ -95,6 +95,8 @@ export interface Scenario {
   readonly start?: StartSpec | undefined;
   /** Programs of the user's own, which units run. Their base names differ. Absent without any. */
   readonly programs?: readonly PluginSpec[] | undefined;
+  /** The user has asked for a run without etcd, so its use is an error. The lack of members alone does not set this. */
+  readonly withoutEtcd?: true | undefined;
   /** Whether etcd and fleet sleep while nothing happens, or an audit checks that they could. Default: `simulate`. */
   readonly quietTime?: QuietTimeMode | undefined;
   /** Absent if no host is a node of Kubernetes. */

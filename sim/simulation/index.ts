@@ -12,7 +12,7 @@
  */
 
 export { defaultInvariants, loadTrials, provideTrials } from "./checks.js";
-export { lacksEtcd, NO_ETCD } from "./no-etcd.js";
+export { NO_ETCD } from "./no-etcd.js";
 export { loadPlugins, pluginsOf, withPlugins } from "./plugins.js";
 export {
   IO_AT_LOAD,

@@ -17,7 +17,7 @@ const ticking = running("ticks", 'setInterval(() => say("tick"), 5000);');
 
 test("without etcd only the programs have hosts, and each default fault strikes", async () => {
   expect(ticking.scenario.hosts.map(({ name }) => name)).toEqual(["app-1", "app-2", "app-3"]);
-  expect(ticking.toString()).not.toMatch(/etcd|"aim"|isolate-member/);
+  expect(ticking.toString()).not.toMatch(/"etcd"|etcd2|"aim"|isolate-member/);
   const { faults } = await ticking
     .eventually("all run", (now) => now.programs.length === 3)
     .check({ seeds: 10, tested: true });
@@ -42,6 +42,32 @@ test("a property that reads keys is a mistake", async () => {
   await expect(reading.check({ seeds: 1 })).rejects.toThrow(
     '"a key": now.stored reads keys, but this run has no etcd',
   );
+});
+
+/** Writes the scenario of a cluster into the folder of its programs. */
+function saved(name: string, text: string): string {
+  const file = join(folder, `${name}.yaml`);
+  writeFileSync(file, text.replace(/^"programs": .*$/m, `"programs": ["${name}.mjs"],`));
+  return file;
+}
+
+test("a scenario that merely has no member may dial etcd and read keys", async () => {
+  const code = `fetch("http://localhost:2379").catch((error) =>
+    say("tried", [error.cause.code, hosts, process.env.ETCD_ENDPOINTS].join("|")));
+    setInterval(() => {}, 5000);`;
+  const text = running("optional", code).toString();
+  const check = (scenario: string) =>
+    cluster({ scenario: saved("optional", scenario), faults: "none" })
+      .never("a key", (now) => now.stored("a").length > 0)
+      .eventually("it is refused", (now) => now.said("tried")[0]?.value === "ECONNREFUSED||")
+      .check({ seeds: 1 });
+  await check(text.replace(/^"without_etcd".*\n/m, ""));
+  await expect(check(text)).rejects.toThrow("this run has no etcd");
+});
+
+test("without_etcd is refused beside a member", () => {
+  const text = ticking.toString().replace(/"member": ?false/, '"member": true');
+  expect(() => cluster(saved("ticks", text)).scenario).toThrow("the member app-1");
 });
 
 test("what needs etcd's hosts is refused", () => {

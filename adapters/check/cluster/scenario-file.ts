@@ -109,11 +109,10 @@ function withoutPlugins(
     Object.values(changes).some((value) => value !== undefined) ||
     additions.units.length + additions.timeline.length + additions.programs.length > 0;
   if (base !== null && !isChanged) return base;
-  const hasEtcd = options.etcd !== false;
-  if (!hasEtcd) checkWithoutEtcd(options, additions);
+  if (options.etcd === false) checkWithoutEtcd(options, additions);
   const ownFiles = base?.scenario.programs?.map(({ module }) => module) ?? [];
   const files = [...ownFiles, ...filesOf(additions.programs)];
-  const lines = linesOf(rawOf(changes, base, additions, files), additions, files, hasEtcd);
+  const lines = linesOf(rawOf(changes, base, additions, files), additions, files);
   const text = `{\n${lines.map(({ json }) => json).join("\n")}\n}\n`;
   const file = base?.path ?? "cluster";
   const parsed = parseScenario(text, {
@@ -211,7 +210,7 @@ function rawOf(
     ...(programs.length === 0 ? {} : { etcd: { version: "3.4" } }),
     faults: "default",
     ...given,
-    ...(changes.etcd === false ? { etcd: undefined } : {}),
+    ...(changes.etcd === false ? { etcd: undefined, without_etcd: true } : {}),
     hosts: [
       ...(butane === undefined ? groups : groups.map((group) => withButane(group, butane))),
       ...programGroups(programs, files),
@@ -235,7 +234,6 @@ function linesOf(
   raw: Settings,
   { units, timeline, programs }: Additions,
   files: readonly string[],
-  hasEtcd: boolean,
 ): Line[] {
   const { units: givenUnits = {}, timeline: givenTimeline = [], faults, duration, ...others } = raw;
   const allUnits = [
@@ -256,7 +254,7 @@ function linesOf(
       ? programFaults(
           readDuration(String(duration)) ?? 0,
           programs.map(({ unit }) => unit),
-          hasEtcd,
+          raw.without_etcd !== true,
         )
       : faultsOf(faults, String(duration), names);
   const options = { ...others, duration, faults: chosen };

@@ -428,6 +428,10 @@ const rareFields = {
     .describe(
       "JavaScript programs in the scenario's folder. A unit runs one with ExecStart=/usr/bin/node /any/folder/NAME",
     ),
+  without_etcd: z
+    .boolean()
+    .default(false)
+    .describe("No host is a member, and a program or property that uses etcd is an error"),
   quiet_time: z
     .enum(QUIET_TIMES)
     .optional()

@@ -1,6 +1,6 @@
 import type { Packet } from "../../../../core/host/index.js";
 import type { Generator, LogRecord, NodeIndex } from "../../../../core/kernel/index.js";
-import { lacksEtcd, NO_ETCD } from "../../../../sim/simulation/index.js";
+import { NO_ETCD } from "../../../../sim/simulation/index.js";
 import type { Extension, Process, ProgramRun } from "../runtime/index.js";
 import type { Frame } from "./grpc-frames.js";
 import { CLIENT_PORT, Members } from "./members.js";
@@ -66,7 +66,7 @@ export class ProgramNetwork implements Extension, Kernels {
 
   /** `resolve` for a client. It also fails the run if that wants etcd, and the run has none. */
   dial(process: Process, name: string, port: number): Address {
-    if (port === CLIENT_PORT && lacksEtcd(this.run.simulation.scenario)) {
+    if (port === CLIENT_PORT && this.run.simulation.scenario.withoutEtcd) {
       const host = this.find(process, name);
       if (host === undefined || this.#portAt({ ...host, port }) === undefined) {
         throw process.refuse(`etcd (${name}:${port})`, `but ${NO_ETCD}`);

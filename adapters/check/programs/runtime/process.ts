@@ -3,7 +3,7 @@ import { EventEmitter } from "node:events";
 import { inspect } from "node:util";
 import type { Daemon, ProgramCommand } from "../../../../core/host/index.js";
 import type { Generator, Micros, NodeIndex } from "../../../../core/kernel/index.js";
-import { IO_AT_LOAD, lacksEtcd } from "../../../../sim/simulation/index.js";
+import { IO_AT_LOAD } from "../../../../sim/simulation/index.js";
 import type { Clock } from "../../../../sim/world/index.js";
 import type { Process, ProgramRun } from "./interfaces.js";
 import { deepError, firstPlace, framesOf, isUsers, originOfCall, placeOf } from "./place.js";
@@ -96,7 +96,7 @@ export class SimulatedProcess implements Process {
     this.clock = clocks[node] as Clock;
     this.startedAt = run.at;
     const { scenario } = run.simulation;
-    this.endpoints = lacksEtcd(scenario)
+    this.endpoints = scenario.withoutEtcd
       ? [MISSING_ETCD]
       : scenario.hosts.filter(({ member }) => member).map(({ address }) => `${address}:2379`);
     this.env = {

@@ -109,6 +109,12 @@ describe("HTTP", () => {
     ]);
   });
 
+  test("a fault loses the reply to a message after an upgrade", async () => {
+    const lost = fault("lose-replies", "app-2", "4s", "5s", { reset: true });
+    const run = await sockets("upgrade", lost);
+    expect([...run.said("got"), ...run.said("reply")]).toEqual(["pay", "ECONNRESET"]);
+  });
+
   test("reaches the v2 API and the gateway of a member", async () => {
     expect((await sockets("etcd")).said("value")).toEqual(["two", "three"]);
   });

@@ -44,6 +44,8 @@ export function serverWrites(client: End<Buffer>, bytes: Buffer): void {
     const { run, host, unit } = client.owner;
     const server = run.simulation.name(client.remote.node);
     run.record(host, "program.request", { unit, server, ...asked, status: Number(status) });
+    // After an upgrade, as to WebSocket, the connection has no more request lines.
+    if (status === "101") conversation.isHttp = false;
   }
   conversation.asked.shift();
   offer(client, "reply", asked);

@@ -107,6 +107,22 @@ const CASES = {
         await outcome(fetch("http://app-1/pay", { method: "POST" }).then((r) => r.status)),
       ),
   ],
+  upgrade: [
+    (say) =>
+      webServer(say).on("upgrade", (_, socket) => {
+        socket.write(
+          "HTTP/1.1 101 Switching Protocols\r\nConnection: upgrade\r\nUpgrade: echo\r\n\r\n",
+        );
+        socket.on("data", (bytes) => say("got", String(bytes)));
+        socket.on("error", () => {}).pipe(socket);
+      }),
+    async (say) => {
+      const headers = { connection: "upgrade", upgrade: "echo" };
+      const [, socket] = await once(http.get("http://app-1/", { headers }), "upgrade");
+      socket.write("pay");
+      say("reply", await once(socket, "data").then(String, (error) => error.code));
+    },
+  ],
   etcd: [
     () => {},
     async (say) => {

@@ -14,7 +14,8 @@ import type { Report, Suite } from "./suite.js";
 
 /** A mistake must show within so many seeds. */
 const WRONG_SEEDS = 100;
-const RIGHT_SEEDS = { sample: 3, full: 300 };
+/** The sample must be large enough for each `sometimes` of the properties to come true. */
+const RIGHT_SEEDS = { sample: 10, full: 300 };
 
 /** Each folder of the data has `wrong.js`, its corrected twin `right.js`, and `properties.js`. */
 export const programPairs: Suite = {

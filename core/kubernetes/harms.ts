@@ -49,5 +49,7 @@ export function mayReturn(
 export function idleBudgets(cluster: Cluster): string[] {
   const specs = new Set(cluster.pods.filter(isLive).map(({ spec }) => spec));
   const used = new Set([...specs].flatMap((spec) => cluster.rulesOf(spec).budgets));
-  return cluster.initial.budgets.flatMap(({ name }, id) => (used.has(id) ? [] : name));
+  return cluster.initial.budgets.flatMap(({ name, operator }, id) =>
+    used.has(id) || operator?.rule ? [] : name,
+  );
 }

@@ -39,6 +39,7 @@ export {
   type Hold,
   type HostPort,
   isLive,
+  isModelled,
   type Labels,
   NODE_NAME,
   type Node,

@@ -260,6 +260,10 @@ export interface Budget {
   readonly domains?: Readonly<Record<string, string>>;
 }
 
+/** Whether Orrery knows all that the budget's operator does about a drain. */
+export const isModelled = ({ doubt, operator }: Budget): boolean =>
+  doubt === null && Boolean(operator?.rule);
+
 /**
  * Marks the budgets that an operator lifts during a drain. `name` may have wildcards; the first rule that matches counts.
  * A budget whose operator is modelled stays as it is.
@@ -270,8 +274,7 @@ export function withReleasedBudgets(
 ): Snapshot {
   const budgets = snapshot.budgets.map((budget) => {
     const rule = rules.find(({ name }) => globMatches(name, budget.name));
-    const isModelled = budget.doubt === null && Boolean(budget.operator?.rule);
-    return rule === undefined || isModelled
+    return rule === undefined || isModelled(budget)
       ? budget
       : { ...budget, doubt: null, releasedAfter: rule.after };
   });

@@ -1,6 +1,6 @@
 import type { Inventory } from "../../core/capacity/index.js";
 import { globMatches } from "../../core/kernel/index.js";
-import { isLive, type NodePool } from "../../core/kubernetes/index.js";
+import { isLive, isModelled, type NodePool } from "../../core/kubernetes/index.js";
 import { relationOf } from "../../core/policy/index.js";
 import { namesText } from "../../core/view/index.js";
 import { emptyPools } from "./plan-drains.js";
@@ -78,6 +78,11 @@ function warningsOf(
     ...emptyPools(drains?.nodes ?? [], pools).map((name) => `no host is in the pool ${name}`),
     ...released.flatMap(({ name }) =>
       budgets.some((each) => globMatches(name, each.name)) ? [] : `no budget is named ${name}`,
+    ),
+    ...(inventory.kubernetes?.budgets ?? []).flatMap((budget) =>
+      isModelled(budget) && released.some(({ name }) => globMatches(name, budget.name))
+        ? `released_after doesn't apply to ${budget.name}: ${budget.operator?.rule}`
+        : [],
     ),
     ...(hasPods && !isDraining
       ? [

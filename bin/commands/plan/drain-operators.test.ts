@@ -73,6 +73,14 @@ test("a primary waits for its standbys, whatever --released says", async () => {
   expect((await rollout(database([1, 2, 3]))).verdict).toBe("done");
 });
 
+test("both budgets of a database can still be named, and neither is said to select no pod", async () => {
+  const { code, text } = await plan("drain --released shop/replica", {
+    a: list(...nodes(3), ...database([1, 2, 3])),
+  });
+  expect([code, text]).toEqual([0, expect.not.stringContaining("select no pod")]);
+  expect(text).toContain("2 budgets");
+});
+
 function ceph(name = "rook-ceph-osd", maxUnavailable = 1, more = {}): Item[] {
   const metadata = { labels: { app: "rook-ceph-osd", ...more } };
   const osds = [1, 1, 2, 2, 3, 3].flatMap((node, i) => {

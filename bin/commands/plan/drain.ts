@@ -13,6 +13,7 @@ import {
   type Budget,
   type DrainForecast,
   drainForecast,
+  isModelled,
   type Snapshot,
   selects,
   withReleasedBudgets,
@@ -83,11 +84,10 @@ export async function planDrain(paths: string[], flags: DrainFlags): Promise<voi
   const budgets = kubernetes.budgets.map(({ name }) => name);
   const released = (flags.released ?? []).map((name): { name: string; after: Micros } => {
     for (const id of matching("--released", name, budgets)) {
-      const { doubt, operator } = kubernetes.budgets[id] as Budget;
-      if (doubt === null && operator?.rule)
-        console.error(
-          `warning: --released doesn't apply to ${printable(budgets[id] ?? "")}: ${operator.rule}`,
-        );
+      const budget = kubernetes.budgets[id] as Budget;
+      if (!isModelled(budget)) continue;
+      const why = `${printable(budget.name)}: ${budget.operator?.rule}`;
+      console.error(`warning: --released doesn't apply to ${why}`);
     }
     return { name, after: 0 };
   });

@@ -1,6 +1,6 @@
 import { type Selector, selects } from "../../../../../core/kubernetes/index.js";
 import type { BudgetDraft } from "../budgets.js";
-import type { Covering } from "./covering.js";
+import { type Covering, retired } from "./covering.js";
 
 /** The label with an instance's role, and its name before 1.21. */
 const ROLES = ["cnpg.io/instanceRole", "role"];
@@ -32,5 +32,6 @@ export function cloudNativePg(
   const limit = { kind: "minAvailable", value, isPercent: false } as const;
   return [
     { budget: { ...primary.budget, selector, limit, operator: { rule: RULE } }, allowed: null },
+    ...own.flatMap((each) => (each === primary ? [] : retired(each, RULE))),
   ];
 }

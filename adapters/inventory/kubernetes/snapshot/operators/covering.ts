@@ -5,3 +5,9 @@ import type { DraftedPod } from "../changes.js";
 export interface Covering extends BudgetDraft {
   readonly pods: readonly DraftedPod[];
 }
+
+/** A budget whose effect is modelled elsewhere. It selects no pod, and stays so that users can still name it. */
+export const retired = ({ budget }: BudgetDraft, rule: string): BudgetDraft => ({
+  budget: { ...budget, selector: null, operator: { rule } },
+  allowed: null,
+});

@@ -3,7 +3,7 @@ import type { BudgetDraft } from "../budgets.js";
 import type { DraftedPod } from "../changes.js";
 import type { Controller } from "../values.js";
 import { cloudNativePg } from "./cloudnative-pg.js";
-import type { Covering } from "./covering.js";
+import { type Covering, retired } from "./covering.js";
 import { rookCluster } from "./rook.js";
 
 /** What an operator does about drains. */
@@ -37,8 +37,11 @@ const OPERATORS: ReadonlyMap<string, Operator> = new Map<string, Operator>([
   ["ceph.rook.io/CephCluster", { budgets: rookCluster }],
   ["ceph.rook.io/CephFilesystem", PLAIN],
   ["ceph.rook.io/CephObjectStore", PLAIN],
-  // Before 1.5 a budget kept the pod until its machine had left. `VirtualMachines` models that wait.
-  ["kubevirt.io/VirtualMachineInstance", { budgets: () => [] }],
+  // Before 1.5 a budget kept the pod until its machine had left. `OperatedPods` models that wait.
+  [
+    "kubevirt.io/VirtualMachineInstance",
+    { budgets: (own) => own.map((each) => retired(each, "KubeVirt waits only for the migration")) },
+  ],
   ["kubevirt.io/KubeVirt", PLAIN],
   [
     // pkg/controller/elasticsearch/pdb

@@ -73,8 +73,7 @@ const OF_HOST: readonly Row<HostState>[] = [
   ({ halting }) => halting !== null && "it shuts down",
   ({ etcd }) =>
     etcd !== null && (etcd.joining || etcd.discovery !== null) && "etcd looks for its cluster",
-  ({ calls }) =>
-    [...calls.values()].some(({ owner }) => owner !== "fleet") && "a program waits for etcd",
+  (host) => waitsForEtcd(host) && "a program waits for etcd",
   ({ fleet }) => fleet?.server.reload != null && "fleetd is fenced or reloads",
   ({ fleet }) =>
     fleet !== null &&
@@ -138,6 +137,12 @@ export function obstacleOn(run: SleepingRun, nodes: Iterable<NodeIndex>): Obstac
     if (obstacle !== null && !isCutOff(node)) return obstacle;
   }
   return null;
+}
+
+/** Whether a program other than fleetd has a call to etcd under way. */
+export function waitsForEtcd({ calls }: HostState): boolean {
+  for (const { owner } of calls.values()) if (owner !== "fleet") return true;
+  return false;
 }
 
 /** The name of a daemon of the host that rules out sleep; null if it has none. */

@@ -27,6 +27,7 @@ import {
   obstacleForAll,
   obstacleOn,
   restlessDaemon,
+  waitsForEtcd,
   whyNeverQuiet,
 } from "./obstacles.js";
 import type { SleepingRun } from "./run.js";
@@ -135,6 +136,10 @@ export class QuietTime {
 
   /** Call it before each step of a host. */
   beforeStep(node: NodeIndex): void {
+    const host = this.#run.hosts[node] as HostState;
+    // A call to the host's own member adds no event if it joins a sync that is under way.
+    if (this.#since !== null && host.member !== null && waitsForEtcd(host))
+      this.#hear("contact", "a call to etcd or fleet", node, false);
     this.#clocks?.set(node);
   }
 

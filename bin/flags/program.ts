@@ -1,8 +1,8 @@
 import { basename } from "node:path";
 import { Option } from "commander";
-import { cluster, isSameFile, type Settings } from "../../adapters/check/cluster/index.js";
+import { cluster, type Settings } from "../../adapters/check/cluster/index.js";
 import { readText, type Scenario } from "../../sim/scenario/index.js";
-import { keepInput } from "../output/index.js";
+import { isSameFile, keepInput, statusOf } from "../output/index.js";
 import {
   accept,
   loadCode,
@@ -48,7 +48,7 @@ export function whyNotForProgram({ program, upgradeTo, etcd }: ProgramFlags): st
   if (program === undefined) {
     return "option '--upgrade-to <file>' needs '--program <file>', the version that the hosts begin with";
   }
-  return isSameFile(program, upgradeTo)
+  return isSameFile(statusOf(program), statusOf(upgradeTo))
     ? "option '--upgrade-to <file>' names the same file as '--program <file>'; give it the file of the next version"
     : null;
 }

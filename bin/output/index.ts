@@ -8,5 +8,5 @@
  * with `--overwrite`. Logs that grow while a command runs are written by `LogWriter`, after the same check for inputs.
  */
 export { declareOutputs, failAfterResult, keepInput, saveOutput, writeOutputs } from "./command.js";
-export { isStream, standardStream, statusOf } from "./file.js";
+export { isSameFile, isStream, standardStream, statusOf } from "./file.js";
 export type { Output } from "./kinds.js";

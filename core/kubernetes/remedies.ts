@@ -42,8 +42,8 @@ export function withRemedies(forecast: DrainForecast, snapshot: Snapshot): Drain
   const drains = forecast.drains.map((drain) => {
     const isStuck = drain.verdict === "blocked" || drain.verdict === "depends";
     // A refusal by the real server is in no snapshot.
-    const isModelled = !("refusedEvictions" in drain);
-    const remedy = isStuck && isModelled && tries > 0 ? remedyOf(drain) : undefined;
+    const isInSnapshot = !("refusedEvictions" in drain);
+    const remedy = isStuck && isInSnapshot && tries > 0 ? remedyOf(drain) : undefined;
     return remedy === undefined ? drain : { ...drain, remedy };
   });
   return { ...forecast, drains };

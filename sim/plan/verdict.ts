@@ -57,11 +57,12 @@ export async function judge(
     limits: limits.map((limit) => {
       const holds = isWithin(forecast, limit);
       // The share of futures that hang is no probability, since the scheduler's real choices aren't known.
+      const mayHang = worse.length > 0 || hung.length > 0;
       // Only a controller that drains shows what happens to pods, and a hang hides the rest of the rollout.
-      const isUnseen = limit.kind === "outages" && (!plan.drains?.snapshot || hung.length > 0);
+      const isUnseen = limit.kind === "outages" && (!plan.drains?.snapshot || mayHang);
       const isUnknown =
         limit.kind === "done"
-          ? anyWay.length > 0 || (holds && (worse.length > 0 || hung.length > 0))
+          ? anyWay.length > 0 || (holds && mayHang)
           : holds && (anyWay.length > 0 || isUnseen);
       return { limit, holds: holds && !isUnknown, isUnknown };
     }),

@@ -93,7 +93,7 @@ export interface Scenario {
   readonly draws?: readonly SettingDraw[] | undefined;
   /** Absent if the run begins with the first boot of new hosts. */
   readonly start?: StartSpec | undefined;
-  /** Programs of the user's own, which units run. Their base names differ. Absent without any. */
+  /** Programs of the user's own, which units run. `programNames` tells them apart. Absent without any. */
   readonly programs?: readonly PluginSpec[] | undefined;
   /** The user has asked for a run without etcd, so its use is an error. The lack of members alone does not set this. */
   readonly withoutEtcd?: true | undefined;

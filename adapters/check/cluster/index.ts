@@ -80,7 +80,7 @@ export {
 } from "./check.js";
 export { type CheckOptions, Cluster, cluster, PropertyViolation } from "./cluster.js";
 export { ownBudget } from "./program-faults.js";
-export { isSameFile, type ProgramOptions } from "./programs.js";
+export type { ProgramOptions } from "./programs.js";
 export { exclusive, linearizable, oneLeader, unique } from "./ready-made.js";
 export type { ClusterOptions, Settings } from "./scenario-file.js";
 export { ClusterSeries } from "./series.js";

@@ -70,7 +70,7 @@ function pathOf(file: string | URL): string {
 }
 
 /** Whether two paths lead to one file. Equal contents are not enough, because two versions may differ only in their imports. */
-export function isSameFile(one: string, other: string): boolean {
+function isSameFile(one: string, other: string): boolean {
   const real = (path: string): string => (existsSync(path) ? realpathSync(path) : resolve(path));
   return real(one) === real(other);
 }

@@ -51,3 +51,13 @@ test.each([
   const { text } = await plan(`rollout --json -n 4 -w 1 --require outages=0${flags}`, { a: items });
   expect(JSON.parse(text).rollouts[0].limits).toMatchObject([result]);
 });
+
+test("a limit on outages is unknown if a pod may hold the rollout up", async () => {
+  const held = pods("web", [1, 2, 3], { finalizers: ["example.com/keep"] });
+  const items = list(...zoned, ...held, budget("web", { maxUnavailable: 1 }));
+  const { text } = await plan("rollout --json -n 4 -w 1 --require outages=0", { a: items });
+  expect(JSON.parse(text).rollouts[0]).toMatchObject({
+    verdict: "unknown",
+    limits: [{ holds: false, isUnknown: true }],
+  });
+});

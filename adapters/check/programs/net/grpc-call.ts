@@ -3,6 +3,7 @@ import { MILLISECOND, type Micros } from "../../../../core/kernel/index.js";
 import type { MemberCallOptions } from "../../../protocols/etcd/index.js";
 import type { Process } from "../runtime/index.js";
 import {
+  CANCELLED,
   FlowControl,
   type Frame,
   type Headers,
@@ -16,7 +17,6 @@ import { intercept } from "./intercept.js";
 import type { End } from "./tcp.js";
 
 const OK = 0;
-export const CANCELLED = 1;
 const UNKNOWN = 2;
 const DEADLINE_EXCEEDED = 4;
 const RESOURCE_EXHAUSTED = 8;

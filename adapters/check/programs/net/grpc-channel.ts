@@ -1,6 +1,7 @@
 import type { CallCredentials } from "@grpc/grpc-js";
 import { type Process, turn } from "../runtime/index.js";
-import { CANCELLED, Call } from "./grpc-call.js";
+import { Call } from "./grpc-call.js";
+import { CANCELLED } from "./grpc-frames.js";
 import { type ChannelOptions, State, Subchannel, UNAVAILABLE } from "./grpc-subchannel.js";
 import { ProgramNetwork } from "./network.js";
 

@@ -38,6 +38,9 @@ export type Frame =
       readonly trailers?: Headers;
     };
 
+/** The status of a call that either side has given up. */
+export const CANCELLED = 1;
+
 const FRAME_BYTES = 20;
 
 /** Each message follows a flag and its length. */

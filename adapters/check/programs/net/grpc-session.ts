@@ -1,6 +1,7 @@
 import { EventEmitter } from "node:events";
 import { Duplex } from "node:stream";
 import {
+  CANCELLED,
   FlowControl,
   type Frame,
   type Headers,
@@ -13,7 +14,6 @@ import { intercept } from "./intercept.js";
 import type { End, Receiver } from "./tcp.js";
 
 const NGHTTP2_CANCEL = 8;
-const CANCELLED = 1;
 
 /** What grpc-js uses of a `ServerHttp2Session`: one connection to a program's server. */
 export class Session extends EventEmitter implements Receiver<Frame> {

@@ -1,4 +1,5 @@
 import { type Budget, selects } from "../../../../../core/kubernetes/index.js";
+import { groupBy } from "../../../../../core/view/index.js";
 import type { BudgetDraft } from "../budgets.js";
 import type { DraftedPod } from "../changes.js";
 import type { Controller } from "../values.js";
@@ -66,16 +67,13 @@ export function operatedBudgets(
   drafts: readonly BudgetDraft[],
   pods: readonly DraftedPod[],
 ): BudgetDraft[] {
-  const byNamespace = new Map<string, DraftedPod[]>();
-  const operated = new Map<string, DraftedPod[]>();
-  const add = (map: Map<string, DraftedPod[]>, pod: DraftedPod): void => {
-    if (map.get(pod.spec.namespace)?.push(pod) === undefined) map.set(pod.spec.namespace, [pod]);
-  };
-  for (const pod of pods) {
-    if (pod.phase === "Ended") continue;
-    add(byNamespace, pod);
-    if (pod.owner !== null && operatorOf(pod.owner).doubt !== undefined) add(operated, pod);
-  }
+  const namespaceOf = ({ spec }: DraftedPod): string => spec.namespace;
+  const live = pods.filter(({ phase }) => phase !== "Ended");
+  const byNamespace = groupBy(live, namespaceOf);
+  const operated = groupBy(
+    live.filter(({ owner }) => owner !== null && operatorOf(owner).doubt !== undefined),
+    namespaceOf,
+  );
   const covered = (among: typeof operated, { namespace, selector }: Budget): DraftedPod[] =>
     (among.get(namespace) ?? []).filter(({ spec }) => selects(selector, spec.labels));
   const owned = new Map<string, Covering[]>();

@@ -5,4 +5,6 @@
  *     node:fs (node-fs.ts) ──▶ Disk ──▶ Overlay (what programs see)
  *                                 └───▶ Journal (what survives)
  */
+
+export { FILE_CALLS } from "./node-fs.js";
 export { files } from "./part.js";

@@ -1,18 +1,15 @@
 /** Puts `node:fs` on the disks of hosts. Node's own streams work through these functions. */
 import fs from "node:fs";
-import { refuseIf } from "../net/index.js";
 import { type Process, swap } from "../runtime/index.js";
 import { CALLS, LOOKS } from "./calls.js";
+import { Dir, deliver } from "./dir.js";
 import { modeOf } from "./disk.js";
 import { collected, fileHandle, readArguments } from "./file-handle.js";
 import { performLater, performNow, promised } from "./perform.js";
 import { PROCEDURES } from "./procedures.js";
 
-/** What is not simulated. `opendirSync` and `statfsSync` read the real files. */
-const REFUSED = {
-  fs: "cp cpSync glob lchmod lchmodSync openAsBlob opendir statfs watch watchFile".split(" "),
-  promises: "cp glob lchmod opendir statfs watch".split(" "),
-};
+/** The functions that are simulated in all three forms: synchronous, with a callback and with a promise. */
+export const FILE_CALLS: readonly string[] = [...Object.keys(CALLS), ...Object.keys(PROCEDURES)];
 
 const always = (): boolean => true;
 
@@ -51,8 +48,26 @@ function withPromise(name: string): (owner: Process, ...given: unknown[]) => Pro
   };
 }
 
+function installOpendir(): void {
+  const typed = (options: unknown): object => ({ ...Object(options), withFileTypes: true });
+  const open = async (owner: Process, path: unknown, options: unknown): Promise<Dir> =>
+    new Dir(path, (await promised(owner, "readdir", path, typed(options))) as fs.Dirent[]);
+  const openThen = (owner: Process, ...given: unknown[]): void => {
+    const callback = given.pop() as Callback;
+    void deliver(open(owner, given[0], given[1]), callback);
+  };
+  swap(
+    fs,
+    "opendirSync",
+    (owner, path: unknown, options: unknown) =>
+      new Dir(path, performNow(owner, "readdir", [path, typed(options)]) as fs.Dirent[]),
+  );
+  swap(fs, "opendir", openThen, always);
+  swap(fs.promises, "opendir", open, always);
+}
+
 export function installFiles(): void {
-  for (const name of [...Object.keys(CALLS), ...Object.keys(PROCEDURES)]) {
+  for (const name of FILE_CALLS) {
     const now = (owner: Process, ...given: unknown[]): unknown => performNow(owner, name, given);
     swap(fs, `${name}Sync`, now, (...given) => changes(name, given));
     swap(fs, name, withCallback(name), always);
@@ -61,6 +76,5 @@ export function installFiles(): void {
     swap(fs.realpathSync, "native", now);
     swap(fs.realpath, "native", withCallback(name), always);
   }
-  for (const name of REFUSED.fs) refuseIf(fs, name, `fs.${name}`, always);
-  for (const name of REFUSED.promises) refuseIf(fs.promises, name, `fs.promises.${name}`, always);
+  installOpendir();
 }

@@ -2,7 +2,7 @@
  * `fetch` on `node:http`, with Node's own `Request` and `Response`. Node's fetch (undici) cannot be used, because its
  * connections and timers are shared by the whole thread.
  */
-import { Agent, request as httpRequest, type IncomingMessage } from "node:http";
+import http, { Agent, request as httpRequest, type IncomingMessage } from "node:http";
 import { type Process, swap } from "../runtime/index.js";
 import { perProcess } from "./node-http.js";
 
@@ -32,18 +32,24 @@ interface Hop {
 function removeGlobalAgent(): void {
   Reflect.get(globalThis, "Request");
   const globals = globalThis as Record<PropertyKey, unknown>;
-  for (const key of Object.getOwnPropertySymbols(globalThis)) {
-    if (!key.description?.startsWith("undici.globalDispatcher")) continue;
-    const Dispatcher = Object(globals[key]).constructor;
-    globals[key] = undefined;
-    for (const name of ["WebSocket", "EventSource"].filter((each) => each in globals)) {
-      globals[name] = new Proxy(globals[name] as new () => object, {
-        construct(real, given, target) {
-          globals[key] ??= new Dispatcher();
-          return Reflect.construct(real, given, target);
-        },
-      });
-    }
+  const keys = Object.getOwnPropertySymbols(globalThis).filter(({ description }) =>
+    description?.startsWith("undici.globalDispatcher"),
+  );
+  // The first is Node's own. Node 26 has a second one, which wraps it for older versions of the package.
+  const [own] = keys;
+  if (own === undefined) return;
+  const Dispatcher = Object(globals[own]).constructor;
+  const unwrapped = keys.filter((key) => globals[key] instanceof Dispatcher);
+  for (const key of keys) globals[key] = undefined;
+  for (const name of ["WebSocket", "EventSource"].filter((each) => each in globals)) {
+    const value = new Proxy(globals[name] as new () => object, {
+      construct(real, given, target) {
+        for (const key of unwrapped) globals[key] ??= new Dispatcher();
+        return Reflect.construct(real, given, target);
+      },
+    });
+    globals[name] = value;
+    if (name in http) Reflect.defineProperty(http, name, { value });
   }
 }
 

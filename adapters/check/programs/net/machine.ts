@@ -29,7 +29,8 @@ export function installMachine(): void {
   swap(os, "loadavg", () => [0, 0, 0]);
   swap(os, "totalmem", () => 4 * GIB);
   swap(os, "freemem", () => 3 * GIB);
-  swap(process, "cpuUsage", () => ({ user: 0, system: 0 }));
+  for (const name of ["cpuUsage", "threadCpuUsage"])
+    swap(process, name, () => ({ user: 0, system: 0 }));
   swap(process.memoryUsage, "rss", () => USED_BYTES);
   swap(process, "memoryUsage", () => ({
     rss: USED_BYTES,

@@ -9,9 +9,8 @@ import { installDns } from "./node-dns.js";
 import { installHttp } from "./node-http.js";
 import { installNet } from "./node-net.js";
 import { freeParsers } from "./parsers.js";
-import { installRefusals } from "./refusals.js";
 
-/** The network of programs, and the refusal of all other I/O. */
+/** The network of programs. */
 export const network: Part = {
   install() {
     installMachine();
@@ -20,7 +19,6 @@ export const network: Part = {
     installDgram();
     installHttp();
     installFetch();
-    installRefusals();
   },
   loaded(file, exports) {
     replaceChannel(file, exports);

@@ -27,6 +27,12 @@ function uuid(process: SimulatedProcess): string {
   return bytes.toString("hex").replace(/(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-");
 }
 
+/** RFC 9562, section 5.7: 48 bits of time and the version. The rest is as in version 4. */
+function uuidV7(process: SimulatedProcess): string {
+  const time = process.wallMs.toString(16).padStart(12, "0");
+  return `${time.slice(0, 8)}-${time.slice(8)}-7${uuid(process).slice(15)}`;
+}
+
 function integer(process: SimulatedProcess, first: number, second?: number): number {
   const [min, max] = second === undefined ? [0, first] : [first, second];
   if (!(max > min)) throw new RangeError('The value of "max" must be greater than "min"');
@@ -53,11 +59,13 @@ function orCallback<Arguments extends unknown[]>(
 export function installChance(): void {
   replace(Math, "random", fraction);
   const bytes = orCallback((process, size: number) => fill(process, Buffer.alloc(size)));
-  for (const name of ["randomBytes", "pseudoRandomBytes"]) replace(crypto, name, bytes);
+  for (const name of ["randomBytes", "pseudoRandomBytes", "prng", "rng"])
+    replace(crypto, name, bytes);
   replace(crypto, "randomFillSync", fill);
   replace(crypto, "randomFill", orCallback(fill));
   replace(crypto, "randomInt", orCallback(integer));
   replace(crypto, "randomUUID", uuid);
+  replace(crypto, "randomUUIDv7", uuidV7);
   // `crypto.getRandomValues` calls this one.
   replace(crypto.webcrypto, "getRandomValues", (process, target: Bytes) => fill(process, target));
   replace(crypto.webcrypto, "randomUUID", uuid);

@@ -1,4 +1,5 @@
 import { syncBuiltinESMExports } from "node:module";
+import { installCalendars } from "./calendars.js";
 import { installChance } from "./chance.js";
 import { installOutput } from "./output.js";
 import { installProcess } from "./process-object.js";
@@ -10,6 +11,7 @@ import { installWebAssembly } from "./webassembly.js";
 /** Makes time, chance, output and `process` those of the process whose turn it is. */
 export function installRuntime(): void {
   installTime();
+  installCalendars();
   installChance();
   installOutput();
   installWebAssembly();

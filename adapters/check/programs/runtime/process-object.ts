@@ -1,4 +1,6 @@
+import fs from "node:fs";
 import os from "node:os";
+import util from "node:util";
 import { replace, type SimulatedProcess } from "./process.js";
 import { replaceValue } from "./turn.js";
 
@@ -65,6 +67,10 @@ export function installProcess(): void {
     },
     () => true,
   );
+  replace(process, "loadEnvFile", ({ env }, path: fs.PathLike = ".env") => {
+    const found = util.parseEnv(fs.readFileSync(path, "utf8"));
+    for (const [name, value] of Object.entries(found)) env[name] ??= value;
+  });
   replace(process, "emitWarning", () => {});
   replace(os, "hostname", ({ host }) => host);
   replace(os, "uptime", ({ run }) => run.at / 1e6);

@@ -19,7 +19,11 @@ function later(process: Process, task: () => void): void {
 
 /** The functions of `crypto` with a callback, and their synchronous twins. */
 const TWINS = {
+  argon2: "argon2Sync",
   checkPrime: "checkPrimeSync",
+  decapsulate: "decapsulate",
+  diffieHellman: "diffieHellman",
+  encapsulate: "encapsulate",
   generateKey: "generateKeySync",
   generateKeyPair: "generateKeyPairSync",
   generatePrime: "generatePrimeSync",
@@ -32,7 +36,7 @@ const TWINS = {
 
 function installCrypto(): void {
   for (const [name, twin] of Object.entries(TWINS)) {
-    const compute = crypto[twin] as (...given: unknown[]) => unknown;
+    const compute = Reflect.get(crypto, twin) as (...given: unknown[]) => unknown;
     const hasCallback = (...given: unknown[]): boolean => typeof given.at(-1) === "function";
     const fake = (process: SimulatedProcess, ...given: unknown[]): unknown => {
       if (!hasCallback(...given)) return compute(...given);
@@ -72,7 +76,7 @@ function installSubtle(): void {
   }
 }
 
-/** The native part of a stream of zlib or Brotli. */
+/** The native part of a stream of zlib, Brotli or Zstandard. */
 interface Handle {
   writeSync(...given: unknown[]): void;
 }
@@ -80,8 +84,15 @@ interface Handle {
 /** All asynchronous functions of zlib are streams, which hand each piece to `write` of a handle and wait for its callback. */
 function installZlib(): void {
   const callbacks = new WeakMap<Handle, Callback>();
-  const streams = [zlib.createGzip(), zlib.createBrotliCompress(), zlib.createBrotliDecompress()];
-  for (const stream of streams) {
+  for (const kind of [
+    "Gzip",
+    "BrotliCompress",
+    "BrotliDecompress",
+    "ZstdCompress",
+    "ZstdDecompress",
+  ]) {
+    const stream: zlib.Gzip | undefined = Reflect.get(zlib, `create${kind}`)?.();
+    if (stream === undefined) continue;
     const prototype = Object.getPrototypeOf(Reflect.get(stream, "_handle"));
     stream.close();
     const { init, close } = prototype;

@@ -1,0 +1,37 @@
+/** SQLite does its own I/O, which no simulated disk sees. So only databases in memory are allowed. */
+import { swap } from "../runtime/index.js";
+import { refuseClass, refuseIf } from "./refusals.js";
+import { builtIn } from "./survey.js";
+
+const QUOTED_OR_COMMENT = /'[^']*'|"[^"]*"|`[^`]*`|\[[^\]]*\]|--[^\n]*|\/\*[\s\S]*?(?:\*\/|$)/g;
+const WITH_FILE =
+  /(?:^|;)\s*(?:attach\b(?!\s*(?:database\s*)?':memory:'\s*as\b)|vacuum\b[^;]*\binto\b)/i;
+const STATEMENT = "sqlite's ATTACH or VACUUM INTO with a file";
+
+/** @param sql - a text, or the strings of a tagged template */
+function opensFile(sql: unknown): boolean {
+  const bare = String(sql).replace(QUOTED_OR_COMMENT, (text) =>
+    text === "':memory:'" ? text : " ",
+  );
+  return WITH_FILE.test(bare);
+}
+
+/** An empty name gives a private, temporary database. */
+function isFile(path: unknown): boolean {
+  return !["", ":memory:", "file::memory:"].includes(String(path));
+}
+
+export function guardSqlite(): void {
+  const sqlite = builtIn("sqlite");
+  if (sqlite === undefined) return;
+  const { prototype } = Reflect.get(sqlite, "DatabaseSync");
+  refuseClass(sqlite, "DatabaseSync", "sqlite.DatabaseSync with a file", isFile);
+  for (const name of ["exec", "prepare"]) refuseIf(prototype, name, STATEMENT, opensFile);
+  const { createTagStore } = prototype;
+  swap(prototype, "createTagStore", function (this: object, _, ...given: unknown[]) {
+    const store = createTagStore.apply(this, given);
+    for (const name of ["all", "get", "iterate", "run"])
+      refuseIf(store, name, STATEMENT, opensFile);
+    return store;
+  });
+}

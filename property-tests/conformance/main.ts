@@ -1,17 +1,25 @@
-import { existsSync } from "node:fs";
-import { dirname, resolve } from "node:path";
+import { existsSync, mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { runCommand } from "../command-line.js";
+import { unpackRecordings } from "./recordings.js";
 import { type Outcome, runSuite, type Suite } from "./suite.js";
 import { SUITES } from "./suites.js";
+import { verdictOf } from "./verdict.js";
 
 const USAGE = "usage: npm run conformance -- [SUITE...] [--data DIR] [--full] [--json] [--list]";
 
-/** Default folder of the reference data. */
-function defaultDataDir(): string {
-  const root = resolve(dirname(fileURLToPath(import.meta.url)), "../..");
-  return process.env.ORRERY_WITNESS_DIR ?? resolve(root, "../shared/data");
+/** The data folder beside the checkout, which may also have other people's files. */
+const BESIDE = fileURLToPath(new URL("../../../shared/data", import.meta.url));
+
+/** A data folder with the recordings of the checkout, until the process ends. */
+async function ownRecordings(): Promise<string> {
+  const folder = mkdtempSync(join(tmpdir(), "orrery-recordings-"));
+  process.on("exit", () => rmSync(folder, { recursive: true, force: true }));
+  await unpackRecordings(folder);
+  return folder;
 }
 
 function listing(): string {
@@ -31,14 +39,9 @@ function select(names: readonly string[]): Suite[] | null {
   return chosen;
 }
 
-/** Whether a result counts as a success. */
-function good(outcome: Outcome): boolean {
-  const skipFails = process.env.ORRERY_WITNESS_REQUIRED === "1" && outcome.skipped.length > 0;
-  return outcome.passed + outcome.known === outcome.total && !skipFails;
-}
-
 function describe(outcome: Outcome): string {
-  const lines = [`${outcome.suite} ${outcome.passed}/${outcome.total}`];
+  const isSkipped = outcome.total === 0 && outcome.skipped.length > 0;
+  const lines = isSkipped ? [] : [`${outcome.suite} ${outcome.passed}/${outcome.total}`];
   for (const part of outcome.skipped) lines.push(`${outcome.suite} skipped: no ${part}`);
   for (const note of outcome.notes) lines.push(`  ${note}`);
   const { first } = outcome;
@@ -61,8 +64,12 @@ async function run({ values, positionals }: ReturnType<typeof parse>): Promise<n
     console.error(`unknown suite: ${unknown.join(", ")}; choose from:\n${listing()}`);
     return 2;
   }
-  const dataDir = resolve(values.data ?? defaultDataDir());
-  if (!existsSync(dataDir)) console.error(`no reference data in ${dataDir}`);
+  const outside = values.data ?? process.env.ORRERY_WITNESS_DIR ?? [BESIDE].find(existsSync);
+  const dataDir = outside === undefined ? await ownRecordings() : resolve(outside);
+  if (!existsSync(dataDir)) {
+    console.error(`${dataDir} does not exist. Name no folder to use the checkout's recordings.`);
+    return 2;
+  }
   const outcomes: Outcome[] = [];
   for (const suite of chosen) {
     const outcome = await runSuite(suite, dataDir, values.full);
@@ -70,7 +77,12 @@ async function run({ values, positionals }: ReturnType<typeof parse>): Promise<n
     if (!values.json) console.log(describe(outcome));
   }
   if (values.json) console.log(JSON.stringify(outcomes));
-  return outcomes.every(good) ? 0 : 1;
+  const { line, code } = verdictOf(outcomes, {
+    areNamed: positionals.length > 0,
+    needsAllData: outside !== undefined && process.env.ORRERY_WITNESS_REQUIRED === "1",
+  });
+  (values.json ? console.error : console.log)(line);
+  return code;
 }
 
 function parse() {

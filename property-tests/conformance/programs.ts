@@ -12,6 +12,8 @@ import {
 import { loadPlugins } from "../../sim/simulation/index.js";
 import type { Report, Suite } from "./suite.js";
 
+const PARTS = ["programs", "programs-more"];
+
 /** A mistake must show within so many seeds. */
 const WRONG_SEEDS = 100;
 /** The sample must be large enough for each `sometimes` of the properties to come true. */
@@ -20,14 +22,14 @@ const RIGHT_SEEDS = { sample: 10, full: 300 };
 /** Each folder of the data has `wrong.js`, its corrected twin `right.js`, and `properties.js`. */
 export const programPairs: Suite = {
   name: "programs",
-  about: `the default faults find classic mistakes of programs that use etcd, and pass their corrections (--full: ${RIGHT_SEEDS.full} seeds)`,
+  about: `the default faults find classic mistakes of programs that use etcd or TCP, and pass their corrections (--full: ${RIGHT_SEEDS.full} seeds)`,
   async run(dataDir, report, isFull = false) {
-    const source = join(dataDir, "programs");
-    if (!existsSync(source)) return report.skip("programs");
+    const sources = PARTS.map((part) => join(dataDir, part)).filter(existsSync);
+    if (sources.length === 0) return report.skip("programs");
     // The programs import etcd3, so they need a node_modules above them.
     const copy = mkdtempSync(join(tmpdir(), "orrery-programs-"));
     try {
-      cpSync(source, copy, { recursive: true });
+      for (const source of sources) cpSync(source, copy, { recursive: true });
       const packages = fileURLToPath(new URL("../../node_modules", import.meta.url));
       symlinkSync(packages, join(copy, "node_modules"));
       for (const name of readdirSync(copy).sort()) {

@@ -16,7 +16,7 @@ import { type Driver, paths, RolloutLab, settings } from "./rollout-lab.js";
 
 const reason = whyNot("lab");
 
-/** Without ORRERY_ROLLOUT_ALL=1, only k3s on etcd 3.4 and the release without sshd are run. */
+/** Without ORRERY_ROLLOUT_ALL=1, only k3s on etcd 3.4, --back and the release without sshd are run. */
 const isAll = process.env.ORRERY_ROLLOUT_ALL === "1";
 
 const POLICY = "reboot: { lock_expires: 2s, healthy: { unit: app.service } }\n";
@@ -153,7 +153,7 @@ describe.skipIf(reason !== null)("orrery rollout", () => {
     },
   );
 
-  test.runIf(isAll)("--back restores a cluster whose members have all died", async () => {
+  test("--back restores a cluster whose members have all died", async () => {
     const { lab, apply } = await freshLab();
     expect(await apply(...lab.release("2", "etcd-dies")).finish()).toMatchObject({ code: 0 });
     await until(150, "the end of all members", async () =>

@@ -1,3 +1,4 @@
+import { existsSync } from "node:fs";
 import { hasProgram, whyNoLab } from "../../adapters/lab/index.js";
 import { whyNoKubernetes } from "../oracles/kubernetes/lab.js";
 
@@ -15,6 +16,20 @@ const check = (words: string) => `node dist/bin/orrery.js check ${words} --from 
 const oracle = (words: string) =>
   `ORRERY_WITNESS_REQUIRED=1 npm run --silent oracle -- ${words} --seed $SEED`;
 
+const live = (paths: string) => `npm run --silent test:live -- ${paths}`;
+
+/** No registry has these programs, so a maintainer builds them. docs/internals/conformance.md has their versions. */
+const NEBRASKA_PROGRAMS = {
+  ORRERY_NEBRASKA: "nebraska",
+  ORRERY_NEBRASKA_PROVIDER: "terraform-provider-nebraska",
+  ORRERY_DOWNLOAD_SYSEXT: "download_sysext",
+};
+const nebraskaPaths = Object.entries(NEBRASKA_PROGRAMS)
+  .map(([variable, program]) => `${variable}="$(command -v ${program})"`)
+  .join(" ");
+
+const GO_OMAHA = "../go-omaha";
+
 function needs(...programs: readonly string[]): () => string | null {
   return () => {
     const missing = programs.find((program) => !hasProgram(program));
@@ -22,7 +37,7 @@ function needs(...programs: readonly string[]): () => string | null {
   };
 }
 
-/** What `npm run soak` runs, by name. Each takes up to a few minutes. */
+/** What `npm run soak` runs, by name. Each takes up to a few minutes, except `zoo` and `lab`. */
 export const CAMPAIGNS: Readonly<Record<string, Campaign>> = {
   trials: { command: tests("property-tests/trials/all") },
   clusters: { command: tests("property-tests/safety property-tests/liveness cluster/agreement") },
@@ -37,7 +52,7 @@ export const CAMPAIGNS: Readonly<Record<string, Campaign>> = {
   "round-trip": { command: `ORRERY_RUNS=1000 ${tests("sim/twin/scenario-from")}` },
   "service-promises": { command: `ORRERY_RUNS=1000 ${tests("update-server/promises")}` },
   "service-killed": { command: `ORRERY_RUNS=100 ${tests("update-service-crash")}` },
-  benchmark: { command: "node --import tsx bench/main.ts simulation" },
+  benchmark: { command: "node --import tsx bench/main.ts simulation queue log raft watch" },
   fuzz: { command: "npm run --silent fuzz -- --inputs 10000 --seed $SEED" },
   "etcd-3.4": { command: oracle("etcd --ops 2000"), whyNot: needs("etcd") },
   "etcd-3.6": { command: oracle("etcd --ops 2000 --version 3.6"), whyNot: needs("go") },
@@ -49,4 +64,18 @@ export const CAMPAIGNS: Readonly<Record<string, Campaign>> = {
     whyNot: whyNoKubernetes,
   },
   systemd: { command: oracle("systemd --sets 39 --files 200 --calendars 5000"), whyNot: whyNoLab },
+  zoo: { command: "npm run --silent zoo -- --repeat 1" },
+  lab: {
+    command: `ORRERY_ROLLOUT_ALL=1 ${live("live/rollout live/status-etcd")}`,
+    whyNot: whyNoLab,
+  },
+  "go-omaha": {
+    command: `ORRERY_GO_OMAHA=${GO_OMAHA} ${live("serve-omaha")}`,
+    whyNot: () => (existsSync(GO_OMAHA) ? needs("go")() : `${GO_OMAHA} is no checkout of go-omaha`),
+  },
+  // Nebraska listens on all addresses.
+  "moving-in": {
+    command: `${nebraskaPaths} unshare -n sh -c 'ip link set lo up && ${live("moving-in")}'`,
+    whyNot: needs(...Object.values(NEBRASKA_PROGRAMS), "terraform", "unshare"),
+  },
 };

@@ -1,7 +1,7 @@
 # One queue of steps that keeps all cores busy. `.ci/run` sources it.
 
 names=()
-declare -A cores after commands
+declare -A cores after commands groups
 # The names of the running steps by their process ids, and the exit codes of those that have ended.
 declare -A running=() codes=() started=()
 # A step that takes so many seconds hangs. It is ended, so that its output is seen.
@@ -16,19 +16,28 @@ step() { # step NAME CORES AFTER,… COMMAND...
   commands[$1]=$(printf '%q ' "${@:4}")
 }
 
-# Runs the named steps, or all. Fails if one of them does.
+# Gives several steps one name.
+group() { groups[$1]="${*:2}"; } # group NAME STEP...
+
+# Runs the named steps and groups, or all steps. Fails if one of them does.
 run_steps() { # run_steps [--list | NAME...]
-  local name
+  local name wanted=
+  for name in "${names[@]}"; do
+    [[ " ${groups[*]} " == *" $name "* ]] || { echo "The step $name is in no group, so the workflow would miss it." >&2; return 2; }
+  done
   if [ "${1:-}" = --list ]; then
     for name in "${names[@]}"; do printf '%-16s %s\n' "$name" "${commands[$name]}"; done
+    for name in "${!groups[@]}"; do printf '\ngroup %s: %s\n' "$name" "${groups[$name]}"; done
     return
   fi
   for name in "$@"; do
-    [ -v "cores[$name]" ] || { echo "There is no step $name. The steps are: ${names[*]}" >&2; return 2; }
+    [ -v "cores[$name]" ] || [ -v "groups[$name]" ] ||
+      { echo "There is no step $name. The groups are: ${!groups[*]}. The steps are: ${names[*]}" >&2; return 2; }
+    wanted+=" ${groups[$name]:-$name} "
   done
   chosen=()
   for name in "${names[@]}"; do
-    if [ $# -eq 0 ] || [[ " $* " == *" $name "* ]]; then chosen+=("$name"); fi
+    if [ $# -eq 0 ] || [[ $wanted == *" $name "* ]]; then chosen+=("$name"); fi
   done
   outputs=$(mktemp -d)
   trap 'stop_steps; rm -rf "$outputs"' EXIT

@@ -3,11 +3,18 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, onTestFinished, test } from "vitest";
-import { entryPoints, markInternal, packageExports, stableNames } from "./public-api.js";
+import {
+  entryPoints,
+  markInternal,
+  packageExports,
+  releasedNames,
+  stableNames,
+} from "./public-api.js";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
 const read = (file: string): string => readFileSync(join(root, file), "utf8");
 const exported = packageExports();
+const released = releasedNames();
 const stable = stableNames();
 
 test("every name in docs/reference/library.md is exported by its entry point", () => {
@@ -16,13 +23,13 @@ test("every name in docs/reference/library.md is exported by its entry point", (
 });
 
 test("no export of a release is lost", () => {
-  const [, ...sections] = read("bin/released-exports.txt").split(/^(?=orrery)/m);
-  const released = sections.flatMap((section) => {
-    const [entry, ...names] = section.trim().split(/\s+/);
-    return names.map((name) => `${entry} ${name}`);
-  });
   expect(released).toContain("orrery/core cluster.tryFleet");
-  expect(released.filter((name) => !exported.has(name))).toEqual([]);
+  expect([...released].filter((name) => !exported.has(name))).toEqual([]);
+});
+
+test("a new export is meant", () => {
+  const added = [...exported.keys()].filter((name) => !released.has(name) && !stable.has(name));
+  expect(added, 'see "New exports" in CONTRIBUTING.md').toEqual([]);
 });
 
 /** Full names of the exports that a text imports, and of the members that it uses of imported namespaces. */

@@ -30,6 +30,13 @@ export function stableNames(): Set<string> {
   return new Set(names);
 }
 
+export const RELEASED_EXPORTS = join(ROOT, "bin/released-exports.txt");
+
+/** The full names of the exports of all releases. */
+export function releasedNames(): Set<string> {
+  return new Set(readFileSync(RELEASED_EXPORTS, "utf8").match(/^orrery.*/gm));
+}
+
 /** The entry points of package.json, each with its path below `dist` and without an extension. */
 export function entryPoints(): [name: string, path: string][] {
   const { exports } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8")) as {

@@ -1,7 +1,7 @@
-// Runs the commands of the README's table and of the tutorials as they are printed, in a folder where the package is installed.
+// Runs the commands of the README's table, the tutorials and the guides as they are printed, in a folder where the package is installed.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { delimiter, resolve } from "node:path";
 
 const env = { ...process.env, PATH: resolve("node_modules/.bin") + delimiter + process.env.PATH };
@@ -65,3 +65,40 @@ for (const name of ["test", "outage", "plan", "rollout", "write-a-scenario"]) {
     }
   }
 }
+
+/** The samples that stand for the reader's own files in the guides. */
+const INPUTS = {
+  "cluster.json": "cluster.json",
+  "hosts.csv": "hosts.csv",
+  "careful.yaml": "policy.yaml",
+  logs: "outage",
+};
+
+/** Commands that need hosts, a server or a terminal, or that run for minutes. */
+const NEEDS_MORE =
+  /^orrery (serve|ctl|update-service|worker)|--(hosts|context|etcd|queue|exec|follow) |--for \d+m/;
+
+/** Whether a command reads a file that neither the guide nor a sample provides. */
+function lacksInput(line, cwd) {
+  const words = line.replace(/--(out|html|asciicast|save-scenario) \S+/g, "").split(" ");
+  const isPath = (word) => /\.[a-z]{2,}|^\.\/|\/$|^user-data$/.test(word);
+  return words.some((word) => isPath(word) && !existsSync(`${cwd}/${word}`));
+}
+
+let examples = 0;
+for (const name of readdirSync("node_modules/orrery/docs/guides")) {
+  const [guide, cwd] = [page(`docs/guides/${name}`), `guides/${name}`];
+  for (const [file, sample] of Object.entries(INPUTS)) {
+    cpSync(`node_modules/orrery/samples/${sample}`, `${cwd}/${file}`, { recursive: true });
+  }
+  for (const [, file, text] of guide.matchAll(/This is `(.+)`:\n\n```\w+\n([\s\S]*?)```/g)) {
+    writeFileSync(`${cwd}/${file}`, text);
+  }
+  for (const [, line] of guide.matchAll(/^(?:\$ )?(?:npx )?(orrery .*?)(?: +# .*)?$/gm)) {
+    if (NEEDS_MORE.test(line) || lacksInput(line, cwd)) continue;
+    const { text, works } = await run(line, cwd);
+    report(line, works, text);
+    examples++;
+  }
+}
+report(`${examples} examples of the guides ran`, examples > 0, "");

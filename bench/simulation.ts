@@ -87,16 +87,21 @@ function thousandHosts(file: string): Scenario {
 /** Repeats a run, because the first ones include the time in which V8 compiles the program. */
 function simulate(scenario: Scenario, runs: number): void {
   keepHeapSmall();
-  for (let run = 1; run <= runs; run++) {
+  const timed = Array.from({ length: runs }, () => {
     const before = process.cpuUsage();
     const simulation = createSimulation({ scenario, seed: 1, plan: NO_FAULTS });
     simulation.advance(scenario.duration);
     const { user, system } = process.cpuUsage(before);
-    const seconds = (user + system) / 1e6;
-    const speed = Math.round(scenario.duration / SECOND / seconds);
+    return { events: simulation.events, seconds: (user + system) / 1e6 };
+  });
+  const median = timed.toSorted((left, right) => left.seconds - right.seconds)[runs >> 1];
+  const shown = { "first run": timed[0], [`median of ${runs}`]: runs > 1 ? median : undefined };
+  for (const [name, run] of Object.entries(shown)) {
+    if (run === undefined) continue;
+    const speed = Math.round(scenario.duration / SECOND / run.seconds);
     print(
-      `run ${run}: ${simulation.events} events in ${seconds.toFixed(1)} CPU s`,
-      `${speed} simulated s/s, ${figure(simulation.events / seconds)} events/s`,
+      `${name}: ${run.events} events in ${run.seconds.toFixed(1)} CPU s`,
+      `${speed} simulated s/s, ${figure(run.events / run.seconds)} events/s`,
     );
   }
   print("peak resident memory", `${Math.round(process.resourceUsage().maxRSS / 1024)} MB`);

@@ -131,10 +131,11 @@ async function run({ seconds, repeat, bugs, out, write }: Options): Promise<numb
     }
   }
   const [cpu] = cpus();
+  const version = String(spawnSync(process.execPath, [PROGRAM, "--version"]).stdout).trim();
   const text = page(
     hunts,
     seconds,
-    `an ${cpu?.model ?? "unknown CPU"} with ${cpus().length} cores`,
+    `an ${cpu?.model ?? "unknown CPU"} with ${cpus().length} cores, with Orrery ${version}`,
   );
   if (write) writeFileSync(PAGE, text);
   else console.log(`\n${text}`);

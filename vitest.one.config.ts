@@ -1,0 +1,15 @@
+import { configDefaults, defineConfig } from "vitest/config";
+
+/** Runs tests on the sources, without a build. That starts sooner, but long simulations take twice the time. */
+export default defineConfig({
+  test: {
+    // These need the built program.
+    exclude: [...configDefaults.exclude, "**/*.live.test.ts", "bin/program/**"],
+    setupFiles: ["property-tests/testing/seed.ts", "property-tests/testing/trials.ts"],
+    isolate: false,
+    maxWorkers: 1,
+    experimental: { fsModuleCache: true },
+    testTimeout: 0,
+    hookTimeout: 0,
+  },
+});

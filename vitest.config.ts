@@ -1,13 +1,21 @@
 import { posix } from "node:path";
 import { configDefaults, defineConfig } from "vitest/config";
-import { BaseSequencer, type TestSpecification } from "vitest/node";
+import { BaseSequencer, parseCLI, type TestSpecification } from "vitest/node";
 import { BUILT_FILES, importBuilt } from "./bin/testing/built.js";
+import { LEFT_OUT, SLOW_TESTS } from "./bin/testing/levels.js";
 import { IS_FULL } from "./core/kernel/testing/sample.js";
 
 // Node reads these certificates at each start, and the tests start it hundreds of times. They talk only to loopback.
 delete process.env.NODE_EXTRA_CA_CERTS;
 
-const EXCLUDED = [...configDefaults.exclude, "**/*.live.test.ts"];
+/** Whether this is the quick level. Other tools read this file too, and their arguments are not Vitest's. */
+const IS_QUICK =
+  !IS_FULL &&
+  process.env.VITEST === "true" &&
+  parseCLI(["vitest", ...process.argv.slice(2)], { allowUnknownOptions: true }).filter.length === 0;
+if (IS_QUICK) process.once("exit", () => console.error(LEFT_OUT));
+
+const EXCLUDED = [...configDefaults.exclude, "**/*.live.test.ts", ...(IS_QUICK ? SLOW_TESTS : [])];
 const PROGRAM_TESTS = "bin/program/**/*.test.ts";
 
 /**

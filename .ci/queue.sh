@@ -5,7 +5,7 @@ declare -A cores after commands groups
 # The names of the running steps by their process ids, and the exit codes of those that have ended.
 declare -A running=() codes=() started=()
 # A step that takes so many seconds hangs. It is ended, so that its output is seen.
-HANGS=3000
+HANGS=4200
 
 # Adds a step. It starts when a core is free and the steps in AFTER have ended, even if they have failed. Only after a failed
 # `build` it fails at once, because each test would wait for a program that doesn't exist until its time is up.

@@ -1,4 +1,5 @@
 import { format } from "node:util";
+import v8 from "node:v8";
 import { vi } from "vitest";
 import { runProgram } from "../commands/program.js";
 import type { Ended } from "./program.js";
@@ -32,6 +33,8 @@ export function startInProcess(...words: readonly string[]): Running {
   };
   let [hasReturned, hasExited] = [false, false];
   const spies = [
+    // Commands tune the garbage collector of their process, which would slow down all later tests.
+    vi.spyOn(v8, "setFlagsFromString").mockImplementation(() => {}),
     vi.spyOn(process.stdout, "write").mockImplementation((text) => print("out", String(text))),
     vi.spyOn(process.stderr, "write").mockImplementation((text) => print("err", String(text))),
     vi.spyOn(console, "log").mockImplementation((...all) => print("out", `${format(...all)}\n`)),

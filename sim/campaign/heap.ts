@@ -1,4 +1,4 @@
-import { setFlagsFromString } from "node:v8";
+import v8 from "node:v8";
 
 /**
  * Makes V8 create all objects of this process in its young generation. By default it moves a place in the code to the old
@@ -7,8 +7,8 @@ import { setFlagsFromString } from "node:v8";
  * CPU time than they save. Call it before any thread starts.
  */
 export function allocateYoung(): void {
-  setFlagsFromString("--no-allocation-site-pretenuring");
-  setFlagsFromString("--no-parallel-scavenge");
+  v8.setFlagsFromString("--no-allocation-site-pretenuring");
+  v8.setFlagsFromString("--no-parallel-scavenge");
 }
 
 /**
@@ -17,5 +17,5 @@ export function allocateYoung(): void {
  */
 export function keepHeapSmall(): void {
   allocateYoung();
-  setFlagsFromString("--heap-growing-percent=50");
+  v8.setFlagsFromString("--heap-growing-percent=50");
 }

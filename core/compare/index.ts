@@ -10,5 +10,5 @@ export {
   type Measured,
   type ModelComparison,
 } from "./compare.js";
-export { type Duration, type DurationKind, durationsIn } from "./durations.js";
+export { durationsIn } from "./durations.js";
 export { type Model, type Range, rangeOf, rangeText } from "./model.js";

@@ -25,7 +25,6 @@ export type {
   Button,
   ChannelView,
   Counts,
-  DashboardMode,
   FailureCounts,
   Failures,
   GroupView,
@@ -46,7 +45,6 @@ export type {
   SimulatedHost,
   StrayView,
   VersionView,
-  WaveView,
 } from "./overview.js";
 export { HOST_MARKS, HOST_SORTS } from "./overview.js";
 export {

@@ -15,9 +15,6 @@ export {
   createMaintenance,
   drawBetween,
   Maintenance,
-  type MaintenanceState,
-  type MaintenanceWorld,
-  type NodeNews,
 } from "./maintenance.js";
 export {
   type AfterFailure,
@@ -27,7 +24,6 @@ export {
   type ControllerSettings,
   ONE_POOL,
   type Pool,
-  type Procedure,
 } from "./settings.js";
 export type { ControllerFact, NodePhase } from "./state.js";
 export { EVERY_DAY, opensAt, type WeeklyWindow, windowOfLength, windowOnDays } from "./window.js";

@@ -18,7 +18,6 @@ export {
   isSpace,
   quote,
   quoteRune,
-  type Rune,
   toBytes,
   trimSpace,
 } from "./bytes.js";
@@ -26,7 +25,6 @@ export { GoDecoder } from "./decoder.js";
 export { type GoDuration, parseGoDuration } from "./duration.js";
 export {
   type GoJson,
-  type GoJsonRead,
   goJson,
   namesField,
   readGoJson,

@@ -28,7 +28,7 @@ export {
   type DrainForecast,
   drainForecast,
 } from "./drain-forecast.js";
-export { type BudgetStatus, budgetStatus, type Refusal, refusalOf } from "./eviction.js";
+export { budgetStatus, type Refusal, refusalOf } from "./eviction.js";
 export { type Filter, Fit, type Misfit, misfitsOf, nodesFor } from "./filters.js";
 export { interruptedBy, isOrphan } from "./harms.js";
 export type { DrainVerdict, NodeDrain } from "./node-drain.js";
@@ -66,9 +66,9 @@ export {
 } from "./objects.js";
 export { ownerKind, ownerOf, replacingOf } from "./owners.js";
 export { poolDoubt, withSpareNodes } from "./pools.js";
-export { findPreemption, type Preemption } from "./preemption.js";
+export { findPreemption } from "./preemption.js";
 export { withRemedies } from "./remedies.js";
-export { type Choice, chooseNode } from "./scheduler.js";
+export { chooseNode } from "./scheduler.js";
 export { CORDON, parseSelector, selectorOf, selects, selectsNode } from "./selectors.js";
 export { withTimeLimit } from "./time-limit.js";
 export { workloadName } from "./workloads.js";

@@ -36,7 +36,6 @@ export type {
   ChangeResult,
   Claim,
   EndCause,
-  FailureCause,
   GateResult,
   HostEffect,
   HostLook,
@@ -48,7 +47,6 @@ export type {
   RolloutEffect,
   RolloutEnded,
   RolloutFact,
-  RolloutOutcome,
   RolloutStimulus,
   Step,
   WaitReason,
@@ -56,7 +54,6 @@ export type {
 export { answerFromModel, POD_STAYS, unansweredNode } from "./node-model.js";
 export { type Preview, preview } from "./preview.js";
 export { type Place, queueOf } from "./queue.js";
-export { guardTime } from "./reboot.js";
 export { fingerprint } from "./refusal.js";
 export { DRIVER_REVISION, follows } from "./revision.js";
 export {

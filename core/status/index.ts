@@ -5,7 +5,7 @@
  *
  * A log holds each status that differs from the one before in a fact `status.seen`.
  */
-export { factsBetween, holdsLock, type StatusFact, UNREACHABLE } from "./facts.js";
+export { type StatusFact, UNREACHABLE } from "./facts.js";
 export {
   type HostIdentity,
   isNodeReady,
@@ -38,7 +38,7 @@ export {
   type SurveyedHost,
   survey,
 } from "./survey.js";
-export { groupBy, type Warning } from "./warnings.js";
+export { groupBy } from "./warnings.js";
 export {
   type ClusterFact,
   type ClusterStimulus,

@@ -17,7 +17,6 @@ export {
   type GroupSpec,
   type RebootGroupSpec,
   type ReleaseSpec,
-  type ServerSettings,
 } from "./catalog.js";
 export type { Change, ChangeResult, ForecastBand, Refusal, RolloutAction } from "./change.js";
 export { hostCount, isFull, mapOffers } from "./checks.js";
@@ -71,7 +70,6 @@ export type {
   ReleaseProgress,
   ReleaseRecord,
   Rollout,
-  RolloutEvent,
   RolloutStatus,
   ServerConfig,
   ServerState,

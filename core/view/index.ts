@@ -45,7 +45,6 @@ export {
   type LivingCopy,
   type ProgramNow,
   type Said,
-  valueSaid,
 } from "./claims.js";
 export { Draft, initialView } from "./draft.js";
 export { errorIn, errorNamed, type KnownError } from "./errors.js";
@@ -63,7 +62,6 @@ export {
   FACT_DESCRIPTIONS,
   FACT_KINDS,
   type FactFields,
-  type FactKind,
   factFields,
   factSentence,
   faultLead,

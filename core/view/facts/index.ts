@@ -37,7 +37,6 @@ export {
   describe,
   FACT_DESCRIPTIONS,
   FACT_KINDS,
-  type FactKind,
   factSentence,
   isBuiltInKind,
   isMinorFact,

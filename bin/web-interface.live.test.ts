@@ -208,9 +208,9 @@ describe.skipIf(isSkipped).each(WIDTHS)("with the keyboard alone, at %i px", (wi
     }
   });
 
-  test("a halt for losses shows the control group, and recommends a slow start", async () => {
+  test("a halt for losses shows the control group, and recommends a slow start and a soak time", async () => {
     const kills = { share: 0.3, after: 30, platform: "vmware" };
-    const policy = { maxUpdatesPerPeriod: 999_999 };
+    const policy = { soak: 0, maxUpdatesPerPeriod: 999_999 };
     const { state } = runCrowd({
       seed: 1,
       hosts: 60,
@@ -224,6 +224,7 @@ describe.skipIf(isSkipped).each(WIDTHS)("with the keyboard alone, at %i px", (wi
     Object.assign(halted.state, state);
     await visit("#/rollout?id=1", halted);
     await ada.sees(/fell silent, all on vmware.*Hosts that fell silent.*Slow start recommended/);
+    await ada.sees(/Soak time recommended/);
     await ada.inspect("control-group", width);
   });
 });

@@ -72,6 +72,7 @@ describe.skipIf(isSkipped)("with the keyboard alone", () => {
     await ada.activates("Edit policy");
     await ada.fills({ "Per period of": "3h" });
     await ada.activates("Safe mode", " ");
+    await ada.fills({ "Soak time": "0s" });
     await ada.sees(/will run.*Present policy New policy Done after \d.*2 updates per 3 h/);
     await ada.review("policy");
     await ada.activates("Save policy");

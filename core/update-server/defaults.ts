@@ -16,7 +16,10 @@ export function withHalt(policy: NebraskaPolicy): NebraskaPolicy {
   return Object.keys(policy.halt ?? {}).length > 0 ? policy : { ...policy, halt: DEFAULT_HALT };
 }
 
-/** One host first, then two at a time. The second failure halts a rollout. */
+/**
+ * One host first, and after its soak time two at a time. The second failure halts a rollout.
+ * A dead host is missed only after two hours, in which a release without a soak time reaches all of a small fleet.
+ */
 export const DEFAULT_POLICY: Readonly<NebraskaPolicy> = {
   updatesEnabled: true,
   safeMode: true,
@@ -25,6 +28,7 @@ export const DEFAULT_POLICY: Readonly<NebraskaPolicy> = {
   maxUpdatesPerPeriod: 2,
   periodInterval: 15 * MINUTE,
   updateTimeout: HOUR,
+  soak: 2 * HOUR,
   halt: DEFAULT_HALT,
   remembersFailures: true,
 };

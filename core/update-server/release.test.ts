@@ -18,7 +18,11 @@ const armChannel = (releaseId: string | null): Change => ({
 
 function armGroup(rules: Partial<NebraskaPolicy> = {}): Change {
   const group = { id: "arm", name: "arm", description: "", track: "arm", channelId: "arm" };
-  return { kind: "put-group", appId, group: { ...group, policy: { ...DEFAULT_POLICY, ...rules } } };
+  return {
+    kind: "put-group",
+    appId,
+    group: { ...group, policy: { ...DEFAULT_POLICY, soak: 0, ...rules } },
+  };
 }
 
 /** Rollout 1 is that of the group `arm`, and 2 that of `stable`. */

@@ -3,7 +3,7 @@ import { DAY, HOUR } from "../kernel/index.js";
 import { runCrowd } from "./testing/fleet/crowd.js";
 
 /** As Terraform makes it. */
-const UNLIMITED = { safeMode: false, maxUpdatesPerPeriod: 999_999, updateTimeout: DAY };
+const UNLIMITED = { soak: 0, safeMode: false, maxUpdatesPerPeriod: 999_999, updateTimeout: DAY };
 const FLEET = { seed: 1, hosts: 300, publishedAt: 600, policy: { ...UNLIMITED, slowStart: true } };
 
 test("a release that kills hosts late reaches all of a group without a limit, and five with a slow start", () => {

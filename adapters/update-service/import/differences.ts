@@ -2,6 +2,7 @@
 
 import { isDeepStrictEqual } from "node:util";
 import * as z from "zod";
+import type { NebraskaPolicy } from "../../../core/update/index.js";
 import {
   type AppScope,
   type Change,
@@ -17,6 +18,21 @@ export function groupSpecOf(scope: AppScope, id: string): GroupSpec | undefined 
   return (
     found && { ...found.record.spec, channelId: found.group.channelId, policy: found.group.policy }
   );
+}
+
+const withoutSoak = ({ soak: _, ...policy }: NebraskaPolicy): NebraskaPolicy => policy;
+
+/** Whether a group is as a new service made it. Up to 0.2.0, that was without a soak time. */
+function isUnedited(group: GroupSpec | undefined): boolean {
+  return firstChanges()
+    .flatMap((change) => (change.kind === "put-group" ? [change.group] : []))
+    .flatMap((first) => [first, { ...first, policy: withoutSoak(first.policy) }])
+    .some((first) => isDeepStrictEqual(group, first));
+}
+
+/** The policy that an import builds on. The first group has Nebraska's id, but must not pass on a soak time that nobody chose. */
+export function inheritedPolicy(group: GroupSpec): NebraskaPolicy {
+  return isUnedited(group) ? withoutSoak(group.policy) : group.policy;
 }
 
 interface Removal {
@@ -46,8 +62,7 @@ export function unusedDefaults(scope: AppScope, theirs: ReadonlySet<string>): Re
   for (const first of firstChanges().reverse()) {
     if (first.kind === "put-group" && !theirs.has(first.group.id)) {
       const { id: groupId, name, channelId } = first.group;
-      if (!isDeepStrictEqual(groupSpecOf(scope, groupId), first.group) || !isIdle(channelId))
-        continue;
+      if (!isUnedited(groupSpecOf(scope, groupId)) || !isIdle(channelId)) continue;
       groups.delete(groupId);
       remove({ kind: "delete-group", appId, groupId }, `group ${name}`);
     } else if (first.kind === "put-channel" && !theirs.has(first.channel.id)) {

@@ -1,6 +1,6 @@
 import { Router } from "express";
 import { expect, onTestFinished, test } from "vitest";
-import { FCOS_APP_ID } from "../../../core/update-server/index.js";
+import { DEFAULT_POLICY, FCOS_APP_ID } from "../../../core/update-server/index.js";
 import { byAda, FLATCAR } from "../../../core/update-server/testing/questions.js";
 import { ADMIN, send } from "../../protocols/web/testing/client.js";
 import { adminApi } from "../admin/index.js";
@@ -113,6 +113,25 @@ test("Nebraska's own stable group and channel replace those of a new service, un
   await publish(used, "2.0.0");
   expect((await move(from, used)).report).toContain("There is a channel stable for amd64 already");
   expect(await checkIn(used, "a")).toContain("2.0.0");
+});
+
+test("an import recommends a soak time, adds none, and keeps one that an operator has set", async () => {
+  const [nebraska, own] = [await replayed(), await start()];
+  const soak = async () => (await own.api(`GET ${GROUP}`)).policy_soak;
+  expect(await soak()).toBe("2 hours");
+  expect((await move(nebraska, own)).report).toContain("It has no soak time");
+  expect(await soak()).toBeNull();
+  await own.edit(GROUP, { policy_soak: "2 hours" });
+  await move(nebraska, own);
+  expect(await soak()).toBe("2 hours");
+});
+
+test("an import also replaces the unused first group of 0.2.0, which has no soak time", async () => {
+  const [from, to] = await pair();
+  await from.api(`DELETE ${GROUP}`);
+  const { soak, ...stored } = DEFAULT_POLICY;
+  await to.port.ask(byAda(FLATCAR.policy(stored)));
+  expect((await move(from, to)).report).toContain("The unused group stable");
 });
 
 test("another import follows changes in any order, and keeps what only the service has", async () => {

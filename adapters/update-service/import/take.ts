@@ -13,7 +13,14 @@ import { appFrom, channelFrom, groupFrom, reasonFrom, releaseFrom } from "../adm
 import { filesOf, HOSTED_FOLDER, type PayloadFolder, refusingUnusable } from "../hosts/index.js";
 import { type OperatorPort, Unavailable } from "../port.js";
 import { Copier, ProxiedClient } from "../upstream/index.js";
-import { groupSpecOf, lossesOf, onlyHere, unusedDefaults, unusedTwin } from "./differences.js";
+import {
+  groupSpecOf,
+  inheritedPolicy,
+  lossesOf,
+  onlyHere,
+  unusedDefaults,
+  unusedTwin,
+} from "./differences.js";
 import type { Item, Result, Taker } from "./item.js";
 
 /** One item on its way into a service. Methods throw an `HttpProblem` to refuse it. */
@@ -133,10 +140,14 @@ const ROWS: Rows = {
   async group(taking, { appId, id, json }) {
     const scope = taking.app(appId);
     const before = groupSpecOf(scope, id);
-    const group = groupFrom(json, id, before?.policy);
+    const group = groupFrom(json, id, before && inheritedPolicy(before));
     await taking.put(before, group, { kind: "put-group", appId, group });
     const { notes } = taking.result;
     if (!group.policy.updatesEnabled) notes.push("Its updates are switched off, as in Nebraska.");
+    if (!group.policy.soak)
+      notes.push(
+        "It has no soak time, so a release that fails late can reach every host. Set one, such as 2 hours (policy_soak).",
+      );
     if (needsSlowStart(group.policy))
       notes.push(
         "It has no limit, so all hosts have a release before one is missed. Switch on its slow start (policy_slow_start).",

@@ -37,8 +37,9 @@ const ERRORS: readonly (readonly [host: number, code: number])[] = [
 ];
 
 function groupFor(track: string, channelId: string, rules: Partial<NebraskaPolicy> = {}): Change {
+  const { soak, ...plain } = DEFAULT_POLICY;
   const policy = {
-    ...DEFAULT_POLICY,
+    ...plain,
     maxUpdatesPerPeriod: 100,
     // The failed download doesn't count.
     halt: { failures: ERRORS.length - 1 },

@@ -138,7 +138,11 @@ export async function checkIn(
 export async function haltRollout(
   service: Script & Pick<Served, "url"> & Partial<Served>,
 ): Promise<string> {
-  await service.edit(GROUP, { policy_max_updates_per_period: 10, policy_safe_mode: false });
+  await service.edit(GROUP, {
+    policy_max_updates_per_period: 10,
+    policy_safe_mode: false,
+    policy_soak: null,
+  });
   const id = await publish(service, "2.0.0");
   for (const host of ["a", "b", "c"]) await checkIn(service, host);
   await checkIn(service, "a", { version: "2.0.0", bootId: "2" });

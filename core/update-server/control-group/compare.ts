@@ -1,3 +1,4 @@
+import { HOUR } from "../../kernel/index.js";
 import { compareNames } from "../../words/index.js";
 import type { Comparison, Losses, SilentHosts } from "../state.js";
 import type { AppScope, RolloutScope, Step } from "../step.js";
@@ -121,15 +122,17 @@ function peaksOf(hours: readonly Losses[]): number[] {
 function excessIn(strata: readonly Rated[]): number {
   const control = sum(strata.map((stratum) => stratum.control));
   const usual = rateOf(control);
-  const found = WINDOWS.map((_, window) => {
+  const found = WINDOWS.map((length, window) => {
     const updated = { hosts: 0, lost: 0, minutes: 0 };
     let doubtful = 0;
+    const hoursOfLosses = new Set<number>();
     for (const { rates, mayBeNight, unknownHours, updated: exposures } of strata) {
       const exposure = exposures[window];
       if (!exposure?.hosts) continue;
       updated.hosts += exposure.hosts;
       exposure.byHour(unknownHours).forEach(({ lost, minutes }, hour) => {
         updated.lost += lost;
+        if (lost > 0) hoursOfLosses.add(hour);
         if (window > 0 && mayBeNight(hour)) doubtful += lost;
         // A minute counts as several where losses are more common.
         updated.minutes +=
@@ -137,12 +140,21 @@ function excessIn(strata: readonly Rated[]): number {
       });
     }
     // The loss of most hosts cannot wait for the morning.
-    if (2 * updated.lost <= updated.hosts) updated.lost -= doubtful;
+    const isMost = 2 * updated.lost > updated.hosts;
+    if (!isMost) updated.lost -= doubtful;
     const matters = updated.lost * HOSTS_PER_LOSS >= updated.hosts;
-    return matters && isExcess(updated, control) ? updated.lost : 0;
+    // The test assumes independent losses, but hosts are often switched off together. A release can kill them together too,
+    // so such losses need only one more, and none more right after the update.
+    const mayShareCause = !isMost && length > HOUR && isOneRound(hoursOfLosses);
+    const lost = updated.lost - (mayShareCause ? 1 : 0);
+    return matters && isExcess({ ...updated, lost }, control) ? updated.lost : 0;
   });
   return Math.max(...found);
 }
+
+/** The last checks of hosts that stop at one moment fall into one hour, or into two in a row. */
+const isOneRound = (hours: ReadonlySet<number>): boolean =>
+  hours.size > 0 && Math.max(...hours) - Math.min(...hours) <= 1;
 
 /** Adds up some series hour by hour, and also the hours that are a multiple of `cycle` apart. */
 function joined(series: readonly (readonly Losses[])[], cycle = Number.MAX_SAFE_INTEGER): Losses[] {

@@ -8,7 +8,7 @@ import { byAda } from "../testing/questions.js";
 import { isExcess } from "./index.js";
 
 const DAY = 1_440;
-const FLEET = { seed: 1, hosts: 200, publishedAt: DAY + 600 };
+const FLEET = { seed: 1, hosts: 200, publishedAt: DAY + 600, policy: { soak: 0 } };
 const LATE = { share: 1, after: 30 };
 
 test.each([
@@ -29,7 +29,11 @@ test.each(
     ["on the service's first day", { kills: LATE, publishedAt: 60 }, 30],
     [
       "on the first day, one in three",
-      { kills: { share: 0.3, after: 300 }, publishedAt: 600, policy: { maxUpdatesPerPeriod: 100 } },
+      {
+        kills: { share: 0.3, after: 300 },
+        publishedAt: 600,
+        policy: { soak: 0, maxUpdatesPerPeriod: 100 },
+      },
       200,
     ],
     ["after ten hours", { kills: { share: 1, after: 600 }, replaced: 0.05 }, 130],
@@ -58,7 +62,11 @@ test("losses withdraw a rollout's done, and after a resume they count no more", 
 });
 
 test("an operator's number of silent hosts is the least that halts", () => {
-  const { rollout } = runCrowd({ ...FLEET, kills: LATE, policy: { halt: { silent: 20 } } });
+  const { rollout } = runCrowd({
+    ...FLEET,
+    kills: LATE,
+    policy: { soak: 0, halt: { silent: 20 } },
+  });
   expect(rollout.status).toBe("halted");
   expect(rollout.comparison?.updated.lost).toBeGreaterThanOrEqual(20);
 });
@@ -69,6 +77,28 @@ test("hosts that were replaced before their turn are no stall", () => {
   expect(state.activity.filter(({ kind }) => kind === "rollout-stalled")).toEqual([]);
 });
 
+const SEEDS = [1, 2, 3, 4, 5];
+
+test.each([5, 12, 30])("by default, a release that kills late reaches two of %d hosts", (hosts) => {
+  for (const seed of SEEDS) {
+    const { rollout, harmed } = runCrowd({ seed, hosts, publishedAt: 60, kills: LATE });
+    expect([rollout.status, harmed]).toEqual(["halted", 2]);
+  }
+});
+
+test.each([
+  [3, "done"],
+  [6, "halted"],
+])(
+  "if %d of 15 hosts stop together hours after their update, the rollout is %s",
+  (hosts, status) => {
+    const publishedAt = 7 * DAY;
+    const retired = { at: publishedAt + 480, hosts };
+    for (const seed of SEEDS)
+      expect(runCrowd({ seed, hosts: 15, publishedAt, retired }).rollout.status).toBe(status);
+  },
+);
+
 const goodRollouts = fc
   .record({
     seed: fc.nat(),
@@ -76,8 +106,9 @@ const goodRollouts = fc
     publishedAt: fc.noBias(fc.integer({ min: 60, max: 4 * DAY })),
     policy: fc.constantFrom(
       {},
+      { soak: 0 },
       { maxUpdatesPerPeriod: 10 },
-      { safeMode: false, maxUpdatesPerPeriod: 999_999 },
+      { soak: 0, safeMode: false, maxUpdatesPerPeriod: 999_999 },
     ),
     replaced: fc.constantFrom(0, 0.02, 0.05, 0.3),
     sleepers: fc.constantFrom(0, 0.05, 0.3),

@@ -33,6 +33,8 @@ export interface Crowd {
   readonly failedDownloads?: number;
   /** The release kills hosts so long after their boot. */
   readonly kills?: { readonly share: number; readonly after: number; readonly platform?: string };
+  /** So many hosts are switched off for good. */
+  readonly retired?: { readonly at: number; readonly hosts: number };
   /** The service is down; with `share`, so many of the hosts cannot reach it. */
   readonly outage?: { readonly from: number; readonly to: number; readonly share?: number };
 }
@@ -105,6 +107,7 @@ export function runCrowd(crowd: Crowd, until: number = crowd.publishedAt + 7 * D
   for (let seat = 0; seat < crowd.hosts; seat++) resume(live(seat));
   for (; now < until; now++) {
     if (now === publishedAt) ask(byAda(FLATCAR.publish(NEW)));
+    if (now === crowd.retired?.at) seats.fill("", 0, crowd.retired.hosts);
     const isDown = isOut() && outage?.share === undefined;
     if ((now % 5 === 0 || now === outage?.to) && !isDown) ask({ kind: "tick" });
     if (happens((replaced * crowd.hosts) / DAY))

@@ -17,6 +17,7 @@ export interface Judged {
 
 const policyOf = ({ groups }: Story, group: number): NebraskaPolicy => ({
   ...DEFAULT_POLICY,
+  soak: 0,
   ...groups[group]?.policy,
 });
 

@@ -9,7 +9,8 @@ import { Badge, Facts } from "./layout.js";
 /** A policy in words. */
 export function PolicyFacts({ policy }: { policy: NebraskaPolicy }): ReactNode {
   const { waves, throttle, halt = {}, maxUpdatesPerPeriod: max } = policy;
-  const isExposed = useSession().overview.mode === "service" && needsSlowStart(policy);
+  const isReal = useSession().overview.mode === "service";
+  const isExposed = isReal && needsSlowStart(policy);
   const rules = [
     halt.failures !== undefined && counted(halt.failures, "failed host"),
     halt.rate !== undefined && `${shareText(halt.rate)} failed updates`,
@@ -43,7 +44,14 @@ export function PolicyFacts({ policy }: { policy: NebraskaPolicy }): ReactNode {
         "Update timeout": exactDuration(policy.updateTimeout),
         "Safe mode": policy.safeMode && "one host at a time until the release has worked",
         Stage: policy.stage,
-        "Soak time": policy.soak && exactDuration(policy.soak),
+        "Soak time": policy.soak
+          ? exactDuration(policy.soak)
+          : isReal && (
+              <>
+                <Badge tone="warn">recommended</Badge> A release that fails late can reach every
+                host.
+              </>
+            ),
         "Silent hosts": policy.keepsPlaces && "keep their places",
         "Office hours":
           policy.officeHours && `Monday to Friday, 9:00 to 17:00 (${policy.timezone})`,

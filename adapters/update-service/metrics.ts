@@ -119,7 +119,7 @@ const GAUGES: Readonly<Record<string, Metric>> = {
     ],
   ),
   compared_silent: perComparison(
-    "Those of them that fell silent.",
+    "Those of them that fell silent or keep rebooting.",
     ["side"],
     ({ updated, others }) => [
       [updated.lost, "updated"],

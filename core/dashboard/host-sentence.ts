@@ -44,6 +44,8 @@ export const HOST_SENTENCES: Readonly<
       compareNebraskaVersions(version, offered) === 0
         ? `Runs ${version}, the release of its group`
         : `Runs ${version}, which is newer than its group's ${offered}; no host is downgraded`;
+    const boots = host.unexpectedBoots?.count ?? 0;
+    if (boots > 1) return [`${runs}; it has rebooted ${boots} times without an update`];
     return [
       host.refusal === null ? runs : `${runs}; its reboot was refused, because ${host.refusal}`,
     ];

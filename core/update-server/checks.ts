@@ -152,7 +152,7 @@ export function askService(
   // The service doesn't register a host without a version.
   const version = refusal === null ? request.version : "";
   const known = records.hosts.get(machineId);
-  if (known !== undefined) noteBoot(step, scope, machineId, known, request.bootId);
+  if (known !== undefined) noteBoot(step, scope, known, request);
   const own = { ...request, appId: app.id, track: group.track, version };
   const { facts, response } =
     step.decided === undefined
@@ -171,7 +171,7 @@ export function askService(
   }
   if (instance === undefined) return response;
   const host = hostRecord(step, scope, instance.host);
-  if (known === undefined) noteBoot(step, scope, machineId, host, request.bootId);
+  if (known === undefined) noteBoot(step, scope, host, request);
   if (platform && platform !== host.platform) host.platform = interned(platform);
   if (firstVersion && firstVersion !== host.firstVersion)
     host.firstVersion = interned(firstVersion);

@@ -1,5 +1,12 @@
 import type { Micros } from "../kernel/index.js";
-import { type Instance, placeOf, type ServiceFact, unregister } from "../update/index.js";
+import {
+  type Instance,
+  type OmahaRequest,
+  placeOf,
+  type ServiceFact,
+  unregister,
+} from "../update/index.js";
+import { countBoot } from "./control-group/index.js";
 import { followDownload } from "./downloads.js";
 import { historyOf, packHistory } from "./history.js";
 import { halted, watchRollouts } from "./rollouts.js";
@@ -44,8 +51,26 @@ export function hostRecord({ now }: Step, { records }: AppScope, host: string): 
 const BOOTS_KEPT = 16;
 const MARK_LENGTH = 8;
 
-/** Notices clones with one machine id, because no machine returns to an earlier boot. What was inferred of them is undone. */
+/** Notes the boot that a request comes from. For a known host, call it before the service gets the request. */
 export function noteBoot(
+  step: Step,
+  scope: GroupScope,
+  host: HostRecord,
+  request: OmahaRequest,
+): void {
+  const { machineId, bootId, version } = request;
+  const before = host.bootMarks;
+  markBoot(step, scope, machineId, host, bootId);
+  if (before === undefined || before === host.bootMarks) countBoot(host, "same", step.now);
+  else {
+    const instance = scope.app.instances.get(machineId);
+    const isExpected = instance?.updateInProgress || instance?.version !== version;
+    countBoot(host, isExpected ? "expected" : "unexpected", step.now);
+  }
+}
+
+/** Notices clones with one machine id, because no machine returns to an earlier boot. What was inferred of them is undone. */
+function markBoot(
   { state }: Step,
   { group }: GroupScope,
   id: string,

@@ -1,16 +1,21 @@
-/** Halts a release whose hosts fall silent. */
+/** Halts a release whose hosts fall silent or keep rebooting. */
 
+import type { Micros } from "../kernel/index.js";
 import type { Group, NebraskaPolicy } from "../update/index.js";
 import {
   compareRelease,
   comparisonText,
   isLostAfterUpdate,
+  isMostLost,
   isSleeper,
+  loopsSinceUpdate,
+  lossText,
   WATCHED_FOR,
 } from "./control-group/index.js";
-import { lossLimit, outcomesOf, triersWith } from "./promotion.js";
+import { killsPlatform, lossLimit, outcomesOf, triersWith } from "./promotion.js";
 import { halted } from "./rollouts.js";
 import { isGone, MISSED_AFTER } from "./silence.js";
+import type { Comparison } from "./state.js";
 import { type AppScope, type RolloutScope, rolloutScopes, type Step } from "./step.js";
 
 /** The fewest losses at which the comparison halts a release. A single one is no rate. */
@@ -30,13 +35,27 @@ export function judgeByControlGroup(step: Step, inApp: AppScope): void {
     for (const { rollout } of rollouts) rollout.comparison = comparison;
     const lost = ({ group }: RolloutScope): number => lostIn.get(group.id) ?? 0;
     const [blamed] = rollouts
-      .filter((scope) => lost(scope) > 0 && excess >= haltingLosses(scope.group.policy))
+      .filter((scope) => lost(scope) > 0)
+      .filter(
+        (scope) => excess >= haltingLosses(scope.group.policy) || hasLostMost(scope, comparison),
+      )
       .sort((a, b) => lost(b) - lost(a));
     if (blamed !== undefined && decided === undefined && !inApp.records.stops?.has(version))
       halted(step, blamed, "silent", comparisonText(comparison));
     if (rollouts.some(({ rollout }) => rollout.haltReason === "silent"))
       markLost(step, inApp, version);
   }
+}
+
+/** A small fleet, or one with a short history, can lose all hosts, or all of a platform, before a test rules out chance. */
+function hasLostMost(scope: RolloutScope, comparison: Comparison): boolean {
+  const { status, version } = scope.rollout;
+  const least = haltingLosses(scope.group.policy);
+  if (status === "done" && comparison.updated.lost >= least && isMostLost(comparison)) return true;
+  return comparison.byPlatform.some(
+    ({ platform, updated: { hosts, lost } }) =>
+      lost >= least && 2 * lost > hosts && killsPlatform(scope, version, platform),
+  );
 }
 
 /** The hosts for whose loss a release has halted must not show as done. */
@@ -58,51 +77,60 @@ function isWatched({ now }: Step, { rollout }: RolloutScope): boolean {
   return now <= last + 2 * WATCHED_FOR;
 }
 
-/** Halts a release after which more hosts have fallen silent or failed than have worked, overall or with one payload. This needs no control group. */
+/** Halts a release after which more hosts were lost or have failed than have worked, overall or with one payload. This needs no control group. */
 export function judgeSilence(step: Step, inApp: AppScope): void {
   const lost = rolloutScopes(step.state, inApp)
-    // Hosts that keep their places hold the rollout back by themselves.
-    .filter(({ rollout, group }) => rollout.status === "running" && !group.policy.keepsPlaces)
+    .filter(({ rollout }) => rollout.status === "running")
     .map((scope) => ({ scope, ...lostOf(step, scope) }))
-    .filter(({ updating, soaking }) => updating + soaking > 0);
+    .filter(({ updating, soaking, rebooting }) => updating + soaking + rebooting > 0);
   const blamed = new Set<string>();
   for (const { scope } of lost) {
     const { version } = scope.rollout;
-    const outnumber = (groups: readonly Group[]): boolean => {
+    const tally = (groups: readonly Group[]) => {
       const own = lost.filter(
         ({ scope: { group, rollout } }) => rollout.version === version && groups.includes(group),
       );
       const { failed, ended } = outcomesOf(groups, version);
-      const late = own.reduce((sum, { soaking }) => sum + soaking, 0);
+      const rebooting = own.reduce((sum, each) => sum + each.rebooting, 0);
+      const late = own.reduce((sum, { soaking }) => sum + soaking, rebooting);
       const losses = own.reduce((sum, { updating }) => sum + updating, failed + late);
-      return losses >= lossLimit(scope.group.policy) && losses > ended - failed - late;
+      return { losses, rebooting, worked: ended - failed - late };
     };
     const sets = [[...inApp.app.groups.values()], triersWith(scope, version)];
-    if (blamed.has(version) || !sets.some(outnumber)) continue;
+    const found = sets
+      .map(tally)
+      .find(({ losses, worked }) => losses >= lossLimit(scope.group.policy) && losses > worked);
+    if (blamed.has(version) || found === undefined) continue;
     blamed.add(version);
-    halted(step, scope, "silent");
+    const { losses, rebooting, worked } = found;
+    // The reason alone would send the operator looking for silent hosts.
+    const evidence = lossText({ lost: rebooting, hosts: losses + worked }, rebooting);
+    halted(step, scope, "silent", rebooting > 0 ? evidence : undefined);
   }
 }
 
-/** Counts the hosts that have fallen silent with a release since its rollout began or was resumed. */
+/** Counts the hosts that were lost with a release since its rollout began or was resumed. */
 function lostOf(
   step: Step,
   { group, records, rollout }: RolloutScope,
-): Record<"updating" | "soaking", number> {
+): Record<"updating" | "soaking" | "rebooting", number> {
   const { policy, trials } = group;
   const { soak = 0 } = policy;
   const trial = trials.get(rollout.version);
-  const lost = { updating: 0, soaking: 0 };
+  const lost = { updating: 0, soaking: 0, rebooting: 0 };
+  // Silent hosts that keep their places hold the rollout back by themselves.
+  const isSilent = (heardAt: Micros): boolean =>
+    !policy.keepsPlaces && isGone(step, policy, heardAt);
   for (const heardAt of trial?.open.values() ?? []) {
-    if (!isGone(step, policy, heardAt)) break;
+    if (!isSilent(heardAt)) break;
     lost.updating++;
   }
-  for (const id of (soak > 0 && trial?.ended) || []) {
+  for (const id of trial?.ended ?? []) {
     const host = records.hosts.get(id);
-    if (host === undefined || isSleeper(host)) continue;
+    if (host === undefined || trial?.failed.has(id)) continue;
     const { heardAt, updatedAt = 0 } = host;
-    if (!trial?.failed.has(id) && heardAt < updatedAt + soak && isGone(step, policy, heardAt))
-      lost.soaking++;
+    if (loopsSinceUpdate(host)) lost.rebooting++;
+    else if (!isSleeper(host) && heardAt < updatedAt + soak && isSilent(heardAt)) lost.soaking++;
   }
   return lost;
 }

@@ -13,6 +13,7 @@ import {
   UNCOUNTED_UPDATES,
   updateStats,
 } from "../update/index.js";
+import { loopsSinceUpdate } from "./control-group/index.js";
 import { DEFAULT_HALT } from "./defaults.js";
 import { CHECK_ROUND, isGone } from "./silence.js";
 import { awaitsSurvivors } from "./slow-start.js";
@@ -73,6 +74,28 @@ export function lossLimit({ halt }: NebraskaPolicy): number {
   return halt?.silent ?? Math.max(DEFAULT_HALT.failures, halt?.failures ?? 0);
 }
 
+/** Whether a payload that works elsewhere has worked on no host of a platform, and has lost enough of them for a halt. */
+export function killsPlatform(scope: GroupScope, version: string, platform = ""): boolean {
+  if (platform === "") return false;
+  const { app, group, records } = scope;
+  const isOnIt = (id: string): boolean => records.hosts.get(id)?.platform === platform;
+  const trials = [...app.groups.values()].flatMap((each) => each.trials.get(version) ?? []);
+  const limit = Math.max(DEFAULT_HALT.failures, lossLimit(group.policy));
+  let lost = 0;
+  for (const { open } of trials) {
+    // Hosts that are lost are the first ones.
+    for (const id of open.keys()) {
+      if (lost >= limit || app.instances.get(id)?.isLost !== true) break;
+      if (isOnIt(id)) lost++;
+    }
+  }
+  if (lost < limit) return false;
+  for (const { ended, failed } of trials) {
+    for (const id of ended) if (isOnIt(id) && !failed.has(id)) return false;
+  }
+  return hasPayloadWorked(scope, version);
+}
+
 /** The rollouts of the same release that must pass before this one grants anything. */
 export function earlierStages(state: ServerState, scope: RolloutScope): RolloutScope[] {
   const own = scope.group.policy.stage ?? Infinity;
@@ -104,7 +127,10 @@ export function holdOf(
     if (awaitsSoak(state, { ...scope, rollout }, host, now)) return "soaking";
     if (awaitsSurvivors({ ...scope, rollout }, host)) return "slow-start";
   }
-  return hasEnoughTriers(scope, next, host) ? "release-untried" : null;
+  const isSpared =
+    !app.instances.get(host)?.updateInProgress &&
+    killsPlatform(scope, next.version, records.hosts.get(host)?.platform);
+  return isSpared || hasEnoughTriers(scope, next, host) ? "release-untried" : null;
 }
 
 function awaitsSoak(
@@ -124,13 +150,21 @@ function awaitsSoak(
   // If the first host fails, vanishes or leaves the group, another one takes its turn, until they are enough for a halt.
   const trial = group.trials.get(rollout.version);
   const isHere = (id: string): boolean => app.instances.get(id)?.groupId === group.id;
-  const ended = [...(trial?.ended ?? [])].filter(isHere);
+  // One survivor and one loss neither open the rollout nor halt it, so a further host must decide.
+  const hasSurvived = (id: string): boolean => {
+    const record = records.hosts.get(id);
+    if (record === undefined || trial?.failed.has(id) || loopsSinceUpdate(record)) return false;
+    return record.heardAt >= (record.updatedAt ?? Infinity) + soak;
+  };
+  const ended = [...(trial?.ended ?? [])].filter((id) => isHere(id) && !hasSurvived(id));
   const others = [...ended, ...(trial?.open.keys() ?? [])].filter((id) => id !== host);
   if (others.length >= lossLimit(group.policy)) return true;
   return ended.some((id) => {
-    const heardAt = records.hosts.get(id)?.heardAt;
-    if (heardAt === undefined || trial?.failed.has(id)) return false;
-    return group.policy.keepsPlaces === true || !isGone({ state, now }, group.policy, heardAt);
+    const record = records.hosts.get(id);
+    if (record === undefined || trial?.failed.has(id) || loopsSinceUpdate(record)) return false;
+    return (
+      group.policy.keepsPlaces === true || !isGone({ state, now }, group.policy, record.heardAt)
+    );
   });
 }
 
@@ -180,7 +214,7 @@ function hasEnoughTriers(
 interface Evidence {
   /** They run it, and were heard of after its soak time. */
   good: number;
-  /** They got it, and fell silent before that. */
+  /** They got it, and fell silent before that or keep rebooting. */
   lost: number;
   failed: number;
   /** They are yet to update or to soak, and `firstTurn` is their earliest wave. */
@@ -213,17 +247,16 @@ export function evidenceOf(
   };
   for (const instance of app.instances.values()) {
     if (instance.groupId !== group.id) continue;
-    const {
-      createdAt,
-      heardAt,
-      updatedAt = -Infinity,
-    } = records.hosts.get(instance.host) as HostRecord;
+    const host = records.hosts.get(instance.host) as HostRecord;
+    const { createdAt, heardAt, updatedAt = -Infinity } = host;
     const standing = standingOf(state.service, app, instance, now);
     const hasGot = instance.lastUpdateVersion === rollout.version;
     const isSoaking = hasGot && instance.status === "Complete" && heardAt < updatedAt + soak;
     const isAway = !keepsPlaces && isGone(step, policy, heardAt);
     const isNew = createdAt > rollout.startedAt + grace && heardAt - createdAt <= grace + soak;
+    const isRebooting = hasGot && instance.lastGranted >= group.resumedAt && loopsSinceUpdate(host);
     if (isAway && hasGot && (isSoaking || instance.updateInProgress)) found.lost++;
+    else if (standing === "done" && isRebooting) found.lost++;
     else if (standing === "failed" && (!isAway || blamed?.has(instance.host))) found.failed++;
     else if (standing === "silent" && hasGot && instance.status === "Error") found.lost++;
     else if (standing === "silent" && !isSoaking && !instance.updateInProgress) continue;

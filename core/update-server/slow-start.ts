@@ -2,7 +2,7 @@
 
 import type { Micros } from "../kernel/index.js";
 import { type Instance, type NebraskaPolicy, UNCOUNTED_UPDATES } from "../update/index.js";
-import { isSleeper } from "./control-group/index.js";
+import { isSleeper, loopsSinceUpdate } from "./control-group/index.js";
 import { CHECK_ROUND, isGone, MISSED_AFTER, silenceOf } from "./silence.js";
 import type { HostRecord, Rollout } from "./state.js";
 import type { RolloutScope, Step } from "./step.js";
@@ -47,7 +47,8 @@ export function countRoom(step: Step, { app, group, records, rollout }: RolloutS
     if (instance.groupId !== group.id || !hasBegun(instance, rollout)) continue;
     const host = records.hosts.get(instance.host) as HostRecord;
     const { heardAt, updatedAt = Infinity } = host;
-    if (instance.version === rollout.version && heardAt >= updatedAt + SURVIVED_AFTER) survivors++;
+    const hasSurvived = heardAt >= updatedAt + SURVIVED_AFTER && !loopsSinceUpdate(host);
+    if (instance.version === rollout.version && hasSurvived) survivors++;
     else if (policy.keepsPlaces && instance.updateInProgress) atRisk++;
     // The comparison with the control group has an hour to halt the release, before others replace the lost hosts.
     else if (!isGone(step, policy, heardAt + CHECK_ROUND)) {

@@ -144,6 +144,8 @@ export interface HostRecord extends Created {
   updatedAt?: Micros;
   /** The ends of its last boot IDs, the newest last. */
   bootMarks?: string;
+  /** Its current series of boots that no update explains, with the times at which the first and the last showed. */
+  unexpectedBoots?: { readonly count: number; readonly since: Micros; readonly until: Micros };
   /** It has returned to an earlier boot, so several machines have its id. */
   isShared?: true;
   /** The longest recent silence from which it has returned. */
@@ -212,7 +214,7 @@ export interface Rollout {
   comparison?: Comparison;
 }
 
-/** So many of some hosts have fallen silent. */
+/** So many of some hosts have fallen silent, or keep rebooting. */
 export type SilentHosts = Readonly<Record<"hosts" | "lost", number>>;
 
 /** So many hosts fell silent within a time at risk, which is summed over the hosts. */
@@ -220,6 +222,8 @@ export type Losses = Readonly<Record<"lost" | "minutes", number>>;
 
 /** The hosts that got a release, and the others, since its rollouts began or were resumed. */
 export interface Comparison extends Readonly<Record<"updated" | "others", SilentHosts>> {
+  /** So many of the lost updated hosts keep rebooting. Absent if none does. */
+  readonly rebooting?: number;
   /** Hosts that are known to sleep, and are left out. */
   readonly sleepers: number;
   /** The platforms on which updated hosts fell silent, the worst first. */

@@ -131,7 +131,7 @@ export const DENIALS = {
     next: "The service's overview names them.",
   },
   "release-untried": {
-    why: "the release has worked on no host yet, and enough hosts are trying it",
+    why: "the release has worked on no host like this one yet, and enough hosts are trying it",
     next: "One of them has to succeed.",
   },
 } as const satisfies Rows;

@@ -75,6 +75,7 @@ function comparisonJson(comparison: Comparison): Json {
   return {
     text: comparisonText(comparison),
     ...sides(comparison),
+    ...(comparison.rebooting && { rebooting: comparison.rebooting }),
     sleepers: comparison.sleepers,
     by_platform: comparison.byPlatform.map((row) => ({ platform: row.platform, ...sides(row) })),
   };

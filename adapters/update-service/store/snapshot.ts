@@ -34,7 +34,7 @@ function rowOf(instance: Instance, record: HostRecord) {
     [createdAt, alias, isRenamed, address, heardAt, denial, refusal, boots, offers, record.history],
     [instance.isLost ?? false, record.isShared ?? false, record.updatedAt ?? null],
     [record.platform ?? "", record.firstVersion ?? "", record.bootMarks ?? ""],
-    [record.absence ?? null, instance.awaitsReboot ?? false],
+    [record.absence ?? null, instance.awaitsReboot ?? false, record.unexpectedBoots ?? null],
   ] as const;
 }
 
@@ -48,7 +48,7 @@ function hostOf(row: Row): readonly [Instance, HostRecord] {
   // Format 1 lacks the last three parts, and the first release with format 2 lacks the last one.
   const [isLost, isShared, updatedAt] = row[3] ?? [false, false, null];
   const [platform, firstVersion, bootMarks] = row[4] ?? ["", "", ""];
-  const [absence, awaitsReboot] = row[5] ?? [null, false];
+  const [absence, awaitsReboot, unexpectedBoots] = row[5] ?? [null, false, null];
   return [
     {
       host,
@@ -80,6 +80,7 @@ function hostOf(row: Row): readonly [Instance, HostRecord] {
       ...(updatedAt !== null && { updatedAt }),
       ...(isShared && { isShared }),
       ...(absence && { absence }),
+      ...(unexpectedBoots && { unexpectedBoots }),
     },
   ];
 }

@@ -60,8 +60,10 @@ export function compareRelease(
   const lostIn = new Map<string, number>();
   for (const { groupId, updated } of hit)
     lostIn.set(groupId, (lostIn.get(groupId) ?? 0) + updated.lost);
+  const rebooting = total(cohorts, (cohort) => cohort.rebooting);
   const comparison: Comparison = {
     ...countsOf(cohorts),
+    ...(rebooting > 0 && { rebooting }),
     sleepers: total(cohorts, ({ sleepers }) => sleepers),
     byPlatform: platforms
       .map((platform) => ({

@@ -4,6 +4,7 @@ import { MINUTE, stepInPlace } from "../../kernel/index.js";
 import { runs, sampled } from "../../kernel/testing/sample.js";
 import { updateServer } from "../index.js";
 import { type Crowd, runCrowd } from "../testing/fleet/crowd.js";
+import { NEW } from "../testing/fleet/story.js";
 import { byAda } from "../testing/questions.js";
 import { isExcess } from "./index.js";
 
@@ -98,6 +99,48 @@ test.each([
       expect(runCrowd({ seed, hosts: 15, publishedAt, retired }).rollout.status).toBe(status);
   },
 );
+
+const crashing = (version: string, request: number) => (version === NEW ? `${request}` : "old");
+
+test.each([{}, { keepsPlaces: true }])(
+  "a crash loop halts a release at two hosts, with %j",
+  (policy) => {
+    for (const seed of SEEDS) {
+      const { state } = runCrowd({ seed, hosts: 20, publishedAt: 60, policy, bootId: crashing });
+      expect(state.activity.at(-1)?.text).toContain("halted: 2 of 2 updated hosts kept rebooting");
+    }
+  },
+);
+
+test.each<[string, NonNullable<Crowd["bootId"]>]>([
+  ["reboot twice", (version, request) => crashing(version, Math.min(request, 2))],
+  ["reboot a few times a day", (version, request) => crashing(version, Math.floor(request / 10))],
+  ["are clones", (version, request) => crashing(version, request % 3)],
+  ["crashed before the release too", (version, request) => `${version}${request}`],
+])("hosts that %s halt nothing", (_, bootId) => {
+  expect(runCrowd({ seed: 1, hosts: 6, publishedAt: 600, bootId }).rollout.status).toBe("done");
+});
+
+test.each<[string, Partial<Crowd>]>([
+  ["fell silent", { kills: { share: 1, after: 300 } }],
+  ["kept rebooting", { bootId: crashing }],
+])("done is withdrawn without any history if most hosts %s", (how, defect) => {
+  const policy = { soak: 0, safeMode: false, maxUpdatesPerPeriod: 5 };
+  const { state } = runCrowd({ seed: 1, hosts: 5, publishedAt: 60, policy, ...defect });
+  expect(state.activity.slice(-2)).toMatchObject([
+    { kind: "rollout-done" },
+    { kind: "rollout-halted", text: expect.stringContaining(`of 5 updated hosts ${how}`) },
+  ]);
+});
+
+test("a release that doesn't boot on one platform halts within three hosts, whichever is first", () => {
+  const kills = { share: 0.4, after: 0, platform: "vmware" };
+  for (let seed = 1; seed <= 10; seed++) {
+    const { rollout, harmed } = runCrowd({ seed, hosts: 20, publishedAt: 60, kills });
+    expect(rollout.status).toBe("halted");
+    expect(harmed).toBeLessThanOrEqual(3);
+  }
+});
 
 const goodRollouts = fc
   .record({

@@ -1,10 +1,20 @@
-import type { Losses } from "../state.js";
+import { MINUTE } from "../../kernel/index.js";
+import type { Comparison, Losses } from "../state.js";
+import { WATCHED_FOR } from "./lifetime.js";
 
 /** The chance of a false alarm in one test. A rollout has several tests every few minutes, which mostly see the same losses. */
 const FALSE_ALARM = 1e-4;
 
 /** A release must multiply the usual losses by more than this, because no two sets of hosts are quite alike. */
 const TOLERATED_RATIO = 1.5;
+
+/** Whether most updated hosts are lost. That needs no control group, unless it shows that hosts are short-lived anyway. */
+export function isMostLost({ updated, usual }: Comparison): boolean {
+  // A single loss is no rate.
+  const rate = usual.lost < 2 ? 0 : usual.lost / Math.max(1, usual.minutes);
+  const expected = updated.hosts * rate * (WATCHED_FOR / MINUTE);
+  return 2 * updated.lost > updated.hosts && updated.lost > 2 * expected;
+}
 
 /**
  * Whether the updated hosts have lost too many for chance. If both sets had the same rate, each loss would fall to a set by its

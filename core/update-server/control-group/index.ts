@@ -6,6 +6,7 @@
  */
 
 export { compareRelease } from "./compare.js";
-export { isExcess } from "./excess.js";
+export { countBoot, loopsSinceUpdate } from "./crashes.js";
+export { isExcess, isMostLost } from "./excess.js";
 export { isLostAfterUpdate, isSleeper, LOST_AFTER, noteReturn, WATCHED_FOR } from "./lifetime.js";
-export { comparisonText } from "./words.js";
+export { comparisonText, lossText } from "./words.js";

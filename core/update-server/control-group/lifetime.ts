@@ -5,6 +5,7 @@ import type { Instance, NebraskaPolicy } from "../../update/index.js";
 import { MISSED_AFTER, silenceOf } from "../silence.js";
 import type { HostRecord } from "../state.js";
 import type { Step } from "../step.js";
+import { loopingSince } from "./crashes.js";
 
 type Moment = Pick<Step, "state" | "now">;
 
@@ -40,6 +41,8 @@ export interface Lifetime {
   /** When it was lost. Otherwise the latest time at which a loss would be known by now. */
   readonly end: Micros;
   readonly isLost: boolean;
+  /** It is lost to a crash loop, and not to silence. */
+  readonly isRebooting?: true;
   /** From the grant of its last update to the first request with that release. Null without an update, or if that has failed. */
   readonly update: { readonly from: Micros; readonly to: Micros } | null;
 }
@@ -58,7 +61,11 @@ export function lifetimeOf(
   const end = Math.min(heardAt, now - patienceWith(host)) + LOST_AFTER;
   if (updateInProgress) return { end, isLost, update: { from, to: Infinity } };
   const hasUpdated = updatedAt >= from && version === lastUpdateVersion;
-  return { end, isLost, update: hasUpdated ? { from, to: updatedAt } : null };
+  const update = hasUpdated ? { from, to: updatedAt } : null;
+  const since = loopingSince(host);
+  // A loop from before the update says nothing about the release, and must not hide a later silence.
+  if (isLost || since === null || since < updatedAt) return { end, isLost, update };
+  return { end: since, isLost: true, isRebooting: true, update };
 }
 
 /** Whether a host has fallen silent during its last update, or soon enough after it to count against the release. */
@@ -68,6 +75,8 @@ export function isLostAfterUpdate(
   instance: Instance,
   host: HostRecord,
 ): boolean {
-  const { end, isLost, update } = lifetimeOf(moment, policy, instance, host);
-  return isLost && !isSleeper(host) && update !== null && end <= update.to + WATCHED_FOR;
+  const { end, isLost, isRebooting, update } = lifetimeOf(moment, policy, instance, host);
+  return (
+    isLost && !isRebooting && !isSleeper(host) && update !== null && end <= update.to + WATCHED_FOR
+  );
 }

@@ -1,12 +1,20 @@
 import { counted, formatCount } from "../../words/index.js";
-import type { Comparison } from "../state.js";
+import type { Comparison, SilentHosts } from "../state.js";
 
 const MINUTES_PER_DAY = 1_440;
+
+/** Such as "2 of 3 updated hosts kept rebooting". */
+export function lossText({ lost, hosts }: SilentHosts, rebooting = 0): string {
+  const ways = [];
+  if (rebooting === 0 || rebooting < lost) ways.push("fell silent");
+  if (rebooting > 0) ways.push("kept rebooting");
+  return `${formatCount(lost)} of ${counted(hosts, "updated host")} ${ways.join(" or ")}`;
+}
 
 /** Such as "7 of 31 updated hosts fell silent, all on vmware; of the others, 2 of 969". */
 export function comparisonText(comparison: Comparison): string {
   const { updated, others, usual } = comparison;
-  const own = `${formatCount(updated.lost)} of ${counted(updated.hosts, "updated host")} fell silent${platformText(comparison)}`;
+  const own = lossText(updated, comparison.rebooting) + platformText(comparison);
   // Near the end of a rollout, the others are mostly those that were gone before their turn.
   if (others.hosts - others.lost >= updated.hosts)
     return `${own}; of the others, ${formatCount(others.lost)} of ${formatCount(others.hosts)}`;

@@ -282,7 +282,7 @@ export type DenialReason =
   | "soaking"
   | "slow-start"
   | "payload-unusable"
-  /** The payload has worked on no host yet, and enough hosts of any group are trying it. */
+  /** The payload has worked on no host yet, or on none of this platform, and enough hosts of any group are trying it. */
   | "release-untried";
 
 /** What a caller that knows all groups and the hosts' histories says about a request. */

@@ -33,6 +33,8 @@ export interface Crowd {
   readonly failedDownloads?: number;
   /** The release kills hosts so long after their boot. */
   readonly kills?: { readonly share: number; readonly after: number; readonly platform?: string };
+  /** The boot ID of each host's n-th request with a version. By default it boots once into each. */
+  readonly bootId?: (version: string, request: number) => string;
   /** So many hosts are switched off for good. */
   readonly retired?: { readonly at: number; readonly hosts: number };
   /** The service is down; with `share`, so many of the hosts cannot reach it. */
@@ -66,10 +68,10 @@ export function runCrowd(crowd: Crowd, until: number = crowd.publishedAt + 7 * D
     const wakesAt = nextBetween(dice, 420, 600);
     const awakeFor = happens(crowd.sleepers) ? nextBetween(dice, 360, 600) : DAY;
     const platform = (isAffected && kills?.platform) || "qemu";
-    let [version, diesAt] = [OLD, Infinity];
+    let [version, diesAt, requests] = [OLD, Infinity, 0];
     const send = (event?: OmahaEvent): boolean => {
       if (seats[seat] !== id || now > diesAt || (isCutOff && isOut())) return false;
-      const question = omaha(id, version, event, version);
+      const question = omaha(id, version, event, crowd.bootId?.(version, requests++) ?? version);
       const answer = ask({ ...question, contact: { ...question.contact, platform } });
       return answer !== undefined && "updateCheck" in answer && answer.updateCheck?.status === "ok";
     };
@@ -86,7 +88,7 @@ export function runCrowd(crowd: Crowd, until: number = crowd.publishedAt + 7 * D
         else {
           send({ type: 3, result: 1 });
           yield after(5, 5);
-          version = NEW;
+          [version, requests] = [NEW, 0];
           if (isAffected && kills) [diesAt, harmed] = [now + kills.after, harmed + 1];
           yield after(4, 14);
           continue;

@@ -15,11 +15,10 @@ export interface Judged {
   readonly violations: readonly string[];
 }
 
-const policyOf = ({ groups }: Story, group: number): NebraskaPolicy => ({
-  ...DEFAULT_POLICY,
-  soak: 0,
-  ...groups[group]?.policy,
-});
+function policyOf({ groups }: Story, group: number): NebraskaPolicy {
+  const { soak, ...plain } = DEFAULT_POLICY;
+  return { ...plain, ...groups[group]?.policy };
+}
 
 const has = ({ incidents }: Story, kind: string): boolean =>
   incidents.some(([, incident]) => incident === kind);

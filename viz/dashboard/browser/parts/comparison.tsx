@@ -24,7 +24,7 @@ export function ComparisonTable({
     })),
   ];
   return (
-    <Section title="Hosts that fell silent">
+    <Section title={`Hosts that fell silent${comparison.rebooting ? " or keep rebooting" : ""}`}>
       <Table
         rows={rows}
         keyOf={({ key }) => key}

@@ -8,7 +8,7 @@ import {
 } from "../../adapters/files/input/index.js";
 import { INVARIANTS, type InvariantMode, MEANINGS } from "../../core/cluster/index.js";
 import type { Diagnostic, Parsed } from "../../core/kernel/index.js";
-import { drawFaultPlan, keepFaults, readFaultIds } from "../../sim/faults/index.js";
+import { drawFaultPlan, keepFaults, readFaultIds, withoutExtras } from "../../sim/faults/index.js";
 import {
   BUGS,
   counterfactual,
@@ -128,7 +128,7 @@ export function planOptions(command: Command): Command {
   return command
     .option(
       "--faults <ids>",
-      "inject only these faults of the seed's plan, such as 3,7 or 0-4 (none: no faults)",
+      "inject only these faults of the seed's plan, such as 3,7 or 0-4 (or none, or all)",
     )
     .addOption(
       new Option(
@@ -220,12 +220,23 @@ export interface PlanFlags {
 }
 
 /** The fault plan of a run: the one drawn from the seed, a part of it, or the one in `--fault-plan`. */
-export function choosePlan(scenario: Scenario, seed: number, flags: PlanFlags): FaultPlan {
+export function choosePlan(
+  scenario: Scenario,
+  seed: number,
+  flags: PlanFlags & { readonly program?: string },
+): FaultPlan {
   if (flags.faultPlan !== undefined) {
     return accept(parseFaultPlan(flags.faultPlan, "--fault-plan", scenario));
   }
   const drawn = drawFaultPlan(scenario, seed);
-  if (flags.faults === undefined) return drawn;
+  if (flags.faults === undefined) {
+    // A saved command must repeat its run, although the default faults of programs have grown.
+    const { faults } = scenario;
+    const hasDefaults =
+      flags.program !== undefined && faults.kind === "budget" && faults.budget.optional === true;
+    return hasDefaults ? withoutExtras(drawn) : drawn;
+  }
+  if (flags.faults === "all") return drawn;
   if (flags.faults === "none") return NO_FAULTS;
   return accept(keepFaults(drawn, accept(readFaultIds(flags.faults))));
 }

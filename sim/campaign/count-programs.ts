@@ -8,7 +8,13 @@ import {
 } from "../../core/view/index.js";
 import type { ClaimSite } from "../faults/index.js";
 import { IO_AT_LOAD, UNCALLED_EXPORT } from "../simulation/index.js";
-import { addCalls, addEndings, type TestedEnding, type TestedProgram } from "./tested.js";
+import {
+  addCalls,
+  addEndings,
+  addPoints,
+  type TestedEnding,
+  type TestedProgram,
+} from "./tested.js";
 
 type Counts = { -readonly [Field in keyof TestedProgram]: TestedProgram[Field] };
 
@@ -63,6 +69,9 @@ export class ProgramCounter {
         noteWarning(program, textOf(fields, "text"));
         process.lastLine = textOf(fields, "text").trim() || lastLine;
         return;
+      case "program.struck":
+        program.points = addPoints(program.points, [{ name: textOf(fields, "point"), struck: 1 }]);
+        return;
       case "program.ended":
         program.endings = addEndings(program.endings, [endingOf(fields, this.#seed, lastLine)]);
     }
@@ -72,6 +81,12 @@ export class ProgramCounter {
   communicated(host: string, unit: string): void {
     const process = this.#processes.get(`${host} ${unit}`);
     if (process !== undefined) process.program.communicated++;
+  }
+
+  /** Notes a point of I/O at which a fault could strike. */
+  reachedPoint(host: string, unit: string, name: string): void {
+    const program = this.#processes.get(`${host} ${unit}`)?.program;
+    if (program !== undefined) program.points = addPoints(program.points, [{ name, struck: 0 }]);
   }
 
   /** The word of the last claim up to a time; null if there was none. */

@@ -272,6 +272,10 @@ class Findings implements RunObserver {
     this.programs.communicated(host, unit);
   }
 
+  reachedPoint(host: string, unit: string, point: string): void {
+    this.programs.reachedPoint(host, unit, point);
+  }
+
   /** Makes a violated property the only finding. Others came later in the same second, or it would not have been evaluated. */
   blame(property: Broken): void {
     this.#broken = [property];

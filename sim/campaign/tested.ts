@@ -45,6 +45,8 @@ export interface TestedProgram {
   readonly hasUncalledExport?: true;
   /** The calls, with their places, that packages made while they loaded and that are not simulated. Absent if there is none. */
   readonly ioAtLoad?: readonly string[];
+  /** The points at which it changed a file or sent, such as `write log-*`, and how often a fault struck there. Absent if there is none. */
+  readonly points?: readonly { readonly name: string; readonly struck: number }[];
   /** A process that lives until the end of its run is not among them. */
   readonly endings: readonly TestedEnding[];
 }
@@ -143,6 +145,21 @@ export function addCalls(one: readonly string[] | undefined, other: readonly str
   return [...new Set([...(one ?? []), ...other])].sort().slice(0, CALLS_MAX);
 }
 
+/** The names of files may be random, so that each run has new points. */
+const POINTS_MAX = 1000;
+
+type Points = NonNullable<TestedProgram["points"]>;
+
+/** Joins two lists of `points`. */
+export function addPoints(one: Points | undefined, other: Points): Points {
+  return merge(
+    one ?? [],
+    other,
+    ({ name }) => name,
+    (a, b) => sum(a, b, ["struck"]),
+  ).slice(0, POINTS_MAX);
+}
+
 function addPrograms(one: TestedProgram, other: TestedProgram): TestedProgram {
   const endings = addEndings(one.endings, other.endings);
   return {
@@ -151,6 +168,7 @@ function addPrograms(one: TestedProgram, other: TestedProgram): TestedProgram {
     ...(other.upgrades && { upgrades: (one.upgrades ?? 0) + other.upgrades }),
     ...(other.rollbacks && { rollbacks: (one.rollbacks ?? 0) + other.rollbacks }),
     ...(other.ioAtLoad && { ioAtLoad: addCalls(one.ioAtLoad, other.ioAtLoad) }),
+    ...(other.points && { points: addPoints(one.points, other.points) }),
     endings,
   };
 }

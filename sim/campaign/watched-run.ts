@@ -22,6 +22,7 @@ export class WatchedRun {
       ...observer,
       skipsHosts: false,
       communicated: (host, unit) => observer?.communicated?.(host, unit),
+      reachedPoint: (host, unit, point) => observer?.reachedPoint?.(host, unit, point),
       record: (record) => {
         observer?.record(record);
         if (this.monitor === undefined) opening.push(record);

@@ -23,6 +23,8 @@ import { FaultLimiter } from "./limits.js";
 /** Attempts to draw a fault within the limits, before it is left out. */
 const DRAWS_MAX = 50;
 
+const HALF_PPM = 500_000;
+
 /**
  * Returns the fault plan of a seed: the scenario's explicit plan, or one drawn from its budget.
  *
@@ -64,11 +66,23 @@ export function wantedFaults(
   });
 }
 
-/** Draws the kinds of faults that a seed has: half of them, rounded up. */
+/**
+ * Draws the kinds of faults that a seed has: half of them, rounded up. Half of the seeds have all extra kinds too. The others
+ * have none, because frequent restarts hide the bugs that a restart repairs.
+ */
 function drawSwarm({ allowances }: FaultBudget, seed: number): ReadonlySet<FaultKind["kind"]> {
-  const order = permutation(createGenerator(seed, "faults/swarm"), allowances.length);
-  const kept = order.slice(0, Math.ceil(allowances.length / 2));
-  return new Set(kept.flatMap((i) => allowances[i]?.kind ?? []));
+  const usual = allowances.filter((each) => !faultRow(each).isExtra);
+  const order = permutation(createGenerator(seed, "faults/swarm"), usual.length);
+  const kept = order.slice(0, Math.ceil(usual.length / 2)).flatMap((i) => usual[i] ?? []);
+  if (usual.length === 0 || chance(createGenerator(seed, "faults/swarm/extra"), HALF_PPM)) {
+    kept.push(...allowances.filter((each) => faultRow(each).isExtra));
+  }
+  return new Set(kept.map(({ kind }) => kind));
+}
+
+/** Returns the plan that a seed had before the extra kinds joined the default faults. */
+export function withoutExtras({ faults }: FaultPlan): FaultPlan {
+  return faultPlan(faults.filter((fault) => !faultRow(fault).isExtra));
 }
 
 function drawWithin(

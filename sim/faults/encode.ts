@@ -67,7 +67,7 @@ export function keepFaults(plan: FaultPlan, ids: readonly number[]): Parsed<Faul
 
 /**
  * Returns the flag that reproduces a fault plan: `--faults 3,7` if it is a part of the seed's plan, otherwise
- * `--fault-plan '[…]'` with the whole plan. Returns null if it is the seed's plan.
+ * `--fault-plan '[…]'` with the whole plan. Returns null if the seed alone gives it.
  */
 export function faultFlag(scenario: Scenario, drawn: FaultPlan, plan: FaultPlan): string | null {
   const [option, value] = faultOption(scenario, drawn, plan);
@@ -75,7 +75,7 @@ export function faultFlag(scenario: Scenario, drawn: FaultPlan, plan: FaultPlan)
   return option === "--faults" ? `${option} ${value}` : `${option} '${value}'`;
 }
 
-/** The same as words of a command line, without quotes. There are none if the plan is the seed's own. */
+/** The same as words of a command line, without quotes. There are none if the seed alone gives the plan. */
 export function faultOption(
   scenario: Scenario,
   drawn: FaultPlan,
@@ -85,7 +85,9 @@ export function faultOption(
   if (!plan.faults.every((fault) => texts.has(JSON.stringify(fault)))) {
     return ["--fault-plan", writeFaultPlan(scenario, plan)];
   }
-  if (plan.faults.length === drawn.faults.length) return [];
+  // `run --program` has the extra kinds only if the flag names them.
+  const hasExtras = plan.faults.some((fault) => faultRow(fault).isExtra);
+  if (plan.faults.length === drawn.faults.length && !hasExtras) return [];
   return ["--faults", writeFaultIds(plan.faults.map((fault) => fault.id))];
 }
 

@@ -11,7 +11,7 @@
  */
 
 export { drawFrom } from "../scenario/index.js";
-export { drawFaultPlan, wantedFaults } from "./draw.js";
+export { drawFaultPlan, wantedFaults, withoutExtras } from "./draw.js";
 export {
   faultFlag,
   faultOption,

@@ -15,6 +15,8 @@ export type ProgramAct =
     }
   /** The first data of a process has passed over a connection. It is no fact, because stored logs must repeat. */
   | { readonly kind: "communicated"; readonly host: string; readonly unit: string }
+  /** A process has reached a point of I/O for the first time. It is no fact either. */
+  | { readonly kind: "point"; readonly host: string; readonly unit: string; readonly point: string }
   | { readonly kind: "fact"; readonly host: string; readonly fact: string; readonly data: unknown }
   | {
       readonly kind: "exit";

@@ -20,6 +20,8 @@ export interface RunObserver {
   trace?(node: NodeIndex, event: TraceEvent): void;
   /** @internal Called once for each process of a program that exchanges data with a peer. Logs do not contain that. */
   communicated?(host: string, unit: string): void;
+  /** @internal Called once for each point of I/O that a process reaches. Logs do not contain that. */
+  reachedPoint?(host: string, unit: string, point: string): void;
 }
 
 /** Options of a `Simulation`. */

@@ -364,6 +364,10 @@ export class Simulation implements World, ConcludedRun {
       this.#observer?.communicated?.(act.host, act.unit);
       return;
     }
+    if (act.kind === "point") {
+      this.#observer?.reachedPoint?.(act.host, act.unit, act.point);
+      return;
+    }
     this.#journal.endAction();
     switch (act.kind) {
       case "send":

@@ -21,9 +21,9 @@ test("without etcd only the programs have hosts, and each default fault strikes"
   const { faults } = await ticking
     .eventually("all run", (now) => now.programs.length === 3)
     .check({ seeds: 10, tested: true });
-  // The program sends nothing.
+  // The program sends and writes nothing.
   const missed = faults.filter(({ struck }) => struck === 0).map(({ kind }) => kind);
-  expect(missed.sort()).toEqual(["delay-writes", "lose-replies"]);
+  expect(missed.sort()).toEqual(["crash-at-call", "delay-writes", "kill-at-call", "lose-replies"]);
 });
 
 test.each([

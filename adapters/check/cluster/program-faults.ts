@@ -43,6 +43,15 @@ export function programFaults(
       restart: "50%",
     },
   };
+  const atCall = {
+    count: "3..5",
+    for: "8s..20s",
+    hosts,
+    units: running,
+    visit: [1, 1, 1, 2, 3],
+    times: "2..5",
+    restart: "25%",
+  };
   return {
     budget: {
       from: writeDuration(from),
@@ -72,6 +81,8 @@ export function programFaults(
       "lose-replies": { count: "1..2", for: "1s..12s", reset: "50%", hosts },
       "delay-writes": { count: "1..2", for: "1s..12s", hosts },
       ...(hasEtcd ? ofEtcd : {}),
+      "kill-at-call": atCall,
+      "crash-at-call": atCall,
     },
   };
 }

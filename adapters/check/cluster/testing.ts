@@ -8,13 +8,13 @@ import { type Cluster, type ClusterOptions, cluster } from "./index.js";
 export const small = (options: ClusterOptions = {}): Cluster =>
   cluster({ hosts: 1, duration: "12s", faults: "none", ...options });
 
-/** A small cluster with one copy of `app.mjs`, whose file lasts until the test ends. */
-export function withProgram(text: string, options: ClusterOptions = {}): Cluster {
+/** A small cluster with copies of `app.mjs`, whose file lasts until the test ends. */
+export function withProgram(text: string, options: ClusterOptions = {}, copies = 1): Cluster {
   const folder = mkdtempSync(join(tmpdir(), "orrery-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const path = join(folder, "app.mjs");
   writeFileSync(path, text);
-  return small(options).program("app.service", path, { copies: 1 });
+  return small(options).program("app.service", path, { copies });
 }
 
 /** A program that makes these claims every second. */

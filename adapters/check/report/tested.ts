@@ -83,7 +83,7 @@ function rolloutLines(programs: readonly TestedProgram[]): string[] {
   return upgrades === "" ? [] : [`versions: ${upgrades}; ${rollbacks || "no rollback"}`];
 }
 
-function programLines({ name, started, said, endings }: TestedProgram): string[] {
+function programLines({ name, started, said, endings, points }: TestedProgram): string[] {
   const ways = new Map<string, number>();
   for (const ending of endings) {
     const way = wayOf(ending);
@@ -93,7 +93,14 @@ function programLines({ name, started, said, endings }: TestedProgram): string[]
   return [
     `${name}: ${counted(started, "process", "processes")} made ${counted(said, "claim")}; ${ended}`,
     ...limited(endings.flatMap(errorLines)).map((line) => `  ${line}`),
+    ...(points === undefined ? [] : [`  ${pointLine(points)}`]),
   ];
+}
+
+function pointLine(points: NonNullable<TestedProgram["points"]>): string {
+  const missed = points.filter(({ struck }) => struck === 0).map(({ name }) => `"${name}"`);
+  const share = `${points.length - missed.length} of ${counted(points.length, "I/O point")}`;
+  return `faults struck at ${share}${missed.length === 0 ? "" : `; not at ${limited(missed).join(", ")}`}`;
 }
 
 function wayOf({ reason, detail }: TestedEnding): string {

@@ -26,6 +26,7 @@ const FAULTS: Readonly<Record<string, Words>> = {
   "clock-step": ({ host, number }) =>
     `the clock of ${host} jumped ${number("by") < 0 ? "back " : ""}by ${formatDuration(Math.abs(number("by")))}`,
   crash: ({ host, data }) => `${host} lost power${data.loseDisk === true ? " and its disk" : ""}`,
+  "crash-at-call": waited("cut the power at a call"),
   "cut-copy": ({ host }) => `${host} was cut off from etcd`,
   "damaged-log": ({ host }) => `the etcd log of ${host} was damaged`,
   "delay-writes": ({ host }) => `the writes of ${host} were held back`,
@@ -35,8 +36,8 @@ const FAULTS: Readonly<Record<string, Words>> = {
   "finalize-fails": ({ host }) => `${host} became unable to finalize updates`,
   "isolate-member": ({ host, names }) =>
     `${host} was cut off from ${names.isWithoutMember(host) ? "etcd" : "the other members"}`,
-  "kill-after-write": ({ host, text, data }) =>
-    `a fault ${data.restart === true ? "restarted" : "watched"} ${text("unit")} on ${host}, to kill it after a write`,
+  "kill-after-write": waited("kill it after a write"),
+  "kill-at-call": waited("kill it at a call"),
   "drop-replies-to-copy": ({ host }) => `the replies to ${host} were lost`,
   "kill-copy": ({ host }) => `${host} was killed and stayed down`,
   link: ({ data, list, number }) =>
@@ -53,6 +54,12 @@ const FAULTS: Readonly<Record<string, Words>> = {
   "slow-disk": ({ host, data }) => `the disk of ${host} became slow${delayOf(data)}`,
   "update-down": () => "the update service was down",
 };
+
+/** The words for a fault that waits for a program. */
+function waited(purpose: string): Words {
+  return ({ host, text, data }) =>
+    `a fault ${data.restart === true ? "restarted" : "watched"} ${text("unit")} on ${host}, to ${purpose}`;
+}
 
 /** ` (50 ms to 150 ms of delay)`; "" for a fault without a delay. */
 function delayOf(fault: Fields): string {

@@ -78,6 +78,13 @@ export const PROGRAM_NETWORK = {
       return `${host}'s connection to ${text("peer")} ${what} ${when ?? "right after its"} ${text("method")}`;
     },
   },
+  "program.struck": {
+    about: "A fault killed a program, or cut its power, just before a call",
+    sentence: ({ host, text }) => {
+      const what = text("by") === "crash-at-call" ? "lost power" : "was killed";
+      return `${host} ${what} just before "${text("call")}"${text("place") && ` at ${text("place")}`}`;
+    },
+  },
 } satisfies Readonly<Record<string, Row>>;
 
 /** What a power loss has done to a file, as a predicate of its host. */

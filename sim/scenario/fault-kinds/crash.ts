@@ -2,7 +2,8 @@ import { defineFault } from "./define.js";
 import { flag, share } from "./parameters.js";
 import { HOST } from "./targets.js";
 
-const ALL_PPM = 1_000_000;
+/** A share of 100 %. */
+export const ALL_PPM = 1_000_000;
 
 /** Power loss. The host boots when the fault ends. */
 export const crash = defineFault({

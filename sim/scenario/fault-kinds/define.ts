@@ -31,6 +31,11 @@ interface Behaviour<F> {
   readonly mayLast?: true;
   /** Its hosts may lose their presence in fleet although they run, which invariants then excuse. */
   readonly silences?: true;
+  /**
+   * It joined the default faults after users had saved seeds. A swarm draws such kinds apart from the others, so that those
+   * keep their IDs, hosts and times.
+   */
+  readonly isExtra?: true;
   /** Begins the fault. Returns the function that ends it. */
   begin(fault: F & Timed, world: Stage): () => void;
   /**
@@ -48,7 +53,7 @@ interface Behaviour<F> {
   hasTarget?(fault: F, host: HostState): boolean;
   /** For a fault that waits for a program: whether a fact about its host, some time `after` it began, shows that it struck. */
   isEffect?(
-    fault: F,
+    fault: F & Timed,
     fact: { readonly kind: string; readonly fields: Fields; readonly after: Micros },
   ): boolean;
 }

@@ -9,7 +9,8 @@ import { defineFault } from "./define.js";
 import { amount, option, type Parameter, writeUnit } from "./parameters.js";
 import { HOST } from "./targets.js";
 
-const unit: Parameter<string, readonly string[]> = {
+/** The unit that a fault kills. */
+export const unit: Parameter<string, readonly string[]> = {
   key: "unit",
   budgetKey: "units",
   plan: unitGlob.describe("Unit to kill, such as etcd2.service, or a glob for a running one"),
@@ -26,7 +27,7 @@ const unit: Parameter<string, readonly string[]> = {
 const isGlob = (fault: { readonly unit: string }): boolean => /[*?[]/.test(fault.unit);
 
 /** Chooses a unit that matches and runs on this host. */
-function find(
+export function find(
   fault: { readonly id: number; readonly unit: string },
   { power, systemd }: HostState,
 ): { readonly unit: string } | null {

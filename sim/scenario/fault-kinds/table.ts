@@ -1,3 +1,4 @@
+import { crashAtCall, killAtCall } from "./at-call.js";
 import { badCertificate } from "./bad-certificate.js";
 import { clockDrift } from "./clock-drift.js";
 import { clockStep } from "./clock-step.js";
@@ -54,6 +55,8 @@ const TABLE = [
   outOfMemory,
   hang,
   stopUnit,
+  killAtCall,
+  crashAtCall,
 ] as const;
 
 type FaultOf<Row> = Row extends FaultRow<infer F> ? F : never;

@@ -1,4 +1,5 @@
 import {
+  factSentence,
   faultSentence,
   formatDuration,
   listNames,
@@ -6,7 +7,7 @@ import {
   plural,
   textOf,
 } from "../../../core/view/index.js";
-import type { Timeline } from "../../timeline/index.js";
+import type { LoggedFact, Timeline } from "../../timeline/index.js";
 import type { Disturbance } from "../disturbances.js";
 import type { Clause, Deed } from "./clause.js";
 
@@ -28,8 +29,45 @@ const WORDS: Readonly<Record<string, (one: Disturbance, length: string) => Deed>
     fields.reset === true
       ? { its: "connection was reset after a write" }
       : `got no replies to writes${length}`,
-  "kill-after-write": ({ fields }) => (fields.restart === true ? "was restarted" : ""),
+  "kill-after-write": restarted,
+  "kill-at-call": restarted,
+  "crash-at-call": restarted,
 };
+
+function restarted({ fields }: Disturbance): Deed {
+  return fields.restart === true ? "was restarted" : "";
+}
+
+/** Enough for a death and another one during the recovery. */
+const STRIKES_MAX = 2;
+
+function strikesOf(faults: readonly Disturbance[], facts: readonly LoggedFact[]): LoggedFact[] {
+  const ids = faults.map(({ fields }) => fields.id);
+  return facts.filter(({ kind, data }) => kind === "program.struck" && ids.includes(data.fault));
+}
+
+/** False for a fault that has only waited for a call. */
+export function hasActed(one: Disturbance, facts: readonly LoggedFact[]): boolean {
+  return (
+    !one.kind.endsWith("-at-call") ||
+    one.fields.restart === true ||
+    strikesOf([one], facts).length > 0
+  );
+}
+
+/** The last calls at which these faults ended a process. */
+export function strikeClauses(
+  { names }: Timeline,
+  faults: readonly Disturbance[],
+  facts: readonly LoggedFact[],
+): Clause[] {
+  return strikesOf(faults, facts)
+    .slice(-STRIKES_MAX)
+    .map((fact) => {
+      const text = factSentence(fact, names).replace(`${fact.host} `, "");
+      return { who: fact.host, text, facts: [fact] };
+    });
+}
 
 /** The hosts that a fault is about: of a partition, the smaller side. */
 export function victimsOf({ hosts, others }: Disturbance): readonly string[] {

@@ -6,13 +6,13 @@ import type { Problem, Story, StoryStep } from "../problems/problem.js";
 import { stepOf } from "../step.js";
 import { type Clause, claimOf, joinClauses, type Scene, shortened, whoOf } from "./clause.js";
 import { EFFECTS, killsAfterWrites } from "./effects.js";
-import { faultClauses, victimsOf } from "./faults.js";
+import { faultClauses, hasActed, strikeClauses, victimsOf } from "./faults.js";
 import { type Change, changeClauses, changeText, rolloutIn, versionsText } from "./versions.js";
 import { type PropertyVerdict, verdictIn } from "./violation.js";
 
 const KINDS = [
   ..."started said printed signalled ended wrote read call-failed".split(" "),
-  ..."watching disconnected request interrupted".split(" "),
+  ..."watching disconnected request interrupted struck".split(" "),
   ..."file-emptied file-failed file-lost".split(" "),
 ]
   .map((kind) => `program.${kind}`)
@@ -48,7 +48,9 @@ export function storyOfProperty(timeline: Timeline, problem: Problem): Story {
   const verdict = verdictIn(timeline.header);
   const facts = factsUpTo(timeline, problem.from);
   const claims = verdict === null ? [] : blamed(verdict, facts);
-  const all = disturbances(timeline).filter(({ from }) => from <= problem.from);
+  const all = disturbances(timeline).filter(
+    (one) => one.from <= problem.from && hasActed(one, facts),
+  );
   const faults = all.length <= FAULTS_MAX ? all : likeliest(all, problem);
   const rollout = rolloutIn(facts);
   const from = Math.min(
@@ -65,6 +67,7 @@ export function storyOfProperty(timeline: Timeline, problem: Problem): Story {
   const clauses = [
     ...faults.flatMap((one) => faultClauses(timeline, one)),
     ...killsAfterWrites(faults, facts),
+    ...strikeClauses(timeline, faults, facts),
     ...changeClauses(rollout, [...problem.names, ...effects.map(({ who }) => who)]),
     ...effects,
     ...(verdict?.claims?.length ? [] : claimClauses(facts, claims, effects.length > 0, from)),

@@ -80,6 +80,10 @@ const OPERATED: Readonly<Record<string, Predicate>> = {
 /** A fault or an operator cut its power since it last booted. */
 const powerCut: Rule = (timeline, { host, index }) => {
   const booted = lastOn(timeline, host, index, "host.up")?.index ?? -1;
+  const struck = lastOn(timeline, host, index, "program.struck");
+  if (struck?.data.by === "crash-at-call" && struck.index > booted) {
+    return did(host, "lost power", "power-loss", struck);
+  }
   const crash = disturbances(timeline).findLast(({ kind, hosts, fact }) => {
     return kind === "crash" && hosts.includes(host) && fact.index <= index;
   });

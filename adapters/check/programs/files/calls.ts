@@ -3,7 +3,7 @@ import fs from "node:fs";
 import { dirname, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { outside, type Process } from "../runtime/index.js";
-import { type Disk, highestMissing, type OpenFile } from "./disk.js";
+import { type Disk, highestMissing, modeOf, type OpenFile } from "./disk.js";
 
 type Call = (disk: Disk, owner: Process, ...given: never[]) => unknown;
 type Options = Readonly<Record<string, unknown>>;
@@ -193,3 +193,9 @@ export const CALLS: Readonly<Record<string, Call>> = {
   fsync: sync,
   fdatasync: sync,
 };
+
+/** Whether a function changes or syncs files. */
+export function changes(name: string, [first, second]: readonly unknown[]): boolean {
+  if (name === "open") return modeOf(second).writes;
+  return name === "write" ? first !== 1 && first !== 2 : !Object.hasOwn(LOOKS, name);
+}

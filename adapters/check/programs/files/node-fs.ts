@@ -1,9 +1,8 @@
 /** Puts `node:fs` on the disks of hosts. Node's own streams work through these functions. */
 import fs from "node:fs";
 import { type Process, swap } from "../runtime/index.js";
-import { CALLS, LOOKS } from "./calls.js";
+import { CALLS, changes } from "./calls.js";
 import { Dir, deliver } from "./dir.js";
-import { modeOf } from "./disk.js";
 import { collected, fileHandle, readArguments } from "./file-handle.js";
 import { performLater, performNow, promised } from "./perform.js";
 import { PROCEDURES } from "./procedures.js";
@@ -12,12 +11,6 @@ import { PROCEDURES } from "./procedures.js";
 export const FILE_CALLS: readonly string[] = [...Object.keys(CALLS), ...Object.keys(PROCEDURES)];
 
 const always = (): boolean => true;
-
-/** Whether a synchronous function would change the real machine. */
-function changes(name: string, [first, second]: readonly unknown[]): boolean {
-  if (name === "open") return modeOf(second).writes;
-  return name === "write" ? first !== 1 && first !== 2 : !Object.hasOwn(LOOKS, name);
-}
 
 function withCallback(name: string): (owner: Process, ...given: unknown[]) => void {
   return (owner, ...all) => {

@@ -1,10 +1,33 @@
 import type { Process } from "../runtime/index.js";
-import { CALLS } from "./calls.js";
+import { CALLS, changes } from "./calls.js";
 import { Disks } from "./disks.js";
 import { TooMuchCopied } from "./overlay.js";
 import { type Procedure, procedureOf } from "./procedures.js";
+import { subjectOf } from "./subjects.js";
 
 type Step = ReturnType<Procedure["next"]>;
+
+/** So many calls of a struck process fail in a row, and then as many return nothing. */
+const FAILURES_MAX = 100;
+
+const callsAfterStrike = new WeakMap<Process, number>();
+
+/** Only an error can unwind a process, but a loop that retries after any error would never end its turn. */
+function unwind(owner: Process): void {
+  const calls = callsAfterStrike.get(owner) ?? 0;
+  callsAfterStrike.set(owner, calls + 1);
+  if (calls % (2 * FAILURES_MAX) < FAILURES_MAX) throw new Error("the process was killed");
+}
+
+/** Lets a fault end the process before a system call. */
+function survives(
+  owner: Process,
+  [name, ...given]: readonly [string, ...unknown[]],
+  place?: string,
+): boolean {
+  const subject = subjectOf(owner, name, given);
+  return subject === null ? owner.struckBy === null : owner.survives(name, subject, place);
+}
 
 /** Makes the call of a step, and returns the next step. */
 function take(
@@ -27,7 +50,10 @@ function take(
 export function performNow(owner: Process, name: string, given: readonly unknown[]): unknown {
   const procedure = procedureOf(name, given);
   let step = procedure.next();
-  while (step.done !== true) step = take(owner, procedure, step.value);
+  while (step.done !== true) {
+    if (!survives(owner, step.value)) return unwind(owner);
+    step = take(owner, procedure, step.value);
+  }
   return step.value;
 }
 
@@ -39,11 +65,13 @@ export function performLater(
   done: (error: unknown, result?: unknown) => void,
 ): void {
   const procedure = procedureOf(name, given);
+  const place = changes(name, given) && owner.mayBeStruck ? owner.placeOfCall() : "";
   const schedule = (call: readonly [string, ...unknown[]]): void => {
     const release = owner.keepAlive();
     const latency = Disks.of(owner).latency(/^f(?:data)?sync$/.test(call[0]));
     owner.enter(() => {
       release();
+      if (!survives(owner, call, place)) return;
       let step: Step;
       try {
         step = take(owner, procedure, call);

@@ -1,7 +1,7 @@
 import fs from "node:fs";
 import { optionsOf } from "./calls.js";
 
-/** The system calls of one function of `node:fs`. If it is asynchronous, a process can end between any two of them. */
+/** The system calls of one function of `node:fs`. A process can end between any two of them. */
 export type Procedure = Generator<readonly [call: string, ...given: unknown[]], unknown, unknown>;
 
 function* withOpen(

@@ -1,8 +1,30 @@
 import type { Traffic } from "../../../../sim/scenario/index.js";
 import type { End } from "./tcp.js";
 
-/** Lets the active faults reset or silence a connection at a moment of a request. @param client - the client's end */
+/** Lets the active faults strike the sender or the connection at a moment of a request. @param client - the client's end */
 export function intercept<Message>(
+  client: End<Message>,
+  phase: Traffic["phase"],
+  method: string,
+  isWrite: boolean,
+): void {
+  if (phase === "watching" || senderSurvives(client, phase, method))
+    interrupt(client, phase, method, isWrite);
+}
+
+/** Lets a fault end the process that is about to send. `End.send` then drops what it sends. */
+export function senderSurvives<Message>(
+  client: End<Message>,
+  phase: "request" | "reply",
+  method: string,
+): boolean {
+  const subject = method.replace(/\?.*/, "");
+  if (phase === "request") return client.owner.survives("send", subject);
+  return client.peer?.owner.survives("reply to", subject) ?? true;
+}
+
+/** Lets the active faults reset or silence a connection. */
+export function interrupt<Message>(
   client: End<Message>,
   phase: Traffic["phase"],
   method: string,

@@ -190,6 +190,7 @@ class DatagramSocket extends EventEmitter {
 
   #transmit(bytes: Buffer, to: Address): void {
     const owner = this.#owner;
+    if (!owner.survives("send", "datagram")) return;
     const { run } = owner;
     const ip = to.ip === LOOPBACK ? LOOPBACK : owner.address;
     const from = { ...addressInfo({ ip, port: this.#local?.port ?? 0 }), size: bytes.length };

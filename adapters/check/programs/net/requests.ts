@@ -1,5 +1,5 @@
 import type { Micros } from "../../../../core/kernel/index.js";
-import { intercept } from "./intercept.js";
+import { interrupt, senderSurvives } from "./intercept.js";
 import type { End } from "./tcp.js";
 
 const REQUEST_LINE = /^([A-Z]+) (\S+) HTTP\/1\.[01]\r\n/;
@@ -23,12 +23,13 @@ export function clientWrites(client: End<Buffer>, bytes: Buffer): void {
   conversations.set(client, conversation);
   const [, method, path = ""] = REQUEST_LINE.exec(bytes.toString("latin1", 0, LINE_MAX)) ?? [];
   conversation.isHttp ||= method !== undefined;
-  if (method === undefined && (conversation.isHttp || conversation.asked.length > 0)) return;
   const asked = {
     method: method ?? "data",
     path: path.slice(0, PATH_MAX),
     sent: client.owner.run.at,
   };
+  if (!senderSurvives(client, "request", nameOf(asked))) return;
+  if (method === undefined && (conversation.isHttp || conversation.asked.length > 0)) return;
   conversation.asked.push(asked);
   offer(client, "request", asked);
 }
@@ -37,7 +38,11 @@ export function clientWrites(client: End<Buffer>, bytes: Buffer): void {
 export function serverWrites(client: End<Buffer>, bytes: Buffer): void {
   const conversation = conversations.get(client);
   const asked = conversation?.asked[0];
-  if (conversation === undefined || asked === undefined) return;
+  if (conversation === undefined || asked === undefined) {
+    client.peer?.owner.survives("send", "data");
+    return;
+  }
+  if (!senderSurvives(client, "reply", nameOf(asked))) return;
   if (conversation.isHttp) {
     const status = STATUS_LINE.exec(bytes.toString("latin1", 0, 12))?.[1];
     if (status === undefined) return;
@@ -51,11 +56,11 @@ export function serverWrites(client: End<Buffer>, bytes: Buffer): void {
   offer(client, "reply", asked);
 }
 
-function offer(
-  client: End<Buffer>,
-  phase: "request" | "reply",
-  { method, path }: Conversation["asked"][number],
-): void {
-  const isWrite = !["GET", "HEAD", "OPTIONS"].includes(method);
-  intercept(client, phase, `${method} ${path}`.trimEnd(), isWrite);
+type Asked = Conversation["asked"][number];
+
+const nameOf = ({ method, path }: Asked): string => `${method} ${path}`.trimEnd();
+
+function offer(client: End<Buffer>, phase: "request" | "reply", asked: Asked): void {
+  const isWrite = !["GET", "HEAD", "OPTIONS"].includes(asked.method);
+  interrupt(client, phase, nameOf(asked), isWrite);
 }

@@ -179,6 +179,7 @@ export class End<Message> {
 
   /** Closes this end with a reset, and drops what is unsent. */
   abort(): void {
+    if (this.owner.struckBy !== null) return;
     const { peer } = this;
     if (peer !== null && this.#isThere()) peer.#bounce("ECONNRESET");
     this.#state = "gone";
@@ -245,6 +246,9 @@ export class End<Message> {
 
   #push(segment: Segment<Message>, bytes: number): void {
     if (!this.#isThere()) return;
+    // The kernel still closes the connections of a killed process, unless the power is gone.
+    const { struckBy } = this.owner;
+    if (struckBy === "crash-at-call" || (struckBy !== null && segment.kind !== "fin")) return;
     const { at } = this.#kernels.run;
     const isFresh = this.#latest?.sent === at && at >= this.#silentUntil;
     const joined = this.#stalled ?? (isFresh ? this.#latest : null);

@@ -44,6 +44,10 @@ export interface Process {
   readonly unit: string;
   readonly pid: number;
   readonly isAlive: boolean;
+  /** The fault that has ended it at a call, if any. Its code may run on until the end of the turn, and must have no effect. */
+  readonly struckBy: "kill-at-call" | "crash-at-call" | null;
+  /** Whether a fault may strike a call that it begins now. Otherwise the costly `placeOfCall` is not needed. */
+  readonly mayBeStruck: boolean;
   /** Since when it is in a checkpoint; null if it is not. */
   readonly frozenAt: Micros | null;
   /**
@@ -58,6 +62,15 @@ export interface Process {
    * nothing that keeps it alive exits, as in Node.
    */
   keepAlive(): () => void;
+  /** The line of the program that makes the present call, such as `app.mjs:12`; "" if that is not known. */
+  placeOfCall(): string;
+  /**
+   * Lets a fault end the process just before a call, such as a `write` whose subject is the file `log`. Returns whether the
+   * call may happen.
+   *
+   * @param place - the result of `placeOfCall`, if the program made the call in an earlier turn
+   */
+  survives(call: string, subject: string, place?: string): boolean;
   /** Whether a package makes the present call as part of its loading. */
   isLoadingPackage(): boolean;
   /** Calls `task` in a later turn that still counts as that loading. */

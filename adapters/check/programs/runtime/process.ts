@@ -7,7 +7,8 @@ import { IO_AT_LOAD } from "../../../../sim/simulation/index.js";
 import type { Clock } from "../../../../sim/world/index.js";
 import type { Process, ProgramRun } from "./interfaces.js";
 import { deepError, firstPlace, framesOf, isUsers, originOfCall, placeOf } from "./place.js";
-import { swap, turn } from "./turn.js";
+import type { Points } from "./points.js";
+import { outside, swap, turn } from "./turn.js";
 
 /** How a process ended, as in the fact `program.ended`. */
 export type Ending =
@@ -30,6 +31,9 @@ export interface Task {
 
 /** The run, as its processes use it. */
 export interface ProcessRun extends ProgramRun {
+  readonly points: Points;
+  /** Tells the check of a point that a process has reached. */
+  reachedPoint(process: Process, point: string): void;
   add(at: Micros, task: Task): void;
   /** Lets no simulated time pass until real work is done, such as loading a module. */
   hold(work: Promise<unknown>): void;
@@ -65,6 +69,7 @@ export class SimulatedProcess implements Process {
   env: Record<string, string | undefined>;
   exitCode: number | undefined;
   isAlive = true;
+  struckBy: Process["struckBy"] = null;
   /** Number of timers and sockets that keep it alive. */
   references = 0;
   /** Since when it is in a checkpoint; null if it is not. */
@@ -75,6 +80,7 @@ export class SimulatedProcess implements Process {
   continuesLoad = false;
   /** The errors that packages got for I/O while they loaded. */
   readonly #refusedAtLoad = new WeakSet<object>();
+  readonly #reachedPoints = new Set<string>();
   #isExiting = false;
 
   /** @param path - of the program's file */
@@ -133,6 +139,35 @@ export class SimulatedProcess implements Process {
       // The end of a turn is where a process notices that nothing is left to do.
       if (--this.references === 0) this.enter(() => {});
     };
+  }
+
+  get mayBeStruck(): boolean {
+    return this.run.points.mayStrike(this);
+  }
+
+  placeOfCall(): string {
+    // Formatting a stack may read source maps.
+    return outside(() => placeOf(deepError(""), this.path));
+  }
+
+  survives(call: string, subject: string, place?: string): boolean {
+    if (!this.isAlive) return this.struckBy === null;
+    const { point, fault } = this.run.points.visit(this, call, subject);
+    if (!this.#reachedPoints.has(point)) this.run.reachedPoint(this, point);
+    this.#reachedPoints.add(point);
+    if (fault === undefined) return true;
+    this.#flush();
+    this.note("program.struck", {
+      fault: fault.id,
+      by: fault.kind,
+      call: `${call} ${subject}`,
+      point,
+      place: place ?? this.placeOfCall(),
+    });
+    // `end` follows when the fault has acted on the host, so that a power loss comes before the closing of files.
+    this.isAlive = false;
+    this.struckBy = fault.kind;
+    return false;
   }
 
   isLoadingPackage(): boolean {
@@ -225,14 +260,19 @@ export class SimulatedProcess implements Process {
   }
 
   end(ending: Ending): void {
+    const isByHost = ending.reason === "killed" || ending.reason === "host-down";
+    if (!this.isAlive && !(this.struckBy !== null && isByHost)) return;
+    this.#flush();
+    this.run.record(this.host, "program.ended", { unit: this.unit, pid: this.pid, ...ending });
+    this.isAlive = false;
+    this.run.ended(this, ending);
+  }
+
+  #flush(): void {
     for (const stream of ["out", "err"] as const) {
       const text = this.unfinished[stream];
       if (text !== "") this.note("program.printed", { stream, text });
     }
-    if (!this.isAlive) return;
-    this.note("program.ended", ending);
-    this.isAlive = false;
-    this.run.ended(this, ending);
   }
 }
 

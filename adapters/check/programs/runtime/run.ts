@@ -18,6 +18,7 @@ import {
 import { placeOfLoop, TURN_MS_MAX } from "./endless.js";
 import { switchGlobals } from "./globals.js";
 import type { Extension, Part, Process } from "./interfaces.js";
+import { Points } from "./points.js";
 import { type Ending, type ProcessRun, SimulatedProcess, type Task } from "./process.js";
 import { start } from "./start.js";
 import { strays } from "./strays.js";
@@ -51,6 +52,10 @@ export interface Checks {
 class OwnProcess extends SimulatedProcess {
   override note(): void {}
 
+  override survives(): boolean {
+    return true;
+  }
+
   override fail(error: unknown): void {
     this.run.schedule(this.run.at, () => {
       throw error;
@@ -66,6 +71,7 @@ export class Run implements ProcessRun {
   readonly simulation: Simulation;
   readonly seed: number;
   readonly processes = new Set<SimulatedProcess>();
+  readonly points = new Points();
 
   /** Called once for each time that the run reaches, after its last event and task. */
   onSettled: (at: Micros) => void = () => {};
@@ -113,6 +119,7 @@ export class Run implements ProcessRun {
           observer?.record(record);
         },
         communicated: (host, unit) => observer?.communicated?.(host, unit),
+        reachedPoint: (host, unit, point) => observer?.reachedPoint?.(host, unit, point),
       },
       outside: (from, packet) =>
         this.schedule(this.at, () => {
@@ -172,7 +179,15 @@ export class Run implements ProcessRun {
     if (this.#communicated.has(process)) return;
     this.#communicated.add(process);
     const { host, unit } = process;
-    const act = { kind: "communicated", host, unit } as const;
+    this.#tellObserver({ kind: "communicated", host, unit });
+  }
+
+  reachedPoint({ host, unit }: Process, point: string): void {
+    this.#tellObserver({ kind: "point", host, unit, point });
+  }
+
+  /** Such an act changes nothing in the simulation, so it need not wait for the end of the task. */
+  #tellObserver(act: ProgramAct): void {
     this.#acts.push([this.at, this.simulation.events, act]);
     this.simulation.act(act);
   }

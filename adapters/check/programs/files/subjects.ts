@@ -1,0 +1,25 @@
+import { basename } from "node:path";
+import type { Process } from "../runtime/index.js";
+import { changes, pathOf } from "./calls.js";
+import { Disks } from "./disks.js";
+
+/**
+ * Names the files that a system call changes or syncs, without their folders, which depend on the machine. Returns null for
+ * any other call: a death before it leaves the same files as one before the next change.
+ */
+export function subjectOf(owner: Process, call: string, given: readonly unknown[]): string | null {
+  if (!changes(call, given)) return null;
+  const [first] = given;
+  try {
+    if (typeof first === "number") {
+      const file = Disks.of(owner).file(owner, first, call);
+      if (file === undefined) return null;
+      return file.inode === null ? "folder" : basename(file.path);
+    }
+    const paths = given.slice(0, /^(?:rename|link|symlink)$/.test(call) ? 2 : 1).map(pathOf);
+    return paths.map((path) => (path === pathOf(".") ? "." : basename(path))).join(" to ");
+  } catch {
+    // The call itself rejects these arguments, with the right error.
+    return null;
+  }
+}

@@ -1,0 +1,111 @@
+/**
+ * Faults that end a program between two of its calls. Code takes no simulated time, so a fault at a time cannot fall
+ * there. The runtime of programs chooses the call and records `program.struck`; these rows then act on the host.
+ */
+import * as z from "zod";
+import { type NodeIndex, SECOND } from "../../../core/kernel/index.js";
+import { type Fields, fieldsOf } from "../../../core/view/index.js";
+import { countSpan, oneOrMore } from "../schema/fields.js";
+import * as json from "../schema/json-fields.js";
+import type { Stage } from "../stage.js";
+import { ALL_PPM } from "./crash.js";
+import { defineFault } from "./define.js";
+import { find, unit } from "./kill-process.js";
+import { amount, oneOf, option } from "./parameters.js";
+import { HOST } from "./targets.js";
+
+const CALL = "Glob for the call, such as rename *. Without it, the fault draws a point";
+const VISIT = "Which of the matching calls it strikes";
+const TIMES = "How many processes it strikes, one after another";
+const DRAW = "Number from which it draws its points";
+
+const positive = z.int().min(1);
+const lower = (value: number): number[] => (value > 1 ? [...new Set([1, value - 1])] : []);
+
+const parameters = {
+  unit,
+  call: {
+    ...oneOf("call", json.text, (glob) => (glob === "" ? null : JSON.stringify(glob))),
+    plan: z.string().default("").describe(CALL),
+    budget: oneOrMore(z.string()).prefault("").describe(CALL),
+  },
+  visit: {
+    ...oneOf("visit", positive, (visit) => (visit === 1 ? null : String(visit))),
+    plan: positive.default(1).describe(VISIT),
+    budget: oneOrMore(positive).prefault(1).describe(`${VISIT}; each fault draws one`),
+    simpler: lower,
+  },
+  times: {
+    ...amount(
+      "times",
+      positive.default(1).describe(TIMES),
+      countSpan.prefault(1).describe(TIMES),
+      String,
+    ),
+    simpler: lower,
+  },
+  restart: option("restart", "Whether it is killed first, so that the calls of its start count"),
+  draw: amount(
+    "draw",
+    z.int().min(0).default(0).describe(DRAW),
+    countSpan.prefault("0..9999").describe(DRAW),
+    String,
+  ),
+};
+
+interface Waiting {
+  readonly id: number;
+  readonly host: NodeIndex;
+  readonly unit: string;
+  readonly restart: boolean;
+}
+
+const common = {
+  on: HOST,
+  parameters,
+  shrinks: ["times", "restart", "visit"],
+  isExtra: true,
+  searches: () => true,
+  find,
+  isEffect: (
+    { id }: Pick<Waiting, "id">,
+    fact: { readonly kind: string; readonly fields: Fields },
+  ) => fact.kind === "program.struck" && fact.fields.fault === id,
+} as const;
+
+function kill(world: Stage, host: NodeIndex, unit: string): void {
+  world.deliver(host, { kind: "hold-unit", unit }, -1);
+  world.deliver(host, { kind: "release-unit", unit }, -1);
+}
+
+/** Calls `strike` with the unit of each process that the fault has stopped. Returns the function that ends this. */
+function awaitCalls(fault: Waiting, world: Stage, strike: (unit: string) => void): () => void {
+  if (fault.restart) kill(world, fault.host, fault.unit);
+  return world.listen((_host, kind, data) => {
+    if (kind !== "program.struck" || fieldsOf(data).fault !== fault.id) return;
+    // Not at once, because other listeners have not had this fact yet.
+    world.schedule(world.at, () => strike(String(fieldsOf(data).unit)));
+  });
+}
+
+/** SIGKILL at a call. systemd may restart the unit at once, so that the fault can strike its recovery too. */
+export const killAtCall = defineFault({
+  ...common,
+  kind: "kill-at-call",
+  about: "SIGKILL to a program just before it changes a file or sends",
+  begin: (fault, world) => awaitCalls(fault, world, (unit) => kill(world, fault.host, unit)),
+});
+
+/** Power loss at a call, for a second or until the fault ends. */
+export const crashAtCall = defineFault({
+  ...common,
+  kind: "crash-at-call",
+  about: "Power loss just before a program changes a file or sends",
+  downUntil: ({ host }, { hosts }, end) => end + (hosts[host]?.boot.high ?? 0),
+  begin: (fault, world) =>
+    awaitCalls(fault, world, () => {
+      const until = Math.min(world.at + SECOND, fault.at + fault.duration);
+      world.beginOutage(fault.host, ALL_PPM, false);
+      world.schedule(until, () => world.endOutage(fault.host));
+    }),
+});

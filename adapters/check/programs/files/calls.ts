@@ -3,7 +3,7 @@ import fs from "node:fs";
 import { dirname, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { outside, type Process } from "../runtime/index.js";
-import { type Disk, highestMissing, modeOf, type OpenFile } from "./disk.js";
+import { type Disk, fileError, highestMissing, modeOf, type OpenFile } from "./disk.js";
 
 type Call = (disk: Disk, owner: Process, ...given: never[]) => unknown;
 type Options = Readonly<Record<string, unknown>>;
@@ -39,6 +39,10 @@ const looksAtOpen =
   (name: string): Call =>
   (disk, owner, fd: number, ...rest: unknown[]) => {
     const file = disk.file(owner, fd, name);
+    if (file !== undefined && file.on !== fs && name !== "fstat") {
+      if (!file.access.canRead) throw fileError("EBADF", "read");
+      if (file.inode === null) throw fileError("EISDIR", "read");
+    }
     return callOn(file?.on ?? fs, name, file?.fd ?? fd, ...rest);
   };
 

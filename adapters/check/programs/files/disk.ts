@@ -11,8 +11,9 @@ import {
 } from "../../../../core/kernel/index.js";
 import type { Span } from "../../../../sim/scenario/index.js";
 import { outside, type Process, type ProgramRun } from "../runtime/index.js";
-import { type Entry, type Inode, Journal, PAGE_BYTES } from "./journal.js";
+import { type Entry, type Inode, Journal } from "./journal.js";
 import { Overlay } from "./overlay.js";
+import { areEqual } from "./sparse.js";
 
 /** Above the descriptors that a shared package may have opened for real while it loaded. */
 const FIRST_DESCRIPTOR = 10_000;
@@ -34,6 +35,7 @@ export interface OpenFile {
   readonly path: string;
   /** Null unless it is a file of the volume. */
   readonly inode: Inode | null;
+  readonly access: { readonly canRead: boolean; readonly canWrite: boolean };
   /** `O_SYNC` or `O_DSYNC`. */
   readonly syncs: boolean;
   /** Whether its opening has emptied a file that existed. */
@@ -57,10 +59,11 @@ interface LastChange {
 export const REPORTED_MAX = 5;
 
 /** An error as Node reports it for a system call. */
-export function fileError(code: "EBADF" | "EIO" | "ENOSPC", syscall: string): Error {
+export function fileError(code: "EBADF" | "EIO" | "EISDIR" | "ENOSPC", syscall: string): Error {
   const text = {
     EBADF: "bad file descriptor",
     EIO: "i/o error",
+    EISDIR: "illegal operation on a directory",
     ENOSPC: "no space left on device",
   };
   const error = new Error(`${code}: ${text[code]}, ${syscall}`);
@@ -68,12 +71,15 @@ export function fileError(code: "EBADF" | "EIO" | "ENOSPC", syscall: string): Er
 }
 
 /** Reads the flags of `open`, such as `a+`, as far as the disk needs them. */
-export function modeOf(flags: unknown): { writes: boolean; truncates: boolean; syncs: boolean } {
+export function modeOf(
+  flags: unknown,
+): { writes: boolean; truncates: boolean } & Pick<OpenFile, "syncs" | "access"> {
   const has = (bits: number, letters: RegExp): boolean =>
     typeof flags === "number" ? (flags & bits) !== 0 : letters.test(String(flags ?? "r"));
   return {
     writes: has(O_WRONLY | O_RDWR | O_CREAT, /[wa+]/),
     truncates: has(O_TRUNC, /w/),
+    access: { canRead: !has(O_WRONLY, /^[^r+]*$/), canWrite: has(O_WRONLY | O_RDWR, /[wa+]/) },
     syncs: has(O_DSYNC, /s/),
   };
 }
@@ -128,10 +134,10 @@ export class Disk {
 
   open(owner: Process, path: string, flags: unknown, mode: unknown): number {
     const { overlay } = this;
-    const { writes, truncates, syncs } = modeOf(flags);
+    const { writes, truncates, syncs, access } = modeOf(flags);
     if (!writes && overlay.isReal(path)) {
       const fd = outside(() => fs.openSync(path, flags as string));
-      return this.#add({ owner, on: fs, fd, path, inode: null, syncs, replaces: false });
+      return this.#add({ owner, on: fs, fd, path, inode: null, access, syncs, replaces: false });
     }
     const { volume } = overlay;
     const own = overlay.own(path);
@@ -142,12 +148,12 @@ export class Disk {
     const inode = volume.fstatSync(fd).isFile() ? overlay.inodeOf(fd) : null;
     const replaces = existed && truncates;
     if (replaces && inode !== null) this.#truncated(inode, 0);
-    return this.#add({ owner, on: volume, fd, path: own, inode, syncs, replaces });
+    return this.#add({ owner, on: volume, fd, path: own, inode, access, syncs, replaces });
   }
 
   /** Calls `write`, which changes the data of an open file. */
-  write<T>({ owner, path, inode, syncs }: OpenFile, write: () => T): T {
-    if (inode === null) throw fileError("EBADF", "write");
+  write<T>({ owner, path, inode, access, syncs }: OpenFile, write: () => T): T {
+    if (inode === null || !access.canWrite) throw fileError("EBADF", "write");
     this.#begin(owner, "write", path, true);
     const result = write();
     this.#journal.wrote(this.#run.at, inode);
@@ -222,13 +228,13 @@ export class Disk {
     const seen = new Map(this.#overlay.tree("/"));
     const journal = this.#journal;
     journal.advance(isOrderly ? Number.POSITIVE_INFINITY : this.#run.at);
-    journal.losePower(this.#random);
+    const begun = journal.losePower(this.#random);
     // The processes end later, and must not close their files in order.
     for (const [fd, { on }] of this.#open) if (on !== fs) this.#open.delete(fd);
     this.#hasLostPower = !isOrderly;
     return [...new Set([...seen.keys(), ...journal.names.keys()])].flatMap((path) => {
       const entry = seen.get(path);
-      const how = lossOf(entry, journal.names.get(path));
+      const how = lossOf(entry, journal.names.get(path), begun);
       const ofData = entry?.kind === "file" ? this.#lastChanges.get(entry.inode) : undefined;
       return how === null ? [] : { path, how, last: ofData ?? this.#lastChanges.get(path) };
     });
@@ -273,11 +279,16 @@ export function highestMissing(volume: Volume, path: string): string {
   return volume.existsSync(dirname(path)) ? path : highestMissing(volume, dirname(path));
 }
 
-function lossOf(seen: Entry | undefined, kept: Entry | undefined): Loss["how"] | null {
+/** @param begun - the files that got some of their new data */
+function lossOf(
+  seen: Entry | undefined,
+  kept: Entry | undefined,
+  begun: ReadonlySet<Inode>,
+): Loss["how"] | null {
   if (kept?.kind !== "file") return seen?.kind === "file" ? "missing" : null;
   if (seen?.kind !== "file") return "returned";
   const [written, { durable }] = [seen.inode.read(), kept.inode];
-  if (durable.equals(written)) return null;
+  if (areEqual(durable, written)) return null;
   if (durable.length === 0) return "empty";
-  return seen.inode === kept.inode && durable.length % PAGE_BYTES === 0 ? "torn" : "older";
+  return seen.inode === kept.inode && begun.has(kept.inode) ? "torn" : "older";
 }

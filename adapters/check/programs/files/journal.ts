@@ -4,6 +4,7 @@
  * Data is written within 30 s or at its own fsync, page by page.
  */
 import { type Generator, type Micros, nextBelow, SECOND } from "../../../../core/kernel/index.js";
+import { areEqual, filled, resized, withHole } from "./sparse.js";
 
 const COMMIT_INTERVAL: Micros = 5 * SECOND;
 const DIRTY_EXPIRES: Micros = 30 * SECOND;
@@ -14,6 +15,8 @@ export interface Inode {
   /** What a read would return now. */
   read(): Buffer;
   durable: Buffer;
+  /** Makes that the durable data, and copies less than `read` does. */
+  flush?(): void;
 }
 
 /** What a name stands for. */
@@ -57,26 +60,37 @@ export class Journal {
   /** An fsync of a file, or with null of a directory. */
   sync(inode: Inode | null): void {
     this.#commit(this.#pending.length);
-    if (inode !== null && this.#dirty.delete(inode)) inode.durable = inode.read();
+    if (inode === null || !this.#dirty.delete(inode)) return;
+    if (inode.flush === undefined) inode.durable = inode.read();
+    else inode.flush();
   }
 
-  /** Keeps some of the changes that are not durable. Half of the time the kernel has not begun with them. */
-  losePower(random: Generator): void {
+  /**
+   * Keeps some of the changes that are not durable. Half of the time the kernel has not begun with them. Returns the files that
+   * got some of their new data.
+   */
+  losePower(random: Generator): Set<Inode> {
     const isBegun = (): boolean => nextBelow(random, 2) === 0;
     this.#commit(isBegun() ? nextBelow(random, this.#pending.length + 1) : 0);
     // What was written after a truncation went to other blocks.
     for (const { change } of this.#pending.splice(0))
       if (change.kind === "truncate") this.#dirty.delete(change.inode);
-    for (const inode of this.#dirty.keys())
-      if (isBegun()) inode.durable = partlyWritten(inode.durable, inode.read(), random);
+    const changed = new Set<Inode>();
+    for (const inode of this.#dirty.keys()) {
+      if (!isBegun()) continue;
+      const old = inode.durable;
+      inode.durable = partlyWritten(old, inode.read(), random);
+      if (!areEqual(old, inode.durable)) changed.add(inode);
+    }
     this.#dirty.clear();
+    return changed;
   }
 
   #commit(count: number): void {
     for (const { change } of this.#pending.splice(0, count)) {
       if (change.kind === "allocate") change.inode.durable = change.data;
       else if (change.kind === "truncate")
-        change.inode.durable = Buffer.concat([change.inode.durable], change.size);
+        change.inode.durable = resized(change.inode.durable, change.size);
       else {
         for (const [path, entry] of change.names)
           if (entry === null) this.names.delete(path);
@@ -91,8 +105,10 @@ function partlyWritten(old: Buffer, latest: Buffer, random: Generator): Buffer {
   const first = Math.floor(old.length / PAGE_BYTES);
   const pages = Math.max(1, Math.ceil(latest.length / PAGE_BYTES) - first);
   const size = Math.min(latest.length, (first + 1 + nextBelow(random, pages)) * PAGE_BYTES);
-  const data = Buffer.from(latest.subarray(0, size));
+  const data = resized(latest, size);
+  const end = Math.max(filled(old).length, filled(data).length);
   for (let at = 0; at < first * PAGE_BYTES; at += PAGE_BYTES)
-    if (nextBelow(random, 2) === 0) old.copy(data, Math.min(at, size), at, at + PAGE_BYTES);
-  return data;
+    if (nextBelow(random, 2) === 0 && at < end)
+      old.copy(data, Math.min(at, size), at, at + PAGE_BYTES);
+  return withHole(data, end);
 }

@@ -2,7 +2,9 @@ import fs from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { Volume } from "memfs";
 import { outside } from "../runtime/index.js";
+import { FileData } from "./file-data.js";
 import type { Entry, Inode } from "./journal.js";
+import { filled } from "./sparse.js";
 
 /** Every host copies what it changes, in every run. */
 const COPIED_MAX = { bytes: 64 << 20, files: 10_000 };
@@ -104,11 +106,20 @@ export class Overlay {
       else if (entry.kind === "directory") this.volume.mkdirSync(path, entry.mode);
       else if (other !== undefined) this.volume.linkSync(other, path);
       else {
-        this.volume.writeFileSync(path, entry.inode.durable, { mode: entry.mode });
+        this.#restoreFile(path, entry.mode, entry.inode.durable);
         firstNames.set(entry.inode, path);
       }
       this.#keep(path);
     }
+  }
+
+  #restoreFile(path: string, mode: number, data: Buffer): void {
+    const fd = this.volume.openSync(path, "w", mode);
+    // Only a file that has its inode leaves its zeros untouched.
+    this.inodeOf(fd);
+    this.volume.ftruncateSync(fd, data.length);
+    this.volume.writeSync(fd, filled(data));
+    this.volume.closeSync(fd);
   }
 
   #resolved(path: string): string {
@@ -142,10 +153,7 @@ export class Overlay {
   #inode(number: number | bigint): Inode {
     const node = this.volume._core.inodes[Number(number)];
     if (node === undefined) throw new Error(`memfs has no inode ${number}`);
-    const inode = this.#inodes.get(node) ?? {
-      read: () => Buffer.from(node.getBuffer()),
-      durable: Buffer.alloc(0),
-    };
+    const inode = this.#inodes.get(node) ?? new FileData(node);
     this.#inodes.set(node, inode);
     return inode;
   }

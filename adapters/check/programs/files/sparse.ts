@@ -1,0 +1,27 @@
+/**
+ * Buffers that end in zeros, such as the 64 MB that etcd allocates for its log. The zeros take neither memory nor time as long as
+ * nothing touches them.
+ */
+
+/** From where on a buffer is known to be zero. */
+const holes = new WeakMap<Buffer, number>();
+
+/** Notes that a buffer has only zeros after `filledBytes`. */
+export function withHole(buffer: Buffer, filledBytes: number): Buffer {
+  holes.set(buffer, filledBytes);
+  return buffer;
+}
+
+/** The part before the known zeros. */
+export const filled = (buffer: Buffer): Buffer => buffer.subarray(0, holes.get(buffer));
+
+/** A copy that is cut, or extended with zeros. */
+export function resized(buffer: Buffer, size: number): Buffer {
+  const copy = Buffer.alloc(size);
+  return withHole(copy, filled(buffer).copy(copy));
+}
+
+export function areEqual(one: Buffer, other: Buffer): boolean {
+  const end = Math.max(filled(one).length, filled(other).length);
+  return one.length === other.length && one.subarray(0, end).equals(other.subarray(0, end));
+}

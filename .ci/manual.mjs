@@ -50,9 +50,21 @@ function shows(output, shown) {
   });
 }
 
-for (const name of ["test", "outage", "plan", "rollout", "write-a-scenario"]) {
-  mkdirSync(name);
-  const blocks = page(`docs/tutorials/${name}.md`).matchAll(
+/** Pages with all their files and outputs, each with the PATH for its commands. */
+const WALKS = [
+  ...["test", "outage", "plan", "rollout", "write-a-scenario"].map((name) => [
+    `tutorials/${name}`,
+    env.PATH,
+  ]),
+  ["guides/go", env.ORRERY_OLD_GO + delimiter + env.PATH],
+  ["guides/go", env.PATH],
+];
+
+for (const [i, [path, PATH]] of WALKS.entries()) {
+  const name = `${i}/${path}`;
+  env.PATH = PATH;
+  mkdirSync(name, { recursive: true });
+  const blocks = page(`docs/${path}.md`).matchAll(
     /(?:(Save it as|Append this to) `(.+)`:\n\n```\w+|```console)\n([\s\S]*?)```/g,
   );
   for (const [, verb, file, block] of blocks) {
@@ -87,6 +99,7 @@ function lacksInput(line, cwd) {
 
 let examples = 0;
 for (const name of readdirSync("node_modules/orrery/docs/guides")) {
+  if (WALKS.some(([path]) => `${path}.md` === `guides/${name}`)) continue;
   const [guide, cwd] = [page(`docs/guides/${name}`), `guides/${name}`];
   for (const [file, sample] of Object.entries(INPUTS)) {
     cpSync(`node_modules/orrery/samples/${sample}`, `${cwd}/${file}`, { recursive: true });

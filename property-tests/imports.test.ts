@@ -108,7 +108,7 @@ const ORDER: Record<string, readonly string[]> = {
   ],
   "core/systemd": ["unitfile", "config", "state", "unit", "job"],
   sim: [
-    "agenda scenario",
+    "agenda scenario go",
     "faults lint world plan",
     "actors quiet",
     "verdict",

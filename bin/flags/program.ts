@@ -1,7 +1,7 @@
-import { basename } from "node:path";
+import { basename, resolve } from "node:path";
 import { Option } from "commander";
 import { cluster, type Settings } from "../../adapters/check/cluster/index.js";
-import { readText, type Scenario } from "../../sim/scenario/index.js";
+import { readProgram, type Scenario } from "../../sim/scenario/index.js";
 import { isSameFile, keepInput, statusOf } from "../output/index.js";
 import {
   accept,
@@ -24,7 +24,7 @@ export interface ProgramFlags {
 export function programOption(): Option {
   return new Option(
     "--program <file>",
-    "in place of a scenario: run this JavaScript program on the hosts app-1 to app-3, beside three etcd members",
+    "in place of a scenario: run this JavaScript file or Go package on the hosts app-1 to app-3, beside three etcd members",
   );
 }
 
@@ -68,13 +68,16 @@ export function openSubject(
     refuse([{ code: "E_FLAG", severity: "error", position, found, expected, advice }]);
   }
   for (const file of upgradeTo === undefined ? [program] : [program, upgradeTo]) {
-    accept(readText(file, "a program"));
+    accept(readProgram(file));
     keepInput(file);
   }
   const options = upgradeTo === undefined ? {} : { upgradeTo };
   const etcd = flags.etcd === false ? ({ etcd: false } as const) : {};
   const { scenario } = cluster({ faults, ...etcd }).program("app.service", program, options);
-  return loadCode(withFlags({ ...scenario, name: basename(program) }, flags), flags.invariants);
+  return loadCode(
+    withFlags({ ...scenario, name: basename(resolve(program)) }, flags),
+    flags.invariants,
+  );
 }
 
 /** Ends the program if the scenario has programs, for commands that act on a run from outside. */

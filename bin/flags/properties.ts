@@ -5,7 +5,9 @@ import { sentenceOf } from "../../adapters/check/report/index.js";
 import { isFields, printable } from "../../core/view/index.js";
 import {
   importProperties,
+  namedProperty,
   PROPERTY_KINDS,
+  PROPERTY_NAMES,
   type Property,
   PropertyMistake,
   type PropertyMonitor,
@@ -20,7 +22,7 @@ import { accept, refuse, type ScenarioFlags } from "./scenario.js";
 export function propertiesOption(): Option {
   return new Option(
     "--properties <file>",
-    "also check the properties that this JavaScript module exports",
+    `also check the properties that this JavaScript module exports, or one of ${PROPERTY_NAMES}`,
   );
 }
 
@@ -31,7 +33,8 @@ export function propertiesOption(): Option {
 export async function loadProperties(
   path: string,
 ): Promise<PropertySet & { readonly faults: unknown }> {
-  const module = pluginSpecOf(path, accept(readText(path, "a module of properties")));
+  const expected = `a module of properties${path.includes(".") ? "" : `, or ${PROPERTY_NAMES}`}`;
+  const module = pluginSpecOf(path, namedProperty(path) ?? accept(readText(path, expected)));
   const { properties: list, exported } = await importProperties(module).catch((error: unknown) =>
     badModule(path, error instanceof Error ? error.message : String(error)),
   );

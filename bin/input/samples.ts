@@ -21,6 +21,13 @@ export const SAMPLES: ReadonlyMap<string, { readonly path: string; readonly abou
       { path: "scenarios/programs/payment/properties.mjs", about: "what must hold for both" },
     ],
     [
+      "go",
+      {
+        path: "scenarios/programs/go/tickets",
+        about: "a Go program that numbers tickets, with a bug",
+      },
+    ],
+    [
       "outage",
       { path: "samples/outage", about: "the logs of three real etcd members in a staged outage" },
     ],

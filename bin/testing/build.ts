@@ -40,7 +40,7 @@ export default async function setup(project: TestProject): Promise<() => void> {
     symlinkSync(join(ROOT, "node_modules"), join(folder, "node_modules"), "junction");
     symlinkSync(join(ROOT, "scenarios"), join(folder, "scenarios"), "junction");
     await compile(folder);
-    for (const path of [BROWSER, "samples", ...LAB_FILES]) {
+    for (const path of [BROWSER, "samples", "sim/go/overlay", ...LAB_FILES]) {
       symlinkSync(join(ROOT, path), join(folder, path), "junction");
     }
     project.onTestsRerun(() => compile(folder));

@@ -2,7 +2,15 @@ import { hasProgram, whyNoLab } from "../../adapters/lab/index.js";
 import { whyNoKubernetes } from "../oracles/kubernetes/lab.js";
 import { postgresFolder } from "./postgres-server.js";
 
-type Needs = "etcd" | "lab" | "namespaces" | "postgres" | "pgbouncer" | "kubernetes" | "tmux";
+type Needs =
+  | "etcd"
+  | "lab"
+  | "namespaces"
+  | "postgres"
+  | "pgbouncer"
+  | "kubernetes"
+  | "tmux"
+  | "go";
 
 /**
  * The reason why a live test cannot run here, in one line; null if it can. With ORRERY_WITNESS_REQUIRED=1,
@@ -20,6 +28,7 @@ export function whyNot(needs: Needs): string | null {
 function missing(needs: Needs): string | null {
   if (needs === "kubernetes") return whyNoKubernetes();
   if (needs === "pgbouncer") return hasProgram(needs) ? whyNoQueue() : "PgBouncer is not installed";
+  if (needs === "go") return hasProgram(needs) ? null : "Go is not installed";
   if (needs === "tmux") return hasProgram(needs) ? null : "tmux is not installed";
   if (needs === "postgres") return whyNoQueue();
   if (!hasProgram("etcd")) return "etcd is not installed";

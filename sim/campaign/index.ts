@@ -38,6 +38,7 @@ export {
   verdictOf,
   verdictOfCrash,
 } from "./judge.js";
+export { namedProperty, PROPERTY_NAMES } from "./named-properties.js";
 export { Pool } from "./pool.js";
 export {
   Breach,

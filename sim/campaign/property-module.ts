@@ -3,6 +3,7 @@ import { resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { PluginSpec } from "../scenario/index.js";
 import { importUserModule } from "../simulation/index.js";
+import { namedProperty } from "./named-properties.js";
 import { type Property, propertiesOf } from "./property.js";
 
 /** The properties of a check. Functions cannot be sent to other threads or machines, so those need the module. */
@@ -17,9 +18,9 @@ export async function importProperties({ module }: PluginSpec): Promise<{
   readonly properties: readonly Property[];
   readonly exported: Readonly<Record<string, unknown>>;
 }> {
-  const exported = await importUserModule(
-    pathToFileURL(resolve(module)).href,
-    readFileSync(module, "utf8"),
-  );
+  const named = namedProperty(module);
+  const exported = await (named === null
+    ? importUserModule(pathToFileURL(resolve(module)).href, readFileSync(module, "utf8"))
+    : importUserModule(`data:text/javascript,${encodeURIComponent(named)}`, named));
   return { properties: propertiesOf(exported), exported };
 }

@@ -39,7 +39,15 @@ export {
 } from "./actions/index.js";
 export { type FaultKind, faultRow, parametersOf } from "./fault-kinds/index.js";
 export { faultPlanFromJson, scenarioFromJson } from "./from-json.js";
-export { loadScenario, readBeside, readIn, readText, unreadable } from "./load.js";
+export {
+  isGoProgram,
+  loadScenario,
+  readBeside,
+  readIn,
+  readProgram,
+  readText,
+  unreadable,
+} from "./load.js";
 export { type ParseOptions, parseScenario } from "./parse.js";
 export { parseFaultPlan } from "./parse-plan.js";
 export { type ControllerPolicy, type HostsAtOnce, WEEKDAYS } from "./policy/controller.js";

@@ -5,6 +5,7 @@ import {
   lstatSync,
   openSync,
   readdirSync,
+  readFileSync,
   readlinkSync,
   readSync,
   realpathSync,
@@ -32,11 +33,15 @@ export function loadScenario(
   const text = readText(path, "a readable scenario file");
   if (!text.ok) return text;
   const { onInclude, ...others } = options;
-  const read: ReadFile = (relative) => {
-    onInclude?.(join(dirname(path), relative));
-    return readBeside(path)(relative);
-  };
-  const readFile = Object.assign(read, {
+  const { program = readBeside(path) } = readBeside(path);
+  const noting =
+    (readPath: ReadFile): ReadFile =>
+    (relative) => {
+      onInclude?.(join(dirname(path), relative));
+      return readPath(relative);
+    };
+  const readFile = Object.assign(noting(readBeside(path)), {
+    program: noting(program),
     list: (relative: string) => listIn(dirname(path), relative),
   });
   const parsed = parseScenario(text.value, { ...others, file: path, readFile });
@@ -50,6 +55,43 @@ export function readText(path: string, expected = "a readable file"): Parsed<str
   const read = readBounded(path);
   if (read.ok) return decodeText(read.bytes, path);
   return { ok: false, diagnostics: [unreadable(path, read.reason, expected)] };
+}
+
+/** The sources of the Go package in a folder; null if the path is no folder. */
+function goFilesIn(path: string): string[] | null {
+  try {
+    return readdirSync(path)
+      .filter((name) => /^[^._].*(?<!_test)\.go$/.test(name))
+      .sort();
+  } catch {
+    return null;
+  }
+}
+
+/** Whether the path of a program is that of a Go file or package. */
+export const isGoProgram = (path: string): boolean =>
+  path.endsWith(".go") || goFilesIn(path) !== null;
+
+/** Reads the text by which a program is recognized: its file, or all files of its Go package. */
+export function readProgram(path: string): Parsed<string> {
+  const names = goFilesIn(path);
+  if (names === null) return readText(path, "a program");
+  if (names.length === 0) {
+    const problem = unreadable(
+      path,
+      "a folder without Go files",
+      "a JavaScript file or a Go package",
+    );
+    const advice =
+      "Name the program's file, or the folder of its package main, such as ./cmd/worker.";
+    return { ok: false, diagnostics: [{ ...problem, advice }] };
+  }
+  try {
+    const texts = names.map((name) => `${name}\n${readFileSync(join(path, name), "utf8")}`);
+    return { ok: true, value: texts.join("\n"), warnings: [] };
+  } catch (error) {
+    return { ok: false, diagnostics: [unreadable(path, error, "a program")] };
+  }
 }
 
 /** Returns the diagnostic for a file or folder that cannot be read. `why` is a text or an exception. */
@@ -71,19 +113,27 @@ export function readBeside(path: string): ReadFile {
 
 /** Returns a reader for the files in a folder and below. */
 export function readIn(root: string): ReadFile {
-  const read: ReadFile = (relative) => {
-    try {
-      const folder = realpathSync(root);
-      const file = realpathSync(join(folder, relative));
-      if (!file.startsWith(folder.endsWith(sep) ? folder : folder + sep)) {
-        return { ok: false, reason: "it is a link out of the scenario's folder" };
+  const inside =
+    (readPath: ReadFile): ReadFile =>
+    (relative) => {
+      try {
+        const folder = realpathSync(root);
+        const file = realpathSync(join(folder, relative));
+        if (!file.startsWith(folder.endsWith(sep) ? folder : folder + sep)) {
+          return { ok: false, reason: "it is a link out of the scenario's folder" };
+        }
+        return readPath(file);
+      } catch (error) {
+        return { ok: false, reason: reasonOf(error) };
       }
-      return readBounded(file);
-    } catch (error) {
-      return { ok: false, reason: reasonOf(error) };
-    }
-  };
-  return Object.assign(read, { list: (relative: string) => listIn(root, relative) });
+    };
+  return Object.assign(inside(readBounded), {
+    list: (relative: string) => listIn(root, relative),
+    program: inside((path) => {
+      const text = goFilesIn(path) === null ? null : readProgram(path);
+      return text?.ok ? { ok: true, bytes: Buffer.from(text.value) } : readBounded(path);
+    }),
+  });
 }
 
 /** Most entries of one of Butane's trees. */

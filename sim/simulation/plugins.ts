@@ -82,8 +82,8 @@ export async function loadPlugins(
     if (isProgram ? hasPath(spec) : loaded(spec) !== undefined) continue;
     const path = locate(spec);
     if (!path.ok) return path;
-    const problem = isProgram ? loadProgram(spec, path.value) : await load(spec, path.value);
-    if (problem !== null) return { ok: false, diagnostics: [problem] };
+    const problem = await (isProgram ? loadProgram : load)(spec, path.value);
+    if (problem !== null) return { ok: false, diagnostics: [problem].flat() };
   }
   const problem = plugins.length === 0 ? null : problemOfAll(scenario);
   if (problem !== null) return { ok: false, diagnostics: [problem] };

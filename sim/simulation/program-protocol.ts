@@ -85,6 +85,8 @@ export const SHARED = {
   turn: 2,
   /** Counts the simulated seconds of whole runs since the caller last looked. */
   seconds: 3,
+  /** How many times longer than usual the present turn may take. */
+  patience: 4,
 } as const;
 
 /** The `workerData` of the programs' thread. */

@@ -19,6 +19,14 @@ const TURN_LOOKS = 8;
 /** After so many looks without any turn, the thread has died. */
 const SILENT_LOOKS = 480;
 
+/** A look counts at least so much, because a turn can also block without using the CPU. */
+const LOOK_WEIGHT_MIN = 0.1;
+
+function cpuMs(): number {
+  const { user, system } = process.cpuUsage();
+  return (user + system) / 1000;
+}
+
 /** Options of Node that say how modules are loaded. A thread refuses many of the others. */
 const WITH_VALUE = /^(--import|--require|-r|--(experimental-)?loader|--conditions|-C)(=|$)/;
 const WITHOUT_VALUE = /^--((no-)?experimental-(strip|transform)-types|preserve-symlinks)$/;
@@ -111,14 +119,18 @@ export class ProgramThread {
     this.isBusy = false;
     let [progress, looks] = [-1, 0];
     while (Atomics.load(shared, SHARED.replied) === 0) {
+      const cpuMsBefore = cpuMs();
       // The notice of the previous reply may come late, and end this wait.
       if (Atomics.wait(shared, SHARED.replied, 0, LOOK_MS) !== "timed-out") continue;
       const hasAdvanced = Atomics.exchange(shared, SHARED.seconds, 0) > 0;
       if (hasAdvanced) onProgress?.();
       const now = Atomics.load(shared, SHARED.progress);
-      looks = now === progress && !hasAdvanced ? looks + 1 : 0;
-      progress = now;
       const turn = Atomics.load(shared, SHARED.turn);
+      // On a busy machine a turn gets only a part of the time, which makes it no endless loop.
+      const share = Math.min(1, Math.max(LOOK_WEIGHT_MIN, (cpuMs() - cpuMsBefore) / LOOK_MS));
+      const weight = turn > 0 ? share / Atomics.load(shared, SHARED.patience) : 1;
+      looks = now === progress && !hasAdvanced ? looks + weight : 0;
+      progress = now;
       if (looks < (turn > 0 ? TURN_LOOKS : SILENT_LOOKS) || isDebugged()) continue;
       this.close();
       return turn > 0 ? turn : { acts: [], error: "the thread of the programs does not reply" };

@@ -1,7 +1,14 @@
 import { resolve } from "node:path";
+import { getEnvironmentData, setEnvironmentData } from "node:worker_threads";
 import { PluginError } from "../../core/cluster/index.js";
 import type { Diagnostic } from "../../core/kernel/index.js";
-import { type PluginSpec, pluginSpecOf, readText, type Scenario } from "../scenario/index.js";
+import {
+  isGoProgram,
+  type PluginSpec,
+  pluginSpecOf,
+  readProgram,
+  type Scenario,
+} from "../scenario/index.js";
 import { programThread } from "./program-thread.js";
 
 /** Where the modules are that this thread has agreed to run. A scenario alone, which may be from a log, runs no code. */
@@ -18,17 +25,38 @@ export function hasPath(spec: PluginSpec): boolean {
   return paths.has(keyOf(spec));
 }
 
-/** Loads a program and its imports in the programs' thread. Returns what is wrong with it, or null. */
-export function loadProgram(spec: PluginSpec, path: string): Diagnostic | null {
+/** Loads a program and its imports in the programs' thread, or builds it if it is in Go. Returns what is wrong with it, or null. */
+export async function loadProgram(
+  spec: PluginSpec,
+  path: string,
+): Promise<Diagnostic | Diagnostic[] | null> {
   const refusal = (found: string, expected: string, advice: string): Diagnostic => {
     const position = { file: path, line: 1, column: 1 };
     return { code: "E_PROGRAM", severity: "error", position, found, expected, advice };
   };
-  const text = readText(path, "a program");
+  const text = readProgram(path);
   if (!text.ok) return text.diagnostics[0] ?? null;
   if (pluginSpecOf(path, text.value).hash !== spec.hash) {
     const expected = `the one with SHA-256 ${spec.hash}`;
     return refusal("a program that has changed", expected, "Run the scenario again.");
+  }
+  if (isGoProgram(path)) {
+    const { BuildError, buildGo } = await import("../go/index.js");
+    try {
+      // Threads that start later inherit the build.
+      const key = `orrery: ${spec.hash} ${resolve(path)}`;
+      const built = String(getEnvironmentData(key) ?? (await buildGo(path)));
+      setEnvironmentData(key, built);
+      notePath(spec, built);
+      return null;
+    } catch (error) {
+      if (!(error instanceof BuildError)) throw error;
+      const mistakes = error.mistakes.map(({ position, text }) => ({
+        ...refusal(`"${text}"`, "Go that compiles", ""),
+        position,
+      }));
+      return [refusal(error.found, error.expected, error.advice), ...mistakes];
+    }
   }
   const thread = programThread(null);
   thread.post({ kind: "load", path: resolve(path) });

@@ -1,9 +1,9 @@
 import { existsSync, realpathSync } from "node:fs";
-import { relative, resolve, sep } from "node:path";
+import { basename, join, relative, resolve, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import { programNames } from "../../../core/host/index.js";
 import type { Micros } from "../../../core/kernel/index.js";
-import { writeDuration } from "../../../sim/scenario/index.js";
+import { isGoProgram, writeDuration } from "../../../sim/scenario/index.js";
 import { troubledTime } from "./program-faults.js";
 
 /** How a program runs. */
@@ -64,9 +64,11 @@ export function programOf(unit: string, file: string | URL, options: ProgramOpti
 
 const isFile = (file: unknown): boolean => typeof file === "string" || file instanceof URL;
 
+/** The path of a program from the working directory. It ends with a name, also for the Go package `.`. */
 function pathOf(file: string | URL): string {
   const isUrl = typeof file !== "string" || file.startsWith("file:");
-  return relative(".", resolve(isUrl ? fileURLToPath(file) : file)).replaceAll(sep, "/");
+  const whole = resolve(isUrl ? fileURLToPath(file) : file);
+  return join(relative(".", resolve(whole, "..")), basename(whole)).replaceAll(sep, "/");
 }
 
 /** Whether two paths lead to one file. Equal contents are not enough, because two versions may differ only in their imports. */
@@ -88,7 +90,7 @@ function commandOf(path: string, { args = [] }: Program, files: readonly string[
   const words = [`/opt/${programNames(files)[files.indexOf(path)]}`, ...args].map((word) =>
     quoted(String(word)).replaceAll("$", "$$$$"),
   );
-  return `/usr/bin/node ${words.join(" ")}`;
+  return [...(isGoProgram(path) ? [] : ["/usr/bin/node"]), ...words].join(" ");
 }
 
 function unitText(program: Program, files: readonly string[]): string {

@@ -11,6 +11,7 @@ import {
   pluginSpecOf,
   readBeside,
   readDuration,
+  readProgram,
   readText,
   type Scenario,
   writeDuration,
@@ -144,7 +145,7 @@ function checkWithoutEtcd(options: ClusterOptions, { programs, units }: Addition
 
 /** The files of programs. They may be anywhere, unlike those that a scenario file names. */
 function specsOf(programs: readonly Program[]): PluginSpec[] {
-  return filesOf(programs).map((path) => pluginSpecOf(path, accepted(readText(path, "a program"))));
+  return filesOf(programs).map((path) => pluginSpecOf(path, accepted(readProgram(path))));
 }
 
 function readGiven(given: string | URL): ScenarioFile {

@@ -1,6 +1,6 @@
 import { basename, dirname, isAbsolute, join, relative, resolve, sep } from "node:path";
 import type { Parsed } from "../../../core/kernel/index.js";
-import { type PluginSpec, pluginSpecOf, readText } from "../../../sim/scenario/index.js";
+import { type PluginSpec, pluginSpecOf, readProgram } from "../../../sim/scenario/index.js";
 
 /**
  * Finds the file of a plugin or a program of a log's run, by its hash. A log may come from anyone, so it can only name modules in
@@ -44,7 +44,7 @@ export function locateModule(
 }
 
 function hashOf(path: string): string | null {
-  const text = readText(path);
+  const text = readProgram(path);
   return text.ok ? pluginSpecOf(path, text.value).hash : null;
 }
 

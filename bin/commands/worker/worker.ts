@@ -1,4 +1,5 @@
 import { availableParallelism } from "node:os";
+import { resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Command, Option } from "commander";
 import {
@@ -13,7 +14,7 @@ import { describeProgram, thisProgram } from "../../../adapters/files/orlog/inde
 import { printableLines } from "../../../adapters/terminal/index.js";
 import { printable } from "../../../core/view/index.js";
 import { allocateYoung } from "../../../sim/campaign/index.js";
-import { pluginSpecOf, readText } from "../../../sim/scenario/index.js";
+import { isGoProgram, pluginSpecOf, readProgram } from "../../../sim/scenario/index.js";
 import { guarded, readDurationFlag, refuse } from "../../flags/live.js";
 import { loadProperties } from "../../flags/properties.js";
 import { flagError, openQueue } from "../../flags/queue.js";
@@ -87,7 +88,9 @@ async function work(
   }
   const idleMaxMs =
     untilIdle === undefined ? Infinity : readDurationFlag("--until-idle", untilIdle) / 1_000;
-  const programs = program.map((path) => pluginSpecOf(path, accept(readText(path, "a program"))));
+  const programs = program.map((path) =>
+    pluginSpecOf(isGoProgram(path) ? resolve(path) : path, accept(readProgram(path))),
+  );
   const properties = await Promise.all(modules.map(loadProperties));
   const onGivenBack = (seed: number, name: string, reason: string) =>
     console.error(printable(`gave back seed ${seed} of ${name}: ${reason.split("\n", 1)}`));

@@ -1,5 +1,6 @@
 import type { DaemonKind } from "../context.js";
 import type { Daemon } from "../state.js";
+import { DAEMONS } from "./table.js";
 
 const NAME = "user-program";
 
@@ -43,7 +44,14 @@ export function programKindOf(paths: readonly string[]): DaemonKind<unknown> {
   };
   return {
     name: NAME,
-    matches: (_program, _host, { argv }) => indexIn(argv) >= 0,
+    matches: (program, host, command) =>
+      indexIn(command.argv) >= 0 &&
+      // A Go package may be named like a daemon of the image, such as etcd.
+      !(
+        /^\/(usr|bin)\//.test(command.argv[0] ?? "") &&
+        names.some((name) => baseName(name) === program) &&
+        DAEMONS.kinds.some((kind) => kind.matches(program, host, command))
+      ),
     start({ out }, daemon, argv) {
       const { unit, pid } = daemon;
       const index = indexIn(argv);

@@ -426,7 +426,7 @@ const rareFields = {
     .max(100)
     .default([])
     .describe(
-      "JavaScript programs in the scenario's folder. A unit runs one with ExecStart=/usr/bin/node /any/folder/NAME",
+      "JavaScript files or Go packages in the scenario's folder. A unit runs one with ExecStart=/any/folder/NAME, or with /usr/bin/node before that",
     ),
   without_etcd: z
     .boolean()

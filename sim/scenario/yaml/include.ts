@@ -10,6 +10,8 @@ export type ReadFile = ((
   | { readonly ok: false; readonly reason: string }) & {
   /** Lists a folder there, for Butane's `trees`. */
   readonly list?: FilesDir["list"];
+  /** Reads a program there, which may be the folder of a Go package. */
+  readonly program?: ReadFile;
 };
 
 /** Largest total size of all included files, in bytes. */
@@ -90,7 +92,7 @@ export class Includes {
   }
 
   #read(path: Path, file: string): string | null {
-    const read = this.#readFile(file);
+    const read = ((path[0] === "programs" && this.#readFile.program) || this.#readFile)(file);
     if (!read.ok) {
       const found = `the file "${excerpt(file)}": ${read.reason}`;
       const advice = "Check the path. It is relative to the scenario's folder.";

@@ -3,4 +3,7 @@
  * channels and servers of grpc-js.
  */
 
+export { acceptedStream, type ByteStream, connectStream } from "./byte-stream.js";
+export { LOOPBACK, ProgramNetwork } from "./network.js";
 export { network } from "./part.js";
+export type { Address, Receiver } from "./tcp.js";

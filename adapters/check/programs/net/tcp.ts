@@ -196,7 +196,7 @@ export class End<Message> {
   }
 
   /** Probes the peer after it was silent for `idle`, as SO_KEEPALIVE does. Null turns that off. */
-  keepAlive(idle: Micros | null): void {
+  keepAlive(idle: Micros | null, interval: Micros = SECOND, probes: number = PROBES): void {
     const { run } = this.#kernels;
     const setting = ++this.#keepAlives;
     if (idle === null) return;
@@ -205,12 +205,12 @@ export class End<Message> {
       const { peer } = this;
       if (peer === null || this.#stalled !== null) this.#heard = run.at;
       else if (run.at >= this.#heard + idle) {
-        if (unanswered === PROBES) {
+        if (unanswered === probes) {
           this.#fail("ETIMEDOUT");
           return;
         }
         if (!this.#isReachable()) {
-          run.schedule(run.at + SECOND, () => probe(unanswered + 1));
+          run.schedule(run.at + interval, () => probe(unanswered + 1));
           return;
         }
         if (!peer.#isThere()) {

@@ -8,14 +8,18 @@ export const TURN_MS_MAX = 3000;
 /** The part of a CPU profile that says where the time went. */
 interface Frame {
   readonly id: number;
-  readonly callFrame: { readonly url: string; readonly lineNumber: number };
+  readonly callFrame: {
+    readonly url: string;
+    readonly functionName: string;
+    readonly lineNumber: number;
+  };
   readonly children?: readonly number[] | undefined;
   readonly positionTicks?: readonly { readonly line: number; readonly ticks: number }[] | undefined;
   readonly hitCount?: number | undefined;
 }
 
-/** The lines of a profile, first those of the functions that were on the stack most, and of equals the innermost. */
-function busiestLines(frames: readonly Frame[]): Line[] {
+/** The functions of a profile, first those that were on the stack most, and of equals the innermost. */
+function busiest(frames: readonly Frame[]): Frame[] {
   const byId = new Map(frames.map((frame) => [frame.id, frame]));
   const total = ({ hitCount = 0, children = [] }: Frame): number =>
     children.reduce((sum, id) => sum + total(byId.get(id) as Frame), hitCount);
@@ -23,17 +27,27 @@ function busiestLines(frames: readonly Frame[]): Line[] {
     .toReversed()
     .map((frame) => ({ frame, hits: total(frame) }))
     .sort((left, right) => right.hits - left.hits)
-    .map(({ frame: { callFrame, positionTicks = [] } }) => {
-      const [hottest] = positionTicks.toSorted((left, right) => right.ticks - left.ticks);
-      return [callFrame.url, hottest?.line ?? callFrame.lineNumber + 1];
-    });
+    .map(({ frame }) => frame);
+}
+
+function hottestLine({ callFrame, positionTicks = [] }: Frame): Line {
+  const [hottest] = positionTicks.toSorted((left, right) => right.ticks - left.ticks);
+  return [callFrame.url, hottest?.line ?? callFrame.lineNumber + 1];
+}
+
+/** A profile of WebAssembly has names, but no lines. Go's linker writes `_` for each `/` of an import path. */
+function goFunctionIn(frames: readonly Frame[]): string {
+  const names = frames.flatMap(({ callFrame: { url, functionName } }) =>
+    url.startsWith("wasm:") ? functionName.replace(/^\$/, "") : [],
+  );
+  return names.find((name) => /^main\.|^\w+\.[a-z]{2,3}_.*\./.test(name)) ?? "";
 }
 
 /**
  * Runs a turn with its microtasks, under a profiler and a time limit. It must not be called from a microtask. Returns null if
  * the turn ended. Otherwise it returns where the time went, and the thread is unusable.
  */
-export function placeOfLoop(task: () => void, program: string): string | null {
+export function placeOfLoop(task: () => void, program: string, limitMs: number): string | null {
   const { Session } = createRequire(import.meta.url)(
     "node:inspector",
   ) as typeof import("node:inspector");
@@ -48,11 +62,12 @@ export function placeOfLoop(task: () => void, program: string): string | null {
   };
   Reflect.set(globalThis, Symbol.for("orrery.turn"), drained);
   try {
-    runInThisContext('globalThis[Symbol.for("orrery.turn")]()', { timeout: TURN_MS_MAX });
+    runInThisContext('globalThis[Symbol.for("orrery.turn")]()', { timeout: limitMs });
   } catch (error) {
     if (Object(error).code !== "ERR_SCRIPT_EXECUTION_TIMEOUT") throw error;
     session.post("Profiler.stop", (failure, result) => {
-      place = failure === null ? firstPlace(busiestLines(result.profile.nodes), program) : "";
+      const frames = failure === null ? busiest(result.profile.nodes) : [];
+      place = firstPlace(frames.map(hottestLine), program) || goFunctionIn(frames);
     });
   } finally {
     session.disconnect();

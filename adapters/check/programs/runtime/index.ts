@@ -10,5 +10,7 @@
  */
 export { installRuntime } from "./install.js";
 export type { Extension, Part, Process, ProgramRun } from "./interfaces.js";
+export { print } from "./output.js";
+export type { SimulatedProcess } from "./process.js";
 export { serve } from "./serve.js";
 export { guard, outside, swap, turn } from "./turn.js";

@@ -106,6 +106,8 @@ export interface Part {
   install?(): void;
   /** Called with the path and exports of each CommonJS file of a package, when it was loaded and before anything uses it. */
   loaded?(file: string, exports: unknown): void;
+  /** Schedules the first turn of a process, if its program is in the language of this part. Returns whether it is. */
+  start?(process: Process): boolean;
   /** Called at the start of each run. */
   begin?(run: ProgramRun): Extension;
 }

@@ -24,7 +24,8 @@ function parsed(text: string | undefined): unknown {
   }
 }
 
-function print(process: SimulatedProcess, stream: Stream, text: string): void {
+/** Takes what a process writes to a standard stream. */
+export function print(process: SimulatedProcess, stream: Stream, text: string): void {
   const lines = (process.unfinished[stream] + text).split(/\r?\n/);
   process.unfinished[stream] = (lines.pop() ?? "").slice(0, 1_000_000);
   for (const line of lines) {

@@ -70,6 +70,8 @@ export class SimulatedProcess implements Process {
   exitCode: number | undefined;
   isAlive = true;
   struckBy: Process["struckBy"] = null;
+  /** How many times longer than usual its turns may take. */
+  patience = 1;
   /** Number of timers and sockets that keep it alive. */
   references = 0;
   /** Since when it is in a checkpoint; null if it is not. */
@@ -196,7 +198,7 @@ export class SimulatedProcess implements Process {
       this.#refusedAtLoad.add(error);
       return error;
     }
-    const place = placeOf(error, this.path);
+    const place = this.placeOfCall();
     const detail = `${this.host} used ${what}${place && ` at ${place}`}, ${why}`;
     if (this.isAlive) this.run.violate("program-io", detail, this.node);
     return error;

@@ -78,6 +78,7 @@ export class Run implements ProcessRun {
 
   readonly #setup: ProgramSetup;
   readonly #shared: Int32Array;
+  readonly #parts: readonly Part[];
   readonly #extensions: readonly Extension[];
   readonly #queue = new EventQueue(256);
   /** By slot of the queue. */
@@ -106,6 +107,7 @@ export class Run implements ProcessRun {
     const { scenario, seed, plan } = setup;
     this.#setup = setup;
     this.#shared = shared;
+    this.#parts = parts;
     this.seed = seed;
     this.simulation = new Simulation({
       scenario,
@@ -337,6 +339,7 @@ export class Run implements ProcessRun {
         this.#watch(own, guarded);
         return;
       }
+      this.#shared[SHARED.patience] = own.patience;
       this.#shared[SHARED.turn] = number;
       guarded();
     };
@@ -358,12 +361,13 @@ export class Run implements ProcessRun {
 
   #watch(process: SimulatedProcess, task: () => void): void {
     const before = [this.#acts.length, this.#pending.length] as const;
-    const place = placeOfLoop(task, process.path);
+    const limitMs = TURN_MS_MAX * process.patience;
+    const place = placeOfLoop(task, process.path, limitMs);
     if (place === null) return;
     turn.process = null;
     // How far the loop came depends on the machine.
     [this.#acts.length, this.#pending.length] = before;
-    const time = `${TURN_MS_MAX / 1000} s of real time`;
+    const time = `${limitMs / 1000} s of real time`;
     this.#stick(
       process,
       `is in an endless loop${place && ` at ${place}`}: it did not wait for ${time}`,
@@ -447,7 +451,9 @@ export class Run implements ProcessRun {
       const process = new SimulatedProcess(this, node, daemon, path, command);
       this.processes.add(process);
       for (const extension of this.#extensions) extension.started?.(process);
-      this.schedule(this.at, () => this.hold(start(process)));
+      this.schedule(this.at, () => {
+        if (!this.#parts.some((part) => part.start?.(process))) this.hold(start(process));
+      });
     }
   }
 }

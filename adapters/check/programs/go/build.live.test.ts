@@ -1,0 +1,97 @@
+import { execFileSync } from "node:child_process";
+import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { afterEach, describe, expect, test, vi } from "vitest";
+import { scratch } from "../../../../bin/testing/program.js";
+import { whyNot } from "../../../../property-tests/live/needs.js";
+import { buildGo } from "../../../../sim/go/index.js";
+
+const { at } = scratch();
+afterEach(() => vi.unstubAllEnvs());
+
+function project(name: string, files: Record<string, string>): string {
+  for (const [path, text] of Object.entries(files)) {
+    mkdirSync(dirname(at(`${name}/${path}`)), { recursive: true });
+    writeFileSync(at(`${name}/${path}`), text, { mode: 0o755 });
+  }
+  return at(name);
+}
+
+const go = (cwd: string, line: string) =>
+  execFileSync("go", line.split(" "), { cwd, stdio: "pipe" });
+const moduleOf = (name: string) => `module example.com/${name}\n\ngo 1.23\n`;
+
+/** A command, and a local module that it needs. */
+const withLibrary = (code: string, required = "") => ({
+  "app/go.mod": `${moduleOf("app")}require example.com/lib v0.0.0\nreplace example.com/lib => ../lib\n`,
+  "app/main.go": 'package main\n\nimport "example.com/lib"\n\nfunc main() { lib.Sync() }\n',
+  "lib/go.mod": moduleOf("lib") + required,
+  "lib/sync_linux.go": `package lib\n\n${code}\n`,
+});
+
+test("without Go, or with an unknown one, the message says what to install", async () => {
+  const folder = project("no-go", { "bin/go": `#!/bin/sh\necho '{"GOVERSION":"go1.99.0"}'` });
+  for (const [path, found] of [
+    [folder, /no `go` on the PATH/],
+    [join(folder, "bin"), /go1.99.0/],
+  ] as const) {
+    vi.stubEnv("PATH", path);
+    await expect(buildGo(folder)).rejects.toMatchObject({
+      found: expect.stringMatching(found),
+      advice: expect.stringMatching(/^Install Go 1\.\d+/),
+    });
+  }
+});
+
+describe.skipIf(whyNot("go") !== null)("a build", () => {
+  test.each([
+    ["replace", "app", "mod tidy"],
+    ["vendor", "app", "mod vendor"],
+    ["workspace", ".", "work init app lib"],
+  ])(
+    "with %s takes files for Linux, changes none, and is the same elsewhere",
+    async (name, cwd, line) => {
+      const code = 'import "golang.org/x/sys/unix"\n\nfunc Sync() { unix.Fdatasync(3) }';
+      const root = project(name, withLibrary(code, "require golang.org/x/sys v0.29.0\n"));
+      go(join(root, "app"), "mod tidy");
+      go(join(root, cwd), line);
+      const state = () => [
+        readdirSync(root, { recursive: true }),
+        readFileSync(join(root, "app/go.mod")),
+      ];
+      const before = state();
+      const built = await buildGo(join(root, "app"));
+      expect(state()).toEqual(before);
+      cpSync(root, `${root} elsewhere`, { recursive: true });
+      expect(await buildGo(`${root} elsewhere/app`)).toBe(built);
+    },
+  );
+
+  test("names a package that needs cgo, and who imports it", async () => {
+    const root = project("cgo", withLibrary('import "C"\n\nfunc Sync() {}'));
+    await expect(buildGo(join(root, "app"))).rejects.toMatchObject({
+      found: "that the package example.com/lib needs cgo",
+      advice: expect.stringMatching(/^It is imported by example.com\/app\. .*--exec/),
+    });
+  });
+
+  test("gives the line of a mistake, and refuses a library", async () => {
+    const root = project("mistake", {
+      "go.mod": moduleOf("mistake"),
+      "main_linux.go": "package main\n\nfunc main() { missing() }\n",
+      "lib/lib.go": "package lib\n",
+    });
+    const position = { file: expect.stringMatching(/mistake.main_linux\.go$/), line: 3 };
+    await expect(buildGo(root)).rejects.toMatchObject({
+      mistakes: [{ position, text: "undefined: missing" }],
+    });
+    await expect(buildGo(join(root, "lib"))).rejects.toMatchObject({ expected: "package main" });
+  });
+
+  test("of a single file works with a Go that lies in the module cache", async () => {
+    const root = project("single", { "main.go": "package main\n\nfunc main() {}\n" });
+    const built = await buildGo(join(root, "main.go"));
+    vi.stubEnv("GOMODCACHE", dirname(String(go(root, "env GOROOT")).trim()));
+    expect(await buildGo(join(root, "main.go"))).toBe(built);
+  });
+});

@@ -1,0 +1,33 @@
+import { nextBelow } from "../../../../core/kernel/index.js";
+import type { SimulatedProcess } from "../runtime/index.js";
+import type { GoRuntime, Imports } from "./program.js";
+
+/** Go takes a monotonic time of zero for none. */
+const START_NS = 1e9;
+
+/**
+ * The clocks of Go's runtime, which gets its results on the stack. Programs make seeds and ids from the time, so each reading is a
+ * nanosecond later, and processes differ within a microsecond.
+ */
+export function clocksOf(process: SimulatedProcess, go: GoRuntime): Imports {
+  let monotonicReadings = 0;
+  let wallReadings = nextBelow(process.random, 1_000);
+  const setInt64 = (at: number, value: number): void => {
+    go.mem.setUint32(at, value, true);
+    go.mem.setInt32(at + 4, Math.floor(value / 2 ** 32), true);
+  };
+  return {
+    "runtime.nanotime1": (stack) =>
+      setInt64((stack >>> 0) + 8, START_NS + process.uptime * 1_000 + ++monotonicReadings),
+    "runtime.walltime"(stack) {
+      const micros = process.clock.read(process.run.at) + Math.floor(++wallReadings / 1_000);
+      const seconds = Math.floor(micros / 1e6);
+      setInt64((stack >>> 0) + 8, seconds);
+      go.mem.setInt32(
+        (stack >>> 0) + 16,
+        (micros - seconds * 1e6) * 1_000 + (wallReadings % 1_000),
+        true,
+      );
+    },
+  };
+}

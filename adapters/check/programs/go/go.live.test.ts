@@ -1,0 +1,96 @@
+import { execFileSync, spawnSync } from "node:child_process";
+import { readFileSync } from "node:fs";
+import { fileURLToPath } from "node:url";
+import { beforeAll, describe, expect, test } from "vitest";
+import { scratch } from "../../../../bin/testing/program.js";
+import { whyNot } from "../../../../property-tests/live/needs.js";
+import { loadPlugins, NO_FAULTS, Simulation } from "../../../../sim/index.js";
+import { cluster } from "../../cluster/index.js";
+
+const PROBE = fileURLToPath(new URL("testing/probe", import.meta.url));
+const { at } = scratch();
+
+async function simulate(name: string, seed = 1) {
+  const { scenario } = cluster({ etcd: false, faults: "none", duration: "10s" }).program(
+    "app.service",
+    PROBE,
+    { copies: 1, args: [name], restart: "no" },
+  );
+  expect(await loadPlugins(scenario)).not.toHaveProperty("diagnostics");
+  const result = { out: "", ending: {} as Record<string, unknown> };
+  const simulation = new Simulation({
+    scenario,
+    seed,
+    plan: NO_FAULTS,
+    observer: {
+      record({ kind, data }) {
+        const fields = Object(data);
+        if (kind === "program.printed" && fields.stream === "out") result.out += `${fields.text}\n`;
+        if (kind === "program.ended") result.ending = fields;
+      },
+    },
+  });
+  simulation.advance(scenario.duration);
+  return { ...result, violations: simulation.finish(false).violations.map(({ detail }) => detail) };
+}
+
+function placeOf(code: string) {
+  const lines = readFileSync(`${PROBE}/process.go`, "utf8").split("\n");
+  return `process.go:${lines.findIndex((line) => line.includes(code)) + 1}`;
+}
+
+describe.skipIf(whyNot("go") !== null || process.platform !== "linux")("a Go program", () => {
+  beforeAll(() => {
+    const env = { ...process.env, CGO_ENABLED: "0" };
+    execFileSync("go", ["build", "-buildvcs=false", "-o", at("probe")], { cwd: PROBE, env });
+  });
+
+  test.each(["files", "sockets", "deadlines", "https", "signals", "exit", "panic", "deadlock"])(
+    "prints and ends as on Linux: %s",
+    async (name) => {
+      const native = spawnSync(at("probe"), [name], { encoding: "utf8" });
+      expect(native.stdout).not.toBe("");
+      for (const seed of name === "https" ? [1] : [1, 2, 3, 4]) {
+        const { out, ending, violations } = await simulate(name, seed);
+        expect(violations).toEqual([]);
+        expect(out, JSON.stringify(ending)).toBe(native.stdout);
+        expect(ending.code ?? ending.signal).toBe(native.status ?? native.signal);
+      }
+    },
+  );
+
+  test.each([
+    ["panic", "panic: assignment to entry in nil map", "(nil)[1]"],
+    ["deadlock", "fatal error: all goroutines are asleep - deadlock!", "<-make"],
+  ])("ends with the line of its %s", async (name, text, code) => {
+    expect((await simulate(name)).ending.error).toBe(`${text} (${placeOf(code)})`);
+  });
+
+  test.each([
+    ["exec", "os/exec (true)", "exec.Command"],
+    ["unix", "the unix socket probe.sock", "probe.sock"],
+    ["name", "the host name db.invalid", "db.invalid"],
+    ["address", "the address 192.0.2.1:80", "192.0.2.1"],
+    ["function", "syscall.Setsid", "Setsid"],
+    ["number", "the system call epoll_create1", "SYS_EPOLL"],
+    ["writable", "a writable mmap of a file", "PROT_WRITE"],
+    ["outgrown", "an mmap of a file of over 64 MB", "65 << 20"],
+  ])("is refused by name and line: %s", async (name, what, code) => {
+    const { violations } = await simulate(name);
+    expect(violations).toEqual([`app-1 used ${what} at ${placeOf(code)}, which is not simulated`]);
+  });
+
+  test("takes maps, goroutines, random numbers and the time from the seed", async () => {
+    const { out } = await simulate("chance");
+    expect((await simulate("chance", 2)).out).not.toBe(out);
+    expect((await simulate("chance")).out).toBe(out);
+  });
+
+  test("loses an update between two locked sections in some seeds, and again in the same ones", async () => {
+    const counts = [];
+    for (let seed = 1; seed <= 30; seed++) counts.push((await simulate("lost-update", seed)).out);
+    expect(counts).toContain("count: 4\n");
+    const lost = counts.findIndex((out) => /^count: [1-3]/.test(out));
+    expect((await simulate("lost-update", lost + 1)).out).toBe(counts[lost]);
+  });
+});

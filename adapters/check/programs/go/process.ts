@@ -1,0 +1,126 @@
+import { StringDecoder } from "node:string_decoder";
+import { programCommandOf } from "../../../../core/host/index.js";
+import { print, type SimulatedProcess } from "../runtime/index.js";
+import { clocksOf } from "./clocks.js";
+import { Files } from "./files.js";
+import { MAPPED_BYTES_MAX, Mappings } from "./mappings.js";
+import type { Imports, LoadedProgram, Memory } from "./program.js";
+import { signalsOf } from "./signals.js";
+import { Sockets } from "./sockets.js";
+import { crashIn, placeIn } from "./stack.js";
+import { switchesOf } from "./switches.js";
+
+/** 48 MB. Go grows its memory in small steps, and V8 collects its own garbage at each one. Unused pages cost nothing. */
+const RESERVED_PAGES = 768;
+
+/** Of the runtime's output, so many characters are searched for a panic. */
+const CRASH_CHARS_MAX = 100_000;
+
+/** Starts a Go program in the present turn of its process. */
+export function startGo(process: SimulatedProcess, program: LoadedProgram): void {
+  // WebAssembly passes addresses with a sign.
+  const memory: Memory = (at, size) => Buffer.from(instance.exports.mem.buffer, at >>> 0, size);
+  const mappings = new Mappings(process, memory);
+  const sockets = new Sockets(process, memory);
+  const go = program.createRuntime(globalsOf(process, sockets, mappings));
+  const { module = "", args = [] } = programCommandOf(process.daemon) ?? {};
+  go.argv = [`/opt/${module}`, ...args];
+  go.env = process.env;
+
+  const decoders = { out: new StringDecoder(), err: new StringDecoder() };
+  const write = (fd: number, at: number, size: number): string => {
+    const stream = fd === 1 ? "out" : "err";
+    const text = decoders[stream].write(memory(at, size));
+    print(process, stream, text);
+    return text;
+  };
+  let crash = "";
+  const writeOfRuntime = (stack: number): void => {
+    const word = (index: number): number => go.mem.getUint32((stack >>> 0) + 8 * index, true);
+    const text = write(word(1), word(2), word(3));
+    const isCrash = crash !== "" || /^(?:panic|fatal error): /.test(text);
+    if (isCrash && crash.length < CRASH_CHARS_MAX) crash += text;
+  };
+  go.exit = (code) => {
+    const error = code === 2 ? crashIn(crash, program) : null;
+    process.exit(
+      error === null ? { reason: "exit", code: code & 0xff } : { reason: "error", code, error },
+    );
+  };
+  // No timer, socket or file call is left. This event makes Go report the deadlock, with its goroutines.
+  process.events.on("beforeExit", () => {
+    go._pendingEvent = { id: 0 };
+    go._resume();
+  });
+
+  const places = new Map<number, string>();
+  let place = "";
+  process.placeOfCall = () => place;
+  const instance = program.instantiate({
+    gojs: whileAlive(process, {
+      ...go.importObject.gojs,
+      ...clocksOf(process, go),
+      "runtime.wasmWrite": writeOfRuntime,
+    }),
+    orrery: whileAlive(process, {
+      ...sockets.imports,
+      ...switchesOf(process),
+      print: write,
+      caller(at, size) {
+        place = places.get(at) ?? placeIn(String(memory(at, size)), program);
+        places.set(at, place);
+      },
+    }),
+  });
+  instance.exports.mem.grow(RESERVED_PAGES);
+  process.note("program.built", { go: program.go, sha256: program.sha256 });
+  go.run(instance).catch((error) => process.fail(error, "uncaughtException"));
+}
+
+/** All that Go can see of its host. Without `fetch`, net/http uses its own client. */
+function globalsOf(process: SimulatedProcess, sockets: Sockets, mappings: Mappings): object {
+  const files = new Files(process, mappings);
+  const root = (): number => 0;
+  return {
+    Array,
+    Object,
+    TextDecoder,
+    TextEncoder,
+    Uint8Array,
+    crypto,
+    performance,
+    fs: files.calls,
+    process: {
+      ...files.processCalls,
+      pid: process.pid,
+      ppid: 1,
+      getuid: root,
+      geteuid: root,
+      getgid: root,
+      getegid: root,
+      getgroups: () => [],
+    },
+    orrery: {
+      ...sockets.calls,
+      ...signalsOf(process),
+      hostname: process.host,
+      ip: process.address,
+      mappedBytesMax: MAPPED_BYTES_MAX,
+      munmap: (at: number) => mappings.remove(at),
+      refuse: (what: string) => void process.refuse(what),
+    },
+  };
+}
+
+/** A process can end within a call. The exception then leaves Go at once, so that no deferred function runs. */
+function whileAlive(process: SimulatedProcess, imports: Imports): Imports {
+  const guarded: Imports = {};
+  for (const [name, call] of Object.entries(imports)) {
+    guarded[name] = (first, second, third) => {
+      const result = process.isAlive ? call(first, second, third) : undefined;
+      if (process.isAlive) return result;
+      throw new Error("the process has ended");
+    };
+  }
+  return guarded;
+}

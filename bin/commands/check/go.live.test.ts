@@ -1,0 +1,58 @@
+import { cpSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, test } from "vitest";
+import { whyNot } from "../../../property-tests/live/needs.js";
+import { PROGRAM, ROOT, scratch, spawned } from "../../testing/program.js";
+
+const PAIRS = join(ROOT, "adapters/check/programs/go/testing");
+const { at, file, folder } = scratch();
+const orrery = (cwd: string, line: string, node = PROGRAM[0]) =>
+  spawned(node, [PROGRAM[1], ...line.split(" ")], cwd).ended;
+const copySample = (name: string) =>
+  cpSync(join(ROOT, "scenarios/programs/go/tickets"), at(name), { recursive: true });
+
+describe.skipIf(whyNot("go") !== null)("with Go programs", () => {
+  test.each([
+    ["payment", " --no-etcd", "no order is booked twice"],
+    ["lock", "", "no ticket is sold twice"],
+  ])("check tells the wrong %s from its correction", async (pair, flags, name) => {
+    cpSync(join(PAIRS, pair), at(pair), { recursive: true });
+    const check = (words: string) =>
+      orrery(
+        at(pair),
+        `check --properties properties.mjs --no-shrink --workers 1${flags} ${words}`,
+      );
+    const wrong = await check("--program wrong --seeds 40 --json");
+    expect(JSON.parse(wrong.out).violated.name).toBe(name);
+    expect(await check("--program right --seeds 10")).toMatchObject({ code: 0 });
+  });
+
+  test("an upgrade has the same log in another process and on the newest Node, and verifies", async () => {
+    // The members' own etcd must stay theirs.
+    for (const name of ["etcd", "next"]) copySample(name);
+    const run = "run --program etcd --upgrade-to next --seed 2 --out";
+    const newest = process.env.ORRERY_NEW_NODE && join(process.env.ORRERY_NEW_NODE, "node");
+    await orrery(folder, `${run} one.orlog`);
+    await orrery(folder, `${run} other.orlog`, newest);
+    const log = readFileSync(at("one.orlog"), "utf8");
+    expect(log).toContain("raft.became-leader");
+    expect(log).toMatch(/program.started.*"next"[\s\S]*program.said/);
+    expect(readFileSync(at("other.orlog"), "utf8") === log).toBe(true);
+    expect(await orrery(folder, "verify one.orlog")).toMatchObject({ code: 0 });
+  });
+
+  test("a scenario can name a package", async () => {
+    copySample("tickets");
+    const units = [
+      { name: "a.service", command: "start", content: "[Service]\nExecStart=/opt/tickets\n" },
+    ];
+    const cloud_config = `#cloud-config\n${JSON.stringify({ coreos: { units } })}`;
+    const hosts = [{ group: "app", count: 1, os: { version: "1000.0.0" }, cloud_config }];
+    file(
+      "own.yaml",
+      JSON.stringify({ orrery: 1, name: "own", duration: "60s", programs: ["tickets"], hosts }),
+    );
+    expect(await orrery(folder, "run own.yaml --out own.orlog")).toMatchObject({ code: 0 });
+    expect(readFileSync(at("own.orlog"), "utf8")).toContain("app-1/3");
+  });
+});

@@ -1,0 +1,118 @@
+import {
+  constants,
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  realpathSync,
+  renameSync,
+  rmSync,
+  statSync,
+  utimesSync,
+  writeFileSync,
+} from "node:fs";
+import { basename, dirname, join } from "node:path";
+import { BUILT, type GoProgram } from "./built.js";
+import { cacheFolder, prune, sha256 } from "./cache.js";
+import { blamedIn, failureOf } from "./failure.js";
+import { Overlay, UNIX } from "./overlay.js";
+import { Progress } from "./progress.js";
+import { BuildError, type Package, Toolchain } from "./toolchain.js";
+
+/**
+ * Builds a `main` package or a single file for the simulation, and returns the path of its `BUILT.manifest`. The result does not
+ * depend on where the sources are.
+ *
+ * @throws BuildError
+ */
+export async function buildGo(path: string): Promise<string> {
+  const real = realpathSync(path);
+  const [folder, target] = statSync(real).isFile()
+    ? [dirname(real), `./${basename(real)}`]
+    : [real, "."];
+  const work = mkdtempSync(join(cacheFolder("work"), "build-"));
+  const progress = new Progress(basename(real));
+  try {
+    const go = await Toolchain.open(folder);
+    const overlay = new Overlay(go, work);
+    const packages = await go.list(["-deps", target], "linux/amd64");
+    const main = mainOf(packages);
+    await overlay.addStandard();
+    const out = join(work, "out");
+    const wasm = join(out, BUILT.wasm);
+    mkdirSync(out);
+    // Go skips the linker if it finds an output that is up to date.
+    const latest = join(cacheFolder("latest"), sha256(real));
+    const previous = existsSync(latest) ? readFileSync(latest, "utf8") : "";
+    if (existsSync(previous)) copyFileSync(previous, wasm, constants.COPYFILE_FICLONE);
+    await compile(go, overlay, packages, ["-o", wasm, target], progress);
+    copyFileSync(go.support, join(out, BUILT.support));
+    const kept = keep(out, {
+      go: go.settings.GOVERSION ?? "",
+      sha256: sha256(readFileSync(wasm)),
+      main: main.ImportPath,
+      modules: [...new Set(packages.flatMap(({ Module }) => (Module?.Main ? Module.Path : [])))],
+    });
+    writeFileSync(latest, join(kept, BUILT.wasm));
+    prune();
+    return join(kept, BUILT.manifest);
+  } finally {
+    progress.end();
+    rmSync(work, { recursive: true, force: true });
+  }
+}
+
+function mainOf(packages: readonly Package[]): Package {
+  const main = packages.at(-1);
+  // Without a name, the compiler says best what is wrong.
+  if (main !== undefined && (main.Name ?? "main") === "main") return main;
+  const advice = "Name the folder of a command, such as ./cmd/worker, or write one that calls it.";
+  throw new BuildError(`the package ${main?.Name}`, "package main", advice);
+}
+
+/**
+ * The user's own packages get their files for Linux. Others get them only if their portable files do not compile, because files
+ * for Linux often tune or measure the kernel.
+ */
+async function compile(
+  go: Toolchain,
+  overlay: Overlay,
+  packages: readonly Package[],
+  words: readonly string[],
+  progress: Progress,
+): Promise<void> {
+  const onLinux = new Set<Package>();
+  const isCompiled = (line: string): boolean =>
+    /^[\w./~+-]+$/.test(line) && ++progress.packages > 0;
+  let next = packages.filter(({ Module, ImportPath }) => Module?.Main || ImportPath === UNIX);
+  for (;;) {
+    for (const each of next) {
+      onLinux.add(each);
+      if (each.GoFiles === undefined) continue;
+      // RISC-V has the word size and byte order of WebAssembly, and few packages have assembly for it.
+      const hasAssembly = each.SFiles !== undefined && each.ImportPath !== UNIX;
+      const [plain = each] = hasAssembly ? await go.list([each.ImportPath], "linux/riscv64") : [];
+      overlay.takeLinuxFiles(plain);
+    }
+    const flags = ["-v", "-trimpath", "-buildvcs=false", "-overlay", await overlay.write()];
+    const { ok, errors } = await go.run(["build", ...flags, ...words], "js/wasm", isCompiled);
+    if (ok) return;
+    next = blamedIn(errors, packages).filter((each) => each.Module && !onLinux.has(each));
+    if (next.length === 0) throw failureOf(overlay.withRealPaths(errors), go.folder, packages);
+  }
+}
+
+/** Moves a finished build into the cache, unless that has it already. */
+function keep(folder: string, program: GoProgram): string {
+  const manifest = JSON.stringify(program);
+  writeFileSync(join(folder, BUILT.manifest), manifest);
+  const kept = join(cacheFolder("builds"), sha256(manifest));
+  try {
+    renameSync(folder, kept);
+  } catch (error) {
+    if (!existsSync(kept)) throw error;
+    utimesSync(kept, new Date(), new Date());
+  }
+  return kept;
+}

@@ -1,0 +1,48 @@
+/**
+ * Edits of Go source. They rely on gofmt's layout, in which a declaration begins in the first column, and they keep the numbers
+ * of all lines.
+ */
+
+const FUNCTION = /^func (\((?:\w+ )?\*?(\w+)\) )?(\w+)(?=[([])/gm;
+const REPLACEMENT = new RegExp(`^//orrery:replace\\n${FUNCTION.source}`, "gm");
+
+const nameOf = (type: string | undefined, name = ""): string => (type ? `${type}.${name}` : name);
+
+/** The functions that a file of the overlay replaces, such as `Open` and `Cmd.Start`. */
+export function replacedBy(text: string): string[] {
+  return [...text.matchAll(REPLACEMENT)].map(([, , type, name]) => nameOf(type, name));
+}
+
+/** The files that it takes the place of. */
+export function removedBy(text: string): string[] {
+  return text.match(/(?<=^\/\/orrery:remove ).+/gm) ?? [];
+}
+
+/** Renames each function of `wanted` to `real_NAME`, and takes it out of the set. */
+export function setAside(text: string, wanted: Set<string>): string {
+  return text.replace(FUNCTION, (all, receiver: string = "", type?: string, name?: string) =>
+    wanted.delete(nameOf(type, name)) ? `func ${receiver}real_${name}` : all,
+  );
+}
+
+/** The names that a file declares for its package. */
+export function declaredIn(text: string): string[] {
+  const single = text.match(/(?<=^(?:func|type|var|const) )\w+/gm) ?? [];
+  const groups = text.match(/^(?:type|var|const) \(\n[\s\S]*?^\)/gm) ?? [];
+  return [...single, ...groups.flatMap((group) => group.match(/(?<=^\t)\w+/gm) ?? [])];
+}
+
+/** Lets a file be built for any system. A constraint on the version of Go stays, because it sets the file's language. */
+export function unconstrained(text: string): string {
+  return text.replace(/^\/\/(?:go:| \+)build .*/gm, (line) => {
+    const version = /^\/\/go:build [^|]*(?<!!)\b(go1\.\d+)[^|]*$/.exec(line)?.[1];
+    return version === undefined ? "//" : `//go:build ${version}`;
+  });
+}
+
+/** Gives a body to each function that assembly or the runtime would provide. */
+export function withBodies(text: string, body: (name: string) => string): string {
+  return text
+    .replace(/^\/\/go:(?:noescape|linkname).*/gm, "//")
+    .replace(/^func (\w+)\([^{\n]*[\w)]$/gm, (head, name: string) => `${head} { ${body(name)} }`);
+}

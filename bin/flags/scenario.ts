@@ -234,7 +234,7 @@ export function choosePlan(
     const { faults } = scenario;
     const hasDefaults =
       flags.program !== undefined && faults.kind === "budget" && faults.budget.optional === true;
-    return hasDefaults ? withoutExtras(drawn) : drawn;
+    return hasDefaults ? drawFaultPlan(withoutExtras(scenario), seed) : drawn;
   }
   if (flags.faults === "all") return drawn;
   if (flags.faults === "none") return NO_FAULTS;

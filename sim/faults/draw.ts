@@ -80,9 +80,12 @@ function drawSwarm({ allowances }: FaultBudget, seed: number): ReadonlySet<Fault
   return new Set(kept.map(({ kind }) => kind));
 }
 
-/** Returns the plan that a seed had before the extra kinds joined the default faults. */
-export function withoutExtras({ faults }: FaultPlan): FaultPlan {
-  return faultPlan(faults.filter((fault) => !faultRow(fault).isExtra));
+/** Returns the scenario with the budget that it had before the extra kinds joined the default faults. */
+export function withoutExtras(scenario: Scenario): Scenario {
+  if (scenario.faults.kind === "plan") return scenario;
+  const { budget } = scenario.faults;
+  const allowances = budget.allowances.filter((each) => !faultRow(each).isExtra);
+  return { ...scenario, faults: { kind: "budget", budget: { ...budget, allowances } } };
 }
 
 function drawWithin(

@@ -85,7 +85,7 @@ export function faultOption(
   if (!plan.faults.every((fault) => texts.has(JSON.stringify(fault)))) {
     return ["--fault-plan", writeFaultPlan(scenario, plan)];
   }
-  // `run --program` has the extra kinds only if the flag names them.
+  // `run --program` and `check({ seed })` have the extra kinds only if they are named.
   const hasExtras = plan.faults.some((fault) => faultRow(fault).isExtra);
   if (plan.faults.length === drawn.faults.length && !hasExtras) return [];
   return ["--faults", writeFaultIds(plan.faults.map((fault) => fault.id))];

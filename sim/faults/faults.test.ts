@@ -289,6 +289,20 @@ test("shrinking finds exactly the faults that are needed, and keeps failing all 
   );
 });
 
+test("shrinking keeps the grace period of a stop, which a corrected program needs", async () => {
+  const stop: Fault = {
+    id: 0,
+    at: 8_500_000,
+    duration: 5_300_000,
+    kind: "stop-unit",
+    host: 0,
+    unit: "app.service",
+  };
+  const fails = ({ faults }: FaultPlan) => faults.length > 0;
+  const { plan } = await shrinkFaultPlan(faultPlan([stop]), fails, { runsMax: 100 });
+  expect(plan.faults).toEqual([{ ...stop, at: 8_000_000 }]);
+});
+
 test("shrinking spends no more runs than it may, and says that it is not done", async () => {
   const plan = drawFaultPlan(scenarioWith(7, "nothing"), 5);
   const wanted = plan.faults.slice(0, 4).map((fault) => fault.id);

@@ -212,13 +212,13 @@ const EARLIER = [0, SECOND, 2 * SECOND];
 
 /** Returns simpler versions of a fault, the simplest first. */
 function plainerFaults(fault: Fault, mayLoseAim: boolean): Fault[] {
-  const plainer: Fault[] = [];
-  for (const duration of shorter(fault.duration)) plainer.push({ ...fault, duration });
+  const { on, parameters, shrinks, isGracePeriod } = faultRow(fault);
+  const durations = isGracePeriod ? [] : shorter(fault.duration);
+  const plainer: Fault[] = durations.map((duration) => ({ ...fault, duration }));
   if (fault.aim !== undefined && mayLoseAim) {
     const { aim: _, ...plain } = fault;
     plainer.push(plain);
   }
-  const { on, parameters, shrinks } = faultRow(fault);
   for (const name of shrinks) {
     const values = parameters[name]?.simpler?.(Reflect.get(fault, name)) ?? [];
     for (const value of values) plainer.push({ ...fault, [name]: value });

@@ -41,9 +41,9 @@ export interface Seeds {
   readonly from?: number;
   /** Number of seeds, 100. */
   readonly seeds?: number;
-  /** Check this seed only. */
+  /** Check this seed only. In `cluster().check`, the default faults at calls then need `faults`, such as `all`. */
   readonly seed?: number;
-  /** With `seed`: only these faults of its plan (`1,4` or `none`), a plan as in a scenario file, or one of `faultPlans`. */
+  /** With `seed`: only these faults of its plan (`1,4`, `none` or `all`), a plan as in a scenario file, or one of `faultPlans`. */
   readonly faults?: string | FaultPlan;
   /** How much is checked, as with `--invariants`. Default: `cluster`, and `events` with a bug. */
   readonly invariants?: InvariantMode | undefined;
@@ -89,7 +89,8 @@ export async function checkProperties(
   options: Seeds & { readonly signal?: AbortSignal } = {},
   onRun: (runs: number) => void = () => undefined,
 ): Promise<PropertyReport> {
-  const { invariants, signal, seed, faults } = options;
+  const { invariants, signal, seed } = options;
+  const faults = options.faults === "all" ? undefined : options.faults;
   const loaded = await loadPlugins(scenario);
   if (!loaded.ok) throw new PluginError(loaded.diagnostics.map(formatDiagnostic).join("\n"));
   const planFor = (of: number) => planOf(faults ?? "", scenario, drawFaultPlan(scenario, of));

@@ -8,6 +8,7 @@ import {
   type Subject,
   type Tested,
 } from "../../../sim/campaign/index.js";
+import { withoutExtras } from "../../../sim/faults/index.js";
 import { BUGS, type BugName, nearest, type Scenario } from "../../../sim/scenario/index.js";
 import { gapsOf, uncaughtLines } from "../report/index.js";
 import { discardsResult, framesAbove } from "./call-site.js";
@@ -178,7 +179,7 @@ export class Cluster {
     });
     const bugs = knownBugs(bug);
     const file = this.#load();
-    const { scenario } = this.subject(bugs);
+    const scenario = this.#scenarioFor(seeds, bugs);
     const report = await checkProperties(scenario, this.#properties, Object.fromEntries(given));
     const { failure } = report;
     const errors = uncaughtLines(report.tested);
@@ -194,6 +195,15 @@ export class Cluster {
     const violation = new PropertyViolation(message, report);
     violation.stack = `${violation.name}: ${message}\n${place}`;
     throw violation;
+  }
+
+  /** A saved `check({ seed })` must repeat its run, although the default faults have grown. */
+  #scenarioFor({ seed, faults }: Seeds, bugs: readonly BugName[]): Scenario {
+    const { scenario } = this.subject(bugs);
+    const { faults: chosen, scenario: file } = this.#options;
+    const hasDefaults = chosen === undefined ? file === undefined : chosen === "default";
+    const isSeedAlone = seed !== undefined && faults === undefined;
+    return hasDefaults && isSeedAlone ? withoutExtras(scenario) : scenario;
   }
 
   /** @internal What a check runs. From now on its properties count as checked. */

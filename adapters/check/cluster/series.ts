@@ -50,12 +50,10 @@ export class ClusterSeries {
   /** Repeats a failed run, and returns the error of its check. */
   explain(cluster: Cluster, seed: number, plan: FaultPlan | null): Promise<unknown> {
     const unrepeated = `seed ${seed} failed, but not when that run was repeated; a property must not keep state between runs`;
-    return cluster
-      .check({ ...this.options, seed, ...(plan === null ? {} : { faults: plan }) })
-      .then(
-        () => new Error(unrepeated),
-        (error: unknown) => error,
-      );
+    return cluster.check({ ...this.options, seed, faults: plan ?? "all" }).then(
+      () => new Error(unrepeated),
+      (error: unknown) => error,
+    );
   }
 
   /**

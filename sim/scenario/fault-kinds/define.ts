@@ -36,6 +36,8 @@ interface Behaviour<F> {
    * keep their IDs, hosts and times.
    */
   readonly isExtra?: true;
+  /** Its duration is a grace period. Shrinking keeps it, because a shorter one is harsher and would fail a correct program too. */
+  readonly isGracePeriod?: true;
   /** Begins the fault. Returns the function that ends it. */
   begin(fault: F & Timed, world: Stage): () => void;
   /**

@@ -89,6 +89,7 @@ export const stopUnit = defineFault({
   aims: true,
   halts: true,
   silences: true,
+  isGracePeriod: true,
   searches: isGlob,
   find,
   hasTarget: hasProcess,

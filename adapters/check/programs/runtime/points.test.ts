@@ -88,14 +88,10 @@ test("faults find the points of a start and of rare work beside a busy logger", 
 
 test("the faults at calls leave a seed's other faults as they are, and a command names them", () => {
   const { scenario } = cluster().program("app.service", new URL(import.meta.url));
-  if (scenario.faults.kind !== "budget") throw new Error("expected a budget");
-  const { budget } = scenario.faults;
-  const allowances = budget.allowances.filter(({ kind }) => !kind.endsWith("-at-call"));
-  const faults = { kind: "budget", budget: { ...budget, allowances } } as const;
   for (let seed = 1; seed <= 30; seed++) {
     const plan = drawFaultPlan(scenario, seed);
-    const earlier = drawFaultPlan({ ...scenario, faults }, seed);
-    expect(withoutExtras(plan)).toEqual(earlier);
+    const earlier = drawFaultPlan(withoutExtras(scenario), seed);
+    expect(plan.faults.filter(({ kind }) => !kind.endsWith("-at-call"))).toEqual(earlier.faults);
     expect(faultOption(scenario, plan, plan).length > 0).toBe(
       plan.faults.length > earlier.faults.length,
     );

@@ -1,6 +1,6 @@
-import type { Micros } from "../../core/kernel/index.js";
+import { type Micros, nameMatches } from "../../core/kernel/index.js";
 import { fieldsOf } from "../../core/view/index.js";
-import { wantedFaults } from "../faults/index.js";
+import { requestedGlobs, wantedFaults } from "../faults/index.js";
 import { type Fault, faultRow } from "../scenario/index.js";
 import type { Simulation } from "../simulation/index.js";
 import type { RunOrigin } from "./run.js";
@@ -13,11 +13,14 @@ export class FaultCounter {
   readonly #struck: Fault[] = [];
   /** Faults that have begun and not struck yet, by ID. */
   readonly #waiting = new Map<number, { readonly fault: Fault; readonly since: Micros }>();
+  /** The units that the scenario declares, or that a host has had. */
+  readonly #units: Set<string>;
 
   /** @param simulation - the run of `origin`, which has not advanced yet */
   constructor(origin: RunOrigin, simulation: Simulation) {
     this.#origin = origin;
     this.#simulation = simulation;
+    this.#units = new Set(origin.scenario.units.map(({ name }) => name));
     simulation.listen((host, kind, data) => this.#observe(host, kind, data));
   }
 
@@ -32,18 +35,34 @@ export class FaultCounter {
         if (allowance.count.high > 0) want(allowance.kind, drawn);
       }
     } else for (const { kind } of plan.faults) want(kind, 1);
+    this.#noteUnits();
     return [...wanted].map(([kind, wanted]) => ({
       kind,
       wanted,
       planned: count(plan.faults, kind),
       struck: count(this.#struck, kind),
+      ...this.#unknownUnits(kind),
     }));
+  }
+
+  #unknownUnits(kind: string): Pick<TestedFault, "unknownUnits"> {
+    const unknownUnits = requestedGlobs(this.#origin.scenario, kind, "unit").filter(
+      (glob) => ![...this.#units].some((name) => nameMatches(glob, name)),
+    );
+    return unknownUnits.length === 0 ? {} : { unknownUnits };
+  }
+
+  #noteUnits(): void {
+    for (const { systemd } of this.#simulation.hosts) {
+      for (const name of systemd.units.keys()) this.#units.add(name);
+    }
   }
 
   #observe(who: string, kind: string, data: unknown): void {
     if (kind === "fault.begin") {
       // Only the simulator records this kind, and it does so before the fault has any effect.
       const { fault } = data as { readonly fault: Fault };
+      if ("unit" in fault) this.#noteUnits();
       this.#waiting.set(fault.id, { fault, since: this.#simulation.at });
     }
     if (this.#waiting.size === 0) return;

@@ -8,8 +8,10 @@ import {
 } from "../../core/view/index.js";
 import type { ClaimSite } from "../faults/index.js";
 import { IO_AT_LOAD, UNCALLED_EXPORT } from "../simulation/index.js";
+import { CrashLoops } from "./crash-loops.js";
 import {
   addCalls,
+  addCrashLoops,
   addEndings,
   addPoints,
   type TestedEnding,
@@ -32,7 +34,15 @@ export class ProgramCounter {
   readonly #programs = new Map<string, Counts>();
   readonly #versions = new Versions();
   /** The latest process of each unit of each host. */
-  readonly #processes = new Map<string, { readonly program: Counts; lastLine: string }>();
+  readonly #processes = new Map<
+    string,
+    { readonly program: Counts; lastLine: string; hasWorked: boolean }
+  >();
+  readonly #loops = new CrashLoops();
+  /** How many faults had ended when each program first worked. */
+  readonly #endedBeforeWork = new Map<Counts, number>();
+  readonly #faults = { begun: 0, ended: 0 };
+  #lastFaultEnd: Micros = 0;
 
   constructor(seed: number, tracedWord?: string) {
     this.#tracedWord = tracedWord;
@@ -43,20 +53,38 @@ export class ProgramCounter {
     return [...this.#programs.values()];
   }
 
+  /** Judges the end of a complete run. */
+  finish(at: Micros): void {
+    // A fault that lasts may explain any failure.
+    if (this.#faults.begun > this.#faults.ended) return;
+    for (const program of this.#programs.values()) {
+      const loops = this.#loops.of(program.name, this.#lastFaultEnd, at);
+      if (loops.length > 0) program.crashLoops = addCrashLoops([], loops);
+    }
+  }
+
   /** Takes the next record. */
   record({ kind, at, host, data }: LogRecord): void {
+    if (kind === "fault.begin") this.#faults.begun++;
+    if (kind === "fault.end") {
+      this.#faults.ended++;
+      this.#lastFaultEnd = at;
+    }
     if (!kind.startsWith("program.")) return;
     const fields = fieldsOf(data);
     const key = `${host} ${textOf(fields, "unit")}`;
     if (kind === "program.started") {
+      this.#loops.started(key, host, textOf(fields, "module"), at);
       this.#start(key, textOf(fields, "module"), this.#versions.started(host, fields));
     }
     const process = this.#processes.get(key);
     if (process === undefined) return;
-    const { program, lastLine } = process;
+    const { program, lastLine, hasWorked } = process;
     switch (kind) {
       case "program.said":
         program.said++;
+        process.hasWorked = true;
+        this.#noteWork(program);
         this.#noteClaim(textOf(fields, "what"), { at, host, unit: textOf(fields, "unit") });
         return;
       case "program.wrote":
@@ -64,16 +92,22 @@ export class ProgramCounter {
       case "program.watching":
       case "program.request":
         program.requests++;
+        process.hasWorked = true;
+        this.#noteWork(program);
         return;
       case "program.printed":
         noteWarning(program, textOf(fields, "text"));
         process.lastLine = textOf(fields, "text").trim() || lastLine;
         return;
       case "program.struck":
+        this.#noteWork(program);
         program.points = addPoints(program.points, [{ name: textOf(fields, "point"), struck: 1 }]);
         return;
-      case "program.ended":
-        program.endings = addEndings(program.endings, [endingOf(fields, this.#seed, lastLine)]);
+      case "program.ended": {
+        const ending = endingOf(fields, this.#seed, lastLine);
+        program.endings = addEndings(program.endings, [ending]);
+        this.#loops.ended(key, ending, at, { hasWorked, isAfterFault: this.#faults.begun > 0 });
+      }
     }
   }
 
@@ -86,12 +120,20 @@ export class ProgramCounter {
   /** Notes a point of I/O at which a fault could strike. */
   reachedPoint(host: string, unit: string, name: string): void {
     const program = this.#processes.get(`${host} ${unit}`)?.program;
-    if (program !== undefined) program.points = addPoints(program.points, [{ name, struck: 0 }]);
+    if (program === undefined) return;
+    this.#noteWork(program);
+    program.points = addPoints(program.points, [{ name, struck: 0 }]);
   }
 
   /** The word of the last claim up to a time; null if there was none. */
   lastWordBy(time: Micros): string | null {
     return this.#words.findLast(({ at }) => at <= time)?.word ?? null;
+  }
+
+  #noteWork(program: Counts): void {
+    const missed = this.#endedBeforeWork.get(program) ?? this.#faults.ended;
+    this.#endedBeforeWork.set(program, missed);
+    if (this.#faults.begun > missed) program.hasMetFault = true;
   }
 
   #noteClaim(word: string, site: ClaimSite): void {
@@ -114,7 +156,7 @@ export class ProgramCounter {
       program[count] = (program[count] ?? 0) + 1;
     }
     this.#programs.set(name, program);
-    this.#processes.set(key, { program, lastLine: "" });
+    this.#processes.set(key, { program, lastLine: "", hasWorked: false });
   }
 }
 

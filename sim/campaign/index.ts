@@ -81,6 +81,7 @@ export {
   addTested,
   NOTHING_TESTED,
   type Tested,
+  type TestedCrashLoop,
   type TestedEnding,
   type TestedFault,
   type TestedHistories,

@@ -24,6 +24,8 @@ export interface TestedFault {
   readonly planned: number;
   /** Those that began and found their target. */
   readonly struck: number;
+  /** The units and globs that it names, and that matched no unit in any run. Absent if there is none. */
+  readonly unknownUnits?: readonly string[];
 }
 
 /** The processes of one program. */
@@ -47,8 +49,24 @@ export interface TestedProgram {
   readonly ioAtLoad?: readonly string[];
   /** The points at which it changed a file or sent, such as `write log-*`, and how often a fault struck there. Absent if there is none. */
   readonly points?: readonly { readonly name: string; readonly struck: number }[];
+  /** Present if it made a claim or did I/O during a fault, or both before and after one. */
+  readonly hasMetFault?: true;
+  /** Its copies that failed at each start through the calm end of a run. Absent if there is none. */
+  readonly crashLoops?: readonly TestedCrashLoop[];
   /** A process that lives until the end of its run is not among them. */
   readonly endings: readonly TestedEnding[];
+}
+
+/** The first of the copies that kept failing in the same way. */
+export interface TestedCrashLoop {
+  readonly host: string;
+  readonly since: Micros;
+  /** How its last process ended. */
+  readonly ending: TestedEnding;
+  /** Whether all copies of the program kept failing. */
+  readonly isTotal: boolean;
+  /** Whether the program also failed in this way before the first fault, as a standby does that exits if a lock is taken. */
+  readonly needsNoFault: boolean;
 }
 
 /** Processes that ended in the same way. `seed`, `error` and `lastLine` are those of the first. */
@@ -134,7 +152,31 @@ export function addTested(earlier: Tested, later: Tested): Tested {
 }
 
 function addFaults(one: TestedFault, other: TestedFault): TestedFault {
-  return sum(one, other, ["wanted", "planned", "struck"]);
+  const { unknownUnits: earlier = [], ...counts } = sum(one, other, [
+    "wanted",
+    "planned",
+    "struck",
+  ]);
+  const unknownUnits = earlier.filter((unit) => other.unknownUnits?.includes(unit));
+  return unknownUnits.length === 0 ? counts : { ...counts, unknownUnits };
+}
+
+/** Joins two lists of `crashLoops`. */
+export function addCrashLoops(
+  one: readonly TestedCrashLoop[] | undefined,
+  other: readonly TestedCrashLoop[],
+): TestedCrashLoop[] {
+  return merge(
+    one ?? [],
+    other,
+    ({ ending, isTotal }) => `${isTotal} ${failureOf(ending)}`,
+    (a, b) => ({ ...a, needsNoFault: a.needsNoFault || b.needsNoFault }),
+  );
+}
+
+/** Equal for failures that differ only in words with digits, such as the names of hosts. */
+export function failureOf({ reason, detail, place, lastLine }: TestedEnding): string {
+  return `${detail} ${reason === "error" ? place : lastLine.replace(/\S*\d\S*/g, "")}`;
 }
 
 /** A call may name a random address, so there can be any number of them. */
@@ -169,6 +211,7 @@ function addPrograms(one: TestedProgram, other: TestedProgram): TestedProgram {
     ...(other.rollbacks && { rollbacks: (one.rollbacks ?? 0) + other.rollbacks }),
     ...(other.ioAtLoad && { ioAtLoad: addCalls(one.ioAtLoad, other.ioAtLoad) }),
     ...(other.points && { points: addPoints(one.points, other.points) }),
+    ...(other.crashLoops && { crashLoops: addCrashLoops(one.crashLoops, other.crashLoops) }),
     endings,
   };
 }

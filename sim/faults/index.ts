@@ -30,6 +30,7 @@ export {
   outageOf,
 } from "./limits.js";
 export { type Obstacle, obstacleTo } from "./obstacle.js";
+export { requestedGlobs } from "./requested-globs.js";
 export {
   type ShrinkOptions,
   type Shrunk,

@@ -20,7 +20,7 @@ export interface RunObserver {
   trace?(node: NodeIndex, event: TraceEvent): void;
   /** @internal Called once for each process of a program that exchanges data with a peer. Logs do not contain that. */
   communicated?(host: string, unit: string): void;
-  /** @internal Called once for each point of I/O that a process reaches. Logs do not contain that. */
+  /** @internal Called for each point of I/O that a process reaches, and again each second while it makes calls. Logs do not contain that. */
   reachedPoint?(host: string, unit: string, point: string): void;
 }
 

@@ -60,6 +60,7 @@ export {
   runWatched,
   StoredKeys,
   type Tested,
+  type TestedCrashLoop,
   type TestedEnding,
   type TestedFault,
   type TestedHistories,

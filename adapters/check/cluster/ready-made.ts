@@ -14,6 +14,7 @@ import {
   type Said,
 } from "../../../core/view/index.js";
 import { Breach, type Predicate, PropertyMistake } from "../../../sim/campaign/index.js";
+import { CONTENDERS } from "../report/index.js";
 
 /** Steps after which the search for an order gives up: a few seconds. */
 const STEPS_MAX = 5_000_000;
@@ -67,6 +68,8 @@ export function exclusive(enter = "enter", leave = "leave"): Predicate {
   needWords("exclusive", enter, leave);
   return reading(enter, (now) => {
     const since = new Map(claimsOf(now).living.map((copy) => [copy.name, copy.since]));
+    const contenders = new Set(now.said(enter).map(({ who }) => who));
+    if (contenders.size > 0) noteRelevant(now, CONTENDERS, contenders.size);
     const inside = new Map<string, Said>();
     for (const claim of inOrder(now.said(enter), now.said(leave))) {
       if (claim.seq < (since.get(claim.who) ?? Number.POSITIVE_INFINITY)) continue;

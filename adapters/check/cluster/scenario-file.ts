@@ -54,7 +54,7 @@ export interface ClusterOptions {
   readonly expect?: readonly Settings[];
   /** Names of invariants that are not checked. */
   readonly skip_invariants?: readonly string[];
-  /** What a check may leave untested: kinds of faults, file names of programs, names of properties, `histories`, `upgrades` or `rollbacks`. */
+  /** What a check may leave untested: kinds of faults, file names of programs, names of properties, `work`, `histories`, `upgrades` or `rollbacks`. */
   readonly allow_untested?: readonly string[];
   /** Daemons and invariants of your own, in addition to those of the scenario: objects, or paths or URLs of modules. */
   readonly plugins?: readonly (Plugin | string | URL)[];

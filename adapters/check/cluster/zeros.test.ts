@@ -5,6 +5,7 @@ import {
   type CheckOptions,
   type Cluster,
   type ClusterOptions,
+  exclusive,
   linearizable,
   type Predicate,
   PropertyViolation,
@@ -81,6 +82,91 @@ ${saying("up")}`,
     expect(await outcomeOf(subject)).toMatch(/^warning.*backwards \(app\.mjs:3\)/);
     const late = subject.never("late", (now) => now.seconds > 10);
     expect(await outcomeOf(late)).toMatch(/^fails.*uncaught error in seed 1.*app\.mjs:3/);
+  });
+});
+
+const KILL = { at: "6s", for: "1s", kind: "kill-process", host: "app-1", unit: "app.service" };
+
+/** Two copies of a program that has `fs` and stays alive. */
+const pairOf = (text: string, plan: object[], options: ClusterOptions = {}): Cluster =>
+  withProgram(
+    `import fs from "node:fs"; setInterval(() => {}, 60_000); ${text}`,
+    { duration: "30s", faults: { plan }, ...options },
+    2,
+  );
+
+describe("a copy", () => {
+  const UP = 'console.log("say up");';
+  const STUCK = `fs.writeFileSync("pid", "", { flag: "wx" }); ${UP}`;
+
+  test.each([
+    ["trips over its own file", STUCK, /^fails.*down on app-1 in seed 1.*EEXIST/],
+    ["fails everywhere", `${UP} process.exit(1);`, /^fails.*down on all hosts/],
+    ["starts again", UP, QUIET],
+    ["is a job", `${UP} if (process.env.NAME === "app-2") process.exit(0);`, QUIET],
+    ["works between failures", `${UP} setTimeout(() => process.exit(1), 3000);`, QUIET],
+    [
+      "returns late",
+      `fs.appendFileSync("n", "x"); const { size } = fs.statSync("n"); if (size > 1 && size < 12) process.exit(1); ${UP}`,
+      QUIET,
+    ],
+    [
+      "is a standby",
+      `if (process.env.NAME === "app-2") process.exit(1); ${UP}`,
+      /^warning.*down on app-2/,
+    ],
+  ])("that %s", async (_, text, outcome) => {
+    expect(await outcomeOf(pairOf(text, [KILL]), { seeds: 1 })).toMatch(outcome);
+  });
+
+  test("that stays down also fails the check of a chosen seed", async () => {
+    expect(await outcomeOf(pairOf(STUCK, [KILL]), { seed: 1 })).toMatch(/^fails.*stayed down/);
+  });
+
+  test("may stay down if that is allowed, or if the run has no calm end", async () => {
+    const allowed = pairOf(STUCK, [KILL], { allow_untested: ["app.mjs"] });
+    const troubled = pairOf(STUCK, [KILL, { ...KILL, host: "app-2", at: "25s" }]);
+    for (const each of [allowed, troubled])
+      expect(await outcomeOf(each)).not.toMatch(/^fails|stayed down/);
+  });
+
+  test.each([
+    ['process.env.NAME === "app-1"', /^warning.*a second copy entered/],
+    ["true", QUIET],
+  ])("that takes a lock if %s gives %s", async (condition, outcome) => {
+    const subject = pairOf(`if (${condition}) ${saying("enter", "leave")}`, []);
+    expect(await outcomeOf(subject.always("mine", exclusive()))).toMatch(outcome);
+  });
+});
+
+describe("a fault", () => {
+  const WRITES = 'console.log("say up"); setInterval(() => fs.writeFileSync("log-1", "x"), 400);';
+  const atCall = (call: string): object => ({ ...KILL, kind: "kill-at-call", call });
+
+  test.each([
+    ["after", 'console.log("say up");', /^warning: no fault met any work/],
+    ["before", 'setTimeout(() => console.log("say up"), 20_000);', /^warning: no fault met/],
+    ["amid", WRITES, QUIET],
+  ])("that comes %s the work", async (_, text, outcome) => {
+    const pause = { at: "6s", for: "1s", kind: "pause", host: "app-1" };
+    expect(await outcomeOf(pairOf(text, [pause]))).toMatch(outcome);
+  });
+
+  test.each([
+    ["no unit", [{ ...KILL, unit: "apq*" }], /^fails.*can match apq\*/],
+    ["one of two units", [KILL, { ...KILL, unit: "apq*" }], /^warning.*can match apq/],
+    ["no call", [atCall("rename *")], /^fails.*can match "rename \*".*"write log-\*"/],
+    ["a call with a number", [atCall("write log-1")], QUIET],
+  ])("that matches %s", async (_, plan, outcome) => {
+    expect(await outcomeOf(pairOf(WRITES, plan))).toMatch(outcome);
+  });
+
+  test("of a budget must match too", async () => {
+    const kill = { count: 1, for: "1s", units: "apq*", call: "rename *" };
+    const faults = { budget: { from: "6s", until: "9s", keep: "nothing", "kill-at-call": kill } };
+    expect(await outcomeOf(pairOf(WRITES, [], { faults }))).toMatch(
+      /^fails.*match apq.*match "rename/,
+    );
   });
 });
 

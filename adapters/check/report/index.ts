@@ -7,6 +7,7 @@
  */
 export { type FailedRun, findingOf } from "./finding.js";
 export { sentenceOf } from "./moments.js";
+export { CONTENDERS } from "./property-zeros.js";
 export { headerOf, type Recording } from "./replay.js";
 export {
   type CheckReport,

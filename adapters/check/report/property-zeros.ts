@@ -17,6 +17,9 @@ const WORDS_MAX = 10;
 /** A unit that is active for less time in a run has hardly met a fault. */
 const ACTIVE_MIN: Micros = SECOND / 10;
 
+/** The input under which `exclusive` counts the copies that have entered. */
+export const CONTENDERS = "copies that entered";
+
 /** Its text continues a sentence that begins with the property's name. */
 type Doubt = Omit<Zero, "name">;
 
@@ -24,7 +27,15 @@ type Rule = (property: Property, counts: TestedProperty, tally: Tally) => Doubt 
 
 /** Properties that held without having been put to the test. The first rule that applies gives the reason. */
 export function propertyZeros(tally: Tally): Zero[] {
-  const rules: readonly Rule[] = [unsaid, neverHeld, unjudged, misspelt, cannotFail, shortLived];
+  const rules: readonly Rule[] = [
+    unsaid,
+    neverHeld,
+    unjudged,
+    misspelt,
+    cannotFail,
+    shortLived,
+    uncontended,
+  ];
   return (tally.subject.properties?.list ?? []).flatMap((property, i) => {
     const { name } = property;
     const counts = tally.tested.properties[i];
@@ -81,6 +92,15 @@ const misspelt: Rule = (_, { inputs }, { words }) => {
     return { text, fails: false };
   }
   return null;
+};
+
+const uncontended: Rule = (_, { inputs }) => {
+  const input = inputs.find(({ kind, name }) => kind === "ready-made" && name === CONTENDERS);
+  if (input?.most !== 1) return null;
+  return {
+    text: "saw no run in which a second copy entered; let several copies take the lock",
+    fails: false,
+  };
 };
 
 const shortLived: Rule = (_, { inputs }) => {

@@ -150,7 +150,8 @@ export function emptyInputs(inputs: readonly TestedInput[]): readonly string[] {
   return limited(inputs.filter(({ found }) => found === 0).map(inputText));
 }
 
-function limited(items: readonly string[]): readonly string[] {
+/** The first items of a list, and how many follow. */
+export function limited(items: readonly string[]): readonly string[] {
   const more = items.length - LISTED_MAX;
   return more <= 0 ? items : [...items.slice(0, LISTED_MAX), `and ${more} more (see --json)`];
 }

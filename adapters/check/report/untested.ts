@@ -9,7 +9,14 @@ import {
 } from "../../../sim/campaign/index.js";
 import { IO_AT_LOAD, loadPlugins, UNCALLED_EXPORT } from "../../../sim/simulation/index.js";
 import { propertyZeros } from "./property-zeros.js";
-import { faultZeros, historyZeros, programZeros, upgradeZeros } from "./zeros.js";
+import {
+  crashLoopZeros,
+  faultZeros,
+  historyZeros,
+  programZeros,
+  upgradeZeros,
+  workZeros,
+} from "./zeros.js";
 
 const NOT_DETERMINISTIC = "a program is not deterministic";
 
@@ -52,15 +59,17 @@ export async function gapsIn(
     warnings.push(`the cluster's health is unknown, because ${text}`);
   const zeros = [
     ...programZeros(tally.tested),
+    ...crashLoopZeros(tally.tested),
+    ...workZeros(tally.tested),
     ...upgradeZeros(tally),
     ...faultZeros(tally),
     ...historyZeros(tally),
     ...propertyZeros(tally),
   ];
-  for (const { name, text, fails } of zeros) {
+  for (const { name, text, fails, isProven } of zeros) {
     if (allowed.includes(name) || tally.subject.scenario.allowUntested?.includes(name)) continue;
     const sentences = `${text}. If this is meant, ${howToAllow(name)}`;
-    (fails && isComplete ? untested : warnings).push(sentences);
+    (fails && (isComplete || isProven) ? untested : warnings).push(sentences);
   }
   // These fail no check by themselves, but may be why nothing was tested.
   const notes = untested.length > 0 ? untested : warnings;

@@ -1,6 +1,9 @@
-import { counted } from "../../../core/view/index.js";
+import { nameMatches } from "../../../core/kernel/index.js";
+import { counted, formatTime } from "../../../core/view/index.js";
 import type { Tally, Tested, TestedEnding, TestedFault } from "../../../sim/campaign/index.js";
-import { type Obstacle, obstacleTo } from "../../../sim/faults/index.js";
+import { type Obstacle, obstacleTo, requestedGlobs } from "../../../sim/faults/index.js";
+import type { Scenario } from "../../../sim/scenario/index.js";
+import { limited } from "./tested.js";
 
 /** Something that no run of a check has tested. */
 export interface Zero {
@@ -10,6 +13,8 @@ export interface Zero {
   readonly text: string;
   /** False if chance or the user's intent can explain it. It is then only a warning. */
   readonly fails: boolean;
+  /** Present if one run proves it, so that other seeds cannot make up for it. */
+  readonly isProven?: true;
 }
 
 /** So many faults don't all miss by chance: for a target on one of three hosts, the odds are 1 in 3,000. */
@@ -28,12 +33,47 @@ export function faultZeros({ subject: { scenario }, tested }: Tally): Zero[] {
   const isOptional = scenario.faults.kind === "budget" && scenario.faults.budget.optional === true;
   return tested.faults.flatMap((fault) => {
     const { kind: name, planned, struck } = fault;
-    if (struck > 0) return [];
+    const idle = isOptional ? [] : unmatched(fault, scenario, tested);
+    if (struck > 0 || idle.length > 0) return idle;
     const obstacle = planned === 0 ? obstacleTo(scenario, name) : null;
     if (obstacle === null) return isOptional ? [] : missed(fault, tested);
     const text = `no ${name} fault can strike, because ${OBSTACLES[obstacle]}`;
     return { name, text, fails: !isOptional };
   });
+}
+
+/** Units and calls that a kind of fault names, and that no run had. */
+function unmatched(
+  { kind: name, struck, unknownUnits = [] }: TestedFault,
+  scenario: Scenario,
+  { runs, programs }: Tested,
+): Zero[] {
+  const calls = [...new Set(programs.flatMap(({ points = [] }) => points.map(({ name }) => name)))];
+  const seen = limited(calls.map((call) => `"${call}"`)).join(", ") || "none";
+  const reasons = [
+    ...unknownUnits.map((unit) => `${unit}, because no host had such a unit; check its name`),
+    ...requestedGlobs(scenario, name, "call")
+      .filter((glob) => !calls.some((call) => mayMatch(glob, call)))
+      .map((glob) => `"${glob}", because no program made such a call; they made ${seen}`),
+  ];
+  // One list of targets may serve several clusters, each of which has some of them.
+  const fails = runs > 1 && struck === 0;
+  return reasons.map((reason) => ({ name, text: `no ${name} fault can match ${reason}`, fails }));
+}
+
+/** False only if a glob matches no call of a point. Both can have wildcards, and then only their ends are compared. */
+function mayMatch(glob: string, point: string): boolean {
+  if (!point.includes("*")) return nameMatches(glob, point);
+  const ends = (text: string): [string, string] => {
+    const parts = text.split(/[*?[\]\\]/);
+    return [parts[0] ?? "", parts.at(-1) ?? ""];
+  };
+  const [head, tail] = ends(glob);
+  const [first, last] = ends(point);
+  return (
+    (head.startsWith(first) || first.startsWith(head)) &&
+    (tail.endsWith(last) || last.endsWith(tail))
+  );
 }
 
 function missed({ kind: name, wanted, planned }: TestedFault, { runs, faults }: Tested): Zero[] {
@@ -92,13 +132,41 @@ export function programZeros({ runs, programs }: Tested): Zero[] {
   });
 }
 
-function endingText(
-  { reason, detail, count, error, lastLine }: TestedEnding,
-  started: number,
-): string {
+/** Programs with a copy that never returned. Properties miss it, because they see only living copies. */
+export function crashLoopZeros({ programs }: Tested): Zero[] {
+  return programs.flatMap(({ name, crashLoops = [] }): Zero[] => {
+    const fatal = crashLoops.find(({ isTotal, needsNoFault }) => isTotal || !needsNoFault);
+    const loop = fatal ?? crashLoops[0];
+    if (loop === undefined) return [];
+    const { host, since, ending, isTotal } = loop;
+    const text = [
+      `${name} stayed down on ${isTotal ? "all hosts" : host} in seed ${ending.seed}, although no fault was left`,
+      `From ${formatTime(since).trim()} each start on ${host} failed, and the last ${howEnded(ending)}`,
+      "Fix its start, or raise the duration if it needs more time",
+    ].join(". ");
+    return [{ name, text, fails: fatal !== undefined, isProven: true }];
+  });
+}
+
+/** Says so if faults struck, but only before or after all work of the programs. */
+export function workZeros({ faults, programs }: Tested): Zero[] {
+  const hasWorked = programs.some(
+    ({ said, requests, communicated }) => said + requests + communicated > 0,
+  );
+  const hasStruck = faults.some(({ struck }) => struck > 0);
+  if (!hasWorked || !hasStruck || programs.some(({ hasMetFault }) => hasMetFault)) return [];
+  const text =
+    "no fault met any work, because all claims and I/O of the programs came before the first fault or after the last; code takes no simulated time, so spread the work with timers, or move the faults";
+  return [{ name: "work", text, fails: false }];
+}
+
+function endingText(ending: TestedEnding, started: number): string {
+  return `${ending.count} of ${counted(started, "process", "processes")} ${howEnded(ending)}`;
+}
+
+function howEnded({ reason, detail, error, lastLine }: TestedEnding): string {
   const after = lastLine === "" ? "" : ` after "${lastLine}"`;
-  const how = reason === "error" ? `ended with ${error}` : `exited with ${detail}${after}`;
-  return `${count} of ${counted(started, "process", "processes")} ${how}`;
+  return reason === "error" ? `ended with ${error}` : `exited with ${detail}${after}`;
 }
 
 /** Says so if the clients' histories show nothing about linearizability. */

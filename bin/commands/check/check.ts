@@ -48,7 +48,7 @@ export function checkCommand(): Command {
     .option("--keep-going", "continue after a failure, and list all seeds that fail")
     .option(
       "--allow-untested <name>",
-      "pass even if no run tests this kind of fault, program or property, the clients' histories, upgrades or rollbacks; can be repeated",
+      "pass even if no run tests this kind of fault, program or property, the clients' histories, work, upgrades or rollbacks; can be repeated",
       collect,
     )
     .option("--no-shrink", "do not shrink the failure")

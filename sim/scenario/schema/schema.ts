@@ -416,7 +416,7 @@ const rareFields = {
     .max(1_000)
     .default([])
     .describe(
-      "What a check may leave untested: kinds of faults, file names of programs, names of properties, histories, upgrades or rollbacks",
+      "What a check may leave untested: kinds of faults, file names of programs, names of properties, work, histories, upgrades or rollbacks",
     ),
   start: startSchema
     .optional()

@@ -2,7 +2,12 @@ import { AsyncResource } from "node:async_hooks";
 import { EventEmitter } from "node:events";
 import { inspect } from "node:util";
 import type { Daemon, ProgramCommand } from "../../../../core/host/index.js";
-import type { Generator, Micros, NodeIndex } from "../../../../core/kernel/index.js";
+import {
+  type Generator,
+  type Micros,
+  type NodeIndex,
+  SECOND,
+} from "../../../../core/kernel/index.js";
 import { IO_AT_LOAD } from "../../../../sim/simulation/index.js";
 import type { Clock } from "../../../../sim/world/index.js";
 import type { Process, ProgramRun } from "./interfaces.js";
@@ -83,6 +88,7 @@ export class SimulatedProcess implements Process {
   /** The errors that packages got for I/O while they loaded. */
   readonly #refusedAtLoad = new WeakSet<object>();
   readonly #reachedPoints = new Set<string>();
+  #reportedPointAt: Micros = 0;
   #isExiting = false;
 
   /** @param path - of the program's file */
@@ -155,7 +161,11 @@ export class SimulatedProcess implements Process {
   survives(call: string, subject: string, place?: string): boolean {
     if (!this.isAlive) return this.struckBy === null;
     const { point, fault } = this.run.points.visit(this, call, subject);
-    if (!this.#reachedPoints.has(point)) this.run.reachedPoint(this, point);
+    // The check also asks whether the work continues, but a report of each call would be slow.
+    if (!this.#reachedPoints.has(point) || this.run.at - this.#reportedPointAt >= SECOND) {
+      this.run.reachedPoint(this, point);
+      this.#reportedPointAt = this.run.at;
+    }
     this.#reachedPoints.add(point);
     if (fault === undefined) return true;
     this.#flush();

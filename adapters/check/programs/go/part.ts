@@ -10,6 +10,7 @@ export const go: Part = {
     const program = loadProgram(process.path);
     // WebAssembly is slower than native code, and is compiled within the turns.
     process.patience = 5;
+    process.hasGlobals = false;
     process.enter(() => startGo(process, program));
     return true;
   },

@@ -10,9 +10,6 @@ import { Sockets } from "./sockets.js";
 import { crashIn, placeIn } from "./stack.js";
 import { switchesOf } from "./switches.js";
 
-/** 48 MB. Go grows its memory in small steps, and V8 collects its own garbage at each one. Unused pages cost nothing. */
-const RESERVED_PAGES = 768;
-
 /** Of the runtime's output, so many characters are searched for a panic. */
 const CRASH_CHARS_MAX = 100_000;
 
@@ -72,7 +69,6 @@ export function startGo(process: SimulatedProcess, program: LoadedProgram): void
       },
     }),
   });
-  instance.exports.mem.grow(RESERVED_PAGES);
   process.note("program.built", { go: program.go, sha256: program.sha256 });
   go.run(instance).catch((error) => process.fail(error, "uncaughtException"));
 }

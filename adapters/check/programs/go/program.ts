@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { setFlagsFromString } from "node:v8";
 import { BUILT, type GoProgram } from "../../../../sim/go/index.js";
 import { outside } from "../runtime/index.js";
 
@@ -37,6 +38,17 @@ declare const WebAssembly: {
   readonly Instance: new (module: object, imports: object) => Instance;
 };
 
+const PAGE_BYTES = 64 << 10;
+
+/**
+ * Go grows its memory in small steps, and V8 collects its own garbage at each one. Unused pages cost nothing, but a large
+ * reserve causes a collection at each start, so only programs of the size of etcd get one.
+ */
+const reservedBytes = (codeBytes: number): number => (codeBytes < 35e6 ? 32 : 384) << 20;
+
+/** Go's functions are large, and optimizing one pays only after many more calls than V8 assumes. */
+const TIERING = "--wasm-tiering-budget=200000000";
+
 /** V8 compiles each function at its first call, and all processes of the thread share the code. */
 const loaded = new Map<string, LoadedProgram>();
 
@@ -44,12 +56,19 @@ export function loadProgram(manifest: string): LoadedProgram {
   const known = loaded.get(manifest);
   if (known !== undefined) return known;
   const read = (name: string): Buffer => outside(() => readFileSync(join(dirname(manifest), name)));
-  const module = new WebAssembly.Module(read(BUILT.wasm));
+  setFlagsFromString(TIERING);
+  const code = read(BUILT.wasm);
+  const module = new WebAssembly.Module(code);
+  const pages = reservedBytes(code.length) / PAGE_BYTES;
   const create = new Function("globalThis", `${read(BUILT.support)}\nreturn new globalThis.Go();`);
   const program: LoadedProgram = {
     ...JSON.parse(String(read(BUILT.manifest))),
     createRuntime: (globals) => create(globals),
-    instantiate: (imports) => new WebAssembly.Instance(module, imports),
+    instantiate(imports) {
+      const instance = new WebAssembly.Instance(module, imports);
+      instance.exports.mem.grow(pages);
+      return instance;
+    },
   };
   loaded.set(manifest, program);
   return program;

@@ -77,6 +77,8 @@ export class SimulatedProcess implements Process {
   struckBy: Process["struckBy"] = null;
   /** How many times longer than usual its turns may take. */
   patience = 1;
+  /** Whether its code can change the globals, which each of its turns must then exchange. */
+  hasGlobals = true;
   /** Number of timers and sockets that keep it alive. */
   references = 0;
   /** Since when it is in a checkpoint; null if it is not. */

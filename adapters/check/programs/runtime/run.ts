@@ -331,7 +331,7 @@ export class Run implements ProcessRun {
       }
     };
     const begin = (): void => {
-      if (!(own instanceof OwnProcess)) switchGlobals(own);
+      if (!(own instanceof OwnProcess)) switchGlobals(own.hasGlobals ? own : null);
       turn.process = own;
       strays.last = own;
       this.#shared[SHARED.progress] = (this.#shared[SHARED.progress] as number) + 1;

@@ -116,7 +116,7 @@ export function programZeros({ runs, programs }: Tested): Zero[] {
     const own = endings.filter(({ reason }) => reason === "exit" || reason === "error");
     const [usual] = own.sort((a, b) => b.count - a.count);
     const hasGivenUp = usual !== undefined && usual.detail !== "0" && 2 * usual.count > started;
-    const advice = 'let it report its work, as with console.log("say done")';
+    const advice = 'let it report its work by printing a line such as "say done"';
     const ended = usual === undefined ? "" : `, and ${endingText(usual, started)}`;
     if (communicated > 0) {
       // It may give up after reading its settings, or exit on purpose whenever a fault breaks its connection.
@@ -142,6 +142,7 @@ export function crashLoopZeros({ programs }: Tested): Zero[] {
     const text = [
       `${name} stayed down on ${isTotal ? "all hosts" : host} in seed ${ending.seed}, although no fault was left`,
       `From ${formatTime(since).trim()} each start on ${host} failed, and the last ${howEnded(ending)}`,
+      `\`orrery run\` repeats this with --seed ${ending.seed} --faults all`,
       "Fix its start, or raise the duration if it needs more time",
     ].join(". ");
     return [{ name, text, fails: fatal !== undefined, isProven: true }];

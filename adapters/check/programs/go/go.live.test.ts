@@ -10,12 +10,13 @@ import { cluster } from "../../cluster/index.js";
 const PROBE = fileURLToPath(new URL("testing/probe", import.meta.url));
 const { at } = scratch();
 
-async function simulate(name: string, seed = 1) {
-  const { scenario } = cluster({ etcd: false, faults: "none", duration: "10s" }).program(
-    "app.service",
-    PROBE,
-    { copies: 1, args: [name], restart: "no" },
-  );
+const calm = () => cluster({ etcd: false, faults: "none", duration: "10s" });
+const ONCE = { copies: 1, restart: "no" } as const;
+
+const simulate = (name: string, seed = 1) =>
+  run(calm().program("app.service", PROBE, { ...ONCE, args: [name] }), seed);
+
+async function run({ scenario }: ReturnType<typeof cluster>, seed = 1) {
   expect(await loadPlugins(scenario)).not.toHaveProperty("diagnostics");
   const result = { out: "", ending: {} as Record<string, unknown> };
   const simulation = new Simulation({
@@ -78,6 +79,16 @@ describe.skipIf(whyNot("go") !== null || process.platform !== "linux")("a Go pro
   ])("is refused by name and line: %s", async (name, what, code) => {
     const { violations } = await simulate(name);
     expect(violations).toEqual([`app-1 used ${what} at ${placeOf(code)}, which is not simulated`]);
+  });
+
+  test("calls a server of grpc-js", async () => {
+    const client = `${PROBE}/../lock/health`;
+    const both = calm()
+      .program("app.service", client, ONCE)
+      .program("server.service", `${client}/server.mjs`, ONCE);
+    expect((await run(both)).out).toBe(
+      "SERVING <nil>\nUNKNOWN rpc error: code = NotFound desc = no such service\n",
+    );
   });
 
   test("takes maps, goroutines, random numbers and the time from the seed", async () => {

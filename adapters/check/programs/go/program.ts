@@ -42,9 +42,10 @@ const PAGE_BYTES = 64 << 10;
 
 /**
  * Go grows its memory in small steps, and V8 collects its own garbage at each one. Unused pages cost nothing, but a large
- * reserve causes a collection at each start, so only programs of the size of etcd get one.
+ * reserve causes a collection at each start, so it goes by the size of the program.
  */
-const reservedBytes = (codeBytes: number): number => (codeBytes < 35e6 ? 32 : 384) << 20;
+const reservedBytes = (codeBytes: number): number =>
+  (codeBytes < 8e6 ? 8 : codeBytes < 35e6 ? 24 : 384) << 20;
 
 /** Go's functions are large, and optimizing one pays only after many more calls than V8 assumes. */
 const TIERING = "--wasm-tiering-budget=200000000";

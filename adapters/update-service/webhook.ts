@@ -18,7 +18,7 @@ const RETRY_MS_MAX = 300_000;
 
 const ALERTS: ReadonlySet<Activity["kind"]> = new Set(["rollout-halted", "rollout-stalled"]);
 
-/** Posts each halt and stall of a rollout, in order and at least once. The log records how far it has got. */
+/** Posts each halt and stall of a rollout, and each halt that ends by itself, in order and at least once. The log records how far it has got. */
 export function notifyWebhook(
   port: ServicePort,
   { url, pageUrl, retryMs = 1_000 }: WebhookOptions,
@@ -53,9 +53,22 @@ export function notifyWebhook(
 }
 
 function nextAlert(state: ServerState): Activity | undefined {
-  const isNew = ({ id, kind }: Activity): boolean => id > state.notified && ALERTS.has(kind);
-  return state.activity.find((entry) => isNew(entry) && !isEcho(state, entry));
+  return state.activity.find((entry, index) => {
+    if (entry.id <= state.notified) return false;
+    if (isOwnResume(entry)) return !resumesWith(entry, state.activity[index - 1]);
+    return ALERTS.has(entry.kind) && !isEcho(state, entry);
+  });
 }
+
+const isOwnResume = ({ kind, author }: Activity): boolean =>
+  kind === "rollout-resumed" && author === null;
+
+/** The groups of a release resume in a row, and only the first is posted. */
+const resumesWith = ({ appId, version }: Activity, before: Activity | undefined): boolean =>
+  before !== undefined &&
+  isOwnResume(before) &&
+  before.appId === appId &&
+  before.version === version;
 
 /** The halt of a release is posted once, and not for each group that stops with it. */
 function isEcho({ rollouts, apps }: ServerState, { kind, rollout, at }: Activity): boolean {

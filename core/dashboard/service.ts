@@ -66,7 +66,7 @@ function catalogOf({ epoch }: Moment, { app, records }: AppScope): Omit<AppView,
       releaseId: app.channels.get(spec.id)?.packageId ?? null,
       floors: [...floors.keys()],
     })),
-    stops: [...(records.stops ?? [])].map(([version, stop]) => ({
+    stops: [...(records.stops ?? [])].map(([version, { rollCall, ...stop }]) => ({
       ...stop,
       version,
       at: epoch + stop.at,

@@ -121,6 +121,6 @@ export type ServerFact =
       readonly event: RolloutEvent;
       readonly reason: HaltReason | null;
       readonly author: string | null;
-      /** The comparison with the control group, as a clause, if that has halted it. */
+      /** As a clause: the losses that have halted it, or the returns that have resumed it. */
       readonly evidence?: string;
     };

@@ -51,3 +51,21 @@ test.each(
     expect(world.rollouts.map(({ status }) => status)).toEqual(["done", "done", "done"]);
   },
 );
+
+test.each([
+  ["update_engine", "done"],
+  ["zincati", "halted"],
+] as const)(
+  "after an outage of all hosts with %s the rollouts are %s, also across upgrades",
+  (client, status) => {
+    const incidents = [
+      [6 * HOUR, "network-outage"],
+      [9 * HOUR, "upgrade"],
+      [12 * HOUR, "upgrade"],
+    ] as const;
+    const { world, violations } = judge(fleet(12, { client, incidents }));
+    expect(violations).toEqual([]);
+    expect(world.state.activity.map(({ kind }) => kind)).toContain("rollout-halted");
+    expect(world.rollouts.map((rollout) => rollout.status)).toEqual([status, status, status]);
+  },
+);

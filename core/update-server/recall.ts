@@ -3,11 +3,11 @@
 import type { Micros } from "../kernel/index.js";
 import { withHalt } from "./defaults.js";
 import type { Answer, ServerFact, ServerStimulus } from "./messages.js";
-import { actionsOf, halted, holdHalted, report, steer } from "./rollouts.js";
+import { actionsOf, halted, holdHalted, report, steer, withdrawHalt } from "./rollouts.js";
 import { carryOut } from "./server.js";
 import type { ServerState } from "./state.js";
 import { appScopes, currentRollout, groupName, newStep, rolloutScopes, type Step } from "./step.js";
-import { endStop, noteStop, stopFloor } from "./stops.js";
+import { endStop, noteHalt, noteStop, stopFloor } from "./stops.js";
 
 /** One step of a log. */
 export interface LoggedStep {
@@ -44,8 +44,9 @@ function recallEvent(step: Step, fact: Extract<ServerFact, { kind: "server.rollo
   else if (event === "halted") {
     halted(step, scope, fact.reason ?? "failures", fact.evidence);
     holdHalted(step, fact.rollout);
-    noteStop(step, scope, version, { status: "halted", group: groupName(scope) });
-  } else {
+    noteHalt(step, scope);
+  } else if (event === "resumed" && fact.author === null) withdrawHalt(step, scope, fact.evidence);
+  else {
     const wasHalted = scope.rollout.status === "halted";
     if (wasHalted && event !== "aborted") endStop(scope, version);
     // A resume pauses a group whose updates are switched off.

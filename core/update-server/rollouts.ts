@@ -67,15 +67,32 @@ export function syncRollouts(step: Step, scope: AppScope, author: string): void 
     if (rollout === undefined) continue;
     if (rollout.status === "running" && isBlocked(group))
       report(step, inGroup, rollout, "paused", author);
-    else if (ACTIONS[rollout.status].includes("resume") && !isBlocked(group)) {
-      // The waves stood still, so that they don't all open at once now.
-      const since = wavesSince(app, group, step.now) + step.now - rollout.statusAt;
-      if (group.policy.waves ?? group.policy.throttle) steerGroup(step, inGroup, { since });
-      rollout.haltReason = null;
-      rollout.progressAt = step.now;
-      report(step, inGroup, rollout, "resumed", author);
-    }
+    else if (ACTIONS[rollout.status].includes("resume") && !isBlocked(group))
+      markResumed(step, { ...inGroup, rollout }, author);
   }
+}
+
+function markResumed(
+  step: Step,
+  scope: RolloutScope,
+  author: string | null,
+  evidence?: string,
+): void {
+  const { app, group, rollout } = scope;
+  // The waves stood still, so that they don't all open at once now.
+  const since = wavesSince(app, group, step.now) + step.now - rollout.statusAt;
+  if (group.policy.waves ?? group.policy.throttle) steerGroup(step, scope, { since });
+  rollout.haltReason = null;
+  rollout.progressAt = step.now;
+  report(step, scope, rollout, "resumed", author, evidence);
+}
+
+/** Ends a halt without an operator. Nobody has accepted the failures so far, so the halt rules go on counting. */
+export function withdrawHalt(step: Step, scope: RolloutScope, evidence?: string): void {
+  scope.records.stops?.delete(scope.rollout.version);
+  for (const trial of scope.group.trials.values()) trial.halted = null;
+  steerGroup(step, scope, { isPaused: false });
+  markResumed(step, scope, null, evidence);
 }
 
 /** Whether the service denies a group's release to all hosts. */
@@ -202,6 +219,7 @@ export function holdBack(step: Step, scope: RolloutScope, author: string): void 
   const { rollout } = scope;
   if (actionsOf(rollout).includes("pause")) steer(step, scope, "pause", author);
   else if (rollout.status === "paused") steerGroup(step, scope, { isPaused: true });
+  else if (rollout.status === "halted") rollout.isAlsoPaused = true;
   else if (rollout.status === "aborted") steerGroup(step, scope, { pinned: null });
 }
 
@@ -213,6 +231,7 @@ export function halted(step: Step, scope: GroupScope, reason: HaltReason, eviden
     // `statusAt` is about to lose the beginning of the pause.
     const since = wavesSince(scope.app, scope.group, step.now) + step.now - rollout.statusAt;
     steerGroup(step, scope, { isPaused: true, since });
+    rollout.isAlsoPaused = true;
   }
   rollout.haltReason = reason;
   report(step, scope, rollout, "halted", null, evidence);
@@ -220,7 +239,7 @@ export function halted(step: Step, scope: GroupScope, reason: HaltReason, eviden
 
 /**
  * A halt rule stops only the version that has failed, which may be a floor, and only while the policy has the rule. This stops
- * the whole rollout until an operator resumes it.
+ * the whole rollout until it is resumed.
  */
 export function holdHalted(step: Step, id: number): void {
   const scope = currentRollout(step.state, id);
@@ -289,6 +308,7 @@ function stallsAt({ state, now }: Step, { app, group }: GroupScope, rollout: Rol
 /** How the activity tells of the events that have no author. */
 const OWN_EVENTS: Readonly<Partial<Record<RolloutEvent, string>>> = {
   halted: "has halted",
+  resumed: "has resumed",
   stalled: "has stalled",
   done: "is done",
 };
@@ -302,6 +322,7 @@ export function report(
   evidence?: string,
 ): void {
   rollout.isStalled = event === "stalled";
+  if (event !== "halted") delete rollout.isAlsoPaused;
   if (event !== "stalled") {
     rollout.status = event === "started" || event === "resumed" ? "running" : event;
     rollout.statusAt = step.now;

@@ -75,6 +75,19 @@ export interface Stop {
   readonly onWayTo?: string;
   /** The payloads of its releases that were deleted. A tool may add the same again. */
   deleted?: readonly string[];
+  /** Present while the return of silent hosts can end the halt. */
+  rollCall?: RollCall;
+}
+
+/** The hosts that have fallen silent with a halted release. */
+export interface RollCall {
+  /** Each as of its last request. */
+  readonly missing: Map<
+    string,
+    { readonly heardAt: Micros; readonly bootMarks: string; readonly updatingTo: string | null }
+  >;
+  /** Those that have returned in the same boot. */
+  readonly returned: Set<string>;
 }
 
 export interface ReleaseRecord extends Created {
@@ -193,6 +206,8 @@ export interface Rollout {
   /** When it got the status. */
   statusAt: Micros;
   haltReason: HaltReason | null;
+  /** It is halted, and also paused, so only an operator may resume it. */
+  isAlsoPaused?: true;
   /** When a host last got further, or the rollout was resumed. */
   progressAt: Micros;
   /** Until this time, a rule of the policy keeps a host waiting as planned. */

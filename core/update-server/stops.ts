@@ -1,19 +1,22 @@
 /** A halt or an abort belongs to the release. It stops every group that has that version, for any processor. */
 
-import { haltCause } from "../policy/index.js";
+import { type HaltCause, haltCause } from "../policy/index.js";
 import type { RolloutAction } from "./change.js";
 import { DEFAULT_HALT } from "./defaults.js";
 import type { ServerFact } from "./messages.js";
 import { outcomesOf, triersWith } from "./promotion.js";
-import { actionsOf, halted, holdHalted, steer } from "./rollouts.js";
+import { beginRollCall, callRoll } from "./returns.js";
+import { actionsOf, halted, holdHalted, steer, withdrawHalt } from "./rollouts.js";
 import type { ServerState, Stop } from "./state.js";
 import {
   type AppScope,
   appScopes,
   currentRollout,
+  type GroupScope,
   groupName,
   groupScope,
   isFixed,
+  type RolloutScope,
   rolloutScopes,
   type Step,
 } from "./step.js";
@@ -31,6 +34,17 @@ export function noteStop(
       ? records.stops.get(version)?.status !== "aborted"
       : !records.stops.has(version);
   if (isNews) records.stops.set(version, { ...stop, at: now });
+}
+
+/** Records the stop for a rollout that has just halted. */
+export function noteHalt(step: Step, scope: RolloutScope): void {
+  const { version, haltReason } = scope.rollout;
+  const rollCall = haltReason === "silent" ? beginRollCall(step, scope, version) : undefined;
+  noteStop(step, scope, version, {
+    status: "halted",
+    group: groupName(scope),
+    ...(rollCall && { rollCall }),
+  });
 }
 
 /** Ends the stop of a version, and the halts of floors on the way to it. */
@@ -74,7 +88,7 @@ export function spread(step: Step, fact: ServerFact): void {
   holdHalted(step, fact.rollout);
   const scope = currentRollout(step.state, fact.rollout);
   if (scope === undefined || !isFixed(step.state)) return;
-  noteStop(step, scope, fact.version, { status: "halted", group: groupName(scope) });
+  noteHalt(step, scope);
   obeyStops(step, scope, "");
 }
 
@@ -86,14 +100,49 @@ function judgeFailure(
   for (const inApp of isFixed(step.state) ? appScopes(step.state) : []) {
     const scope = groupScope(inApp, inApp.app.instances.get(host)?.groupId ?? "");
     if (!scope?.group.trials.get(version)?.failed.has(host)) continue;
-    const { failed, ended } = outcomesOf(inApp.app.groups.values(), version);
-    // Rules without a number of failures would let a payload fail on host after host.
-    const own = outcomesOf(triersWith(scope, version), version);
-    const worksNowhere = own.failed === own.ended && own.failed >= DEFAULT_HALT.failures;
-    const rules = { ...(worksNowhere && DEFAULT_HALT), ...scope.group.policy.halt };
-    const cause = haltCause(rules, { failed, ended, silent: 0 });
+    const cause = failureCause(scope, version);
     if (cause !== null) halted(step, scope, cause);
   }
+}
+
+function failureCause(scope: GroupScope, version: string): HaltCause | null {
+  const { failed, ended } = outcomesOf(scope.app.groups.values(), version);
+  // Rules without a number of failures would let a payload fail on host after host.
+  const own = outcomesOf(triersWith(scope, version), version);
+  const worksNowhere = own.failed === own.ended && own.failed >= DEFAULT_HALT.failures;
+  const rules = { ...(worksNowhere && DEFAULT_HALT), ...scope.group.policy.halt };
+  return haltCause(rules, { failed, ended, silent: 0 });
+}
+
+/** Resumes the releases that have halted for the silence of hosts, if all of these are back and show that it was an outage. */
+export function reviewHalts(step: Step, scope: AppScope): void {
+  for (const [version, stop] of scope.records.stops ?? []) {
+    if (stop.rollCall === undefined) continue;
+    const rollouts = rolloutScopes(step.state, scope, version).filter(
+      ({ rollout }) => rollout.status === "halted",
+    );
+    if (rollouts.length === 0 || !callRoll(step, scope, version, stop.rollCall)) {
+      delete stop.rollCall;
+      continue;
+    }
+    const { missing, returned } = stop.rollCall;
+    if (step.decided !== undefined || missing.size > 0 || returned.size === 0) continue;
+    if (rollouts.some(hasOtherCause)) continue;
+    const evidence = `all silent hosts are back, ${returned.size} of them without a reboot`;
+    for (const each of rollouts) withdrawHalt(step, each, evidence);
+  }
+}
+
+/** Whether more than silence stops a halted rollout. Its `haltReason` doesn't show the failures since the halt. */
+function hasOtherCause(scope: RolloutScope): boolean {
+  const { group, rollout } = scope;
+  if (rollout.isAlsoPaused || !group.policy.updatesEnabled) return true;
+  if (rollout.haltReason !== "silent" && rollout.haltReason !== "other-group") return true;
+  return [...group.trials].some(
+    ([version, trial]) =>
+      (trial.halted !== null && trial.halted !== "silent") ||
+      (trial.failed.size > 0 && failureCause(scope, version) !== null),
+  );
 }
 
 /** Returns what an operator can do to a release now. */

@@ -6,7 +6,7 @@ import { freePlaces } from "./places.js";
 import { watchRollouts } from "./rollouts.js";
 import { CHECK_ROUND, MISSED_AFTER } from "./silence.js";
 import { type AppScope, appScopes, isFixed, type Step } from "./step.js";
-import { obeyStops } from "./stops.js";
+import { obeyStops, reviewHalts } from "./stops.js";
 
 /** The time between two ticks. */
 export const TICK: Micros = MINUTE;
@@ -26,6 +26,7 @@ export function tick(step: Step): void {
   for (const [key, { at }] of state.strays) if (now - at > DAY) state.strays.delete(key);
   for (const scope of appScopes(state)) {
     if (isFixed(state)) freePlaces(step, scope);
+    reviewHalts(step, scope);
     if (compares) judgeByControlGroup(step, scope);
     if (step.decided === undefined) checkHalts(step, scope);
     expire(step, scope);

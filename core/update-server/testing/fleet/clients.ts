@@ -25,6 +25,12 @@ export interface Host {
   heardAt: Micros;
   /** So many of its requests were lost in a row that it could not be told from a host that is gone. */
   seemedGone: boolean;
+  /** None of its requests arrives before this time. */
+  cutOffUntil: Micros;
+  /** It has rebooted between its last request before an outage and its first one after it. */
+  hasBootedUnseen: boolean;
+  /** `boots` at `heardAt`. */
+  bootsHeard: number;
   isUp: boolean;
   /** It is dead or replaced. */
   isGone: boolean;

@@ -29,6 +29,8 @@ export function judge(story: Story, span?: Micros): Judged {
   const offers = new Map<Host, number>();
   let isStopped = false;
   let isSuspected = false;
+  /** The rollouts that an operator has paused or aborted. */
+  const held = new Set<number>();
   const world = new World(story, (fact, at) => {
     const host = "host" in fact ? at.hosts.get(fact.host) : undefined;
     const found = [
@@ -44,6 +46,7 @@ export function judge(story: Story, span?: Micros): Judged {
             ? "stop: a grant"
             : soak(at, host)),
       fact.kind === "server.rollout" && fact.event === "done" && done(at, fact),
+      fact.kind === "server.rollout" && isOwnResume(fact) && resume(at, held.has(fact.rollout)),
     ];
     for (const text of found)
       if (text) violations.push(`${text} (${at.now / HOUR} h, ${JSON.stringify(fact)})`);
@@ -51,18 +54,35 @@ export function judge(story: Story, span?: Micros): Judged {
     if (host && fact.kind === "server.update-failed" && story.client === "zincati")
       isSuspected ||= (offers.get(host) ?? 0) >= 3;
     if (host && fact.kind === "service.granted") offers.set(host, (offers.get(host) ?? 0) + 1);
-    if (fact.kind === "server.rollout")
-      isStopped ||= fact.event === "halted" || fact.event === "aborted";
+    if (fact.kind !== "server.rollout") return;
+    isStopped ||= fact.event === "halted" || fact.event === "aborted";
+    if (isOwnResume(fact)) isStopped = false;
+    if (fact.event === "paused" || fact.event === "aborted") held.add(fact.rollout);
+    if (fact.event === "resumed") held.delete(fact.rollout);
   });
   world.run(span);
   const reached = new Set(offers.keys());
   for (const text of [
     reach(story, reached),
     harm(world),
-    !(isSuspected && story.defect === null) && ending(world, reached),
+    !(isSuspected && story.defect === null) && ending(world, reached, held.size > 0),
   ])
     if (text) violations.push(text);
   return { world, reached, violations };
+}
+
+const isOwnResume = ({ event, author }: Extract<ServerFact, { kind: "server.rollout" }>): boolean =>
+  event === "resumed" && author === null;
+
+/** The service ends no stop of an operator, and no halt of a release that it could know to have killed a host. */
+function resume({ story, hosts, now, state }: World, isHeld: boolean): string | null {
+  if (isHeld) return "resume: an operator has stopped it";
+  if (story.client === "zincati") return "resume: without boot IDs";
+  if (story.replaced > 0 || has(story, "recreate")) return null;
+  const dead = [...hosts.values()].find(
+    ({ isGone, heardAt }) => isGone && now - Math.max(heardAt, state.listeningSince) > 2 * HOUR,
+  );
+  return dead === undefined ? null : `resume: ${dead.id} is dead`;
 }
 
 /** Promise 1: if all holders of a slot reboot now, etcd keeps its quorum. */
@@ -150,7 +170,11 @@ function done(
 }
 
 /** A release that works ends unattended, and one that fails everywhere is never done. */
-function ending({ story, rollouts, state }: World, reached: ReadonlySet<Host>): string | null {
+function ending(
+  { story, rollouts, state }: World,
+  reached: ReadonlySet<Host>,
+  isHeld: boolean,
+): string | null {
   const statuses = rollouts
     .filter(({ groupId }) => story.groups[Number(groupId)]?.hosts !== 0)
     .map(({ status }) => status);
@@ -171,5 +195,13 @@ function ending({ story, rollouts, state }: World, reached: ReadonlySet<Host>): 
   const hasStalled = state.activity.some(({ kind }) => kind === "rollout-stalled");
   if (vanished > 0 && needsProof && hasStalled) return null;
   if (vanished > 1 && statuses.includes("halted")) return null;
+  // An outage needs an operator only if boot IDs cannot show that it was one, or the rollout was paused.
+  const cutOff = [...reached].filter(({ cutOffUntil }) => cutOffUntil > 0);
+  const isUnproven =
+    story.client === "zincati" ||
+    vanished > 0 ||
+    has(story, "recreate") ||
+    cutOff.filter(({ hasBootedUnseen }) => hasBootedUnseen).length > 1;
+  if (cutOff.length > 0 && (isHeld || isUnproven) && statuses.includes("halted")) return null;
   return statuses.every((status) => status === "done") ? null : `end: ${statuses.join(", ")}`;
 }

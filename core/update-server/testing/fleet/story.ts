@@ -24,6 +24,7 @@ export interface GroupStory {
  * - `recreate`: it deletes the last group, and adds it again
  * - `pause`: an operator pauses the release for an hour
  * - `outage`: the service is down for two hours
+ * - `site-outage`, `network-outage`: every second host, or every host, is cut off for four hours
  * - `upgrade`: it is killed, and a version with other rules takes over its log
  */
 export type Incident =
@@ -34,6 +35,8 @@ export type Incident =
   | "abort"
   | "probe"
   | "outage"
+  | "site-outage"
+  | "network-outage"
   | "upgrade";
 
 /** A fleet that gets the release `NEW`, and what happens meanwhile. */
@@ -74,7 +77,11 @@ const policy = fc.record(
 const group = fc.record({
   arch: fc.constantFrom("amd64", "aarch64"),
   // In the large ones, a release that kills some hosts must be noticed.
-  hosts: fc.oneof({ arbitrary: fc.integer({ min: 0, max: 9 }), weight: 5 }, fc.constant(40)),
+  hosts: fc.oneof(
+    { arbitrary: fc.integer({ min: 0, max: 9 }), weight: 4 },
+    { arbitrary: fc.integer({ min: 3, max: 30 }), weight: 2 },
+    fc.constant(40),
+  ),
   policy: fc.oneof(fc.constant({}), policy, policy),
 });
 
@@ -85,7 +92,18 @@ const defect = fc.record({
 
 const incident = fc.tuple(
   fc.integer({ min: 0, max: 600 }).map((minutes) => minutes * MINUTE),
-  fc.constantFrom("reapply", "toggle", "recreate", "pause", "abort", "probe", "outage", "upgrade"),
+  fc.constantFrom(
+    "reapply",
+    "toggle",
+    "recreate",
+    "pause",
+    "abort",
+    "probe",
+    "outage",
+    "site-outage",
+    "network-outage",
+    "upgrade",
+  ),
 );
 
 export const stories: fc.Arbitrary<Story> = fc.record({

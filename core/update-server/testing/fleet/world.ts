@@ -72,6 +72,7 @@ export class World implements Network {
   /** Runs until the rollouts have been over for some hours, and at most for `span`. */
   run(span: Micros = 3 * DAY): void {
     let endAt = span;
+    const calmAt = PUBLISHED_AT + Math.max(0, ...this.story.incidents.map(([at]) => at));
     for (; this.now < endAt; this.now += TICK) {
       if (this.now === PUBLISHED_AT) this.#apply();
       for (const [at, incident] of this.story.incidents)
@@ -93,7 +94,7 @@ export class World implements Network {
       const mayHalt =
         this.story.defect !== null && this.rollouts.some(({ status }) => status === "done");
       const after = mayHalt ? DAY : 12 * HOUR;
-      endAt = isOver && this.now > PUBLISHED_AT ? Math.min(endAt, this.now + after) : span;
+      endAt = isOver && this.now > calmAt ? Math.min(endAt, this.now + after) : span;
     }
   }
 
@@ -102,10 +103,12 @@ export class World implements Network {
     question: Question<Kind> & { kind: Kind },
   ): Answer<Kind> | null {
     if (this.now < this.#downUntil) return null;
-    if (chance(this.dice, this.story.lost / 2)) {
+    if (this.now < host.cutOffUntil || chance(this.dice, this.story.lost / 2)) {
       host.seemedGone ||= this.now - host.heardAt > HOUR;
       return null;
     }
+    host.hasBootedUnseen ||= host.heardAt < host.cutOffUntil && host.boots > host.bootsHeard;
+    host.bootsHeard = host.boots;
     host.heardAt = this.now;
     const answer = this.#step(question as Question) as Answer<Kind>;
     return chance(this.dice, this.story.lost / 2) ? null : answer;
@@ -142,6 +145,9 @@ export class World implements Network {
       boots: 0,
       heardAt: this.now,
       seemedGone: false,
+      cutOffUntil: 0,
+      hasBootedUnseen: false,
+      bootsHeard: 0,
       isUp: true,
       isGone: false,
       hasRolledBack: false,
@@ -195,7 +201,11 @@ export class World implements Network {
     if (incident === "reapply" || incident === "toggle" || incident === "recreate") this.#apply();
     else if (incident === "pause" || incident === "abort") steer(incident);
     else if (incident === "outage") this.#downUntil = this.now + 2 * HOUR;
-    else if (incident === "probe") {
+    else if (incident === "site-outage" || incident === "network-outage") {
+      for (const [index, host] of [...this.hosts.values()].entries())
+        if (incident === "network-outage" || index % 2 === 0)
+          host.cutOffUntil = this.now + 4 * HOUR;
+    } else if (incident === "probe") {
       const probe = omaha("{00000000-0000-0000-0000-000000000000}", "1.0.0");
       this.#step({ ...probe, request: { ...probe.request, track: trackOf(0) } });
     } else {

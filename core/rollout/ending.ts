@@ -1,5 +1,6 @@
 import { haltCause } from "../policy/index.js";
 import { wording } from "../words/index.js";
+import { follows } from "./revision.js";
 import {
   type Context,
   type DriverState,
@@ -23,10 +24,13 @@ export function haltedBy(context: Context, isEnd: boolean): Ending | null {
   const failed = state.hosts.filter((host) => failureOf(state, host) !== null);
   const [first] = failed;
   const failure = first === undefined ? null : failureOf(state, first);
+  // An early stop leaves no time to repeat a first look that was lost.
+  const isCutShort =
+    state.ending?.cause === "interrupted" && follows(state.config, "stops-before-first-answer");
   // A way back doesn't wait for hosts that were silent before it began, but it is not done without them.
   const gone = state.hosts.filter(
     (host) =>
-      (isSilent(context, host) || (isEnd && host.status === null)) &&
+      (isSilent(context, host) || (isEnd && !isCutShort && host.status === null)) &&
       (!isObserved(state, host) || isWatched(state, host)),
   );
   const ended = first === undefined ? 0 : failed.length + countDone(state);

@@ -11,6 +11,7 @@ const SINCE = {
   "guards-armed-slots": 1,
   "returns-all": 1,
   "stuck-only-in-steps": 1,
+  "stops-before-first-answer": 2,
   /** Rules of the simulator's checks of the promises, whose violations are in the log too. */
   "soaks-in-skipped-waits": 1,
   "hooks-take-out-once": 1,

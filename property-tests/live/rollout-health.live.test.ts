@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { rmSync } from "node:fs";
+import { readFileSync, rmSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, onTestFinished, test } from "vitest";
 import {
@@ -11,12 +11,12 @@ import {
 } from "../../adapters/lab/index.js";
 import { bootedSlot, type Survey } from "../../core/status/index.js";
 import { whyNot } from "./needs.js";
-import { Orrery, until } from "./program.js";
+import { Orrery, readLog, until } from "./program.js";
 import { type Driver, paths, RolloutLab, settings } from "./rollout-lab.js";
 
 const reason = whyNot("lab");
 
-/** Without ORRERY_ROLLOUT_ALL=1, only k3s on etcd 3.4, --back and the release without sshd are run. */
+/** Without ORRERY_ROLLOUT_ALL=1, only k3s on etcd 3.4, --back, the closed terminal and the release without sshd are run. */
 const isAll = process.env.ORRERY_ROLLOUT_ALL === "1";
 
 const POLICY = "reboot: { lock_expires: 2s, healthy: { unit: app.service } }\n";
@@ -197,6 +197,37 @@ describe.skipIf(reason !== null)("orrery rollout", () => {
       expect(pause).toBeLessThan(PAUSE_MAX_MS);
     },
   );
+
+  test("puts a host back in service if the terminal closes during its reboot", async () => {
+    const policy = `reboot:
+  lock_expires: 2s
+  healthy: { unit: app.service, for: 5s }
+  before: echo out >>/disk/rauc/balancer
+  after: echo in >>/disk/rauc/balancer
+`;
+    const { lab, apply } = await freshLab({ policy });
+    const [boots, release, log] = [lab.countBoots(), lab.release("2"), lab.path("closed")];
+    const terminal = lab.rolloutInTerminal(
+      "--apply",
+      "--out",
+      log,
+      "--rehearse-for",
+      "1ms",
+      ...release,
+    );
+    try {
+      await until(90, "a reboot", () => boots().includes(1));
+    } finally {
+      terminal.kill("SIGKILL");
+    }
+    await until(90, "the end of the log", () => readFileSync(log, "utf8").includes('"type":"end"'));
+    const ended = readLog(log).records.find(({ kind }) => kind === "rollout.ended");
+    expect(ended?.data).toMatchObject({ cause: "interrupted", done: 1 });
+    expect((await lab.onAll("cat /disk/rauc/balancer")).sort()).toEqual(["", "", "out\nin\n"]);
+    expect((await versionsOf(lab)).sort()).toEqual(["1", "1", "2"]);
+    expect(await apply(...release).finish()).toMatchObject({ code: 0, outcome: "done" });
+    expect(boots()).toEqual([1, 1, 1]);
+  });
 
   test.runIf(isAll)("--limit changes one member, and looks at the others", async () => {
     const { lab, apply } = await freshLab();

@@ -1,8 +1,10 @@
+import { type ChildProcess, spawn } from "node:child_process";
 import { mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { OpenSshShell } from "../../adapters/clients/ssh/index.js";
+import { inject } from "vitest";
+import { OpenSshShell, shellWord } from "../../adapters/clients/ssh/index.js";
 import {
   type LabDefect,
   type LabHost,
@@ -78,9 +80,19 @@ export class RolloutLab {
   }
 
   rollout(...words: readonly string[]): Driver {
+    return new Driver("rollout", "--json", ...this.#options(), ...words);
+  }
+
+  /** Starts a rollout in a terminal. Killing the returned process closes that terminal. */
+  rolloutInTerminal(...words: readonly string[]): ChildProcess {
+    const command = [process.execPath, inject("program"), "rollout", ...this.#options(), ...words];
+    const line = `exec ${command.map((word) => shellWord(word)).join(" ")}`;
+    return spawn("script", ["-qc", line, "/dev/null"], { stdio: ["pipe", "ignore", "inherit"] });
+  }
+
+  #options(): string[] {
     const hosts = ["--hosts", paths.hostList, "--ssh-config", paths.sshConfig];
-    const policy = ["--policy", this.path("policy.yaml")];
-    return new Driver("rollout", "--json", ...hosts, ...policy, ...words);
+    return [...hosts, "--policy", this.path("policy.yaml")];
   }
 
   #shell(name: string): OpenSshShell {

@@ -87,6 +87,8 @@ const ANY = {
   /** The most steps after which a driver is killed, besides those that claim and release the hosts. */
   killedAfter: maybe(fc.integer({ min: 20, max: 80 })),
   losesCommands: fc.boolean(),
+  /** When the terminal or the pipe closes, which stops the driver as ^C does. */
+  losesOutputAt: maybe(seconds(1, 150), 5),
   /** The first driver may change only so many hosts. */
   limit: maybe(fc.integer({ min: 1, max: 3 }), 5),
   /** What the operator does when the first rollout has ended. */
@@ -107,6 +109,7 @@ const CALM = {
   troubles: none,
   disturbances: none,
   limit: fc.constant(null),
+  losesOutputAt: fc.constant(null),
 };
 
 /** Independent draws seldom get as far as the hard moments, so all families but the first lead up to one. */
@@ -142,6 +145,13 @@ export const FAMILIES: Readonly<Record<string, fc.Arbitrary<Rollout>>> = {
     sequel: fc.constantFrom("again", "retry"),
     repair: fc.constantFrom("start-units", "reboot"),
   }),
+  "the output is lost": fc.record({
+    ...CALM,
+    members: fc.constantFrom(0, 0, 3),
+    policy: fc.record({ ...POLICY, hasHooks: fc.constant(true) }),
+    killedAfter: fc.constant(null),
+    losesOutputAt: seconds(1, 60),
+  }),
   "the way back meets faults": fc.record({
     ...CALM,
     members: fc.constantFrom(0, 0, 3),
@@ -158,7 +168,7 @@ export const FAMILIES: Readonly<Record<string, fc.Arbitrary<Rollout>>> = {
   }),
 };
 
-/** Seven in ten are of the first family. */
+/** Seven in eleven are of the first family. */
 export const rollouts: fc.Arbitrary<Rollout> = fc.oneof(
   ...Object.values(FAMILIES).map((arbitrary) => ({
     arbitrary,

@@ -1,5 +1,5 @@
 import { formatDiagnostic, type LogRecord, MINUTE, SECOND } from "../../core/kernel/index.js";
-import type { RolloutEnded } from "../../core/rollout/index.js";
+import type { HostLook, RolloutEnded } from "../../core/rollout/index.js";
 import { createSimulation } from "../../sim/campaign/index.js";
 import { parseScenario } from "../../sim/scenario/index.js";
 import type { Rollout } from "./arbitrary.js";
@@ -17,9 +17,15 @@ export interface Outcome {
   readonly violations: readonly { readonly invariant: string; readonly detail: string }[];
 }
 
+/** Whether a host is out of service, is not confirmed, or would boot another release. */
+function isHalfDone({ reading: { status }, note }: HostLook): boolean {
+  if (status === null || note?.isOut || note?.phase === "rebooting") return true;
+  return status.slots.some(({ isNext, version }) => isNext && version !== status.version);
+}
+
 /**
  * Runs a rollout and its sequel to their ends. Besides the promises, it checks that each ends, and that one is done if
- * nothing is wrong. Otherwise a driver that never does anything would pass.
+ * nothing is wrong. Otherwise a driver that never does anything would pass. One that is interrupted must leave no host half done.
  */
 export function runRollout(
   rollout: Rollout,
@@ -46,6 +52,12 @@ export function runRollout(
     return endings.length >= count;
   };
   let hasEnded = runToEnding(1);
+  const { hosts } = simulation.operator.drivers;
+  // A driver that still waits for the claims of a killed one can't finish its hosts.
+  const halfDone =
+    endings[0]?.cause === "interrupted" && rollout.killedAfter === null
+      ? parsed.value.hosts.find((_, node) => hosts.isOut(node) || isHalfDone(hosts.look(node)))
+      : undefined;
   if (hasEnded && rollout.sequel !== null) {
     const start = simulation.at + PAUSE;
     for (const { at, action } of parsed.value.timeline) {
@@ -60,12 +72,17 @@ export function runRollout(
   );
   const isHarmless = rollout.defects.length + rollout.troubles.length === 0 && !isDisturbed;
   // The guard unit rightly goes back if drivers keep dying until its time is over.
-  const isFalse = ({ outcome, detail }: RolloutEnded): boolean =>
-    outcome !== "done" && !(rollout.killedAfter !== null && detail.includes("guard unit"));
+  const isFalse = ({ outcome, cause, detail }: RolloutEnded): boolean =>
+    outcome !== "done" &&
+    cause !== "interrupted" &&
+    !(rollout.killedAfter !== null && detail.includes("guard unit"));
   const early = isHarmless ? endings.find(isFalse) : undefined;
   if (!hasEnded) violations.push({ invariant: "ends", detail: "the rollout does not end" });
   if (early !== undefined) {
     violations.push({ invariant: "no-false-halt", detail: `${early.host}: ${early.detail}` });
+  }
+  if (isHarmless && halfDone !== undefined) {
+    violations.push({ invariant: "stops-in-order", detail: `${halfDone.name} is left half done` });
   }
   return { endings, violations };
 }

@@ -172,8 +172,9 @@ function sequelOf(rollout: Rollout): object[] {
 
 /** The text of a scenario, which `orrery run` can repeat. */
 export function scenarioText(rollout: Rollout): string {
-  const { members, limit } = rollout;
+  const { members, limit, losesOutputAt } = rollout;
   const { plan, timeline, clients } = troublesOf(rollout);
+  if (losesOutputAt !== null) timeline.push({ at: time(losesOutputAt), do: "stop-rollout" });
   const driver = driverOf(rollout);
   const first = {
     at: "0s",

@@ -2,10 +2,12 @@
  * Any other update system, by the commands of a policy. Its slots are named by their versions: the one that runs, the one that
  * the note has kept, and the one that the next boot starts.
  */
+
 import type { Note } from "../../../core/rollout/index.js";
 import { type HostStatus, type SlotStatus, UNREAD } from "../../../core/status/index.js";
 import { shellWord } from "../../clients/ssh/index.js";
 import { type Backend, givenUp } from "./backends.js";
+import { exitingOnTerm } from "./limited.js";
 import { STORE } from "./store.js";
 
 export interface Commands {
@@ -26,7 +28,7 @@ const WRITE_NEXT = `${STORE}
 arm() { store next "$boot $1" 2>/dev/null || { echo "cannot write $d/next" >&2; false; }; }`;
 
 const run = (command: string, version: string, from: string): string =>
-  `ORRERY_VERSION=${shellWord(version)} ORRERY_FROM=${shellWord(from)} ORRERY_IMAGE=$image sh -ec ${shellWord(command)}`;
+  `ORRERY_VERSION=${shellWord(version)} ORRERY_FROM=${shellWord(from)} ORRERY_IMAGE=$image sh -ec ${shellWord(exitingOnTerm(command))}`;
 
 export function commandsBackend({
   install,

@@ -39,7 +39,7 @@ test.each([
   ["its last line, after much output", "seq 100000; exit 1", "100000"],
   ["its exit code, if it prints nothing", "exit 3", "exit code 3"],
   ["its first line that fails", "sh -c 'echo no pool; exit 1'\necho next", "no pool"],
-  ["the signal that ended it", "kill -TERM $$", "SIGTERM"],
+  ["the signal that ended it", "kill -KILL $$", "SIGKILL"],
   ["no secret of a URL", "echo 'https://me:pw@lb.test/out?key=1'; exit 1", "https://lb.test/out"],
 ])("a command that fails reports %s", async (_, command, error) => {
   expect(await run(command)).toBe(error);

@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process";
 import type { HostEffect } from "../../../core/rollout/index.js";
 import { withoutSecrets } from "../status/index.js";
-import { timedOut } from "./limited.js";
+import { exitingOnTerm, GRACE_MS, timedOut } from "./limited.js";
 
 type HookEffect = HostEffect & { kind: "hook" };
 
@@ -21,7 +21,7 @@ export const hookVariables = ({ host, version }: HookEffect): Record<string, str
 export function runLocally(effect: HookEffect, timeoutMs: number): Promise<string> {
   return new Promise((resolve) => {
     // In a process group of its own, ^C doesn't end it in the middle.
-    const child = spawn("sh", ["-ec", effect.hook.command], {
+    const child = spawn("sh", ["-ec", exitingOnTerm(effect.hook.command)], {
       env: { ...process.env, ...hookVariables(effect) },
       stdio: ["ignore", "pipe", "pipe"],
       detached: true,
@@ -38,12 +38,29 @@ export function runLocally(effect: HookEffect, timeoutMs: number): Promise<strin
       child.stderr.destroy();
       resolve(error);
     };
-    let timer = setTimeout(() => {
-      if (child.pid !== undefined) process.kill(-child.pid, "SIGKILL");
+    const signalGroup = (signal: NodeJS.Signals): void => {
+      try {
+        if (child.pid !== undefined) process.kill(-child.pid, signal);
+      } catch {
+        // All of its processes have ended.
+      }
+    };
+    const kill = (): void => {
+      signalGroup("SIGKILL");
       end(timedOut(timeoutMs));
+    };
+    let isLate = false;
+    let timer = setTimeout(() => {
+      isLate = true;
+      signalGroup("SIGTERM");
+      timer = setTimeout(kill, GRACE_MS);
     }, timeoutMs);
     child.on("error", ({ message }) => end(message));
     child.on("exit", (code, signal) => {
+      if (isLate) {
+        kill();
+        return;
+      }
       clearTimeout(timer);
       const said = (): string => withoutSecrets(output.trim().split("\n").at(-1) ?? "");
       const report = (): void => end(code === 0 ? "" : said() || (signal ?? `exit code ${code}`));

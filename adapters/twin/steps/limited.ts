@@ -3,22 +3,37 @@ import { shellWord } from "../../clients/ssh/index.js";
 
 const EXIT = "@rollout-exit";
 
+/** The time to clean up, between TERM and KILL. The driver waits longer than this for a late reply. */
+export const GRACE_MS = 5_000;
+
+/**
+ * Makes a shell that gets TERM wait for its running program, and then run its trap for EXIT, which dash would skip. The
+ * signal can come twice, because `timeout` sends it to its child and to the group.
+ */
+export const exitingOnTerm = (command: string): string =>
+  `trap "trap : TERM; exit 143" TERM; ${command}`;
+
 export const timedOut = (timeoutMs: number): string =>
   `it did not end within ${timeoutMs / 1_000} s`;
 
 /**
  * A script that runs `command`, and sets `$code` and `$out`. The host keeps the time limit, because a script outlives its
- * connection.
+ * connection. An old BusyBox has no `timeout -k`, and kills at once. `timeout` ends with its child, so the script kills the
+ * rest of the group.
  *
  * The output is read up to a mark, because a process that is left behind or can't be killed keeps the pipe open, and a file
  * would need space. An empty line follows the mark, because BusyBox's sed reads ahead.
  */
 export function limitedScript(command: string, timeoutMs: number): string {
   const seconds = Math.ceil(timeoutMs / 1_000);
-  return `limit=; timeout -s KILL 9 true 2>/dev/null && limit='timeout -s KILL ${seconds}'
+  const isLate = `[ $(($(date +%s) - began)) -ge ${seconds} ]`;
+  return `if timeout -k 1 9 true 2>/dev/null; then limit='timeout -k ${GRACE_MS / 1_000} ${seconds}'
+elif timeout -s KILL 9 true 2>/dev/null; then limit='timeout -s KILL ${seconds}'; else limit=; fi
 began=$(date +%s)
-out=$(exec 8>&- 9>&-; { $limit sh -ec ${shellWord(command)}; printf '\\n${EXIT} %s\\n\\n' $?; } 2>&1 </dev/null |
+out=$(exec 8>&- 9>&-; { $limit sh -ec ${shellWord(exitingOnTerm(command))} & wait $!; code=$?
+  [ $code = 124 ] && ${isLate} && kill -s KILL -- -$! 2>/dev/null
+  printf '\\n${EXIT} %s\\n\\n' $code; } 2>&1 </dev/null |
   sed '/^${EXIT} /q' | tail -c 65536)
 code=$(printf %s "$out" | sed -n '$s/^${EXIT} //p'); code=\${code:-1}; out=$(printf %s "$out" | sed '$d')
-case $code in 124 | 137) [ $(($(date +%s) - began)) -lt ${seconds} ] || out=${shellWord(timedOut(timeoutMs))};; esac`;
+case $code in 124 | 137 | 143) ! ${isLate} || out=${shellWord(timedOut(timeoutMs))};; esac`;
 }

@@ -72,8 +72,7 @@ export function runHosts(run: Run): Promise<number> {
       done(outcome.code());
     };
     let stopping = false;
-    const stop = (cause: "signal" | "limit"): void => {
-      if (stopping && cause === "signal") process.exit(130);
+    const stop = (): void => {
       if (stopping) return;
       stopping = true;
       for (const session of sessions) session.stop(run.unloadOnExit === true && apply);

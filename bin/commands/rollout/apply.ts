@@ -66,10 +66,10 @@ export async function apply(
       if (failure !== null) throw failure;
     },
   });
-  const interruption = new Interruption();
+  const interruption = new Interruption({ outlivesTerminal: true });
   interruption.signal.addEventListener("abort", () => {
     const notice =
-      "Stopping: hosts that have rebooted are finished first. Another ^C ends at once.";
+      "Stopping: hosts that have rebooted are finished first. A second ^C ends at once.";
     screen.above(() => console.error(notice));
     requests.next({ kind: "stop" });
   });
@@ -101,9 +101,11 @@ export async function apply(
   );
   recorder.end();
   printEnd(ended, path, json);
-  interruption.finish(false);
   const problem = webhook && ended.outcome === "halted" ? await postHalt(webhook, ended) : "";
   if (problem !== "") console.error(printable(problem));
+  interruption.finish(false);
+  // From here on, a closed pipe ends the process, which must not turn a halt into a success.
+  if (ended.cause !== "interrupted") process.exitCode = exitCodeOf(ended);
   if (!interruption.signal.aborted) await page?.linger();
-  return ended.cause === "interrupted" ? Number(process.exitCode) : exitCodeOf(ended);
+  return Number(process.exitCode);
 }

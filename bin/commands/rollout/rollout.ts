@@ -32,6 +32,7 @@ import { isSimulated } from "../../flags/simulate.js";
 import { type WebFlags, webOptions } from "../../flags/web.js";
 import { declareOutputs } from "../../output/index.js";
 import { EXIT } from "../../terminal/exit.js";
+import { LOSS_CODES } from "../../terminal/interruption.js";
 import { apply, openRolloutLog } from "./apply.js";
 import { checkBack, wayBack } from "./back.js";
 import { enforce, printChecklist, readAccepted } from "./checklist.js";
@@ -131,8 +132,8 @@ Without --apply, nothing is written on any host. Hosts need SSH, and root or sud
 With --context, your kubectl cordons and drains the node of each host through the eviction API, and uncordons it
 when it is ready again. Without --apply, the command says which drains would hang.
 
-^C begins no further host, and finishes those that have rebooted. A second ^C ends at once, which is safe too.
-The same command goes on from there, on any computer.
+^C begins no further host, and finishes those that have rebooted. So do SIGTERM, a closed terminal and a closed pipe.
+A second ^C ends at once, and may leave a host out of service. The same command goes on from there, on any computer.
 
 RAUC, plain reboots and the commands of a policy are tested on real hosts. Flatcar, rpm-ostree and bootc are not.
 
@@ -141,7 +142,7 @@ Exit codes:
   1  halted: a host failed or is silent, or the quorum, a group or a drain stayed in the way
   2  refused: invalid input, another driver or update agent, or hosts that differ from the rehearsal
   4  aborted in the web interface, or hosts are left out: by the waves, or because they run a newer release
-  130, 143  interrupted
+  129, 130, 143  interrupted
 
 Examples:
   orrery rollout --hosts sample:hosts --to 2.0.0 --simulate no-boot --apply
@@ -230,6 +231,8 @@ async function rollout(flags: RolloutFlags, command: Command): Promise<number> {
     const shell = list.shellOf(host, names.length <= SHARED_HOSTS_MAX);
     return new DrivenHost(host.name, shell, { ...options, agents: host.agents ?? [] });
   });
+  // A pipe that closes before the driver starts ends the process, and 0 would say that all hosts are done.
+  if (flags.apply === true) process.exitCode = LOSS_CODES["closed-pipe"];
   let page: RolloutPage | null = null;
   try {
     const looks = await Promise.all(hosts.map((host) => host.look()));

@@ -41,6 +41,53 @@ describe("hosts that are only observed", () => {
   });
 });
 
+describe("a dead host that the operator has accepted", () => {
+  const accepted = { observed: ["h2"], unreachable: ["h2"] };
+
+  function withDeadHost(count: number): FakeHosts {
+    const world = new FakeHosts(count);
+    world.host("h2").isUp = false;
+    return world;
+  }
+
+  test("lets the others go on, and is named at the end", () => {
+    const world = withDeadHost(5);
+    expect(world.start({}, accepted).finish()).toMatchObject({
+      outcome: "stopped",
+      cause: "unreachable",
+      host: "h2",
+      done: 4,
+      hosts: 5,
+    });
+    expect(versions(world)).toBe("2 1 2 2 2");
+  });
+
+  test("counts as down for the quorum", () => {
+    const world = withDeadHost(3);
+    expect(world.start({}, accepted).finish().detail).toContain("etcd");
+    expect(rebooted(world)).toBe("");
+  });
+
+  test("counts as down for its group", () => {
+    const world = withDeadHost(5);
+    const groups = [{ name: "web", machines: ["h2", "h3"], min: 1 }];
+    expect(world.start({ groups }, accepted).finish().detail).toContain("not in service: h2");
+    expect(rebooted(world)).not.toContain("h3");
+  });
+
+  test("halts the rollout if it returns with a failure of the release", () => {
+    const world = new FakeHosts(5);
+    world.defect = "panic";
+    world.start().finish();
+    world.defect = "none";
+    world.host("h2").isUp = false;
+    const driver = world.start({}, accepted);
+    world.runUntil(() => world.reboots.length === 2);
+    world.host("h2").isUp = true;
+    expect(driver.finish()).toMatchObject({ cause: "fell-back", host: "h2" });
+  });
+});
+
 describe("a host with a newer release", () => {
   function ahead(): FakeHosts {
     const world = new FakeHosts(3);

@@ -32,6 +32,8 @@ export interface DriverPolicy extends Policy {
   readonly healthyFor: Micros;
   /** How long after its boot was seen a host may be unhealthy. */
   readonly healthyWithin: Micros;
+  /** How many probes of a gate must fail in a row. Absent: 3. */
+  readonly healthyTries?: number;
   readonly otherwise: "rollback" | "halt";
   /** How long after its boot a host with the guard unit waits for a driver. Absent: a little longer than the gates may take. */
   readonly confirmWithin?: Micros;
@@ -95,6 +97,8 @@ export interface RolloutConfig {
   readonly rehearsed: readonly { readonly host: string; readonly fingerprint: string }[];
   /** Those of `hosts` that are only looked at, because `--limit` leaves them out. */
   readonly observed?: readonly string[];
+  /** Those of `observed` that were to be updated, but did not answer. The rollout is not done without them. */
+  readonly unreachable?: readonly string[];
   /** Also installs the release on hosts that run a newer one. */
   readonly allowsDowngrade?: true;
   /** Also updates hosts whose gates fail before their update, and so may overwrite their last good slot. */

@@ -252,7 +252,7 @@ function watchProgress(context: Context): void {
 
 function end(context: Context): void {
   const { state, out } = context;
-  const { version, hosts, observed = [], back } = state.config;
+  const { version, hosts, observed = [], unreachable: missed = [], back } = state.config;
   const ending = state.ending as Ending;
   // A failure during the last steps says more than an interruption, and may have a longer story by now.
   const failed =
@@ -260,7 +260,11 @@ function end(context: Context): void {
   state.stage = "ended";
   out.effects.push({ kind: "cancel-timer", timer: "renew" });
   out.effects.push({ kind: "cancel-timer", timer: "wake" });
-  const counts = { version, done: countDone(state), hosts: hosts.length - observed.length };
+  const counts = {
+    version,
+    done: countDone(state),
+    hosts: hosts.length - observed.length + missed.length,
+  };
   const stranded =
     ending.outcome === "refused"
       ? []
@@ -271,6 +275,8 @@ function end(context: Context): void {
     ...counts,
     ...(back && { back }),
     ...(stranded.length > 0 && { stranded }),
+    ...(missed.length > 0 && { unreachable: missed }),
+    ...(state.repeatedProbes !== undefined && { repeatedProbes: state.repeatedProbes }),
   });
 }
 

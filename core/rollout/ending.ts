@@ -73,7 +73,11 @@ export function unfinished(context: Context): Ending | null {
     return { outcome: "stopped", cause: "no-wave", host: "", detail };
   }
   const left = own.find((host) => standingOf(state, host) === "left");
-  if (left === undefined) return null;
+  if (left === undefined) {
+    const [host] = state.config.unreachable ?? [];
+    const detail = "it did not answer at the start, and was left out";
+    return host === undefined ? null : { outcome: "stopped", cause: "unreachable", host, detail };
+  }
   const about = { host: left.name, detail: leftBecause(state, left) };
   return state.config.back
     ? { outcome: "halted", cause: "no-kept-slot", ...about }

@@ -130,7 +130,13 @@ export type HostEffect =
   /** Reply: `looked`. */
   | { readonly kind: "look"; readonly host: string }
   /** Reply: `checked`. */
-  | { readonly kind: "check"; readonly host: string; readonly gate: Gate }
+  | {
+      readonly kind: "check";
+      readonly host: string;
+      readonly gate: Gate;
+      /** How long to wait before the gate is asked. */
+      readonly delay?: Micros;
+    }
   /** Reply: `hooked`. A command on the host runs only if `driver` has its claim. */
   | {
       readonly kind: "hook";
@@ -219,6 +225,8 @@ export interface GateResult {
   readonly problem: string;
   /** The gate could not be asked, so `problem` says nothing about the host. */
   readonly isUnknown?: true;
+  /** The gate failed because it ran out of time. */
+  readonly isTimedOut?: true;
   /** How often systemd has restarted the unit of the gate, and how long ago it last did. Absent if never. */
   readonly restarts?: { readonly count: number; readonly ago: Micros };
   /** How long ago the unit of the gate last started. `restarts` leaves out a start by hand. */
@@ -259,6 +267,7 @@ export type EndCause =
   | "interrupted"
   | "aborted"
   | "no-wave"
+  | "unreachable"
   | "unsupported"
   | "agent"
   | "quorum"
@@ -299,12 +308,16 @@ export interface RolloutEnded {
   readonly host: string;
   readonly detail: string;
   readonly version: string;
-  /** Hosts that are done, also those that were before, and all that are not only looked at. */
+  /** Hosts that are done, also those that were before, and all that were to be updated. */
   readonly done: number;
   readonly hosts: number;
   readonly back?: true;
   /** Absent if there is none. */
   readonly stranded?: readonly Stranded[];
+  /** Hosts that were left out because they did not answer. Absent if there is none. */
+  readonly unreachable?: readonly string[];
+  /** Failed probes whose gate passed when it was asked again. Absent if there is none. */
+  readonly repeatedProbes?: number;
 }
 
 interface OfHost {

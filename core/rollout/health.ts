@@ -3,6 +3,7 @@ import type { Subject } from "./change.js";
 import { type Gate, gatesOf } from "./config.js";
 import { nodeSymptom } from "./drain.js";
 import type { GateResult } from "./events.js";
+import { repeatProbe } from "./probes.js";
 import { isSpoiled, keyOf, spoilerOf } from "./spoiled.js";
 import { type Context, type DriverState, TRANSIENT } from "./state.js";
 import type { Symptom, Tracked } from "./tracked.js";
@@ -58,18 +59,23 @@ function outageOf(subject: Subject): Symptom | null | "awaited" {
 }
 
 /** The reply to a gate. A unit that systemd restarts is active at almost every check, so its restarts count too. */
-export function checked({ state, now }: Context, host: Tracked, result: GateResult): void {
+export function checked(context: Context, host: Tracked, result: GateResult): void {
+  const { state, now } = context;
   const { problem, isUnknown, restarts = { count: 0, ago: 0 } } = result;
   host.pending = null;
   const probe = host.update.hooks?.probe;
+  const gate = probe?.isAsking
+    ? probe.left[0]
+    : gatesOf(state.config.policy, host.name)[host.checkup.checked];
+  const { repeats = 0 } = host.checkup;
+  if (gate !== undefined && repeatProbe(context, host, gate, result)) return;
   if (probe?.isAsking) {
-    const asked = probe.left.shift();
+    probe.left.shift();
     probe.isAsking = false;
-    if (asked !== undefined && problem !== "" && !isUnknown) probe.failed.push(keyOf(asked));
+    if (gate !== undefined && problem !== "" && !isUnknown) probe.failed.push(keyOf(gate));
     return;
   }
   const index = host.checkup.checked++;
-  const gate = gatesOf(state.config.policy, host.name)[index];
   if (gate !== undefined && problem !== "") {
     host.checkup.problem = isUnknown
       ? { detail: problem, isOwn: false, isUnknown }
@@ -86,7 +92,9 @@ export function checked({ state, now }: Context, host: Tracked, result: GateResu
   }
   if (restarts.count <= (before ?? 0)) return;
   host.soak.since = Math.max(host.soak.since, now - restarts.ago);
-  if (before !== undefined && gate?.kind === "unit") {
+  // The first check has no count to compare, but a probe that has just failed shows that the restart is new.
+  const isNew = before !== undefined || (repeats > 0 && restarts.ago < TRANSIENT);
+  if (isNew && gate?.kind === "unit") {
     host.checkup.problem = { detail: `${gate.unit} has ended, and was restarted`, isOwn: true };
   }
 }

@@ -53,6 +53,7 @@ export type {
 } from "./events.js";
 export { answerFromModel, POD_STAYS, unansweredNode } from "./node-model.js";
 export { type Preview, preview } from "./preview.js";
+export { nextProbeAfter } from "./probes.js";
 export { type Place, queueOf } from "./queue.js";
 export { fingerprint } from "./refusal.js";
 export { DRIVER_REVISION, follows } from "./revision.js";

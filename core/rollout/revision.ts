@@ -12,6 +12,7 @@ const SINCE = {
   "returns-all": 1,
   "stuck-only-in-steps": 1,
   "stops-before-first-answer": 2,
+  "repeats-probes": 2,
   /** Rules of the simulator's checks of the promises, whose violations are in the log too. */
   "soaks-in-skipped-waits": 1,
   "hooks-take-out-once": 1,

@@ -40,6 +40,8 @@ export interface DriverState {
   blockedSince: Micros | null;
   /** When the timer `wake` expires. */
   wakeAt: Micros | null;
+  /** Failed probes whose gate passed when it was asked again. Absent until the first one. */
+  repeatedProbes?: number;
   /** Since when it is paused, and how long the earlier pauses took. Absent until the first one. */
   pause?: { readonly since: Micros | null; readonly earlier: Micros };
 }
@@ -107,7 +109,9 @@ export function failureOf(state: DriverState, host: Tracked): HostUpdateFailure 
   const { note, status } = host;
   if (host.soak.lateFailure !== null) return host.soak.lateFailure;
   if (host.update.isAbandoned) return host.update.failure;
-  if (note === null || isObserved(state, host)) return null;
+  // A host that was left out for its silence may return as a canary that has failed.
+  const isIgnored = isObserved(state, host) && !state.config.unreachable?.includes(host.name);
+  if (note === null || isIgnored) return null;
   if (back) {
     // The release has failed anyway. What counts is whether the way back has.
     const isStuck =

@@ -125,6 +125,8 @@ interface Checkup {
   /** How many gates were checked since the last look, and the first that did not pass. */
   checked: number;
   problem: Symptom | null;
+  /** How often the gate that is being asked was repeated. Absent until the first time. */
+  repeats?: number;
   /** By gate, the number of restarts of its unit in this boot, as of the last check. */
   restarts: number[];
 }

@@ -1,5 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { HOUR, MINUTE, SECOND } from "../kernel/index.js";
+import { DEFAULT_DRIVER_POLICY } from "./config.js";
+import { nextProbeAfter } from "./probes.js";
 import { FakeHosts, rebooted, versions } from "./testing/hosts.js";
 
 const gates = [{ kind: "unit", unit: "web.service" }] as const;
@@ -82,6 +84,58 @@ describe("a host that is done", () => {
     for (const delay of [0, 2 * MINUTE]) world.after(delay, () => world.reset(canary));
     expect(driver.finish()).toMatchObject({ cause: "failed-late", host: canary.name });
     expect(rebooted(world)).toBe([canary.name, canary.name, canary.name].join(" "));
+  });
+});
+
+describe("a failed probe", () => {
+  /** Of every five probes of the release on a host, the last `failing` fail. */
+  function flaky(failing: number): FakeHosts {
+    const world = new FakeHosts(3);
+    const probes = new Map<string, number>();
+    world.gate = ({ name, booted }) => {
+      if (booted === "A") return "";
+      const count = probes.get(name) ?? 0;
+      probes.set(name, count + 1);
+      return count % 5 >= 5 - failing ? "status 503" : "";
+    };
+    return world;
+  }
+
+  test.each([
+    [2, {}, null],
+    [3, {}, "failed-late"],
+    [1, { healthyTries: 1 }, "failed-late"],
+    [3, { healthyTries: 4 }, null],
+    [2, { healthyFor: MINUTE }, null],
+    [3, { healthyFor: MINUTE }, "unhealthy"],
+    [5, {}, "unhealthy"],
+  ])("%i times in a row with %j ends with the cause %s", (failing, policy, cause) => {
+    const ended = flaky(failing)
+      .start({ gates, waves, ...policy })
+      .finish();
+    expect(ended.cause).toBe(cause);
+    expect(ended.repeatedProbes !== undefined).toBe(cause === null);
+  });
+
+  test("counts at once in the log of an older driver", () => {
+    expect(flaky(1).start({ gates, waves }, { revision: 1 }).finish().cause).toBe("failed-late");
+  });
+
+  test("is not repeated if it ran out of time", () => {
+    expect(
+      nextProbeAfter(DEFAULT_DRIVER_POLICY, { problem: "late", isTimedOut: true }, 1),
+    ).toBeNull();
+  });
+
+  test("counts if its unit was restarted before the repeat", () => {
+    const { world, driver } = afterCanary();
+    let probes = 0;
+    world.gate = (host) => {
+      if (++probes % 4 !== 0) return "";
+      host.restarts++;
+      return "activating";
+    };
+    expect(driver.finish().detail).toContain("was restarted, for the second time");
   });
 });
 

@@ -16,7 +16,7 @@ import { type Driver, paths, RolloutLab, settings } from "./rollout-lab.js";
 
 const reason = whyNot("lab");
 
-/** Without ORRERY_ROLLOUT_ALL=1, only k3s on etcd 3.4, --back, the closed terminal and the release without sshd are run. */
+/** Without ORRERY_ROLLOUT_ALL=1, only k3s on etcd 3.4, --back, the failing gate, the closed terminal and the release without sshd are run. */
 const isAll = process.env.ORRERY_ROLLOUT_ALL === "1";
 
 const POLICY = "reboot: { lock_expires: 2s, healthy: { unit: app.service } }\n";
@@ -152,6 +152,34 @@ describe.skipIf(reason !== null)("orrery rollout", () => {
       );
     },
   );
+
+  test("forgives a failed probe, but stops a release whose gate then fails for good", async () => {
+    const gate =
+      "if rm /run/fail-once; then exit 1; fi; test ! -e /run/fail-always; touch /run/passed";
+    const policy = `waves: [{ at: 0s, share: 1% }, { at: 5m, share: 100% }]
+reboot: { lock_expires: 2s, healthy: { command: "${gate}" } }
+`;
+    const { lab, apply } = await freshLab({ policy });
+    const driver = apply(...lab.release("2"));
+    await until(120, "a canary", () => driver.all("rollout.updated").length > 0);
+    const host = driver.all("rollout.updated")[0]?.host ?? "";
+    await lab.run(host, "touch /run/fail-once");
+    await until(
+      60,
+      "a failed probe",
+      async () => !(await lab.run(host, "ls /run")).includes("fail-once"),
+    );
+    await lab.run(host, "rm -f /run/passed");
+    await until(60, "its repeat", async () => (await lab.run(host, "ls /run")).includes("passed"));
+    await lab.run(host, "touch /run/fail-always");
+    expect(await driver.finish()).toMatchObject({
+      code: 1,
+      cause: "failed-late",
+      host,
+      repeatedProbes: 1,
+    });
+    expect((await versionsOf(lab)).sort()).toEqual(["1", "1", "2"]);
+  });
 
   test("--back restores a cluster whose members have all died", async () => {
     const { lab, apply } = await freshLab();

@@ -61,6 +61,9 @@ const DISTURBANCE = {
   isInSequel: fc.boolean(),
 };
 
+/** A healthy host fails one probe, or two in a row. `gap` counts its probes since the last such fault, so one passes between. */
+const failedProbe = fc.record({ gap: fc.integer({ min: 4, max: 8 }), isDouble: fc.boolean() });
+
 const POLICY = {
   /** The share of each wave but the last in percent, and the seconds until the next. */
   waves: fc.array(fc.tuple(fc.constantFrom(1, 30, 60), seconds(0, 90)), { maxLength: 2 }),
@@ -84,6 +87,8 @@ const ANY = {
   defects: fc.array(defect, { maxLength: 2 }),
   troubles: fc.array(trouble, { maxLength: 2 }),
   disturbances: fc.array(fc.record(DISTURBANCE), { maxLength: 2 }),
+  /** They happen on each host. */
+  failedProbes: maybe(fc.array(failedProbe, { minLength: 1, maxLength: 4 }), 3),
   /** The most steps after which a driver is killed, besides those that claim and release the hosts. */
   killedAfter: maybe(fc.integer({ min: 20, max: 80 })),
   losesCommands: fc.boolean(),
@@ -152,6 +157,12 @@ export const FAMILIES: Readonly<Record<string, fc.Arbitrary<Rollout>>> = {
     killedAfter: fc.constant(null),
     losesOutputAt: seconds(1, 60),
   }),
+  "probes fail now and then": fc.record({
+    ...CALM,
+    members: fc.constantFrom(0, 0, 3),
+    policy: fc.record({ ...POLICY, soak: seconds(60, 120) }),
+    failedProbes: fc.array(failedProbe, { minLength: 3, maxLength: 6 }),
+  }),
   "the way back meets faults": fc.record({
     ...CALM,
     members: fc.constantFrom(0, 0, 3),
@@ -168,7 +179,7 @@ export const FAMILIES: Readonly<Record<string, fc.Arbitrary<Rollout>>> = {
   }),
 };
 
-/** Seven in eleven are of the first family. */
+/** Seven in twelve are of the first family. */
 export const rollouts: fc.Arbitrary<Rollout> = fc.oneof(
   ...Object.values(FAMILIES).map((arbitrary) => ({
     arbitrary,

@@ -35,10 +35,14 @@ export function runRollout(
   if (!parsed.ok) throw new Error(parsed.diagnostics.map(formatDiagnostic).join("\n"));
   const endings: RolloutEnded[] = [];
   let isDisturbed = false;
+  // Failed probes are recorded as disturbances of gates, but excuse no halt.
+  const disturbed = new Set<string>(rollout.disturbances.map(({ command }) => command));
   const observer = {
     record(each: LogRecord): void {
       record(each);
-      isDisturbed ||= each.kind === "driver.disturbed";
+      isDisturbed ||=
+        each.kind === "driver.disturbed" &&
+        disturbed.has((each.data as { command: string }).command);
       const ended = { kind: each.kind, ...(each.data as object) } as RolloutEnded;
       // Such a driver is run again.
       if (ended.kind === "rollout.ended" && ended.cause !== "other-driver") endings.push(ended);

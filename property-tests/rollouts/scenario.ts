@@ -150,6 +150,18 @@ function disturbancesOf(rollout: Rollout, isOfSequel: boolean): object[] {
     }));
 }
 
+function failedProbesOf(rollout: Rollout): object[] {
+  let nth = 0;
+  return (rollout.failedProbes ?? []).flatMap(({ gap, isDouble }) => {
+    nth += gap;
+    // The fault ends before the next probe, so it tests the repeats whatever their pause is.
+    const fault = { at: "0s", do: "disturb-rollout", command: "gate", fault: "fail", lasts: "1ms" };
+    return (isDouble ? [nth - 1, nth] : [nth]).flatMap((each) =>
+      namesOf(rollout).map((hosts) => ({ ...fault, hosts, nth: each })),
+    );
+  });
+}
+
 function sequelOf(rollout: Rollout): object[] {
   const { sequel, repair } = rollout;
   if (sequel === null) return [];
@@ -192,6 +204,12 @@ export function scenarioText(rollout: Rollout): string {
     start: members === 0 ? {} : { leader: "m-1" },
     clients,
     faults: { plan },
-    timeline: [...disturbancesOf(rollout, false), first, ...timeline, ...sequelOf(rollout)],
+    timeline: [
+      ...failedProbesOf(rollout),
+      ...disturbancesOf(rollout, false),
+      first,
+      ...timeline,
+      ...sequelOf(rollout),
+    ],
   });
 }

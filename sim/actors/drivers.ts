@@ -227,7 +227,8 @@ export class Drivers {
       effect.kind !== "node" && !(effect.kind === "hook" && effect.hook.where === "local");
     const isLost = () =>
       chance(this.#draws, losePpm >> 1) || (needsSsh && !this.hosts.isReachable(node));
-    world.schedule(world.at + half, () => {
+    const pause = effect.kind === "check" ? (effect.delay ?? 0) : 0;
+    world.schedule(world.at + pause + half, () => {
       if (isLost()) {
         after(this.#refusal(node), unanswered(effect));
         return;
@@ -237,8 +238,13 @@ export class Drivers {
         const hung = this.#hang(driver, node, effect, reply);
         if (reply?.kind === "changed" && (reply.result === "failed" || this.hosts.isLocked(node)))
           driver.promises.cannotChange(node);
+        const isTimedOut = hung >= GATE_LIMIT && follows(driver.state.config, "repeats-probes");
         if (reply === null || isLost()) after(NO_ANSWER, unanswered(effect));
-        else after(half + late + hung, reply);
+        else
+          after(
+            half + late + hung,
+            reply.kind === "checked" && isTimedOut ? { ...reply, isTimedOut } : reply,
+          );
       });
     });
   }

@@ -21,6 +21,10 @@ export function hosts({ config, examined, silent, isResuming }: Evidence): Findi
     }));
   });
   const unanswered = silent.map(({ host, error }): Finding => {
+    if (config.unreachable?.includes(host)) {
+      const text = "no answer, so it is left out; make sure that this release is not the cause";
+      return { host, result: unknown, text, detail: error };
+    }
     const result = config.observed?.includes(host) ? "remark" : unknown;
     return { host, result, text: "no answer", detail: error };
   });

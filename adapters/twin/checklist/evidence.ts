@@ -1,9 +1,11 @@
 /** Asks the image and the hosts all that the checklist needs. The checks themselves only read the result. */
 
+import { setTimeout as sleep } from "node:timers/promises";
 import {
   type GateResult,
   gatesOf,
   type HostLook,
+  nextProbeAfter,
   type PolicyGate,
   type Preview,
   type RolloutConfig,
@@ -98,7 +100,7 @@ export async function gather({
       isDue || hasBundle ? await readPremises(driven, status, spareSlot(status)?.name ?? "") : null;
     const gates: Examined["gates"][number][] = [];
     const asked = standing === "updating" || config.back ? [] : gatesOf(config.policy, host);
-    for (const gate of asked) gates.push({ gate, ...(await driven.tryGate(gate)) });
+    for (const gate of asked) gates.push({ gate, ...(await askGate(driven, gate, config)) });
     const images = driven.backend?.images(status) ?? null;
     return [
       {
@@ -132,6 +134,20 @@ export async function gather({
     looks.some(({ claim }) => claim !== null) ||
     examined.some(({ standing }) => standing === "updating");
   return { config, image, contents, examined, silent, isResuming };
+}
+
+/** Repeats a failed probe as the driver would. */
+async function askGate(
+  host: DrivenHost,
+  gate: PolicyGate,
+  { policy }: RolloutConfig,
+): Promise<GateResult> {
+  for (let tries = 1; ; tries++) {
+    const result = await host.tryGate(gate);
+    const pause = nextProbeAfter(policy, result, tries);
+    if (pause === null) return result;
+    await sleep(pause / 1_000);
+  }
 }
 
 type Reader = (image: Image, host: DrivenHost) => Promise<Contents> | Contents | undefined;

@@ -72,6 +72,7 @@ test.skipIf(spawnSync("timeout", ["9", "true"]).status !== 0)(
   () => {
     expect(ask("sleep 60", 1_000).result).toEqual({
       problem: "the command `sleep 60` fails: it did not end within 1 s",
+      isTimedOut: true,
     });
   },
 );

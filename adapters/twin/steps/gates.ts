@@ -3,7 +3,7 @@ import type { Gate, GateResult } from "../../../core/rollout/index.js";
 import { listNames } from "../../../core/words/index.js";
 import { shellWord } from "../../clients/ssh/index.js";
 import { withoutSecrets } from "../status/index.js";
-import { limitedScript } from "./limited.js";
+import { hasTimedOut, limitedScript } from "./limited.js";
 
 /** Names a gate as a policy does. */
 export function gateName({ kind, ...gate }: Gate): string {
@@ -69,7 +69,10 @@ export function gateScript(gate: Gate, timeoutMs: number): string {
 
 /** Reads the exit code and the output of `gateScript`. */
 export function gateResult(gate: Gate, code: number, output: string): GateResult {
-  const failed = (reason: string): GateResult => ({ problem: gateProblem(gate, reason) });
+  const failed = (reason: string): GateResult => ({
+    problem: gateProblem(gate, reason),
+    ...(hasTimedOut(reason) && { isTimedOut: true }),
+  });
   if (code !== 0) return failed(output.trim().split("\n").at(-1) ?? "");
   if (gate.kind !== "unit") return { problem: "" };
   const down = inactiveIn(output);

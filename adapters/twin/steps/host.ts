@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import type {
   Change,
   ChangeResult,
@@ -76,6 +77,7 @@ export class DrivenHost {
       case "look":
         return { kind: "looked", ...(await this.look()) };
       case "check":
+        if (effect.delay !== undefined) await sleep(effect.delay / 1_000);
         return { kind: "checked", host: this.name, ...(await this.#check(effect.gate)) };
       case "hook":
         return { kind: "hooked", host: this.name, ...(await this.#hook(effect)) };

@@ -13,8 +13,11 @@ export const GRACE_MS = 5_000;
 export const exitingOnTerm = (command: string): string =>
   `trap "trap : TERM; exit 143" TERM; ${command}`;
 
-export const timedOut = (timeoutMs: number): string =>
-  `it did not end within ${timeoutMs / 1_000} s`;
+const TIMED_OUT = "it did not end within";
+
+export const hasTimedOut = (output: string): boolean => output.startsWith(TIMED_OUT);
+
+export const timedOut = (timeoutMs: number): string => `${TIMED_OUT} ${timeoutMs / 1_000} s`;
 
 /**
  * A script that runs `command`, and sets `$code` and `$out`. The host keeps the time limit, because a script outlives its

@@ -44,6 +44,7 @@ import { readSaved, saveRehearsal } from "./saved.js";
 import { rehearseLive } from "./screen.js";
 import { RELEASES, type SimulatedFlags, simulateRollout } from "./simulated.js";
 import { exitCodeOf, printEnd, printJson, printRehearsal, printSteps } from "./text.js";
+import { withoutUnreachable } from "./unreachable.js";
 
 interface RolloutFlags extends HostsFlags, SimulatedFlags, WebFlags {
   readonly to?: string;
@@ -141,7 +142,7 @@ Exit codes:
   0  all hosts are done; without --apply, each code is that of the rehearsal
   1  halted: a host failed or is silent, or the quorum, a group or a drain stayed in the way
   2  refused: invalid input, another driver or update agent, or hosts that differ from the rehearsal
-  4  aborted in the web interface, or hosts are left out: by the waves, or because they run a newer release
+  4  aborted in the web interface, or hosts are left out: by the waves, for a newer release, or by --accept unknown
   129, 130, 143  interrupted
 
 Examples:
@@ -244,7 +245,8 @@ async function rollout(flags: RolloutFlags, command: Command): Promise<number> {
         ownLooks,
       );
     }
-    const config = back ? wayBack(asked, ownLooks) : asked;
+    const forward = accepted.includes("unknown") ? withoutUnreachable(asked, ownLooks) : asked;
+    const config = back ? wayBack(asked, ownLooks) : forward;
     const drains = context === undefined ? null : await forecastDrains(context, ownLooks, drain);
     const drained = [...(drains ?? [])].flatMap(([name, { node }]) => (node === null ? [] : name));
     const steps = preview(looks, config, drained);
@@ -286,7 +288,9 @@ async function rollout(flags: RolloutFlags, command: Command): Promise<number> {
     else if (!json) console.log("\nNothing was changed. Add --apply to begin.");
     if (!isRefused && isInTheWay(checklist)) return EXIT.violated;
     const ending = steps.ended ?? rehearsal?.cases[0]?.endings[0];
-    return ending === undefined ? 0 : exitCodeOf(ending);
+    const outcome = ending?.outcome ?? "done";
+    // The rehearsal covers only the hosts that answer.
+    return exitCodeOf({ outcome: outcome === "done" && config.unreachable ? "stopped" : outcome });
   } finally {
     await page?.close();
     await Promise.all(hosts.map((host) => host.close()));

@@ -51,6 +51,7 @@ const ADVICE: Readonly<Record<EndCause, string>> = {
   interrupted: "The same command goes on.",
   aborted: "No host was downgraded. The same command goes on.",
   "no-wave": "Add a wave to go on.",
+  unreachable: "Run the same command again when all hosts answer.",
   unsupported: "Leave the host out with --only.",
   agent: "Nothing was changed.",
   quorum: "List all members in --hosts, or accept an outage with reboot.quorum_gate: false.",
@@ -137,6 +138,13 @@ export function printEnd(ended: RolloutEnded, log: string | null, json: boolean)
   for (const [reason, same] of groupBy(ended.stranded ?? [], (each) => each.detail)) {
     lines.push(`Not returned: ${same.map((each) => each.host).join(", ")}: ${reason}.`);
   }
+  const { unreachable = [], repeatedProbes } = ended;
+  if (unreachable.some((name) => name !== host))
+    lines.push(`Left out without an answer: ${unreachable.join(", ")}.`);
+  if (repeatedProbes !== undefined)
+    lines.push(
+      `${counted(repeatedProbes, "probe")} of the gates failed, but passed when repeated.`,
+    );
   if (log !== null)
     lines.push(outcome === "halted" ? `More: orrery explain ${log}` : `The log is ${log}.`);
   console.log(`\n${lines.map(printable).join("\n")}`);

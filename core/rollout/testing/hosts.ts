@@ -218,7 +218,8 @@ export class FakeHosts {
       this.after(host.isUp ? 10 * MILLISECOND : 3 * SECOND, () => deliver(stimulus));
     const result = (result: ChangeResult, error = "") =>
       reply({ kind: "changed", host: name, result, error });
-    this.after(10 * MILLISECOND, () => {
+    const pause = effect.kind === "check" ? (effect.delay ?? 0) : 0;
+    this.after(pause + 10 * MILLISECOND, () => {
       const { isUp, claim, note } = host;
       if (effect.kind === "look") {
         const silent = {

@@ -56,6 +56,7 @@ export const driverPolicyJson: z.ZodType<DriverPolicy> = z.strictObject({
   gates: z.array(gate),
   healthyFor: json.micros,
   healthyWithin: json.micros,
+  healthyTries: json.count.exactOptional(),
   otherwise: z.enum(["rollback", "halt"]),
   halt: pace.halt,
   silentAfter: json.duration,

@@ -84,6 +84,7 @@ export function resolveDriverPolicy(rules: DriverRules, context: RulesContext): 
     gates: [...gatesOf(source, pathOf("healthy"), healthy), ...gates],
     healthyFor,
     healthyWithin: healthy?.within ?? usual.healthyWithin,
+    ...(healthy?.tries !== undefined && { healthyTries: healthy.tries }),
     otherwise: healthy?.otherwise ?? usual.otherwise,
     // A rate replaces the limit of one failure.
     halt: { ...("rate" in halt ? { silent: 1 } : usual.halt), ...halt },

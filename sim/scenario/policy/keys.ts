@@ -389,6 +389,12 @@ export const POLICY_KEYS: Readonly<Record<string, readonly KeyRow[]>> = {
     },
     { key: "reboot.wait", means: "a time that is added to that", usual: "`0`", plan: [NO_TURNS] },
     {
+      key: "reboot.healthy.tries",
+      means: "how many probes of a gate must fail in a row, a second apart; at most 30",
+      usual: "`3`",
+      ...GATE,
+    },
+    {
       key: "reboot.healthy.within",
       means: "how long after its boot a host that fails the gates has failed",
       usual: "`5m`",

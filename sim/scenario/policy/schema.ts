@@ -29,6 +29,12 @@ const gateFields = {
 const healthFields = {
   ...gateFields,
   for: duration.optional().describe("How long this must be so without a break. Default: 0"),
+  tries: z
+    .int()
+    .min(1)
+    .max(30)
+    .optional()
+    .describe("Probes of a gate that must fail in a row, a second apart. Default: 3"),
   within: positiveDuration
     .optional()
     .describe("Time from the boot after which the update has failed. Default: 5m"),

@@ -32,6 +32,7 @@ function differenceOf(seed: number, first: LogRecord[], second: LogRecord[]): st
     `  first run:   ${lineOf(first[index])}`,
     `  second run:  ${lineOf(second[index])}`,
     "Look for a value that outlives a process: in a shared package such as etcd3, in an ES module that is loaded by require(), or in a real file.",
+    "Keys and primes that node:crypto generates don't follow the seed either. Load fixed ones from a file.",
   ].join("\n");
 }
 

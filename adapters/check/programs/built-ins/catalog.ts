@@ -107,12 +107,12 @@ export const MODULES: Readonly<Record<string, Members>> = {
   },
   process: {
     simulated:
-      "abort cpuUsage emitWarning exit hrtime kill loadEnvFile memoryUsage threadCpuUsage uptime",
+      "abort chdir cpuUsage cwd emitWarning exit hrtime kill loadEnvFile memoryUsage threadCpuUsage umask uptime",
     // In a thread, Node itself throws if those of the last line would change anything.
     harmless: `_fatalException _rawDebug _tickCallback assert getBuiltinModule nextTick openStdin ref setSourceMapsEnabled unref
       ${inForms("*UncaughtExceptionCaptureCallback", "add has set")}
-      chdir disconnect initgroups send setegid seteuid setgid setgroups setuid umask`,
-    real: `_getActiveHandles _getActiveRequests _linkedBinding availableMemory binding constrainedMemory cwd dlopen
+      disconnect initgroups send setegid seteuid setgid setgroups setuid`,
+    real: `_getActiveHandles _getActiveRequests _linkedBinding availableMemory binding constrainedMemory dlopen
       getActiveResourcesInfo getegid geteuid getgid getgroups getuid resourceUsage`,
     refused: "_kill execve reallyExit",
   },

@@ -1,78 +1,59 @@
 /** The functions of `node:fs` that are one system call, by their names without `Sync`. They take the arguments of that twin. */
 import fs from "node:fs";
-import { dirname, resolve } from "node:path";
-import { fileURLToPath } from "node:url";
+import { join } from "node:path";
 import { outside, type Process } from "../runtime/index.js";
-import { type Disk, fileError, highestMissing, modeOf, type OpenFile } from "./disk.js";
+import {
+  bytesOf,
+  encoded,
+  flagsOf,
+  integerOf,
+  modeOf,
+  optionsOf,
+  pathOf,
+  positionOf,
+  rangeOf,
+  timeOf,
+  writes,
+} from "./arguments.js";
+import type { Disk } from "./disk.js";
+import { Errno, fileError, unless } from "./errors.js";
+import type { FileNode } from "./file-node.js";
+import { link, mkdir, rename, rm, rmdir, symlink, unlink } from "./names.js";
+import type { OpenFile } from "./open-file.js";
 
 type Call = (disk: Disk, owner: Process, ...given: never[]) => unknown;
-type Options = Readonly<Record<string, unknown>>;
 
-/** A path as the disk needs it. */
-export function pathOf(given: unknown): string {
-  if (given instanceof URL) return resolve(fileURLToPath(given));
-  return resolve(given instanceof Uint8Array ? Buffer.from(given).toString() : (given as string));
+function absolute({ directory }: Process, given: unknown): string {
+  const path = pathOf(given);
+  return path === "" || path.startsWith("/") ? path : `${directory ?? process.cwd()}/${path}`;
 }
 
-/** Options may also be only an encoding. */
-export const optionsOf = (given: unknown): Options =>
-  typeof given === "string" ? { encoding: given } : Object(given);
-
-/** Calls `NAMESync` of the volume or of the real files. */
-function callOn(on: OpenFile["on"], name: string, ...given: unknown[]): unknown {
-  const call = (): unknown => Reflect.get(on, `${name}Sync`).call(on, ...given);
-  return on === fs ? outside(call) : call();
+/** Gives the errors of `task` the name of a system call, and the paths as the program wrote them. */
+function reporting<T>(syscall: string, paths: readonly unknown[], task: () => T): T {
+  try {
+    return task();
+  } catch (error) {
+    throw error instanceof Errno ? fileError(error.code, syscall, paths.map(pathOf)) : error;
+  }
 }
 
-/** A call that only looks at a path. The real function also rejects what is no path. */
-const looks =
-  (name: string): Call =>
-  ({ overlay }, _, path: unknown, ...rest: unknown[]) => {
-    const isPath = typeof path === "string" || path instanceof URL || path instanceof Uint8Array;
-    return !isPath || path === "" || overlay.isReal(pathOf(path))
-      ? callOn(fs, name, path, ...rest)
-      : callOn(overlay.volume, name, overlay.own(pathOf(path)), ...rest);
+/** A call whose first arguments are paths. `call` gets them as absolute ones. */
+const ofPaths =
+  (syscall: string, call: Call, count = 1): Call =>
+  (disk, owner, ...given: unknown[]) => {
+    const all = given.slice(count);
+    for (let i = count - 1; i >= 0; i--) all.unshift(absolute(owner, given[i]));
+    return reporting(syscall, given.slice(0, count), () => call(disk, owner, ...(all as never[])));
   };
 
 /** A call that only looks at an open file, or at a real one such as the standard input. */
 const looksAtOpen =
-  (name: string): Call =>
-  (disk, owner, fd: number, ...rest: unknown[]) => {
+  (name: string, look: (file: OpenFile, ...given: never[]) => unknown): Call =>
+  (disk, owner, fd: number, ...rest: never[]) => {
     const file = disk.file(owner, fd, name);
-    if (file !== undefined && file.on !== fs && name !== "fstat") {
-      if (!file.access.canRead) throw fileError("EBADF", "read");
-      if (file.inode === null) throw fileError("EISDIR", "read");
-    }
-    return callOn(file?.on ?? fs, name, file?.fd ?? fd, ...rest);
-  };
-
-/** Owners, modes and times are not journaled. */
-const setsAttribute =
-  (name: string): Call =>
-  ({ overlay }, _, path: unknown, ...rest: unknown[]) =>
-    callOn(overlay.volume, name, overlay.own(pathOf(path)), ...rest);
-
-const setsAttributeOfOpen =
-  (name: string): Call =>
-  (disk, owner, fd: number, ...rest: unknown[]) => {
-    const file = ownFile(disk, owner, fd, name);
-    if (file.on === fs) throw owner.refuse(`fs.${name} of a real file that is open for reading`);
-    return callOn(file.on, name, file.fd, ...rest);
-  };
-
-const removes =
-  (name: string): Call =>
-  (disk, owner, path: unknown, ...rest: unknown[]) => {
-    const { overlay } = disk;
-    const own = name === "unlink" ? overlay.own(pathOf(path)) : overlay.ownTree(pathOf(path));
-    return disk.changeNames(owner, name, [own], () => callOn(overlay.volume, name, own, ...rest));
-  };
-
-const connects =
-  (name: "rename" | "link"): Call =>
-  (disk, owner, from: unknown, to: unknown) => {
-    const paths = [from, to].map((path) => disk.overlay.ownTree(pathOf(path)));
-    return disk.changeNames(owner, name, paths, () => callOn(disk.overlay.volume, name, ...paths));
+    return file === undefined
+      ? outside(() => Reflect.get(fs, `${name}Sync`)(fd, ...rest))
+      : look(file, ...rest);
   };
 
 function ownFile(disk: Disk, owner: Process, fd: number, name: string): OpenFile {
@@ -81,60 +62,78 @@ function ownFile(disk: Disk, owner: Process, fd: number, name: string): OpenFile
   return file;
 }
 
-/** Reads `offset, length, position`, or an object with these. */
-function rangeOf(buffer: ArrayBufferView, given: readonly unknown[]): unknown[] {
-  const [first, second, third] = given;
-  const range: Options =
-    typeof first === "object" && first !== null
-      ? Object(first)
-      : { offset: first, length: second, position: third };
-  const offset = Number(range.offset ?? 0);
-  const position = Number(range.position ?? -1);
-  return [offset, range.length ?? buffer.byteLength - offset, position < 0 ? null : position];
+/** Owners, modes and times are not journaled. Of the `names`, `f…` takes a descriptor and `l…` follows no link. */
+function setters(
+  names: string,
+  set: (node: FileNode, ...given: unknown[]) => void,
+): Record<string, Call> {
+  const setter =
+    (name: string): Call =>
+    (disk, owner, file: unknown, ...rest: unknown[]) => {
+      const syscall = name.replace(/s$/, "");
+      const { node } = name.startsWith("f")
+        ? ownFile(disk, owner, file as number, syscall)
+        : reporting(syscall, [file], () =>
+            disk.overlay.find(absolute(owner, file), !name.startsWith("l")),
+          );
+      set(node, ...rest);
+      node.times.ctime = Date.now();
+    };
+  return Object.fromEntries(names.split(" ").map((name) => [name, setter(name)]));
 }
 
-function write(
-  disk: Disk,
-  owner: Process,
-  fd: number,
-  data: string | Buffer,
-  ...rest: unknown[]
-): number {
-  if (typeof data === "string") {
-    const bytes = Buffer.from(data, rest[1] as BufferEncoding);
-    return write(disk, owner, fd, bytes, 0, bytes.length, rest[0]);
-  }
-  const bytes = Buffer.from(data.buffer, data.byteOffset, data.byteLength);
-  const [offset, length, position] = rangeOf(bytes, rest) as [number, number, number | null];
-  const part = bytes.subarray(offset, offset + length);
+/** -1 keeps an ID, also as an unsigned number. */
+const idOf = (name: string, given: unknown, old: number): number =>
+  given === -1 || given === 0xffff_ffff ? old : integerOf(name, given);
+
+const stat = (name: "stat" | "lstat"): Call =>
+  ofPaths(name, ({ overlay }, _, path: string, options: unknown) => {
+    const { bigint, throwIfNoEntry } = optionsOf(options);
+    const look = (): object => overlay.find(path, name === "stat").node.stats(bigint === true);
+    return throwIfNoEntry === false ? unless(look, "ENOENT", "ENOTDIR") : look();
+  });
+
+function write(disk: Disk, owner: Process, fd: number, data: unknown, ...rest: unknown[]): number {
+  const [bytes, position] =
+    typeof data === "string"
+      ? [Buffer.from(data, rest[1] as BufferEncoding), positionOf(rest[0])]
+      : rangeOf(data, rest);
   // Loggers write to the standard streams in this way.
-  if (fd === 1 || fd === 2) (fd === 1 ? process.stdout : process.stderr).write(part);
-  else {
-    const file = ownFile(disk, owner, fd, "write");
-    disk.write(file, () => callOn(file.on, "write", file.fd, part, 0, part.length, position));
+  if (fd === 1 || fd === 2) (fd === 1 ? process.stdout : process.stderr).write(bytes);
+  else disk.write(ownFile(disk, owner, fd, "write"), bytes, position);
+  return bytes.length;
+}
+
+function readdir({ overlay }: Disk, owner: Process, path: unknown, options?: unknown): unknown[] {
+  const { recursive, withFileTypes } = optionsOf(options);
+  const listed: unknown[] = [];
+  const folders = [{ below: "", folder: overlay.find(absolute(owner, path)).node }];
+  for (const { below, folder } of folders) {
+    const parentPath = below === "" ? pathOf(path) : join(pathOf(path), below);
+    for (const [name, node] of overlay.list(folder)) {
+      listed.push(
+        withFileTypes
+          ? node.dirent(encoded(name, options), parentPath)
+          : encoded(join(below, name), options),
+      );
+      if (recursive && node.isDirectory) folders.push({ below: join(below, name), folder: node });
+    }
   }
-  return part.length;
+  return listed;
 }
 
-function mkdir(disk: Disk, owner: Process, path: unknown, options?: unknown): unknown {
-  const { overlay } = disk;
-  const own = overlay.own(pathOf(path));
-  const make = (): unknown => callOn(overlay.volume, "mkdir", own, options);
-  if (overlay.volume.existsSync(own)) return make();
-  const first = highestMissing(overlay.volume, own);
-  disk.changeNames(owner, "mkdir", [own], make);
-  return optionsOf(options).recursive ? first : undefined;
+function readRest(file: OpenFile, options?: unknown): string | Buffer {
+  const { encoding } = optionsOf(options);
+  return encoding ? file.readRest().toString(encoding as BufferEncoding) : file.readRest();
 }
 
-function readdir(disk: Disk, owner: Process, path: unknown, given?: unknown): unknown {
-  const { overlay } = disk;
-  const options = optionsOf(given);
-  if (overlay.isReal(pathOf(path))) return callOn(fs, "readdir", path, given);
-  const own = options.recursive ? overlay.ownTree(pathOf(path)) : overlay.own(pathOf(path));
-  const real = overlay.realEntries(own).map((each) => (options.withFileTypes ? each : each.name));
-  const nameOf = (entry: unknown): string => String(Object(entry).name ?? entry);
-  const listed = looks("readdir")(disk, owner, own as never, given as never) as unknown[];
-  return [...listed, ...real].sort((a, b) => (nameOf(a) < nameOf(b) ? -1 : 1));
+function readPath(disk: Disk, owner: Process, path: string, options?: unknown): string | Buffer {
+  const file = disk.open(owner, path, flagsOf(optionsOf(options).flag), 0o666);
+  try {
+    return readRest(file, options);
+  } finally {
+    file.close();
+  }
 }
 
 const sync: Call = (disk, owner, fd: number) => {
@@ -147,59 +146,142 @@ const STREAMS: ReadonlyMap<string, number> = new Map([
   ["/dev/stderr", 2],
 ]);
 
-const each = (names: string, make: (name: string) => Call): Record<string, Call> =>
-  Object.fromEntries(names.split(" ").map((name) => [name, make(name)]));
+/** The file that `copyFile` reads. As the mode of `open`, it gives its own to the copy, whatever the umask is. */
+export class Original {
+  constructor(
+    readonly content: string | Buffer,
+    readonly mode: number,
+    readonly isTarget: boolean,
+  ) {}
+}
 
-/** The calls that change nothing, and so may be made between turns too. */
-export const LOOKS: Readonly<Record<string, Call>> = {
-  ...each("access exists lstat readlink realpath stat", looks),
-  ...each("fstat readv", looksAtOpen),
-  readdir,
-  readFile: (disk, owner, file: unknown, options: unknown) =>
-    (typeof file === "number" ? looksAtOpen : looks)("readFile")(
+/** The calls that change no file, and so may be made between turns too. */
+const LOOKS: Readonly<Record<string, Call>> = {
+  stat: stat("stat"),
+  lstat: stat("lstat"),
+  fstat: looksAtOpen("fstat", ({ node }, options: unknown) =>
+    node.stats(optionsOf(options).bigint === true),
+  ),
+  // Programs have the rights of root.
+  access: ofPaths("access", ({ overlay }, _, path: string, mode: unknown) => {
+    const executes = integerOf("mode", mode ?? 0, 0, 7) & fs.constants.X_OK;
+    const { node } = overlay.find(path);
+    if (executes && !node.isDirectory && !(node.mode & 0o111)) throw new Errno("EACCES");
+  }),
+  exists({ overlay }, owner, path: unknown) {
+    try {
+      overlay.find(absolute(owner, path));
+      return true;
+    } catch {
+      return false;
+    }
+  },
+  readlink: ofPaths("readlink", ({ overlay }, _, path: string, options: unknown) => {
+    const { node } = overlay.find(path, false);
+    if (!node.isLink) throw new Errno("EINVAL");
+    return encoded(node.target, options);
+  }),
+  realpath: ofPaths("realpath", ({ overlay }, owner, path: string, options: unknown) =>
+    encoded(overlay.find(path || absolute(owner, ".")).path, options),
+  ),
+  readdir: (disk, owner, path: unknown, options: unknown) =>
+    reporting("scandir", [path], () => readdir(disk, owner, path, options)),
+  readFile: (disk, owner, ...given) =>
+    (typeof given[0] === "number" ? looksAtOpen("readFile", readRest) : ofPaths("open", readPath))(
       disk,
       owner,
-      ...([file, options] as never[]),
+      ...given,
     ),
-  read: (disk, owner, fd: number, buffer: Buffer, ...rest: unknown[]) =>
-    looksAtOpen("read")(disk, owner, ...([fd, buffer, ...rangeOf(buffer, rest)] as never[])),
+  read: looksAtOpen("read", (file, buffer: unknown, ...rest: unknown[]) => {
+    const [into, position] = rangeOf(buffer, rest);
+    return into.length === 0 ? 0 : file.read(into, position);
+  }),
+  readv: looksAtOpen("readv", (file, buffers: unknown[], given: unknown) => {
+    const position = positionOf(given);
+    let count = 0;
+    for (const buffer of buffers)
+      count += file.read(bytesOf(buffer), position === null ? null : position + count);
+    return count;
+  }),
   close: (disk, owner, fd: number) => void (disk.file(owner, fd, "close") && disk.close(fd)),
+};
+
+/** These change no file either, but are only steps of Node's functions. */
+export const STEPS: Readonly<Record<string, Call>> = {
+  opendir: (disk, owner, path: unknown, options: unknown) =>
+    reporting("opendir", [path], () =>
+      readdir(disk, owner, path, { ...optionsOf(options), withFileTypes: true }),
+    ),
+  chdir: ofPaths("chdir", ({ overlay }, owner, given: string) => {
+    const { node, path } = overlay.find(given);
+    if (!node.isDirectory) throw new Errno("ENOTDIR");
+    owner.directory = path;
+  }),
+  readOriginal: ofPaths(
+    "copyfile",
+    (disk, owner, from: string, to: string) => {
+      const { node } = disk.overlay.find(from);
+      const isTarget = unless(() => disk.overlay.find(to).node) === node;
+      return new Original(readPath(disk, owner, from), modeOf(node.mode), isTarget);
+    },
+    2,
+  ),
 };
 
 export const CALLS: Readonly<Record<string, Call>> = {
   ...LOOKS,
-  ...each("chmod chown lchown lutimes utimes", setsAttribute),
-  ...each("fchmod fchown futimes", setsAttributeOfOpen),
-  ...each("rm rmdir unlink", removes),
-  rename: connects("rename"),
-  link: connects("link"),
-  mkdir,
-  mkdtemp(disk, owner, prefix: string) {
-    const path = prefix + Math.random().toString(36).slice(2).padEnd(6, "0").slice(0, 6);
-    mkdir(disk, owner, path, 0o700);
-    return path;
+  ...setters("chmod fchmod", (node, mode) => node.chmod(modeOf(mode))),
+  ...setters("chown fchown lchown", (node, uid, gid) =>
+    Object.assign(node, { uid: idOf("uid", uid, node.uid), gid: idOf("gid", gid, node.gid) }),
+  ),
+  ...setters("utimes futimes lutimes", ({ times }, atime, mtime) =>
+    Object.assign(times, { atime: timeOf(atime), mtime: timeOf(mtime) }),
+  ),
+  rm: ofPaths("lstat", rm),
+  rmdir: ofPaths("rmdir", rmdir),
+  unlink: ofPaths("unlink", unlink),
+  rename: ofPaths("rename", rename, 2),
+  link: ofPaths("link", link, 2),
+  mkdir(disk, owner, given: unknown, options: unknown) {
+    const { mode, recursive } = optionsOf(
+      typeof options === "object" ? options : { mode: options },
+    );
+    const path = absolute(owner, given);
+    const first = reporting("mkdir", [given], () =>
+      mkdir(disk, owner, path, modeOf(mode ?? 0o777), recursive === true),
+    );
+    return recursive ? first?.slice(path.length - pathOf(given).length) : undefined;
   },
-  symlink(disk, owner, target: string, path: unknown) {
-    const own = disk.overlay.own(pathOf(path));
-    disk.overlay.ownTree(resolve(dirname(own), String(target)));
-    const link = (): unknown => callOn(disk.overlay.volume, "symlink", target, own);
-    disk.changeNames(owner, "symlink", [own], link);
+  mkdtemp(disk, owner, prefix: unknown, options: unknown) {
+    const path = pathOf(prefix) + Math.random().toString(36).slice(2).padEnd(6, "0").slice(0, 6);
+    reporting("mkdtemp", [path], () => mkdir(disk, owner, absolute(owner, path), 0o700, false));
+    return encoded(path, options);
   },
-  open: (disk, owner, path: unknown, flags: unknown, mode: unknown) =>
-    STREAMS.get(pathOf(path)) ?? disk.open(owner, pathOf(path), flags, mode),
+  symlink: (disk, owner, target: unknown, path: unknown) =>
+    reporting("symlink", [target, path], () =>
+      symlink(disk, owner, pathOf(target), absolute(owner, path)),
+    ),
+  open: ofPaths("open", (disk, owner, path: string, flags: unknown, mode: unknown) => {
+    if (STREAMS.has(path)) return STREAMS.get(path);
+    const isCopy = mode instanceof Original;
+    const file = disk.open(owner, path, flagsOf(flags), isCopy ? 0 : modeOf(mode ?? 0o666));
+    if (isCopy) file.node.chmod(mode.mode);
+    return disk.add(file);
+  }),
   write,
-  writev(disk, owner, fd: number, buffers: Buffer[], position: unknown) {
-    const bytes = Buffer.concat(buffers);
-    return write(disk, owner, fd, bytes, 0, bytes.length, position);
+  writev: (disk, owner, fd: number, buffers: unknown[], position: unknown) =>
+    write(disk, owner, fd, Buffer.concat(buffers.map((buffer) => bytesOf(buffer))), { position }),
+  ftruncate(disk, owner, fd: number, size: unknown) {
+    const sizeBytes = Math.max(0, integerOf("len", size ?? 0, Number.MIN_SAFE_INTEGER));
+    disk.truncate(ownFile(disk, owner, fd, "ftruncate"), sizeBytes);
   },
-  ftruncate: (disk, owner, fd: number, size: number | undefined) =>
-    disk.truncate(ownFile(disk, owner, fd, "ftruncate"), size ?? 0),
   fsync: sync,
   fdatasync: sync,
 };
 
 /** Whether a function changes or syncs files. */
 export function changes(name: string, [first, second]: readonly unknown[]): boolean {
-  if (name === "open") return modeOf(second).writes;
-  return name === "write" ? first !== 1 && first !== 2 : !Object.hasOwn(LOOKS, name);
+  if (name === "open") return writes(second);
+  if (name === "write") return first !== 1 && first !== 2;
+  return !Object.hasOwn(LOOKS, name) && !Object.hasOwn(STEPS, name);
 }

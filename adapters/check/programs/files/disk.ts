@@ -1,7 +1,5 @@
 import fs from "node:fs";
-import { constants } from "node:os";
-import { basename, dirname } from "node:path";
-import type { Volume } from "memfs";
+import { basename, resolve } from "node:path";
 import {
   chance,
   type Generator,
@@ -10,9 +8,13 @@ import {
   nextBelow,
 } from "../../../../core/kernel/index.js";
 import type { Span } from "../../../../sim/scenario/index.js";
-import { outside, type Process, type ProgramRun } from "../runtime/index.js";
-import { type Entry, type Inode, Journal } from "./journal.js";
-import { Overlay } from "./overlay.js";
+import type { Process, ProgramRun } from "../runtime/index.js";
+import { integerOf, writes } from "./arguments.js";
+import { Errno, fileError, unless } from "./errors.js";
+import type { FileNode } from "./file-node.js";
+import { type Inode, Journal, type NameChange } from "./journal.js";
+import { OpenFile } from "./open-file.js";
+import { Overlay, type Place, realContent } from "./overlay.js";
 import { areEqual } from "./sparse.js";
 
 /** Above the descriptors that a shared package may have opened for real while it loaded. */
@@ -23,24 +25,10 @@ const CALL: Span = { low: 30, high: 300 };
 
 export const CERTAIN_PPM = 1_000_000;
 
-const { O_CREAT, O_DSYNC, O_RDWR, O_TRUNC, O_WRONLY } = fs.constants;
+const { O_CREAT, O_DIRECTORY, O_DSYNC, O_EXCL, O_NOFOLLOW, O_TRUNC, S_IFREG } = fs.constants;
 
-/** An open file. */
-export interface OpenFile {
-  readonly owner: Process;
-  /** The volume, or the real files if it only reads one of those. */
-  readonly on: Volume | typeof fs;
-  readonly fd: number;
-  /** The name under which it was opened. */
-  readonly path: string;
-  /** Null unless it is a file of the volume. */
-  readonly inode: Inode | null;
-  readonly access: { readonly canRead: boolean; readonly canWrite: boolean };
-  /** `O_SYNC` or `O_DSYNC`. */
-  readonly syncs: boolean;
-  /** Whether its opening has emptied a file that existed. */
-  readonly replaces: boolean;
-}
+/** Gives a name to a node, or with null removes the name and all below it. */
+export type SetName = (place: Place, node: FileNode | null) => void;
 
 /** What a power loss has done to a file. */
 export interface Loss {
@@ -58,32 +46,6 @@ interface LastChange {
 /** A power loss or a fault of the disk gets a fact for so many files. */
 export const REPORTED_MAX = 5;
 
-/** An error as Node reports it for a system call. */
-export function fileError(code: "EBADF" | "EIO" | "EISDIR" | "ENOSPC", syscall: string): Error {
-  const text = {
-    EBADF: "bad file descriptor",
-    EIO: "i/o error",
-    EISDIR: "illegal operation on a directory",
-    ENOSPC: "no space left on device",
-  };
-  const error = new Error(`${code}: ${text[code]}, ${syscall}`);
-  return Object.assign(error, { errno: -constants.errno[code], code, syscall });
-}
-
-/** Reads the flags of `open`, such as `a+`, as far as the disk needs them. */
-export function modeOf(
-  flags: unknown,
-): { writes: boolean; truncates: boolean } & Pick<OpenFile, "syncs" | "access"> {
-  const has = (bits: number, letters: RegExp): boolean =>
-    typeof flags === "number" ? (flags & bits) !== 0 : letters.test(String(flags ?? "r"));
-  return {
-    writes: has(O_WRONLY | O_RDWR | O_CREAT, /[wa+]/),
-    truncates: has(O_TRUNC, /w/),
-    access: { canRead: !has(O_WRONLY, /^[^r+]*$/), canWrite: has(O_WRONLY | O_RDWR, /[wa+]/) },
-    syncs: has(O_DSYNC, /s/),
-  };
-}
-
 /** The disk of one host. Every change goes through here, so that the journal knows of it. */
 export class Disk {
   /** The unit that changed it last. */
@@ -92,7 +54,7 @@ export class Disk {
   readonly #node: NodeIndex;
   readonly #random: Generator;
   readonly #journal = new Journal();
-  readonly #overlay = new Overlay(this.#journal.names);
+  readonly #overlay = new Overlay(this.#journal);
   readonly #open = new Map<number, OpenFile>();
   /** Of names by their paths, and of data by its inode. A change of the name replaces that of the data. */
   readonly #lastChanges = new Map<string | Inode, LastChange>();
@@ -107,7 +69,6 @@ export class Disk {
     this.#random = run.generator(`files ${node}`);
   }
 
-  /** Use it only in a turn. */
   get overlay(): Overlay {
     if (this.#hasLostPower) this.#overlay.restore();
     this.#hasLostPower = false;
@@ -127,65 +88,75 @@ export class Disk {
 
   /** Undefined for a descriptor that is not the simulation's. @throws EBADF */
   file(owner: Process, fd: number, syscall: string): OpenFile | undefined {
-    const file = this.#open.get(fd);
+    const file = this.#open.get(integerOf("fd", fd));
     if (fd < FIRST_DESCRIPTOR || file?.owner === owner) return file;
     throw fileError("EBADF", syscall);
   }
 
-  open(owner: Process, path: string, flags: unknown, mode: unknown): number {
+  /** @throws Errno */
+  open(owner: Process, path: string, flags: number, mode: number): OpenFile {
     const { overlay } = this;
-    const { writes, truncates, syncs, access } = modeOf(flags);
-    if (!writes && overlay.isReal(path)) {
-      const fd = outside(() => fs.openSync(path, flags as string));
-      return this.#add({ owner, on: fs, fd, path, inode: null, access, syncs, replaces: false });
+    if (writes(flags)) {
+      // Stored logs have the error of a fault even where the path is wrong too.
+      const old = unless(() => overlay.find(path).node);
+      if (old === undefined || old.isFile || old.isDirectory)
+        this.#begin(owner, "open", resolve(path), old === undefined);
     }
-    const { volume } = overlay;
-    const own = overlay.own(path);
-    const existed = volume.existsSync(own);
-    const open = (): number => volume.openSync(own, (flags ?? "r") as string, mode as number);
-    if (writes) this.#begin(owner, "open", own, !existed);
-    const fd = existed ? open() : this.changeNames(owner, "open", [own], open);
-    const inode = volume.fstatSync(fd).isFile() ? overlay.inodeOf(fd) : null;
-    const replaces = existed && truncates;
-    if (replaces && inode !== null) this.#truncated(inode, 0);
-    return this.#add({ owner, on: volume, fd, path: own, inode, access, syncs, replaces });
+    const place = this.#placeToOpen(path, flags);
+    const node = place.node ?? overlay.create(S_IFREG | (mode & ~owner.umask));
+    if (node.isFile && writes(flags)) overlay.ownData(node);
+    if (place.node === null) this.changeNames(owner, "open", place.path, (set) => set(place, node));
+    else if (flags & O_CREAT && flags & O_EXCL) throw new Errno("EEXIST");
+    if (flags & O_DIRECTORY && !node.isDirectory) throw new Errno("ENOTDIR");
+    if (node.isLink) throw new Errno("ELOOP");
+    if (node.isDirectory && writes(flags)) throw new Errno("EISDIR");
+    const file = new OpenFile(owner, place.path, node, flags);
+    file.replaces = place.node !== null && node.isFile && (flags & O_TRUNC) !== 0;
+    if (file.replaces) this.#resize(node, 0);
+    return file;
   }
 
-  /** Calls `write`, which changes the data of an open file. */
-  write<T>({ owner, path, inode, access, syncs }: OpenFile, write: () => T): T {
-    if (inode === null || !access.canWrite) throw fileError("EBADF", "write");
+  /** Gives an open file a descriptor. */
+  add(file: OpenFile): number {
+    this.#open.set(this.#descriptors, file);
+    return this.#descriptors++;
+  }
+
+  write(file: OpenFile, bytes: Buffer, position: number | null): void {
+    const { owner, path, inode } = file;
+    if (!file.canWrite) throw fileError("EBADF", "write");
+    // A device, such as /dev/null.
+    if (inode === null) return;
     this.#begin(owner, "write", path, true);
-    const result = write();
+    file.write(bytes, position);
     this.#journal.wrote(this.#run.at, inode);
     this.#lastChanges.set(inode, { call: "write", at: this.#run.at });
-    if (syncs) this.#journal.sync(inode);
-    return result;
+    if (file.flags & O_DSYNC) this.#journal.sync(inode);
   }
 
-  truncate({ owner, path, inode, fd }: OpenFile, size: number): void {
-    if (inode === null) throw fileError("EBADF", "ftruncate");
+  truncate({ owner, path, node, canWrite }: OpenFile, size: number): void {
+    if (!node.isFile || !canWrite) throw fileError("EINVAL", "ftruncate");
     this.#begin(owner, "ftruncate", path, false);
-    this.overlay.volume.ftruncateSync(fd, size);
-    this.#truncated(inode, size);
+    this.#resize(node, size);
   }
 
-  sync({ owner, path, inode }: OpenFile): void {
+  sync({ owner, path, node }: OpenFile): void {
+    if (!node.isFile && !node.isDirectory) throw fileError("EINVAL", "fsync");
     this.#begin(owner, "fsync", path, false);
-    this.#journal.sync(inode);
+    this.#journal.sync(node.data);
   }
 
   close(fd: number): void {
     const file = this.#open.get(fd);
     this.#open.delete(fd);
-    if (file === undefined) return;
-    outside(() => file.on.closeSync(file.fd));
-    if (file.replaces) this.#allocate(file.inode);
+    file?.close();
+    if (file?.replaces) this.#allocate(file.inode);
   }
 
   /** The open files that a process has emptied, and not yet written. */
   emptiedBy(owner: Process): string[] {
     return [...this.#open.values()]
-      .filter((file) => file.owner === owner && file.replaces && file.inode?.read().length === 0)
+      .filter((file) => file.owner === owner && file.replaces && file.node.size === 0)
       .map(({ path }) => path);
   }
 
@@ -194,27 +165,18 @@ export class Disk {
     for (const [fd, file] of this.#open) if (file.owner === (owner ?? file.owner)) this.close(fd);
   }
 
-  /** Calls `change`, which adds, moves or removes names at and below some paths of the volume, or adds directories above them. */
-  changeNames<T>(owner: Process, syscall: string, paths: readonly string[], change: () => T): T {
-    const { overlay } = this;
-    this.#begin(owner, syscall, paths.at(-1) ?? "", !/^(?:unlink|rm|rmdir|rename)$/.test(syscall));
-    const roots = paths.map((path) => highestMissing(overlay.volume, path));
-    const list = () => new Map(roots.flatMap((root) => [...overlay.tree(root)]));
-    const before = list();
-    const result = change();
-    const names = new Map<string, Entry | null>([...before.keys()].map((path) => [path, null]));
-    for (const [path, entry] of list()) {
-      names.set(path, entry);
-      const old = before.get(path);
-      if (entry.kind === "file" && old?.kind === "file" && old.inode !== entry.inode)
-        this.#allocate(entry.inode);
+  /** Calls `change`. The names that it sets reach the disk together. @param path - names the call in a fact */
+  changeNames(owner: Process, syscall: string, path: string, change: (set: SetName) => void): void {
+    this.#begin(owner, syscall, resolve(path), !/^(?:unlink|rm|rmdir|rename)$/.test(syscall));
+    const names: NameChange[] = [];
+    let isDone = false;
+    try {
+      change((place, node) => names.push(this.#setName(syscall, place, node)));
+      isDone = true;
+    } finally {
+      // A recursive mkdir can fail halfway.
+      if (isDone || names.length > 0) this.#journal.add(this.#run.at, { kind: "names", names });
     }
-    this.#journal.add(this.#run.at, { kind: "names", names });
-    for (const [path, entry] of names) {
-      this.#lastChanges.set(path, { call: syscall, at: this.#run.at });
-      if (entry?.kind === "file") this.#lastChanges.delete(entry.inode);
-    }
-    return result;
   }
 
   /**
@@ -225,27 +187,63 @@ export class Disk {
   shutDown(losesPpm: number): Loss[] {
     if (this.#hasLostPower) return [];
     const isOrderly = losesPpm < CERTAIN_PPM && !chance(this.#random, losesPpm);
-    const seen = new Map(this.#overlay.tree("/"));
     const journal = this.#journal;
     journal.advance(isOrderly ? Number.POSITIVE_INFINITY : this.#run.at);
     const begun = journal.losePower(this.#random);
     // The processes end later, and must not close their files in order.
-    for (const [fd, { on }] of this.#open) if (on !== fs) this.#open.delete(fd);
+    for (const file of this.#open.values()) file.close();
+    this.#open.clear();
+    this.#overlay.dropVolatile();
+    const [seen, kept] = [new Map(this.#overlay.tree()), this.#overlay.durableTree()];
     this.#hasLostPower = !isOrderly;
-    return [...new Set([...seen.keys(), ...journal.names.keys()])].flatMap((path) => {
+    return [...new Set([...seen.keys(), ...kept.keys()])].flatMap((path) => {
       const entry = seen.get(path);
-      const how = lossOf(entry, journal.names.get(path), begun);
-      const ofData = entry?.kind === "file" ? this.#lastChanges.get(entry.inode) : undefined;
+      const how = lossOf(entry, kept.get(path), begun);
+      const ofData = entry?.data ? this.#lastChanges.get(entry.data) : undefined;
       return how === null ? [] : { path, how, last: ofData ?? this.#lastChanges.get(path) };
     });
   }
 
-  #add(file: OpenFile): number {
-    this.#open.set(this.#descriptors, file);
-    return this.#descriptors++;
+  #placeToOpen(path: string, flags: number): Place {
+    const { overlay } = this;
+    if (!(flags & O_CREAT)) return overlay.find(path, !(flags & O_NOFOLLOW));
+    if (flags & O_DIRECTORY) throw new Errno("EINVAL");
+    const place = overlay.locate(path, !(flags & (O_EXCL | O_NOFOLLOW)) && !path.endsWith("/"));
+    if (place.hasSlash) throw new Errno("EISDIR");
+    return place;
   }
 
-  #truncated(inode: Inode, size: number): void {
+  #setName(
+    call: string,
+    { parent, name, path, node: old }: Place,
+    node: FileNode | null,
+  ): NameChange {
+    const { overlay } = this;
+    if (old?.isFile && node?.isFile) this.#allocate(overlay.ownData(node));
+    for (const [top, links] of [
+      [old, -1],
+      [node, 1],
+    ] as const) {
+      if (top === null) continue;
+      overlay.ownTree(top);
+      top.times.ctime = Date.now();
+      for (const [below, each] of overlay.tree(path, top)) {
+        each.nlink += links;
+        this.#lastChanges.set(below, { call, at: this.#run.at });
+        if (top === node && each.data !== null) this.#lastChanges.delete(each.data);
+      }
+    }
+    const hides = parent.real !== null;
+    if (node === null && !hides) parent.entries.delete(name);
+    else parent.entries.set(name, node);
+    parent.touch();
+    return { directory: parent.durableEntries, name, node, hides };
+  }
+
+  #resize(node: FileNode, size: number): void {
+    const inode = this.overlay.ownData(node);
+    inode.truncate(size);
+    node.touch();
     this.#journal.add(this.#run.at, { kind: "truncate", inode, size });
     this.#lastChanges.set(inode, { call: "truncation", at: this.#run.at });
   }
@@ -274,21 +272,18 @@ export class Disk {
   }
 }
 
-/** The first directory on the way to a path that does not exist, or else the path. */
-export function highestMissing(volume: Volume, path: string): string {
-  return volume.existsSync(dirname(path)) ? path : highestMissing(volume, dirname(path));
-}
-
 /** @param begun - the files that got some of their new data */
 function lossOf(
-  seen: Entry | undefined,
-  kept: Entry | undefined,
+  seen: FileNode | undefined,
+  kept: FileNode | undefined,
   begun: ReadonlySet<Inode>,
 ): Loss["how"] | null {
-  if (kept?.kind !== "file") return seen?.kind === "file" ? "missing" : null;
-  if (seen?.kind !== "file") return "returned";
-  const [written, { durable }] = [seen.inode.read(), kept.inode];
+  if (!kept?.isFile) return seen?.isFile ? "missing" : null;
+  if (!seen?.isFile) return "returned";
+  if (seen === kept && seen.data === null) return null;
+  const written = seen.data?.view ?? realContent(seen);
+  const durable = kept.data?.durable ?? realContent(kept);
   if (areEqual(durable, written)) return null;
   if (durable.length === 0) return "empty";
-  return seen.inode === kept.inode && begun.has(kept.inode) ? "torn" : "older";
+  return seen === kept && kept.data !== null && begun.has(kept.data) ? "torn" : "older";
 }

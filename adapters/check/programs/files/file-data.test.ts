@@ -1,5 +1,4 @@
 import fc from "fast-check";
-import { Volume } from "memfs";
 import { expect, test } from "vitest";
 import { createGenerator } from "../../../../core/kernel/index.js";
 import { runs } from "../../../../core/kernel/testing/sample.js";
@@ -7,14 +6,27 @@ import { FileData } from "./file-data.js";
 import { Journal } from "./journal.js";
 import { areEqual } from "./sparse.js";
 
-function open(isPlain: boolean) {
-  const volume = new Volume();
-  const fd = volume.openSync("/file", "w+");
-  const node = volume._core.inodes[Number(volume.fstatSync(fd).ino)];
-  if (node === undefined) throw new Error("no inode");
-  const plain = { durable: Buffer.alloc(0), read: () => node.getBuffer() };
-  return { volume, fd, journal: new Journal(), inode: isPlain ? plain : new FileData(node) };
+/** Copies the whole file at each change. */
+class PlainData {
+  durable: Buffer = Buffer.alloc(0);
+  #content = Buffer.alloc(0);
+  read = (): Buffer => Buffer.from(this.#content);
+
+  truncate(size: number): void {
+    this.#content = Buffer.concat([this.#content], size);
+  }
+
+  write(bytes: Buffer, at: number): void {
+    if (bytes.length === 0) return;
+    this.truncate(Math.max(this.#content.length, at + bytes.length));
+    bytes.copy(this.#content, at);
+  }
 }
+
+const open = (isPlain: boolean) => ({
+  journal: new Journal(),
+  inode: isPlain ? new PlainData() : new FileData(),
+});
 
 const call = fc.record({
   name: fc.constantFrom("write", "write", "write", "sync", "sync", "truncate"),
@@ -26,13 +38,13 @@ test("copying only what was written keeps the same data as copying whole files",
   const agree = fc.property(fc.array(call, { size: "medium" }), fc.nat(), (calls, seed) => {
     const [whole, ranges] = [open(true), open(false)];
     for (const [i, { name, at, size }] of calls.entries()) {
-      for (const { volume, fd, journal, inode } of [whole, ranges]) {
+      for (const { journal, inode } of [whole, ranges]) {
         if (name === "sync") journal.sync(inode);
         else if (name === "write") {
-          volume.writeSync(fd, Buffer.alloc(size, i + 1), 0, size, at);
+          inode.write(Buffer.alloc(size, i + 1), at);
           journal.wrote(0, inode);
         } else {
-          volume.ftruncateSync(fd, at);
+          inode.truncate(at);
           journal.add(0, { kind: "truncate", inode, size: at });
         }
       }
@@ -48,10 +60,11 @@ test("copying only what was written keeps the same data as copying whole files",
 });
 
 test("a sync of a preallocated log allocates nothing, and a write that is lost whole tears nothing", () => {
-  const { volume, fd, journal, inode } = open(false);
-  volume.ftruncateSync(fd, 1 << 20);
+  const { journal, inode } = open(false);
+  inode.truncate(1 << 20);
+  let entries = 0;
   const append = () => {
-    volume.writeSync(fd, "entry");
+    inode.write(Buffer.from("entry"), 5 * entries++);
     journal.wrote(0, inode);
   };
   const memories = [1, 2, 3].map(() => {

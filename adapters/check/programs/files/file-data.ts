@@ -1,61 +1,65 @@
-import type { Volume } from "memfs";
 import type { Inode } from "./journal.js";
-import { resized, withHole } from "./sparse.js";
+import { filled, resized, withHole } from "./sparse.js";
 
-type MemoryNode = NonNullable<Volume["_core"]["inodes"][number]>;
-
-/** The private fields of such a node. */
-interface Storage {
-  buf: Buffer;
-  capacity: number;
-  size: number;
-}
-
-/** A file of memfs. It follows the node's own writes, because only memfs knows the position of a descriptor. */
+/** The content of a regular file. */
 export class FileData implements Inode {
-  durable: Buffer = Buffer.alloc(0);
+  durable: Buffer;
   /** Each is called with the range of a write or truncation, after it. */
   readonly watchers = new Set<(from: number, to: number) => void>();
-  readonly #storage: Storage;
+  /** Has room for appends, and only zeros after `#filledBytes`. */
+  #buffer: Buffer;
+  #size: number;
   #filledBytes: number;
   /** The ranges that have changed since `#flushed` was the content. */
   readonly #written: [from: number, to: number][] = [];
   #flushed: Buffer | null = null;
   /** Holds `#flushed`, with room for appends. */
-  #room: Buffer = this.durable;
+  #room: Buffer = Buffer.alloc(0);
 
-  constructor(node: MemoryNode) {
-    const storage = node as unknown as Storage;
-    const [write, truncate] = [node.write.bind(node), node.truncate.bind(node)];
-    this.#storage = storage;
-    this.#filledBytes = storage.size;
-    node.write = (bytes, offset, length, at = 0) => {
-      const count = write(bytes, offset, length, at);
-      if (count === 0) return 0;
-      this.#filledBytes = Math.max(this.#filledBytes, at + count);
-      if (this.#flushed !== null) this.#written.push([at, at + count]);
-      for (const watcher of this.watchers) watcher(at, at + count);
-      return count;
-    };
-    node.truncate = (size = 0) => {
-      const before = this.#filledBytes;
-      // memfs would write the zeros.
-      if (size > storage.size)
-        Object.assign(storage, { buf: resized(this.view, size), capacity: size, size });
-      truncate(size);
-      this.#filledBytes = Math.min(before, storage.size);
-      this.#flushed = null;
-      for (const watcher of this.watchers) watcher(this.#filledBytes, before);
-    };
+  constructor(durable: Buffer = Buffer.alloc(0)) {
+    this.durable = durable;
+    this.#buffer = resized(durable, durable.length);
+    this.#size = durable.length;
+    this.#filledBytes = filled(durable).length;
+  }
+
+  get size(): number {
+    return this.#size;
+  }
+
+  write(bytes: Buffer, at: number): void {
+    if (bytes.length === 0) return;
+    const end = at + bytes.length;
+    this.#grow(end);
+    bytes.copy(this.#buffer, at);
+    this.#filledBytes = Math.max(this.#filledBytes, end);
+    if (this.#flushed !== null) this.#written.push([at, end]);
+    for (const watcher of this.watchers) watcher(at, end);
+  }
+
+  truncate(size: number): void {
+    const before = this.#filledBytes;
+    this.#grow(size);
+    this.#size = size;
+    this.#filledBytes = Math.min(before, size);
+    this.#buffer.fill(0, this.#filledBytes, before);
+    this.#flushed = null;
+    for (const watcher of this.watchers) watcher(this.#filledBytes, before);
+  }
+
+  #grow(size: number): void {
+    if (size > this.#buffer.length)
+      this.#buffer = resized(this.view, Math.max(size, 2 * this.#size));
+    this.#size = Math.max(this.#size, size);
   }
 
   /** The content without a copy, until the next change. */
   get view(): Buffer {
-    return withHole(this.#storage.buf.subarray(0, this.#storage.size), this.#filledBytes);
+    return withHole(this.#buffer.subarray(0, this.#size), this.#filledBytes);
   }
 
   read(): Buffer {
-    return resized(this.view, this.#storage.size);
+    return resized(this.view, this.#size);
   }
 
   flush(): void {

@@ -1,6 +1,7 @@
 import fs from "node:fs";
 import { createInterface } from "node:readline";
 import type { Process } from "../runtime/index.js";
+import { fileError } from "./errors.js";
 import { promised } from "./perform.js";
 
 /** The methods that are a function of `node:fs` with the descriptor as its first argument. */
@@ -34,10 +35,18 @@ export async function collected(data: unknown): Promise<unknown> {
 
 /** What `fs.promises.open` returns. Node's own class needs a real descriptor. */
 export function fileHandle(owner: Process, fd: number): object {
+  /** The calls that `close` waits for. */
+  const pending = new Set<Promise<unknown>>();
+  const track = <T>(name: string, begin: () => Promise<T>): Promise<T> => {
+    if (handle.fd < 0) return Promise.reject(fileError("EBADF", name));
+    const result: Promise<T> = begin().finally(() => pending.delete(result));
+    pending.add(result);
+    return result;
+  };
   const call = <T>(name: string, ...given: unknown[]): Promise<T> =>
-    promised<T>(owner, name, handle.fd, ...given);
-  const writeFile = async (data: unknown, options?: unknown) =>
-    call("writeFile", await collected(data), options);
+    track(name, () => promised<T>(owner, name, fd, ...given));
+  const writeFile = (data: unknown, options?: unknown): Promise<unknown> =>
+    track("write", async () => promised(owner, "writeFile", fd, await collected(data), options));
   const stream = <Stream extends NodeJS.EventEmitter>(made: Stream): Stream =>
     made.once("close", () => {
       handle.fd = -1;
@@ -67,6 +76,7 @@ export function fileHandle(owner: Process, fd: number): object {
     readLines: (options?: object): object =>
       createInterface({ input: handle.createReadStream(options), crlfDelay: Infinity }),
     async close(): Promise<void> {
+      while (pending.size > 0) await Promise.allSettled(pending);
       if (handle.fd < 0) return;
       const closed = call("close");
       handle.fd = -1;

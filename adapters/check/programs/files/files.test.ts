@@ -52,6 +52,18 @@ test("a power loss keeps what was synced", async () => {
   expect(run.of("program.file-lost")).toEqual([]);
 });
 
+test("a boot keeps modes and times, and empties /run", async () => {
+  const run = await writer(
+    `if (process.env.NAME !== "app-1" || ++n > 1) return;
+    const { mode, mtimeMs } = fs.statSync(file);
+    console.log("say has", JSON.stringify([mode & 0o777, mtimeMs, fs.existsSync("/run/app-lock")]));
+    fs.mkdirSync("/run/app-lock", { recursive: true });
+    fs.appendFileSync(file, "x", { flush: true }); fs.chmodSync(file, 0o640); fs.utimesSync(file, 7, 7);`,
+    "crash",
+  );
+  expect(run.said("has")[1]).toEqual([0o640, 7_000, false]);
+});
+
 test("a power loss undoes a replacement that was not synced, and the log says so", async () => {
   const run = await writer(
     'fs.writeFileSync(file + ".new", "v" + ++n); fs.renameSync(file + ".new", file);',

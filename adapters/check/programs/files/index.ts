@@ -6,10 +6,10 @@
  *                                 └───▶ Journal (what survives)
  */
 
-export type { OpenFile } from "./disk.js";
 export { Disks } from "./disks.js";
 export { FileData } from "./file-data.js";
 export { FILE_CALLS } from "./node-fs.js";
+export type { OpenFile } from "./open-file.js";
 export { files } from "./part.js";
 export { performNow, promised } from "./perform.js";
 export { filled } from "./sparse.js";

@@ -19,28 +19,44 @@ export interface Inode {
   flush?(): void;
 }
 
-/** What a name stands for. */
-export type Entry =
-  | { readonly kind: "directory"; readonly mode: number }
-  | { readonly kind: "link"; readonly target: string }
-  | { readonly kind: "file"; readonly mode: number; readonly inode: Inode };
+/** An entry of a directory on the disk. */
+export interface DurableName<Node> {
+  readonly node: Node | null;
+  /** Older names have lower numbers. Losses are reported in this order. */
+  readonly order: number;
+}
+
+/** Sets a name, or removes it if `node` is null. */
+export interface NameChange {
+  readonly directory: Map<string, DurableName<object>>;
+  readonly name: string;
+  readonly node: object | null;
+  /** Whether a removed name must stay, to hide a real file. */
+  readonly hides: boolean;
+}
 
 /** A change that reaches the disk whole or not at all. */
 export type Change =
-  | { readonly kind: "names"; readonly names: ReadonlyMap<string, Entry | null> }
+  | { readonly kind: "names"; readonly names: readonly NameChange[] }
   | { readonly kind: "truncate"; readonly inode: Inode; readonly size: number }
   /** ext4 writes a file that replaces another one before it commits the replacement. */
   | { readonly kind: "allocate"; readonly inode: Inode; readonly data: Buffer };
 
 export class Journal {
-  /** The durable names, by path. */
-  readonly names = new Map<string, Entry>();
+  #names = 0;
   #pending: { readonly at: Micros; readonly change: Change }[] = [];
   /** Since when each file has had data that is not durable, the oldest first. */
   readonly #dirty = new Map<Inode, Micros>();
 
   add(at: Micros, change: Change): void {
     this.#pending.push({ at, change });
+  }
+
+  /** Makes a name durable at once. */
+  keep({ directory, name, node, hides }: NameChange): void {
+    const old = directory.get(name);
+    if (node === null && !hides) directory.delete(name);
+    else directory.set(name, { node, order: old?.node ? old.order : ++this.#names });
   }
 
   wrote(at: Micros, inode: Inode): void {
@@ -91,11 +107,7 @@ export class Journal {
       if (change.kind === "allocate") change.inode.durable = change.data;
       else if (change.kind === "truncate")
         change.inode.durable = resized(change.inode.durable, change.size);
-      else {
-        for (const [path, entry] of change.names)
-          if (entry === null) this.names.delete(path);
-          else this.names.set(path, entry);
-      }
+      else for (const name of change.names) this.keep(name);
     }
   }
 }

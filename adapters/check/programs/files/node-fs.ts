@@ -1,6 +1,7 @@
 /** Puts `node:fs` on the disks of hosts. Node's own streams work through these functions. */
 import fs from "node:fs";
-import { type Process, swap } from "../runtime/index.js";
+import { type Process, swap, turn } from "../runtime/index.js";
+import { modeOf } from "./arguments.js";
 import { CALLS, changes } from "./calls.js";
 import { Dir, deliver } from "./dir.js";
 import { collected, fileHandle, readArguments } from "./file-handle.js";
@@ -36,15 +37,16 @@ function withPromise(name: string): (owner: Process, ...given: unknown[]) => Pro
   return async (owner, ...given) => {
     if (name === "open") return fileHandle(owner, await promised(owner, name, ...given));
     const [file, ...rest] = given;
+    if (name.endsWith("File") && typeof Object(file)[name] === "function")
+      return Object(file)[name](...rest);
     if (name === "writeFile" || name === "appendFile") rest[0] = await collected(rest[0]);
-    return promised(owner, name, Object(file).fd ?? file, ...rest);
+    return promised(owner, name, file, ...rest);
   };
 }
 
 function installOpendir(): void {
-  const typed = (options: unknown): object => ({ ...Object(options), withFileTypes: true });
   const open = async (owner: Process, path: unknown, options: unknown): Promise<Dir> =>
-    new Dir(path, (await promised(owner, "readdir", path, typed(options))) as fs.Dirent[]);
+    new Dir(path, (await promised(owner, "opendir", path, options)) as fs.Dirent[]);
   const openThen = (owner: Process, ...given: unknown[]): void => {
     const callback = given.pop() as Callback;
     void deliver(open(owner, given[0], given[1]), callback);
@@ -53,10 +55,35 @@ function installOpendir(): void {
     fs,
     "opendirSync",
     (owner, path: unknown, options: unknown) =>
-      new Dir(path, performNow(owner, "readdir", [path, typed(options)]) as fs.Dirent[]),
+      new Dir(path, performNow(owner, "opendir", [path, options]) as fs.Dirent[]),
   );
   swap(fs, "opendir", openThen, always);
   swap(fs.promises, "opendir", open, always);
+}
+
+/** Node's streams take only its own class of handles as their `fd`. */
+function installStreams(): void {
+  for (const name of ["createReadStream", "createWriteStream"] as const) {
+    const real = fs[name];
+    swap(
+      fs,
+      name,
+      (_, path: unknown, options: unknown) =>
+        Object(options).fd?.[name]?.(options) ?? Reflect.apply(real, fs, [path, options]),
+    );
+  }
+}
+
+/** Gives each process a working directory and a umask. */
+function installProcessState(): void {
+  // `swap` would take a stack trace for each `path.resolve` between turns.
+  process.cwd = new Proxy(process.cwd, { apply: (real) => turn.process?.directory ?? real() });
+  swap(process, "chdir", (owner, path: unknown) => performNow(owner, "chdir", [path]));
+  swap(process, "umask", (owner, mask: unknown) => {
+    const before = owner.umask;
+    if (mask !== undefined) owner.umask = modeOf(mask) & 0o777;
+    return before;
+  });
 }
 
 export function installFiles(): void {
@@ -70,4 +97,6 @@ export function installFiles(): void {
     swap(fs.realpath, "native", withCallback(name), always);
   }
   installOpendir();
+  installStreams();
+  installProcessState();
 }

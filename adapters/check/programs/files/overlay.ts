@@ -1,168 +1,221 @@
 import fs from "node:fs";
-import { basename, dirname, join } from "node:path";
-import { Volume } from "memfs";
+import { join } from "node:path";
 import { outside } from "../runtime/index.js";
+import { Errno, unless } from "./errors.js";
 import { FileData } from "./file-data.js";
-import type { Entry, Inode } from "./journal.js";
-import { filled } from "./sparse.js";
+import { FileNode } from "./file-node.js";
+import type { Journal } from "./journal.js";
 
 /** Every host copies what it changes, in every run. */
 const COPIED_MAX = { bytes: 64 << 20, files: 10_000 };
 
+/** Linux's MAXSYMLINKS, NAME_MAX and PATH_MAX. */
+const LINKS_MAX = 40;
+const NAME_BYTES_MAX = 255;
+const PATH_BYTES_MAX = 4_095;
+
+/** systemd mounts these in memory. */
+const VOLATILE = ["/run", "/dev/shm"];
+
 /** A program has changed more of the real files than a host may copy. */
 export class TooMuchCopied extends Error {}
 
-/** The files that the programs of one host see: a volume in memory, and below it the real files, which never change. */
+/** Where a path leads. */
+export interface Place {
+  readonly parent: FileNode;
+  /** The last part, which may be `.` or `..`. */
+  readonly name: string;
+  /** Null if the name is free. */
+  readonly node: FileNode | null;
+  /** Absolute, and without symbolic links. */
+  readonly path: string;
+  /** Whether the path ends in a slash, and so must name a directory. */
+  readonly hasSlash: boolean;
+}
+
+const partsOf = (path: string): string[] => path.split("/").filter((part) => part !== "");
+
+/** The files that the programs of one host see. It begins as the real tree, which it reads as needed and never changes. */
 export class Overlay {
-  volume: Volume = new Volume();
-  /** The paths for which the volume has the last word, also if it has nothing there. */
-  readonly #known = new Set(["/"]);
-  /** The known directories whose other entries are the real ones. */
-  readonly #merged = new Set(["/"]);
-  #inodes = new WeakMap<object, Inode>();
-  readonly #durable: Map<string, Entry>;
+  readonly #journal: Journal;
+  readonly #root: FileNode;
   readonly #copied = { bytes: 0, files: 0 };
+  /** Real files are counted apart, so that the numbers of new ones don't depend on the machine. */
+  readonly #lastIno = { made: 1, real: 1_000_000_000 };
 
-  /** @param durable - gets the copies of real files, which no power loss takes away */
-  constructor(durable: Map<string, Entry>) {
-    this.#durable = durable;
+  constructor(journal: Journal) {
+    this.#journal = journal;
+    this.#root = this.#load("/") as FileNode;
   }
 
-  /** Whether the real files answer for a path. All paths are absolute. */
-  isReal(path: string): boolean {
-    if (this.#known.has(path)) return false;
-    let above = dirname(path);
-    while (!this.#known.has(above)) above = dirname(above);
-    return this.#merged.has(above);
-  }
-
-  /** The real entries of a directory that the volume lacks. */
-  realEntries(path: string): fs.Dirent[] {
-    if (!this.#merged.has(path)) return [];
-    const all = outside(() => fs.readdirSync(path, { withFileTypes: true }));
-    return all.filter(({ name }) => !this.#known.has(join(path, name)));
+  /** Makes a node that has no name yet. */
+  create(mode: number): FileNode {
+    const node = new FileNode(++this.#lastIno.made, mode);
+    if (node.isFile) node.data = new FileData();
+    return node;
   }
 
   /**
-   * Lets the volume answer for a path and the directories above it.
+   * Resolves an absolute path, as in path_resolution(7).
    *
-   * @returns the path without the symbolic links above it
-   * @throws TooMuchCopied
+   * @param follows - whether a symbolic link in the last part is followed
+   * @throws Errno
    */
-  own(path: string): string {
-    if (path === "/") return path;
-    const parent = this.own(dirname(path));
-    const directory = this.volume.existsSync(parent) ? this.#resolved(parent) : parent;
-    const own = join(directory, basename(path));
-    if (this.isReal(own)) this.#copy(own);
-    return own;
-  }
-
-  /** The same for all below it too, before it is moved or removed. */
-  ownTree(path: string): string {
-    const own = this.own(path);
-    for (const { name } of this.realEntries(own)) this.own(join(own, name));
-    if (this.#merged.delete(own))
-      for (const name of this.volume.readdirSync(own)) this.ownTree(join(own, String(name)));
-    return own;
-  }
-
-  /** The data behind an open descriptor of the volume. */
-  inodeOf(fd: number): Inode {
-    return this.#inode(this.volume.fstatSync(fd).ino);
-  }
-
-  /** What the volume has at a path; null if it has nothing. */
-  entryAt(path: string): Entry | null {
-    const stats = this.volume.existsSync(dirname(path))
-      ? attempt(() => this.volume.lstatSync(path))
-      : undefined;
-    if (stats === undefined) return null;
-    const mode = Number(stats.mode) & 0o7777;
-    if (stats.isSymbolicLink())
-      return { kind: "link", target: String(this.volume.readlinkSync(path)) };
-    return stats.isDirectory()
-      ? { kind: "directory", mode }
-      : { kind: "file", mode, inode: this.#inode(stats.ino) };
-  }
-
-  /** The entries at and below a path. */
-  *tree(path: string): Generator<readonly [string, Entry]> {
-    const entry = this.entryAt(path);
-    if (entry === null) return;
-    yield [path, entry];
-    if (entry.kind !== "directory") return;
-    for (const name of this.volume.readdirSync(path)) yield* this.tree(join(path, String(name)));
-  }
-
-  /** Replaces the volume by what is durable. Call it in a turn, because files get the present time. */
-  restore(): void {
-    this.volume = new Volume();
-    this.#inodes = new WeakMap();
-    const firstNames = new Map<Inode, string>();
-    for (const [path, entry] of [...this.#durable].sort(([a], [b]) => (a < b ? -1 : 1))) {
-      const other = entry.kind === "file" ? firstNames.get(entry.inode) : undefined;
-      if (entry.kind === "link") this.volume.symlinkSync(entry.target, path);
-      else if (entry.kind === "directory") this.volume.mkdirSync(path, entry.mode);
-      else if (other !== undefined) this.volume.linkSync(other, path);
-      else {
-        this.#restoreFile(path, entry.mode, entry.inode.durable);
-        firstNames.set(entry.inode, path);
-      }
-      this.#keep(path);
+  locate(path: string, follows = false): Place {
+    if (path === "") throw new Errno("ENOENT");
+    if (Buffer.byteLength(path) > PATH_BYTES_MAX) throw new Errno("ENAMETOOLONG");
+    const parts = partsOf(path);
+    const trail: { node: FileNode | null; path: string }[] = [];
+    const here = () => trail.at(-1) ?? { node: this.#root, path: "" };
+    let hasSlash = path.endsWith("/");
+    for (let links = 0; ; ) {
+      const { node: parent, path: above } = here();
+      if (!parent?.isDirectory) throw new Errno(parent === null ? "ENOENT" : "ENOTDIR");
+      const name = parts.shift() ?? ".";
+      if (Buffer.byteLength(name) > NAME_BYTES_MAX) throw new Errno("ENAMETOOLONG");
+      if (name === "..") trail.pop();
+      else if (name !== ".")
+        trail.push({ node: this.#child(parent, name), path: `${above}/${name}` });
+      const { node } = here();
+      if (node?.isLink && (follows || parts.length > 0)) {
+        if (++links > LINKS_MAX) throw new Errno("ELOOP");
+        hasSlash ||= parts.length === 0 && node.target.endsWith("/");
+        trail.splice(node.target.startsWith("/") ? 0 : -1);
+        parts.unshift(...partsOf(node.target));
+      } else if (parts.length === 0)
+        return { parent, name, node, path: here().path || "/", hasSlash };
     }
   }
 
-  #restoreFile(path: string, mode: number, data: Buffer): void {
-    const fd = this.volume.openSync(path, "w", mode);
-    // Only a file that has its inode leaves its zeros untouched.
-    this.inodeOf(fd);
-    this.volume.ftruncateSync(fd, data.length);
-    this.volume.writeSync(fd, filled(data));
-    this.volume.closeSync(fd);
+  /** The same for a path that must exist. */
+  find(path: string, follows = true): Place & { readonly node: FileNode } {
+    const place = this.locate(path, follows || path.endsWith("/"));
+    const { node } = place;
+    if (node === null) throw new Errno("ENOENT");
+    if (place.hasSlash && !node.isDirectory) throw new Errno("ENOTDIR");
+    return { ...place, node };
   }
 
-  #resolved(path: string): string {
-    return String(this.volume.realpathSync(path));
+  /** The entries of a directory, sorted by name. */
+  list(directory: FileNode): [name: string, node: FileNode][] {
+    if (!directory.isDirectory) throw new Errno("ENOTDIR");
+    const { real } = directory;
+    if (real !== null)
+      for (const name of outside(() => fs.readdirSync(real.path))) this.#child(directory, name);
+    return knownEntries(directory);
   }
 
-  #copy(path: string): void {
-    const stats = outside(() => attempt(() => fs.statSync(path)));
-    const size = stats?.isFile() ? stats.size : 0;
-    this.#copied.bytes += size;
-    if (stats !== undefined) this.#copied.files++;
-    if (this.#copied.bytes > COPIED_MAX.bytes || this.#copied.files > COPIED_MAX.files)
+  /** The nodes at and below a path. It skips real files that no program has seen. */
+  *tree(path = "/", node: FileNode = this.#root): Generator<[path: string, node: FileNode]> {
+    yield [path, node];
+    for (const [name, child] of knownEntries(node)) yield* this.tree(join(path, name), child);
+  }
+
+  /** The durable names, the oldest first. */
+  durableTree(): Map<string, FileNode> {
+    const found = [{ path: "", node: this.#root, order: 0 }];
+    for (const above of found)
+      for (const [name, { node, order }] of above.node.durableEntries)
+        if (node !== null)
+          found.push({ path: `${above.path}/${name}`, node, order: Math.max(order, above.order) });
+    return new Map(found.sort((a, b) => a.order - b.order).map(({ path, node }) => [path, node]));
+  }
+
+  /** Reads the real names below a node before it is moved or removed, so that a loss can name them. @throws TooMuchCopied */
+  ownTree(node: FileNode): void {
+    if (!node.isDirectory || node.real === null) return;
+    for (const [, child] of this.list(node)) {
+      if (child.real !== null) this.#count(0);
+      this.ownTree(child);
+    }
+    node.real = null;
+  }
+
+  /** The data of a regular file, which is copied if it is still the real one's. @throws TooMuchCopied */
+  ownData(node: FileNode): FileData {
+    if (node.data === null) {
+      this.#count(node.size);
+      node.data = new FileData(realContent(node));
+    }
+    return node.data;
+  }
+
+  /** Forgets the changes in the folders that a boot empties, unless the user's project is there. */
+  dropVolatile(): void {
+    for (const path of VOLATILE) {
+      if (`${process.cwd()}/`.startsWith(`${path}/`)) continue;
+      const place = unless(() => this.locate(path));
+      place?.parent.entries.delete(place.name);
+      place?.parent.durableEntries.delete(place.name);
+    }
+  }
+
+  /** Replaces the names and data by what is durable. */
+  restore(): void {
+    const named = [...this.durableTree().values()];
+    for (const node of new Set(named)) {
+      node.nlink = 0;
+      node.data &&= new FileData(node.data.durable);
+      node.entries.clear();
+      for (const [name, kept] of node.durableEntries) node.entries.set(name, kept.node);
+    }
+    for (const node of named) node.nlink++;
+  }
+
+  #child({ entries, durableEntries, real }: FileNode, name: string): FileNode | null {
+    if (real !== null && !entries.has(name)) {
+      const node = this.#load(join(real.path, name));
+      entries.set(name, node);
+      this.#journal.keep({ directory: durableEntries, name, node, hides: true });
+    }
+    return entries.get(name) ?? null;
+  }
+
+  #load(path: string): FileNode | null {
+    const stats = realStats(path);
+    if (stats === undefined) return null;
+    const node = new FileNode(++this.#lastIno.real, stats.mode);
+    node.real = { path, size: stats.size };
+    node.nlink = 1;
+    node.uid = stats.uid;
+    node.gid = stats.gid;
+    node.times = {
+      atime: stats.mtimeMs,
+      mtime: stats.mtimeMs,
+      ctime: stats.ctimeMs,
+      birthtime: stats.birthtimeMs,
+    };
+    // systemd gives a service no input.
+    if (path === "/dev/stdin") node.target = "null";
+    else if (node.isLink) node.target = attempt(() => fs.readlinkSync(path)) ?? path;
+    return node;
+  }
+
+  #count(bytes: number): void {
+    this.#copied.bytes += bytes;
+    if (++this.#copied.files > COPIED_MAX.files || this.#copied.bytes > COPIED_MAX.bytes)
       throw new TooMuchCopied("a change of over 64 MB or 10,000 of your real files");
-    this.#known.add(path);
-    if (stats === undefined) return;
-    if (stats.isDirectory()) {
-      this.volume.mkdirSync(path);
-      this.#merged.add(path);
-    } else this.volume.writeFileSync(path, size === 0 ? "" : outside(() => fs.readFileSync(path)));
-    this.#keep(path);
-  }
-
-  /** Notes that an entry is durable as it is. */
-  #keep(path: string): void {
-    const entry = this.entryAt(path) as Entry;
-    if (entry.kind === "file") entry.inode.durable = entry.inode.read();
-    this.#durable.set(path, entry);
-  }
-
-  /** memfs uses the numbers of removed files again, so its node identifies a file. */
-  #inode(number: number | bigint): Inode {
-    const node = this.volume._core.inodes[Number(number)];
-    if (node === undefined) throw new Error(`memfs has no inode ${number}`);
-    const inode = this.#inodes.get(node) ?? new FileData(node);
-    this.#inodes.set(node, inode);
-    return inode;
   }
 }
 
-/** A path below a file, or one that may not be read, counts as missing. */
+/** What a regular file held when the run began. */
+export function realContent({ real }: FileNode): Buffer {
+  return real?.size ? outside(() => fs.readFileSync(real.path)) : Buffer.alloc(0);
+}
+
+function knownEntries({ entries }: FileNode): [string, FileNode][] {
+  return [...entries]
+    .filter((entry): entry is [string, FileNode] => entry[1] !== null)
+    .sort(([a], [b]) => (a < b ? -1 : 1));
+}
+
+const realStats = (path: string): fs.Stats | undefined =>
+  attempt(() => fs.lstatSync(path, { throwIfNoEntry: false }));
+
+/** A real file that may not be seen counts as missing. */
 function attempt<T>(task: () => T): T | undefined {
   try {
-    return task();
+    return outside(task);
   } catch {
     return undefined;
   }

@@ -1,6 +1,8 @@
 import type { Process } from "../runtime/index.js";
-import { CALLS, changes } from "./calls.js";
+import { optionsOf } from "./arguments.js";
+import { CALLS, changes, STEPS } from "./calls.js";
 import { Disks } from "./disks.js";
+import { abortError } from "./errors.js";
 import { TooMuchCopied } from "./overlay.js";
 import { type Procedure, procedureOf } from "./procedures.js";
 import { subjectOf } from "./subjects.js";
@@ -39,7 +41,7 @@ function take(
   try {
     // The code after `process.exit` runs on until the end of its turn.
     if (!owner.isAlive) throw new Error("the process has exited");
-    result = CALLS[name]?.(Disks.of(owner), owner, ...(given as never[]));
+    result = (CALLS[name] ?? STEPS[name])?.(Disks.of(owner), owner, ...(given as never[]));
   } catch (error) {
     return procedure.throw(error instanceof TooMuchCopied ? owner.refuse(error.message) : error);
   }
@@ -66,6 +68,8 @@ export function performLater(
 ): void {
   const procedure = procedureOf(name, given);
   const place = changes(name, given) && owner.mayBeStruck ? owner.placeOfCall() : "";
+  const options = optionsOf(/^(?:read|write|append)File$/.test(name) ? given.at(-1) : null);
+  const signal = options.signal as AbortSignal | undefined;
   const schedule = (call: readonly [string, ...unknown[]]): void => {
     const release = owner.keepAlive();
     const latency = Disks.of(owner).latency(/^f(?:data)?sync$/.test(call[0]));
@@ -74,7 +78,10 @@ export function performLater(
       if (!survives(owner, call, place)) return;
       let step: Step;
       try {
-        step = take(owner, procedure, call);
+        step =
+          signal?.aborted && call[0] !== "close"
+            ? procedure.throw(abortError(signal))
+            : take(owner, procedure, call);
       } catch (error) {
         return done(error);
       }

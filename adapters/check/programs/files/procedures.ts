@@ -1,5 +1,6 @@
 import fs from "node:fs";
-import { optionsOf } from "./calls.js";
+import { bytesOf, optionsOf } from "./arguments.js";
+import type { Original } from "./calls.js";
 
 /** The system calls of one function of `node:fs`. A process can end between any two of them. */
 export type Procedure = Generator<readonly [call: string, ...given: unknown[]], unknown, unknown>;
@@ -21,13 +22,10 @@ function* withOpen(
 
 function writeFile(file: unknown, data: unknown, given: unknown, usualFlag: string): Procedure {
   const { encoding, flag, mode, flush } = optionsOf(given);
-  if (typeof data !== "string" && !ArrayBuffer.isView(data)) {
-    const error = new TypeError(
-      'The "data" argument must be a string, a Buffer, a TypedArray or a DataView',
-    );
-    throw Object.assign(error, { code: "ERR_INVALID_ARG_TYPE" });
-  }
-  const bytes = typeof data === "string" ? Buffer.from(data, encoding as BufferEncoding) : data;
+  const bytes =
+    typeof data === "string"
+      ? Buffer.from(data, encoding as BufferEncoding)
+      : bytesOf(data, "data");
   return withOpen(file, flag ?? usualFlag, mode, function* (fd) {
     yield ["write", fd, bytes];
     if (flush === true) yield ["fsync", fd];
@@ -44,7 +42,9 @@ export const PROCEDURES: Readonly<Record<string, (...given: unknown[]) => Proced
     }),
   *copyFile(from, to, mode) {
     const isExclusive = (Number(mode) & fs.constants.COPYFILE_EXCL) !== 0;
-    yield* writeFile(to, yield ["readFile", from], undefined, isExclusive ? "wx" : "w");
+    const original = (yield ["readOriginal", from, to]) as Original;
+    if (original.isTarget && !isExclusive) return;
+    yield* writeFile(to, original.content, { mode: original }, isExclusive ? "wx" : "w");
   },
 };
 

@@ -1,6 +1,7 @@
-import { basename } from "node:path";
+import { basename, resolve } from "node:path";
 import type { Process } from "../runtime/index.js";
-import { changes, pathOf } from "./calls.js";
+import { pathOf } from "./arguments.js";
+import { changes } from "./calls.js";
 import { Disks } from "./disks.js";
 
 /**
@@ -14,10 +15,13 @@ export function subjectOf(owner: Process, call: string, given: readonly unknown[
     if (typeof first === "number") {
       const file = Disks.of(owner).file(owner, first, call);
       if (file === undefined) return null;
-      return file.inode === null ? "folder" : basename(file.path);
+      if (file.node.isDirectory) return "folder";
+      return file.node.isFile ? basename(file.path) : null;
     }
-    const paths = given.slice(0, /^(?:rename|link|symlink)$/.test(call) ? 2 : 1).map(pathOf);
-    return paths.map((path) => (path === pathOf(".") ? "." : basename(path))).join(" to ");
+    const paths = given
+      .slice(0, /^(?:rename|link|symlink)$/.test(call) ? 2 : 1)
+      .map((path) => resolve(pathOf(path)));
+    return paths.map((path) => (path === resolve() ? "." : basename(path))).join(" to ");
   } catch {
     // The call itself rejects these arguments, with the right error.
     return null;

@@ -67,6 +67,8 @@ export function connectSocket(
 }
 
 function receiverOf(socket: Socket, remote: Address): Receiver<Buffer> {
+  let bytesRead = 0;
+  Object.defineProperty(socket, "bytesRead", { configurable: true, get: () => bytesRead });
   return {
     connected: () => {
       if (socket.destroyed) return;
@@ -78,6 +80,7 @@ function receiverOf(socket: Socket, remote: Address): Receiver<Buffer> {
     received: (bytes) => {
       if (socket.destroyed) return;
       idleTimers.get(socket)?.refresh();
+      bytesRead += bytes.length;
       if (!socket.push(bytes)) ends.get(socket)?.setReading(false);
     },
     ended: () => {

@@ -43,6 +43,10 @@ export interface Process {
   readonly address: string;
   readonly unit: string;
   readonly pid: number;
+  /** Its working directory; null while that is Orrery's own. */
+  directory: string | null;
+  /** The bits that the modes of its new files lose. It stays 0 for Go, which applies its own. */
+  umask: number;
   readonly isAlive: boolean;
   /** The fault that has ended it at a call, if any. Its code may run on until the end of the turn, and must have no effect. */
   readonly struckBy: "kill-at-call" | "crash-at-call" | null;

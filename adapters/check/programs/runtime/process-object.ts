@@ -2,7 +2,7 @@ import fs from "node:fs";
 import os from "node:os";
 import util from "node:util";
 import { replace, type SimulatedProcess } from "./process.js";
-import { replaceValue } from "./turn.js";
+import { replaceValue, turn } from "./turn.js";
 
 const LISTENING = [
   "on",
@@ -14,10 +14,54 @@ const LISTENING = [
   "prependListener",
   "prependOnceListener",
   "listeners",
+  "rawListeners",
+  "listenerCount",
+  "eventNames",
+  "getMaxListeners",
+  "setMaxListeners",
 ];
 
 /** The properties of `process` that differ between processes. */
 export const OWN_VALUES = ["env", "argv", "pid"] as const;
+
+/** Node emits these during a turn, and the runtime's own listeners must get them. */
+const OF_NODE = /^(?:uncaughtException(?:Monitor)?|unhandledRejection|rejectionHandled|warning)$/;
+
+function installEmit(): void {
+  const real = process.emit;
+  Reflect.set(process, "emit", (event: string | symbol, ...given: unknown[]): unknown => {
+    const own = turn.process as SimulatedProcess | null;
+    return own === null || OF_NODE.test(String(event))
+      ? Reflect.apply(real, process, [event, ...given])
+      : own.events.emit(event, ...given);
+  });
+}
+
+/** `process.kill`. Signal 0 only asks whether the host has such a process. */
+function kill(own: SimulatedProcess, target: unknown, given: string | number = "SIGTERM"): true {
+  const pid = Number(target ?? Number.NaN);
+  if (!Number.isInteger(pid))
+    throw Object.assign(new TypeError('The "pid" argument must be of type number'), {
+      code: "ERR_INVALID_ARG_TYPE",
+    });
+  const signal = Object.entries(os.constants.signals).find((names) => names.includes(given))?.[0];
+  if (signal === undefined && given !== 0)
+    throw Object.assign(new TypeError(`Unknown signal: ${given}`), { code: "ERR_UNKNOWN_SIGNAL" });
+  // systemd gives each service a process group, which 0 and negative numbers name.
+  const id = Math.abs(pid) || own.pid;
+  if (id !== own.pid && id !== 1 && !own.run.simulation.hosts[own.node]?.daemons.has(id)) {
+    throw Object.assign(new Error("kill ESRCH"), {
+      errno: -os.constants.errno.ESRCH,
+      code: "ESRCH",
+      syscall: "kill",
+    });
+  }
+  if (signal === undefined) return true;
+  if (id !== own.pid) throw own.refuse("process.kill of another process");
+  if (signal === "SIGKILL") own.end({ reason: "signal", signal });
+  else own.enter(() => own.signal(signal));
+  return true;
+}
 
 /** Makes `process` describe and control the process whose turn it is. */
 export function installProcess(): void {
@@ -54,19 +98,9 @@ export function installProcess(): void {
     },
     () => true,
   );
-  replace(
-    process,
-    "kill",
-    (own, pid: number, given: string | number = "SIGTERM") => {
-      if (pid !== own.pid) throw own.refuse("process.kill of another process");
-      const signals = Object.entries(os.constants.signals);
-      const signal = signals.find((names) => names.includes(given))?.[0];
-      if (signal === "SIGKILL") own.end({ reason: "signal", signal });
-      else if (signal !== undefined) own.enter(() => own.signal(signal));
-      return true;
-    },
-    () => true,
-  );
+  replace(process, "kill", kill, () => true);
+  installEmit();
+  replaceValue(process, "ppid", () => 1);
   replace(process, "loadEnvFile", ({ env }, path: fs.PathLike = ".env") => {
     const found = util.parseEnv(fs.readFileSync(path, "utf8"));
     for (const [name, value] of Object.entries(found)) env[name] ??= value;

@@ -73,6 +73,8 @@ export class SimulatedProcess implements Process {
   readonly unfinished = { out: "", err: "" };
   env: Record<string, string | undefined>;
   exitCode: number | undefined;
+  directory: string | null = null;
+  umask = 0;
   isAlive = true;
   struckBy: Process["struckBy"] = null;
   /** How many times longer than usual its turns may take. */

@@ -62,6 +62,27 @@ const STEPS = [
     fs.closeSync(fd);
     fs.readSync(fd, Buffer.alloc(1));
   },
+  () => [process.umask(0o027) >= 0, process.chdir(at("to-x")), process.cwd().endsWith("/x")],
+  () => [fs.mkdirSync("p/q", { recursive: true }).endsWith("p"), fs.statSync(at("x/p")).mode],
+  () => [fs.symlinkSync("../kept", "up"), read("to-x/up"), fs.statSync("up") instanceof fs.Stats],
+  () => process.chdir("f"),
+  () => fsp.rename("none", "f").catch((error) => [error.message, error.path, error.dest]),
+  () => fsp.opendir("none").catch((error) => error.syscall),
+  () => [fs.writeFileSync("/dev/null", "x"), fs.readFileSync("/dev/null", "utf8")],
+  () => fsp.writeFile("f", "x", { signal: AbortSignal.abort() }),
+  async () => text(fs.createReadStream(null, { fd: await fsp.open("f") })),
+  async () => {
+    const file = await fsp.open("f", "a");
+    await Promise.all([file.writeFile("x"), file.close()]);
+    return [read("x/f"), await file.stat().catch((error) => error.code)];
+  },
+  () => [
+    process.once("own", () => {}).listenerCount("own"),
+    process.emit("own"),
+    process.emit("own"),
+  ],
+  () => process.kill(process.pid, 0),
+  () => process.kill(2 ** 30, 0),
 ];
 
 for (const step of STEPS) {

@@ -1,0 +1,73 @@
+import fs from "node:fs";
+import { outside, type Process } from "../runtime/index.js";
+import { fileError } from "./errors.js";
+import type { FileData } from "./file-data.js";
+import type { FileNode } from "./file-node.js";
+
+const { O_APPEND, O_NONBLOCK, O_RDWR, O_WRONLY } = fs.constants;
+
+/** What a descriptor stands for. */
+export class OpenFile {
+  /** Whether its opening has emptied a file that existed. */
+  replaces = false;
+  #position = 0;
+  /** Reads the real file until the host has a copy. */
+  readonly #realFd: number = -1;
+
+  /** @param path - the name under which it was opened */
+  constructor(
+    readonly owner: Process,
+    readonly path: string,
+    readonly node: FileNode,
+    readonly flags: number,
+  ) {
+    const { real, data, isDirectory } = node;
+    if (real !== null && data === null && !isDirectory && !(flags & O_WRONLY))
+      this.#realFd = outside(() => fs.openSync(real.path, flags & O_NONBLOCK));
+  }
+
+  /** Null unless it is a regular file that the host has made or copied. */
+  get inode(): FileData | null {
+    return this.node.data;
+  }
+
+  get canWrite(): boolean {
+    return (this.flags & (O_WRONLY | O_RDWR)) !== 0;
+  }
+
+  read(into: Buffer, position: number | null): number {
+    const { data, isDirectory, isFile } = this.node;
+    if (this.flags & O_WRONLY) throw fileError("EBADF", "read");
+    if (isDirectory) throw fileError("EISDIR", "read");
+    const at = position ?? this.#position;
+    const count =
+      data?.view.subarray(at).copy(into) ??
+      outside(() => fs.readSync(this.#realFd, into, 0, into.length, isFile ? at : null));
+    if (position === null) this.#position += count;
+    return count;
+  }
+
+  /** Reads up to the end, which the size of a file in `/proc` does not tell. */
+  readRest(): Buffer {
+    const pieces: Buffer[] = [];
+    for (;;) {
+      const piece = Buffer.allocUnsafe(Math.max(this.node.size - this.#position, 1_024));
+      const count = this.read(piece, null);
+      if (count === 0) return Buffer.concat(pieces);
+      pieces.push(piece.subarray(0, count));
+    }
+  }
+
+  /** Only `Disk` may call it. With `O_APPEND`, Linux ignores the position: see pwrite(2). */
+  write(bytes: Buffer, position: number | null): void {
+    if (bytes.length === 0) return;
+    const at = this.flags & O_APPEND ? this.node.size : (position ?? this.#position);
+    this.inode?.write(bytes, at);
+    this.node.touch();
+    if (position === null) this.#position = at + bytes.length;
+  }
+
+  close(): void {
+    if (this.#realFd >= 0) outside(() => fs.closeSync(this.#realFd));
+  }
+}

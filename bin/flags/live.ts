@@ -1,15 +1,29 @@
 import { type Command, Option } from "commander";
 import type { Credentials, TlsFiles } from "../../adapters/clients/etcd/index.js";
 import { FileTooLarge, readInput } from "../../adapters/files/input/index.js";
-import type { Diagnostic, Micros } from "../../core/kernel/index.js";
+import type { Diagnostic, Micros, Parsed } from "../../core/kernel/index.js";
 import { readDuration } from "../../sim/scenario/index.js";
 import { diagnosticText } from "../terminal/diagnostic.js";
 
 /** An invalid option or file of the user. {@link guarded} prints its message and ends the command with 2. */
 export class FlagError extends Error {
-  constructor(readonly diagnostic: Diagnostic) {
-    super(diagnosticText(diagnostic));
+  constructor(
+    readonly diagnostic: Diagnostic,
+    ...more: readonly Diagnostic[]
+  ) {
+    super([diagnostic, ...more].map((each) => diagnosticText(each)).join("\n"));
   }
+}
+
+/** Returns the value and prints its warnings, for a command that has work left after a refusal. @throws FlagError */
+export function acceptOrThrow<T>(parsed: Parsed<T>): T {
+  if (parsed.ok) {
+    for (const warning of parsed.warnings) console.error(diagnosticText(warning));
+    return parsed.value;
+  }
+  const [first, ...more] = parsed.diagnostics;
+  if (first === undefined) throw new Error("refused without a reason");
+  throw new FlagError(first, ...more);
 }
 
 /** Refuses an option's value. @throws FlagError */

@@ -71,3 +71,4 @@ export {
 export { steeringOf } from "./steer.js";
 export { spareSlot } from "./steps.js";
 export { waveOf, wavesStart } from "./turn.js";
+export { isLoginError, NOT_JUDGED } from "./unconfirmed.js";

@@ -3,6 +3,7 @@ import { isNewer } from "../policy/index.js";
 import { bootedSlot, type HostStatus } from "../status/index.js";
 import { fence, sawClaim } from "./claims.js";
 import type { ChangeResult, HostLook, Note } from "./events.js";
+import { follows } from "./revision.js";
 import {
   type Context,
   failureOf,
@@ -14,6 +15,7 @@ import {
 } from "./state.js";
 import { tellFailure } from "./steps.js";
 import type { Tracked } from "./tracked.js";
+import { explainGuard, isLoginError } from "./unconfirmed.js";
 import { verdictAnswered } from "./verdict.js";
 import { isWatched, sawStrayBoot } from "./watch.js";
 
@@ -22,22 +24,30 @@ const BYSTANDER_POLL: Micros = 30 * SECOND;
 
 export function looked(context: Context, host: Tracked, { reading, claim, note }: HostLook): void {
   const { state, now } = context;
+  const explains = follows(state.config, "explains-unconfirmed");
   host.pending = null;
   host.checkup.checked = 0;
   host.checkup.problem = null;
   if (reading.status === null || reading.status.phase === "stopping") {
-    const error = reading.status === null ? reading.error : "it is shutting down";
+    const latest = reading.status === null ? reading.error : "it is shutting down";
+    const isRebooting = host.update.leftBoot === host.status?.bootId;
+    // The reboot by the guard unit brings errors of its own, which would hide the cause.
+    const loginError =
+      explains && isOpen(host.note)
+        ? [latest, host.silence?.error ?? ""].find(isLoginError)
+        : undefined;
+    const error = loginError ?? latest;
     // The other answers have aged while this one was awaited.
     if (host.silence === null) for (const other of [state, ...state.hosts]) other.survey = null;
     host.silence = { since: host.askedAt, waited: host.waiting, ...host.silence, error };
     if (now - host.silence.since >= TRANSIENT) host.trial.healthySince = null;
     const matters = !isObserved(state, host) || isWatched(state, host) || host.status?.etcd != null;
-    const isRebooting = host.update.leftBoot === host.status?.bootId;
-    if (isRebooting) wait(context, host, "reboot", "");
+    if (isRebooting) wait(context, host, "reboot", loginError ?? "");
     else wait(context, host, "answer", error, matters ? undefined : BYSTANDER_POLL);
     host.checkup.isRunning ||= isWatched(state, host);
   } else {
     const { status } = reading;
+    const before = { status: host.status, note: host.note, silence: host.silence };
     sawClaim(context, host, claim);
     if (host.silence !== null) host.waiting = host.silence.waited;
     if (host.status?.bootId !== status.bootId) {
@@ -75,7 +85,12 @@ export function looked(context: Context, host: Tracked, { reading, claim, note }
     host.note = note;
     const failure = failureOf(state, host);
     if (failure !== null && host.soak.lateFailure === null) {
-      tellFailure(context, host, state.config.version, failure);
+      tellFailure(
+        context,
+        host,
+        state.config.version,
+        explains ? explainGuard(failure, before) : failure,
+      );
     }
     // The first look says which hosts are done. On the way back, it also says which are in need.
     if (host.lookNo === 0)

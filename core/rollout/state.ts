@@ -11,6 +11,7 @@ import type {
   WaitReason,
 } from "./events.js";
 import type { Survey, Tracked } from "./tracked.js";
+import { withExplanation } from "./unconfirmed.js";
 
 /** A host that doesn't answer for less than this has probably only lost a request. */
 export const TRANSIENT: Micros = 30 * SECOND;
@@ -127,7 +128,8 @@ export function failureOf(state: DriverState, host: Tracked): HostUpdateFailure 
   if (note.phase === "confirmed" && status !== null && hasFallenBack(status, note)) {
     return { cause: "fell-back", detail: `it was done, but runs ${status.version} again` };
   }
-  return note.failure ?? lateFailureIn(note) ?? host.update.failure;
+  if (note.failure !== null) return withExplanation(host, note.failure);
+  return lateFailureIn(note) ?? host.update.failure;
 }
 
 /** The failure of a host that was done, as its note has it. */

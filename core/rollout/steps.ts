@@ -11,6 +11,7 @@ import { follows } from "./revision.js";
 import { type Context, isJudged, isPaused, TRANSIENT, wait, windDown } from "./state.js";
 import type { Symptom, Tracked } from "./tracked.js";
 import { rolloutStart } from "./turn.js";
+import { withExplanation } from "./unconfirmed.js";
 
 const BOOTING: Symptom = { detail: "it is still booting", isOwn: true };
 
@@ -314,7 +315,10 @@ function goBack(subject: Subject, note: Note, failure: HostUpdateFailure): void 
     if (symptom === "awaited") return;
     const free = symptom === null ? uncordoned(subject, note) : null;
     if (symptom !== null) wait(subject, host, "node", symptom.detail);
-    else if (free !== null) change(subject, stayOn(note), note, { ...free, phase: "failed" });
+    else if (free !== null) {
+      const failed: Note = { ...free, phase: "failed", failure: withExplanation(host, failure) };
+      change(subject, stayOn(note), note, failed);
+    }
   } else if (note.phase === "rebooting-back" && status.bootId !== note.bootId) {
     const detail = `${failure.detail}; its old slot did not boot either`;
     leave(subject, note, { ...failure, detail });

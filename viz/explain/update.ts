@@ -167,6 +167,22 @@ function rollback(inquiry: Inquiry, host: HostView): Explanation | null {
     );
   }
   const reason = down?.fields.reason ?? "";
+  // The release may have booted without answering the driver.
+  const failed = inquiry.lastAnywhere(
+    ["rollout.failed"],
+    ({ fields, seq }) => fields.host === host.name && seq > installed.seq,
+  );
+  if (reason !== "panic" && failed?.fields.cause === "unhealthy") {
+    const next = "The release is not tried again there without --retry.";
+    return inquiry.explain(
+      says`still ${RUNS} ${host.version}`,
+      failed.fields.detail,
+      next,
+      installed,
+      down,
+      up,
+    );
+  }
   const why = reason === "panic" ? `${tried} panicked` : `${tried} didn't boot`;
   return inquiry.explain(
     says`still ${RUNS} ${host.version}`,

@@ -5,4 +5,5 @@
  */
 export { type RunningDriver, rolloutSource } from "./page-source.js";
 export { ROLLOUT_PROGRAM, runRollout } from "./run.js";
-export { postHalt } from "./webhook.js";
+export { Stalls } from "./stalls.js";
+export { endNotice, errorNotice, type Notice, postNotice, stallNotice } from "./webhook.js";

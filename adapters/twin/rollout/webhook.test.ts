@@ -4,7 +4,7 @@ import type { AddressInfo } from "node:net";
 import { json } from "node:stream/consumers";
 import { expect, onTestFinished, test } from "vitest";
 import type { RolloutEnded } from "../../../core/rollout/index.js";
-import { postHalt } from "./webhook.js";
+import { endNotice, errorNotice, postNotice, stallNotice } from "./webhook.js";
 
 const ROLLOUT = {
   outcome: "halted",
@@ -35,7 +35,7 @@ async function webhook(...statuses: number[]) {
 
 test("a halt is posted once, with its fields and a sentence that is safe for a chat", async () => {
   const { posts, url } = await webhook();
-  expect(await postHalt(url, ENDED, 1)).toBe("");
+  expect(await postNotice(url, endNotice(ENDED), 1)).toBe("");
   const body = {
     event: "rollout-halted",
     created_ts: expect.stringMatching(/^\d{4}-.*Z$/),
@@ -47,14 +47,28 @@ test("a halt is posted once, with its fields and a sentence that is safe for a c
 
 test("the same post is sent again after an error or a lost connection", async () => {
   const { posts, url } = await webhook(503, 0);
-  expect(await postHalt(url, ENDED, 1)).toBe("");
+  expect(await postNotice(url, endNotice(ENDED), 1)).toBe("");
   expect(posts).toEqual([posts[0], posts[0], posts[0]]);
 });
 
 test("the third failure is reported, without the secret path", async () => {
   const { posts, url } = await webhook(500, 500, 500);
-  const problem = await postHalt(url, ENDED, 1);
+  const problem = await postNotice(url, endNotice(ENDED), 1);
   expect(problem).toMatch(new RegExp(`^Cannot notify the webhook at ${url.host}: .*500`));
   expect(problem).not.toContain("secret");
   expect(posts).toHaveLength(3);
+});
+
+test("a stall names what the hosts wait for", () => {
+  const wait = { host: "a", reason: "drain", detail: "db stays" } as const;
+  expect(stallNotice("2", [{ kind: "rollout.waiting", ...wait, delay: 0 }])).toEqual({
+    event: "rollout-stalled",
+    sentence: expect.stringMatching(/of 2 has made no progress for 30.*; a waited.*db stays$/),
+    rollout: { version: "2", waiting: [wait] },
+  });
+});
+
+test("a refusal quotes a URL without its secrets", () => {
+  const { sentence } = errorNotice("refused", "2", 'found "https://me:pw@os.test/2?sig=x".');
+  expect(sentence).toBe('the rollout of 2 was refused: found "https://os.test/2"');
 });

@@ -1,6 +1,11 @@
 import { filter, interval, lastValueFrom, Subject, tap } from "rxjs";
 import { Recorder, realClock } from "../../../adapters/live/index.js";
-import { postHalt, ROLLOUT_PROGRAM, runRollout } from "../../../adapters/twin/rollout/index.js";
+import {
+  ROLLOUT_PROGRAM,
+  runRollout,
+  Stalls,
+  stallNotice,
+} from "../../../adapters/twin/rollout/index.js";
 import type { DrivenHost, DrivenNodes, Image } from "../../../adapters/twin/steps/index.js";
 import { imageName } from "../../../adapters/twin/steps/index.js";
 import {
@@ -8,10 +13,10 @@ import {
   type RolloutStimulus,
   rolloutDriver,
 } from "../../../core/rollout/index.js";
-import { printable } from "../../../core/view/index.js";
 import { openRecording, type Recording } from "../../flags/recording.js";
 import { Interruption } from "../../terminal/interruption.js";
 import { liveScreen } from "../../terminal/live-screen.js";
+import type { Notifier } from "./notifier.js";
 import type { RolloutPage } from "./page.js";
 import { HostTable } from "./screen.js";
 import { exitCodeOf, printEnd, printFact } from "./text.js";
@@ -39,7 +44,7 @@ interface Outputs {
   readonly path: string;
   readonly json: boolean;
   readonly page?: RolloutPage | null;
-  readonly webhook?: URL | undefined;
+  readonly notifier?: Notifier;
 }
 
 /** Runs the controller on real hosts. Each effect is in the log before it is carried out. Resolves to the exit code. */
@@ -47,7 +52,7 @@ export async function apply(
   hosts: readonly DrivenHost[],
   nodes: DrivenNodes | null,
   config: RolloutConfig,
-  { recording, path, json, page, webhook }: Outputs,
+  { recording, path, json, page, notifier }: Outputs,
 ): Promise<number> {
   const recorder = new Recorder(recording.sink, recording.seq, recording.at);
   const clock = realClock(recording.at);
@@ -82,12 +87,20 @@ export async function apply(
     clock,
     requests,
   });
-  const redraws = interval(REDRAW_MS).subscribe(redraw);
+  notifier?.begin();
+  const stalls = new Stalls(clock.now(), config.policy.healthyFor);
+  const warn = (problem: string): void => screen.above(() => console.error(problem));
+  const redraws = interval(REDRAW_MS).subscribe(() => {
+    const waits = stalls.take(clock.now());
+    if (waits !== null) void notifier?.post(stallNotice(config.version, waits), warn);
+    redraw();
+  });
   redraws.add(() => screen.close());
   const ended = await lastValueFrom(
     facts.pipe(
       tap({
         next(fact) {
+          stalls.saw(fact, clock.now());
           if (fact.kind !== "rollout.ended") screen.above(() => printFact(fact, json));
           redraw();
         },
@@ -101,8 +114,7 @@ export async function apply(
   );
   recorder.end();
   printEnd(ended, path, json);
-  const problem = webhook && ended.outcome === "halted" ? await postHalt(webhook, ended) : "";
-  if (problem !== "") console.error(printable(problem));
+  await notifier?.end(ended);
   interruption.finish(false);
   // From here on, a closed pipe ends the process, which must not turn a halt into a success.
   if (ended.cause !== "interrupted") process.exitCode = exitCodeOf(ended);

@@ -26,10 +26,17 @@ import {
   hostsOptions,
   readHosts,
 } from "../../flags/hosts.js";
-import { guarded, readCountFlag, readDurationFlag, readUrl, refuse } from "../../flags/live.js";
-import { accept } from "../../flags/scenario.js";
+import {
+  acceptOrThrow,
+  guarded,
+  readCountFlag,
+  readDurationFlag,
+  readUrl,
+  refuse,
+} from "../../flags/live.js";
 import { isSimulated } from "../../flags/simulate.js";
 import { type WebFlags, webOptions } from "../../flags/web.js";
+import { isSample } from "../../input/samples.js";
 import { declareOutputs } from "../../output/index.js";
 import { EXIT } from "../../terminal/exit.js";
 import { LOSS_CODES } from "../../terminal/interruption.js";
@@ -39,6 +46,7 @@ import { enforce, printChecklist, readAccepted } from "./checklist.js";
 import { forecastDrains } from "./drains.js";
 import { readDurations } from "./durations.js";
 import { pinImage, readImage } from "./image.js";
+import { Notifier } from "./notifier.js";
 import { openPage, type RolloutPage } from "./page.js";
 import { readSaved, saveRehearsal } from "./saved.js";
 import { rehearseLive } from "./screen.js";
@@ -118,7 +126,9 @@ export function rolloutCommand(): Command {
     .option("--rehearsed <file>", "refuse unless hosts, image and policy are as saved there")
     .option("--state-dir <path>", "folder on the hosts that all slots share (default: found there)")
     .addOption(
-      new Option("--webhook <url>", "post to this URL if --apply halts").env("ORRERY_WEBHOOK"),
+      new Option("--webhook <url>", "post to this URL when --apply ends or stalls").env(
+        "ORRERY_WEBHOOK",
+      ),
     )
     .option("--json", "print lines of JSON: the steps, then each fact");
   return hostsOptions(
@@ -153,10 +163,17 @@ Examples:
   orrery rollout --hosts debian.txt --apply --web
   orrery rollout --hosts nodes.json --context prod --policy careful.yaml`,
     )
-    .action((flags: RolloutFlags) => guarded(() => rollout(flags, command)));
+    .action((flags: RolloutFlags) => guarded(() => notifying(flags, command)));
 }
 
-async function rollout(flags: RolloutFlags, command: Command): Promise<number> {
+function notifying(flags: RolloutFlags, command: Command): Promise<number> {
+  const webhook = readUrl("--webhook", flags.webhook);
+  const isReal = flags.apply && flags.simulate === undefined && !isSample(flags.hosts);
+  const notifier = new Notifier(isReal ? webhook : undefined);
+  return notifier.around(flags.to ?? "", () => rollout(flags, command, notifier));
+}
+
+async function rollout(flags: RolloutFlags, command: Command, notifier: Notifier): Promise<number> {
   const { to = "", stateDir = null, json = false, context, back, allowDowngrade } = flags;
   if (flags.to !== undefined && !/^\w[\w.+~:-]*(?:@sha256:[0-9a-f]{12})?$/.test(to)) {
     const advice = "Write it as orrery status shows versions";
@@ -169,7 +186,6 @@ async function rollout(flags: RolloutFlags, command: Command): Promise<number> {
   }
   checkBack(flags);
   checkContext(context);
-  const webhook = readUrl("--webhook", flags.webhook);
   const accepted = readAccepted(flags.accept);
   const simulates = isSimulated(flags);
   const list = readHosts(flags, undefined, simulates);
@@ -281,7 +297,7 @@ async function rollout(flags: RolloutFlags, command: Command): Promise<number> {
       const rehearsed = isDue && hasAnswered && !back ? seen : config.rehearsed;
       const nodes = context === undefined ? null : new DrivenNodes(kubectlFor(context), drain);
       if (flags.web) page = await openPage(config, rehearsal, flags);
-      const outputs = { recording, path: flags.out, json, page, webhook };
+      const outputs = { recording, path: flags.out, json, page, notifier };
       return await apply(hosts, nodes, { ...config, rehearsed }, outputs);
     }
     if (steps.ended !== null) printEnd(steps.ended, null, json);
@@ -298,9 +314,9 @@ async function rollout(flags: RolloutFlags, command: Command): Promise<number> {
 }
 
 function readPolicy(path: string | undefined, { all: hosts, hosts: own }: Hosts, drains: boolean) {
-  const text = path === undefined ? "" : accept(readText(path, "a policy file"));
+  const text = path === undefined ? "" : acceptOrThrow(readText(path, "a policy file"));
   return {
-    ...accept(
+    ...acceptOrThrow(
       parseDriverPolicy(text, path ?? "", {
         hosts,
         limit: own.length,

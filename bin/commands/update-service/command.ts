@@ -72,7 +72,7 @@ export function updateServiceCommand(): Command {
       [],
     )
     .addOption(
-      new Option("--webhook <url>", "post to this URL when a rollout halts or stalls").env(
+      new Option("--webhook <url>", "post to this URL when a rollout halts, stalls or resumes").env(
         "ORRERY_WEBHOOK",
       ),
     )

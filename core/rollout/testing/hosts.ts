@@ -38,6 +38,8 @@ export class FakeHost {
   /** The result of each claim, if it is not to succeed. */
   claimResult: ChangeResult | null = null;
   isUp = true;
+  /** Why a look fails while it is not up. */
+  error = "no route";
   isChanging = false;
   role: MemberStatus["role"] | null = "follower";
   claim: Claim | null = null;
@@ -223,7 +225,7 @@ export class FakeHosts {
       const { isUp, claim, note } = host;
       if (effect.kind === "look") {
         const silent = {
-          reading: { name, status: null, error: "no route" },
+          reading: { name, status: null, error: host.error },
           claim: null,
           note: null,
         };

@@ -82,7 +82,7 @@ export const ROLLOUT: Rows<"rollout"> = {
     sentence: ({ text, number }) =>
       `${text("host") || "the next host"} ${waitedText(text("reason"))}` +
       (number("delay") > 0 ? ` (${formatDuration(number("delay"))})` : because(text("detail"))),
-    isMinor: ({ text }) => text("reason") === "reboot",
+    isMinor: ({ text }) => text("reason") === "reboot" && text("detail") === "",
   },
   "rollout.node": {
     about: "The driver has cordoned, drained or uncordoned the node of a host, or evicted a pod",

@@ -227,7 +227,7 @@ export const SHAPES = {
   },
   "rollout.booted": { host: text },
   "rollout.ended": { hosts: text, outcome: text, version: text },
-  "rollout.failed": { host: text },
+  "rollout.failed": { host: text, cause: text, detail: text },
   "rollout.returned": { host: text },
   "rollout.started": { hosts: text, version: text },
   "rollout.steered": { action: text, author: text, version: text },

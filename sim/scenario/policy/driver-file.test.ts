@@ -20,6 +20,22 @@ test("an empty policy is the default", () => {
   expect(parse("")).toEqual({ ...DEFAULT_DRIVER_POLICY, period: MINUTE });
 });
 
+test.each([
+  ["", "p.yaml", 1],
+  ["# nothing\n---\n", "p.yaml", 1],
+  ["{}", "p.yaml", 0],
+  ["", "", 0],
+])("the policy %j in the file %j gets %i warnings from each reader", (text, file, count) => {
+  const warnings = Array(count).fill({ found: "an empty policy", position: { file } });
+  expect(parseDriverPolicy(text, file, { hosts, start: 0 })).toMatchObject({ warnings });
+  expect(parsePolicyFile(text, file)).toMatchObject({ warnings });
+});
+
+test("a CR ends a comment, and counts as a line", () => {
+  expect(parse("# careful\rreboot:\r  max_reboots: 2\r")).toMatchObject({ maxReboots: 2 });
+  expect(parse("# careful\rrebot: {}\r")).toContain("p.yaml:2:1");
+});
+
 test("one file serves a plan and a rollout, with any line ends", () => {
   const text = `update: { waves: [{ at: 1h, share: 10% }], halt: { rate: 50% } }
 reboot:

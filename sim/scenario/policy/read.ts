@@ -20,7 +20,23 @@ export interface Objection {
   readonly clause: Clause;
 }
 
-/** Reads the keys of a policy file. `resolve` gives them their meaning for a plan or for a driver. */
+/** A failed `render > policy.yaml` leaves such a file. */
+function emptyWarning(file: string): Diagnostic {
+  return {
+    code: "E_SCENARIO_VALUE",
+    severity: "warning",
+    position: { file, line: 1, column: 1 },
+    found: "an empty policy",
+    expected: "rules such as waves and health gates",
+    advice: "Only the defaults apply. If you mean that, write {} into the file.",
+  };
+}
+
+/**
+ * Reads the keys of a policy file. `resolve` gives them their meaning for a plan or for a driver.
+ *
+ * @param file - "" if the user has named none
+ */
 export function readPolicy<Policy>(
   text: string,
   file: string,
@@ -28,15 +44,17 @@ export function readPolicy<Policy>(
 ): Parsed<Policy> {
   const checked = checkText(text, file);
   if (!checked.ok) return checked;
-  const source = new SourceDocument(text, file);
-  const values = source.values() ?? {};
+  // In YAML a lone CR ends a line, but the library lets a comment run on over it.
+  const source = new SourceDocument(text.replace(/\r(?!\n)/g, "\n"), file);
+  const content = source.values();
+  const values = content ?? {};
   if (source.problems.length > 0) return { ok: false, diagnostics: source.problems };
   const parsed = policySchema.safeParse(values);
   if (!parsed.success) {
     reportIssues(source, values, parsed.error.issues);
     return { ok: false, diagnostics: source.problems };
   }
-  const warnings: Diagnostic[] = [];
+  const warnings = content == null && file !== "" ? [emptyWarning(file)] : [];
   const value = resolve({ source, written: parsed.data, values }, warnings);
   if (source.problems.length > 0) return { ok: false, diagnostics: source.problems };
   return { ok: true, value, warnings };

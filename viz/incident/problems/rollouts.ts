@@ -1,4 +1,4 @@
-import { NOT_RETURNED } from "../../../core/rollout/index.js";
+import { isLoginError, NOT_JUDGED, NOT_RETURNED } from "../../../core/rollout/index.js";
 import { textOf } from "../../../core/view/index.js";
 import {
   factAt,
@@ -100,6 +100,13 @@ const ENDINGS: readonly (readonly [
   ],
   ["wrong-version", /^/, "wrong-image", "on HOST, DETAIL"],
   ["fell-back", /^/, "bad-release", "it did not boot on HOST, which fell back to its old slot"],
+  [
+    "unhealthy",
+    { test: (detail) => detail.includes(NOT_JUDGED) },
+    "rollout-interrupted",
+    "on HOST, DETAIL",
+  ],
+  ["unhealthy", /^no driver confirmed/, "bad-release", "on HOST, DETAIL"],
   ["unhealthy", /^/, "bad-release", "HOST was not healthy after its reboot: DETAIL"],
   ["failed-late", /^/, "bad-release", "HOST was done, and then not healthy any more: DETAIL"],
   ["hook", /^/, "rollout-blocked", "for HOST, DETAIL"],
@@ -108,6 +115,12 @@ const ENDINGS: readonly (readonly [
   ["no-kept-slot", /^/, "rollout-blocked", "HOST could not go back, because DETAIL"],
   ["taken-back", /^/, "rollout-interrupted", "on HOST, DETAIL"],
   ["step-failed", /^/, "update-step-failed", "on HOST, DETAIL"],
+  [
+    "silent",
+    { test: (detail) => isLoginError(NOT_RETURNED.read(detail)?.error ?? "") },
+    "bad-release",
+    "HOST allowed no login (DETAIL)",
+  ],
   [
     "silent",
     { test: (detail) => NOT_RETURNED.read(detail) !== null },
@@ -143,7 +156,11 @@ export const byEndOfRollout: Rule = (timeline, question) => {
   const failed = shown.findLast((fact) => fact.kind === "rollout.failed") ?? ended;
   const isBack = kind === "bad-release" && shown.some((fact) => fact.kind === "rollout.returned");
   const next = `read \`journalctl -b -1\` or the console of ${host}, then roll out a repaired release`;
-  const root = { ...rootCause(kind, question.hosts, failed), ...(isBack && { next }) };
+  const root = {
+    ...rootCause(kind, question.hosts, failed),
+    ...(isBack && { next }),
+    ...(detail.includes(NOT_JUDGED) && { next: "run the same rollout again with --retry" }),
+  };
   const own = { who: [], text, facts: shown, cause: root };
   if (cause !== "silent" && cause !== "install-interrupted") return own;
   // A run also shows what the driver could not see.

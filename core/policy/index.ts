@@ -11,7 +11,7 @@
  * ```
  */
 export { type HaltCause, type HaltRules, haltCause } from "./halt.js";
-export { type Group, type Policy, quorumOf, type Throttle, type Wave } from "./policy.js";
+export { ALL, type Group, type Policy, quorumOf, type Throttle, type Wave } from "./policy.js";
 export { byVersion, isNewer, needsUpdate, relationOf } from "./version.js";
 export { type Seat, type Turn, WaveSchedule } from "./waves.js";
 export {

@@ -52,7 +52,7 @@ export type {
   WaitReason,
 } from "./events.js";
 export { answerFromModel, POD_STAYS, unansweredNode } from "./node-model.js";
-export { type Preview, preview } from "./preview.js";
+export { afterFirstLook, type Preview, preview } from "./preview.js";
 export { nextProbeAfter } from "./probes.js";
 export { type Place, queueOf } from "./queue.js";
 export { fingerprint } from "./refusal.js";
@@ -70,5 +70,6 @@ export {
 } from "./state.js";
 export { steeringOf } from "./steer.js";
 export { spareSlot } from "./steps.js";
+export { type Timetable, timetableOf } from "./timetable.js";
 export { waveOf, wavesStart } from "./turn.js";
 export { isLoginError, NOT_JUDGED } from "./unconfirmed.js";

@@ -5,6 +5,7 @@ import { rolloutDriver } from "./driver.js";
 import type { HostLook, RolloutEnded, RolloutFact, RolloutStimulus } from "./events.js";
 import { queueOf } from "./queue.js";
 import {
+  type DriverState,
   failureOf,
   type HostProgress,
   isObserved,
@@ -32,8 +33,23 @@ export interface Preview {
 
 const ORDER: readonly HostProgress[] = ["done", "failed", "unknown", "updating", "todo", "left"];
 
+/** Shows the controller one look at each host, and carries out none of its effects. */
+export function afterFirstLook(
+  looks: readonly HostLook[],
+  config: RolloutConfig,
+): { readonly state: DriverState; readonly facts: readonly RolloutFact[] } {
+  // The checklist of the command asks the gates.
+  const state = rolloutDriver.create({ ...config, policy: { ...config.policy, gates: [] } });
+  const facts: RolloutFact[] = [];
+  const stimuli = looks.map((look): RolloutStimulus => ({ kind: "looked", ...look }));
+  for (const stimulus of [{ kind: "start" } as const, ...stimuli]) {
+    rolloutDriver.step(state, stimulus, 0, { facts, effects: [] });
+  }
+  return { state, facts };
+}
+
 /**
- * Shows the controller one look at each host, and carries out none of its effects.
+ * What the controller would do after one look at each host.
  *
  * @param drained - the hosts that are nodes of Kubernetes
  */
@@ -42,13 +58,7 @@ export function preview(
   config: RolloutConfig,
   drained: readonly string[] = [],
 ): Preview {
-  // The checklist of the command asks the gates.
-  const state = rolloutDriver.create({ ...config, policy: { ...config.policy, gates: [] } });
-  const facts: RolloutFact[] = [];
-  const stimuli = looks.map((look): RolloutStimulus => ({ kind: "looked", ...look }));
-  for (const stimulus of [{ kind: "start" } as const, ...stimuli]) {
-    rolloutDriver.step(state, stimulus, 0, { facts, effects: [] });
-  }
+  const { state, facts } = afterFirstLook(looks, config);
   const stepsOf = (host: Tracked): string => {
     const { status, note } = host;
     const standing = standingOf(state, host);

@@ -70,6 +70,8 @@ export interface RunResult {
   readonly updated: number;
   /** When each of them was done. */
   readonly doneAt: readonly Micros[];
+  /** Their mean time from the first step until then; null if there are none. */
+  readonly hostTook: Micros | null;
   /** What became of the hosts that were begun and not updated. */
   readonly fate: "old-slot" | "new-slot" | "down" | null;
   readonly hasKeptQuorum: boolean;
@@ -121,6 +123,8 @@ export class RehearsalModel {
     const scenario = this.scenarioFor(trial);
     const facts: (RolloutFact & { readonly at: Micros })[] = [];
     const doneAt: Micros[] = [];
+    const beganAt = new Map<string, Micros>();
+    let hostsTook = 0;
     let hasKeptQuorum = true;
     let simulation: Simulation | null = null;
     const record = ({ kind, data, at }: LogRecord): void => {
@@ -131,7 +135,12 @@ export class RehearsalModel {
         this.#cutPower(simulation, simulation.nodeNamed(fact.host), trial.pace);
       }
       facts.push(fact);
-      if (kind === "rollout.updated") doneAt.push(at + simulation.operator.drivers.skipped);
+      const now = at + simulation.operator.drivers.skipped;
+      if (fact.kind === "rollout.step" && !beganAt.has(fact.host)) beganAt.set(fact.host, now);
+      if (fact.kind === "rollout.updated") {
+        doneAt.push(now);
+        hostsTook += now - (beganAt.get(fact.host) ?? 0);
+      }
       if (kind === "rollout.ended") simulation.stop();
     };
     const observer = { record, skipsHosts: true };
@@ -146,6 +155,7 @@ export class RehearsalModel {
       ...this.#resultOf(simulation, facts),
       pace: trial.pace,
       doneAt,
+      hostTook: doneAt.length === 0 ? null : Math.round(hostsTook / doneAt.length),
       isCutShort,
       hasKeptQuorum,
     };

@@ -37,6 +37,21 @@ export interface CaseResult {
   readonly violations: readonly string[];
 }
 
+/** The cases are about so many `hosts` `of` all. */
+export interface Sampled {
+  readonly hosts: number;
+  readonly of: number;
+  /** How many of all hosts need the release, and how many of those are in no wave. */
+  readonly waiting: number;
+  readonly unseated: number;
+  /** A run that begins so many hosts has used up the sample, and might begin more among all hosts. */
+  readonly exactBelow: number;
+  /** The wave that begins next, and its part in the sample; null if no other follows. */
+  readonly firstWave: { readonly hosts: number; readonly of: number } | null;
+  /** The course of a good release for all hosts, with every wait. It is calculated, not simulated. */
+  readonly course: readonly Range[];
+}
+
 /** The result of `rehearse`. It is plain JSON. */
 export interface Rehearsal {
   /** "" if hosts are only rebooted. */
@@ -45,8 +60,8 @@ export interface Rehearsal {
   readonly refusal: RolloutEnded | null;
   /** Why the hosts could not be modelled; "" if they could. */
   readonly problem: string;
-  /** Null if all hosts were simulated. Otherwise the cases are about so many `of` all hosts, of which `waiting` need the release. */
-  readonly sample: { readonly hosts: number; readonly of: number; readonly waiting: number } | null;
+  /** Null if all hosts were simulated. */
+  readonly sample: Sampled | null;
   readonly hasEtcd: boolean;
   readonly leaders: readonly string[];
   readonly durations: Durations;

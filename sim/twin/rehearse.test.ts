@@ -71,7 +71,7 @@ test("the wait for a window and a wave counts, without being simulated", () => {
   );
   // From Thursday to the Saturday after next.
   expect(Math.round((rehearsal.cases[0]?.took?.high ?? 0) / HOUR)).toBe(9 * 24);
-  const { running } = bandOf(rehearsal, policy) as ForecastBand;
+  const { running } = bandOf(rehearsal) as ForecastBand;
   const days = [0, 1, 50, 51, 100].map((percent) => (running[percent]?.middle ?? NaN) / DAY);
   expect(days.map(Math.round)).toEqual([0, 2, 2, 9, 9]);
 });
@@ -117,9 +117,8 @@ test("of many hosts a sample is rehearsed, and the answer says so", () => {
     budgetMs: 600_000,
   });
   const { lines, cases } = rehearsal;
-  expect(bandOf(rehearsal, policy)).toMatchObject({ hosts: 600 });
-  expect(bandOf(rehearsal, { ...policy, maxPerPeriod: 1 })).toContain("too short");
-  expect(lines[0]).toMatch(/^600 hosts in roughly .*, without waits/);
+  expect(bandOf(rehearsal)).toMatchObject({ hosts: 600 });
+  expect(lines[0]).toMatch(/^600 hosts in roughly \d/);
   expect(lines[1]).toContain("only 6 of the 600 hosts");
   expect(cases[1]?.hosts).toEqual({ low: 1, high: 1 });
 });
@@ -128,7 +127,7 @@ test.each([
   ["a gate and a soak", true, HOUR, 2, "halts the rollout after 1 host"],
   ["no soak", true, undefined, 2, "reaches 2 hosts unnoticed"],
   ["no gate", false, HOUR, 2, "reaches 2 hosts unnoticed"],
-  ["a gate, a soak and many hosts", true, HOUR, 40, "halts the rollout in its first wave"],
+  ["a gate, a soak and many hosts", true, HOUR, 40, "halts the rollout after 1 host"],
   ["no soak and many hosts", true, undefined, 40, "is not kept to a first wave"],
 ])("a service that fails late is rehearsed with %s", (_, hasGate, soak, count, outcome) => {
   const looks = looksOf(Array.from({ length: count }, (_, n) => raucHost(n + 4)));

@@ -1,5 +1,5 @@
 import type { Micros } from "../../core/kernel/index.js";
-import { type HostLook, preview, type RolloutConfig } from "../../core/rollout/index.js";
+import { afterFirstLook, type HostLook, type RolloutConfig } from "../../core/rollout/index.js";
 import { type KnownDurations, withAssumptions } from "./durations.js";
 import type { CaseResult, Rehearsal } from "./rehearsal.js";
 import {
@@ -8,7 +8,7 @@ import {
   type RehearsalRun,
   type RunResult,
 } from "./rehearsal-run.js";
-import { sampleOf } from "./sample.js";
+import { courseOfAll, sampleOf } from "./sample.js";
 import { rehearsalLines } from "./sentences.js";
 
 /** Options of `rehearse`. */
@@ -45,31 +45,35 @@ export function rehearse(
   );
   const hasEtcd = looks.some(({ reading }) => reading.status?.etcd != null);
   // The model lacks some reasons to refuse, such as agents, so the controller sees the real hosts first.
-  const { ended } = preview(looks, { ...config, rehearsed: [] });
+  const { state, facts } = afterFirstLook(looks, { ...config, rehearsed: [] });
+  const ended = facts.find((fact) => fact.kind === "rollout.ended");
   const refusal = ended?.outcome === "refused" ? ended : null;
-  const part = sampleOf(looks, config, options.budgetMs);
-  const sample = part && { hosts: part.looks.length, of: looks.length, waiting: part.waiting };
+  const part = sampleOf(looks, config, state, options.budgetMs);
+  const sample = part && { ...part.counts, course: [] };
   const data = { version: config.version, durations, hasEtcd, leaders, refusal, sample };
-  const modelled = part ?? { looks, config, soaking: config };
+  const modelled = part ?? { looks, config };
   const usual = modelled.looks.length > COUNTED.many ? COUNTED.seedsOfMany : COUNTED.seeds;
   const {
     seeds = options.budgetMs === undefined ? usual : 200,
     budgetMs = options.seeds === undefined ? COUNTED.longestMs : Infinity,
   } = options;
-  const modelOf = (each: RolloutConfig) => new RehearsalModel(modelled.looks, each, durations);
   try {
     const results =
       refusal === null
         ? runAll(
-            { usual: modelOf(modelled.config), late: modelOf(modelled.soaking) },
+            new RehearsalModel(modelled.looks, modelled.config, durations),
             casesOf(config, hasEtcd),
             seeds,
             budgetMs,
             options.onProgress,
           )
-        : [];
+        : new Map<CaseName, RunResult[]>();
     const cases = [...results].map(([name, runs]) => summarize(name, runs, leaders));
-    return withLines({ ...data, cases, problem: "" });
+    const whole = sample && {
+      ...sample,
+      course: courseOfAll(state, results.get("good") ?? [], durations.command),
+    };
+    return withLines({ ...data, sample: whole, cases, problem: "" });
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
     return withLines({ ...data, cases: [], problem: error.message });
@@ -88,7 +92,7 @@ function casesOf({ version }: RolloutConfig, hasEtcd: boolean): CaseName[] {
 
 /** Runs what fits into the time. */
 function runAll(
-  { usual: rehearsalModel, late }: Record<"usual" | "late", RehearsalModel>,
+  rehearsalModel: RehearsalModel,
   bad: readonly CaseName[],
   seeds: number,
   budgetMs: number,
@@ -120,7 +124,7 @@ function runAll(
       within: first.busy,
       watched: trial.seed === 1 ? Infinity : rehearsalModel.hostTime,
     };
-    const result = (trial.name === LATE ? late : rehearsalModel).run(
+    const result = rehearsalModel.run(
       trial.name === ANOTHER ? { ...trial, failure } : trial,
       isOver,
     );

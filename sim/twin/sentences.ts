@@ -2,7 +2,7 @@ import { DAY, HOUR, MILLISECOND, MINUTE, type Micros, SECOND } from "../../core/
 import { counted, printable } from "../../core/view/index.js";
 import type { Span } from "../scenario/index.js";
 import type { DurationKind, Durations } from "./durations.js";
-import type { CaseResult, Ending, Rehearsal } from "./rehearsal.js";
+import type { CaseResult, Ending, Rehearsal, Sampled } from "./rehearsal.js";
 import { type CaseName, LATE } from "./rehearsal-run.js";
 
 const SUBJECTS: Readonly<Record<Exclude<CaseName, "good">, string>> = {
@@ -38,8 +38,11 @@ function rangeText({ low, high }: Span): string {
   return from === to ? `${to} ${unit}` : `${from} to ${to} ${unit}`;
 }
 
-const hostsText = ({ low, high }: Span): string =>
-  low === high ? counted(low, "host") : `${low} to ${high} hosts`;
+function hostsText({ low, high }: Span, sample: Sampled | null): string {
+  if (sample !== null && high >= sample.exactBelow)
+    return `at least ${counted(Math.min(low, sample.exactBelow), "host")}`;
+  return low === high ? counted(low, "host") : `${low} to ${high} hosts`;
+}
 
 /** Puts a rehearsal into sentences. */
 export function rehearsalLines(rehearsal: Omit<Rehearsal, "lines">): string[] {
@@ -47,7 +50,7 @@ export function rehearsalLines(rehearsal: Omit<Rehearsal, "lines">): string[] {
   const [good, ...bad] = cases;
   if (refusal !== null) return [`The rollout would not begin: ${reasonOf(refusal)}.`];
   if (good === undefined) return [`There is no rehearsal: ${problem}.`];
-  if (good.hosts?.high === 0) return [answerOf(good), ...good.violations.map(warningOf)];
+  if (good.hosts?.high === 0) return [answerOf(good, sample), ...good.violations.map(warningOf)];
   const another = bad.find(({ name }) => name === "another-host-fails");
   const subjectOf = ({ name }: CaseResult) =>
     version === "" && name === "no-boot"
@@ -56,12 +59,12 @@ export function rehearsalLines(rehearsal: Omit<Rehearsal, "lines">): string[] {
   const skipped = bad.filter(({ runs }) => runs === 0).map((each) => subjectOf(each).toLowerCase());
   const quorum = rehearsal.hasEtcd && good.runs > 0 ? ` ${quorumOf(good, another)}` : "";
   return [
-    `${estimateOf(good, sample) ?? answerOf(good)}${quorum}`,
-    ...(sample === null ? [] : [sampleLine(sample)]),
+    `${estimateOf(good, sample) ?? answerOf(good, sample)}${quorum}`,
+    ...(sample === null ? [] : [sampleLine(sample, rehearsal.hasEtcd)]),
     ...bad.flatMap((each) =>
       each.name === "fails-late"
-        ? lateOutcomeOf(each, sample !== null)
-        : outcomeOf(subjectOf(each), each, rehearsal.hasEtcd),
+        ? lateOutcomeOf(each, sample)
+        : outcomeOf(subjectOf(each), each, rehearsal.hasEtcd, sample),
     ),
     ...(skipped.length === 0 ? [] : [`Not rehearsed, for lack of time: ${skipped.join("; ")}.`]),
     ...[...new Set(cases.flatMap(({ violations }) => violations))].map(warningOf),
@@ -69,21 +72,19 @@ export function rehearsalLines(rehearsal: Omit<Rehearsal, "lines">): string[] {
   ];
 }
 
+const unseatedText = ({ unseated }: Sampled): string =>
+  `the waves have no place for ${unseated} of the hosts`;
+
 const warningOf = (violation: string): string => `Warning: ${printable(violation)}.`;
 
 function reasonOf({ host, detail }: Pick<Ending, "host" | "detail">): string {
   return printable(host === "" ? detail : `${host}: ${detail}`);
 }
 
-function answerOf({
-  endings,
-  hosts,
-  took,
-  partial,
-  runs,
-  isLeaderLast,
-  isBounded,
-}: CaseResult): string {
+function answerOf(
+  { endings, hosts, took, partial, runs, isLeaderLast, isBounded }: CaseResult,
+  sample: Sampled | null,
+): string {
   if (partial !== null) {
     const unknown = "The whole rollout is unknown, because the time for rehearsing was over.";
     if (partial.updated === 0) return unknown;
@@ -94,27 +95,27 @@ function answerOf({
   const other = endings.find(({ outcome }) => outcome !== "done");
   if (other === undefined) {
     if (hosts.high === 0) return "No host needs a change.";
-    return `${hostsText(hosts)} in ${isBounded ? "" : "roughly "}${rangeText(took)}${isLeaderLast ? ", leader last" : ""}.`;
+    return `${hostsText(hosts, sample)} in ${isBounded ? "" : "roughly "}${rangeText(took)}${isLeaderLast ? ", leader last" : ""}.`;
   }
+  const reason =
+    sample !== null && other.cause === "no-wave" ? unseatedText(sample) : reasonOf(other);
   const share = other.runs < runs ? `In ${other.runs} of ${runs} runs, the` : "The";
-  if (hosts.high === 0) return `${share} rollout changes no host: ${reasonOf(other)}.`;
-  return `${share} rollout stops after ${hostsText(hosts)} even with a good release: ${reasonOf(other)}.`;
+  if (hosts.high === 0) return `${share} rollout changes no host: ${reason}.`;
+  return `${share} rollout stops after ${hostsText(hosts, sample)} even with a good release: ${reason}.`;
 }
 
-/** Scales the time of a sample to all hosts. Null without a sample, or if it is not done in every run. */
-function estimateOf(
-  { hosts, took, endings }: CaseResult,
-  sample: Rehearsal["sample"],
-): string | null {
-  if (sample === null || hosts === null || took === null) return null;
-  if (endings.some(({ outcome }) => outcome !== "done")) return null;
-  const factor = sample.waiting / hosts.high;
-  const time = rangeText({ low: took.low * factor, high: took.high * factor });
-  return `${counted(sample.waiting, "host")} in roughly ${time}, without waits for waves and windows.`;
+/** The answer for all hosts. Null without a sample, or if a run of it ended before the waves did. */
+function estimateOf({ endings }: CaseResult, sample: Sampled | null): string | null {
+  const took = sample?.course.at(-1);
+  if (sample === null || took === undefined || endings.length === 0) return null;
+  if (endings.some(({ cause }) => cause !== null && cause !== "no-wave")) return null;
+  const rest = sample.unseated === 0 ? "" : ` Then the rollout stops: ${unseatedText(sample)}.`;
+  return `${counted(sample.course.length, "host")} in roughly ${rangeText(took)}.${rest}`;
 }
 
-function sampleLine({ hosts, of }: NonNullable<Rehearsal["sample"]>): string {
-  return `The rehearsal has only ${hosts} of the ${of} hosts, among them all members of etcd.`;
+function sampleLine({ hosts, of }: Sampled, hasEtcd: boolean): string {
+  const members = hasEtcd ? ", among them all members of etcd" : "";
+  return `The rehearsal simulates only ${hosts} of the ${of} hosts${members}. The time for all is calculated from the policy.`;
 }
 
 function quorumOf(good: CaseResult, another: CaseResult | undefined): string {
@@ -123,7 +124,12 @@ function quorumOf(good: CaseResult, another: CaseResult | undefined): string {
   return `${held}, and in ${another.quorumHeld} of ${another.runs} if one more host fails.`;
 }
 
-function outcomeOf(subject: string, result: CaseResult, hasEtcd: boolean): string[] {
+function outcomeOf(
+  subject: string,
+  result: CaseResult,
+  hasEtcd: boolean,
+  sample: Sampled | null,
+): string[] {
   const { name, endings, hosts, took, runs, quorumHeld } = result;
   const [ending, ...others] = endings;
   if (ending === undefined || hosts === null || took === null) return [];
@@ -136,20 +142,24 @@ function outcomeOf(subject: string, result: CaseResult, hasEtcd: boolean): strin
   const time = result.isBounded ? ` (${rangeText(took)})` : "";
   const lost =
     hasEtcd && quorumHeld < runs ? ` Quorum is lost in ${runs - quorumHeld} of ${runs} runs.` : "";
-  return [`${subject} stops after ${hostsText(hosts)}${fate}${share}${time}.${lost}`];
+  return [`${subject} stops after ${hostsText(hosts, sample)}${fate}${share}${time}.${lost}`];
 }
 
 /** Only a gate notices it, and only a soak time keeps it from the other hosts. */
-function lateOutcomeOf({ endings: [ending], hosts }: CaseResult, isSample: boolean): string[] {
+function lateOutcomeOf({ endings: [ending], hosts }: CaseResult, sample: Sampled | null): string[] {
   if (ending === undefined || hosts === null) return [];
   const subject = SUBJECTS["fails-late"];
-  if (ending.outcome !== "halted" || (isSample && hosts.high > 1)) {
-    const harm = isSample ? "is not kept to a first wave" : `reaches ${hostsText(hosts)} unnoticed`;
-    return [`${subject} ${harm}. A gate and a longer soak would stop it.`];
+  if (ending.outcome === "halted") {
+    if (sample === null || hosts.high < sample.exactBelow)
+      return [`${subject} halts the rollout after ${hostsText(hosts, sample)}.`];
+    if (sample.firstWave !== null && hosts.high <= sample.firstWave.hosts)
+      return [
+        `${subject} halts the rollout in its first wave, after at most ${counted(sample.firstWave.of, "host")}.`,
+      ];
   }
-  return [
-    `${subject} halts the rollout ${isSample ? "in its first wave" : `after ${hostsText(hosts)}`}.`,
-  ];
+  const harm =
+    sample === null ? `reaches ${hostsText(hosts, null)} unnoticed` : "is not kept to a first wave";
+  return [`${subject} ${harm}. A gate and a longer soak would stop it.`];
 }
 
 const DURATION_NAMES: Readonly<Record<DurationKind, string>> = {

@@ -4,4 +4,4 @@
  *     process.stdout.write(formatSurvey(survey(readings)));
  */
 export { formatModelComparison } from "./comparison.js";
-export { formatSurvey } from "./survey.js";
+export { formatSurvey, nameRanges } from "./survey.js";

@@ -19,7 +19,7 @@ const [NAMES_MAX, WARNINGS_MAX, VERSIONS_MAX] = [12, 5, 4];
 /** @param isWhole - whether to leave nothing out, and give each host its own row */
 export function formatSurvey(survey: Survey, isWhole = false): string {
   const { hosts, clusters, locks } = survey;
-  const names = (list: readonly string[]) => namesText(list, isWhole ? Infinity : NAMES_MAX);
+  const names = (list: readonly string[]) => nameRanges(list, isWhole ? Infinity : NAMES_MAX);
   const silent = groupBy(
     hosts.filter(({ state }) => state === "silent"),
     ({ why }) => why,
@@ -170,7 +170,7 @@ function rows(hosts: readonly SurveyedHost[], isWhole: boolean): string[] {
       const list =
         same.length === 1
           ? ""
-          : namesText(
+          : nameRanges(
               same.map(({ name }) => name),
               4,
             );
@@ -214,7 +214,7 @@ function otherSlot({ slots, system }: HostStatus): string {
 }
 
 /** `h1 to h40, h42, db and 7 more`: names that count up are joined. */
-function namesText(names: readonly string[], max: number): string {
+export function nameRanges(names: readonly string[], max: number): string {
   const runs: string[][] = [];
   for (const name of names) {
     const run = runs.at(-1);

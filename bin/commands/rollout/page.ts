@@ -28,7 +28,7 @@ export async function openPage(
   rehearsal: Rehearsal | null,
   flags: WebFlags,
 ): Promise<RolloutPage> {
-  const band = rehearsal === null ? "this run was not rehearsed" : bandOf(rehearsal, config.policy);
+  const band = rehearsal === null ? "this run was not rehearsed" : bandOf(rehearsal);
   const shown = new DrivenRollout(
     config,
     typeof band === "string" ? `There is no forecast, because ${band}.` : band,

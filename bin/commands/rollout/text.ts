@@ -20,6 +20,7 @@ import {
   printable,
 } from "../../../core/view/index.js";
 import type { Rehearsal } from "../../../sim/twin/index.js";
+import { nameRanges } from "../../../viz/status/index.js";
 import { EXIT } from "../../terminal/exit.js";
 
 const CODES = {
@@ -88,9 +89,7 @@ export function printSteps(
     const role = status?.etcd == null ? "" : `etcd ${status.etcd.role}`;
     return [host, status?.version ?? "", role, text].map(printable);
   });
-  // Without etcd, the column of roles is left out.
-  const shown = rows.map((row) => row.filter((_, i) => rows.some((other) => other[i] !== "")));
-  for (const line of aligned(shown)) console.log(`  ${line}`);
+  for (const line of stepLines(rows)) console.log(`  ${line}`);
   const drivers = new Set(looks.flatMap(({ claim }) => claim?.driver ?? []));
   for (const driver of drivers) {
     console.log(
@@ -102,6 +101,31 @@ export function printSteps(
     if (tested !== undefined)
       console.log(`\nThe steps for ${system} are tested only against ${tested}.`);
   }
+}
+
+/** With the rehearsal below them, so many rows fit on a screen. */
+const ROWS_MAX = 12;
+
+/** Lays out rows that begin with a host's name. If they are too many, those that differ only in the name are joined. */
+export function stepLines(rows: readonly (readonly string[])[]): string[] {
+  const groups =
+    rows.length <= ROWS_MAX
+      ? rows.map((row) => [row])
+      : groupBy(rows, (row) => row.slice(1).join("\n")).map(([, same]) => same);
+  const joined = groups.slice(0, ROWS_MAX).map((same) => {
+    const names = nameRanges(
+      same.map(([name = ""]) => name),
+      1,
+    );
+    return [names, ...(same[0]?.slice(1) ?? [])];
+  });
+  // Without etcd, the column of roles is left out.
+  const shown = joined.map((row) => row.filter((_, i) => joined.some((other) => other[i] !== "")));
+  const rest = groups.slice(ROWS_MAX).flat().length;
+  return [
+    ...aligned(shown),
+    ...(rest === 0 ? [] : [`${counted(rest, "more host")}; --json lists all.`]),
+  ];
 }
 
 export function printRehearsal(rehearsal: Rehearsal, json: boolean): void {

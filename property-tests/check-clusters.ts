@@ -10,7 +10,7 @@ import type { Tested } from "../sim/campaign/index.js";
 import type { FaultPlan, Scenario } from "../sim/index.js";
 
 /** Options of `checkClusters`. */
-export interface CheckClustersOptions extends Pick<CheckOptions, "bug" | "invariants"> {
+export interface CheckClustersOptions extends Pick<CheckOptions, "bug" | "invariants" | "out"> {
   /** Number of generated clusters, each with one run. Default: that of `fc.configureGlobal`, or 100. */
   readonly numRuns?: number;
   /** The seed of fast-check. Default: that of `fc.configureGlobal`, or 1. */
@@ -19,7 +19,7 @@ export interface CheckClustersOptions extends Pick<CheckOptions, "bug" | "invari
   readonly faults?: (scenario: Scenario) => fc.Arbitrary<FaultPlan>;
 }
 
-const OPTIONS = ["numRuns", "seed", "faults", "invariants", "bug"];
+const OPTIONS = ["numRuns", "seed", "faults", "invariants", "bug", "out"];
 
 /** Least number of seeds that a smaller value must pass before shrinking gives it up. */
 const TRIES_MIN = 20;

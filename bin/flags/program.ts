@@ -1,8 +1,9 @@
-import { basename, resolve } from "node:path";
-import { Option } from "commander";
+import { basename, resolve, sep } from "node:path";
 import { cluster, type Settings } from "../../adapters/check/cluster/index.js";
-import { readProgram, type Scenario } from "../../sim/scenario/index.js";
-import { isSameFile, keepInput, statusOf } from "../output/index.js";
+import { programNames } from "../../core/host/index.js";
+import { RESERVED_NAMES, readProgram, type Scenario } from "../../sim/scenario/index.js";
+import { keepInput } from "../output/index.js";
+import { type ProgramFlags, programsOf } from "./program-options.js";
 import {
   accept,
   loadCode,
@@ -12,45 +13,29 @@ import {
   withFlags,
 } from "./scenario.js";
 
-/** The options that `run` and `check` take in place of a scenario. */
-export interface ProgramFlags {
-  readonly program?: string;
-  /** The file of its next version. */
-  readonly upgradeTo?: string;
-  /** False with `--no-etcd`. */
-  readonly etcd?: boolean;
-}
+/** The words of scenarios, and the names of the cluster's own hosts and units. */
+const RESERVED = [...RESERVED_NAMES, "host", "etcd", "etcd2", "fleet"];
 
-export function programOption(): Option {
-  return new Option(
-    "--program <file>",
-    "in place of a scenario: run this JavaScript file or Go package on the hosts app-1 to app-3, beside three etcd members",
-  );
-}
-
-export function upgradeOption(): Option {
-  return new Option(
-    "--upgrade-to <file>",
-    "with --program: roll this next version out host by host, and in odd seeds roll it back",
-  );
-}
-
-export function noEtcdOption(): Option {
-  return new Option("--no-etcd", "with --program: leave out the etcd members and their faults");
-}
-
-/** Says why an option that goes with `--program` cannot be used; null if all that are given can. */
-export function whyNotForProgram({ program, upgradeTo, etcd }: ProgramFlags): string | null {
-  if (etcd === false && program === undefined) {
-    return "option '--no-etcd' needs '--program <file>', because a scenario names its own hosts";
+/** Names the unit and the hosts of each program after its file. A single program is `app`. */
+function groupNames(files: readonly string[]): string[] {
+  if (files.length === 1) return ["app"];
+  const names: string[] = [];
+  for (const file of programNames(files.map((each) => resolve(each).replaceAll(sep, "/")))) {
+    const words = file
+      .toLowerCase()
+      .replace(/\.(?:[cm]?[jt]sx?|go|wasm)$/, "")
+      .match(/[a-z0-9]+/g) ?? ["app"];
+    // A group `worker-1` would be confused with the first host of `worker`.
+    const stem = words
+      .join("-")
+      .replace(/-(?=\d)/g, "")
+      .replace(/^(?=\d)/, "app");
+    const wanted = RESERVED.includes(stem) ? `${stem}-app` : stem;
+    let name = wanted;
+    for (let count = 2; names.includes(name); count++) name = `${wanted}${count}`;
+    names.push(name);
   }
-  if (upgradeTo === undefined) return null;
-  if (program === undefined) {
-    return "option '--upgrade-to <file>' needs '--program <file>', the version that the hosts begin with";
-  }
-  return isSameFile(statusOf(program), statusOf(upgradeTo))
-    ? "option '--upgrade-to <file>' names the same file as '--program <file>'; give it the file of the next version"
-    : null;
+  return names;
 }
 
 /** Opens the scenario at `path`, or that of `--program`. Ends the program if it can't. */
@@ -59,7 +44,7 @@ export function openSubject(
   flags: ScenarioFlags & ProgramFlags,
   faults: Settings | "default" = "default",
 ): Promise<Scenario> {
-  const { program, upgradeTo } = flags;
+  const { program } = flags;
   if (program === undefined) return openScenario(path ?? "", flags);
   if (path !== undefined) {
     const position = { file: "--program", line: 1, column: 1 };
@@ -67,17 +52,17 @@ export function openSubject(
     const advice = "A scenario names its programs under `programs:`.";
     refuse([{ code: "E_FLAG", severity: "error", position, found, expected, advice }]);
   }
-  for (const file of upgradeTo === undefined ? [program] : [program, upgradeTo]) {
-    accept(readProgram(file));
-    keepInput(file);
+  const groups = groupNames(program);
+  let hosts = cluster({ faults, ...(flags.etcd === false ? ({ etcd: false } as const) : {}) });
+  for (const [i, { file, ...options }] of programsOf(flags).entries()) {
+    for (const version of options.upgradeTo === undefined ? [file] : [file, options.upgradeTo]) {
+      accept(readProgram(version));
+      keepInput(version);
+    }
+    hosts = hosts.program(`${groups[i]}.service`, file, options);
   }
-  const options = upgradeTo === undefined ? {} : { upgradeTo };
-  const etcd = flags.etcd === false ? ({ etcd: false } as const) : {};
-  const { scenario } = cluster({ faults, ...etcd }).program("app.service", program, options);
-  return loadCode(
-    withFlags({ ...scenario, name: basename(resolve(program)) }, flags),
-    flags.invariants,
-  );
+  const name = program.map((file) => basename(resolve(file))).join("+");
+  return loadCode(withFlags({ ...hosts.scenario, name }, flags), flags.invariants);
 }
 
 /** Ends the program if the scenario has programs, for commands that act on a run from outside. */

@@ -1,42 +1,57 @@
 import { Console } from "node:console";
+import { resolve } from "node:path";
+import { isDeepStrictEqual } from "node:util";
 import { Option } from "commander";
 import { ownBudget } from "../../adapters/check/cluster/index.js";
 import { sentenceOf } from "../../adapters/check/report/index.js";
 import { isFields, printable } from "../../core/view/index.js";
 import {
   importProperties,
+  isTypeScript,
+  joinProperties,
   namedProperty,
   PROPERTY_KINDS,
   PROPERTY_NAMES,
   type Property,
   PropertyMistake,
+  type PropertyModule,
   type PropertyMonitor,
   type PropertySet,
 } from "../../sim/campaign/index.js";
 import { nearest, pluginSpecOf, readText, type Scenario } from "../../sim/scenario/index.js";
 import { EXIT } from "../terminal/exit.js";
-import { openSubject, type ProgramFlags } from "./program.js";
+import { openSubject } from "./program.js";
+import type { ProgramFlags } from "./program-options.js";
+import { append } from "./repeated.js";
 import { accept, refuse, type ScenarioFlags } from "./scenario.js";
 
 /** The option `--properties` of `run` and `check`. */
 export function propertiesOption(): Option {
   return new Option(
     "--properties <file>",
-    `also check the properties that this JavaScript module exports, or one of ${PROPERTY_NAMES}`,
-  );
+    `also check the properties that this JavaScript module exports, or one of ${PROPERTY_NAMES}; can be repeated`,
+  ).argParser(append);
+}
+
+interface LoadedModule extends PropertyModule {
+  readonly faults: unknown;
 }
 
 /**
  * Loads a module of properties, with the `faults` that it may export for a program. Ends the program if there is none, or if
  * it exports none.
  */
-export async function loadProperties(
-  path: string,
-): Promise<PropertySet & { readonly faults: unknown }> {
+export async function loadProperties(path: string): Promise<LoadedModule> {
   const expected = `a module of properties${path.includes(".") ? "" : `, or ${PROPERTY_NAMES}`}`;
   const module = pluginSpecOf(path, namedProperty(path) ?? accept(readText(path, expected)));
   const { properties: list, exported } = await importProperties(module).catch((error: unknown) =>
-    badModule(path, error instanceof Error ? error.message : String(error)),
+    badModule(
+      path,
+      error instanceof Error ? error.message : String(error),
+      Object(error).code === "ERR_UNKNOWN_FILE_EXTENSION" && isTypeScript(path)
+        ? NEEDS_TSX
+        : EXAMPLE,
+    ),
   );
   if (list.length === 0) {
     badModule(path, `a module that exports ${Object.keys(exported).join(", ") || "nothing"}`);
@@ -74,23 +89,29 @@ export function refuseMistake(error: unknown): never {
 /** Opens a scenario or program with its properties. */
 export async function openWithProperties(
   path: string | undefined,
-  flags: ScenarioFlags & ProgramFlags & { readonly properties?: string; readonly json?: boolean },
+  flags: ScenarioFlags &
+    ProgramFlags & { readonly properties?: readonly string[]; readonly json?: boolean },
 ): Promise<{ readonly scenario: Scenario; readonly properties: PropertySet | undefined }> {
-  const file = flags.properties;
-  if (file === undefined)
+  if (flags.properties === undefined)
     return { scenario: await openSubject(path, flags), properties: undefined };
   // What the module prints must not end up in the JSON.
   if (flags.json === true) globalThis.console = new Console(process.stderr);
-  const { faults, ...properties } = await loadProperties(file);
-  if (flags.program === undefined || faults === undefined) {
+  const modules: LoadedModule[] = [];
+  const files = new Map(flags.properties.map((file) => [resolve(file), file]));
+  for (const file of files.values()) modules.push(await loadProperties(file));
+  const properties = joinProperties(modules);
+  const withFaults = modules.filter(({ faults }) => faults !== undefined);
+  if (flags.program === undefined || withFaults.length === 0) {
     return { scenario: await openSubject(path, flags), properties };
   }
   try {
-    if (!isFields(faults))
-      throw new TypeError(`faults: found ${JSON.stringify(faults)}, expected an object.`);
-    return { scenario: await openSubject(path, flags, ownBudget(faults)), properties };
+    return {
+      scenario: await openSubject(path, flags, ownBudget(joinFaults(withFaults))),
+      properties,
+    };
   } catch (error) {
     if (!(error instanceof TypeError)) throw error;
+    const file = withFaults.map(({ module }) => module.module).join(", ");
     const position = { file, line: 1, column: 1 };
     const expected = "an export `faults` with the keys of a budget";
     const advice = `${error.message} For example: export const faults = { pause: { count: 1, for: "10s" } };`;
@@ -99,6 +120,27 @@ export async function openWithProperties(
     ]);
   }
 }
+
+/** Adds up the budgets that modules export. @throws TypeError if one is no object, or if two disagree */
+function joinFaults(modules: readonly LoadedModule[]): object {
+  const joined = new Map<string, unknown>();
+  for (const { faults } of modules) {
+    if (!isFields(faults))
+      throw new TypeError(`faults: found ${JSON.stringify(faults)}, expected an object.`);
+    for (const [key, value] of Object.entries(faults)) {
+      if (joined.has(key) && !isDeepStrictEqual(joined.get(key), value)) {
+        throw new TypeError(
+          `Two modules give different values for ${key}; keep it in one of them.`,
+        );
+      }
+      joined.set(key, value);
+    }
+  }
+  return Object.fromEntries(joined);
+}
+
+const NEEDS_TSX =
+  "TypeScript needs Node 22.18 or later, or tsx in your project: npm install --save-dev tsx";
 
 const EXAMPLE =
   'For example: export const always = { "etcd has a quorum": (now) => now.quorum() };';

@@ -223,7 +223,7 @@ export interface PlanFlags {
 export function choosePlan(
   scenario: Scenario,
   seed: number,
-  flags: PlanFlags & { readonly program?: string },
+  flags: PlanFlags & { readonly program?: readonly string[] },
 ): FaultPlan {
   if (flags.faultPlan !== undefined) {
     return accept(parseFaultPlan(flags.faultPlan, "--fault-plan", scenario));

@@ -77,6 +77,13 @@ interface Flag {
   readonly works?: (seen: Seen) => void;
 }
 
+const NEEDS_PROGRAM = {
+  scenario: "needs '--program <file>'",
+  suite: "needs '--program <file>'",
+  properties: "needs '--program <file>'",
+  exec: "needs '--program <file>'",
+};
+
 const FLAGS: Readonly<Record<string, Flag>> = {
   "--seeds": { words: ["2"], works: ({ json }) => expect(json.failedSeeds).toHaveLength(2) },
   "--first-seed": { words: ["7"], works: ({ json }) => expect(json.violated.seed).toBe(7) },
@@ -155,14 +162,14 @@ const FLAGS: Readonly<Record<string, Flag>> = {
       exec: "only a simulated program",
     },
   },
-  "--no-etcd": {
+  "--no-etcd": { words: [], refused: NEEDS_PROGRAM },
+  "--arg": { words: ["one"], refused: NEEDS_PROGRAM },
+  "--env": { words: ["A=b"], refused: NEEDS_PROGRAM },
+  "--copies": { words: ["1"], refused: NEEDS_PROGRAM },
+  "--restart": { words: ["no"], refused: NEEDS_PROGRAM },
+  "--no-rollback": {
     words: [],
-    refused: {
-      scenario: "needs '--program <file>'",
-      suite: "needs '--program <file>'",
-      properties: "needs '--program <file>'",
-      exec: "needs '--program <file>'",
-    },
+    refused: { ...NEEDS_PROGRAM, program: "needs '--upgrade-to <file>'" },
   },
   "--exec": {
     words: ["true"],

@@ -52,7 +52,7 @@ test("a version 2 whose file version 1 can't read fails at a rollback, and its c
 test("one pause replaces the faults of the guide's failure, in two runs", async () => {
   const list = propertiesOf(await import(fileOf("lock/properties.mjs").pathname));
   const { scenario } = cluster().program("app.service", fileOf("lock/wrong.mjs"));
-  const subject = { scenario, properties: { list, module: null } };
+  const subject = { scenario, properties: { list, modules: null } };
   const here = { seeds: THIS_THREAD, again: THIS_THREAD };
   const failure = (await runCheck(here, [subject], { from: 3, seeds: 1 })).rows[0]?.failure;
   assert(failure);

@@ -214,9 +214,10 @@ live(
   },
 );
 
-live("a program and its properties run on a worker that has both files", async () => {
+live("a program and its properties run on a worker that has them all", async () => {
   const files = ["wrong", "properties"].map((name) => `scenarios/programs/lock/${name}.mjs`);
   const own = ["--program", files[0] ?? "", "--properties", files[1] ?? ""];
+  own.push("--properties", "exclusive:enter,leave");
   const queued = new Orrery("check", ...own, "--no-shrink", "--json", "--queue", server.url());
   const lacking = new Orrery("worker", server.url(), ...own.slice(0, 2));
   await lacking.waitForMessage("give this worker that file with --properties");

@@ -96,7 +96,7 @@ test("a violated property is shrunk to the same faults however many runs are mad
   const budget =
     "faults: { budget: { from: 2s, keep: nothing, crash: { count: 6, for: 1s..2s } } }";
   const up = property("always", "up", (now) => now.seconds < 20 || now.host("h").up);
-  const properties = { list: [up], module: null };
+  const properties = { list: [up], modules: null };
   const subject = { scenario: quiet("crashing", budget, "40s"), properties };
   const [one, several] = await Promise.all(
     [1, 4].map(async (size) => {
@@ -112,7 +112,7 @@ test("a violated property is shrunk to the same faults however many runs are mad
 
 test("properties that a worker thread cannot load are checked in this thread", async () => {
   const list = [property("always", "early", (now) => now.seconds < 0.5)];
-  const properties = { list, module: { module: "needs-a-loader.xyz", hash: "" } };
+  const properties = { list, modules: [{ module: "needs-a-loader.xyz", hash: "" }] };
   const pool = new Pool(1);
   const task = {
     scenario: quiet("any"),

@@ -52,7 +52,14 @@ export {
   property,
   wordOf,
 } from "./property.js";
-export { importProperties, type PropertySet } from "./property-module.js";
+export {
+  importProperties,
+  importPropertySet,
+  isTypeScript,
+  joinProperties,
+  type PropertyModule,
+  type PropertySet,
+} from "./property-module.js";
 export { PropertyMonitor } from "./property-monitor.js";
 export {
   affordableInvariants,

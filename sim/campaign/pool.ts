@@ -18,8 +18,8 @@ export interface WorkerMessage extends Omit<RunTask, "scenario" | "properties"> 
   readonly id: number;
   /** Null if the thread has the scenario from an earlier run. */
   readonly scenario: Scenario | null;
-  /** The module of the properties; null without any. */
-  readonly properties: PluginSpec | null;
+  /** The modules of the properties; null without any. */
+  readonly properties: readonly PluginSpec[] | null;
 }
 
 /** A verdict, the message of a `PropertyMistake`, or the news that the thread cannot load the module of the properties. */
@@ -74,7 +74,7 @@ export class Pool implements Runner {
   }
 
   async #run(task: RunTask, signal?: AbortSignal): Promise<RunVerdict> {
-    if (task.properties?.module === null) {
+    if (task.properties?.modules === null) {
       throw new TypeError("other threads need the module of the properties");
     }
     const lane = this.#idle.pop() ?? (await this.#nextLane());
@@ -149,7 +149,7 @@ function outcomeOf(lane: Lane, task: RunTask): Promise<WorkerReply | string> {
 
 /** Sends a scenario only once to each thread, because that takes longer than a short run. */
 function messageOf({ scenarios }: Lane, { scenario, ...task }: RunTask): WorkerMessage {
-  const run = { ...task, properties: task.properties?.module ?? null };
+  const run = { ...task, properties: task.properties?.modules ?? null };
   const known = scenarios.get(scenario);
   if (known !== undefined) return { ...run, id: known, scenario: null };
   const id = scenarios.size;

@@ -75,9 +75,9 @@ export async function execute(
   const origin = { scenario, seed, invariants, ...(plan === null ? {} : { plan }) };
   const doubts = task.triesPrograms === true ? tryPrograms(origin, onProgress) : null;
   const withDoubts = (verdict: RunVerdict) => (doubts === null ? verdict : { ...verdict, doubts });
-  const module = properties?.module;
-  if (mayDelegate && module !== null) {
-    const verdict = verdictFromThread(origin, { ends, until, tracedWord, module }, onProgress);
+  const modules = properties?.modules;
+  if (mayDelegate && modules !== null) {
+    const verdict = verdictFromThread(origin, { ends, until, tracedWord, modules }, onProgress);
     if (verdict !== null) return withDoubts(verdict);
   }
   const seconds = judging(origin, false, { ends, until, tracedWord, properties: properties?.list });

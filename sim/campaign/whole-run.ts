@@ -12,8 +12,8 @@ import type { RunOrigin } from "./run.js";
 
 /** How the thread judges a run. */
 export interface VerdictOptions extends Pick<JudgeOptions, "ends" | "until" | "tracedWord"> {
-  /** The module of the properties; undefined without any. */
-  readonly module: PluginSpec | undefined;
+  /** The modules of the properties; undefined without any. */
+  readonly modules: readonly PluginSpec[] | undefined;
 }
 
 /** What the thread is asked. */

@@ -4,7 +4,7 @@ import type { Scenario } from "../scenario/index.js";
 import { verdictOfCrash } from "./judge.js";
 import type { WorkerMessage, WorkerReply, WorkerSetup } from "./pool.js";
 import { PropertyMistake } from "./property.js";
-import { importProperties } from "./property-module.js";
+import { importPropertySet } from "./property-module.js";
 import { execute } from "./runner.js";
 
 /** A worker thread of a campaign. It receives runs and returns verdicts. */
@@ -17,14 +17,14 @@ if (port === null) throw new Error("campaign/worker runs as a worker thread only
 globalThis.console = new Console(process.stderr);
 
 async function replyTo(message: WorkerMessage): Promise<WorkerReply> {
-  const { id, scenario: given, properties: module, ...run } = message;
+  const { id, scenario: given, properties: modules, ...run } = message;
   if (given !== null) scenarios.set(id, given);
   const scenario = scenarios.get(id);
   if (scenario === undefined) throw new RangeError(`no scenario ${id}`);
-  const loaded = module === null ? undefined : await importProperties(module).catch(() => null);
-  if (loaded === null) return { cannotLoad: true };
+  const properties =
+    modules === null ? undefined : await importPropertySet(modules).catch(() => null);
+  if (properties === null) return { cannotLoad: true };
   try {
-    const properties = loaded && { list: loaded.properties, module };
     return await execute({ ...run, scenario, properties }, { onProgress, mayDelegate: true });
   } catch (error) {
     if (error instanceof PropertyMistake) return { mistake: error.message };

@@ -58,6 +58,7 @@ export { type PlanSetting, type PolicyFile, parsePolicyFile } from "./policy/fil
 export type { GroupPolicySpec, PolicyChange } from "./policy/rollout-policy.js";
 export type { PolicyTimes } from "./policy/schema.js";
 export { filesDirOf, provisionHost, updateVariables } from "./resolve/first-boot.js";
+export { RESERVED_NAMES } from "./resolve/hosts.js";
 export { ignitionFormat } from "./resolve/ignition.js";
 export { lockGroups } from "./resolve/lock-groups.js";
 export { pluginSpecOf } from "./resolve/plugins.js";

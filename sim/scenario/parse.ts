@@ -182,7 +182,7 @@ function resolve(
     ...(raw.reboot.lock_expires === undefined ? {} : { lockExpiry: raw.reboot.lock_expires }),
     timeline: resolveTimeline(source, raw, names, update),
     ...resolveOperators(source, raw.operators, names, raw.duration),
-    faults: resolveFaults(source, raw.faults, names, raw.duration),
+    faults: resolveFaults(source, raw, names),
     safeguards,
     bugs: [...new Set(raw.bugs)].sort(),
     ...resolvePlugins(raw, includes, options.file),

@@ -35,4 +35,4 @@ export {
   type SimulationOptions,
 } from "./run.js";
 export { CHECKPOINT_INTERVAL, Simulation } from "./simulation.js";
-export { importUserModule } from "./user-module.js";
+export { importUserModule, prepareTypeScript, registerTsx } from "./user-module.js";

@@ -99,7 +99,7 @@ export async function checkProperties(
     run: (task, abort) => THIS_THREAD.run({ ...task, plan: planFor(task.seed) }, abort),
   };
   const runner = faults === undefined ? THIS_THREAD : planned;
-  const subject = { scenario, invariants, properties: { list: properties, module: null } };
+  const subject = { scenario, invariants, properties: { list: properties, modules: null } };
   const { rows } = await runCheck({ seeds: runner, again: runner }, [subject], {
     from: seed ?? options.from,
     seeds: seed === undefined ? (options.seeds ?? USUAL_SEEDS) : 1,

@@ -20,6 +20,7 @@ import {
   type Seeds,
   storyOf,
 } from "./check.js";
+import { saveLog } from "./failure-log.js";
 import { type ProgramOptions, programOf } from "./programs.js";
 import {
   type Additions,
@@ -38,10 +39,22 @@ export interface CheckOptions extends Seeds {
    * takes a returned object for a failure, and the types of `node:test` refuse one.
    */
   readonly tested?: boolean;
+  /** A folder for the log of a failure, `failure.orlog`, which replaces an earlier one. */
+  readonly out?: string | URL | undefined;
 }
 
 /** Those of `CheckOptions`, and the `signal` that `checkProperties` takes. */
-const CHECK_OPTIONS = ["seeds", "from", "seed", "faults", "invariants", "bug", "tested", "signal"];
+const CHECK_OPTIONS = [
+  "seeds",
+  "from",
+  "seed",
+  "faults",
+  "invariants",
+  "bug",
+  "tested",
+  "out",
+  "signal",
+];
 
 /** The properties that any check has had. */
 const checked = new WeakSet<Property>();
@@ -167,7 +180,7 @@ export class Cluster {
   }
 
   async #check(
-    { bug = [], tested = false, ...seeds }: CheckOptions,
+    { bug = [], tested = false, out, ...seeds }: CheckOptions,
     place: string,
   ): Promise<Tested | undefined> {
     const given = Object.entries(seeds).filter(([key]) => {
@@ -191,6 +204,7 @@ export class Cluster {
       failure === null ? gapsOf(report) : storyOf(scenario, failure),
       ...(errors.length === 0 ? [] : ["", ...errors]),
       ...(failure === null ? [] : ["", ...repetition(file, scenario, failure, bugs)]),
+      ...(failure === null || out === undefined ? [] : ["", ...saveLog(out, scenario, failure)]),
     ].join("\n");
     const violation = new PropertyViolation(message, report);
     violation.stack = `${violation.name}: ${message}\n${place}`;
@@ -212,7 +226,7 @@ export class Cluster {
     for (const each of this.#properties) checked.add(each);
     return {
       scenario: { ...scenario, bugs: [...scenario.bugs, ...knownBugs(bug)].sort() },
-      properties: { list: this.#properties, module: null },
+      properties: { list: this.#properties, modules: null },
     };
   }
 

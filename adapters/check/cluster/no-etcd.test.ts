@@ -75,3 +75,11 @@ test("what needs etcd's hosts is refused", () => {
   expect(() => cluster({ etcd: false, hosts: 3 }).scenario).toThrow("remove the option hosts");
   expect(() => ticking.unit("a.service", "").scenario).toThrow("fleet cannot run");
 });
+
+test("without etcd a budget has no quorum to keep", async () => {
+  const budget = { from: "8s", until: "20s", pause: { count: 1, for: "2s" } };
+  const { faults } = await cluster({ etcd: false, faults: { budget } })
+    .program("app.service", join(folder, "ticks.mjs"))
+    .check({ seeds: 2, tested: true });
+  expect(faults).toMatchObject([{ kind: "pause", struck: 2 }]);
+});

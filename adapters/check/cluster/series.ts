@@ -11,8 +11,8 @@ import { gapsOf, uncaughtLines } from "../report/index.js";
 import { checkedPlan, reportOn } from "./check.js";
 import { type CheckOptions, type Cluster, PropertyViolation, warn } from "./cluster.js";
 
-/** The options of `check` that apply to each run of a series. */
-type SeriesOptions = Pick<CheckOptions, "bug" | "invariants">;
+/** The options of `check` that apply to a series. */
+type SeriesOptions = Pick<CheckOptions, "bug" | "invariants" | "out">;
 
 interface Run {
   readonly subject: Subject;
@@ -98,7 +98,7 @@ function tallyOf(runs: readonly Run[]): Tally {
   const all = new Map(runs.flatMap(({ subject }) => [...keyedProperties(subject)]));
   const tally = new Tally({
     scenario: { ...largest, allowUntested },
-    properties: { list: [...all.values()], module: null },
+    properties: { list: [...all.values()], modules: null },
   });
   for (const run of runs) tally.add(renumbered(run, all));
   return tally;

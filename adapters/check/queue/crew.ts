@@ -2,8 +2,9 @@ import { basename } from "node:path";
 import { programNames } from "../../../core/host/index.js";
 import { formatDiagnostic } from "../../../core/kernel/index.js";
 import {
+  joinProperties,
   Pool,
-  type PropertySet,
+  type PropertyModule,
   type Runner,
   runSeeds,
   type Subject,
@@ -17,7 +18,7 @@ import type { CampaignTask, SeedRange } from "./worker.js";
 export interface CrewOptions {
   readonly threads: number;
   readonly programs: readonly PluginSpec[];
-  readonly properties: readonly PropertySet[];
+  readonly properties: readonly PropertyModule[];
   /** Called for a seed that this machine could not run. */
   readonly onGivenBack: (seed: number, campaign: string, reason: string) => void;
 }
@@ -92,11 +93,12 @@ export class Crew {
         `${name} runs ${names.join(" and ")}; give this worker the files by these paths`,
       );
     }
-    const wanted = task.properties;
-    const properties =
-      wanted &&
-      (ownProperties.find(({ module }) => isSame(module, wanted)) ??
-        missing(wanted, "--properties"));
+    const modules = task.properties?.map(
+      (wanted) =>
+        ownProperties.find(({ module }) => isSame(module, wanted)) ??
+        missing(wanted, "--properties"),
+    );
+    const properties = modules && joinProperties(modules);
     const subject = {
       scenario: { ...read.value, programs },
       invariants: task.invariants,
@@ -116,8 +118,8 @@ export class Crew {
   }
 }
 
-function isSame(own: PluginSpec | null, { module, hash }: PluginSpec): boolean {
-  return own?.hash === hash && basename(own.module) === basename(module);
+function isSame(own: PluginSpec, { module, hash }: PluginSpec): boolean {
+  return own.hash === hash && basename(own.module) === basename(module);
 }
 
 function namesOf(programs: readonly PluginSpec[] = []): string[] {

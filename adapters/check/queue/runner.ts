@@ -11,8 +11,8 @@ export interface QueueTask {
   readonly scenario: unknown;
   readonly invariants: InvariantMode | undefined;
   readonly ends: RunEnd;
-  /** Names the module of properties. Like a program, it does not travel through the queue. */
-  readonly properties?: PluginSpec | undefined;
+  /** Names the modules of properties. Like programs, they do not travel through the queue. */
+  readonly properties?: readonly PluginSpec[] | undefined;
 }
 
 /** Options of a `QueueRunner`. */
@@ -83,7 +83,7 @@ export class QueueRunner implements Runner {
       scenario,
       invariants,
       ends,
-      properties: properties?.module ?? undefined,
+      properties: properties?.modules ?? undefined,
     };
     const spec = { name: scenario.name, task, from, seeds };
     const campaign = await QueueCampaign.start<RunVerdict>(this.#database, spec);

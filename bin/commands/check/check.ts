@@ -2,9 +2,10 @@ import { availableParallelism } from "node:os";
 import { Command, Option } from "commander";
 import { allocateYoung } from "../../../sim/campaign/index.js";
 import { readDurationFlag } from "../../flags/live.js";
-import { noEtcdOption, programOption, upgradeOption } from "../../flags/program.js";
+import { addProgramOptions } from "../../flags/program-options.js";
 import { propertiesOption, refuseMistake } from "../../flags/properties.js";
 import { RenamedOption } from "../../flags/renamed.js";
+import { warnIfRepeated } from "../../flags/repeated.js";
 import {
   collect,
   invariantsOption,
@@ -67,10 +68,9 @@ export function checkCommand(): Command {
       invariantsOption(
         "every-step in scenarios of up to a minute; in longer ones events, or trials with --for or several scenarios",
       ),
-    )
-    .addOption(programOption())
-    .addOption(upgradeOption())
-    .addOption(noEtcdOption())
+    );
+  warnIfRepeated(command, ["exec", "variant"]);
+  addProgramOptions(command)
     .addOption(propertiesOption())
     .addOption(
       new Option(
@@ -85,6 +85,7 @@ export function checkCommand(): Command {
 Examples:
   orrery check --program worker.js --properties mine.mjs --seeds 100
   orrery check --program v1.js --upgrade-to v2.js --properties mine.mjs
+  orrery check --program server.js --copies 1 --program client.js --properties unique:issued
   orrery check --exec 'python3 worker.py' --properties mine.mjs --for 5m
   orrery check --for 2m
   orrery check first-light --seeds 100

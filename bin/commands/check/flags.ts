@@ -1,5 +1,5 @@
 import type { InvariantMode } from "../../../core/cluster/index.js";
-import { type ProgramFlags, whyNotForProgram } from "../../flags/program.js";
+import { type ProgramFlags, whyNotForProgram } from "../../flags/program-options.js";
 import type { ScenarioFlags } from "../../flags/scenario.js";
 
 /** Options of `orrery check`. */
@@ -16,8 +16,8 @@ export interface CheckFlags extends ScenarioFlags, ProgramFlags {
   readonly allowUntested?: readonly string[];
   readonly shrink: boolean;
   readonly json?: true;
-  /** A module of properties. */
-  readonly properties?: string;
+  /** Modules or names of properties. */
+  readonly properties?: readonly string[];
   /** A shell command, of which copies run in real time. */
   readonly exec?: string;
   readonly queue?: string;
@@ -55,7 +55,7 @@ const REFUSALS: readonly (readonly [
   [
     ["exec"],
     "--upgrade-to <file>",
-    ({ upgradeTo }) => upgradeTo !== undefined,
+    ({ perProgram = [] }) => perProgram.flat().some(({ option }) => option.name() === "upgrade-to"),
     "only a simulated program can be upgraded, with --program",
   ],
   [

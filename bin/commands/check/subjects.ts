@@ -5,6 +5,7 @@ import {
 } from "../../../sim/campaign/index.js";
 import { counterfactual, type Scenario, variantOf } from "../../../sim/scenario/index.js";
 import { refusePrograms } from "../../flags/program.js";
+import { programsOf, wordsOfPrograms } from "../../flags/program-options.js";
 import { openWithProperties } from "../../flags/properties.js";
 import { loadCode, readScenario, type ScenarioFlags } from "../../flags/scenario.js";
 import { scenarioNames, scenarioSize } from "../../input/scenarios.js";
@@ -31,22 +32,22 @@ export async function openSubjects(
   const mode = modeOf(paths, flags);
   if (mode === "suite")
     return paths.length === 0 ? openPackagedSuite(flags) : openSuite(paths, flags);
-  const { program, upgradeTo, exec, properties: module } = flags;
+  const { program, exec, properties: modules = [] } = flags;
   const [path = exec === undefined ? undefined : SERVED] = paths;
   const { scenario, properties } = await openWithProperties(path, flags);
   if (exec !== undefined) refusePrograms(scenario, path ?? SERVED);
   const words = [
-    ...(program === undefined ? [path ?? ""] : ["--program", program]),
-    ...(upgradeTo === undefined ? [] : ["--upgrade-to", upgradeTo]),
-    ...(flags.etcd === false ? ["--no-etcd"] : []),
-    ...(module === undefined ? [] : ["--properties", module]),
+    ...(program === undefined ? [path ?? ""] : wordsOfPrograms(flags)),
+    ...modules.flatMap((module) => ["--properties", module]),
     ...choiceOf(flags),
     ...changesOf(flags),
   ];
   const invariants =
     exec === undefined ? (flags.invariants ?? affordableInvariants(scenario)) : "cluster";
-  const versions = upgradeTo === undefined ? program : `${program} to ${upgradeTo}`;
-  const name = exec ?? versions ?? scenario.name;
+  const versions = programsOf(flags).map(({ file, upgradeTo }) =>
+    upgradeTo === undefined ? file : `${file} to ${upgradeTo}`,
+  );
+  const name = exec ?? (program === undefined ? scenario.name : versions.join(" and "));
   return [{ scenario, invariants, properties, name, words, variant: flags }];
 }
 

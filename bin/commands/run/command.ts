@@ -1,11 +1,7 @@
 import { Command, Option } from "commander";
-import {
-  noEtcdOption,
-  programOption,
-  upgradeOption,
-  whyNotForProgram,
-} from "../../flags/program.js";
+import { addProgramOptions, whyNotForProgram } from "../../flags/program-options.js";
 import { propertiesOption, refuseMistake } from "../../flags/properties.js";
+import { warnIfRepeated } from "../../flags/repeated.js";
 import {
   invariantsOption,
   logOptions,
@@ -35,11 +31,9 @@ export function runCommand(): Command {
         "format",
       ]),
     )
-    .addOption(invariantsOption())
-    .addOption(programOption().conflicts("counterfactual"))
-    .addOption(upgradeOption())
-    .addOption(noEtcdOption())
-    .addOption(propertiesOption());
+    .addOption(invariantsOption());
+  addProgramOptions(command, ["counterfactual"]).addOption(propertiesOption());
+  warnIfRepeated(command, ["variant", "faults", "fault-plan"]);
   return planOptions(scenarioOptions(logOptions(command)))
     .addHelpText(
       "after",

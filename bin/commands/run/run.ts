@@ -28,7 +28,7 @@ import {
 } from "../../../viz/report/index.js";
 import { Timeline } from "../../../viz/timeline/index.js";
 import { wantsColour } from "../../../viz/tui/index.js";
-import type { ProgramFlags } from "../../flags/program.js";
+import type { ProgramFlags } from "../../flags/program-options.js";
 import { openWithProperties, propertyLines } from "../../flags/properties.js";
 import {
   accept,
@@ -54,8 +54,8 @@ export interface RunFlags extends ScenarioFlags, PlanFlags, DataFlags, ProgramFl
   readonly quiet?: true;
   readonly verbose?: true;
   readonly brief?: true;
-  /** A module of properties. */
-  readonly properties?: string;
+  /** Modules or names of properties. */
+  readonly properties?: readonly string[];
 }
 
 /** The action of `orrery run`. */
@@ -66,8 +66,8 @@ export async function run(
 ): Promise<void> {
   if (path === undefined && flags.program === undefined) return listScenarios(command);
   keepHeapSmall();
-  const { scenario, properties: module } = await openWithProperties(path, flags);
-  const properties = module?.list ?? null;
+  const { scenario, properties: loaded } = await openWithProperties(path, flags);
+  const properties = loaded?.list ?? null;
   const plan = choosePlan(scenario, flags.seed, flags);
   const origin: RunOrigin = { scenario, seed: flags.seed, plan, invariants: flags.invariants };
   // The header names a violated property of programs, so that takes a run of its own.

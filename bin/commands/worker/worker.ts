@@ -13,7 +13,7 @@ import { DatabaseError } from "../../../adapters/clients/postgres/index.js";
 import { describeProgram, thisProgram } from "../../../adapters/files/orlog/index.js";
 import { printableLines } from "../../../adapters/terminal/index.js";
 import { printable } from "../../../core/view/index.js";
-import { allocateYoung } from "../../../sim/campaign/index.js";
+import { allocateYoung, namedProperty } from "../../../sim/campaign/index.js";
 import { isGoProgram, pluginSpecOf, readProgram } from "../../../sim/scenario/index.js";
 import { guarded, readDurationFlag, refuse } from "../../flags/live.js";
 import { loadProperties } from "../../flags/properties.js";
@@ -49,8 +49,10 @@ export function workerCommand(): Command {
     )
     .option(
       "--properties <file>",
-      "a module of properties that checks may use (repeatable)",
-      collect,
+      "a module or name of properties that checks may use (repeatable)",
+      // The comma in a name such as exclusive:enter,leave separates no files.
+      (value: string, before: readonly string[] = []) =>
+        namedProperty(value) === null ? collect(value, before) : [...before, value],
     )
     .addHelpText(
       "after",

@@ -11,9 +11,8 @@ import type { Names } from "./names.js";
 /** Resolves `faults`: an explicit plan or a budget. Without either, the plan has no faults. */
 export function resolveFaults(
   source: SourceDocument,
-  raw: RawScenario["faults"],
+  { faults: raw, duration, without_etcd: lacksEtcd }: RawScenario,
   names: Names,
-  duration: number,
 ): FaultSource {
   if (raw.plan !== undefined && raw.budget !== undefined) {
     source.report(
@@ -26,7 +25,9 @@ export function resolveFaults(
     );
   }
   if (raw.budget !== undefined) {
-    return { kind: "budget", budget: resolveBudget(source, raw.budget, names, duration) };
+    // To keep the quorum of no members, no host could ever be away.
+    const budget: RawBudget = lacksEtcd ? { ...raw.budget, keep: "nothing" } : raw.budget;
+    return { kind: "budget", budget: resolveBudget(source, budget, names, duration) };
   }
   const plan = raw.plan ?? [];
   if (plan.length === 0) return { kind: "plan", plan: NO_FAULTS };

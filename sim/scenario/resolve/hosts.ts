@@ -22,7 +22,13 @@ import { defaultUpdateGroup } from "./update.js";
 export const HOSTS_MAX = 10_000;
 const ZONES_MAX = 250;
 /** Names with a special meaning in lists of hosts. */
-const RESERVED = new Set(["discovery", "update", "all", "exactly-one", "none"]);
+export const RESERVED_NAMES: ReadonlySet<string> = new Set([
+  "discovery",
+  "update",
+  "all",
+  "exactly-one",
+  "none",
+]);
 
 /** Resolves the hosts of a scenario: expands groups and distributes their hosts over the zones. */
 export function resolveHosts(
@@ -277,9 +283,9 @@ function reportTwins(source: SourceDocument, hosts: readonly HostSpec[], raw: Ra
   const groups = new Set(hosts.map((host) => host.group));
   const addresses = new Map<string, string>();
   for (const host of hosts) {
-    if (RESERVED.has(host.name) || RESERVED.has(host.group)) {
+    if (RESERVED_NAMES.has(host.name) || RESERVED_NAMES.has(host.group)) {
       const found = `a host or group called ${host.group}`;
-      const taken = [...RESERVED].join(", ");
+      const taken = [...RESERVED_NAMES].join(", ");
       source.report(groupOf(host), "E_SCENARIO_DUPLICATE", found, `a name other than ${taken}`, "");
     }
     if (names.has(host.name) || (groups.has(host.name) && host.name !== host.group)) {

@@ -1,7 +1,7 @@
 /** Keeps a check's properties apart from the programs in whose thread they are evaluated. */
 import { Console } from "node:console";
 import { Writable } from "node:stream";
-import { importProperties, type Property, wordOf } from "../../../../sim/campaign/index.js";
+import { importPropertySet, type Property, wordOf } from "../../../../sim/campaign/index.js";
 import type { PluginSpec } from "../../../../sim/scenario/index.js";
 import { switchGlobals, withGlobalsOf } from "./globals.js";
 import { whileLoading } from "./strays.js";
@@ -26,12 +26,12 @@ function isolated(property: Property): Property {
 }
 
 /** Call it between runs. @throws what the module throws */
-export async function loadProperties(module: PluginSpec): Promise<Property[]> {
+export async function loadProperties(modules: readonly PluginSpec[]): Promise<Property[]> {
   switchGlobals(TENANT);
   Object.defineProperty(globalThis, "console", { value: ownConsole, writable: true });
   try {
-    const { properties } = await whileLoading(() => importProperties(module));
-    return properties.map(isolated);
+    const { list } = await whileLoading(() => importPropertySet(modules));
+    return list.map(isolated);
   } finally {
     switchGlobals(null);
     // The caller has loaded the module too, and has printed this already.

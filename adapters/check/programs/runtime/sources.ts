@@ -4,6 +4,7 @@ import Module from "node:module";
 import { basename, dirname, extname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { compileFunction } from "node:vm";
+import { registerTsx } from "../../../../sim/simulation/index.js";
 import { noteSourceMap } from "./place.js";
 
 /** A file of a program, as JavaScript or JSON. */
@@ -35,17 +36,6 @@ const HOOK = `(url, context, next) => {
 let isHooked = false;
 /** Makes each URL new, because Node would not read a changed file again. */
 let translations = 0;
-
-/** tsx does not register itself in the threads of Node 20. Without a Node that runs TypeScript, the project's tsx is used. */
-async function registerTsx(url: string): Promise<void> {
-  if (Reflect.get(process.features, "typescript")) return;
-  try {
-    (await import(import.meta.resolve("tsx/esm/api", url))).register();
-    (await import(import.meta.resolve("tsx/cjs/api", url))).register();
-  } catch {
-    // Another loader may know the file.
-  }
-}
 
 /** Asks Node's loaders, the user's among them, for the JavaScript of a file in another language. */
 async function translate(url: string): Promise<Source> {

@@ -41,7 +41,7 @@ async function paths(program: string, text: string, hosts = SMALL) {
   return {
     scenario,
     once: (seed = 1, options: JudgeOptions = {}) =>
-      verdictFromThread({ scenario, seed }, { ...options, module }, () => {}),
+      verdictFromThread({ scenario, seed }, { ...options, modules: [module] }, () => {}),
     twice: (seed = 1, options: JudgeOptions = {}) =>
       judge({ scenario, seed }, false, { ...options, properties }),
   };

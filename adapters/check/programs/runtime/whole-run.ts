@@ -47,7 +47,7 @@ export async function runWhole(
     const run = begin({ invariants, observer: { record } });
     return (await drive(run, shared, () => run.at + SECOND)) ? { facts } : null;
   }
-  const properties = options.module && (await loadProperties(options.module));
+  const properties = options.modules && (await loadProperties(options.modules));
   let run!: Run;
   const judged = new JudgedRun(origin, { ...options, properties }, (_, observer) => {
     run = begin({ invariants, observer });

@@ -1,0 +1,147 @@
+/** The options that describe programs. Their order matters, because each belongs to the `--program` before it. */
+import { type Command, InvalidArgumentError, Option } from "commander";
+import type { ProgramOptions } from "../../adapters/check/cluster/index.js";
+import { isSameFile, statusOf } from "../output/index.js";
+import { append, warnReplaced } from "./repeated.js";
+import { wholeNumber } from "./scenario.js";
+
+/** An option as it was typed. One without a value has an empty one. */
+interface Typed {
+  readonly option: Option;
+  readonly value: string;
+}
+
+/** The options that `run` and `check` take in place of a scenario. */
+export interface ProgramFlags {
+  readonly program?: readonly string[];
+  /** The options of each program, by its position. Those before the first program are its own too. */
+  readonly perProgram?: readonly (readonly Typed[])[];
+  /** False with `--no-etcd`. */
+  readonly etcd?: boolean;
+}
+
+/** A `--program` with its options. */
+interface GivenProgram extends ProgramOptions {
+  readonly file: string;
+  readonly upgradeTo?: string;
+}
+
+const RESTARTS = ["always", "on-failure", "no"] as const;
+
+function variable(text: string): string {
+  if (/^[A-Za-z_]\w*=/.test(text)) return text;
+  throw new InvalidArgumentError("Expected a name and a value, such as PORT=8080.");
+}
+
+const REPEATABLE = ["arg", "env"];
+
+const optionsOfProgram = (): Option[] => [
+  new Option("--arg <word>", "after --program: an argument for it; can be repeated"),
+  new Option(
+    "--env <name=value>",
+    "after --program: an environment variable; can be repeated",
+  ).argParser(variable),
+  new Option("--copies <n>", "after --program: number of its copies (default: 3)").argParser(
+    wholeNumber(1, 50),
+  ),
+  new Option(
+    "--restart <when>",
+    "after --program: when it is restarted, by default always",
+  ).choices(RESTARTS),
+  new Option(
+    "--upgrade-to <file>",
+    "after --program: roll this next version out host by host, and in odd seeds roll it back",
+  ),
+  new Option("--no-rollback", "with --upgrade-to: roll back in no seed"),
+];
+
+/** @param conflicts - options that cannot be used with `--program` */
+export function addProgramOptions(command: Command, conflicts: string[] = []): Command {
+  const about =
+    "in place of a scenario: run this JavaScript file or Go package on the hosts app-1 to app-3, beside three etcd members. If repeated, each program has hosts named after its file";
+  command.addOption(new Option("--program <file>", about).argParser(append).conflicts(conflicts));
+  for (const option of optionsOfProgram()) {
+    command
+      .addOption(option)
+      .on(`option:${option.name()}`, (value?: string) =>
+        note(command, { option, value: value ?? "" }),
+      );
+  }
+  return command.option("--no-etcd", "with --program: leave out the etcd members and their faults");
+}
+
+/** Adds an option to those of the latest program. */
+function note(command: Command, typed: Typed): void {
+  const { program = [], perProgram = [] }: ProgramFlags = command.opts();
+  const position = Math.max(0, program.length - 1);
+  const own = perProgram[position] ?? [];
+  const name = typed.option.name();
+  const replaced = own.find(({ option }) => option === typed.option && !REPEATABLE.includes(name));
+  if (replaced !== undefined) warnReplaced(name, replaced.value, typed.value);
+  const before = Array.from({ length: position }, (_, i) => perProgram[i] ?? []);
+  command.setOptionValue("perProgram", [
+    ...before,
+    [...own.filter((each) => each !== replaced), typed],
+  ]);
+}
+
+/** The programs of a command line, with their options as `cluster().program()` takes them. */
+export function programsOf({ program = [], perProgram = [] }: ProgramFlags): GivenProgram[] {
+  return program.map((file, i) => {
+    const values = (name: string): string[] =>
+      (perProgram[i] ?? [])
+        .filter(({ option }) => option.name() === name)
+        .map(({ value }) => value);
+    const [copies] = values("copies");
+    const [upgradeTo] = values("upgrade-to");
+    const restart = RESTARTS.find((each) => values("restart").includes(each));
+    return {
+      file,
+      args: values("arg"),
+      environment: Object.fromEntries(values("env").map((text) => text.split(/=(.*)/s, 2))),
+      ...(copies === undefined ? {} : { copies: Number(copies) }),
+      ...(restart === undefined ? {} : { restart }),
+      ...(upgradeTo === undefined ? {} : { upgradeTo }),
+      ...(values("no-rollback").length === 0 ? {} : { rollback: false }),
+    };
+  });
+}
+
+/** The words that give another command the same programs. */
+export function wordsOfPrograms({ program = [], perProgram = [], etcd }: ProgramFlags): string[] {
+  const wordsOf = ({ option, value }: Typed): string[] => {
+    const flag = `--${option.name()}`;
+    if (!option.required) return [flag];
+    // As a word of its own, a value such as --version would be taken for our option.
+    return value.startsWith("-") ? [`${flag}=${value}`] : [flag, value];
+  };
+  return [
+    ...program.flatMap((file, i) => ["--program", file, ...(perProgram[i] ?? []).flatMap(wordsOf)]),
+    ...(etcd === false ? ["--no-etcd"] : []),
+  ];
+}
+
+/** Says why an option that goes with `--program` cannot be used; null if all that are given can. */
+export function whyNotForProgram(flags: ProgramFlags): string | null {
+  if (flags.program === undefined) {
+    if (flags.etcd === false) {
+      return "option '--no-etcd' needs '--program <file>', because a scenario names its own hosts";
+    }
+    const option = flags.perProgram?.[0]?.[0]?.option;
+    if (option === undefined) return null;
+    const role =
+      option.name() === "upgrade-to"
+        ? "the version that the hosts begin with"
+        : "to which it applies";
+    return `option '${option.flags}' needs '--program <file>', ${role}`;
+  }
+  for (const { file, upgradeTo, rollback } of programsOf(flags)) {
+    if (upgradeTo === undefined && rollback === false) {
+      return "option '--no-rollback' needs '--upgrade-to <file>' for the same program";
+    }
+    if (upgradeTo !== undefined && isSameFile(statusOf(file), statusOf(upgradeTo))) {
+      return "option '--upgrade-to <file>' names the same file as '--program <file>'; give it the file of the next version";
+    }
+  }
+  return null;
+}

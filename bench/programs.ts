@@ -8,7 +8,7 @@ const SEEDS = 25;
 
 /** As `orrery check` does. */
 function judgeInThread(origin: RunOrigin): RunVerdict {
-  const verdict = verdictFromThread(origin, { module: undefined }, () => {});
+  const verdict = verdictFromThread(origin, { modules: undefined }, () => {});
   if (verdict === null)
     throw new Error(`the programs' thread gave no verdict on seed ${origin.seed}`);
   return verdict;

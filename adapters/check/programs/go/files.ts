@@ -1,6 +1,6 @@
 import fs from "node:fs";
 import { resolve } from "node:path";
-import { performNow, promised } from "../files/index.js";
+import { Disks, performNow, promised } from "../files/index.js";
 import type { Process } from "../runtime/index.js";
 import { failure, LOCK, OPEN_FLAGS } from "./linux.js";
 import { type LockKind, releaseLocks, tryLock } from "./locks.js";
@@ -9,11 +9,16 @@ import type { Mappings } from "./mappings.js";
 type Call = (...given: never[]) => unknown;
 
 /** The calls of `node:fs` that Go makes, by their first argument. */
-const OF_PATH = "chmod chown lchown lstat readlink rmdir stat truncate unlink utimes";
+const OF_PATH = "chmod chown lchown lstat mkdir readlink rmdir stat truncate unlink utimes";
 const OF_DESCRIPTOR = "fchmod fchown fstat fsync ftruncate read write";
 
 /** These describe the real machine, so runs that read them would not repeat. */
 const HIDDEN = /^\/(?:proc|sys)\//;
+
+function visible(path: string): string {
+  if (HIDDEN.test(resolve(path))) throw failure("ENOENT");
+  return path;
+}
 
 const LOCK_RETRY_MS = 10;
 
@@ -26,9 +31,6 @@ const SOCKET = {
 
 /** The files of a Go process, on the disk of its host. */
 export class Files {
-  #directory = resolve();
-  #umask = 0o022;
-
   constructor(
     private readonly owner: Process,
     private readonly mappings: Mappings,
@@ -44,7 +46,7 @@ export class Files {
         OF_PATH,
         (name) =>
           (path: string, ...rest: unknown[]) =>
-            promised(owner, name, this.#resolve(path), ...rest),
+            promised(owner, name, visible(path), ...rest),
       ),
       ...each(
         OF_DESCRIPTOR,
@@ -54,13 +56,9 @@ export class Files {
       ),
       ...each(
         "link rename",
-        (name) => (from: string, to: string) =>
-          promised(owner, name, this.#resolve(from), this.#resolve(to)),
+        (name) => (from: string, to: string) => promised(owner, name, visible(from), visible(to)),
       ),
-      symlink: (target: string, path: string) =>
-        promised(owner, "symlink", target, this.#resolve(path)),
-      mkdir: (path: string, mode: number) =>
-        promised(owner, "mkdir", this.#resolve(path), mode & ~this.#umask),
+      symlink: (target: string, path: string) => promised(owner, "symlink", target, visible(path)),
       open: this.#open.bind(this),
       close: (fd: number) => {
         releaseLocks(owner, fd);
@@ -76,40 +74,23 @@ export class Files {
   /** What Go expects of Node's `process`. */
   get processCalls(): object {
     return {
-      cwd: () => this.#directory,
-      chdir: (given: string) => {
-        const path = this.#resolve(given);
-        if (!this.#isDirectory("stat", path)) throw failure("ENOTDIR");
-        this.#directory = path;
-      },
-      umask: (mask: number) => {
-        const before = this.#umask;
-        this.#umask = mask & 0o777;
-        return before;
-      },
+      cwd: () => process.cwd(),
+      chdir: (path: string) => process.chdir(visible(path)),
+      umask: (mask: number) => process.umask(mask),
     };
   }
 
-  #resolve(given: string): string {
-    const path = resolve(this.#directory, given);
-    if (HIDDEN.test(path)) throw failure("ENOENT");
-    return path;
-  }
-
-  #isDirectory(call: "stat" | "fstat", file: string | number): boolean {
-    return (performNow(this.owner, call, [file]) as fs.Stats).isDirectory();
-  }
-
   async #open(given: string, linuxFlags: number, mode: number): Promise<object> {
-    const path = this.#resolve(given);
+    const path = resolve(given);
     if (/^\/dev\/u?random$/.test(path))
       throw this.owner.refuse(path, "but only crypto/rand follows the seed");
     let flags = 0;
     for (const [name, bit] of Object.entries(OPEN_FLAGS))
       if (linuxFlags & bit) flags |= fs.constants[name as keyof typeof OPEN_FLAGS];
-    const fd = await promised<number>(this.owner, "open", path, flags, mode & ~this.#umask);
-    const isDirectory = fd > 2 && this.#isDirectory("fstat", fd);
-    return { fd, path, entries: isDirectory ? performNow(this.owner, "readdir", [path]) : null };
+    const fd = await promised<number>(this.owner, "open", visible(given), flags, mode);
+    const isDirectory =
+      fd > 2 && Disks.of(this.owner).file(this.owner, fd, "open")?.node.isDirectory;
+    return { fd, path, entries: isDirectory ? performNow(this.owner, "readdir", [given]) : null };
   }
 
   async #lock(fd: number, how: number, kind: LockKind): Promise<void> {

@@ -45,7 +45,7 @@ export interface Process {
   readonly pid: number;
   /** Its working directory; null while that is Orrery's own. */
   directory: string | null;
-  /** The bits that the modes of its new files lose. It stays 0 for Go, which applies its own. */
+  /** The bits that the modes of its new files lose. */
   umask: number;
   readonly isAlive: boolean;
   /** The fault that has ended it at a call, if any. Its code may run on until the end of the turn, and must have no effect. */

@@ -74,7 +74,8 @@ export class SimulatedProcess implements Process {
   env: Record<string, string | undefined>;
   exitCode: number | undefined;
   directory: string | null = null;
-  umask = 0;
+  /** systemd's default. */
+  umask = 0o022;
   isAlive = true;
   struckBy: Process["struckBy"] = null;
   /** How many times longer than usual its turns may take. */

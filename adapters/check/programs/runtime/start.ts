@@ -31,8 +31,6 @@ function mainOf(process: SimulatedProcess, exports: object): Entry | undefined {
 
 /** Loads the program of a process, and schedules its first turn: its modules run, and then `main` if it has one. */
 export async function start(process: SimulatedProcess): Promise<void> {
-  // systemd's default.
-  process.umask = 0o022;
   const module = await new Modules(process.path, process).link();
   process.enter(() => {
     evaluate(module)

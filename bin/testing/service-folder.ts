@@ -44,7 +44,12 @@ export async function troubledService(
   await send(all, "1.0.0");
   for (const type of [13, 14, 3]) await send(all, "1.0.0", { type, result: 1 });
   await send(all, "2.0.0", { type: 3, result: 2, previousVersion: "1.0.0" });
-  await idle(22 * 60);
+  // A release whose hosts all fall silent is not done.
+  for (let hour = 0; hour < 22; hour++) {
+    await idle(55);
+    pass(4);
+    await send(all, "2.0.0");
+  }
   await service.close();
 
   service = await open(path);

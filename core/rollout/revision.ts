@@ -18,6 +18,7 @@ const SINCE = {
   "soaks-in-skipped-waits": 1,
   "hooks-take-out-once": 1,
   "retries-begin-anew": 1,
+  "out-until-confirmed": 2,
 } as const;
 
 /** The revision for every new driver. */

@@ -202,7 +202,11 @@ export class Promises {
       if (2 * peers.length <= run.node.tracker.config.incoming.length) return true;
     }
     if (this.#hasLasted(node, "works", false)) return false;
-    const serving = others("works").filter(([, other]) => !this.#hosts.isOut(other));
+    // If the reply to `after` is lost and its repeat fails, the host serves, but no driver can know that.
+    const seemsOut = (other: NodeIndex): boolean =>
+      this.#hosts.isOut(other) ||
+      (follows(this.#config, "out-until-confirmed") && this.#hosts.noteOf(other)?.isOut === true);
+    const serving = others("works").filter(([, other]) => !seemsOut(other));
     return groups.some(
       ({ machines, min }) =>
         machines.includes(this.#world.name(node)) &&

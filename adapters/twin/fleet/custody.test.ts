@@ -41,6 +41,19 @@ test("without a fence it stays until the host has registered again", () => {
   expect(refusals).toEqual([true, true, false]);
 });
 
+test("the unit of a host that registers late is not scheduled anew, and nothing is reported", () => {
+  const { custody, held } = custodyOf("h1", "h2");
+  const etcd = custody.guard(new EtcdShadow(null, () => 0));
+  const schedule: V2Request = { op: "put", key: TARGET, value: "m1", prevExist: false };
+  custody.note("h2", "m2", "joining");
+  etcd.call(leave("m2"), 1, () => {});
+  custody.note("h2", "m2", "registered");
+  expect(custody.refuses(schedule)).toBe(true);
+  etcd.call(schedule, 1, () => {});
+  expect(custody.refuses(schedule)).toBe(false);
+  expect(held).toEqual([]);
+});
+
 test("an unknown machine keeps its units as long as it may be a host that was never reached", () => {
   expect(custodyOf("h1", "h2").custody.refuses(leave("m2"))).toBe(true);
   expect(custodyOf("h1").custody.refuses(leave("m2"))).toBe(false);

@@ -33,6 +33,8 @@ export class Custody {
   readonly #machines = new Map<string, Machine>();
   /** The machine on which each unit is held. */
   readonly #held = new Map<string, string>();
+  /** The units whose removal has just been refused. The engine's next request would schedule them anew. */
+  readonly #unremoved = new Set<string>();
   readonly #report: (held: HeldUnit) => void;
   readonly #nowMs: () => number;
 
@@ -62,7 +64,7 @@ export class Custody {
   refuses(request: V2Request): boolean {
     const unit = TARGET.exec(request.key)?.[1];
     if (unit === undefined) return false;
-    // An engine schedules a unit anew even if it could not remove it.
+    if (request.op === "put" && this.#unremoved.has(unit)) return true;
     const machine = request.op === "delete" ? request.prevValue : this.#held.get(unit);
     if (machine === undefined || request.op === "get" || request.op === "watch") return false;
     const hold = this.#holdOf(machine);
@@ -78,7 +80,11 @@ export class Custody {
   guard(etcd: EtcdPort): EtcdPort {
     return {
       call: (request, timeout, replied) => {
-        if (!this.refuses(request)) return etcd.call(request, timeout, replied);
+        const isRefused = this.refuses(request);
+        const unit = TARGET.exec(request.key)?.[1] ?? "";
+        if (isRefused && request.op === "delete") this.#unremoved.add(unit);
+        else if (request.op === "delete" || request.op === "put") this.#unremoved.delete(unit);
+        if (!isRefused) return etcd.call(request, timeout, replied);
         const later = setImmediate(() => replied(REFUSED));
         return { cancel: () => clearImmediate(later) };
       },

@@ -14,6 +14,7 @@ const SINCE = {
   "stops-before-first-answer": 2,
   "repeats-probes": 2,
   "explains-unconfirmed": 2,
+  "chooses-around-hung-claims": 2,
   /** Rules of the simulator's checks of the promises, whose violations are in the log too. */
   "soaks-in-skipped-waits": 1,
   "hooks-take-out-once": 1,

@@ -3,6 +3,7 @@ import { returnsAll } from "./back.js";
 import type { WaitReason } from "./events.js";
 import { groupProblem, groupsOf } from "./groups.js";
 import { alarmProblem, isAway, isLost, quorumProblem } from "./quorum.js";
+import { follows } from "./revision.js";
 import { type Context, type DriverState, isObserved, isOpen, look, standingOf } from "./state.js";
 import { isBackUnfinished, isClaimHung, isRecovering } from "./stranded.js";
 import type { Survey, Tracked } from "./tracked.js";
@@ -99,7 +100,11 @@ export function objectionTo(
     (isObserved(state, other)
       ? isOpen(other.note)
       : purpose === "begins" && standingOf(state, other) === "updating");
-  const isUnasked = (other: Tracked): boolean => other.lookNo < (membersFrom ?? 0);
+  // Otherwise a host that every survey holds up would be chosen again and again, before those that can go.
+  const wouldBeUnasked = (other: Tracked): boolean =>
+    survey === null && follows(config, "chooses-around-hung-claims") && isClaimHung(context, other);
+  const isUnasked = (other: Tracked): boolean =>
+    other.lookNo < (membersFrom ?? 0) || wouldBeUnasked(other);
   const isOutOfService = ({ health, update, note }: Tracked): boolean =>
     update.isCleared ||
     (note?.isOut ?? note?.isLeftOut) === true ||
@@ -120,7 +125,11 @@ export function objectionTo(
     [
       "group",
       (!isBroken || stillServes) &&
-        groupProblem(state, host, (each) => isTaken(each) || isOutOfService(each)),
+        groupProblem(
+          state,
+          host,
+          (each) => isTaken(each) || wouldBeUnasked(each) || isOutOfService(each),
+        ),
     ],
     [
       "done-host",

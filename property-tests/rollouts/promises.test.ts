@@ -28,3 +28,37 @@ test.each(Object.entries(FAMILIES))("a rollout keeps its promises if %s", (_, ro
     { numRuns: runs(25) },
   );
 });
+
+test("the workers go back while the claim of a member hangs", () => {
+  const { violations } = runRollout({
+    members: 3,
+    workers: 3,
+    restartsUnit: true,
+    hasGuard: true,
+    policy: {
+      waves: [[1, 5]],
+      soak: 70,
+      maxReboots: 1,
+      spare: null,
+      hasHooks: false,
+      failures: null,
+      healthyFor: null,
+      otherwise: "halt",
+    },
+    defects: [],
+    troubles: [],
+    disturbances: [
+      { command: "go-back", nth: 3, fault: "hang", lasts: 244, takes: 0, isInSequel: true },
+      { command: "claim", nth: 2, fault: "hang", lasts: 117, takes: 24, isInSequel: true },
+    ],
+    failedProbes: null,
+    killedAfter: null,
+    losesCommands: false,
+    losesOutputAt: null,
+    limit: null,
+    sequel: "back",
+    repair: null,
+    seed: 2147483632,
+  });
+  expect(violations).toEqual([]);
+});

@@ -189,13 +189,15 @@ reboot: { lock_expires: 2s, healthy: { command: "${gate}" } }
     );
     const began = performance.now();
     const stopWriting = lab.write();
-    expect(await apply("--back").finish()).toMatchObject({ code: 0, outcome: "done" });
+    const back = apply("--back");
+    expect(await back.finish()).toMatchObject({ code: 0, outcome: "done" });
     expect(await versionsOf(lab)).toEqual(["1", "1", "1"]);
     const [tookMs, pause] = [performance.now() - began, await stopWriting()];
     console.log(
       `first write after ${Math.round(pause)} ms, all back after ${Math.round(tookMs)} ms`,
     );
-    expect(tookMs).toBeLessThan(120_000);
+    // The first member can't be healthy alone, so nobody may wait for it.
+    expect(back.all("rollout.waiting").filter(({ reason }) => reason === "done-host")).toEqual([]);
     expect((await survey()).hosts.map(({ state }) => state)).toEqual(["idle", "idle", "idle"]);
   });
 

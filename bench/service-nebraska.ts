@@ -112,7 +112,6 @@ async function measure({ hasDatabase, start }: Contender, clients: number): Prom
     const allow = (hosts: number) =>
       script.edit(GROUP, {
         policy_safe_mode: false,
-        policy_soak: null,
         policy_max_updates_per_period: hosts,
         policy_period_interval: "15 minutes",
         policy_office_hours: false,

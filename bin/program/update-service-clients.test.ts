@@ -50,7 +50,7 @@ async function download(offer: string): Promise<void> {
 
 test("go-omaha and update_engine get from the check to completion, with the right hashes", async () => {
   const { url, api, edit } = await serviceWithRelease(at("omaha"));
-  await edit(GROUP, { policy_soak: null });
+  await edit(GROUP, { policy_safe_mode_soak: null });
   const ask = async (body: string) =>
     (await fetch(`${url}/v1/update/`, { method: "POST", body })).text();
   const hosts = { "0123456789abcdef0123456789abcdef": RECORDED, engine: updateEngine("engine") };

@@ -6,7 +6,13 @@ import {
   type Instance,
   targetOf,
 } from "../update/index.js";
-import { type AppScope, type HostRecord, historyOf, isGone } from "../update-server/index.js";
+import {
+  type AppScope,
+  type HostRecord,
+  historyOf,
+  isGone,
+  soakOf,
+} from "../update-server/index.js";
 import { compareNames, updateErrorText } from "../view/index.js";
 import { platformOf } from "./hosts.js";
 import type { Moment } from "./moment.js";
@@ -39,7 +45,7 @@ export function causeOf(
   const policy = app.groups.get(instance.groupId)?.policy;
   if (granted === null || policy === undefined) return null;
   const { heardAt, updatedAt = -Infinity } = host;
-  const { soak = 0 } = policy;
+  const soak = soakOf(policy);
   if (isLost) return "silence";
   if (updateInProgress || (status === "Complete" && soak > 0 && heardAt < updatedAt + soak))
     return isGone(moment, policy, heardAt) ? "silence" : null;

@@ -16,6 +16,7 @@ import {
   holdOf,
   type Rollout,
   type RolloutStatus,
+  soakOf,
   standingOf,
 } from "../update-server/index.js";
 import { counted, exactDuration, plural } from "../view/index.js";
@@ -130,7 +131,7 @@ const cannotBegin = (wait: Wait | null): string | null =>
   wait && `No update can begin now, because ${waitCause(wait)}`;
 
 function soakText(moment: Moment, scope: RolloutScope): string | null {
-  const { soak = 0 } = scope.group.policy;
+  const soak = soakOf(scope.group.policy);
   return soak > 0 && scope.counts.updating === 0 && evidenceOf(moment, scope).pending > 0
     ? `It is done when all have run the release for ${exactDuration(soak)}`
     : null;

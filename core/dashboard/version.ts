@@ -8,6 +8,7 @@ import {
   rolloutScopes,
   type ServerState,
   type Stop,
+  soakOf,
   surveyOf,
 } from "../update-server/index.js";
 import { compareNames, counted, formatCount, listNames, plural } from "../view/index.js";
@@ -39,7 +40,8 @@ export function versionView(
   const [comparison] = scopes.flatMap(({ rollout }) => rollout.comparison ?? []);
   const rollouts = scopes
     .map((each): StagedRollout => {
-      const { stage = null, soak = 0 } = each.group.policy;
+      const { stage = null } = each.group.policy;
+      const soak = soakOf(each.group.policy);
       const { counts } = surveys.get(each.group.id) as GroupSurvey;
       return { ...rolloutSummary(moment, each, each.rollout, counts), stage, soak };
     })

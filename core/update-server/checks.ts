@@ -17,6 +17,7 @@ import {
 } from "../update/index.js";
 import type { Arch } from "./catalog.js";
 import { noteReturn } from "./control-group/index.js";
+import { soakOf } from "./defaults.js";
 import { follow, hostRecord, introduce, noteBoot } from "./hosts.js";
 import type { Contact } from "./messages.js";
 import { holdOf } from "./promotion.js";
@@ -198,7 +199,8 @@ const NEVER_UPDATED = "0.0.0.0";
 function adviceOf({ state, now }: Step, scope: GroupScope, request: OmahaRequest): Advice {
   const { machineId: host, version, events, updateCheck } = request;
   const { isShared = false, updatedAt = -Infinity } = scope.records.hosts.get(host) ?? {};
-  const { soak = 0, updateTimeout } = scope.group.policy;
+  const { updateTimeout } = scope.group.policy;
+  const soak = soakOf(scope.group.policy);
   return {
     hold: updateCheck ? holdOf(state, scope, { host, version }, now) : null,
     isShared: isShared || events.some(({ previousVersion }) => previousVersion === NEVER_UPDATED),

@@ -1,4 +1,4 @@
-import { DAY, HOUR, MINUTE } from "../kernel/index.js";
+import { DAY, HOUR, MINUTE, type Micros } from "../kernel/index.js";
 import { FLATCAR_APP_ID, type NebraskaPolicy } from "../update/index.js";
 import type { ServerSettings } from "./catalog.js";
 import type { Change } from "./change.js";
@@ -28,10 +28,15 @@ export const DEFAULT_POLICY: Readonly<NebraskaPolicy> = {
   maxUpdatesPerPeriod: 2,
   periodInterval: 15 * MINUTE,
   updateTimeout: HOUR,
-  soak: 2 * HOUR,
+  safeModeSoak: 2 * HOUR,
   halt: DEFAULT_HALT,
   remembersFailures: true,
 };
+
+/** The soak time that is in force; 0 if there is none. */
+export function soakOf({ soak, safeMode, safeModeSoak = 0 }: NebraskaPolicy): Micros {
+  return soak ?? (safeMode ? safeModeSoak : 0);
+}
 
 const FIRST_APPS = [
   {

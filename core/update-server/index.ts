@@ -32,6 +32,7 @@ export {
   DEFAULT_SETTINGS,
   FCOS_APP_ID,
   firstChanges,
+  soakOf,
   withHalt,
 } from "./defaults.js";
 export { historyOf, STATUSES } from "./history.js";

@@ -12,6 +12,7 @@ import {
   lossText,
   WATCHED_FOR,
 } from "./control-group/index.js";
+import { soakOf } from "./defaults.js";
 import { killsPlatform, lossLimit, outcomesOf, triersWith } from "./promotion.js";
 import { halted } from "./rollouts.js";
 import { isGone, MISSED_AFTER } from "./silence.js";
@@ -115,7 +116,7 @@ function lostOf(
   { group, records, rollout }: RolloutScope,
 ): Record<"updating" | "soaking" | "rebooting", number> {
   const { policy, trials } = group;
-  const { soak = 0 } = policy;
+  const soak = soakOf(policy);
   const trial = trials.get(rollout.version);
   const lost = { updating: 0, soaking: 0, rebooting: 0 };
   // Silent hosts that keep their places hold the rollout back by themselves.

@@ -14,7 +14,7 @@ import {
   updateStats,
 } from "../update/index.js";
 import { loopsSinceUpdate } from "./control-group/index.js";
-import { DEFAULT_HALT } from "./defaults.js";
+import { DEFAULT_HALT, soakOf } from "./defaults.js";
 import { CHECK_ROUND, isGone } from "./silence.js";
 import { awaitsSurvivors } from "./slow-start.js";
 import type { GroupRecord, HostRecord, ServerState } from "./state.js";
@@ -139,7 +139,8 @@ function awaitsSoak(
   host: string,
   now: Micros,
 ): boolean {
-  const { soak = 0, waves } = group.policy;
+  const { waves } = group.policy;
+  const soak = soakOf(group.policy);
   if (soak === 0) return false;
   if (waves !== undefined) {
     const open = rollout.openTurn ?? Math.min(...waves.map(({ at }) => at));
@@ -233,7 +234,8 @@ export function evidenceOf(
 ): Evidence {
   const { state, now } = step;
   const { policy } = group;
-  const { soak = 0, updateTimeout, keepsPlaces = false } = policy;
+  const { updateTimeout, keepsPlaces = false } = policy;
+  const soak = soakOf(policy);
   const grace = CHECK_ROUND + updateTimeout;
   const blamed = group.trials.get(rollout.version)?.failed;
   const found = {
@@ -286,7 +288,8 @@ export function isComplete(evidence: Evidence): boolean {
 /** Opens the next wave, or the next stage, if the hosts before it have shown that the release works. */
 export function promote({ now }: Step, { group, rollout }: RolloutScope, evidence: Evidence): void {
   const { good, lost, failed, pending, firstTurn } = evidence;
-  const { soak = 0, stage, waves } = group.policy;
+  const { stage, waves } = group.policy;
+  const soak = soakOf(group.policy);
   const hasWorked = good > lost;
   // A wave or a group is only known to be empty when all hosts have had the time to check.
   const isEmpty = good + lost + failed === 0 && now - rollout.startedAt > CHECK_ROUND;

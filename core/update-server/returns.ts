@@ -5,6 +5,7 @@
 
 import type { Instance } from "../update/index.js";
 import { isSleeper, loopsSinceUpdate, WATCHED_FOR } from "./control-group/index.js";
+import { soakOf } from "./defaults.js";
 import { MISSED_AFTER, silenceOf } from "./silence.js";
 import type { HostRecord, RollCall } from "./state.js";
 import { type AppScope, rolloutScopes, type Step } from "./step.js";
@@ -50,7 +51,8 @@ function noteMissing(step: Step, scope: AppScope, version: string, { missing }: 
     const host = scope.records.hosts.get(id) as HostRecord;
     if (loopsSinceUpdate(host)) return false;
     const { heardAt, bootMarks, updatedAt = -Infinity } = host;
-    const { updateTimeout, soak = 0 } = group.policy;
+    const { updateTimeout } = group.policy;
+    const soak = soakOf(group.policy);
     const silence = silenceOf(step.state, heardAt, step.now);
     const isWatched = !isSleeper(host) && heardAt <= updatedAt + Math.max(soak, WATCHED_FOR);
     const isMissing = updateInProgress

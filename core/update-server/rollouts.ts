@@ -7,6 +7,7 @@ import {
   wavesSince,
 } from "../update/index.js";
 import type { RolloutAction } from "./change.js";
+import { soakOf } from "./defaults.js";
 import { earlierStages, evidenceOf, isComplete, promote } from "./promotion.js";
 import { CHECK_ROUND } from "./silence.js";
 import { countRoom, SURVIVED_AFTER } from "./slow-start.js";
@@ -300,7 +301,7 @@ function stallsAt({ state, now }: Step, { app, group }: GroupScope, rollout: Rol
     isLate ? 0 : rollout.plannedUntil,
   );
   const { slowStart, updateTimeout } = group.policy;
-  const soak = Math.max(group.policy.soak ?? 0, slowStart ? SURVIVED_AFTER : 0);
+  const soak = Math.max(soakOf(group.policy), slowStart ? SURVIVED_AFTER : 0);
   // The end of a soak time shows only at the next check.
   return from + CHECK_ROUND + updateTimeout + (soak > 0 ? soak + CHECK_ROUND : 0);
 }

@@ -14,6 +14,7 @@ import {
 } from "../../core/plan/index.js";
 import { quorumOf } from "../../core/policy/index.js";
 import type { DriverPolicy } from "../../core/rollout/index.js";
+import { soakOf } from "../../core/update-server/index.js";
 import type { HostWait, SampledRollout } from "./course.js";
 import { type Digest, digestOf, type Questions, zonesOf } from "./digest.js";
 import { PlanRunner } from "./plan-runner.js";
@@ -280,8 +281,8 @@ export function plansWithoutRules(plan: RolloutPlan): readonly (readonly [Rule, 
     if (policies.some(({ maxUpdatesPerPeriod }) => maxUpdatesPerPeriod < hosts.length)) {
       rules.push(["cap", withPolicies((rest) => ({ ...rest, maxUpdatesPerPeriod: 999_999 }))]);
     }
-    if (plan.outset !== undefined && policies.some(({ soak }) => soak)) {
-      rules.push(["soak", withPolicies(({ soak: _, ...rest }) => rest)]);
+    if (plan.outset !== undefined && policies.some(soakOf)) {
+      rules.push(["soak", withPolicies((rest) => ({ ...rest, soak: 0 }))]);
     }
     if (policies.some(({ officeHours }) => officeHours)) {
       rules.push(["office-hours", withPolicies((rest) => ({ ...rest, officeHours: false }))]);

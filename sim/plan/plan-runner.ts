@@ -1,5 +1,6 @@
 import { type Micros, TimeHeap } from "../../core/kernel/index.js";
 import type { DenialReason, ServiceConfig } from "../../core/update/index.js";
+import { soakOf } from "../../core/update-server/index.js";
 import { type FutureDraft, type HostWait, newFuture, type SampledRollout } from "./course.js";
 import { DrivenUpdates } from "./driven-updates.js";
 import { type Engine, type Family, familyOf } from "./family.js";
@@ -160,7 +161,7 @@ export class PlanRunner {
   #soakOf(): SoakGate | null {
     const { groups, outset } = this.#plan;
     const [known, policy] = [this.#known, groups[0]?.policy];
-    if (known === null || outset === undefined || !policy?.soak) return null;
+    if (known === null || outset === undefined || !policy || !soakOf(policy)) return null;
     return new SoakGate(policy, known.version, outset, {
       after: (last, from) => this.#checkFrom(known.engine, last, from),
       wake: (host, since, at) => {

@@ -7,6 +7,7 @@ import {
   type Losses,
   MISSED_AFTER,
   SURVIVED_AFTER,
+  soakOf,
 } from "../../core/update-server/index.js";
 import type { SampledRollout } from "./course.js";
 
@@ -37,7 +38,7 @@ export function reachedUntilMissed(
   // What waits for a later check of an updated host waits for good.
   const blockedAt =
     (updates[0]?.to ?? 0) +
-    Math.min(policy.soak || Infinity, policy.slowStart ? SURVIVED_AFTER : Infinity);
+    Math.min(soakOf(policy) || Infinity, policy.slowStart ? SURVIVED_AFTER : Infinity);
   const end = Math.min(blockedAt, (last?.to ?? Infinity) + MISSED_AFTER);
   const reached = updates.filter(({ from }) => from <= end).length;
   return Math.max(reached, Math.min(updates.length, haltingLosses(policy)));

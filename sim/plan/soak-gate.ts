@@ -1,6 +1,6 @@
 import type { Micros } from "../../core/kernel/index.js";
 import { type NebraskaPolicy, turnOf } from "../../core/update/index.js";
-import { CHECK_ROUND } from "../../core/update-server/index.js";
+import { CHECK_ROUND, soakOf } from "../../core/update-server/index.js";
 import type { InitialHosts } from "./initial-hosts.js";
 import { PUBLISHED_AT } from "./rollout-plan.js";
 
@@ -32,7 +32,8 @@ export class SoakGate {
   readonly #held = new Map<number, Micros>();
 
   constructor(policy: NebraskaPolicy, version: string, initial: InitialHosts, checks: Checks) {
-    const { soak = 0, waves } = policy;
+    const { waves } = policy;
+    const soak = soakOf(policy);
     const { ids, hops, granted, updating, openTurn } = initial;
     this.#soak = soak;
     this.#hasWaves = waves !== undefined;

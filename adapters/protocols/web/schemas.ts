@@ -49,6 +49,7 @@ const policy: z.ZodType<NebraskaPolicy> = z.strictObject({
   remembersFailures: flag.exactOptional(),
   stage: whole(1, 100).exactOptional(),
   soak: duration.exactOptional(),
+  safeModeSoak: duration.exactOptional(),
   keepsPlaces: flag.exactOptional(),
   slowStart: flag.exactOptional(),
 });

@@ -40,6 +40,7 @@ export const ownRules = z.object({
   policy_halt: halt.nullish(),
   policy_stage: fields.whole(1, 100).nullish(),
   policy_soak: interval.nullish(),
+  policy_safe_mode_soak: interval.nullish(),
   policy_waves: fields.list(wave, 100).nullish(),
   policy_throttle: throttle.nullish(),
   policy_keeps_places: fields.flag.nullish(),
@@ -56,6 +57,7 @@ export function withOwnRules(old: NebraskaPolicy, given: z.infer<typeof ownRules
   set("halt", given.policy_halt);
   set("stage", given.policy_stage);
   set("soak", given.policy_soak);
+  set("safeModeSoak", given.policy_safe_mode_soak);
   set("waves", given.policy_waves);
   set("throttle", given.policy_throttle);
   set("keepsPlaces", given.policy_keeps_places);
@@ -71,6 +73,8 @@ export function ownRulesJson(policy: NebraskaPolicy): Json {
     policy_halt: halt ? { ...counts, percent: rate && rate / PPM_PER_PERCENT } : null,
     policy_stage: stage ?? null,
     policy_soak: soak === undefined ? null : writeInterval(soak),
+    policy_safe_mode_soak:
+      policy.safeModeSoak === undefined ? null : writeInterval(policy.safeModeSoak),
     policy_waves:
       waves?.map(({ at, share, machines }) => ({
         at: writeInterval(at),

@@ -20,7 +20,7 @@ export function groupSpecOf(scope: AppScope, id: string): GroupSpec | undefined 
   );
 }
 
-const withoutSoak = ({ soak: _, ...policy }: NebraskaPolicy): NebraskaPolicy => policy;
+const withoutSoak = ({ safeModeSoak: _, ...policy }: NebraskaPolicy): NebraskaPolicy => policy;
 
 /** Whether a group is as a new service made it. Up to 0.2.0, that was without a soak time. */
 function isUnedited(group: GroupSpec | undefined): boolean {

@@ -117,11 +117,11 @@ test("Nebraska's own stable group and channel replace those of a new service, un
 
 test("an import recommends a soak time, adds none, and keeps one that an operator has set", async () => {
   const [nebraska, own] = [await replayed(), await start()];
-  const soak = async () => (await own.api(`GET ${GROUP}`)).policy_soak;
+  const soak = async () => (await own.api(`GET ${GROUP}`)).policy_safe_mode_soak;
   expect(await soak()).toBe("2 hours");
   expect((await move(nebraska, own)).report).toContain("It has no soak time");
   expect(await soak()).toBeNull();
-  await own.edit(GROUP, { policy_soak: "2 hours" });
+  await own.edit(GROUP, { policy_safe_mode_soak: "2 hours" });
   await move(nebraska, own);
   expect(await soak()).toBe("2 hours");
 });
@@ -129,7 +129,7 @@ test("an import recommends a soak time, adds none, and keeps one that an operato
 test("an import also replaces the unused first group of 0.2.0, which has no soak time", async () => {
   const [from, to] = await pair();
   await from.api(`DELETE ${GROUP}`);
-  const { soak, ...stored } = DEFAULT_POLICY;
+  const { safeModeSoak, ...stored } = DEFAULT_POLICY;
   await to.port.ask(byAda(FLATCAR.policy(stored)));
   expect((await move(from, to)).report).toContain("The unused group stable");
 });

@@ -6,6 +6,7 @@ import {
   FLATCAR_APP_ID,
   needsSlowStart,
   type ServerState,
+  soakOf,
 } from "../../../core/update-server/index.js";
 import { reasonOf } from "../../live/index.js";
 import { HttpProblem, problemOf } from "../../protocols/web/index.js";
@@ -144,7 +145,7 @@ const ROWS: Rows = {
     await taking.put(before, group, { kind: "put-group", appId, group });
     const { notes } = taking.result;
     if (!group.policy.updatesEnabled) notes.push("Its updates are switched off, as in Nebraska.");
-    if (!group.policy.soak)
+    if (!soakOf(group.policy))
       notes.push(
         "It has no soak time, so a release that fails late can reach every host. Set one, such as 2 hours (policy_soak).",
       );

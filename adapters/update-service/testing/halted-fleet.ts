@@ -37,7 +37,7 @@ const ERRORS: readonly (readonly [host: number, code: number])[] = [
 ];
 
 function groupFor(track: string, channelId: string, rules: Partial<NebraskaPolicy> = {}): Change {
-  const { soak, ...plain } = DEFAULT_POLICY;
+  const { safeModeSoak, ...plain } = DEFAULT_POLICY;
   const policy = {
     ...plain,
     maxUpdatesPerPeriod: 100,

@@ -141,7 +141,6 @@ export async function haltRollout(
   await service.edit(GROUP, {
     policy_max_updates_per_period: 10,
     policy_safe_mode: false,
-    policy_soak: null,
   });
   const id = await publish(service, "2.0.0");
   for (const host of ["a", "b", "c"]) await checkIn(service, host);

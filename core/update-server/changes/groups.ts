@@ -6,7 +6,7 @@ import {
 } from "../../update/index.js";
 import type { GroupSpec } from "../catalog.js";
 import { groupOf } from "../checks.js";
-import { withHalt } from "../defaults.js";
+import { soakOf, withHalt } from "../defaults.js";
 import { forgetHosts } from "../hosts.js";
 import { retire } from "../rollouts.js";
 import {
@@ -66,7 +66,9 @@ function checkTrack(scope: AppScope, { id, track, channelId }: GroupSpec): void 
 }
 
 /** The parts of a group that decide about updates, in the words of the activity. */
-const PARTS: Readonly<Record<keyof NebraskaPolicy | "channelId" | "track", string>> = {
+const PARTS: Readonly<
+  Record<Exclude<keyof NebraskaPolicy, "safeModeSoak"> | "channelId" | "track", string>
+> = {
   track: "track",
   channelId: "channel",
   updatesEnabled: "updates on or off",
@@ -87,8 +89,13 @@ const PARTS: Readonly<Record<keyof NebraskaPolicy | "channelId" | "track", strin
 };
 
 function changedParts({ group, record }: GroupScope, wanted: GroupSpec): string[] {
-  const before = { ...group.policy, channelId: group.channelId, track: record.spec.track };
-  const after = { ...wanted, ...wanted.policy };
+  const before = {
+    ...group.policy,
+    soak: soakOf(group.policy),
+    channelId: group.channelId,
+    track: record.spec.track,
+  };
+  const after = { ...wanted, ...wanted.policy, soak: soakOf(wanted.policy) };
   return (Object.keys(PARTS) as (keyof typeof PARTS)[])
     .filter((key) => JSON.stringify(before[key]) !== JSON.stringify(after[key]))
     .map((key) => PARTS[key]);

@@ -60,7 +60,7 @@ function changesOf(appId: string) {
     }),
     /** Without a canary, a soak time and halt rules, and for 100 hosts at a time, unless `rules` say otherwise. */
     policy(rules: Partial<NebraskaPolicy> = {}): Change {
-      const { halt, soak, ...plain } = DEFAULT_POLICY;
+      const { halt, safeModeSoak, ...plain } = DEFAULT_POLICY;
       const policy = { ...plain, safeMode: false, maxUpdatesPerPeriod: 100, ...rules };
       return { kind: "put-group", appId, group: { ...group, policy } };
     },

@@ -61,11 +61,13 @@ export interface NebraskaPolicy {
   readonly halt?: HaltRules;
   /** The service doesn't offer a release again to a host on which it failed. Profile `fixed` bars exactly the rollbacks. */
   readonly remembersFailures?: boolean;
-  // Only `updateServer` obeys the last four.
+  // Only `updateServer` obeys the last five.
   /** Groups with a lower stage get a release first. Those without one come last. */
   readonly stage?: number;
   /** How long hosts run a release before it goes on: to the next wave, from the first host to the others, or to the next stage. */
   readonly soak?: Micros;
+  /** The soak time in safe mode, unless `soak` is set. A script that switches safe mode off expects no canary. */
+  readonly safeModeSoak?: Micros;
   /** For machines that are never replaced: a host that falls silent during its update keeps its place. */
   readonly keepsPlaces?: boolean;
   /** A release begins with a few hosts, and spreads as they survive it. */

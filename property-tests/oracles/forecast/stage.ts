@@ -24,7 +24,7 @@ export const CHANNEL = { appId: FLATCAR_APP_ID, channelId: TRACK } as const;
 /** Releases have their versions as ids. */
 export const [EARLIER, FLOOR, RELEASE] = ["1.1.0", "1.2.0", "2.0.0"] as const;
 
-const { soak: _, ...WITHOUT_SOAK } = DEFAULT_POLICY;
+const { safeModeSoak: _, ...WITHOUT_SOAK } = DEFAULT_POLICY;
 
 export const UNLIMITED: NebraskaPolicy = {
   ...WITHOUT_SOAK,

@@ -16,7 +16,7 @@ export interface Judged {
 }
 
 function policyOf({ groups }: Story, group: number): NebraskaPolicy {
-  const { soak, ...plain } = DEFAULT_POLICY;
+  const { safeModeSoak, ...plain } = DEFAULT_POLICY;
   return { ...plain, ...groups[group]?.policy };
 }
 

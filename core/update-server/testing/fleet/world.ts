@@ -173,7 +173,7 @@ export class World implements Network {
   /** Writes the configuration, as Terraform does. */
   #apply(updatesEnabled = true): void {
     const { appId } = this.#app;
-    const { halt, soak, ...plain } = DEFAULT_POLICY;
+    const { halt, safeModeSoak, ...plain } = DEFAULT_POLICY;
     for (const [index, { arch, policy, hosts }] of this.story.groups.entries()) {
       const [id, name] = [String(index), trackOf(index)];
       const releaseId = this.now >= PUBLISHED_AT ? arch : null;

@@ -2,7 +2,7 @@ import { type ReactNode, useEffect, useRef, useState } from "react";
 import type { GroupView } from "../../../../core/dashboard/index.js";
 import { HOUR } from "../../../../core/kernel/index.js";
 import { type NebraskaPolicy, UNCOUNTED_UPDATES } from "../../../../core/update/index.js";
-import { withHalt } from "../../../../core/update-server/index.js";
+import { soakOf, withHalt } from "../../../../core/update-server/index.js";
 import { Dialog, Opener, type Submit } from "../parts/dialog.js";
 import { Choice, Duration, Field, textIn } from "../parts/fields.js";
 import { Empty, Notice } from "../parts/layout.js";
@@ -251,7 +251,7 @@ function Promotion({ policy }: { policy: NebraskaPolicy }): ReactNode {
             name="stage"
             defaultValue={policy.stage}
           />
-          <Duration label="Soak time" name="soak" initial={policy.soak ?? 0} />
+          <Duration label="Soak time" name="soak" initial={soakOf(policy)} />
         </div>
         <small>
           Lower stages get a release first. Their hosts must run it for the soak time before the
@@ -300,7 +300,16 @@ function OfficeHours({ policy }: { policy: NebraskaPolicy }): ReactNode {
 
 /** Reads a valid form. What the form doesn't show is kept from `initial`. */
 function policyIn(form: FormData, initial: NebraskaPolicy): NebraskaPolicy {
-  const { waves, throttle: _, stage, soak, keepsPlaces, slowStart, ...kept } = initial;
+  const {
+    waves,
+    throttle: _,
+    stage,
+    soak,
+    safeModeSoak,
+    keepsPlaces,
+    slowStart,
+    ...kept
+  } = initial;
   const has = (name: string) => textIn(form, name) !== "";
   const count = (name: string) => Number(textIn(form, name));
   const share = (name: string) => Math.round(count(name) * PERCENT);

@@ -1,6 +1,6 @@
 import type { ReactNode } from "react";
 import { type NebraskaPolicy, UNCOUNTED_UPDATES } from "../../../../core/update/index.js";
-import { needsSlowStart } from "../../../../core/update-server/index.js";
+import { needsSlowStart, soakOf } from "../../../../core/update-server/index.js";
 import { counted, exactDuration } from "../../../../core/view/index.js";
 import { useSession } from "../session.js";
 import { hostsText, shareText } from "../words.js";
@@ -44,8 +44,8 @@ export function PolicyFacts({ policy }: { policy: NebraskaPolicy }): ReactNode {
         "Update timeout": exactDuration(policy.updateTimeout),
         "Safe mode": policy.safeMode && "one host at a time until the release has worked",
         Stage: policy.stage,
-        "Soak time": policy.soak
-          ? exactDuration(policy.soak)
+        "Soak time": soakOf(policy)
+          ? exactDuration(soakOf(policy))
           : isReal && (
               <>
                 <Badge tone="warn">recommended</Badge> A release that fails late can reach every

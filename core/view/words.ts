@@ -7,8 +7,9 @@ const VALUE_LENGTH_MAX = 60;
 export function describeFields(fields: Fields, without: readonly string[] = []): string {
   const parts: string[] = [];
   for (const [name, value] of Object.entries(fields)) {
-    // The line that an imported fact was read from is shown apart.
-    const isSource = name === "source" && fieldsOf(value).line !== undefined;
+    // The lines that an imported fact quotes are shown apart.
+    const isSource =
+      name === "lastLines" || (name === "source" && fieldsOf(value).line !== undefined);
     if (value !== null && !isSource && !without.includes(name))
       parts.push(`${printable(name)}=${describeValue(value)}`);
   }

@@ -26,6 +26,7 @@ export { lengthOf } from "./problems/spanned.js";
 export { completedUnits, neverScheduled } from "./problems/units.js";
 export { conflictsOf, versionLines, withVerdict } from "./programs/index.js";
 export { isImported, readingOf, type Source, sourceOf } from "./real/imported.js";
+export { lastLinesOf } from "./real/last-lines.js";
 export { unreadLogs } from "./real/verdict.js";
 export { claimText, lineText, remarksOf } from "./remarks.js";
 export { hostsBy } from "./service.js";

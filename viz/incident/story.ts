@@ -32,6 +32,7 @@ import {
 } from "./problems/units.js";
 import { storyOfProperty } from "./programs/index.js";
 import { isImported, sourceOf } from "./real/imported.js";
+import { withLastLines } from "./real/last-lines.js";
 import { endingOf } from "./real/order.js";
 import { bestLines, quietVerdict, unreadLogs } from "./real/verdict.js";
 import { adviceOn } from "./rules/advice.js";
@@ -66,15 +67,18 @@ export function storyOf(
   const cause = { ...found, hosts: found.hosts.filter((host) => host !== UNNAMED_HOST) };
   const failures = problem.kind === "clients" ? firstFailures(timeline, problem) : [];
   const shown = [...cause.facts, ...why.facts, ...failures, ...daemonFacts(timeline, problem)];
+  const steps = stepsOf(timeline, problem, shown, cause);
   const ending = isImported(timeline) ? endingOf(timeline, problem) : "";
   return {
     problem,
     sentence: `${problem.text}${because}${ending}`,
     because: why.text,
     ...(ending !== "" && { ending }),
-    steps: stepsOf(timeline, problem, shown, cause),
+    steps,
     rootCause: { ...told(cause), ...(test && { test: toldTest(test) }) },
-    ...(isImported(timeline) && { lines: bestLines(timeline, problem, cause) }),
+    ...(isImported(timeline) && {
+      lines: withLastLines(bestLines(timeline, problem, cause), shown, steps),
+    }),
     next: withRestart(adviceOn(timeline, cause), problem, why),
     notKnown: [
       ...unreadLogs(timeline),

@@ -2,6 +2,8 @@ import type { Micros } from "../../core/kernel/index.js";
 
 /** Facts about a run that its log does not contain. */
 export interface ReportContext {
+  /** What the user wrote about records. */
+  readonly notes?: readonly { readonly seq: number; readonly text: string }[];
   /** Path of the log. */
   readonly path?: string;
   /** Real time that the run took, in µs. */
@@ -12,6 +14,19 @@ export interface ReportContext {
   readonly events?: number;
   /** Writes a command of the program so that it can be copied; by default `orrery WORDS…`. */
   readonly commandLine?: (...words: readonly string[]) => string;
+}
+
+/** A note that the user wrote in the replay. */
+export interface ReportNote {
+  readonly text: string;
+  /** What it is about, in real logs with its file and line; null if that record was not found. */
+  readonly record: {
+    readonly seq: number;
+    readonly at: Micros;
+    readonly text: string;
+    readonly file?: string;
+    readonly line?: number;
+  } | null;
 }
 
 /** An interval of time. */
@@ -154,6 +169,8 @@ export interface Report {
   /** Health of the cluster, whatever the scenario expected. */
   readonly cluster: ReportHealth;
   readonly problems: readonly ReportProblem[];
+  /** Absent if there are none. */
+  readonly notes?: readonly ReportNote[];
   /** Checksum of the log; null if it is unknown. */
   readonly sum: string | null;
   /** Hash of the final state; null if the log does not contain it. */

@@ -12,6 +12,7 @@ import type { Timeline } from "../timeline/index.js";
 import { clockText, datedText, dayText, startOf } from "./clock.js";
 import type { ReportContext } from "./data.js";
 import { toldFaults } from "./faults.js";
+import { noteSubject } from "./notes.js";
 import { reportOf } from "./report.js";
 import { serviceLists } from "./service.js";
 
@@ -41,6 +42,9 @@ export function formatMarkdown(
   const others = problems
     .slice(1)
     .map((problem) => `- ${escaped(storyOf(timeline, problem, tests).sentence)}.`);
+  const notes = (report.notes ?? []).map(
+    (note) => `- ${escaped(noteSubject(note, clock))}: ${escaped(note.text)}`,
+  );
   const faults = toldFaults(timeline).map(({ from, to, text }) => [
     clock(from),
     to === null ? "end" : clock(to),
@@ -64,6 +68,7 @@ export function formatMarkdown(
           steps.length,
         )),
     ...remarksOf({ ...story, notKnown }).flatMap((one) => [`${escaped(capitalised(one))}.`, ""]),
+    ...(notes.length === 0 ? [] : ["Notes:", "", ...notes, ""]),
     ...(others.length === 0 ? [] : ["Other problems:", "", ...limited(others), ""]),
     ...(service ? serviceLists(service, clock, ROWS_MAX) : []).flatMap(({ title, rows }) =>
       table(

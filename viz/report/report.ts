@@ -35,6 +35,7 @@ import type {
 } from "./data.js";
 import { toldFaults } from "./faults.js";
 import { healthOf } from "./health.js";
+import { notesOf } from "./notes.js";
 import { problemsOf } from "./problems.js";
 import { quietOf } from "./quiet.js";
 import { serviceReport } from "./service.js";
@@ -56,6 +57,7 @@ export function reportOf(timeline: Timeline, context: ReportContext = {}): Repor
   const allUnits = units(timeline, missing);
   const problems = problemsOf(timeline, missing);
   const daemons = daemonEvents(timeline);
+  const notes = notesOf(timeline, context);
   const cut = cutShort(timeline);
   const told = toldFaults(timeline);
   const unobserved = unobservedTime(timeline);
@@ -70,6 +72,7 @@ export function reportOf(timeline: Timeline, context: ReportContext = {}): Repor
     verdict: latest.end?.verdict ?? "incomplete",
     cluster: history === null ? healthOf(timeline) : { state: "unknown", losses: [] },
     problems,
+    ...(notes.length > 0 && { notes }),
     sum: context.sum ?? (latest.end?.sum || null),
     state: latest.end?.hash || null,
     records: timeline.length,

@@ -23,6 +23,7 @@ import {
   tonerOf,
   WIDTH,
 } from "./layout.js";
+import { noteSubject } from "./notes.js";
 import { quietSentences } from "./quiet.js";
 import { serviceLines } from "./service.js";
 
@@ -37,6 +38,7 @@ export function formatReport(report: Report, options: TextOptions): string {
     ...summary(report, tone),
     ...verdicts(report, tone, time),
     ...problems(report, tone),
+    ...notes(report, tone, time),
     ...violations(report, tone, time),
     ...expectations(report, tone),
     ...leaders(report, tone, time),
@@ -64,6 +66,14 @@ export function summary(report: Report, tone: Toner, width = WIDTH): string[] {
   const whole = `${time}; ${events}${formatCount(report.records)} records`;
   const quiet = quietSentences(report).flatMap((line) => paragraph(line, 4, width));
   return [tone(title, "bold"), whole.length > width ? time : whole, ...quiet];
+}
+
+function notes(report: Report, tone: Toner, time: Time): string[] {
+  const lines = (report.notes ?? []).flatMap((note) => [
+    ...paragraph(`  ${printable(noteSubject(note, time))}`, 2).map((line) => tone(line, "dim")),
+    ...paragraph(`    ${printable(note.text)}`, 4),
+  ]);
+  return lines.length === 0 ? [] : ["", tone("notes", "bold"), ...lines];
 }
 
 function ratio(speed: number | null): string {

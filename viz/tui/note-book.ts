@@ -5,6 +5,8 @@ import type { Note } from "./ui-state.js";
 export interface NoteBook {
   /** Reads the notes. */
   read(): readonly Note[];
+  /** For a report: also the notes whose record is no longer in the log. Default: `read`. */
+  all?(): readonly Note[];
   /**
    * Saves what the user changed, and leaves the notes that others wrote in the meantime. Returns all notes, or what is
    * wrong.

@@ -68,8 +68,9 @@ export async function openReplay(
     .filter((index) => index >= 0)
     .sort((a, b) => a - b);
   if (!stdin.isTTY || !stdout.isTTY) {
-    const { path, commandLine } = options;
+    const { path, commandLine, notes } = options;
     const report = reportOf(timeline, {
+      notes: notes?.all?.() ?? notes?.read() ?? [],
       ...(path === undefined ? {} : { path }),
       ...(commandLine === undefined ? {} : { commandLine }),
     });

@@ -3,6 +3,7 @@ import type { Fields } from "../../../core/view/index.js";
 import type { Guess } from "./containers/index.js";
 import type { Entry } from "./entry.js";
 import type { Finding } from "./program.js";
+import { mapTexts } from "./secrets.js";
 
 /** With more facts than this, the longest series are thinned. */
 const FACTS_MAX = 20_000;
@@ -193,7 +194,9 @@ function copiedFields(fields: Fields): Fields {
   for (const name in fields) {
     if (OF_JOURNAL.test(name)) continue;
     const value = fields[name];
-    copy[name] = Array.isArray(value) ? value.map(copiedValue) : copiedValue(value);
+    copy[name] = Array.isArray(value)
+      ? mapTexts(value, (text) => copied(text.slice(0, KEPT_MAX)))
+      : copiedValue(value);
   }
   return copy;
 }

@@ -3,5 +3,7 @@
  *
  *     await openReplay(log, { tail: logTail(reader, reader.status), notes: notesFile("run.orlog") });
  */
+
+export { lineNotes } from "./line-notes.js";
 export { logTail } from "./log-tail.js";
-export { notesFile } from "./notes-file.js";
+export { notesFile, type SavedNotes } from "./notes-file.js";

@@ -8,14 +8,24 @@ import {
   writeFileSync,
 } from "node:fs";
 import { basename } from "node:path";
+import { isDeepStrictEqual } from "node:util";
 import type { Note, NoteBook } from "../../../viz/tui/index.js";
 import { readInput } from "../../files/input/index.js";
 import { followLinks } from "../../files/orlog/index.js";
 
 /** A note as the file has it. Fields of other versions are kept. */
-interface StoredNote extends Note {
+export interface StoredNote extends Note {
   /** ISO 8601. */
   readonly written?: string;
+  /** Of real logs: the line that it is about. */
+  readonly source?: unknown;
+}
+
+/** Notes in files. */
+export interface SavedNotes extends NoteBook {
+  all(): readonly StoredNote[];
+  /** Why files with notes cannot be read. */
+  problems(): readonly string[];
 }
 
 interface StoredNotes {
@@ -31,12 +41,18 @@ const ABANDONED_MS = 10_000;
  * The notes about a log, in `LOG.notes.json` beside it. The file is created with the first note, and written as a
  * whole: a new file replaces it. That new file also keeps others from writing at the same time.
  */
-export function notesFile(log: string): NoteBook {
+export function notesFile(log: string): SavedNotes {
   const path = `${log}.notes.json`;
+  const read = (): readonly StoredNote[] => {
+    const stored = load(path);
+    return "problem" in stored ? [] : stored.notes;
+  };
   return {
-    read: () => {
+    read,
+    all: read,
+    problems: () => {
       const stored = load(path);
-      return "problem" in stored ? [] : stored.notes;
+      return "problem" in stored ? [stored.problem] : [];
     },
     save(before, after) {
       try {
@@ -59,8 +75,10 @@ function replace(
   try {
     const stored = load(path);
     if ("problem" in stored) return stored;
-    const has = (notes: readonly Note[], { seq, text }: Note): boolean =>
-      notes.some((note) => note.seq === seq && note.text === text);
+    const has = (notes: readonly StoredNote[], { seq, text, source }: StoredNote): boolean =>
+      notes.some(
+        (note) => note.seq === seq && note.text === text && isDeepStrictEqual(note.source, source),
+      );
     const kept = stored.notes.filter((note) => has(after, note) || !has(before, note));
     const written = new Date().toISOString();
     const added = after
@@ -107,7 +125,9 @@ function load(path: string): StoredNotes | { readonly problem: string } {
   try {
     text = readInput(path).toString("utf8");
   } catch (error) {
-    return codeOf(error) === "ENOENT" ? { notes: [] } : { problem: reasonOf(error) };
+    return codeOf(error) === "ENOENT"
+      ? { notes: [] }
+      : { problem: `${basename(path)} cannot be read (${codeOf(error) || reasonOf(error)})` };
   }
   try {
     const stored: unknown = JSON.parse(text);

@@ -1,10 +1,10 @@
 import { openSync } from "node:fs";
-import { resolve } from "node:path";
 import { ReadStream } from "node:tty";
 import { Command } from "commander";
-import { logTail, notesFile } from "../../../adapters/explain/replay/index.js";
+import { logTail } from "../../../adapters/explain/replay/index.js";
 import { openReplay, parseAddress } from "../../../viz/tui/index.js";
 import { checkLog, openLogFile } from "../../input/open-log.js";
+import { openNotes } from "../../input/open-notes.js";
 import { openServiceLog } from "../../input/open-service.js";
 import { openTimeline } from "../../input/open-timeline.js";
 import { commandLine } from "../../terminal/invocation.js";
@@ -85,7 +85,7 @@ async function replay(
   if (service !== null) {
     const timeline = service.timeline(null, start?.startsWith("#") ? Number(start.slice(1)) : null);
     const tail = flags.follow === true && { tail: service };
-    await openReplay({ timeline }, { ...shown, ...tail, path, notes: notesFile(resolve(path)) });
+    await openReplay({ timeline }, { ...shown, ...tail, path, notes: openNotes(paths) });
     return;
   }
   const real = await openRealLogs(paths, command);
@@ -96,6 +96,7 @@ async function replay(
     await openReplay(real, {
       ...shown,
       ...pathToShow(paths, flags),
+      notes: openNotes(paths, real),
       ...(stdin === null ? {} : { stdin }),
     });
     stdin?.destroy();
@@ -114,7 +115,7 @@ async function replay(
       ...shown,
       path,
       notice,
-      notes: notesFile(path),
+      notes: openNotes(paths),
       ...(tail === null ? {} : { tail }),
     },
   );

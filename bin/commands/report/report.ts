@@ -19,6 +19,7 @@ import { wantsColour } from "../../../viz/tui/index.js";
 import { accept, openScenario, SEED_MAX, wholeNumber } from "../../flags/scenario.js";
 import { fileKind } from "../../input/file-kind.js";
 import { openLogFile } from "../../input/open-log.js";
+import { openNotes } from "../../input/open-notes.js";
 import { openServiceLog } from "../../input/open-service.js";
 import { readTimeline } from "../../input/open-timeline.js";
 import { findInPlaceOfLogs } from "../../input/scenarios.js";
@@ -142,7 +143,10 @@ async function open(
   const [path] = paths;
   const service = await openServiceLog(paths, command);
   if (service !== null)
-    return { timeline: service.timeline(), context: { commandLine, ...pathToShow(paths, flags) } };
+    return {
+      timeline: service.timeline(),
+      context: { commandLine, ...pathToShow(paths, flags), notes: openNotes(paths).all() },
+    };
   const real = await openRealLogs(paths, command);
   if (real === null && fileKind(path) !== "log") return runScenario(path, flags.seed ?? 1);
   if (flags.seed !== undefined)
@@ -150,7 +154,7 @@ async function open(
   if (real === null) return readLog(path);
   return {
     timeline: Timeline.of(real.header, real.records),
-    context: { commandLine, ...pathToShow(paths, flags) },
+    context: { commandLine, ...pathToShow(paths, flags), notes: openNotes(paths, real).all() },
   };
 }
 
@@ -160,7 +164,10 @@ function readLog(path: string): Source {
   reader.close();
   const sum = status?.kind === "ended" ? { sum: status.place.sum } : {};
   const program = describeProgram(reader.createdBy);
-  return { timeline, context: { path, commandLine, program, ...sum } };
+  return {
+    timeline,
+    context: { path, commandLine, program, ...sum, notes: openNotes([path]).all() },
+  };
 }
 
 async function runScenario(path: string, seed: number): Promise<Source> {

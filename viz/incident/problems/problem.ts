@@ -136,7 +136,7 @@ export interface StoryLine extends Source {
   readonly count: number;
   readonly from: Micros;
   readonly to: Micros;
-  /** Absent if the line is no complaint, but only the last of its log. */
+  /** Absent if the line is no complaint, but only among the last of its log or process. */
   readonly course?: Course;
 }
 
@@ -153,7 +153,7 @@ export interface Story {
   /** What led to the problem, in order of time: at most nine moments. */
   readonly steps: readonly StoryStep[];
   readonly rootCause: ToldCause;
-  /** Of real logs: the most telling complaints of that time, whether they belong to the story or not. */
+  /** Of real logs: the most telling complaints of that time, whether they belong to the story or not, then the last lines of a failed process. */
   readonly lines?: readonly StoryLine[];
   /** What the operator should do; "" if nothing is known. */
   readonly next: string;

@@ -230,6 +230,23 @@ describe("the last words of a unit", () => {
     expect(story.rootCause).toMatchObject({ kind: "permission-denied", basis: "seen" });
   });
 
+  test("are quoted without a word of trouble, but supply no cause and show no secret", () => {
+    const texts = ["starting", "token=abc123", "reading settings", "this build needs AVX2"];
+    const story = storyOf(read(...times(4, 10, 1, (i) => `a.b[4]: ${texts[i]}`), exit));
+    expect(story.lines).toMatchObject([
+      { line: 2, text: "token=[secret]", from: 1e6 },
+      { line: 3 },
+      { line: 4, text: texts[3] },
+    ]);
+    expect(story.rootCause.kind).toBe("unknown");
+  });
+
+  test("are not those of the process that cleans up", () => {
+    const result = line(62, "systemd[1]: snap.a.b.service: Failed with result 'exit-code'.");
+    const story = storyOf(read(line(59, "a.b[4]: bye"), exit, line(61, "a.b[5]: swept"), result));
+    expect(story.lines).toMatchObject([{ text: "bye" }]);
+  });
+
   test("are not those of a daemon that has run for long", () => {
     const story = storyOf(read(line(0, "snapd[3]: started"), line(60, lookup), exit));
     expect(story.rootCause.kind).toBe("unknown");

@@ -1,4 +1,4 @@
-import { DAY } from "../../../core/kernel/index.js";
+import { DAY, SECOND } from "../../../core/kernel/index.js";
 import { quoteWord } from "../../../core/shell/index.js";
 import { capitalised, counted, formatCount, formatDuration } from "../../../core/view/index.js";
 import {
@@ -13,6 +13,7 @@ import { type Html, json, type PageSection, page, plain, tag } from "../../page/
 import type { Timeline } from "../../timeline/index.js";
 import { clockText, datedText, dayText } from "../clock.js";
 import type { Report, ReportContext } from "../data.js";
+import { noteSubject } from "../notes.js";
 import { reportOf } from "../report.js";
 import { serviceLists } from "../service.js";
 import { simplified } from "./bars.js";
@@ -101,7 +102,7 @@ export function incidentPage(timeline: Timeline, context: IncidentPageContext = 
             body: whatIfSection(context.whatIf, stories[0].problem.spans, incident.end),
           },
         ]),
-    { id: "notes", title: "Notes", body: notes(now) },
+    { id: "notes", title: "Notes", body: savedNotes(report, incident) + notes(now) },
     { id: "again", title: "See it yourself", body: again(report, context, moment.seq) },
   ];
   return page({
@@ -292,6 +293,18 @@ function recordsNote({ incident, leftOut }: TimelineIncident, { service }: Repor
     return `All ${count} records of the log, without ${service ? "routine requests and replies" : "its periodic checkpoints"}.`;
   const rest = formatCount(leftOut);
   return `The ${count} records nearest to the moments above. The page lacks ${rest} others, which are in the log.`;
+}
+
+/** The notes from the replay. They are part of the file, while those of its reader are in the address. */
+function savedNotes(report: Report, { start, end }: Incident): Html {
+  const time = (at: number) => (start !== null && end > DAY ? datedText : clockText)(start, at);
+  const items = (report.notes ?? []).map((note) => {
+    const subject = plain(noteSubject(note, time));
+    // By time, because the page of a long log may lack the record.
+    const link = note.record && tag("a", { href: `#@${note.record.at / SECOND}` }, subject);
+    return tag("p", {}, link ?? subject, "<br>", plain(note.text));
+  });
+  return items.join("");
 }
 
 function notes(now: Html): Html {

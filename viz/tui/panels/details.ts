@@ -1,6 +1,6 @@
 import { fieldsOf, formatDuration, isServiceLog, printable } from "../../../core/view/index.js";
-import { sourceOf } from "../../incident/index.js";
-import { type Cause, type Change, diffViews, eventSentence } from "../../timeline/index.js";
+import { lastLinesOf, sourceOf } from "../../incident/index.js";
+import { type Cause, type Change, diffViews, eventSentence, factAt } from "../../timeline/index.js";
 import { type Line, lineOf, type Span, span, widthOf, wrapText } from "../cells.js";
 import { EFFECTS_AHEAD_MAX } from "../moves.js";
 import { hostDetails } from "./host-details.js";
@@ -42,8 +42,11 @@ function detailBody(scene: Scene, width: number): Line[] {
   }
   const source = sourceOf({ data: fieldsOf(store.data(index)) });
   if (source !== null) {
-    const place = span(`${printable(source.file)}:${source.line} `, "dim");
-    return [...lines, ...wrapped([place], printable(source.text), width)];
+    const quotes = [...lastLinesOf(factAt(timeline, index)), source].flatMap(
+      ({ file, line, text }) =>
+        wrapped([span(`${printable(file)}:${line} `, "dim")], printable(text), width),
+    );
+    return [...lines, ...quotes];
   }
   const outside = store.cause(index) === null;
   if (!outside) lines.push(...causeLines(scene, index, width));

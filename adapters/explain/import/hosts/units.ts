@@ -107,7 +107,9 @@ export const joinFailures: HostPass = (facts) => {
       else if (was === "failed" && !isAnother(before, fact)) {
         const [first, second] = [textOf(before.data, "result"), textOf(fact.data, "result")];
         const result = DECIDED.includes(first) || second === "" ? first : second;
-        out[position] = amended(before, { ...fact.data, result });
+        // Later lines may be those of a process that cleans up.
+        const { lastLines: _, ...more } = fact.data;
+        out[position] = amended(before, { ...more, result });
         continue;
       }
     }

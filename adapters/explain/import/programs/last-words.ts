@@ -1,4 +1,5 @@
 import { SECOND } from "../../../../core/kernel/index.js";
+import type { Fields } from "../../../../core/view/index.js";
 import type { Entry } from "../entry.js";
 import type { Context, Said } from "../program.js";
 import { errorOf, quoted, TROUBLE, withError } from "./said.js";
@@ -28,6 +29,29 @@ function wordsOf(unit: string, { at }: Entry, context: Context): readonly Entry[
   const words = context.lastWords().filter((one) => one.unit === "" && one.program !== "");
   const isYoung = words.every((one) => at - one.at <= WORDS_MAX);
   return words.filter((one) => (isYoung || LAUNCHER.test(one.program)) && at - one.at <= SECOND);
+}
+
+const LAST_LINES = 3;
+
+/**
+ * The last lines of a process before its unit failed, whatever their words. They are only quoted, and supply no cause. `before` is the time
+ * from a line to the failure, which stays right when the year or zone of the file is corrected.
+ */
+export function lastLines(unit: string, failure: Entry, context: Context): Fields[] {
+  const [tag] = tagsOf(unit);
+  const isOwn = (entry: Entry): boolean =>
+    entry.unit === "" ? entry.program === tag : entry.unit === unit;
+  const mayBeOwn = (entry: Entry): boolean =>
+    entry.unit === "" && Math.abs(failure.at - entry.at) <= WORDS_MAX;
+  return wordsOf(unit, failure, context)
+    .filter((entry) => entry.boot === failure.boot && (isOwn(entry) || mayBeOwn(entry)))
+    .slice(-LAST_LINES)
+    .map((entry) => ({
+      file: entry.file,
+      line: entry.line,
+      text: quoted(`${isOwn(entry) ? "" : `${entry.program}: `}${withError(entry)}`),
+      before: Math.max(0, Math.round(failure.at - entry.at)) || 0,
+    }));
 }
 
 /** The last complaint of a process before systemd reported that its unit failed. */

@@ -1,7 +1,7 @@
 import { type Fields, textOf } from "../../../../core/view/index.js";
 import type { Entry } from "../entry.js";
 import type { Message, Program, Said } from "../program.js";
-import { lastWords } from "./last-words.js";
+import { lastLines, lastWords } from "./last-words.js";
 import { quoted, quoting, row } from "./said.js";
 
 const NAME = String.raw`[\w:@.\\-]{1,255}\.(?:service|socket|target|device|mount|automount|swap|timer|path|slice|scope)`;
@@ -57,7 +57,14 @@ function withWords({ match, says }: Message): Message {
     match,
     says: (groups, entry, context) => {
       const said = [says?.(groups, entry, context) ?? []].flat();
-      return said.length === 0 ? null : [...lastWords(groups.unit ?? "", entry, context), ...said];
+      if (said.length === 0) return null;
+      const { unit = "" } = groups;
+      const lines = lastLines(unit, entry, context);
+      const quotes = lines.length > 0 && { lastLines: lines };
+      return [
+        ...lastWords(unit, entry, context),
+        ...said.map((fact) => ({ ...fact, data: { ...fact.data, ...quotes } })),
+      ];
     },
   };
 }

@@ -47,6 +47,8 @@ export function* sourcesAt(paths: readonly string[]): Generator<Source> {
       continue;
     }
     for (const [found, status] of walk(path, seen, true)) {
+      // The notes of `replay` lie beside the logs, and often quote their errors.
+      if (found.endsWith(".notes.json")) continue;
       const isInside = isAlone && found !== path;
       const file = slashed(isInside ? relative(path, found) : found);
       const own = isInside ? file : slashed(relative(shared, resolve(found)));

@@ -1,4 +1,5 @@
 import { readInventory } from "../adapters/inventory/index.js";
+import { capacityForecast } from "../core/capacity/index.js";
 import { createGenerator, HOUR, nextBelow } from "../core/kernel/index.js";
 import { drainForecast, KUBECTL_DRAIN } from "../core/kubernetes/index.js";
 import { forecastRollout, planRollout } from "../sim/plan/index.js";
@@ -99,6 +100,23 @@ export function measureDrain(nodes: number): void {
     `  drains of ${nodes} nodes with ${pods} pods`,
     `${seconds()} s (reading ${reading}), ${memory} MB, ${done} drain`,
   );
+}
+
+/** `orrery plan capacity --lose host` on the same cluster. It should cost at most twice as much as the drains. */
+export function measureLosses(nodes: number): void {
+  const text = clusterText(nodes);
+  const before = process.cpuUsage();
+  const read = readInventory(text, { file: "cluster.json" });
+  if (!read.ok) throw new Error("the cluster is invalid");
+  const { pods } = capacityForecast(read.value, {
+    fit: null,
+    lose: ["host"],
+    down: null,
+    packing: "best-fit",
+    seed: 1,
+  });
+  const { system, user } = process.cpuUsage(before);
+  print(`  losses of ${nodes} nodes with ${pods} pods`, `${figure((user + system) / 1e6)} s`);
 }
 
 export async function measureDrainingRollouts(): Promise<void> {

@@ -2,7 +2,7 @@ import { DAY, HOUR, MINUTE, SECOND } from "../core/kernel/index.js";
 import { UTC_TABLE } from "../core/update/index.js";
 import { digestsOf, type RolloutPlan } from "../sim/index.js";
 import { measureOpenb } from "./openb.js";
-import { measureDrain, measureDrainingRollouts } from "./plan-drain.js";
+import { measureDrain, measureDrainingRollouts, measureLosses } from "./plan-drain.js";
 import { figure, print } from "./report.js";
 import { runAlone } from "./simulation.js";
 
@@ -14,6 +14,7 @@ export const PLANS: Readonly<Record<string, () => void>> = {
   "plan-pods": measureDrainingRollouts,
   "plan-capacity": measureOpenb,
   "plan-drain": () => measureDrain(1_000),
+  "plan-losses": () => measureLosses(1_000),
   "plan-drain-large": () => measureDrain(10_000),
 };
 

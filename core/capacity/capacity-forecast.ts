@@ -66,7 +66,8 @@ export function capacityForecast(
   };
 }
 
-const KUBERNETES_MODE = "Kubernetes: pods stay where they are, and others go to the emptiest host";
+const KUBERNETES_MODE =
+  "Kubernetes: pods stay where they are, and others go where its scheduler puts them";
 
 function strandedOf(hosts: readonly HostUse[], resource: string, i: number): Stranded {
   const total = (amounts: (host: HostUse) => number): number =>

@@ -1,6 +1,7 @@
 import type { Cluster } from "./cluster.js";
 import type { Fewest } from "./forecast.js";
 import type { Kind } from "./kinds.js";
+import type { Supply } from "./kubernetes.js";
 import { Placer } from "./placer.js";
 import type { RankingPolicy } from "./ranking.js";
 import { Space } from "./space.js";
@@ -12,6 +13,12 @@ import { Space } from "./space.js";
  * one by one, as long as the others take their pods.
  */
 export function fewestHosts(cluster: Cluster): Fewest {
+  const { inventory, kubernetes } = cluster;
+  if (kubernetes !== null) {
+    const { bound, resource } = lowerBound(kubernetes.supplies());
+    const renamed = inventory.resources.find(({ alias }) => alias === resource);
+    return { bound, resource: renamed?.name ?? resource, hosts: kubernetes.fewest() };
+  }
   const space = new Space(cluster.inventory);
   cluster.inventory.pods.forEach(({ host, isBound }, pod) => {
     if (host !== null && isBound) space.place(host, cluster.kindOf(pod));
@@ -22,9 +29,6 @@ export function fewestHosts(cluster: Cluster): Fewest {
   const share = (kind: Kind): number =>
     Math.max(0, ...kind.requests.map((request, i) => request / (largest[i] ?? 1)));
   const podsOn = cluster.podsOn.map((pods) => pods.map((pod) => cluster.kindOf(pod)));
-  if (cluster.kubernetes !== null) {
-    return { ...lowerBound(space, podsOn.flat()), hosts: cluster.kubernetes.fewest() };
-  }
   const used = podsOn.filter((pods) => pods.length > 0).length;
   const mark = space.mark;
   const empty = space.versions.slice();
@@ -32,7 +36,7 @@ export function fewestHosts(cluster: Cluster): Fewest {
   const packed = packAnew(placer, podsOn.flat(), share);
   space.undo(mark);
   const hosts = packed !== null && packed < used ? packed : emptied(space, placer, podsOn, share);
-  return { ...lowerBound(space, podsOn.flat()), hosts };
+  return { ...lowerBound(suppliesOf(space, podsOn)), hosts };
 }
 
 /** How many hosts are in use if all pods are placed anew; null if some have no place then. */
@@ -110,15 +114,29 @@ function fullHostsFirst(
   };
 }
 
+/** A host whose pods request more than it has can keep them. */
+function suppliesOf(space: Space, podsOn: readonly (readonly Kind[])[]): Supply[] {
+  return space.resources.map(({ name }, i) => {
+    const used = podsOn.map((pods) =>
+      pods.reduce((sum, { requests }) => sum + (requests[i] ?? 0), 0),
+    );
+    return {
+      resource: name,
+      needed: used.reduce((sum, amount) => sum + amount, 0),
+      sizes: used.map((amount, host) => Math.max(amount, space.freeOf(host, i))),
+    };
+  });
+}
+
 /** For each resource, the largest hosts that together have enough of it. The resource that needs the most hosts counts. */
-function lowerBound(space: Space, pods: readonly Kind[]): Pick<Fewest, "bound" | "resource"> {
+function lowerBound(supplies: readonly Supply[]): Pick<Fewest, "bound" | "resource"> {
   let result: Pick<Fewest, "bound" | "resource"> = { bound: 0, resource: null };
-  space.resources.forEach(({ name }, i) => {
-    let needed = pods.reduce((sum, { requests }) => sum + (requests[i] ?? 0), 0);
-    const sizes = Float64Array.from(space.hosts, (_, host) => space.freeOf(host, i)).sort();
+  for (const supply of supplies) {
+    let { needed } = supply;
+    const sizes = Float64Array.from(supply.sizes).sort();
     let hosts = 0;
     while (needed > 0 && hosts < sizes.length) needed -= sizes[sizes.length - ++hosts] ?? 0;
-    if (hosts > result.bound) result = { bound: hosts, resource: name };
-  });
+    if (hosts > result.bound) result = { bound: hosts, resource: supply.resource };
+  }
   return result;
 }

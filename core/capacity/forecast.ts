@@ -1,4 +1,4 @@
-import type { Misfit, NodeDrain } from "../kubernetes/index.js";
+import type { Misfit, NodeDrain, WorkloadLoss } from "../kubernetes/index.js";
 import type { Amounts, Manifest, Resource } from "./inventory.js";
 
 /** How a host is chosen among those with room for a pod. */
@@ -116,10 +116,12 @@ export interface FitLimit {
 /** What happens if any one host, rack or zone is lost. */
 export interface DomainLosses {
   readonly domain: Domain;
-  /** Worst first: most pods without a place, then most pods to move. */
+  /** Worst first: a lost quorum, most workloads down, most pods without a place, then most pods to move. */
   readonly losses: readonly Loss[];
   /** Hosts whose rack or zone is unknown. */
   readonly unknown: number;
+  /** Members of etcd. Absent if no host is known to be one. */
+  readonly members?: number;
 }
 
 export interface Loss extends Outcome {
@@ -133,7 +135,12 @@ export interface Loss extends Outcome {
 export interface Outcome {
   /** Pods that need another place. Those bound to their host don't. */
   readonly moved: number;
+  /** In Kubernetes, those that have no place even after somebody has removed the pods of the dead nodes. */
   readonly unplaced: Unplaced;
+  /** The workloads that suffer until somebody intervenes, those with most replicas first. */
+  readonly workloads?: readonly WorkloadLoss[];
+  /** For each node that is added to make room, the title of its pool. Absent if there is none. */
+  readonly added?: readonly string[];
   /** Pods without a controller, which nothing replaces. */
   readonly gone?: readonly string[];
   /** Pods of lower priority that have to make room. */
@@ -142,13 +149,27 @@ export interface Outcome {
   readonly doubts?: readonly string[];
 }
 
+/** Hosts that are updated at the same time. */
+export interface Batch {
+  readonly hosts: readonly string[];
+  readonly unplaced: Unplaced;
+  /** In Kubernetes, why they cannot go. Absent if they can, also if replicas wait for their return. */
+  readonly harm?: "hangs" | "outage" | "no-place";
+  /** With `outage`, the workloads without a ready pod while the hosts are away. */
+  readonly down?: readonly string[];
+  /** Why it may turn out otherwise. */
+  readonly doubts?: readonly string[];
+}
+
 /** How many hosts a rolling update may take at the same time. */
 export interface Rolling {
-  /** Most hosts at once for which all pods still have a place; 0 if one is too many. */
+  /** Most hosts at once for which all pods still have a place, or in Kubernetes no batch has a `harm`; 0 if one is too many. */
   readonly most: number;
   readonly asked: number;
   /** The worst batch of the size that was asked for. */
-  readonly worst: { readonly hosts: readonly string[]; readonly unplaced: Unplaced };
+  readonly worst: Batch;
+  /** In Kubernetes, the hosts that cannot even go alone, and `most` for the others. Absent if there is none. */
+  readonly needed?: { readonly hosts: readonly Batch[]; readonly mostOfOthers: number };
   /** Members of etcd, and how many may be away without losing the quorum. Null if there are none. */
   readonly members: { readonly count: number; readonly most: number } | null;
   /** Hosts that can't be drained, because a disruption budget never lets one of their pods go. */

@@ -1,6 +1,18 @@
 import type { Cluster } from "./cluster.js";
 import type { Domain, DomainLosses, Loss } from "./forecast.js";
 
+/** What makes one loss worse than another, the most important first. */
+const GRAVITY: readonly ((loss: Loss) => number)[] = [
+  ({ lostQuorum }) => Number(lostQuorum !== undefined),
+  ...(["stays-down", "may-stay-down", "down-for-a-time"] as const).map(
+    (fate) =>
+      ({ workloads = [] }: Loss) =>
+        workloads.filter((each) => each.fate === fate).length,
+  ),
+  ({ unplaced }) => unplaced.pods.length,
+  ({ moved }) => moved,
+];
+
 /** What happens if any one host, rack or zone is lost: the others have to take its pods. */
 export function lossesOf(cluster: Cluster, domain: Domain): DomainLosses {
   const { hosts } = cluster.inventory;
@@ -18,9 +30,12 @@ export function lossesOf(cluster: Cluster, domain: Domain): DomainLosses {
     const left = up - lost.filter((i) => hosts[i]?.isMember && !hosts[i]?.isDown).length;
     const isLost = etcd.length > 0 && left <= etcd.length / 2;
     const quorum = isLost ? { lostQuorum: { members: etcd.length, left } } : {};
-    return { name, hosts: lost.length, ...cluster.outcome(lost), ...quorum };
+    const outcome =
+      cluster.kubernetes?.outcome(lost, { hasQuorum: !isLost, isDomain: domain !== "host" }) ??
+      cluster.outcome(lost);
+    return { name, hosts: lost.length, ...outcome, ...quorum };
   });
-  losses.sort((a, b) => b.unplaced.pods.length - a.unplaced.pods.length || b.moved - a.moved);
+  losses.sort((a, b) => GRAVITY.reduce((order, of) => order || of(b) - of(a), 0));
   const unknown = domain === "host" ? 0 : hosts.filter((host) => host[domain] === null).length;
-  return { domain, losses, unknown };
+  return { domain, losses, unknown, ...(etcd.length > 0 && { members: etcd.length }) };
 }

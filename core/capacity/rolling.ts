@@ -1,6 +1,7 @@
 import { drainForecast, KUBECTL_DRAIN, type Snapshot } from "../kubernetes/index.js";
 import type { Cluster } from "./cluster.js";
-import type { Rolling } from "./forecast.js";
+import type { Batch, Rolling } from "./forecast.js";
+import type { KubernetesPlaces } from "./kubernetes.js";
 
 /** How many hosts a rolling update may take at once, if it goes through the hosts in the order of the inventory. */
 export function rollingUpdate(cluster: Cluster, asked: number): Rolling {
@@ -10,16 +11,75 @@ export function rollingUpdate(cluster: Cluster, asked: number): Rolling {
   const up = hosts.filter(({ isDown, isMember }) => isMember && !isDown).length;
   const spare = Math.max(0, up - Math.floor(members / 2) - 1);
   const size = Math.min(asked, sized.length);
-  const worst = worstBatch(cluster, sized, size);
-  const { unplaced } = cluster.outcome(worst);
   return {
     asked,
-    most: mostAtOnce(cluster, sized),
-    worst: { hosts: worst.map((host) => hosts[host]?.name ?? ""), unplaced },
+    ...(kubernetes === undefined || cluster.kubernetes === null
+      ? byPacking(cluster, sized, size)
+      : byDrains(cluster, cluster.kubernetes, kubernetes, sized, size)),
     members: members === 0 ? null : { count: members, most: spare },
-    ...(kubernetes === undefined
-      ? { blocked: blockedHosts(cluster) }
-      : drainsOf(kubernetes, size > 1 ? batchesOf(cluster, sized, size) : [])),
+  };
+}
+
+type Answer = Omit<Rolling, "asked" | "members">;
+
+function byPacking(cluster: Cluster, hosts: readonly number[], size: number): Answer {
+  const batches = batcher(cluster, hosts);
+  const worst = worstOf(batches(size), (batch) => cluster.unplacedWithout(batch)) ?? [];
+  const { unplaced } = cluster.outcome(worst);
+  return {
+    most: mostAtOnce(hosts.length - 1, (each) =>
+      batches(each).every((batch) => cluster.unplacedWithout(batch) === 0),
+    ),
+    worst: { hosts: worst.map((host) => cluster.inventory.hosts[host]?.name ?? ""), unplaced },
+    blocked: blockedHosts(cluster),
+  };
+}
+
+function byDrains(
+  cluster: Cluster,
+  places: KubernetesPlaces,
+  snapshot: Snapshot,
+  hosts: readonly number[],
+  size: number,
+): Answer {
+  const update = (batch: readonly number[]): Batch =>
+    places.update(batch, { ...UPDATE_DRAIN, force: true });
+  const alone = hosts.map((host) => update([host]));
+  const needed = alone.filter(({ harm }) => harm !== undefined);
+  const others = hosts.filter((_, i) => alone[i]?.harm === undefined);
+  const batches = batcher(cluster, others);
+  const isHarmless = (each: number): boolean =>
+    each < 2 ||
+    batches(each).every((batch) => {
+      const { doubts, harm } = update(batch);
+      // Only the doubts about the size that was asked for are reported, so no larger one may rely on any.
+      return harm === undefined && (doubts === undefined || each <= size);
+    });
+  const neverHangs = (each: number): boolean =>
+    each < 2 ||
+    drainForecast(snapshot, batches(each), UPDATE_DRAIN).drains.every(
+      ({ blockers, verdict }) => blockers.length === 0 || (verdict === "unknown" && each <= size),
+    );
+  // The likely course is much cheaper than the forecast with its other tries, and mostly gives the same size.
+  const likely = mostAtOnce(Math.min(others.length, hosts.length - 1), isHarmless);
+  const most = neverHangs(likely)
+    ? likely
+    : mostAtOnce(likely - 1, (each) => isHarmless(each) && neverHangs(each));
+  const lists = size > 1 ? batcher(cluster, hosts)(size) : [];
+  const asked = size === 1 ? alone : lists.map(update);
+  const harmful = asked.filter(({ harm }) => harm !== undefined);
+  const worst = worstOf(
+    harmful.length > 0 ? harmful : asked,
+    ({ unplaced }) => unplaced.pods.length,
+  );
+  const { doubts = [], ...drains } = drainsOf(snapshot, lists);
+  const limit = harmful.length > 0 ? size - 1 : most;
+  return {
+    most: needed.length > 0 ? 0 : Math.min(most, limit),
+    worst: worst ?? update([]),
+    ...(needed.length > 0 && { needed: { hosts: needed, mostOfOthers: most } }),
+    ...drains,
+    doubts: [...new Set([...doubts, ...[...alone, ...asked].flatMap((each) => each.doubts ?? [])])],
   };
 }
 
@@ -54,17 +114,15 @@ function drainsOf(
   };
 }
 
-/** The largest size for which all pods of each batch have another place. Doubles it until it is too large, then halves the rest. */
-function mostAtOnce(cluster: Cluster, hosts: readonly number[]): number {
-  const isEnough = (size: number): boolean =>
-    batchesOf(cluster, hosts, size).every((batch) => cluster.unplacedWithout(batch) === 0);
+/** The largest size up to `limit` that passes. Doubles it until it is too large, then halves the rest. */
+function mostAtOnce(limit: number, isEnough: (size: number) => boolean): number {
   let enough = 0;
   let tooMany = 1;
-  while (tooMany < hosts.length && isEnough(tooMany)) {
+  while (tooMany <= limit && isEnough(tooMany)) {
     enough = tooMany;
     tooMany *= 2;
   }
-  tooMany = Math.min(tooMany, hosts.length);
+  tooMany = Math.min(tooMany, limit + 1);
   while (tooMany - enough > 1) {
     const middle = (enough + tooMany) >> 1;
     if (isEnough(middle)) enough = middle;
@@ -73,26 +131,31 @@ function mostAtOnce(cluster: Cluster, hosts: readonly number[]): number {
   return enough;
 }
 
-function worstBatch(cluster: Cluster, hosts: readonly number[], size: number): readonly number[] {
-  let worst: readonly number[] = [];
-  let most = -1;
-  for (const batch of batchesOf(cluster, hosts, size)) {
-    const unplaced = cluster.unplacedWithout(batch);
-    if (unplaced <= most) continue;
-    most = unplaced;
-    worst = batch;
-  }
-  return worst;
+function worstOf<T>(batches: readonly T[], unplacedIn: (batch: T) => number): T | undefined {
+  const counts = batches.map(unplacedIn);
+  return batches[counts.indexOf(counts.reduce((most, count) => Math.max(most, count), 0))];
 }
 
-/** The batches of an update, after one of the hosts with the most pods, because another order could bring them together. */
-function batchesOf(cluster: Cluster, hosts: readonly number[], size: number): number[][] {
-  if (size < 1) return [];
-  const pods = (host: number): number => cluster.podsOn[host]?.length ?? 0;
-  const busiest = [...hosts].sort((a, b) => pods(b) - pods(a) || a - b).slice(0, size);
-  const batches = [busiest];
-  for (let i = 0; i < hosts.length; i += size) batches.push(hosts.slice(i, i + size));
-  return batches;
+/**
+ * Returns a function that gives the batches of an update. Before them come the hosts with the most pods, and those whose pods request
+ * the most of each resource, because another order could bring them together.
+ */
+function batcher(cluster: Cluster, hosts: readonly number[]): (size: number) => number[][] {
+  const { inventory, podsOn } = cluster;
+  const requested = inventory.resources.map((_, i) =>
+    podsOn.map((pods) =>
+      pods.reduce((sum, pod) => sum + (cluster.kindOf(pod).requests[i] ?? 0), 0),
+    ),
+  );
+  const orders = [podsOn.map(({ length }) => length), ...requested].map((load) =>
+    hosts.toSorted((a, b) => (load[b] ?? 0) - (load[a] ?? 0) || a - b),
+  );
+  return (size) => {
+    if (size < 1) return [];
+    const batches = orders.map((order) => order.slice(0, size));
+    for (let i = 0; i < hosts.length; i += size) batches.push(hosts.slice(i, i + size));
+    return [...new Map(batches.map((batch) => [batch.join(), batch])).values()];
+  };
 }
 
 function blockedHosts({ inventory, podsOn }: Cluster): Rolling["blocked"] {

@@ -40,7 +40,8 @@ export interface DrainForecast {
 }
 
 /** A small cluster is tried more often, since it has fewer places and costs less. */
-const triesFor = (pods: number): number => Math.max(3, Math.min(40, Math.floor(100_000 / pods)));
+export const triesFor = (pods: number): number =>
+  Math.max(3, Math.min(40, Math.floor(100_000 / pods)));
 
 /**
  * Drains each list of nodes, every time from the snapshot's state.
@@ -119,7 +120,7 @@ function holdFinder(
 }
 
 /** Try 0 is the likely one. In the others pods also start and stop in another order. */
-function behaviourOf(attempt: number): Behaviour {
+export function behaviourOf(attempt: number): Behaviour {
   const random = createGenerator(attempt, "scheduler");
   const drawn = (): number => nextBetween(random, 1, 2) * SECOND;
   if (attempt === 0) {

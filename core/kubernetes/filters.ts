@@ -59,7 +59,12 @@ export class Fit {
 
   /** Whether it fits on one of the `candidates`. */
   passes(node: number): boolean {
-    if (this.#lacking(node) >= 0 || !this.isWelcome(node)) return false;
+    return this.#lacking(node) < 0 && this.allows(node);
+  }
+
+  /** Whether it would fit on one of the `candidates`, if that had room. */
+  allows(node: number): boolean {
+    if (!this.isWelcome(node)) return false;
     return this.#takenPort(node) === null && this.#brokenRule(node) === null;
   }
 

@@ -2,7 +2,7 @@ import type { Cluster } from "./cluster.js";
 import type { PodEvent } from "./control-plane.js";
 import { Fit } from "./filters.js";
 import { isLive, type Pod } from "./objects.js";
-import { replacingOf } from "./owners.js";
+import { ownerOf, replacingOf } from "./owners.js";
 import { CORDON, covers } from "./selectors.js";
 
 /** The workload of a pod as people name it. A pod without a controller is a workload of its own. */
@@ -25,10 +25,15 @@ export function interruptedBy(cluster: Cluster, event: PodEvent, id: number): st
 }
 
 /** Whether pods of other failure domains do its work, as for an OSD, which has a Deployment of its own. */
-const hasPeers = (cluster: Cluster, { spec }: Pod): boolean =>
+export const hasPeers = (cluster: Cluster, { spec }: Pod): boolean =>
   cluster
     .rulesOf(spec)
     .budgets.some((id) => cluster.initial.budgets[id]?.domains && cluster.healthy[id]?.total);
+
+/** Whether a pod serves only its node, so that no other node gets it. */
+export const belongsToNode = (cluster: Cluster, pod: Pod): boolean =>
+  pod.spec.onDrain === "returns" ||
+  /^(?:DaemonSet\b|Node$)/.test(ownerOf(cluster, pod)?.kind ?? "");
 
 /** Whether nothing makes this pod again after its deletion. */
 export const isOrphan = (pod: Pod): boolean =>

@@ -25,12 +25,14 @@ export {
   type Obstacle,
 } from "./drain.js";
 export {
+  behaviourOf,
   type DrainForecast,
   drainForecast,
 } from "./drain-forecast.js";
 export { budgetStatus, type Refusal, refusalOf } from "./eviction.js";
+export { afterFailure, isDown, type WorkloadLoss, watchWorkloads } from "./failure.js";
 export { type Filter, Fit, type Misfit, misfitsOf, nodesFor } from "./filters.js";
-export { interruptedBy, isOrphan } from "./harms.js";
+export { belongsToNode, interruptedBy, isOrphan } from "./harms.js";
 export type { DrainVerdict, NodeDrain } from "./node-drain.js";
 export {
   type AffinityTerm,
@@ -65,10 +67,17 @@ export {
   withReleasedBudgets,
 } from "./objects.js";
 export { ownerKind, ownerOf, replacingOf } from "./owners.js";
-export { poolDoubt, withSpareNodes } from "./pools.js";
+export { addedNodes, growthDoubt, poolDoubt, poolOf, withSpareNodes } from "./pools.js";
 export { findPreemption } from "./preemption.js";
 export { withRemedies } from "./remedies.js";
 export { chooseNode } from "./scheduler.js";
-export { CORDON, parseSelector, selectorOf, selects, selectsNode } from "./selectors.js";
+export {
+  CORDON,
+  parseSelector,
+  selectorOf,
+  selects,
+  selectsNode,
+  UNREACHABLE,
+} from "./selectors.js";
 export { withTimeLimit } from "./time-limit.js";
 export { workloadName } from "./workloads.js";

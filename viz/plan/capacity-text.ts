@@ -19,6 +19,7 @@ import {
 } from "../../core/view/index.js";
 import { amountText, sizeText } from "./amount-text.js";
 import { drainRows, nodesOf, VERDICTS } from "./drain-text.js";
+import { isOutage, lossTitle, workloadLines } from "./loss-text.js";
 
 const PLURALS: Readonly<Record<Domain, string>> = { host: "hosts", rack: "racks", zone: "zones" };
 
@@ -83,7 +84,11 @@ export function capacityTitle(forecast: CapacityForecast): string {
     const doubt = fit.pods === 0 ? "" : unknown([...doubts, ...ownDoubts(fit)]);
     return doubt === "" ? answer : `${doubt}. Apart from that, ${answer}`;
   }
-  if (all.some((loss) => unplacedIn(loss) > 0)) return answer;
+  const hasWorkloads = all.some(({ workloads }) => workloads !== undefined);
+  if (hasWorkloads && all.some(isOutage)) return answer;
+  if (!hasWorkloads && all.some((loss) => unplacedIn(loss) > 0)) {
+    return quorum === "" ? answer : `${answer}; ${quorum}`;
+  }
   const drains = rolling?.drains ?? [];
   const having = (...verdicts: string[]): string => {
     const some = drains.filter(({ verdict }) => verdicts.includes(verdict));
@@ -91,11 +96,17 @@ export function capacityTitle(forecast: CapacityForecast): string {
   };
   const never =
     having("blocked") || namesText([...new Set(rolling?.blocked.flatMap((each) => each.hosts))]);
-  const crowded = (rolling?.worst.unplaced.pods.length ?? 0) > 0 && all.length > 0;
-  return (
+  const crowded =
+    rolling?.drains === undefined &&
+    (rolling?.worst.unplaced.pods.length ?? 0) > 0 &&
+    all.length > 0;
+  const harmful = rolling?.needed?.hosts[0] ?? rolling?.worst;
+  const warning =
     quorum ||
     (never && `A rolling update never ends: ${never} cannot be drained`) ||
     (having("depends") && `A rolling update may hang at ${having("depends")}`) ||
+    (harmful?.harm !== undefined &&
+      `A rolling update cannot take ${namesText(harmful.hosts)}${harmful.hosts.length > 1 ? " at once" : ""}: ${harmText(harmful)}`) ||
     (crowded &&
       `Some pods have no place while ${counted(rolling?.asked ?? 0, "host")} are updated`) ||
     unknown([
@@ -104,12 +115,18 @@ export function capacityTitle(forecast: CapacityForecast): string {
       ...drains.flatMap((drain) => drain.doubts),
       ...(rolling?.doubts ?? []),
     ]) ||
-    (all.some((loss) => loss.gone?.length) &&
-      "Pods without a controller are gone with their host") ||
     (having("needs-flags") &&
-      `A rolling update must delete pods without a controller on ${having("needs-flags")}`) ||
-    answer
-  );
+      `A rolling update must delete pods without a controller on ${having("needs-flags")}`);
+  if (!warning) return answer;
+  return all.some((loss) => loss.workloads?.length || loss.gone?.length)
+    ? `${warning}. ${answer}`
+    : warning;
+}
+
+function harmText({ down = [], harm, unplaced }: Rolling["worst"]): string {
+  if (harm === "hangs") return "the drain hangs";
+  if (harm === "outage") return `${namesText(down, 2)} would be down meanwhile`;
+  return `${counted(unplaced.pods.length, "pod")} without a place: ${why(unplaced)}`;
 }
 
 const ownDoubts = (fit: Fit | null): string[] =>
@@ -117,11 +134,14 @@ const ownDoubts = (fit: Fit | null): string[] =>
 
 /** What a loss does besides moving pods. */
 export function remarksOn(loss: Loss, shown = NAMES_SHOWN): string[] {
-  const { doubts = [], gone = [], lostQuorum, preempted = [] } = loss;
+  const { added = [], doubts = [], gone = [], lostQuorum, preempted = [] } = loss;
   const some = (pods: readonly string[]): string => namesText(pods, shown);
   return [
     lostQuorum &&
       `etcd loses its quorum, with ${lostQuorum.left} of ${lostQuorum.members} members left, so no pod is moved`,
+    ...workloadLines(loss, shown),
+    added.length > 0 &&
+      `needs ${counted(added.length, "new node")} from ${some([...new Set(added)])}`,
     gone.length > 0 && `gone for lack of a controller: ${some(gone)}`,
     preempted.length > 0 && `preempted by pods of higher priority: ${some(preempted)}`,
     doubts[0] !== undefined && `unknown for ${printable(doubts[0])}`,
@@ -140,6 +160,7 @@ function answerOf(forecast: CapacityForecast): string {
     return `${count} ${what} ${plural(fit.pods, "fits", "fit")}, ${spreadText(fit)}`;
   }
   const known = losses.filter((each) => each.losses.length > 0);
+  if (known[0]?.losses[0]?.workloads !== undefined) return lossTitle(known);
   if (known.length > 0) {
     const bad = known.filter((each) => unplacedIn(each.losses[0]) > 0);
     const safe = known.filter((each) => !bad.includes(each));
@@ -202,23 +223,18 @@ const unplacedIn = (loss: Loss | undefined): number => loss?.unplaced.pods.lengt
 function lossRows({ domain, losses, unknown }: DomainLosses): Row[] {
   const label = `lost ${domain}`;
   if (losses.length === 0) return [[label, `no answer: no host has a ${domain}`]];
-  const bad = losses.filter((loss) => unplacedIn(loss) > 0);
-  const rows = bad.slice(0, LOSSES_SHOWN).map((loss): Row => {
+  const hasRemarks = (loss: Loss): boolean => remarksOn(loss).length > 0;
+  const bad = losses.filter((loss) => unplacedIn(loss) > 0 || hasRemarks(loss));
+  const rows = bad.slice(0, LOSSES_SHOWN).flatMap((loss) => {
+    const lines = remarksOn(loss, LOSSES_SHOWN);
     const of = `${unplacedIn(loss)} of ${counted(loss.moved, "pod")} without a place`;
-    return [
-      label,
-      `${printable(loss.name)}: ${of}: ${why(loss.unplaced)} (${namesText(loss.unplaced.pods)})`,
-    ];
+    if (unplacedIn(loss) > 0)
+      lines.push(`${of}: ${why(loss.unplaced)} (${namesText(loss.unplaced.pods)})`);
+    return lines.map((line): Row => [label, `${printable(loss.name)}: ${line}`]);
   });
-  const more = bad.length - rows.length;
-  const noted = losses.filter((loss) => remarksOn(loss).length > 0);
-  if (noted.length > 0) {
-    for (const loss of noted.slice(0, LOSSES_SHOWN)) {
-      rows.push([label, `${printable(loss.name)}: ${remarksOn(loss).join("; ")}`]);
-    }
-    const shown = new Set([...bad.slice(0, LOSSES_SHOWN), ...noted.slice(0, LOSSES_SHOWN)]);
-    const hidden = new Set([...bad, ...noted].filter((loss) => !shown.has(loss))).size;
-    if (hidden > 0) rows.push([label, `${hidden} more have consequences: see --json`]);
+  const more = bad.length - LOSSES_SHOWN;
+  if (more > 0 && bad.some(hasRemarks)) {
+    rows.push([label, `${more} more ${plural(more, "has", "have")} consequences: see --json`]);
   } else if (bad.length === 0) {
     rows.push([label, `any one of the ${losses.length} can be lost`]);
   } else if (more > 0) {
@@ -235,13 +251,16 @@ function lossRows({ domain, losses, unknown }: DomainLosses): Row[] {
 }
 
 function rollingRows(rolling: Rolling): Row[] {
-  const { asked, blocked, doubts = [], drains, members, most, worst } = rolling;
+  const { asked, blocked, doubts = [], drains, members, most, needed, worst } = rolling;
   const enough =
     most === 0
       ? "no host can be away: its pods would have no place"
-      : `${drains?.length ? "there is room for " : ""}${counted(most, "host")} at once`;
-  const rows: Row[] = [["update", enough]];
-  if (worst.unplaced.pods.length > 0) {
+      : `${drains?.length ? "at most " : ""}${counted(most, "host")} at once`;
+  const rows: Row[] = needed === undefined ? [["update", enough]] : neededRows(needed);
+  if (worst.harm !== undefined) {
+    if (asked > 1)
+      rows.push(["update", `${asked} at once: ${names(worst.hosts)}: ${harmText(worst)}`]);
+  } else if (drains === undefined && worst.unplaced.pods.length > 0) {
     const pods = `${counted(worst.unplaced.pods.length, "pod")} without a place: ${why(worst.unplaced)}`;
     rows.push(["update", `${asked} at once: ${names(worst.hosts)} would leave ${pods}`]);
   } else if (asked > most) rows.push(["update", `${asked} at once are too many`]);
@@ -255,6 +274,16 @@ function rollingRows(rolling: Rolling): Row[] {
     rows.push(["never", `${names(hosts)}: budget ${printable(budget)} allows no disruption`]);
   }
   return rows;
+}
+
+function neededRows({ hosts, mostOfOthers }: NonNullable<Rolling["needed"]>): Row[] {
+  const lines = hosts
+    .slice(0, LOSSES_SHOWN)
+    .map((batch) => `${names(batch.hosts)} cannot go: ${harmText(batch)}`);
+  const more = hosts.slice(LOSSES_SHOWN).flatMap((batch) => batch.hosts);
+  if (more.length > 0) lines.push(`${namesText(more)} cannot go either`);
+  if (mostOfOthers > 0) lines.push(`of the others, ${counted(mostOfOthers, "host")} at once`);
+  return lines.map((line) => ["update", line]);
 }
 
 function stuckRows(drains: NonNullable<Rolling["drains"]>): Row[] {

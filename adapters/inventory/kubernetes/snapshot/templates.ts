@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
+import { NODE_NAME, selectorOf, UNREACHABLE } from "../../../../core/kubernetes/index.js";
 import { Field } from "../../field.js";
 import { START } from "../../problems.js";
 import { readSpec, type SpecDraft } from "./pod-spec.js";
@@ -109,6 +110,28 @@ export function replacementOf(name: string, pod: PodJson, template: Template | n
   };
 }
 
+/**
+ * A pod that names its node skips the scheduler, so only the kubelet's checks remain. On a dead node its owner makes one pod after
+ * another, none of which starts. That counts as having no place.
+ */
+function boundTo(node: string, spec: SpecDraft): SpecDraft {
+  if (node === "") return spec;
+  return {
+    ...spec,
+    nodeAffinity: [...spec.nodeAffinity, [selectorOf({ [NODE_NAME]: node })]],
+    tolerations: [
+      { key: "", value: null, effect: "NoSchedule" },
+      ...spec.tolerations.filter(
+        ({ duration, key }) => key !== UNREACHABLE || duration === undefined,
+      ),
+    ],
+    affinity: [],
+    antiAffinity: [],
+    spread: [],
+    mayPreempt: false,
+  };
+}
+
 /** The spec of a replacement. It is `spec` itself if nothing differs. @param spec - that of the pod */
 export function nextSpec({ admitted: pod, doubts }: Replacement, spec: SpecDraft): SpecDraft {
   let isReadable = true;
@@ -122,7 +145,7 @@ export function nextSpec({ admitted: pod, doubts }: Replacement, spec: SpecDraft
     return { ...spec, doubts: [...spec.doubts, "its owner's template has an invalid value"] };
   }
   const next: SpecDraft = {
-    ...read,
+    ...boundTo(textOf(pod.spec.nodeName), read),
     // Volumes have no order.
     claims: isDeepStrictEqual(read.claims.toSorted(), spec.claims.toSorted())
       ? spec.claims

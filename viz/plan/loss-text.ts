@@ -1,0 +1,73 @@
+import type { DomainLosses, Loss } from "../../core/capacity/index.js";
+import type { WorkloadLoss } from "../../core/kubernetes/index.js";
+import { counted, namesText, plural, printable } from "../../core/view/index.js";
+
+type Fate = WorkloadLoss["fate"];
+
+/** The worst first. */
+const FATES: Readonly<Record<Fate, readonly [one: string, several: string]>> = {
+  "stays-down": ["stays down", "stay down"],
+  "may-stay-down": ["may stay down", "may stay down"],
+  "down-for-a-time": ["is down for a time", "are down for a time"],
+  "runs-short": ["runs short", "run short"],
+};
+
+const CAUSES: Readonly<Record<NonNullable<WorkloadLoss["cause"]>, string>> = {
+  "no-quorum": "nothing is replaced without a quorum",
+  "no-eviction": "evictions stop while most of a zone is down",
+  tolerates: "the pod tolerates a dead node",
+  terminating: "no replacement until the node is deleted",
+  "not-admitted": "the replacement is refused",
+  "no-place": "the replacement has no place",
+};
+
+const ORDER = Object.keys(FATES) as Fate[];
+
+const having = ({ workloads = [] }: Loss, fate: Fate): WorkloadLoss[] =>
+  workloads.filter((each) => each.fate === fate);
+
+const clause = (names: readonly string[], fate: Fate, shown: number): string =>
+  `${shown === 0 ? counted(names.length, "workload") : namesText(names, shown)} ${plural(names.length, ...FATES[fate])}`;
+
+/** What a loss does to workloads, in one line for each fate and cause. */
+export function workloadLines(loss: Loss, shown: number): string[] {
+  return ORDER.flatMap((fate) => {
+    const all = having(loss, fate);
+    return [...new Set(all.map(({ cause }) => cause))].map((cause) => {
+      const names = all
+        .filter((each) => each.cause === cause)
+        .map(({ after, before, name }) =>
+          after > 0 && after < before ? `${name} (${after} of ${before} left)` : name,
+        );
+      return clause(names, fate, shown) + (cause === undefined ? "" : `: ${CAUSES[cause]}`);
+    });
+  });
+}
+
+/** Whether a workload may never get a ready pod again, or etcd stops. */
+export const isOutage = (loss: Loss): boolean =>
+  loss.lostQuorum !== undefined ||
+  having(loss, "stays-down").length + having(loss, "may-stay-down").length > 0;
+
+/** The answer about all losses of a Kubernetes cluster, in one line. It names the workloads of the two worst fates. */
+export function lossTitle(domains: readonly DomainLosses[]): string {
+  const known = domains.filter(({ losses }) => losses.length > 0);
+  const all = known.flatMap(({ losses }) => losses);
+  const fates = ORDER.map((fate) => ({
+    fate,
+    names: [...new Set(all.flatMap((loss) => having(loss, fate).map(({ name }) => name)))],
+  })).filter(({ names }) => names.length > 0);
+  const stops = all.filter(({ lostQuorum }) => lostQuorum !== undefined).map(({ name }) => name);
+  const gone = new Set(all.flatMap((loss) => loss.gone ?? [])).size;
+  const clauses = [
+    stops.length > 0 && `etcd loses its quorum without ${namesText(stops, 1)}`,
+    gone === 0 && !all.some(isOutage) && "no workload stays down",
+    ...fates.map(({ fate, names }, i) =>
+      clause(names, fate, fate === "runs-short" ? 0 : Math.max(0, 2 - i)),
+    ),
+    gone > 0 && `${counted(gone, "pod")} without a controller ${plural(gone, "is", "are")} gone`,
+    stops.length === 0 && known.some(({ members }) => members) && "etcd keeps its quorum",
+  ];
+  const lost = known.map(({ domain }) => domain).join(" or ");
+  return printable(`If one ${lost} is lost: ${clauses.filter(Boolean).join("; ")}`);
+}

@@ -18,7 +18,8 @@ const USAGE = `usage: npm run oracle -- raft|raft-trace [--scripts N] [--seed S]
        npm run oracle -- forecast|forecast-virtual [--hosts N] [--speed N] [--seeds N]
            [--seed S] [--json]
        npm run oracle -- gpt [--edits N] [--seed S] [--json]
-       npm run oracle -- kubernetes [--clusters N] [--rollouts N] [--seed S] [--json]
+       npm run oracle -- kubernetes [--clusters N] [--rollouts N] [--losses N]
+           [--seed S] [--json]
        npm run oracle -- systemd [--sets N [--theme THEME]] [--files N]
            [--calendars N] [--seed S] [--json]
        npm run oracle -- systemd --set NUMBER [--trace] --seed S`;
@@ -30,6 +31,7 @@ interface Options extends ForecastRuns {
   readonly edits: number;
   readonly clusters: number;
   readonly rollouts: number;
+  readonly losses: number;
   readonly version: "3.4" | "3.6";
   readonly sets: number;
   /** Only this one of the sets; null: all. */
@@ -82,6 +84,7 @@ function options(): Options {
       edits: { type: "string", default: "1000" },
       clusters: { type: "string" },
       rollouts: { type: "string" },
+      losses: { type: "string" },
       version: { type: "string", default: "3.4" },
       sets: { type: "string", default: "300" },
       set: { type: "string" },
@@ -111,8 +114,13 @@ function options(): Options {
     scripts: integer("--scripts", values.scripts, 1),
     ops: integer("--ops", values.ops, 1),
     edits: integer("--edits", values.edits, 1),
-    clusters: integer("--clusters", values.clusters ?? (values.rollouts ? "0" : "300"), 0),
+    clusters: integer(
+      "--clusters",
+      values.clusters ?? (values.rollouts || values.losses ? "0" : "300"),
+      0,
+    ),
     rollouts: integer("--rollouts", values.rollouts ?? "0", 0),
+    losses: integer("--losses", values.losses ?? "0", 0),
     version,
     sets: integer("--sets", values.sets, 0),
     only: values.set === undefined ? null : integer("--set", values.set, 0),

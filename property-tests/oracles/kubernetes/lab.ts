@@ -56,6 +56,8 @@ export class KubernetesLab {
   readonly fitting = new Map<string, readonly string[]>();
   /** Whether bound pods get ready, and deleted ones go, as with kubelets. */
   hasKubelets = false;
+  /** The nodes whose kubelets do nothing any more. */
+  readonly deadNodes = new Set<string>();
   /** Called for each change of a pod. */
   listener: ((pod: Item, isGone: boolean) => void) | null = null;
   readonly #folder = mkdtempSync(join(tmpdir(), "orrery-kubernetes-"));
@@ -134,11 +136,16 @@ export class KubernetesLab {
     );
   }
 
+  /** Without this, pods stay on a node whose taints they don't tolerate. */
+  startTaintEviction(): void {
+    this.#startControllers("taint-eviction-controller");
+  }
+
   #startControllers(names: string): void {
     this.#spawn(
       "kube-controller-manager",
       `--kubeconfig kubeconfig --leader-elect=false --secure-port 0 --controllers ${names}
-      --kube-api-qps 500 --kube-api-burst 500 --node-monitor-grace-period 24h --node-startup-grace-period 24h`,
+      --node-eviction-rate 100 --kube-api-qps 500 --kube-api-burst 500 --node-monitor-grace-period 24h --node-startup-grace-period 24h`,
     );
   }
 
@@ -225,6 +232,7 @@ export class KubernetesLab {
     else this.pods.set(nameOf(pod), pod);
     this.listener?.(pod, isGone);
     if (isGone || !this.hasKubelets || pod.spec?.nodeName === undefined) return;
+    if (this.deadNodes.has(pod.spec.nodeName)) return;
     // A pod may be gone before the request arrives.
     const ignore = (): void => undefined;
     if (pod.metadata.deletionTimestamp !== undefined) this.#stopPod(pod).catch(ignore);

@@ -5,6 +5,7 @@ import fc from "fast-check";
 import { Timeout } from "./api.js";
 import { clusters, prepare } from "./clusters.js";
 import { KubernetesLab, whyNoKubernetes } from "./lab.js";
+import { compareLoss, failingClusters } from "./losses.js";
 import { type Count, Difference, Questions } from "./questions.js";
 import { compareRollout } from "./rollouts.js";
 import { runningClusters } from "./workloads.js";
@@ -12,6 +13,7 @@ import { runningClusters } from "./workloads.js";
 interface Options {
   readonly clusters: number;
   readonly rollouts: number;
+  readonly losses: number;
   readonly seed: number;
 }
 
@@ -41,7 +43,7 @@ export async function kubernetesOracle(
 
   /** Case `i` is case 0 of the seed `seed + i`. */
   async function compare<Case>(
-    flag: "clusters" | "rollouts",
+    flag: "clusters" | "rollouts" | "losses",
     cases: fc.Arbitrary<Case>,
     ask: (lab: KubernetesLab, generated: Case, id: string) => Promise<void>,
   ): Promise<void> {
@@ -50,9 +52,10 @@ export async function kubernetesOracle(
       for (let i = 0; i < options[flag]; i++) {
         const [generated] = fc.sample(cases, { seed: seed + i, numRuns: 1, unbiased: true });
         if (lab === null) {
-          lab = await KubernetesLab.start({ hasPriorityClasses: flag === "rollouts" });
+          lab = await KubernetesLab.start({ hasPriorityClasses: flag !== "clusters" });
           await prepare(lab);
-          if (flag === "rollouts") lab.startOwners();
+          if (flag !== "clusters") lab.startOwners();
+          if (flag === "losses") lab.startTaintEviction();
         }
         try {
           await ask(lab, generated as Case, `${flag[0]}${i}`);
@@ -80,6 +83,7 @@ export async function kubernetesOracle(
   await compare("rollouts", runningClusters, (lab, each, id) =>
     compareRollout(lab, each, id, count),
   );
+  await compare("losses", failingClusters, (lab, each, id) => compareLoss(lab, each, id, count));
   return { seed, equal, difference: differences.length > 0 ? differences : null, skipped };
 }
 

@@ -37,7 +37,9 @@ export function atRest(lab: KubernetesLab, objects: readonly Item[]): Promise<St
     const state = await stateOf(lab);
     const isDone =
       state.nodes.every(hasItsTaints) &&
-      state.pods.every((pod) => isStarted(pod) || isHeld(pod)) &&
+      state.pods.every(
+        (pod) => isStarted(pod) || isHeld(pod) || lab.deadNodes.has(pod.spec?.nodeName ?? ""),
+      ) &&
       state.quotas.every((quota) => isReleased(quota, state));
     if (!isDone) return false;
     const lacking = objects.filter(
@@ -57,8 +59,12 @@ export function atRest(lab: KubernetesLab, objects: readonly Item[]): Promise<St
 
 const isCordoned = (node: Item): boolean => node.spec?.unschedulable === true;
 
+const isDead = (node: Item): boolean => conditionOf(node, "Ready")?.status === "Unknown";
+
+/** A dead node has one taint against new pods, and one that evicts. */
 const hasItsTaints = (node: Item): boolean =>
-  isCordoned(node) === (node.spec?.taints !== undefined);
+  ((node.spec?.taints ?? []) as unknown[]).length ===
+  Number(isCordoned(node)) + (isDead(node) ? 2 : 0);
 
 /** Whether the kubelet is done with a deleted pod, and only a finalizer keeps it. */
 export const isHeld = ({ metadata }: Item): boolean =>
@@ -150,4 +156,4 @@ async function fitsNowhere(lab: KubernetesLab, pod: Item, { nodes }: State): Pro
 /** The scheduler may not know of a new or uncordoned node yet. */
 const isCurrent = (message: string, nodes: readonly Item[]): boolean =>
   message.startsWith(`0/${nodes.length} `) &&
-  (nodes.some(isCordoned) || !/unschedulable|untolerated/.test(message));
+  (nodes.some(isCordoned) || nodes.some(isDead) || !/unschedulable|untolerated/.test(message));

@@ -84,7 +84,7 @@ async function tryRemedy(
   return `the drain ends after ${[...new Set(commands.map(([verb]) => verb))].join(" and ")}`;
 }
 
-async function inventoryOf({ api }: KubernetesLab): Promise<Item[]> {
+export async function inventoryOf({ api }: KubernetesLab): Promise<Item[]> {
   const lists = await Promise.all([...KINDS, "Namespace" as const].map((kind) => api.list(kind)));
   return lists.flat().flatMap(behindService);
 }

@@ -47,7 +47,7 @@ const RULES = {
 } as const satisfies Record<string, (selector: object) => object>;
 
 /** The fields of a workload that is likely to block a drain by its size, its rules or its budgets. */
-const CROWDED = {
+export const CROWDED = {
   kind: one("Deployment", "Deployment", "ReplicaSet", "StatefulSet", "StatefulSet"),
   isParallel: fc.boolean(),
   replicas: one(1, 2, 2, 3, 3, 3, 4, 5),
@@ -124,10 +124,11 @@ export type RunningCluster =
 
 export const workloadName = (id: string, index: number): string => `${id}-w${index}`;
 
-/** Returns the objects to create, in order. Their names begin with `id`. */
+/** Returns the objects to create, in order. Their names begin with `id`. @param specs - by workload, more fields for its pods */
 export function objectsOf(
   cluster: Pick<RunningCluster, "cpus" | "zones" | "hasDaemon" | "workloads">,
   id: string,
+  specs: readonly object[] = [],
 ): Item[] {
   const nodes = cluster.cpus.map((cpu, i) => {
     const name = `${id}-n${i + 1}`;
@@ -143,7 +144,7 @@ export function objectsOf(
     const pods = podsOf(
       name,
       each.cpu,
-      { ...rule, ...SECURITY[each.security] },
+      { ...rule, ...SECURITY[each.security], ...specs[i] },
       each.crashes ? { [CRASHES]: "" } : {},
     );
     const isParallel = each.kind === "StatefulSet" && each.isParallel;

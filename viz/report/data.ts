@@ -74,7 +74,7 @@ export interface ReportUnit {
 export interface ReportHost {
   readonly host: string;
   readonly zone: string;
-  /** `up`, `down`, `rebooting` or `terminated`. */
+  /** `up`, `down`, `rebooting` or `terminated`; `unknown` if real logs do not show it. */
   readonly power: string;
   readonly boots: number;
   readonly downtime: Micros;

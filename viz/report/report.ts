@@ -19,6 +19,7 @@ import {
   CHRONICLE_ITEMS_MAX,
   cutShort,
   facts,
+  isPowerUnknown,
   type Notice,
   ServiceHistory,
   type Span,
@@ -223,6 +224,7 @@ function hosts(timeline: Timeline): ReportHost[] {
   return latest.hosts.map((host, index) => {
     const powers = chronicle.hosts[index]?.powers ?? [];
     const isGone = isTerminated(host);
+    const isUnknown = isPowerUnknown(timeline, host, timeline.length - 1);
     const end = isGone ? (host.terminatedAt ?? duration) : duration;
     const boot = powers.findIndex((span) => span.power === "up");
     const downtime = powers
@@ -232,13 +234,13 @@ function hosts(timeline: Timeline): ReportHost[] {
     return {
       host: host.name,
       zone: host.zone,
-      power: isGone ? "terminated" : host.power,
+      power: isGone ? "terminated" : isUnknown ? "unknown" : host.power,
       boots: host.boots,
       downtime,
       version: host.version,
       slot: host.slot,
       staged: stagedSlot(host)?.version ?? "",
-      role: isGone ? "none" : roleLabel(host),
+      role: isGone || isUnknown ? "none" : roleLabel(host),
       term: host.etcd?.term ?? 0,
     };
   });

@@ -74,6 +74,8 @@ const FOLDS: Readonly<Record<string, Fold>> = {
   "rollout.node evicted": (history, fact, text) => history.move(fact, text("pod"), "evicted"),
   "kubernetes.pod-pending": ({ pods }, fact, text) =>
     pods.set(text("pod"), fact, `is pending: ${text("why")}`, "bad"),
+  "pod.not-ready": ({ pods }, fact, text) =>
+    pods.set(text("pod"), fact, ["is not ready", text("reason")].filter(Boolean).join(": "), "bad"),
   "kubernetes.workload-down": ({ workloads }, fact, text) =>
     workloads.set(text("workload"), fact, "has no ready pod", "bad"),
   "kubernetes.workload-up": ({ workloads }, fact, text) =>

@@ -58,3 +58,4 @@ export { StoredRecords, type TimelineIndex } from "./stored-records.js";
 export { type Subject, subjectsOf } from "./subjects.js";
 export { runWithin } from "./time-limit.js";
 export { Timeline } from "./timeline.js";
+export { isPowerUnknown } from "./unrecorded.js";

@@ -5,7 +5,7 @@ const KINDS = {
   etcd: /^(?:etcd|raft)\./,
   updates: /^(?:service|graph|zincati|bottlerocket|brupop|rollout)\./,
   lock: /^(?:lock|fleetlock)\./,
-  kubernetes: /^(?:kubernetes\.|drain\.|node\.condition$|rollout\.node$)/,
+  kubernetes: /^(?:kubernetes\.|drain\.|node\.condition$|pod\.not-ready$|rollout\.node$)/,
   driver: /^rollout\.started$/,
   programs: /^program\./,
 } as const;

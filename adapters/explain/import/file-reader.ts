@@ -6,6 +6,8 @@ import {
   FileClock,
   type Guess,
   isTicket,
+  type Listed,
+  listedOf,
   looksLikeLog,
   type Place,
   placeOf,
@@ -26,7 +28,7 @@ const HEAD_MESSAGES = 2_000;
 /** A file with its newest line first is turned around in parts of this many characters. */
 const REVERSED_CHARACTERS = 16_000_000;
 
-/** A file without a message in this many lines is no log. */
+/** A file without a message, node or pod in this many lines is no log. */
 const SILENT_LINES = 5_000;
 
 /** Further hosts of a file count as one. */
@@ -40,6 +42,8 @@ export type Found = (finding: Finding, guess: Guess) => void;
 export class FileReader {
   readonly clock: FileClock;
   readonly hosts = new Map<string, HostLog>();
+  /** Its nodes and pods. */
+  readonly listed: Listed[] = [];
   /** What the path says. */
   readonly place: Place;
   /** Decided by the head of the file. */
@@ -74,7 +78,15 @@ export class FileReader {
     this.place = placeOf(name.file, name.own);
     this.#place = this.place;
     this.#decoder = new Decoder(
-      { message: (message) => this.#take(message), date: (stamp) => this.clock.date(stamp) },
+      {
+        message: (message) => this.#take(message),
+        date: (stamp) => this.clock.date(stamp),
+        object: (item, line) => {
+          const listed = listedOf(item, name.file, line);
+          // A copy does not keep the text of the whole object alive.
+          if (listed !== null) this.listed.push(structuredClone(listed));
+        },
+      },
       isTicket(name.own),
     );
   }
@@ -84,7 +96,7 @@ export class FileReader {
     if (this.isDone) return;
     this.#decoder.push(line);
     if (++this.#lines === SILENT_LINES && this.#order === 0 && this.#waiting.length === 0)
-      this.isDone = true;
+      this.isDone = this.listed.length === 0;
   }
 
   get isEmpty(): boolean {

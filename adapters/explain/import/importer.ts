@@ -1,7 +1,8 @@
 import type { Micros } from "../../../core/kernel/index.js";
 import { type Fields, NO_LOG } from "../../../core/view/index.js";
+import { addStates, Listing, placeLogs, placePeers } from "./cluster/index.js";
 import { ComplaintStore } from "./complaints.js";
-import type { TimeOptions } from "./containers/index.js";
+import type { Listed, TimeOptions } from "./containers/index.js";
 import { FileReader } from "./file-reader.js";
 import type { HostLog, Timed } from "./host-log.js";
 import { type Matchers, matchersOf } from "./matcher.js";
@@ -33,6 +34,7 @@ export class Importer implements FileSink<FileReader> {
   readonly #store: FactStore;
   readonly #files: ReadFile[] = [];
   readonly #complaints = new ComplaintStore();
+  readonly #listed: Listed[] = [];
   readonly #names = new Set<string>();
   readonly #skipped: Skipped[] = [];
   /** The hosts whose file is empty. */
@@ -59,7 +61,9 @@ export class Importer implements FileSink<FileReader> {
     this.#store.endFile();
     const { file } = reader.name;
     const pathHost = reader.place.hostFrom === "path" ? reader.place.host : "";
+    for (const one of reader.listed) this.#listed.push(one);
     if (!reader.isLog) {
+      if (reader.listed.length > 0) return;
       this.skip(file, reader.isEmpty ? NO_LOG.empty : NO_LOG.otherText);
       if (reader.isEmpty && pathHost !== "" && /\.(?:log|json)$/.test(file))
         this.#silent.push(pathHost);
@@ -98,7 +102,11 @@ export class Importer implements FileSink<FileReader> {
     const named = facts.filter(({ kind }) => kind === "log.began").map(({ host }) => host);
     const read: Findings = { facts, hosts: [...new Set([...named, ...this.#silent])], assumed };
     const [offset = 0, ...others] = new Set(files.map((file) => file.offset));
-    const findings = PASSES.reduce((each, pass) => pass(each), read);
+    const listing = new Listing(this.#listed);
+    const passes =
+      this.#listed.length === 0 ? PASSES : [placeLogs, ...PASSES, placePeers, addStates];
+    let findings = read;
+    for (const pass of passes) findings = pass(findings, listing);
     return importedOf(
       findings,
       this.#skipped,

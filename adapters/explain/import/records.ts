@@ -4,7 +4,7 @@ import {
   type LogRecord,
   type Micros,
 } from "../../../core/kernel/index.js";
-import { numberOf, shortened, textOf } from "../../../core/view/index.js";
+import { numberOf, shortened, textOf, textsOf } from "../../../core/view/index.js";
 import type { Entry } from "./entry.js";
 import type { Finding, Findings } from "./program.js";
 import { mapTexts, withoutSecrets } from "./secrets.js";
@@ -33,7 +33,7 @@ export type ImportOrigin = {
   readonly started: string;
   /** How many minutes the zone of the files is ahead of UTC. */
   readonly zoneMinutes: number;
-  /** The hosts that have a log. */
+  /** The hosts that have a log, or are in a list of nodes. */
   readonly hosts: readonly string[];
   readonly files: readonly ImportedFile[];
   /** The sums over all files. */
@@ -98,14 +98,18 @@ function hostsOf(facts: readonly Finding[]): string[] {
     ({ data, entry }) =>
       entry.hostFrom !== "none" || (entry.program !== "kubernetes-event" && data.understood !== 0),
   );
-  return [...new Set((known.length > 0 ? known : ends).map(({ host }) => host))].sort();
+  const nodes = facts.flatMap(({ kind, data }) =>
+    kind === "cluster.listed" ? textsOf(data, "nodes") : [],
+  );
+  const logged = known.length + nodes.length > 0 ? known : ends;
+  return [...new Set([...nodes, ...logged.map(({ host }) => host)])].sort();
 }
 
 function filesOf(facts: readonly Finding[], since: (at: Micros) => Micros): ImportedFile[] {
   const began = new Map<string, Micros>();
   const files: ImportedFile[] = [];
   for (const { kind, host, at, data } of facts) {
-    if (kind !== "log.began" && kind !== "log.ended") continue;
+    if (kind !== "log.began" && kind !== "log.ended" && kind !== "cluster.listed") continue;
     const file = textOf(data, "file");
     const from = began.get(`${file}\n${host}`) ?? since(at);
     began.set(`${file}\n${host}`, from);

@@ -54,6 +54,8 @@ const NAME_FIELDS = new Map(
     holder: "host",
     name: "member",
     pod: "pod",
+    workload: "pod",
+    container: "container",
     namespace: "namespace",
     user: "user",
   }),

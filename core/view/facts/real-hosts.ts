@@ -18,6 +18,10 @@ function conditionSentence({ host, data, text, number }: Reader): string {
 
 /** Facts that only the logs of real hosts have, because no fault of the simulator causes them. */
 export const REAL_HOSTS = {
+  "cluster.listed": {
+    about: "A file of a bundle lists nodes or pods",
+    sentence: ({ text }) => `the state in ${text("file")} was saved`,
+  },
   "drain.blocked": {
     about: "A pod could not be evicted from a node",
     sentence: ({ data, text }) =>
@@ -52,6 +56,10 @@ export const REAL_HOSTS = {
   "node.rebooted": {
     about: "The kubelet found that its node has rebooted",
     sentence: ({ host }) => `${host} had rebooted`,
+  },
+  "pod.not-ready": {
+    about: "A bundle lists a pod as not ready since this time, or since before its logs",
+    sentence: ({ text }) => `pod ${text("pod")} was not ready${because(text("reason"))}`,
   },
   "reboot.blocked": {
     about: "kured put off a reboot because of alerts or pods",

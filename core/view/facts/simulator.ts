@@ -55,19 +55,20 @@ export const SIMULATOR = {
   "log.began": {
     about: "The first line of a host in an imported file",
     line: ({ text }) => text("file"),
-    sentence: ({ host, text }) => `the log of ${host} begins in ${text("file")}`,
+    sentence: ({ host, text }) => `the log${host && ` of ${host}`} begins in ${text("file")}`,
     isMinor: () => true,
   },
   "log.complaint": {
     about: "Lines of one template in real logs that report trouble, with their count",
     line: ({ text }) => [text("program"), text("message")].filter(Boolean).join(": "),
-    sentence: ({ host, text }) => `${text("program") || "a program"} on ${host} reported trouble`,
+    sentence: ({ host, text }) =>
+      `${text("program") || "a program"}${host && ` on ${host}`} reported trouble`,
     isMinor: () => true,
   },
   "log.ended": {
     about: "The last line of a host in an imported file",
     line: ({ text }) => text("file"),
-    sentence: ({ host, text }) => `the log of ${host} ends in ${text("file")}`,
+    sentence: ({ host, text }) => `the log${host && ` of ${host}`} ends in ${text("file")}`,
     isMinor: () => true,
   },
   "log.problem": {

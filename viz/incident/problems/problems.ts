@@ -10,6 +10,7 @@ import { recentReboots } from "../real/host-boots.js";
 import { dependencyProblems } from "../real/host-units.js";
 import { retryProblems } from "../real/host-updates.js";
 import { isImported } from "../real/imported.js";
+import { listedProblems } from "../real/listed.js";
 import { inOrderOfCourses } from "../real/order.js";
 import { complaintProblems } from "../real/unexplained.js";
 import type { Question } from "../rules/question.js";
@@ -94,7 +95,11 @@ const ranked = cached((timeline) => {
   const history = ServiceHistory.of(timeline);
   if (history !== null) return serviceProblems(timeline, history);
   const measured = MEASURES.flatMap((measure) => measure(timeline));
-  const byHarm = [...measured, ...complaintProblems(timeline, measured)]
+  const byHarm = [
+    ...measured,
+    ...complaintProblems(timeline, measured),
+    ...listedProblems(timeline),
+  ]
     .map((problem) => ({ problem, harm: harmOf(timeline, problem) }))
     .sort((a, b) => (a.harm === b.harm ? 0 : b.harm - a.harm))
     .map(({ problem }) => problem);

@@ -85,7 +85,8 @@ function programOf(timeline: Timeline, fact: Fact): string {
   const inPath = IN_PATH.exec(file.split("/").slice(-2).join("/"))?.[0] ?? "";
   const known = second === undefined ? first : "";
   // A container can have any name, but one file may have all static pods of a node.
-  const isAlias = fields.isOfContainer && !fields.program.startsWith("kube-");
+  const isAlias =
+    fields.isOfContainer && !("pod" in fact.data) && !fields.program.startsWith("kube-");
   return (isAlias ? known : "") || fields.program || known || inPath;
 }
 
@@ -148,8 +149,9 @@ const startsOf = cached((timeline: Timeline) => {
   return new Map([...groupBy(starts, ({ host }) => host), ["", starts]]);
 });
 
-/** Whether its "host" is a pod, as in `pods/NAMESPACE_POD_UID` or `kube-system/POD`. Its node is then any host of the bundle. */
+/** Whether a listed pod wrote it, or its "host" is a pod, as in `pods/NAMESPACE_POD_UID` or `kube-system/POD`. */
 export function isOfPod(fact: LoggedFact): boolean {
+  if ("pod" in fact.data) return true;
   const path = `/${fileOf(fact)}`;
   if (path.includes(`/${fact.host}/`))
     return ["kube-system", "pods"].some((folder) => path.includes(`/${folder}/${fact.host}/`));

@@ -5,6 +5,7 @@ import type { Harm, Sign } from "../rules/sign.js";
 import { UNCLEAN, whyBootEnded } from "./host-boots.js";
 import { around, isRecent, said } from "./host-facts.js";
 import { isImported } from "./imported.js";
+import { listedConditions } from "./listed.js";
 
 /** A node that is back within this time has only rebooted or restarted its kubelet. */
 const NOT_READY_MAX = 10 * MINUTE;
@@ -21,9 +22,14 @@ function sign(kind: string, harm: Sign["harm"]): Sign {
 }
 
 function condition(name: string, harm: Sign["harm"]): Sign {
-  return sign("node.condition", (fact, timeline) =>
-    fact.data.condition === name && fact.data.holds === true ? harm(fact, timeline) : null,
-  );
+  return sign("node.condition", (fact, timeline) => {
+    if (fact.data.condition !== name || fact.data.holds !== true) return null;
+    // A list also tells that the condition lasts, and so has its own problem.
+    const isListed = listedConditions(timeline).some(
+      ({ host, data }) => host === fact.host && data.condition === name,
+    );
+    return isListed ? null : harm(fact, timeline);
+  });
 }
 
 function crash(fact: LoggedFact, timeline: Timeline): Harm | null {

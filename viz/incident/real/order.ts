@@ -4,6 +4,7 @@ import type { Timeline } from "../../timeline/index.js";
 import type { Problem } from "../problems/problem.js";
 import { type Complaint, complaintsOf } from "./complaints.js";
 import { logOf, RECENT_MAX } from "./host-facts.js";
+import { listedProblems } from "./listed.js";
 import { PROBE_MAX } from "./member-history.js";
 
 /** The order of an answer. Harm decides only within each of these. */
@@ -59,7 +60,11 @@ function withOutageInView(timeline: Timeline, ordered: Problem[]): Problem[] {
   const worse = ordered.slice(0, ordered.indexOf(outage)).find((problem) => {
     const one = complaintBehind(timeline, problem);
     if (one === undefined || timeSince(timeline, outage) >= OLD_MIN) return true;
-    const isNew = !one.marks.warning && problem.from >= outage.from;
+    // A pod may be unready for weeks, so nearly every complaint is newer.
+    const isNew =
+      !listedProblems(timeline).includes(outage) &&
+      !one.marks.warning &&
+      problem.from >= outage.from;
     return one.isFatal || one.marks.cause || one.writer === "kernel" || isNew;
   });
   return [...new Set([worse ?? outage, outage, ...ordered])];

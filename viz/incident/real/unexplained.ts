@@ -101,7 +101,7 @@ const QUOTE_MAX = 160;
 
 function problemOf(first: Complaint, all: readonly Complaint[]): Problem {
   const { fact, program, isFatal } = first;
-  const hosts = [...new Set(all.map(({ host }) => host))].sort(compareNames);
+  const hosts = [...new Set(all.flatMap(({ host }) => host || []))].sort(compareNames);
   const count = all.reduce((sum, one) => sum + one.fact.fields.count, 0);
   const from = Math.min(...all.map((one) => one.from));
   const to = Math.max(...all.map((one) => one.to));

@@ -21,6 +21,7 @@ import {
 } from "./complaints.js";
 import { COURSES } from "./course.js";
 import { sourceOf } from "./imported.js";
+import { unsettledPods } from "./listed.js";
 import { isAlike, isOfUnit } from "./unexplained.js";
 
 const LINES_MAX = 3;
@@ -141,6 +142,11 @@ export function quietVerdict(timeline: Timeline): NoProblemFound {
   if (notKnown.length > 0) {
     const sentence = "No problem was found, but not all logs could be read";
     return { kind: "unknown", sentence, notKnown };
+  }
+  const unsettled = unsettledPods(timeline);
+  if (unsettled.length > 0) {
+    const sentence = "No lasting problem was found, but not all pods were ready";
+    return { kind: "unknown", sentence, notKnown: unsettled };
   }
   const others = new Set(
     complaints

@@ -14,6 +14,7 @@ import { byEndOfBoot, byUpdateAgent } from "../real/host-boots.js";
 import { byDependency, byFailureOfUnit } from "../real/host-units.js";
 import { byFailedAttempt } from "../real/host-updates.js";
 import { isImported } from "../real/imported.js";
+import { byListedState } from "../real/listed.js";
 import { byComplaint } from "../real/unexplained.js";
 import { kernelNotTried } from "./checkpoints.js";
 import { byOwnCause } from "./own-causes.js";
@@ -109,6 +110,7 @@ export const QUESTIONS: Readonly<Record<Why, Answers>> = {
   },
   error: {
     rules: [
+      byListedState,
       byComplaint,
       byRecovery,
       ...WARNING_RULES,

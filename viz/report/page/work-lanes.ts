@@ -1,6 +1,6 @@
 import type { Micros } from "../../../core/kernel/index.js";
 import { compareNames } from "../../../core/view/index.js";
-import { conflictsOf } from "../../incident/index.js";
+import { conflictsOf, isImported } from "../../incident/index.js";
 import {
   drainHistoryOf,
   driverHistoryOf,
@@ -43,7 +43,7 @@ const TRACKS: Readonly<Partial<Record<Subject, (timeline: Timeline) => readonly 
   kubernetes(timeline) {
     const { nodes, pods, workloads } = drainHistoryOf(timeline);
     return [
-      [nodes.tracks, " drain"],
+      [nodes.tracks, isImported(timeline) ? " node" : " drain"],
       [workloads.tracks, ""],
       [pods.tracks.filter(isBad), ""],
     ];

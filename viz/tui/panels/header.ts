@@ -1,7 +1,9 @@
 import { formatDuration, formatTime, isTerminated, printable } from "../../../core/view/index.js";
+import { isImported } from "../../incident/index.js";
 import {
   drainHistoryOf,
   driverHistoryOf,
+  isPowerUnknown,
   ServiceHistory,
   subjectsOf,
 } from "../../timeline/index.js";
@@ -82,14 +84,33 @@ function hasEtcd({ timeline }: Scene): boolean {
 
 /** What users notice: quorum, leader, failing requests. */
 export function quorumState(scene: Scene): Item[] {
-  const { view, findings, ui } = scene;
+  const { view, findings, ui, timeline } = scene;
   const items: Item[] = [];
   const { leader } = view;
   const members = findings.members(view);
-  if (members !== null) {
+  // Real logs begin at any time, so only a recorded loss of the quorum shows that members or a leader are missing.
+  const mayBeWell = isImported(timeline) && view.withoutQuorum.length === 0;
+  const isUnseen = (name: string): boolean => !view.hosts.find((host) => host.name === name)?.etcd;
+  const unseen = view.members.filter(
+    ({ votes, removed, host }) => votes && !removed && isUnseen(host),
+  );
+  if (members !== null && mayBeWell && unseen.length > 0) {
+    items.push({
+      name: "etcd",
+      value: `${members.voters} members, ${unseen.length} unknown`,
+      style: "dim",
+    });
+  } else if (members !== null) {
     items.push({ name: "etcd", value: membersText(members), style: membersStyle(members) });
   }
-  if (hasEtcd(scene)) {
+  if (
+    hasEtcd(scene) &&
+    mayBeWell &&
+    leader === null &&
+    !view.hosts.some(({ etcd }) => etcd?.term)
+  ) {
+    items.push({ name: "leader", value: "?", style: "dim" });
+  } else if (hasEtcd(scene)) {
     const led = leader === null ? "none" : printable(`${leader.host} t${leader.term}`);
     items.push({ name: "leader", value: led, style: leader === null ? "bad" : "good" });
   }
@@ -113,13 +134,21 @@ export function clusterState(scene: Scene): Item[] {
     ];
   }
   const hosts = view.hosts.filter((host) => !isTerminated(host));
-  const up = hosts.filter((host) => host.power === "up").length;
+  const known = hosts.filter((host) => !isPowerUnknown(timeline, host, view.index));
+  const unknown = hosts.length - known.length;
+  const up = known.filter((host) => host.power === "up").length;
   const total = timeline.marks.violations.length;
   const items: Item[] = [];
   const add = (name: string, value: string, style: Style = "plain"): void => {
     items.push({ name, value: printable(value), style });
   };
-  if (timeline.latest.hosts.length > 0)
+  if (unknown > 0)
+    add(
+      "hosts",
+      `${up}/${hosts.length}, ${unknown} unknown`,
+      up === known.length ? "plain" : "warn",
+    );
+  else if (timeline.latest.hosts.length > 0)
     add("hosts", `${up}/${hosts.length}`, up === hosts.length ? "good" : "warn");
   const units = [...view.units.values()];
   if (units.length > 0) {

@@ -7,7 +7,8 @@ import {
   stagedSlot,
   type UnitInstance,
 } from "../../../core/view/index.js";
-import { ServiceHistory } from "../../timeline/index.js";
+import { isImported } from "../../incident/index.js";
+import { isPowerUnknown, ServiceHistory } from "../../timeline/index.js";
 import { type Line, lineOf, type Style, span, wrapText } from "../cells.js";
 import type { Scene } from "./scene.js";
 import { servedDetails } from "./service.js";
@@ -27,7 +28,9 @@ export function hostDetails(scene: Scene, width: number): Line[] {
     });
   };
   const age = formatDuration(scene.ui.clock - host.since);
-  add(host.name, powerText(host, age), host.power === "up" ? "good" : "warn");
+  if (isPowerUnknown(scene.timeline, host, scene.view.index))
+    add(host.name, "the logs do not show whether it is up", "dim");
+  else add(host.name, powerText(host, age), host.power === "up" ? "good" : "warn");
   const place = [host.zone && `zone ${host.zone}`, host.group && `group ${host.group}`];
   if (place.some(Boolean)) add("place", place.filter(Boolean).join(", "));
   add("OS", `${host.version || "unknown"}${host.slot === "" ? "" : ` from slot ${host.slot}`}`);
@@ -36,7 +39,9 @@ export function hostDetails(scene: Scene, width: number): Line[] {
     const version = slot.version || "empty";
     add("slot", `${slot.name}: ${version}, priority ${slot.priority}, ${slot.tries} tries${state}`);
   }
-  if (host.etcd !== null) {
+  if (host.etcd?.running && host.etcd.term === 0 && isImported(scene.timeline)) {
+    add("etcd", "the logs have not shown its term yet", "dim");
+  } else if (host.etcd !== null) {
     const { term, lead, commit, applied } = host.etcd;
     const leader = lead === "" ? "knows no leader" : `leader ${lead}`;
     add(

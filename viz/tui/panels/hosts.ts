@@ -5,9 +5,11 @@ import {
   roleLabel,
   stagedSlot,
 } from "../../../core/view/index.js";
+import { isImported } from "../../incident/index.js";
 import {
   drainHistoryOf,
   driverHistoryOf,
+  isPowerUnknown,
   programHistoryOf,
   type States,
   subjectsOf,
@@ -15,6 +17,9 @@ import {
 import type { Style } from "../cells.js";
 import type { HostColumn, HostTable } from "./host-table.js";
 import type { Scene } from "./scene.js";
+
+/** What real logs have not shown. */
+const UNKNOWN = ["?", "dim"] as const;
 
 export const hostsTable: HostTable = {
   columns: hostColumns,
@@ -49,7 +54,10 @@ function hostColumns(scene: Scene, width: number): HostColumn[] {
       title: "TERM",
       width: 4,
       align: "right",
-      cell: (host) => [etcdNumber(host, "term"), "plain"],
+      cell: (host) =>
+        host.etcd?.term === 0 && isImported(timeline)
+          ? UNKNOWN
+          : [etcdNumber(host, "term"), "plain"],
     },
     hosts.some(({ etcd }) => etcd?.commit) && {
       title: "COMMIT",
@@ -114,7 +122,8 @@ function groupCell(host: HostView): readonly [string, Style] {
   return [printable(host.group), "dim"];
 }
 
-export function powerCell(host: HostView): readonly [string, Style] {
+export function powerCell(host: HostView, { timeline, view }: Scene): readonly [string, Style] {
+  if (isPowerUnknown(timeline, host, view.index)) return UNKNOWN;
   if (isTerminated(host)) return ["gone", "dim"];
   switch (host.power) {
     case "up":
@@ -148,7 +157,8 @@ const ROLE_STYLE: Readonly<Record<string, readonly [string, Style]>> = {
   none: ["", "dim"],
 };
 
-export function roleCell(host: HostView): readonly [string, Style] {
+export function roleCell(host: HostView, { timeline }: Scene): readonly [string, Style] {
+  if (isImported(timeline) && host.etcd?.running && host.etcd.role === "") return UNKNOWN;
   return ROLE_STYLE[roleLabel(host)] ?? ["", "dim"];
 }
 
@@ -156,7 +166,8 @@ function etcdNumber(host: HostView, which: "term" | "commit"): string {
   return host.etcd === null ? "" : String(host.etcd[which]);
 }
 
-function commitCell(host: HostView): readonly [string, Style] {
+function commitCell(host: HostView, { timeline }: Scene): readonly [string, Style] {
+  if (isImported(timeline) && host.etcd?.commit === 0) return UNKNOWN;
   return [etcdNumber(host, "commit"), host.power === "up" ? "plain" : "dim"];
 }
 

@@ -1,4 +1,5 @@
 import { type HostView, isTerminated, printable } from "../../../core/view/index.js";
+import { isPowerUnknown } from "../../timeline/index.js";
 import { type Line, lineOf, type Style, span, wrapText } from "../cells.js";
 import { type Cut, cutsAt, linksOf } from "../links.js";
 import type { HostColumn, HostTable } from "./host-table.js";
@@ -24,6 +25,7 @@ function networkColumns(scene: Scene, width: number): HostColumn[] {
 }
 
 function reach(host: HostView, cuts: readonly Cut[], scene: Scene): readonly [string, Style] {
+  if (isPowerUnknown(scene.timeline, host, scene.view.index)) return ["?", "dim"];
   if (host.power !== "up") return [isTerminated(host) ? "" : "nobody: it is down", "dim"];
   const { cut, bad } = linksOf(host.name, cuts);
   const others = scene.view.hosts.filter((other) => other !== host && other.power === "up");

@@ -1,4 +1,5 @@
 import { formatDuration, type HostView, printable } from "../../../core/view/index.js";
+import { isImported } from "../../incident/index.js";
 import { type Line, lineOf, type Span, span, toWidth } from "../cells.js";
 import { type Election, type RaftFacts, raftFactsAt } from "../raft-facts.js";
 import type { HostColumn, HostTable } from "./host-table.js";
@@ -19,7 +20,10 @@ function raftColumns(scene: Scene, width: number): HostColumn[] {
   const longest = hosts.reduce((most, { name }) => Math.max(most, name.length), 6);
   const name = Math.min(longest, width < 100 ? 12 : 24);
   const number = (read: (host: HostView) => number | undefined): HostColumn["cell"] => {
-    return (host) => [String(read(host) ?? ""), host.power === "up" ? "plain" : "dim"];
+    return (host) =>
+      read(host) === 0 && isImported(timeline)
+        ? ["?", "dim"]
+        : [String(read(host) ?? ""), host.power === "up" ? "plain" : "dim"];
   };
   return [
     { title: "MEMBER", width: name, cell: nameCell },

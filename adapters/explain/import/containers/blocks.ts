@@ -3,6 +3,7 @@ import { type Fields, fieldsOf, listOf } from "../../../../core/view/index.js";
 import { type Collected, collected, parseCutObject, parseObject } from "./collected.js";
 import { eventOf } from "./events.js";
 import { journalEntry } from "./journal.js";
+import { prunedYaml } from "./objects.js";
 import { inZone, isoStamp } from "./stamp.js";
 
 /** A form in which a message has several lines, none of which can be read alone. It lasts to the end of its file. */
@@ -14,19 +15,23 @@ export interface Blocks {
 
 type Emit = (message: Collected) => void;
 
-/** Of a larger block only the beginning is kept. */
-const BLOCK_MAX = 100_000;
+/** Receives an object that is no message, with its first line. */
+type EmitObject = (item: Fields, line: number) => void;
+
+/** Of a larger field or block only the beginning is kept. The status of a pod comes last, after a spec of any size. */
+const FIELD_MAX = 100_000;
+const BLOCK_MAX = 2_000_000;
 
 const VERBOSE = /^\S{2,8} (\d{4}-\d\d-\d\d [\d:.]{8,18}) (\S{1,6}) \[s=\w{32};/;
 
 /** Returns the reader of a file that begins with this line; null if its lines can be read one by one. */
-export function blocksFor(first: string, emit: Emit): Blocks | null {
+export function blocksFor(first: string, emit: Emit, emitObject: EmitObject): Blocks | null {
   if (/^__(?:CURSOR|REALTIME_TIMESTAMP)=/.test(first) || VERBOSE.test(first))
     return new JournalFields(emit);
   if (/^(?:[[{]\s*$|\[?\{ ?"(?:apiVersion|kind|items|metadata)" ?:)/.test(first))
-    return new JsonItems(emit);
+    return new JsonItems(emit, emitObject);
   return /^(?:---\s*$|(?:apiVersion|kind): \S+\s*(?:#|$)|items:|- apiVersion: )/.test(first)
-    ? new YamlItems(emit)
+    ? new YamlItems(emit, emitObject)
     : null;
 }
 
@@ -74,7 +79,7 @@ class JournalFields implements Blocks {
       this.#fields.set(name, isText === undefined ? "" : text.slice(start.length));
     } else if (
       value !== undefined &&
-      value.length < BLOCK_MAX &&
+      value.length < FIELD_MAX &&
       text !== "" &&
       name === undefined
     ) {
@@ -106,7 +111,10 @@ class JsonItems implements Blocks {
   #block: Block | null = null;
   #closing = "";
 
-  constructor(readonly emit: Emit) {}
+  constructor(
+    readonly emit: Emit,
+    readonly emitObject: EmitObject,
+  ) {}
 
   push(text: string, line: number): void {
     const block = this.#block;
@@ -128,7 +136,11 @@ class JsonItems implements Blocks {
   end(): void {
     const block = this.#block;
     this.#block = null;
-    block?.emit(messageOf(parseObject(block.text) ?? parseCutObject(block.text)), this.emit);
+    if (block === null) return;
+    const item = parseObject(block.text) ?? parseCutObject(block.text);
+    const message = messageOf(item);
+    if (message === null) this.emitObject(item, block.line);
+    else block.emit(message, this.emit);
   }
 
   #compact(text: string, line: number): void {
@@ -136,17 +148,21 @@ class JsonItems implements Blocks {
     for (const item of Array.isArray(whole.items) ? listOf(whole, "items") : [whole]) {
       const message = messageOf(fieldsOf(item));
       if (message !== null) this.emit(Object.assign(message, { line }));
+      else this.emitObject(fieldsOf(item), line);
     }
   }
 }
 
-/** Events in YAML: documents, or the items of a list. */
+/** Events, nodes and pods in YAML: documents, or the items of a list. */
 class YamlItems implements Blocks {
   #block: Block | null = null;
   /** What begins an item; "" right after `items:`, and null outside a list. */
   #dash: string | null = "";
 
-  constructor(readonly emit: Emit) {}
+  constructor(
+    readonly emit: Emit,
+    readonly emitObject: EmitObject,
+  ) {}
 
   push(text: string, line: number): void {
     if (this.#dash === "") this.#dash = /^ {0,8}- /.exec(text)?.[0] ?? null;
@@ -165,16 +181,14 @@ class YamlItems implements Blocks {
   end(): void {
     const block = this.#block;
     this.#block = null;
+    if (block === null) return;
     // Bundles have many other objects, and parsing them would take minutes.
-    if (
-      block === null ||
-      block.text.length > 20_000 ||
-      !/^(?:involvedObject|regarding):/m.test(block.text)
-    )
-      return;
+    const isEvent = /^(?:involvedObject|regarding):/m.test(block.text);
+    const text = isEvent ? block.text : prunedYaml(block.text);
+    if (text === null || text.length > (isEvent ? 20_000 : FIELD_MAX)) return;
     let item: unknown = null;
     try {
-      item = parse(block.text, {
+      item = parse(text, {
         logLevel: "silent",
         uniqueKeys: false,
         maxAliasCount: 0,
@@ -183,6 +197,7 @@ class YamlItems implements Blocks {
     } catch {
       // The other items of the list are read all the same.
     }
-    block.emit(eventOf(fieldsOf(item)), this.emit);
+    if (isEvent) block.emit(eventOf(fieldsOf(item)), this.emit);
+    else this.emitObject(fieldsOf(item), block.line);
   }
 }

@@ -147,6 +147,7 @@ export class FileClock {
       this.shown = stamp.offset;
       // Lines of several loggers in one file share its zone and year.
       if (this.#written === null && !this.#lackedZone) this.date(stamp);
+      else if (guess.lacks === "year") this.#learnYear(clock);
       return clock;
     }
     this.#lackedZone = true;
@@ -159,6 +160,20 @@ export class FileClock {
     }
     if (!this.hasYear && this.#options.year === undefined) this.guess.lacks = "year";
     return this.#withYear(clock) - this.#zone;
+  }
+
+  /** A kubelet writes a line without a year before it turns to JSON. The correction of that year must not move the full times. */
+  #learnYear(full: Micros): void {
+    const [last, written] = [this.#last, this.#written];
+    if (last === null || written === null) return;
+    const year = nearestYear(last, full);
+    const years = year - yearOf(last);
+    if (years === 0 || Math.abs(inYear(last, year) - full) > DAY) return;
+    this.guess.years = years;
+    this.guess.lacks = "zone";
+    this.guess = new Guess();
+    this.hasYear = true;
+    this.#setYear(written, yearOf(written + this.#toYear) + years);
   }
 
   #withYear(clock: Micros): Micros {

@@ -1,4 +1,5 @@
 import { DAY } from "../../../../core/kernel/index.js";
+import type { Fields } from "../../../../core/view/index.js";
 import { type Blocks, blocksFor } from "./blocks.js";
 import { type Collected, collected } from "./collected.js";
 import { EventTable } from "./events.js";
@@ -34,6 +35,8 @@ export interface Decoded {
   message(message: Collected): void;
   /** A line that is no message has a date, such as the header of journalctl. */
   date(stamp: Stamp): void;
+  /** An object of JSON or YAML that is no message begins at this line. */
+  readonly object: (item: Fields, line: number) => void;
 }
 
 /** Joins the lines of one file into messages, and removes the layer of their collector. Each line may have another form. */
@@ -94,7 +97,8 @@ export class Decoder {
     if (this.#line === 0) this.#width = widthOf(lines.map((line) => split(line)[1]));
     for (const [i, line] of lines.entries()) {
       this.#line++;
-      if (this.isEmpty) this.#blocks = blocksFor(line, (message) => this.#add(message));
+      if (this.isEmpty)
+        this.#blocks = blocksFor(line, (message) => this.#add(message), this.#out.object);
       this.isEmpty &&= this.#blocks === null;
       if (this.#turnsInDump(line)) continue;
       if (this.#blocks === null) this.#read(...split(line));

@@ -60,7 +60,7 @@ export const isGeneralName = (name: string): boolean => GENERAL.test(name);
 
 /** Further words with which people name what they have saved. */
 const SAVED =
-  /^(?:kubectl|talos(?:ctl)?|get|pod|errors?|crash|panic|oom|trace|last|full|dump|excerpt|netconsole|pstore|vmcore)$/i;
+  /^(?:kubectl|talos(?:ctl)?|get|pod|errors?|crash|panic|oom|trace|last|full|dump|info|version|excerpt|netconsole|pstore|vmcore)$/i;
 
 /** Whether a name, such as `dmesg` or `kernel-crash`, only says what is in a file. With a number, as in `etcd-1`, it is a host's. */
 export const isNameOfContent = (name: string): boolean =>

@@ -59,6 +59,15 @@ export const KUBELET: Program = {
     condition(becomes("NodeHasSufficientMemory"), "MemoryPressure", false),
     condition(becomes("NodeNotReady"), "NotReady"),
     condition(becomes("NodeReady"), "NotReady", false),
+    {
+      // The kubelet's own log has the event in other words, and since version 1.21 in a field.
+      match:
+        /^"?Recording (?:NodeReady )?event message for node|node status as it just became ready/,
+      says: (_, { original }) =>
+        /\bNodeReady\b|became ready/.test(original)
+          ? { kind: "node.condition", data: { condition: "NotReady", holds: false } }
+          : [],
+    },
     condition(/Kubelet stopped posting node status/, "NotReady"),
     condition(
       /(?:[Aa]ttempting to reclaim|must evict pod\(s\) to reclaim|node was low on resource:)"? (?:resourceName=")?\[?(?:ephemeral-storage|nodefs|imagefs|inodes|DiskPressure)|node ha[ds] conditions?: \[DiskPressure|kubelet has disk pressure|[Ff]ailed to garbage collect required amount of images|garbage collection failed: wanted to free/,

@@ -21,7 +21,7 @@ export {
   unobservedTime,
 } from "./problems/outages.js";
 export type { Problem, ProblemKind, Story, StoryStep } from "./problems/problem.js";
-export { problemsIn } from "./problems/problems.js";
+export { earlierIn, problemsIn } from "./problems/problems.js";
 export { lengthOf } from "./problems/spanned.js";
 export { completedUnits, neverScheduled } from "./problems/units.js";
 export { conflictsOf, versionLines, withVerdict } from "./programs/index.js";
@@ -31,7 +31,14 @@ export { unreadLogs } from "./real/verdict.js";
 export { claimText, lineText, remarksOf } from "./remarks.js";
 export { hostsBy } from "./service.js";
 export { standInsOf } from "./stand-ins.js";
-export { problemOfUnit, stoppedUnits, storyOf, storyOfUnit, unitNames } from "./story.js";
+export {
+  earlierSentences,
+  problemOfUnit,
+  stoppedUnits,
+  storyOf,
+  storyOfUnit,
+  unitNames,
+} from "./story.js";
 export {
   blames,
   type CauseTest,

@@ -22,7 +22,7 @@ import { NOTABLE } from "./notable.js";
 import { firstFailures } from "./problems/clients.js";
 import { unobservedTime } from "./problems/outages.js";
 import type { Problem, Story, StoryStep, ToldCause } from "./problems/problem.js";
-import { problemsIn } from "./problems/problems.js";
+import { earlierIn, problemsIn } from "./problems/problems.js";
 import {
   completedUnits,
   hostsOfUnit,
@@ -34,6 +34,7 @@ import { storyOfProperty } from "./programs/index.js";
 import { isImported, sourceOf } from "./real/imported.js";
 import { withLastLines } from "./real/last-lines.js";
 import { endingOf } from "./real/order.js";
+import { allReady } from "./real/present.js";
 import { bestLines, quietVerdict, unreadLogs } from "./real/verdict.js";
 import { adviceOn } from "./rules/advice.js";
 import { advisesRestart } from "./rules/causes.js";
@@ -69,9 +70,11 @@ export function storyOf(
   const shown = [...cause.facts, ...why.facts, ...failures, ...daemonFacts(timeline, problem)];
   const steps = stepsOf(timeline, problem, shown, cause);
   const ending = isImported(timeline) ? endingOf(timeline, problem) : "";
+  const ready = ending !== "" && leadsThePast(timeline, problem) ? allReady(timeline) : null;
+  const present = ready ? `${ready.sentence}. Earlier, ` : "";
   return {
     problem,
-    sentence: `${problem.text}${because}${ending}`,
+    sentence: `${present}${problem.text}${because}${ending}`,
     because: why.text,
     ...(ending !== "" && { ending }),
     steps,
@@ -82,11 +85,22 @@ export function storyOf(
     next: withRestart(adviceOn(timeline, cause), problem, why),
     notKnown: [
       ...unreadLogs(timeline),
+      ...(ready?.notKnown ?? []),
       ...standInsOf(timeline).map(({ text }) => text),
       ...joinMissing(timeline, missing).slice(0, MISSING_MAX),
     ],
   };
 }
+
+/** Whether a problem is the first of real logs in which all have passed. */
+function leadsThePast(timeline: Timeline, problem: Problem): boolean {
+  const problems = problemsIn(timeline);
+  return problem === problems[0] && problems.every((one) => endingOf(timeline, one) !== "");
+}
+
+/** What follows an answer under "earlier", without full stops. */
+export const earlierSentences = (timeline: Timeline): string[] =>
+  earlierIn(timeline).map((problem) => storyOf(timeline, problem).sentence);
 
 /** A unit that has hit its start limit stays down when its cause is gone. */
 function withRestart(advice: string, { kind, names: [unit], to }: Problem, why: Reason): string {

@@ -3,6 +3,7 @@ import { capitalised, formatDuration, printable } from "../../core/view/index.js
 import {
   type CauseTests,
   claimText,
+  earlierSentences,
   lineText,
   problemsIn,
   remarksOf,
@@ -42,6 +43,7 @@ export function formatMarkdown(
   const others = problems
     .slice(1)
     .map((problem) => `- ${escaped(storyOf(timeline, problem, tests).sentence)}.`);
+  const earlier = earlierSentences(timeline).map((one) => `- ${escaped(one)}.`);
   const notes = (report.notes ?? []).map(
     (note) => `- ${escaped(noteSubject(note, clock))}: ${escaped(note.text)}`,
   );
@@ -70,6 +72,7 @@ export function formatMarkdown(
     ...remarksOf({ ...story, notKnown }).flatMap((one) => [`${escaped(capitalised(one))}.`, ""]),
     ...(notes.length === 0 ? [] : ["Notes:", "", ...notes, ""]),
     ...(others.length === 0 ? [] : ["Other problems:", "", ...limited(others), ""]),
+    ...(earlier.length === 0 ? [] : ["Earlier:", "", ...earlier, ""]),
     ...(service ? serviceLists(service, clock, ROWS_MAX) : []).flatMap(({ title, rows }) =>
       table(
         [title, ""],

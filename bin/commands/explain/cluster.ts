@@ -3,6 +3,7 @@ import { formatTime, listNames, printable } from "../../../core/view/index.js";
 import { type Explanation, explainHost, sentenceOf } from "../../../viz/explain/index.js";
 import {
   type CauseTests,
+  earlierIn,
   isImported,
   type Problem,
   problemsIn,
@@ -13,7 +14,7 @@ import {
 } from "../../../viz/incident/index.js";
 import type { Timeline } from "../../../viz/timeline/index.js";
 import { type AnswerFlags, printProblems } from "./answer.js";
-import { printDaemons, printReading, printStory } from "./print.js";
+import { printDaemons, printEarlier, printReading, printStory } from "./print.js";
 import { printRebuilt, type RebuildFlags, rebuildOutage } from "./rebuilt.js";
 import type { Tester } from "./test-causes.js";
 import { printOutcomes, withProgress } from "./what-if.js";
@@ -55,8 +56,13 @@ export function explainCluster(
     const found = problems.flatMap((problem) => jsonOfProblem(timeline, problem, tests));
     const reading = readingOf(timeline);
     const all = found.length === 0 && isUncertain(timeline) ? [jsonOfNothing(timeline)] : found;
+    const earlier = earlierIn(timeline)
+      .flatMap((problem) => jsonOfProblem(timeline, problem, tests))
+      .map((one) => ({ ...one, isEarlier: true }));
     printProblems(
-      all.map((one, i) => (i === 0 ? { ...one, ...whatIf, ...(reading && { reading }) } : one)),
+      [...all, ...earlier].map((one, i) =>
+        i === 0 ? { ...one, ...whatIf, ...(reading && { reading }) } : one,
+      ),
       timeline.duration,
       flags,
     );
@@ -68,6 +74,7 @@ export function explainCluster(
   if (worst === undefined && isUncertain(timeline)) {
     printStory(timeline, storyOf(timeline));
     if (rebuilt !== null) printRebuilt(rebuilt, flags);
+    printEarlier(timeline);
     printReading(timeline);
     return;
   }
@@ -97,6 +104,7 @@ export function explainCluster(
     ({ index }) => index >= 0 && plugins.kinds.includes(store.kind(index)),
   );
   if (!isTold) printDaemons(timeline);
+  printEarlier(timeline);
   printReading(timeline);
 }
 

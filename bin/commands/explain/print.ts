@@ -3,6 +3,7 @@ import { type Explanation, sentenceOf } from "../../../viz/explain/index.js";
 import {
   claimText,
   daemonSteps,
+  earlierSentences,
   isImported,
   lineText,
   readingOf,
@@ -47,6 +48,13 @@ function endOf(timeline: Timeline, problem: Story["problem"]): StoryStep[] {
   const text = problem.spans.length > 1 ? "the last time was over" : "it was over";
   const { to: at, basis = "seen" } = problem;
   return [{ index, seq: timeline.store.seq(index), at, host: "", text, role: "step", basis }];
+}
+
+/** Prints the complaints of real logs that have stopped. */
+export function printEarlier(timeline: Timeline): void {
+  const sentences = earlierSentences(timeline);
+  if (sentences.length > 0) console.log("\nearlier");
+  for (const sentence of sentences) console.log(`  ${printable(sentence)}.`);
 }
 
 /** Prints what was assumed about real logs. */

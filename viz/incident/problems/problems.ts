@@ -11,7 +11,7 @@ import { dependencyProblems } from "../real/host-units.js";
 import { retryProblems } from "../real/host-updates.js";
 import { isImported } from "../real/imported.js";
 import { listedProblems } from "../real/listed.js";
-import { inOrderOfCourses } from "../real/order.js";
+import { inOrderOfCourses, isEarlierProblem } from "../real/order.js";
 import { complaintProblems } from "../real/unexplained.js";
 import type { Question } from "../rules/question.js";
 import { signProblems } from "../rules/signs.js";
@@ -88,8 +88,17 @@ const MEASURES: readonly Measure[] = [
 
 /** Returns everything that went wrong in a log, the most harmful problem first. In real logs, what is still wrong comes before that. */
 export function problemsIn(timeline: Timeline): readonly Problem[] {
-  return ranked(timeline);
+  return withoutEarlier(timeline);
 }
+
+/** The complaints of real logs that name no cause and have stopped. They are not among `problemsIn`, and never lead an answer. */
+export const earlierIn = cached((timeline: Timeline): readonly Problem[] =>
+  isImported(timeline) ? ranked(timeline).filter((one) => isEarlierProblem(timeline, one)) : [],
+);
+
+const withoutEarlier = cached((timeline) =>
+  ranked(timeline).filter((one) => !earlierIn(timeline).includes(one)),
+);
 
 const ranked = cached((timeline) => {
   const history = ServiceHistory.of(timeline);

@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { importTexts } from "../../../adapters/explain/import/index.js";
 import { errorIn, fieldsOf } from "../../../core/view/index.js";
 import { facts, Timeline } from "../../timeline/index.js";
-import { storyOf } from "../index.js";
+import { earlierIn, storyOf } from "../index.js";
 
 const at = (second: number): string => new Date(Date.UTC(2025, 2, 10, 10, 0, second)).toISOString();
 
@@ -410,11 +410,11 @@ test("a voter that enters the new term a second late does not end the quorum aga
 test.each([
   [10, false],
   [1_000, true],
-])("errors %i s after the first line of a pod are a problem: %s", (from, isProblem) => {
+])("errors %i s after the first line of a pod are reported: %s", (from, isReported) => {
   const say = (second: number, level: string, msg: string): string =>
     JSON.stringify({ level, ts: at(second), msg });
   const errors = [0, 10, 20].map((i) => say(from + i, "error", "failed to sync"));
   const text = [say(0, "info", "hello"), ...errors, say(7_200, "info", "hello")].join("\n");
   const { header, records } = importTexts({ "kube-system/kube-proxy-x7/logs.txt": text });
-  expect(storyOf(Timeline.of(header, records)).problem !== null).toBe(isProblem);
+  expect(earlierIn(Timeline.of(header, records)).length > 0).toBe(isReported);
 });

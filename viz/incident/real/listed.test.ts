@@ -1,12 +1,13 @@
 import { stripVTControlCharacters } from "node:util";
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { stringify } from "yaml";
 import { importTexts, redacted } from "../../../adapters/explain/import/index.js";
+import { formatMarkdown } from "../../report/markdown.js";
 import { drainHistoryOf, Timeline } from "../../timeline/index.js";
 import { Player } from "../../tui/player.js";
 import { screenLines } from "../../tui/screen.js";
 import { initialUi } from "../../tui/state.js";
-import { problemsIn, storyOf } from "../index.js";
+import { earlierIn, problemsIn, storyOf } from "../index.js";
 
 const at = (time: string): string => `2025-05-12T${time}:00Z`;
 
@@ -127,4 +128,65 @@ test("a first line without a year gets that of the full times after it", () => {
     "n1.log": LINE,
   });
   expect(header.origin.started).toBe("2025-05-12T04:00:00.000Z");
+});
+
+describe("an answer begins with the present:", () => {
+  const readyPod = (namespace: string): object => ({
+    metadata: { name: "web", namespace },
+    spec: { nodeName: "n1", containers: [{ name: "server" }] },
+    status: { phase: "Running", conditions: [{ type: "Ready", status: "True" }] },
+  });
+  const READY = list(node(1), node(2), readyPod("shop"));
+  const ERROR = 'kubelet[7]: level=error msg="no luck"';
+  const line = (time: string, text: string): string => `${at(time)} n1 ${text}`;
+  /** A line a minute, for the ten minutes that begin with these digits. */
+  const burst = (tens: string, text: string): string[] =>
+    Array.from({ length: 10 }, (_, i) => line(`${tens}${i}`, text));
+  const calm = (time: string): string => line(time, 'kubelet[7]: level=info msg="synced"');
+  const bundle = (state: string, ...lines: string[]): Timeline =>
+    read({ state, journal: [calm("01:00"), ...lines, calm("05:00")].sort().join("\n") });
+
+  test.each([
+    ["none", /^All 2 nodes and the 1 listed pod are ready/, READY],
+    ["unknown", /^The node is ready, but the errors/, list(node(1))],
+    ["unknown", /^The listed node .* but the errors/, list(node(2), readyPod("shop"))],
+    ["unknown", /^The errors in these logs have stopped/, ""],
+  ])("errors that have stopped give %s, and follow %s", (kind, sentence, state) => {
+    const timeline = bundle(state, ...burst("02:0", ERROR));
+    expect(storyOf(timeline)).toMatchObject({ problem: null, rootCause: { kind } });
+    expect(storyOf(timeline).sentence).toMatch(sentence);
+    expect(formatMarkdown(timeline)).toMatch(/Earlier:\s+- kubelet on n1 .*no luck/);
+  });
+
+  test("a fault that has passed keeps the first line and its cause", () => {
+    const kill = line("02:00", "kernel: Out of memory: Killed process 9 (etcd)");
+    const { sentence, rootCause } = storyOf(bundle(READY, kill, ...burst("03:0", ERROR)));
+    expect(sentence).toMatch(/^All 2 nodes .* ready\. Earlier, .*etcd/);
+    expect(rootCause.kind).toBe("oom-kill");
+  });
+
+  test.each([
+    [
+      "a lasting error of the kernel",
+      READY,
+      burst("04:5", "kernel: EXT4-fs error (device sdb1): reading directory"),
+    ],
+    ["a lasting error of the kubelet", READY, burst("04:5", ERROR)],
+    ["a list that is older than the logs", READY, [calm("07:00")]],
+    ["a node without a status", list(node(1), node(2, ""), readyPod("shop")), []],
+  ])("%s is not called ready", (_, state, lines) => {
+    const timeline = bundle(state, ...lines);
+    expect(storyOf(timeline).sentence).not.toContain("ready");
+    expect(earlierIn(timeline)).toEqual([]);
+  });
+
+  test("a pod that is not ready comes before newer errors", () => {
+    const timeline = bundle(list(node(1), node(2), pod("cart-a", OOM)), ...burst("04:5", ERROR));
+    expect(storyOf(timeline).sentence).toMatch(/^pod shop/);
+  });
+
+  test("the system's pods do not stand for all", () => {
+    const { notKnown } = storyOf(bundle(list(node(1), readyPod("kube-system"))));
+    expect(notKnown[0]).toContain("outside kube-system");
+  });
 });

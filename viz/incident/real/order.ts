@@ -6,9 +6,10 @@ import { type Complaint, complaintsOf } from "./complaints.js";
 import { logOf, RECENT_MAX } from "./host-facts.js";
 import { listedProblems } from "./listed.js";
 import { PROBE_MAX } from "./member-history.js";
+import { isEarlier, isVague } from "./present.js";
 
 /** The order of an answer. Harm decides only within each of these. */
-const RANKS = { current: 0, recurring: 1, minorOrOver: 2, old: 3 } as const;
+const RANKS = { current: 0, recurring: 1, minorOrOver: 2, background: 3, old: 4 } as const;
 
 const OLD_MIN = 24 * HOUR;
 
@@ -17,6 +18,12 @@ const complaintBehind = (timeline: Timeline, { index, asks }: Problem): Complain
   asks?.[0]?.why === "error"
     ? complaintsOf(timeline).find(({ fact }) => fact.index === index)
     : undefined;
+
+/** Whether a problem is only a complaint that says nothing about the present. */
+export function isEarlierProblem(timeline: Timeline, problem: Problem): boolean {
+  const complaint = complaintBehind(timeline, problem);
+  return complaint !== undefined && isEarlier(timeline, complaint);
+}
 
 /** How long the logs of its hosts go on after a problem. */
 function timeSince(timeline: Timeline, { to, asks = [] }: Problem): Micros {
@@ -38,8 +45,17 @@ function latestOnset(timeline: Timeline, problems: readonly Problem[]): Micros {
 /** People read logs because of what is wrong now, or has only just passed. */
 export function inOrderOfCourses(timeline: Timeline, byHarm: readonly Problem[]): Problem[] {
   const onset = latestOnset(timeline, byHarm);
+  const outage = byHarm.find(
+    (one) =>
+      one.kind !== "setup" && !complaintBehind(timeline, one) && timeSince(timeline, one) < OLD_MIN,
+  );
+  // A pod may be unready for weeks, so nearly every complaint is newer.
+  const newFrom = listedProblems(timeline).length > 0 ? Number.POSITIVE_INFINITY : outage?.from;
   const rankOf = (problem: Problem): number => {
-    const { course, marks, isFatal } = complaintBehind(timeline, problem) ?? {};
+    const complaint = complaintBehind(timeline, problem);
+    const { course, marks, isFatal } = complaint ?? {};
+    const isUsual = newFrom !== undefined && (marks?.warning || problem.from < newFrom);
+    if (complaint && isVague(complaint) && isUsual) return RANKS.background;
     const since = course === "lasting" ? 0 : timeSince(timeline, problem);
     const isMinor = marks ? !(isFatal || marks.repeated || marks.cause) : problem.kind === "setup";
     if (since <= RECENT_MAX && (problem.to ?? onset) >= onset && !isMinor) return RANKS.current;
@@ -47,27 +63,7 @@ export function inOrderOfCourses(timeline: Timeline, byHarm: readonly Problem[])
     return since < OLD_MIN ? RANKS.minorOrOver : RANKS.old;
   };
   const ranks = byHarm.map(rankOf);
-  const ordered = Object.values(RANKS).flatMap((rank) =>
-    byHarm.filter((_, i) => ranks[i] === rank),
-  );
-  return withOutageInView(timeline, ordered);
-}
-
-/** Healthy clusters complain all day too, so at most one complaint comes before an outage, and only one that may be worse. */
-function withOutageInView(timeline: Timeline, ordered: Problem[]): Problem[] {
-  const outage = ordered.find((one) => one.kind !== "setup" && !complaintBehind(timeline, one));
-  if (outage === undefined) return ordered;
-  const worse = ordered.slice(0, ordered.indexOf(outage)).find((problem) => {
-    const one = complaintBehind(timeline, problem);
-    if (one === undefined || timeSince(timeline, outage) >= OLD_MIN) return true;
-    // A pod may be unready for weeks, so nearly every complaint is newer.
-    const isNew =
-      !listedProblems(timeline).includes(outage) &&
-      !one.marks.warning &&
-      problem.from >= outage.from;
-    return one.isFatal || one.marks.cause || one.writer === "kernel" || isNew;
-  });
-  return [...new Set([worse ?? outage, outage, ...ordered])];
+  return Object.values(RANKS).flatMap((rank) => byHarm.filter((_, i) => ranks[i] === rank));
 }
 
 /** Kinds whose end is a recovery. That of the others is only their last line. */

@@ -31,6 +31,7 @@ import {
 import { COURSES } from "./course.js";
 import { said } from "./host-facts.js";
 import { sourceOf } from "./imported.js";
+import { isEarlier } from "./present.js";
 
 /** Whether one of some units is that of its program. The tag may have a letter more, as `dockerd` does. */
 export const isOfUnit = ({ fact, program }: Complaint, units: readonly string[]): boolean =>
@@ -67,10 +68,13 @@ const PROBLEMS_MAX = 5;
 
 /** The alarming complaints that none of some problems accounts for. Those of one program are one problem for each cause. */
 export function complaintProblems(timeline: Timeline, problems: readonly Problem[]): Problem[] {
+  // The first of a group stands for it, so an earlier complaint must not hide one that still counts.
+  const byUrgency = (a: Complaint, b: Complaint): number =>
+    Number(isEarlier(timeline, a)) - Number(isEarlier(timeline, b)) || urgencyOf(a) - urgencyOf(b);
   const open = complaintsOf(timeline)
     .filter((one) => concernOf(one) === "alarm")
     .filter((one) => !problems.some((problem) => accountsFor(timeline, problem, one)))
-    .sort((a, b) => urgencyOf(a) - urgencyOf(b) || byWeight(a, b));
+    .sort((a, b) => byUrgency(a, b) || byWeight(a, b));
   const groups = groupBy(open, (one) => `${one.program || one.host} ${causeIn(one)}`);
   return [...groups.values()]
     .map(([first, ...others]) => {
@@ -81,7 +85,7 @@ export function complaintProblems(timeline: Timeline, problems: readonly Problem
         first.isFatal || first.marks.cause ? Number.MAX_VALUE : magnitudeOf(hostTime / MINUTE);
       return { first, all, extent: first.writer === "other" ? -1 : extent };
     })
-    .sort((a, b) => urgencyOf(a.first) - urgencyOf(b.first) || b.extent - a.extent)
+    .sort((a, b) => byUrgency(a.first, b.first) || b.extent - a.extent)
     .slice(0, PROBLEMS_MAX)
     .map(({ first, all }) => problemOf(first, all));
 }

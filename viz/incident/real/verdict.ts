@@ -1,5 +1,6 @@
 import { SECOND } from "../../../core/kernel/index.js";
 import {
+  capitalised,
   fieldsOf,
   listNames,
   listOf,
@@ -22,6 +23,7 @@ import {
 import { COURSES } from "./course.js";
 import { sourceOf } from "./imported.js";
 import { unsettledPods } from "./listed.js";
+import { allReady, isCleared } from "./present.js";
 import { isAlike, isOfUnit } from "./unexplained.js";
 
 const LINES_MAX = 3;
@@ -113,17 +115,23 @@ export function unreadLogs({ header }: Timeline): string[] {
 const UNDECIDED = [
   {
     concern: "early",
-    sentence: "These logs end too soon after a start to tell its noise from a fault",
+    sentence: "these logs end too soon after a start to tell its noise from a fault",
     missing: "whether these complaints stop: collect the logs again in ten minutes",
   },
   {
     concern: "doubt",
-    sentence: "These lines report trouble, but show neither an outage nor its end",
+    sentence: "these lines report trouble, but show neither an outage nor its end",
     missing: "whether it did harm: add the whole journals of all hosts, from before and after",
+  },
+  {
+    concern: "alarm",
+    sentence: "the errors in these logs have stopped, and no line shows whether they did harm",
+    missing:
+      "whether all is well now: add the whole journals or, for Kubernetes, `kubectl get nodes,pods -A -o json`",
   },
 ] as const;
 
-/** "No incident" needs logs that would have shown one: those of a program whose failures Orrery knows. */
+/** "No incident" needs logs that would have shown one: those of a program whose failures Orrery knows, or lists of nodes and pods. */
 export function quietVerdict(timeline: Timeline): NoProblemFound {
   const logs = [...facts(timeline, ["log.began"])];
   if (logs.some(({ data }) => !("programs" in data))) {
@@ -131,16 +139,20 @@ export function quietVerdict(timeline: Timeline): NoProblemFound {
     const notKnown = ["what the other lines report: import the logs again with this version"];
     return { kind: "unknown", sentence, notKnown };
   }
-  const notKnown = unreadLogs(timeline);
+  const ready = allReady(timeline);
+  const unread = unreadLogs(timeline);
+  const notKnown = [...unread, ...(ready?.notKnown ?? [])];
   const complaints = complaintsOf(timeline).filter(
     ({ fact }) => fact.fields.standing !== "routine",
   );
-  const concerns = new Set(complaints.map(concernOf));
-  for (const { concern, sentence, missing } of UNDECIDED)
-    if (concerns.has(concern))
-      return { kind: "unknown", sentence, notKnown: [...notKnown, missing] };
-  if (notKnown.length > 0) {
-    const sentence = "No problem was found, but not all logs could be read";
+  const concerns = new Set(complaints.filter((one) => !isCleared(timeline, one)).map(concernOf));
+  const open = UNDECIDED.find(({ concern }) => concerns.has(concern));
+  if (open !== undefined) {
+    const sentence = ready ? `${ready.sentence}, but ${open.sentence}` : capitalised(open.sentence);
+    return { kind: "unknown", sentence, notKnown: [...notKnown, open.missing] };
+  }
+  if (unread.length > 0) {
+    const sentence = `${ready?.sentence ?? "No problem was found"}, but not all logs could be read`;
     return { kind: "unknown", sentence, notKnown };
   }
   const unsettled = unsettledPods(timeline);
@@ -162,15 +174,17 @@ export function quietVerdict(timeline: Timeline): NoProblemFound {
   const programs = [...new Set(logs.flatMap(({ fields }) => fields.programs))]
     .filter((name) => !name.startsWith("systemd-"))
     .sort();
-  if (programs.length > 0)
-    return {
-      kind: "none",
-      sentence: `These logs show no incident in ${listNames(programs.map(printable))}`,
-      notKnown,
-    };
+  if (programs.length > 0) {
+    const quiet = `these logs show no incident in ${listNames(programs.map(printable))}`;
+    const sentence = ready ? `${ready.sentence}, and ${quiet}` : capitalised(quiet);
+    return { kind: "none", sentence, notKnown };
+  }
+  notKnown.push("whether units failed or hosts went down: add the whole journals");
+  if (ready)
+    return { kind: ready.hasPods ? "none" : "unknown", sentence: ready.sentence, notKnown };
   return {
     kind: "unknown",
     sentence: "No problem was found, but Orrery does not know how these programs report one",
-    notKnown: [...notKnown, "whether units failed or hosts went down: add the whole journals"],
+    notKnown,
   };
 }

@@ -215,7 +215,7 @@ function lead(story: Story | undefined, report: Report, { start }: Incident): Ht
   ].join("");
 }
 
-function storySection({ incident, others, stories }: TimelineIncident): Html {
+function storySection({ earlier, incident, others, stories }: TimelineIncident): Html {
   const [worst, ...rest] = stories;
   const list = rest.map((story, i) =>
     tag(
@@ -237,6 +237,8 @@ function storySection({ incident, others, stories }: TimelineIncident): Html {
     list.length === 0 ? "" : tag("h3", {}, "Other problems"),
     ...list,
     more,
+    earlier.length === 0 ? "" : tag("h3", {}, "Earlier"),
+    ...earlier.map((sentence) => tag("p", {}, plain(`${sentence}.`))),
   ].join("");
 }
 

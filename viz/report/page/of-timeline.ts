@@ -2,6 +2,7 @@ import { type Micros, SECOND } from "../../../core/kernel/index.js";
 import { printable } from "../../../core/view/index.js";
 import {
   type CauseTests,
+  earlierSentences,
   type Problem,
   problemsIn,
   type Story,
@@ -39,6 +40,8 @@ const BYTES_MAX = 660_000;
 export interface TimelineIncident {
   readonly incident: Incident;
   readonly stories: readonly Story[];
+  /** Complaints of real logs that have stopped, a sentence each. */
+  readonly earlier: readonly string[];
   /** Problems that are not told. */
   readonly others: number;
   /** Records that the page lacks. */
@@ -108,7 +111,15 @@ export function incidentOf(timeline: Timeline, tests?: CauseTests): TimelineInci
     history !== null
       ? history.hosts().length - lanes.filter(({ group }) => group === "host").length
       : count + work.leftOut + ofHosts.length - shownHosts.length - shownUnits.length;
-  return { incident, stories, others: problems.length - told.length, leftOut, lanesLeftOut };
+  const earlier = earlierSentences(timeline);
+  return {
+    incident,
+    stories,
+    earlier,
+    others: problems.length - told.length,
+    leftOut,
+    lanesLeftOut,
+  };
 }
 
 /** Returns the names that are among others, at most as many as are not folded. */

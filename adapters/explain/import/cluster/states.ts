@@ -36,7 +36,9 @@ export function addStates(findings: Findings, { nodes, pods }: Listing): Finding
     const data = {
       file,
       nodes: objects.flatMap(({ kind, name }) => (kind === "node" ? name : [])),
+      readyNodes: objects.filter(isReadyNode).length,
       pods: live.length,
+      systemPods: live.filter(({ namespace }) => namespace === "kube-system").length,
       unsettled: live.filter((pod) => pod.state !== "ready" && !isUnready(pod)).length,
     };
     return { ...factOf(objects[0], "cluster.listed", times.listed, data, "listed"), host: "" };
@@ -49,6 +51,10 @@ export function addStates(findings: Findings, { nodes, pods }: Listing): Finding
   ];
   return { ...findings, facts };
 }
+
+const isReadyNode = (one: Listed): boolean =>
+  one.kind === "node" &&
+  one.conditions.some(({ type, status }) => type === "Ready" && status === "True");
 
 function timesOf(facts: readonly Finding[], all: readonly Listed[]): Times {
   const updated = all.reduce((at, one) => Math.max(at, one.updated), 0);

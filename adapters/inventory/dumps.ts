@@ -25,6 +25,7 @@ const KINDS = new Map([
   ["limitranges", "limitrange"],
   ["node", "node"],
   ["pod", "pod"],
+  ["systemPods", "pod"],
   ["pdb", "poddisruptionbudget"],
   ["pdbs", "poddisruptionbudget"],
   ["pvs", "persistentvolume"],
@@ -87,6 +88,15 @@ const LAYOUTS: readonly Layout[] = [
       /(?:^|\/)cluster-resources\/([^/]+)(?:\/[^/]+)?\.json$/,
     ],
     doubts: bundleDoubts,
+  },
+  {
+    // talosctl support
+    sign: /(?:^|\/)kubernetesResources\/nodes\.yaml$/,
+    files: [/(?:^|\/)kubernetesResources\/([^/]+)\.yaml$/],
+    doubts: () => [
+      lacksPods("a Talos support bundle has only the pods of kube-system"),
+      lacksBudgets("a Talos support bundle has no disruption budgets"),
+    ],
   },
   {
     // kubectl cluster-info dump --output-directory

@@ -12,26 +12,36 @@ import {
   readRest,
   readStart,
 } from "../files/input/index.js";
-import { dumpOf } from "./dumps.js";
+import { YAML_MAX } from "./documents.js";
+import { type Dump, dumpOf } from "./dumps.js";
 import { type InventoryFormat, inventoryBytesMax } from "./formats.js";
 import { isStreamed } from "./json-stream.js";
 import { KubectlError, listCluster } from "./kubectl.js";
-import type { InventoryFile } from "./read.js";
+import { type InventoryFile, inParts } from "./read.js";
 import { indentOfYamlList } from "./yaml-stream.js";
 
 export const nameOf = (path: string): string => (path === "-" ? "standard input" : path);
 
+/** The files of each archive, by its path and their names in it. A file that is only compressed has the one name "". */
+export type Archives = ReadonlyMap<string, ReadonlyMap<string, Uint8Array>>;
+
 /** Opens the files of an inventory, each when it is its turn. @throws InputError */
 export function* filesOf(
   paths: readonly string[],
-  { as, context }: { readonly as?: InventoryFormat; readonly context?: string },
+  {
+    archives,
+    as,
+    context,
+  }: { readonly archives?: Archives; readonly as?: InventoryFormat; readonly context?: string },
   /** Called with each file of a folder that is read. */
   onFound: (path: string) => void,
 ): Generator<InventoryFile | Doubt> {
   if (context !== undefined) yield* clusterFiles(context);
   for (const path of paths) {
     const isFolder = path !== "-" && orThrow(path, () => statSync(path).isDirectory());
-    if (isFolder) yield* folderFiles(path, onFound);
+    const members = archives?.get(path);
+    if (members !== undefined) yield* archiveFiles(path, members);
+    else if (isFolder) yield* folderFiles(path, onFound);
     else yield* openFile(path, as === undefined || as === "kubernetes");
   }
 }
@@ -80,7 +90,36 @@ function* folderFiles(
       fail(folder, "E_FILE_TOO_LARGE", "more files", `at most ${FILES_MAX}`, advice);
     }
   }
-  const dump = dumpOf(paths.sort(), (path) => statSync(pathOf(path)).size <= EMPTY_BYTES);
+  const dump = dumpIn(folder, paths, (path) => statSync(pathOf(path)).size);
+  yield* dump.doubts;
+  for (const { kind, path } of dump.files) {
+    onFound(pathOf(path));
+    yield* openFile(pathOf(path), true, kind);
+  }
+}
+
+function* archiveFiles(
+  archive: string,
+  members: ReadonlyMap<string, Uint8Array>,
+): Generator<InventoryFile | Doubt> {
+  const contentOf = (name: string): InventoryFile["content"] => {
+    const bytes = members.get(name) as Uint8Array;
+    const isLongList =
+      bytes.length > YAML_MAX && indentOfYamlList(bytes.subarray(0, 1_000)) !== null;
+    return isLongList ? { parts: inParts(bytes) } : bytes;
+  };
+  if (members.has("")) {
+    yield { file: archive, content: contentOf("") };
+    return;
+  }
+  const dump = dumpIn(archive, [...members.keys()], (name) => members.get(name)?.length ?? 0);
+  yield* dump.doubts;
+  for (const { kind, path } of dump.files)
+    yield { file: `${archive}/${path}`, content: contentOf(path), kind };
+}
+
+function dumpIn(folder: string, paths: readonly string[], sizeOf: (path: string) => number): Dump {
+  const dump = dumpOf(paths.toSorted(), (path) => sizeOf(path) <= EMPTY_BYTES);
   if (dump.files.length === 0) {
     const expected = "a dump of a cluster, or files with objects of Kubernetes";
     fail(
@@ -91,11 +130,7 @@ function* folderFiles(
       "Name other files one by one.",
     );
   }
-  yield* dump.doubts;
-  for (const { kind, path } of dump.files) {
-    onFound(pathOf(path));
-    yield* openFile(pathOf(path), true, kind);
-  }
+  return dump;
 }
 
 const isLinkToFile = (path: string): boolean =>

@@ -12,7 +12,7 @@
 
 export type { HostList, ListedHost } from "./access.js";
 export { type FoundController, settingsIn } from "./controllers/index.js";
-export { filesOf, nameOf, wholeFile } from "./files.js";
+export { type Archives, filesOf, nameOf, wholeFile } from "./files.js";
 export { INVENTORY_FORMATS, type InventoryFormat, inventoryBytesMax } from "./formats.js";
 export { readHostList } from "./host-list.js";
 export { COLLECT_COMMAND, KubectlError, listCluster } from "./kubectl.js";

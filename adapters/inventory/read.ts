@@ -198,7 +198,7 @@ const withoutLogs = (text: string): string =>
 /** Above this size, parsing a list item by item is faster than keeping it whole. */
 const STREAMED_FROM = 1_000_000;
 
-function* inParts(bytes: Uint8Array): Generator<Uint8Array> {
+export function* inParts(bytes: Uint8Array): Generator<Uint8Array> {
   for (let at = 0; at < bytes.length; at += STREAMED_FROM)
     yield bytes.subarray(at, at + STREAMED_FROM);
 }

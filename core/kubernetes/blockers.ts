@@ -17,7 +17,12 @@ export interface Homeless extends Partial<GateWait> {
 
 /** An obstacle to a drain with names, and with its cause. */
 export type Blocker = { readonly pod: string } & (
-  | { readonly cause: "no-controller" | "empty-dir" | "node-down" | "sleeps" }
+  | { readonly cause: "empty-dir" | "node-down" | "sleeps" }
+  | {
+      readonly cause: "no-controller";
+      /** kubectl wants `--force`, although an operator makes the pod again. */
+      readonly isRecreated?: true;
+    }
   | { readonly cause: "operator"; readonly reason: string }
   | { readonly cause: "two-budgets"; readonly budgets: readonly string[] }
   | (BudgetBlock & {
@@ -56,6 +61,8 @@ export function blockersOf(cluster: Cluster, obstacles: readonly Obstacle[]): Bl
   return obstacles.map((obstacle): Blocker => {
     const pod = cluster.pod(obstacle.pod).name;
     if (obstacle.kind === "terminating") return { pod, cause: "node-down" };
+    if (obstacle.kind === "no-controller" && cluster.pod(obstacle.pod).spec.onDrain !== undefined)
+      return { pod, cause: obstacle.kind, isRecreated: true };
     if (obstacle.kind !== "refused") return { pod, cause: obstacle.kind };
     const { refusal } = obstacle;
     if (refusal.code === 500) {

@@ -1,11 +1,14 @@
 import type { Cluster } from "./cluster.js";
 import { workloadOf } from "./harms.js";
 import type { NodeDrain } from "./node-drain.js";
+import { isLive } from "./objects.js";
 
 /** What drains mean for one workload. Each list has names of nodes. */
 export interface WorkloadDrains {
   /** Such as "Deployment shop/web". */
   readonly name: string;
+  /** Its pods before any drain, ready or not. */
+  readonly replicas?: number;
   readonly blocks: readonly string[];
   /** Where that depends on chance, or on something unknown. */
   readonly mayBlock: readonly string[];
@@ -13,11 +16,16 @@ export interface WorkloadDrains {
   readonly interruptedBy: readonly string[];
 }
 
-type Lists = Record<Exclude<keyof WorkloadDrains, "name">, Set<string>>;
+type Lists = Record<Exclude<keyof WorkloadDrains, "name" | "replicas">, Set<string>>;
 
-/** The workloads that block a drain or suffer from one. Those that block the most nodes come first. */
+/** The workloads that block a drain or suffer from one. Those that block the most nodes come first, then those with the most replicas. */
 export function byWorkload(cluster: Cluster, drains: readonly NodeDrain[]): WorkloadDrains[] {
   const pods = new Map(cluster.pods.map((pod) => [pod.name, pod]));
+  const replicas = new Map<string, number>();
+  for (const pod of cluster.initial.pods.filter((each) => isLive(each) && !each.isTerminating)) {
+    const name = workloadOf(cluster, pod);
+    replicas.set(name, (replicas.get(name) ?? 0) + 1);
+  }
   const found = new Map<string, Lists>();
   const add = (name: string, list: keyof Lists, nodes: readonly string[]): void => {
     const lists = found.get(name) ?? {
@@ -50,9 +58,15 @@ export function byWorkload(cluster: Cluster, drains: readonly NodeDrain[]): Work
   return [...found]
     .map(([name, { blocks, interruptedBy, mayBlock }]) => ({
       name,
+      replicas: replicas.get(name) ?? 0,
       blocks: [...blocks],
       mayBlock: [...mayBlock].filter((node) => !blocks.has(node)),
       interruptedBy: [...interruptedBy],
     }))
-    .sort((a, b) => b.blocks.length - a.blocks.length || b.mayBlock.length - a.mayBlock.length);
+    .sort(
+      (a, b) =>
+        b.blocks.length - a.blocks.length ||
+        b.mayBlock.length - a.mayBlock.length ||
+        b.replicas - a.replicas,
+    );
 }

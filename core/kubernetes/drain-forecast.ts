@@ -68,7 +68,9 @@ export function drainForecast(
     const held = holdsOn(nodes, drain.blockers.length > 0);
     const isBad = drain.verdict === "blocked" || drain.verdict === "depends";
     const doubts = isBad ? [] : [...drain.doubts, ...held.map(heldText), ...gaps];
-    return { ...drain, verdict: doubts.length > 0 ? "unknown" : drain.verdict, doubts, held };
+    const verdict = doubts.length > 0 ? "unknown" : drain.verdict;
+    const hasOnlyGaps = verdict !== drain.verdict && held.length === 0;
+    return { ...drain, verdict, ...(hasOnlyGaps && { apparent: drain.verdict }), doubts, held };
   });
   return {
     format: 1,

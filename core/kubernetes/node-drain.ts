@@ -13,6 +13,8 @@ export type DrainVerdict = "blocked" | "depends" | "unknown" | "needs-flags" | "
 export interface NodeDrain {
   readonly nodes: readonly string[];
   readonly verdict: DrainVerdict;
+  /** The verdict for the objects that the input has. Present if only its gaps make the verdict `unknown`. */
+  readonly apparent?: DrainVerdict;
   /** Number of pods to evict. */
   readonly pods: number;
   /** With `depends` and `unknown`, those of a drain that doesn't end. */

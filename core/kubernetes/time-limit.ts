@@ -29,7 +29,7 @@ export function withTimeLimit(
       )
       .map(({ name }): Blocker => ({ pod: name, cause: "sleeps" }));
     if (slow.length === 0) return drain;
-    const { remedy: _, ...rest } = drain;
+    const { apparent: _apparent, remedy: _remedy, ...rest } = drain;
     const sure = drain.verdict === "blocked" ? drain.blockers : [];
     return { ...rest, verdict: "blocked" as const, blockers: [...sure, ...slow], doubts: [] };
   });

@@ -42,7 +42,9 @@ export function homelessText({ isReplacement, misfits, pod, refusal }: Homeless)
 export function blockerText(blocker: Blocker): string {
   switch (blocker.cause) {
     case "no-controller":
-      return "no controller would replace it";
+      return blocker.isRecreated
+        ? "it has no controller, but its operator makes it again"
+        : "no controller would replace it";
     case "empty-dir":
       return "its emptyDir would be lost";
     case "node-down":

@@ -19,6 +19,7 @@ import {
 } from "../../core/view/index.js";
 import { amountText, sizeText } from "./amount-text.js";
 import { drainRows, nodesOf, VERDICTS } from "./drain-text.js";
+import { leftOutRows, qualified } from "./input-text.js";
 import { isOutage, lossTitle, workloadLines } from "./loss-text.js";
 
 const PLURALS: Readonly<Record<Domain, string>> = { host: "hosts", rack: "racks", zone: "zones" };
@@ -47,7 +48,7 @@ export function capacityRows(forecast: CapacityForecast): readonly Row[] {
     rows.push(["placement", forecast.mode]);
   }
   if (unsized.length > 0) rows.push(["left out", `hosts of unknown size: ${names(unsized)}`]);
-  rows.push(...leftOut.map((what): Row => ["left out", printable(what)]));
+  rows.push(...leftOutRows(leftOut, NAMES_SHOWN));
   return rows;
 }
 
@@ -80,9 +81,13 @@ export function capacityTitle(forecast: CapacityForecast): string {
         : answer;
     return unknown([...doubts, ...ownDoubts(fit)]) || `The inventory has no pods: ${rest}`;
   }
+  // The rows below the title name the gaps of the input.
+  const shown =
+    doubts.length === 0 ? answer : qualified(answer.charAt(0).toLowerCase() + answer.slice(1));
   if (fit !== null) {
-    const doubt = fit.pods === 0 ? "" : unknown([...doubts, ...ownDoubts(fit)]);
-    return doubt === "" ? answer : `${doubt}. Apart from that, ${answer}`;
+    if (fit.pods === 0) return answer;
+    const doubt = unknown(ownDoubts(fit));
+    return doubt === "" ? shown : `${doubt}. Apart from that, ${answer}`;
   }
   const hasWorkloads = all.some(({ workloads }) => workloads !== undefined);
   if (hasWorkloads && all.some(isOutage)) return answer;
@@ -101,6 +106,9 @@ export function capacityTitle(forecast: CapacityForecast): string {
     (rolling?.worst.unplaced.pods.length ?? 0) > 0 &&
     all.length > 0;
   const harmful = rolling?.needed?.hosts[0] ?? rolling?.worst;
+  const orphaning = drains
+    .filter(({ objections }) => objections.some((each) => !("isRecreated" in each)))
+    .map(({ nodes }) => nodes.join(" with "));
   const warning =
     quorum ||
     (never && `A rolling update never ends: ${never} cannot be drained`) ||
@@ -110,16 +118,15 @@ export function capacityTitle(forecast: CapacityForecast): string {
     (crowded &&
       `Some pods have no place while ${counted(rolling?.asked ?? 0, "host")} are updated`) ||
     unknown([
-      ...doubts,
       ...all.flatMap((loss) => loss.doubts ?? []),
       ...drains.flatMap((drain) => drain.doubts),
       ...(rolling?.doubts ?? []),
     ]) ||
-    (having("needs-flags") &&
-      `A rolling update must delete pods without a controller on ${having("needs-flags")}`);
-  if (!warning) return answer;
+    (orphaning.length > 0 &&
+      `A rolling update must delete pods without a controller on ${namesText(orphaning)}`);
+  if (!warning) return shown;
   return all.some((loss) => loss.workloads?.length || loss.gone?.length)
-    ? `${warning}. ${answer}`
+    ? `${warning}. ${shown}`
     : warning;
 }
 

@@ -19,6 +19,7 @@ import {
   namesText,
   printable,
 } from "../../core/view/index.js";
+import { AS_SHOWN, leftOutRows, qualified } from "./input-text.js";
 import { limitText } from "./rollout-text.js";
 import { type Verification, type VerifiedDrain, verificationRows } from "./verification-text.js";
 
@@ -26,7 +27,9 @@ type Row = readonly [label: string, text: string];
 
 /** What the answer says about its input. */
 export interface InputRemarks extends Required<Pick<Inventory, "changes" | "leftOut">> {
-  /** What it lacks, in clauses, and the command that collects all. */
+  /** Which nodes, pods or budgets it lacks, in clauses. With any, no drain is sure to end. */
+  readonly gaps?: readonly string[];
+  /** What else it lacks, in clauses, and the command that collects all. */
   readonly unchecked: readonly string[];
   readonly collect: string;
   readonly verification?: Verification;
@@ -49,34 +52,73 @@ const LINES_SHOWN = 4;
 const WORKLOADS_SHOWN = 8;
 
 /** Writes the answer of `orrery plan drain` for the terminal. */
-export function drainText(forecast: DrainForecast, input: InputRemarks): string {
+export function drainText(given: DrainForecast, input: InputRemarks): string {
+  const forecast = withoutGaps(given, input);
   const drains = worstFirst(forecast);
-  const notable = drains.filter((drain) => drainRows(drain).length > 0);
-  const shown = notable.slice(0, NODES_SHOWN);
+  const notable = merged(drains.filter((drain) => drainRows(drain).length > 0));
   const plain = drains.filter((drain) => drainRows(drain).length === 0).map(nodesOf);
   const others: Row[] = [];
   if (plain.length > 0 && forecast.pods > 0) others.push(["no remarks", namesText(plain, 10)]);
-  if (notable.length > shown.length) {
-    const more = counted(notable.length - shown.length, "more node");
+  const hidden = notable.splice(NODES_SHOWN).flatMap(({ nodes }) => nodes).length;
+  if (hidden > 0) {
+    const more = counted(hidden, "more node");
     others.push(["not shown", `${more} with remarks: use --node, --html or --json`]);
   }
-  const workloads = workloadRows(forecast, LINES_SHOWN).map(([name, text]) => `  ${name} ${text}`);
-  const hidden = workloads.splice(WORKLOADS_SHOWN).length;
-  if (hidden > 0) workloads.push(`  and ${counted(hidden, "more workload")}: use --html or --json`);
   return [
-    drainTitle(forecast),
+    drainTitle(forecast, input),
     ...(input.limits ?? []).map(
       ({ holds, limit }) => `  ${limitText(limit)}: ${holds ? "holds" : "doesn't hold"}`,
     ),
-    ...workloads,
-    ...shown.flatMap((drain) => [
+    ...workloadSummary(forecast).map((line) => `  ${line}`),
+    ...labelled(gapRows(input)),
+    ...notable.flatMap((drain) => [
       "",
-      `${nodesOf(drain)}: ${VERDICTS[drain.verdict]}`,
+      `${nodesOf(drain)}: ${verdictText(drain)}`,
       ...labelled(drainRows(drain, LINES_SHOWN)),
     ]),
     "",
     ...labelled([...others, ...assumptionRows(forecast, input, LINES_SHOWN)]),
   ].join("\n");
+}
+
+/** The forecast for the objects that the input has. Its gaps concern all nodes alike, so `gapRows` says them once. */
+export function withoutGaps(forecast: DrainForecast, { gaps = [] }: InputRemarks): DrainForecast {
+  const drains = forecast.drains.map((drain): NodeDrain => {
+    const doubts = drain.doubts.filter((doubt) => !gaps.includes(doubt));
+    const verdict = doubts.length === 0 ? (drain.apparent ?? drain.verdict) : drain.verdict;
+    return { ...drain, doubts, verdict };
+  });
+  return { ...forecast, drains };
+}
+
+export const gapRows = ({ gaps = [] }: InputRemarks): Row[] =>
+  gaps.map((gap) => ["unknown", printable(gap)]);
+
+export const verdictText = ({ apparent, verdict }: NodeDrain): string =>
+  VERDICTS[verdict] + (apparent === verdict ? `, ${AS_SHOWN}` : "");
+
+/** Nodes with the same answer share a block. */
+function merged(drains: readonly NodeDrain[]): NodeDrain[] {
+  const blocks = new Map<string, NodeDrain>();
+  for (const drain of drains) {
+    const key = JSON.stringify([drain.verdict, drainRows(drain)]);
+    blocks.set(key, { ...drain, nodes: [...(blocks.get(key)?.nodes ?? []), ...drain.nodes] });
+  }
+  return [...blocks.values()];
+}
+
+/** Everybody expects a single replica to restart, so several of them share a line. */
+function workloadSummary(forecast: DrainForecast): string[] {
+  const single = forecast.workloads.filter(
+    ({ blocks, mayBlock, replicas }) => replicas === 1 && blocks.length + mayBlock.length === 0,
+  );
+  const folded = new Set(single.length > 1 ? single : []);
+  const workloads = forecast.workloads.filter((each) => !folded.has(each));
+  const lines = workloadRows({ ...forecast, workloads }, LINES_SHOWN).map((row) => row.join(" "));
+  const hidden = lines.splice(WORKLOADS_SHOWN).length;
+  if (hidden > 0) lines.push(`and ${counted(hidden, "more workload")}: use --html or --json`);
+  if (folded.size > 0) lines.push(`${folded.size} workloads with one replica are interrupted`);
+  return lines;
 }
 
 export const nodesOf = ({ nodes }: NodeDrain): string => namesText(nodes, 10);
@@ -88,8 +130,11 @@ export function worstFirst({ drains }: DrainForecast): NodeDrain[] {
   return drains.toSorted((a, b) => rank(a) - rank(b));
 }
 
-/** The answer in one line. */
-export function drainTitle({ budgets, drains, options, pods }: DrainForecast): string {
+/** The answer in one line, for a forecast of `withoutGaps`. */
+export function drainTitle(
+  { budgets, drains, options, pods }: DrainForecast,
+  { gaps = [] }: InputRemarks,
+): string {
   if (pods === 0) return "Unknown: the inventory has no pods, and only pods can block a drain";
   const having = (verdict: DrainVerdict): NodeDrain[] =>
     drains.filter((drain) => drain.verdict === verdict);
@@ -117,9 +162,10 @@ export function drainTitle({ budgets, drains, options, pods }: DrainForecast): s
   const clauses = told.map(([some, before, after]) => before + subject(some) + after);
   // kubectl writes the same file for a cluster without budgets as for a user who may not list them.
   const anyEnds = having("drains").length + having("needs-flags").length > 0;
-  if (budgets === 0 && anyEnds && !options.disableEviction)
+  if (budgets === 0 && anyEnds && gaps.length === 0 && !options.disableEviction)
     clauses.push("no disruption budget was read");
   const text = clauses.join("; ");
+  if (anyEnds && gaps.length > 0) return qualified(text);
   // The name of a node keeps its case.
   return drains.length === 1 && told[0]?.[1] === "" ? text : capitalised(text);
 }
@@ -252,6 +298,6 @@ export function assumptionRows(
     ...changes.map((what): Row => ["changed", printable(what)]),
     ...(verification === undefined ? [] : verificationRows(verification, shown)),
     ...gaps.map((what): Row => ["not checked", printable(what)]),
-    ...leftOut.map((what): Row => ["left out", printable(what)]),
+    ...leftOutRows(leftOut, shown),
   ];
 }

@@ -24,7 +24,7 @@ const CAUSES: Readonly<Record<NonNullable<WorkloadLoss["cause"]>, string>> = {
 const ORDER = Object.keys(FATES) as Fate[];
 
 const having = ({ workloads = [] }: Loss, fate: Fate): WorkloadLoss[] =>
-  workloads.filter((each) => each.fate === fate);
+  workloads.filter((each) => each.fate === fate).sort((a, b) => b.before - a.before);
 
 const clause = (names: readonly string[], fate: Fate, shown: number): string =>
   `${shown === 0 ? counted(names.length, "workload") : namesText(names, shown)} ${plural(names.length, ...FATES[fate])}`;
@@ -53,9 +53,16 @@ export const isOutage = (loss: Loss): boolean =>
 export function lossTitle(domains: readonly DomainLosses[]): string {
   const known = domains.filter(({ losses }) => losses.length > 0);
   const all = known.flatMap(({ losses }) => losses);
+  const namesOf = (fate: Fate, isMeant: (each: WorkloadLoss) => boolean): string[] => {
+    const some = all.flatMap((loss) => having(loss, fate)).filter(isMeant);
+    return [...new Set(some.sort((a, b) => b.before - a.before).map(({ name }) => name))];
+  };
+  // Everybody expects a single replica to restart, so many of them are only counted.
+  const single = namesOf("down-for-a-time", ({ before }) => before === 1);
+  const isFolded = single.length > 2;
   const fates = ORDER.map((fate) => ({
     fate,
-    names: [...new Set(all.flatMap((loss) => having(loss, fate).map(({ name }) => name)))],
+    names: namesOf(fate, ({ before }) => !(isFolded && fate === "down-for-a-time" && before === 1)),
   })).filter(({ names }) => names.length > 0);
   const stops = all.filter(({ lostQuorum }) => lostQuorum !== undefined).map(({ name }) => name);
   const gone = new Set(all.flatMap((loss) => loss.gone ?? [])).size;
@@ -65,6 +72,7 @@ export function lossTitle(domains: readonly DomainLosses[]): string {
     ...fates.map(({ fate, names }, i) =>
       clause(names, fate, fate === "runs-short" ? 0 : Math.max(0, 2 - i)),
     ),
+    isFolded && `${single.length} workloads with one ready pod are down for a time`,
     gone > 0 && `${counted(gone, "pod")} without a controller ${plural(gone, "is", "are")} gone`,
     stops.length === 0 && known.some(({ members }) => members) && "etcd keeps its quorum",
   ];

@@ -8,4 +8,4 @@ export { readTables } from "./message-tables.js";
 export type { Context, Finding, Findings, Message, Pass, Program, Said } from "./program.js";
 export type { Imported, ImportedFile, ImportOrigin, Skipped } from "./records.js";
 export { redacted } from "./redact.js";
-export { TooLarge } from "./sources/index.js";
+export { packingOf, sourcesAt, TooLarge, Unpacker } from "./sources/index.js";

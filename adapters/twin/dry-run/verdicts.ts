@@ -52,6 +52,7 @@ function answered(next: PodSpec, { message, outcome }: Answer): PodSpec {
 export function withVerdicts(forecast: DrainForecast, runs: readonly DryRun[]): DrainForecast {
   const open = runs.filter(({ outcome }) => outcome !== "admitted");
   const drains = forecast.drains.map((drain): VerifiedDrain => {
+    const { apparent: _, ...rest } = drain;
     const own = open.filter(({ node }) => drain.nodes.includes(node));
     const refusedEvictions = own
       .filter(({ of, outcome }) => of === "eviction" && outcome === "refused")
@@ -59,7 +60,7 @@ export function withVerdicts(forecast: DrainForecast, runs: readonly DryRun[]): 
     if (refusedEvictions.length > 0) {
       // The blockers of other verdicts are only possible ones.
       const blockers = drain.verdict === "blocked" ? drain.blockers : [];
-      return { ...drain, verdict: "blocked", blockers, doubts: [], refusedEvictions };
+      return { ...rest, verdict: "blocked", blockers, doubts: [], refusedEvictions };
     }
     const doubts = own.flatMap(({ message, of, outcome, pod }) => {
       if (outcome === "failed") return `${pod}: its ${of} was not checked: ${message}`;
@@ -67,7 +68,7 @@ export function withVerdicts(forecast: DrainForecast, runs: readonly DryRun[]): 
     });
     const isBad = drain.verdict === "blocked" || drain.verdict === "depends";
     if (isBad || doubts.length === 0) return drain;
-    return { ...drain, verdict: "unknown", doubts: [...doubts, ...drain.doubts] };
+    return { ...rest, verdict: "unknown", doubts: [...doubts, ...drain.doubts] };
   });
   return { ...forecast, drains };
 }

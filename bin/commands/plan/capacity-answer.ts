@@ -11,10 +11,11 @@ import {
   type Packing,
 } from "../../../core/capacity/index.js";
 import type { Diagnostic, Parsed } from "../../../core/kernel/index.js";
-import { capacityPage, capacityText } from "../../../viz/plan/index.js";
+import { capacityPage, capacityText, fitted } from "../../../viz/plan/index.js";
 import { accept } from "../../flags/scenario.js";
 import { saveOutput } from "../../output/index.js";
 import { type DataFlags, dataText } from "../../terminal/data.js";
+import { outputWidth } from "../../terminal/width.js";
 
 /** Values of the options of `orrery plan capacity`, as they were typed. */
 export interface CapacityFlags extends DataFlags {
@@ -40,7 +41,9 @@ export function planCapacity(
   if (flags.html !== undefined) {
     saveOutput({ path: flags.html, kind: "page", content: capacityPage(forecast, origin) });
   }
-  return flags.json === true ? dataText(forecast, flags) : capacityText(forecast);
+  return flags.json === true
+    ? dataText(forecast, flags)
+    : fitted(capacityText(forecast), outputWidth());
 }
 
 /** The file that `--fit` names. A size has `=`, and a bare word is more likely a size without its amount. */

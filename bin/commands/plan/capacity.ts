@@ -3,6 +3,7 @@ import { PACKINGS } from "../../../core/capacity/index.js";
 import { wholeNumber } from "../../flags/scenario.js";
 import { declareOutputs } from "../../output/index.js";
 import { formatOption } from "../../terminal/data.js";
+import { readArchives } from "./archives.js";
 import { type CapacityFlags, manifestPath, planCapacity } from "./capacity-answer.js";
 import { type InventoryFlags, inventoryOptions, openInventory, originRows } from "./inventory.js";
 
@@ -39,10 +40,10 @@ Examples:
   orrery plan capacity cluster.json --fit cpu=2,memory=4Gi --lose host,rack,zone --down 2
   orrery plan capacity --context prod --fit deployment.yaml`,
     )
-    .action((paths: string[], flags: CapacityFlags & InventoryFlags) => {
+    .action(async (paths: string[], flags: CapacityFlags & InventoryFlags) => {
       const inventory = openInventory(
         paths,
-        { ...flags, unneeded: ["group", "version"] },
+        { ...flags, archives: await readArchives(paths), unneeded: ["group", "version"] },
         manifestPath(flags.fit),
       );
       console.log(planCapacity(inventory, flags, originRows(paths, flags)));

@@ -93,14 +93,23 @@ const ONE_AWAY = { maxUnavailable: 1 };
 describe("what the input lacks", () => {
   const web = budget("web", ONE_AWAY);
   test.each([
-    [dump(running), /^Unknown .* no disruption budgets/],
-    [{ ...dump(running), "chart.yaml": documents(web) }, /^Unknown .* no disruption budgets/],
-    [{ ...dump(running), "pv.json": list() }, /^Unknown .* no disruption budgets/],
+    [dump(running), /^As far as .*\n +unknown .* no disruption budgets/],
+    [
+      { ...dump(running), "chart.yaml": documents(web) },
+      /^As far as .*\n +unknown .* no disruption budgets/,
+    ],
+    [{ ...dump(running), "pv.json": list() }, /^As far as .*\n +unknown .* no disruption budgets/],
     [{ ...dump(running), "pdb.json": list() }, /^All 3 .*; no disruption budget was read\n/],
     [{ ...dump(running), "dump/pdb.json": list(web) }, /^All 3 nodes can be drained\n/],
-    [{ dump: printedDump(running, 4) }, /^Unknown .* no disruption budgets/],
-    [{ dump: printedDump(running, 2), more: list(web) }, /^Unknown .* without --all-namespaces/],
-    [{ a: list(...running), b: typed(BUDGET, [web], { continue: "x" }) }, /^Unknown .* last pages/],
+    [{ dump: printedDump(running, 4) }, /^As far as .*\n +unknown .* no disruption budgets/],
+    [
+      { dump: printedDump(running, 2), more: list(web) },
+      /^As far as .*\n +unknown .* without --all-namespaces/,
+    ],
+    [
+      { a: list(...running), b: typed(BUDGET, [web], { continue: "x" }) },
+      /^As far as .*\n +unknown .* last pages/,
+    ],
     [
       { a: list(...running, deployment("web", 3), deployment("new", 1)) },
       /no pods yet: Deployment shop\/new$/m,
@@ -121,7 +130,7 @@ test.each([
     /not checked kubectl may not list validating/,
   ],
   ["persistentvolumes", CLAIM, 1, /^Unknown for 1 of 2 nodes .*claim data/],
-  ["poddis*", {}, 1, /^Unknown for all .* may not list poddisruptionbudgets/],
+  ["poddis*", {}, 1, /^As far as [\s\S]*\n +unknown .* may not list poddisruptionbudgets/],
 ])(
   "a user who is forbidden %s gets an answer if that doesn't matter",
   async (forbidden, spec, code, text) => {

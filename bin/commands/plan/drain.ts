@@ -22,11 +22,13 @@ import {
 } from "../../../core/kubernetes/index.js";
 import { printable } from "../../../core/view/index.js";
 import { nearest } from "../../../sim/scenario/index.js";
-import { drainPage, drainText } from "../../../viz/plan/index.js";
+import { drainPage, drainText, fitted } from "../../../viz/plan/index.js";
 import { EXIT, refuse } from "../../flags/scenario.js";
 import { declareOutputs, saveOutput } from "../../output/index.js";
 import { dataText, formatOption } from "../../terminal/data.js";
 import { withProgress } from "../../terminal/progress.js";
+import { outputWidth } from "../../terminal/width.js";
+import { readArchives } from "./archives.js";
 import { type DrainFlags, drainOptions, graceOf, list, optionsOf } from "./drain-flags.js";
 import { inventoryOptions, openInventory, originRows } from "./inventory.js";
 
@@ -75,7 +77,7 @@ export async function planDrain(paths: string[], flags: DrainFlags): Promise<voi
     kubernetes,
     leftOut,
     unchecked = [],
-  } = openInventory(paths, flags);
+  } = openInventory(paths, { ...flags, archives: await readArchives(paths) });
   if (kubernetes === undefined) {
     const found = `${hosts.length} hosts without objects of Kubernetes`;
     const advice = "Save the output of: kubectl get nodes,pods,pdb,pv,pvc -A -o json";
@@ -119,7 +121,12 @@ export async function planDrain(paths: string[], flags: DrainFlags): Promise<voi
     holds: outages <= limit.workloads,
     isUnknown: false,
   }));
+  // A doubt without a kind is about a change that was not applied. The simulation then answers another question.
+  const gaps = doubts.flatMap(({ about, kind, reason }) =>
+    about === "policy" || kind === undefined ? [] : reason,
+  );
   const input = {
+    ...(gaps.length > 0 && { gaps }),
     leftOut: timeout > 0 ? [...leftOut, UNTIMED] : leftOut,
     changes,
     unchecked: unchecked.map(({ reason }) => reason),
@@ -134,7 +141,11 @@ export async function planDrain(paths: string[], flags: DrainFlags): Promise<voi
       content: drainPage(forecast, input, originRows(paths, flags)),
     });
   }
-  console.log(flags.json ? dataText({ ...forecast, ...input }, flags) : drainText(forecast, input));
+  console.log(
+    flags.json
+      ? dataText({ ...forecast, ...input }, flags)
+      : fitted(drainText(forecast, input), outputWidth()),
+  );
   const isGood = forecast.pods > 0 && forecast.drains.every(({ verdict }) => verdict === "drains");
   if (!isGood || limits?.some(({ holds }) => !holds)) process.exitCode = EXIT.violated;
 }

@@ -1,5 +1,6 @@
 import type { Command } from "commander";
 import {
+  type Archives,
   filesOf,
   nameOf,
   readInventories,
@@ -25,7 +26,7 @@ export function inventoryOptions(command: Command): Command {
   return readingOptions(command)
     .argument(
       "[inventory...]",
-      "files or folders with the hosts, or - for standard input: later files change earlier ones; see docs/reference/inventories.md",
+      "files, folders or archives with the hosts, or - for standard input: later files change earlier ones; see docs/reference/inventories.md",
     )
     .option("--context <name>", "read the cluster of this context with kubectl get")
     .option(
@@ -61,7 +62,7 @@ export function originRows(
  */
 export function openInventory(
   paths: string | readonly string[],
-  flags: InventoryFlags & { readonly unneeded?: readonly string[] },
+  flags: InventoryFlags & { readonly archives?: Archives; readonly unneeded?: readonly string[] },
   manifest?: string,
 ): WholeInventory {
   const { context, namespace, unneeded, workload } = flags;

@@ -27,6 +27,7 @@ import { declareOutputs, saveOutput } from "../../output/index.js";
 import { type DataFlags, formatOption, printData } from "../../terminal/data.js";
 import { packageVersion } from "../../terminal/package.js";
 import { withProgress } from "../../terminal/progress.js";
+import { readArchives } from "./archives.js";
 import {
   type InventoryFlags,
   inventoryName,
@@ -154,7 +155,11 @@ function timeOption(flags: string, description: string, usual: string): Option {
 }
 
 async function rollout(paths: string[], flags: RolloutFlags, command: Command): Promise<void> {
-  const inventory = openInventory(paths, { ...flags, unneeded: ["cpu", "memory", "gpu", "model"] });
+  const inventory = openInventory(paths, {
+    ...flags,
+    archives: await readArchives(paths),
+    unneeded: ["cpu", "memory", "gpu", "model"],
+  });
   const { failures, foundAfter, limit: limits = [], repair, seed, seeds, start } = flags;
   const { download, drain, install, reboot } = flags;
   const times: PolicyTimes = {

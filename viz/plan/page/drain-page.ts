@@ -4,9 +4,11 @@ import {
   assumptionRows,
   drainRows,
   drainTitle,
+  gapRows,
   type InputRemarks,
   nodesOf,
-  VERDICTS,
+  verdictText,
+  withoutGaps,
   workloadRows,
   worstFirst,
 } from "../drain-text.js";
@@ -14,21 +16,18 @@ import { rowsList } from "./rows.js";
 
 /** Returns an HTML file with the answer of `orrery plan drain` for every node. @param origin - inputs, command and version */
 export function drainPage(
-  forecast: DrainForecast,
+  given: DrainForecast,
   input: InputRemarks,
   origin: readonly (readonly [name: string, text: string])[],
 ): Html {
+  const forecast = withoutGaps(given, input);
   const head = ["node", "answer", "pods", "why"].map((name) => tag("th", {}, name));
   const rows = worstFirst(forecast).map((drain) =>
     tag(
       "tr",
       {},
       tag("td", {}, plain(nodesOf(drain))),
-      tag(
-        "td",
-        { class: drain.verdict === "drains" ? "" : "stuck" },
-        plain(VERDICTS[drain.verdict]),
-      ),
+      tag("td", { class: drain.verdict === "drains" ? "" : "stuck" }, plain(verdictText(drain))),
       tag("td", { "data-label": "pods" }, String(drain.pods)),
       tag("td", {}, rowsList(drainRows(drain))),
     ),
@@ -37,8 +36,8 @@ export function drainPage(
     tag("li", {}, tag("b", {}, plain(name)), plain(` ${text}`)),
   );
   return page({
-    title: drainTitle(forecast),
-    lead: rowsList([...assumptionRows(forecast, input), ...origin]),
+    title: drainTitle(forecast, input),
+    lead: rowsList([...gapRows(input), ...assumptionRows(forecast, input), ...origin]),
     style: "td dl { margin: 0; } .stuck { color: var(--bad); }",
     sections: [
       ...(workloads.length === 0

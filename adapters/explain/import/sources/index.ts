@@ -1,3 +1,11 @@
 /** Finds the files in folders and archives, and splits them into lines. */
-export { type FileSink, LIMITS, type Limits, type Progress, TooLarge, Unpacker } from "./unpack.js";
+export {
+  type FileSink,
+  LIMITS,
+  type Limits,
+  type Progress,
+  packingOf,
+  TooLarge,
+  Unpacker,
+} from "./unpack.js";
 export { type Name, sourcesAt } from "./walk.js";

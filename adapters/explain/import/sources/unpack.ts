@@ -46,6 +46,22 @@ export interface FileSink<Lines extends LineSink> {
   skip(file: string, reason: string): void;
 }
 
+/** Takes files as they are. Only those that cannot be read to their end are skipped. */
+interface ByteSink extends Pick<FileSink<LineSink>, "skip"> {
+  /** Whether to read this member of an archive. */
+  wants(name: string): boolean;
+  take(file: string, chunks: AsyncIterable<Buffer>): Promise<void>;
+}
+
+/** How a file with these first bytes is packed; null if it isn't. */
+export function packingOf(file: string, head: Buffer): "gzip" | "xz" | "tar" | "zip" | null {
+  const start = head.toString("latin1", 0, 262);
+  if (start.startsWith("\x1f\x8b")) return "gzip";
+  if (start.startsWith("\xfd7zXZ\0")) return "xz";
+  if (start.endsWith("ustar") && start.length === 262) return "tar";
+  return start.startsWith("PK\x03\x04") && !PACKAGE.test(file) ? "zip" : null;
+}
+
 /** Files that hold logs in a form that Orrery does not read, by their first bytes. */
 const OTHERS: readonly (readonly [start: string, reason: string])[] = [
   [
@@ -65,7 +81,7 @@ export type Progress = (file: string, files: number, bytes: number) => void;
 
 /** Reads files, and the files in gzip, xz, tar and ZIP archives, as streams. Nothing is written to disk. */
 export class Unpacker<Lines extends LineSink> {
-  readonly #sink: FileSink<Lines>;
+  readonly #sink: FileSink<Lines> | ByteSink;
   readonly #limits: Limits;
   /** The .xz files inside the one that is being read, which wait for the decoder; null outside of one. */
   #innerXz: (() => Promise<void>)[] | null = null;
@@ -75,7 +91,7 @@ export class Unpacker<Lines extends LineSink> {
   #bytes = 0;
   #textBytes = 0;
 
-  constructor(sink: FileSink<Lines>, limits: Limits = LIMITS, progress?: Progress) {
+  constructor(sink: FileSink<Lines> | ByteSink, limits: Limits = LIMITS, progress?: Progress) {
     this.#progress = progress;
     this.#sink = sink;
     this.#limits = limits;
@@ -90,18 +106,16 @@ export class Unpacker<Lines extends LineSink> {
     const input = new Input(source.bytes);
     const head = await input.head();
     const start = head.toString("latin1", 0, 262);
-    const isGzip = start.startsWith("\x1f\x8b");
-    const isXz = start.startsWith("\xfd7zXZ\0");
-    const isTar = start.endsWith("ustar") && start.length === 262;
-    const isZip = start.startsWith("PK\x03\x04") && !PACKAGE.test(file);
+    const packing = packingOf(file, head);
     const other = OTHERS.find(([magic]) => start.startsWith(magic));
     const encoding = encodingOf(head);
-    if ((isGzip || isXz || isTar || isZip) && depth >= DEPTH_MAX)
+    if (packing !== null && depth >= DEPTH_MAX)
       this.#sink.skip(file, "it is inside too many archives");
-    else if (isGzip) await this.#readGzip(source, input, depth);
-    else if (isXz) await this.#readXz(source, input, depth);
-    else if (isTar) await this.#readTar(source, input, depth);
-    else if (isZip) await this.#readZip(source, input, depth);
+    else if (packing === "gzip") await this.#readGzip(source, input, depth);
+    else if (packing === "xz") await this.#readXz(source, input, depth);
+    else if (packing === "tar") await this.#readTar(source, input, depth);
+    else if (packing === "zip") await this.#readZip(source, input, depth);
+    else if ("take" in this.#sink) await this.#sink.take(file, input.chunks());
     else if (other !== undefined) this.#sink.skip(file, other[1]);
     else if (encoding === null) this.#sink.skip(file, NO_LOG.binary);
     else if (head.length > 0 || input.failure === null) {
@@ -214,6 +228,7 @@ export class Unpacker<Lines extends LineSink> {
       throw new TooLarge(file, found, `at most ${bytes / 1e9} GB`);
     }
     if (/(?:^|\/)\.[^/]*$/.test(inner)) return;
+    if ("wants" in this.#sink && !this.#sink.wants(inner)) return;
     const micros = (modified.getTime() || 0) * 1_000;
     await this.read({ file, own, modified: micros, ...content }, depth + 1);
   }

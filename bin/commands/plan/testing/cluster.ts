@@ -82,7 +82,9 @@ export async function plan(
       mkdirSync(dirname(join(top, name)), { recursive: true });
       writeFileSync(
         join(top, name),
-        typeof content === "string" ? content : JSON.stringify(content),
+        typeof content === "string" || content instanceof Uint8Array
+          ? content
+          : JSON.stringify(content),
       );
     }
     const paths = new Set(Object.keys(files).map((name) => join(top, name.replace(/\/.*/, ""))));

@@ -128,17 +128,17 @@ export class KubernetesLab {
     return lab;
   }
 
-  /** Without this, owners are only objects, no quota is counted, and a cordon adds no taint. Nodes need no heartbeats for a day. */
-  startOwners(): void {
+  /**
+   * Without this, owners are only objects, no quota is counted, and a cordon adds no taint. Nodes need no heartbeats for a day.
+   *
+   * With `evictsByTaints`, pods leave a node whose taints they don't tolerate. In a process of its own, that controller evicts nothing.
+   */
+  startOwners({ evictsByTaints = false } = {}): void {
     this.hasKubelets = true;
+    const eviction = evictsByTaints ? ",taint-eviction-controller" : "";
     this.#startControllers(
-      "replicaset,deployment,statefulset,daemonset,nodelifecycle,resourcequota",
+      `replicaset,deployment,statefulset,daemonset,nodelifecycle,resourcequota${eviction}`,
     );
-  }
-
-  /** Without this, pods stay on a node whose taints they don't tolerate. */
-  startTaintEviction(): void {
-    this.#startControllers("taint-eviction-controller");
   }
 
   #startControllers(names: string): void {

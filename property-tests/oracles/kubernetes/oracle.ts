@@ -54,8 +54,7 @@ export async function kubernetesOracle(
         if (lab === null) {
           lab = await KubernetesLab.start({ hasPriorityClasses: flag !== "clusters" });
           await prepare(lab);
-          if (flag !== "clusters") lab.startOwners();
-          if (flag === "losses") lab.startTaintEviction();
+          if (flag !== "clusters") lab.startOwners({ evictsByTaints: flag === "losses" });
         }
         try {
           await ask(lab, generated as Case, `${flag[0]}${i}`);

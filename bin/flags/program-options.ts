@@ -33,7 +33,7 @@ function variable(text: string): string {
   throw new InvalidArgumentError("Expected a name and a value, such as PORT=8080.");
 }
 
-const REPEATABLE = ["arg", "env"];
+const REPEATABLE = ["arg", "env", "serves"];
 
 const optionsOfProgram = (): Option[] => [
   new Option("--arg <word>", "after --program: an argument for it; can be repeated"),
@@ -48,6 +48,10 @@ const optionsOfProgram = (): Option[] => [
     "--restart <when>",
     "after --program: when it is restarted, by default always",
   ).choices(RESTARTS),
+  new Option(
+    "--serves <port>",
+    "after --program: the other programs reach its first copy at localhost:PORT; can be repeated",
+  ).argParser(wholeNumber(1, 65_535)),
   new Option(
     "--upgrade-to <file>",
     "after --program: roll this next version out host by host, and in odd seeds roll it back",
@@ -98,6 +102,7 @@ export function programsOf({ program = [], perProgram = [] }: ProgramFlags): Giv
     return {
       file,
       args: values("arg"),
+      serves: values("serves").map(Number),
       environment: Object.fromEntries(values("env").map((text) => text.split(/=(.*)/s, 2))),
       ...(copies === undefined ? {} : { copies: Number(copies) }),
       ...(restart === undefined ? {} : { restart }),
@@ -135,6 +140,10 @@ export function whyNotForProgram(flags: ProgramFlags): string | null {
         : "to which it applies";
     return `option '${option.flags}' needs '--program <file>', ${role}`;
   }
+  const ports = programsOf(flags).flatMap(({ serves }) => [...new Set(serves)]);
+  const twice = ports.find((port, i) => ports.indexOf(port) < i);
+  if (twice !== undefined)
+    return `option '--serves ${twice}' is given for two programs, but a port leads to only one`;
   for (const { file, upgradeTo, rollback } of programsOf(flags)) {
     if (upgradeTo === undefined && rollback === false) {
       return "option '--no-rollback' needs '--upgrade-to <file>' for the same program";

@@ -166,6 +166,7 @@ const FLAGS: Readonly<Record<string, Flag>> = {
   "--arg": { words: ["one"], refused: NEEDS_PROGRAM },
   "--env": { words: ["A=b"], refused: NEEDS_PROGRAM },
   "--copies": { words: ["1"], refused: NEEDS_PROGRAM },
+  "--serves": { words: ["80"], refused: NEEDS_PROGRAM },
   "--restart": { words: ["no"], refused: NEEDS_PROGRAM },
   "--no-rollback": {
     words: [],

@@ -40,6 +40,7 @@ const LINKS: Readonly<Record<string, string>> = {
   plugins: "plugins.md",
   programs: "programs.md#what-a-program-is",
   without_etcd: "programs.md#without-etcd",
+  localhost: "programs.md#network",
   quiet_time: "quiet-time.md",
   allow_untested: "check.md#zero-is-no-pass",
   skip_invariants: "check.md#invariants-and-self-checks",

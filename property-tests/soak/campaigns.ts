@@ -56,6 +56,12 @@ export const CAMPAIGNS: Readonly<Record<string, Campaign>> = {
   fuzz: { command: "npm run --silent fuzz -- --inputs 10000 --seed $SEED" },
   "etcd-3.4": { command: oracle("etcd --ops 2000"), whyNot: needs("etcd") },
   "etcd-3.6": { command: oracle("etcd --ops 2000 --version 3.6"), whyNot: needs("go") },
+  "real-etcd": {
+    command: check(
+      "--program scenarios/programs/go/etcd --no-etcd --properties scenarios/programs/go/etcd/properties.mjs --seeds 20",
+    ),
+    whyNot: needs("go"),
+  },
   raft: { command: oracle("raft --scripts 300"), whyNot: needs("go") },
   "raft-trace": { command: oracle("raft-trace --scripts 300"), whyNot: needs("go") },
   gpt: { command: oracle("gpt --edits 1000"), whyNot: needs("cgpt", "sgdisk") },

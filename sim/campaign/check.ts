@@ -90,6 +90,6 @@ async function differenceIn(
 ): Promise<string | null> {
   if (triesPrograms !== true || subject.scenario.programs === undefined) return null;
   if (seed === from || crash !== null || signal?.aborted === true) return null;
-  const task = { ...subject, seed, plan: null, ends: "failure", until: 0, triesPrograms } as const;
+  const task = { ...subject, seed, plan: null, ends: "failure", triesPrograms } as const;
   return (await runner.run(task)).doubts?.difference ?? null;
 }

@@ -203,7 +203,7 @@ export class PropertyMonitor {
       if (kind === "eventually" ? !ends : this.reached.has(open.property)) continue;
       this.#inputs = open.inputs;
       open.inputs.at = at;
-      let answer = evaluate(open.property, now);
+      let answer = evaluate(open.property, now, ends);
       if (
         this.#watchesFields &&
         typeof answer === "string" &&
@@ -212,7 +212,7 @@ export class PropertyMonitor {
         // Counting must not fail a property that clones `now.programs`.
         this.#watchesFields = false;
         now = this.#now(at);
-        answer = evaluate(open.property, now);
+        answer = evaluate(open.property, now, ends);
       }
       open.isSatisfied ||= answer === (kind !== "never");
       if (kind === "sometimes") {

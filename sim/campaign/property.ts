@@ -82,10 +82,15 @@ export function propertiesOf(module: Readonly<Record<string, unknown>>): Propert
 }
 
 /** Evaluates a property. What it throws, such as a failed assertion, counts as false and is returned as text. */
-export function evaluate({ kind, name, holds }: Property, now: Now): boolean | string | Breach {
+export function evaluate(
+  { kind, name, holds }: Property,
+  now: Now,
+  ends = false,
+): boolean | string | Breach {
   let answer: unknown;
   try {
-    answer = holds(now);
+    // A ready-made property may put off what is costly to decide.
+    answer = ends && "atEnd" in holds ? (holds.atEnd as Predicate)(now) : holds(now);
   } catch (error) {
     // By name, because a module of properties may have imported another copy of Orrery.
     if (error instanceof Error && error.name === "PropertyMistake") {

@@ -5,6 +5,7 @@ import type { FaultPlan, Scenario } from "../scenario/index.js";
 import { loadPlugins, loadTrials } from "../simulation/index.js";
 import { judging, type RunEnd, type RunVerdict } from "./judge.js";
 import type { PropertySet } from "./property-module.js";
+import type { ProgramDoubts } from "./tested.js";
 import { tryPrograms } from "./try-programs.js";
 import { verdictFromThread } from "./whole-run.js";
 
@@ -26,7 +27,7 @@ export interface RunTask extends Subject {
   readonly until?: Micros | null;
   /** See `JudgeOptions.tracedWord`. */
   readonly tracedWord?: string | undefined;
-  /** Whether to see first that the scenario's programs run and repeat, which takes two more runs. */
+  /** Whether to see that the scenario's programs run and repeat, which takes up to two more runs. */
   readonly triesPrograms?: boolean;
 }
 
@@ -49,6 +50,9 @@ export const THIS_THREAD: Runner = {
     return execute(task, { signal });
   },
 };
+
+const withDoubts = (verdict: RunVerdict, doubts: ProgramDoubts | null): RunVerdict =>
+  doubts === null ? verdict : { ...verdict, doubts };
 
 interface Execution {
   /** Called while simulated time passes. */
@@ -73,16 +77,20 @@ export async function execute(
   const loaded = await loadPlugins(scenario);
   if (!loaded.ok) throw new PluginError(loaded.diagnostics.map(formatDiagnostic).join("\n"));
   const origin = { scenario, seed, invariants, ...(plan === null ? {} : { plan }) };
-  const doubts = task.triesPrograms === true ? tryPrograms(origin, onProgress) : null;
-  const withDoubts = (verdict: RunVerdict) => (doubts === null ? verdict : { ...verdict, doubts });
+  const keepsFacts = task.triesPrograms === true;
   const modules = properties?.modules;
   if (mayDelegate && modules !== null) {
-    const verdict = verdictFromThread(origin, { ends, until, tracedWord, modules }, onProgress);
-    if (verdict !== null) return withDoubts(verdict);
+    const options = { ends, until, tracedWord, modules, keepsFacts };
+    let doubts: ProgramDoubts | null = null;
+    const verdict = verdictFromThread(origin, options, onProgress, (first) => {
+      doubts = tryPrograms(origin, onProgress, first);
+    });
+    if (verdict !== null) return withDoubts(verdict, doubts);
   }
+  const doubts = keepsFacts ? tryPrograms(origin, onProgress) : null;
   const seconds = judging(origin, false, { ends, until, tracedWord, properties: properties?.list });
   for (let step = seconds.next(), lookedMs = Date.now(); ; step = seconds.next()) {
-    if (step.done === true) return withDoubts(step.value);
+    if (step.done === true) return withDoubts(step.value, doubts);
     onProgress();
     if (signal === undefined || Date.now() - lookedMs < SLICE_MS) continue;
     await setImmediate(undefined, { signal });

@@ -1,13 +1,13 @@
 import { programNames } from "../../core/host/index.js";
-import { type LogRecord, SECOND } from "../../core/kernel/index.js";
+import { type LogRecord, type Micros, SECOND } from "../../core/kernel/index.js";
 import { describe, fieldsOf, formatTime, printable, textOf } from "../../core/view/index.js";
 import { NO_FAULTS } from "../scenario/index.js";
 import { createSimulation, type RunOrigin } from "./run.js";
 import type { ProgramDoubts } from "./tested.js";
-import { factsFromThread } from "./whole-run.js";
+import { factsFromThread, type KeptFacts } from "./whole-run.js";
 
-function factsOf(origin: RunOrigin, onProgress: () => void): LogRecord[] {
-  const known = factsFromThread(origin, onProgress);
+function factsOf(origin: RunOrigin, onProgress: () => void, until?: Micros): LogRecord[] {
+  const known = factsFromThread(origin, onProgress, until);
   if (known !== null) return known;
   const facts: LogRecord[] = [];
   const record = (each: LogRecord) => void (each.type === "fact" && facts.push(each));
@@ -55,12 +55,21 @@ function onlyCrash(facts: readonly LogRecord[], module: string): string | null {
  * Runs one seed twice, to see that the scenario's programs run at all, and that they repeat. Returns null if they do.
  *
  * @param onProgress - called after each simulated second
+ * @param first - the first run, if the caller has made it
  */
-export function tryPrograms(origin: RunOrigin, onProgress = () => {}): ProgramDoubts | null {
+export function tryPrograms(
+  origin: RunOrigin,
+  onProgress = () => {},
+  first?: KeptFacts,
+): ProgramDoubts | null {
   const { programs } = origin.scenario;
   if (programs === undefined) return null;
-  const facts = factsOf(origin, onProgress);
-  const difference = differenceOf(origin.seed, facts, factsOf(origin, onProgress));
+  const facts = first?.facts ?? factsOf(origin, onProgress);
+  // The repeat is not judged, because a property may remember the first run. So it goes on after a failure.
+  const again = factsOf(origin, onProgress, first?.endedAt).filter(
+    ({ at }, i) => i < facts.length || at < (first?.endedAt ?? Infinity),
+  );
+  const difference = differenceOf(origin.seed, facts, again);
   const untested = programNames(programs.map(({ module }) => module)).flatMap((module) => {
     const starts = ({ kind, data }: LogRecord) =>
       kind === "program.started" && fieldsOf(data).module === module;

@@ -2,7 +2,7 @@
  * Leaves a whole run to the programs' thread, so that its hosts are simulated only there. If that gives no result, the caller
  * repeats the run with a simulation of its own, which can tell where a loop is and what happened before a crash.
  */
-import type { LogRecord } from "../../core/kernel/index.js";
+import type { LogRecord, Micros } from "../../core/kernel/index.js";
 import { drawFaultPlan } from "../faults/index.js";
 import type { PluginSpec, Scenario } from "../scenario/index.js";
 import { pathsOf, programThread } from "../simulation/index.js";
@@ -14,6 +14,8 @@ import type { RunOrigin } from "./run.js";
 export interface VerdictOptions extends Pick<JudgeOptions, "ends" | "until" | "tracedWord"> {
   /** The modules of the properties; undefined without any. */
   readonly modules: readonly PluginSpec[] | undefined;
+  /** Whether the answer has the facts too. */
+  readonly keepsFacts?: boolean;
 }
 
 /** What the thread is asked. */
@@ -21,16 +23,25 @@ export interface WholeRun {
   readonly origin: RunOrigin;
   /** Null asks for the facts instead of a verdict. */
   readonly options: VerdictOptions | null;
+  /** Without `options`: the facts are wanted only until this time. */
+  readonly until?: Micros;
 }
 
 /** What the thread answers. */
 export interface WholeRunResult {
   readonly verdict?: RunVerdict;
   readonly facts?: LogRecord[];
+  readonly endedAt?: Micros;
   /** The message of a `PropertyMistake`. */
   readonly mistake?: string;
   /** What properties wrote to the console. */
   readonly printed?: string;
+}
+
+/** The facts of a run that was judged, and may have ended early. */
+export interface KeptFacts {
+  readonly facts: LogRecord[];
+  readonly endedAt: Micros;
 }
 
 /** Scenarios with a run that gave no result. Each further attempt could cost seconds and a thread. */
@@ -51,22 +62,35 @@ function ask(task: WholeRun, onProgress: () => void): WholeRunResult {
 }
 
 /** Returns the facts of a run, or null if the caller has to simulate it. */
-export function factsFromThread(origin: RunOrigin, onProgress: () => void): LogRecord[] | null {
-  return ask({ origin, options: null }, onProgress).facts ?? null;
+export function factsFromThread(
+  origin: RunOrigin,
+  onProgress: () => void,
+  until: Micros = Infinity,
+): LogRecord[] | null {
+  return ask({ origin, options: null, until }, onProgress).facts ?? null;
 }
 
 /**
  * Returns the same as `judge`, or null if the caller has to simulate the run.
  *
+ * @param onFacts - gets the facts of the run, if the options ask for them
  * @throws PropertyMistake if a property cannot be evaluated
  */
 export function verdictFromThread(
   origin: RunOrigin,
   options: VerdictOptions,
   onProgress: () => void,
+  onFacts: (run: KeptFacts) => void = () => {},
 ): RunVerdict | null {
-  const { verdict = null, mistake, printed = "" } = ask({ origin, options }, onProgress);
+  const {
+    verdict = null,
+    facts,
+    endedAt = 0,
+    mistake,
+    printed = "",
+  } = ask({ origin, options }, onProgress);
   if (printed !== "") process.stderr.write(printed);
   if (mistake !== undefined) throw new PropertyMistake(mistake);
+  if (facts !== undefined) onFacts({ facts, endedAt });
   return verdict;
 }

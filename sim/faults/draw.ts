@@ -67,15 +67,17 @@ export function wantedFaults(
 }
 
 /**
- * Draws the kinds of faults that a seed has: half of them, rounded up. Half of the seeds have all extra kinds too. The others
- * have none, because frequent restarts hide the bugs that a restart repairs.
+ * Draws the kinds of faults that a seed has: half of them, rounded up. Only half of the seeds have an extra kind too,
+ * because frequent restarts hide the bugs that a restart repairs.
  */
 function drawSwarm({ allowances }: FaultBudget, seed: number): ReadonlySet<FaultKind["kind"]> {
-  const usual = allowances.filter((each) => !faultRow(each).isExtra);
+  const usual = allowances.filter((each) => !faultRow(each).extra);
   const order = permutation(createGenerator(seed, "faults/swarm"), usual.length);
   const kept = order.slice(0, Math.ceil(usual.length / 2)).flatMap((i) => usual[i] ?? []);
-  if (usual.length === 0 || chance(createGenerator(seed, "faults/swarm/extra"), HALF_PPM)) {
-    kept.push(...allowances.filter((each) => faultRow(each).isExtra));
+  const streams = new Set(allowances.flatMap((each) => faultRow(each).extra ?? []));
+  for (const stream of streams) {
+    if (usual.length === 0 || chance(createGenerator(seed, `faults/swarm/${stream}`), HALF_PPM))
+      kept.push(...allowances.filter((each) => faultRow(each).extra === stream));
   }
   return new Set(kept.map(({ kind }) => kind));
 }
@@ -84,7 +86,7 @@ function drawSwarm({ allowances }: FaultBudget, seed: number): ReadonlySet<Fault
 export function withoutExtras(scenario: Scenario): Scenario {
   if (scenario.faults.kind === "plan") return scenario;
   const { budget } = scenario.faults;
-  const allowances = budget.allowances.filter((each) => !faultRow(each).isExtra);
+  const allowances = budget.allowances.filter((each) => !faultRow(each).extra);
   return { ...scenario, faults: { kind: "budget", budget: { ...budget, allowances } } };
 }
 

@@ -86,7 +86,7 @@ export function faultOption(
     return ["--fault-plan", writeFaultPlan(scenario, plan)];
   }
   // `run --program` and `check({ seed })` have the extra kinds only if they are named.
-  const hasExtras = plan.faults.some((fault) => faultRow(fault).isExtra);
+  const hasExtras = plan.faults.some((fault) => faultRow(fault).extra);
   if (plan.faults.length === drawn.faults.length && !hasExtras) return [];
   return ["--faults", writeFaultIds(plan.faults.map((fault) => fault.id))];
 }

@@ -203,6 +203,7 @@ function resolve(
     ...resolveDraws(source, raw, hosts, clients),
     ...resolveStart(source, raw, names, safeguards.maxReboots),
     ...resolveWithoutEtcd(source, raw, hosts),
+    ...resolveLocalhost(source, raw, hosts),
     ...(raw.quiet_time === undefined ? {} : { quietTime: raw.quiet_time }),
     ...resolveKubernetes(source, raw, hosts, names, includes),
   };
@@ -225,6 +226,30 @@ function resolveWithoutEtcd(
     );
   }
   return { withoutEtcd: true };
+}
+
+function resolveLocalhost(
+  source: SourceDocument,
+  { localhost }: RawScenario,
+  hosts: Scenario["hosts"],
+): Pick<Scenario, "localhost"> {
+  if (localhost === undefined) return {};
+  for (const [port, host] of Object.entries(localhost)) {
+    if (
+      /^[1-9]\d*$/.test(port) &&
+      Number(port) <= 65_535 &&
+      hosts.some(({ name }) => name === host)
+    )
+      continue;
+    source.report(
+      ["localhost", port],
+      "E_SCENARIO_VALUE",
+      `${port}: ${host}`,
+      "a port from 1 to 65535, and the name of a host",
+      `Write, for example, 6379: ${hosts[0]?.name}.`,
+    );
+  }
+  return { localhost };
 }
 
 function resolveDiscovery(

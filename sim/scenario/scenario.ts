@@ -97,6 +97,8 @@ export interface Scenario {
   readonly programs?: readonly PluginSpec[] | undefined;
   /** The user has asked for a run without etcd, so its use is an error. The lack of members alone does not set this. */
   readonly withoutEtcd?: true | undefined;
+  /** By TCP port, the host that programs reach at `localhost`. */
+  readonly localhost?: Readonly<Record<string, string>> | undefined;
   /** Whether etcd and fleet sleep while nothing happens, or an audit checks that they could. Default: `simulate`. */
   readonly quietTime?: QuietTimeMode | undefined;
   /** Absent if no host is a node of Kubernetes. */

@@ -80,6 +80,7 @@ export {
   storyOf,
 } from "./check.js";
 export { type CheckOptions, Cluster, cluster, PropertyViolation } from "./cluster.js";
+export { etcdHistory } from "./etcd-history.js";
 export { ownBudget } from "./program-faults.js";
 export type { ProgramOptions } from "./programs.js";
 export { exclusive, linearizable, oneLeader, unique } from "./ready-made.js";

@@ -23,7 +23,13 @@ test("without etcd only the programs have hosts, and each default fault strikes"
     .check({ seeds: 10, tested: true });
   // The program sends and writes nothing.
   const missed = faults.filter(({ struck }) => struck === 0).map(({ kind }) => kind);
-  expect(missed.sort()).toEqual(["crash-at-call", "delay-writes", "kill-at-call", "lose-replies"]);
+  expect(missed.sort()).toEqual([
+    "crash-at-call",
+    "delay-writes",
+    "kill-at-call",
+    "lose-replies",
+    "stall-syncs",
+  ]);
 });
 
 test.each([
@@ -82,4 +88,27 @@ test("without etcd a budget has no quorum to keep", async () => {
     .program("app.service", join(folder, "ticks.mjs"))
     .check({ seeds: 2, tested: true });
   expect(faults).toMatchObject([{ kind: "pause", struck: 2 }]);
+});
+
+test("localhost and its name lead to the program that serves a port, even that of etcd", async () => {
+  const server = join(folder, "server.mjs");
+  writeFileSync(
+    server,
+    `import http from "node:http";
+    http.createServer((_, reply) => reply.end(process.env.NAME)).listen(2379, "127.0.0.1");`,
+  );
+  const asking = running(
+    "asks",
+    `for (const name of ["localhost", "store"])
+    setInterval(() => fetch("http://" + name + ":2379").then((reply) => reply.text()).then((text) => say(name, text), () => {}), 9000);`,
+  );
+  const served = asking.program("store.service", server, { copies: 1, serves: [2379] });
+  await served
+    .eventually("both answer", (now) =>
+      ["localhost", "store"].every((name) => now.said(name).at(-1)?.value === "store-1"),
+    )
+    .check({ seed: 1, faults: "none" });
+  expect(() => served.program("other.service", server, { serves: [2379] }).scenario).toThrow(
+    "expected only one",
+  );
 });

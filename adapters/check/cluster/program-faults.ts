@@ -83,6 +83,7 @@ export function programFaults(
       ...(hasEtcd ? ofEtcd : {}),
       "kill-at-call": atCall,
       "crash-at-call": atCall,
+      "stall-syncs": { count: "1..3", for: "500ms..15s", hosts, crash: "40%" },
     },
   };
 }

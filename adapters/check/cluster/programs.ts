@@ -16,6 +16,8 @@ export interface ProgramOptions {
   readonly environment?: Readonly<Record<string, string>>;
   /** `Restart=` of its unit, `always`. A restart comes after a second. */
   readonly restart?: "always" | "on-failure" | "no";
+  /** TCP ports at which the other programs reach its first copy as `localhost`. */
+  readonly serves?: readonly number[];
   /** Path or URL of its next version, which each run rolls out host by host. */
   readonly upgradeTo?: string | URL;
   /** Whether odd seeds roll that upgrade back, true. */
@@ -38,7 +40,16 @@ export function programOf(unit: string, file: string | URL, options: ProgramOpti
   const refuse = (problem: string): never => {
     throw new TypeError(`program(${JSON.stringify(unit)}): ${problem}`);
   };
-  const { copies = 3, args, environment, restart, upgradeTo, rollback, ...others } = options;
+  const {
+    copies = 3,
+    args,
+    environment,
+    restart,
+    serves = [],
+    upgradeTo,
+    rollback,
+    ...others
+  } = options;
   if (!/^[a-z][a-z0-9-]*\.service$/.test(unit)) refuse("expected a name such as worker.service");
   if (!isFile(file) || (upgradeTo !== undefined && !isFile(upgradeTo))) {
     refuse("expected the path or URL of a file, because each process loads it afresh");
@@ -46,9 +57,11 @@ export function programOf(unit: string, file: string | URL, options: ProgramOpti
   if (!Number.isInteger(copies) || copies < 1 || copies > COPIES_MAX) {
     refuse(`copies is ${copies}; expected a number from 1 to ${COPIES_MAX}`);
   }
+  if (!Array.isArray(serves))
+    refuse(`serves is ${serves}; expected a list of ports, such as [6379]`);
   for (const key of Object.keys(others)) {
     refuse(
-      `there is no option ${key}; expected copies, args, environment, restart, upgradeTo or rollback`,
+      `there is no option ${key}; expected copies, args, environment, restart, serves, upgradeTo or rollback`,
     );
   }
   const program = { ...options, unit, path: pathOf(file) };
@@ -128,6 +141,21 @@ export function programGroups(
       cloud_config: `#cloud-config\n${JSON.stringify({ coreos })}\n`,
     };
   });
+}
+
+/** Returns the key `localhost` of a scenario file, if a program needs it. @throws TypeError if two programs serve one port */
+export function servedPorts(programs: readonly Program[]): { localhost?: Record<number, string> } {
+  const localhost: Record<number, string> = {};
+  for (const program of programs) {
+    for (const port of new Set(program.serves)) {
+      if (port in localhost)
+        throw new TypeError(
+          `${program.unit} and another program serve the port ${port}; expected only one`,
+        );
+      localhost[port] = `${groupOf(program)}-1`;
+    }
+  }
+  return Object.keys(localhost).length === 0 ? {} : { localhost };
 }
 
 /** Returns the entries of a timeline that upgrade programs. They take the time of the default faults, so the run ends in calm. */

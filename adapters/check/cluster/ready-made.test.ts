@@ -5,6 +5,7 @@ import { type Predicate, property } from "../../../sim/campaign/property.js";
 import { PropertyMonitor } from "../../../sim/campaign/property-monitor.js";
 import { NO_FAULTS } from "../../../sim/scenario/index.js";
 import { cluster } from "./cluster.js";
+import { etcdHistory } from "./etcd-history.js";
 import { exclusive, linearizable, oneLeader, unique } from "./ready-made.js";
 
 const header = runHeader({ scenario: cluster().scenario, seed: 1, plan: NO_FAULTS });
@@ -26,6 +27,7 @@ function judged(holds: Predicate, ...facts: readonly Fact[]): string | null {
     monitor.record({ seq, at, host, type: "fact", kind, data, cause: null } as LogRecord);
     monitor.settle(at);
   }
+  monitor.finish(all.length * 1_000_000);
   return monitor.broken?.detail ?? null;
 }
 
@@ -33,7 +35,7 @@ test("properties see all claims, but only the living copies with the claims of t
   const seen: unknown[] = [];
   const look: Predicate = (now) => seen.push([now.said("n"), now.programs]) > 0;
   judged(look, says(A, "n", 0.5), says(B, "n", 2), [A, "program.started"], [B, "host.down"]);
-  expect(seen.at(-2)).toMatchObject([{ length: 2 }, [{ name: A }, { name: B, n: 2 }]]);
+  expect(seen.at(-3)).toMatchObject([{ length: 2 }, [{ name: A }, { name: B, n: 2 }]]);
   expect(seen.at(-1)).toEqual([
     [
       { who: A, what: "n", value: 0.5, seconds: 2, seq: 2 },
@@ -115,5 +117,64 @@ describe("linearizable", () => {
     expect(() => judged(linearizable(), says(A, "return"))).toThrow(
       /expected say\("call"\) before/,
     );
+  });
+});
+
+describe("etcdHistory", () => {
+  const ask = (id: number, call: string, message: object) =>
+    says(A, "request", { id, call, message, member: "m1" });
+  const answer = (id: number, revision: number, rest = {}) =>
+    says(A, "response", { id, message: { header: { revision }, ...rest } });
+  const kv = { key: "k", value: "one", create_revision: 2, mod_revision: 2, version: 1 };
+  const put = ask(1, "Put", { key: "k", value: "one" });
+  const get = ask(2, "Range", { key: "k" });
+  const found = answer(2, 2, { kvs: [kv], count: 1 });
+
+  test("a confirmed write must be read, and one that failed may be", () => {
+    const failed = says(A, "response", { id: 1, error: "etcdserver: request timed out" });
+    expect(judged(etcdHistory(), put, answer(1, 2), get, found)).toBeNull();
+    expect(judged(etcdHistory(), put, failed, get, found)).toBeNull();
+    expect(judged(etcdHistory(), put, failed, get, answer(2, 1))).toBeNull();
+    expect(judged(etcdHistory(), put, answer(1, 2), get, answer(2, 1))).toContain(
+      "at m1 returned nothing at revision 1",
+    );
+  });
+
+  test("a watch sends nothing from before its start", () => {
+    const watching = (start_revision: number) =>
+      judged(
+        etcdHistory(),
+        put,
+        answer(1, 2),
+        ask(3, "Watch", { create_request: { key: "k", start_revision } }),
+        answer(3, 2, { created: true }),
+        answer(3, 2, { events: [{ kv }] }),
+      );
+    expect(watching(2)).toBeNull();
+    expect(watching(5)).toContain("watch 3 of host-1 at m1");
+  });
+
+  test("a key lasts as long as its lease", () => {
+    const goneWith = (TTL: number) =>
+      judged(
+        etcdHistory(),
+        ask(0, "LeaseGrant", { TTL }),
+        answer(0, 1, { ID: 7, TTL }),
+        ask(1, "Put", { key: "k", value: "one", lease: 7 }),
+        answer(1, 2),
+        get,
+        answer(2, 3),
+      );
+    expect(goneWith(3)).toBeNull();
+    expect(goneWith(60)).toContain("returned nothing");
+  });
+
+  test.each([
+    [[put, put], "a value that no other request puts"],
+    [[found], 'say("request") before it'],
+    [[ask(1, "Defragment", {})], "a call among Range"],
+    [[ask(1, "Range", { key: "k", keys_only: true })], "no keys_only"],
+  ])("what it cannot judge is a mistake of the claims: %#", (facts, text) => {
+    expect(() => judged(etcdHistory(), ...facts)).toThrow(text);
   });
 });

@@ -184,7 +184,7 @@ function historyOf(said: readonly Said[], call: string): Step[] {
 
 const idOf = ({ who, value }: Said): string => keyOf([who, fieldsOf(value).id]);
 
-function mistake({ who, what, value }: Said, expected: string): PropertyMistake {
+export function mistake({ who, what, value }: Said, expected: string): PropertyMistake {
   return new PropertyMistake(`${who} said ${what} ${shown(value)}; expected ${expected}`);
 }
 
@@ -201,7 +201,7 @@ function remembering<Result>(
   };
 }
 
-function inOrder(one: readonly Said[], other: readonly Said[]): Said[] {
+export function inOrder(one: readonly Said[], other: readonly Said[]): Said[] {
   return [...one, ...other].sort((a, b) => a.seq - b.seq);
 }
 
@@ -217,11 +217,11 @@ function shown(value: unknown): string {
   return printable(JSON.stringify(value) ?? "nothing");
 }
 
-function reading(word: string, holds: Predicate): Predicate {
+export function reading(word: string, holds: Predicate): Predicate {
   return Object.assign(holds, { word });
 }
 
-function needWords(name: string, ...words: readonly unknown[]): void {
+export function needWords(name: string, ...words: readonly unknown[]): void {
   if (words.every((word) => typeof word === "string" && word !== "")) return;
   throw new PropertyMistake(`${name} needs the words that your program passes to say, as text`);
 }

@@ -8,14 +8,14 @@ import type { Settings } from "./scenario-file.js";
 import { ClusterSeries } from "./series.js";
 import { saying, withProgram } from "./testing.js";
 
-const isAtCall = ({ kind }: Fault) => kind.endsWith("-at-call");
+const isExtra = ({ kind }: Fault) => /-at-call|stall-syncs/.test(kind);
 
 /** A cluster that fails at once, and the first of its seeds with a fault at a call. */
 function failing(faults: "default" | Settings) {
   const app = withProgram(saying("up"), { faults, duration: "70s" }).never("runs", () => true);
   for (let seed = 1; seed <= 30; seed++) {
     const all = drawFaultPlan(app.scenario, seed).faults;
-    if (all.some(isAtCall)) return { app, seed, all };
+    if (all.some(isExtra)) return { app, seed, all };
   }
   throw new Error("no seed has a fault at a call");
 }
@@ -28,7 +28,7 @@ async function drawnBy(check: Promise<unknown>) {
 
 test("a seed alone has the default faults that it had before those at calls", async () => {
   const { app, seed, all } = failing("default");
-  expect(await drawnBy(app.check({ seed }))).toEqual(all.filter((fault) => !isAtCall(fault)));
+  expect(await drawnBy(app.check({ seed }))).toEqual(all.filter((fault) => !isExtra(fault)));
 });
 
 test("a search has all default faults, and so has its repetition", async () => {

@@ -18,7 +18,7 @@ import {
 } from "../../../sim/scenario/index.js";
 import { withPlugins } from "../../../sim/simulation/index.js";
 import { programFaults } from "./program-faults.js";
-import { filesOf, type Program, programGroups, programUpgrades } from "./programs.js";
+import { filesOf, type Program, programGroups, programUpgrades, servedPorts } from "./programs.js";
 import type { TimelineAction } from "./words.js";
 
 /** Part of a scenario file, with its keys. */
@@ -258,7 +258,7 @@ function linesOf(
           raw.without_etcd !== true,
         )
       : faultsOf(faults, String(duration), names);
-  const options = { ...others, duration, faults: chosen };
+  const options = { ...others, ...servedPorts(programs), duration, faults: chosen };
   const entries = [
     ...(givenTimeline as Settings[]).map((entry) => ({
       json: JSON.stringify(entry),

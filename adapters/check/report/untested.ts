@@ -76,7 +76,9 @@ export async function gapsIn(
   for (const { name, hasUncalledExport, ioAtLoad = [] } of tally.tested.programs) {
     if (hasUncalledExport) notes.push(`${name}: ${UNCALLED_EXPORT}`);
     for (const call of ioAtLoad) {
-      notes.push(`${name}: ${IO_AT_LOAD}${call}. The package may behave differently under Node`);
+      notes.push(
+        `${name}: ${IO_AT_LOAD}${call}. The package may behave differently on a real host`,
+      );
     }
   }
   return { untested: untested.map(printable), warnings: warnings.map(printable) };

@@ -52,6 +52,8 @@ const FAULTS: Readonly<Record<string, Words>> = {
   "reset-connections": ({ host }) => `the connections of ${host} were reset`,
   "reset-copy": ({ host }) => `every connection of ${host} was reset`,
   "slow-disk": ({ host, data }) => `the disk of ${host} became slow${delayOf(data)}`,
+  "stall-syncs": ({ host, data }) =>
+    `the disk of ${host} stalled${data.crash === true ? " until a power loss" : ""}`,
   "update-down": () => "the update service was down",
 };
 

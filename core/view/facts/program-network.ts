@@ -78,6 +78,10 @@ export const PROGRAM_NETWORK = {
       return `${host}'s connection to ${text("peer")} ${what} ${when ?? "right after its"} ${text("method")}`;
     },
   },
+  "program.stalled": {
+    about: "A fault held a program's sync back",
+    sentence: ({ host, text }) => `${host} began to wait for a sync of ${text("file")}`,
+  },
   "program.struck": {
     about: "A fault killed a program, or cut its power, just before a call",
     sentence: ({ host, text }) => {

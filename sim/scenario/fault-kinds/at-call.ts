@@ -64,7 +64,7 @@ const common = {
   on: HOST,
   parameters,
   shrinks: ["times", "restart", "visit"],
-  isExtra: true,
+  extra: "extra",
   searches: () => true,
   find,
   isEffect: (

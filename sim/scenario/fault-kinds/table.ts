@@ -24,6 +24,7 @@ import { breakWatches, delayWrites, loseReplies } from "./requests.js";
 import { resetConnections } from "./reset-connections.js";
 import { discoveryDown, registryDown, updateDown } from "./service-down.js";
 import { slowDisk } from "./slow-disk.js";
+import { stallSyncs } from "./stall-syncs.js";
 
 /** Budgets draw and number their faults in this order, so a new kind goes last. */
 const TABLE = [
@@ -57,6 +58,7 @@ const TABLE = [
   stopUnit,
   killAtCall,
   crashAtCall,
+  stallSyncs,
 ] as const;
 
 type FaultOf<Row> = Row extends FaultRow<infer F> ? F : never;

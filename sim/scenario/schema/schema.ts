@@ -428,6 +428,10 @@ const rareFields = {
     .describe(
       "JavaScript files or Go packages in the scenario's folder. A unit runs one with ExecStart=/any/folder/NAME, or with /usr/bin/node before that",
     ),
+  localhost: z
+    .record(z.string(), z.string())
+    .optional()
+    .describe("By TCP port, the host that programs reach at localhost, such as { 6379: redis-1 }"),
   without_etcd: z
     .boolean()
     .default(false)

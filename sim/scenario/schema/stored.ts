@@ -466,6 +466,7 @@ const changeable = {
   start: startJson.optional(),
   quietTime: z.enum(QUIET_TIMES).optional(),
   programs: z.array(z.strictObject({ module: text, hash: text })).optional(),
+  localhost: z.record(z.string(), text).optional(),
   withoutEtcd: z.literal(true).optional(),
   kubernetes: kubernetesJson.optional(),
 };

@@ -20,6 +20,9 @@ const WORDS: Readonly<Record<string, (one: Disturbance, length: string) => Deed>
     return { its: `clock jumped ${by < 0 ? "back" : "ahead"} by ${formatDuration(Math.abs(by))}` };
   },
   "slow-disk": (_, length) => ({ its: `disk was slow${length}` }),
+  "stall-syncs": ({ fields }, length) => ({
+    its: `syncs stalled${length}${fields.crash === true ? " until a power loss" : ""}`,
+  }),
   "kill-process": ({ fields }) => ({ its: `${textOf(fields, "unit")} was killed` }),
   "stop-unit": ({ fields }) => ({ its: `${textOf(fields, "unit")} got SIGTERM` }),
   "reset-connections": () => ({ its: "connections were reset" }),
@@ -48,6 +51,10 @@ function strikesOf(faults: readonly Disturbance[], facts: readonly LoggedFact[])
 
 /** False for a fault that has only waited for a call. */
 export function hasActed(one: Disturbance, facts: readonly LoggedFact[]): boolean {
+  if (one.kind === "stall-syncs")
+    return facts.some(
+      ({ kind, data }) => kind === "program.stalled" && data.fault === one.fields.id,
+    );
   return (
     !one.kind.endsWith("-at-call") ||
     one.fields.restart === true ||

@@ -84,6 +84,13 @@ const powerCut: Rule = (timeline, { host, index }) => {
   if (struck?.data.by === "crash-at-call" && struck.index > booted) {
     return did(host, "lost power", "power-loss", struck);
   }
+  const stalled = lastOn(timeline, host, index, "program.stalled");
+  const stall = disturbances(timeline).find(
+    ({ fields }) => fields.crash === true && fields.id === stalled?.data.fault,
+  );
+  if (stall !== undefined && (stalled?.index ?? -1) > booted) {
+    return did(host, "lost power while its disk was stalled", "power-loss", stall.fact);
+  }
   const crash = disturbances(timeline).findLast(({ kind, hosts, fact }) => {
     return kind === "crash" && hosts.includes(host) && fact.index <= index;
   });

@@ -49,6 +49,7 @@ const CAUSES: Readonly<Record<string, string>> = {
   "member-change": "member-replaced",
   "out-of-memory": "oom-kill",
   "port-in-use": "port-in-use",
+  "stall-syncs": "slow-disk",
   "stop-unit": "stopped-from-outside",
   "cancel-update": "update-not-cancelled",
   "etcd-force-new-cluster": "force-new-cluster",

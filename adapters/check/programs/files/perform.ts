@@ -5,6 +5,7 @@ import { Disks } from "./disks.js";
 import { abortError } from "./errors.js";
 import { TooMuchCopied } from "./overlay.js";
 import { type Procedure, procedureOf } from "./procedures.js";
+import { syncBeginsAt } from "./stalls.js";
 import { subjectOf } from "./subjects.js";
 
 type Step = ReturnType<Procedure["next"]>;
@@ -72,7 +73,11 @@ export function performLater(
   const signal = options.signal as AbortSignal | undefined;
   const schedule = (call: readonly [string, ...unknown[]]): void => {
     const release = owner.keepAlive();
-    const latency = Disks.of(owner).latency(/^f(?:data)?sync$/.test(call[0]));
+    const isSync = /^f(?:data)?sync$/.test(call[0]);
+    const latency = Disks.of(owner).latency(isSync);
+    const from = isSync
+      ? syncBeginsAt(owner, () => subjectOf(owner, call[0], call.slice(1)) ?? "")
+      : owner.run.at;
     owner.enter(() => {
       release();
       if (!survives(owner, call, place)) return;
@@ -87,7 +92,7 @@ export function performLater(
       }
       if (step.done === true) done(null, step.value);
       else schedule(step.value);
-    }, owner.run.at + latency);
+    }, from + latency);
   };
   const first = procedure.next();
   if (first.done !== true) schedule(first.value);

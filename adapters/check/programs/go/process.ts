@@ -7,7 +7,7 @@ import { MAPPED_BYTES_MAX, Mappings } from "./mappings.js";
 import type { Imports, LoadedProgram, Memory } from "./program.js";
 import { signalsOf } from "./signals.js";
 import { Sockets } from "./sockets.js";
-import { crashIn, placeIn } from "./stack.js";
+import { crashIn, isInitOfDependency, placeIn } from "./stack.js";
 import { switchesOf } from "./switches.js";
 
 /** Of the runtime's output, so many characters are searched for a panic. */
@@ -50,9 +50,14 @@ export function startGo(process: SimulatedProcess, program: LoadedProgram): void
     go._resume();
   });
 
-  const places = new Map<number, string>();
-  let place = "";
-  process.placeOfCall = () => place;
+  const stacks = new Map<number, { readonly place: string; readonly isInit: boolean }>();
+  const read = (stack: string) => ({
+    place: placeIn(stack, program),
+    isInit: isInitOfDependency(stack, program),
+  });
+  let latest = read("");
+  process.placeOfCall = () => latest.place;
+  process.isLoadingPackage = () => latest.isInit;
   const instance = program.instantiate({
     gojs: whileAlive(process, {
       ...go.importObject.gojs,
@@ -64,8 +69,8 @@ export function startGo(process: SimulatedProcess, program: LoadedProgram): void
       ...switchesOf(process),
       print: write,
       caller(at, size) {
-        place = places.get(at) ?? placeIn(String(memory(at, size)), program);
-        places.set(at, place);
+        latest = stacks.get(at) ?? read(String(memory(at, size)));
+        stacks.set(at, latest);
       },
     }),
   });

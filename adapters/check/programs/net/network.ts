@@ -31,6 +31,8 @@ export class ProgramNetwork implements Extension, Kernels {
   readonly reads: Generator;
   /** By `node:port`. */
   readonly #ports = new Map<string, OpenPort>();
+  /** Those that were ever open. */
+  readonly #opened = new Set<string>();
   #ephemeral = 0;
 
   constructor(readonly run: ProgramRun) {
@@ -48,12 +50,14 @@ export class ProgramNetwork implements Extension, Kernels {
     return networks.get(run) ?? new ProgramNetwork(run);
   }
 
-  /** Finds a host by its name or address. */
+  /** Finds a host by its name or address. One that serves a port for all also has the name of its group, as in Compose. */
   find(process: Process, name: string): Omit<Address, "port"> | undefined {
     const wanted = name.toLowerCase().replace(/\.$/, "");
     if (LOCAL.test(wanted)) return { node: process.node, ip: LOOPBACK };
-    const { hosts } = this.run.simulation.scenario;
-    const host = hosts.find((one) => one.address === wanted || one.name.toLowerCase() === wanted);
+    const { hosts, localhost = {} } = this.run.simulation.scenario;
+    const host =
+      hosts.find((one) => one.address === wanted || one.name.toLowerCase() === wanted) ??
+      hosts.find((one) => one.group === wanted && Object.values(localhost).includes(one.name));
     return host && { node: host.index, ip: host.address };
   }
 
@@ -64,14 +68,18 @@ export class ProgramNetwork implements Extension, Kernels {
     throw process.refuse(`the address ${name}:${port}`);
   }
 
-  /** `resolve` for a client. It also fails the run if that wants etcd, and the run has none. */
+  /** `resolve` for a client, whose `localhost` may lead elsewhere. It also fails the run if that wants etcd, and the run has none. */
   dial(process: Process, name: string, port: number): Address {
-    if (port === CLIENT_PORT && this.run.simulation.scenario.withoutEtcd) {
-      const host = this.find(process, name);
-      if (host === undefined || this.#portAt({ ...host, port }) === undefined) {
-        throw process.refuse(`etcd (${name}:${port})`, `but ${NO_ETCD}`);
-      }
-    }
+    const { localhost, withoutEtcd } = this.run.simulation.scenario;
+    const host = this.find(process, name);
+    const isOwn = this.#opened.has(`${process.node}:${port}`);
+    const server = localhost?.[port];
+    if (server !== undefined && host?.ip === LOOPBACK && !isOwn)
+      return this.resolve(process, server, port);
+    // On another host, a real etcd may be down or yet to start.
+    const mayBeServed = host !== undefined && (isOwn || host.node !== process.node);
+    if (port === CLIENT_PORT && withoutEtcd && !mayBeServed)
+      throw process.refuse(`etcd (${name}:${port})`, `but ${NO_ETCD}`);
     return this.resolve(process, name, port);
   }
 
@@ -115,7 +123,10 @@ export class ProgramNetwork implements Extension, Kernels {
   #portAt({ node, ip, port: number }: Address): OpenPort | null | undefined {
     const port = this.#ports.get(`${node}:${number}`);
     if (port === undefined) return undefined;
-    return port.owner.frozenAt !== null || (port.isLocal && ip !== LOOPBACK) ? null : port;
+    const isShared = this.run.simulation.scenario.localhost?.[number] === port.owner.host;
+    return port.owner.frozenAt !== null || (port.isLocal && ip !== LOOPBACK && !isShared)
+      ? null
+      : port;
   }
 
   /** Opens a port. Returns the function that closes it, or null if it is in use. */
@@ -124,6 +135,7 @@ export class ProgramNetwork implements Extension, Kernels {
     if (this.listenerAt({ node, ip: LOOPBACK, port }) !== null) return null;
     const key = `${node}:${port}`;
     this.#ports.set(key, listener);
+    this.#opened.add(key);
     return () => void this.#ports.delete(key);
   }
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { drawFaultPlan, faultOption, withoutExtras } from "../../../../sim/faults/index.js";
-import { cluster } from "../../cluster/index.js";
+import { cluster, unique } from "../../cluster/index.js";
 import { withProgram } from "../../cluster/testing.js";
 import { testedLines } from "../../report/tested.js";
 
@@ -42,6 +42,35 @@ test("a loop that retries after any error ends with its process, and the pass co
   expect(testedLines(tested)).toContain(
     '  faults struck at 1 of 2 I/O points; not at "open log-*"',
   );
+});
+
+test("a stall of syncs holds a program up, and a power loss takes what it has not waited for", async () => {
+  const stalling = (wait: string) =>
+    withProgram(
+      `import fs from "node:fs/promises";
+      const log = await fs.open("log", "a");
+      for (let { size } = await log.stat(); ; size++) {
+        await log.write("x");
+        ${wait} log.sync();
+        console.log("say stored", size);
+        await new Promise((resume) => setTimeout(resume, 500));
+      }`,
+      {
+        duration: "16s",
+        faults: {
+          plan: [{ at: "6s", for: "2s", kind: "stall-syncs", host: "app-1", crash: true }],
+        },
+      },
+    ).always("nothing is lost", unique("stored"));
+  await expect(stalling("").check({ seeds: 1 })).rejects.toThrow(
+    "the disk of app-1 stalled until a power loss",
+  );
+  const { faults } = await stalling("await")
+    .never("a write in the stall", (now) =>
+      now.said("stored").some(({ seconds }) => seconds > 6.1 && seconds < 8),
+    )
+    .check({ seeds: 1, tested: true });
+  expect(faults).toMatchObject([{ kind: "stall-syncs", struck: 1 }]);
 });
 
 test("a power loss before a sync takes the host down, and it returns", async () => {
@@ -91,7 +120,9 @@ test("the faults at calls leave a seed's other faults as they are, and a command
   for (let seed = 1; seed <= 30; seed++) {
     const plan = drawFaultPlan(scenario, seed);
     const earlier = drawFaultPlan(withoutExtras(scenario), seed);
-    expect(plan.faults.filter(({ kind }) => !kind.endsWith("-at-call"))).toEqual(earlier.faults);
+    expect(plan.faults.filter(({ kind }) => !/-at-call|stall-syncs/.test(kind))).toEqual(
+      earlier.faults,
+    );
     expect(faultOption(scenario, plan, plan).length > 0).toBe(
       plan.faults.length > earlier.faults.length,
     );

@@ -116,6 +116,8 @@ const after = (strikes: number): Progress => ({ strikes, visits: 0, ranks: new M
 
 /** Finds or adds the point of a call. Words with digits are left out, because they are counters, times or random. */
 function pointOf(known: Map<string, Point>, call: string, subject: string): Point {
+  const plain = known.get(`${call} ${subject}`);
+  if (plain !== undefined) return plain;
   const pattern = subject
     .replace(/[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}/gi, "*")
     .replace(/[a-z\d]+/gi, (word) => (/\d/.test(word) ? "*" : word));

@@ -204,10 +204,11 @@ export class SimulatedProcess implements Process {
   refuse(what: string, why = "which is not simulated"): Error {
     const error = deepError(`${what} is not simulated`);
     if (this.isLoadingPackage()) {
-      const place = firstPlace(
-        framesOf(error).filter(([file]) => !isUsers(file)),
-        this.path,
-      );
+      const place =
+        firstPlace(
+          framesOf(error).filter(([file]) => !isUsers(file)),
+          this.path,
+        ) || this.placeOfCall();
       const text = `${IO_AT_LOAD}${what}${place && ` at ${place}`}`;
       this.note("program.printed", { stream: "err", text });
       this.#refusedAtLoad.add(error);

@@ -35,22 +35,32 @@ async function drive(
 
 /** Returns null if a program is stuck. @throws if the properties cannot be loaded */
 export async function runWhole(
-  { origin, options }: WholeRun,
+  { origin, options, until = Infinity }: WholeRun,
   shared: Int32Array,
   begin: Begin,
 ): Promise<WholeRunResult | null> {
   const { scenario, invariants } = origin;
   await whileLoading(() => loadTrials(scenario, invariants));
+  const facts: LogRecord[] = [];
+  const record = (each: LogRecord) => void (each.type === "fact" && facts.push(each));
   if (options === null) {
-    const facts: LogRecord[] = [];
-    const record = (each: LogRecord) => void (each.type === "fact" && facts.push(each));
     const run = begin({ invariants, observer: { record } });
-    return (await drive(run, shared, () => run.at + SECOND)) ? { facts } : null;
+    return (await drive(run, shared, () => (run.at < until ? run.at + SECOND : null)))
+      ? { facts }
+      : null;
   }
   const properties = options.modules && (await loadProperties(options.modules));
   let run!: Run;
   const judged = new JudgedRun(origin, { ...options, properties }, (_, observer) => {
-    run = begin({ invariants, observer });
+    const keeping: Checks["observer"] = {
+      record(each) {
+        record(each);
+        observer?.record(each);
+      },
+      communicated: (...given) => observer?.communicated?.(...given),
+      reachedPoint: (...given) => observer?.reachedPoint?.(...given),
+    };
+    run = begin({ invariants, observer: options.keepsFacts ? keeping : observer });
     return run.simulation;
   });
   let mistake: string | undefined;
@@ -66,5 +76,7 @@ export async function runWhole(
   if (!(await drive(run, shared, () => judged.nextStop))) return null;
   const printed = takePrinted();
   if (mistake !== undefined) return { mistake, printed };
-  return { verdict: outside(() => judged.verdict(false)), printed };
+  // The verdict adds facts of its own.
+  const kept = options.keepsFacts && { facts: [...facts], endedAt: run.at };
+  return { verdict: outside(() => judged.verdict(false)), printed, ...kept };
 }

@@ -1,0 +1,22 @@
+import { etcdHistory } from "orrery";
+
+export const always = { "etcd keeps the promises of its API": etcdHistory() };
+
+/** The members that have answered a read or a write which began in the last 20 s. */
+function serving(now) {
+  const recent = (word) => now.said(word).filter(({ seconds }) => seconds > now.seconds - 20);
+  const idOf = ({ who, value }) => `${who} ${value.id}`;
+  const answered = new Set(
+    recent("response")
+      .filter(({ value }) => value.message)
+      .map(idOf),
+  );
+  const served = recent("request").filter(
+    (each) => ["Range", "Put", "Txn"].includes(each.value.call) && answered.has(idOf(each)),
+  );
+  return new Set(served.map(({ value }) => value.member));
+}
+
+export const eventually = {
+  "every member serves": (now) => serving(now).size === now.hosts.length,
+};

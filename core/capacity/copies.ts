@@ -42,7 +42,9 @@ export function countCopies(snapshot: Snapshot, spec: PodSpec, seed: number): Co
   const victims = (preemption?.victims ?? []).map((id) => cluster.pod(id).name);
   const counts = cluster.nodes.map(() => 0);
   const copy = pendingPod("", spec);
-  const isPlain = spec.ports.length + cluster.rulesOf(spec).watches.length === 0;
+  // Copies share their disks, so their requests don't add up.
+  const hasClaims = spec.disks !== undefined || spec.deletedClaim !== undefined;
+  const isPlain = !hasClaims && spec.ports.length + cluster.rulesOf(spec).watches.length === 0;
   const rooms = cluster.nodes.map((): Record<string, number> | null => null);
   const before = new Filters(cluster, spec);
   for (const node of isPlain ? before.candidates.filter((each) => before.isWelcome(each)) : []) {

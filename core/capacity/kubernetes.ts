@@ -136,7 +136,10 @@ export class KubernetesPlaces {
       }
       for (const node of nodes) plane.setCordoned(node, false);
       plane.settle();
-      return plane.waiting.some((id) => id >= first) ? { ...batch, harm: "no-place" } : batch;
+      const isStuck =
+        plane.waiting.some((id) => id >= first) ||
+        cluster.pods.slice(first).some((pod) => pod.awaitsDisk && isLive(pod));
+      return isStuck ? { ...batch, harm: "no-place" } : batch;
     });
   }
 
@@ -152,10 +155,15 @@ export class KubernetesPlaces {
         let size = Math.max(0, cluster.free[node * length + i] as number);
         for (const { requests, spec } of pods) {
           size += requests[resource] ?? 0;
-          needed += Math.min(
+          const least = Math.min(
             requests[resource] ?? 0,
             replacementSpec(spec).requests[resource] ?? 0,
           );
+          // Beside another user, a shared disk needs no room.
+          const shared = cluster
+            .rulesOf(spec)
+            .disks.filter(({ disk, users }) => disk.resource === resource && users.total > 1);
+          needed += Math.max(0, least - shared.length);
         }
         return size;
       });
@@ -284,5 +292,8 @@ function lackOf(cluster: Cluster, spec: PodSpec, away: number): Lack {
   if (misfit === undefined) return { kind: "rules" };
   const { detail, filter } = misfit;
   if (filter === "resource") return { kind: "resource", resource: detail };
-  return { kind: filter === "volume" ? "rules" : "apart", misfit: { filter, detail } };
+  return {
+    kind: filter === "volume" || filter === "deleted-claim" ? "rules" : "apart",
+    misfit: { filter, detail },
+  };
 }

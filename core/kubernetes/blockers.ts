@@ -1,4 +1,6 @@
+import type { Micros } from "../kernel/index.js";
 import type { Cluster } from "./cluster.js";
+import { diskHolder } from "./disks.js";
 import type { Obstacle } from "./drain.js";
 import { budgetStatus } from "./eviction.js";
 import { type Misfit, misfitsOf } from "./filters.js";
@@ -6,13 +8,15 @@ import { type GateWait, gateWaitOf } from "./gates.js";
 import { podTitle } from "./objects.js";
 import { growthDoubt } from "./pools.js";
 
-/** A pod without a place, and why it has none. Without `misfits` and `refusal` it waits for another pod of its StatefulSet. */
+/** A pod without a place, and why it has none. Without `misfits`, `refusal` and `heldVolume` it waits for another pod of its StatefulSet. */
 export interface Homeless extends Partial<GateWait> {
   readonly pod: string;
   readonly isReplacement: boolean;
   readonly misfits: readonly (Misfit & { readonly nodes: number })[];
   /** Why admission refuses it. See `PodSpec.refusal`. */
   readonly refusal?: string;
+  /** It has a node, but another one holds this volume for that pod. */
+  readonly heldVolume?: { readonly name: string; readonly node: string; readonly pod: string };
 }
 
 /** An obstacle to a drain with names, and with its cause. */
@@ -23,14 +27,27 @@ export type Blocker = { readonly pod: string } & (
       /** kubectl wants `--force`, although an operator makes the pod again. */
       readonly isRecreated?: true;
     }
+  | {
+      readonly cause: "too-late";
+      /** The least time from the start of the drain until the pod is gone. */
+      readonly goneAfter: Micros;
+    }
   | { readonly cause: "operator"; readonly reason: string }
   | { readonly cause: "two-budgets"; readonly budgets: readonly string[] }
   | (BudgetBlock & {
       /** The budget can't count the replicas of its pods, or needs all of them. */
       readonly cause: "budget-uncounted" | "budget-needs-all";
     })
-  | (BudgetBlock & { readonly cause: "unready-pods"; readonly unready: readonly string[] })
-  | (BudgetBlock & { readonly cause: "no-place" | "not-admitted"; readonly homeless: Homeless })
+  | (BudgetBlock & {
+      readonly cause: "unready-pods";
+      readonly unready: readonly string[];
+      /** Present if they are all just starting: the longest initial delay of their probes. */
+      readonly startDelay?: Micros;
+    })
+  | (BudgetBlock & {
+      readonly cause: "no-place" | "not-admitted" | "volume-held";
+      readonly homeless: Homeless;
+    })
 );
 
 interface BudgetBlock {
@@ -45,6 +62,16 @@ interface BudgetBlock {
 
 export function homelessOf(cluster: Cluster, id: number): Homeless {
   const { generation, name, spec } = cluster.pod(id);
+  const holder = cluster.pod(id).awaitsDisk ? diskHolder(cluster, cluster.pod(id)) : null;
+  if (holder !== null) {
+    const other = cluster.pod(holder.id);
+    const heldVolume = {
+      name: holder.disk,
+      node: cluster.node(other.node as number).name,
+      pod: podTitle(other),
+    };
+    return { pod: name, isReplacement: generation > 0, misfits: [], heldVolume };
+  }
   const { refusal } = spec;
   if (refusal !== undefined) return { pod: name, isReplacement: true, misfits: [], refusal };
   const wait = gateWaitOf(cluster, cluster.pod(id));
@@ -103,6 +130,16 @@ function budgetCause(cluster: Cluster, id: number): WithoutPod<Blocker> {
     const growth = growthDoubt(cluster, cluster.pod(waiting).spec);
     return { cause: "no-place", ...block, doubt: doubt ?? growth, homeless };
   }
+  const detached = missing.find((each) => cluster.pod(each).awaitsDisk);
+  if (detached !== undefined) {
+    return { cause: "volume-held", ...block, homeless: homelessOf(cluster, detached) };
+  }
   const unready = missing.map((each) => podTitle(cluster.pod(each)));
-  return { cause: "unready-pods", ...block, unready };
+  const delays = missing
+    .map((each) => cluster.pod(each))
+    .map(({ due, node, spec }) =>
+      due !== null && cluster.node(node as number).isReady ? (spec.startDelay ?? 0) : 0,
+    );
+  const starting = delays.includes(0) ? {} : { startDelay: Math.max(...delays) };
+  return { cause: "unready-pods", ...block, unready, ...starting };
 }

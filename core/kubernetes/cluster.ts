@@ -143,6 +143,15 @@ export class Cluster {
     return amounts;
   }
 
+  /** How much of a spec's request for a resource is for disks that a node has already. */
+  sharedOn(node: number, { disks }: Rules, resource: number): number {
+    let shared = 0;
+    for (const { disk, users } of disks) {
+      if (disk.resource === this.resources[resource] && users.byNode.has(node)) shared++;
+    }
+    return shared;
+  }
+
   /** Changes whether a node is cordoned, ready or spare, or its taints. */
   changeNode(
     id: number,
@@ -228,10 +237,14 @@ export class Cluster {
     if (node === null || !isLive(pod)) return;
     const amounts = this.amounts(pod.requests);
     const start = node * amounts.length;
+    const rules = this.rulesOf(pod.spec);
+    // A pod shares disks only with others, so it is in no set while its room is counted.
+    if (change < 0) for (const set of rules.memberOf) set.count(pod, node, change);
     for (let i = 0; i < amounts.length; i++) {
-      this.free[start + i] = (this.free[start + i] as number) - change * (amounts[i] as number);
+      const amount = (amounts[i] as number) - this.sharedOn(node, rules, i);
+      this.free[start + i] = (this.free[start + i] as number) - change * amount;
     }
-    for (const set of this.rulesOf(pod.spec).memberOf) set.count(pod, node, change);
+    if (change > 0) for (const set of rules.memberOf) set.count(pod, node, change);
     if (pod.owner === null) return;
     this.owned[pod.owner]?.count(pod, node, change);
     this.workloads[pod.owner]?.ready.count(pod, node, change);
@@ -265,5 +278,6 @@ function changed(pod: Pod, change: Partial<Pod>): Pod {
     isTerminating: change.isTerminating ?? pod.isTerminating,
     due: change.due === undefined ? pod.due : change.due,
   };
+  if (change.awaitsDisk ?? pod.awaitsDisk) return { ...next, awaitsDisk: true };
   return (change.isGated ?? pod.isGated) ? { ...next, isGated: true } : next;
 }

@@ -1,5 +1,6 @@
 import { type Generator, MINUTE, type Micros, TimeHeap } from "../kernel/index.js";
 import type { Cluster } from "./cluster.js";
+import { diskHolder, rivalsOf } from "./disks.js";
 import { type Refusal, refusalOf } from "./eviction.js";
 import { Fit } from "./filters.js";
 import { shutGates } from "./gates.js";
@@ -24,10 +25,12 @@ export interface Behaviour {
   readonly random: Generator;
   /** The node that gets a pod if the pod fits there, whatever `choice` says. For replaying a recording. */
   preferred?(pod: Pod): number | null;
-  /** From being bound, or the return of its node, until a pod is ready. */
+  /** From being bound, or the return of its node, until a pod is ready. Its probes can make that longer. */
   startTime(pod: Pod): Micros;
   /** From its deletion until a pod is gone. */
   stopTime(pod: Pod): Micros;
+  /** Replaces the usual time until a pool has added a node. */
+  readonly nodeStart?: Micros;
   /** Whether the replacement of a failing pod fails too. */
   readonly failuresLast?: boolean;
   /** Whether pods with `doubts` find no place, gates with a `doubt` apply, and pools with one don't grow. */
@@ -213,6 +216,7 @@ export class ControlPlane {
     const { node } = this.cluster.pod(id);
     this.cluster.changePod(id, { phase: "Ended", isReady: false, due: null });
     if (node !== null) this.#open(node);
+    this.#detach(id);
   }
 
   /** Adds a pod without a node, and returns its number. */
@@ -235,8 +239,27 @@ export class ControlPlane {
     this.#isChanged = true;
   }
 
+  /** Gives its disks to a pod that is about to start, or lets it wait for them. */
+  #attach(id: number): void {
+    const pod = this.cluster.pod(id);
+    if (pod.spec.disks === undefined || pod.phase !== "Pending" || pod.isTerminating) return;
+    const awaitsDisk = diskHolder(this.cluster, pod) !== null;
+    if (awaitsDisk !== (pod.awaitsDisk ?? false)) this.cluster.changePod(id, { awaitsDisk });
+  }
+
+  /** Passes on the disks of a pod that has stopped. */
+  #detach(stopped: number): void {
+    const { cluster } = this;
+    if (cluster.pod(stopped).spec.disks === undefined) return;
+    for (const { id } of rivalsOf(cluster, cluster.pod(stopped))) {
+      const { awaitsDisk, due } = cluster.pod(id);
+      if (awaitsDisk && due === null) this.#resume(id);
+    }
+  }
+
   /** Sets when the next thing happens to a pod on a node. */
   #resume(id: number, delay: Micros = 0): void {
+    this.#attach(id);
     const pod = this.cluster.pod(id);
     const time = this.#timeFor(pod);
     const due = time === null ? null : this.#now + delay + time;
@@ -249,7 +272,10 @@ export class ControlPlane {
     if (!isLive(pod)) return pod.isTerminating ? 0 : null;
     if (this.cluster.node(pod.node as number).isReady) {
       if (pod.isTerminating) return this.behaviour.stopTime(pod);
-      return pod.isReady || pod.isFailing ? null : this.behaviour.startTime(pod);
+      if (pod.isReady || pod.isFailing || pod.awaitsDisk) return null;
+      // A pod that is starting in the snapshot may have most of its delay behind it.
+      const isUnderWay = pod.generation === 0 && this.#now === 0;
+      return Math.max(this.behaviour.startTime(pod), isUnderWay ? 0 : (pod.spec.startDelay ?? 0));
     }
     if (pod.isTerminating || replacingOf(this.cluster, pod) === "never") return null;
     const toleration = pod.spec.tolerations.find((each) => covers(each, DOWN[1] as Taint));
@@ -284,6 +310,7 @@ export class ControlPlane {
     if (pod.node !== null) this.#open(pod.node);
     else this.#waiting = this.#waiting.filter((each) => each !== id);
     this.listener?.("gone", id);
+    this.#detach(id);
     if (replacingOf(this.cluster, pod) === "when-gone") this.#replace(pod);
     if (pod.node !== null) this.#restore(pod.node);
   }
@@ -403,7 +430,7 @@ export class ControlPlane {
     if (cluster.node(node).isSpare) {
       cluster.changeNode(node, { isSpare: false });
       this.#open(node);
-      free += NODE_START;
+      free += behaviour.nodeStart ?? NODE_START;
     }
     for (const victim of preemption?.victims ?? []) {
       this.#delete(victim, "preempted");

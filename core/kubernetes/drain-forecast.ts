@@ -85,7 +85,7 @@ export function drainForecast(
 }
 
 /** Missing flags would hide what happens once they are added. */
-const withAllFlags = (options: DrainOptions): DrainOptions => ({
+export const withAllFlags = (options: DrainOptions): DrainOptions => ({
   ...options,
   force: true,
   deleteEmptyDirData: true,
@@ -280,6 +280,9 @@ function outcomeOf(
     const blockers = blockersOf(cluster, drainToTheEnd(plane, nodes, options, shuffle));
     const homeless = isShuffled ? [] : plane.waiting.filter((id) => id >= first);
     const replacements = isShuffled ? [] : cluster.pods.slice(first);
+    homeless.push(
+      ...replacements.flatMap((pod, i) => (pod.awaitsDisk && isLive(pod) ? first + i : [])),
+    );
     const returning = replacements
       .filter((pod) => mayReturn(cluster, pod, nodes))
       .map(({ name }) => name);

@@ -25,6 +25,7 @@ export interface WorkloadLoss {
     | "no-eviction"
     | "tolerates"
     | "terminating"
+    | "volume-held"
     | "not-admitted"
     | "no-place";
 }
@@ -177,6 +178,7 @@ function causeOf(
       const isRefused = pod.spec.refusal !== undefined || gateWaitOf(cluster, pod) !== null;
       return isRefused ? "not-admitted" : "no-place";
     }
+    if (pod.awaitsDisk) return "volume-held";
     if (cluster.node(pod.node).isReady) continue;
     if (spared.has(pod.node)) return "no-eviction";
     if (!pod.isTerminating) return "tolerates";

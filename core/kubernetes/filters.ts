@@ -14,6 +14,7 @@ export type Filter =
   | "port"
   | "resource"
   | "claim"
+  | "deleted-claim"
   | "spread"
   | "affinity"
   | "anti-affinity"
@@ -22,7 +23,7 @@ export type Filter =
 /** Why a pod doesn't fit on a node. */
 export interface Misfit {
   readonly filter: Filter;
-  /** The key of the taint or of the topology, the resource or the port; otherwise "". */
+  /** The key of the taint or of the topology, the resource, the port or the deleted claim; otherwise "". */
   readonly detail: string;
 }
 
@@ -100,7 +101,8 @@ export class Fit {
     const start = node * requests.length;
     for (let i = 0; i < requests.length; i++) {
       const request = requests[i] as number;
-      if (request > 0 && request > (free[start + i] as number)) return i;
+      const room = Math.max(0, free[start + i] as number);
+      if (request > room && request - this.#cluster.sharedOn(node, this.#rules, i) > room) return i;
     }
     return -1;
   }
@@ -113,7 +115,9 @@ export class Fit {
     return ports.find((port) => taken.some((other) => collide(port, other))) ?? null;
   }
 
-  #brokenRule(node: number): PodRule | null {
+  #brokenRule(node: number): Misfit | null {
+    const { deletedClaim } = this.#rules.spec;
+    if (deletedClaim !== undefined) return { filter: "deleted-claim", detail: deletedClaim };
     if (this.#rules.watches.length === 0) return null;
     this.#podRules ??= podRulesOf(this.#cluster, this.#rules);
     return this.#podRules.find(({ passes }) => !passes(node)) ?? null;

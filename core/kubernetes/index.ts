@@ -37,6 +37,7 @@ export type { DrainVerdict, NodeDrain } from "./node-drain.js";
 export {
   type AffinityTerm,
   type Budget,
+  type Disk,
   type Gate,
   type Hold,
   type HostPort,

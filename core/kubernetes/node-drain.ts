@@ -23,7 +23,7 @@ export interface NodeDrain {
   readonly objections: readonly Blocker[];
   /** What makes it `unknown`, in clauses. */
   readonly doubts: readonly string[];
-  /** Replacements that have no place while the nodes are away. */
+  /** Replacements that have no place, or cannot attach a volume, while the nodes are away. */
   readonly homeless: readonly Homeless[];
   /** Pods on other nodes that are deleted to make room. */
   readonly preempted: readonly string[];

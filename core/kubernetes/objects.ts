@@ -118,6 +118,16 @@ export interface HostPort {
   readonly address: string;
 }
 
+/** A volume that is attached to the nodes of its pods. */
+export interface Disk {
+  /** That of its PersistentVolume. */
+  readonly name: string;
+  /** The resource that stands for its driver's limit, if any. Each pod requests one, but the pods of a node share it. */
+  readonly resource: string | null;
+  /** Only one node can attach it at a time. */
+  readonly isSingleNode: boolean;
+}
+
 /** What a pod asks of the cluster. Equal pods should share one object, because rules are prepared once for each. */
 export interface PodSpec {
   readonly namespace: string;
@@ -132,6 +142,10 @@ export interface PodSpec {
   readonly volumes: readonly NodeTerms[];
   /** Claims with the mode `ReadWriteOncePod`. */
   readonly exclusiveClaims: readonly string[];
+  /** Absent if it has none. */
+  readonly disks?: readonly Disk[];
+  /** A claim that is being deleted, so that the scheduler binds no such pod. */
+  readonly deletedClaim?: string;
   readonly ports: readonly HostPort[];
   readonly affinity: readonly AffinityTerm[];
   readonly antiAffinity: readonly AffinityTerm[];
@@ -140,6 +154,8 @@ export interface PodSpec {
   readonly preferences?: Preferences;
   readonly hasEmptyDir: boolean;
   readonly gracePeriod: Micros;
+  /** The least time until its probes let it be ready. Absent if they have no initial delay. */
+  readonly startDelay?: Micros;
   /** Absent if no container has such a hook. */
   readonly preStop?: PreStop;
   /** Why it may have fewer places than these rules say, each as a clause such as "its claim db isn't in the inventory". */
@@ -219,6 +235,8 @@ export interface Pod {
   readonly isTerminating: boolean;
   /** A replacement that has yet to pass its `gates`. Once it has, it exists, and needs no webhook to be scheduled. */
   readonly isGated?: boolean;
+  /** It is bound, but cannot start while another node holds one of its disks. */
+  readonly awaitsDisk?: boolean;
   /** When it gets ready, is gone, or is deleted from a node that is down; null if nothing is under way. */
   readonly due: Micros | null;
 }

@@ -67,7 +67,8 @@ function couldMakeRoom(
   pods: readonly number[],
 ): boolean {
   const freed = pods.map((id) => cluster.amounts(cluster.pod(id).requests));
-  return cluster.amounts(spec.requests).every((request, i, { length }) => {
+  return cluster.amounts(spec.requests).every((amount, i, { length }) => {
+    const request = amount - cluster.sharedOn(node, cluster.rulesOf(spec), i);
     const free = cluster.free[node * length + i] as number;
     return request === 0 || request <= freed.reduce((sum, each) => sum + (each[i] as number), free);
   });

@@ -1,4 +1,13 @@
-import type { AffinityTerm, Budget, Gate, PodQuery, PodSpec, Selector, Spread } from "./objects.js";
+import type {
+  AffinityTerm,
+  Budget,
+  Disk,
+  Gate,
+  PodQuery,
+  PodSpec,
+  Selector,
+  Spread,
+} from "./objects.js";
 import type { PodSet, PodSets, Repulsion } from "./pod-sets.js";
 import { selects } from "./selectors.js";
 
@@ -21,6 +30,8 @@ export interface Rules {
   readonly preferred: Readonly<Record<"pods" | "spread", readonly PodSet[]>>;
   /** For each exclusive claim, its users. */
   readonly claims: readonly PodSet[];
+  /** For each disk, its users. */
+  readonly disks: readonly { readonly disk: Disk; readonly users: PodSet }[];
   /** For each gate, the ready pods of its Service. */
   readonly gates: readonly { readonly gate: Gate; readonly ready: PodSet }[];
   /** All sets that its filters read. */
@@ -52,6 +63,7 @@ export function prepareRules(
     watches.push(...own.spread, ...own.claims);
     if (own.attractedBy !== null) watches.push(own.attractedBy);
     const memberOf = [...containing, ...new Set(holds), ...own.claims];
+    for (const { users } of own.disks) memberOf.push(users);
     const covering = containing.flatMap((set) => budgetsOf.get(set) ?? []).sort((a, b) => a - b);
     return [own.spec, { ...own, avoidedBy, watches, memberOf, budgets: covering }];
   });
@@ -60,7 +72,7 @@ export function prepareRules(
 
 type OwnRules = Pick<
   Rules,
-  "spec" | "attractedBy" | "avoids" | "spread" | "preferred" | "claims" | "gates"
+  "spec" | "attractedBy" | "avoids" | "spread" | "preferred" | "claims" | "disks" | "gates"
 > & {
   readonly holds: readonly PodSet[];
 };
@@ -94,6 +106,10 @@ function ownRules(spec: PodSpec, sets: PodSets): OwnRules {
     gates: (spec.gates ?? []).map((gate) => ({
       gate,
       ready: sets.selected([gate.pods], "healthy"),
+    })),
+    disks: (spec.disks ?? []).map((disk) => ({
+      disk,
+      users: sets.named(`disk ${disk.name}`, "placed"),
     })),
     claims: spec.exclusiveClaims.map((claim) =>
       sets.named(`claim ${spec.namespace}/${claim}`, "placed"),

@@ -1,3 +1,4 @@
+import { SECOND } from "../kernel/index.js";
 import type { Blocker, Filter, Homeless, Misfit } from "../kubernetes/index.js";
 import { counted, printable } from "../words/index.js";
 
@@ -10,6 +11,7 @@ const MISFITS: Readonly<Record<Filter, (detail: string) => string>> = {
   port: (port) => `port ${port} is taken`,
   resource: (name) => (name === "pods" ? "too many pods" : `too little ${name}`),
   claim: () => "another pod uses its ReadWriteOncePod claim",
+  "deleted-claim": (name) => `its claim ${name} is being deleted`,
   spread: (key) => `spreading over ${key}`,
   affinity: (key) => `no pod that it needs in the same ${key}`,
   "anti-affinity": (key) => `its anti-affinity by ${key}`,
@@ -31,9 +33,19 @@ export function namesText(names: readonly string[], shown = 3): string {
 }
 
 /** Such as "the replacement of shop/web-1 has no place (2 nodes: too little cpu)". */
-export function homelessText({ isReplacement, misfits, pod, refusal }: Homeless): string {
+export function homelessText({
+  heldVolume,
+  isReplacement,
+  misfits,
+  pod,
+  refusal,
+}: Homeless): string {
   const name = `${isReplacement ? "the replacement of " : ""}${printable(pod)}`;
   if (refusal !== undefined) return `${name} ${printable(refusal)}`;
+  if (heldVolume !== undefined) {
+    const held = `${heldVolume.name}, which ${heldVolume.pod} holds on ${heldVolume.node}`;
+    return `${name} cannot attach the volume ${printable(held)}`;
+  }
   if (misfits.length === 0) return `${name} waits for another pod`;
   return `${name} has no place (${misfitsText(misfits)})`;
 }
@@ -51,6 +63,8 @@ export function blockerText(blocker: Blocker): string {
       return "the node isn't ready, so the pod never finishes terminating";
     case "sleeps":
       return "its preStop hook sleeps until the drain's time is up";
+    case "too-late":
+      return `it waits for its budget, and needs at least ${blocker.goneAfter / SECOND} s to leave, so the drain times out`;
     case "two-budgets":
       return `the eviction API refuses a pod with several budgets (${namesText(blocker.budgets)})`;
     case "operator":
@@ -73,6 +87,7 @@ function budgetText(blocker: Extract<Blocker, { budget: string }>): string {
       return `${count}; not ready: ${namesText(blocker.unready)}`;
     case "no-place":
     case "not-admitted":
+    case "volume-held":
       return `${count}, and ${homelessText(blocker.homeless)}`;
   }
 }
@@ -86,6 +101,7 @@ const ROOM: Readonly<Record<Filter, string>> = {
   port: "add a node on which the port is free",
   resource: "add a node, or lower the pod's requests",
   claim: "stop the other user of the claim",
+  "deleted-claim": "give the workload another claim",
   spread: "set nodeTaintsPolicy: Honor in the pod's spread constraint, or raise maxSkew",
   affinity: "run the pod that it needs on another node too",
   "anti-affinity": "add a node, or make the anti-affinity preferred",
@@ -97,6 +113,8 @@ const HELP: Readonly<Record<Blocker["cause"], string>> = {
   "empty-dir": "pass --delete-emptydir-data if the data may be lost",
   "node-down": "bring the node back, or pass --skip-wait-for-delete",
   sleeps: "raise --timeout, or pass a shorter --grace-period",
+  "too-late": "raise --timeout, or let the budget allow more pods to be away",
+  "volume-held": "move all pods of the volume to one node together, or use a ReadWriteMany volume",
   operator: "let the virtual machine migrate, or stop it",
   "two-budgets": "change the selectors so that only one budget covers the pod",
   "budget-uncounted": "give the budget a number as minAvailable, which works for any owner",
@@ -110,6 +128,9 @@ const HELP: Readonly<Record<Blocker["cause"], string>> = {
 export function blockerHelp(blocker: Blocker): string {
   if (blocker.cause === "budget-needs-all" && blocker.operator !== undefined) {
     return "let the operator run another instance, because it would undo a change to its budget";
+  }
+  if (blocker.cause === "unready-pods" && blocker.startDelay !== undefined) {
+    return `give the drain more time, because probes delay each new pod by ${blocker.startDelay / SECOND} s`;
   }
   if (blocker.cause === "unready-pods" && blocker.unready.includes(blocker.pod)) {
     return `${HELP[blocker.cause]}, or set unhealthyPodEvictionPolicy: AlwaysAllow`;

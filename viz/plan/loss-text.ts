@@ -17,6 +17,7 @@ const CAUSES: Readonly<Record<NonNullable<WorkloadLoss["cause"]>, string>> = {
   "no-eviction": "evictions stop while most of a zone is down",
   tolerates: "the pod tolerates a dead node",
   terminating: "no replacement until the node is deleted",
+  "volume-held": "its volume stays attached to another node",
   "not-admitted": "the replacement is refused",
   "no-place": "the replacement has no place",
 };

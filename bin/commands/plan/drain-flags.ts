@@ -66,7 +66,7 @@ export function drainOptions(command: Command): Command {
     .option("--disable-eviction", "delete pods without asking their budgets")
     .option("--skip-wait-for-delete", "don't wait for pods that never finish terminating")
     .option("--skip-wait-for-delete-timeout <seconds>", "the same, if it is above 0", seconds)
-    .option("--timeout <time>", "fail if a pod sleeps so long in its preStop hook", time)
+    .option("--timeout <time>", "fail if probes and preStop hooks take this long", time)
     .option("--grace-period <seconds>", "for --timeout: end such hooks after this time", seconds)
     .option(
       "--released <budgets>",

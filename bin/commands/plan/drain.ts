@@ -32,7 +32,8 @@ import { readArchives } from "./archives.js";
 import { type DrainFlags, drainOptions, graceOf, list, optionsOf } from "./drain-flags.js";
 import { inventoryOptions, openInventory, originRows } from "./inventory.js";
 
-const UNTIMED = "how long pods take to start and to stop, which may also use up --timeout";
+const UNTIMED =
+  "how long pods take beyond the delays of probes and hooks, which may also use up --timeout";
 
 /** `orrery plan drain INVENTORY`. */
 export function drainCommand(): Command {

@@ -94,6 +94,11 @@ const ownSpec = z.strictObject({
   nodeAffinity: nodeTerms,
   volumes: nodeTerms,
   exclusiveClaims: texts,
+  disks: z
+    .array(z.strictObject({ name: text, resource: text.nullable(), isSingleNode: flag }))
+    .exactOptional(),
+  deletedClaim: text.exactOptional(),
+  startDelay: z.number().min(0).exactOptional(),
   ports: z.array(z.strictObject({ port: count, protocol: text, address: text })),
   affinity,
   antiAffinity: affinity,
@@ -143,6 +148,7 @@ const pod = z.strictObject({
   isFailing: flag,
   isTerminating: flag,
   isGated: flag.exactOptional(),
+  awaitsDisk: flag.exactOptional(),
   due: micros.nullable(),
 });
 

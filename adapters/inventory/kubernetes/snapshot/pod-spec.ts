@@ -1,4 +1,4 @@
-import { SECOND } from "../../../../core/kernel/index.js";
+import { type Micros, SECOND } from "../../../../core/kernel/index.js";
 import {
   type AffinityTerm,
   type Hold,
@@ -53,6 +53,7 @@ export function readSpec(pod: Field, namespace: string): SpecDraft {
       (each) => readHook(each.get("lifecycle", "preStop").value) ?? [],
     ),
   );
+  const startDelay = readStartDelay(spec);
   const terms = (kind: string): AffinityTerm[] =>
     spec
       .get("affinity", kind, REQUIRED)
@@ -84,6 +85,7 @@ export function readSpec(pod: Field, namespace: string): SpecDraft {
     hasEmptyDir: volumes.some((each) => !each.get("emptyDir").isMissing),
     gracePeriod: (readInteger(spec.get("terminationGracePeriodSeconds")) ?? 30) * SECOND,
     ...(preStop !== null && { preStop }),
+    ...(startDelay > 0 && { startDelay }),
     holds: finalizerHolds(pod),
     doubts: DOUBTS.flatMap(([applies, doubt]) => (applies(spec) ? [doubt] : [])),
   };
@@ -159,6 +161,21 @@ function lastingContainers(spec: Field): Field[] {
     .items()
     .filter((each) => each.get("restartPolicy").text() === "Always");
   return [...sidecars, ...spec.get("containers").items()];
+}
+
+/** Both delays count from the start of their container. A sidecar's startup probe also holds back the containers after it. */
+function readStartDelay(spec: Field): Micros {
+  const containers = lastingContainers(spec);
+  const sidecars = containers.length - spec.get("containers").items().length;
+  let [start, ready] = [0, 0];
+  containers.forEach((container, i) => {
+    const delayOf = (probe: string): number =>
+      readInteger(container.get(probe, "initialDelaySeconds")) ?? 0;
+    const startup = delayOf("startupProbe");
+    ready = Math.max(ready, start + startup, start + delayOf("readinessProbe"));
+    if (i < sidecars) start += startup;
+  });
+  return ready * SECOND;
 }
 
 /** In the host's network every port is one of the host. */

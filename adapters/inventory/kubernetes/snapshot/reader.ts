@@ -243,6 +243,7 @@ export class SnapshotReader {
     this.#nowMs = Math.max(this.#nowMs, Date.parse(heartbeat) || 0);
     this.#admission.addNode(object);
     this.#pools.addNode(object);
+    this.#volumes.addNode(object);
     return readNode(object);
   }
 
@@ -329,8 +330,8 @@ export class SnapshotReader {
   }
 
   #resolve(draft: SpecDraft): PodSpec {
-    const { claims, priority, priorityClass, runtimeClass } = draft;
-    const volumes = this.#volumes.of(draft.namespace, claims);
+    const { priority, priorityClass, runtimeClass } = draft;
+    const volumes = this.#volumes.of(draft);
     const ofClass = priority === null ? this.#admission.priorityOf(priorityClass) : undefined;
     const doubts = [...draft.doubts, ...volumes.doubts];
     if (this.#refused.has(draft)) doubts.push(REFUSED);
@@ -364,6 +365,9 @@ export class SnapshotReader {
       mayPreempt: draft.mayPreempt && ofClass?.mayPreempt !== false,
       doubts,
       ...(draft.preferences !== undefined && { preferences: draft.preferences }),
+      ...(volumes.disks !== undefined && { disks: volumes.disks }),
+      ...(volumes.deletedClaim !== undefined && { deletedClaim: volumes.deletedClaim }),
+      ...(draft.startDelay !== undefined && { startDelay: draft.startDelay }),
       ...(draft.preStop !== undefined && { preStop: draft.preStop }),
       ...(draft.onDrain !== undefined && { onDrain: draft.onDrain }),
       ...(draft.evictionRefusal !== undefined && { evictionRefusal: draft.evictionRefusal }),

@@ -41,6 +41,11 @@ function hostOf(handler: unknown): Json | undefined {
     : { [action]: { host: mapOf(mapOf(handler)[action]).host } };
 }
 
+function probeHeritage(probe: unknown): Json | undefined {
+  const { initialDelaySeconds } = mapOf(probe);
+  return initialDelaySeconds ? { ...hostOf(probe), initialDelaySeconds } : hostOf(probe);
+}
+
 function containerHeritage(container: Json): Json {
   const { image, lifecycle, name, ports, resources, restartPolicy, securityContext } = container;
   const postStart = hostOf(mapOf(lifecycle).postStart);
@@ -54,8 +59,8 @@ function containerHeritage(container: Json): Json {
     restartPolicy,
     securityContext,
     livenessProbe: hostOf(container.livenessProbe),
-    readinessProbe: hostOf(container.readinessProbe),
-    startupProbe: hostOf(container.startupProbe),
+    readinessProbe: probeHeritage(container.readinessProbe),
+    startupProbe: probeHeritage(container.startupProbe),
     lifecycle: (postStart ?? preStop) && { postStart, preStop },
   };
 }

@@ -1,10 +1,12 @@
 import {
+  type Disk,
   NODE_NAME,
   type NodeTerms,
   type PodSpec,
   type Selector,
 } from "../../../../core/kubernetes/index.js";
 import type { Field } from "../../field.js";
+import type { SpecDraft } from "./pod-spec.js";
 import { namespaceIn, readInteger, readLabels, readNodeTerms, readTexts } from "./values.js";
 
 /** Labels of a volume that the plugin `VolumeZone` compares with those of nodes, each with its older name. */
@@ -20,27 +22,65 @@ const WITHOUT_ZONE: Selector = ZONE_LABELS.flat().map((key) => ({
   values: [],
 }));
 
-/** A limit of attached volumes counts like a resource. A volume that pods of one node share counts for each of them. */
+/** A limit of attached volumes counts like a resource. */
 const attachments = (driver: string): string => `attachable-volumes-csi-${driver}`;
+
+/** The in-tree sources that are attached, with the CSI drivers to which Kubernetes has migrated them. */
+const IN_TREE = [
+  ["awsElasticBlockStore", "ebs.csi.aws.com"],
+  ["gcePersistentDisk", "pd.csi.storage.gke.io"],
+  ["azureDisk", "disk.csi.azure.com"],
+  ["cinder", "cinder.csi.openstack.org"],
+  ["vsphereVolume", "csi.vsphere.vmware.com"],
+  ["iscsi", ""],
+  ["fc", ""],
+] as const;
+
+const POD_NAME = "statefulset.kubernetes.io/pod-name";
+
+interface Volume {
+  readonly nodes: readonly NodeTerms[];
+  readonly driver: string;
+  readonly isInTree: boolean;
+  /** Its access modes allow only one node. The attach controller doesn't look at those of the claim. */
+  readonly isOnce: boolean;
+}
 
 /** Claims, their volumes, and how many of them nodes can attach. */
 export class Volumes {
-  readonly #claims = new Map<string, { volume: string; isExclusive: boolean }>();
-  readonly #volumes = new Map<string, { nodes: readonly NodeTerms[]; driver: string }>();
+  readonly #claims = new Map<
+    string,
+    { volume: string; isExclusive: boolean; isDeleted: boolean }
+  >();
+  readonly #volumes = new Map<string, Volume>();
+  /** The CSI drivers that have attached a volume. Others, such as those for NFS, only mount, and nothing enforces their modes. */
+  readonly #attaching = new Set<string>();
   /** By driver and node. */
   readonly #limits = new Map<string, Map<string, number>>();
+
+  addNode(node: Field): void {
+    for (const volume of node.get("status", "volumesAttached").items()) {
+      const [, driver] = /^kubernetes\.io\/csi\/([^^]+)\^/.exec(volume.get("name").text()) ?? [];
+      if (driver !== undefined) this.#attaching.add(driver);
+    }
+  }
 
   addClaim(claim: Field): void {
     this.#claims.set(`${namespaceIn(claim)}/${claim.get("metadata", "name").text()}`, {
       volume: claim.get("spec", "volumeName").text(),
+      isDeleted: claim.get("metadata", "deletionTimestamp").text() !== "",
       isExclusive: readTexts(claim.get("spec", "accessModes")).includes("ReadWriteOncePod"),
     });
   }
 
   addVolume(volume: Field): void {
+    const inTree = IN_TREE.find(([source]) => !volume.get("spec", source).isMissing);
+    const modes = readTexts(volume.get("spec", "accessModes"));
     this.#volumes.set(volume.get("metadata", "name").text(), {
       nodes: [...affinityOf(volume), ...zonesOf(volume)],
-      driver: volume.get("spec", "csi", "driver").text(),
+      driver: inTree?.[1] ?? volume.get("spec", "csi", "driver").text(),
+      isInTree: inTree !== undefined,
+      isOnce: modes.length > 0 && !modes.some((mode) => mode.endsWith("Many")),
     });
   }
 
@@ -65,10 +105,16 @@ export class Volumes {
   }
 
   /** What a pod's claims add to its spec. */
-  of(
-    namespace: string,
-    claims: readonly string[],
-  ): Pick<PodSpec, "volumes" | "exclusiveClaims" | "doubts" | "requests"> {
+  of({
+    claims,
+    labels,
+    namespace,
+  }: SpecDraft): Pick<
+    PodSpec,
+    "volumes" | "exclusiveClaims" | "doubts" | "requests" | "disks" | "deletedClaim"
+  > {
+    const disks = new Map<string, Disk>();
+    let deletedClaim: string | undefined;
     const volumes: NodeTerms[] = [];
     const exclusiveClaims: string[] = [];
     const doubts: string[] = [];
@@ -77,16 +123,36 @@ export class Volumes {
       const claim = this.#claims.get(`${namespace}/${name}`);
       const volume = this.#volumes.get(claim?.volume ?? "");
       if (claim?.isExclusive) exclusiveClaims.push(name);
+      if (claim?.isDeleted) {
+        // A StatefulSet makes the claims of its templates again.
+        const isRemade = Object.hasOwn(labels, POD_NAME) && name.endsWith(`-${labels[POD_NAME]}`);
+        if (isRemade) doubts.push(`its claim ${name} is being deleted, so it needs a new volume`);
+        else deletedClaim ??= name;
+      }
       if (claim?.volume === "") doubts.push(`its claim ${name} has no volume yet`);
-      else if (volume === undefined) {
+      else if (claim === undefined || volume === undefined) {
         doubts.push(`the volume of its claim ${name} isn't in the inventory (add pv,pvc)`);
       } else {
         volumes.push(...volume.nodes);
-        const resource = attachments(volume.driver);
-        if (this.#limits.has(volume.driver)) requests[resource] = (requests[resource] ?? 0) + 1;
+        const { driver, isInTree, isOnce } = volume;
+        const resource = this.#limits.has(driver) ? attachments(driver) : null;
+        const isSingleNode = isOnce && (isInTree || this.#attaching.has(driver));
+        if (resource !== null || isSingleNode) {
+          disks.set(claim.volume, { name: claim.volume, resource, isSingleNode });
+        }
       }
     }
-    return { volumes, exclusiveClaims, doubts, requests };
+    for (const { resource } of disks.values()) {
+      if (resource !== null) requests[resource] = (requests[resource] ?? 0) + 1;
+    }
+    return {
+      volumes,
+      exclusiveClaims,
+      doubts,
+      requests,
+      ...(disks.size > 0 && { disks: [...disks.values()] }),
+      ...(deletedClaim !== undefined && { deletedClaim }),
+    };
   }
 }
 

@@ -6,5 +6,6 @@
  * console.log(formatComparison(comparison, ["without", "with"]));
  * ```
  */
+export { compareBoots, formatBoots } from "./boots.js";
 export { compareLogs } from "./compare.js";
 export { formatComparison } from "./text.js";

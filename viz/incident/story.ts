@@ -31,6 +31,7 @@ import {
   stopCommand,
 } from "./problems/units.js";
 import { storyOfProperty } from "./programs/index.js";
+import { changeOf } from "./real/changes.js";
 import { isImported, sourceOf } from "./real/imported.js";
 import { withLastLines } from "./real/last-lines.js";
 import { endingOf } from "./real/order.js";
@@ -68,13 +69,14 @@ export function storyOf(
   const cause = { ...found, hosts: found.hosts.filter((host) => host !== UNNAMED_HOST) };
   const failures = problem.kind === "clients" ? firstFailures(timeline, problem) : [];
   const shown = [...cause.facts, ...why.facts, ...failures, ...daemonFacts(timeline, problem)];
-  const steps = stepsOf(timeline, problem, shown, cause);
+  const change = changeOf(timeline, problem);
+  const steps = stepsOf(timeline, problem, [...shown, ...(change?.facts ?? [])], cause);
   const ending = isImported(timeline) ? endingOf(timeline, problem) : "";
   const ready = ending !== "" && leadsThePast(timeline, problem) ? allReady(timeline) : null;
   const present = ready ? `${ready.sentence}. Earlier, ` : "";
   return {
     problem,
-    sentence: `${present}${problem.text}${because}${ending}`,
+    sentence: `${present}${problem.text}${because}${change ? `; ${change.text}` : ""}${ending}`,
     because: why.text,
     ...(ending !== "" && { ending }),
     steps,
@@ -82,10 +84,13 @@ export function storyOf(
     ...(isImported(timeline) && {
       lines: withLastLines(bestLines(timeline, problem, cause), shown, steps),
     }),
-    next: withRestart(adviceOn(timeline, cause), problem, why),
+    next: [change?.next, withRestart(adviceOn(timeline, cause), problem, why)]
+      .filter(Boolean)
+      .join("; "),
     notKnown: [
       ...unreadLogs(timeline),
       ...(ready?.notKnown ?? []),
+      ...(change?.notKnown ?? []),
       ...standInsOf(timeline).map(({ text }) => text),
       ...joinMissing(timeline, missing).slice(0, MISSING_MAX),
     ],

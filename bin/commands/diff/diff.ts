@@ -1,16 +1,23 @@
 import { Command } from "commander";
 import { printable } from "../../../core/view/index.js";
-import { compareLogs, formatComparison } from "../../../viz/compare/index.js";
-import { cutShort } from "../../../viz/timeline/index.js";
+import {
+  compareBoots,
+  compareLogs,
+  formatBoots,
+  formatComparison,
+} from "../../../viz/compare/index.js";
+import { isImported } from "../../../viz/incident/index.js";
+import { cutShort, Timeline } from "../../../viz/timeline/index.js";
 import { readTimeline } from "../../input/open-timeline.js";
 import { type DataFlags, formatOption, printData } from "../../terminal/data.js";
+import { openRealLogs } from "../import/real-logs.js";
 
-/** `orrery diff LOG LOG`: compares two logs. */
+/** `orrery diff LOG [LOG]`: compares two logs, or the boots in real logs. */
 export function diffCommand(): Command {
   return new Command("diff")
     .description("compare two logs: where they begin to differ, and what each cluster lost")
-    .argument("<log>", "log file of a run or a recording")
-    .argument("<other>", "the log to compare it with")
+    .argument("<log>", "log file of a run or a recording; alone, real logs whose boots to compare")
+    .argument("[other]", "the log to compare it with")
     .option("--json", "print the comparison as JSON")
     .addOption(formatOption())
     .addHelpText(
@@ -19,9 +26,24 @@ export function diffCommand(): Command {
 Examples:
   orrery run service/stale-key --out a.orlog
   orrery run service/stale-key --counterfactual --out b.orlog
-  orrery diff a.orlog b.orlog`,
+  orrery diff a.orlog b.orlog
+  orrery diff logs/`,
     )
-    .action(diff);
+    .action((path: string, other: string | undefined, flags: DataFlags, command: Command) =>
+      other === undefined ? diffBoots(path, flags, command) : diff(path, other, flags),
+    );
+}
+
+async function diffBoots(path: string, flags: DataFlags, command: Command): Promise<void> {
+  const real = await openRealLogs([path], command);
+  const timeline = real ? Timeline.of(real.header, real.records) : readTimeline(path).timeline;
+  if (!isImported(timeline))
+    command.error(
+      "error: missing required argument 'other'; only real logs are compared boot by boot",
+    );
+  const boots = compareBoots(timeline);
+  if (flags.json === true) printData({ boots }, flags);
+  else process.stdout.write(formatBoots(boots));
 }
 
 function diff(path: string, other: string, flags: DataFlags): void {

@@ -15,6 +15,7 @@ import {
 import { explainStuckHosts, sinceOf } from "../../explain/index.js";
 import { facts, type Span, type Timeline } from "../../timeline/index.js";
 import { type Disturbance, disturbances, isTotal, NOTICED_MIN } from "../disturbances.js";
+import { bootsOf } from "../real/boots.js";
 import { lastOn, versionAt } from "../rules/why-down.js";
 import { scenarioOf, specOf } from "../settings.js";
 import { merged } from "./outages.js";
@@ -34,8 +35,15 @@ export function releaseProblems(timeline: Timeline): Problem[] {
       ({ fields, host }) =>
         hosts.has(host) && fields.status === "UPDATED_NEED_REBOOT" && fields.version === version,
     );
-    const how =
-      installs.length > 0 ? "and installed it again after each fallback" : "without falling back";
+    const back = names.filter((host) => {
+      const panic = all.find((one) => one.host === host)?.index ?? index;
+      const boots = bootsOf(timeline).get(host) ?? [];
+      const next = boots.find(({ up, release }) => up.index > panic && release.version !== version);
+      return boots.some(({ up, release }) => up.index < panic && release === next?.release);
+    });
+    const who = back.length < names.length ? `${listNames(back)} ` : "";
+    const outcome = back.length > 0 ? `and ${who}fell back` : "without falling back";
+    const how = installs.length > 0 ? "and installed it again after each fallback" : outcome;
     const again = all.length > names.length ? `, ${all.length} times in all, ${how}` : "";
     const text = `${listNames(names)} panicked on ${version}${again}`;
     return {

@@ -5,6 +5,7 @@ import { factOfKind, ServiceHistory, type Timeline, withNames } from "../../time
 import { violationAt } from "../../violation/index.js";
 import { cached } from "../cached.js";
 import { propertyProblems } from "../programs/index.js";
+import { changeProblems } from "../real/changes.js";
 import { memberProblems } from "../real/etcd/index.js";
 import { recentReboots } from "../real/host-boots.js";
 import { dependencyProblems } from "../real/host-units.js";
@@ -106,6 +107,7 @@ const ranked = cached((timeline) => {
   const measured = MEASURES.flatMap((measure) => measure(timeline));
   const byHarm = [
     ...measured,
+    ...changeProblems(timeline, measured),
     ...complaintProblems(timeline, measured),
     ...listedProblems(timeline),
   ]

@@ -9,6 +9,7 @@ import {
   type Span,
   type Timeline,
 } from "../../timeline/index.js";
+import { changeAt } from "../real/changes.js";
 import { isRecent } from "../real/host-facts.js";
 import { isVital } from "../real/host-units.js";
 import { isImported } from "../real/imported.js";
@@ -163,6 +164,7 @@ function isHarm(timeline: Timeline, lapse: Lapse): boolean {
       (to === null ||
         isRecent(timeline, fact) ||
         isVital(unit) ||
+        changeAt(timeline, lapse.failures[0] ?? fact)?.isNew === true ||
         lapses(timeline).some(
           (other) =>
             other !== lapse && other.unit === unit && other.host === host && other.how === "failed",

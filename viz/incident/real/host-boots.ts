@@ -12,6 +12,7 @@ import type { Problem } from "../problems/problem.js";
 import type { Rule } from "../rules/question.js";
 import type { Reason } from "../rules/reason.js";
 import { rootCause, seenCause } from "../rules/root-cause.js";
+import { bootsOf } from "./boots.js";
 import { around, isRecent, said } from "./host-facts.js";
 import { isImported } from "./imported.js";
 
@@ -89,7 +90,7 @@ const isForUpdate = (timeline: Timeline, fact: LoggedFact): boolean =>
     ? said(fact, "state") === "login-delay"
     : whyBootEnded(timeline, fact).cause?.kind === "reboot-by-update";
 
-/** A reboot for an update is routine. But if the log ends with it, it may be what the reader asks about. */
+/** A reboot for an update is routine. But if the log ends before the host is back, it may be what the reader asks about. */
 export function recentReboots(timeline: Timeline): Problem[] {
   if (!isImported(timeline)) return [];
   const fact = findFact(factsBack(timeline, REBOOTS, timeline.length - 1), (one) =>
@@ -97,6 +98,8 @@ export function recentReboots(timeline: Timeline): Problem[] {
   );
   if (fact === null || !isRecent(timeline, fact)) return [];
   const { host, at, index } = fact;
+  const boots = bootsOf(timeline).get(host) ?? [];
+  if (boots.some(({ up, isWhole }) => up.index > index && isWhole)) return [];
   const span = { from: at, to: at };
   const text = `${host} ${fact.kind === "locksmith.state" ? "was about to reboot" : "rebooted"}`;
   const asks = [{ why: "error" as const, hosts: [host], name: "", index, ...span }];
@@ -112,7 +115,8 @@ export const byUpdateAgent: Rule = (timeline, { host, index }) => {
     (one) => printable(one.fields.status) === "UPDATED_NEED_REBOOT",
   );
   const version =
-    printable(staged?.fields.version ?? "") || said(fact, "reason").replace(/^update(?: to )?/, "");
+    printable(staged?.fields.version ?? "") ||
+    (/^update to (.+)/.exec(said(fact, "reason"))?.[1] ?? "");
   const text = `it had installed ${version === "" ? "an update" : `the update to ${version}`}`;
   const isSaid = said(fact, "reason").startsWith("update") || fact.kind === "locksmith.state";
   const cause = (isSaid ? seenCause : rootCause)("reboot-by-update", [host], staged, fact);

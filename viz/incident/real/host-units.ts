@@ -35,6 +35,8 @@ interface LoggedUnitFailure {
   readonly fact: LoggedFact;
   readonly unit: string;
   readonly host: string;
+  /** It had started, so a timeout is not that of its start. */
+  readonly wasRunning: boolean;
   readonly near: readonly LoggedFact[];
 }
 
@@ -67,7 +69,7 @@ function own<Kind extends LoggedKind>(
   return near.filter((fact) => isFact(fact, [kind])).find((fact) => isAbout(fact, unit));
 }
 
-/** A sync, a disk error or a kill without a victim only happened at the same time. */
+/** A kill without a victim only happened at the same time. */
 function basisOfVerdict(evidence: LoggedFact, unit: string): Basis {
   return isAbout(evidence, unit) || evidence.kind === "update.engine-missing" ? "seen" : "inferred";
 }
@@ -102,8 +104,9 @@ const VERDICTS: readonly ((failure: LoggedUnitFailure) => UnitCause | false | un
       ]
     );
   },
-  ({ fact }) =>
-    fact.data.result === "timeout" && ["start-timeout", "it did not become ready in time", fact],
+  ({ fact, wasRunning }) =>
+    fact.data.result === "timeout" &&
+    !wasRunning && ["start-timeout", "it did not become ready in time", fact],
   ({ near, unit }) => {
     const missing = near.find(
       ({ kind }) => kind === "update.engine-missing" && unit.startsWith("locksmith"),
@@ -120,26 +123,23 @@ const VERDICTS: readonly ((failure: LoggedUnitFailure) => UnitCause | false | un
       ]
     );
   },
-  (failure) => {
-    const words = own(failure, "host.last-words");
-    const error = failure.near.find(({ kind }) => kind === "host.disk-error");
-    const isHit = /input\/output error|read-only file system/i.test(
-      printable(words?.fields.message ?? ""),
-    );
-    return isHit && error && ["disk-error", `a disk of ${failure.host} failed`, error];
-  },
-  (failure) => {
-    // k3s and the controllers of Kubernetes end when they cannot renew their lease in etcd.
-    const isLost = /leader ?election lost/.test(
-      printable(own(failure, "host.last-words")?.fields.message ?? ""),
-    );
-    const sync = failure.near.find(({ kind }) => kind === "etcd.slow-sync");
-    const took = formatDuration(numberOf(sync?.data ?? {}, "took"));
-    return (
-      isLost && sync && ["slow-disk", `it lost its lease after a sync of etcd took ${took}`, sync]
-    );
-  },
 ];
+
+/** A fault of the host just before a failure. Only the programs of the cluster wait for etcd. */
+function faultBefore({ near, host, unit }: LoggedUnitFailure): UnitCause | undefined {
+  const error = near.find(({ kind }) => kind === "host.disk-error");
+  if (error) return ["disk-error", `a disk of ${host} failed`, error];
+  const full = near.find(({ kind }) => kind === "host.disk-full");
+  if (full) return ["disk-full", `the disk of ${host} was full`, full];
+  const sync = near.find(({ kind }) => kind === "etcd.slow-sync" && isVital(unit));
+  return (
+    sync && [
+      "slow-disk",
+      `a sync of etcd took ${formatDuration(numberOf(sync.data, "took"))}`,
+      sync,
+    ]
+  );
+}
 
 /** The failures of a unit from the one at a record on, as long as the question lasts. */
 function failuresOf(
@@ -170,7 +170,16 @@ export const byFailureOfUnit: Rule = (timeline, question) => {
   const all = failuresOf(timeline, question);
   const limit = all.filter(({ fields }) => fields.result === "start-limit-hit").slice(0, 1);
   const failures = all.slice(0, FAILURES_MAX).map((fact): LoggedUnitFailure => {
-    return { fact, unit, host, near: around(timeline, fact, EVIDENCE, CAUSE_MAX, SECOND) };
+    const states = factsBack(timeline, ["systemd.unit"], fact.index - 1, { host });
+    const { data } = findFact(states, ({ fields }) => fields.unit === unit) ?? {};
+    const wasRunning = data?.sub === "running" && data.isInferred !== true;
+    return {
+      fact,
+      unit,
+      host,
+      wasRunning,
+      near: around(timeline, fact, EVIDENCE, CAUSE_MAX, SECOND),
+    };
   });
   for (const failure of failures) {
     const update = failure.near.find(
@@ -193,6 +202,14 @@ export const byFailureOfUnit: Rule = (timeline, question) => {
   const words = lasts.find(({ fields }) => errorNamed(fields.error)?.cause) ?? lasts[0];
   const signal = said(first.fact, "signal");
   const shown = [words ?? [], first.fact, limit].flat();
+  const error = errorNamed(words?.fields.error ?? "");
+  // In a crash loop, any later fault is just before some failure.
+  const fault = signal === "KILL" ? undefined : faultBefore(first);
+  if (fault && (!error?.cause || error.cause === fault[0])) {
+    const [kind, text, evidence] = fault;
+    const cause = { ...rootCause(kind, [host], evidence), unit };
+    return { who: [], text, facts: [evidence, ...shown], cause };
+  }
   const missing = [
     signal === "KILL"
       ? `what killed ${unit}: see \`journalctl -k\` on ${host}`
@@ -202,7 +219,6 @@ export const byFailureOfUnit: Rule = (timeline, question) => {
     return { who: [], text: signal && `it was killed by SIG${signal}`, facts: shown, missing };
   const lastWords = printable(words.fields.message);
   const reason = { who: [], text: `it ended with "${lastWords}"`, lastWords, facts: shown };
-  const error = errorNamed(words.fields.error);
   if (error?.cause) return { ...reason, cause: { ...causeOfError(error, [host], words), unit } };
   // An error of a connection or of a disk has its cause elsewhere.
   if (error !== null || words.data.isInferred === true) return { ...reason, missing };

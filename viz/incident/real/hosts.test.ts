@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { importTexts } from "../../../adapters/explain/import/index.js";
+import { compareBoots, formatBoots } from "../../compare/index.js";
 import { facts, Timeline } from "../../timeline/index.js";
 import { problemsIn, storyOf } from "../index.js";
 
@@ -314,4 +315,119 @@ test("an old systemd's descriptions become names, and the lines of a failure one
     "app.service auto-restart exit-code",
     "app.service failed start-limit-hit",
   ]);
+});
+
+test("a fault of the host just before an unexplained failure is its inferred cause", () => {
+  const timeline = read({
+    h1: `10:00:00 kernel: blk_update_request: I/O error, dev sda, sector 8
+      10:00:02 ${EXIT("app.service")}`,
+  });
+  const problem = problemsIn(timeline).find(({ names }) => names.includes("app.service"));
+  expect(storyOf(timeline, problem).rootCause).toMatchObject({
+    kind: "disk-error",
+    basis: "inferred",
+  });
+});
+
+test("a running unit that times out is not said to have started too slowly", () => {
+  const h1 = `10:00:00 systemd[1]: Started app.service.
+    10:00:40 systemd[1]: app.service: Failed with result 'timeout'.`;
+  expect(storyOf(read({ h1 })).rootCause.kind).toBe("unknown");
+});
+
+describe("boots are compared", () => {
+  type Boot = readonly [later: string, ...units: string[]];
+  const on = (version: number): string =>
+    `update_engine[9]: <app appid="{e96281a6}" version="${version}.0" track="stable">`;
+
+  /** Boots of an hour each. A unit with `!` fails. */
+  function boots(...all: Boot[]): string {
+    const texts = all.map(([later, ...units], hour) => {
+      const starts = units.map((unit) =>
+        unit.startsWith("!")
+          ? EXIT(`${unit.slice(1)}.service`)
+          : `systemd[1]: Started ${unit}.service.`,
+      );
+      const stops = units
+        .filter((unit) => !unit.startsWith("!"))
+        .map((unit) => `systemd[1]: Stopped ${unit}.service.`);
+      const shutdown = ["systemd-logind[8]: System is rebooting.", ...stops];
+      const at = (time: string, lines: string[]) => lines.map((line) => `1${hour}:${time} ${line}`);
+      return [
+        ...at("00:00", ["systemd-journald[3]: Journal started", ...starts]),
+        ...at("00:09", ["systemd[1]: Reached target multi-user.target - Multi-User System."]),
+        ...at("01:00", later.split("\n")),
+        ...at("59:00", hour < all.length - 1 ? shutdown : ["cron[9]: (root) CMD (true)"]),
+      ].join("\n");
+    });
+    return texts.join("\n-- Reboot --\n");
+  }
+  const broken = boots([on(1), "app", "!old"], [on(2), "!app", "!old"]);
+
+  test("what is new leads, and only that gets the advice to go back", () => {
+    const timeline = read({ h1: broken });
+    const [first, second] = problemsIn(timeline).map((one) => storyOf(timeline, one));
+    expect(first?.sentence).toMatch(
+      /^app.service .* ran on 1.0, but failed from the first boot of 2.0/,
+    );
+    expect(first?.next).toContain("try 1.0 again on h1");
+    expect(second?.sentence).toMatch(/^old.service .* on 1.0 too/);
+    expect(second?.next).not.toContain("1.0");
+    expect(formatBoots(compareBoots(timeline))).toMatch(
+      /h1 +2 .* 2\.0 +app.service and old.service +-/,
+    );
+  });
+
+  test.each([
+    ["but h2 ran it on 2.0", boots([on(2), "app"])],
+    ["h2 had this on 1.0 too", boots([on(1), "!app"])],
+  ])("another host speaks for the release: %s", (words, h2) => {
+    const timeline = read({
+      h1: boots([on(1), "app"], [on(2), "!app"]),
+      h2,
+    });
+    expect(storyOf(timeline).sentence).toContain(words);
+    expect(storyOf(timeline).next).not.toContain("rollout");
+  });
+
+  test.each([
+    ["failed", ["!app"]],
+    ["missing", []],
+  ])("a %s unit and the fallback after it are one problem", (_, units) => {
+    const timeline = read({ h1: boots([on(1), "app"], [on(2), ...units], [on(1), "app"]) });
+    expect(problemsIn(timeline)).toHaveLength(1);
+    expect(storyOf(timeline).sentence).toMatch(/^app.service .* of 2.0, until h1 went back/);
+  });
+
+  test.each([
+    ["a good release", boots([on(1), "app"], [on(2), "app"])],
+    ["a unit that is gone without an update", boots([on(1), "app"], [on(1)])],
+    ["a unit that did not always run", boots([on(1)], [on(1), "app"], [on(2)])],
+    ["a filtered journal", boots([on(1), "app"], [on(2)]).replace(/11:00:09.*\n/, "")],
+  ])("%s is no problem", (_, h1) => {
+    expect(problemsIn(read({ h1 }))).toEqual([]);
+  });
+
+  test.each([
+    ["a later boot", boots([on(1), "app"], [on(2), "app"], [on(2), "!app"])],
+    ["the job of a timer", boots([on(1)], [`${on(2)}\n${EXIT("app.service")}`])],
+  ])("a failure in %s is not new with the release", (_, h1) => {
+    expect(storyOf(read({ h1 })).sentence).toMatch(/^app.service [^;]*$/);
+  });
+
+  test.each([
+    [0, ["h1 installed os-2.raucb, but booted the previous release again"]],
+    [1, []],
+  ])("RAUC writes slot 1 and then runs slot %i", (slot, texts) => {
+    const install = [
+      "rauc[9]: input bundle: /tmp/os-2.raucb",
+      "rauc[9]: installing /tmp/os-2.raucb: Updating slot rootfs.1",
+      "rauc[9]: installing `/tmp/os-2.raucb` succeeded",
+    ];
+    const h1 = boots(
+      [install.join("\n")],
+      [`rauc[9]: rauc mark: marked slot rootfs.${slot} as good`],
+    );
+    expect(problemsIn(read({ h1 })).map(({ text }) => text)).toEqual(texts);
+  });
 });

@@ -2,7 +2,8 @@ import { HOUR, type Micros, SECOND } from "../../../core/kernel/index.js";
 import { formatDuration } from "../../../core/view/index.js";
 import type { Timeline } from "../../timeline/index.js";
 import type { Problem } from "../problems/problem.js";
-import { type Complaint, complaintsOf } from "./complaints.js";
+import { changeOf } from "./changes.js";
+import { type Complaint, complaintsOf, VITAL } from "./complaints.js";
 import { logOf, RECENT_MAX } from "./host-facts.js";
 import { listedProblems } from "./listed.js";
 import { PROBE_MAX } from "./member-history.js";
@@ -51,19 +52,31 @@ export function inOrderOfCourses(timeline: Timeline, byHarm: readonly Problem[])
   );
   // A pod may be unready for weeks, so nearly every complaint is newer.
   const newFrom = listedProblems(timeline).length > 0 ? Number.POSITIVE_INFINITY : outage?.from;
+  const isNew = new Map(byHarm.map((one) => [one, changeOf(timeline, one)?.isNew]));
+  const hasNews = byHarm.some((one) => isNew.get(one) && timeSince(timeline, one) < OLD_MIN);
   const rankOf = (problem: Problem): number => {
     const complaint = complaintBehind(timeline, problem);
     const { course, marks, isFatal } = complaint ?? {};
     const isUsual = newFrom !== undefined && (marks?.warning || problem.from < newFrom);
     if (complaint && isVague(complaint) && isUsual) return RANKS.background;
+    const isVital = marks?.cause || (!complaint && problem.names.some((name) => VITAL.test(name)));
+    if (hasNews && isNew.get(problem) === false && !isVital) return RANKS.background;
     const since = course === "lasting" ? 0 : timeSince(timeline, problem);
-    const isMinor = marks ? !(isFatal || marks.repeated || marks.cause) : problem.kind === "setup";
+    const isMinor = marks
+      ? !(isFatal || marks.repeated || marks.cause)
+      : problem.kind === "setup" && !isNew.get(problem);
     if (since <= RECENT_MAX && (problem.to ?? onset) >= onset && !isMinor) return RANKS.current;
     if (course === "recurring") return RANKS.recurring;
     return since < OLD_MIN ? RANKS.minorOrOver : RANKS.old;
   };
-  const ranks = byHarm.map(rankOf);
-  return Object.values(RANKS).flatMap((rank) => byHarm.filter((_, i) => ranks[i] === rank));
+  // The loss of the whole cluster matters more than what an update did to one unit.
+  const outages = byHarm.filter(({ kind }) => hasNews && kind === "quorum");
+  const news = byHarm
+    .filter((one) => isNew.get(one) ?? (hasNews && one.kind === "release"))
+    .sort((a, b) => Number(a.to !== null) - Number(b.to !== null));
+  const sorted = [...new Set([...outages, ...news, ...byHarm])];
+  const ranks = sorted.map(rankOf);
+  return Object.values(RANKS).flatMap((rank) => sorted.filter((_, i) => ranks[i] === rank));
 }
 
 /** Kinds whose end is a recovery. That of the others is only their last line. */

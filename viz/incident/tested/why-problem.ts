@@ -2,6 +2,7 @@ import { formatDuration, ofOne } from "../../../core/view/index.js";
 import type { LoggedFact, Span, Timeline } from "../../timeline/index.js";
 import type { Problem, ProblemKind } from "../problems/problem.js";
 import { ASKS_MAX, lengthOf, OTHER_TIMES_MAX } from "../problems/spanned.js";
+import { bootsOf } from "../real/boots.js";
 import { adviceOn } from "../rules/advice.js";
 import { explain } from "../rules/ask.js";
 import { advisesRestart, isRoutine } from "../rules/causes.js";
@@ -77,7 +78,7 @@ export function reasonFor(timeline: Timeline, problem: Problem, test?: CauseTest
       : cause;
   if (test === undefined || "failure" in test)
     return { ...claim, why: { ...claim.why, cause: untested(claim.why.cause) } };
-  if (test.unprovoked !== undefined) {
+  if (test.unprovoked && wayOf(test.unprovoked.timeline, problem) === wayOf(timeline, problem)) {
     // Its records are those of another log.
     const { why } = reasonFor(test.unprovoked.timeline, test.unprovoked.problem);
     const cause = why.cause && { ...why.cause, facts: [] };
@@ -122,6 +123,15 @@ export function reasonFor(timeline: Timeline, problem: Problem, test?: CauseTest
       ...(proven !== undefined && { missing: [] }),
     },
   };
+}
+
+/** The releases that the hosts of a problem went through. A run in which they took another way does not explain this one. */
+function wayOf(timeline: Timeline, { asks = [] }: Problem): string {
+  const ways = asks
+    .flatMap(({ hosts }) => hosts)
+    .map((host) => (bootsOf(timeline).get(host) ?? []).map(({ release }) => release.version))
+    .map((versions) => versions.filter((version, i) => version !== versions[i - 1]));
+  return ways.join("\n");
 }
 
 /** More steps are not read. */

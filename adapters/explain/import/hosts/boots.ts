@@ -1,5 +1,5 @@
 import { SECOND } from "../../../../core/kernel/index.js";
-import { type Fields, textOf } from "../../../../core/view/index.js";
+import { type Fields, textOf, textsOf } from "../../../../core/view/index.js";
 import type { Finding } from "../program.js";
 import { amended, type HostPass } from "./by-host.js";
 
@@ -108,7 +108,21 @@ export const followBoots: HostPass = (facts) => {
         out.push(fact);
         break;
       case "host.release":
-        amend(boot.up, { version: textOf(data, "version") });
+        amend(boot.up, data);
+        break;
+      case "host.slot-written": {
+        const written = [...textsOf(out[boot.up]?.data ?? {}, "written"), textOf(data, "slot")];
+        amend(boot.up, { written: [...new Set(written)], activated: "" });
+        break;
+      }
+      case "host.started":
+        amend(boot.up, { startedIn: fact.at - (out[boot.up]?.at ?? fact.at) });
+        break;
+      case "update.marked-good":
+        // Not every RAUC says which slot has booted, but that is the one that gets marked.
+        if (read(boot.up, "bootedSlot") === "" && !out[boot.up]?.data.written && data.slot)
+          amend(boot.up, { bootedSlot: data.slot });
+        out.push(fact);
         break;
       case "log.boot-ends":
         break;

@@ -113,6 +113,7 @@ export const SYSTEMD: Program = {
     row(/^(?:Forcibly r|R)ebooting(?::| as result of) (?<reason>.+)/, "host.rebooting"),
     // The head of `systemctl status` has no time, so the journal's lines below it give the facts.
     { match: new RegExp(String.raw`^(?:\S{1,3} )?${NAME}(?: - .*)?\nLoaded: `), says: () => null },
+    row(/^Reached target (?:multi-user\.target|Multi-User System)/, "host.started"),
     row(/^Time has been changed/, "host.clock-set"),
     { match: /^(?:(?:Reached|Stopped) target|(?:Created|Removed) slice|Listening on|Closed) / },
     state(new RegExp(`^Mounted (?=/|${NAME} - /)${TITLE}`), "active", "mounted"),

@@ -180,6 +180,10 @@ export const RAUC: Program = {
     failed(/(?<error>signature verification failed.*)/, "signature"),
     row(/^installing `.*` failed: \d/, "update.failed", { step: "" }),
     row(/[Mm]arked slot(?:\(s\))? '?(?<slot>[\w.]+)'? as good/, "update.marked-good"),
+    row(/Booted into (?<bootedSlot>\w+\.\d+)/, "host.release"),
+    row(/activated slot (?<activated>\w+\.\d+)/, "host.release"),
+    row(/^input bundle: (?:[^\s?]*\/)?(?<bundle>[^\s/?]+)/, "host.release"),
+    row(/^installing \S+: (?:Checking|Updating) slot (?<slot>\w+\.\d+)/, "host.slot-written"),
     {
       match:
         /^installing \S+: |Booted into |Active slot bootname|^input bundle|Verif(?:ying|ied) .*signature|Reading bundle/,

@@ -29,8 +29,13 @@ export interface Copies {
 const WORK_MAX = 50_000_000;
 const COPIES_MAX = 150_000;
 
-/** Pods that wait for a node come first. Terminating pods keep their room. */
-export function countCopies(snapshot: Snapshot, spec: PodSpec, seed: number): Copies {
+/** Pods that wait for a node come first. Terminating pods keep their room. Counting stops at `limit`. */
+export function countCopies(
+  snapshot: Snapshot,
+  spec: PodSpec,
+  seed: number,
+  limit?: number,
+): Copies {
   const cluster = new Cluster(snapshot, [spec]);
   const random = createGenerator(seed, "packing");
   snapshot.pods.forEach((pod, id) => {
@@ -38,13 +43,16 @@ export function countCopies(snapshot: Snapshot, spec: PodSpec, seed: number): Co
     cluster.changePod(id, { node: chooseNode(cluster, pod, "emptiest", random) });
   });
   const first = nodesFor(cluster, spec);
-  const preemption = first.length === 0 ? findPreemption(cluster, spec) : null;
+  const preemption = first.length === 0 && limit !== 0 ? findPreemption(cluster, spec) : null;
   const victims = (preemption?.victims ?? []).map((id) => cluster.pod(id).name);
   const counts = cluster.nodes.map(() => 0);
   const copy = pendingPod("", spec);
   // Copies share their disks, so their requests don't add up.
   const hasClaims = spec.disks !== undefined || spec.deletedClaim !== undefined;
-  const isPlain = !hasClaims && spec.ports.length + cluster.rulesOf(spec).watches.length === 0;
+  const isPlain =
+    limit === undefined &&
+    !hasClaims &&
+    spec.ports.length + cluster.rulesOf(spec).watches.length === 0;
   const rooms = cluster.nodes.map((): Record<string, number> | null => null);
   const before = new Filters(cluster, spec);
   for (const node of isPlain ? before.candidates.filter((each) => before.isWelcome(each)) : []) {
@@ -55,7 +63,7 @@ export function countCopies(snapshot: Snapshot, spec: PodSpec, seed: number): Co
     const sum = Object.entries(spec.requests).map(([name, amount]) => [name, count * amount]);
     cluster.addPod({ ...copy, node, requests: Object.fromEntries(sum) });
   }
-  const most = isPlain ? 0 : Math.min(COPIES_MAX, WORK_MAX / counts.length);
+  const most = isPlain ? 0 : Math.min(limit ?? COPIES_MAX, WORK_MAX / counts.length);
   for (let copies = 0; copies < most; copies++) {
     const node = chooseNode(cluster, copy, "emptiest", random);
     if (node === null) break;

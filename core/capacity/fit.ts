@@ -31,14 +31,22 @@ export function fitsOf(
     if (kubernetes === undefined) return countFits(space, size);
     return scheduledFits(space, size, kubernetes, specOf(resources, size), seed);
   }
-  const { name, spec } = manifest;
+  const { admitted, name, replicas, spec } = manifest;
   const size = resources.map((each) => (spec.requests[nameOf(each)] ?? 0) * unitsOf(each));
-  const fits =
+  let fits =
     kubernetes === undefined
       ? countFits(space, size)
       : scheduledFits(space, size, kubernetes, spec, seed);
+  if (kubernetes !== undefined && admitted !== undefined && admitted.pods <= fits.fit.pods) {
+    const admission = { refusal: admitted.refusal, otherwise: fits.fit.pods };
+    const limited = scheduledFits(space, size, kubernetes, spec, seed, admitted.pods);
+    fits = { ...limited, fit: { ...limited.fit, admission } };
+  }
   const doubts = [...spec.doubts, ...(kubernetes === undefined ? lostIn(resources, spec) : [])];
-  return { ...fits, fit: { ...fits.fit, manifest: name, doubts } };
+  return {
+    ...fits,
+    fit: { ...fits.fit, manifest: name, doubts, ...(replicas !== undefined && { replicas }) },
+  };
 }
 
 /** The name of a resource in Kubernetes, and how many of the inventory's units make one of its own. */
@@ -93,8 +101,9 @@ function scheduledFits(
   snapshot: Snapshot,
   spec: PodSpec,
   seed: number,
+  limit?: number,
 ): Fits {
-  const { counts, first, misfits, rooms, victims } = countCopies(snapshot, spec, seed);
+  const { counts, first, misfits, rooms, victims } = countCopies(snapshot, spec, seed, limit);
   const perHost = counts.map((count, host) => (isSized(space, host) ? count : 0));
   const open = misfits.map((each) => each?.filter !== "cordon" && each?.filter !== "taint");
   const byResource = (rooms ?? []).map((room, host) =>
@@ -106,7 +115,7 @@ function scheduledFits(
     ...summary(space, size, perHost, byResource, open),
     first: first.flatMap((host) => (isSized(space, host) ? (space.hosts[host]?.name ?? []) : [])),
     preempts: victims,
-    ...(misfits.includes(null) && { isAtLeast: true }),
+    ...(misfits.includes(null) && sum(counts) !== limit && { isAtLeast: true }),
   };
   return { fit, perHost, misfits };
 }

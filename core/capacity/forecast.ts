@@ -95,6 +95,10 @@ export interface Fit {
   readonly closed: number;
   /** Name of the manifest, if the question had one. */
   readonly manifest?: string;
+  /** How many pods the manifest asks for, if it says so. */
+  readonly replicas?: number;
+  /** Present if admission is the limit: why it refuses the next pod, and for how many the hosts have room. */
+  readonly admission?: { readonly refusal: string; readonly otherwise: number };
   /** Why the manifest's pods may have fewer places. */
   readonly doubts?: readonly string[];
   /** In Kubernetes, the hosts on which the first pod may be placed. */
@@ -163,6 +167,8 @@ export interface Batch {
 
 /** How many hosts a rolling update may take at the same time. */
 export interface Rolling {
+  /** Present if no node of Kubernetes is ready. */
+  readonly isAllDown?: true;
   /** Most hosts at once for which all pods still have a place, or in Kubernetes no batch has a `harm`; 0 if one is too many. */
   readonly most: number;
   readonly asked: number;

@@ -23,6 +23,10 @@ export interface Inventory {
 export interface Manifest {
   readonly name: string;
   readonly spec: PodSpec;
+  /** Absent if it states none. */
+  readonly replicas?: number;
+  /** How many such pods the API creates, and why it refuses the next, as a predicate. Absent if it has no limit. */
+  readonly admitted?: { readonly pods: number; readonly refusal: string };
 }
 
 export interface Doubt {
@@ -56,6 +60,8 @@ export interface InventoryHost {
   readonly groups?: readonly string[];
   /** Version of the OS; null if unknown. */
   readonly version: string | null;
+  /** Name of the OS. Present only if the hosts have several. */
+  readonly os?: string;
   readonly zone: string | null;
   readonly rack: string | null;
   /** Whether it runs a member of the cluster's etcd. */

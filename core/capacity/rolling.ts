@@ -60,8 +60,9 @@ function byDrains(
     drainForecast(snapshot, batches(each), UPDATE_DRAIN).drains.every(
       ({ blockers, verdict }) => blockers.length === 0 || (verdict === "unknown" && each <= size),
     );
+  const ready = hosts.filter((host) => snapshot.nodes[host]?.isReady).length;
   // The likely course is much cheaper than the forecast with its other tries, and mostly gives the same size.
-  const likely = mostAtOnce(Math.min(others.length, hosts.length - 1), isHarmless);
+  const likely = mostAtOnce(Math.min(others.length, ready - 1), isHarmless);
   const most = neverHangs(likely)
     ? likely
     : mostAtOnce(likely - 1, (each) => isHarmless(each) && neverHangs(each));
@@ -76,6 +77,7 @@ function byDrains(
   const limit = harmful.length > 0 ? size - 1 : most;
   return {
     most: needed.length > 0 ? 0 : Math.min(most, limit),
+    ...(ready === 0 && { isAllDown: true }),
     worst: worst ?? update([]),
     ...(needed.length > 0 && { needed: { hosts: needed, mostOfOthers: most } }),
     ...drains,

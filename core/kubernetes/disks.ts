@@ -23,7 +23,8 @@ export function rivalsOf(cluster: Cluster, pod: Pod): DiskUser[] {
 
 /**
  * The pod that keeps this one from starting with a "Multi-Attach error", or null. A terminating pod holds its disks until its
- * kubelet reports that it has stopped, which on a dead node is never.
+ * kubelet reports that it has stopped, which on a dead node is never (`IsPodTerminated` in pkg/volume/util). The 6 minutes
+ * until a forced detach begin only when the pod object is removed.
  */
 export const diskHolder = (cluster: Cluster, pod: Pod): DiskUser | null =>
   rivalsOf(cluster, pod).find(({ id }) => !cluster.pod(id).awaitsDisk) ?? null;

@@ -179,6 +179,8 @@ function judge(
   }
   // kubectl may well succeed, but only a race with the webhook's last moments then saves the cluster.
   if (verdict === "drains" && lockedOut.size > 0) [verdict, doubts] = ["unknown", [...lockedOut]];
+  const hangsIfPacked =
+    isOpen && verdict === "drains" && run(0, { choice: "fullest" }).blockers.length > 0;
   return {
     nodes: nodes.map((node) => cluster.node(node).name),
     verdict: verdict === "drains" && objections.length > 0 ? "needs-flags" : verdict,
@@ -192,6 +194,7 @@ function judge(
     lost: given.force ? likely.lost : [],
     returning: likely.returning,
     ...(likely.grown.length > 0 && { added: likely.grown.map(({ title }) => title) }),
+    ...(hangsIfPacked && { hangsIfPacked }),
     unsure,
   };
 }

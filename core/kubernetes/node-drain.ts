@@ -43,4 +43,6 @@ export interface NodeDrain {
   readonly returning?: readonly string[];
   /** Pods whose replacements may have fewer places than assumed, and why. */
   readonly unsure: readonly { readonly pod: string; readonly doubt: string }[];
+  /** It ends with the default scheduler, but not with one that prefers the fullest node. No object shows which one a cluster has. */
+  readonly hangsIfPacked?: true;
 }

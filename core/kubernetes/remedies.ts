@@ -24,6 +24,15 @@ export function withRemedies(forecast: DrainForecast, snapshot: Snapshot): Drain
     const commands: (readonly string[])[] = [];
     let [changed, drain] = [snapshot, stuck];
     for (let [blocker] = drain.blockers; blocker !== undefined; [blocker] = drain.blockers) {
+      // A program may steer this budget, and a patch would void its protection.
+      if (
+        "doubt" in blocker &&
+        changed.budgets.some(
+          ({ doubt, limit, name }) =>
+            name === blocker.budget && doubt !== null && limit.kind !== "allowed",
+        )
+      )
+        return undefined;
       const subject = subjectOf(blocker);
       const isRemoved = changesFor(changed, nodes, blocker).some(({ apply, command }) => {
         if (tries-- <= 0) return false;

@@ -6,6 +6,7 @@ import { namesText } from "../../core/view/index.js";
 import { emptyPools } from "./plan-drains.js";
 import type { PlannedRollout, RolloutRequest } from "./request.js";
 import type { PlannedDrains, RolloutPlan } from "./rollout-plan.js";
+import { osOfRelease } from "./versions.js";
 
 /** Returns what the reader of a plan has to know about its inputs. */
 export function cautionsOf(
@@ -13,7 +14,10 @@ export function cautionsOf(
   plan: RolloutPlan,
 ): Required<Pick<PlannedRollout, "leftOut" | "doubts" | "warnings">> {
   const { doubts = [], inventory, policy } = request;
-  const versions = versionsOf(plan);
+  const versions = versionsOf({
+    ...plan,
+    hosts: plan.hosts.filter(({ hasOtherOs }) => !hasOtherOs),
+  });
   return {
     leftOut: [
       ...inventory.leftOut,
@@ -22,8 +26,19 @@ export function cautionsOf(
       ...versions.leftOut,
     ],
     doubts: [...doubts, ...versions.doubts, ...lacking(inventory.doubts, plan)],
-    warnings: warningsOf(request, plan),
+    warnings: [...otherSystems(request), ...warningsOf(request, plan)],
   };
+}
+
+function otherSystems(request: RolloutRequest): string[] {
+  const target = osOfRelease(request);
+  if (target === undefined) return [];
+  const others = request.inventory.hosts.flatMap(({ name, os = target }) =>
+    os === target ? [] : `${name} (${os})`,
+  );
+  const result =
+    request.policy.driver === undefined ? "so the plan skips" : "but orrery rollout also tries";
+  return [`the release is taken to be for ${target}, ${result} ${namesText(others)}`];
 }
 
 function versionsOf({ hosts, version: release }: RolloutPlan): {

@@ -9,6 +9,7 @@ import { HORIZON } from "./forecast.js";
 import { nodesOf, settingsOf } from "./plan-drains.js";
 import type { PlannedRollout, RolloutRequest } from "./request.js";
 import type { PlannedDrains, PlannedSpan, PlannedTimes, RolloutPlan } from "./rollout-plan.js";
+import { osOfRelease } from "./versions.js";
 
 /** How long things take if nobody says otherwise. */
 export const TIMES: Readonly<Record<keyof PolicyTimes, PlannedSpan>> = {
@@ -38,12 +39,15 @@ export function planRollout(request: RolloutRequest): PlannedRollout {
   const warmUp = spanOf(request, "warm_up");
   const downtime = downtimesOf(reboot.method, spanOf(request, "reboot"), warmUp);
   const away = downtime.find(({ isPlanned }) => isPlanned);
+  // The driver tries each host of its inventory.
+  const os = policy.driver === undefined ? osOfRelease(request) : undefined;
   const plan: RolloutPlan = {
     hosts: inventory.hosts.map((host, number) => ({
       name: host.name,
       // The first group is for hosts whose own group has no policy.
       group: names.indexOf(host.group) + 1,
       version: host.version,
+      ...(os !== undefined && (host.os ?? os) !== os && { hasOtherOs: true }),
       zone: host.zone,
       isMember: host.isMember,
       isDown: host.isDown === true || inventory.kubernetes?.nodes[number]?.isReady === false,

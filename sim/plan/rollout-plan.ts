@@ -70,6 +70,8 @@ export interface PlannedHost {
   readonly isMember: boolean;
   /** It is down before the rollout, and stays so. */
   readonly isDown?: boolean;
+  /** The release is not for its OS, so it takes no part. */
+  readonly hasOtherOs?: boolean;
   /** It installs the release, but never reboots. */
   readonly isPaused?: boolean;
   /** Budgets of its pods by number, each once for every pod. */

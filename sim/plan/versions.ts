@@ -1,12 +1,31 @@
 import { needsUpdate } from "../../core/policy/index.js";
+import type { RolloutRequest } from "./request.js";
+
+/**
+ * The OS that a release is for, if the hosts have several. A version names none, so it is the one with the nearest major version,
+ * and then with the most hosts.
+ */
+export function osOfRelease({ inventory, version: release }: RolloutRequest): string | undefined {
+  if (release === "") return undefined;
+  const major = (version: string | null): number => Number(/\d+/.exec(version ?? "")?.[0]);
+  const systems = new Map<string, { readonly distance: number; readonly hosts: number }>();
+  for (const { os, version } of inventory.hosts) {
+    if (os === undefined) continue;
+    const { distance = Number.MAX_VALUE, hosts = 0 } = systems.get(os) ?? {};
+    const own = Math.abs(major(version) - major(release));
+    systems.set(os, { distance: own < distance ? own : distance, hosts: hosts + 1 });
+  }
+  return [...systems].sort(([, a], [, b]) => a.distance - b.distance || b.hosts - a.hosts)[0]?.[0];
+}
 
 /** Whether each host needs the release. Clusters have few versions, so each is compared once. */
 export function needsOf(
-  hosts: readonly { readonly version: string | null }[],
+  hosts: readonly { readonly version: string | null; readonly hasOtherOs?: boolean }[],
   release: string,
 ): boolean[] {
   const known = new Map<string | null, boolean>();
-  return hosts.map(({ version }) => {
+  return hosts.map(({ hasOtherOs, version }) => {
+    if (hasOtherOs) return false;
     const needs = known.get(version) ?? needsUpdate(version, release);
     known.set(version, needs);
     return needs;

@@ -69,6 +69,7 @@ export function capacityTitle(forecast: CapacityForecast): string {
   const { doubts = [], fit, hosts, losses, pods, rolling } = forecast;
   const answer = answerOf(forecast);
   if (hosts.length === 0) return answer;
+  if (rolling?.isAllDown) return "No node is ready, so a rolling update cannot begin";
   const all = losses.flatMap((each) => each.losses);
   const stop = all.find(({ lostQuorum }) => lostQuorum !== undefined);
   const quorum = stop === undefined ? "" : `etcd loses its quorum without ${printable(stop.name)}`;
@@ -164,7 +165,12 @@ function answerOf(forecast: CapacityForecast): string {
       fit.manifest === undefined ? `of ${size}` : `like ${fit.manifest} (${size})`,
     );
     const count = `${fit.isAtLeast ? "At least " : ""}${counted(fit.pods, "more pod")}`;
-    return `${count} ${what} ${plural(fit.pods, "fits", "fit")}, ${spreadText(fit)}`;
+    const { admission, pods, replicas } = fit;
+    const detail =
+      admission === undefined ? spreadText(fit) : `because ${refusalText(pods, admission.refusal)}`;
+    const answer = `${count} ${what} ${plural(pods, "fits", "fit")}, ${detail}`;
+    if (replicas === undefined || (fit.isAtLeast && pods < replicas)) return answer;
+    return `${Math.min(pods, replicas)} of ${counted(replicas, "replica")} ${plural(replicas, "fits", "fit")}: ${answer}`;
   }
   const known = losses.filter((each) => each.losses.length > 0);
   if (known[0]?.losses[0]?.workloads !== undefined) return lossTitle(known);
@@ -186,6 +192,9 @@ function answerOf(forecast: CapacityForecast): string {
   return `${fewest.hosts} of ${counted(hosts.length, "host")} ${plural(fewest.hosts, "is", "are")} enough for the pods`;
 }
 
+const refusalText = (pods: number, refusal: string): string =>
+  `${pods === 0 ? "the pod" : "one more"} ${printable(refusal)}`;
+
 function spreadText({ closed, spread }: Fit): string {
   const [most] = spread;
   const least = spread.at(-1);
@@ -199,9 +208,11 @@ function spreadText({ closed, spread }: Fit): string {
   return `${each} ${counted(hosts, "host")}${others}`;
 }
 
-function fitRows({ doubts = [], limits, pods, preempts = [] }: Fit): Row[] {
+function fitRows({ admission, doubts = [], limits, pods, preempts = [] }: Fit): Row[] {
   const rows = doubts.map((doubt): Row => ["unknown", printable(doubt)]);
   if (preempts.length > 0) rows.push(["preempts", `the first would delete ${names(preempts)}`]);
+  if (admission !== undefined)
+    rows.push(["limit", `admission; the hosts have room for ${admission.otherwise}`]);
   const limit = limits.slice(0, 1).map(({ hosts, otherwise, resource }): Row => {
     const more =
       otherwise === null ? "nothing else does" : `with enough of it ${otherwise} would fit`;
@@ -259,6 +270,7 @@ function lossRows({ domain, losses, unknown }: DomainLosses): Row[] {
 
 function rollingRows(rolling: Rolling): Row[] {
   const { asked, blocked, doubts = [], drains, members, most, needed, worst } = rolling;
+  if (rolling.isAllDown) return [["update", "no node is ready"]];
   const enough =
     most === 0
       ? "no host can be away: its pods would have no place"

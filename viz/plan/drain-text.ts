@@ -215,6 +215,12 @@ export function drainRows(drain: VerifiedDrain, shown = Number.POSITIVE_INFINITY
     ...rows("would help", help),
     ...remedyRows(drain, shown),
     ...rows("no place", drain.homeless.filter(({ pod }) => !named.has(pod)).map(homelessText)),
+    ...rows(
+      "assumes",
+      drain.hangsIfPacked
+        ? ["the default scheduler; with one that packs nodes (MostAllocated) the drain can hang"]
+        : [],
+    ),
     ...rows("adds", addedText(drain.added ?? [])),
     ...rows("preempts", names(drain.preempted)),
     ...rows("interrupts", names(drain.interrupted)),

@@ -34,10 +34,12 @@ export function describeNodes(
   const roles = MEMBER_LABELS.find((keys) =>
     nodes.some(({ node }) => labelOf(node, keys) !== null),
   );
+  const isMixed = new Set(nodes.flatMap(({ image }) => osIn(image) || [])).size > 1;
   return nodes.map(({ access, image, isPaused, node, sizes, spot }) => ({
     name: node.name,
     group: labelOf(node, GROUP_LABELS) ?? "",
     version: versionIn(image),
+    ...(isMixed && osIn(image) !== "" && { os: osIn(image) }),
     zone: labelOf(node, ZONE_LABELS),
     rack: labelOf(node, Object.keys(node.labels).filter(isRackLabel).sort()),
     isMember: labelOf(node, roles ?? []) !== null,
@@ -59,6 +61,9 @@ function labelOf({ labels }: Node, keys: readonly string[]): string | null {
 
 /** Kubernetes has no label for racks, so people choose one: `rack`, `topology.rack`, `example.com/rack`. */
 const isRackLabel = (key: string): boolean => /(?:^|[./-])rack$/i.test(key);
+
+/** The name of an OS image without its vendor and version. */
+const osIn = (image: string): string => image.replace(/(?: by |(?:^|[\s(])v?\d).*/, "").trim();
 
 /** The version in the name of an OS image, such as `Flatcar Container Linux by Kinvolk 4081.2.0 (Oklo)`. */
 function versionIn(image: string): string | null {

@@ -55,8 +55,8 @@ export class KubernetesReader {
   })[] = [];
   /** The file of each object, by its kind and name. */
   readonly #files = new Map<string, Problems>();
-  /** Namespaces in which admission may change or refuse a new pod, with the kind that does so. */
-  readonly #admissions = new Map<string, string>();
+  /** Of manifests that name none. */
+  #namespace = "default";
   readonly #nodeNumbers = new Map<string, number>();
   readonly #coverage = new Coverage();
   readonly #changes = new Map<string, Change>();
@@ -142,9 +142,6 @@ export class KubernetesReader {
     }
     const uses = [this.#snapshot.add(kind, object, isAlone), this.#other(kind, object)];
     if (!isTwin && !uses.includes(true)) this.#leftOut.add(`objects of the kind ${quoted(kind)}`);
-    if (kind === "resourcequota" || kind === "limitrange") {
-      this.#admissions.set(namespaceOf(object) || "default", object.get("kind").text() || kind);
-    }
   }
 
   #addNode(object: Field, isTwin: boolean): void {
@@ -187,6 +184,7 @@ export class KubernetesReader {
   /** @param namespace - of manifests that name none */
   finish(problems: Problems, namespace?: string): Rows {
     this.#files.clear();
+    this.#namespace = namespace ?? "default";
     const { doubts, remarks } = this.#snapshot.apply([...this.#changes.values()], namespace);
     this.#unapplied = doubts;
     const empty = this.#snapshot.withoutPods();
@@ -249,15 +247,8 @@ export class KubernetesReader {
       problems.refuse(found[1]?.spot ?? START, "E_INVENTORY_VALUE", what, expected, advice);
       return null;
     }
-    const spec = this.#snapshot.specOf(object);
-    const admission = this.#admissions.get(spec.namespace);
-    const doubts = [
-      ...spec.doubts,
-      ...(object.get("spec", "volumeClaimTemplates").isMissing ? [] : ["it needs a new volume"]),
-      ...(admission === undefined ? [] : [`its namespace has a ${admission}`]),
-    ];
     const name = object.get("metadata", "name").text() || problems.file;
-    return { name, spec: { ...spec, doubts } };
+    return { name, ...this.#snapshot.manifestOf(object, namespaceOf(object) || this.#namespace) };
   }
 }
 

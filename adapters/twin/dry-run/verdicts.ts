@@ -40,6 +40,9 @@ function answered(next: PodSpec, { message, outcome }: Answer): PodSpec {
     case "refused":
       return { ...rest, doubts: [], refusal: `is refused in a dry run: ${message}` };
     case "refused-now":
+      // The server can't say whether a drain frees enough of a quota, but the snapshot can.
+      if (next.refusal?.includes("of the quota"))
+        return answered(next, { message, outcome: "refused" });
       return { ...rest, doubts: [`its replacement is refused now: ${message}`, ...doubts] };
     case "no-template":
       return { ...next, doubts: [...next.doubts, `its replacement was not checked: ${message}`] };

@@ -99,8 +99,8 @@ test.each<[string, string, Shop]>([
     "drains",
     { others: quota({ pods: "2", cpu: "200m" }, { pods: "2", cpu: "200m" }) },
   ],
-  ["an exceeded quota", "unknown", { others: quota({ pods: "2" }, { pods: "3" }) }],
-  ["an exceeded quota without a status", "unknown", { others: quota({ "requests.cpu": "150m" }) }],
+  ["an exceeded quota", "blocked", { others: quota({ pods: "2" }, { pods: "3" }) }],
+  ["an exceeded quota without a status", "blocked", { others: quota({ "requests.cpu": "150m" }) }],
   [
     "an exceeded quota of other things",
     "drains",
@@ -113,25 +113,25 @@ test.each<[string, string, Shop]>([
   ],
   [
     "a template that outgrows a quota",
-    "unknown",
+    "blocked",
     { template: LARGER, others: quota({ cpu: "250m" }) },
   ],
-  ["a quota that demands limits", "unknown", { others: quota({ "limits.cpu": "9" }) }],
+  ["a quota that demands limits", "blocked", { others: quota({ "limits.cpu": "9" }) }],
   [
     "default limits for that quota",
     "drains",
     { others: [...quota({ "limits.cpu": "9" }), ...range({ max: { cpu: "1" } })] },
   ],
-  ["a request below the minimum", "unknown", { others: range({ min: { cpu: "200m" } }) }],
-  ["a request above the default limit", "unknown", { others: range({ default: { cpu: "50m" } }) }],
+  ["a request below the minimum", "blocked", { others: range({ min: { cpu: "200m" } }) }],
+  ["a request above the default limit", "blocked", { others: range({ default: { cpu: "50m" } }) }],
   [
     "too high a ratio",
-    "unknown",
+    "blocked",
     { others: range({ default: { cpu: "1" }, maxLimitRequestRatio: { cpu: "2" } }) },
   ],
   [
     "a maximum for pods without limits",
-    "unknown",
+    "blocked",
     { others: range({ type: "Pod", max: { cpu: "1" } }) },
   ],
   [
@@ -148,7 +148,17 @@ test.each<[string, string, Shop]>([
       others: range({ max: { cpu: "1" } }),
     },
   ],
-  ["a deleted priority class", "unknown", { pod: GOLD, others: [priorityClass("tin")] }],
+  ["a deleted priority class", "blocked", { pod: GOLD, others: [priorityClass("tin")] }],
+  [
+    "a quota that another eviction may free",
+    "unknown",
+    { others: [...quota({ pods: "2" }), ...pods("job", [1])] },
+  ],
+  [
+    "a request that a webhook may set",
+    "unknown",
+    { pod: LARGER, template: main({}), isChanged: true, others: quota({ cpu: "150m" }) },
+  ],
   ["an existing priority class", "drains", { pod: GOLD, others: [priorityClass("gold")] }],
   ["nothing to check against", "drains", { pod: { ...GOLD, ...HOST }, others: [] }],
 ])("with %s the verdict is %s", async (_, verdict, shop) => {
@@ -177,4 +187,34 @@ test("the answer names only the checks that it could not make", async () => {
     "cluster.json": clusterOf({ others: BASELINE }),
   });
   expect(text).toContain("the input lists no quotas, limit ranges or priority classes");
+});
+
+const CLAIMS = {
+  volumeClaimTemplates: [{ spec: { resources: { requests: { storage: "1Gi" } } } }],
+};
+const TWO_DISKS = ["n1", "n2"].map((name) => ({
+  kind: "CSINode",
+  metadata: { name },
+  spec: { drivers: [{ name: "disk", allocatable: { count: 2 } }] },
+}));
+
+test.each<[RegExp, object[], object]>([
+  [/^6 of 6 replicas fit: 39 more/, quota({ cpu: "99" }), {}],
+  [
+    /^2 of 6 replicas fit.*requests.cpu of the quota team/,
+    quota({ cpu: "1" }, { cpu: "600m" }),
+    {},
+  ],
+  [/^3 of 6 .*pods of the quota/, quota({ pods: "5" }), {}],
+  [/^0 of 6 .*sets no limits.cpu/, quota({ "limits.cpu": "9" }), {}],
+  [/^0 of 6 .*violates Pod Security/, RESTRICTED, {}],
+  [/^2 of 6 .*memory=5Gi/, range({ defaultRequest: { memory: "5Gi" } }), {}],
+  [/ 4 of 6 .*attachable-volumes/s, TWO_DISKS, CLAIMS],
+  [/ 3 of 6 .*requests.storage/, quota({ "requests.storage": "3Gi" }), CLAIMS],
+])("--fit passes admission: %s", async (expected, others, more) => {
+  const { text } = await plan("capacity --fit", {
+    "new.json": inShop("StatefulSet", { replicas: 6, template: { spec: LARGER }, ...more }),
+    "cluster.json": clusterOf({ others }),
+  });
+  expect(text).toMatch(expected);
 });

@@ -18,7 +18,7 @@ const CASES: readonly (readonly [name: string, verdict: string, quoted: string |
   ["full-quota", "drains", null],
   ["strict-budget", "drains", null],
   ["security", "blocked", 'violates PodSecurity "restricted:latest"'],
-  ["exceeded-quota", "unknown", "exceeded quota: team"],
+  ["exceeded-quota", "blocked", "exceeded quota: team"],
   ["demanding-quota", "blocked", "failed quota: team: must specify limits.memory"],
   ["limit-range", "blocked", "minimum cpu usage per Container is 1"],
   ["class", "blocked", "no PriorityClass with name gold"],
@@ -217,7 +217,7 @@ describe.skipIf(whyNot("kubernetes") !== null)("plan drain --verify", () => {
     const findings = answer.verification.findings.filter(({ pods }) =>
       pods.includes(`${name}/web-0`),
     );
-    const result = verdict === "blocked" ? "refused" : "refused-now";
+    const result = verdict === "blocked" && name !== "exceeded-quota" ? "refused" : "refused-now";
     expect(findings).toMatchObject(
       quoted === null ? [] : [{ result, message: expect.stringContaining(quoted) }],
     );

@@ -150,14 +150,18 @@ export function excusesOf({ level, quota, webhook, workloads }: RunningCluster):
   const mayViolate = ({ change, security }: Workload): boolean =>
     level !== undefined &&
     (change === "host PID" || (security !== "restricted" && security !== level));
+  const mayExceed = quota === "exceeded" || (quota === "full of cpu" && grows);
+  const mayBeRefused = (workload: Workload): boolean =>
+    mayExceed || workload.change === "missing class" || mayViolate(workload);
   const mayLockOut =
     webhook?.failurePolicy === "Fail" &&
-    (!webhook.sparesItself || mayViolate(workloads[webhook.server % workloads.length] as Workload));
+    (!webhook.sparesItself ||
+      mayBeRefused(workloads[webhook.server % workloads.length] as Workload));
   const excuses = [
     [some(({ isHeld }) => isHeld), /finalizer/],
     [some(({ crashes }) => crashes), /isn't ready/],
     [some(({ change, kind }) => kind !== "Deployment" && change === "missing class"), /class/],
-    [quota === "exceeded" || (quota === "full of cpu" && grows), /of the quota/],
+    [mayExceed, /of the quota/],
     [mayLockOut, /can't get a pod again/],
   ] as const;
   return excuses.flatMap(([isGenerated, reason]) => (isGenerated ? reason : []));

@@ -1,6 +1,15 @@
-import { type Budget, budgetStatus, type Cluster } from "../../../../core/kubernetes/index.js";
+import {
+  type Budget,
+  budgetStatus,
+  type Cluster,
+  type Hold,
+  selects,
+} from "../../../../core/kubernetes/index.js";
 import type { Field } from "../../field.js";
 import { fullName } from "../names.js";
+import type { Kept } from "./admission/quotas.js";
+import type { SpecDraft } from "./pod-spec.js";
+import type { PodDraft } from "./pods.js";
 import {
   type Controller,
   controllerOf,
@@ -15,6 +24,8 @@ export interface BudgetDraft {
   readonly budget: Budget;
   readonly allowed: number | null;
   readonly owner?: Controller | null;
+  /** Its status is that of an earlier generation. */
+  readonly isStale?: boolean;
 }
 
 export function readBudget(object: Field): BudgetDraft {
@@ -31,7 +42,42 @@ export function readBudget(object: Field): BudgetDraft {
     expectedPods: readInteger(object.get("status", "expectedPods")),
     doubt: null,
   };
-  return { budget, allowed, owner: controllerOf(object) };
+  const observed = readInteger(object.get("status", "observedGeneration"));
+  const isStale =
+    observed !== null && observed < (readInteger(object.get("metadata", "generation")) ?? 0);
+  return { budget, allowed, owner: controllerOf(object), isStale };
+}
+
+const covers = ({ namespace, selector }: Budget, spec: SpecDraft): boolean =>
+  namespace === spec.namespace && selects(selector, spec.labels);
+
+/** A working controller catches up in a moment, but a dump doesn't show whether it works. */
+export const staleHolds = (stale: readonly BudgetDraft[], spec: SpecDraft): Hold[] =>
+  stale
+    .filter(({ budget }) => covers(budget, spec))
+    .map(({ budget }) => ({
+      on: "eviction",
+      reason: `its eviction is refused until the status of the budget ${budget.name} is up to date (observedGeneration)`,
+    }));
+
+/** The least that budgets keep running of these groups of equal pods. Budgets that overlap or may be lifted count for nothing. */
+export function keptBy(
+  drafts: readonly BudgetDraft[],
+  groups: readonly (readonly (PodDraft & { readonly spec: SpecDraft })[])[],
+): Kept<number>[] {
+  const counted = new Set<number>();
+  return drafts.flatMap(({ budget }) => {
+    const { isPercent, kind, value } = budget.limit;
+    if (budget.doubt !== null || budget.operator !== undefined) return [];
+    const among = groups.flatMap(([pod], i) => (pod && covers(budget, pod.spec) ? i : []));
+    if (among.length === 0 || among.some((i) => counted.has(i))) return [];
+    for (const i of among) counted.add(i);
+    const ready = among
+      .flatMap((i) => groups[i] ?? [])
+      .filter((pod) => pod.isReady && !pod.isTerminating).length;
+    const limit = Math.min(ready, isPercent ? Math.ceil((value * ready) / 100) : value);
+    return { among, count: kind === "minAvailable" ? limit : ready - limit };
+  });
 }
 
 function readLimit(spec: Field): Budget["limit"] | null {

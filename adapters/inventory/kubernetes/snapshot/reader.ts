@@ -1,3 +1,4 @@
+import type { Manifest } from "../../../../core/capacity/index.js";
 import {
   Cluster,
   type Gate,
@@ -14,7 +15,7 @@ import type { Field } from "../../field.js";
 import { readAmounts } from "../amounts.js";
 import { Admission, type Candidate } from "./admission/admission.js";
 import { CreationWebhooks } from "./admission/webhooks.js";
-import { type BudgetDraft, checkedBudgets, readBudget } from "./budgets.js";
+import { type BudgetDraft, checkedBudgets, keptBy, readBudget, staleHolds } from "./budgets.js";
 import {
   type Change,
   Changes,
@@ -24,12 +25,13 @@ import {
   replicasIn,
 } from "./changes.js";
 import { EvictionWebhooks, overdueHold } from "./holds.js";
+import { steeredBudgets } from "./operators/labels.js";
 import { OperatedPods } from "./operators/pods.js";
 import { operatedBudgets } from "./operators/table.js";
 import { readSpec, type SpecDraft } from "./pod-spec.js";
 import { readPod } from "./pods.js";
 import { Pools } from "./pools.js";
-import { heritageOf, type PodJson } from "./replacement.js";
+import { heritageOf, mapOf, type PodJson } from "./replacement.js";
 import { nextSpec, replacementOf } from "./templates.js";
 import {
   type Controller,
@@ -37,6 +39,7 @@ import {
   nameOf,
   namespaceIn,
   readEffect,
+  readInteger,
   readLabels,
 } from "./values.js";
 import { Volumes } from "./volumes.js";
@@ -56,6 +59,7 @@ export class SnapshotReader {
   readonly #read = new Map<string, Map<string, ReadSpec>>();
   readonly #heritages = new Map<string, string>();
   readonly #budgets = new Map<string, BudgetDraft>();
+  #staleBudgets: readonly BudgetDraft[] = [];
   readonly #namespaces = new Map<string, Labels>();
   readonly #workloads = new Workloads();
   readonly #drafts: Drafts = {
@@ -84,6 +88,7 @@ export class SnapshotReader {
     ],
     ["persistentvolumeclaim", (object) => this.#volumes.addClaim(object)],
     ["persistentvolume", (object) => this.#volumes.addVolume(object)],
+    ["storageclass", (object) => this.#volumes.addClass(object)],
     ["csinode", (object) => this.#volumes.addLimits(object)],
     ["namespace", (object) => this.#namespaces.set(nameOf(object), labelsOf(object))],
     ["priorityclass", (object, isAlone) => this.#admission.addPriority(object, isAlone)],
@@ -151,8 +156,10 @@ export class SnapshotReader {
       allocatable: { ...node.allocatable, ...this.#volumes.limitsOf(node.name) },
     }));
     const drafts = [...this.#pods.values()];
-    const budgets = operatedBudgets([...this.#budgets.values()], drafts);
-    const specs = this.#specsOf(drafts);
+    const operated = operatedBudgets([...this.#budgets.values()], drafts);
+    const budgets = steeredBudgets(operated, drafts, this.#workloads);
+    this.#staleBudgets = budgets.filter(({ isStale }) => isStale);
+    const specs = this.#specsOf(drafts, budgets);
     const owners = new Map<string, { readonly id: number; readonly owner: Owner }>();
     const ownerId = (controller: Controller, { claims, labels, namespace }: SpecDraft): number => {
       const isConfined = claims.length > 0 || this.#admission.hasQuota(namespace);
@@ -218,14 +225,46 @@ export class SnapshotReader {
     );
   }
 
-  /** The spec of a manifest in this cluster: of a pod, or of the template of a workload or a CronJob. */
-  specOf(manifest: Field): PodSpec {
+  /** What admission makes of a pod, or of the template of a workload or a CronJob. */
+  manifestOf(manifest: Field, namespace: string): Omit<Manifest, "name"> {
     const templates = [
       manifest.get("spec", "jobTemplate", "spec", "template"),
       manifest.get("spec", "template"),
     ];
     const pod = templates.find((each) => !each.isMissing) ?? manifest;
-    return this.#resolve(readSpec(pod, namespaceIn(manifest)));
+    const written = readSpec(pod, namespace);
+    const claims = this.#volumes.newClaims(manifest, pod);
+    const charged = this.#admission.hasQuota(namespace) ? [...this.#pods.values()] : [];
+    const present = charged.flatMap(({ heritage, phase, spec }): PodJson[] =>
+      heritage && phase !== "Ended" && spec.namespace === namespace ? [JSON.parse(heritage)] : [],
+    );
+    // A pod that was saved from a cluster names its node, which says nothing about its copies.
+    const unbound = pod === manifest && { nodeName: undefined };
+    const submitted = {
+      metadata: mapOf(pod.get("metadata").value),
+      spec: { ...mapOf(pod.get("spec").value), ...unbound },
+    };
+    const labels = this.#namespaces.get(namespace) ?? {};
+    const { allowance, review } = this.#admission.reviewNew(
+      namespace,
+      labels,
+      submitted,
+      claims,
+      present,
+    );
+    const spec = this.#resolve(nextSpec(review, written));
+    const doubts = new Set(spec.doubts);
+    if (claims.length > 0) doubts.add("it needs a new volume");
+    const replicas = readInteger(manifest.get("spec", "replicas")) ?? 0;
+    return {
+      spec: {
+        ...spec,
+        requests: this.#volumes.withAttachments(spec.requests, claims),
+        doubts: [...doubts],
+      },
+      ...(replicas > 0 && { replicas }),
+      ...(allowance && { admitted: allowance }),
+    };
   }
 
   /** The kinds that the input lacks to tell which replacements wait for a webhook. */
@@ -274,12 +313,12 @@ export class SnapshotReader {
   }
 
   /** Pods share a spec if they and their replacements are equal. */
-  #specsOf(pods: readonly DraftedPod[]): Map<DraftedPod, PodSpec> {
+  #specsOf(pods: readonly DraftedPod[], budgets: readonly BudgetDraft[]): Map<DraftedPod, PodSpec> {
     const plain = new Map<SpecDraft, PodSpec>();
     const resolved = (draft: SpecDraft): PodSpec =>
       cached(plain, draft, () => this.#resolve(draft));
     const pairs = new Map<SpecDraft, Map<SpecDraft, PodSpec>>();
-    const nexts = this.#nextSpecs(pods);
+    const nexts = this.#nextSpecs(pods, budgets);
     const specOf = (pod: DraftedPod): PodSpec => {
       const traits = this.#operated.traitsOf(pod);
       const operated = (draft: SpecDraft): SpecDraft =>
@@ -296,7 +335,10 @@ export class SnapshotReader {
   }
 
   /** The specs of the replacements, after admission. */
-  #nextSpecs(pods: readonly DraftedPod[]): Map<DraftedPod, SpecDraft> {
+  #nextSpecs(
+    pods: readonly DraftedPod[],
+    budgets: readonly BudgetDraft[],
+  ): Map<DraftedPod, SpecDraft> {
     const nexts = new Map<DraftedPod, SpecDraft>();
     const served = new Map<string, boolean>();
     const hasPods = (service: string, { namespaces, selector }: Gate["pods"]): boolean =>
@@ -312,7 +354,13 @@ export class SnapshotReader {
         return { count: members.length, pod, replacement: replacementOf(name, pod, template) };
       });
       const labels = this.#namespaces.get(namespace);
-      this.#admission.review(namespace, labels ?? {}, candidates).forEach((review, i) => {
+      const kept = this.#admission.hasQuota(namespace)
+        ? keptBy(
+            budgets,
+            groups.map(({ members }) => members),
+          )
+        : [];
+      this.#admission.review(namespace, labels ?? {}, candidates, kept).forEach((review, i) => {
         const { first, members } = groups[i] as EqualPods;
         if (!isReplaced(first)) return;
         const { refusal } = review;
@@ -345,6 +393,7 @@ export class SnapshotReader {
     const ofNamespace = this.#namespaces.get(draft.namespace);
     const holds = [
       ...draft.holds,
+      ...staleHolds(this.#staleBudgets, draft),
       ...this.#webhooks.holdsOf(draft.labels, draft.namespace, ofNamespace),
     ];
     return {

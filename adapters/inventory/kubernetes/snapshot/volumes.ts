@@ -6,6 +6,8 @@ import {
   type Selector,
 } from "../../../../core/kubernetes/index.js";
 import type { Field } from "../../field.js";
+import { readAmounts } from "../amounts.js";
+import type { NewClaim } from "./admission/quotas.js";
 import type { SpecDraft } from "./pod-spec.js";
 import { namespaceIn, readInteger, readLabels, readNodeTerms, readTexts } from "./values.js";
 
@@ -58,6 +60,48 @@ export class Volumes {
   /** By driver and node. */
   readonly #limits = new Map<string, Map<string, number>>();
 
+  /** The driver of each storage class, from the class itself or from one of its volumes. */
+  readonly #drivers = new Map<string, string>();
+  #defaultClass = "";
+
+  addClass(object: Field): void {
+    const name = object.get("metadata", "name").text();
+    const provisioner = object.get("provisioner").text();
+    // The volumes of an in-tree provisioner show which driver has replaced it.
+    if (!provisioner.startsWith("kubernetes.io/")) this.#drivers.set(name, provisioner);
+    const mark = object.get(
+      "metadata",
+      "annotations",
+      "storageclass.kubernetes.io/is-default-class",
+    );
+    if (mark.text() === "true") this.#defaultClass = name;
+  }
+
+  /** The claims that are made for each pod of a workload. */
+  newClaims(workload: Field, pod: Field): NewClaim[] {
+    const ephemeral = pod
+      .get("spec", "volumes")
+      .items()
+      .map((each) => each.get("ephemeral", "volumeClaimTemplate"));
+    return [...workload.get("spec", "volumeClaimTemplates").items(), ...ephemeral]
+      .filter((claim) => !claim.isMissing)
+      .map((claim) => ({
+        storageClass: claim.get("spec", "storageClassName").text() || this.#defaultClass,
+        sizeBytes: readAmounts(claim.get("spec", "resources", "requests")).get("storage") ?? 0,
+      }));
+  }
+
+  /** Adds their attachments to a pod's requests. An unknown class counts for the driver with limits, if there is only one. */
+  withAttachments(requests: PodSpec["requests"], claims: readonly NewClaim[]): PodSpec["requests"] {
+    const sum = { ...requests };
+    const [only = ""] = this.#limits.size === 1 ? this.#limits.keys() : [];
+    for (const { storageClass } of claims) {
+      const driver = this.#drivers.get(storageClass) ?? only;
+      if (this.#limits.has(driver)) sum[attachments(driver)] = (sum[attachments(driver)] ?? 0) + 1;
+    }
+    return sum;
+  }
+
   addNode(node: Field): void {
     for (const volume of node.get("status", "volumesAttached").items()) {
       const [, driver] = /^kubernetes\.io\/csi\/([^^]+)\^/.exec(volume.get("name").text()) ?? [];
@@ -76,9 +120,13 @@ export class Volumes {
   addVolume(volume: Field): void {
     const inTree = IN_TREE.find(([source]) => !volume.get("spec", source).isMissing);
     const modes = readTexts(volume.get("spec", "accessModes"));
+    const driver = inTree?.[1] ?? volume.get("spec", "csi", "driver").text();
+    const storageClass = volume.get("spec", "storageClassName").text();
+    if (storageClass !== "" && !this.#drivers.has(storageClass))
+      this.#drivers.set(storageClass, driver);
     this.#volumes.set(volume.get("metadata", "name").text(), {
       nodes: [...affinityOf(volume), ...zonesOf(volume)],
-      driver: inTree?.[1] ?? volume.get("spec", "csi", "driver").text(),
+      driver,
       isInTree: inTree !== undefined,
       isOnce: modes.length > 0 && !modes.some((mode) => mode.endsWith("Many")),
     });

@@ -1,11 +1,25 @@
+import { isDeepStrictEqual } from "node:util";
 import type { Labels } from "../../../../../core/kubernetes/index.js";
 import type { Field } from "../../../field.js";
 import { isResized, type PodJson } from "../replacement.js";
 import type { Replacement } from "../templates.js";
 import { nameOf, namespaceIn, readInteger } from "../values.js";
-import { type Limit, limitDoubts, readLimits, withDefaults } from "./limit-ranges.js";
+import { type Limit, limitBreaches, readLimits, withDefaults } from "./limit-ranges.js";
 import { type Control, type Standard, standardOf, violationsOf } from "./pod-security.js";
-import { chargeOf, type Exchange, type Quota, quotaDoubts, readQuota } from "./quotas.js";
+import {
+  type Allowance,
+  allowancesOf,
+  chargeOf,
+  chargeOfClaims,
+  type Exchange,
+  excessesOf,
+  type Kept,
+  type NewClaim,
+  type Objection,
+  type Quota,
+  readQuota,
+  unmetDemands,
+} from "./quotas.js";
 
 interface Priority {
   readonly value: number;
@@ -76,8 +90,13 @@ export class Admission {
     return this.#priorities.get(name);
   }
 
-  /** Reviews the replacements of all pods of a namespace at once, because they share its quotas. */
-  review(namespace: string, labels: Labels, candidates: readonly Candidate[]): Review[] {
+  /** Reviews the replacements of all pods of a namespace at once, because they share its quotas. `kept` has numbers of candidates. */
+  review(
+    namespace: string,
+    labels: Labels,
+    candidates: readonly Candidate[],
+    kept: readonly Kept<number>[] = [],
+  ): Review[] {
     const standard = standardOf(labels, this.#minor ?? Number.POSITIVE_INFINITY);
     const limits = [...(this.#limits.get(namespace)?.values() ?? [])].flat();
     const quotas = [...(this.#quotas.get(namespace)?.values() ?? [])];
@@ -90,24 +109,87 @@ export class Admission {
       return { candidate, admitted, exchange };
     });
     const exchanges = completed.flatMap(({ exchange }) => exchange ?? []);
-    const ofQuotas = quotas.map((quota) => quotaDoubts(quota, exchanges));
+    const staying = kept.map(({ among, count }) => ({
+      count,
+      among: among.flatMap((i) => exchanges[i] ?? []),
+    }));
+    const excesses = quotas.map((quota) => excessesOf(quota, exchanges, staying));
     return completed.map(({ admitted, candidate, exchange }): Review => {
-      const security = standard === null ? { doubts: [] } : podSecurity(candidate, standard);
+      const { replacement } = candidate;
+      const security = standard === null ? null : podSecurity(candidate, standard);
+      const breaches = [
+        ...limitBreaches(admitted, limits),
+        ...quotas.flatMap((quota) => (exchange ? unmetDemands(quota, exchange.after) : [])),
+      ];
+      const ofSize: Objection[] = [
+        ...breaches.map((text) => ({ text, isSure: true })),
+        ...excesses.flatMap((each) => (exchange && each.get(exchange)) ?? []),
+      ];
+      const objections: Objection[] = [
+        ...this.#missingClass(admitted).map((text) => ({
+          text,
+          isSure: replacement.submitted !== null,
+        })),
+        ...ofSize.map(({ isSure, text }) => ({
+          text,
+          isSure: isSure && isSizeKnown(candidate, admitted, limits),
+        })),
+      ];
+      const refusal = security?.refusal ?? objections.find(({ isSure }) => isSure)?.text;
       const doubts = new Set([
-        ...candidate.replacement.doubts,
-        ...security.doubts,
-        ...this.#priorityDoubts(admitted),
-        ...limitDoubts(admitted, limits),
-        ...ofQuotas.flatMap((each) => (exchange && each.get(exchange)) ?? []),
+        ...replacement.doubts,
+        ...(security?.doubts ?? []),
+        ...objections.flatMap(({ isSure, text }) => (isSure ? [] : `its replacement ${text}`)),
       ]);
-      return { ...candidate.replacement, ...security, admitted, doubts: [...doubts] };
+      return {
+        ...replacement,
+        admitted,
+        doubts: [...doubts],
+        ...(refusal !== undefined && { refusal }),
+      };
     });
   }
 
-  #priorityDoubts({ spec: { priorityClassName: name } }: PodJson): string[] {
-    if (!this.#hasAllPriorities || !name || this.#priorities.has(String(name))) return [];
-    return [`its replacement needs the priority class ${name}, which isn't in the inventory`];
+  /** Reviews a pod that replaces none. Without an allowance, the API creates any number of them. */
+  reviewNew(
+    namespace: string,
+    labels: Labels,
+    pod: PodJson,
+    claims: readonly NewClaim[],
+    present: readonly PodJson[],
+  ): { readonly review: Review; readonly allowance: Allowance | undefined } {
+    const replacement = { submitted: pod, admitted: pod, isCurrent: true, doubts: [] };
+    const reviewed = this.review(namespace, labels, [{ count: 0, pod, replacement }])[0] as Review;
+    // Its only possible doubts are about quotas, which are counted here.
+    const review = { ...reviewed, doubts: [] };
+    const { admitted, refusal } = review;
+    if (refusal !== undefined) return { review, allowance: { pods: 0, refusal } };
+    const charges = present.map(chargeOf);
+    const allowances = [...(this.#quotas.get(namespace)?.values() ?? [])].flatMap((quota) => [
+      ...allowancesOf(quota, chargeOf(admitted), charges),
+      ...allowancesOf(quota, chargeOfClaims(claims), []),
+    ]);
+    return { review, allowance: allowances.sort((a, b) => a.pods - b.pods)[0] };
   }
+
+  #missingClass({ spec: { priorityClassName: name } }: PodJson): string[] {
+    if (!this.#hasAllPriorities || !name || this.#priorities.has(String(name))) return [];
+    return [`needs the priority class ${name}, which doesn't exist`];
+  }
+}
+
+/** Whether the requests and limits of a replacement follow from the input, without a guess at its template or at a webhook. */
+function isSizeKnown(
+  { pod, replacement }: Candidate,
+  admitted: PodJson,
+  limits: readonly Limit[],
+): boolean {
+  const { isCurrent, submitted } = replacement;
+  if (submitted === null || isResized(pod)) return false;
+  return (
+    isCurrent ||
+    isDeepStrictEqual(chargeOf(admitted), chargeOf(withDefaults(submitted, submitted, limits)))
+  );
 }
 
 function put<Value>(map: Map<string, Map<string, Value>>, object: Field, value: Value): void {

@@ -76,15 +76,15 @@ export function withDefaults(pod: PodJson, source: PodJson, all: readonly Limit[
   return { ...pod, spec: { ...pod.spec, containers, initContainers } };
 }
 
-/** Why limit ranges refuse a pod that has its defaults, in clauses. */
-export function limitDoubts(pod: PodJson, all: readonly Limit[]): string[] {
+/** Why limit ranges refuse a pod that has its defaults, as predicates. */
+export function limitBreaches(pod: PodJson, all: readonly Limit[]): string[] {
   return all.flatMap((limit) => {
     const subjects: Resources[] = [];
     if (limit.type === "Container") subjects.push(...containersOf(pod).map(resourcesOf));
     if (limit.type === "Pod") subjects.push(totalsOf({ ...pod.spec, overhead: undefined }));
     return subjects
       .flatMap((each) => breachesOf(each, limit))
-      .map((breach) => `its replacement breaks the ${breach} in the limit range ${limit.range}`);
+      .map((breach) => `breaks the ${breach} in the limit range ${limit.range}`);
   });
 }
 

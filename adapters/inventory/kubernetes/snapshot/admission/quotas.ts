@@ -1,3 +1,4 @@
+import type { Manifest } from "../../../../../core/capacity/index.js";
 import { type Labels, type Selector, selects } from "../../../../../core/kubernetes/index.js";
 import type { Field } from "../../../field.js";
 import { readQuantity } from "../../../quantity.js";
@@ -110,29 +111,99 @@ export interface Exchange {
   readonly after: Charge;
 }
 
+/** A predicate of a pod, such as "exceeds pods of the quota team". */
+export interface Objection {
+  readonly text: string;
+  readonly isSure: boolean;
+}
+
+/** A budget keeps so many of these pods running through any drain. */
+export interface Kept<Pods> {
+  readonly count: number;
+  readonly among: readonly Pods[];
+}
+
+const costOf = (quota: Quota, name: string, { amounts, scopes }: Charge): number =>
+  selects(quota.scopes, scopes) ? (amounts.get(name) ?? 0) : 0;
+
+/** Why a quota refuses such a pod however little is used, as predicates. */
+export const unmetDemands = (quota: Quota, { scopes, unset }: Charge): string[] =>
+  unset
+    .filter((name) => quota.hard.has(name) && selects(quota.scopes, scopes))
+    .map((name) => `sets no ${name}, which the quota ${quota.name} demands`);
+
 /**
- * Why a quota may refuse the replacements of each of the exchanges, which are all that its namespace has.
+ * The replacements that exceed a quota, among the exchanges, which are all that its namespace has.
  *
  * A quota that is only full refuses a replacement until the old pod is gone, and the controller retries. So what counts is the use
- * after the exchange, at worst with every other pod replaced that grows.
+ * after the exchange: at worst with every other pod replaced that grows, and at best with every pod gone that no budget keeps.
  */
-export function quotaDoubts(quota: Quota, exchanges: readonly Exchange[]): Map<Exchange, string> {
-  const doubts = new Map<Exchange, string>();
-  const covers = ({ scopes }: Charge): boolean => selects(quota.scopes, scopes);
+export function excessesOf(
+  quota: Quota,
+  exchanges: readonly Exchange[],
+  kept: readonly Kept<Exchange>[],
+): Map<Exchange, Objection> {
+  const excesses = new Map<Exchange, Objection>();
   for (const [name, hard] of quota.hard) {
-    const cost = (charge: Charge): number => (covers(charge) ? (charge.amounts.get(name) ?? 0) : 0);
+    const cost = (charge: Charge): number => costOf(quota, name, charge);
     const change = ({ after, before }: Exchange): number => cost(after) - cost(before);
     const sum = (of: (each: Exchange) => number): number =>
       exchanges.reduce((total, each) => total + each.count * of(each), 0);
-    const used = quota.used.get(name) ?? sum(({ before }) => cost(before));
+    const listed = sum(({ before }) => cost(before));
+    const used = quota.used.get(name) ?? listed;
     const peak = used + sum((each) => Math.max(0, change(each)));
+    let least = Math.max(0, used - listed);
+    for (const { among, count } of kept) {
+      least +=
+        count * Math.min(...among.flatMap(({ after, before }) => [cost(before), cost(after)]));
+    }
     for (const each of exchanges) {
-      if (covers(each.after) && each.after.unset.includes(name)) {
-        doubts.set(each, `its replacement sets no ${name}, which the quota ${quota.name} demands`);
-      } else if (cost(each.after) > 0 && peak + Math.min(0, change(each)) > hard) {
-        doubts.set(each, `its replacement may exceed ${name} of the quota ${quota.name}`);
-      }
+      const mayExceed = cost(each.after) > 0 && peak + Math.min(0, change(each)) > hard;
+      if (!mayExceed || excesses.get(each)?.isSure) continue;
+      const isSure = least + cost(each.after) > hard;
+      const text = `${isSure ? "exceeds" : "may exceed"} ${name} of the quota ${quota.name}`;
+      excesses.set(each, { text, isSure });
     }
   }
-  return doubts;
+  return excesses;
+}
+
+/** How many more such pods each amount of a quota allows. @param present - counts if the quota has no status */
+export function allowancesOf(
+  quota: Quota,
+  charge: Charge,
+  present: readonly Charge[],
+): Allowance[] {
+  return [...quota.hard].flatMap(([name, hard]) => {
+    const cost = costOf(quota, name, charge);
+    if (cost === 0) return [];
+    const used =
+      quota.used.get(name) ?? present.reduce((sum, each) => sum + costOf(quota, name, each), 0);
+    const pods = Math.max(0, Math.floor((hard - used) / cost));
+    return { pods, refusal: `exceeds ${name} of the quota ${quota.name}` };
+  });
+}
+
+export type Allowance = NonNullable<Manifest["admitted"]>;
+
+/** A claim that is made for each new pod. */
+export interface NewClaim {
+  /** "" if it isn't known. */
+  readonly storageClass: string;
+  readonly sizeBytes: number;
+}
+
+export function chargeOfClaims(claims: readonly NewClaim[]): Charge {
+  const amounts = new Map<string, number>();
+  const add = (name: string, amount: number): void => {
+    amounts.set(name, (amounts.get(name) ?? 0) + amount);
+  };
+  for (const { sizeBytes, storageClass } of claims) {
+    add("count/persistentvolumeclaims", 1);
+    for (const prefix of ["", `${storageClass}.storageclass.storage.k8s.io/`]) {
+      add(`${prefix}persistentvolumeclaims`, 1);
+      add(`${prefix}requests.storage`, sizeBytes);
+    }
+  }
+  return { scopes: {}, amounts, unset: [] };
 }

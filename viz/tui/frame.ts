@@ -5,6 +5,7 @@ import type { Matches } from "./filter.js";
 import { Findings } from "./findings.js";
 import { bannerLines } from "./panels/banner.js";
 import { eventLines } from "./panels/events.js";
+import { fileLines } from "./panels/file.js";
 import { footLine, helpLines } from "./panels/foot.js";
 import { headerLines } from "./panels/header.js";
 import type { Scene } from "./panels/scene.js";
@@ -31,13 +32,19 @@ export function frame(
 ): Line[] {
   if (columns < COLUMNS_MIN || rows < ROWS_MIN) return tooSmall(columns, rows);
   const scene = sceneOf(timeline, ui, matches);
+  if (ui.pager !== null) {
+    const lines = ui.help
+      ? helpLines(ui, columns, rows - 1)
+      : fileLines(ui.pager, columns, rows - 1);
+    return [...padded(lines, columns, rows - 1), footLine(scene, columns)];
+  }
   const isWhy = ui.about === "why" && !ui.help;
   const top = headerLines(scene, columns);
   // The story begins with the sentence.
   if (!isWhy) top.push(...bannerLines(scene, columns, rows < 22 ? 1 : 4));
   const middle = rows - top.length - FOOT_ROWS;
   const body = ui.help
-    ? helpLines(columns, middle, ui.helpScroll)
+    ? helpLines(ui, columns, middle)
     : columns >= WIDE_FROM
       ? wideBody(scene, columns, middle)
       : narrowBody(scene, columns, middle);

@@ -1,3 +1,4 @@
+import type { PagerAction } from "./pager.js";
 import type { Action } from "./state.js";
 import type { UiState } from "./ui-state.js";
 
@@ -61,8 +62,52 @@ const PLAIN: Readonly<Record<string, Action>> = {
   q: { kind: "quit" },
 };
 
+const inPager = (action: PagerAction): Action => ({ kind: "pager", action });
+
+const PLAIN_IN_FILE: Readonly<Record<string, Action>> = {
+  "/": { kind: "prompt", of: "search" },
+  g: { kind: "prompt", of: "line" },
+  n: inPager({ kind: "hit", direction: 1 }),
+  N: inPager({ kind: "hit", direction: -1 }),
+  f: inPager({ kind: "hit-file", direction: 1 }),
+  F: inPager({ kind: "hit-file", direction: -1 }),
+  "?": { kind: "toggle-help" },
+  q: { kind: "cancel" },
+};
+
+const SPECIAL_IN_FILE: readonly (readonly [keyof KeyPress, Action])[] = [
+  ["upArrow", inPager({ kind: "scroll", by: -1 })],
+  ["downArrow", inPager({ kind: "scroll", by: 1 })],
+  ["pageUp", inPager({ kind: "scroll", by: -15 })],
+  ["pageDown", inPager({ kind: "scroll", by: 15 })],
+  ["home", inPager({ kind: "scroll", by: -Infinity })],
+  ["end", inPager({ kind: "scroll", by: Infinity })],
+  ["leftArrow", inPager({ kind: "pan", by: -40 })],
+  ["rightArrow", inPager({ kind: "pan", by: 40 })],
+  ["return", inPager({ kind: "to-record" })],
+  ["escape", { kind: "cancel" }],
+];
+
+const FILE_HELP: typeof KEY_HELP = [
+  ["/", "search all lines of all files for a text or a regex"],
+  ["n N", "next, previous match"],
+  ["f F", "next, previous file with a match"],
+  ["↑ ↓, PgUp PgDn", "select a line"],
+  ["← →", "scroll sideways"],
+  ["g, home, end", "go to a line by its number; the first; the last"],
+  ["enter", "back, to the event nearest to this line"],
+  ["esc q", "back"],
+];
+
+/** Describes the keys that work now. */
+export function keyHelp({ pager, filesProblem }: UiState): typeof KEY_HELP {
+  if (pager !== null) return FILE_HELP;
+  if (filesProblem !== null) return KEY_HELP;
+  return [["enter", "open the file at this event's line; / there searches all files"], ...KEY_HELP];
+}
+
 /** Descriptions of the keys for the help screen. */
-export const KEY_HELP: readonly (readonly [keys: string, meaning: string])[] = [
+const KEY_HELP: readonly (readonly [keys: string, meaning: string])[] = [
   ["w", "why it broke; ↑ ↓ go through the moments that led to it"],
   ["p P", "next, previous problem; the worst is the first"],
   ["1 2 3 4", "show hosts and what runs on them, raft, network, updates"],
@@ -102,10 +147,17 @@ export function pressesOf(input: string, key: KeyPress): readonly (readonly [str
 export function actionOf(input: string, key: KeyPress, ui: UiState): Action | null {
   if (key.ctrl === true && input === "c") return { kind: "quit" };
   if (ui.prompt !== null) return promptAction(input, key);
+  if (ui.pager !== null) return fileAction(input, key);
+  if (key.return === true) return { kind: "open-file" };
   const special = specialAction(key);
   if (special !== null) return special;
   if (key.ctrl === true) return null;
   return PLAIN[input] ?? null;
+}
+
+function fileAction(input: string, key: KeyPress): Action | null {
+  if (key.ctrl === true) return null;
+  return SPECIAL_IN_FILE.find(([name]) => key[name] === true)?.[1] ?? PLAIN_IN_FILE[input] ?? null;
 }
 
 function specialAction(key: KeyPress): Action | null {

@@ -1,9 +1,11 @@
 import type { LogHeader, LogRecord } from "../../core/kernel/index.js";
 import { formatReport, reportOf } from "../report/index.js";
 import { clockOf, Timeline } from "../timeline/index.js";
+import type { LogFiles } from "./log-files.js";
 import { followLog, type LogTail } from "./log-tail.js";
 import { keepNotes, type NoteBook } from "./note-book.js";
 import type { Player } from "./player.js";
+import { serveFiles } from "./serve-files.js";
 import { showLines } from "./show-lines.js";
 import { initialUi } from "./state.js";
 
@@ -55,10 +57,21 @@ export interface ReplayResult {
  *
  * @throws errors of drawing, after the terminal was restored
  */
-export async function openReplay(
+export function openReplay(log: ReplayLog, options: ReplayOptions = {}): Promise<ReplayResult> {
+  return openReplayWithFiles(log, options);
+}
+
+interface OptionsWithFiles extends ReplayOptions {
+  /** The files that the log was imported from, or why they cannot be opened. */
+  readonly files?: LogFiles | string;
+}
+
+/** As `openReplay`, and Enter opens the original files. */
+export async function openReplayWithFiles(
   log: ReplayLog,
-  options: ReplayOptions = {},
+  options: OptionsWithFiles,
 ): Promise<ReplayResult> {
+  const { files } = options;
   const timeline = "timeline" in log ? log.timeline : Timeline.of(log.header, log.records);
   const stdin = options.stdin ?? process.stdin;
   const stdout = options.stdout ?? process.stdout;
@@ -82,6 +95,7 @@ export async function openReplay(
     timeline,
     {
       ...initialUi(bookmarks, options.notes?.read()),
+      ...(files !== undefined && { filesProblem: typeof files === "string" ? files : null }),
       message: options.notice ?? "",
     },
     {
@@ -103,8 +117,8 @@ async function loadScreen(): Promise<typeof showLines> {
   return (await import("./show-screen.js")).showScreen;
 }
 
-/** Selects the first record, and starts following the log and keeping notes. Returns a function that stops both. */
-function begin(player: Player, { start, tail, notes }: ReplayOptions): () => void {
+/** Selects the first record, and starts following the log, keeping notes and reading files. Returns a function that stops these. */
+function begin(player: Player, { start, tail, notes, files }: OptionsWithFiles): () => void {
   player.dispatch({ kind: "worst-problem", stay: start !== undefined || tail !== undefined });
   if (tail !== undefined) player.dispatch({ kind: "grown", isOver: tail.isOver });
   if (start !== undefined) player.dispatch({ kind: "go", to: start });
@@ -113,6 +127,7 @@ function begin(player: Player, { start, tail, notes }: ReplayOptions): () => voi
   const stops = [
     tail === undefined ? null : followLog(player.timeline, player, tail),
     notes === undefined ? null : keepNotes(player, notes),
+    typeof files === "object" ? serveFiles(player, files) : null,
   ];
   return () => {
     for (const stop of stops) stop?.();

@@ -4,7 +4,7 @@ import { eventSentence, type Timeline } from "../timeline/index.js";
 import { textOfLine } from "./cells.js";
 import type { Matches } from "./filter.js";
 import { sceneOf } from "./frame.js";
-import { KEY_HELP } from "./keys.js";
+import { keyHelp } from "./keys.js";
 import { clusterState, nameAndSeed, quorumState } from "./panels/header.js";
 import { hostDetails } from "./panels/host-details.js";
 import type { Scene } from "./panels/scene.js";
@@ -43,9 +43,12 @@ export function spoken(
   const scene = sceneOf(timeline, after, matches);
   const lines: string[] = [];
   if (after.help && !before.help) {
-    lines.push(...KEY_HELP.map(([keys, meaning]) => `${keys}: ${meaning}`));
+    lines.push(...keyHelp(after).map(([keys, meaning]) => `${keys}: ${meaning}`));
   }
   if (after.prompt !== null && before.prompt === null) lines.push(PROMPTS[after.prompt.kind]);
+  const line = fileText(after);
+  if (line !== "" && line !== fileText(before)) lines.push(line);
+  if (after.pager === null && before.pager !== null) lines.push("events");
   if (after.problem !== before.problem) lines.push(...problemText(scene));
   if (after.about !== before.about) {
     lines.push(
@@ -80,7 +83,15 @@ const PROMPTS = {
   filter: "Filter, then enter:",
   goto: "Go to a time, #number or percentage, then enter:",
   note: "Note, then enter:",
+  search: "Search all files, then enter:",
+  line: "Line number, then enter:",
 } as const;
+
+/** The selected line of the open file; "" until it is read. */
+function fileText({ pager }: UiState): string {
+  const line = pager?.excerpt?.lines[pager.line - pager.excerpt.first];
+  return pager && line ? printable(`${pager.file}:${pager.line} ${line.row}`) : "";
+}
 
 function problemText({ ui, findings }: Scene): string[] {
   const { problems } = findings;

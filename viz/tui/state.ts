@@ -2,7 +2,7 @@ import type { Micros } from "../../core/kernel/index.js";
 import { unreachable } from "../../core/kernel/index.js";
 import type { Timeline } from "../timeline/index.js";
 import { ServiceHistory, subjectsOf } from "../timeline/index.js";
-import { type Matches, parseFilter, quoted } from "./filter.js";
+import { type Matches, quoted } from "./filter.js";
 import { noteAt, toggleBookmark, toggleChanges, writeNote } from "./marks.js";
 import {
   goTo,
@@ -18,10 +18,18 @@ import {
   toLandmark,
   wordFor,
 } from "./moves.js";
+import {
+  filterOrSearch,
+  goToLine,
+  openFile,
+  type PagerAction,
+  reducePager,
+  searchFor,
+} from "./pager.js";
 import { workRows } from "./panels/work.js";
 import { changeSpeed, tick, togglePlay } from "./playback.js";
 import { chooseWorst, moveStep, nextProblem, renewProblem, toggleWhy } from "./story-steps.js";
-import type { Note, Panel, UiState, View } from "./ui-state.js";
+import type { Note, Panel, PromptKind, UiState, View } from "./ui-state.js";
 
 export { SPEED_MAX, SPEED_MIN } from "./playback.js";
 export { initialUi, type UiState } from "./ui-state.js";
@@ -47,9 +55,11 @@ export type Action =
   | { readonly kind: "view"; readonly view: View }
   | { readonly kind: "panel"; readonly by: number }
   | { readonly kind: "filter-host" | "filter-kind" | "clear-filter" }
-  | { readonly kind: "prompt"; readonly of: "filter" | "goto" | "note" }
+  | { readonly kind: "prompt"; readonly of: PromptKind }
   | { readonly kind: "type"; readonly text: string }
   | { readonly kind: "erase" | "submit" }
+  | { readonly kind: "open-file" }
+  | { readonly kind: "pager"; readonly action: PagerAction }
   | { readonly kind: "go"; readonly to: string }
   /** The notes are those of the file now, or could not be saved. */
   | { readonly kind: "notes"; readonly notes: readonly Note[]; readonly problem: string }
@@ -131,6 +141,10 @@ export function reduceUi(
       };
     case "submit":
       return submit(ui, timeline);
+    case "open-file":
+      return openFile(ui, timeline);
+    case "pager":
+      return reducePager(ui, action.action, timeline);
     case "go":
       return goTo(ui, timeline, action.to);
     case "notes":
@@ -160,10 +174,11 @@ function grow(ui: UiState, timeline: Timeline, isOver: boolean): UiState {
   return { ...moved, grows: true, live };
 }
 
-/** Closes what is open: the input, else the help, else what replaces the details. */
+/** Closes what is open: the input, else the help, else the file, else what replaces the details. */
 function cancel(ui: UiState): UiState {
   if (ui.prompt !== null) return { ...ui, prompt: null, message: "" };
   if (ui.help) return { ...ui, help: false, message: "" };
+  if (ui.pager !== null) return { ...ui, pager: null, message: "" };
   const panel = ui.about === "record" ? ui.panel : "events";
   return { ...ui, about: "record", panel, message: "" };
 }
@@ -201,7 +216,7 @@ function toggleTerm(ui: UiState, term: string): UiState {
   return { ...ui, filter: next.join(" "), message: "" };
 }
 
-function openPrompt(ui: UiState, timeline: Timeline, of: "filter" | "goto" | "note"): UiState {
+function openPrompt(ui: UiState, timeline: Timeline, of: PromptKind): UiState {
   if (of === "note" && ui.cursor < 0) return { ...ui, message: "no event is selected" };
   const text = of === "filter" ? ui.filter : of === "note" ? noteAt(ui, timeline) : "";
   return { ...ui, prompt: { kind: of, text }, playing: false, live: false, message: "" };
@@ -216,11 +231,12 @@ function submit(ui: UiState, timeline: Timeline): UiState {
       return goTo(closed, timeline, text);
     case "note":
       return writeNote(closed, timeline, text);
-    case "filter": {
-      const parsed = parseFilter(text);
-      if (!parsed.ok) return { ...ui, message: parsed.error };
-      return { ...closed, filter: text, message: "" };
-    }
+    case "filter":
+      return filterOrSearch(ui, timeline, text);
+    case "search":
+      return searchFor(closed, text);
+    case "line":
+      return goToLine(closed, text);
     default:
       return unreachable(ui.prompt.kind);
   }

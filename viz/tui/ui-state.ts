@@ -1,5 +1,6 @@
 import type { Micros } from "../../core/kernel/index.js";
 import type { Problem } from "../incident/index.js";
+import type { Excerpt, FilePlace, Hits } from "./log-files.js";
 
 export type Panel = "hosts" | "units" | "events" | "details";
 
@@ -15,6 +16,23 @@ export interface Note {
   readonly seq: number;
   readonly text: string;
 }
+
+/** An open file of real logs, and its selected line. */
+export interface Pager extends FilePlace {
+  /** How many characters are hidden on the left. */
+  readonly column: number;
+  /** What was last read of this file. */
+  readonly excerpt: Excerpt | null;
+  /** `hits` is null while the search runs. */
+  readonly search: {
+    readonly text: string;
+    readonly pattern: RegExp;
+    readonly hits: Hits | null;
+  } | null;
+}
+
+/** What the user can be asked to type. */
+export type PromptKind = "filter" | "goto" | "note" | "search" | "line";
 
 /** The state of the screen: what the user selected. */
 export interface UiState {
@@ -44,7 +62,11 @@ export interface UiState {
   readonly step: number;
   readonly filter: string;
   /** The line that is being typed; null if none. */
-  readonly prompt: { readonly kind: "filter" | "goto" | "note"; readonly text: string } | null;
+  readonly prompt: { readonly kind: PromptKind; readonly text: string } | null;
+  /** The file that replaces the panels; null if none is open. */
+  readonly pager: Pager | null;
+  /** Why no file can be opened; null if they can. */
+  readonly filesProblem: string | null;
   readonly help: boolean;
   readonly helpScroll: number;
   /** Sorted record indexes. */
@@ -76,6 +98,8 @@ export function initialUi(bookmarks: readonly number[] = [], notes: readonly Not
     step: 0,
     filter: "",
     prompt: null,
+    pager: null,
+    filesProblem: "an imported log has only the events; replay the original files for all lines",
     help: false,
     helpScroll: 0,
     bookmarks,

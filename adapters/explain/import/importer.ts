@@ -18,7 +18,7 @@ import {
   settleTimes,
   withoutDuplicates,
 } from "./settle.js";
-import type { FileSink, Name } from "./sources/index.js";
+import { type FileSink, type Name, uniqueName } from "./sources/index.js";
 
 export interface ImportOptions extends TimeOptions {
   /** Tables that are tried before the built-in ones. */
@@ -48,9 +48,7 @@ export class Importer implements FileSink<FileReader> {
   }
 
   open(name: Name): FileReader {
-    // An archive can have a name twice.
-    const file = this.#names.has(name.file) ? `${name.file} (${this.#names.size})` : name.file;
-    this.#names.add(file);
+    const file = uniqueName(this.#names, name.file);
     return new FileReader({ ...name, file }, this.#options, this.#matchers, (finding, guess) =>
       this.#store.add(finding, guess),
     );

@@ -1,6 +1,6 @@
 /** Reads the logs of real hosts, such as journals and the logs of etcd, into facts of the simulator's kinds. */
 
-export { offsetOfZone } from "./containers/index.js";
+export { journalEntry, offsetOfZone } from "./containers/index.js";
 export type { Entry } from "./entry.js";
 export { importLogs } from "./import.js";
 export { type ImportOptions, importTexts } from "./importer.js";
@@ -8,4 +8,5 @@ export { readTables } from "./message-tables.js";
 export type { Context, Finding, Findings, Message, Pass, Program, Said } from "./program.js";
 export type { Imported, ImportedFile, ImportOrigin, Skipped } from "./records.js";
 export { redacted } from "./redact.js";
-export { packingOf, sourcesAt, TooLarge, Unpacker } from "./sources/index.js";
+export { withoutSecrets } from "./secrets.js";
+export { packingOf, scanLines, sourcesAt, TooLarge, Unpacker } from "./sources/index.js";

@@ -1,12 +1,18 @@
 import { openSync } from "node:fs";
 import { ReadStream } from "node:tty";
 import { Command } from "commander";
-import { logTail } from "../../../adapters/explain/replay/index.js";
-import { openReplay, parseAddress } from "../../../viz/tui/index.js";
+import { logFiles, logTail } from "../../../adapters/explain/replay/index.js";
+import {
+  type LogFiles,
+  openReplay,
+  openReplayWithFiles,
+  parseAddress,
+} from "../../../viz/tui/index.js";
 import { checkLog, openLogFile } from "../../input/open-log.js";
 import { openNotes } from "../../input/open-notes.js";
 import { openServiceLog } from "../../input/open-service.js";
 import { openTimeline } from "../../input/open-timeline.js";
+import { statusOf } from "../../output/index.js";
 import { commandLine } from "../../terminal/invocation.js";
 import {
   openRealLogs,
@@ -39,7 +45,8 @@ Keys:
   space     play or pause
   ← →       previous or next record; [ and ] on the selected host only
   g         go to a time or a record
-  /         filter the records
+  enter     real logs: open the file at the record's line
+  /         filter the records; in a file, or if no record matches, search all lines
   a         write a note, kept in LOG.notes.json
   ?         all keys
   q         quit
@@ -93,10 +100,11 @@ async function replay(
     if (flags.follow === true)
       command.error("error: option '-f, --follow' applies only to logs that Orrery writes");
     const stdin = paths.includes("-") ? keyboard() : null;
-    await openReplay(real, {
+    await openReplayWithFiles(real, {
       ...shown,
       ...pathToShow(paths, flags),
       notes: openNotes(paths, real),
+      files: filesAt(paths, flags),
       ...(stdin === null ? {} : { stdin }),
     });
     stdin?.destroy();
@@ -121,6 +129,14 @@ async function replay(
   );
   const end = tail?.status ?? status;
   if (hasScreen && (tail === null || end?.kind === "damaged")) checkLog(path, end);
+}
+
+/** The files of real logs, or why they cannot be opened. */
+function filesAt(paths: readonly string[], { redact }: RealLogFlags): LogFiles | string {
+  if (redact === true) return "the files are not redacted; open the logs without --redact";
+  if (paths.some((path) => path === "-" || statusOf(path)?.isFIFO() === true))
+    return "a pipe cannot be read again; save the logs to a file first";
+  return logFiles(paths, Date.now());
 }
 
 /** The terminal, for keys when the logs came through standard input; null if there is none. */

@@ -1,4 +1,4 @@
-import { fieldsOf, printable } from "../../../core/view/index.js";
+import { fieldsOf, printable, textOf } from "../../../core/view/index.js";
 import { sourceOf } from "../../incident/index.js";
 import { eventSentence, type Timeline } from "../../timeline/index.js";
 import { type Line, lineOf, restyle, type Style, span } from "../cells.js";
@@ -49,8 +49,14 @@ function eventText(timeline: Timeline, index: number): string {
   const sourceAt = (at: number) => (at < 0 ? null : sourceOf({ data: fieldsOf(store.data(at)) }));
   const [source, host] = [sourceAt(index), store.host(index)];
   const before = source && sourceAt(index - 1);
+  if (!source?.text) return eventSentence(timeline, index);
+  // The sentence of a complaint says less than its line.
+  if (store.kind(index) === "log.complaint") {
+    const program = textOf(fieldsOf(store.data(index)), "program");
+    return printable(`${host} │ ${program && `${program}: `}${source.text}`.trimStart());
+  }
   // One line may lead to several facts.
-  if (!source?.text || host === "" || (before?.line === source.line && before.file === source.file))
+  if (host === "" || (before?.line === source.line && before.file === source.file))
     return eventSentence(timeline, index);
   return printable(`${host} │ ${source.text}`);
 }

@@ -1,9 +1,16 @@
 import { printable } from "../../../core/view/index.js";
 import { type Line, lineOf, type Span, span, widthOf, wrapText } from "../cells.js";
-import { KEY_HELP } from "../keys.js";
+import { keyHelp } from "../keys.js";
+import type { UiState } from "../ui-state.js";
 import type { Scene } from "./scene.js";
 
-const PROMPTS = { filter: " filter /", goto: " go to ", note: " note: " } as const;
+const PROMPTS = {
+  filter: " filter /",
+  goto: " go to ",
+  note: " note: ",
+  search: " search all files /",
+  line: " go to line ",
+} as const;
 
 /** The last line: the input, else the message, else the most important keys. */
 export function footLine(scene: Scene, width: number): Line {
@@ -20,7 +27,7 @@ export function footLine(scene: Scene, width: number): Line {
   if (message !== "") return lineOf([span(` ${printable(message)}`, "warn")], width);
   const spans: Span[] = [];
   let used = 0;
-  for (const [key, meaning] of KEYS) {
+  for (const [key, meaning] of keysOf(scene.ui)) {
     const cells = widthOf(key) + widthOf(meaning) + 3;
     if (used + cells > width) continue;
     used += cells;
@@ -28,6 +35,21 @@ export function footLine(scene: Scene, width: number): Line {
   }
   return lineOf(spans, width);
 }
+
+function keysOf({ pager, filesProblem }: UiState): typeof KEYS {
+  if (pager !== null) return FILE_KEYS;
+  return filesProblem === null ? [...KEYS.slice(0, 4), ["enter", "file"], ...KEYS.slice(4)] : KEYS;
+}
+
+const FILE_KEYS: typeof KEYS = [
+  ["?", "help"],
+  ["esc", "back"],
+  ["/", "search all files"],
+  ["n", "next match"],
+  ["enter", "nearest event"],
+  ["g", "goto"],
+  ["←→", "scroll"],
+];
 
 /** Sorted by importance. A narrow screen shows only those that fit. */
 const KEYS: readonly (readonly [string, string])[] = [
@@ -55,9 +77,9 @@ const KEYS: readonly (readonly [string, string])[] = [
   ["i", "idle skip"],
 ];
 
-/** The help screen. `scroll` is the number of lines to skip, as far as there are more than fit. */
-export function helpLines(width: number, height: number, scroll: number): Line[] {
-  const texts = [...KEY_HELP, ...SIGN_HELP];
+/** The help screen. `helpScroll` is the number of lines to skip, as far as there are more than fit. */
+export function helpLines(ui: UiState, width: number, height: number): Line[] {
+  const texts = [...keyHelp(ui), ...(ui.pager === null ? SIGN_HELP : [])];
   const lines = texts.flatMap(([keys, meaning]) =>
     wrapText(meaning, width - 19).map((text, row) =>
       lineOf([span(` ${(row === 0 ? keys : "").padEnd(17)} `, "bold"), span(text)], width),
@@ -65,7 +87,7 @@ export function helpLines(width: number, height: number, scroll: number): Line[]
   );
   if (lines.length <= height) return lines;
   const last = lines.length - height + 1;
-  const first = Math.min(scroll, last);
+  const first = Math.min(ui.helpScroll, last);
   const more = first < last ? `↓ ${last - first} more lines` : "↑ more lines";
   return [...lines.slice(first, first + height - 1), lineOf([span(` ${more}`, "title")], width)];
 }

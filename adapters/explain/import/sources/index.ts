@@ -1,4 +1,6 @@
 /** Finds the files in folders and archives, and splits them into lines. */
+
+export { scanLines, uniqueName } from "./scan.js";
 export {
   type FileSink,
   LIMITS,

@@ -1,0 +1,38 @@
+/** A line of a file, counted from 1. */
+export interface FilePlace {
+  readonly file: string;
+  readonly line: number;
+}
+
+/** A line without its secrets. */
+interface FileLine {
+  readonly text: string;
+  /** For a list: the text, or the time, host, program and message of a journal's JSON. */
+  readonly row: string;
+}
+
+/** Consecutive lines of a file; at least one. */
+export interface Excerpt {
+  readonly file: string;
+  /** The number of the first line. */
+  readonly first: number;
+  readonly lines: readonly FileLine[];
+  readonly reachesEnd: boolean;
+  /** Why the lines may not be those of the records; "" if nothing suggests that. */
+  readonly warning: string;
+}
+
+/** The result of a search. */
+export interface Hits {
+  /** The sorted numbers of the matching lines, for each file that was searched. */
+  readonly byFile: ReadonlyMap<string, readonly number[]>;
+  /** Files that were not searched to their end. */
+  readonly skipped: number;
+}
+
+/** The files of real logs. Both functions reject with a message for the user. */
+export interface LogFiles {
+  /** Reads the lines around a place, or the last ones if it is beyond the end. */
+  read(place: FilePlace, signal: AbortSignal): Promise<Excerpt>;
+  search(pattern: RegExp, signal: AbortSignal): Promise<Hits>;
+}

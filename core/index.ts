@@ -22,7 +22,7 @@
  */
 
 export * as balancer from "./balancer/index.js";
-export * as capacity from "./capacity/index.js";
+export * as capacity from "./capacity-exports.js";
 export * as cloudconfig from "./cloudconfig/index.js";
 export * as cluster from "./cluster-exports.js";
 export * as container from "./container/index.js";

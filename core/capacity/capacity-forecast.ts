@@ -1,6 +1,6 @@
 import { Cluster } from "./cluster.js";
 import { fewestHosts } from "./fewest.js";
-import { fitsOf } from "./fit.js";
+import { askedSpec, fitsOf } from "./fit.js";
 import {
   type CapacityForecast,
   type CapacityQuestion,
@@ -8,8 +8,11 @@ import {
   PACKINGS,
   type Stranded,
 } from "./forecast.js";
+import { sumByPool } from "./groups.js";
 import type { Inventory } from "./inventory.js";
+import { judgeLimit } from "./limits.js";
 import { lossesOf } from "./losses.js";
+import { resized } from "./resize.js";
 import { rollingUpdate } from "./rolling.js";
 import { strandedAmounts } from "./stranded.js";
 
@@ -22,11 +25,23 @@ export function capacityForecast(
   inventory: Inventory,
   question: CapacityQuestion,
 ): CapacityForecast {
-  const { packing, seed } = question;
+  const { inventory: changed, resize } = resized(inventory, question);
+  const forecast = { ...answer(changed, question), ...(resize && { resize }) };
+  const hasWorkloads = inventory.kubernetes !== undefined;
+  const limits = question.limits?.map((limit) => judgeLimit(forecast, limit, hasWorkloads));
+  return { ...forecast, ...(limits && { limits }) };
+}
+
+function answer(inventory: Inventory, question: CapacityQuestion): CapacityForecast {
+  const { limits = [], lose, packing, seed } = question;
+  const spec = lose.length === 0 ? null : askedSpec(inventory, question);
   const { hosts, resources } = inventory;
-  const cluster = new Cluster(inventory, packing, seed);
+  const cluster = new Cluster(inventory, packing, seed, spec === null ? [] : [spec]);
   const { space } = cluster;
   const fits = fitsOf(inventory, space, question);
+  const required = limits.map((limit) => (limit.kind === "fit" ? limit.pods : 0));
+  const wanted = Math.min(fits?.fit.pods ?? 0, Math.max(fits?.fit.replicas ?? 1, ...required));
+  const asked = spec && fits ? { spec, wanted, today: fits.fit } : undefined;
   const stranded = strandedAmounts(space, cluster.kinds);
   const uses = hosts.flatMap((host, i): HostUse[] => {
     if (host.capacity === null) return [];
@@ -53,11 +68,12 @@ export function capacityForecast(
     packing,
     resources,
     hosts: uses,
+    pools: sumByPool(inventory, uses),
     unsized: hosts.filter(({ capacity }) => capacity === null).map(({ name }) => name),
     pods: inventory.pods.length,
     waiting: cluster.kubernetes?.waiting ?? cluster.describe(cluster.waiting),
     fit: fits?.fit ?? null,
-    losses: question.lose.map((domain) => lossesOf(cluster, domain)),
+    losses: lose.map((domain) => lossesOf(cluster, domain, asked)),
     rolling: question.down === null ? null : rollingUpdate(cluster, question.down),
     fewest: fewestHosts(cluster),
     stranded: resources.map(({ name }, i) => strandedOf(uses, name, i)),

@@ -1,5 +1,7 @@
+import type { PodSpec } from "../kubernetes/index.js";
+import { roomIn } from "./fit.js";
 import type { Lack, Outcome, Packing, Unplaced } from "./forecast.js";
-import type { Inventory } from "./inventory.js";
+import type { Amounts, Inventory } from "./inventory.js";
 import { type Kind, Kinds } from "./kinds.js";
 import { KubernetesPlaces } from "./kubernetes.js";
 import { Placer } from "./placer.js";
@@ -29,8 +31,13 @@ export class Cluster {
   readonly #placer: Placer;
   readonly #lacks = new Map<Kind, Lack>();
 
-  /** Pods stay where they are. Those without a host are placed in the order of the inventory. */
-  constructor(inventory: Inventory, packing: Packing, seed: number) {
+  /** Pods stay where they are. Those without a host are placed in the order of the inventory. `asked` are pods that will be counted. */
+  constructor(
+    inventory: Inventory,
+    packing: Packing,
+    seed: number,
+    asked: readonly PodSpec[] = [],
+  ) {
     this.inventory = inventory;
     const kinds = new Kinds();
     this.kinds = inventory.pods.map((pod) => kinds.of(pod));
@@ -51,15 +58,17 @@ export class Cluster {
     this.podsOn = podsOn;
     this.waiting = waiting;
     const { kubernetes } = inventory;
-    this.kubernetes = kubernetes === undefined ? null : new KubernetesPlaces(kubernetes, seed);
+    this.kubernetes =
+      kubernetes === undefined ? null : new KubernetesPlaces(kubernetes, seed, asked);
   }
 
-  /** What becomes of the pods of some hosts, by name. */
-  outcome(hosts: readonly number[]): Outcome {
+  /** What becomes of the pods of some hosts, by name. A packing also says how many more of `size` fit then. */
+  outcome(hosts: readonly number[], size?: Amounts): Outcome {
     if (this.kubernetes !== null) return this.kubernetes.outcome(hosts);
     return this.without(hosts, ({ moved, unplaced }) => ({
       moved,
       unplaced: this.describe(unplaced),
+      ...(size && { fit: { pods: roomIn(this.space, size) } }),
     }));
   }
 

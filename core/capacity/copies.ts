@@ -1,4 +1,4 @@
-import { createGenerator } from "../kernel/index.js";
+import { createGenerator, type Generator } from "../kernel/index.js";
 import {
   Cluster,
   chooseNode,
@@ -11,6 +11,7 @@ import {
   pendingPod,
   type Snapshot,
 } from "../kubernetes/index.js";
+import type { Room } from "./forecast.js";
 
 /** How many copies of a pod the scheduler binds without preemption. Lists have one item for each node. */
 export interface Copies {
@@ -47,12 +48,7 @@ export function countCopies(
   const victims = (preemption?.victims ?? []).map((id) => cluster.pod(id).name);
   const counts = cluster.nodes.map(() => 0);
   const copy = pendingPod("", spec);
-  // Copies share their disks, so their requests don't add up.
-  const hasClaims = spec.disks !== undefined || spec.deletedClaim !== undefined;
-  const isPlain =
-    limit === undefined &&
-    !hasClaims &&
-    spec.ports.length + cluster.rulesOf(spec).watches.length === 0;
+  const isPlain = limit === undefined && needsOnlyRoom(cluster, spec);
   const rooms = cluster.nodes.map((): Record<string, number> | null => null);
   const before = new Filters(cluster, spec);
   for (const node of isPlain ? before.candidates.filter((each) => before.isWelcome(each)) : []) {
@@ -64,15 +60,61 @@ export function countCopies(
     cluster.addPod({ ...copy, node, requests: Object.fromEntries(sum) });
   }
   const most = isPlain ? 0 : Math.min(limit ?? COPIES_MAX, WORK_MAX / counts.length);
-  for (let copies = 0; copies < most; copies++) {
-    const node = chooseNode(cluster, copy, "emptiest", random);
-    if (node === null) break;
-    cluster.addPod({ ...copy, node });
+  for (const node of bindCopies(cluster, spec, most, random)) {
     counts[node] = (counts[node] as number) + 1;
   }
   const filters = new Filters(cluster, spec);
   const misfits = counts.map((_, node) => filters.misfit(node));
   return { counts, misfits, first, victims, rooms: isPlain ? rooms : null };
+}
+
+/** What is counted after each loss. */
+export interface Counting {
+  readonly spec: PodSpec;
+  /** Counting may stop at this number to save time, but not below. */
+  readonly wanted: number;
+  /** So many losses share the bound on the work. */
+  readonly losses: number;
+  readonly isSized: (node: number) => boolean;
+}
+
+/** How many copies fit into a cluster as it is, without new nodes. The caller must undo their placement. */
+export function roomFor(
+  cluster: Cluster,
+  { isSized, losses, spec, wanted }: Counting,
+  random: Generator,
+): Room {
+  if (needsOnlyRoom(cluster, spec)) {
+    const filters = new Filters(cluster, spec);
+    const open = filters.candidates.filter(
+      (node) => isSized(node) && !cluster.node(node).isSpare && filters.isWelcome(node),
+    );
+    const counts = open.map((node) => Math.min(...Object.values(roomOn(cluster, spec, node))));
+    return { pods: counts.reduce((sum, count) => sum + count, 0) };
+  }
+  const share = Math.min(COPIES_MAX, WORK_MAX / cluster.nodes.length) / losses;
+  const most = Math.max(wanted, share);
+  const nodes = bindCopies(cluster, spec, most, random);
+  return { pods: nodes.filter(isSized).length, ...(nodes.length >= most && { isAtLeast: true }) };
+}
+
+function needsOnlyRoom(cluster: Cluster, spec: PodSpec): boolean {
+  // Copies share their disks, so their requests don't add up.
+  const hasClaims = spec.disks !== undefined || spec.deletedClaim !== undefined;
+  return !hasClaims && spec.ports.length + cluster.rulesOf(spec).watches.length === 0;
+}
+
+/** Binds copies one by one, and returns the node of each. */
+function bindCopies(cluster: Cluster, spec: PodSpec, most: number, random: Generator): number[] {
+  const copy = pendingPod("", spec);
+  const nodes: number[] = [];
+  while (nodes.length < most) {
+    const node = chooseNode(cluster, copy, "emptiest", random);
+    if (node === null) break;
+    cluster.addPod({ ...copy, node });
+    nodes.push(node);
+  }
+  return nodes;
 }
 
 function roomOn(cluster: Cluster, { requests }: PodSpec, node: number): Record<string, number> {

@@ -1,4 +1,10 @@
-import { type Misfit, PLAIN_SPEC, type PodSpec, type Snapshot } from "../kubernetes/index.js";
+import {
+  type Misfit,
+  PLAIN_SPEC,
+  type PodSpec,
+  type Quantities,
+  type Snapshot,
+} from "../kubernetes/index.js";
 import { CARD, parts } from "./cards.js";
 import { countCopies } from "./copies.js";
 import type { CapacityQuestion, Fit, FitLimit } from "./forecast.js";
@@ -6,7 +12,7 @@ import type { Amounts, Inventory, PlacementRules, Resource } from "./inventory.j
 import type { Space } from "./space.js";
 import { countEach } from "./typical.js";
 
-const NO_RULES: PlacementRules = { labels: [], tolerates: [], apart: [] };
+export const NO_RULES: PlacementRules = { labels: [], tolerates: [], apart: [] };
 
 interface Fits {
   readonly fit: Fit;
@@ -32,7 +38,7 @@ export function fitsOf(
     return scheduledFits(space, size, kubernetes, specOf(resources, size), seed);
   }
   const { admitted, name, replicas, spec } = manifest;
-  const size = resources.map((each) => (spec.requests[nameOf(each)] ?? 0) * unitsOf(each));
+  const size = amountsOf(resources, spec.requests);
   let fits =
     kubernetes === undefined
       ? countFits(space, size)
@@ -50,8 +56,27 @@ export function fitsOf(
 }
 
 /** The name of a resource in Kubernetes, and how many of the inventory's units make one of its own. */
-const nameOf = ({ alias, name }: Resource): string => alias ?? name;
-const unitsOf = ({ name }: Resource): number => (name === "gpu" ? CARD : 1);
+export const nameOf = ({ alias, name }: Resource): string => alias ?? name;
+export const unitsOf = ({ name }: Resource): number => (name === "gpu" ? CARD : 1);
+
+/** Quantities of Kubernetes in the order and the units of the inventory. */
+export const amountsOf = (resources: readonly Resource[], quantities: Quantities): Amounts =>
+  resources.map((each) => (quantities[nameOf(each)] ?? 0) * unitsOf(each));
+
+/** The pod that a question asks about, if any. */
+export const askedSpec = (
+  { resources }: Inventory,
+  { fit, manifest }: CapacityQuestion,
+): PodSpec | null =>
+  manifest?.spec ?? (fit === null ? null : specOf(resources, sizeOf(resources, fit)));
+
+/** How many pods of one size fit on the hosts that aren't away. */
+export function roomIn(space: Space, size: Amounts): number {
+  return space.accepting(NO_RULES).reduce((pods, isOpen, host) => {
+    const room = isOpen && !space.isAway(host) ? least(roomsOf(space, host, size)) : 0;
+    return Number.isFinite(room) ? pods + room : pods;
+  }, 0);
+}
 
 /** The size of a pod in the order of the inventory's resources. Each pod counts as one of those that a host may have. */
 function sizeOf(resources: readonly Resource[], fit: Readonly<Record<string, number>>): Amounts {

@@ -26,7 +26,56 @@ export interface CapacityQuestion {
   readonly packing: Packing;
   /** Seed of the packing `random`. */
   readonly seed: number;
+  /** Numbers of the hosts that are removed before anything is answered. */
+  readonly without?: readonly number[];
+  /** Hosts that are added before: copies of the hosts `like`, with the amounts of `size`. */
+  readonly add?: readonly {
+    readonly count: number;
+    readonly size: Readonly<Record<string, number>>;
+    readonly like?: readonly number[];
+  }[];
+  readonly limits?: readonly CapacityLimit[];
 }
+
+/** What the user demands. The number of `fit` is a minimum, and the others are maximums. */
+export type CapacityLimit =
+  | { readonly kind: "outages" | "stays-down"; readonly workloads: number }
+  | { readonly kind: "unplaced" | "fit"; readonly pods: number }
+  | { readonly kind: "quorum" | "update" };
+
+export interface JudgedLimit {
+  readonly limit: CapacityLimit;
+  /** False also if it is unknown. */
+  readonly holds: boolean;
+  readonly isUnknown: boolean;
+  /** Absent if it holds. */
+  readonly why?: string;
+}
+
+/** A change of hosts, and what it does to the pods. All other answers are about the cluster after it. */
+export interface Resize {
+  readonly removed: readonly string[];
+  readonly added: readonly { readonly name: string; readonly like: string }[];
+  /** Pods that had a place before, and can start nowhere now. */
+  readonly unplaced: readonly string[];
+  /** Workloads that are left without a ready pod. */
+  readonly down: readonly string[];
+  /** Pods without a controller, which nothing replaces. */
+  readonly gone: readonly string[];
+  /** Why pods may have no place after all. */
+  readonly doubts: readonly string[];
+  /** Present if all members of etcd are removed. */
+  readonly lostQuorum?: true;
+}
+
+/** The hosts of one pool in one zone. */
+export interface PoolUse extends Pick<HostUse, "zone" | "capacity" | "used"> {
+  readonly pool: string | null;
+  readonly hosts: number;
+}
+
+/** How many more pods fit. */
+export type Room = Pick<Fit, "pods" | "isAtLeast">;
 
 /** The answer of `orrery plan capacity`. Amounts are in the units of `resources`, and in their order. */
 export interface CapacityForecast {
@@ -47,6 +96,11 @@ export interface CapacityForecast {
   readonly fewest: Fewest;
   readonly stranded: readonly Stranded[];
   readonly leftOut: readonly string[];
+  readonly pools?: readonly PoolUse[];
+  /** Present if the question changes the hosts. */
+  readonly resize?: Resize;
+  /** Present if the question has limits. */
+  readonly limits?: readonly JudgedLimit[];
   /** What the inventory lacks, and could change the answer. */
   readonly doubts?: readonly string[];
 }
@@ -135,10 +189,12 @@ export interface Loss extends Outcome {
   readonly lostQuorum?: { readonly members: number; readonly left: number };
 }
 
-/** What becomes of the pods of some hosts. Only Kubernetes has the optional parts. */
+/** What becomes of the pods of some hosts. Only Kubernetes has the optional parts besides `fit`. */
 export interface Outcome {
   /** Pods that need another place. Those bound to their host don't. */
   readonly moved: number;
+  /** For the pod in question, once the others have moved. */
+  readonly fit?: Room;
   /** In Kubernetes, those that have no place even after somebody has removed the pods of the dead nodes. */
   readonly unplaced: Unplaced;
   /** The workloads that suffer until somebody intervenes, those with most replicas first. */
@@ -161,6 +217,8 @@ export interface Batch {
   readonly harm?: "hangs" | "outage" | "no-place";
   /** With `outage`, the workloads without a ready pod while the hosts are away. */
   readonly down?: readonly string[];
+  /** The workloads that lose their last ready pod, if only for a time. Absent if there is none. */
+  readonly interrupted?: readonly string[];
   /** Why it may turn out otherwise. */
   readonly doubts?: readonly string[];
 }
@@ -174,6 +232,8 @@ export interface Rolling {
   readonly asked: number;
   /** The worst batch of the size that was asked for. */
   readonly worst: Batch;
+  /** In Kubernetes, the longest `interrupted` among the batches of that size. */
+  readonly interrupted?: readonly string[];
   /** In Kubernetes, the hosts that cannot even go alone, and `most` for the others. Absent if there is none. */
   readonly needed?: { readonly hosts: readonly Batch[]; readonly mostOfOthers: number };
   /** Members of etcd, and how many may be away without losing the quorum. Null if there are none. */

@@ -11,6 +11,7 @@ export { capacityForecast } from "./capacity-forecast.js";
 export { Cluster, type Move } from "./cluster.js";
 export {
   type CapacityForecast,
+  type CapacityLimit,
   type CapacityQuestion,
   type Domain,
   type DomainLosses,
@@ -26,6 +27,7 @@ export {
   type Stranded,
   type Unplaced,
 } from "./forecast.js";
+export { hostsMatching } from "./groups.js";
 export type {
   Amounts,
   DisruptionBudget,

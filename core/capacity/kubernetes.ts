@@ -12,6 +12,7 @@ import {
   drainToTheEnd,
   Fit,
   growthDoubt,
+  hasPeers,
   isDown,
   isLive,
   isOrphan,
@@ -29,6 +30,7 @@ import {
   watchWorkloads,
   withSpareNodes,
 } from "../kubernetes/index.js";
+import { type Counting, roomFor } from "./copies.js";
 import type { Batch, Lack, Outcome, Unplaced } from "./forecast.js";
 
 /** Takes all places of a node that is away, also from pods that tolerate every taint. */
@@ -53,18 +55,24 @@ export class KubernetesPlaces {
   readonly #cluster: Cluster;
   readonly #plane: ControlPlane;
   readonly #seed: number;
+  readonly #asked: readonly PodSpec[];
   /** The cluster with the nodes that its pools can add, by how many nodes may be away. */
   readonly #growing = new Map<number, ControlPlane>();
 
-  constructor(snapshot: Snapshot, seed: number) {
-    this.#plane = settled(snapshot);
+  constructor(snapshot: Snapshot, seed: number, asked: readonly PodSpec[]) {
+    this.#asked = asked;
+    this.#plane = settled(snapshot, asked);
     this.#cluster = this.#plane.cluster;
     this.#seed = seed;
     this.waiting = describe(this.#cluster, this.#plane.waiting, 0);
   }
 
   /** The nodes die. With `isDomain` they are a whole zone or rack, in which no pool can add a node either. */
-  outcome(lost: readonly number[], { hasQuorum = true, isDomain = false } = {}): Outcome {
+  outcome(
+    lost: readonly number[],
+    { hasQuorum = true, isDomain = false } = {},
+    counting?: Counting,
+  ): Outcome {
     const plane = this.#planeWithout(lost.length);
     const { cluster } = plane;
     const nodes = isDomain ? [...lost, ...copiesOf(cluster, lost)] : lost;
@@ -88,6 +96,9 @@ export class KubernetesPlaces {
         preempted: [...preempted],
         doubts: [...pods.flatMap(doubtsAbout), ...growthDoubts(cluster, pools, waiting)],
         ...(pools.length > 0 && { added: pools.map(({ title }) => title) }),
+        ...(counting && {
+          fit: roomFor(cluster, counting, createGenerator(this.#seed, "packing")),
+        }),
       };
     });
     plane.listener = null;
@@ -111,10 +122,14 @@ export class KubernetesPlaces {
       const blockers = blockersOf(cluster, drainToTheEnd(plane, nodes, options));
       const waiting = plane.waiting.filter((id) => id >= first);
       const doubts = growthDoubts(cluster, grown(), waiting);
+      const interrupted = [...watched].flatMap(([{ name }, { pods, wasDown }]) =>
+        wasDown && !pods.some((id) => hasPeers(cluster, cluster.pod(id))) ? name : [],
+      );
       const batch: Batch = {
         hosts: nodes.map((node) => cluster.node(node).name),
         unplaced: describe(cluster, waiting, nodes.length),
         ...(doubts.length > 0 && { doubts }),
+        ...(interrupted.length > 0 && { interrupted }),
       };
       if (blockers.some((each) => !("doubt" in each) || each.doubt === null)) {
         return { ...batch, harm: "hangs" };
@@ -129,7 +144,13 @@ export class KubernetesPlaces {
       const down = [...watched].flatMap(([workload, struck]) =>
         isDown(cluster, workload, struck) ? workload.name : [],
       );
-      if (down.length > 0) return { ...batch, harm: "outage", down };
+      if (down.length > 0)
+        return {
+          ...batch,
+          harm: "outage",
+          down,
+          interrupted: [...new Set([...interrupted, ...down])],
+        };
       cluster.undo(mark);
       if (specsOf(cluster, waiting).some((spec) => lacksRoom(cluster, spec))) {
         return { ...batch, harm: "no-place" };
@@ -207,14 +228,15 @@ export class KubernetesPlaces {
     if (!initial.pools?.some(({ growth }) => growth === "autoscaler")) return this.#plane;
     // Indexing a cluster costs far more than one question, so similar numbers share one.
     const atOnce = 4 ** Math.ceil(Math.log2(nodes) / 2);
-    const plane = this.#growing.get(atOnce) ?? settled(withSpareNodes(initial, atOnce, false));
+    const plane =
+      this.#growing.get(atOnce) ?? settled(withSpareNodes(initial, atOnce, false), this.#asked);
     this.#growing.set(atOnce, plane);
     return plane;
   }
 }
 
-function settled(snapshot: Snapshot): ControlPlane {
-  const plane = new ControlPlane(new Cluster(snapshot, [BLOCKER]), behaviourOf(0));
+function settled(snapshot: Snapshot, asked: readonly PodSpec[]): ControlPlane {
+  const plane = new ControlPlane(new Cluster(snapshot, [BLOCKER, ...asked]), behaviourOf(0));
   plane.settle();
   return plane;
 }

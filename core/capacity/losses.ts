@@ -1,5 +1,6 @@
 import type { Cluster } from "./cluster.js";
-import type { Domain, DomainLosses, Loss } from "./forecast.js";
+import type { Counting } from "./copies.js";
+import type { Domain, DomainLosses, Fit, Loss, Room } from "./forecast.js";
 
 /** What makes one loss worse than another, the most important first. */
 const GRAVITY: readonly ((loss: Loss) => number)[] = [
@@ -13,8 +14,18 @@ const GRAVITY: readonly ((loss: Loss) => number)[] = [
   ({ moved }) => moved,
 ];
 
+/** The pod to count after each loss, and how many fit today. */
+interface Asked extends Pick<Counting, "spec" | "wanted"> {
+  readonly today: Fit;
+}
+
+/** Today's number is the most, because it has the limits of admission. */
+function atMostToday(room: Room, { isAtLeast, pods }: Fit): Room {
+  return room.pods < pods ? room : { pods, ...(isAtLeast && { isAtLeast }) };
+}
+
 /** What happens if any one host, rack or zone is lost: the others have to take its pods. */
-export function lossesOf(cluster: Cluster, domain: Domain): DomainLosses {
+export function lossesOf(cluster: Cluster, domain: Domain, asked?: Asked): DomainLosses {
   const { hosts } = cluster.inventory;
   const members = new Map<string, number[]>();
   hosts.forEach((host, i) => {
@@ -26,14 +37,21 @@ export function lossesOf(cluster: Cluster, domain: Domain): DomainLosses {
   });
   const etcd = hosts.filter(({ isMember }) => isMember);
   const up = etcd.filter(({ isDown }) => !isDown).length;
+  const isSized = (host: number): boolean => hosts[host]?.capacity !== null;
+  const counting = asked && { ...asked, losses: members.size, isSized };
   const losses = [...members].map(([name, lost]): Loss => {
     const left = up - lost.filter((i) => hosts[i]?.isMember && !hosts[i]?.isDown).length;
     const isLost = etcd.length > 0 && left <= etcd.length / 2;
     const quorum = isLost ? { lostQuorum: { members: etcd.length, left } } : {};
     const outcome =
-      cluster.kubernetes?.outcome(lost, { hasQuorum: !isLost, isDomain: domain !== "host" }) ??
-      cluster.outcome(lost);
-    return { name, hosts: lost.length, ...outcome, ...quorum };
+      cluster.kubernetes?.outcome(
+        lost,
+        { hasQuorum: !isLost, isDomain: domain !== "host" },
+        counting,
+      ) ?? cluster.outcome(lost, asked?.today.size);
+    const fit =
+      asked && outcome.fit && (isLost ? { pods: 0 } : atMostToday(outcome.fit, asked.today));
+    return { name, hosts: lost.length, ...outcome, ...quorum, ...(fit && { fit }) };
   });
   losses.sort((a, b) => GRAVITY.reduce((order, of) => order || of(b) - of(a), 0));
   const unknown = domain === "host" ? 0 : hosts.filter((host) => host[domain] === null).length;

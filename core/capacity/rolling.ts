@@ -79,6 +79,7 @@ function byDrains(
     most: needed.length > 0 ? 0 : Math.min(most, limit),
     ...(ready === 0 && { isAllDown: true }),
     worst: worst ?? update([]),
+    interrupted: worstOf(asked, (batch) => batch.interrupted?.length ?? 0)?.interrupted ?? [],
     ...(needed.length > 0 && { needed: { hosts: needed, mostOfOthers: most } }),
     ...drains,
     doubts: [...new Set([...doubts, ...[...alone, ...asked].flatMap((each) => each.doubts ?? [])])],

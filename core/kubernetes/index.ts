@@ -32,7 +32,7 @@ export {
 export { budgetStatus, type Refusal, refusalOf } from "./eviction.js";
 export { afterFailure, isDown, type WorkloadLoss, watchWorkloads } from "./failure.js";
 export { type Filter, Fit, type Misfit, misfitsOf, nodesFor } from "./filters.js";
-export { belongsToNode, interruptedBy, isOrphan } from "./harms.js";
+export { belongsToNode, hasPeers, interruptedBy, isOrphan } from "./harms.js";
 export type { DrainVerdict, NodeDrain } from "./node-drain.js";
 export {
   type AffinityTerm,
@@ -71,6 +71,7 @@ export { ownerKind, ownerOf, replacingOf } from "./owners.js";
 export { addedNodes, growthDoubt, poolDoubt, poolOf, withSpareNodes } from "./pools.js";
 export { findPreemption } from "./preemption.js";
 export { withRemedies } from "./remedies.js";
+export { withOtherNodes } from "./resize.js";
 export { chooseNode } from "./scheduler.js";
 export {
   CORDON,

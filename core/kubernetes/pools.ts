@@ -53,7 +53,7 @@ export function withSpareNodes(snapshot: Snapshot, atOnce: number, surges: boole
 }
 
 /** Labels that name the node itself get the new name, so that a pod or a volume that is tied to it doesn't follow. */
-function copyOf(node: Node, name: string, taken: Quantities): Node {
+export function copyOf(node: Node, name: string, taken: Quantities): Node {
   const isOwn = (key: string, value: string): boolean =>
     value === node.name || /(?:hostname|\/node|instance-id)$/.test(key);
   const labels = Object.entries(node.labels).map(([key, value]) => [

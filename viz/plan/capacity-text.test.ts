@@ -38,8 +38,9 @@ test("a report begins with the answer, and gives the evidence and the mode", () 
   const question = { fit: { cpu: 500 }, lose: ["zone", "rack"], down: 1 } as const;
   const forecast = capacityForecast(cluster, { ...question, packing: "best-fit", seed: 1 });
   expect(capacityText(forecast)).toMatchInlineSnapshot(`
-    "6 more pods of cpu=500m fit, 2 on each of 3 hosts
+    "6 more pods of cpu=500m fit, 2 on each of 3 hosts; 0 fit after the worst loss (zone x). Some pods have no place without one zone
       limit       cpu on 3 hosts; nothing else does
+      room        0 fit after the worst loss (zone x)
       lost zone   x: 1 of 3 pods without a place: not enough cpu (shop/web-6)
                   y: 1 of 3 pods without a place: not enough cpu (shop/web-7)
                   z: 1 of 3 pods without a place: not enough cpu (shop/web-8)
@@ -50,7 +51,11 @@ test("a report begins with the answer, and gives the evidence and the mode", () 
       fewest      3 of 3 hosts are enough for the pods
       stranded    cpu 3 free (none stranded), memory 15Gi free (none stranded)
       placement   best-fit: pods stay where they are, and others go to the host with the least left over
-      left out    pods that prefer some hosts: 1"
+      left out    pods that prefer some hosts: 1
+      requested   zone  hosts  cpu      memory
+                  x     1      3/4 75%  3Gi/8Gi 38%
+                  y     1      3/4 75%  3Gi/8Gi 38%
+                  z     1      3/4 75%  3Gi/8Gi 38%"
   `);
 });
 

@@ -21,6 +21,14 @@ import { amountText, sizeText } from "./amount-text.js";
 import { drainRows, nodesOf, VERDICTS } from "./drain-text.js";
 import { leftOutRows, qualified } from "./input-text.js";
 import { isOutage, lossTitle, workloadLines } from "./loss-text.js";
+import {
+  limitRows,
+  poolRows,
+  resizeClause,
+  resizeHarms,
+  resizeRows,
+  roomText,
+} from "./sizing-text.js";
 
 const PLURALS: Readonly<Record<Domain, string>> = { host: "hosts", rack: "racks", zone: "zones" };
 
@@ -31,20 +39,31 @@ type Row = readonly [label: string, text: string];
 
 /** Writes an answer of `orrery plan capacity` for the terminal. The answer is first, then the evidence. */
 export function capacityText(forecast: CapacityForecast): string {
-  return [capacityTitle(forecast), ...labelled(capacityRows(forecast))].join("\n");
+  return [
+    capacityTitle(forecast),
+    ...labelled([...capacityRows(forecast), ...poolRows(forecast)]),
+  ].join("\n");
 }
 
 /** Returns the lines of the report below its title, each with its label. */
 export function capacityRows(forecast: CapacityForecast): readonly Row[] {
-  const { doubts = [], hosts, leftOut, unsized, waiting } = forecast;
-  const rows = doubts.map((doubt): Row => ["unknown", printable(doubt)]);
+  const { doubts = [], hosts, leftOut, resize, unsized, waiting } = forecast;
+  const rows = [
+    ...limitRows(forecast),
+    ...doubts.map((doubt): Row => ["unknown", printable(doubt)]),
+    ...(resize ? resizeRows(resize) : []),
+  ];
   if (hosts.length > 0) {
     if (forecast.fit !== null) rows.push(...fitRows(forecast.fit), ...misfitRows(hosts));
+    for (const domain of forecast.losses) {
+      const room = roomText([domain]);
+      if (room !== null) rows.push(["room", room]);
+    }
     rows.push(...forecast.losses.flatMap(lossRows));
     if (forecast.rolling !== null) rows.push(...rollingRows(forecast.rolling));
     if (forecast.fewest.hosts > 0) rows.push(["fewest", fewestText(forecast)]);
     rows.push(["stranded", strandedText(forecast)]);
-    rows.push(...waitingRows(waiting));
+    rows.push(...waitingRows(waiting, resize ? "after the change" : "today"));
     rows.push(["placement", forecast.mode]);
   }
   if (unsized.length > 0) rows.push(["left out", `hosts of unknown size: ${names(unsized)}`]);
@@ -55,17 +74,39 @@ export function capacityRows(forecast: CapacityForecast): readonly Row[] {
 /** More names than these are only in JSON. */
 const NAMES_SHOWN = 10;
 
-function waitingRows(waiting: Unplaced): Row[] {
+function waitingRows(waiting: Unplaced, when: string): Row[] {
   const { pods } = waiting;
   if (pods.length === 0) return [];
   const shown = ` (${names(pods)})`;
   return [
-    ["waiting", `${counted(pods.length, "pod")} without a place today: ${why(waiting)}${shown}`],
+    ["waiting", `${counted(pods.length, "pod")} without a place ${when}: ${why(waiting)}${shown}`],
   ];
 }
 
-/** The answer to the first question that was asked. Bad news about any question comes before doubts, and these before good news. */
+/** The first line. If a change of hosts does harm by itself, that is the answer. */
 export function capacityTitle(forecast: CapacityForecast): string {
+  const { fit, losses, resize, rolling } = forecast;
+  // Room for more pods is no good news if a loss stops the present ones.
+  const isHarmful = losses.some((each) =>
+    each.losses.some((loss) => isOutage(loss) || unplacedIn(loss) > 0),
+  );
+  const title =
+    firstAnswer(forecast) +
+    (fit !== null && isHarmful ? `. ${firstAnswer({ ...forecast, fit: null })}` : "");
+  if (resize === undefined) return title;
+  const harms = resizeHarms(resize).join("; ");
+  if (harms !== "") return `${resizeClause(resize)}: ${harms}`;
+  const isOnlyQuestion =
+    fit === null && losses.length === 0 && rolling === null && forecast.pods > 0;
+  const answer = `${resizeClause(resize)}: ${lowered(title)}${isOnlyQuestion ? ", and none loses its place" : ""}`;
+  const [doubt] = resize.doubts;
+  return doubt === undefined ? answer : `Unknown: ${printable(doubt)}. ${answer}`;
+}
+
+const lowered = (text: string): string => text.charAt(0).toLowerCase() + text.slice(1);
+
+/** The answer to the first question that was asked. Bad news about any question comes before doubts, and these before good news. */
+function firstAnswer(forecast: CapacityForecast): string {
   const { doubts = [], fit, hosts, losses, pods, rolling } = forecast;
   const answer = answerOf(forecast);
   if (hosts.length === 0) return answer;
@@ -83,8 +124,7 @@ export function capacityTitle(forecast: CapacityForecast): string {
     return unknown([...doubts, ...ownDoubts(fit)]) || `The inventory has no pods: ${rest}`;
   }
   // The rows below the title name the gaps of the input.
-  const shown =
-    doubts.length === 0 ? answer : qualified(answer.charAt(0).toLowerCase() + answer.slice(1));
+  const shown = doubts.length === 0 ? answer : qualified(lowered(answer));
   if (fit !== null) {
     if (fit.pods === 0) return answer;
     const doubt = unknown(ownDoubts(fit));
@@ -168,7 +208,8 @@ function answerOf(forecast: CapacityForecast): string {
     const { admission, pods, replicas } = fit;
     const detail =
       admission === undefined ? spreadText(fit) : `because ${refusalText(pods, admission.refusal)}`;
-    const answer = `${count} ${what} ${plural(pods, "fits", "fit")}, ${detail}`;
+    const room = pods === 0 ? null : roomText(losses);
+    const answer = `${count} ${what} ${plural(pods, "fits", "fit")}, ${detail}${room === null ? "" : `; ${room}`}`;
     if (replicas === undefined || (fit.isAtLeast && pods < replicas)) return answer;
     return `${Math.min(pods, replicas)} of ${counted(replicas, "replica")} ${plural(replicas, "fits", "fit")}: ${answer}`;
   }

@@ -26,6 +26,10 @@ test.each([
   [{ fit: "cpu=-1" }, '"cpu=-1"', "See --help."],
   [{ fit: "cpu=1,cpu=2" }, '"cpu=2"', "See --help."],
   [{ lose: "hosts" }, '"hosts"', "Did you mean host?"],
+  [{ add: ["cpu=8"] }, '"cpu=8"', undefined],
+  [{ add: ["2"] }, '"2"', undefined],
+  [{ without: ["zone=x"] }, '"zone=x"', undefined],
+  [{ require: [{ kind: "quorum" as const }] }, '"quorum"', "Add --lose or --down."],
   [{ packing: "best" }, '"best"', undefined],
 ])("%o is refused with the place and an advice", (flags, found, advice) => {
   const read = readQuestion(inventory, flags);

@@ -1,11 +1,14 @@
 import { Command, Option } from "commander";
 import { PACKINGS } from "../../../core/capacity/index.js";
-import { wholeNumber } from "../../flags/scenario.js";
+import { EXIT, wholeNumber } from "../../flags/scenario.js";
 import { declareOutputs } from "../../output/index.js";
 import { formatOption } from "../../terminal/data.js";
 import { readArchives } from "./archives.js";
 import { type CapacityFlags, manifestPath, planCapacity } from "./capacity-answer.js";
 import { type InventoryFlags, inventoryOptions, openInventory, originRows } from "./inventory.js";
+import { addCapacityLimit, CAPACITY_LIMITS_HELP } from "./limits.js";
+
+const repeated = (text: string, before: readonly string[] = []): string[] => [...before, text];
 
 /** `orrery plan capacity INVENTORY`. */
 export function capacityCommand(): Command {
@@ -21,6 +24,21 @@ export function capacityCommand(): Command {
     )
     .option("--lose <domains>", "lose any one of these: host, rack, zone, separated by commas")
     .option("--down <n>", "hosts that are updated at the same time", wholeNumber(0, 1_000_000))
+    .option(
+      "--without <hosts>",
+      "first remove these hosts: names, or a selector such as pool=old",
+      repeated,
+    )
+    .option(
+      "--add <hosts>",
+      "first add hosts: N[:SIZE][@HOSTS to copy], such as 3:cpu=8,memory=32Gi or 2@zone=a",
+      repeated,
+    )
+    .option(
+      "--require <limit>",
+      "what must hold; the exit code is 1 if it doesn't",
+      addCapacityLimit,
+    )
     .addOption(
       new Option(
         "--packing <name>",
@@ -34,11 +52,13 @@ export function capacityCommand(): Command {
     .option("--html <file>", "also write a page with pictures, which needs no network")
     .addHelpText(
       "after",
-      `
+      `${CAPACITY_LIMITS_HELP}
+
 Examples:
   kubectl get nodes,pods,pdb,pv,pvc -A -o json > cluster.json
   orrery plan capacity cluster.json --fit cpu=2,memory=4Gi --lose host,rack,zone --down 2
-  orrery plan capacity --context prod --fit deployment.yaml`,
+  orrery plan capacity --context prod --fit deployment.yaml --lose zone --require fit
+  orrery plan capacity cluster.json --without pool=old --add 3:cpu=8 --require unplaced=0`,
     )
     .action(async (paths: string[], flags: CapacityFlags & InventoryFlags) => {
       const inventory = openInventory(
@@ -46,7 +66,9 @@ Examples:
         { ...flags, archives: await readArchives(paths), unneeded: ["group", "version"] },
         manifestPath(flags.fit),
       );
-      console.log(planCapacity(inventory, flags, originRows(paths, flags)));
+      const { holds, text } = planCapacity(inventory, flags, originRows(paths, flags));
+      console.log(text);
+      if (!holds) process.exitCode = EXIT.violated;
     });
   return declareOutputs(command, { html: "page" });
 }

@@ -184,7 +184,7 @@ test("colours around the header don't move the columns", () => {
 function answer(items: readonly object[], flags: CapacityFlags): string {
   const paths = [save("cluster.json", list(...items))];
   const inventory = openInventory(paths, {}, manifestPath(flags.fit));
-  return planCapacity(inventory, flags, originRows(paths, {}));
+  return planCapacity(inventory, flags, originRows(paths, {})).text;
 }
 
 describe("plan capacity --fit FILE", () => {

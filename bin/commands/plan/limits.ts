@@ -1,4 +1,5 @@
 import { InvalidArgumentError } from "commander";
+import type { CapacityLimit } from "../../../core/capacity/index.js";
 import type { Limit } from "../../../core/plan/index.js";
 import { readCount, readDuration, readShare } from "../../../sim/scenario/index.js";
 
@@ -44,6 +45,43 @@ function parseLimit(text: string): Limit {
       return value === "" ? { kind } : invalid("quorum without a value");
     default:
       return invalid("done, exposed, down, outages or quorum");
+  }
+}
+
+export const CAPACITY_LIMITS_HELP = `
+Limits (one that is unknown fails):
+  outages=0     at most so many workloads lose their last ready pod at once, if only for a time
+  stays-down=0  at most so many get no ready pod again after a loss
+  unplaced=0    at most so many pods lose their place and find no other
+  fit=10        at least so many pods of --fit have room, also after each loss
+  fit           the same for the replicas of its manifest, or else for one pod
+  update        an update can take the hosts of --down at once
+  quorum        etcd keeps its quorum`;
+
+/** A limit of `plan capacity` as it was typed. A bare `fit` gets its number from the manifest. */
+export type TypedLimit = CapacityLimit | { readonly kind: "fit"; readonly pods: null };
+
+/** Parses a limit such as `unplaced=0`, and adds it to those before. */
+export function addCapacityLimit(
+  text: string,
+  before: readonly TypedLimit[] = [],
+): readonly TypedLimit[] {
+  const [kind, value] = text.split(/=(.*)/s);
+  const count = (): number =>
+    readCount(value ?? "") ?? invalid(`${kind}=NUMBER, such as ${kind}=1`);
+  switch (kind) {
+    case "outages":
+    case "stays-down":
+      return [...before, { kind, workloads: count() }];
+    case "unplaced":
+      return [...before, { kind, pods: count() }];
+    case "fit":
+      return [...before, value === undefined ? { kind, pods: null } : { kind, pods: count() }];
+    case "quorum":
+    case "update":
+      return value === undefined ? [...before, { kind }] : invalid(`${kind} without a value`);
+    default:
+      return invalid("outages, stays-down, unplaced, fit, update or quorum");
   }
 }
 

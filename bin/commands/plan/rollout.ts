@@ -138,7 +138,7 @@ export function rolloutCommand(): Command {
       "after",
       `${LIMITS_HELP}
 
-The exit code is also 1 if a drain hangs in any run.
+The exit code is also 1 if a drain hangs in any run, or with --require if the answer is unknown.
 
 Examples:
   kubectl get nodes,pods,pdb -A -o json > cluster.json
@@ -214,7 +214,9 @@ async function rollout(paths: string[], flags: RolloutFlags, command: Command): 
   const isBroken = forecasts.some(
     ({ hangs, limits }) => hangs.length > 0 || limits.some(({ holds }) => !holds),
   );
-  process.exitCode = isBroken ? EXIT.violated : EXIT.held;
+  const isUnknown = limits.length > 0 && forecasts.some(({ verdict }) => verdict === "unknown");
+  if (isUnknown && !isBroken) console.error("--require fails because the answer is unknown.");
+  process.exitCode = isBroken || isUnknown ? EXIT.violated : EXIT.held;
 }
 
 /** Without `--html`, so that the page doesn't depend on its own name. */

@@ -3,6 +3,7 @@ import { counted, namesText } from "../../../core/view/index.js";
 import { type Html, page, plain, tag } from "../../page/index.js";
 import { capacityRows, capacityTitle, misfitRows, remarksOn, why } from "../capacity-text.js";
 import { drainRows, nodesOf, VERDICTS } from "../drain-text.js";
+import { poolCells } from "../sizing-text.js";
 import { hostUse, partsKey } from "./host-use.js";
 import { note, rowsList } from "./rows.js";
 
@@ -24,6 +25,11 @@ export function capacityPage(forecast: CapacityForecast, origin: readonly Row[] 
               title: "Hosts by use",
               body: `${note("Fullest first. A stranded part is free, but too small or of the wrong shape for the pods of this cluster.")}${partsKey()}${hostUse(forecast)}`,
             },
+            {
+              id: "pools",
+              title: "Requested of allocatable, by pool and zone",
+              body: poolTable(forecast),
+            },
           ]),
       ...(known.length === 0
         ? []
@@ -35,6 +41,13 @@ export function capacityPage(forecast: CapacityForecast, origin: readonly Row[] 
   });
 }
 
+function poolTable(forecast: CapacityForecast): Html {
+  const rows = poolCells(forecast).map((cells, i) =>
+    tag("tr", {}, ...cells.map((cell) => tag(i === 0 ? "th" : "td", {}, plain(cell)))),
+  );
+  return tag("table", {}, ...rows);
+}
+
 /** So many rows of one list are shown, and so many names in each. */
 const ROWS_MAX = 200;
 const NAMES_MAX = 1_000;
@@ -44,7 +57,7 @@ function listed(id: string, title: string, rows: readonly Row[]) {
   return rows.length === 0 ? [] : [{ id, title, body: rowsList(rows.slice(0, ROWS_MAX)) + more }];
 }
 
-function podRows({ losses, rolling, waiting }: CapacityForecast): Row[] {
+function podRows({ losses, resize, rolling, waiting }: CapacityForecast): Row[] {
   const homeless = (unplaced: Unplaced): string[] =>
     unplaced.pods.length === 0
       ? []
@@ -52,7 +65,7 @@ function podRows({ losses, rolling, waiting }: CapacityForecast): Row[] {
   const rows = (name: string, lines: readonly string[]): Row[] => lines.map((line) => [name, line]);
   const worst = rolling?.worst;
   return [
-    ...rows("today", homeless(waiting)),
+    ...rows(resize ? "after the change" : "today", homeless(waiting)),
     ...(worst ? rows(`update of ${namesText(worst.hosts)}`, homeless(worst.unplaced)) : []),
     // Zones and racks are few, and matter most.
     ...losses

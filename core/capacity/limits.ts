@@ -1,0 +1,164 @@
+import type { CapacityForecast, CapacityLimit, JudgedLimit, Loss, Rolling } from "./forecast.js";
+
+/** Why a limit is broken, and why it may be. Empty entries don't count. */
+interface Findings {
+  readonly broken: readonly (string | false | null | undefined)[];
+  readonly doubts: Findings["broken"];
+}
+
+/** What a limit counts, at least and at most, and a clause that says when. */
+type Count = readonly [least: number, most: number, when: string];
+
+/** Whether a limit holds after the change of hosts, in each loss and during the update. It doesn't if that is unknown. */
+export function judgeLimit(
+  forecast: CapacityForecast,
+  limit: CapacityLimit,
+  hasWorkloads: boolean,
+): JudgedLimit {
+  const { broken, doubts } = findingsOf(forecast, limit, hasWorkloads);
+  const sure = [forecast.resize?.lostQuorum && "no member of etcd is left", ...broken].find(
+    Boolean,
+  );
+  const why = sure || [...gapsOf(forecast, limit), ...doubts].find(Boolean);
+  return why
+    ? { limit, holds: false, isUnknown: !sure, why }
+    : { limit, holds: true, isUnknown: false };
+}
+
+function gapsOf(forecast: CapacityForecast, { kind }: CapacityLimit): Findings["doubts"] {
+  const { doubts = [], pods, resize, unsized } = forecast;
+  const domains = kind === "update" ? [] : forecast.losses;
+  const ofHosts = [
+    ...doubts,
+    unsized.length > 0 && `the size of ${unsized[0]} is unknown`,
+    ...domains.map(({ domain, unknown }) => unknown > 0 && `not every host has a ${domain}`),
+  ];
+  if (kind === "quorum") return ofHosts;
+  return [
+    ...ofHosts,
+    pods === 0 && "the inventory has no pods",
+    resize?.doubts[0],
+    ...domains.flatMap(({ losses }) => losses.map((loss) => loss.doubts?.[0])),
+  ];
+}
+
+function findingsOf(
+  forecast: CapacityForecast,
+  limit: CapacityLimit,
+  hasWorkloads: boolean,
+): Findings {
+  const { fit, resize, rolling } = forecast;
+  const losses = forecast.losses.flatMap(({ domain, losses: all }) =>
+    all.map((loss) => ({ loss, when: `without ${domain} ${loss.name}` })),
+  );
+  const unplaced = resize?.unplaced.length ?? 0;
+  const down = (resize?.down.length ?? 0) + (resize?.gone.length ?? 0);
+  const crowded = unplaced > 0 && "the changed hosts leave pods without a place";
+  const noWorkloads = !hasWorkloads && "only Kubernetes has workloads; try unplaced=0";
+  const during = (count: number): Count => [count, count, "during the update"];
+  const inLosses = (least: (loss: Loss) => number, most = least): Count[] =>
+    losses.map(({ loss, when }) => [least(loss), most(loss), when]);
+  switch (limit.kind) {
+    case "outages": {
+      const counts = inLosses(having("stays-down", "may-stay-down", "down-for-a-time"));
+      const update = during(rolling?.interrupted?.length ?? 0);
+      return atMost(
+        limit.workloads,
+        down,
+        [...counts, update],
+        [noWorkloads, ...updateDoubts(rolling)],
+      );
+    }
+    case "stays-down": {
+      const counts = inLosses(having("stays-down"), having("stays-down", "may-stay-down"));
+      return atMost(limit.workloads, down, counts, [noWorkloads]);
+    }
+    case "unplaced": {
+      const counts = inLosses((loss) => (loss.lostQuorum ? loss.moved : loss.unplaced.pods.length));
+      const update = during(rolling && isHarmful(rolling) ? rolling.worst.unplaced.pods.length : 0);
+      return atMost(limit.pods, unplaced, [...counts, update], updateDoubts(rolling));
+    }
+    case "quorum": {
+      const { count = 0, most = 0 } = rolling?.members ?? {};
+      const isKnown = count > 0 || forecast.losses.some(({ members }) => members);
+      return {
+        broken: [
+          ...losses.map(({ loss, when }) => loss.lostQuorum && `it is lost ${when}`),
+          rolling &&
+            Math.min(rolling.asked, count) > most &&
+            `only ${most} of its ${count} members may be updated at once`,
+        ],
+        doubts: [!isKnown && "the inventory names no members"],
+      };
+    }
+    case "fit": {
+      if (fit === null) return { broken: [], doubts: ["no pod was asked about"] };
+      const short = [
+        { room: fit, when: "with all hosts" },
+        ...losses.map(({ loss, when }) => ({ room: loss.fit, when })),
+      ]
+        .flatMap(({ room, when }) => (room && room.pods < limit.pods ? { ...room, when } : []))
+        .sort((a, b) => a.pods - b.pods);
+      return {
+        broken: [
+          crowded,
+          ...short.map(({ isAtLeast, pods, when }) => !isAtLeast && `room for ${pods} ${when}`),
+        ],
+        doubts: [fit.doubts?.[0], short[0] && `counting stopped at ${short[0].pods}`],
+      };
+    }
+    case "update": {
+      if (rolling === null) return { broken: [], doubts: ["no update was asked about"] };
+      const { asked, blocked, most, needed } = rolling;
+      const stuck = needed?.hosts[0]?.hosts[0] ?? blocked[0]?.hosts[0];
+      return {
+        broken: [
+          crowded,
+          stuck && `${stuck} cannot go`,
+          asked > most && `at most ${most} can go at once`,
+        ],
+        doubts: updateDoubts(rolling),
+      };
+    }
+    default:
+      return limit satisfies never;
+  }
+}
+
+/** Counts the workloads with these fates. A pod that nothing replaces is one that stays down. */
+const having =
+  (...fates: NonNullable<Loss["workloads"]>[number]["fate"][]) =>
+  ({ gone = [], workloads = [] }: Loss): number =>
+    gone.length + workloads.filter(({ fate }) => fates.includes(fate)).length;
+
+/** In Kubernetes, a replica may wait for its own node. */
+const isHarmful = ({ drains, worst }: Rolling): boolean =>
+  drains === undefined || worst.harm !== undefined;
+
+/** A drain that doesn't finish hides the rest of the update. */
+function updateDoubts(rolling: Rolling | null): Findings["doubts"] {
+  const [stuck] = rolling?.drains ?? [];
+  return [
+    rolling?.isAllDown && "no node is ready",
+    rolling?.doubts?.[0],
+    stuck && `the drain of ${stuck.nodes.join(" with ")} may not finish`,
+  ];
+}
+
+/** @param already - what the change of hosts adds to each count */
+function atMost(
+  allowed: number,
+  already: number,
+  counts: readonly Count[],
+  doubts: Findings["doubts"],
+): Findings {
+  const excess = (end: 0 | 1, prefix: string): string | false => {
+    const worst = counts.reduce<Count>(
+      (a, b) => (b[end] > a[end] ? b : a),
+      [0, 0, "with the changed hosts"],
+    );
+    const count = already + worst[end];
+    return count > allowed && `${prefix}${count} ${worst[2]}`;
+  };
+  return { broken: [excess(0, "")], doubts: [...doubts, excess(1, "up to ")] };
+}

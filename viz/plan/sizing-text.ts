@@ -1,0 +1,95 @@
+import type { CapacityForecast, CapacityLimit, DomainLosses } from "../../core/capacity/index.js";
+import { aligned, counted, namesText, plural, printable } from "../../core/view/index.js";
+import { amountText } from "./amount-text.js";
+
+type Row = readonly [label: string, text: string];
+type Resize = NonNullable<CapacityForecast["resize"]>;
+
+/** Such as "With 2 new hosts instead of n1". */
+export function resizeClause({ added, removed }: Resize): string {
+  const without = removed.length > 1 ? counted(removed.length, "host") : namesText(removed);
+  if (added.length === 0) return `Without ${without}`;
+  return `With ${counted(added.length, "new host")}${removed.length > 0 ? ` instead of ${without}` : ""}`;
+}
+
+/** What a change of hosts costs, the worst first. */
+export function resizeHarms({ down, gone, lostQuorum, unplaced }: Resize): string[] {
+  return [
+    lostQuorum && "no member of etcd is left",
+    down.length > 0 && `${namesText(down, 2)} ${plural(down.length, "stays", "stay")} down`,
+    unplaced.length > 0 &&
+      `${counted(unplaced.length, "pod")} without a place (${namesText(unplaced, 2)})`,
+    gone.length > 0 && `gone for lack of a controller: ${namesText(gone, 2)}`,
+  ].filter((each) => typeof each === "string");
+}
+
+/** Which hosts were removed and added, and what follows from that alone. */
+export function resizeRows(resize: Resize): Row[] {
+  const { added, doubts, removed } = resize;
+  const models = [...new Set(added.map(({ like }) => like))];
+  return [
+    removed.length > 0 && `without ${namesText(removed)}`,
+    added.length > 0 &&
+      `with ${namesText(added.map(({ name }) => name))}, like ${namesText(models)}`,
+    ...resizeHarms(resize),
+    doubts.length > 0 && `unknown for ${namesText(doubts, 1)}`,
+  ].flatMap((line): Row[] => (line ? [["what if", line]] : []));
+}
+
+/** How many more pods fit after the loss that leaves the least room; null if that wasn't asked. */
+export function roomText(domains: readonly DomainLosses[]): string | null {
+  const [worst] = domains
+    .flatMap(({ domain, losses }) =>
+      losses.flatMap(({ fit, name }) => (fit ? { ...fit, domain, name } : [])),
+    )
+    .sort((a, b) => a.pods - b.pods);
+  if (worst === undefined) return null;
+  const { domain, isAtLeast, name, pods } = worst;
+  return `${isAtLeast ? "at least " : ""}${pods} ${plural(pods, "fits", "fit")} after the worst loss (${domain} ${printable(name)})`;
+}
+
+/** A limit as `--require` takes it. */
+function limitName(limit: CapacityLimit): string {
+  if ("pods" in limit) return `${limit.kind}=${limit.pods}`;
+  return "workloads" in limit ? `${limit.kind}=${limit.workloads}` : limit.kind;
+}
+
+/** A row for each limit, with the reason if it fails. */
+export const limitRows = ({ limits = [] }: CapacityForecast): Row[] =>
+  limits.map(({ holds, isUnknown, limit, why = "" }) => [
+    "required",
+    `${limitName(limit)}: ${holds ? "holds" : `${isUnknown ? "UNKNOWN" : "BROKEN"}: ${printable(why)}`}`,
+  ]);
+
+/** Requested and allocatable amounts by pool and zone, below a row of headings. JSON has the other resources. */
+export function poolCells({ pools = [], resources }: CapacityForecast): string[][] {
+  const shown = [...resources.entries()].filter(
+    ([i, { name }]) =>
+      /^(?:cpu|memory|gpu)$/.test(name) && pools.some(({ capacity }) => capacity[i]),
+  );
+  const keys = (["pool", "zone"] as const).filter((key) =>
+    pools.some((each) => each[key] !== null),
+  );
+  const rows = pools.map((each) => [
+    ...keys.map((key) => printable(each[key] ?? "-")),
+    String(each.hosts),
+    ...shown.map(([i, { unit }]) => {
+      const [used, all] = [each.used[i] ?? 0, each.capacity[i] ?? 0];
+      return all === 0
+        ? "-"
+        : `${amountText(used, unit)}/${amountText(all, unit)} ${Math.round((100 * used) / all)}%`;
+    }),
+  ]);
+  return [[...keys, "hosts", ...shown.map(([, { name }]) => name)], ...rows];
+}
+
+const POOLS_SHOWN = 20;
+
+/** `poolCells` for the terminal. */
+export function poolRows(forecast: CapacityForecast): Row[] {
+  const cells = poolCells(forecast);
+  if (cells.length === 1) return [];
+  const lines = aligned(cells.slice(0, POOLS_SHOWN + 1));
+  if (cells.length > lines.length) lines.push(`${cells.length - lines.length} more: see --json`);
+  return lines.map((line) => ["requested", line]);
+}

@@ -19,8 +19,6 @@ const NEVER = Number.POSITIVE_INFINITY;
 interface Watch {
   /** `seq` of its last fact, which is the cause of the next; -1 if it has none. */
   last: number;
-  /** Since when it holds the lock; null if it doesn't, or has been reported. */
-  lockedAt: Micros | null;
   isDrained: boolean;
   /** When a drain first failed since the last one that finished. */
   failedAt: Micros | null;
@@ -34,6 +32,8 @@ export class KubernetesRecords {
   readonly #spec: KubernetesSpec;
   readonly #plane: ControlPlane;
   readonly #nodes: ReadonlyMap<string, number>;
+  /** Since when a node holds the lock, until that has been reported. */
+  readonly #lockedAt = new Map<number, Micros>();
   readonly #watches: readonly Watch[];
   /** The ready pods of each workload that has had one. */
   readonly #ready = new Map<string, Set<number>>();
@@ -46,7 +46,6 @@ export class KubernetesRecords {
     this.#nodes = new Map(nodes.map(({ name }, node) => [name, node]));
     this.#watches = nodes.map(() => ({
       last: -1,
-      lockedAt: null,
       isDrained: false,
       failedAt: null,
       blocked: "",
@@ -78,8 +77,11 @@ export class KubernetesRecords {
     // Imported logs of real hosts have facts named `drain.…`, with other fields.
     const word = kind.slice("drain.".length).replace(/^(?=failed|finished)/, "drain-");
     this.ofNode(node, { kind: `kubernetes.${word}`, ...fields } as KubernetesFact);
-    if (kind === "drain.lock-taken") Object.assign(watch, { lockedAt: now, isDrained: false });
-    else if (kind === "drain.lock-released" || kind === "drain.lock-expired") watch.lockedAt = null;
+    if (kind === "drain.lock-taken") {
+      watch.isDrained = false;
+      this.#lockedAt.set(node, now);
+    } else if (kind === "drain.lock-released" || kind === "drain.lock-expired")
+      this.#lockedAt.delete(node);
     else if (kind === "drain.finished" || kind === "drain.reboot-ordered") {
       Object.assign(watch, { isDrained: true, failedAt: null, blocked: "" });
     } else if (fact.kind === "drain.failed" && fact.next !== "reboot") {
@@ -110,15 +112,15 @@ export class KubernetesRecords {
   /** Reports the nodes that have held their lock for too long. Returns when to check again. */
   checkLocks(now: Micros): Micros {
     let next = NEVER;
-    for (const [node, watch] of this.#watches.entries()) {
-      const due = (watch.lockedAt ?? NEVER) + this.#spec.stuckAfter;
+    for (const [node, lockedAt] of [...this.#lockedAt].sort(([a], [b]) => a - b)) {
+      const due = lockedAt + this.#spec.stuckAfter;
       if (due > now) {
         next = Math.min(next, due);
         continue;
       }
-      watch.lockedAt = null;
+      this.#lockedAt.delete(node);
       const { isReady, name } = this.#plane.cluster.node(node);
-      if (isReady && !watch.isDrained) this.#reportDrain(node);
+      if (isReady && !this.#watches[node]?.isDrained) this.#reportDrain(node);
       else this.#report("drain-lock-released", node, `${name} has held the reboot lock`);
     }
     return next;

@@ -31,6 +31,8 @@ const GRACE: Micros = 50 * SECOND;
 
 const NEVER = Number.POSITIVE_INFINITY;
 
+const ascending = (nodes: ReadonlySet<number>): number[] => [...nodes].sort((a, b) => a - b);
+
 interface Parts {
   readonly random: Generator;
   /** Returns the etcd members that reach a quorum. */
@@ -67,6 +69,13 @@ export class Kubernetes {
   readonly #maintenance: Maintenance;
   readonly #records: KubernetesRecords;
   readonly #kubelets: readonly Kubelet[];
+  readonly #nodeOf: ReadonlyMap<NodeIndex, number>;
+  /** The nodes that are silent, or whose hosts have changed since the last look. The others have nothing new to tell. */
+  readonly #unsettled = new Set<number>();
+  /** The nodes that may have an order. */
+  readonly #ordered = new Set<number>();
+  /** The API servers and the state of the links at the last look. */
+  #routes = "";
   /** Time without the API, until `#downSince`. */
   #lost: Micros = 0;
   #downSince: Micros | null = 0;
@@ -86,6 +95,7 @@ export class Kubernetes {
       needsReboot: false,
       order: null,
     }));
+    this.#nodeOf = new Map(spec.hosts.map((host, node) => [host, node]));
     const plane = startPlane(spec, random, (node) => hosts[spec.hosts[node] ?? -1]?.present);
     this.#plane = plane;
     const records = new KubernetesRecords(world, spec, plane);
@@ -101,6 +111,8 @@ export class Kubernetes {
     this.#maintenance = new Maintenance(createMaintenance(config), plane, {
       reboot: (node) => {
         (this.#kubelets[node] as Kubelet).order = records.lastOf(node);
+        this.#ordered.add(node);
+        this.#unsettled.add(node);
       },
       draw: (min, max) => drawBetween(random, min, max),
       fact: (fact, now) => records.ofController(fact, now),
@@ -112,6 +124,12 @@ export class Kubernetes {
     this.#lookAt(0);
   }
 
+  /** Notes that a host has changed, or is paused. */
+  touch(host: NodeIndex): void {
+    const node = this.#nodeOf.get(host);
+    if (node !== undefined) this.#unsettled.add(node);
+  }
+
   observe({ kind }: HostFact): void {
     if (/^(?:host\.|etcd\.|update\.status)/.test(kind)) this.#lookAt(this.#world.at);
   }
@@ -121,7 +139,7 @@ export class Kubernetes {
     this.#look();
     if (this.#downSince !== null)
       return unansweredNode(effect, "the API of Kubernetes does not answer");
-    const node = this.#kubelets.findIndex((kubelet) => kubelet.host === host);
+    const node = this.#nodeOf.get(host) ?? -1;
     if (node < 0) return unansweredNode(effect, "");
     const bootId = bootIdOf(this.#host(host).config.machineId, this.#kubelets[node]?.boots ?? 0);
     this.#lookAt(this.#world.at);
@@ -157,15 +175,24 @@ export class Kubernetes {
     // Any news makes the controller work out again when its window opens.
     if (downSince !== null) this.#setReady(0, this.#plane.cluster.node(0).isReady, now);
     let next = NEVER;
-    for (const [node, kubelet] of this.#kubelets.entries()) {
-      if (this.#reaches(kubelet.host, servers)) this.#hear(node, kubelet, now);
-      else next = Math.min(next, this.#miss(node, kubelet, now));
+    const routes = `${this.#world.network.changes} ${servers}`;
+    if (routes !== this.#routes)
+      for (const node of this.#kubelets.keys()) this.#unsettled.add(node);
+    this.#routes = routes;
+    for (const node of ascending(this.#unsettled)) {
+      const kubelet = this.#kubelets[node] as Kubelet;
+      if (this.#reaches(kubelet.host, servers)) {
+        this.#unsettled.delete(node);
+        this.#hear(node, kubelet, now);
+      } else next = Math.min(next, this.#miss(node, kubelet, now));
     }
     maintenance.advance(now);
     for (const [node, { dueAt }] of maintenance.state.drains) {
       if (dueAt === null) this.#records.obstructed(node, maintenance.obstacles(node));
     }
-    for (const kubelet of this.#kubelets) {
+    for (const node of ascending(this.#ordered)) {
+      const kubelet = this.#kubelets[node] as Kubelet;
+      if (kubelet.order === null) this.#ordered.delete(node);
       if (kubelet.order === null || kubelet.silentSince !== null) continue;
       const { order } = kubelet;
       kubelet.order = null;

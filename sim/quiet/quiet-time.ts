@@ -68,6 +68,10 @@ export class QuietTime {
   readonly #machines = new Map<string, NodeIndex[]>();
   /** Hosts that don't sleep alone. */
   readonly #awake: Set<NodeIndex>;
+  /** Hosts that have had a member, fleetd or a restless daemon. The look of each second skips the others. */
+  readonly #notable = new Set<NodeIndex>();
+  /** Those of `#awake`, in its order; null until they are needed again. */
+  #notableAwake: Set<NodeIndex> | null = null;
   /** What waits for the end of the present sleep. */
   readonly #resting: (() => void)[] = [];
   /** When the present sleep of the cluster began; null while it is awake. */
@@ -141,6 +145,20 @@ export class QuietTime {
     if (this.#since !== null && host.member !== null && waitsForEtcd(host))
       this.#hear("contact", "a call to etcd or fleet", node, false);
     this.#clocks?.set(node);
+  }
+
+  /** Call it after a step that may have started a process. */
+  afterStep(node: NodeIndex): void {
+    const host = this.#run.hosts[node] as HostState;
+    if (this.#notable.has(node) || (host.member ?? host.fleet ?? restlessDaemon(host)) === null)
+      return;
+    this.#notable.add(node);
+    this.#notableAwake = null;
+  }
+
+  get #watched(): ReadonlySet<NodeIndex> {
+    this.#notableAwake ??= new Set([...this.#awake].filter((node) => this.#notable.has(node)));
+    return this.#notableAwake;
   }
 
   /** Call it before something from outside changes the run. */
@@ -233,6 +251,7 @@ export class QuietTime {
     this.#hostUntil[node] = Math.max(this.#hostUntil[node] as number, until);
     if (this.#awake.has(node)) return;
     this.#awake.add(node);
+    this.#notableAwake?.add(node);
     this.#clocks?.startHost(node, this.#leader);
   }
 
@@ -260,8 +279,8 @@ export class QuietTime {
     this.#lookAt(at + SECOND);
     this.#lookForSilentNews();
     if (this.#since !== null) return;
-    this.#clocks?.prune(this.#awake, this.#leader);
-    const forAll = at < this.#allUntil ? null : obstacleForAll(run, this.#awake);
+    this.#clocks?.prune(this.#watched, this.#leader);
+    const forAll = at < this.#allUntil ? null : obstacleForAll(run, this.#watched);
     if (at >= this.#allUntil && forAll === null) this.#letHostsSleep();
     const obstacle =
       forAll ??
@@ -277,7 +296,7 @@ export class QuietTime {
 
   #lookForSilentNews(): void {
     const { at, hosts } = this.#run;
-    for (const node of this.#awake) {
+    for (const node of this.#watched) {
       const { member, fleet } = hosts[node] as HostState;
       if (member?.run?.node.role === "leader") this.#leader = node;
       if (this.#silent.hasExpired(node))
@@ -293,11 +312,12 @@ export class QuietTime {
 
   #letHostsSleep(): void {
     const run = this.#run;
-    for (const node of this.#awake) {
+    for (const node of this.#watched) {
       const { member, fleet } = run.hosts[node] as HostState;
       if (fleet === null || member !== null || node === this.#engine) continue;
       if (run.at < (this.#hostUntil[node] as number) || obstacleOn(run, [node]) !== null) continue;
       this.#awake.delete(node);
+      this.#notableAwake?.delete(node);
       this.#clocks?.stopHost(node);
     }
   }

@@ -18,6 +18,7 @@ export interface MonitorParts {
   readonly journal: Journal;
   readonly invariants: InvariantMonitor;
   readonly expectations: ExpectationMonitor;
+  readonly etcdNodes: readonly NodeIndex[];
   readonly quiet: QuietTime | null;
 }
 
@@ -36,13 +37,16 @@ export class RunMonitor {
   /** Time of the next scheduled check of availability. */
   #availabilityCheckAt: Micros = 0;
 
-  constructor(run: ConcludedRun, { journal, invariants, expectations, quiet }: MonitorParts) {
+  constructor(
+    run: ConcludedRun,
+    { journal, invariants, expectations, etcdNodes, quiet }: MonitorParts,
+  ) {
     this.#run = run;
     this.#journal = journal;
     this.#invariants = invariants;
     this.#expectations = expectations;
     this.#quiet = quiet;
-    this.#availability = new AvailabilityMonitor(new EtcdView(run.hosts, run.network));
+    this.#availability = new AvailabilityMonitor(new EtcdView(run.hosts, run.network, etcdNodes));
     this.#progress = new ProgressMonitor(run.hosts);
   }
 

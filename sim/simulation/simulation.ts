@@ -48,6 +48,7 @@ import {
 } from "../world/index.js";
 import { defaultInvariants, monitorOptions } from "./checks.js";
 import { Dispatcher } from "./dispatcher.js";
+import { EtcdHosts } from "./etcd-hosts.js";
 import { FaultSchedule } from "./fault-schedule.js";
 import { Hardware } from "./hardware.js";
 import { Journal } from "./journal.js";
@@ -195,12 +196,20 @@ export class Simulation implements World, ConcludedRun {
     this.#probe = scenario.probe === null ? null : new Probe(this, layout.probe, scenario.probe);
     this.registry =
       scenario.containers === undefined ? null : new ImageRegistry(this, scenario.containers);
-    this.expectations = new ExpectationMonitor(scenario, this.hosts, this.network, this.#probe);
+    const etcdHosts = new EtcdHosts();
+    this.expectations = new ExpectationMonitor(
+      scenario,
+      this.hosts,
+      this.network,
+      this.#probe,
+      etcdHosts.nodes,
+    );
     const { invariants, expectations } = this;
     this.#monitor = new RunMonitor(this, {
       journal: this.#journal,
       invariants,
       expectations,
+      etcdNodes: etcdHosts.nodes,
       quiet,
     });
     this.#users =
@@ -213,7 +222,7 @@ export class Simulation implements World, ConcludedRun {
     const nodeOperator = scenario.update?.operator;
     this.#nodeOperator =
       nodeOperator === undefined ? null : new NodeOperator(this, nodeOperator, stream("drain"));
-    const etcd = new EtcdView(this.hosts, this.network);
+    const etcd = new EtcdView(this.hosts, this.network, etcdHosts.nodes);
     this.#kubernetes =
       scenario.kubernetes === undefined
         ? null
@@ -233,6 +242,11 @@ export class Simulation implements World, ConcludedRun {
       faults: this.#faults,
       daemons: plugins.daemons,
       quiet,
+      changed: (node) => {
+        etcdHosts.note(node, this.hosts[node] as HostState);
+        this.#kubernetes?.touch(node);
+        quiet?.afterStep(node);
+      },
       observe: (node, fact) => this.#observe(node, fact),
     });
     this.#dispatcher = new Dispatcher(this, {
@@ -549,6 +563,7 @@ export class Simulation implements World, ConcludedRun {
   /** Stops the execution of a host until `resume`. Pauses may overlap. */
   pause(node: NodeIndex): void {
     this.#dispatcher.pause(node);
+    this.#kubernetes?.touch(node);
   }
 
   /** Resumes a paused host, which now receives all deferred stimuli in order. */

@@ -43,6 +43,8 @@ export interface StepParts {
   readonly faults: FaultInjector;
   readonly daemons: DaemonTable;
   readonly quiet: QuietTime | null;
+  /** Called after a step that may have changed more than the Raft state of a host, before its facts. */
+  readonly changed: (node: NodeIndex) => void;
   /** Called with each fact of a host. */
   readonly observe: (node: NodeIndex, fact: HostFact) => void;
 }
@@ -66,6 +68,7 @@ export class HostSteps {
   readonly #faults: FaultInjector;
   readonly #daemons: DaemonTable;
   readonly #quiet: QuietTime | null;
+  readonly #changed: StepParts["changed"];
   readonly #observe: StepParts["observe"];
   readonly #peers: readonly PeerNodes[];
   /** By host: 1 if its last step was a quiet one. */
@@ -83,6 +86,7 @@ export class HostSteps {
     this.#faults = parts.faults;
     this.#daemons = parts.daemons;
     this.#quiet = parts.quiet;
+    this.#changed = parts.changed;
     this.#observe = parts.observe;
     this.#peers = world.hosts.map(() => new PeerNodes());
     this.#wasQuiet = new Uint8Array(world.hosts.length);
@@ -215,6 +219,7 @@ export class HostSteps {
   ): void {
     this.count++;
     this.#wasQuiet[node] = 0;
+    this.#changed(node);
     if (facts.length > 0) this.#monitor.recordStep(node, facts, seq, this.#observe);
     this.#invariants.afterStep(node, this.#agenda.at, seq);
     for (const effect of effects) this.#hardware.perform(node, effect, seq);

@@ -10,45 +10,62 @@ type V2Node = Run["stores"]["v2"]["root"];
 /** The state of the etcd clusters in a run, from the states of the hosts and the links between them. */
 export class EtcdView {
   readonly #hosts: readonly HostState[];
+  readonly #nodes: readonly NodeIndex[];
   readonly #network: Network;
-  /** Where to look first. The quorum is checked after each change of any host, and few of a thousand are members. */
+  /** Where to look first. */
   #lastWithQuorum: NodeIndex = -1;
   readonly #lastNodeOf = new Map<number, NodeIndex>();
 
-  constructor(hosts: readonly HostState[], network: Network) {
+  /** @param nodes - in ascending order, at least the hosts on which etcd runs */
+  constructor(
+    hosts: readonly HostState[],
+    network: Network,
+    nodes: readonly NodeIndex[] = [...hosts.keys()],
+  ) {
+    this.#nodes = nodes;
     this.#hosts = hosts;
     this.#network = network;
   }
 
   /** Returns the leaders that reach a quorum of their voters, none of which is in a later term. */
   leaders(): readonly NodeIndex[] {
-    return this.#hosts.flatMap((host, node) => {
+    return this.#nodes.filter((node) => {
+      const host = this.#hosts[node] as HostState;
       const raft = host.member?.run?.node;
-      if (raft?.role !== "leader" || host.etcd?.serving !== true) return [];
+      if (raft?.role !== "leader" || host.etcd?.serving !== true) return false;
       const voters = this.#votersOf(node);
       const loyal = voters.filter(
         (voter) => (this.#hosts[voter]?.member?.run?.node.term ?? 0) <= raft.term,
       );
-      return this.#reachable(node, loyal) * 2 > voters.length ? [node] : [];
+      return this.#reachable(node, loyal) * 2 > voters.length;
     });
+  }
+
+  /** The highest term of a running member; 0 if none runs. */
+  term(): number {
+    return this.#nodes.reduce(
+      (most, node) => Math.max(most, this.#hosts[node]?.member?.run?.node.term ?? 0),
+      0,
+    );
   }
 
   /** Whether any member reaches a quorum of its voters. */
   hasQuorum(): boolean {
     if (this.#reachesQuorum(this.#lastWithQuorum)) return true;
-    this.#lastWithQuorum = this.#hosts.findIndex((_, node) => this.#reachesQuorum(node));
+    this.#lastWithQuorum = this.#nodes.find((node) => this.#reachesQuorum(node)) ?? -1;
     return this.#lastWithQuorum >= 0;
   }
 
   /** Returns the members that reach a quorum of their voters. */
   withQuorum(): readonly NodeIndex[] {
-    return [...this.#hosts.keys()].filter((node) => this.#reachesQuorum(node));
+    return this.#nodes.filter((node) => this.#reachesQuorum(node));
   }
 
   /** Returns the ids of the clusters in which a member reaches a quorum. */
   clustersWithQuorum(): ReadonlySet<string> {
     const clusters = new Set<string>();
-    for (const [node, host] of this.#hosts.entries()) {
+    for (const node of this.#nodes) {
+      const host = this.#hosts[node] as HostState;
       const cluster = host.member?.run?.clusterId;
       if (cluster === undefined || clusters.has(cluster) || !this.#reachesQuorum(node)) continue;
       clusters.add(cluster);
@@ -78,7 +95,8 @@ export class EtcdView {
   mostAdvanced(cluster: string | null = null): NodeIndex {
     let best = -1;
     let applied = -1;
-    for (const [node, host] of this.#hosts.entries()) {
+    for (const node of this.#nodes) {
+      const host = this.#hosts[node] as HostState;
       const run = host.etcd?.serving === true ? (host.member?.run ?? null) : null;
       if (run === null || (cluster !== null && run.clusterId !== cluster)) continue;
       if (run.stores.applied.index <= applied) continue;
@@ -133,7 +151,7 @@ export class EtcdView {
     return ids.map((id) => {
       const last = this.#lastNodeOf.get(id) ?? -1;
       if (this.#hosts[last]?.member?.run?.id === id) return last;
-      const found = this.#hosts.findIndex((host) => host.member?.run?.id === id);
+      const found = this.#nodes.find((each) => this.#hosts[each]?.member?.run?.id === id) ?? -1;
       this.#lastNodeOf.set(id, found);
       return found;
     });

@@ -58,10 +58,11 @@ export class ExpectationMonitor {
     hosts: readonly HostState[],
     network: Network,
     probe: { readonly writtenAt: Micros } | null = null,
+    etcdNodes?: readonly number[],
   ) {
     this.#scenario = scenario;
     this.#hosts = hosts;
-    this.#etcd = new EtcdView(hosts, network);
+    this.#etcd = new EtcdView(hosts, network, etcdNodes);
     this.#probe = probe;
     this.#measures = new Map(
       scenario.expect.flatMap((expectation): [Expectation, Measure][] =>
@@ -173,9 +174,7 @@ export class ExpectationMonitor {
   }
 
   #read(at: Micros): void {
-    const term = this.#hosts.reduce((most, host) => {
-      return Math.max(most, host.member?.run?.node.term ?? 0);
-    }, this.#term);
+    const term = Math.max(this.#term, this.#etcd.term());
     this.#term = term;
     const led = this.#etcd.leaders().length > 0;
     const reading = { term, led, writtenAt: this.#probe?.writtenAt ?? 0 };

@@ -41,6 +41,8 @@ interface Link {
 export class Network {
   /** Called before a link is cut, disturbed or restored. */
   onImpair: (() => void) | null = null;
+  /** Grows whenever `isDown` may have changed for a link. */
+  changes = 0;
 
   readonly #nodes: number;
   readonly #modelOf: (from: number, to: number) => LinkModel;
@@ -188,6 +190,7 @@ export class Network {
 
   /** Notes whether the stream of etcd's messages in one direction is stuck. */
   setStalled(from: number, to: number, isStalled: boolean): void {
+    this.changes++;
     const link = this.#link(from, to);
     this.#troubles += Number(isStalled) - Number(link.isStalled);
     link.isStalled = isStalled;
@@ -195,6 +198,7 @@ export class Network {
 
   /** Notes whether the member at one end refuses the other's connections. */
   setRefused(from: number, to: number, isRefused: boolean): void {
+    this.changes++;
     this.#link(from, to).isRefused = isRefused;
   }
 
@@ -210,6 +214,7 @@ export class Network {
   cut(from: number, to: number, by: 1 | -1): void {
     this.onImpair?.();
     const link = this.#link(from, to);
+    this.changes++;
     link.cuts += by;
     if (link.cuts > 0) this.#cuts.set(link, [from, to]);
     else this.#cuts.delete(link);

@@ -52,6 +52,8 @@ export interface HistoryVerdict {
   readonly model: ReturnType<typeof storeModel>;
   /** Number of operations whose outcome nobody observed. */
   readonly open: number;
+  /** Nobody observed some revision. Watches and past reads were then compared with only one of the possible orders. */
+  readonly hasGaps?: boolean;
 }
 
 export interface HistoryCheckOptions {
@@ -80,7 +82,10 @@ export function checkHistory(
   options: HistoryCheckOptions = {},
 ): HistoryVerdict {
   const expiries = expiriesOf(history, options.clocks ?? UNSTEADY_CLOCKS);
-  const { operations, told } = evidenceOf({ ...history, calls: [...history.calls, ...expiries] });
+  const { operations, told, isComplete } = evidenceOf({
+    ...history,
+    calls: [...history.calls, ...expiries],
+  });
   const model = storeModel(told);
   const linearizability = checkLinearizable(model, operations, {
     stepsMax: options.stepsMax ?? STEPS_MAX,
@@ -97,7 +102,7 @@ export function checkHistory(
   if (found !== null) findings.push(...staleReads(history.calls, found));
   findings.push(...watches(history, found));
   const open = operations.filter((operation) => operation.output === null).length;
-  return { findings, linearizability, operations, model, open };
+  return { findings, linearizability, operations, model, open, hasGaps: !isComplete };
 }
 
 /** Serializable reads, and reads at an earlier revision. */

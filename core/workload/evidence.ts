@@ -26,6 +26,8 @@ export type StoreOperation = Operation<StoreRequest, StoreOutput>;
 export interface Evidence {
   readonly operations: readonly StoreOperation[];
   readonly told: KnownChanges;
+  /** Whether all changes up to the last observed revision are known. */
+  readonly isComplete: boolean;
 }
 
 /**
@@ -59,7 +61,7 @@ export function evidenceOf(history: ClientHistory): Evidence {
     if (operation !== null) operations.push(operation);
   }
   operations.push(...seen.deletionsToPlace(clientOf("")));
-  return { operations, told: (revision) => seen.changesAt(revision) };
+  return { operations, told: (revision) => seen.changesAt(revision), isComplete: seen.complete };
 }
 
 function operationOf(call: ClientCall, client: number, seen: Observations): StoreOperation | null {
@@ -111,7 +113,7 @@ class Observations {
   /** Revisions covered by a watch of all keys. */
   readonly #covered: readonly Stretch[];
   /** Whether all changes up to the last observed revision are known. */
-  readonly #complete: boolean;
+  readonly complete: boolean;
   /** Revisions whose requests are known. */
   readonly #explained = new Set<Revision>();
   /** Deletions whose request is unknown, with the requests that may have made them. */
@@ -125,7 +127,7 @@ class Observations {
     for (const watch of watches) this.#readWatch(watch);
     this.#covered = coveredBy(calls, watches);
     this.#suspect(calls);
-    this.#complete = this.#isComplete(lastRevision(calls, watches));
+    this.complete = this.#isComplete(lastRevision(calls, watches));
   }
 
   /**
@@ -145,10 +147,10 @@ class Observations {
     if (sighting !== null) return sighting;
     const suspected = this.#suspects.get(call) ?? [];
     const [revision] = suspected;
-    if (revision === undefined) return this.#complete ? "no effect" : "open";
+    if (revision === undefined) return this.complete ? "no effect" : "open";
     const alone = suspected.length === 1 && this.#unexplained.get(revision)?.length === 1;
     const deletion = this.#deletions.get(revision);
-    return alone && this.#complete && deletion !== undefined
+    return alone && this.complete && deletion !== undefined
       ? { revision, at: deletion.at }
       : "open";
   }

@@ -34,8 +34,9 @@ export function etcdHistory(request = "request", response = "response"): Predica
 function judge(claims: EtcdClaims, ends: boolean): void {
   // Later responses settle most requests whose outcome is unknown now.
   const limit = ends ? {} : { stepsMax: 20 * claims.calls.length };
-  const { findings, linearizability } = checkHistory(claims, { clocks: CLOCKS, ...limit });
-  for (const { detail } of findings) {
+  const { findings, linearizability, hasGaps } = checkHistory(claims, { clocks: CLOCKS, ...limit });
+  for (const { check, detail } of findings) {
+    if (hasGaps && check !== "etcd-linearizability") continue;
     const misfit = misfitIn(detail);
     const isAt = (at: number | null, seconds?: number): boolean =>
       ((at ?? 0) / SECOND).toFixed(3) === seconds?.toFixed(3);
@@ -49,7 +50,7 @@ function judge(claims: EtcdClaims, ends: boolean): void {
       `${misfit.request}${asked} returned ${misfit.found}, but the other operations leave only ${misfit.possible}`;
     throw new Breach(text ?? detail, culprit?.claims ?? []);
   }
-  if (ends && linearizability.verdict === "unknown")
+  if (ends && (linearizability.verdict === "unknown" || findings.length > 0))
     throw new PropertyMistake(
       "too many requests have an unknown outcome; watch all keys, or make fewer requests",
     );

@@ -154,6 +154,31 @@ describe("etcdHistory", () => {
     expect(watching(5)).toContain("watch 3 of host-1 at m1");
   });
 
+  test.each(["k", "j"])(
+    "a watch is not judged by a guess about an unseen write, here of %s",
+    (key) => {
+      const writes = [
+        ask(1, "Put", { key: "k", value: "k" }),
+        ask(2, "Put", { key: "j", value: "j" }),
+      ];
+      const last = {
+        ...kv,
+        mod_revision: 3,
+        ...(key === "k" ? { version: 2 } : { create_revision: 3 }),
+      };
+      const watch = ask(4, "Watch", { create_request: { key: "k", start_revision: 3 } });
+      const seen = [
+        ask(3, "Put", { key: "k", value: "one" }),
+        answer(3, 3),
+        watch,
+        answer(4, 3, { events: [{ kv: last }] }),
+      ];
+      expect(
+        judged(etcdHistory(), ...writes, ...seen, says(A, "waits"), answer(key === "k" ? 1 : 2, 2)),
+      ).toBeNull();
+    },
+  );
+
   test("a key lasts as long as its lease", () => {
     const goneWith = (TTL: number) =>
       judged(

@@ -17,7 +17,9 @@ export const filled = (buffer: Buffer): Buffer => buffer.subarray(0, holes.get(b
 
 /** A copy that is cut, or extended with zeros. */
 export function resized(buffer: Buffer, size: number): Buffer {
-  const copy = Buffer.alloc(size);
+  // V8 collects all garbage after each 64 MB of ordinary buffers, even if they are never touched.
+  const isSparse = size > 16 * Math.max(filled(buffer).length, 1 << 19);
+  const copy = isSparse ? Buffer.from(new SharedArrayBuffer(size)) : Buffer.alloc(size);
   return withHole(copy, filled(buffer).copy(copy));
 }
 

@@ -97,7 +97,7 @@ func watch(ctx context.Context, member *grpc.ClientConn) {
 	create := &pb.WatchCreateRequest{Key: []byte{0}, RangeEnd: []byte{0}, StartRevision: watched.Load() + 1}
 	resumes := rand.Intn(3) > 0
 	if !resumes {
-		create.StartRevision = revision.Load() + 1 + rand.Int63n(30)
+		create.StartRevision = revision.Load() + 1 + rand.Int63n(150)
 	}
 	stream.Send(&pb.WatchRequest{RequestUnion: &pb.WatchRequest_CreateRequest{CreateRequest: create}})
 	for {

@@ -57,6 +57,7 @@ export async function runCheck(
     triesPrograms && scenario.programs !== undefined && seed === from;
   const trying: Runner = {
     size: seeds.size,
+    startsCold: seeds.startsCold === true,
     run: (task, signal) => seeds.run({ ...task, triesPrograms: isTried(task) }, signal),
   };
   const { tallies, failed, failedAfterMs } = await runSeeds(trying, subjects, limits);
@@ -72,12 +73,10 @@ async function rowOf(again: Runner | null, tally: Tally, limits: CheckLimits): P
   const isCause = doubts?.difference === null && verdict?.first?.kind === "invariant";
   if (verdict === null || (doubts !== null && !isCause)) return { tally, failure: null, doubts };
   if (again === null) return { tally, failure: unshrunkFailure(subject, verdict), doubts: null };
-  const [difference, failure] = await Promise.all([
-    differenceIn(again, subject, verdict, limits),
-    shrinkFailure(again, subject, verdict, limits),
-  ]);
+  // One after the other, so that no further thread has to start.
+  const difference = await differenceIn(again, subject, verdict, limits);
   return difference === null
-    ? { tally, failure, doubts: null }
+    ? { tally, failure: await shrinkFailure(again, subject, verdict, limits), doubts: null }
     : { tally, failure: null, doubts: { difference, untested: [] } };
 }
 

@@ -48,6 +48,7 @@ export class Pool implements Runner {
   #lastRunHere: Promise<unknown> = Promise.resolve();
   #isClosed = false;
   readonly size: number;
+  readonly startsCold = true;
 
   /** @param size - most threads */
   constructor(size = availableParallelism()) {

@@ -3,11 +3,11 @@ import { type InvariantMode, PluginError } from "../../core/cluster/index.js";
 import { formatDiagnostic, type Micros } from "../../core/kernel/index.js";
 import type { FaultPlan, Scenario } from "../scenario/index.js";
 import { loadPlugins, loadTrials } from "../simulation/index.js";
-import { judging, type RunEnd, type RunVerdict } from "./judge.js";
+import { judging, type RunEnd, type RunVerdict, verdictOf } from "./judge.js";
 import type { PropertySet } from "./property-module.js";
 import type { ProgramDoubts } from "./tested.js";
 import { tryPrograms } from "./try-programs.js";
-import { verdictFromThread } from "./whole-run.js";
+import { recordsFromThread, verdictFromThread } from "./whole-run.js";
 
 /** What is checked with many seeds. */
 export interface Subject {
@@ -29,11 +29,15 @@ export interface RunTask extends Subject {
   readonly tracedWord?: string | undefined;
   /** Whether to see that the scenario's programs run and repeat, which takes up to two more runs. */
   readonly triesPrograms?: boolean;
+  /** Asks for the log of a run of programs up to `until`. A runner that has no warm thread for them ignores it. */
+  readonly wantsRecords?: boolean;
 }
 
 /** Executes runs, `size` at a time: in threads, in this thread, on the workers of a queue, or in real time. */
 export interface Runner {
   readonly size: number;
+  /** Each further run at a time needs a new thread, which takes seconds to get warm. */
+  readonly startsCold?: boolean;
   /** Rejects if `signal` aborts before the run has ended, and with a `PropertyMistake`. */
   run(task: RunTask, signal?: AbortSignal): Promise<RunVerdict>;
 }
@@ -77,6 +81,10 @@ export async function execute(
   const loaded = await loadPlugins(scenario);
   if (!loaded.ok) throw new PluginError(loaded.diagnostics.map(formatDiagnostic).join("\n"));
   const origin = { scenario, seed, invariants, ...(plan === null ? {} : { plan }) };
+  if (mayDelegate && task.wantsRecords === true) {
+    const records = recordsFromThread(origin, onProgress, until ?? scenario.duration);
+    if (records !== null) return { ...verdictOf(seed, null), records };
+  }
   const keepsFacts = task.triesPrograms === true;
   const modules = properties?.modules;
   if (mayDelegate && modules !== null) {

@@ -1,4 +1,4 @@
-import { setImmediate } from "node:timers/promises";
+import { setImmediate, setTimeout as sleep } from "node:timers/promises";
 import type { RunVerdict } from "./judge.js";
 import type { Runner, Subject } from "./runner.js";
 import { Tally } from "./tally.js";
@@ -29,6 +29,9 @@ export interface SeedResult {
   /** Real time until the first failure, in ms; null if none failed. */
   readonly failedAfterMs: number | null;
 }
+
+/** Most bugs of programs show in the first seeds, before a second thread would be warm. So the first is alone until one of these limits. */
+const ALONE = { runs: 5, cpuMicros: 20_000_000, lookMs: 50 } as const;
 
 /** A subject whose seeds are running. */
 interface Track extends Turns {
@@ -63,6 +66,7 @@ class SeedLoop {
   readonly #options: SeedOptions;
   readonly #tracks: Track[] = [];
   readonly #beganMs = Date.now();
+  readonly #cpuBefore = process.cpuUsage();
   readonly #deadlineMs: number;
   readonly #from: number;
   readonly #lastSeed: number;
@@ -85,7 +89,7 @@ class SeedLoop {
 
   async run(subjects: Iterable<Subject>): Promise<SeedResult> {
     const opening = this.#open(subjects);
-    const lanes = Array.from({ length: this.#runner.size }, () => this.#runLane());
+    const lanes = Array.from({ length: this.#runner.size }, (_, i) => this.#runLane(i === 0));
     try {
       await Promise.all([opening, ...lanes]);
     } finally {
@@ -135,13 +139,26 @@ class SeedLoop {
     return this.#isEnded || isLate;
   }
 
+  #isYoung({ tally }: Track): boolean {
+    const mayEndSoon =
+      tally.subject.scenario.programs !== undefined && this.#options.keepGoing !== true;
+    const isCostly = this.#runner.startsCold === true && this.#tracks.length === 1;
+    return (
+      mayEndSoon &&
+      isCostly &&
+      tally.runs < ALONE.runs &&
+      process.cpuUsage(this.#cpuBefore).user < ALONE.cpuMicros
+    );
+  }
+
   /** Executes runs, one after the other, until the loop is over. */
-  async #runLane(): Promise<void> {
+  async #runLane(isFirst: boolean): Promise<void> {
     const { signal } = this.#options;
     try {
       while (!this.#isOver) {
         const track = nextTurn(this.#tracks, ({ nextSeed }) => nextSeed <= this.#lastSeed);
-        if (track !== null) await this.#runSeed(track);
+        if (track !== null && !isFirst && this.#isYoung(track)) await sleep(ALONE.lookMs);
+        else if (track !== null) await this.#runSeed(track);
         else if (this.#isOpen) return;
         else await setImmediate();
       }

@@ -36,7 +36,7 @@ export interface ShrunkFailure {
 export interface ShrinkLimits {
   /** Most runs for shrinking. Default: 400, and 55 with programs. */
   readonly shrinkRunsMax?: number | undefined;
-  /** Most time for shrinking, in ms. Default: 30 s, and no limit with programs. */
+  /** Most time for shrinking, in ms. Default: 30 s, and 5 minutes with programs. */
   readonly shrinkMs?: number | undefined;
   /** Called for each smaller fault plan that still fails. */
   readonly onSmaller?: ((plan: FaultPlan, runs: number) => void) | undefined;
@@ -46,11 +46,11 @@ export interface ShrinkLimits {
 
 /**
  * Runs of programs are slow, and their failures depend on timing, so a search that is cut short tells another story. It is
- * bounded by runs alone, which gives the same result on any machine.
+ * bounded by runs, which gives the same result on any machine. Only large Go programs reach the limit of time.
  */
 const BUDGETS = {
   scenario: { runs: 400, ms: 30_000 },
-  programs: { runs: 50 + SIMPLE_FAULTS_MAX, ms: Number.POSITIVE_INFINITY },
+  programs: { runs: 50 + SIMPLE_FAULTS_MAX, ms: 300_000 },
 } as const;
 
 /** An endless loop takes seconds in each run. */

@@ -25,6 +25,8 @@ export interface WholeRun {
   readonly options: VerdictOptions | null;
   /** Without `options`: the facts are wanted only until this time. */
   readonly until?: Micros;
+  /** Without `options`: the other records are wanted too. */
+  readonly isWholeLog?: true;
 }
 
 /** What the thread answers. */
@@ -68,6 +70,15 @@ export function factsFromThread(
   until: Micros = Infinity,
 ): LogRecord[] | null {
   return ask({ origin, options: null, until }, onProgress).facts ?? null;
+}
+
+/** The same with all records. */
+export function recordsFromThread(
+  origin: RunOrigin,
+  onProgress: () => void,
+  until: Micros,
+): LogRecord[] | null {
+  return ask({ origin, options: null, until, isWholeLog: true }, onProgress).facts ?? null;
 }
 
 /**

@@ -17,7 +17,7 @@ import { pluginsOf } from "../../../sim/simulation/index.js";
 import { versionLines } from "../../../viz/incident/index.js";
 import { facts, Timeline } from "../../../viz/timeline/index.js";
 import { type Explanation, explanationOf } from "./moments.js";
-import { type Recording, Replay } from "./replay.js";
+import { headerOf, type Recording, Replay } from "./replay.js";
 import { type RunSettings, settingsOf } from "./settings.js";
 
 /** A run that failed, with the fewest faults that were found. */
@@ -35,6 +35,8 @@ export interface FailedRun extends RunOrigin {
   readonly replaced?: true | undefined;
   /** Units that the properties ask for. */
   readonly units: readonly string[];
+  /** The records up to a violated property, if another thread has executed the run again. */
+  readonly records?: Recording["records"] | undefined;
   /** Given if the run cannot be executed again. */
   readonly recording?: Recording | undefined;
 }
@@ -63,7 +65,8 @@ export interface Finding
 
 /** Runs a failure again, up to the violation, and tells what happened. */
 export function findingOf(run: FailedRun): Finding {
-  const { first, broken, faultsDrawn, minimal, replaced, units, recording, ...origin } = run;
+  const { first, broken, faultsDrawn, minimal, replaced, units, records, recording, ...origin } =
+    run;
   const { scenario, seed, plan } = origin;
   const about = {
     first,
@@ -82,7 +85,8 @@ export function findingOf(run: FailedRun): Finding {
     const sentence = crashSentence(first.detail);
     return { kind: "crash", sentence, moments: [], ...about, begun: null, state: [] };
   }
-  const replay = recording ? Replay.ofRecording(recording, first) : Replay.of(origin, first);
+  const log = recording ?? (records && { header: headerOf(origin, first), records });
+  const replay = log ? Replay.ofRecording(log, first) : Replay.of(origin, first);
   const { timeline, claims } = replay;
   return {
     kind: broken.every(isEarlyWarning) ? "early-warning" : "damage",

@@ -116,7 +116,7 @@ export function writeFailure(folder: string, written: FailureToWrite): Files | n
 export function writeLogOnly(folder: string, run: FailedRun | Recording): Files {
   const path = join(folder, `${NAME}.orlog`);
   const content = (write: (bytes: Uint8Array) => void) =>
-    "records" in run
+    "header" in run
       ? writeLog(path, run.header, write, (add) => run.records.forEach(add))
       : writeRun(path, run, run.first, write);
   if (!saveInFolders([{ path, kind: "file", content }]))

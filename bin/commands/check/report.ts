@@ -9,6 +9,7 @@ import {
   type CheckRow,
   type Investigation,
   investigate,
+  isProperty,
   type ShrunkFailure,
   type ShrunkScenario,
 } from "../../../sim/campaign/index.js";
@@ -102,8 +103,9 @@ export async function reportOn(
       recording,
     };
   };
+  const records = signal.aborted ? undefined : await recordsOf(runners, runOf(failure));
   const told = (each: ShrunkFailure) => ({
-    ...findingOf(runOf(each)),
+    ...findingOf({ ...runOf(each), records: each === failure ? records : undefined }),
     reproduce: reproduction(subject, each, flags),
   });
   const reproduce = reproduction(subject, failure, flags);
@@ -125,6 +127,16 @@ export async function reportOn(
     findings: [{ ...main, reproduce: again }, ...warnings],
     ...(files ?? NO_FILES),
   };
+}
+
+/** The thread that found a failure of programs repeats it in a fraction of the time that this one would need. */
+async function recordsOf(
+  { again }: Reporting["runners"],
+  { scenario, seed, invariants, plan, first }: FailedRun,
+): Promise<FailedRun["records"]> {
+  if (scenario.programs === undefined || !isProperty(first)) return undefined;
+  const task = { scenario, seed, invariants, plan, ends: "complete", until: first.at } as const;
+  return (await again?.run({ ...task, wantsRecords: true }))?.records;
 }
 
 function smallerRun(run: FailedRun, { scenario, verdict }: ShrunkScenario): FailedRun {

@@ -35,14 +35,15 @@ async function drive(
 
 /** Returns null if a program is stuck. @throws if the properties cannot be loaded */
 export async function runWhole(
-  { origin, options, until = Infinity }: WholeRun,
+  { origin, options, until = Infinity, isWholeLog }: WholeRun,
   shared: Int32Array,
   begin: Begin,
 ): Promise<WholeRunResult | null> {
   const { scenario, invariants } = origin;
   await whileLoading(() => loadTrials(scenario, invariants));
   const facts: LogRecord[] = [];
-  const record = (each: LogRecord) => void (each.type === "fact" && facts.push(each));
+  const record = (each: LogRecord) =>
+    void ((isWholeLog || each.type === "fact") && facts.push(each));
   if (options === null) {
     const run = begin({ invariants, observer: { record } });
     return (await drive(run, shared, () => (run.at < until ? run.at + SECOND : null)))

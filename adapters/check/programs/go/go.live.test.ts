@@ -97,6 +97,13 @@ describe.skipIf(whyNot("go") !== null || process.platform !== "linux")("a Go pro
     expect((await simulate("chance")).out).toBe(out);
   });
 
+  test("survives its first garbage collection, however often goroutines switch", async () => {
+    const { programs } = await cluster({ etcd: false, faults: "none" })
+      .program("app.service", `${PROBE}/../collects/main.go`, { copies: 1 })
+      .check({ seeds: 8, tested: true });
+    expect(programs[0]?.endings).toMatchObject([{ reason: "exit" }]);
+  });
+
   test("loses an update between two locked sections in some seeds, and again in the same ones", async () => {
     const counts = [];
     for (let seed = 1; seed <= 30; seed++) counts.push((await simulate("lost-update", seed)).out);

@@ -37,6 +37,10 @@ func OrrerySwitch() {
 	if switchOdds == 0 || cheaprandn(switchOdds) != 0 {
 		return
 	}
+	// The first garbage collection waits on a channel while it holds this lock, and a stall allocates, which needs it too.
+	if work.startSema == 0 {
+		return
+	}
 	gp := getg()
 	// A call from the host must return before any time can pass.
 	isInCallback := len(events) > 0 && events[len(events)-1].gp == gp

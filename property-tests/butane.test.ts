@@ -136,6 +136,29 @@ expect: [{ hosts_on: 4230.2.1, count: ${count}, at: 30m }]`;
   expect(brokenIn({ butane: head + file(path, text) }, rest)).toEqual([]);
 });
 
+test.each([
+  "agent.timing.steady_interval_secs = 60",
+  'cincinnati.base_url = "https://updates.example.com"',
+  'identity = { group = "workers", node_uuid = "e0f3745b108f471cbd4883c6fbed8cdd" }',
+  "identity.rollout_wariness = 0.4",
+  "identity.rollout_wariness = 1.0",
+  'updates = { allow_downgrade = true, enabled = true, strategy = "immediate" }',
+  'updates = { strategy = "fleet_lock", fleet_lock.base_url = "http://lock.example.com" }',
+  'updates.strategy = "periodic"\nupdates.periodic = { time_zone = "Europe/Berlin", window = [{ days = ["Sat"], start_time = "23:30", length_minutes = 60 }] }',
+])("Zincati runs with %s", (text) => {
+  const rest = "duration: 20s\nexpect: [{ unit: zincati.service, active: 1 }]";
+  const scenario = scenarioOf({ butane: FCOS + file(FRAGMENT, text) }, rest);
+  expect(judge({ scenario, seed: 1 }, true)).toMatchObject({ broken: [], crash: null });
+});
+
+test("braces in a unit may be its program's own, so they get only a warning", () => {
+  const contents = WEB.replace("bin/web", "bin/web -bind '{{ GetPrivateIP }}'");
+  const text = FLATCAR + units({ name: "web.service", enabled: true, contents });
+  expect(lintText("a.bu", text, kindOf("a.bu", text) ?? "scenario")).toMatchObject([
+    { code: "ORRERY_PLACEHOLDER", severity: "warning" },
+  ]);
+});
+
 test("a misspelt reboot strategy is named as the cause of a missing reboot", () => {
   const rest = `duration: 5m
 releases: [{ version: 4230.2.0 }, { version: 4230.2.1, size: 1MB }]

@@ -49,3 +49,8 @@ test("init refuses more members than hosts", async () => {
   expect(err).toContain("--members");
   expect(code).toBe(2);
 });
+
+test.each(["100.yaml", "true.yaml"])("the name of %s stays a text", async (file) => {
+  await orrery("init", file, "--yes");
+  expect(await orrery("lint", file)).toMatchObject({ code: 0, out: "" });
+});

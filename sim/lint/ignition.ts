@@ -98,7 +98,7 @@ export function lintIgnition(
   const lines = new Set(severity === "error" ? placeholders.map(({ line }) => line) : []);
   const template = templateFinding(placeholders, severity, places);
   // A condition or a loop changes the lines around it too.
-  if (severity === "error" && placeholders.some(({ found }) => /^(?:%\{|\{%)/.test(found)))
+  if (severity === "error" && placeholders.some(({ found }) => CONTROL.test(found)))
     return [template];
   return [template, ...findings.filter(({ position }) => !lines.has(position.line))];
 }
@@ -122,6 +122,9 @@ function templateFinding(
   const message = printable(`found ${describeTemplate(placeholders)}. ${RENDER_FIRST}`);
   return { position: places.at(placeholders[0]?.line ?? 1), severity, code: PLACEHOLDER, message };
 }
+
+/** A condition or a loop of Terraform or Jinja. */
+const CONTROL = /^(?:%\{|\{%)/;
 
 const PLACEHOLDER: LintCode = "ORRERY_PLACEHOLDER";
 
@@ -152,8 +155,9 @@ function inContents({ at, path, text }: Written): Mistake[] {
         })),
       )
     : placeholdersIn(text, !isUnit);
-  // Another file may be a template that the host renders itself.
-  const severity = isPlain || isUnit ? "error" : "warning";
+  // The host may render a file itself, and programs such as Consul expand their arguments.
+  const isSure = isPlain || (isUnit && found.some((each) => CONTROL.test(each.found)));
+  const severity = isSure ? "error" : "warning";
   return found.map(({ line, found: message }) => ({
     at,
     severity,

@@ -1,3 +1,4 @@
+import { stringify } from "yaml";
 import { MINUTE } from "../../../core/kernel/index.js";
 import { quietTimeLines } from "../../../sim/scenario/index.js";
 import { coreos } from "./coreos.js";
@@ -33,7 +34,7 @@ export function scenarioText(
 #
 # docs/reference/scenarios.md explains every key.
 orrery: 1 # version of the file format
-name: ${name}
+name: ${stringify(name).trim()}
 duration: ${minutes}m # simulated time${quietTimeLines(minutes * MINUTE)}
 `,
     system.discovery,

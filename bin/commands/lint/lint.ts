@@ -57,7 +57,7 @@ a section [X-Fleet] are also checked with fleet's rules.
 Files can set these options in a comment: # orrery-lint os=1000.0.0 ignore=CODE,CODE
 At the top of a file, the comment applies to the whole file. Elsewhere it applies to the next line.
 
-Exit codes: 0 no findings, 1 findings, 2 a file cannot be read or has an unknown kind.
+Exit codes: 0 no findings but guesses, 1 findings, 2 a file cannot be read or has an unknown kind.
 
 Codes (scenarios can also have the E_… codes of "orrery run"):
 ${codes.join("\n")}
@@ -114,8 +114,12 @@ function lint(paths: readonly string[], flags: LintFlags): void {
     for (const problem of problems) console.error(formatDiagnostic(problem));
   }
   if (problems.length > 0) process.exitCode = EXIT.badInput;
-  else process.exitCode = findings.length > 0 ? EXIT.violated : EXIT.held;
+  else process.exitCode = findings.some(isCertain) ? EXIT.violated : EXIT.held;
 }
+
+/** A guess must not fail a user's pipeline. */
+const isCertain = ({ code, severity }: LintFinding): boolean =>
+  code !== "ORRERY_PLACEHOLDER" || severity === "error";
 
 function lintFile({ path, asked }: LintFile, flags: LintFlags): Outcome {
   const text = readText(path);

@@ -24,8 +24,8 @@ export interface HostIdentity {
 /** What the agent sends to servers. */
 export interface Identity extends HostIdentity {
   readonly group: string;
-  /** Null if the graph server derives it. */
-  readonly rolloutWariness: number | null;
+  /** Null if the graph server derives it. A fraction is kept as it is sent, because states have only integers. */
+  readonly rolloutWariness: number | string | null;
 }
 
 export type ReadIdentity =
@@ -51,7 +51,9 @@ export function readIdentity(settings: IdentitySettings, host: HostIdentity): Re
     return failed(`rollout wariness is not between 0 and 1: ${wariness}`);
   }
   const nodeUuid = uuid === "" ? host.nodeUuid : uuid.toLowerCase().replaceAll("-", "");
-  const identity = { ...host, nodeUuid, group: group || "default", rolloutWariness: wariness };
+  const rolloutWariness =
+    wariness === null || Number.isInteger(wariness) ? wariness : sixDecimals(wariness);
+  const identity = { ...host, nodeUuid, group: group || "default", rolloutWariness };
   return { ok: true, identity };
 }
 
@@ -70,7 +72,7 @@ export function graphQuery(identity: Identity, booted: LocalRelease): GraphQuery
     node_uuid: nodeUuid,
     os_version: booted.version,
     os_checksum: booted.payload,
-    ...(rolloutWariness !== null && { rollout_wariness: sixDecimals(rolloutWariness) }),
+    ...(rolloutWariness !== null && { rollout_wariness: sixDecimals(Number(rolloutWariness)) }),
   };
 }
 

@@ -11,6 +11,9 @@ const FATAL = /^fatal: /i;
 /** Words by which a line says that its program will try again. */
 const RETRY = /\b(?:waiting|retry(?:ing)?|requeu\w+|try(?:ing)? again|back(?:ing)?[ -]?off)\b/i;
 
+/** A line that begins like this and has a known error is a failed attempt, whatever its level. */
+const ATTEMPT = /^(?:failed|unable) to /i;
+
 /** Fewer lines at level info are a retry that has worked. */
 const RETRIES_MIN = 3;
 
@@ -113,7 +116,10 @@ export class Complaints {
     const text = withError(entry);
     const level = entry.level || (FATAL.test(text) ? "fatal" : "");
     // k3s and many others report at level info what they will try again, also for ever.
-    const isRetry = level === "info" && standing === "" && RETRY.test(text);
+    const isRetry =
+      level === "info" &&
+      standing === "" &&
+      (RETRY.test(text) || (ATTEMPT.test(text) && Boolean(errorOf(entry))));
     if (level === "info" && !isRetry && !errorOf(entry)?.cause) return;
     const head = `${entry.program} ${level} `;
     // Numbers and lengths vary, and so the end of a long message is cut in many places.

@@ -8,5 +8,5 @@ export { readTables } from "./message-tables.js";
 export type { Context, Finding, Findings, Message, Pass, Program, Said } from "./program.js";
 export type { Imported, ImportedFile, ImportOrigin, Skipped } from "./records.js";
 export { redacted } from "./redact.js";
-export { withoutSecrets } from "./secrets.js";
+export { environmentMask, withoutSecrets } from "./secrets.js";
 export { packingOf, scanLines, sourcesAt, TooLarge, Unpacker } from "./sources/index.js";

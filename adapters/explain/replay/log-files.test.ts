@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import tar from "tar-stream";
 import { afterAll, expect, test } from "vitest";
+import { stringify } from "yaml";
 import { logFiles } from "./log-files.js";
 
 const folder = mkdtempSync(join(tmpdir(), "orrery-lines-"));
@@ -61,4 +62,22 @@ test("a file that has changed or is gone is reported", async () => {
   expect((await read()).warning).toContain("has changed");
   rmSync(path);
   await expect(read()).rejects.toThrow("cannot open b.log");
+});
+
+test.each<[string, (pod: object) => string]>([
+  ["indented JSON", (pod) => JSON.stringify(pod, null, 2)],
+  ["one line of JSON", (pod) => JSON.stringify(pod)],
+  ["an annotation", (pod) => JSON.stringify({ applied: JSON.stringify(pod) })],
+  ["YAML", (pod) => stringify(pod, { indentSeq: false })],
+])("the values of a pod's environment are neither shown nor found in %s", async (_, write) => {
+  const env = [
+    { name: "DB", value: "hunter2" },
+    { name: "CONFIG", value: '{"a":"b"}\n\nhunter2' },
+  ];
+  const file = saved("pod", write({ containers: [{ env }], tolerations: [{ value: "gpu" }] }));
+  const files = logFiles([file], Infinity);
+  const shown = JSON.stringify(await files.read({ file, line: 1 }, signal));
+  expect(shown).not.toContain("hunter2");
+  expect(shown).toMatch(/DB.*CONFIG.*gpu/);
+  expect((await files.search(/hunter2/, signal)).byFile.get(file)).toEqual([]);
 });

@@ -33,7 +33,7 @@ async function read(
   importedMs: number,
   signal: AbortSignal,
 ): Promise<Excerpt> {
-  const { scanLines, withoutSecrets, journalEntry } = await importer();
+  const { scanLines, withoutSecrets, environmentMask, journalEntry } = await importer();
   const kept: string[] = [];
   let last = 0;
   let warning = "";
@@ -44,7 +44,9 @@ async function read(
       // A time in the future comes from another host's clock.
       if (modifiedMs > importedMs && modifiedMs <= Date.now())
         warning = "the file has changed since the replay began, so its lines may have moved";
-      return (text, number) => {
+      const masked = environmentMask();
+      return (original, number) => {
+        const text = masked(original);
         last = number;
         // A copy does not keep the whole line alive. The reserve lets a secret at the cut be recognised.
         const max = SHOWN_CHARACTERS + 1_000;
@@ -87,7 +89,7 @@ async function search(
   pattern: RegExp,
   signal: AbortSignal,
 ): Promise<Hits> {
-  const { scanLines, journalEntry } = await importer();
+  const { scanLines, environmentMask, journalEntry } = await importer();
   const matches = (text: string): boolean => {
     if (pattern.test(plain(text))) return true;
     // JSON escapes the quotes of a message, and has one with colours as a list of bytes.
@@ -117,8 +119,9 @@ async function search(
     open(file) {
       const hits: number[] = [];
       byFile.set(file, hits);
+      const masked = environmentMask();
       return (text, line) => {
-        batch.push({ text, line, hits });
+        batch.push({ text: masked(text), line, hits });
         characters += text.length + 1;
         if (characters >= BATCH_CHARACTERS) testBatch();
       };

@@ -77,6 +77,11 @@ describe("among any number of harmless lines", () => {
       times(9, 600, 5, () => logrus("k3s", "info", "Waiting: lookup a: no such host")),
     ],
     [
+      "an attempt that keeps failing at level info",
+      "unknown",
+      times(30, 6_200, 35, () => logrus("k3s", "info", "Failed to ask: context deadline exceeded")),
+    ],
+    [
       "a new error of another program",
       "unknown",
       times(60, 6_840, 5, () => logrus("shop", "error", denied)),

@@ -103,3 +103,42 @@ test("a reboot is the cause although a peer is back in the second of the start",
     h2 20 etcd[8]: restarting member ${b} in cluster c1 at commit index 9`);
   expect([rootCause.kind, rootCause.hosts]).toEqual(["unclean-reboot", ["h2"]]);
 });
+
+test("a library's repeated warning does not come before a failed unit", () => {
+  const noise = Array.from(
+    { length: 30 },
+    (_, i) => `${30 + i} top[9]: lib(1): [WARNING] stat failed`,
+  );
+  const lines = ["00 systemd[1]: Started shop.service.", `01 ${EXIT("shop")}`, ...noise];
+  expect(explained(lines.join("\n")).sentence).toMatch(/^shop.service /);
+});
+
+test("an etcd that fails to start after an orderly stop did not end without a shutdown", () => {
+  const { sentence } = explained(`00 etcd[7]: ${"a".repeat(16)} became leader at term 2
+    10 systemd[1]: Stopping etcd.service...
+    10 systemd[1]: Stopped etcd.service.
+    15 systemd[1]: Starting etcd.service...
+    15 ${EXIT("etcd")}
+    59 systemd[1]: Started shop.service.`);
+  expect(sentence).toContain("h1 could not start etcd");
+});
+
+test("a member without a log has not surely ended if one that runs is refused too", () => {
+  const [a, b, c] = ["a", "b", "c"].map((id) => id.repeat(16));
+  const rounds = [20, 25, 30, 35].map(
+    (second, i) => `h1 ${second} etcd[7]: ${a} became candidate at term ${3 + i}
+    h2 ${second} etcd[7]: ${b} became candidate at term ${3 + i}
+    h1 ${second} etcd[7]: health check for peer ${b} could not connect: dial tcp 192.0.2.2:2380: connect: connection refused
+    h1 ${second} etcd[7]: health check for peer ${c} could not connect: dial tcp 192.0.2.3:2380: connect: connection refused`,
+  );
+  const { sentence, rootCause } = explained(`00 ${ADDED("a", "h1")}
+    00 ${ADDED("b", "h2")}
+    00 ${ADDED("c", "h3")}
+    h1 01 etcd[7]: ${a} became leader at term 2
+    h2 01 etcd[7]: raft.node: ${b} elected leader ${a} at term 2
+    h1 17 etcd[7]: failed to read ${c} on stream Message (unexpected EOF)
+    h1 18 etcd[7]: ${a} became follower at term 2
+    ${rounds.join("\n")}`);
+  expect(sentence).toContain("h2 ran but refused connections, and h3 did the same or had ended");
+  expect(rootCause.kind).toBe("network");
+});

@@ -190,3 +190,17 @@ describe("an answer begins with the present:", () => {
     expect(notKnown[0]).toContain("outside kube-system");
   });
 });
+
+test("the internal types in the dump of an old kubectl are read as those of the API", () => {
+  const modern = list({ ...node(2), spec: {} }, pod("cart-a", OOM));
+  const capitals = modern
+    .replace("lastState", "lastTerminationState")
+    .replace(/"\w(?=\w*":)/g, (start) => start.toUpperCase());
+  const [first, second] = (JSON.parse(capitals) as { Items: object[] }).Items;
+  const items = [
+    { name: "n2", ...first },
+    { name: "cart-a", namespace: "shop", ...second },
+  ];
+  const old = list(...items).replace('"items"', '"Items"');
+  expect(storyOf(read({ "all.json": old })).sentence).toMatch(/^pod shop\/cart-a .* out of memory/);
+});

@@ -125,7 +125,8 @@ class JsonItems implements Blocks {
         this.#block.add("{");
         this.#closing = `${text.slice(0, text.indexOf("{"))}}`;
       } else if (/^\[?\{/.test(trimmed)) this.#compact(trimmed, line);
-    } else if (this.#closing === "}" && /^\s{1,8}"items" ?: ?\[\s*$/.test(text)) this.#block = null;
+    } else if (this.#closing === "}" && /^\s{1,8}"[iI]tems" ?: ?\[\s*$/.test(text))
+      this.#block = null;
     else {
       const isLast = text.startsWith(this.#closing);
       block.add(isLast ? "}" : text);

@@ -195,6 +195,12 @@ const LOGGERS: readonly Logger[] = [
       logged(inZone(isoStamp(time), zone), bracketed ?? level, rest, () => pairsOf(rest)),
   },
   {
+    // A warning after the name of a library or module. The name stays in the message, since the tag may not have it.
+    first: /[A-Za-z]/,
+    pattern: /^[^\s:]{1,64}: \[WARN(?:ING)?\] /,
+    read: (_, __, text) => logged(null, "warning", text),
+  },
+  {
     // Only a time, as in Go's log.
     first: /[\d[]/,
     pattern: new RegExp(String.raw`^\[?(${DATE_TIME})(?: (UTC|GMT))?\]?:?[ \t]`),

@@ -60,8 +60,29 @@ function kindOf(item: Fields, status: Fields): string {
   return isGlobal && (hasHeartbeat || "nodeInfo" in status) ? "Node" : "";
 }
 
+/** The keys that `listedOf` reads are no deeper than this, lists included. */
+const DEPTH_MAX = 6;
+
+/** Go's names of fields as the API spells them. The API also leaves out what is null. */
+function withApiKeys(value: unknown, depth = 0): unknown {
+  if (typeof value !== "object" || value === null || depth > DEPTH_MAX) return value;
+  if (Array.isArray(value)) return value.map((item: unknown) => withApiKeys(item, depth + 1));
+  const entries = Object.entries(value)
+    .filter(([, item]) => item !== null)
+    .map(([key, item]) => [
+      key === "LastTerminationState" ? "lastState" : key.charAt(0).toLowerCase() + key.slice(1),
+      withApiKeys(item, depth + 1),
+    ]);
+  return Object.fromEntries(entries);
+}
+
+/** Old versions of `kubectl cluster-info dump` print Go's internal types, with the metadata at the top. */
+const inApiForm = (item: Fields): Fields =>
+  "Spec" in item && "Status" in item ? { ...fieldsOf(withApiKeys(item)), metadata: item } : item;
+
 /** Reads a node or pod; null for any other object, and for a manifest without a status. */
-export function listedOf(item: Fields, file: string, line: number): Listed | null {
+export function listedOf(object: Fields, file: string, line: number): Listed | null {
+  const item = inApiForm(object);
   const status = fieldsOf(item.status);
   const name = textOf(fieldsOf(item.metadata), "name");
   const kind = kindOf(item, status);

@@ -32,7 +32,8 @@ const ACTIVITY = [
   ...VOTES,
 ] as const;
 
-const isActive = (history: History, host: string, span: Span): boolean =>
+/** Whether a member logged its own work in this time. */
+export const isActive = (history: History, host: string, span: Span): boolean =>
   history.within(span, -SECOND / 2, ...ACTIVITY).some((fact) => fact.host === host);
 
 const lonely = (history: History, host: string, span: Span): Leaderless[] =>

@@ -15,6 +15,7 @@ import { joinReasons, type Reason } from "../../rules/reason.js";
 import { type Downtime, type History, touch } from "../member-history.js";
 import { blame, type MemberRule, rulesOf, seen } from "./blame.js";
 import { complained } from "./faults.js";
+import { rejectedAlike } from "./rejected.js";
 
 /** Errors that name a cause only if a member ends with them. */
 const CAUSES: Readonly<Record<string, string>> = {
@@ -174,6 +175,9 @@ const complainedLast: EndRule = (history, { host, fact, from, to }) => {
   return complained(history, [host], { from: isOrderly ? from + SECOND : from - 5 * SECOND, to });
 };
 
+const rejected: EndRule = (history, down) =>
+  down.fact.data.reason === "stopped" ? null : rejectedAlike(history, down, [down.host]);
+
 /** The evidence ends at how the process ended. */
 const ended: EndRule = (history, { host, fact, failures: [failure] }) => {
   const missing = (what: string) => [
@@ -210,7 +214,8 @@ const ended: EndRule = (history, { host, fact, failures: [failure] }) => {
       missing: missing("who stopped etcd"),
     };
   }
-  const text = reason === "crashed" ? "ended without a shutdown" : "ended";
+  const how = reason === "crashed" ? "ended without a shutdown" : "ended";
+  const text = fact.data.isAtStart === true ? "could not start etcd" : how;
   return {
     ...blame(history, "member-down", [host], text, fact),
     missing: missing("why etcd ended"),
@@ -266,9 +271,16 @@ export const ENDED_RULES = rulesOf(
     neverStarted,
     outOfMemory,
     diskFailed,
-    ...[outOfMemory, diskFailed, hostWentDown, killed, unitFailed, complainedLast, ended].map(
-      inLastLife,
-    ),
+    ...[
+      outOfMemory,
+      diskFailed,
+      hostWentDown,
+      killed,
+      unitFailed,
+      complainedLast,
+      rejected,
+      ended,
+    ].map(inLastLife),
     hangsInStart,
   ].map(onDowntime),
 );

@@ -16,6 +16,7 @@ import {
 import { heardFrom } from "./apart.js";
 import { blame, firstOfEach, logOf, type MemberRule, rulesOf } from "./blame.js";
 import { forced, LINK_RULES, slowDisk } from "./faults.js";
+import { rejectedAlike } from "./rejected.js";
 import { episodesOf, isTimeout } from "./symptoms.js";
 
 /** An outage with the state of its voters. */
@@ -160,6 +161,12 @@ const runningApart: LossRule = (history, { outage, voters, downs }, question) =>
       ),
       who: [],
     };
+  const rejected = rejectedAlike(
+    history,
+    outage,
+    away.map(({ host }) => host),
+  );
+  if (rejected !== null) return rejected;
   const alone =
     deaf.length < times.length
       ? deaf.map(({ host }) => host)

@@ -150,7 +150,7 @@ export class Life {
     else if (data.active === "failed" && wasWatched && at - this.#failedAt > SLACK) {
       // It was started again, and ended before it wrote a line of its start.
       this.#state = "running";
-      this.#stop(fact, { reason: "crashed" });
+      this.#stop(fact, { reason: "crashed", isAtStart: true });
     }
   }
 

@@ -31,12 +31,18 @@ export function* filesOf(
   {
     archives,
     as,
+    connection,
     context,
-  }: { readonly archives?: Archives; readonly as?: InventoryFormat; readonly context?: string },
+  }: {
+    readonly archives?: Archives;
+    readonly as?: InventoryFormat;
+    readonly connection?: readonly string[];
+    readonly context?: string;
+  },
   /** Called with each file of a folder that is read. */
   onFound: (path: string) => void,
 ): Generator<InventoryFile | Doubt> {
-  if (context !== undefined) yield* clusterFiles(context);
+  if (context !== undefined) yield* clusterFiles(context, connection);
   for (const path of paths) {
     const isFolder = path !== "-" && orThrow(path, () => statSync(path).isDirectory());
     const members = archives?.get(path);
@@ -136,9 +142,12 @@ function dumpIn(folder: string, paths: readonly string[], sizeOf: (path: string)
 const isLinkToFile = (path: string): boolean =>
   orThrow(path, () => statSync(path, { throwIfNoEntry: false })?.isFile() === true);
 
-function* clusterFiles(context: string): Generator<InventoryFile | Doubt> {
+function* clusterFiles(
+  context: string,
+  connection?: readonly string[],
+): Generator<InventoryFile | Doubt> {
   try {
-    yield* listCluster(context);
+    yield* listCluster(context, "kubectl", connection);
   } catch (error) {
     if (!(error instanceof KubectlError)) throw error;
     const advice = "Check that `kubectl get nodes` works with this context.";

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { isatty } from "node:tty";
 import type { Doubt } from "../../core/capacity/index.js";
-import { AUTOSCALER_STATUS } from "./kubernetes/index.js";
+import { AUTOSCALER_STATUS, LIVE_LISTING } from "./kubernetes/index.js";
 import type { InventoryFile } from "./read.js";
 
 /** kubectl could not be run, or could not list the nodes. The message is its own. */
@@ -71,11 +71,13 @@ const REQUEST_TIMEOUT = "--request-timeout=2m";
 /**
  * Runs `kubectl get` for each kind that plans need, and yields its output. A kind that cannot be listed yields a doubt.
  *
+ * @param connection - more flags for kubectl, such as `--as=viewer`
  * @throws KubectlError
  */
 export function* listCluster(
   context: string,
   program = "kubectl",
+  connection: readonly string[] = [],
 ): Generator<InventoryFile | Doubt> {
   function* list({
     about,
@@ -89,9 +91,9 @@ export function* listCluster(
     const flags = ["--all-namespaces", "--output=json", `--context=${context}`, REQUEST_TIMEOUT];
     const output = namelessFile();
     try {
-      const failure = run(program, ["get", resource, ...flags, ...more], output);
+      const failure = run(program, ["get", resource, ...flags, ...connection, ...more], output);
       if (failure === null) {
-        yield { file: `kubectl get ${name}`, kind, content: { parts: partsOf(output) } };
+        yield { file: LIVE_LISTING + name, kind, content: { parts: partsOf(output) } };
         if (resource === PLANS) yield* list(SETTINGS);
       } else if (about === null) throw new KubectlError(failure);
       else if (/forbidden/i.test(failure))

@@ -3,14 +3,17 @@ import { Command, Option } from "commander";
 import { capacityCommand } from "../commands/plan/capacity.js";
 import { planDrain } from "../commands/plan/drain.js";
 import { type DrainFlags, drainOptions } from "../commands/plan/drain-flags.js";
+import { clusterWords } from "../commands/plan/inventory.js";
 import { rolloutCommand } from "../commands/plan/rollout.js";
 import { addFormerNames } from "../flags/renamed.js";
 import { declareOutputs } from "../output/index.js";
 import { EXIT } from "../terminal/exit.js";
 import { packageVersion } from "../terminal/package.js";
+import { addKubectlFlags } from "./flags.js";
 
 interface PluginFlags extends DrainFlags {
-  readonly each?: true;
+  readonly each?: boolean;
+  readonly ignoreDaemonsets?: boolean;
   readonly dryRun?: string;
 }
 
@@ -30,6 +33,7 @@ export function pluginProgram(): Command {
       .copyInheritedSettings(program)
       .showHelpAfterError(`Run 'kubectl orrery ${command.name()} --help' for usage.`);
     addFormerNames(command);
+    addKubectlFlags(command);
     program.addCommand(command);
   }
   return program;
@@ -38,18 +42,21 @@ export function pluginProgram(): Command {
 function drainCommand(): Command {
   const command = new Command("drain")
     .description("say whether kubectl drain with these arguments would finish, and what would help")
-    .argument("[node...]", "the nodes, which are drained together (default: all, each by itself)");
+    .argument(
+      "[node...]",
+      "the nodes, which are cordoned together and drained in turn (default: all, each by itself)",
+    );
   drainOptions(command)
     .option("--each", "judge each of the chosen nodes by itself")
     .addOption(
-      new Option(
-        "--dry-run [strategy]",
-        "server: also ask the server, as --verify of orrery plan drain does",
-      )
+      new Option("--dry-run [strategy]", "server: the same as --verify")
         .choices(["none", "client", "server"])
         .preset("client"),
     )
-    .option("--chunk-size <n>", "has no effect; lists are read in chunks of 500")
+    .option(
+      "--verify",
+      "ask the server by dry run to evict each pod and to create each replacement",
+    )
     .option("--context <name>", "the cluster (default: the current context)")
     .option("--html <file>", "also write a page with every node, which needs no network")
     .addHelpText(
@@ -60,19 +67,42 @@ The exit code is 1 unless the drain would finish.
 Examples:
   kubectl orrery drain
   kubectl orrery drain node-1 --ignore-daemonsets --delete-emptydir-data
-  kubectl orrery drain -l topology.kubernetes.io/zone=a -o json`,
+  kubectl orrery drain -l topology.kubernetes.io/zone=a --ignore-daemonsets -o json`,
     )
-    .action((nodes: string[], { dryRun, each, ...flags }: PluginFlags) => {
-      // kubectl cordons all nodes before it drains the first, so no pod moves between them.
-      const isTogether = !each && (nodes.length > 0 || flags.selector !== undefined);
-      return planDrain([], {
-        ...flags,
-        ...(nodes.length > 0 && { node: nodes.map((name) => name.replace(/^no(?:des?)?\//, "")) }),
-        ...(isTogether && { together: true }),
-        ...(dryRun === "server" && { verify: true }),
-      });
-    });
+    .action(predictDrain);
   return declareOutputs(command, { html: "page" });
+}
+
+async function predictDrain(
+  nodes: string[],
+  { dryRun = "none", each, ignoreDaemonsets, ...flags }: PluginFlags,
+): Promise<void> {
+  // A survey of each node is no command of kubectl, so it needs no --ignore-daemonsets.
+  const isCommand = !each && (nodes.length > 0 || flags.selector !== undefined);
+  if (dryRun !== "none")
+    console.error(
+      "warning: the answer is for the real drain, which can fail where --dry-run succeeds",
+    );
+  await planDrain([], {
+    ...flags,
+    ...(nodes.length > 0 && { node: nodes.map((name) => name.replace(/^no(?:des?)?\//, "")) }),
+    ...(isCommand && { together: true, isSequential: true }),
+    ...(!(ignoreDaemonsets ?? !isCommand) && { refusesDaemonSets: true }),
+    ...(dryRun === "server" && { verify: true }),
+  });
+  const mistake = isCommand ? mistakeIn(nodes, flags) : null;
+  if (mistake === null) return;
+  console.error(`warning: kubectl drain fails with ${mistake}`);
+  process.exitCode = EXIT.violated;
+}
+
+/** Arguments that a plan can answer, but kubectl cannot. */
+function mistakeIn(
+  nodes: readonly string[],
+  { selector = [], timeout = 0 }: DrainFlags,
+): string | null {
+  if (nodes.length > 0 && selector.length > 0) return "both a node and --selector. Pass only one.";
+  return timeout < 0 ? "a negative --timeout. Pass 0 for no limit." : null;
 }
 
 /** Turns kubectl's flags into those of `orrery plan`. The context is named once, so that all listings are of one cluster. */
@@ -85,6 +115,7 @@ function useCluster(command: Command): void {
     encoding: "utf8",
   });
   if (status === 0) command.setOptionValue("context", stdout.trim());
+  else if (clusterWords(command.opts()).length > 0) command.setOptionValue("context", "");
   else {
     const reason =
       error === undefined ? stderr.trim().replace(/^error: /, "") : "kubectl is not on the PATH";

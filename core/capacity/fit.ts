@@ -156,7 +156,10 @@ function summary(
   const limits = space.resources.flatMap(({ name }, i): FitLimit[] => {
     const hosts = rooms.filter((room, host) => room[i] === perHost[host] && room.length > 0).length;
     if (hosts === 0) return [];
-    const others = rooms.map((room) => least(room.filter((_, other) => other !== i)));
+    // The resource becomes unlimited. Without its entry, a host that states no other would look closed.
+    const others = rooms.map((room) =>
+      least(room.map((pods, other) => (other === i ? Number.POSITIVE_INFINITY : pods))),
+    );
     const otherwise = sum(others);
     return [{ resource: name, hosts, otherwise: Number.isFinite(otherwise) ? otherwise : null }];
   });

@@ -21,7 +21,15 @@ export interface Homeless extends Partial<GateWait> {
 
 /** An obstacle to a drain with names, and with its cause. */
 export type Blocker = { readonly pod: string } & (
-  | { readonly cause: "empty-dir" | "node-down" | "sleeps" }
+  | {
+      readonly cause:
+        | "empty-dir"
+        | "daemon-set"
+        | "daemon-set-missing"
+        | "node-down"
+        | "sleeps"
+        | "skipped-late";
+    }
   | {
       readonly cause: "no-controller";
       /** kubectl wants `--force`, although an operator makes the pod again. */
@@ -29,7 +37,7 @@ export type Blocker = { readonly pod: string } & (
     }
   | {
       readonly cause: "too-late";
-      /** The least time from the start of the drain until the pod is gone. */
+      /** The least time from the start of its node's drain until the pod is gone. */
       readonly goneAfter: Micros;
     }
   | { readonly cause: "operator"; readonly reason: string }

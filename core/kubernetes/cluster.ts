@@ -278,6 +278,8 @@ function changed(pod: Pod, change: Partial<Pod>): Pod {
     isTerminating: change.isTerminating ?? pod.isTerminating,
     due: change.due === undefined ? pod.due : change.due,
   };
+  // A terminating pod waits for neither a disk nor a webhook.
+  if (pod.deadlineMs !== undefined) return { ...next, deadlineMs: pod.deadlineMs };
   if (change.awaitsDisk ?? pod.awaitsDisk) return { ...next, awaitsDisk: true };
   return (change.isGated ?? pod.isGated) ? { ...next, isGated: true } : next;
 }

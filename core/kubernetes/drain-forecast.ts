@@ -1,5 +1,5 @@
 import { createGenerator, nextBetween, permutation, SECOND } from "../kernel/index.js";
-import { blockersOf, homelessOf } from "./blockers.js";
+import { type Blocker, blockersOf, homelessOf } from "./blockers.js";
 import { byWorkload, type WorkloadDrains } from "./by-workload.js";
 import { Cluster } from "./cluster.js";
 import { type Behaviour, ControlPlane } from "./control-plane.js";
@@ -23,6 +23,7 @@ import {
   replacementSpec,
   type Snapshot,
 } from "./objects.js";
+import { ownerOf } from "./owners.js";
 import { addedNodes, poolDoubt, poolOf, withSpareNodes } from "./pools.js";
 
 /** The answer of `orrery plan drain`. */
@@ -58,13 +59,20 @@ export function drainForecast(
   const atOnce = lists.reduce((most, { length }) => Math.max(most, length), 1);
   const snapshot = withSpareNodes(given, atOnce, false);
   const plane = new ControlPlane(new Cluster(snapshot), behaviourOf(0));
+  const objectionsTo = (nodes: readonly number[]): Blocker[] =>
+    blockersOf(
+      plane.cluster,
+      nodes.flatMap((node) => beginDrain(plane.cluster, node, options).errors),
+    );
+  // In a live cluster kubectl also objects to pods that are about to go.
+  const present = snapshot.pods.some(({ deadlineMs }) => deadlineMs) ? lists.map(objectionsTo) : [];
   plane.settle();
   const pods = snapshot.pods.filter(isLive).length;
   const tries = triesFor(pods + 1);
-  const holdsOn = holdFinder(plane, options);
+  const holdsOn = holdFinder(plane, withAllFlags(options));
   const drains = lists.map((nodes, i): NodeDrain => {
     progress?.(i, lists.length);
-    const drain = judge(plane, nodes, options, tries);
+    const drain = judge(plane, nodes, options, tries, present[i] ?? objectionsTo(nodes));
     const held = holdsOn(nodes, drain.blockers.length > 0);
     const isBad = drain.verdict === "blocked" || drain.verdict === "depends";
     const doubts = isBad ? [] : [...drain.doubts, ...held.map(heldText), ...gaps];
@@ -89,6 +97,7 @@ export const withAllFlags = (options: DrainOptions): DrainOptions => ({
   ...options,
   force: true,
   deleteEmptyDirData: true,
+  ...(options.daemonSets && { daemonSets: "ignored" }),
 });
 
 /**
@@ -111,7 +120,7 @@ function holdFinder(
     const own = pods.flatMap((pod) => holdsOf(snapshot, pod, options));
     const held = [...new Set([...stuck, ...pods.filter(({ spec }) => spec.holds !== undefined)])];
     if (own.length > 0 || held.length === 0 || isBlocked) return own;
-    const { blockers } = outcomeOf(plane, nodes, withAllFlags(options), lasting(), false);
+    const { blockers } = outcomeOf(plane, nodes, options, lasting(), false);
     if (!blockers.some((each) => "budget" in each)) return [];
     return held.flatMap(({ name, spec: { holds = [] } }) =>
       holds.flatMap(({ on, reason }) =>
@@ -146,10 +155,10 @@ function judge(
   nodes: readonly number[],
   given: DrainOptions,
   tries: number,
+  objections: readonly Blocker[],
 ): NodeDrain {
   const { cluster } = plane;
   const options = withAllFlags(given);
-  const objections = nodes.flatMap((node) => beginDrain(cluster, node, given).errors);
   const pods = nodes.flatMap((node) => beginDrain(cluster, node, options).waiting);
   const unsure = pods.flatMap((id) => {
     const { name, spec } = cluster.pod(id);
@@ -186,7 +195,7 @@ function judge(
     verdict: verdict === "drains" && objections.length > 0 ? "needs-flags" : verdict,
     pods: pods.length,
     blockers,
-    objections: blockersOf(cluster, objections),
+    objections,
     doubts,
     homeless: likely.homeless,
     preempted: likely.preempted,
@@ -278,7 +287,9 @@ function outcomeOf(
       if (workload !== null) interrupted.add(workload);
       if (event === "preempted") preempted.push(pod.name);
       const isRemoved = event === "evicted" || event === "deleted";
-      if (isRemoved && isOrphan(pod)) lost.push(pod.name);
+      const owner = ownerOf(cluster, pod);
+      const isStray = owner?.kind === "DaemonSet" && owner.isMissing && isLive(pod);
+      if (isRemoved && (isOrphan(pod) || isStray)) lost.push(pod.name);
     };
     const blockers = blockersOf(cluster, drainToTheEnd(plane, nodes, options, shuffle));
     const homeless = isShuffled ? [] : plane.waiting.filter((id) => id >= first);

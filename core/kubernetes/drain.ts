@@ -2,9 +2,10 @@ import type { Cluster } from "./cluster.js";
 import type { ControlPlane } from "./control-plane.js";
 import type { Refusal } from "./eviction.js";
 import { isLive, type Pod, type Selector, type Snapshot } from "./objects.js";
+import { ownerOf } from "./owners.js";
 import { selects } from "./selectors.js";
 
-/** The flags of `kubectl drain`, whose code all controllers use. Pods of DaemonSets are always ignored. */
+/** The flags of `kubectl drain`, whose code all controllers use. */
 export interface DrainOptions {
   /** Evicts pods without a controller too. */
   readonly force: boolean;
@@ -16,6 +17,14 @@ export interface DrainOptions {
   readonly podSelector: Selector;
   /** Namespaces whose pods stay. */
   readonly spares: readonly string[];
+  /** With or without `--ignore-daemonsets`. If absent, even the pods of a missing DaemonSet are ignored. */
+  readonly daemonSets?: "ignored" | "refused";
+  /** Pods whose `deadlineMs` is earlier are skipped before any other filter. */
+  readonly skipsBeforeMs?: number;
+  /** `--grace-period=0`: the API server removes a pod without waiting for its kubelet. */
+  readonly removesAtOnce?: true;
+  /** One call of kubectl cordons all its nodes, and then drains one after another. */
+  readonly isSequential?: true;
 }
 
 /** `kubectl drain --ignore-daemonsets` */
@@ -30,7 +39,14 @@ export const KUBECTL_DRAIN: DrainOptions = {
 
 /** What keeps a pod on its node. */
 export type Obstacle = { readonly pod: number } & (
-  | { readonly kind: "no-controller" | "empty-dir" | "terminating" }
+  | {
+      readonly kind:
+        | "no-controller"
+        | "empty-dir"
+        | "daemon-set"
+        | "daemon-set-missing"
+        | "terminating";
+    }
   | { readonly kind: "refused"; readonly refusal: Refusal }
 );
 
@@ -53,6 +69,10 @@ export function beginDrain(cluster: Cluster, node: number, options: DrainOptions
   const errors = pods.flatMap((id): Obstacle[] => {
     const pod = cluster.pod(id);
     if (!isLive(pod)) return [];
+    const owner = ownerOf(cluster, pod);
+    if (owner?.kind === "DaemonSet" && !owner.isMissing) return [{ pod: id, kind: "daemon-set" }];
+    if (owner?.isMissing && options.daemonSets && !options.force)
+      return [{ pod: id, kind: "daemon-set-missing" }];
     if (pod.spec.hasEmptyDir && !options.deleteEmptyDirData)
       return [{ pod: id, kind: "empty-dir" }];
     return pod.owner === null && !options.force ? [{ pod: id, kind: "no-controller" }] : [];
@@ -60,9 +80,15 @@ export function beginDrain(cluster: Cluster, node: number, options: DrainOptions
   return { node, waiting: errors.length > 0 ? [] : pods, leaving: [], errors };
 }
 
-function isDrained({ owners }: Snapshot, pod: Pod, { podSelector, spares }: DrainOptions): boolean {
-  const kind = pod.owner === null ? undefined : owners[pod.owner]?.kind;
-  if (kind === "Node" || (kind === "DaemonSet" && isLive(pod))) return false;
+/** False for the pods that kubectl's pkg/drain/filters.go skips without an error. */
+function isDrained({ owners }: Snapshot, pod: Pod, options: DrainOptions): boolean {
+  const { daemonSets, podSelector, skipsBeforeMs = 0, spares } = options;
+  if (pod.deadlineMs !== undefined && pod.deadlineMs < skipsBeforeMs) return false;
+  const owner = pod.owner === null ? undefined : owners[pod.owner];
+  if (owner?.kind === "Node") return false;
+  if (owner?.kind === "DaemonSet" && isLive(pod)) {
+    if (daemonSets === undefined || (daemonSets === "ignored" && !owner.isMissing)) return false;
+  }
   return selects(podSelector, pod.spec.labels) && !spares.includes(pod.spec.namespace);
 }
 
@@ -89,6 +115,7 @@ export function evictWaiting(plane: ControlPlane, drain: Drain, options: DrainOp
   drain.waiting = drain.waiting.filter((pod) => {
     if (options.disableEviction) plane.delete(pod);
     const refusal = options.disableEviction ? null : plane.evict(pod);
+    if (refusal === null && options.removesAtOnce) plane.remove(pod);
     if (refusal === null) drain.leaving.push(pod);
     else refused.push({ pod, kind: "refused", refusal });
     if (refusal?.code === 500) drain.errors.push({ pod, kind: "refused", refusal });
@@ -110,10 +137,10 @@ export function drainStatus(
 }
 
 /**
- * Cordons nodes and drains them at the same time, until nothing changes any more. Returns what is then in the way: nothing if
- * all are drained.
+ * Cordons nodes and drains them, until nothing changes any more. Returns what is then in the way: nothing if all are drained.
+ * A sequential drain stops at the first node that fails.
  *
- * @param order - changes the order in which the pods of a node are evicted
+ * @param order - changes the order in which the pods of a node are evicted; called when its drain begins
  */
 export function drainToTheEnd(
   plane: ControlPlane,
@@ -121,12 +148,30 @@ export function drainToTheEnd(
   options: DrainOptions,
   order: (pods: number[]) => number[] = (pods) => pods,
 ): Obstacle[] {
-  const { cluster } = plane;
   for (const node of nodes) plane.setCordoned(node, true);
+  const turns = options.isSequential ? nodes.map((node) => [node]) : [nodes];
+  for (const turn of turns) {
+    const obstacles = drainAtOnce(plane, turn, options, order, turn === turns.at(-1));
+    if (obstacles.length > 0) return obstacles;
+  }
+  return [];
+}
+
+function drainAtOnce(
+  plane: ControlPlane,
+  nodes: readonly number[],
+  options: DrainOptions,
+  order: (pods: number[]) => number[],
+  isLast: boolean,
+): Obstacle[] {
+  const { cluster } = plane;
   const drains = nodes.map((node) => beginDrain(cluster, node, options));
   for (const drain of drains) drain.waiting = order(drain.waiting);
   for (;;) {
     const refused = drains.flatMap((drain) => evictWaiting(plane, drain, options));
+    // The next node's turn doesn't wait for replacements to get ready.
+    if (!isLast && drains.every((drain) => drainStatus(cluster, drain, options) === "done"))
+      return [];
     if (plane.next !== Number.POSITIVE_INFINITY) {
       plane.advance(plane.next);
       continue;

@@ -233,6 +233,8 @@ export interface Pod {
   /** It doesn't get ready by waiting: it crashes, fails its probe or lacks its image. */
   readonly isFailing: boolean;
   readonly isTerminating: boolean;
+  /** Its `deletionTimestamp` since 1970, if a live cluster has listed one. */
+  readonly deadlineMs?: number;
   /** A replacement that has yet to pass its `gates`. Once it has, it exists, and needs no webhook to be scheduled. */
   readonly isGated?: boolean;
   /** It is bound, but cannot start while another node holds one of its disks. */
@@ -252,6 +254,8 @@ export interface Owner {
   readonly isOrdered: boolean;
   /** A further replica may not start, because its pods have claims or its namespace has a quota. */
   readonly isConfined?: true;
+  /** A DaemonSet that the cluster doesn't have in the group `apps`. kubectl 1.34 looks there even for one of OpenKruise. */
+  readonly isMissing?: true;
 }
 
 export interface Budget {

@@ -3,7 +3,7 @@ import type { Blocker } from "./blockers.js";
 import { byWorkload } from "./by-workload.js";
 import { Cluster } from "./cluster.js";
 import { ControlPlane } from "./control-plane.js";
-import { beginDrain, type DrainOptions, drainToTheEnd } from "./drain.js";
+import { type DrainOptions, drainToTheEnd } from "./drain.js";
 import { behaviourOf, type DrainForecast, withAllFlags } from "./drain-forecast.js";
 import type { NodeDrain } from "./node-drain.js";
 import { isLive, type Pod, type Snapshot, stopTimeOf } from "./objects.js";
@@ -12,19 +12,22 @@ import { withSpareNodes } from "./pools.js";
 interface TimedOptions extends DrainOptions {
   readonly timeout: Micros;
   readonly grace: Micros | null;
+  readonly skipAfter: Micros | null;
 }
 
 /**
  * Repeats the drains with the least times that probes and `preStop` hooks allow, and blocks those that still use up kubectl's
- * `--timeout`.
+ * `--timeout`, which begins anew for each node.
  *
  * @param grace - `--grace-period`, which replaces that of each pod; null if it isn't given
+ * @param skipAfter - `--skip-wait-for-delete-timeout`, which begins at the end of the grace period
  */
 export function withTimeLimit(
   forecast: DrainForecast,
   snapshot: Snapshot,
   timeout: Micros,
   grace: Micros | null,
+  skipAfter: Micros | null = null,
 ): DrainForecast {
   const atOnce = forecast.drains.reduce((most, { nodes }) => Math.max(most, nodes.length), 1);
   const plane = new ControlPlane(
@@ -33,7 +36,7 @@ export function withTimeLimit(
   );
   plane.settle();
   const numbers = new Map(snapshot.nodes.map(({ name }, id) => [name, id]));
-  const options = { ...withAllFlags(forecast.options), timeout, grace };
+  const options = { ...withAllFlags(forecast.options), timeout, grace, skipAfter };
   const drains = forecast.drains.map((drain): NodeDrain => {
     const nodes = drain.nodes.map((name) => numbers.get(name) as number);
     const tries: Blocker[][] = [];
@@ -62,15 +65,15 @@ function timedDrain(
   options: TimedOptions,
   attempt: number,
 ): { readonly late: Blocker[]; readonly hasWaited: boolean } {
-  const { cluster, now: start } = plane;
-  const { grace, timeout } = options;
+  const { cluster } = plane;
+  let start = plane.now;
+  const { grace, skipAfter, timeout } = options;
   // Unknown times are one microsecond, which keeps causes before their effects.
   const stopTime = ({ spec }: Pod): Micros =>
     stopTimeOf({ ...spec, gracePeriod: grace ?? spec.gracePeriod }, 1);
   plane.behaviour = { ...behaviourOf(attempt), startTime: () => 1, stopTime, nodeStart: 0 };
-  const pods = nodes
-    .flatMap((node) => beginDrain(cluster, node, options).waiting)
-    .filter((id) => isLive(cluster.pod(id)));
+  const pods: number[] = [];
+  const unattended = new Set<number>();
   const gone = new Map<number, Micros>();
   let hasWaited = false;
   plane.listener = (event, id) => {
@@ -78,13 +81,23 @@ function timedDrain(
     if (event === "gone") gone.set(id, elapsed);
     hasWaited ||= event === "evicted" && plane.now > start;
   };
-  drainToTheEnd(plane, nodes, options, (ids) =>
-    attempt === 0
+  drainToTheEnd(plane, nodes, options, (ids) => {
+    start = plane.now;
+    for (const id of ids.filter((each) => isLive(cluster.pod(each)))) {
+      pods.push(id);
+      const { node } = cluster.pod(id);
+      const isTerminating = cluster.initial.pods[id]?.isTerminating;
+      if (!isTerminating && !cluster.node(node as number).isReady) unattended.add(id);
+    }
+    return attempt === 0
       ? ids
-      : permutation(plane.behaviour.random, ids.length).map((i) => ids[i] as number),
-  );
+      : permutation(plane.behaviour.random, ids.length).map((i) => ids[i] as number);
+  });
   const late = pods.flatMap((id): Blocker[] => {
     const pod = cluster.pod(id);
+    const isSkipped = skipAfter !== null && unattended.has(id) && !gone.has(id);
+    if (isSkipped && (grace ?? pod.spec.gracePeriod) + skipAfter >= timeout)
+      return [{ pod: pod.name, cause: "skipped-late" }];
     if (stopTime(pod) >= timeout) return [{ pod: pod.name, cause: "sleeps" }];
     const goneAfter = gone.get(id) ?? 0;
     return goneAfter >= timeout ? [{ pod: pod.name, cause: "too-late", goneAfter }] : [];

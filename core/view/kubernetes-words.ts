@@ -57,6 +57,12 @@ export function blockerText(blocker: Blocker): string {
       return blocker.isRecreated
         ? "it has no controller, but its operator makes it again"
         : "no controller would replace it";
+    case "daemon-set":
+      return "it belongs to a DaemonSet";
+    case "daemon-set-missing":
+      return "kubectl doesn't find its DaemonSet";
+    case "skipped-late":
+      return "the node isn't ready, and the drain times out before it may skip the pod";
     case "empty-dir":
       return "its emptyDir would be lost";
     case "node-down":
@@ -110,6 +116,9 @@ const ROOM: Readonly<Record<Filter, string>> = {
 
 const HELP: Readonly<Record<Blocker["cause"], string>> = {
   "no-controller": "delete the pod, or pass --force",
+  "daemon-set": "pass --ignore-daemonsets",
+  "daemon-set-missing": "delete the pod, or pass --force",
+  "skipped-late": "raise --timeout above the grace period plus --skip-wait-for-delete-timeout",
   "empty-dir": "pass --delete-emptydir-data if the data may be lost",
   "node-down": "bring the node back, or pass --skip-wait-for-delete",
   sleeps: "raise --timeout, or pass a shorter --grace-period",

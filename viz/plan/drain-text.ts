@@ -280,6 +280,7 @@ const FLAGS: readonly (readonly [option: keyof DrainOptions, flag: string])[] = 
   ["deleteEmptyDirData", "--delete-emptydir-data"],
   ["disableEviction", "--disable-eviction"],
   ["skipsStuckPods", "--skip-wait-for-delete-timeout"],
+  ["removesAtOnce", "--grace-period=0"],
 ];
 
 export function assumptionRows(
@@ -290,14 +291,18 @@ export function assumptionRows(
   const { budgets, drains, idleBudgets, options, pods } = forecast;
   const flags = FLAGS.flatMap(([option, flag]) => (options[option] === true ? [flag] : []));
   if (options.podSelector.length > 0) flags.push("--pod-selector=…");
-  const command = ["kubectl drain --ignore-daemonsets", ...flags].join(" ");
+  if (options.daemonSets !== "refused") flags.unshift("--ignore-daemonsets");
+  const together = options.isSequential
+    ? "all nodes cordoned, then drained in turn until one fails"
+    : "all nodes at once";
+  const command = ["kubectl drain", ...flags].join(" ");
   const gaps = unchecked.length === 0 ? [] : [...unchecked, `to collect all: ${collect}`];
   const idle = idleBudgets.length === 0 || pods === 0 ? [] : [namesText(idleBudgets, 10)];
   const isTogether = drains.some(({ nodes }) => nodes.length > 1);
   return [
     [
       "as with",
-      `${command}, ${isTogether ? "all nodes at once" : "each node by itself"}, and the default scheduler`,
+      `${command}, ${isTogether ? together : "each node by itself"}, and the default scheduler`,
     ],
     ["read", `${counted(pods, "pod")}, ${counted(budgets, "budget")}`],
     ...idle.map((names): Row => ["warning", `budgets that select no pod: ${names}`]),

@@ -43,6 +43,9 @@ const isManifest = (object: Field): boolean =>
     .entries()
     .every(([, { value }]) => value === 0);
 
+/** How the name of a list begins if it comes from a cluster, and not from a file. */
+export const LIVE_LISTING = "kubectl get ";
+
 /** So many pods or workloads that are left out are named. */
 const NAMES_SHOWN = 5;
 
@@ -94,6 +97,7 @@ export class KubernetesReader {
     if (document.isMissing) return;
     const named = Array.isArray(document.value) ? "" : kindOf(document);
     this.#coverage.seen.add(itemKind(named) || dumped);
+    if (file.file.startsWith(LIVE_LISTING)) this.#snapshot.liveKinds.add(dumped);
     const items = itemsOf(document);
     if (items !== null) {
       for (const item of items) this.add(item, dumped, file, named || "list");

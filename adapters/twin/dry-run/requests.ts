@@ -41,7 +41,12 @@ export async function dryRuns(
 ): Promise<DryRun[]> {
   const cluster = new Cluster(snapshot);
   const server = new Server(kubectl);
-  const withAllFlags = { ...options, force: true, deleteEmptyDirData: true };
+  const withAllFlags: DrainOptions = {
+    ...options,
+    force: true,
+    deleteEmptyDirData: true,
+    daemonSets: "ignored",
+  };
   const questions: (() => Promise<DryRun>)[] = [];
   for (const node of nodes) {
     for (const id of beginDrain(cluster, node, withAllFlags).waiting) {

@@ -125,3 +125,8 @@ test("an unknown rollout fails only with --require", async () => {
   expect((await plan("rollout -n 2 -w 1", files)).code).toBe(0);
   expect((await plan("rollout -n 2 -w 1 --require down=3", files)).code).toBe(1);
 });
+
+test("nothing else limits a fit if hosts state one resource only", async () => {
+  const { fit } = await json("--fit cpu=1", "name,cpu\na,4\nb,2\n", "a.csv");
+  expect(fit?.limits).toEqual([{ resource: "cpu", hosts: 2, otherwise: null }]);
+});

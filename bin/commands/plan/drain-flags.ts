@@ -16,6 +16,9 @@ export interface DrainFlags extends DataFlags, InventoryFlags {
   readonly node?: readonly string[];
   readonly selector?: Selector;
   readonly together?: true;
+  /** Only the plugin sets these two. */
+  readonly isSequential?: true;
+  readonly refusesDaemonSets?: true;
   readonly force?: true;
   readonly deleteEmptydirData?: true;
   readonly disableEviction?: true;
@@ -61,13 +64,17 @@ export function drainOptions(command: Command): Command {
     .option("-l, --selector <labels>", "only the nodes with these labels", selector)
     .option("--force", "also evict pods without a controller")
     .option("--delete-emptydir-data", "also evict pods with an emptyDir")
-    .option("--ignore-daemonsets", "leave the pods of DaemonSets, which plans always do")
+    .option("--ignore-daemonsets", "leave the pods of DaemonSets, as plan drain always does")
     .option("--pod-selector <labels>", "evict only the pods with these labels", selector)
     .option("--disable-eviction", "delete pods without asking their budgets")
     .option("--skip-wait-for-delete", "don't wait for pods that never finish terminating")
     .option("--skip-wait-for-delete-timeout <seconds>", "the same, if it is above 0", seconds)
-    .option("--timeout <time>", "fail if probes and preStop hooks take this long", time)
-    .option("--grace-period <seconds>", "for --timeout: end such hooks after this time", seconds)
+    .option("--timeout <time>", "fail if probes and hooks take this long on a node", time)
+    .option(
+      "--grace-period <seconds>",
+      "end preStop hooks after this time; 0 waits for none",
+      seconds,
+    )
     .option(
       "--released <budgets>",
       "budgets that an operator lifts, such as longhorn-system/*",
@@ -81,14 +88,31 @@ export function drainOptions(command: Command): Command {
     );
 }
 
-export const optionsOf = (flags: DrainFlags): DrainOptions => ({
-  ...KUBECTL_DRAIN,
-  force: flags.force === true,
-  deleteEmptyDirData: flags.deleteEmptydirData === true,
-  disableEviction: flags.disableEviction === true,
-  skipsStuckPods: flags.skipWaitForDelete === true || (flags.skipWaitForDeleteTimeout ?? 0) > 0,
-  podSelector: flags.podSelector ?? [],
-});
+/** @param nowMs - the time since 1970, which only matters for a live cluster */
+export function optionsOf(flags: DrainFlags, nowMs: number): DrainOptions {
+  const { context, skipWaitForDeleteTimeout: skipSeconds = 0 } = flags;
+  return {
+    ...KUBECTL_DRAIN,
+    force: flags.force === true,
+    deleteEmptyDirData: flags.deleteEmptydirData === true,
+    disableEviction: flags.disableEviction === true,
+    skipsStuckPods: flags.skipWaitForDelete === true || skipAfterOf(flags) !== null,
+    podSelector: flags.podSelector ?? [],
+    ...(context !== undefined && { daemonSets: flags.refusesDaemonSets ? "refused" : "ignored" }),
+    ...(context !== undefined && skipSeconds > 0 && { skipsBeforeMs: nowMs - skipSeconds * 1_000 }),
+    ...(flags.gracePeriod === 0 && { removesAtOnce: true }),
+    ...(flags.isSequential && { isSequential: true }),
+  };
+}
+
+/** How long kubectl waits for a pod after its grace period; null if it waits until the drain times out. */
+export function skipAfterOf({
+  skipWaitForDeleteTimeout = 0,
+  timeout = 0,
+}: DrainFlags): Micros | null {
+  const wait = skipWaitForDeleteTimeout * SECOND;
+  return wait > 0 && (timeout <= 0 || wait < timeout) ? wait : null;
+}
 
 /** As in kubectl, a negative value leaves each pod its own. */
 export const graceOf = ({ gracePeriod = -1 }: DrainFlags): Micros | null =>

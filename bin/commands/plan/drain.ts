@@ -29,8 +29,15 @@ import { dataText, formatOption } from "../../terminal/data.js";
 import { withProgress } from "../../terminal/progress.js";
 import { outputWidth } from "../../terminal/width.js";
 import { readArchives } from "./archives.js";
-import { type DrainFlags, drainOptions, graceOf, list, optionsOf } from "./drain-flags.js";
-import { inventoryOptions, openInventory, originRows } from "./inventory.js";
+import {
+  type DrainFlags,
+  drainOptions,
+  graceOf,
+  list,
+  optionsOf,
+  skipAfterOf,
+} from "./drain-flags.js";
+import { clusterWords, inventoryOptions, openInventory, originRows } from "./inventory.js";
 
 const UNTIMED =
   "how long pods take beyond the delays of probes and hooks, which may also use up --timeout";
@@ -95,7 +102,11 @@ export async function planDrain(paths: string[], flags: DrainFlags): Promise<voi
     return { name, after: 0 };
   });
   const nodes = chosenNodes(kubernetes, flags);
-  const options = optionsOf(flags);
+  const options = optionsOf(flags, Date.now());
+  if ((flags.skipWaitForDeleteTimeout ?? 0) > 0 && !options.skipsStuckPods)
+    console.error(
+      "warning: --timeout ends the drain before --skip-wait-for-delete-timeout ends a wait",
+    );
   const runs =
     kubectl === null
       ? []
@@ -115,7 +126,9 @@ export async function planDrain(paths: string[], flags: DrainFlags): Promise<voi
   const untimed = inContext(withRemedies(withVerdicts(simulated, runs), snapshot), flags);
   const { timeout = 0 } = flags;
   const forecast =
-    timeout > 0 ? withTimeLimit(untimed, snapshot, timeout, graceOf(flags)) : untimed;
+    timeout > 0
+      ? withTimeLimit(untimed, snapshot, timeout, graceOf(flags), skipAfterOf(flags))
+      : untimed;
   const outages = forecast.workloads.filter(({ interruptedBy }) => interruptedBy.length > 0).length;
   const limits = flags.require?.map((limit) => ({
     limit,
@@ -126,11 +139,12 @@ export async function planDrain(paths: string[], flags: DrainFlags): Promise<voi
   const gaps = doubts.flatMap(({ about, kind, reason }) =>
     about === "policy" || kind === undefined ? [] : reason,
   );
+  const ofDaemonSets = doubts.filter(({ kind }) => options.daemonSets && kind === "daemonset");
   const input = {
     ...(gaps.length > 0 && { gaps }),
     leftOut: timeout > 0 ? [...leftOut, UNTIMED] : leftOut,
     changes,
-    unchecked: unchecked.map(({ reason }) => reason),
+    unchecked: [...unchecked, ...ofDaemonSets].map(({ reason }) => reason),
     ...(limits !== undefined && { limits }),
     collect: COLLECT_COMMAND,
     ...(kubectl !== null && { verification: verificationOf(runs) }),
@@ -152,17 +166,17 @@ export async function planDrain(paths: string[], flags: DrainFlags): Promise<voi
 }
 
 /** The user's current context may be another cluster, so a printed command names the one that was read. */
-function inContext(forecast: DrainForecast, { context }: DrainFlags): DrainForecast {
-  if (context === undefined) return forecast;
+function inContext(forecast: DrainForecast, flags: DrainFlags): DrainForecast {
+  if (flags.context === undefined) return forecast;
   const drains = forecast.drains.map(({ remedy, ...drain }) => {
-    const commands = remedy?.commands.map((words) => [...words, `--context=${context}`]) ?? [];
+    const commands = remedy?.commands.map((words) => [...words, ...clusterWords(flags)]) ?? [];
     return remedy === undefined ? drain : { ...drain, remedy: { ...remedy, commands } };
   });
   return { ...forecast, drains };
 }
 
 /** The kubectl for `--verify`. Ends the program unless the plan is about the cluster as its server has it. */
-function verifier(paths: readonly string[], { context }: DrainFlags): Kubectl {
+function verifier(paths: readonly string[], { connection = [], context }: DrainFlags): Kubectl {
   if (context === undefined) {
     const advice = "Pass --context NAME in place of the files. See kubectl config get-contexts.";
     refuseFlag("--verify", "no --context", "a cluster whose API server can be asked", advice);
@@ -171,7 +185,8 @@ function verifier(paths: readonly string[], { context }: DrainFlags): Kubectl {
     const advice = "The server doesn't know their changes. Leave out the files or --verify.";
     refuseFlag("--verify", "files beside --context", "only the cluster", advice);
   }
-  return kubectlFor(context);
+  const kubectl = kubectlFor(context);
+  return (words, input) => kubectl([...connection, ...words], input);
 }
 
 function chosenNodes(

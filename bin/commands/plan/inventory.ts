@@ -17,6 +17,8 @@ import { packageVersion } from "../../terminal/package.js";
 /** Values of the options that {@link inventoryOptions} adds. */
 export interface InventoryFlags extends ReadingFlags {
   readonly context?: string;
+  /** More flags for each call of kubectl, as `--name=value`. They may hold secrets. */
+  readonly connection?: readonly string[];
   readonly namespace?: string;
   readonly workload?: string;
 }
@@ -38,7 +40,10 @@ export function inventoryOptions(command: Command): Command {
 
 /** What an inventory was read from, for people. */
 export function inventoryName(paths: string | readonly string[], flags: InventoryFlags): string {
-  const context = flags.context === undefined ? [] : [`context ${flags.context}`];
+  const context =
+    flags.context === undefined
+      ? []
+      : [flags.context === "" ? "the cluster of --server" : `context ${flags.context}`];
   return [...context, ...[paths].flat().map(nameOf)].join(", ");
 }
 
@@ -50,10 +55,25 @@ export function originRows(
   const workload = flags.workload === undefined ? [] : [flags.workload];
   return [
     ["inventory", inventoryName([...paths, ...workload], flags)],
-    ["command", ["orrery", ...process.argv.slice(2).map(quoteWord)].join(" ")],
+    [
+      "command",
+      ["orrery", ...process.argv.slice(2).map(withoutCredential).map(quoteWord)].join(" "),
+    ],
     ["version", `Orrery ${packageVersion()}`],
   ];
 }
+
+/** Pages are passed around, so they must not repeat a login. */
+function withoutCredential(word: string, i: number, words: readonly string[]): string {
+  if (/^--(?:token|password)$/.test(words[i - 1] ?? "")) return "REDACTED";
+  return word.replace(/^(--(?:token|password)=).*/s, "$1REDACTED").replace(/:\/\/[^/]*@/, "://");
+}
+
+/** The flags with which another command of kubectl reaches the same cluster, without a login. */
+export const clusterWords = ({ connection = [], context }: InventoryFlags): string[] => [
+  ...(context ? [`--context=${context}`] : []),
+  ...connection.filter((word) => /^--(?:server|cluster)=/.test(word)).map(withoutCredential),
+];
 
 /**
  * Reads an inventory. Ends the program if it is invalid.
@@ -70,7 +90,7 @@ export function openInventory(
   if (all.length === 0 && context === undefined) {
     refuseFlag("nothing", "an inventory", "Name a file or a folder, or use --context.");
   }
-  if (context === "")
+  if (context === "" && clusterWords(flags).length === 0)
     refuseFlag("an empty --context", "a name", "See kubectl config get-contexts.");
   if ([...all, workload, manifest].filter((path) => path === "-").length > 1) {
     refuseFlag("- twice", "one reader of standard input", "Save one of them as a file.");

@@ -147,6 +147,7 @@ const pod = z.strictObject({
   isReady: flag,
   isFailing: flag,
   isTerminating: flag,
+  deadlineMs: z.number().exactOptional(),
   isGated: flag.exactOptional(),
   awaitsDisk: flag.exactOptional(),
   due: micros.nullable(),
@@ -166,6 +167,7 @@ const owner = z.strictObject({
   name: text,
   scale: z.strictObject({ name: text, replicas: count }).nullable(),
   isOrdered: flag,
+  isMissing: z.literal(true).exactOptional(),
   isConfined: z.literal(true).exactOptional(),
 });
 

@@ -78,6 +78,10 @@ export class SnapshotReader {
   /** Specs for which the real scheduler has found no place, although the objects show one. */
   readonly #refused = new Set<SpecDraft>();
 
+  readonly #daemonSets = new Set<string>();
+  /** The kinds that a live cluster has just listed for all namespaces. A file may be old, or have only some objects. */
+  readonly liveKinds = new Set<string>();
+
   /** By kind, in lower case. */
   readonly #readers = new Map<string, (object: Field, isAlone: boolean) => void>([
     ["node", (object) => this.#nodes.push(this.#readNode(object))],
@@ -102,8 +106,12 @@ export class SnapshotReader {
     ),
     ["service", (object, isAlone) => this.#gates.addService(object, isAlone)],
     ["virtualmachineinstance", (object) => this.#operated.addMachine(object)],
+    [
+      "daemonset",
+      (object) =>
+        this.#daemonSets.add(`${namespaceIn(object)}/${object.get("metadata", "name").text()}`),
+    ],
     // Their pods say all about them.
-    ["daemonset", () => {}],
     ["job", () => {}],
   ]);
 
@@ -169,6 +177,7 @@ export class SnapshotReader {
         owner: {
           ...this.#workloads.ownerOf(controller, labels),
           ...(isConfined && { isConfined }),
+          ...(this.#isMissing(controller) && { isMissing: true as const }),
         },
       };
       owners.set(key, known);
@@ -182,6 +191,7 @@ export class SnapshotReader {
       const spec =
         overdue === null ? shared : { ...shared, holds: [...(shared.holds ?? []), overdue] };
       const isUp = node === null || nodes[node]?.isReady === true;
+      const deadlineMs = this.liveKinds.has("pod") ? Date.parse(draft.deadline) : 0;
       const pod: Pod = {
         name: draft.name,
         generation: 0,
@@ -193,6 +203,7 @@ export class SnapshotReader {
         isReady: draft.isReady,
         isFailing: draft.isFailing && isUp,
         isTerminating: draft.isTerminating,
+        ...(deadlineMs > 0 && { deadlineMs }),
         due: null,
       };
       return [pod];
@@ -270,6 +281,12 @@ export class SnapshotReader {
   /** The kinds that the input lacks to tell which replacements wait for a webhook. */
   missingForWebhooks(): string[] {
     return this.#gates.missingKinds(this.#namespaces.size > 0);
+  }
+
+  #isMissing({ kind, name }: Controller): boolean {
+    return (
+      /^DaemonSet\b/.test(kind) && this.liveKinds.has("daemonset") && !this.#daemonSets.has(name)
+    );
   }
 
   #addWebhooks(kind: string, configuration: Field): void {

@@ -40,8 +40,10 @@ interface LoadedModule extends PropertyModule {
 /**
  * Loads a module of properties, with the `faults` that it may export for a program. Ends the program if there is none, or if
  * it exports none.
+ *
+ * @param hasOthers - other modules are given too, so this one may have only faults
  */
-export async function loadProperties(path: string): Promise<LoadedModule> {
+export async function loadProperties(path: string, hasOthers = false): Promise<LoadedModule> {
   const expected = `a module of properties${path.includes(".") ? "" : `, or ${PROPERTY_NAMES}`}`;
   const module = pluginSpecOf(path, namedProperty(path) ?? accept(readText(path, expected)));
   const { properties: list, exported } = await importProperties(module).catch((error: unknown) =>
@@ -53,7 +55,7 @@ export async function loadProperties(path: string): Promise<LoadedModule> {
         : EXAMPLE,
     ),
   );
-  if (list.length === 0) {
+  if (list.length === 0 && !(hasOthers && exported.faults !== undefined)) {
     badModule(path, `a module that exports ${Object.keys(exported).join(", ") || "nothing"}`);
   }
   refuseMisspelt(path, exported);
@@ -98,8 +100,9 @@ export async function openWithProperties(
   if (flags.json === true) globalThis.console = new Console(process.stderr);
   const modules: LoadedModule[] = [];
   const files = new Map(flags.properties.map((file) => [resolve(file), file]));
-  for (const file of files.values()) modules.push(await loadProperties(file));
+  for (const file of files.values()) modules.push(await loadProperties(file, files.size > 1));
   const properties = joinProperties(modules);
+  if (properties.list.length === 0) badModule([...files.values()].join(", "), "only faults");
   const withFaults = modules.filter(({ faults }) => faults !== undefined);
   if (flags.program === undefined || withFaults.length === 0) {
     return { scenario: await openSubject(path, flags), properties };

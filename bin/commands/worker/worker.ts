@@ -93,7 +93,9 @@ async function work(
   const programs = program.map((path) =>
     pluginSpecOf(isGoProgram(path) ? resolve(path) : path, accept(readProgram(path))),
   );
-  const properties = await Promise.all(modules.map(loadProperties));
+  const properties = await Promise.all(
+    modules.map((path) => loadProperties(path, modules.length > 1)),
+  );
   const onGivenBack = (seed: number, name: string, reason: string) =>
     console.error(printable(`gave back seed ${seed} of ${name}: ${reason.split("\n", 1)}`));
   const crew = new Crew({ threads, programs, properties, onGivenBack });

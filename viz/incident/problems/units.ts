@@ -183,7 +183,8 @@ function isHarm(timeline: Timeline, lapse: Lapse): boolean {
   }
   if (
     fact.data.active !== "failed" &&
-    stopCommand(timeline, host, unit, fact.index)?.fields.verb === "stop"
+    stopCommand(timeline, host, unit, fact.index)?.fields.verb === "stop" &&
+    !hasFailedToStart(timeline, lapse)
   )
     return false;
   if (how === "skipped") return isSkippedByMistake(timeline, lapse);
@@ -204,6 +205,17 @@ function isHarm(timeline: Timeline, lapse: Lapse): boolean {
   // Restart=always after an exit without an error is how some units poll.
   return (
     lapse.isByJob || detaches(timeline, host, unit) || (restart !== "no" && restart !== "always")
+  );
+}
+
+/** A stop on purpose excuses a failure while the unit ends, but none of a later start. */
+function hasFailedToStart(timeline: Timeline, { host, unit, fact, failures }: Lapse): boolean {
+  const since = factsBack(timeline, ["systemd.unit"], (failures.at(-1) ?? fact).index, {
+    host,
+    until: fact.index,
+  });
+  return (
+    findFact(since, ({ fields }) => fields.unit === unit && fields.active === "activating") !== null
   );
 }
 

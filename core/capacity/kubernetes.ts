@@ -309,6 +309,8 @@ function describe(cluster: Cluster, ids: readonly number[], away: number): Unpla
 /** The most common misfit, rather one on nodes that the pod accepts, and not the taint of those that are away. */
 function lackOf(cluster: Cluster, spec: PodSpec, away: number): Lack {
   if (spec.refusal !== undefined) return { kind: "rules", refusal: spec.refusal };
+  if (!cluster.nodes.some(({ isReady }) => isReady))
+    return { kind: "rules", refusal: "no node is ready" };
   const all = misfitsOf(cluster, spec).filter(({ detail }) => away === 0 || detail !== UNREACHABLE);
   const misfit = all.find(({ filter }) => !/^(?:cordon|taint|node-affinity)$/.test(filter));
   if (misfit === undefined) return { kind: "rules" };

@@ -183,3 +183,10 @@ test("the lower bound is never above the hosts that are enough", async () => {
   });
   await fc.assert(property, { numRuns: 20 });
 });
+
+test("the loss of the only node blames neither labels nor resources", async () => {
+  const { losses } = await json("--lose host", hosts(1), pods("web", [1]));
+  expect(losses[0]?.losses[0]?.unplaced.reasons).toMatchObject([
+    { reason: { refusal: "no node is ready" } },
+  ]);
+});

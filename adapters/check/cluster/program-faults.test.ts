@@ -114,7 +114,7 @@ test("the default plans of programs have all kinds, end in calm, and can be writ
   const { scenario } = cluster().program("app.service", new URL(import.meta.url));
   const plans = Array.from({ length: 20 }, (_, seed) => drawFaultPlan(scenario, seed));
   const faults = plans.flatMap((plan) => plan.faults);
-  expect(new Set(faults.map(({ kind }) => kind)).size).toBe(16);
+  expect(new Set(faults.map(({ kind }) => kind)).size).toBe(17);
   expect(Math.max(...faults.map(({ at, duration }) => at + duration))).toBeLessThanOrEqual(
     40 * SECOND,
   );

@@ -46,8 +46,12 @@ test("a compressed file is read, and a cut archive is refused", async () => {
   const all = gzipSync(JSON.stringify(list(...nodes(3), ...running)));
   expect((await plan("drain", { "all.json.gz": all })).text).toMatch(/^All 3 nodes/);
   const error = vi.spyOn(console, "error").mockImplementation(() => {});
+  // Vitest guards only the first file of a shared process against an exit.
+  vi.spyOn(process, "exit").mockImplementation((code) => {
+    throw new Error(`exit ${code}`);
+  });
   const cut = (await packed(bundle())).subarray(0, -20);
-  await expect(plan("drain", { "dump.tgz": cut })).rejects.toThrow();
+  await expect(plan("drain", { "dump.tgz": cut })).rejects.toThrow("exit 2");
   expect(error.mock.calls.join()).toContain("a whole, readable archive");
 });
 

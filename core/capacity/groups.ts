@@ -1,4 +1,5 @@
 import { type Selector, selects } from "../kubernetes/index.js";
+import { groupBy } from "../words/index.js";
 import type { HostUse, PoolUse } from "./forecast.js";
 import type { Amounts, Inventory } from "./inventory.js";
 
@@ -29,11 +30,7 @@ export function hostsMatching(inventory: Inventory, selector: Selector): number[
 
 /** Items with the same key, in the order of their keys. */
 export function groupsOf<T>(items: readonly T[], keyOf: (item: T) => string): T[][] {
-  const groups = new Map<string, T[]>();
-  for (const item of items) {
-    const key = keyOf(item);
-    if (groups.get(key)?.push(item) === undefined) groups.set(key, [item]);
-  }
+  const groups = groupBy(items, keyOf);
   return [...groups.keys()].sort().map((key) => groups.get(key) ?? []);
 }
 

@@ -38,7 +38,6 @@ export {
   type SurveyedHost,
   survey,
 } from "./survey.js";
-export { groupBy } from "./warnings.js";
 export {
   type ClusterFact,
   type ClusterStimulus,

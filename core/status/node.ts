@@ -1,6 +1,7 @@
 import type { DrainVerdict } from "../kubernetes/index.js";
+import { groupBy } from "../words/index.js";
 import type { HostStatus } from "./status.js";
-import { groupBy, type Warning } from "./warnings.js";
+import type { Warning } from "./warnings.js";
 
 /** A node of Kubernetes, as its API shows it. */
 export interface NodeStatus {
@@ -75,7 +76,7 @@ export function nodeWarnings(nodes: ReadonlyMap<string, SurveyedNode>): Warning[
   const all = [...nodes].flatMap(([host, node]) =>
     troublesOf(node).map(([kind, text]) => ({ host, kind, text })),
   );
-  return groupBy(all, ({ text }) => text).map(([text, same]) => ({
+  return [...groupBy(all, ({ text }) => text)].map(([text, same]) => ({
     kind: same[0]?.kind ?? "unknown",
     hosts: same.map(({ host }) => host),
     text,

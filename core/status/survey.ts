@@ -1,5 +1,6 @@
 import { isNewer, quorumOf } from "../policy/index.js";
 import { type Wait, waitCause } from "../waits/index.js";
+import { groupBy } from "../words/index.js";
 import { holdsLock } from "./facts.js";
 import { nodeWarnings, type SurveyedNode } from "./node.js";
 import { updateVerdict } from "./rollout-trace.js";
@@ -11,7 +12,7 @@ import {
   type LockStatus,
   UNREAD,
 } from "./status.js";
-import { failedVersion, groupBy, hostWarnings, type Warning } from "./warnings.js";
+import { failedVersion, hostWarnings, type Warning } from "./warnings.js";
 
 /**
  * `unknown`: the host answers, but its slots could not be read. `behind`: other hosts of its OS run a newer version. `updating`:
@@ -81,7 +82,7 @@ export function survey(readings: readonly HostReading[], options: SurveyOptions 
   const silent = readings.flatMap(({ name, status }) => (status === null ? name : []));
   const names = new Map(statuses.map(({ machineId, name }) => [machineId, name]));
   const seen = [...statuses.flatMap(({ lock }) => lock ?? []), ...(options.locks ?? [])];
-  const locks = groupBy(seen, lockName)
+  const locks = [...groupBy(seen, lockName)]
     .map(([, same]) => same.reduce((a, b) => (b.revision > a.revision ? b : a)))
     .map((lock) => ({ ...lock, holders: lock.holders.map((id) => names.get(id) ?? id) }));
   const clusters = clustersOf(statuses, silent);
@@ -93,7 +94,7 @@ export function survey(readings: readonly HostReading[], options: SurveyOptions 
     ...nodeWarnings(options.nodes ?? new Map()),
   ];
   const newest = new Map(
-    groupBy(statuses, ({ os }) => os).map(([os, same]) => [
+    [...groupBy(statuses, ({ os }) => os)].map(([os, same]) => [
       os,
       same.map(({ version }) => version).reduce((a, b) => (isNewer(b, a) ? b : a)),
     ]),
@@ -194,9 +195,9 @@ function clustersOf(statuses: readonly HostStatus[], silent: readonly string[]):
       ? []
       : { name, key: etcd.id ? `${etcd.cluster} ${etcd.id}` : `${machineId} ${bootId}`, ...etcd },
   );
-  const members = groupBy(all, ({ key }) => key).flatMap(([, [first]]) => first ?? []);
+  const members = [...groupBy(all, ({ key }) => key)].flatMap(([, [first]]) => first ?? []);
   const down = members.filter(({ role }) => role === "down").map(({ name }) => name);
-  const clusters = groupBy(members.filter(isAnswering), ({ cluster = "" }) => cluster);
+  const clusters = [...groupBy(members.filter(isAnswering), ({ cluster = "" }) => cluster)];
   if (clusters.length === 0 && down.length > 0) {
     return [{ id: "", voters: null, answering: [], leader: null, margin: null }];
   }

@@ -1,5 +1,6 @@
 import { MINUTE, type Micros } from "../kernel/index.js";
 import { isNewer } from "../policy/index.js";
+import { groupBy } from "../words/index.js";
 import { holdsLock } from "./facts.js";
 import { leftovers } from "./rollout-trace.js";
 import {
@@ -111,13 +112,13 @@ const OF_HOST: readonly (readonly [Warning["kind"], (status: HostStatus) => Text
 
 /** The warnings about single hosts, the most urgent kind first. */
 export function hostWarnings(statuses: readonly HostStatus[]): Warning[] {
-  const twins = groupBy(statuses, ({ machineId }) => machineId)
+  const twins = [...groupBy(statuses, ({ machineId }) => machineId)]
     .filter(([id, same]) => id !== "" && new Set(same.map(({ bootId }) => bootId)).size > 1)
     .map(([, same]): Warning => {
       const text = "they have the same machine ID, so locks and update services see one host";
       return { kind: "same-machine-id", hosts: same.map(({ name }) => name), text };
     });
-  const aliases = groupBy(statuses, ({ machineId, bootId }) => `${machineId} ${bootId}`)
+  const aliases = [...groupBy(statuses, ({ machineId, bootId }) => `${machineId} ${bootId}`)]
     .filter(([, same]) => same.length > 1)
     .map(([, same]): Warning => {
       const text = "these are names of the same host. List it once";
@@ -127,24 +128,9 @@ export function hostWarnings(statuses: readonly HostStatus[]): Warning[] {
     const found = statuses.flatMap((status) =>
       [textsOf(status) || []].flat().map((text) => ({ text, host: status.name })),
     );
-    return groupBy(found, ({ text }) => text).map(
+    return [...groupBy(found, ({ text }) => text)].map(
       ([text, same]): Warning => ({ kind, hosts: same.map(({ host }) => host), text }),
     );
   });
   return [...aliases, ...twins, ...own];
-}
-
-/** Groups in the order of their first items. */
-export function groupBy<Item>(
-  items: readonly Item[],
-  keyOf: (item: Item) => string,
-): [key: string, items: Item[]][] {
-  const groups = new Map<string, Item[]>();
-  for (const item of items) {
-    const key = keyOf(item);
-    const group = groups.get(key) ?? [];
-    groups.set(key, group);
-    group.push(item);
-  }
-  return [...groups];
 }

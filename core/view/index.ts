@@ -21,6 +21,7 @@ export {
   formatCount,
   formatDuration,
   formatTime,
+  groupBy,
   HAS,
   IS,
   ITS,
@@ -96,7 +97,6 @@ export { type Fields, fieldsOf, isFields, listOf, numberOf, textOf, textsOf } fr
 export { applyRecord, foldRecord } from "./fold.js";
 export type { FoldRecord } from "./fold-record.js";
 export { downtimeAt } from "./fold-units.js";
-export { groupBy } from "./group-by.js";
 export { HostNames, headerHosts } from "./host-names.js";
 export {
   blockerHelp,

@@ -8,6 +8,7 @@
  * Formats of other programs, such as Go's durations, are with the models of these programs.
  */
 export { aligned, columnWidths, labelled } from "./columns.js";
+export { groupBy } from "./group-by.js";
 export { compareNames, listNames } from "./names.js";
 export {
   agreeing,

@@ -5,8 +5,7 @@ import {
   rangeOf,
   rangeText,
 } from "../../core/compare/index.js";
-import { groupBy } from "../../core/status/index.js";
-import { counted, formatTime, plural } from "../../core/view/index.js";
+import { counted, formatTime, groupBy, plural } from "../../core/view/index.js";
 import { joinBlocks, paragraph, sentence, table } from "./layout.js";
 
 /** Most differences after the first that the text has. */
@@ -15,9 +14,9 @@ const LATER_MAX = 10;
 /** @param source - what the model was made of, such as `the scenario first-light` */
 export function formatModelComparison(comparison: ModelComparison, source: string): string {
   const { differences, durations, settings } = comparison;
-  const [first, ...later] = groupBy(differences, ({ kind, setting }) => `${kind} ${setting}`).map(
-    ([, same]) => same,
-  );
+  const [first, ...later] = [
+    ...groupBy(differences, ({ kind, setting }) => `${kind} ${setting}`),
+  ].map(([, same]) => same);
   const compared = durations.filter(({ fits }) => fits !== null).length;
   const counts = [
     ...(compared > 0 ? [counted(compared, "duration")] : []),
@@ -59,7 +58,7 @@ function item([difference, ...again]: readonly Difference[]): string[] {
 }
 
 function rows(durations: readonly Measured[]): string[][] {
-  return groupBy(durations, ({ kind }) => kind).map(([kind, same]) => {
+  return [...groupBy(durations, ({ kind }) => kind)].map(([kind, same]) => {
     const seen = rangeOf(same.flatMap(({ min, max }) => [min, max ?? Infinity]));
     const model = rangeOf(same.flatMap(({ expected: e }) => (e === null ? [] : [e.low, e.high])));
     const outside = same.filter(({ fits }) => fits === false).length;

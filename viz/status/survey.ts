@@ -1,13 +1,12 @@
-import {
-  groupBy,
-  type HostState,
-  type HostStatus,
-  type LockStatus,
-  type Survey,
-  type SurveyedCluster,
-  type SurveyedHost,
+import type {
+  HostState,
+  HostStatus,
+  LockStatus,
+  Survey,
+  SurveyedCluster,
+  SurveyedHost,
 } from "../../core/status/index.js";
-import { counted, listNames } from "../../core/view/index.js";
+import { counted, groupBy, listNames } from "../../core/view/index.js";
 import { joinBlocks, paragraph, sentence, table } from "./layout.js";
 
 /** With more hosts, equal ones share a row. */
@@ -20,10 +19,12 @@ const [NAMES_MAX, WARNINGS_MAX, VERSIONS_MAX] = [12, 5, 4];
 export function formatSurvey(survey: Survey, isWhole = false): string {
   const { hosts, clusters, locks } = survey;
   const names = (list: readonly string[]) => nameRanges(list, isWhole ? Infinity : NAMES_MAX);
-  const silent = groupBy(
-    hosts.filter(({ state }) => state === "silent"),
-    ({ why }) => why,
-  );
+  const silent = [
+    ...groupBy(
+      hosts.filter(({ state }) => state === "silent"),
+      ({ why }) => why,
+    ),
+  ];
   return joinBlocks([
     [
       answer(survey),
@@ -40,7 +41,7 @@ export function formatSurvey(survey: Survey, isWhole = false): string {
     ),
     headed(
       "Warnings",
-      groupBy(survey.warnings, ({ kind }) => kind).flatMap(([, same]) =>
+      [...groupBy(survey.warnings, ({ kind }) => kind)].flatMap(([, same]) =>
         capped(
           same.map(({ hosts, text }) => (hosts.length === 0 ? text : `${names(hosts)}: ${text}`)),
           isWhole ? Infinity : WARNINGS_MAX,
@@ -75,10 +76,12 @@ const STATES: readonly (readonly [HostState, one: string, many: string])[] = [
 ];
 
 function answer({ hosts, warnings, verdict }: Survey): string {
-  const versions = groupBy(
-    hosts.flatMap(({ status }) => status ?? []),
-    releaseOf,
-  )
+  const versions = [
+    ...groupBy(
+      hosts.flatMap(({ status }) => status ?? []),
+      releaseOf,
+    ),
+  ]
     .map(([release, { length }]) => ({ release, length }))
     .sort((a, b) => b.length - a.length);
   const [only] = versions;
@@ -131,10 +134,12 @@ function clusterText(cluster: SurveyedCluster): string {
 
 function driverTexts(hosts: readonly SurveyedHost[]): string[] {
   const claims = hosts.flatMap(({ status }) => status?.rollout?.claim ?? []);
-  return groupBy(
-    claims.filter(({ isAlive }) => isAlive),
-    ({ driver }) => driver,
-  ).map(
+  return [
+    ...groupBy(
+      claims.filter(({ isAlive }) => isAlive),
+      ({ driver }) => driver,
+    ),
+  ].map(
     ([driver, { length }]) =>
       `A rollout is running: ${driver} has claimed ${counted(length, "host")}.`,
   );
@@ -150,9 +155,11 @@ const HEADINGS = ["HOST", "VERSION", "OTHER SLOT", "AGENT", "ETCD", "NODE", "DRA
 function rows(hosts: readonly SurveyedHost[], isWhole: boolean): string[] {
   if (hosts.length === 0) return [];
   const isGrouped = !isWhole && hosts.length > ROWS_MAX;
-  const groups = groupBy(hosts, (host) =>
-    isGrouped ? JSON.stringify([cellsOf(host), host.why]) : host.name,
-  ).map(([, same]) => same);
+  const groups = [
+    ...groupBy(hosts, (host) =>
+      isGrouped ? JSON.stringify([cellsOf(host), host.why]) : host.name,
+    ),
+  ].map(([, same]) => same);
   // The hosts that need a look come first, and the large groups are last.
   if (isGrouped) groups.sort((a, b) => rankOf(a) - rankOf(b) || a.length - b.length);
   const shown = groups.length > 2 * ROWS_MAX && isGrouped ? groups.slice(0, 2 * ROWS_MAX) : groups;

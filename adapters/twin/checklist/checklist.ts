@@ -1,5 +1,5 @@
 import type { Preview } from "../../../core/rollout/index.js";
-import { groupBy } from "../../../core/status/index.js";
+import { groupBy } from "../../../core/view/index.js";
 import { agents, agentsOnWayBack, etcd, gates, groups, hosts, policy, wayBack } from "./checks.js";
 import { drains } from "./drains.js";
 import { type Evidence, type Finding, RESULTS } from "./evidence.js";
@@ -71,7 +71,7 @@ export function checklistOf(evidence: Evidence, accepted: readonly Risk[]): Chec
 function linesOf({ name, find, failure, isOfCluster }: Check, evidence: Evidence): Line[] {
   // The controller finishes the hosts in hand, and asks the cluster again before it begins another.
   const isExcused = isOfCluster && evidence.isResuming;
-  return groupBy(find(evidence), ({ result, text }) => `${result} ${text}`)
+  return [...groupBy(find(evidence), ({ result, text }) => `${result} ${text}`)]
     .flatMap(([, same]): Line[] => {
       const [first] = same;
       if (first === undefined) return [];

@@ -2,8 +2,8 @@
 
 import { quorumOf } from "../../../core/policy/index.js";
 import { hindrance, isServing, threatToWayBack } from "../../../core/rollout/index.js";
-import { groupBy, type MemberStatus } from "../../../core/status/index.js";
-import { counted } from "../../../core/view/index.js";
+import type { MemberStatus } from "../../../core/status/index.js";
+import { counted, groupBy } from "../../../core/view/index.js";
 import { gateName } from "../steps/index.js";
 import type { Evidence, Examined, Finding } from "./evidence.js";
 
@@ -85,7 +85,7 @@ export function etcd({ config, examined }: Evidence): Finding[] {
     ];
   });
   const answering = members.filter(({ member }) => member.voters !== null);
-  const clusters = groupBy(answering, ({ member }) => member.cluster ?? "").flatMap(
+  const clusters = [...groupBy(answering, ({ member }) => member.cluster ?? "")].flatMap(
     ([, same]): Finding[] => {
       const voters = Math.max(...same.map(({ member }) => member.voters ?? 0));
       const working = same.filter(

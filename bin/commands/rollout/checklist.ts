@@ -1,12 +1,12 @@
 /** Prints the checklist of a rollout, and refuses what it forbids. */
+
 import {
   type Checklist,
   type Line,
   RISKS,
   type Risk,
 } from "../../../adapters/twin/checklist/index.js";
-import { groupBy } from "../../../core/status/index.js";
-import { aligned, counted, listNames, printable } from "../../../core/view/index.js";
+import { aligned, counted, groupBy, listNames, printable } from "../../../core/view/index.js";
 import { refuse } from "../../flags/live.js";
 import { printJson } from "./text.js";
 
@@ -65,7 +65,7 @@ export function printChecklist(checklist: Checklist, json: boolean): void {
     printJson({ kind: "checklist", lines, accept: risks });
     return;
   }
-  const rows = groupBy(lines, ({ check }) => check).flatMap(([check, own]) => {
+  const rows = [...groupBy(lines, ({ check }) => check)].flatMap(([check, own]) => {
     const [shown, rest] = [own.slice(0, LINES_MAX), own.slice(LINES_MAX)];
     const more = rest
       .slice(0, 1)

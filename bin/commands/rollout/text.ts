@@ -8,12 +8,12 @@ import type {
   RolloutEnded,
   RolloutFact,
 } from "../../../core/rollout/index.js";
-import { groupBy } from "../../../core/status/index.js";
 import {
   aligned,
   capitalised,
   counted,
   factSentence,
+  groupBy,
   HostNames,
   isMinorFact,
   plural,
@@ -111,7 +111,7 @@ export function stepLines(rows: readonly (readonly string[])[]): string[] {
   const groups =
     rows.length <= ROWS_MAX
       ? rows.map((row) => [row])
-      : groupBy(rows, (row) => row.slice(1).join("\n")).map(([, same]) => same);
+      : [...groupBy(rows, (row) => row.slice(1).join("\n"))].map(([, same]) => same);
   const joined = groups.slice(0, ROWS_MAX).map((same) => {
     const names = nameRanges(
       same.map(([name = ""]) => name),

@@ -1,9 +1,11 @@
+import { basename } from "node:path";
 import {
   LOG_VERSION,
   LogDecoder,
   type LogHeader,
   type LogRecord,
 } from "../../core/kernel/index.js";
+import { measureTimes } from "../../sim/twin/index.js";
 import { type LogStatus, logProblem } from "../files/orlog/index.js";
 import { isObject } from "./field.js";
 import { type Problems, START } from "./problems.js";
@@ -11,21 +13,23 @@ import { type Described, describedHosts } from "./records.js";
 import type { HostRow, Rows } from "./rows.js";
 import { type ScenarioHost, scenarioHost } from "./scenario.js";
 import type { ColumnChoice } from "./table/index.js";
+import { watchedHosts } from "./watched-hosts.js";
 
 /** Whether a text is a log of Orrery. */
 export const isLog = (text: string): boolean => /^\{"orrery":\d/.test(text);
 
 /**
- * Reads the hosts that exist at the end of a log: those of a run with the versions that they booted, those that `orrery drive` managed, or
- * the machines of fleet that `orrery observe` saw in etcd.
+ * Reads the hosts that exist at the end of a log: those of a run with the versions that they booted, those that `orrery drive` managed,
+ * the machines of fleet that `orrery observe` saw in etcd, or else the hosts whose status it has.
  */
 export function readLog(text: string, choice: ColumnChoice, problems: Problems): Rows {
   const decoder = new LogDecoder();
   let hosts: LogHosts | null = null;
+  let header: LogHeader | null = null;
+  const kinds = new Set<string>();
   let at = 0;
-  for (let end = text.indexOf("\n"); end >= 0; end = text.indexOf("\n", at)) {
-    // Lines are ASCII without control characters, so a changed line end is no damage.
-    const decoded = decoder.line(text.slice(at, text[end - 1] === "\r" ? end - 1 : end));
+  for (const { line, end } of linesOf(text)) {
+    const decoded = decoder.line(line);
     if (!decoded.ok && decoded.problem === "version") {
       const advice = "Read it with the version of Orrery that wrote it, or a newer one.";
       const expected = `format version ${LOG_VERSION} or older`;
@@ -36,14 +40,43 @@ export function readLog(text: string, choice: ColumnChoice, problems: Problems):
       refuseLog({ kind: "damaged", place: placeOf(decoder, at), detail: decoded.detail }, problems);
       return { hosts: [], pods: [], budgets: [], leftOut: [] };
     }
-    if ("header" in decoded) hosts = hostsOf(decoded.header, choice, problems);
-    else hosts?.apply(decoded.record);
+    if ("header" in decoded) {
+      header = decoded.header;
+      hosts = hostsOf(header, choice, problems);
+    } else {
+      kinds.add(decoded.record.kind);
+      hosts?.apply(decoded.record);
+    }
     at = end + 1;
   }
   if (!decoder.ended) {
     refuseLog({ kind: "truncated", place: placeOf(decoder, at), torn: text.length - at }, problems);
   }
-  return { hosts: hosts?.rows() ?? [], pods: [], budgets: [], leftOut: [] };
+  const rows = { hosts: hosts?.rows() ?? [], pods: [], budgets: [], leftOut: [] };
+  const wasDriven = kinds.has("rollout.started");
+  if (header === null || !(wasDriven || kinds.has("status.seen"))) return rows;
+  const found =
+    rows.hosts.length > 0 ? { hosts: rows.hosts, doubts: [] } : watchedHosts(recordsOf(text));
+  const times = measureTimes(basename(problems.file), header, () => recordsOf(text));
+  return { ...rows, hosts: found.hosts, recorded: { times, wasDriven, doubts: found.doubts } };
+}
+
+function* linesOf(text: string): Generator<{ readonly line: string; readonly end: number }> {
+  let at = 0;
+  for (let end = text.indexOf("\n"); end >= 0; end = text.indexOf("\n", at)) {
+    // Lines are ASCII without control characters, so a changed line end is no damage.
+    yield { line: text.slice(at, text[end - 1] === "\r" ? end - 1 : end), end };
+    at = end + 1;
+  }
+}
+
+/** Decodes an intact log again, because its records would take several times the memory of its text. */
+function* recordsOf(text: string): Generator<LogRecord> {
+  const decoder = new LogDecoder();
+  for (const { line } of linesOf(text)) {
+    const decoded = decoder.line(line);
+    if (decoded.ok && "record" in decoded) yield decoded.record;
+  }
 }
 
 const placeOf = (decoder: LogDecoder, offset: number) => ({ ...decoder.place, offset });

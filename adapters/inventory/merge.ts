@@ -23,7 +23,8 @@ export function mergeRows(all: readonly Rows[], problems: Problems): Rows {
   }
   const pods = new Map(all.flatMap((rows) => rows.pods).map((pod) => [pod.name, pod]));
   const leftOut = [...new Set(all.flatMap((rows) => rows.leftOut))];
-  return { ...first, hosts, pods: [...pods.values()], leftOut };
+  const recorded = all.findLast((rows) => rows.recorded)?.recorded;
+  return { ...first, hosts, pods: [...pods.values()], leftOut, ...(recorded && { recorded }) };
 }
 
 function joined(known: HostRow, host: HostRow, isNode: boolean, problems: Problems): HostRow {

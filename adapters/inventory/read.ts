@@ -21,7 +21,7 @@ import { readLog } from "./log.js";
 import { mergeRows } from "./merge.js";
 import { isNodeList, readNodeList } from "./node-list.js";
 import { Problems, START } from "./problems.js";
-import { assemble, type Rows } from "./rows.js";
+import { assemble, type Recorded, type Rows } from "./rows.js";
 import { refuseScenario, type ScenarioCluster, scenarioRows } from "./scenario.js";
 import {
   type ColumnChoice,
@@ -65,6 +65,7 @@ export interface InventoryFile {
 /** An inventory with what was read beside it. */
 export interface WholeInventory extends Inventory {
   readonly manifest?: Manifest;
+  readonly recorded?: Recorded;
   /** The controllers that drain and reboot its nodes, if it has any. */
   readonly controllers?: readonly FoundController[];
 }
@@ -106,6 +107,7 @@ export function readInventories(
     ...inventory,
     ...objects.gaps(gaps),
     ...(controllers.length > 0 && { controllers }),
+    ...(merged.recorded && { recorded: merged.recorded }),
     ...(pod && { manifest: pod }),
   };
   return { ok: true, value, warnings: problems.warnings };

@@ -7,6 +7,7 @@ import type {
   Resource,
 } from "../../core/capacity/index.js";
 import type { Snapshot } from "../../core/kubernetes/index.js";
+import type { MeasuredTimes } from "../../sim/plan/index.js";
 import type { Access } from "./access.js";
 import { type Problems, quoted, type Spot, START } from "./problems.js";
 
@@ -44,6 +45,15 @@ export interface PodRow extends Omit<Pod, "host" | "requests"> {
   readonly spot: Spot;
 }
 
+/** What a log of `rollout` or `observe --hosts` says besides its hosts. */
+export interface Recorded {
+  readonly times: MeasuredTimes;
+  /** Whether it has a rollout of the driver. */
+  readonly wasDriven: boolean;
+  /** What the hosts' rows can't express, in clauses. */
+  readonly doubts: readonly string[];
+}
+
 /** What a reader found in a file. */
 export interface Rows {
   readonly hosts: readonly HostRow[];
@@ -52,6 +62,7 @@ export interface Rows {
   readonly leftOut: readonly string[];
   /** The unknown columns of a table that has no column of addresses, as a list in words. */
   readonly unread?: string;
+  readonly recorded?: Recorded;
   readonly changes?: readonly string[];
   readonly kubernetes?: Snapshot;
   /** The name of the resource `gpu` in Kubernetes. */

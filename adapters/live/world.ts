@@ -55,10 +55,14 @@ export class LiveWorld {
     this.#fail = fail;
   }
 
-  /** Records that the program was started, so machines of an earlier start no longer exist. */
-  started(program: string, time: Date): void {
+  /**
+   * Records that the program was started, so machines of an earlier start no longer exist.
+   *
+   * @param notes - more fields for readers of the log, which no machine sees
+   */
+  started(program: string, time: Date, notes: Readonly<Record<string, unknown>> = {}): void {
     this.#recorder.advance(this.clock.now());
-    const data = { program, time: time.toISOString() };
+    const data = { program, time: time.toISOString(), ...notes };
     this.#recorder.write({ type: "stimulus", kind: WORLD_STARTED, data }, "", null);
   }
 

@@ -10,10 +10,11 @@ import {
 import { type Duration, type DurationKind, durationsOf } from "./durations.js";
 import { type History, historyOf, type Seen, type SeenSettings, settingsIn } from "./history.js";
 import { type Expected, expectedOf, type Model, type Range, rangeOf, rangeText } from "./model.js";
+import { type LoggedRollout, rolloutsIn, tookText } from "./rollouts.js";
 
 /** A place where a log leaves the model. */
 export interface Difference {
-  readonly kind: DurationKind | "setting" | "invariant";
+  readonly kind: DurationKind | "setting" | "invariant" | "rollout";
   /** Time and `seq` of the record that shows it. */
   readonly at: Micros;
   readonly seq: number;
@@ -40,12 +41,14 @@ export interface ModelComparison {
   readonly durations: readonly Measured[];
   /** Number of settings that both the log and the scenario have. */
   readonly settings: number;
+  /** Absent if the log has no rehearsed rollout. */
+  readonly rollouts?: readonly LoggedRollout[];
 }
 
 /**
  * Checks the invariants on a log, and compares its durations and settings with a model.
  *
- * @param records - called twice
+ * @param records - called several times
  * @param scenario - the model of a scenario; null for that of the settings in the log
  */
 export function compareWithModel(
@@ -63,6 +66,7 @@ export function compareWithModel(
     return { duration, expected, fits };
   });
   const settings = scenario === null ? [] : settingsOf(seen, scenario);
+  const rollouts = header.kind === "run" ? [] : rolloutsIn(records());
   const differences = [
     // A run knows which faults excuse a violation, and a log doesn't.
     ...(header.kind === "run" ? violationsOfRun(records()) : violationsIn(header, records())).map(
@@ -78,11 +82,13 @@ export function compareWithModel(
     ),
     ...settings.flatMap(settingDifferences),
     ...unevenMembers(history, seen),
+    ...rollouts.filter(({ fits }) => fits === false).map(rolloutDifference),
     ...timed.flatMap(({ duration, expected, fits }) =>
       expected !== null && fits === false ? durationDifference(duration, expected) : [],
     ),
   ].sort((a, b) => a.seq - b.seq);
-  const isCompared = settings.length > 0 || timed.some(({ fits }) => fits !== null);
+  const isCompared =
+    settings.length > 0 || [...timed, ...rollouts].some(({ fits }) => fits !== null);
   return {
     verdict: differences.length > 0 ? "different" : isCompared ? "same" : "unknown",
     differences,
@@ -92,6 +98,7 @@ export function compareWithModel(
       expected: expected && { low: expected.low, high: expected.high },
     })),
     settings: settings.length,
+    ...(rollouts.length > 0 && { rollouts }),
   };
 }
 
@@ -231,5 +238,17 @@ function durationDifference(duration: Duration, expected: Expected): Difference 
     explanation: printable(
       `${setting} is ${rangeText(value)}, and would have to be ${rangeText(explains)}`,
     ),
+  };
+}
+
+function rolloutDifference(rollout: LoggedRollout): Difference {
+  return {
+    kind: "rollout",
+    at: rollout.at,
+    seq: rollout.seq,
+    hosts: [],
+    setting: "--durations",
+    text: `the rollout ${tookText(rollout)}`,
+    explanation: "if that is usual, rehearse the next one with this log as --durations",
   };
 }

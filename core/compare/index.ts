@@ -12,3 +12,4 @@ export {
 } from "./compare.js";
 export { durationsIn } from "./durations.js";
 export { type Model, type Range, rangeOf, rangeText } from "./model.js";
+export { type RehearsedTime, RolloutTimer, type TimedRollout, tookText } from "./rollouts.js";

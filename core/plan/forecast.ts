@@ -95,7 +95,7 @@ export interface RolloutForecast {
 
 /** Why a plan predicts `orrery rollout`, although neither a flag nor the policy's strategy asks for that. */
 export interface ImpliedDriver {
-  /** The keys of the policy that only the driver obeys. */
+  /** The keys of the policy that only the driver obeys. Empty if the reason is that the inventory is the log of a rollout. */
   readonly keys: readonly string[];
   /** The strategy that the other keys imply; null if it would refuse the policy. */
   readonly otherwise: string | null;
@@ -214,6 +214,8 @@ export interface Assumption {
   readonly value: string;
   /** The flag that changes it. */
   readonly flag: string;
+  /** Present if the value is from a log. */
+  readonly measured?: { readonly source: string; readonly samples: number };
 }
 
 /** What the user demands of a rollout. Each holds if it does in 95 % of the futures. */

@@ -10,6 +10,7 @@ import {
   plansWithoutRules,
   withoutRule,
 } from "./forecast.js";
+import type { MeasuredSpan, MeasuredTimes } from "./measured.js";
 import { PlanRunner } from "./plan-runner.js";
 import { remarksOn } from "./remarks.js";
 import type { PlannedRollout } from "./request.js";
@@ -28,6 +29,7 @@ export async function forecastRollout(
     downtime,
     impliedDriver,
     leftOut,
+    measured,
     plan,
     pods = 0,
     timezone = "UTC",
@@ -69,7 +71,7 @@ export async function forecastRollout(
     never: neverUpdated(plan, again, example),
     remarks: remarksOn(plan, digests, forecast),
     example: exampleOf(plan, example, exampleSeed),
-    assumptions: assumptionsOf(plan, options),
+    assumptions: assumptionsOf(plan, options, measured),
     leftOut,
     warnings,
     rules: rulesOf(plan, timezone),
@@ -129,17 +131,31 @@ function neverUpdated(
 }
 
 function assumptionsOf(
-  { drains, times }: RolloutPlan,
+  { drains, driver, times }: RolloutPlan,
   { failures }: ForecastOptions,
+  measured: MeasuredTimes | undefined,
 ): readonly Assumption[] {
   const span = ([low, high]: PlannedSpan): string =>
-    low === high ? toTheSecond(low) : `${toTheSecond(low)} to ${toTheSecond(high)}`;
+    toTheSecond(low) === toTheSecond(high)
+      ? toTheSecond(low)
+      : `${toTheSecond(low)} to ${toTheSecond(high)}`;
+  const { source = "", install, reboot, drain, steps } = measured ?? {};
+  const row = (what: string, flag: string, time: PlannedSpan, seen?: MeasuredSpan): Assumption =>
+    seen === undefined
+      ? { what, value: span(time), flag }
+      : {
+          what,
+          value: span([seen.low, seen.high]),
+          flag,
+          measured: { source, samples: seen.samples },
+        };
   const rows: Assumption[] = [
-    { what: "download", value: span(times.download), flag: "--download" },
-    { what: "installation", value: span(times.install), flag: "--install" },
-    { what: "reboot", value: span(times.reboot), flag: "--reboot" },
-    { what: "drain", value: span(times.drain), flag: "--drain" },
+    ...(install && times.download[1] === 0 ? [] : [row("download", "--download", times.download)]),
+    row("installation", "--install", times.install, install),
+    row("reboot", "--reboot", times.reboot, reboot),
+    row("drain", "--drain", times.drain, drain),
   ];
+  if (driver && measured) rows.push(row("other steps of the driver", "--durations", [0, 0], steps));
   if (drains?.snapshot) {
     rows.push(
       { what: "start of a pod", value: span(drains.podStart), flag: "--pod-start" },

@@ -12,6 +12,7 @@ export type { Digest, Failures, Questions } from "./digest.js";
 export { FINDABLE, type Findable, type Found, findFastest, withValues } from "./find-fastest.js";
 export { digestsOf, type ForecastOptions, HORIZON } from "./forecast.js";
 export { forecastRollout } from "./forecast-rollout.js";
+export type { MeasuredSpan, MeasuredTimes } from "./measured.js";
 export { planRollout, TIME_MAX } from "./plan-rollout.js";
 export { PlanRunner } from "./plan-runner.js";
 export type { PlannedRollout, RolloutRequest } from "./request.js";

@@ -6,6 +6,7 @@ import { type PolicyTimes, servicePolicy, zoneTable } from "../scenario/index.js
 import { cautionsOf } from "./cautions.js";
 import { downtimesOf } from "./downtime.js";
 import { HORIZON } from "./forecast.js";
+import type { MeasuredTimes } from "./measured.js";
 import { nodesOf, settingsOf } from "./plan-drains.js";
 import type { PlannedRollout, RolloutRequest } from "./request.js";
 import type { PlannedDrains, PlannedSpan, PlannedTimes, RolloutPlan } from "./rollout-plan.js";
@@ -41,6 +42,7 @@ export function planRollout(request: RolloutRequest): PlannedRollout {
   const away = downtime.find(({ isPlanned }) => isPlanned);
   // The driver tries each host of its inventory.
   const os = policy.driver === undefined ? osOfRelease(request) : undefined;
+  const measured = measuredOf(request);
   const plan: RolloutPlan = {
     hosts: inventory.hosts.map((host, number) => ({
       name: host.name,
@@ -80,6 +82,7 @@ export function planRollout(request: RolloutRequest): PlannedRollout {
     plan,
     ...cautionsOf(request, plan),
     pods: inventory.pods.length,
+    ...(measured && { measured }),
     ...((reboot.method !== undefined || warmUp[1] > 0) && { downtime }),
     timezone: reboot.timezone,
     ...(policy.impliedDriver && { impliedDriver: policy.impliedDriver }),
@@ -121,14 +124,38 @@ function budgetsByHost({ pods }: Inventory): ReadonlyMap<number, readonly number
   return found;
 }
 
-function spanOf({ policy, times }: RolloutRequest, key: keyof PolicyTimes): PlannedSpan {
-  const given = times[key] ?? policy.times[key];
+/** The measured times that apply to this plan, and that nobody has overruled. */
+function measuredOf({ inventory, measured, policy, times }: RolloutRequest): MeasuredTimes | null {
+  if (measured === undefined) return null;
+  const unlessGiven = (key: "install" | "reboot" | "drain") =>
+    (times[key] ?? policy.times[key]) === undefined ? measured[key] : undefined;
+  return {
+    source: measured.source,
+    install: unlessGiven("install"),
+    reboot: unlessGiven("reboot"),
+    // With pods, the plan simulates the evictions.
+    drain: inventory.kubernetes?.pods.length ? undefined : unlessGiven("drain"),
+    steps: policy.driver && measured.steps,
+  };
+}
+
+function spanOf(request: RolloutRequest, key: keyof PolicyTimes): PlannedSpan {
+  const { install, reboot, drain } = measuredOf(request) ?? {};
+  // A measured installation includes its download.
+  const measured: PolicyTimes = {
+    install,
+    reboot,
+    drain,
+    download: install && { low: 0, high: 0 },
+  };
+  const given = request.times[key] ?? request.policy.times[key] ?? measured[key];
   return given === undefined ? TIMES[key] : [given.low, given.high];
 }
 
 function timesOf(request: RolloutRequest): PlannedTimes {
   const span = (key: keyof PolicyTimes): PlannedSpan => spanOf(request, key);
   const { settle, strategy } = request.policy.reboot;
+  const steps = measuredOf(request)?.steps;
   return {
     message: 50 * MILLISECOND,
     etcd: [2 * MILLISECOND, 30 * MILLISECOND],
@@ -137,6 +164,7 @@ function timesOf(request: RolloutRequest): PlannedTimes {
     drain: span("drain"),
     reboot: span("reboot"),
     settle: settle ?? (strategy === "etcd-lock" ? 5 * SECOND : 0),
+    ...(steps && { steps: Math.round((steps.low + steps.high) / 2) }),
   };
 }
 

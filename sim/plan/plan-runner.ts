@@ -147,7 +147,8 @@ export class PlanRunner {
     return new DrivenUpdates(this.#plan, driver, seed, this.#future, {
       begin: (host, now) => {
         const { download, install } = this.#times;
-        const takes = staged ? 0 : (download[host] ?? 0) + (install[host] ?? 0);
+        const { steps = 0 } = this.#plan.times;
+        const takes = steps + (staged ? 0 : (download[host] ?? 0) + (install[host] ?? 0));
         this.#future.offered[host] = now - PUBLISHED_AT;
         this.#future.granted[host] = now - PUBLISHED_AT;
         this.#wait(host, "install", takes);

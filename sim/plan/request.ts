@@ -3,6 +3,7 @@ import type { ControllerSettings } from "../../core/drain-controller/index.js";
 import type { Micros } from "../../core/kernel/index.js";
 import type { Downtime, ImpliedDriver } from "../../core/plan/index.js";
 import type { PolicyFile, PolicyTimes } from "../scenario/index.js";
+import type { MeasuredTimes } from "./measured.js";
 import type { RolloutPlan } from "./rollout-plan.js";
 
 /** A question about a rollout. */
@@ -16,6 +17,8 @@ export interface RolloutRequest {
   readonly staged: boolean;
   /** Times that the user gives. They have precedence over those of the policy. */
   readonly times: PolicyTimes;
+  /** Times from a log, for what neither the user nor the policy gives. */
+  readonly measured?: MeasuredTimes | undefined;
   /** The settings of a real controller. They have precedence over the policy's `reboot`. */
   readonly controller?: ControllerSettings | undefined;
   /** What the caller knows to be missing, in clauses. Each makes the answer unknown. */
@@ -32,6 +35,8 @@ export interface PlannedRollout {
   readonly warnings?: readonly string[];
   /** The number of pods in the inventory. */
   readonly pods?: number;
+  /** The times from a log that the plan uses. */
+  readonly measured?: MeasuredTimes;
   readonly downtime?: readonly Downtime[];
   /** Of the reboot window. */
   readonly timezone?: string;

@@ -119,6 +119,8 @@ export interface PlannedTimes {
    * no time.
    */
   readonly settle: Micros;
+  /** What the other commands and the hooks of `orrery rollout` add to each host. Absent unless it was measured. */
+  readonly steps?: Micros;
 }
 
 /** The clocks of a plan's machines show this when the release is published: hosts have checked for updates before. */

@@ -13,11 +13,13 @@ export {
   type KnownDurations,
   withAssumptions,
 } from "./durations.js";
-export type { KnownHost } from "./layout.js";
+export { type KnownHost, layOut } from "./layout.js";
+export { measureTimes } from "./measured.js";
 export { durationsOfLog, hostsIn } from "./recorded.js";
 export type { Rehearsal } from "./rehearsal.js";
 export { type CaseName, RehearsalModel } from "./rehearsal-run.js";
 export { type RehearsalOptions, rehearse } from "./rehearse.js";
+export { forLaterStart, rehearsedTimeOf } from "./rehearsed-time.js";
 export { type ScenarioFromOptions, scenarioFrom } from "./scenario-from.js";
 export { scenarioFromCluster } from "./scenario-from-cluster.js";
 export { standIns } from "./stand-ins.js";

@@ -77,15 +77,32 @@ export function rolloutRows(forecast: RolloutForecast): readonly (readonly [stri
       return ["limits", `${limitText(limit)}: ${result}${why}`] as const;
     }),
     ...warnings.map((what) => ["warning", printable(what)] as const),
-    ["assumed", forecast.assumptions.map(({ value, what }) => `${what} ${value}`).join(", ")],
+    ...assumptionRows(forecast),
     ...forecast.leftOut.map((what) => ["left out", printable(what)] as const),
   ];
+}
+
+function assumptionRows({ assumptions }: RolloutForecast): (readonly [string, string])[] {
+  const listed = (isMeasured: boolean): string =>
+    assumptions
+      .filter(({ measured }) => (measured !== undefined) === isMeasured)
+      .map(({ value, what }) => `${what} ${value}`)
+      .join(", ");
+  const assumed = ["assumed", listed(false) || "nothing"] as const;
+  const [fewest] = assumptions
+    .flatMap(({ measured }) => measured ?? [])
+    .sort((a, b) => a.samples - b.samples);
+  if (fewest === undefined) return [assumed];
+  const origin = `${counted(fewest.samples, "sample")} in ${printable(fewest.source)}`;
+  return [["measured", `${listed(true)} (${origin})`], assumed];
 }
 
 function strategyRows({ impliedDriver }: RolloutForecast): (readonly [string, string])[] {
   if (impliedDriver === undefined) return [];
   const { keys, otherwise } = impliedDriver;
-  const why = `driver: this predicts orrery rollout, because of the policy's ${keys.join(", ")}`;
+  const reason =
+    keys.length === 0 ? "the inventory is its log" : `of the policy's ${keys.join(", ")}`;
+  const why = `driver: this predicts orrery rollout, because ${reason}`;
   const advice = `to plan without the driver, set reboot.strategy to ${otherwise}`;
   return [["strategy", why], ...(otherwise === null ? [] : [["", advice] as const])];
 }

@@ -4,8 +4,9 @@ import {
   type ModelComparison,
   rangeOf,
   rangeText,
+  tookText,
 } from "../../core/compare/index.js";
-import { counted, formatTime, groupBy, plural } from "../../core/view/index.js";
+import { counted, formatTime, groupBy, plural, printable } from "../../core/view/index.js";
 import { joinBlocks, paragraph, sentence, table } from "./layout.js";
 
 /** Most differences after the first that the text has. */
@@ -13,11 +14,11 @@ const LATER_MAX = 10;
 
 /** @param source - what the model was made of, such as `the scenario first-light` */
 export function formatModelComparison(comparison: ModelComparison, source: string): string {
-  const { differences, durations, settings } = comparison;
+  const { differences, durations, rollouts = [], settings } = comparison;
   const [first, ...later] = [
     ...groupBy(differences, ({ kind, setting }) => `${kind} ${setting}`),
   ].map(([, same]) => same);
-  const compared = durations.filter(({ fits }) => fits !== null).length;
+  const compared = [...durations, ...rollouts].filter(({ fits }) => fits !== null).length;
   const counts = [
     ...(compared > 0 ? [counted(compared, "duration")] : []),
     ...(settings > 0 ? [counted(settings, "setting")] : []),
@@ -40,6 +41,13 @@ export function formatModelComparison(comparison: ModelComparison, source: strin
     first === undefined ? [] : ["First", ...item(first)],
     later.length === 0 ? [] : ["Later", ...later.slice(0, LATER_MAX).flatMap(item)],
     later.length > LATER_MAX ? [`${later.length - LATER_MAX} more kinds; --json has all.`] : [],
+    rollouts
+      .filter(({ fits }) => fits !== false)
+      .flatMap((rollout) =>
+        paragraph(
+          printable(`The rollout that ended at ${formatTime(rollout.at)} ${tookText(rollout)}.`),
+        ),
+      ),
     durations.length === 0
       ? []
       : table([["DURATION", "COUNT", "SEEN", "MODEL", "RESULT"], ...rows(durations)]),

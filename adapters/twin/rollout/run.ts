@@ -1,4 +1,5 @@
 import { Observable, takeWhile } from "rxjs";
+import type { RehearsedTime } from "../../../core/compare/index.js";
 import { MINUTE } from "../../../core/kernel/index.js";
 import type {
   HostEffect,
@@ -21,6 +22,8 @@ export interface RolloutRun {
   /** `rolloutDriver`, or a machine that watches it. */
   readonly machine: typeof rolloutDriver;
   readonly config: RolloutConfig;
+  /** It is only stored, for `orrery compare`. */
+  readonly rehearsedTime?: RehearsedTime | null;
   readonly recorder: Recorder;
   readonly clock: LiveClock;
   /** What operators ask for: to stop, pause, resume or abort. */
@@ -51,7 +54,11 @@ export function runRollout(run: RolloutRun): Observable<RolloutFact> {
         })
         .catch(fail);
     };
-    world.started(ROLLOUT_PROGRAM, new Date());
+    world.started(
+      ROLLOUT_PROGRAM,
+      new Date(),
+      run.rehearsedTime ? { rehearsed: run.rehearsedTime } : {},
+    );
     // The facts about hosts are those of `orrery observe`, so that the same readers understand them.
     const watcher = new HostRecorder(world, config.hosts, { gapFrom: 5 * MINUTE });
     const driver = world.run("", machine, config, perform, (fact) => subscriber.next(fact));

@@ -27,6 +27,7 @@ export function compareCommand(): Command {
       `
 Compares how long each election, reboot, restart and failover took with the range of the model. A recording knows
 times only as well as it polls, so a duration differs only if all times that it may have had are outside the range.
+The time of a rollout is compared with its rehearsal.
 
 Exit codes:
   0  no difference

@@ -132,7 +132,7 @@ function* shown(files: ReturnType<typeof filesOf>): ReturnType<typeof filesOf> {
   }
 }
 
-function refuseFlag(found: string, expected: string, advice: string): never {
+export function refuseFlag(found: string, expected: string, advice: string): never {
   const position = { file: "orrery plan", line: 1, column: 1 };
   return refuse([{ code: "E_FLAG", severity: "error", position, found, expected, advice }]);
 }

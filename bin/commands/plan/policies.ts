@@ -35,8 +35,8 @@ const BUILT_IN: ReadonlyMap<string, string> = new Map([
 export const BUILT_IN_POLICIES: readonly string[] = [...BUILT_IN.keys()];
 
 /**
- * Reads policies by file or name. Without any, those of the cluster's own controllers count. If it has none, nodes with pods are
- * drained one by one, and other hosts update as soon as they can.
+ * Reads policies by file or name. Without any, those of the cluster's own controllers count. If it has none, the log of a
+ * rollout implies the driver, nodes with pods are drained one by one, and other hosts update as soon as they can.
  */
 export function openPolicies(
   names: readonly string[] | undefined,
@@ -47,6 +47,7 @@ export function openPolicies(
   const { start } = asked;
   const setting: PlanSetting = {
     ...asked,
+    wasDriven: inventory.recorded?.wasDriven === true && controllers.length === 0,
     hosts: inventory.hosts.map(({ name, group, groups = [] }) => ({
       name,
       groups: group === "" ? groups : [group, ...groups],
@@ -54,8 +55,13 @@ export function openPolicies(
     drains: (inventory.kubernetes?.pods.length ?? 0) > 0,
   };
   if (names !== undefined) return names.map((name) => openPolicy(name, controllers, setting));
-  if (asked.isDriven)
-    return [{ name: "orrery rollout", policy: accept(parsePolicyFile("", "", setting)) }];
+  if (asked.isDriven || setting.wasDriven) {
+    const policy = accept(parsePolicyFile("", "", { ...setting, isDriven: true }));
+    const leftOut = setting.wasDriven
+      ? ["the policy of the logged rollout, if it had one: give it with --policy"]
+      : policy.leftOut;
+    return [{ name: "orrery rollout", policy: { ...policy, leftOut } }];
+  }
   if (controllers.length > 0) return controllers.map((each) => policyOf(each, each.source, start));
   const doubts = gaps.flatMap(({ about, reason }) => (about === "policy" ? [reason] : []));
   if (setting.drains) return [{ ...builtInPolicy("rolling", setting), doubts }];
@@ -63,7 +69,12 @@ export function openPolicies(
 }
 
 function builtInPolicy(name: string, setting: PlanSetting): NamedPolicy {
-  return { name, policy: accept(parsePolicyFile(BUILT_IN.get(name) ?? "", name, setting)) };
+  return {
+    name,
+    policy: accept(
+      parsePolicyFile(BUILT_IN.get(name) ?? "", name, { ...setting, wasDriven: false }),
+    ),
+  };
 }
 
 function openPolicy(

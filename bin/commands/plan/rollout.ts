@@ -28,6 +28,7 @@ import { type DataFlags, formatOption, printData } from "../../terminal/data.js"
 import { packageVersion } from "../../terminal/package.js";
 import { withProgress } from "../../terminal/progress.js";
 import { readArchives } from "./archives.js";
+import { readMeasured, withoutTimesOf } from "./durations.js";
 import {
   type InventoryFlags,
   inventoryName,
@@ -49,6 +50,7 @@ interface RolloutFlags extends InventoryFlags, DataFlags {
   readonly seeds: number;
   readonly seed: number;
   readonly workers: number;
+  readonly durations?: string;
   readonly download?: Span;
   readonly install?: Span;
   readonly drain?: Span;
@@ -100,6 +102,10 @@ export function rolloutCommand(): Command {
     .addOption(
       timeOption("--found-after <time>", "how long a bad release runs before it is found", "5h"),
     )
+    .option(
+      "--durations <file>",
+      "log of rollout or observe --hosts, whose times replace the defaults (default: the inventory, if it is one)",
+    )
     .option("--download <time>", "time to download it, or a range (default: 1m..3m)", span)
     .option("--install <time>", "time to install it (default: 20s..1m)", span)
     .option(
@@ -144,7 +150,8 @@ Examples:
   kubectl get nodes,pods,pdb -A -o json > cluster.json
   orrery plan rollout cluster.json --to 4152.0.0 --policy careful.yaml --policy fcos
   orrery plan rollout hosts.csv --to 4152.0.0 --policy careful.yaml --require done=7d --require quorum
-  orrery plan rollout hosts.csv --to 4152.0.0 --policy careful.yaml --driver`,
+  orrery plan rollout hosts.csv --to 4152.0.0 --policy careful.yaml --driver
+  orrery plan rollout rollout.orlog --to 4153.0.0 --policy careful.yaml`,
     )
     .action(rollout);
   return declareOutputs(command, { html: "page" });
@@ -170,6 +177,7 @@ async function rollout(paths: string[], flags: RolloutFlags, command: Command): 
     pod_start: flags.podStart,
     pod_stop: flags.podStop,
   };
+  const named = flags.durations === undefined ? undefined : readMeasured(flags.durations);
   const questions = {
     foundAfter,
     failures: failures === undefined ? null : { every: failures, repair },
@@ -185,6 +193,9 @@ async function rollout(paths: string[], flags: RolloutFlags, command: Command): 
     const planned = planRollout({
       inventory,
       ...rules,
+      policy: named === undefined ? rules.policy : withoutTimesOf(named, rules.policy),
+      measured: named ?? inventory.recorded?.times,
+      doubts: [...(rules.doubts ?? []), ...(inventory.recorded?.doubts ?? [])],
       version: flags.to ?? "",
       start: from,
       staged: flags.staged ?? isStaged ?? false,

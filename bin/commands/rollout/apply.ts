@@ -8,6 +8,7 @@ import {
 } from "../../../adapters/twin/rollout/index.js";
 import type { DrivenHost, DrivenNodes, Image } from "../../../adapters/twin/steps/index.js";
 import { imageName } from "../../../adapters/twin/steps/index.js";
+import { type RehearsedTime, RolloutTimer } from "../../../core/compare/index.js";
 import {
   type RolloutConfig,
   type RolloutStimulus,
@@ -45,6 +46,8 @@ interface Outputs {
   readonly json: boolean;
   readonly page?: RolloutPage | null;
   readonly notifier?: Notifier;
+  /** For the log and the last line. */
+  readonly rehearsedTime?: RehearsedTime | null;
 }
 
 /** Runs the controller on real hosts. Each effect is in the log before it is carried out. Resolves to the exit code. */
@@ -52,7 +55,7 @@ export async function apply(
   hosts: readonly DrivenHost[],
   nodes: DrivenNodes | null,
   config: RolloutConfig,
-  { recording, path, json, page, notifier }: Outputs,
+  { recording, path, json, page, notifier, rehearsedTime = null }: Outputs,
 ): Promise<number> {
   const recorder = new Recorder(recording.sink, recording.seq, recording.at);
   const clock = realClock(recording.at);
@@ -83,11 +86,13 @@ export async function apply(
     nodes,
     machine: (table ?? page?.shown)?.machine ?? rolloutDriver,
     config: { ...config, epoch: Date.now() * 1_000 - recording.at },
+    rehearsedTime,
     recorder,
     clock,
     requests,
   });
   notifier?.begin();
+  const timer = new RolloutTimer(rehearsedTime);
   const stalls = new Stalls(clock.now(), config.policy.healthyFor);
   const warn = (problem: string): void => screen.above(() => console.error(problem));
   const redraws = interval(REDRAW_MS).subscribe(() => {
@@ -100,6 +105,7 @@ export async function apply(
     facts.pipe(
       tap({
         next(fact) {
+          timer.saw(fact.kind, clock.now());
           stalls.saw(fact, clock.now());
           if (fact.kind !== "rollout.ended") screen.above(() => printFact(fact, json));
           redraw();
@@ -112,8 +118,9 @@ export async function apply(
       filter((fact) => fact.kind === "rollout.ended"),
     ),
   );
+  const timed = timer.end(ended.outcome, clock.now());
   recorder.end();
-  printEnd(ended, path, json);
+  printEnd(ended, path, json, timed);
   await notifier?.end(ended);
   interruption.finish(false);
   // From here on, a closed pipe ends the process, which must not turn a halt into a success.

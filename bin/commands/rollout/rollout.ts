@@ -17,6 +17,7 @@ import {
   type RolloutConfig,
 } from "../../../core/rollout/index.js";
 import { parseDriverPolicy, readText } from "../../../sim/scenario/index.js";
+import { forLaterStart, rehearsedTimeOf } from "../../../sim/twin/index.js";
 import {
   checkContext,
   checkStateDir,
@@ -220,6 +221,7 @@ async function rollout(flags: RolloutFlags, command: Command, notifier: Notifier
     back,
     allowDowngrade,
   };
+  const saved = flags.rehearsed === undefined ? null : readSaved(flags.rehearsed, subject);
   const asked: RolloutConfig = {
     driver: `${hostname()}:${process.pid}:${randomBytes(3).toString("hex")}`,
     revision: DRIVER_REVISION,
@@ -232,7 +234,7 @@ async function rollout(flags: RolloutFlags, command: Command, notifier: Notifier
     ...(allowDowngrade && { allowsDowngrade: true }),
     ...(context !== undefined && { drain }),
     ...(accepted.includes("gates") && { acceptsUnhealthy: true }),
-    rehearsed: flags.rehearsed === undefined ? [] : readSaved(flags.rehearsed, subject),
+    rehearsed: saved?.hosts ?? [],
   };
   if (simulates) {
     const out = command.getOptionValueSource("out") === "cli" ? flags.out : undefined;
@@ -290,14 +292,17 @@ async function rollout(flags: RolloutFlags, command: Command, notifier: Notifier
       host: look.reading.name,
       fingerprint: fingerprint(look),
     }));
-    if (flags.save !== undefined && !isRefused) saveRehearsal(flags.save, subject, seen);
+    const savedTime = isAtRest ? (saved?.took ?? null) : null;
+    const rehearsedTime = rehearsal === null ? savedTime : rehearsedTimeOf(rehearsal, config);
+    if (flags.save !== undefined && !isRefused)
+      saveRehearsal(flags.save, subject, seen, forLaterStart(rehearsedTime, config));
     if (recording !== null) {
       const hasAnswered = ownLooks.every(({ reading }) => reading.status !== null);
       // A way back has no rehearsal, and its hosts may change at any moment.
       const rehearsed = isDue && hasAnswered && !back ? seen : config.rehearsed;
       const nodes = context === undefined ? null : new DrivenNodes(kubectlFor(context), drain);
       if (flags.web) page = await openPage(config, rehearsal, flags);
-      const outputs = { recording, path: flags.out, json, page, notifier };
+      const outputs = { recording, path: flags.out, json, page, notifier, rehearsedTime };
       return await apply(hosts, nodes, { ...config, rehearsed }, outputs);
     }
     if (steps.ended !== null) printEnd(steps.ended, null, json);

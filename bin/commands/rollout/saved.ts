@@ -1,6 +1,7 @@
 import * as z from "zod";
 import type { Image } from "../../../adapters/twin/steps/index.js";
 import { imageName } from "../../../adapters/twin/steps/index.js";
+import type { RehearsedTime } from "../../../core/compare/index.js";
 import type { RolloutConfig } from "../../../core/rollout/index.js";
 import { readFileFlag, refuse } from "../../flags/live.js";
 import { saveOutput } from "../../output/index.js";
@@ -21,6 +22,7 @@ const schema = z.object({
   orrery: z.literal("rehearsal"),
   options: z.record(z.string(), z.string()),
   hosts: z.array(z.object({ host: z.string(), fingerprint: z.string() })),
+  took: z.object({ low: z.number(), high: z.number(), caveat: z.string() }).nullish(),
 });
 
 function optionsOf(subject: Subject): Record<string, string | undefined> {
@@ -41,13 +43,14 @@ export function saveRehearsal(
   path: string,
   subject: Subject,
   hosts: RolloutConfig["rehearsed"],
+  took: RehearsedTime | null,
 ): void {
-  const saved = { orrery: "rehearsal", options: optionsOf(subject), hosts };
+  const saved = { orrery: "rehearsal", options: optionsOf(subject), hosts, took };
   saveOutput({ path, kind: "rehearsal", content: `${JSON.stringify(saved, null, 2)}\n` });
 }
 
-/** Returns the hosts of a saved rehearsal. @throws FlagError unless it is one of this subject */
-export function readSaved(path: string, subject: Subject): RolloutConfig["rehearsed"] {
+/** Returns a saved rehearsal. @throws FlagError unless it is one of this subject */
+export function readSaved(path: string, subject: Subject): z.output<typeof schema> {
   const saved = parse(new TextDecoder().decode(readFileFlag("--rehearsed", path)));
   if (saved === null) {
     return refuse(
@@ -68,7 +71,7 @@ export function readSaved(path: string, subject: Subject): RolloutConfig["rehear
       "Rehearse again with --save",
     );
   }
-  return saved.hosts;
+  return saved;
 }
 
 function parse(text: string): z.output<typeof schema> | null {

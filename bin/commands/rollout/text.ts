@@ -1,5 +1,6 @@
 import { printableJson } from "../../../adapters/terminal/index.js";
 import { BACKENDS } from "../../../adapters/twin/steps/index.js";
+import { type TimedRollout, tookText } from "../../../core/compare/index.js";
 import type {
   EndCause,
   HostLook,
@@ -147,9 +148,14 @@ export function printFact(fact: RolloutFact, json: boolean, time: Date = new Dat
 }
 
 /** @param log - null without `--apply` */
-export function printEnd(ended: RolloutEnded, log: string | null, json: boolean): void {
+export function printEnd(
+  ended: RolloutEnded,
+  log: string | null,
+  json: boolean,
+  timed?: TimedRollout,
+): void {
   if (json) {
-    printFact(ended, true);
+    printFact({ ...ended, ...timed }, true);
     return;
   }
   const { outcome, cause, host, detail, done, hosts } = ended;
@@ -169,8 +175,11 @@ export function printEnd(ended: RolloutEnded, log: string | null, json: boolean)
     lines.push(
       `${counted(repeatedProbes, "probe")} of the gates failed, but passed when repeated.`,
     );
+  const time = timed === undefined || outcome === "refused" ? "" : `It ${tookText(timed)}. `;
   if (log !== null)
-    lines.push(outcome === "halted" ? `More: orrery explain ${log}` : `The log is ${log}.`);
+    lines.push(
+      time + (outcome === "halted" ? `More: orrery explain ${log}` : `The log is ${log}.`),
+    );
   console.log(`\n${lines.map(printable).join("\n")}`);
 }
 

@@ -65,6 +65,8 @@ export interface PlanSetting extends Setting {
   readonly isStaged?: boolean;
   /** Predict `orrery rollout`, whatever the strategy is. */
   readonly isDriven?: boolean;
+  /** `orrery rollout` has updated these hosts before. Predict it, unless the policy names or needs something else. */
+  readonly wasDriven?: boolean;
 }
 
 type Rules = Pick<PolicyFile, "policy" | "groups" | "reboot" | "driver">;
@@ -96,8 +98,11 @@ export function parsePolicyFile(
     ];
     const isRefused = ({ clause }: Objection): boolean => clause.verdict === "refused";
     const implying = ofPlan.filter((each) => each.clause === NEEDS_DRIVER || isRefused(each));
+    const isAsBefore = setting?.wasDriven === true && reboot.controller === undefined;
     const isImplied =
-      reboot.strategy === undefined && implying.length > 0 && !ofDriver.some(isRefused);
+      reboot.strategy === undefined &&
+      (implying.length > 0 || isAsBefore) &&
+      !ofDriver.some(isRefused);
     const isDriven =
       setting !== undefined && (setting.isDriven || strategy === "driver" || isImplied);
     if (strategy === "driver" && !isDriven) {

@@ -106,7 +106,9 @@ function inputs({ hosts, pods }: RolloutForecast, origin: PlanOrigin | undefined
 
 /** Returns what the terminal shows, without what all forecasts have in common. */
 function terminalRows(forecast: RolloutForecast): Html {
-  const rows = rolloutRows(forecast).filter(([name]) => name !== "assumed" && name !== "left out");
+  const rows = rolloutRows(forecast).filter(
+    ([name]) => !["measured", "assumed", "left out"].includes(name),
+  );
   return rowsList(rows);
 }
 
@@ -137,7 +139,8 @@ function assumptions(forecasts: readonly RolloutForecast[]): Html {
   const rows = new Set(
     forecasts.flatMap((forecast) =>
       forecast.assumptions.map(
-        ({ flag, value, what }) => `${what}: ${value} (change it with ${flag})`,
+        ({ flag, measured, value, what }) =>
+          `${what}: ${value}${measured ? `, measured in ${measured.source}` : ""} (change it with ${flag})`,
       ),
     ),
   );

@@ -25,6 +25,8 @@ export interface HostList {
   readonly described: readonly InventoryHost[];
   /** kured's locks, if the file has its DaemonSet. */
   readonly locks: readonly LockStatus[];
+  /** Present if the file has objects of Kubernetes. */
+  readonly listsNodes?: true;
 }
 
 /** How a file says to reach a host, before that is checked. */

@@ -203,3 +203,13 @@ test("a column is refused if the question needs it, and otherwise named", () => 
     value: { leftOut: [expect.stringContaining('the column "CPU"')] },
   });
 });
+
+test("a list says whether its hosts are nodes of Kubernetes", () => {
+  const listsNodes = (content: string) => {
+    const parsed = readHostList([{ file: "a", content }], { file: "a" });
+    return parsed.ok && parsed.value.listsNodes;
+  };
+  const items = [{ apiVersion: "v1", kind: "Node", metadata: { name: "a" } }];
+  expect(listsNodes(JSON.stringify({ apiVersion: "v1", kind: "List", items }))).toBe(true);
+  expect(listsNodes("a\nb\n")).toBeUndefined();
+});

@@ -73,5 +73,11 @@ export function readHostList(
   if (problems.errors.length > 0) return refusal;
   const names = new Set(hosts.map(({ name }) => name));
   const described = inventory.hosts.filter(({ name }) => names.has(name));
-  return { ok: true, value: { hosts, described, locks }, warnings: problems.warnings };
+  const value: HostList = {
+    hosts,
+    described,
+    locks,
+    ...(inventory.kubernetes && { listsNodes: true }),
+  };
+  return { ok: true, value, warnings: problems.warnings };
 }

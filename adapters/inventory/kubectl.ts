@@ -20,13 +20,14 @@ interface Listing {
   readonly name?: string;
 }
 
+const BUDGETS = "poddisruptionbudgets.policy";
 const PLANS = "plans.upgrade.cattle.io";
 
 /** Pods and budgets come right after each other, so that they agree as far as possible. */
 const LISTINGS: readonly Listing[] = [
   { resource: "nodes", about: null },
   { resource: "pods", about: "pods" },
-  { resource: "poddisruptionbudgets.policy", about: "evictions" },
+  { resource: BUDGETS, about: "evictions" },
   { resource: "replicasets.apps", about: "evictions" },
   { resource: "deployments.apps", about: "evictions" },
   { resource: "statefulsets.apps", about: "evictions" },
@@ -79,33 +80,76 @@ export function* listCluster(
   program = "kubectl",
   connection: readonly string[] = [],
 ): Generator<InventoryFile | Doubt> {
-  function* list({
-    about,
-    isCustom,
-    name: only,
-    resource,
-  }: Listing): Generator<InventoryFile | Doubt> {
-    const more = only === undefined ? [] : [`--field-selector=metadata.name=${only}`];
-    const [name = ""] = resource.split(".");
-    const kind = name.replace(/(?<=ss)es$|s$/, "");
-    const flags = ["--all-namespaces", "--output=json", `--context=${context}`, REQUEST_TIMEOUT];
+  function* list(listing: Listing): Generator<InventoryFile | Doubt> {
+    const flags = [`--context=${context}`, REQUEST_TIMEOUT, ...connection];
     const output = namelessFile();
     try {
-      const failure = run(program, ["get", resource, ...flags, ...connection, ...more], output);
+      const failure = run(program, wordsOf(listing, flags), output);
       if (failure === null) {
-        yield { file: LIVE_LISTING + name, kind, content: { parts: partsOf(output) } };
-        if (resource === PLANS) yield* list(SETTINGS);
-      } else if (about === null) throw new KubectlError(failure);
-      else if (/forbidden/i.test(failure))
-        yield { about, kind, reason: `kubectl may not list ${name}` };
-      else if (!isCustom || !/doesn't have a resource type/.test(failure)) {
-        yield { about, kind, reason: `kubectl could not list ${name} (${failure})` };
-      }
+        yield fileOf(listing, partsOf(output));
+        if (listing.resource === PLANS) yield* list(SETTINGS);
+      } else yield* doubtsOf(listing, failure);
     } finally {
       closeSync(output);
     }
   }
   for (const listing of LISTINGS) yield* list(listing);
+}
+
+/** Each listing is a process. */
+const LISTINGS_AT_ONCE = 4;
+
+/**
+ * Lists what drains depend on, in memory. Unlike `listCluster` it doesn't block, so a caller can renew its claims meanwhile.
+ *
+ * @param kubectl - returns the output, or rejects with kubectl's complaint
+ * @throws KubectlError
+ */
+export async function listForDrains(
+  kubectl: (words: readonly string[]) => Promise<string>,
+): Promise<(InventoryFile | Doubt)[]> {
+  const list = (listing: Listing): Promise<(InventoryFile | Doubt)[]> =>
+    kubectl(wordsOf(listing)).then(
+      (output) => [fileOf(listing, [Buffer.from(output)])],
+      ({ message }: Error) => {
+        // One lost request must not hide the budget that holds a cordon.
+        const isNeeded = listing.about === "pods" || listing.resource === BUDGETS;
+        if (isNeeded && !/forbidden|MAXBUFFER/i.test(message)) throw new KubectlError(message);
+        return doubtsOf(listing, message);
+      },
+    );
+  const left = LISTINGS.filter(({ about, isCustom }) => about !== "policy" || !isCustom);
+  const found: (InventoryFile | Doubt)[] = [];
+  while (left.length > 0) {
+    found.push(...(await Promise.all(left.splice(0, LISTINGS_AT_ONCE).map(list))).flat());
+  }
+  return found;
+}
+
+function wordsOf({ resource, name }: Listing, flags: readonly string[] = []): string[] {
+  const only = name === undefined ? [] : [`--field-selector=metadata.name=${name}`];
+  return ["get", resource, "--all-namespaces", "--output=json", ...flags, ...only];
+}
+
+function namesOf({ resource }: Listing): { readonly plural: string; readonly kind: string } {
+  const [plural = ""] = resource.split(".");
+  return { plural, kind: plural.replace(/(?<=ss)es$|s$/, "") };
+}
+
+function fileOf(listing: Listing, parts: Iterable<Uint8Array>): InventoryFile {
+  const { plural, kind } = namesOf(listing);
+  return { file: LIVE_LISTING + plural, kind, content: { parts } };
+}
+
+/** What a failed listing leaves open. @throws KubectlError if there is no plan without it */
+function doubtsOf(listing: Listing, failure: string): Doubt[] {
+  const { about, isCustom } = listing;
+  const { plural, kind } = namesOf(listing);
+  if (about === null) throw new KubectlError(failure);
+  if (/forbidden/i.test(failure))
+    return [{ about, kind, reason: `kubectl may not list ${plural}` }];
+  if (isCustom && /doesn't have a resource type/.test(failure)) return [];
+  return [{ about, kind, reason: `kubectl could not list ${plural} (${failure})` }];
 }
 
 /** Returns the last line of its complaint, or null if it succeeds. It keeps the terminal's input, for plugins that log in. */

@@ -59,10 +59,9 @@ export function readHosts(flags: HostsFlags, connectMs = 10_000, isSimulated = f
   const hosts = limited(read.value.hosts, flags.limit);
   const ssh = isSimulated ? null : readSsh(flags, hosts.length);
   return {
+    ...read.value,
     hosts,
     all: read.value.hosts,
-    described: read.value.described,
-    locks: read.value.locks,
     shellOf: ({ address, user, port }, shared) => {
       if (ssh === null) throw new Error("a simulated host has no shell");
       return new OpenSshShell(

@@ -31,7 +31,7 @@ export {
 } from "./drain-forecast.js";
 export { budgetStatus, type Refusal, refusalOf } from "./eviction.js";
 export { afterFailure, isDown, type WorkloadLoss, watchWorkloads } from "./failure.js";
-export { type Filter, Fit, type Misfit, misfitsOf, nodesFor } from "./filters.js";
+export { Fit, type Misfit, misfitsOf, nodesFor } from "./filters.js";
 export { belongsToNode, hasPeers, interruptedBy, isOrphan } from "./harms.js";
 export type { DrainVerdict, NodeDrain } from "./node-drain.js";
 export {
@@ -67,6 +67,13 @@ export {
   type Toleration,
   withReleasedBudgets,
 } from "./objects.js";
+export {
+  forbidsCordon,
+  type Outlook,
+  outlookBeforeCordon,
+  outlookOf,
+  outlookText,
+} from "./outlook.js";
 export { ownerKind, ownerOf, replacingOf } from "./owners.js";
 export { addedNodes, growthDoubt, poolDoubt, poolOf, withSpareNodes } from "./pools.js";
 export { findPreemption } from "./preemption.js";
@@ -82,4 +89,12 @@ export {
   UNREACHABLE,
 } from "./selectors.js";
 export { withTimeLimit } from "./time-limit.js";
+export {
+  blockerHelp,
+  blockerText,
+  homelessText,
+  misfitsText,
+  misfitText,
+  namesText,
+} from "./words.js";
 export { workloadName } from "./workloads.js";

@@ -1,5 +1,6 @@
 import { returnsAll } from "./back.js";
 import { countDone, haltedBy, unfinished } from "./ending.js";
+import { leastHeld, mayBegin } from "./forecast.js";
 import {
   type Context,
   isObserved,
@@ -60,7 +61,7 @@ export function admit(context: Context): void {
     return;
   }
   const due = waiting.filter(({ at }) => at <= now).map(({ host }) => host);
-  const host = choose(context, due, busy.length > 0);
+  const host = choose(context, leastHeld(context, due), busy.length > 0);
   for (const other of todo) if (other.name !== host?.name) other.survey = null;
   if (host !== undefined) begin(context, host, turnOf(host).wave);
 }
@@ -130,7 +131,7 @@ function begin(context: Context, host: Tracked, wave: number): void {
   const objection = objectionTo(context, host, back ? "returns" : "begins");
   if (refused !== null) windDown(context, { ...refused, outcome: "halted" });
   else if (objection !== null) wait(context, host, objection.reason, objection.detail);
-  else {
+  else if (mayBegin({ ...context, host, status })) {
     state.sweptWave = wave;
     beginUpdate(context, host, status);
   }

@@ -77,6 +77,10 @@ export interface DrainPolicy {
   /** Whether pods without a controller, and pods with an emptyDir, may be evicted. */
   readonly force: boolean;
   readonly deleteEmptyDirData: boolean;
+  /** A cordon waits while its drain would hang. Absent in the logs of 0.2.0, and in scenarios that don't ask for it. */
+  readonly forecasts?: true;
+  /** Globs of budgets that an operator lifts during a drain, so that they block no forecast. */
+  readonly released?: readonly { readonly name: string; readonly after: Micros }[];
 }
 
 /** What one driver is to do. It is plain JSON, because recordings store it. */
@@ -109,6 +113,8 @@ export interface RolloutConfig {
   readonly skipsWatch?: true;
   /** Absent if the driver leaves Kubernetes alone. */
   readonly drain?: DrainPolicy;
+  /** Hosts whose drain is tried whatever its forecast is, because the operator has accepted that it may hang. */
+  readonly acceptedDrains?: readonly string[];
 }
 
 export function gatesOf({ gates }: DriverPolicy, host: string): Gate[] {

@@ -1,46 +1,10 @@
-import { type Micros, SECOND } from "../kernel/index.js";
 import { isNodeReady } from "../status/index.js";
 import { change, type Subject } from "./change.js";
-import type { NodeChanged, NodeLook, NodeRequest, Note } from "./events.js";
+import type { NodeChanged, Note } from "./events.js";
+import { mayCordon } from "./forecast.js";
+import { ASK_AGAIN, answerOf, ask, held, isTimedOut, lookOf, tell } from "./node.js";
 import { type Context, wait, windDown } from "./state.js";
 import type { Symptom, Tracked } from "./tracked.js";
-
-/** The pause of `kubectl drain` after a refusal. */
-const ASK_AGAIN: Micros = 5 * SECOND;
-
-/** A message names so many pods. */
-const NAMED = 3;
-
-const NO_NODE: NodeLook = { node: null, error: "", pods: [] };
-
-function ask({ host, status, out }: Subject, request: NodeRequest): void {
-  const { machineId, bootId } = status;
-  host.pending = "node";
-  out.effects.push({ kind: "node", host: host.name, machineId, bootId, request });
-}
-
-function tell({ out }: Context, host: Tracked, node: string, step: string, pod = ""): void {
-  out.facts.push({ kind: "rollout.node", host: host.name, node, step, pod });
-}
-
-/** Returns a fresh look at the host's node, or null while that is awaited. */
-function lookOf(subject: Subject, withPods: boolean): NodeLook | null {
-  const { node } = subject.host;
-  if (node === undefined) return NO_NODE;
-  if (node.sight !== null && (node.withPods || !withPods)) return node.sight;
-  node.sight = null;
-  node.withPods = withPods;
-  ask(subject, { kind: "look", withPods });
-  return null;
-}
-
-/** As `lookOf`, but it also waits while the API doesn't answer. */
-function answerOf(subject: Subject, withPods = false): NodeLook | null {
-  const sight = lookOf(subject, withPods);
-  if (sight === null || sight.error === "") return sight;
-  wait(subject, subject.host, "node", sight.error, ASK_AGAIN);
-  return null;
-}
 
 /** What is wrong with the host's node; null if nothing. */
 export function nodeSymptom(subject: Subject): Symptom | null | "awaited" {
@@ -85,6 +49,7 @@ export function isDrained(subject: Subject, note: Note): boolean {
   }
   if (drain.obstacle !== "" && isTimedOut(subject, drain.since))
     return giveUp(subject, note, node.name);
+  if (barred.length === 0 && !node.isCordoned && !mayCordon(subject, node.name)) return false;
   if (barred.length > 0)
     held(
       subject,
@@ -97,6 +62,7 @@ export function isDrained(subject: Subject, note: Note): boolean {
     change(subject, { kind: "note" }, note, { ...note, cordoned: node.name });
   } else if (!node.isCordoned) {
     drain.pods = null;
+    delete own.mayCordon;
     ask(subject, { kind: "cordon", node: node.name });
   } else {
     drain.pods = pods.map(({ uid }) => uid);
@@ -109,18 +75,6 @@ export function isDrained(subject: Subject, note: Note): boolean {
       );
   }
   return false;
-}
-
-function isTimedOut({ state, now }: Context, since: Micros): boolean {
-  return now - since >= (state.config.drain?.timeout ?? Infinity);
-}
-
-function held(context: Context, host: Tracked, obstacles: readonly string[], delay?: Micros): void {
-  const more = obstacles.length > NAMED ? [`and ${obstacles.length - NAMED} more pods`] : [];
-  const obstacle = [...obstacles.slice(0, NAMED), ...more].join("; ");
-  if (host.node?.drain) host.node.drain.obstacle = obstacle;
-  host.update.stuckSince = null;
-  wait(context, host, "drain", obstacle, delay);
 }
 
 /** Does what the policy says after the timeout. Returns whether the host may reboot. */

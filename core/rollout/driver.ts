@@ -6,6 +6,7 @@ import type { RolloutConfig } from "./config.js";
 import { nodeChanged } from "./drain.js";
 import { countDone, haltedBy } from "./ending.js";
 import type { RolloutEffect, RolloutFact, RolloutStimulus } from "./events.js";
+import { awaitsForecast } from "./forecast.js";
 import { checked, continueCheckup } from "./health.js";
 import { hooked } from "./hooks.js";
 import { followLeader } from "./quorum.js";
@@ -224,6 +225,7 @@ function watchProgress(context: Context): void {
     state.turnAt !== null ||
     (isPaused(state) && updating(context).length === 0) ||
     state.hosts.some((host) => isAwaited(host) || awaitsGates(context, host)) ||
+    state.hosts.some((host) => awaitsForecast(context, host)) ||
     updating(context).some((host) => isHeld(state, host) && !isHeldUp(host));
   state.blockedSince = isMoving ? null : (state.blockedSince ?? now);
   if (state.blockedSince === null) return;

@@ -1,4 +1,5 @@
 import type { Micros, TimerEffect, TimerFired } from "../kernel/index.js";
+import type { Outlook } from "../kubernetes/index.js";
 import type { HostReading, NodeReading } from "../status/index.js";
 import type { Gate, Hook, HookTime } from "./config.js";
 
@@ -173,11 +174,18 @@ export interface NodePod {
 /** One look at the node of a host. */
 export interface NodeLook extends NodeReading {
   readonly pods: readonly NodePod[];
+  /** Present if a forecast was asked for, and the host has a node. */
+  readonly outlook?: Outlook;
 }
 
 /** The reply to `look` is `node-looked`, and `node-changed` to the others. Each can be repeated. */
 export type NodeRequest =
-  | { readonly kind: "look"; readonly withPods: boolean }
+  | {
+      readonly kind: "look";
+      readonly withPods: boolean;
+      /** Also forecasts its drain, while these other nodes are away. */
+      readonly forecast?: { readonly away: readonly string[] };
+    }
   | { readonly kind: "cordon" | "uncordon"; readonly node: string }
   /** Asks the eviction API once for each pod. */
   | { readonly kind: "evict"; readonly node: string; readonly pods: readonly NodePod[] };
@@ -363,10 +371,12 @@ export type RolloutFact =
       readonly kind: "rollout.node";
       readonly host: string;
       readonly node: string;
-      /** `cordoned`, `evicted`, `drained`, `timed-out` or `uncordoned` */
+      /** `doubted`, `cordoned`, `evicted`, `drained`, `timed-out` or `uncordoned` */
       readonly step: string;
       /** "" unless it was evicted. */
       readonly pod: string;
+      /** With `doubted`: the forecast despite which the node is cordoned. */
+      readonly detail?: string;
     }
   /** The driver runs a command of the policy's `before`, `booted` or `after`. */
   | {

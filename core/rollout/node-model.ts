@@ -4,8 +4,10 @@ import {
   type Cluster,
   type ControlPlane,
   KUBECTL_DRAIN,
+  outlookBeforeCordon,
   podTitle,
   type Refusal,
+  withReleasedBudgets,
 } from "../kubernetes/index.js";
 import { counted } from "../words/index.js";
 import type { DrainPolicy } from "./config.js";
@@ -47,7 +49,18 @@ export function answerFromModel(
   if (request.kind === "look") {
     const node = { name, isReady, isCordoned, machineId, bootId: kubelet.bootId };
     const pods = request.withPods ? leavingPods(cluster, kubelet.node, policy) : [];
-    return { kind: "node-looked", host, sight: { node, error: "", pods } };
+    const outlook =
+      request.forecast &&
+      outlookBeforeCordon(
+        withReleasedBudgets(cluster.snapshot(), policy.released ?? []),
+        name,
+        request.forecast.away,
+      );
+    return {
+      kind: "node-looked",
+      host,
+      sight: { node, error: "", pods, ...(outlook && { outlook }) },
+    };
   }
   const evicted: string[] = [];
   const refusals: string[] = [];

@@ -196,7 +196,9 @@ export function wait(
   host.waiting = { reason, detail };
   host.dueAt = context.now + delay;
   host.survey = null;
-  if (host.node !== undefined) host.node.sight = null;
+  if (host.node === undefined) return;
+  host.node.sight = null;
+  delete host.node.mayCordon;
 }
 
 /** Begins no further host. Those that wait for their window are woken, to be disarmed. */

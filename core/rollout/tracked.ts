@@ -180,6 +180,13 @@ interface TrackedNode {
   } | null;
   /** Why its drain has timed out, if the host is to be left out. */
   gaveUp: string | null;
+  /** The node's name, and the nodes that counted as away, at the last forecast. */
+  name?: string;
+  askedWith?: readonly string[];
+  /** Since when forecasts hold the host, when the last one did, and which other nodes it drained too. */
+  hold?: { readonly since: Micros; readonly at: Micros; readonly beside: readonly string[] };
+  /** A forecast allows the cordon. Any wait outdates that. */
+  mayCordon?: true;
 }
 
 export function track(name: string, { drain }: RolloutConfig): Tracked {

@@ -1,4 +1,4 @@
-import type { DrainVerdict } from "../kubernetes/index.js";
+import type { DrainVerdict, Outlook } from "../kubernetes/index.js";
 import { groupBy } from "../words/index.js";
 import type { HostStatus } from "./status.js";
 import type { Warning } from "./warnings.js";
@@ -50,8 +50,8 @@ export const isNodeReady = (node: NodeStatus, { bootId }: HostIdentity): boolean
 
 /** The node of a host, and what would happen to its drain. */
 export interface SurveyedNode extends NodeReading {
-  /** Null without a node. `reasons` are clauses that name pods and budgets. */
-  readonly drain: { readonly verdict: DrainVerdict; readonly reasons: readonly string[] } | null;
+  /** Null without a node. */
+  readonly drain: Outlook | null;
 }
 
 /** Pods that only need a flag are in most clusters, so they get no warning. */

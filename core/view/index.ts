@@ -10,6 +10,14 @@
  */
 
 export {
+  blockerHelp,
+  blockerText,
+  homelessText,
+  misfitsText,
+  misfitText,
+  namesText,
+} from "../kubernetes/index.js";
+export {
   agreeing,
   aligned,
   capitalised,
@@ -98,14 +106,6 @@ export { applyRecord, foldRecord } from "./fold.js";
 export type { FoldRecord } from "./fold-record.js";
 export { downtimeAt } from "./fold-units.js";
 export { HostNames, headerHosts } from "./host-names.js";
-export {
-  blockerHelp,
-  blockerText,
-  homelessText,
-  misfitsText,
-  misfitText,
-  namesText,
-} from "./kubernetes-words.js";
 export { LiveView } from "./live-view.js";
 export {
   claimsOf,

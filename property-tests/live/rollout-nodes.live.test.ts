@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
+import { forecastDrain } from "../../adapters/twin/steps/forecast.js";
 import { DrivenNodes, kubectlFor } from "../../adapters/twin/steps/index.js";
 import { surveyNodes } from "../../adapters/twin/steps/survey.js";
 import { apply, openRolloutLog } from "../../bin/commands/rollout/apply.js";
@@ -17,6 +18,7 @@ const DRAIN: DrainPolicy = {
   afterTimeout: "stop",
   force: false,
   deleteEmptyDirData: false,
+  forecasts: true,
 };
 
 const nodeOf = (host: string, rest: object = {}): Item =>
@@ -54,7 +56,7 @@ async function populate(lab: KubernetesLab): Promise<void> {
 }
 
 test.skipIf(whyNot("kubernetes") !== null)(
-  "a real budget blocks the drain as forecast, and the rollout goes on when it is lifted",
+  "a real budget that begins to block in a rollout holds the cordon, or later the eviction, until it is lifted",
   async () => {
     const folder = mkdtempSync(join(tmpdir(), "orrery-nodes-"));
     const lab = await KubernetesLab.start();
@@ -82,10 +84,18 @@ test.skipIf(whyNot("kubernetes") !== null)(
     });
     expect((await surveyNodes("other", readings)).get("h1")?.error).toContain("other");
 
+    const released = [{ name: "default/*", after: 1 }];
+    expect(await forecastDrain(kubectlFor("lab"), "node-h1", [], { released })).toMatchObject({
+      verdict: "drains",
+      interrupted: ["StatefulSet default/web"],
+    });
+    const demand = (minAvailable: number) => lab.api.patch(BUDGET, { spec: { minAvailable } });
+    await demand(0);
+
     const log = join(folder, "log");
     const config = {
       driver: "d",
-      hosts: ["h1", "h2"],
+      hosts: ["h2", "h1"],
       version: "2",
       epoch: 0,
       retry: false,
@@ -93,7 +103,20 @@ test.skipIf(whyNot("kubernetes") !== null)(
       policy: { ...DEFAULT_DRIVER_POLICY, poll: 200_000 },
       drain: DRAIN,
     };
-    const nodes = new DrivenNodes(kubectlFor("lab"), DRAIN);
+    let cordonsSent = 0;
+    const nodes = new DrivenNodes(async (words, input) => {
+      if (words[0] === "cordon") {
+        cordonsSent += 1;
+        // No forecast can see this change.
+        await demand(1);
+        await lab.until(
+          "the budget",
+          async () => (await lab.api.get(BUDGET)).status?.desiredHealthy === 1,
+          100,
+        );
+      }
+      return kubectlFor("lab")(words, input);
+    }, DRAIN);
     const exit = apply(hosts, nodes, config, {
       recording: openRolloutLog(log, config.hosts, null),
       path: log,
@@ -103,14 +126,21 @@ test.skipIf(whyNot("kubernetes") !== null)(
       lab.until(text, () => printed.mock.calls.join("\n").includes(text));
     const cordons = async () =>
       (await lab.api.list("Node")).map(({ spec }) => spec?.unschedulable === true);
+    const boot = (host: string) =>
+      lab.api.patch(nodeOf(host), { status: { nodeInfo: { bootID: "bx" } } }, "/status");
+    await said("its node node-h2 is not ready");
+    await demand(1);
+    await boot("h2");
+    await said("its drain would hang: default/web-0: budget default/web never allows an eviction");
+    expect([await cordons(), cordonsSent]).toEqual([[false, true], 0]);
+    await demand(0);
+    await said("h1 began to install");
     await said("default/web-0 is kept by budget default/web, which needs 1 healthy pod and has 1");
     expect([await cordons(), (await h1.state()).reboots]).toEqual([[true, true], 0]);
-    await lab.api.patch(BUDGET, { spec: { minAvailable: 0 } });
-    for (const host of config.hosts) {
-      await said(`its node node-${host} is not ready`);
-      if (host === "h1") expect(lab.pods.get("default/web-0")?.spec?.nodeName).toBeUndefined();
-      await lab.api.patch(nodeOf(host), { status: { nodeInfo: { bootID: "bx" } } }, "/status");
-    }
+    await demand(0);
+    await said("its node node-h1 is not ready");
+    expect(lab.pods.get("default/web-0")?.spec?.nodeName).toBeUndefined();
+    await boot("h1");
     expect(await exit).toBe(0);
     expect(await cordons()).toEqual([false, true]);
     expect([await h1.state(), await h2.state()]).toMatchObject(

@@ -12,11 +12,11 @@ kubernetes:
   workloads:
     db: { kind: statefulset, replicas: 3, one_per: host, budget: { min_available: 2 } }
 timeline:
-  - { at: 1m, do: rollout, to: "2", hosts: "node-*", drain: {} }
+  - { at: 1m, do: rollout, to: "2", hosts: "node-*", drain: {}, forecast: true }
   - { at: 5m, do: add-host, hosts: spare }
 expect:
-  # Until then the first node is cordoned, and no pod is evicted.
-  - { facts: rollout.node, count: 1, during: 0s..5m }
+  # Until then no node is cordoned.
+  - { facts: rollout.node, count: 0, during: 0s..5m }
   - { facts: host.rebooting, count: 0, during: 0s..5m }
   - { facts: host.rebooting, count: 2, during: 5m.. }
   - { facts: kubernetes.workload-down, count: 0, during: 0s.. }

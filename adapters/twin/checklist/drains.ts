@@ -1,4 +1,4 @@
-import type { DrainVerdict } from "../../../core/kubernetes/index.js";
+import { namesText, outlookText } from "../../../core/kubernetes/index.js";
 import type { DrainPolicy, Preview } from "../../../core/rollout/index.js";
 import type { SurveyedNode } from "../../../core/status/index.js";
 import { formatDuration } from "../../../core/view/index.js";
@@ -16,14 +16,6 @@ export function drainsDue(nodes: ReadonlyMap<string, SurveyedNode>, { hosts }: P
 
 const mayReboot = (standing: Examined["standing"]): boolean =>
   !["done", "failed", "left"].includes(standing);
-
-const VERDICTS: Readonly<Record<DrainVerdict, string>> = {
-  blocked: "its drain would hang",
-  depends: "its drain may hang, depending on the scheduler's choice",
-  unknown: "it is unknown whether its drain would end",
-  "needs-flags": "its drain would hang without reboot.drain.force or delete_emptydir_data",
-  drains: "",
-};
 
 const AFTER_TIMEOUT: Readonly<Record<DrainPolicy["afterTimeout"], string>> = {
   stop: "the rollout halts",
@@ -44,17 +36,32 @@ function findingsOn({ node, drain }: SurveyedNode, { afterTimeout }: DrainPolicy
       result: "remark",
       text: "its node is cordoned, and stays so unless this rollout did that",
     });
+  if (drain?.interrupted !== undefined) {
+    const text = `its drain leaves ${namesText(drain.interrupted)} without a ready pod for a time`;
+    findings.push({ result: "remark", text });
+  }
   if (drain === null || drain.verdict === "drains")
     return [...findings, { result: "ok", text: "its node can be drained now" }];
   const result =
     afterTimeout === "reboot" ? "remark" : drain.verdict === "unknown" ? "unknown" : "fails";
-  return [...findings, { result, text: `${VERDICTS[drain.verdict]}: ${drain.reasons.join("; ")}` }];
+  return [...findings, { result, text: outlookText(drain) }];
+}
+
+/** Hosts that would reboot under their pods. */
+function undrained({ config, examined, listsNodes }: Evidence): Finding[] {
+  if (config.policy.before?.some(({ command }) => /drain/i.test(command))) return [];
+  const text = "it is a node of Kubernetes, and reboots without a drain unless you add --context";
+  return examined.flatMap(({ host, standing, premises }): Finding[] => {
+    const isNode = listsNodes || (typeof premises !== "string" && premises?.hasPods);
+    return isNode && mayReboot(standing) ? [{ result: "remark", text, host }] : [];
+  });
 }
 
 /** The check of the checklist. */
-export function drains({ config, examined }: Evidence): Finding[] {
+export function drains(evidence: Evidence): Finding[] {
+  const { config, examined } = evidence;
   const { drain: policy } = config;
-  if (policy === undefined) return [];
+  if (policy === undefined) return undrained(evidence);
   const due = examined.flatMap(({ host, standing, node }) =>
     node !== null && mayReboot(standing) ? [{ host, node }] : [],
   );

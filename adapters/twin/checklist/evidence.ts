@@ -60,6 +60,8 @@ export interface Evidence {
   readonly silent: readonly { readonly host: string; readonly error: string }[];
   /** Whether another driver has claimed or begun hosts, so that some may be in their reboot. */
   readonly isResuming: boolean;
+  /** Present if the file of hosts is a list of nodes. */
+  readonly listsNodes?: true;
 }
 
 interface Subject {

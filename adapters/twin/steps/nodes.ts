@@ -10,6 +10,7 @@ import type {
 } from "../../../core/rollout/index.js";
 import { POD_STAYS } from "../../../core/rollout/index.js";
 import { type HostIdentity, type NodeStatus, nodeOf } from "../../../core/status/index.js";
+import { forecastDrain } from "./forecast.js";
 import { type Kubectl, KubectlFailure, listed } from "./kubectl.js";
 
 const labels = z.record(z.string(), z.string()).default({});
@@ -101,9 +102,9 @@ export class DrivenNodes {
   /** Carries out an effect, and returns its reply. An API that doesn't answer is no error. */
   async perform({ host, machineId, bootId, request }: NodeEffect): Promise<RolloutStimulus> {
     if (request.kind === "look") {
-      const sight = await this.#look({ name: host, machineId, bootId }, request.withPods).catch(
-        (error: unknown) => ({ node: null, pods: [], error: failureOf(error).message }),
-      );
+      const sight = await this.#look({ name: host, machineId, bootId }, request.withPods)
+        .then((seen) => this.#withOutlook(seen, request.forecast?.away))
+        .catch((error: unknown) => ({ node: null, pods: [], error: failureOf(error).message }));
       return { kind: "node-looked", host, sight };
     }
     const { kind, node } = request;
@@ -136,6 +137,12 @@ export class DrivenNodes {
     const pods = await listed(this.#kubectl, podSchema, "pods", ...onNode);
     this.#pods.set(host.name, pods);
     return { node, error, pods: pods.flatMap((pod) => leaving(pod, this.#policy) ?? []) };
+  }
+
+  async #withOutlook(sight: NodeLook, away: readonly string[] | undefined): Promise<NodeLook> {
+    if (away === undefined || sight.node === null) return sight;
+    const outlook = await forecastDrain(this.#kubectl, sight.node.name, away, this.#policy);
+    return { ...sight, outlook };
   }
 
   async #evict(host: string, pods: readonly NodePod[]) {

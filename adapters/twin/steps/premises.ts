@@ -15,9 +15,14 @@ export interface Premises {
   readonly extensions: readonly string[];
   /** Programs that the steps need, and that it lacks. */
   readonly missing: readonly string[];
+  /** Present if a kubelet keeps pods on it. */
+  readonly hasPods?: true;
 }
 
 const COMMON = `for f in run var/tmp; do echo "$f=$(df -Pk "$R/$f" | awk 'END { print $4 }')"; done
+for f in "$R"/var/lib/kubelet/pods/* "$R"/var/lib/k0s/kubelet/pods/* "$R"/var/snap/microk8s/common/var/lib/kubelet/pods/*; do
+  [ ! -d "$f" ] || { echo pods=yes; break; }
+done
 command -v flock >/dev/null || echo missing=flock`;
 
 const rauc = (
@@ -61,5 +66,6 @@ export async function readPremises(
     compatible: all("compatible")[0] ?? "",
     extensions: [...new Set(all("extension"))],
     missing: all("missing"),
+    ...(all("pods").length > 0 && { hasPods: true }),
   };
 }

@@ -165,6 +165,19 @@ test("another build is no obstacle without --image, outside --limit, or on anoth
   );
 });
 
+test("nodes that nothing drains get a remark, which needs no --accept", () => {
+  const drainLines = (evidence: Evidence) =>
+    checklistOf(evidence, []).lines.filter(({ check }) => check === "drains");
+  const nodes: Evidence = { ...evidenceOf({}), listsNodes: true };
+  expect(drainLines(evidenceOf({}))).toEqual([]);
+  expect(drainLines(nodes)).toMatchObject([
+    { result: "remark", text: expect.stringContaining("--context") },
+  ]);
+  const before = [{ command: "kubectl drain $HOST", where: "local" }] as const;
+  const config = { ...nodes.config, policy: { ...nodes.config.policy, before } };
+  expect(drainLines({ ...nodes, config })).toEqual([]);
+});
+
 const TROUBLED = { ...evidenceOf({ problem: "down" }), silent: [{ host: "x", error: "timeout" }] };
 
 test("--apply goes on only if --accept names each risk", () => {

@@ -7,10 +7,10 @@ import { refuse } from "../../flags/live.js";
 export async function forecastDrains(
   context: string,
   looks: readonly HostLook[],
-  { force, deleteEmptyDirData }: DrainPolicy,
+  policy: DrainPolicy,
 ): Promise<Map<string, SurveyedNode>> {
   const readings = looks.map(({ reading }) => reading);
-  const nodes = await surveyNodes(context, readings, { force, deleteEmptyDirData });
+  const nodes = await surveyNodes(context, readings, policy);
   const advice = "Nothing was changed. Check what kubectl get nodes shows with this context";
   for (const [host, { error }] of nodes) {
     if (error !== "")
@@ -20,4 +20,11 @@ export async function forecastDrains(
     refuse("E_FLAG", "--context", "a cluster without any of the hosts", "their cluster", advice);
   }
   return nodes;
+}
+
+/** The hosts that `--accept drain` covers. A drain that begins to hang later was not in the checklist, so it is not accepted. */
+export function doubtedDrains(nodes: ReadonlyMap<string, SurveyedNode>): string[] {
+  return [...nodes].flatMap(([host, { drain }]) =>
+    drain === null || drain.verdict === "drains" ? [] : host,
+  );
 }

@@ -44,7 +44,7 @@ import { LOSS_CODES } from "../../terminal/interruption.js";
 import { apply, openRolloutLog } from "./apply.js";
 import { checkBack, wayBack } from "./back.js";
 import { enforce, printChecklist, readAccepted } from "./checklist.js";
-import { forecastDrains } from "./drains.js";
+import { doubtedDrains, forecastDrains } from "./drains.js";
 import { readDurations } from "./durations.js";
 import { pinImage, readImage } from "./image.js";
 import { Notifier } from "./notifier.js";
@@ -142,7 +142,7 @@ export function rolloutCommand(): Command {
 Without --apply, nothing is written on any host. Hosts need SSH, and root or sudo without a password.
 
 With --context, your kubectl cordons and drains the node of each host through the eviction API, and uncordons it
-when it is ready again. Without --apply, the command says which drains would hang.
+when it is ready again. It waits with the cordon while the drain would hang. Without --apply, it says which would.
 
 ^C begins no further host, and finishes those that have rebooted. So do SIGTERM, a closed terminal and a closed pipe.
 A second ^C ends at once, and may leave a host out of service. The same command goes on from there, on any computer.
@@ -232,7 +232,7 @@ async function rollout(flags: RolloutFlags, command: Command, notifier: Notifier
     retry,
     ...(observed.length > 0 && { observed }),
     ...(allowDowngrade && { allowsDowngrade: true }),
-    ...(context !== undefined && { drain }),
+    ...(context !== undefined && { drain: { ...drain, forecasts: true } }),
     ...(accepted.includes("gates") && { acceptsUnhealthy: true }),
     rehearsed: saved?.hosts ?? [],
   };
@@ -269,7 +269,10 @@ async function rollout(flags: RolloutFlags, command: Command, notifier: Notifier
     const drained = [...(drains ?? [])].flatMap(([name, { node }]) => (node === null ? [] : name));
     const steps = preview(looks, config, drained);
     const evidence = await gather({ hosts, looks, steps, config, image, nodes: drains });
-    const checklist = checklistOf(evidence, accepted);
+    const checklist = checklistOf(
+      list.listsNodes ? { ...evidence, listsNodes: true } : evidence,
+      accepted,
+    );
     printSteps(correctSteps(steps, checklist), looks, config, json);
     printChecklist(checklist, json);
     const isRefused = steps.ended?.outcome === "refused";
@@ -303,7 +306,9 @@ async function rollout(flags: RolloutFlags, command: Command, notifier: Notifier
       const nodes = context === undefined ? null : new DrivenNodes(kubectlFor(context), drain);
       if (flags.web) page = await openPage(config, rehearsal, flags);
       const outputs = { recording, path: flags.out, json, page, notifier, rehearsedTime };
-      return await apply(hosts, nodes, { ...config, rehearsed }, outputs);
+      const waiver = drains !== null &&
+        accepted.includes("drain") && { acceptedDrains: doubtedDrains(drains) };
+      return await apply(hosts, nodes, { ...config, ...waiver, rehearsed }, outputs);
     }
     if (steps.ended !== null) printEnd(steps.ended, null, json);
     else if (!json) console.log("\nNothing was changed. Add --apply to begin.");

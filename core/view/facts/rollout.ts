@@ -10,7 +10,8 @@ const STEPS: Readonly<Record<string, (host: string, version: string, slot: strin
   note: (host) => `the state of the update was noted on ${host}`,
 };
 
-const OF_NODE: Readonly<Record<string, (node: string, pod: string) => string>> = {
+const OF_NODE: Readonly<Record<string, (node: string, pod: string, detail: string) => string>> = {
+  doubted: (node, _, detail) => `the node ${node} went next, although ${detail}`,
   evicted: (node, pod) => `${pod} was evicted from ${node}`,
   "timed-out": (node) => `the drain of ${node} timed out`,
 };
@@ -87,7 +88,7 @@ export const ROLLOUT: Rows<"rollout"> = {
   "rollout.node": {
     about: "The driver has cordoned, drained or uncordoned the node of a host, or evicted a pod",
     sentence: ({ text }) =>
-      lookUp(OF_NODE, text("step"))?.(text("node"), text("pod")) ??
+      lookUp(OF_NODE, text("step"))?.(text("node"), text("pod"), text("detail")) ??
       `the node ${text("node")} was ${text("step")}`,
     isMinor: ({ text }) => text("step") === "evicted",
   },

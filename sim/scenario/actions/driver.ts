@@ -40,6 +40,10 @@ export const rollout = defineAction({
       .boolean()
       .optional()
       .describe("The images boot the old slot if no driver confirms in time"),
+    forecast: z
+      .boolean()
+      .optional()
+      .describe("Drain nodes, and cordon none whose drain would hang, as with `--context`"),
     ...driverKeys,
     delay: durationSpan.prefault("20ms..200ms").describe("Time that a command on a host takes"),
     lose: share.prefault("0%").describe("Share of the commands that are lost, or whose reply is"),
@@ -81,6 +85,7 @@ export const rollout = defineAction({
         "Add it to hosts.",
       );
     }
+    const drain = resolveDrain(source, [...path, "drain"], entry.drain);
     return {
       to: entry.to === undefined ? "" : names.release([...path, "to"], entry.to),
       policy: resolveDriverPolicy(entry, {
@@ -98,7 +103,7 @@ export const rollout = defineAction({
       back: entry.back || undefined,
       allowsDowngrade: entry.allow_downgrade || undefined,
       guard: entry.guard || undefined,
-      drain: entry.drain && resolveDrain(source, [...path, "drain"], entry.drain),
+      drain: entry.forecast ? { ...drain, forecasts: true as const } : entry.drain && drain,
     };
   },
   perform: (action, _, operator) => operator.drivers.start(action),

@@ -124,6 +124,7 @@ test.each([
   ["reboot: { window_start: '04:00' }", /window_length/],
   ["reboot: { max_reboots: 0 }", /at least 1/],
   ["reboot: { drain: { force: true } }", /--context/],
+  ["reboot: { budgets: [{ name: a/b, released_after: 1m }] }", /--context/],
   ["reboot: { drain: { then: skip } }", /Add a timeout/],
   ["reboot: { groups: { web: { min: 1 } } }", /p\.yaml:1:26.*"web"/],
   ["reboot: { groups: { all: { hosts: '*', min: 70% } } }", /minimum of 3 .*at most 2/s],

@@ -66,9 +66,16 @@ export function parseDriverPolicy(
 /** What a file means to a driver, also to one that a plan predicts. */
 export function driverRulesOf(document: PolicyDocument, setting: Setting): DriverPolicyFile {
   const { source, written } = document;
+  const released = written.reboot.budgets?.map(({ name, released_after }) => ({
+    name,
+    after: released_after,
+  }));
   return {
     policy: driverPolicyOf(document, setting),
-    drain: resolveDrain(source, ["reboot", "drain"], written.reboot.drain),
+    drain: {
+      ...resolveDrain(source, ["reboot", "drain"], written.reboot.drain),
+      ...(released && { released }),
+    },
     commands: commandsOf(source, written),
     times: written.times,
   };

@@ -78,4 +78,5 @@ export const drainJson: z.ZodType<DrainPolicy> = z.strictObject({
   afterTimeout: z.enum(["retry", "reboot", "skip", "stop"]),
   force: z.boolean(),
   deleteEmptyDirData: z.boolean(),
+  forecasts: z.literal(true).exactOptional(),
 });

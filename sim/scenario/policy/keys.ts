@@ -91,6 +91,11 @@ const NO_PODS = ignored(
   "without pods",
   ({ drains }) => !drains,
 );
+const NO_CONTEXT = refused(
+  "Name the cluster with --context.",
+  "without `--context`",
+  ({ drains }) => !drains,
+);
 const NOT_REHEARSED = ignored("the rehearsal has only the times of download, install and reboot");
 
 const PLAN_ONLY = {
@@ -422,9 +427,7 @@ export const POLICY_KEYS: Readonly<Record<string, readonly KeyRow[]>> = {
       means:
         "after its `timeout`, a drain does `then`: `retry` and keep the place, `skip` the host, `stop` the rollout, or `reboot` anyway. As in `kubectl drain`, `force` also evicts pods without a controller, and `delete_emptydir_data` those with an emptyDir",
       usual: "for the driver, no timeout, `retry` and neither flag; else as the controller",
-      rollout: [
-        refused("Name the cluster with --context.", "without `--context`", ({ drains }) => !drains),
-      ],
+      rollout: [NO_CONTEXT],
       predicted: [NO_PODS],
       plan: [NO_PODS],
     },
@@ -468,7 +471,7 @@ export const POLICY_KEYS: Readonly<Record<string, readonly KeyRow[]>> = {
       parts: "name released_after",
       means:
         "those that an operator lifts during a drain, such as `[{ name: longhorn-system/*, released_after: 2m }]`",
-      rollout: [refused("Only orrery plan knows it.")],
+      rollout: [NO_CONTEXT],
       predicted: [],
     },
   ],

@@ -1,6 +1,7 @@
 import { SECOND } from "../kernel/index.js";
-import type { Blocker, Filter, Homeless, Misfit } from "../kubernetes/index.js";
 import { counted, printable } from "../words/index.js";
+import type { Blocker, Homeless } from "./blockers.js";
+import type { Filter, Misfit } from "./filters.js";
 
 /** Each follows "2 nodes: ". */
 const MISFITS: Readonly<Record<Filter, (detail: string) => string>> = {

@@ -1,0 +1,80 @@
+/** The question before a cordon, for whatever is about to drain a node. It keeps no state. */
+import { KUBECTL_DRAIN } from "./drain.js";
+import { drainForecast, withAllFlags } from "./drain-forecast.js";
+import type { DrainVerdict, NodeDrain } from "./node-drain.js";
+import type { Snapshot } from "./objects.js";
+import { blockerText, namesText } from "./words.js";
+
+/** The forecast of one drain, short enough for a message. */
+export interface Outlook {
+  readonly verdict: DrainVerdict;
+  /** Clauses that name pods and budgets. */
+  readonly reasons: readonly string[];
+  /** Workloads that are without a ready pod for some time. Absent if there is none. */
+  readonly interrupted?: readonly string[];
+  /** Other nodes that are drained in the same forecast. Absent if there is none. */
+  readonly beside?: readonly string[];
+}
+
+/** A drain gets so many reasons. `orrery plan drain` has all. */
+const REASONS_MAX = 3;
+
+const VERDICTS: Readonly<Record<DrainVerdict, string>> = {
+  blocked: "its drain would hang",
+  depends: "its drain may hang, depending on the scheduler's choice",
+  unknown: "it is unknown whether its drain would end",
+  "needs-flags": "its drain would hang without reboot.drain.force or delete_emptydir_data",
+  drains: "its node can be drained now",
+};
+
+export function outlookOf({
+  verdict,
+  blockers,
+  objections,
+  doubts,
+  interrupted,
+}: NodeDrain): Outlook {
+  const stays = [...blockers, ...objections].map((each) => `${each.pod}: ${blockerText(each)}`);
+  const all = verdict === "unknown" ? doubts : stays;
+  const more = all.length > REASONS_MAX ? [`and ${all.length - REASONS_MAX} more`] : [];
+  const reasons = [...all.slice(0, REASONS_MAX), ...more];
+  return { verdict, reasons, ...(interrupted.length > 0 && { interrupted }) };
+}
+
+/** A clause about a host, such as "its drain would hang: shop/db-0: budget shop/db never allows an eviction". */
+export function outlookText({ verdict, reasons, beside }: Outlook): string {
+  const others = beside === undefined ? "" : `with ${namesText(beside)} away, `;
+  return `${others}${VERDICTS[verdict]}${reasons.length > 0 ? `: ${reasons.join("; ")}` : ""}`;
+}
+
+/**
+ * Forecasts the drain of a node. Pods that need a flag count as evicted, because a look at the node shows them.
+ *
+ * @param away - nodes that are out of service or about to be, which the snapshot may not show yet
+ * @param gaps - as for `drainForecast`
+ */
+export function outlookBeforeCordon(
+  snapshot: Snapshot,
+  node: string,
+  away: readonly string[],
+  gaps: readonly string[] = [],
+): Outlook {
+  const idsOf = (names: readonly string[]): number[] =>
+    snapshot.nodes.flatMap(({ name }, id) => (names.includes(name) ? id : []));
+  const forecast = (lists: readonly number[][]): readonly NodeDrain[] =>
+    lists.length === 0
+      ? []
+      : drainForecast(snapshot, lists, withAllFlags(KUBECTL_DRAIN), gaps).drains;
+  // A drain that hangs by itself would be blamed on every other node, so its node stays as it is.
+  const beside = forecast(idsOf(away).map((id) => [id])).flatMap(({ nodes, blockers }) =>
+    blockers.length === 0 ? nodes : [],
+  );
+  const [drain] = forecast(idsOf([node]).map((id) => [...idsOf(beside), id]));
+  if (drain === undefined)
+    return { verdict: "unknown", reasons: ["the node has just left the cluster"] };
+  return { ...outlookOf(drain), ...(beside.length > 0 && { beside }) };
+}
+
+/** Whether the cordon has to wait. A doubt is worth a wait only if the return of other nodes may end it. */
+export const forbidsCordon = ({ verdict, beside }: Outlook): boolean =>
+  verdict === "blocked" || (verdict === "depends" && beside !== undefined);

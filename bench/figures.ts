@@ -22,6 +22,12 @@ interface Figures {
 
 const FIGURES: readonly Figures[] = [
   {
+    title: "Commands",
+    about:
+      "CPU time of all threads and peak memory of whole commands, from one run each. A start is the CPU time of `node -e 0` in the same run.",
+    commands: ["bench -- commands"],
+  },
+  {
     title: "Simulation",
     about:
       "Simulated time and events per CPU second. The first runs include the time in which V8 compiles the program.",

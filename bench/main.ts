@@ -1,3 +1,4 @@
+import { benchCommands } from "./commands.js";
 import { benchDump } from "./dump.js";
 import { benchFleet } from "./fleet.js";
 import { benchImport } from "./import.js";
@@ -18,6 +19,7 @@ import { benchWatch } from "./watch.js";
 
 /** `npm run bench [-- NAME …]`: runs the benchmarks, and names the machine. */
 const BENCHES: Readonly<Record<string, () => void | Promise<void>>> = {
+  commands: benchCommands,
   queue: benchQueue,
   log: benchLog,
   raft: benchRaft,

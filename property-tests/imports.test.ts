@@ -108,7 +108,7 @@ const ORDER: Record<string, readonly string[]> = {
   ],
   "core/systemd": ["unitfile", "config", "state", "unit", "job"],
   sim: [
-    "agenda scenario go",
+    "agenda scenario go threads",
     "faults lint world plan",
     "actors quiet",
     "verdict",

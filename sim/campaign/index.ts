@@ -12,6 +12,8 @@
  * if (result.failure !== null) console.log(`orrery run cluster.yaml ${result.failure.flags}`);
  * ```
  */
+
+export { allocateYoung, keepHeapSmall } from "../threads/index.js";
 export { type Broken, brokenIn, isProperty, labelOf } from "./broken.js";
 export {
   type CampaignOptions,
@@ -27,7 +29,6 @@ export {
   runCheck,
 } from "./check.js";
 export { ProgramCounter } from "./count-programs.js";
-export { allocateYoung, keepHeapSmall } from "./heap.js";
 export { type Investigation, investigate } from "./investigate.js";
 export {
   JudgedRun,

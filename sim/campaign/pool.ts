@@ -1,7 +1,9 @@
 import { setMaxListeners } from "node:events";
 import { availableParallelism } from "node:os";
-import { Worker } from "node:worker_threads";
+import type { Worker } from "node:worker_threads";
 import type { PluginSpec, Scenario } from "../scenario/index.js";
+import { type HandedThread, handOverProgramThread } from "../simulation/index.js";
+import { startThread } from "../threads/index.js";
 import { type RunVerdict, verdictOfCrash } from "./judge.js";
 import { PropertyMistake } from "./property.js";
 import { type Runner, type RunTask, THIS_THREAD } from "./runner.js";
@@ -10,6 +12,7 @@ import { type Runner, type RunTask, THIS_THREAD } from "./runner.js";
 export interface WorkerSetup {
   /** One 32-bit counter: 0 until the thread has loaded its code, and growing while a run proceeds. */
   readonly progress: SharedArrayBuffer;
+  readonly programs: HandedThread | null;
 }
 
 /** A run as a worker thread receives it. */
@@ -109,7 +112,7 @@ export class Pool implements Runner {
 
   #start(): Lane {
     const buffer = new SharedArrayBuffer(4);
-    const worker = startWorker({ progress: buffer });
+    const worker = startWorker({ progress: buffer, programs: handOverProgramThread() });
     const lane = { worker, progress: new Int32Array(buffer), scenarios: new Map() };
     this.#all.add(lane);
     return lane;
@@ -161,13 +164,8 @@ function messageOf({ scenarios }: Lane, { scenario, ...task }: RunTask): WorkerM
 /** Runs allocate many short-lived objects. With more room for them, a check takes a fifteenth less time. */
 const resourceLimits = { maxYoungGenerationSizeMb: 64 };
 
-/** Starts a worker: the compiled file, or with tsx the source. */
 function startWorker(workerData: WorkerSetup): Worker {
-  if (!import.meta.url.endsWith(".ts")) {
-    return new Worker(new URL("./worker.js", import.meta.url), { workerData, resourceLimits });
-  }
-  const loader = JSON.stringify(import.meta.resolve("tsx/esm/api"));
-  const file = JSON.stringify(new URL("./worker.ts", import.meta.url).href);
-  const code = `import(${loader}).then(({ register }) => { register(); return import(${file}); });`;
-  return new Worker(code, { workerData, resourceLimits, eval: true });
+  const { programs } = workerData;
+  const transferList = programs === null ? [] : [programs.port, programs.lease];
+  return startThread("worker", import.meta.url, { workerData, resourceLimits, transferList });
 }

@@ -1,6 +1,7 @@
 import { Console } from "node:console";
 import { parentPort, workerData } from "node:worker_threads";
 import type { Scenario } from "../scenario/index.js";
+import { adoptProgramThread } from "../simulation/index.js";
 import { verdictOfCrash } from "./judge.js";
 import type { WorkerMessage, WorkerReply, WorkerSetup } from "./pool.js";
 import { PropertyMistake } from "./property.js";
@@ -8,7 +9,9 @@ import { importPropertySet } from "./property-module.js";
 import { execute } from "./runner.js";
 
 /** A worker thread of a campaign. It receives runs and returns verdicts. */
-const counter = new Int32Array((workerData as WorkerSetup).progress);
+const { progress, programs } = workerData as WorkerSetup;
+if (programs !== null) adoptProgramThread(programs);
+const counter = new Int32Array(progress);
 const scenarios = new Map<number, Scenario>();
 const onProgress = () => void Atomics.add(counter, 0, 1);
 const port = parentPort;

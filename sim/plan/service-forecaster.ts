@@ -2,10 +2,10 @@ import type { Worker } from "node:worker_threads";
 import type { ForecastAnswer, ForecastQuestion } from "../../core/dashboard/index.js";
 import type { Micros } from "../../core/kernel/index.js";
 import type { ForecastBand, Refusal, ServerState } from "../../core/update-server/index.js";
+import { startThread } from "../threads/index.js";
 import { caseOf, type ServiceCase } from "./service-case.js";
 import type { HostHabits } from "./service-durations.js";
 import type { Tasks } from "./service-worker.js";
-import { startWorker } from "./threads.js";
 
 /** Limits of the queue, for each task. One release can start the rollouts of many groups. */
 const JOBS_MAX: Readonly<Record<keyof Tasks, number>> = { answer: 32, band: 1_000 };
@@ -139,7 +139,9 @@ export class ServiceForecaster {
   }
 
   #start(): Worker {
-    const worker = startWorker("service-worker", { resourceLimits: RESOURCE_LIMITS });
+    const worker = startThread("service-worker", import.meta.url, {
+      resourceLimits: RESOURCE_LIMITS,
+    });
     worker.on("message", (result) => {
       if (worker !== this.#worker) return;
       this.#jobs.shift()?.resolve(result);

@@ -1,4 +1,4 @@
-import { Worker, type WorkerOptions } from "node:worker_threads";
+import { startThread } from "../threads/index.js";
 import type { Digest, Questions } from "./digest.js";
 import { digestsOf } from "./forecast.js";
 import type { RolloutPlan } from "./rollout-plan.js";
@@ -35,19 +35,9 @@ export async function digestsOnThreads(
 function execute(batch: Batch, onFuture?: () => void): Promise<readonly Digest[]> {
   if (batch.count <= 0) return Promise.resolve([]);
   return new Promise((resolve, reject) => {
-    const worker = startWorker("plan-worker", { workerData: batch });
+    const worker = startThread("plan-worker", import.meta.url, { workerData: batch });
     worker.on("message", (digests) => (digests === null ? onFuture?.() : resolve(digests)));
     worker.once("error", reject);
     worker.once("exit", (code) => reject(new Error(`a thread ended with code ${code}`)));
   });
-}
-
-/** Starts a worker of this folder: the compiled file, or with tsx the source. */
-export function startWorker(name: string, options: WorkerOptions): Worker {
-  const here = import.meta.url;
-  if (!here.endsWith(".ts")) return new Worker(new URL(`./${name}.js`, here), options);
-  const loader = JSON.stringify(import.meta.resolve("tsx/esm/api"));
-  const file = JSON.stringify(new URL(`./${name}.ts`, here).href);
-  const code = `import(${loader}).then(({ register }) => { register(); return import(${file}); });`;
-  return new Worker(code, { ...options, eval: true });
 }

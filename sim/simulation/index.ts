@@ -25,7 +25,12 @@ export {
   type TimedAct,
   UNCALLED_EXPORT,
 } from "./program-protocol.js";
-export { programThread } from "./program-thread.js";
+export {
+  adoptProgramThread,
+  type HandedThread,
+  handOverProgramThread,
+  programThread,
+} from "./program-thread.js";
 export { pathsOf } from "./programs.js";
 export {
   type Intervention,

@@ -66,6 +66,12 @@ function isDebugged(): boolean {
   return inspector.url() !== undefined;
 }
 
+/** A programs' thread on its way to another caller. */
+export interface HandedThread extends ProgramThreadData {
+  /** Only the thread that started it can end it. It does so when this port closes, as it does if its holder ends. */
+  readonly lease: MessagePort;
+}
+
 /**
  * The thread in which users' programs run. The caller blocks until it replies, which keeps simulations synchronous. It has its
  * own globals, and a program's crash is not one of the caller.
@@ -78,34 +84,53 @@ export class ProgramThread {
   isClosed = false;
   /** Whether a reply has not been taken yet. */
   isBusy = false;
+  /** Whether it has done nothing but load modules. */
+  isUnused = true;
 
-  readonly #worker: Worker;
+  readonly #end: () => void;
   readonly #port: MessagePort;
-  readonly #shared = new Int32Array(new SharedArrayBuffer(4 * Object.keys(SHARED).length));
+  readonly #shared: Int32Array;
 
-  constructor() {
+  constructor(handed?: HandedThread) {
+    if (handed !== undefined) {
+      this.#port = handed.port;
+      this.#shared = handed.shared;
+      this.#end = () => handed.lease.close();
+      return;
+    }
     const { port1, port2 } = new MessageChannel();
     this.#port = port1;
+    this.#shared = new Int32Array(new SharedArrayBuffer(4 * Object.keys(SHARED).length));
     const own = [
       "--experimental-vm-modules",
       "--experimental-import-meta-resolve",
       "--no-warnings",
     ];
-    this.#worker = new Worker(entry(), {
+    const worker = new Worker(entry(), {
       name: "programs",
       workerData: { port: port2, shared: this.#shared } satisfies ProgramThreadData,
       transferList: [port2],
       execArgv: [...loaderOptions(), ...own],
       resourceLimits: { maxYoungGenerationSizeMb: 64 },
     });
+    this.#end = () => void worker.terminate();
     // A request notices that the thread has died, before this event can come.
-    this.#worker.on("error", () => this.close()).unref();
+    worker.on("error", () => this.close()).unref();
+  }
+
+  /** Gives it away. The caller must transfer both ports. */
+  handOver(): HandedThread {
+    const { port1, port2 } = new MessageChannel();
+    port1.once("close", this.#end).unref();
+    this.isClosed = true;
+    return { port: this.#port, shared: this.#shared, lease: port2 };
   }
 
   /** Begins a request. The reply to the one before must have been taken. */
   post(request: ProgramRequest): void {
     Atomics.store(this.#shared, SHARED.replied, 0);
     this.isBusy = true;
+    this.isUnused &&= request.kind === "load";
     this.#port.postMessage(request);
   }
 
@@ -145,7 +170,7 @@ export class ProgramThread {
   close(): void {
     this.isClosed = true;
     this.#port.close();
-    void this.#worker.terminate();
+    this.#end();
   }
 }
 
@@ -160,4 +185,15 @@ export function programThread(owner: object | null): ProgramThread {
   }
   if (thread === null || thread.isClosed) thread = new ProgramThread();
   return thread;
+}
+
+/** Gives away the thread that has only checked that programs load. That saves its next caller the second that a start takes. */
+export function handOverProgramThread(): HandedThread | null {
+  const isSpare = thread?.isUnused === true && !thread.isClosed && thread.owner === null;
+  return isSpare ? (thread?.handOver() ?? null) : null;
+}
+
+/** Makes it the thread of the caller's runs. */
+export function adoptProgramThread(handed: HandedThread): void {
+  thread = new ProgramThread(handed);
 }

@@ -35,8 +35,8 @@ export function hostConfig(
     ...(host.oemConfig === undefined ? {} : { oemConfig: host.oemConfig }),
     ...(host.ignition === undefined ? {} : { ignition: host.ignition }),
     metadata: host.metadata,
-    directory: directoryOf(scenario),
-    ...(host.ignition === undefined ? {} : { names: scenario.hosts.map(({ name }) => name) }),
+    directory: peersOf(scenario).directory,
+    ...(host.ignition === undefined ? {} : { names: peersOf(scenario).names }),
     updateNode: update?.node ?? null,
     discoveryNode: scenario.discovery?.node ?? null,
     etcd: {
@@ -113,16 +113,18 @@ function describedOf(scenario: Scenario, { index }: HostSpec): Pick<HostConfig, 
   return processes.length + roles.length === 0 ? {} : { described: { processes, roles } };
 }
 
-/** The directory of each scenario, because its hosts share it. */
-const directories = new WeakMap<Scenario, HostConfig["directory"]>();
+type Peers = Required<Pick<HostConfig, "directory" | "names">>;
 
-function directoryOf(scenario: Scenario): HostConfig["directory"] {
-  let directory = directories.get(scenario);
-  if (directory === undefined) {
-    directory = Object.fromEntries(scenario.hosts.map(({ address, index }) => [address, index]));
-    directories.set(scenario, directory);
-  }
-  return directory;
+/** The hosts of a scenario share these. A copy for each would grow with the square of their number. */
+const knownPeers = new WeakMap<Scenario, Peers>();
+
+function peersOf(scenario: Scenario): Peers {
+  const peers = knownPeers.get(scenario) ?? {
+    directory: Object.fromEntries(scenario.hosts.map(({ address, index }) => [address, index])),
+    names: scenario.hosts.map(({ name }) => name),
+  };
+  knownPeers.set(scenario, peers);
+  return peers;
 }
 
 function firstSlotOf({ start }: Scenario, { index }: HostSpec): Pick<HostConfig, "firstSlot"> {

@@ -3,7 +3,7 @@ import { errorNamed, type Fields } from "../../../core/view/index.js";
 import type { Guess } from "./containers/index.js";
 import type { Entry } from "./entry.js";
 import { errorOf, quoted, withError } from "./programs/said.js";
-import { copiedEntry, type Kept, keptOf } from "./series.js";
+import { copied, copiedEntry, type Kept, keptOf } from "./series.js";
 
 /** How programs without a logger begin their last line. */
 const FATAL = /^fatal: /i;
@@ -102,6 +102,25 @@ function templateOf(text: string): string {
   return ends.replace(VARIABLE, "#");
 }
 
+/** A longer text keeps its numbers until it is cut, and is not remembered. */
+const SHAPE_LENGTH_MAX = 1_000;
+const SHAPES_MAX = 2_000;
+
+/** The templates of recent texts, by the text without its numbers. A noisy program repeats a few of these shapes. */
+const shapes = new Map<string, { readonly head: string; readonly template: string }>();
+
+function rememberedTemplate(head: string, text: string): string {
+  if (text.length > SHAPE_LENGTH_MAX) return head + templateOf(text);
+  // Numbers and lengths vary, and so the end of a long message would be cut in many places.
+  const shape = text.replace(/\d+/g, "0");
+  const known = shapes.get(shape);
+  if (known?.head === head) return known.template;
+  if (shapes.size >= SHAPES_MAX) shapes.clear();
+  const template = copied(head + templateOf(shape));
+  shapes.set(copied(shape), { head: copied(head), template });
+  return template;
+}
+
 /** Counts the lines of one host in one file that report trouble, whether a table knows them or not. */
 export class Complaints {
   readonly #bursts = new Map<string, Burst[]>();
@@ -122,8 +141,7 @@ export class Complaints {
       (RETRY.test(text) || (ATTEMPT.test(text) && Boolean(errorOf(entry))));
     if (level === "info" && !isRetry && !errorOf(entry)?.cause) return;
     const head = `${entry.program} ${level} `;
-    // Numbers and lengths vary, and so the end of a long message is cut in many places.
-    const template = head + templateOf(text.length > 1_000 ? text : text.replace(/\d+/g, "0"));
+    const template = rememberedTemplate(head, text);
     const limit =
       this.shared.templates < SHARED_TEMPLATES.max ? TEMPLATES_MAX : SHARED_TEMPLATES.few;
     const hasRoom = this.#bursts.size < limit || this.#bursts.has(template);

@@ -153,7 +153,7 @@ export class FactStore {
 }
 
 /** A text that was cut out of a line keeps the whole block of the file in memory, until it is copied. */
-const copied = (text: string): string => (text.length < 13 ? text : ` ${text}`.slice(1));
+export const copied = (text: string): string => (text.length < 13 ? text : ` ${text}`.slice(1));
 
 function copy(kept: Kept): void {
   if (kept.isCopied) return;

@@ -125,7 +125,7 @@ async function read(
   }
   const programs = messages.flatMap((file) => accept(readTables(file)));
   // Otherwise V8 lets the heap grow with the time that the reading takes.
-  (await import("../../../sim/campaign/index.js")).keepHeapSmall();
+  (await import("../../../sim/threads/index.js")).keepHeapSmall();
   const screen = liveScreen();
   try {
     return await importLogs(paths, {

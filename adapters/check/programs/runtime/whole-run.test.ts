@@ -12,7 +12,12 @@ import {
   verdictFromThread,
 } from "../../../../sim/campaign/index.js";
 import { pluginSpecOf } from "../../../../sim/scenario/index.js";
-import { loadPlugins } from "../../../../sim/simulation/index.js";
+import {
+  adoptProgramThread,
+  handOverProgramThread,
+  loadPlugins,
+  programThread,
+} from "../../../../sim/simulation/index.js";
 import { cluster } from "../../cluster/index.js";
 
 const folder = mkdtempSync(join(tmpdir(), "orrery-"));
@@ -106,4 +111,21 @@ test("a mistake in a property reaches the caller", async () => {
 test("the watchdog leaves an endless loop to the caller's simulation", async () => {
   const { once } = await paths(file("setTimeout(() => { for (;;); }, 100);"), "");
   expect(once()).toBeNull();
+});
+
+test("a thread that has only loaded a program serves its next caller, and ends with the lease", async () => {
+  programThread(null).close();
+  const { once, twice } = await paths(
+    file(`console.log("say here");`),
+    `export const sometimes = { here: (now) => now.said("here").length > 0 };`,
+  );
+  const handed = handOverProgramThread();
+  if (handed === null) throw new Error("the thread was not spare");
+  adoptProgramThread(handed);
+  expect(once()).toEqual(twice());
+  expect(handOverProgramThread()).toBeNull();
+  const ended = new Promise((resolve) => handed.port.once("close", resolve));
+  handed.lease.close();
+  await ended;
+  programThread(null).close();
 });

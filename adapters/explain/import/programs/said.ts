@@ -22,18 +22,21 @@ export function quoted(text: string): string {
   return line.length <= QUOTE_MAX ? line : shortened(withoutSecrets(line), QUOTE_MAX);
 }
 
-/** Whether a field of a logger says why. Those of the journal are in capitals, and a request is a client's text. */
-const isReason = ([key, value]: readonly [string, unknown]): boolean =>
-  typeof value === "string" &&
-  /^(?!stack|request|msg$)[a-z]/.test(key) &&
-  value.includes(" ") &&
-  (/reason|cause|err/i.test(key) || TROUBLE.test(value));
+/** The first field of a logger that says why. Those of the journal are in capitals, and a request is a client's text. */
+function reasonIn(fields: Fields): string | undefined {
+  for (const key in fields) {
+    const value = fields[key];
+    if (typeof value !== "string" || !value.includes(" ")) continue;
+    if (!/^(?!stack|request|msg$)[a-z]/.test(key)) continue;
+    if (/reason|cause|err/i.test(key) || TROUBLE.test(value)) return value;
+  }
+  return undefined;
+}
 
 /** The message of an entry with its reason, which structured loggers put into a field. */
 export function withError({ message, fields, level }: Entry): string {
   const isTrouble = level === "warning" || level === "error" || level === "fatal";
-  const error =
-    fields.err ?? fields.error ?? (isTrouble && Object.entries(fields).find(isReason)?.[1]);
+  const error = fields.err ?? fields.error ?? (isTrouble && reasonIn(fields));
   return typeof error === "string" && !message.includes(error) ? `${message}: ${error}` : message;
 }
 

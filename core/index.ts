@@ -30,7 +30,7 @@ export * as discovery from "./discovery/index.js";
 export * as etcd from "./etcd/index.js";
 export * as flannel from "./flannel/index.js";
 export * as fleet from "./fleet/index.js";
-export * as host from "./host/index.js";
+export * as host from "./host-exports.js";
 export * as kernel from "./kernel/index.js";
 export * as linearizability from "./linearizability/index.js";
 export * as observe from "./observe/index.js";

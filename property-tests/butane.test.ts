@@ -124,6 +124,19 @@ test.each([
   [FLATCAR, UPDATE_CONF, "REBOOT_STRATEGY=off", 0],
   [FLATCAR, UPDATE_CONF, "REBOOT_STRATEGY=etcd_lock", 0],
   [FLATCAR, UPDATE_CONF, "SERVER=disabled", 0],
+  [FLATCAR, UPDATE_CONF, "SERVER='disabled'", 0],
+  [
+    FLATCAR,
+    UPDATE_CONF,
+    "SERVER=disabled\nSERVER=https://example.com\nGROUP=none\nGROUP='default'",
+    1,
+  ],
+  [
+    FLATCAR,
+    UPDATE_CONF,
+    "LOCKSMITHD_REBOOT_WINDOW_START=\nREBOOT_WINDOW_START=00:00\nREBOOT_WINDOW_LENGTH=23h59m",
+    1,
+  ],
   [FCOS, FRAGMENT, "[updates]\nenabled = false", 0],
   [FCOS, FRAGMENT, '[updates]\nstrategy = "never"', 0],
   [FCOS, FRAGMENT.replace(".toml", ".conf"), "[updates]\nenabled = false", 1],
@@ -229,6 +242,15 @@ test("cluster() applies a Butane config beside etcd", async () => {
 
 test.each([
   [FLATCAR + file(UPDATE_CONF, "REBOOT_STRATEGY=etcd-lock"), []],
+  [FLATCAR + file(UPDATE_CONF, "REBOOT_STRATEGY=best-effort"), ["10 ORRERY_IMAGE"]],
+  [FLATCAR + units({ name: "dokcer.service", enabled: true }), ["3 ORRERY_IMAGE"]],
+  [FLATCAR + units({ name: "k3s.service", enabled: true }), ["3 ORRERY_IMAGE"]],
+  [
+    FLATCAR + file("/etc/extensions/k3s.raw", "a") + units({ name: "k3s.service", enabled: true }),
+    [],
+  ],
+  [FLATCAR + units({ name: "irqbalance.service", enabled: true }), []],
+  [FLATCAR + file("/opt/a", "#!/bin/sh\nsystemctl start dokcer 2>&1"), ["11 ORRERY_IMAGE"]],
   [`${FLATCAR}sytemd: {}`, ["3 BUTANE_CONFIG"]],
   [
     FLATCAR + file(UPDATE_CONF, "GROUP=beta\nREBOOT_STRATEGY=etcd_lock", false),

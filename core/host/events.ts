@@ -288,14 +288,15 @@ export type HostFact =
    *
    * `instead` is what models it: `containers` (the scenario needs `containers:`), `coreos.etcd2`
    * (the unit runs etcd 0.4, which is not modelled), or "" if nothing does. With `restart`, only the
-   * unit's checkpoint is not modelled. A {@link StandIn} has its own values, and makes the verdict unknown.
+   * unit's checkpoint is not modelled. With `unit-file`, the unit is only assumed to exist, and `program` is empty.
+   * A {@link StandIn} has its own values, and makes the verdict unknown.
    */
   | {
       readonly kind: "host.not-modelled";
       readonly unit: string;
       /** Base name of the program. */
       readonly program: string;
-      readonly instead: StandIn["instead"] | "containers" | "restart" | "";
+      readonly instead: StandIn["instead"] | "containers" | "restart" | "unit-file" | "";
     }
   /** A modelled daemon rejects its settings and exits. `message` is its error message. */
   | {

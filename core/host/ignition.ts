@@ -62,7 +62,8 @@ export function bootAfterIgnition(
 ): Pick<Boot, "defaultTarget" | "vendorUnits" | "files" | "presets"> {
   const all = Object.entries(host.config.ignition?.presets ?? {});
   const presets = isFirstBoot ? all.map(([unit, isEnabled]) => ({ unit, isEnabled })) : [];
-  const own = [...withoutDisabledAgent(host, vendor), BOOT_TARGETS];
+  const assumed = host.config.ignition?.assumedUnits ?? [];
+  const own = [...withoutDisabledAgent(host, vendor), BOOT_TARGETS, ...assumed];
   const defaultTarget = "default.target";
   const mentioned = [defaultTarget, BOOT_TARGETS.text, ...presets.map(({ unit }) => unit)].join(
     " ",

@@ -92,6 +92,7 @@ export type {
 export { slotLabel, statusOf, storedKey, UNKNOWN_VERSION } from "./status.js";
 export { stockUnit } from "./stock-units.js";
 export { CERTIFICATE_FLAWS, type CertificateFlaw, type Trouble } from "./trouble-state.js";
+export { type UnseenUnits, unseenUnits } from "./unseen-units.js";
 export { updateGroupOf } from "./update-effects.js";
 export { bootIdOf } from "./updater.js";
 export { FLATCAR_UPDATE_CONF, vendorUnits } from "./vendor.js";

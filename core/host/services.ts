@@ -12,6 +12,8 @@ export interface Service {
   readonly program: RegExp;
   /** Names of its images, without registry, folder and tag. The default is `program`. */
   readonly image?: RegExp;
+  /** Names of its units, without their type. The default is `program`. */
+  readonly unit?: RegExp;
   /** One of these must be an argument, because the program has other uses. */
   readonly verbs?: readonly string[];
 }
@@ -34,9 +36,27 @@ const SERVICES: readonly Service[] = [
   { name: "kubelet", role: "kubernetes", program: /^kubelet(?:-wrapper)?$/ },
   { name: "kubelet", role: "kubernetes", program: /^hyperkube$/, verbs: ["kubelet"] },
   { name: "kubeadm", role: "kubernetes", program: /^kubeadm$/, verbs: ["init", "join"] },
-  { name: "k3s", role: "kubernetes", program: /^k3s$/, verbs: ["server", "agent"] },
-  { name: "rke2", role: "kubernetes", program: /^rke2$/, verbs: ["server", "agent"] },
-  { name: "k0s", role: "kubernetes", program: /^k0s$/, verbs: ["controller", "worker"] },
+  {
+    name: "k3s",
+    role: "kubernetes",
+    program: /^k3s$/,
+    unit: /^k3s(?:-server|-agent|-node)?$/,
+    verbs: ["server", "agent"],
+  },
+  {
+    name: "rke2",
+    role: "kubernetes",
+    program: /^rke2$/,
+    unit: /^rke2(?:-server|-agent)?$/,
+    verbs: ["server", "agent"],
+  },
+  {
+    name: "k0s",
+    role: "kubernetes",
+    program: /^k0s$/,
+    unit: /^k0s(?:controller|worker)?$/,
+    verbs: ["controller", "worker"],
+  },
   { name: "kured", role: "kubernetes", program: /^kured$/ },
   {
     name: "update-operator",
@@ -47,8 +67,20 @@ const SERVICES: readonly Service[] = [
   { name: "update_engine", role: "updater", program: /^update_engine$/ },
   { name: "locksmithd", role: "updater", program: /^locksmithd$/, image: /^locksmithd?$/ },
   { name: "zincati", role: "updater", program: /^zincati$/ },
-  { name: "rpm-ostree", role: "updater", program: /^rpm-ostree$/, verbs: ["upgrade", "update"] },
-  { name: "bootc", role: "updater", program: /^bootc$/, verbs: ["upgrade", "update"] },
+  {
+    name: "rpm-ostree",
+    role: "updater",
+    program: /^rpm-ostree$/,
+    unit: /^rpm-ostreed-automatic$/,
+    verbs: ["upgrade", "update"],
+  },
+  {
+    name: "bootc",
+    role: "updater",
+    program: /^bootc$/,
+    unit: /^bootc-fetch-apply-updates$/,
+    verbs: ["upgrade", "update"],
+  },
   { name: "airlock", role: "lock-server", program: /^airlock$/ },
   { name: "fleetlock", role: "lock-server", program: /^fleetlock$/ },
 ];
@@ -61,6 +93,12 @@ const PREFIXES = /^(?:exec|env|sudo|nice|ionice|nohup|then|do|else)$/;
 
 /** Returns the last part of a path. */
 export const baseName = (path: string): string => path.slice(path.lastIndexOf("/") + 1);
+
+/** Returns the service of a unit of which only the name is known. */
+export function serviceOfUnit(name: string): Service | undefined {
+  const stem = name.replace(/@?\.\w+$/, "");
+  return SERVICES.find((each) => (each.unit ?? each.program).test(stem));
+}
 
 /** Returns the service that a command line starts: directly, in a container, or by `sh -c`. */
 export function serviceOfCommand([path = "", ...args]: readonly string[]): Service | undefined {

@@ -9,6 +9,7 @@ import {
   serviceOfCommand,
   serviceOfContainer,
   serviceOfScript,
+  serviceOfUnit,
 } from "./services.js";
 
 /** Records a process that is no modelled daemon, if it starts a service that matters. */
@@ -25,6 +26,18 @@ export function noteProcess(step: HostStep, { unit, argv }: ExecProcess, isStock
 /** Records an etcd whose settings are unknown. */
 export function noteEtcd(step: HostStep, unit: string): void {
   note(step, { unit, program: "etcd", instead: "etcd" }, [unit]);
+}
+
+/** Records the units whose files are unknown. It doesn't wait for their start, because the script that starts one may not be modelled. */
+export function noteAssumedUnits(step: HostStep): void {
+  const { host, out } = step;
+  for (const { name: unit, isStarted } of host.config.ignition?.assumedUnits ?? []) {
+    if (!isStarted) continue;
+    const service = serviceOfUnit(unit);
+    if (service === undefined) {
+      out.facts.push({ kind: "host.not-modelled", unit, program: "", instead: "unit-file" });
+    } else note(step, { unit, program: service.name, instead: service.role }, [unit]);
+  }
 }
 
 /** Those of users. Root's quadlets become units. */

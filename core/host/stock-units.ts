@@ -224,6 +224,14 @@ const POWER: Readonly<Record<string, string>> = {
   reboot: "reboot",
 };
 
+/** The names of the stock services, sockets, targets and timers. */
+export const STOCK_NAMES: readonly string[] = Object.entries({
+  service: [...Object.keys(DAEMONS), ...ONESHOTS, "etcd-member"],
+  socket: Object.keys(SOCKETS),
+  target: TARGETS,
+  timer: TIMERS,
+}).flatMap(([type, stems]) => stems.map((stem) => `${stem}.${type}`));
+
 /**
  * Returns the unit file of a stock unit, or null if the image has none of this name. `name` is a
  * unit's name without its instance, such as `getty@.service`. Devices and slices always exist.

@@ -13,6 +13,13 @@ export interface FirstBoot {
   readonly links: Readonly<Record<string, string>>;
   /** Whether systemd enables or disables a unit at the first boot, by its name. */
   readonly presets: Readonly<Record<string, boolean>>;
+  /** Stand-ins for units that the config uses and the real host may have, such as those of a system extension. */
+  readonly assumedUnits?: readonly {
+    readonly name: string;
+    readonly text: string;
+    /** Whether the config enables, wants or starts it. */
+    readonly isStarted: boolean;
+  }[];
   /** Why the host doesn't finish booting. Nothing is left then. */
   readonly stop?: { readonly result: "failed" | "waiting"; readonly detail: string };
 }

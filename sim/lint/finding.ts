@@ -20,6 +20,7 @@ export const LINT_CODES = {
   ORRERY_TRAP: "user data that is accepted, but doesn't do what it says",
   ORRERY_UNIT: "a unit that is accepted, but doesn't do what it says",
   ORRERY_UPDATE: "a mistake in update.conf or in a fragment for Zincati",
+  ORRERY_IMAGE: "a unit or a reboot strategy that the image seems not to have",
   ORRERY_CONTAINER: "a common mistake with docker or a sidekick unit",
   ORRERY_FLEET: "an [X-Fleet] option that fleet accepts, but does not apply",
   ORRERY_PLACEHOLDER: "a placeholder of a template that was not replaced",

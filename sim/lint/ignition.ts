@@ -1,7 +1,7 @@
 import { basename, dirname } from "node:path";
 import { translateButane } from "../../core/butane/index.js";
 import { formerFormat } from "../../core/cloudconfig/index.js";
-import { FLATCAR_UPDATE_CONF } from "../../core/host/index.js";
+import { FLATCAR_UPDATE_CONF, type UnseenUnits, unseenUnits } from "../../core/host/index.js";
 import {
   follow,
   formatPath,
@@ -18,6 +18,7 @@ import { printable } from "../../core/view/index.js";
 import {
   describeTemplate,
   filesDirOf,
+  missingUnits,
   type Placeholder,
   provisionHost,
   quadletAt,
@@ -25,6 +26,7 @@ import {
   readIn,
   readQuadlets,
   templateIn,
+  withQuadlets,
 } from "../scenario/index.js";
 import type { LintOptions } from "./comments.js";
 import type { LintCode, LintFinding, Places } from "./finding.js";
@@ -79,12 +81,16 @@ export function lintIgnition(
   });
   if (read.config === null) return causeOfRefusal(text, places) ?? verdicts;
   const family = read.variant === "fcos" ? "fedora-coreos" : "flatcar";
-  const { failures, files } = firstBoot(read.config, { family, version: os });
+  const { failures, left, isWhole } = firstBoot(read.config, { family, version: os });
+  const { files } = left;
   const written = writtenBy(read.config, files);
   const mistakes = [
     ...failures,
     ...traps(read.config, family === "flatcar"),
     ...written.flatMap(unitMistakes),
+    ...(isWhole
+      ? missingMistakes(read.config, written, unseenUnits(withQuadlets(left), family))
+      : []),
     ...quadletMistakes(written, files),
     ...settingsMistakes(written, family === "flatcar"),
   ];
@@ -200,11 +206,11 @@ const FAILURES_MAX = 20;
 function firstBoot(config: IgnitionConfig, os: Parameters<typeof provisionHost>[1]) {
   const failures: Mistake[] = [];
   for (let rest = config; ; ) {
-    const {
-      firstBoot: { stop, files },
-      failedAt,
-    } = provisionHost(rest, os);
-    if (stop === undefined) return { failures, files };
+    const { firstBoot: left, failedAt, unknown } = provisionHost(rest, os);
+    const { stop } = left;
+    // A remote config may have any unit.
+    const result = { failures, left, isWhole: !unknown.some(({ isConfig }) => isConfig) };
+    if (stop === undefined) return result;
     const exists = stop.detail.includes("A file exists there");
     const advice = exists ? " The image has this file. Add overwrite: true." : "";
     failures.push({
@@ -214,7 +220,7 @@ function firstBoot(config: IgnitionConfig, os: Parameters<typeof provisionHost>[
       message: `the host doesn't boot: ${stop.detail}.${advice}`,
     });
     const isOwn = nodesOf(rest).some(({ path }) => path === failedAt);
-    if (!isOwn || failures.length === FAILURES_MAX) return { failures, files };
+    if (!isOwn || failures.length === FAILURES_MAX) return result;
     const lists = LISTS.map((list) => [
       list,
       (rest.storage?.[list] ?? []).flatMap((node) =>
@@ -257,6 +263,37 @@ function unitMistakes({ at, path, text }: Written): Mistake[] {
   if (dropInOf === null && name.includes("/")) return [];
   const item = { unit: dropInOf ?? name, text, isDropIn: dropInOf !== null, forFleet: false };
   return lintUnit(path, item).map((finding) => inFile({ at, path, text }, name, finding));
+}
+
+/** One warning for each unit that seems not to exist, at its first use. */
+function missingMistakes(
+  config: IgnitionConfig,
+  written: readonly Written[],
+  unseen: UnseenUnits,
+): Mistake[] {
+  const code: LintCode = "ORRERY_IMAGE";
+  return missingUnits(unseen)
+    .filter(
+      ({ name, isSuspect }, i, all) =>
+        isSuspect && all.findIndex((each) => each.name === name) === i,
+    )
+    .map(({ name, path, found, advice }): Mistake => {
+      const mistake = { severity: "warning", code, message: `found ${found}. ${advice}` } as const;
+      const file = written.find((each) => each.path === path);
+      if (file === undefined) {
+        const i =
+          config.systemd?.units?.findIndex((unit) => unit.name.replace(/@.*\./, "@.") === name) ??
+          -1;
+        const link = nodesOf(config).find((node) => node.path === path);
+        return { ...mistake, at: link?.at ?? (i < 0 ? [] : ["systemd", "units", i, "name"]) };
+      }
+      const { at, text } = file;
+      const stem = name.replace(/\.\w+$/, "");
+      const index = text
+        .split("\n")
+        .findIndex((line) => line.includes(stem) && !/^\s*(?:#|Description=)/.test(line));
+      return { ...mistake, at, within: { text, line: Math.max(1, index + 1) } };
+    });
 }
 
 function quadletMistakes(
@@ -306,9 +343,8 @@ function settingsMistakes(written: readonly Written[], isFlatcar: boolean): Mist
       message: `${agent}, so nothing reads it.`,
     });
   }
-  return problems.map(({ path, line, severity, message }) => {
+  return problems.map(({ path, line, severity, message, code = "ORRERY_UPDATE" }) => {
     const { at = [], text = "" } = written.find((each) => each.path === path) ?? {};
-    const code: LintCode = "ORRERY_UPDATE";
     return { at, severity, code, message: `${path}: ${message}`, within: { text, line } };
   });
 }

@@ -1,7 +1,7 @@
 import { parseEnvironmentFile } from "../../core/systemd/index.js";
 import { parseWindow, zincati } from "../../core/update/index.js";
 import { nearest, zoneTable } from "../scenario/index.js";
-import { type LintFinding, Places } from "./finding.js";
+import { type LintCode, type LintFinding, Places } from "./finding.js";
 
 /** A file of a host. */
 interface HostFile {
@@ -15,6 +15,8 @@ export interface InFile {
   readonly line: number;
   readonly severity: LintFinding["severity"];
   readonly message: string;
+  /** The default is ORRERY_UPDATE. */
+  readonly code?: LintCode | undefined;
 }
 
 const STRATEGIES = ["reboot", "etcd-lock", "off"];
@@ -34,9 +36,14 @@ const VARIABLES = [
 export function updateConfProblems({ path, text }: HostFile): InFile[] {
   const variables = new Map(parseEnvironmentFile(text));
   const problems: InFile[] = [];
-  const add = (name: string, severity: InFile["severity"], message: string): void => {
+  const add = (
+    name: string,
+    severity: InFile["severity"],
+    message: string,
+    code?: LintCode,
+  ): void => {
     const line = text.split("\n").findLastIndex((each) => each.trimStart().startsWith(name)) + 1;
-    problems.push({ path, line: Math.max(1, line), severity, message: `found ${message}` });
+    problems.push({ path, line: Math.max(1, line), severity, code, message: `found ${message}` });
   };
   const strategy = variables.get("REBOOT_STRATEGY") ?? "";
   if (!["", "best-effort", ...STRATEGIES].includes(strategy)) {
@@ -47,6 +54,15 @@ export function updateConfProblems({ path, text }: HostFile): InFile[] {
       `REBOOT_STRATEGY=${JSON.stringify(strategy)}; expected one of ${STRATEGIES.join(", ")}. ${effect}`,
     );
   }
+  if (strategy === "best-effort") {
+    const advice = "There the host never reboots for an update. Write etcd-lock or reboot.";
+    add(
+      "REBOOT_STRATEGY",
+      "warning",
+      `best-effort, a strategy that Flatcar's locksmithd doesn't have. ${advice}`,
+      "ORRERY_IMAGE",
+    );
+  }
   const [start = "", length = ""] = ["START", "LENGTH"].map(
     (part) =>
       variables.get(`LOCKSMITHD_REBOOT_WINDOW_${part}`) || variables.get(`REBOOT_WINDOW_${part}`),
@@ -54,7 +70,12 @@ export function updateConfProblems({ path, text }: HostFile): InFile[] {
   const first = [...variables.keys()].find((name) => name.includes("REBOOT_WINDOW_"));
   if (first !== undefined && start + length !== "" && !parseWindow(start, length).ok) {
     const found = `a reboot window with START=${JSON.stringify(start)} and LENGTH=${JSON.stringify(length)}`;
-    add(first, "error", `${found}; expected both, such as "Thu 04:00" and "1h". locksmithd exits.`);
+    // With `off`, locksmithd exits before it reads the window.
+    add(
+      first,
+      strategy === "off" ? "warning" : "error",
+      `${found}; expected both, such as "Thu 04:00" and "1h". locksmithd exits.`,
+    );
   }
   for (const name of variables.keys()) {
     const meant = VARIABLES.includes(name) ? null : nearest(name.toUpperCase(), VARIABLES);

@@ -62,7 +62,7 @@ export { RESERVED_NAMES } from "./resolve/hosts.js";
 export { ignitionFormat } from "./resolve/ignition.js";
 export { lockGroups } from "./resolve/lock-groups.js";
 export { pluginSpecOf } from "./resolve/plugins.js";
-export { type QuadletFault, readQuadlets } from "./resolve/quadlet.js";
+export { type QuadletFault, readQuadlets, withQuadlets } from "./resolve/quadlet.js";
 export { CONTAINER_KEYS, QUADLET_TYPES, quadletAt } from "./resolve/quadlet-format.js";
 export { eachLink, hostsOn } from "./resolve/sides.js";
 export {
@@ -72,6 +72,7 @@ export {
   RENDER_FIRST,
   templateIn,
 } from "./resolve/template.js";
+export { missingUnits } from "./resolve/unseen-units.js";
 export { updateGroupOf } from "./resolve/update.js";
 export {
   type ClientSpec,

@@ -109,6 +109,8 @@ const DIRECT: ByKind<void, [problems: Problems]> = {
     const runs = {
       containers: `${program}, which does nothing without \`containers:\` in the scenario`,
       restart: `${program}, which is not modelled. It is stopped and started instead`,
+      "unit-file":
+        "as a stand-in that does nothing. Its file is unknown, and is assumed to come with the image or with what the config installs",
     }[fields.instead];
     const other = `${program}, which is not modelled. The process runs but does nothing`;
     problems.add(

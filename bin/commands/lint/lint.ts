@@ -119,7 +119,7 @@ function lint(paths: readonly string[], flags: LintFlags): void {
 
 /** A guess must not fail a user's pipeline. */
 const isCertain = ({ code, severity }: LintFinding): boolean =>
-  code !== "ORRERY_PLACEHOLDER" || severity === "error";
+  !["ORRERY_PLACEHOLDER", "ORRERY_IMAGE"].includes(code) || severity === "error";
 
 function lintFile({ path, asked }: LintFile, flags: LintFlags): Outcome {
   const text = readText(path);

@@ -43,7 +43,42 @@ ${extra}`,
 
 const CRASH = "faults: { plan: [{ at: 30s, for: 30s, kind: crash, host: box }] }";
 
+const remote = (path: string, links: object[] = []) => ({
+  storage: { files: [{ path, contents: { source: "https://example.com/a" } }], links },
+});
+const enabled = (name: string) => ({ systemd: { units: [{ name, enabled: true }] } });
+const EXTENSION = remote("/etc/extensions/a.raw");
+const K3S = { ...EXTENSION, ...enabled("k3s.service") };
+const LINKED = remote("/etc/extensions/a.raw", [
+  {
+    path: "/etc/systemd/system/multi-user.target.wants/rke2-agent.service",
+    target: "/usr/local/lib/systemd/system/rke2-agent.service",
+  },
+]);
+const STARTS = unit("/usr/bin/systemctl enable --now tunnel tunnel.socket b.timer c.path d@1");
+const after = (command: string) => ({ ...STARTS, ...stored("/opt/setup.sh", command) });
+
 test.each([
+  ["k3s from an extension", "UNKNOWN", K3S, ""],
+  ["a described k3s from an extension", "HEALTHY", K3S, "processes: { k3s: {} }"],
+  ["a link to rke2 in an extension", "UNKNOWN", LINKED, ""],
+  [
+    "a remote unit for k3s",
+    "UNKNOWN",
+    { ...K3S, ...remote("/etc/systemd/system/k3s.service") },
+    "",
+  ],
+  [
+    "a k3s that is only stopped",
+    "HEALTHY",
+    { ...EXTENSION, ...unit("/usr/bin/systemctl stop k3s") },
+    "",
+  ],
+  ["units from an extension", "HEALTHY", { ...EXTENSION, ...STARTS }, ""],
+  ["units from a package", "HEALTHY", after("rpm-ostree install -A tunnel"), ""],
+  ["units from another image", "HEALTHY", after("bootc switch example.com/os"), ""],
+  ["units from an installer", "HEALTHY", after("curl https://example.com | sh -"), ""],
+  ["units that nothing installs", "UNHEALTHY", after("# dnf install tunnel"), ""],
   ["a kubelet", "UNKNOWN", KUBELET, ""],
   ["kured in a container", "UNKNOWN", unit("/usr/bin/podman run kubereboot/kured"), ""],
   ["a lock server in a quadlet", "UNKNOWN", quadlet("quay.io/coreos/airlock"), ""],
@@ -65,6 +100,15 @@ test.each([
     "--overwrite",
   );
   expect(out + err).toMatch(new RegExp(`^cluster +${verdict}$`, "m"));
+});
+
+test("a run names the units that it assumes or misses, and its log repeats", async () => {
+  const words = ["--out", at("c.orlog"), "--overwrite"];
+  const missing = await inProcess("run", scenario(STARTS), ...words);
+  expect(missing.err).toContain("tunnel.service, which the config neither writes nor installs");
+  const assumed = await inProcess("run", scenario({ ...EXTENSION, ...STARTS }), ...words);
+  expect(assumed.out).toContain("tunnel.service runs as a stand-in");
+  expect(await inProcess("verify", at("c.orlog"))).toMatchObject({ code: 0 });
 });
 
 test("run, explain and check all name a stand-in and how to describe it, and exit with 0", async () => {

@@ -1,7 +1,7 @@
 import { posix } from "node:path";
 import { isButane, translateButane } from "../../../core/butane/index.js";
 import { formerFormat, utf8 } from "../../../core/cloudconfig/index.js";
-import { FLATCAR_UPDATE_CONF } from "../../../core/host/index.js";
+import { FLATCAR_UPDATE_CONF, unseenUnits } from "../../../core/host/index.js";
 import {
   type FirstBoot,
   formatPath,
@@ -20,6 +20,7 @@ import type { Includes } from "../yaml/include.js";
 import { filesDirOf, provisionHost, type Sources } from "./first-boot.js";
 import { withQuadlets } from "./quadlet.js";
 import { describeTemplate, RENDER_FIRST, templateIn } from "./template.js";
+import { missingUnits, withAssumedUnits } from "./unseen-units.js";
 
 /** The keys with which a group can give a config. Each also exists with `_file`. */
 const KEYS = ["butane", "ignition", "cloud_config"] as const;
@@ -202,7 +203,14 @@ export class IgnitionConfigs {
       const advice = "Add update.fleet_lock. Without it the hosts never reboot for an update.";
       warn("Zincati's strategy fleet_lock", "a scenario with a FleetLock server", advice);
     }
-    return withoutOverridden(firstBoot, [this.#raw.reboot, group.reboot ?? {}]);
+    const unseen = unseenUnits(firstBoot, family);
+    for (const { isSuspect, isNeeded, found, advice } of missingUnits(unseen)) {
+      if (isSuspect || isNeeded) warn(found, "a unit that the host has", advice);
+    }
+    return withoutOverridden(withAssumedUnits(firstBoot, unseen), [
+      this.#raw.reboot,
+      group.reboot ?? {},
+    ]);
   }
 
   #read({ text, path, file }: Written, format: Format, filesDir?: string) {
@@ -279,6 +287,19 @@ const OVERRIDDEN = {
   window_start: /^(?:LOCKSMITHD_)?REBOOT_WINDOW_(?:START|LENGTH)=.*\n?/gm,
 } as const;
 
+/**
+ * Rewrites update.conf to the plain form that hosts read. update_engine takes the last assignment and strips single quotes too
+ * (simple_key_value_store.cc), and locksmithd skips an empty window. Hosts don't do this themselves, so that stored logs repeat.
+ */
+function plainUpdateConf(text: string): string {
+  return text
+    .replace(/^(GROUP|SERVER|LOCKSMITHD_REBOOT_WINDOW_\w+)=.*\n(?=[\s\S]*^\1=)/gm, "")
+    .replace(/^(GROUP|SERVER)='(.*)'$/gm, '$1="$2"')
+    .replace(/^LOCKSMITHD_(REBOOT_WINDOW_\w+)=(?:""|'')?$/gm, (line, older: string) =>
+      `\n${text}`.includes(`\n${older}=`) ? "" : line,
+    );
+}
+
 /** The scenario's `reboot` takes precedence over update.conf, as it does over a cloud-config. */
 function withoutOverridden(
   firstBoot: FirstBoot,
@@ -290,5 +311,8 @@ function withoutOverridden(
     if (reboots.some((reboot) => reboot[key] !== undefined))
       text = text.replace(OVERRIDDEN[key], "");
   }
-  return { ...firstBoot, files: { ...firstBoot.files, [FLATCAR_UPDATE_CONF]: text } };
+  return {
+    ...firstBoot,
+    files: { ...firstBoot.files, [FLATCAR_UPDATE_CONF]: plainUpdateConf(text) },
+  };
 }

@@ -38,6 +38,9 @@ export const firstBootJson = z.strictObject({
   files: z.record(z.string(), z.string()),
   links: z.record(z.string(), z.string()),
   presets: z.record(z.string(), z.boolean()),
+  assumedUnits: z
+    .array(z.strictObject({ name: z.string(), text: z.string(), isStarted: z.boolean() }))
+    .exactOptional(),
   stop: z
     .strictObject({ result: z.enum(["failed", "waiting"]), detail: z.string() })
     .exactOptional(),

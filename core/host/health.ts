@@ -1,6 +1,6 @@
 import type { NodeIndex } from "../kernel/index.js";
 import { armTimer, type HostStep } from "./context.js";
-import { nodeOfPeer } from "./etcdprocess.js";
+import { nodeOfPeer } from "./etcd-peers.js";
 import { packetBytes } from "./packet.js";
 import type { HostState } from "./state.js";
 

@@ -15,23 +15,12 @@ import { CLOUD_INIT_TIMER, cloudInitWaits } from "./cloudinit.js";
 import { type DaemonTable, type HostStep, type Inner, LazyStep, reap } from "./context.js";
 import { createHost } from "./create.js";
 import { DAEMONS, deliverReply, deliverTimer, fleetRequested, stepFleet } from "./daemons/index.js";
+import { JOIN_TIMER, joinAgain, joinCluster, sendMembers } from "./etcd-bootstrap.js";
 import { CONTAINER_TIMER, containerTimer } from "./etcd-container.js";
+import { discoveryAnswered, discoverySilent, stepDiscovery } from "./etcd-discovery.js";
+import { passOn, receiveClient, receivePeer, stepMember, syncMember } from "./etcd-member.js";
 import { changeEtcd } from "./etcd-setup.js";
 import { armCallTimers, callOfTimer, etcdAnswered, etcdTimedOut } from "./etcdlink.js";
-import {
-  discoveryAnswered,
-  discoverySilent,
-  JOIN_TIMER,
-  joinAgain,
-  joinCluster,
-  passOn,
-  receiveClient,
-  receivePeer,
-  sendMembers,
-  stepDiscovery,
-  stepMember,
-  syncMember,
-} from "./etcdprocess.js";
 import type { HostEffect, HostFact, HostStimulus } from "./events.js";
 import { rpcAnswered, rpcCalled } from "./fleetlink.js";
 import { WATCHDOG_TIMER } from "./hang.js";

@@ -35,9 +35,9 @@ export {
   programNames,
 } from "./daemons/index.js";
 export { peerPacket, refusesPeer } from "./etcd-listeners.js";
+export { lastRaftId, nodeOfPeer, noteRemovedPeer } from "./etcd-peers.js";
 export { etcdUnitOf } from "./etcd-setup.js";
 export { callOfTimer } from "./etcdlink.js";
-export { lastRaftId, nodeOfPeer, noteRemovedPeer } from "./etcdprocess.js";
 export type {
   EtcdChange,
   HostEffect,

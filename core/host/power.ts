@@ -3,7 +3,7 @@ import { checkpointsDown } from "./checkpoints.js";
 import { containersDown } from "./containers.js";
 import type { HostStep } from "./context.js";
 import { CONTAINED_PID, etcdContainerDown } from "./etcd-container.js";
-import { stepMember } from "./etcdprocess.js";
+import { stepMember } from "./etcd-member.js";
 import type { HostState } from "./state.js";
 
 /** Kernel panic: unsynced writes are lost. */

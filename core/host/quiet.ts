@@ -1,7 +1,7 @@
 import { messageBytes, type RaftMessage, receiveQuietly, tickQuietly } from "../etcd/index.js";
 import type { Micros, Out } from "../kernel/index.js";
 import { peerPacket, refusesPeer } from "./etcd-listeners.js";
-import { nodeOfPeer } from "./etcdprocess.js";
+import { nodeOfPeer } from "./etcd-peers.js";
 import type { HostEffect, HostFact, HostStimulus } from "./events.js";
 import type { Packet } from "./packet.js";
 import type { HostState } from "./state.js";

@@ -6,33 +6,12 @@ import {
   type HostStimulus,
   type Packet,
 } from "../../core/host/index.js";
-import {
-  createGenerator,
-  type Generator,
-  hashState,
-  type Micros,
-  type NodeIndex,
-  SECOND,
-  unreachable,
-} from "../../core/kernel/index.js";
-import {
-  Clients,
-  Kubernetes,
-  NodeOperator,
-  Operator,
-  Probe,
-  RebootGates,
-  Users,
-} from "../actors/index.js";
+import { createGenerator, type Micros, type NodeIndex, SECOND } from "../../core/kernel/index.js";
+import { Clients, Operator, Probe, Users } from "../actors/index.js";
 import { Agenda, PACKET, STIMULUS, TASK } from "../agenda/index.js";
 import { type QuietTime, startQuietTime } from "../quiet/index.js";
 import { type FaultPlan, type Scenario, type StartSpec, settle } from "../scenario/index.js";
-import {
-  type ConcludedRun,
-  EtcdView,
-  ExpectationMonitor,
-  scheduleChecks,
-} from "../verdict/index.js";
+import { type ConcludedRun, ExpectationMonitor, scheduleChecks } from "../verdict/index.js";
 import type { Clock, World } from "../world/index.js";
 import {
   Connections,
@@ -47,6 +26,7 @@ import {
   syncClocks,
 } from "../world/index.js";
 import { defaultInvariants, monitorOptions } from "./checks.js";
+import { Controllers } from "./controllers.js";
 import { Dispatcher } from "./dispatcher.js";
 import { EtcdHosts } from "./etcd-hosts.js";
 import { FaultSchedule } from "./fault-schedule.js";
@@ -54,7 +34,7 @@ import { Hardware } from "./hardware.js";
 import { Journal } from "./journal.js";
 import { RunMonitor } from "./monitor.js";
 import { layOutNodes, type NodeLayout } from "./node-layout.js";
-import { OutsideRequests } from "./outside-requests.js";
+import { OUTSIDE, Outside } from "./outside.js";
 import { pluginsOf } from "./plugins.js";
 import { PowerSupply } from "./power.js";
 import { ProgramActs } from "./program-acts.js";
@@ -62,15 +42,13 @@ import type { ProgramAct } from "./program-protocol.js";
 import { pathsOf } from "./programs.js";
 import { reseed } from "./reseed.js";
 import type { Intervention, RunSummary, SimulationOptions } from "./run.js";
+import { createDraws, type Draws, hashOfRun } from "./run-state.js";
 import { HostSteps } from "./steps.js";
 import { PowerSwitches } from "./switches.js";
 import { describeLacks, WarmUp } from "./warm-up.js";
 
 /** Time between two checkpoints in a log. */
 export const CHECKPOINT_INTERVAL: Micros = 10 * SECOND;
-
-/** Sender of packets from external clients, which have no node. */
-const OUTSIDE: NodeIndex = -1;
 
 /**
  * A run in the simulator: one event queue with simulated time, and the links, disks, clocks and processes
@@ -96,10 +74,7 @@ export class Simulation implements World, ConcludedRun {
   readonly #journal: Journal;
   readonly #listeners = new Set<(host: string, kind: string, data: unknown) => void>();
   readonly #monitor: RunMonitor;
-  readonly #observer: SimulationOptions["observer"];
-  readonly #outside: SimulationOptions["outside"];
-  /** Null until the first packet from outside. */
-  #requests: OutsideRequests | null = null;
+  readonly #outside: Outside;
   readonly #agenda = new Agenda();
   /** Null without programs, and during the warm-up. */
   readonly #programs: ProgramActs | null = null;
@@ -107,10 +82,7 @@ export class Simulation implements World, ConcludedRun {
   readonly #layout: NodeLayout;
   readonly #probe: Probe | null;
   readonly #users: Users | null;
-  /** Null if no host has a gate. */
-  readonly #gates: RebootGates | null;
-  readonly #nodeOperator: NodeOperator | null;
-  readonly #kubernetes: Kubernetes | null;
+  readonly #controllers: Controllers;
   readonly #hardware: Hardware;
   readonly #faults: FaultInjector;
   readonly #steps: HostSteps;
@@ -121,14 +93,7 @@ export class Simulation implements World, ConcludedRun {
   readonly #quiet: QuietTime | null;
   /** Increases with each power loss. Replies to requests from before it are dropped. */
   readonly #life: Int32Array;
-  readonly #draws: {
-    readonly network: Generator;
-    readonly disk: Generator;
-    readonly process: Generator;
-    readonly order: Generator;
-    readonly boot: Generator;
-    readonly crash: Generator;
-  };
+  readonly #draws: Draws;
 
   #stopped = false;
 
@@ -137,18 +102,9 @@ export class Simulation implements World, ConcludedRun {
     const scenario = settle(options.scenario, seed);
     this.scenario = scenario;
     this.plan = plan;
-    this.#observer = options.observer;
     this.#journal = new Journal(options.observer, scenario.quietTime === "skip");
-    this.#outside = options.outside;
     const stream = (name: string) => createGenerator(seed, name);
-    this.#draws = {
-      network: stream("network"),
-      disk: stream("disk"),
-      process: stream("process"),
-      order: stream("order"),
-      boot: stream("boot"),
-      crash: stream("crash"),
-    };
+    this.#draws = createDraws(seed);
     const layout = layOutNodes(scenario);
     this.#layout = layout;
     const nodes = layout.names.length;
@@ -216,22 +172,8 @@ export class Simulation implements World, ConcludedRun {
       scenario.users === undefined
         ? null
         : new Users(this, layout.users, scenario.users, (at) => expectations.noteOne("errors", at));
-    this.#gates = scenario.hosts.some(({ gate }) => gate !== undefined)
-      ? new RebootGates(this)
-      : null;
-    const nodeOperator = scenario.update?.operator;
-    this.#nodeOperator =
-      nodeOperator === undefined ? null : new NodeOperator(this, nodeOperator, stream("drain"));
-    const etcd = new EtcdView(this.hosts, this.network, etcdHosts.nodes);
-    this.#kubernetes =
-      scenario.kubernetes === undefined
-        ? null
-        : new Kubernetes(this, scenario.kubernetes, {
-            random: stream("kubernetes"),
-            apiServers: () => etcd.withQuorum(),
-            reportViolations: () => this.#monitor.reportViolations(),
-          });
-    this.operator.drivers.kubernetes = this.#kubernetes;
+    this.#controllers = new Controllers(this, seed, etcdHosts.nodes, this.#monitor);
+    this.operator.drivers.kubernetes = this.#controllers.kubernetes;
     this.#faults = new FaultInjector(this);
     this.#schedule = new FaultSchedule(this, this.#faults, () => this.#observeCluster());
     this.#steps = new HostSteps(this, {
@@ -244,7 +186,7 @@ export class Simulation implements World, ConcludedRun {
       quiet,
       changed: (node) => {
         etcdHosts.note(node, this.hosts[node] as HostState);
-        this.#kubernetes?.touch(node);
+        this.#controllers.kubernetes?.touch(node);
         quiet?.afterStep(node);
       },
       observe: (node, fact) => this.#observe(node, fact),
@@ -257,6 +199,15 @@ export class Simulation implements World, ConcludedRun {
       steps: this.#steps,
       life: this.#life,
       receive: (node, from, packet, cause) => this.#receive(node, from, packet, cause),
+    });
+    this.#outside = new Outside({
+      world: this,
+      journal: this.#journal,
+      dispatcher: this.#dispatcher,
+      schedule: this.#schedule,
+      monitor: this.#monitor,
+      observer: options.observer,
+      reply: options.outside,
     });
     this.#switches = new PowerSwitches(this.hosts, {
       power,
@@ -319,35 +270,8 @@ export class Simulation implements World, ConcludedRun {
   /** Applies an intervention immediately. Call `advance` with the present time first. */
   intervene(what: Intervention): void {
     if (this.#programs !== null) throw new RangeError("a run with programs takes no interventions");
-    const host = what.kind === "packet" ? this.name(what.host) : "";
     this.#quiet?.intervene();
-    const seq = this.#journal.outside(this.at, host, what);
-    switch (what.kind) {
-      case "packet": {
-        const { packet } = what;
-        this.#requests ??= new OutsideRequests(this);
-        if (this.hosts[what.host]?.power === "up") this.#requests.sent(what.host, packet, seq);
-        this.#dispatcher.handPacket(what.host, OUTSIDE, packet, seq);
-        return;
-      }
-      case "fault":
-        this.#schedule.add(what.fault);
-        return;
-      case "end-fault":
-        this.#schedule.end(what.id);
-        return;
-      case "action":
-        this.operator.perform(what.action);
-        return;
-      case "update":
-        this.services.order(what.stimulus, seq);
-        return;
-      case "fact":
-        this.#journal.fact(this.at, what.host, what.fact, what.data, seq);
-        return;
-      default:
-        unreachable(what);
-    }
+    this.#outside.intervene(what);
   }
 
   /** Goes on with other random numbers, as if the run had another seed from now on. Its faults stay the same. */
@@ -374,37 +298,7 @@ export class Simulation implements World, ConcludedRun {
 
   /** @internal Carries out what a program does. */
   act(act: ProgramAct): void {
-    if (act.kind === "communicated") {
-      this.#observer?.communicated?.(act.host, act.unit);
-      return;
-    }
-    if (act.kind === "point") {
-      this.#observer?.reachedPoint?.(act.host, act.unit, act.point);
-      return;
-    }
-    this.#journal.endAction();
-    switch (act.kind) {
-      case "send":
-        this.#dispatcher.handPacket(act.node, OUTSIDE, act.packet, -1);
-        return;
-      case "delay":
-        this.network.delay(act.node, act.to, act.bytes, this.at, true);
-        return;
-      case "fact":
-        this.record(act.host, act.fact, act.data, null);
-        return;
-      case "exit": {
-        const { node, ...exit } = act;
-        this.deliver(node, { ...exit, kind: "program-exit" }, -1);
-        return;
-      }
-      case "violation":
-        this.invariants.report(act.invariant, act.detail, [act.node], this.at, -1);
-        this.#monitor.reportViolations();
-        return;
-      default:
-        unreachable(act);
-    }
+    this.#outside.act(act);
   }
 
   #takeEvents(end: Micros): void {
@@ -438,7 +332,7 @@ export class Simulation implements World, ConcludedRun {
    * @param hashed - whether to hash the final state, which takes a fifth of the time of a short run
    */
   finish(hashed = true): RunSummary {
-    this.#requests?.finish();
+    this.#outside.finish();
     const found = this.#monitor.conclude(this.at >= this.scenario.duration);
     const summary: RunSummary = {
       ...found,
@@ -453,18 +347,7 @@ export class Simulation implements World, ConcludedRun {
 
   /** Returns the hash of all state that determines how the run continues. */
   stateHash(): string {
-    // Stored runs have hashes without these two, which only repeat the scenario.
-    const hosts = this.hosts.map((host) => {
-      const { described, names, ...config } = host.config;
-      return described === undefined && names === undefined ? host : { ...host, config };
-    });
-    return hashState({
-      hosts,
-      services: this.services.states(),
-      ...(this.registry === null ? {} : { registry: this.registry.state() }),
-      clients: this.clients.states(),
-      draws: this.#draws,
-    });
+    return hashOfRun(this, this.#draws);
   }
 
   /** Records a fact of the simulator, a service or a client. Returns its `seq`. */
@@ -502,10 +385,7 @@ export class Simulation implements World, ConcludedRun {
   /** Sends a packet. The network may lose, duplicate and delay it. */
   send(from: NodeIndex, to: NodeIndex, packet: Packet, bytes: number, cause: number): void {
     if (to !== OUTSIDE) this.#dispatcher.send(from, to, packet, bytes, cause);
-    else {
-      if (packet.kind === "etcd-response") this.#requests?.replied(packet);
-      this.#outside?.(from, packet);
-    }
+    else this.#outside.receive(from, packet);
   }
 
   /** Delivers a stimulus to a host after `delay`, unless the host loses power first. */
@@ -563,7 +443,7 @@ export class Simulation implements World, ConcludedRun {
   /** Stops the execution of a host until `resume`. Pauses may overlap. */
   pause(node: NodeIndex): void {
     this.#dispatcher.pause(node);
-    this.#kubernetes?.touch(node);
+    this.#controllers.kubernetes?.touch(node);
   }
 
   /** Resumes a paused host, which now receives all deferred stimuli in order. */
@@ -617,10 +497,8 @@ export class Simulation implements World, ConcludedRun {
     this.#faults.observe(node, fact);
     this.connections.observe(node, fact);
     this.operator.drivers.hosts.observe(node, fact);
-    this.#gates?.observe(node, fact);
-    this.#nodeOperator?.observe(node, fact);
-    this.#kubernetes?.observe(fact);
-    if (fact.kind === "etcd.stopped" || fact.kind === "host.down") this.#requests?.stopped(node);
+    this.#controllers.observe(node, fact);
+    this.#outside.observe(node, fact);
   }
 
   /** Drops timers, syncs, downloads and processes of a host that has lost power. */

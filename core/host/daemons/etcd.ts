@@ -1,7 +1,8 @@
 import type { EtcdStimulus } from "../../etcd/index.js";
 import type { DaemonKind } from "../context.js";
 import { versionOfImage } from "../etcd-image.js";
-import { startEtcd, stepMember, stopEtcd } from "../etcdprocess.js";
+import { stepMember } from "../etcd-member.js";
+import { startEtcd, stopEtcd } from "../etcdprocess.js";
 
 /** etcd, as a member or a proxy. Its ticks and heartbeats take the short way of `quiet.ts` and `alone.ts`. */
 export const etcdDaemon: DaemonKind<EtcdStimulus> = {

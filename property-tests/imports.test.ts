@@ -46,11 +46,12 @@ const importsIn = (folder: string) =>
 
 const core = importsIn("core");
 
-test("core imports nothing but itself, immer in the runner, yaml in cloudconfig and smol-toml in Zincati", () => {
+test("core imports nothing but itself, immer in the runner, yaml and fflate in cloudconfig and smol-toml in Zincati", () => {
   const outside = core.filter((i) => {
     if (i.specifier.startsWith(".")) return top(i.target) !== "core";
     if (i.specifier === "immer") return i.from !== "core/kernel/run.ts";
-    if (i.specifier === "yaml") return !i.from.startsWith("core/cloudconfig/");
+    if (["yaml", "fflate/browser"].includes(i.specifier))
+      return !i.from.startsWith("core/cloudconfig/");
     if (i.specifier === "smol-toml") return i.from !== "core/update/zincati/fragments.ts";
     return true;
   });

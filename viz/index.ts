@@ -64,14 +64,11 @@ export {
   clientsPicture,
   HISTORY_OPERATIONS_MAX,
   type HistoryPictureOptions,
-  HOST_LANES_MAX,
   historyPicture,
-  type SpaceTimeOptions,
-  spaceTime,
-  UNIT_LANES_MAX,
 } from "./pictures/index.js";
 export {
   formatReport,
+  HOST_LANES_MAX,
   type Report,
   type ReportContext,
   type ReportEvent,
@@ -87,7 +84,10 @@ export {
   type ReportStretch,
   type ReportUnit,
   reportOf,
+  type SpaceTimeOptions,
+  spaceTime,
   type TextOptions,
+  UNIT_LANES_MAX,
 } from "./report/index.js";
 export {
   type Cause,

@@ -1,3 +1,5 @@
+import { encodeRune } from "../go/index.js";
+
 /**
  * Encodes a text as UTF-8, because the core has no TextEncoder. A byte that `fromUtf8` could not
  * decode is restored. Other lone surrogates become U+FFFD.
@@ -6,20 +8,9 @@ export function utf8(text: string): number[] {
   const bytes: number[] = [];
   for (const character of text) {
     const point = character.codePointAt(0) ?? 0;
-    const code = point >= 0xd800 && point < 0xe000 ? 0xfffd : point;
     if (point >= 0xdc80 && point < 0xdd00) bytes.push(point - 0xdc00);
-    else if (code < 0x80) bytes.push(code);
-    else if (code < 0x800) bytes.push(0xc0 | (code >> 6), 0x80 | (code & 0x3f));
-    else if (code < 0x1_0000) {
-      bytes.push(0xe0 | (code >> 12), 0x80 | ((code >> 6) & 0x3f), 0x80 | (code & 0x3f));
-    } else {
-      bytes.push(
-        0xf0 | (code >> 18),
-        0x80 | ((code >> 12) & 0x3f),
-        0x80 | ((code >> 6) & 0x3f),
-        0x80 | (code & 0x3f),
-      );
-    }
+    else if (point < 0x80) bytes.push(point);
+    else for (const byte of encodeRune(point)) bytes.push(byte.charCodeAt(0));
   }
   return bytes;
 }

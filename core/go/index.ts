@@ -21,6 +21,7 @@ export {
   toBytes,
   trimSpace,
 } from "./bytes.js";
+export { crc32 } from "./crc32.js";
 export { GoDecoder } from "./decoder.js";
 export { type GoDuration, parseGoDuration } from "./duration.js";
 export {

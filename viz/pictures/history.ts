@@ -6,7 +6,7 @@ import type {
   Operation,
   PartitionResult,
 } from "../../core/linearizability/index.js";
-import { pack } from "./axis.js";
+import { pack } from "./pack.js";
 import { FAINT, GRID, HOST_FILL, INK, PAPER, VIOLATION } from "./palette.js";
 import { element, label, type Svg, tooltip } from "./svg.js";
 

@@ -32,8 +32,12 @@ export { formatFirstScreen } from "./first-screen.js";
 export type { TextOptions } from "./layout.js";
 export { formatMarkdown } from "./markdown.js";
 export {
+  HOST_LANES_MAX,
   type IncidentPageContext,
   incidentPage,
+  type SpaceTimeOptions,
+  spaceTime,
+  UNIT_LANES_MAX,
   type WhatIfRun,
   type WhatIfRuns,
 } from "./page/index.js";

@@ -84,10 +84,9 @@ export function logCommand(): Command {
     )
     .option("--stimuli", "execute the run again and also print its stimuli")
     .addOption(
-      new Option(
-        "--svg <file>",
-        "draw hosts and their messages over time to an SVG file",
-      ).conflicts(["history", "tlaTrace"]),
+      new Option("--svg <file>", "draw hosts, units and drains over time to an SVG file").conflicts(
+        ["history", "tlaTrace"],
+      ),
     )
     .addOption(
       new Option(
@@ -133,7 +132,7 @@ async function log(path: string, flags: LogFlags, command: Command): Promise<voi
   }
   const reader = openLogFile(path);
   if (flags.svg !== undefined) {
-    const { spaceTime } = await pictures();
+    const { spaceTime } = await import("../../../viz/report/index.js");
     saveOutput({
       path: flags.svg,
       kind: "picture",

@@ -2,6 +2,7 @@ import { interned, remembered, sha1Hex } from "../../kernel/index.js";
 import type { RaftId } from "../../raft/index.js";
 import type { Member } from "../api/index.js";
 import { type V3Failure, v3Failure } from "../api/index.js";
+import { utf8Bytes } from "./proto-bytes.js";
 
 /** The members of the cluster; replicated. Source: etcd 3.4 etcdserver/api/membership. */
 export interface Membership {
@@ -55,7 +56,7 @@ export function memberIdOf(
   unixSeconds: number | null,
 ): string {
   const text = [...peerUrls].sort().join("") + token + (unixSeconds === null ? "" : unixSeconds);
-  return interned(sha1Hex(utf8(text)).slice(0, 16));
+  return interned(sha1Hex(utf8Bytes(text)).slice(0, 16));
 }
 
 /** A cluster's id: the first 8 bytes of SHA-1 over the ids of its initial members, ascending. */
@@ -216,12 +217,6 @@ export function mayRemoveVoter(membership: Membership, id: string): boolean {
 
 function quorumOf(voters: number): number {
   return Math.floor(voters / 2) + 1;
-}
-
-function utf8(text: string): string {
-  return encodeURIComponent(text).replace(/%([0-9A-F]{2})/g, (_, hex: string) =>
-    String.fromCharCode(Number.parseInt(hex, 16)),
-  );
 }
 
 function hexBytes(hex: string): string {

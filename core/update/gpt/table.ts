@@ -1,4 +1,4 @@
-import { crc32 } from "./crc32.js";
+import { crc32 } from "../../go/index.js";
 import { readGuid, writeGuid } from "./guid.js";
 
 const BLOCK = 512;

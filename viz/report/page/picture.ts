@@ -17,7 +17,7 @@ export interface PictureOptions {
   readonly isUnfolded: boolean;
 }
 
-type Scale = ScaleLinear<number, number>;
+export type Scale = ScaleLinear<number, number>;
 
 /** Narrower pictures have the names above their lanes. */
 const WIDE = 620;
@@ -28,7 +28,7 @@ const GAP = 5;
 const NAME = 14;
 const MEMBERS = 44;
 /** Width of a character, in pixels. */
-const LETTER = 6.1;
+export const LETTER = 6.1;
 
 /** Width of the names at the left of a picture. */
 export function gutterOf(width: number): number {
@@ -37,7 +37,34 @@ export function gutterOf(width: number): number {
 
 /** Draws the lanes of an incident over a range of time, as an SVG element. */
 export function picture(incident: Incident, options: PictureOptions): Svg {
-  const { at, isUnfolded, marks, view, width } = options;
+  const { at, marks, view, width } = options;
+  const { parts, x, height: y } = drawLanes(incident, options);
+  const cursor = x(at);
+  const [from, to] = view.map((time) => clockText(incident.start, time, 0));
+  const isShown = at >= view[0] && at <= view[1];
+  return element(
+    "svg",
+    {
+      viewBox: `0 0 ${width} ${y}`,
+      role: "img",
+      "aria-label": `Hosts, units and faults from ${from} to ${to}. The table below says the same in words.`,
+    },
+    [
+      HATCHES,
+      ...parts,
+      ...(isShown
+        ? [element("line", { class: "cursor", x1: cursor, x2: cursor, y1: 18, y2: y })]
+        : []),
+      ...marksOf(marks, x, view, y),
+    ],
+  );
+}
+
+/** Draws the axis and the lanes, from the top of a picture. They need `HATCHES`. */
+export function drawLanes(
+  incident: Incident,
+  { isUnfolded, view, width }: Omit<PictureOptions, "at" | "marks">,
+): { readonly parts: readonly Svg[]; readonly x: Scale; readonly height: number } {
   const gutter = gutterOf(width);
   const x = scaleLinear().domain(view).range([gutter, width]);
   const body: Svg[] = [];
@@ -55,26 +82,7 @@ export function picture(incident: Incident, options: PictureOptions): Svg {
     body.push(row);
     y += height + GAP;
   }
-  const cursor = x(at);
-  const [from, to] = view.map((time) => clockText(incident.start, time, 0));
-  const isShown = at >= view[0] && at <= view[1];
-  return element(
-    "svg",
-    {
-      viewBox: `0 0 ${width} ${y}`,
-      role: "img",
-      "aria-label": `Hosts, units and faults from ${from} to ${to}. The table below says the same in words.`,
-    },
-    [
-      DEFS,
-      ...axis(incident, view, x, y),
-      ...body,
-      ...(isShown
-        ? [element("line", { class: "cursor", x1: cursor, x2: cursor, y1: 18, y2: y })]
-        : []),
-      ...marksOf(marks, x, view, y),
-    ],
-  );
+  return { parts: [...axis(incident, view, x, y), ...body], x, height: y };
 }
 
 function nameOf(name: string, gutter: number, y: number): Svg {
@@ -184,7 +192,7 @@ function marksOf(marks: readonly Mark[], x: Scale, [from, to]: Range, height: nu
 }
 
 /** Patterns, so that black and white prints show what colours say. */
-const DEFS = element("defs", {}, [
+export const HATCHES = element("defs", {}, [
   hatch("hatch-down", "M0 0L6 6M6 0L0 6", "var(--down)", "var(--down-line)"),
   hatch("hatch-rebooting", "M-1 1L1 -1M0 6L6 0M5 7L7 5", "var(--rebooting)", "var(--ink)"),
   hatch("hatch-stopped", "M0 3H6", "var(--panel)", "var(--faint)"),

@@ -1,5 +1,5 @@
-/** The look of an incident's page, after that of all pages. */
-export const INCIDENT_STYLE = `
+/** The look of lanes, in a page and in a picture by itself. */
+export const LANE_COLOURS = `
 :root {
   --leader: #2d4fa3; --member: #c3d2f3; --candidate: #f2c14e; --up: #d9dfe6; --down: #333c47; --down-line: #6b7786;
   --rebooting: #f7d9a8; --fault: #e58a3c; --lock: #8a4fbf; --active: #b9e0cf; --many: #e6e9ed; --enough: #9fd3bd;
@@ -10,7 +10,32 @@ export const INCIDENT_STYLE = `
     --rebooting: #6b4d1d; --fault: #b5651f; --lock: #9d6bd0; --active: #22513f; --many: #2a323c; --enough: #235c48;
   }
 }
-body { max-width: 96rem; }
+`;
+
+export const LANE_STYLE = `
+svg text { font-size: 11px; fill: var(--ink); font-family: inherit; }
+svg .tick, svg .beside { fill: var(--faint); }
+svg .grid { stroke: var(--rule); stroke-width: 1; }
+svg .cursor { stroke: var(--ink); stroke-width: 1.5; }
+svg line.mark { stroke: var(--faint); stroke-width: 1; stroke-dasharray: 2 3; }
+svg rect.mark { fill: var(--ink); }
+svg text.mark { fill: var(--paper); font-weight: 600; }
+.leader { fill: var(--leader); } .member { fill: var(--member); } .candidate { fill: var(--candidate); } .up { fill: var(--up); }
+.bad, .few { fill: var(--bad); } .warn { fill: var(--candidate); } .fault { fill: var(--fault); } .action { fill: var(--ink); }
+.lock { fill: var(--lock); } .active { fill: var(--active); } .enough { fill: var(--enough); }
+.down { fill: url(#hatch-down); } .rebooting { fill: url(#hatch-rebooting); }
+.removed { fill: none; stroke: var(--faint); stroke-dasharray: 2 4; } .stopped { fill: url(#hatch-stopped); } .many { fill: url(#hatch-many); }
+svg .on-leader, svg .on-bad, svg .on-few, svg .on-lock { fill: var(--paper); }
+svg .on-down, svg .on-rebooting, svg .on-stopped, svg .on-many {
+  paint-order: stroke; stroke: var(--paper); stroke-width: 4px; stroke-linejoin: round;
+}
+.needed { fill: none; stroke: var(--ink); stroke-width: 1.5; stroke-dasharray: 5 3; }
+.v0 { fill: var(--old); background: var(--old); } .v1 { fill: var(--c6); background: var(--c6); }
+.v2 { fill: var(--c1); background: var(--c1); } .v3 { fill: var(--c3); background: var(--c3); } .v4 { fill: var(--c4); background: var(--c4); }
+`;
+
+/** The look of an incident's page, after that of all pages. */
+export const INCIDENT_STYLE = `${LANE_COLOURS}${LANE_STYLE}body { max-width: 96rem; }
 h1 { font-size: 1rem; font-weight: 600; color: var(--faint); margin: 0 0 .5rem; }
 .sentence { font-size: 1.6rem; line-height: 1.3; font-weight: 600; max-width: 60rem; margin: 0 0 .6rem; }
 .sentence.long { font-size: 1.3rem; }
@@ -45,25 +70,6 @@ button:hover { border-color: var(--faint); }
 #picture { touch-action: pan-y; cursor: crosshair; user-select: none; -webkit-user-select: none; }
 #overview { cursor: pointer; touch-action: none; margin-bottom: .25rem; }
 #picture svg, #overview svg { display: block; width: 100%; height: auto; }
-svg text { font-size: 11px; fill: var(--ink); font-family: inherit; }
-svg .tick, svg .beside { fill: var(--faint); }
-svg .grid { stroke: var(--rule); stroke-width: 1; }
-svg .cursor { stroke: var(--ink); stroke-width: 1.5; }
-svg line.mark { stroke: var(--faint); stroke-width: 1; stroke-dasharray: 2 3; }
-svg rect.mark { fill: var(--ink); }
-svg text.mark { fill: var(--paper); font-weight: 600; }
-.leader { fill: var(--leader); } .member { fill: var(--member); } .candidate { fill: var(--candidate); } .up { fill: var(--up); }
-.bad, .few { fill: var(--bad); } .warn { fill: var(--candidate); } .fault { fill: var(--fault); } .action { fill: var(--ink); }
-.lock { fill: var(--lock); } .active { fill: var(--active); } .enough { fill: var(--enough); }
-.down { fill: url(#hatch-down); } .rebooting { fill: url(#hatch-rebooting); }
-.removed { fill: none; stroke: var(--faint); stroke-dasharray: 2 4; } .stopped { fill: url(#hatch-stopped); } .many { fill: url(#hatch-many); }
-svg .on-leader, svg .on-bad, svg .on-few, svg .on-lock { fill: var(--paper); }
-svg .on-down, svg .on-rebooting, svg .on-stopped, svg .on-many {
-  paint-order: stroke; stroke: var(--paper); stroke-width: 4px; stroke-linejoin: round;
-}
-.needed { fill: none; stroke: var(--ink); stroke-width: 1.5; stroke-dasharray: 5 3; }
-.v0 { fill: var(--old); background: var(--old); } .v1 { fill: var(--c6); background: var(--c6); }
-.v2 { fill: var(--c1); background: var(--c1); } .v3 { fill: var(--c3); background: var(--c3); } .v4 { fill: var(--c4); background: var(--c4); }
 .ground { fill: var(--panel); } .other { fill: var(--faint); }
 .window { fill: var(--c0); fill-opacity: .12; stroke: var(--c0); stroke-width: 1.5; }
 #state dl { grid-template-columns: minmax(5rem, max-content) 1fr; font-size: .875rem; gap: .1rem .9rem; margin: .25rem 0; }

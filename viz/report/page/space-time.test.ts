@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import type { LogRecord } from "../../core/kernel/index.js";
-import { fakeLog } from "../testing/fake-log.js";
-import { Timeline } from "../timeline/index.js";
+import type { LogRecord } from "../../../core/kernel/index.js";
+import { fakeLog } from "../../testing/fake-log.js";
+import { Timeline } from "../../timeline/index.js";
 import { spaceTime } from "./index.js";
 
 function picture(options: Parameters<typeof fakeLog>[0]): string {
@@ -34,7 +34,7 @@ test("a picture is well-formed and holds no number that is none", () => {
   ]) {
     const svg = picture(options);
     expectWellFormed(svg);
-    expect(svg).not.toMatch(/NaN|undefined|Infinity|="-\d/);
+    expect(svg).not.toMatch(/var\(|NaN|undefined|Infinity|="-\d/);
   }
 });
 
@@ -73,4 +73,15 @@ test("the same log gives the same picture to the byte", () => {
 test("a violation is marked and named", () => {
   expect(picture({})).toContain(">one-engine-leader</text>");
   expect(picture({ violation: false })).not.toContain("one-engine-leader");
+});
+
+test("a cordon has its lane, as in the page", () => {
+  const fact = { host: "n1", type: "fact", data: { node: "n1" }, cause: null } as const;
+  const records = [
+    { ...fact, seq: 1, at: 0, kind: "host.up" },
+    { ...fact, seq: 2, at: 1e6, kind: "kubernetes.cordoned" },
+    { ...fact, seq: 3, at: 9e6, kind: "kubernetes.uncordoned" },
+  ];
+  const timeline = Timeline.of({ orrery: 1, kind: "run", origin: {} }, records);
+  expect(spaceTime(timeline)).toContain(">cordoned, drains</text>");
 });

@@ -38,7 +38,9 @@ func startTraffic(names []string) {
 		members = append(members, member)
 	}
 	go every(600*time.Millisecond, 8*time.Second, readOrWrite)
-	go every(4*time.Second, 8*time.Second, watch)
+	go every(6*time.Second, 8*time.Second, watch)
+	// Controllers keep their watches open, also while a member is cut off and catches up.
+	go every(10*time.Second, 40*time.Second, watch)
 	go every(15*time.Second, 20*time.Second, holdLease)
 }
 

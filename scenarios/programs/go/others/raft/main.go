@@ -36,7 +36,9 @@ func main() {
 	store := Must(boltstore.NewBoltStore("/var/lib/counter/raft.db"))
 	address := Must(net.ResolveTCPAddr("tcp", Name+":7000"))
 	transport := Must(raft.NewTCPTransport(":7000", address, 2, 2*time.Second, io.Discard))
-	node := Must(raft.NewRaft(config, new(counter), store, store, snapshots, transport))
+	observed := observedTransport{transport, make(chan raft.RPC)}
+	node := Must(raft.NewRaft(config, new(counter), store, store, snapshots, observed))
+	go observed.forwardTo(node)
 	var all raft.Configuration
 	for _, host := range Hosts {
 		all.Servers = append(all.Servers, raft.Server{ID: raft.ServerID(host), Address: raft.ServerAddress(IP(host) + ":7000")})

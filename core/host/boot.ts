@@ -23,7 +23,7 @@ import { stockUnitsAtBoot } from "./image.js";
 import { packageUnits } from "./packages.js";
 import { goDown, shortcutOf, stopMember } from "./power.js";
 import { REBOOT_REASONS } from "./reboot-reason.js";
-import { noteAssumedUnits, noteFiles } from "./stand-ins.js";
+import { noteAssumedUnits, noteDoubtfulBoot, noteFiles } from "./stand-ins.js";
 import { stepSystemd } from "./systemdlink.js";
 import { bootId } from "./updater.js";
 import { vendorUnits } from "./vendor.js";
@@ -88,7 +88,10 @@ export function kernelUp(step: HostStep): void {
   out.facts.push({ kind: "host.up", version, slot: host.running, boot: host.boots });
   out.facts.push({ kind: "update.slots", running: host.running, slots: viewSlots(host.slots) });
   noteFiles(step);
-  if (ignition === "applied") noteAssumedUnits(step);
+  if (ignition === "applied") {
+    noteDoubtfulBoot(step);
+    noteAssumedUnits(step);
+  }
   etcdContainerUp(step);
   const vendor = [
     ...packageUnits(host.config),

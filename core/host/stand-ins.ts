@@ -40,6 +40,12 @@ export function noteAssumedUnits(step: HostStep): void {
   }
 }
 
+/** Records that Ignition is only assumed to have succeeded. */
+export function noteDoubtfulBoot(step: HostStep): void {
+  if (step.host.config.ignition?.isDoubtful !== true) return;
+  note(step, { unit: "ignition", program: "ignition", instead: "first-boot" }, []);
+}
+
 /** Those of users. Root's quadlets become units. */
 const QUADLET =
   /(?:^\/etc\/containers\/systemd\/users|\/\.config\/containers\/systemd)\/.*\.container$/;

@@ -1,7 +1,7 @@
 /** An Ignition config of specification 3, as in its JSON. `shapes.ts` lists all keys; these are the ones that are read. */
 export interface IgnitionConfig {
   readonly ignition?: IgnitionSection;
-  readonly passwd?: { readonly users?: readonly Named[]; readonly groups?: readonly Named[] };
+  readonly passwd?: { readonly users?: readonly User[]; readonly groups?: readonly Named[] };
   readonly storage?: Storage;
   readonly systemd?: { readonly units?: readonly Unit[] };
 }
@@ -14,6 +14,17 @@ export interface IgnitionSection {
 
 interface Named {
   readonly name: string;
+}
+
+interface User extends Named {
+  readonly groups?: readonly string[];
+  readonly homeDir?: string;
+  readonly noCreateHome?: boolean;
+  readonly noUserGroup?: boolean;
+  readonly primaryGroup?: string;
+  readonly shouldExist?: boolean;
+  readonly sshAuthorizedKeys?: readonly string[];
+  readonly uid?: number;
 }
 
 /** Where contents come from. */
@@ -68,10 +79,12 @@ export interface Partition {
   readonly guid?: string;
   readonly label?: string;
   readonly number?: number;
+  readonly resize?: boolean;
   readonly shouldExist?: boolean;
   readonly sizeMiB?: number;
   readonly startMiB?: number;
   readonly typeGuid?: string;
+  readonly wipePartitionEntry?: boolean;
 }
 
 export interface Filesystem {

@@ -20,6 +20,8 @@ export interface FirstBoot {
     /** Whether the config enables, wants or starts it. */
     readonly isStarted: boolean;
   }[];
+  /** The config seems not to fit the image, so a real host may not boot. The simulated one does. */
+  readonly isDoubtful?: true;
   /** Why the host doesn't finish booting. Nothing is left then. */
   readonly stop?: { readonly result: "failed" | "waiting"; readonly detail: string };
 }
@@ -27,7 +29,9 @@ export interface FirstBoot {
 /** The result of `provision`, with what it had to assume. */
 export interface Provisioned {
   readonly firstBoot: FirstBoot;
-  /** Path of the file, directory or link at which Ignition failed; "" if none. */
+  /** The config with all that it merges; null if that is unknown, or if Ignition failed. */
+  readonly whole: IgnitionConfig | null;
+  /** Path of the file, directory, link or mount point at which Ignition failed; "" if none. */
   readonly failedAt: string;
   /** Remote sources without known contents. Such a file holds a comment, and such a config is left out. */
   readonly unknown: Fetcher["unknown"];
@@ -53,8 +57,12 @@ export function provision(
   const fetcher = new Fetcher(network);
   const { unknown } = fetcher;
   try {
-    const { storage = {}, systemd } = fetcher.render(config, additions);
+    const rendered = fetcher.render(config, additions);
+    const { storage = {}, systemd } = rendered;
     const root = new Root(image, fetcher);
+    for (const { path, format } of storage.filesystems ?? []) {
+      if (path && format !== "swap" && format !== "none") root.mount(path);
+    }
     const { directories = [], files = [], links = [] } = storage;
     const shallowFirst = [
       ...directories.map((node) => [node, () => root.directory(node)] as const),
@@ -69,12 +77,13 @@ export function provision(
     const devices = [
       ...new Set([...used, ...(storage.raid ?? []).flatMap((r) => r.devices ?? [])]),
     ];
-    return { firstBoot: root.left(systemd?.units ?? []), failedAt: "", unknown, devices };
+    const whole = unknown.some(({ isConfig }) => isConfig) ? null : rendered;
+    return { firstBoot: root.left(systemd?.units ?? []), whole, failedAt: "", unknown, devices };
   } catch (error) {
     if (!(error instanceof Stop)) throw error;
     const stop = { result: error.result, detail: error.message };
     const firstBoot = { files: {}, links: {}, presets: {}, stop };
-    return { firstBoot, failedAt: error.path, unknown, devices: [] };
+    return { firstBoot, whole: null, failedAt: error.path, unknown, devices: [] };
   }
 }
 
@@ -84,6 +93,8 @@ const rank = ({ path, hard }: Link): number =>
 
 /** Whether what Ignition writes to a path is gone when the host has booted. */
 export const isVolatile = (path: string): boolean => /^\/(?:run|tmp|var\/run)\//.test(path);
+
+const FIXED_ROOT = "the root directory cannot be changed";
 
 const PRESETS = "/etc/systemd/system-preset/";
 
@@ -97,11 +108,24 @@ class Root {
   readonly #stock: Set<string>;
   readonly #directories = new Set(["/etc", "/opt", "/var", "/home", UNITS]);
   readonly #created = new Set<string>();
+  readonly #mounts: string[] = [];
 
   constructor(image: Image, fetcher: Fetcher) {
     this.#image = image;
     this.#fetcher = fetcher;
     this.#stock = new Set(image.files);
+  }
+
+  /** Mounts a file system of the config. Ignition creates the mount point if it is missing, and follows no links. */
+  mount(path: string): void {
+    const link = [...this.#image.unmountable].find(([from]) => `${path}/`.startsWith(`${from}/`));
+    if (link !== undefined || this.#addsToFixedRoot(path)) {
+      const reason = link === undefined ? FIXED_ROOT : `${link[0]} is a link to ${link[1]}`;
+      const stop = new Stop(`error creating the mount point ${path}: ${reason}`);
+      stop.path = path;
+      throw stop;
+    }
+    this.#mounts.push(path);
   }
 
   /** Does what files, directories and links have in common, and calls `create`. */
@@ -125,7 +149,7 @@ class Root {
   }
 
   directory(node: Node): void {
-    const path = this.#resolve(node.path);
+    const path = this.#image.links.has(node.path) ? node.path : this.#writable(node.path);
     if (this.#isFile(path)) throw new Stop("A non-directory already exists and overwrite is false");
     this.#directories.add(path);
   }
@@ -233,8 +257,16 @@ class Root {
 
   #writable(written: string): string {
     const path = this.#resolve(written);
-    if (path.startsWith("/usr/")) throw new Stop("read-only file system");
+    if (this.#mounts.some((mount) => `${path}/`.startsWith(`${mount}/`))) return path;
+    if (this.#image.readOnly.some((directory) => path.startsWith(`${directory}/`)))
+      throw new Stop("read-only file system");
+    if (this.#addsToFixedRoot(path)) throw new Stop(FIXED_ROOT);
     return path;
+  }
+
+  #addsToFixedRoot(path: string): boolean {
+    const [, top = ""] = path.split("/");
+    return top !== "" && this.#image.fixedRoot?.has(top) === false;
   }
 }
 

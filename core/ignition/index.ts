@@ -28,9 +28,10 @@ export {
   type Resource,
   type Unit,
 } from "./config.js";
+export { bootDoubts } from "./doubts.js";
 export type { Network } from "./fetch.js";
 export { type FirstBoot, isVolatile, provision, UNKNOWN_CONTENTS } from "./first-boot.js";
-export { fedoraImage, flatcarImage } from "./image.js";
+export { fedoraImage, flatcarImage, type Image } from "./image.js";
 export { follow, locate } from "./locate.js";
 export { findDuplicates, mergeConfigs } from "./merge.js";
 export {

@@ -27,6 +27,12 @@ export interface StandInWords {
 
 /** Puts a stand-in into words. Null if no verdict depends on that program. */
 export function standInWords({ unit, program, instead }: NotModelled): StandInWords | null {
+  if (instead === "first-boot") {
+    const what = "a real host may not boot, because its config seems not to fit the image";
+    const advice =
+      "correct what `orrery lint` finds in it, or accept it with `processes: { ignition: {} }`";
+    return { what, advice, text: `${what}; ${advice}` };
+  }
   const model = MODELS.get(instead);
   if (model === undefined) return null;
   const name = JSON.stringify(unit.startsWith("/") ? program : unit);

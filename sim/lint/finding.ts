@@ -20,7 +20,7 @@ export const LINT_CODES = {
   ORRERY_TRAP: "user data that is accepted, but doesn't do what it says",
   ORRERY_UNIT: "a unit that is accepted, but doesn't do what it says",
   ORRERY_UPDATE: "a mistake in update.conf or in a fragment for Zincati",
-  ORRERY_IMAGE: "a unit or a reboot strategy that the image seems not to have",
+  ORRERY_IMAGE: "a unit, user, partition or reboot strategy that seems not to fit the image",
   ORRERY_CONTAINER: "a common mistake with docker or a sidekick unit",
   ORRERY_FLEET: "an [X-Fleet] option that fleet accepts, but does not apply",
   ORRERY_PLACEHOLDER: "a placeholder of a template that was not replaced",
@@ -38,7 +38,21 @@ export interface LintFinding {
   /** One of `LINT_CODES`, or a code of `orrery run` for scenarios. */
   readonly code: string;
   readonly message: string;
+  /** The file may be right, so this is a warning that doesn't change the exit code. */
+  readonly isGuess?: true;
 }
+
+/** The fields of a finding that is only a guess. */
+export const GUESS = { severity: "warning", isGuess: true } as const;
+
+/** Codes whose warnings are all guesses. */
+export const GUESSED_CODES: readonly string[] = [
+  "IGNITION_BOOT",
+  "QUADLET_FILE",
+  "ORRERY_IMAGE",
+  "ORRERY_CONTAINER",
+  "ORRERY_PLACEHOLDER",
+] satisfies LintCode[];
 
 /** Formats a finding as `file:line:column: severity CODE: message`. */
 export function formatFinding({ position, severity, code, message }: LintFinding): string {

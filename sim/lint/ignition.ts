@@ -3,6 +3,7 @@ import { translateButane } from "../../core/butane/index.js";
 import { formerFormat } from "../../core/cloudconfig/index.js";
 import { FLATCAR_UPDATE_CONF, type UnseenUnits, unseenUnits } from "../../core/host/index.js";
 import {
+  bootDoubts,
   follow,
   formatPath,
   type IgnitionConfig,
@@ -29,10 +30,11 @@ import {
   withQuadlets,
 } from "../scenario/index.js";
 import type { LintOptions } from "./comments.js";
-import type { LintCode, LintFinding, Places } from "./finding.js";
+import { GUESS, type LintCode, type LintFinding, type Places } from "./finding.js";
 import { unitOfDropIn } from "./kind.js";
 import { placeholdersIn, placeholdersInValue } from "./placeholders.js";
 import { lintQuadlet } from "./quadlet.js";
+import { unrunnableScripts } from "./scripts.js";
 import { lintUnit } from "./unit.js";
 import { type InFile, updateConfProblems, zincatiProblems } from "./update-settings.js";
 
@@ -42,6 +44,7 @@ interface Mistake {
   readonly severity: LintFinding["severity"];
   readonly code: string;
   readonly message: string;
+  readonly isGuess?: true;
   /** The text at `at`, and the line in it. */
   readonly within?: { readonly text: string; readonly line: number };
 }
@@ -64,10 +67,7 @@ export function lintIgnition(
   const read =
     kind === "butane"
       ? translateButane(text, filesDirOf(readIn(filesDir)))
-      : {
-          ...parseIgnition(text),
-          variant: /zincati|ostree|\/usr\/local\//.test(text) ? "fcos" : null,
-        };
+      : { ...parseIgnition(text), variant: variantShownBy(text) };
   const code: LintCode = kind === "butane" ? "BUTANE_CONFIG" : "IGNITION_CONFIG";
   const verdicts = read.messages.map((message): LintFinding => {
     const { line = 1, column, path } = message;
@@ -80,19 +80,35 @@ export function lintIgnition(
     };
   });
   if (read.config === null) return causeOfRefusal(text, places) ?? verdicts;
-  const family = read.variant === "fcos" ? "fedora-coreos" : "flatcar";
+  const isFedora = read.variant === null ? FEDORA_HINTS.test(text) : read.variant === "fcos";
+  const family = isFedora ? "fedora-coreos" : "flatcar";
   const { failures, left, isWhole } = firstBoot(read.config, { family, version: os });
+  const onOther =
+    read.variant === null
+      ? firstBoot(read.config, { family: isFedora ? "flatcar" : "fedora-coreos", version: os })
+          .failures
+      : failures;
+  const condition = `if this is for ${isFedora ? "Fedora CoreOS" : "Flatcar"}`;
   const { files } = left;
   const written = writtenBy(read.config, files);
   const mistakes = [
-    ...failures,
+    ...failures.map((failure) =>
+      onOther.some(({ message }) => message === failure.message)
+        ? failure
+        : { ...failure, ...GUESS, message: `${condition}, ${failure.message}` },
+    ),
+    ...unrunnableScripts(read.config, files).map((each) => ({
+      ...each,
+      ...GUESS,
+      code: "ORRERY_UNIT" satisfies LintCode,
+    })),
     ...traps(read.config, family === "flatcar"),
     ...written.flatMap(unitMistakes),
     ...(isWhole
       ? missingMistakes(read.config, written, unseenUnits(withQuadlets(left), family))
       : []),
     ...quadletMistakes(written, files),
-    ...settingsMistakes(written, family === "flatcar"),
+    ...settingsMistakes(written, family === "flatcar", read.variant !== null),
   ];
   const findings = [...verdicts, ...mistakes.map((mistake) => placed(mistake, read, places))];
   const unfilled = [...inValues(read.config, []), ...written.flatMap(inContents)];
@@ -108,6 +124,15 @@ export function lintIgnition(
     return [template];
   return [template, ...findings.filter(({ position }) => !lines.has(position.line))];
 }
+
+/** An Ignition config doesn't name its OS. Returns Butane's variant if the config uses the updater of only one. */
+function variantShownBy(text: string): "fcos" | "flatcar" | null {
+  const isFedora = /zincati|rpm-ostree/.test(text);
+  if (isFedora === /\/etc\/flatcar\/|locksmithd|update-engine/.test(text)) return null;
+  return isFedora ? "fcos" : "flatcar";
+}
+
+const FEDORA_HINTS = /zincati|ostree|\/usr\/local\/|\/var\/home\/|coreos-boot-disk|label\/root"/;
 
 /** One finding in place of the tool's messages, if the text is a template or has a former format. */
 function causeOfRefusal(text: string, places: Places): LintFinding[] | null {
@@ -174,11 +199,11 @@ function inContents({ at, path, text }: Written): Mistake[] {
 }
 
 function placed(
-  { at, within, severity, code, message }: Mistake,
+  { at, within, ...mistake }: Mistake,
   { root, origin }: ReadConfig,
   places: Places,
 ): LintFinding {
-  const finding = { severity, code, message: printable(message) };
+  const finding = { ...mistake, message: printable(mistake.message) };
   const node = root === null ? null : follow(root, origin(at)).node;
   const line = node?.line ?? 1;
   // Only a literal block has the lines of its text.
@@ -191,13 +216,23 @@ function placed(
   return { ...finding, message: finding.message + inner, position: places.at(line) };
 }
 
-const LISTS = ["files", "directories", "links"] as const;
+const LISTS = ["filesystems", "files", "directories", "links"] as const;
 
 function nodesOf({ storage = {} }: IgnitionConfig): { at: KeyPath; path: string }[] {
   return LISTS.flatMap((list) =>
-    (storage[list] ?? []).map(({ path }, i) => ({ at: ["storage", list, i, "path"], path })),
+    (storage[list] ?? []).flatMap(({ path }, i) =>
+      path === undefined ? [] : [{ at: ["storage", list, i, "path"], path }],
+    ),
   );
 }
+
+/** What to do, by the words of a failure. */
+const ADVICE = [
+  ["A file exists there", "The image has this file. Add overwrite: true."],
+  ["read-only file system", "Use a path in /etc, /opt or /var."],
+  ["is a link to", "Use the path in /var."],
+  ["the root directory", "Use a path in /var."],
+] as const;
 
 /** How often Ignition is run again behind a failure. */
 const FAILURES_MAX = 20;
@@ -206,24 +241,28 @@ const FAILURES_MAX = 20;
 function firstBoot(config: IgnitionConfig, os: Parameters<typeof provisionHost>[1]) {
   const failures: Mistake[] = [];
   for (let rest = config; ; ) {
-    const { firstBoot: left, failedAt, unknown } = provisionHost(rest, os);
+    const { firstBoot: left, failedAt, unknown, whole, image } = provisionHost(rest, os);
     const { stop } = left;
     // A remote config may have any unit.
     const result = { failures, left, isWhole: !unknown.some(({ isConfig }) => isConfig) };
+    for (const { at, found, advice } of whole === null ? [] : bootDoubts(config, whole, image)) {
+      const message = `the host may not boot: found ${found}. ${advice}`;
+      failures.push({ at, ...GUESS, code: "ORRERY_IMAGE" satisfies LintCode, message });
+    }
     if (stop === undefined) return result;
     const exists = stop.detail.includes("A file exists there");
-    const advice = exists ? " The image has this file. Add overwrite: true." : "";
+    const advice = ADVICE.find(([cause]) => stop.detail.includes(cause))?.[1] ?? "";
     failures.push({
       at: nodesOf(config).find(({ path }) => path === failedAt)?.at ?? ["ignition", "config"],
       severity: "error",
       code: "IGNITION_BOOT" satisfies LintCode,
-      message: `the host doesn't boot: ${stop.detail}.${advice}`,
+      message: `the host doesn't boot: ${stop.detail}. ${advice}`.trimEnd(),
     });
     const isOwn = nodesOf(rest).some(({ path }) => path === failedAt);
     if (!isOwn || failures.length === FAILURES_MAX) return result;
     const lists = LISTS.map((list) => [
       list,
-      (rest.storage?.[list] ?? []).flatMap((node) =>
+      (rest.storage?.[list] ?? []).flatMap((node: { path?: string; overwrite?: boolean }) =>
         node.path !== failedAt
           ? [node]
           : exists && !node.overwrite
@@ -256,9 +295,14 @@ function writtenBy(
   return [...plain, ...units].filter(({ text }) => text !== "");
 }
 
+/** Services of users, which have the same syntax as those of the system. */
+const USER_SERVICE = /(?:^\/etc|\/\.config)\/systemd\/user\/([^/]+\.service)$/;
+
 function unitMistakes({ at, path, text }: Written): Mistake[] {
-  if (!path.startsWith(`${UNITS}/`)) return [];
-  const name = path.slice(UNITS.length + 1);
+  const name = path.startsWith(`${UNITS}/`)
+    ? path.slice(UNITS.length + 1)
+    : USER_SERVICE.exec(path)?.[1];
+  if (name === undefined) return [];
   const dropInOf = unitOfDropIn(name);
   if (dropInOf === null && name.includes("/")) return [];
   const item = { unit: dropInOf ?? name, text, isDropIn: dropInOf !== null, forFleet: false };
@@ -311,17 +355,20 @@ function quadletMistakes(
 }
 
 function inFile({ at, text }: Written, name: string, finding: LintFinding): Mistake {
-  const { position, severity, code, message } = finding;
+  const { position, message, ...rest } = finding;
   return {
     at,
-    severity,
-    code,
+    ...rest,
     message: `${name}: ${message}`,
     within: { text, line: position.line },
   };
 }
 
-function settingsMistakes(written: readonly Written[], isFlatcar: boolean): Mistake[] {
+function settingsMistakes(
+  written: readonly Written[],
+  isFlatcar: boolean,
+  isOsKnown: boolean,
+): Mistake[] {
   const updateConfs = written.filter(({ path }) =>
     [FLATCAR_UPDATE_CONF, "/etc/coreos/update.conf"].includes(path),
   );
@@ -341,11 +388,12 @@ function settingsMistakes(written: readonly Written[], isFlatcar: boolean): Mist
       line: 1,
       severity: "warning",
       message: `${agent}, so nothing reads it.`,
+      ...(isOsKnown ? {} : GUESS),
     });
   }
-  return problems.map(({ path, line, severity, message, code = "ORRERY_UPDATE" }) => {
+  return problems.map(({ path, line, message, code = "ORRERY_UPDATE", ...rest }) => {
     const { at = [], text = "" } = written.find((each) => each.path === path) ?? {};
-    return { at, severity, code, message: `${path}: ${message}`, within: { text, line } };
+    return { at, ...rest, code, message: `${path}: ${message}`, within: { text, line } };
   });
 }
 
@@ -354,7 +402,7 @@ function traps(config: IgnitionConfig, isFlatcar: boolean): Mistake[] {
   const found: [KeyPath, string][] = [];
   const units = config.systemd?.units ?? [];
   for (const { at, path } of nodesOf(config)) {
-    if (isVolatile(path))
+    if (isVolatile(path) && at[1] !== "filesystems")
       found.push([
         at,
         `${path}, which is gone when the host has booted. Write it to /etc or /var.`,

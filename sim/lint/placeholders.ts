@@ -62,13 +62,21 @@ export function placeholdersIn(text: string, isAnyFile = false): readonly Placeh
   });
 }
 
+interface InConfig extends Placeholder {
+  /** Nothing on the host can fill it in, and it is not meant as it is. */
+  readonly isSure?: boolean;
+}
+
+/** Keys whose values can be any text. */
+const FREE_TEXT = /(?:content|password|secret|gecos)["']?\s*:/;
+
 /**
  * Finds placeholders in a cloud-config. Blocks of text, such as files and units, are searched like
  * files; all other lines are values, which have no syntax of their own.
  */
-export function placeholdersInConfig(text: string): readonly Placeholder[] {
+export function placeholdersInConfig(text: string): readonly InConfig[] {
   const lines = text.split("\n");
-  const found: Placeholder[] = [];
+  const found: InConfig[] = [];
   for (let at = 0; at < lines.length; at++) {
     const content = lines[at] ?? "";
     if (/^\s*#/.test(content)) continue;
@@ -77,7 +85,9 @@ export function placeholdersInConfig(text: string): readonly Placeholder[] {
       .replace(QUOTED_FILE, "")
       .replace(PASSWORD, "")
       .replace(/\s#.*$/, "");
-    found.push(...matches(value, [...CERTAIN, ...IN_VALUES], at + 1));
+    for (const placeholder of matches(value, [...CERTAIN, ...IN_VALUES], at + 1)) {
+      found.push({ ...placeholder, isSure: !FREE_TEXT.test(value) });
+    }
     for (const text of quoted) found.push(...matches(text, CERTAIN, at + 1));
     if (!/:\s*(?:!!\w+\s+)?[|>][-+0-9]*\s*(?:#.*)?$/.test(content)) continue;
     const indent = /^\s*(?:-\s+)*/.exec(content)?.[0].length ?? 0;

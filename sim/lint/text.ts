@@ -9,7 +9,7 @@ import {
 import { INVARIANTS } from "../../core/cluster/index.js";
 import { parseScenario, readBeside } from "../scenario/index.js";
 import { isOutdated, type LintOptions, lintComments } from "./comments.js";
-import { type LintCode, type LintFinding, Places } from "./finding.js";
+import { GUESS, GUESSED_CODES, type LintCode, type LintFinding, Places } from "./finding.js";
 import { lintIgnition } from "./ignition.js";
 import { type LintKind, unitOfDropIn } from "./kind.js";
 import { placeholdersIn, placeholdersInConfig } from "./placeholders.js";
@@ -40,6 +40,11 @@ export function lintText(
       if (options.ignore?.includes(code) === true) return false;
       return !comments.ignores(code, position.line) && !isOutdated(finding, os);
     })
+    .map((finding) =>
+      finding.severity === "warning" && GUESSED_CODES.includes(finding.code)
+        ? { ...finding, ...GUESS }
+        : finding,
+    )
     .sort((left, right) => left.position.line - right.position.line);
 }
 
@@ -73,15 +78,18 @@ function findingsOf(
 
 function placeholderFindings(
   places: Places,
-  placeholders: ReturnType<typeof placeholdersIn>,
+  placeholders: ReturnType<typeof placeholdersInConfig>,
 ): LintFinding[] {
-  return placeholders.map(({ line, found }) => ({
+  return placeholders.map(({ line, found, isSure }) => ({
     position: places.at(line),
-    severity: "error",
+    severity: isSure ? "error" : "warning",
     code: "ORRERY_PLACEHOLDER" satisfies LintCode,
-    message: `found the placeholder ${found}. Replace it with its value.`,
+    message: `found the placeholder ${found}. Replace it with its value${isSure ? "" : ", unless a program on the host does"}.`,
   }));
 }
+
+/** A socket or another unit may start a service, and a script may have variables of its own with these names. */
+const GUESSED_TRAPS = ["configured-not-started", "variable-braced", "variable-prefix"];
 
 function lintCloudConfig(path: string, text: string, places: Places): LintFinding[] {
   if (text.length > CLOUD_CONFIG_MAX_CHARS) {
@@ -110,7 +118,8 @@ function lintCloudConfig(path: string, text: string, places: Places): LintFindin
   for (const { trap, line, severity, found, advice } of findTraps(text)) {
     const code: LintCode = "ORRERY_TRAP";
     const message = `${trap}: found ${found}. ${advice}`;
-    findings.push({ position: places.at(line), severity, code, message });
+    const guess = GUESSED_TRAPS.includes(trap) ? GUESS : {};
+    findings.push({ position: places.at(line), severity, code, message, ...guess });
     if (trap === "discovery-url") told.add(line);
   }
   // A discovery URL with a placeholder already has a message.
@@ -142,5 +151,9 @@ function lintScenario(path: string, text: string): LintFinding[] {
     severity,
     code,
     message: `found ${found}; expected ${expected}. ${advice}`,
+    // These say what a run assumes about a host, unless they pass on what Butane, Ignition or podman accepts.
+    ...(code === "E_IGNITION" && severity === "warning" && !expected.includes(" accepts")
+      ? GUESS
+      : {}),
   }));
 }

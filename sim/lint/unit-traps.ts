@@ -4,6 +4,8 @@ import { parseCommands, parseUnitName, type UnitOption } from "../../core/system
 export interface UnitTrap {
   readonly line: number;
   readonly message: string;
+  /** The program may want exactly this text. */
+  readonly isGuess: boolean;
 }
 
 /** Finds shell syntax and formats of `date` and `printf` in the options of a unit file. */
@@ -11,17 +13,26 @@ export function unitTraps(name: string, options: readonly UnitOption[]): UnitTra
   const unit = parseUnitName(name.replace("@.", "@i."));
   if (unit === null) return [];
   return options.flatMap(({ key, value, line }) => {
-    const messages: string[] = typographyTraps(key, value);
-    if (key === "Environment") messages.push(...environmentTraps(value));
+    const mistakes: string[] = [];
+    const guesses = typographyTraps(key, value);
+    if (key === "Environment") guesses.push(...environmentTraps(value));
     if (/^Exec[A-Z]/.test(key)) {
-      messages.push(...formatTraps(value));
+      guesses.push(...formatTraps(value));
       for (const { argv } of parseCommands(value, unit, CONTEXT).commands) {
+        const messages = MAY_START_SHELL.test(argv[0] ?? "") ? guesses : mistakes;
         messages.push(...commandTraps(key, value, argv));
       }
     }
-    return messages.map((message) => ({ line, message }));
+    return [...guesses, ...mistakes].map((message, i) => ({
+      line,
+      message,
+      isGuess: i < guesses.length,
+    }));
   });
 }
+
+/** Programs that may pass their arguments on to a shell. */
+const MAY_START_SHELL = /(?:^|\/)(?:ssh|docker|podman|rkt|su|runuser|watch|toolbox)$/;
 
 const CONTEXT = { hostname: "host", machineId: "0", bootId: "0" };
 

@@ -21,7 +21,7 @@ import {
 import { capitalised } from "../../core/view/index.js";
 import { nearest } from "../scenario/index.js";
 import { containerTraps } from "./container.js";
-import { type LintCode, type LintFinding, Places } from "./finding.js";
+import { GUESS, type LintCode, type LintFinding, Places } from "./finding.js";
 import { unitTraps } from "./unit-traps.js";
 
 /** A unit file or a drop-in. */
@@ -40,8 +40,9 @@ export function lintUnit(file: string, item: UnitText): LintFinding[] {
   const places = new Places(file, item.text);
   const findings = systemdFindings(places, item);
   const { options } = parseUnitFile(item.text, item.unit);
-  for (const { line, message } of unitTraps(item.unit, options)) {
-    findings.push(finding(places, line, "warning", "ORRERY_UNIT", message));
+  for (const { line, message, isGuess } of unitTraps(item.unit, options)) {
+    const trap = finding(places, line, "warning", "ORRERY_UNIT", message);
+    findings.push(isGuess ? { ...trap, ...GUESS } : trap);
   }
   if (!item.isDropIn) {
     for (const { line, message } of containerTraps(item.unit, item.text)) {

@@ -1,7 +1,7 @@
 import { parseEnvironmentFile } from "../../core/systemd/index.js";
 import { parseWindow, zincati } from "../../core/update/index.js";
 import { nearest, zoneTable } from "../scenario/index.js";
-import { type LintCode, type LintFinding, Places } from "./finding.js";
+import { GUESS, type LintCode, type LintFinding, Places } from "./finding.js";
 
 /** A file of a host. */
 interface HostFile {
@@ -16,7 +16,8 @@ export interface InFile {
   readonly severity: LintFinding["severity"];
   readonly message: string;
   /** The default is ORRERY_UPDATE. */
-  readonly code?: LintCode | undefined;
+  readonly code?: LintCode;
+  readonly isGuess?: true;
 }
 
 const STRATEGIES = ["reboot", "etcd-lock", "off"];
@@ -40,10 +41,16 @@ export function updateConfProblems({ path, text }: HostFile): InFile[] {
     name: string,
     severity: InFile["severity"],
     message: string,
-    code?: LintCode,
+    more: Partial<InFile> = {},
   ): void => {
     const line = text.split("\n").findLastIndex((each) => each.trimStart().startsWith(name)) + 1;
-    problems.push({ path, line: Math.max(1, line), severity, code, message: `found ${message}` });
+    problems.push({
+      path,
+      line: Math.max(1, line),
+      severity,
+      message: `found ${message}`,
+      ...more,
+    });
   };
   const strategy = variables.get("REBOOT_STRATEGY") ?? "";
   if (!["", "best-effort", ...STRATEGIES].includes(strategy)) {
@@ -60,7 +67,7 @@ export function updateConfProblems({ path, text }: HostFile): InFile[] {
       "REBOOT_STRATEGY",
       "warning",
       `best-effort, a strategy that Flatcar's locksmithd doesn't have. ${advice}`,
-      "ORRERY_IMAGE",
+      { code: "ORRERY_IMAGE" },
     );
   }
   const [start = "", length = ""] = ["START", "LENGTH"].map(
@@ -81,7 +88,7 @@ export function updateConfProblems({ path, text }: HostFile): InFile[] {
     const meant = VARIABLES.includes(name) ? null : nearest(name.toUpperCase(), VARIABLES);
     if (meant === null || Math.abs(meant.length - name.length) > 2 || name.includes("_ETCD_"))
       continue;
-    add(name, "warning", `${name}, which nothing reads. Did you mean ${meant}?`);
+    add(name, "warning", `${name}, which nothing reads. Did you mean ${meant}?`, GUESS);
   }
   return problems;
 }

@@ -118,8 +118,7 @@ function lint(paths: readonly string[], flags: LintFlags): void {
 }
 
 /** A guess must not fail a user's pipeline. */
-const isCertain = ({ code, severity }: LintFinding): boolean =>
-  !["ORRERY_PLACEHOLDER", "ORRERY_IMAGE"].includes(code) || severity === "error";
+const isCertain = ({ isGuess }: LintFinding): boolean => isGuess !== true;
 
 function lintFile({ path, asked }: LintFile, flags: LintFlags): Outcome {
   const text = readText(path);

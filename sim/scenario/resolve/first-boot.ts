@@ -7,6 +7,7 @@ import {
   fedoraImage,
   flatcarImage,
   type IgnitionConfig,
+  type Image,
   type Network,
   provision,
   UNITS,
@@ -24,14 +25,16 @@ export function provisionHost(
   os: { readonly family: string; readonly version?: string | undefined },
   sources: Sources = new Map(),
   additions: readonly IgnitionConfig[] = [],
-): ReturnType<typeof provision> {
+): ReturnType<typeof provision> & { readonly image: Image } {
   const network: Network = {
     fetch: (url) => sources.get(url),
     digest: (algorithm, bytes) =>
       createHash(algorithm).update(Uint8Array.from(bytes)).digest("hex"),
   };
-  const image = os.family === "flatcar" ? flatcarImage(os.version) : fedoraImage();
-  return provision(config, image, network, additions);
+  const stock = os.family === "flatcar" ? flatcarImage(os.version) : fedoraImage();
+  const image =
+    os.family === "fedora-coreos" ? stock : { ...stock, fixedRoot: null, unmountable: new Map() };
+  return { ...provision(config, image, network, additions), image };
 }
 
 /** Returns a folder as Butane's `--files-dir`. Files may be binary. */

@@ -3,6 +3,7 @@ import { isButane, translateButane } from "../../../core/butane/index.js";
 import { formerFormat, utf8 } from "../../../core/cloudconfig/index.js";
 import { FLATCAR_UPDATE_CONF, unseenUnits } from "../../../core/host/index.js";
 import {
+  bootDoubts,
   type FirstBoot,
   formatPath,
   type IgnitionConfig,
@@ -161,7 +162,12 @@ export class IgnitionConfigs {
   #run({ group, path, config, family, sources }: GroupConfig, added: readonly number[]): FirstBoot {
     const additions = added.flatMap((number) => this.#additions[number] ?? []);
     const os = { family, version: group.os.version };
-    const { unknown, devices, ...ignited } = provisionHost(config, os, sources, additions);
+    const { unknown, devices, whole, image, ...ignited } = provisionHost(
+      config,
+      os,
+      sources,
+      additions,
+    );
     const { quadlets, ...firstBoot } = withQuadlets(ignited.firstBoot);
     const position = this.#source.position(path);
     const warn = (found: string, expected: string, advice: string) =>
@@ -178,6 +184,15 @@ export class IgnitionConfigs {
         expected: "its contents in the scenario",
         advice: `Add them to the group: ${how}. ${effect}`,
       });
+    }
+    const isImageKnown = family === "flatcar" || family === "fedora-coreos";
+    const doubts = whole !== null && isImageKnown ? bootDoubts(whole, whole, image) : [];
+    for (const { found, advice } of doubts) {
+      warn(
+        found,
+        "a config that fits the image",
+        `A real host may not boot, but the run assumes that it does. ${advice}`,
+      );
     }
     if (devices.length > 0) {
       const advice = "The run assumes that they exist, and that Ignition can set them up.";
@@ -207,7 +222,8 @@ export class IgnitionConfigs {
     for (const { isSuspect, isNeeded, found, advice } of missingUnits(unseen)) {
       if (isSuspect || isNeeded) warn(found, "a unit that the host has", advice);
     }
-    return withoutOverridden(withAssumedUnits(firstBoot, unseen), [
+    const booted: FirstBoot = doubts.length === 0 ? firstBoot : { ...firstBoot, isDoubtful: true };
+    return withoutOverridden(withAssumedUnits(booted, unseen), [
       this.#raw.reboot,
       group.reboot ?? {},
     ]);

@@ -41,6 +41,7 @@ export const firstBootJson = z.strictObject({
   assumedUnits: z
     .array(z.strictObject({ name: z.string(), text: z.string(), isStarted: z.boolean() }))
     .exactOptional(),
+  isDoubtful: z.literal(true).exactOptional(),
   stop: z
     .strictObject({ result: z.enum(["failed", "waiting"]), detail: z.string() })
     .exactOptional(),

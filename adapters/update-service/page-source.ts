@@ -20,7 +20,7 @@ export interface Service {
   readonly forecaster: ServiceForecaster;
   /** A service on a database may have none. */
   readonly payloads: PayloadFolder | undefined;
-  /** The webhook, the upstream and the watch of the payloads, as far as they run. */
+  /** The webhook, the upstream, the drains and the watch of the payloads, as far as they run. */
   readonly tasks: Record<string, BackgroundTask>;
 }
 
@@ -28,8 +28,15 @@ export interface Service {
 export function troublesOf({ port, tasks }: Service): string[] {
   const { hostsMax } = port.state.settings;
   const full = `The limit of ${hostsMax} hosts is reached, so new ones get no update. Forget hosts that are gone, or raise --max-hosts.`;
+  const left = [...(port.state.drains?.values() ?? [])].filter(
+    ({ phase }) => tasks.kubernetes === undefined && phase !== "freed",
+  );
   return [
     ...(isFull(port.state) ? [full] : []),
+    ...left.map(
+      ({ node }) =>
+        `The node ${node} may still be cordoned. Start the service with --context or --service-account, or uncordon it and free its slot.`,
+    ),
     ...Object.values(tasks).flatMap(({ problem }) => problem ?? []),
   ];
 }

@@ -193,6 +193,8 @@ export interface RebootGroupView extends RebootGroupSpec {
     readonly host: string;
     readonly name: string;
     readonly since: Instant;
+    /** The last event of its drain, as a clause. */
+    readonly drain?: string;
   }[];
 }
 

@@ -11,6 +11,7 @@ import {
   type ServerState,
   surveyOf,
 } from "../update-server/index.js";
+import { drainText } from "../waits/index.js";
 import { dated, type Moment } from "./moment.js";
 import type { AppView, GroupView, Overview, RebootGroupView, RolloutSummary } from "./overview.js";
 import { briefly, rolloutSummary } from "./rollouts.js";
@@ -103,6 +104,14 @@ function rebootGroupView(
     [...state.apps.values()].map(({ hosts }) => hosts.get(host)?.alias).find(Boolean) ?? host;
   return {
     ...spec,
-    holders: [...holders].map(([host, at]) => ({ host, name: nameOf(host), since: epoch + at })),
+    holders: [...holders].map(([host, at]) => {
+      const drain = state.drains?.get(host);
+      return {
+        host,
+        name: nameOf(host),
+        since: epoch + at,
+        ...(drain && { drain: drainText(drain) }),
+      };
+    }),
   };
 }

@@ -1,5 +1,6 @@
 import { isNodeReady } from "../status/index.js";
 import { change, type Subject } from "./change.js";
+import { nextInDrain } from "./drain-order.js";
 import type { NodeChanged, Note } from "./events.js";
 import { mayCordon } from "./forecast.js";
 import { ASK_AGAIN, answerOf, ask, held, isTimedOut, lookOf, tell } from "./node.js";
@@ -38,41 +39,27 @@ export function isDrained(subject: Subject, note: Note): boolean {
   }
   const { drain } = own;
   if (drain.isOver) return true;
-  // Like kubectl, it ignores pods that come later: those that tolerate the cordon would return for ever.
-  const pods = sight.pods.filter(({ uid }) => drain.pods?.includes(uid) ?? true);
-  const staying = pods.filter(({ isTerminating }) => !isTerminating);
-  const barred = staying.filter(({ obstacle }) => obstacle !== "");
-  if (node.isCordoned && pods.length === 0) {
+  const next = nextInDrain(sight, drain.pods);
+  if (next.kind === "drained") {
     tell(subject, host, node.name, "drained");
     drain.isOver = true;
     return true;
   }
   if (drain.obstacle !== "" && isTimedOut(subject, drain.since))
     return giveUp(subject, note, node.name);
-  if (barred.length === 0 && !node.isCordoned && !mayCordon(subject, node.name)) return false;
-  if (barred.length > 0)
-    held(
-      subject,
-      host,
-      barred.map(({ obstacle }) => obstacle),
-      ASK_AGAIN,
-    );
-  else if (!node.isCordoned && note.cordoned === undefined) {
+  if (next.kind === "cordon" && !mayCordon(subject, node.name)) return false;
+  if (next.kind === "barred") held(subject, host, next.obstacles, ASK_AGAIN);
+  else if (next.kind === "cordon" && note.cordoned === undefined) {
     // The note comes first, so that the next driver knows whose cordon it is.
     change(subject, { kind: "note" }, note, { ...note, cordoned: node.name });
-  } else if (!node.isCordoned) {
+  } else if (next.kind === "cordon") {
     drain.pods = null;
     delete own.mayCordon;
     ask(subject, { kind: "cordon", node: node.name });
   } else {
-    drain.pods = pods.map(({ uid }) => uid);
-    if (staying.length > 0) ask(subject, { kind: "evict", node: node.name, pods: staying });
-    else
-      held(
-        subject,
-        host,
-        pods.map(({ name }) => `${name} is still terminating`),
-      );
+    drain.pods = next.left;
+    if (next.kind === "evict") ask(subject, { kind: "evict", node: node.name, pods: next.pods });
+    else held(subject, host, next.obstacles);
   }
   return false;
 }

@@ -211,6 +211,8 @@ export interface NodeChanged {
   readonly refusals: readonly string[];
 }
 
+export type NodeReply = Extract<RolloutStimulus, { kind: "node-looked" | "node-changed" }>;
+
 export type RolloutEffect = HostEffect | NodeEffect | TimerEffect;
 
 /**

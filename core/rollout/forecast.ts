@@ -3,9 +3,10 @@
  * take another one, and right before the cordon, because an installation takes long.
  */
 import { type Micros, SECOND } from "../kernel/index.js";
-import { forbidsCordon, outlookText } from "../kubernetes/index.js";
+import { outlookText } from "../kubernetes/index.js";
 import { isNodeReady } from "../status/index.js";
 import type { Subject } from "./change.js";
+import { obstaclesIn } from "./drain-order.js";
 import type { NodeLook } from "./events.js";
 import { answerOf, ask, held, isTimedOut, tell } from "./node.js";
 import { type Context, type DriverState, standingOf, TRANSIENT, windDown } from "./state.js";
@@ -39,12 +40,6 @@ function forecastOf(subject: Subject, away: readonly string[]): NodeLook | null 
   own.askedWith = away;
   ask(subject, { kind: "look", withPods: true, forecast: { away } });
   return null;
-}
-
-function obstaclesIn({ pods, outlook }: NodeLook): string[] {
-  const barred = pods.filter(({ obstacle, isTerminating }) => obstacle !== "" && !isTerminating);
-  if (barred.length > 0) return barred.map(({ obstacle }) => obstacle);
-  return outlook !== undefined && forbidsCordon(outlook) ? [outlookText(outlook)] : [];
 }
 
 /** Whether the operator wants the drain to be tried, whatever its forecast is. */

@@ -29,6 +29,7 @@ export {
   type PolicyGate,
   type RolloutConfig,
 } from "./config.js";
+export { nextInDrain, obstaclesIn, obstaclesText } from "./drain-order.js";
 export { rolloutDriver } from "./driver.js";
 export { NOT_RETURNED } from "./ending.js";
 export type {
@@ -43,6 +44,8 @@ export type {
   NodeEffect,
   NodeLook,
   NodePod,
+  NodeReply,
+  NodeRequest,
   Note,
   RolloutEffect,
   RolloutEnded,

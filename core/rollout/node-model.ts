@@ -11,7 +11,7 @@ import {
 } from "../kubernetes/index.js";
 import { counted } from "../words/index.js";
 import type { DrainPolicy } from "./config.js";
-import type { NodeEffect, NodePod, RolloutStimulus } from "./events.js";
+import type { NodeEffect, NodePod, NodeReply } from "./events.js";
 
 /** Why a pod stays, in the same words for a real cluster and for the model. */
 export const POD_STAYS = {
@@ -26,7 +26,7 @@ export const POD_STAYS = {
 } as const;
 
 /** The reply to a request about a node that the API has not answered. With an empty `error`, the host is no node. */
-export function unansweredNode({ host, request }: NodeEffect, error: string): RolloutStimulus {
+export function unansweredNode({ host, request }: NodeEffect, error: string): NodeReply {
   if (request.kind === "look")
     return { kind: "node-looked", host, sight: { node: null, error, pods: [] } };
   const { kind, node } = request;
@@ -43,7 +43,7 @@ export function answerFromModel(
   kubelet: { readonly node: number; readonly bootId: string },
   { host, machineId, request }: NodeEffect,
   policy: DrainPolicy,
-): RolloutStimulus {
+): NodeReply {
   const { cluster } = plane;
   const { name, isReady, isCordoned } = cluster.node(kubelet.node);
   if (request.kind === "look") {

@@ -1,15 +1,13 @@
 /** How the driver asks about the node of a host, and waits for it. */
 import { type Micros, SECOND } from "../kernel/index.js";
 import type { Subject } from "./change.js";
+import { obstaclesText } from "./drain-order.js";
 import type { NodeLook, NodeRequest } from "./events.js";
 import { type Context, wait } from "./state.js";
 import type { Tracked } from "./tracked.js";
 
 /** The pause of `kubectl drain` after a refusal. */
 export const ASK_AGAIN: Micros = 5 * SECOND;
-
-/** A message names so many pods. */
-const NAMED = 3;
 
 const NO_NODE: NodeLook = { node: null, error: "", pods: [] };
 
@@ -52,8 +50,7 @@ export function held(
   obstacles: readonly string[],
   delay?: Micros,
 ): void {
-  const more = obstacles.length > NAMED ? [`and ${obstacles.length - NAMED} more pods`] : [];
-  const obstacle = [...obstacles.slice(0, NAMED), ...more].join("; ");
+  const obstacle = obstaclesText(obstacles);
   if (host.node?.drain) host.node.drain.obstacle = obstacle;
   host.update.stuckSince = null;
   wait(context, host, "drain", obstacle, delay);

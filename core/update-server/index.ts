@@ -35,6 +35,7 @@ export {
   soakOf,
   withHalt,
 } from "./defaults.js";
+export { dueLook } from "./drains/index.js";
 export { historyOf, STATUSES } from "./history.js";
 export { haltingLosses } from "./losses.js";
 export type {
@@ -42,6 +43,8 @@ export type {
   Contact,
   Exchanges,
   Health,
+  LookRequest,
+  NodeEvidence,
   Question,
   ServerEffect,
   ServerFact,
@@ -49,7 +52,7 @@ export type {
 } from "./messages.js";
 export { MIRRORED_CHANGES, ServiceMirror } from "./mirror.js";
 export { earlierStages, evidenceOf, holdOf, trierLimit } from "./promotion.js";
-export { slotRequestOf } from "./reboots.js";
+export { lookForSlot, slotRequestOf } from "./reboots.js";
 export { type LoggedStep, recall, upgradeState } from "./recall.js";
 export { actionsOf } from "./rollouts.js";
 export { updateServer } from "./server.js";

@@ -1,3 +1,5 @@
+import type { Micros } from "../kernel/index.js";
+import type { NodeLook, NodeReply, NodeRequest } from "../rollout/index.js";
 import type {
   fcosGraph,
   fleetlock,
@@ -8,7 +10,7 @@ import type {
 } from "../update/index.js";
 import type { Arch } from "./catalog.js";
 import type { Change, ChangeResult } from "./change.js";
-import type { HaltReason, RolloutEvent } from "./state.js";
+import type { Drain, HaltReason, RolloutEvent } from "./state.js";
 
 /** What a request says of its host, besides what decides about updates. The caller limits the length of all texts. */
 export interface Contact {
@@ -29,6 +31,22 @@ export interface Health {
   readonly etcd: { readonly voters: number; readonly healthy: number } | null;
 }
 
+export type LookRequest = Extract<NodeRequest, { kind: "look" }>;
+
+/** The result of the look that `lookForSlot` has asked for. */
+export interface NodeEvidence {
+  readonly sight: NodeLook;
+  /** The nodes that its forecast has counted as away. */
+  readonly away: readonly string[];
+}
+
+/** A drain has begun or is `over`, or has another phase or detail. */
+export interface DrainFact
+  extends Omit<Drain, "phase" | "since" | "clearedAt" | "askedAt" | "pods"> {
+  readonly kind: "server.drain";
+  readonly phase: Drain["phase"] | "over";
+}
+
 /** The requests that the service answers, and their answers, by kind. */
 export interface Exchanges {
   readonly omaha: {
@@ -44,8 +62,19 @@ export interface Exchanges {
     readonly question: {
       readonly request: fleetlock.FleetLockRequest;
       readonly health: Health | null;
+      /** Absent if the hosts of the group are not drained. Null if nobody has looked, which allows no reboot. */
+      readonly node?: NodeEvidence | null;
     };
     readonly answer: fleetlock.FleetLockAnswer;
+  };
+  readonly node: {
+    /** A reply of Kubernetes during the drain of a host's node. `timeout` limits the wait for its pods. */
+    readonly question: {
+      readonly host: string;
+      readonly reply: NodeReply;
+      readonly timeout: Micros;
+    };
+    readonly answer: { readonly next: NodeRequest | null };
   };
   readonly change: {
     /** `zone` has the offsets of the time zone that a group's policy names. */
@@ -79,6 +108,7 @@ export interface ServerEffect {
 export type ServerFact =
   | ServiceFact
   | fleetlock.FleetLockFact
+  | DrainFact
   /** `text` is that of the activity. */
   | {
       readonly kind: "server.changed";

@@ -69,3 +69,16 @@ test.each([
     expect(world.rollouts.map((rollout) => rollout.status)).toEqual([status, status, status]);
   },
 );
+
+test("all nodes are drained and updated despite a budget, a silent API, kills and upgrades", () => {
+  const troubles = [
+    [20 * MINUTE, "budget"],
+    [4 * HOUR, "api-outage"],
+  ] as const;
+  const incidents = [10, 15, 210, 250].map((minutes) => [minutes * MINUTE, "upgrade"] as const);
+  const cluster = { troubles, killed: ALL / 10, hasCordon: true };
+  const { world, violations } = judge(fleet(12, { client: "zincati", incidents, cluster }));
+  expect(violations).toEqual([]);
+  expect(world.rollouts.map(({ status }) => status)).toEqual(["done", "done", "done"]);
+  expect([world.cluster?.nodes.cordoned, world.state.drains]).toEqual([["0.0"], undefined]);
+});

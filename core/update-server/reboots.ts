@@ -1,9 +1,10 @@
 import { fleetlock, type Instance } from "../update/index.js";
 import { type Refusal, waitCause } from "../waits/index.js";
 import { addStray } from "./checks.js";
+import { beginReturn, drainProblem, followDrain, lookForDrain } from "./drains/index.js";
 import { hostRecord } from "./hosts.js";
-import type { Health, ServerFact } from "./messages.js";
-import type { HostRecord, RebootGroup, ServerState } from "./state.js";
+import type { Answer, Health, LookRequest, Question, ServerFact } from "./messages.js";
+import type { Drain, HostRecord, RebootGroup, ServerState } from "./state.js";
 import { appScopes, type GroupScope, groupScope, type Step } from "./step.js";
 import { reportStaged } from "./zincati.js";
 
@@ -18,14 +19,31 @@ export function slotRequestOf(
   return fleetlock.receive({ profile: "fixed", groups }, request);
 }
 
+/** The look at its node on which the answer to a request depends; null if there is none. */
+export function lookForSlot(
+  state: ServerState,
+  { purpose, group: name, id: host }: fleetlock.SlotRequest,
+  health: Health | null,
+): LookRequest | null {
+  const group = state.rebootGroups.get(name);
+  if (group === undefined || purpose === "unlock") return null;
+  const refusal = releaseProblem(state, host) ?? slotProblem(group, host, health);
+  return refusal === null ? lookForDrain(state, host) : null;
+}
+
+/** Says how the drain of a host's node goes on. */
+export function answerNode(step: Step, question: Question<"node">): Answer<"node"> {
+  const stop = releaseProblem(step.state, question.host);
+  return { next: followDrain(step, question, stop && waitCause(stop)) };
+}
+
 /** Answers a FleetLock request. Its host need not get its updates from this service. */
 export function answerFleetLock(
   step: Step,
-  request: fleetlock.FleetLockRequest,
-  health: Health | null,
+  question: Question<"fleet-lock">,
 ): fleetlock.FleetLockAnswer {
   const { state, facts } = step;
-  const received = slotRequestOf(state, request);
+  const received = slotRequestOf(state, question.request);
   if (!received.valid) {
     const { client } = received;
     if (client !== undefined)
@@ -40,23 +58,27 @@ export function answerFleetLock(
   }
   const { purpose, group: name, id: host } = received.request;
   const group = state.rebootGroups.get(name) as RebootGroup;
+  const drain = drainWithSlot(state, host);
   if (purpose === "unlock") {
-    if (group.holders.delete(host)) facts.push({ kind: "fleetlock.released", group: name, host });
+    // The slot of a drain is free only when its node is back.
+    if (drain !== undefined) beginReturn(step, drain, "its host no longer wants to reboot");
+    if (drain?.group !== name && group.holders.delete(host))
+      facts.push({ kind: "fleetlock.released", group: name, host });
     return DONE;
   }
   const known = findHost(state, host);
   if (known?.scope.app.dialect === "zincati") reportStaged(step, known.scope, known.instance);
   const record = known && hostRecord(step, known.scope, host);
-  // A holder that asks again has not rebooted yet, so it is judged again. It keeps its slot either way.
-  const refusal = (known && releaseProblem(state, known)) ?? slotProblem(group, host, health);
+  const hadGrant = drain === undefined ? group.holders.has(host) : drain.phase === "granted";
+  if (drain?.group === name) drain.askedAt = step.now;
   const reason =
     step.decided === undefined
-      ? refusal && waitCause(refusal)
+      ? judge(step, group, host, question)
       : recalledRefusal(step.decided, record);
   if (reason !== null && reason !== record?.refusal)
     facts.push({ kind: "server.reboot-refused", host, reason });
   if (record !== undefined) record.refusal = reason || null;
-  if (record === undefined && reason)
+  if (record === undefined && reason && !state.drains?.has(host))
     addStray(step, {
       appId: "",
       track: name,
@@ -66,7 +88,7 @@ export function answerFleetLock(
       detail: reason,
     });
   if (reason !== null) return fleetlock.failure(409, "failed_lock", reason);
-  if (group.holders.has(host)) return DONE;
+  if (hadGrant) return DONE;
   group.holders.set(host, step.now);
   if (record !== undefined) record.boots += 1;
   // The hosts that still wait are listed again with their next request.
@@ -74,6 +96,33 @@ export function answerFleetLock(
     if (stray.reason === "no-slot" && stray.track === name) state.strays.delete(key);
   facts.push({ kind: "fleetlock.granted", group: name, host });
   return DONE;
+}
+
+function drainWithSlot({ drains }: ServerState, host: string): Drain | undefined {
+  const drain = drains?.get(host);
+  return drain?.phase === "freed" ? undefined : drain;
+}
+
+/**
+ * Returns why a host may not reboot now. A holder that asks again has not rebooted yet, so it is judged again. It keeps its slot
+ * either way, unless that would keep a node cordoned.
+ */
+function judge(
+  step: Step,
+  group: RebootGroup,
+  host: string,
+  { health, node }: Question<"fleet-lock">,
+): string | null {
+  const { name } = group.spec;
+  const drain = drainWithSlot(step.state, host);
+  const refusal = releaseProblem(step.state, host) ?? slotProblem(group, host, health);
+  if (refusal !== null) {
+    if (drain?.group === name) beginReturn(step, drain, waitCause(refusal));
+    return waitCause(refusal);
+  }
+  if (node === undefined && drain === undefined) return null;
+  const problem = drainProblem(step, { host, group: name }, node ?? null);
+  return problem && waitCause(problem);
 }
 
 /** A log has a refusal only when its reason changes, and a grant only when the host had no slot. */
@@ -100,8 +149,10 @@ function findHost(state: ServerState, host: string): KnownHost | undefined {
 }
 
 /** A host must not reboot into a release whose rollout was stopped. */
-function releaseProblem(state: ServerState, { scope, instance }: KnownHost): Refusal | null {
-  if (!instance.updateInProgress) return null;
+function releaseProblem(state: ServerState, host: string): Refusal | null {
+  const known = findHost(state, host);
+  if (!known?.instance.updateInProgress) return null;
+  const { scope, instance } = known;
   const staged = instance.lastUpdateVersion ?? "";
   const stop = scope.records.stops?.get(staged);
   if (stop !== undefined) return { rule: `release-${stop.status}`, version: staged };

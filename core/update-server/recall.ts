@@ -2,6 +2,7 @@
 
 import type { Micros } from "../kernel/index.js";
 import { withHalt } from "./defaults.js";
+import { applyDrainFact } from "./drains/index.js";
 import type { Answer, ServerFact, ServerStimulus } from "./messages.js";
 import { actionsOf, halted, holdHalted, report, steer, withdrawHalt } from "./rollouts.js";
 import { carryOut } from "./server.js";
@@ -18,7 +19,7 @@ export interface LoggedStep {
 }
 
 /**
- * Brings a state to where a logged step has left it. Grants, slots, results and the status of each rollout are taken from the
+ * Brings a state to where a logged step has left it. Grants, slots, drains, results and the status of each rollout are taken from the
  * facts, and no rule is asked again. Returns why a change could not be made again; null if all is well.
  */
 export function recall(
@@ -30,6 +31,7 @@ export function recall(
   const step = { ...newStep(state, now, []), decided: facts };
   const own = carryOut(step, stimulus);
   for (const fact of facts) if (fact.kind === "server.rollout") recallEvent(step, fact);
+  for (const fact of facts) if (fact.kind === "server.drain") applyDrainFact(step, fact);
   stopFloor(step, facts);
   return own !== undefined && "problem" in own ? own.message : null;
 }

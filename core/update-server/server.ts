@@ -4,7 +4,7 @@ import { makeChange } from "./changes/index.js";
 import { answerOmaha } from "./checks.js";
 import { DEFAULT_SETTINGS } from "./defaults.js";
 import type { Answer, ServerEffect, ServerFact, ServerStimulus } from "./messages.js";
-import { answerFleetLock } from "./reboots.js";
+import { answerFleetLock, answerNode } from "./reboots.js";
 import type { ServerConfig, ServerState } from "./state.js";
 import { newStep, type Step } from "./step.js";
 import { spread, stopFloor } from "./stops.js";
@@ -48,7 +48,10 @@ export const updateServer: Machine<
     if (answer === undefined) return;
     // A repeated request for a slot has no fact, but the first one may not be on disk yet.
     const isSlot = stimulus.kind === "fleet-lock" && "status" in answer && answer.status === 200;
-    const mustPersist = stimulus.kind === "change" || isSlot || !facts.every(isRepairable);
+    // The same holds for the drain on whose behalf a node is changed.
+    const isOrder = "next" in answer && answer.next !== null;
+    const mustPersist =
+      stimulus.kind === "change" || isSlot || isOrder || !facts.every(isRepairable);
     out.effects.push({ kind: "reply", answer, mustPersist });
   },
 };
@@ -64,7 +67,9 @@ export function carryOut(step: Step, question: ServerStimulus): Answer | undefin
     case "graph":
       return answerGraph(step, question.query, question.address);
     case "fleet-lock":
-      return answerFleetLock(step, question.request, question.health);
+      return answerFleetLock(step, question);
+    case "node":
+      return answerNode(step, question);
     case "change":
       return makeChange(step, question);
     default:

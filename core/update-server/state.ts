@@ -35,6 +35,8 @@ export interface ServerState {
   readonly rollouts: Map<number, Rollout>;
   rolloutCount: number;
   readonly rebootGroups: Map<string, RebootGroup>;
+  /** By host. Absent while there is none. */
+  drains?: Map<string, Drain>;
   /** The oldest first. */
   readonly strays: Map<string, Stray>;
   /** The latest entries, the oldest first. */
@@ -258,6 +260,37 @@ export interface RebootGroup {
   spec: RebootGroupSpec;
   /** The hosts that have a slot, and since when. */
   readonly holders: Map<string, Micros>;
+}
+
+/** The way of a node of Kubernetes out of service and back. Its host holds a slot, unless an operator has `freed` that. */
+export interface Drain {
+  readonly host: string;
+  /** The name of the reboot group. */
+  readonly group: string;
+  readonly node: string;
+  readonly machineId: string;
+  /** The boot before the reboot. */
+  readonly bootId: string;
+  /** False if the node was cordoned before. Then it stays so. */
+  readonly ownsCordon: boolean;
+  readonly phase:
+    | "cordoning"
+    | "draining"
+    | "drained"
+    | "granted"
+    | "returning"
+    | "cancelled"
+    | "freed";
+  /** A clause: the doubt of the forecast, what the drain waits for, or why it was cancelled. Often "". */
+  readonly detail: string;
+  /** When the phase began. */
+  readonly since: Micros;
+  /** When the forecast allowed the cordon. Absent once a look has shown that. */
+  clearedAt?: Micros;
+  /** When the host last asked for its reboot. */
+  askedAt: Micros;
+  /** See `nextInDrain`. */
+  pods: readonly string[] | null;
 }
 
 /** Requests that register no host. */

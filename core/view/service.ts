@@ -129,6 +129,11 @@ export const SERVED_HOST_FOLDS: Readonly<Record<string, HostFold>> = {
     const { reason } = factFields("server.reboot-refused", data);
     return { refusal: refusal?.reason === reason ? refusal : { ...since, reason } };
   },
+  // A drain has its slot before the grant.
+  "server.drain": (data, since, { slot }) => {
+    const { group, phase } = factFields("server.drain", data);
+    return { slot: phase === "cordoning" ? { ...since, group } : slot };
+  },
   "fleetlock.granted": (data, since) => ({
     slot: { ...since, group: factFields("fleetlock.granted", data).group },
     refusal: null,

@@ -8,6 +8,8 @@
  *
  * A new rule is one row in `table.ts`, from which the type `Wait` is derived. Code that finds a rule without a row doesn't compile.
  */
+
+export { drainText } from "./drains.js";
 export { loggedDenial, loggedRefusal, waitedText } from "./logged.js";
 export type { Refusal, Wait } from "./table.js";
 export { isLiftedBy, limitOf, waitAdvice, waitCause, waitClause, waitSentence } from "./words.js";

@@ -186,6 +186,15 @@ export const REFUSALS = {
   "gate-fails": stored("a health gate fails: {gates}"),
   "quorum-unknown": stored("no member of etcd replies, so the quorum is unknown"),
   "quorum-at-risk": stored("etcd needs {needed} of {voters} members, and might have only {left}"),
+  "no-node": stored(
+    "no node of the cluster has its machine ID, and --skip-drain does not name its group",
+  ),
+  "node-unknown": stored("the state of its node is unknown: {error}"),
+  "node-taken": stored("its node {node} has a slot under another id or group"),
+  "cordon-waits": stored("its node {node} cannot be drained now: {obstacle}"),
+  "drain-waits": stored("the drain of its node {node} waits: {obstacle}"),
+  draining: stored("its node {node} is being drained"),
+  "node-returning": stored("its node {node} has to return to service first"),
 } as const;
 
 /** What a driver has noted about a wait; often "". */

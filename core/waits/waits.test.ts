@@ -76,6 +76,16 @@ const STORED: readonly (readonly [Refusal, string])[] = [
     { rule: "quorum-at-risk", needed: "2", voters: "3", left: "1" },
     "etcd needs 2 of 3 members, and might have only 1",
   ],
+  [
+    { rule: "no-node" },
+    "no node of the cluster has its machine ID, and --skip-drain does not name its group",
+  ],
+  [{ rule: "node-unknown", error: "EOF" }, "the state of its node is unknown: EOF"],
+  [{ rule: "node-taken", node: "a" }, "its node a has a slot under another id or group"],
+  [{ rule: "cordon-waits", node: "a", obstacle: "b: c" }, "its node a cannot be drained now: b: c"],
+  [{ rule: "drain-waits", node: "a", obstacle: "b: c" }, "the drain of its node a waits: b: c"],
+  [{ rule: "draining", node: "a" }, "its node a is being drained"],
+  [{ rule: "node-returning", node: "a" }, "its node a has to return to service first"],
 ];
 
 test("each refusal is read back from the words that logs store", () => {

@@ -52,7 +52,7 @@ export { type ParseOptions, parseScenario } from "./parse.js";
 export { parseFaultPlan } from "./parse-plan.js";
 export { type ControllerPolicy, type HostsAtOnce, WEEKDAYS } from "./policy/controller.js";
 export { changedPolicy, servicePolicy } from "./policy/core-policy.js";
-export { parseDriverPolicy } from "./policy/driver-file.js";
+export { parseDriverPolicy, parseServiceDrain } from "./policy/driver-file.js";
 export { paceJson } from "./policy/driver-json.js";
 export { type PlanSetting, type PolicyFile, parsePolicyFile } from "./policy/file.js";
 export type { GroupPolicySpec, PolicyChange } from "./policy/rollout-policy.js";

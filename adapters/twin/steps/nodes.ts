@@ -6,7 +6,7 @@ import type {
   NodeEffect,
   NodeLook,
   NodePod,
-  RolloutStimulus,
+  NodeReply,
 } from "../../../core/rollout/index.js";
 import { POD_STAYS } from "../../../core/rollout/index.js";
 import { type HostIdentity, type NodeStatus, nodeOf } from "../../../core/status/index.js";
@@ -100,7 +100,7 @@ export class DrivenNodes {
   }
 
   /** Carries out an effect, and returns its reply. An API that doesn't answer is no error. */
-  async perform({ host, machineId, bootId, request }: NodeEffect): Promise<RolloutStimulus> {
+  async perform({ host, machineId, bootId, request }: NodeEffect): Promise<NodeReply> {
     if (request.kind === "look") {
       const sight = await this.#look({ name: host, machineId, bootId }, request.withPods)
         .then((seen) => this.#withOutlook(seen, request.forecast?.away))

@@ -37,7 +37,12 @@ export const REBOOTS: readonly Route[] = [
 ];
 
 function groupJson(call: Call, { spec, holders }: RebootGroup): Json {
-  return { ...spec, holders: [...holders].map(([id, at]) => ({ id, since_ts: call.time(at) })) };
+  const holderJson = (id: string, at: number): Json => {
+    const drain = call.state.drains?.get(id);
+    const shown = drain && { node: drain.node, phase: drain.phase, detail: drain.detail };
+    return { id, since_ts: call.time(at), ...(shown && { drain: shown }) };
+  };
+  return { ...spec, holders: [...holders].map(([id, at]) => holderJson(id, at)) };
 }
 
 function one(call: Call): Json {

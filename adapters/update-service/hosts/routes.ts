@@ -4,6 +4,7 @@ import { unescape as percentDecoded } from "node:querystring";
 import { fcosGraph, type fleetlock } from "../../../core/update/index.js";
 import {
   type Health,
+  lookForSlot,
   mapOffers,
   type RebootGroupSpec,
   slotRequestOf,
@@ -23,6 +24,7 @@ import {
   type TrustedProxy,
   type WebOptions,
 } from "../../protocols/web/index.js";
+import { NodeLooks, type ServedCluster } from "../nodes/index.js";
 import type { ServicePort } from "../port.js";
 import { bodyOf } from "./body.js";
 import { lookAt } from "./health.js";
@@ -39,6 +41,8 @@ export interface HostRouteOptions {
   readonly suffix?: string | undefined;
   /** For the etcd clusters of reboot groups. */
   readonly etcdTls?: TlsFiles;
+  /** With it, a host may reboot only when its node is drained. */
+  readonly cluster?: ServedCluster | undefined;
   readonly onError?: WebOptions["onError"];
 }
 
@@ -54,6 +58,7 @@ interface Context extends HostRouteOptions {
   readonly port: ServicePort;
   /** Looks that are under way. Requests share them, so that many hosts cannot flood a gate. */
   readonly looks: Map<RebootGroupSpec, Promise<Health>>;
+  readonly nodes: NodeLooks | undefined;
 }
 
 interface Asked {
@@ -89,7 +94,8 @@ export function hostRoutes(
   port: ServicePort,
   options: HostRouteOptions = {},
 ): NonNullable<WebOptions["before"]> {
-  const context = { ...options, port, looks: new Map() };
+  const nodes = options.cluster && new NodeLooks(options.cluster);
+  const context = { ...options, port, nodes, looks: new Map() };
   const limit = options.rate === undefined ? null : new RateLimit(options.rate);
   const serve = async (
     route: Route,
@@ -230,10 +236,17 @@ async function fleetLock(context: Context, asked: Asked): ReturnType<Route["answ
     return context.port.ask({ kind: "fleet-lock", request, health: null });
   }
   checkTexts({ id: received.request.id });
-  return context.port.ask({
-    kind: "fleet-lock",
-    request,
-    health: await healthFor(context, received.request),
+  const { port, nodes } = context;
+  const slot = received.request;
+  const health = await healthFor(context, slot);
+  if (!nodes?.covers(slot.group)) return port.ask({ kind: "fleet-lock", request, health });
+  return nodes.answer(slot.id, {
+    needed: () => lookForSlot(port.state, slot, health),
+    async decide(node) {
+      // A look at a node can take a minute.
+      const fresh = node?.sight.node ? await healthFor(context, slot) : health;
+      return port.ask({ kind: "fleet-lock", request, health: fresh, node });
+    },
   });
 }
 

@@ -16,6 +16,7 @@ Examples:
   orrery update-service --data ./updates
   orrery update-service --data ./updates --listen 0.0.0.0:8443 --tls-cert cert.pem --tls-key key.pem
   orrery update-service --data postgres://orrery@db/updates --payloads /mnt/payloads
+  orrery update-service --data ./updates --context prod
   orrery update-service token add grafana --role viewer --data ./updates
 
 Exit codes: 0 stopped; 2 bad option, address in use, or the data cannot be used.`;
@@ -76,6 +77,13 @@ export function updateServiceCommand(): Command {
         "ORRERY_WEBHOOK",
       ),
     )
+    .option(
+      "--context <name>",
+      "drain each host's node in this context of kubectl before its reboot",
+    )
+    .option("--service-account [folder]", "in a pod: drain with its service account")
+    .option("--drain-policy <file>", "take reboot.drain and reboot.budgets from this policy file")
+    .option("--skip-drain <group>", "a reboot group whose hosts are no nodes", collect, [])
     .option("--etcd-cacert <file>", "certificate authority of the etcd of reboot groups (PEM)")
     .option("--etcd-cert <file>", "client certificate for that etcd (PEM)")
     .option("--etcd-key <file>", "key of --etcd-cert (PEM)")

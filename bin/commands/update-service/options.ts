@@ -4,9 +4,10 @@ import { DAY, HOUR, MILLISECOND, type Micros, SECOND } from "../../../core/kerne
 import { readSize } from "../../../sim/scenario/index.js";
 import { readPlace } from "../../flags/listen.js";
 import { readCountFlag, readDurationFlag, readTls, readUrl, refuse } from "../../flags/live.js";
+import { type ClusterFlags, readCluster } from "./cluster.js";
 import { readStorage } from "./storage.js";
 
-export interface ServiceFlags {
+export interface ServiceFlags extends ClusterFlags {
   readonly data?: string;
   readonly payloads?: string;
   readonly restored?: true;
@@ -69,6 +70,7 @@ export function readOptions(flags: ServiceFlags) {
     mirror: readMirror(flags, payloads),
     webhook: readUrl("--webhook", flags.webhook),
     etcdTls: readTls({ cacert, cert, key }, ETCD_FLAGS),
+    cluster: readCluster(flags),
     rate: readCountFlag("--max-rate", flags.maxRate, 0, 1_000_000) * speed || undefined,
     settings: {
       // A host would expire between two of its checks, and lose its place.

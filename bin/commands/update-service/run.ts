@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { mkdirSync } from "node:fs";
 import { isDeepStrictEqual } from "node:util";
 import { Router } from "express";
-import { NEVER, Observable, switchMap } from "rxjs";
+import { NEVER, Observable, type Subscription, switchMap } from "rxjs";
 import { addToken, type WebServer } from "../../../adapters/protocols/web/index.js";
 import { reportError, surviveErrors } from "../../../adapters/terminal/index.js";
 import {
@@ -11,6 +11,7 @@ import {
   hostRoutes,
   importRoutes,
   keepBands,
+  keepDraining,
   monitoring,
   notifyWebhook,
   ownChange,
@@ -26,6 +27,7 @@ import {
 import { DAY } from "../../../core/kernel/index.js";
 import { FLATCAR_APP_ID, firstChanges } from "../../../core/update-server/index.js";
 import { printable } from "../../../core/view/index.js";
+import { drainText, loggedRefusal } from "../../../core/waits/index.js";
 import { ServiceForecaster } from "../../../sim/plan/index.js";
 import { zoneTable } from "../../../sim/scenario/index.js";
 import { listenAt, renewCertificate } from "../../flags/listen.js";
@@ -108,14 +110,22 @@ async function prepare(port: ServicePort, { settings }: ServiceOptions): Promise
 
 function listen(service: Service, options: ServiceOptions): Promise<WebServer> {
   const { port, payloads, tasks } = service;
-  const { place, proxy, publicUrl, rate, etcdTls, suffix } = options;
+  const { place, proxy, publicUrl, rate, etcdTls, suffix, cluster } = options;
   const source = sourceOf(service);
   return listenAt(place, {
     proxy,
     publicUrl,
     tokens: options.storage.tokens,
     source,
-    before: hostRoutes(port, { proxy, publicUrl, rate, etcdTls, suffix, onError: reportError }),
+    before: hostRoutes(port, {
+      proxy,
+      publicUrl,
+      rate,
+      etcdTls,
+      suffix,
+      cluster,
+      onError: reportError,
+    }),
     // A host with a grant needs its payload also while the database is down.
     open: Router().use(payloads?.routes() ?? Router(), monitoring(port, tasks)),
     api: Router().use(
@@ -153,10 +163,26 @@ async function greet(
   console.log(lines.map(printable).join("\n"));
 }
 
+/** Prints how drains go on, and why they don't begin. */
+function reportDrains({ facts }: ServicePort): Subscription {
+  /** By node. The machine repeats a refusal if the host gets its updates elsewhere. */
+  const said = new Map<string, string>();
+  const sayOnce = (node: string, text: string): void => {
+    if (said.get(node) !== text) say(text);
+    said.set(node, text);
+  };
+  return facts.subscribe((fact) => {
+    if (fact.kind === "server.drain") sayOnce(fact.node, drainText(fact));
+    const wait = fact.kind === "server.reboot-refused" ? loggedRefusal(fact.reason) : null;
+    if (wait?.rule === "cordon-waits")
+      sayOnce(`${wait.node}`, `the node ${wait.node} was not cordoned, because ${wait.obstacle}`);
+  });
+}
+
 /** Starts what runs beside the requests while this process serves. Returns the function that stops it. */
 function startTasks(service: Service, options: ServiceOptions, url: string): () => void {
   const { port, payloads, tasks } = service;
-  const { webhook, upstream, mirror } = options;
+  const { webhook, upstream, mirror, cluster } = options;
   // After a takeover, the settings are those of another process.
   void prepare(port, options);
   tasks.payloads = watchPayloads(port, payloads);
@@ -167,7 +193,9 @@ function startTasks(service: Service, options: ServiceOptions, url: string): () 
       ...upstream,
       mirror: mirror && payloads && { ...mirror, payloads },
     });
+  if (cluster !== undefined) tasks.kubernetes = keepDraining(port, cluster);
   const subscription = keepBands(service);
+  subscription.add(reportDrains(port));
   subscription.add(
     port.facts.subscribe((fact) => {
       if (fact.kind === "server.changed") say(`${fact.author} ${fact.text}`);

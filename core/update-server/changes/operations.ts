@@ -1,4 +1,5 @@
 import { counted } from "../../words/index.js";
+import { enter } from "../drains/index.js";
 import { forgetFailures, forgetHosts, hostRecord, introduce } from "../hosts.js";
 import { actionsOf, holdBack, steer } from "../rollouts.js";
 import { appScopes, currentRollout, groupName, rolloutScopes, type Step } from "../step.js";
@@ -130,10 +131,13 @@ export const OPERATIONS: Rows<
     return { text: `deleted the reboot group ${name}` };
   },
 
-  "free-slot"({ state, facts }, { name, host }) {
+  "free-slot"(step, { name, host }) {
+    const { state, facts } = step;
     const { holders } = state.rebootGroups.get(name) ?? missing("reboot group", name);
     if (!holders.delete(host)) missing("slot of the host", host);
     facts.push({ kind: "fleetlock.released", group: name, host });
+    const drain = state.drains?.get(host);
+    if (drain?.group === name) enter(step, drain, "freed");
     return { text: `freed the slot of ${host} in the reboot group ${name}`, host };
   },
 

@@ -232,6 +232,7 @@ export const SHAPES = {
   "rollout.started": { hosts: text, version: text },
   "rollout.steered": { action: text, author: text, version: text },
   "rollout.step": { host: text },
+  "server.drain": { group: text, phase: text },
   "server.host": { alias: text },
   "server.reboot-refused": { reason: text },
   "server.rollout": {

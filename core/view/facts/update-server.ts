@@ -1,4 +1,5 @@
 import { ERROR_CODE, ERROR_FLAG_TEST_SERVER, FAILED_CHECKS } from "../../update/index.js";
+import { drainText } from "../../waits/index.js";
 import { printable } from "../../words/index.js";
 import { textOf } from "../fields.js";
 import { because, lookUp, type Reader, type Rows } from "./row.js";
@@ -85,6 +86,15 @@ export const UPDATE_SERVER: Rows<"server"> = {
   "server.changed": told(
     "Somebody changed the update service",
     (fact) => `${plainly(fact, "author")} ${plainly(fact, "text")}`,
+  ),
+  "server.drain": told(
+    "The service's drain of a node began, got further, waited or ended",
+    (fact) =>
+      drainText({
+        node: plainly(fact, "node"),
+        phase: plainly(fact, "phase"),
+        detail: plainly(fact, "detail"),
+      }),
   ),
   "server.host": told(
     "A host is new, or has another alias or group",

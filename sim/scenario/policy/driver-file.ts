@@ -63,19 +63,40 @@ export function parseDriverPolicy(
   });
 }
 
-/** What a file means to a driver, also to one that a plan predicts. */
-export function driverRulesOf(document: PolicyDocument, setting: Setting): DriverPolicyFile {
-  const { source, written } = document;
+/** Parses what a policy file says about drains, for the update service. Its other rules come from its groups. */
+export function parseServiceDrain(written: string, file: string): Parsed<DrainPolicy> {
+  return readPolicy(written, file, (document) => {
+    const drain = drainOf(document);
+    if (drain.afterTimeout === "reboot" || drain.afterTimeout === "stop") {
+      document.source.report(
+        ["reboot", "drain", "then"],
+        "E_SCENARIO_VALUE",
+        `"${drain.afterTimeout}"`,
+        "retry or skip",
+        "After the timeout, the service uncordons the node and tries again later. Remove the key.",
+      );
+    }
+    return drain;
+  });
+}
+
+function drainOf({ source, written }: PolicyDocument): DrainPolicy {
   const released = written.reboot.budgets?.map(({ name, released_after }) => ({
     name,
     after: released_after,
   }));
   return {
+    ...resolveDrain(source, ["reboot", "drain"], written.reboot.drain),
+    ...(released && { released }),
+  };
+}
+
+/** What a file means to a driver, also to one that a plan predicts. */
+export function driverRulesOf(document: PolicyDocument, setting: Setting): DriverPolicyFile {
+  const { source, written } = document;
+  return {
     policy: driverPolicyOf(document, setting),
-    drain: {
-      ...resolveDrain(source, ["reboot", "drain"], written.reboot.drain),
-      ...(released && { released }),
-    },
+    drain: drainOf(document),
     commands: commandsOf(source, written),
     times: written.times,
   };

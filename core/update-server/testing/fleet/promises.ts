@@ -4,8 +4,8 @@ import { HOUR, type Micros } from "../../../kernel/index.js";
 import { type NebraskaPolicy, turnOf } from "../../../update/index.js";
 import { DEFAULT_POLICY, type ServerFact } from "../../index.js";
 import type { Host } from "./clients.js";
-import { ALL, NEW, type Story } from "./story.js";
-import { MEMBERS, PUBLISHED_AT, World } from "./world.js";
+import { ALL, NEW, PUBLISHED_AT, type Story } from "./story.js";
+import { MEMBERS, World } from "./world.js";
 
 export interface Judged {
   readonly world: World;
@@ -65,6 +65,7 @@ export function judge(story: Story, span?: Micros): Judged {
   for (const text of [
     reach(story, reached),
     harm(world),
+    ...(world.cluster?.violations ?? []),
     !(isSuspected && story.defect === null) && ending(world, reached, held.size > 0),
   ])
     if (text) violations.push(text);

@@ -6,6 +6,12 @@ import type { Arch } from "../../index.js";
 export const OLD = "1.0.0";
 export const NEW = "2.0.0";
 
+/** Hosts check for a while before the release is published. */
+export const PUBLISHED_AT: Micros = 2 * HOUR;
+
+/** Of each reboot group. */
+export const SLOTS = 2;
+
 /** A late defect shows so long after the first check with the release. */
 export const LATE: Micros = 5 * MINUTE;
 
@@ -39,6 +45,16 @@ export type Incident =
   | "network-outage"
   | "upgrade";
 
+/** The hosts are nodes of Kubernetes, which the service drains. */
+export interface ClusterStory {
+  /** For three hours, a budget allows no eviction, or the API doesn't answer. */
+  readonly troubles: readonly (readonly [at: Micros, "budget" | "api-outage"])[];
+  /** The share of the requests to Kubernetes, and of their replies, at which the service is killed. */
+  readonly killed: number;
+  /** An operator has cordoned the first node. */
+  readonly hasCordon: boolean;
+}
+
 /** A fleet that gets the release `NEW`, and what happens meanwhile. */
 export interface Story {
   readonly seed: number;
@@ -53,6 +69,8 @@ export interface Story {
   /** Of the downloads, after which the client has forgotten them. */
   readonly restarted: number;
   readonly incidents: readonly (readonly [at: Micros, Incident])[];
+  /** Only Zincati asks for its reboots, so this means nothing with the other client. */
+  readonly cluster?: ClusterStory | null;
 }
 
 export const ALL = 1_000_000;
@@ -106,6 +124,18 @@ const incident = fc.tuple(
   ),
 );
 
+const cluster = fc.record({
+  troubles: fc.array(
+    fc.tuple(
+      fc.integer({ min: 0, max: 240 }).map((minutes) => minutes * MINUTE),
+      fc.constantFrom("budget", "api-outage"),
+    ),
+    { maxLength: 3 },
+  ),
+  killed: fc.constantFrom(0, ALL / 10),
+  hasCordon: fc.boolean(),
+});
+
 export const stories: fc.Arbitrary<Story> = fc.record({
   seed: fc.nat(),
   client: fc.constantFrom("update_engine", "zincati"),
@@ -115,4 +145,5 @@ export const stories: fc.Arbitrary<Story> = fc.record({
   replaced: fc.constantFrom(0, 0, ALL / 20),
   restarted: fc.constantFrom(0, 0, ALL / 4),
   incidents: fc.array(incident, { maxLength: 4 }),
+  cluster: fc.oneof(fc.constant(null), cluster, cluster),
 });

@@ -24,10 +24,8 @@ import {
 } from "../../index.js";
 import { byAda, FCOS, FLATCAR, omaha } from "../questions.js";
 import { CLIENTS, type Host, type Network, type Script, trackOf } from "./clients.js";
-import { type GroupStory, type Incident, NEW, type Story } from "./story.js";
-
-/** Hosts check for a while before the release is published. */
-export const PUBLISHED_AT: Micros = 2 * HOUR;
+import { StoryCluster } from "./cluster.js";
+import { type GroupStory, type Incident, NEW, PUBLISHED_AT, SLOTS, type Story } from "./story.js";
 
 /** The first hosts of a group with Zincati are its etcd, if it has so many. */
 export const MEMBERS = 3;
@@ -42,6 +40,7 @@ export class World implements Network {
   readonly dice: Dice;
   /** Also those that are gone. */
   readonly hosts = new Map<string, Host>();
+  readonly cluster: StoryCluster | undefined;
   state = create();
   now: Micros = 0;
   #downUntil: Micros = 0;
@@ -62,6 +61,8 @@ export class World implements Network {
     this.#apply();
     for (const [index, { hosts }] of story.groups.entries())
       for (let n = 0; n < hosts; n++) this.#addHost(index);
+    if (story.cluster && story.client === "zincati")
+      this.cluster = new StoryCluster(story.cluster, story.seed, this.#seats);
   }
 
   /** The current rollouts of the story's groups. */
@@ -78,13 +79,17 @@ export class World implements Network {
       for (const [at, incident] of this.story.incidents)
         if (PUBLISHED_AT + at === this.now) this.#suffer(incident);
       if (this.now === this.#resumeAt) this.#resume();
-      if (this.now >= this.#downUntil) this.#step({ kind: "tick" });
+      const isServed = this.now >= this.#downUntil;
+      if (isServed) this.#step({ kind: "tick" });
       if (this.now % HOUR === 0) this.#replaceHosts();
+      this.cluster?.advance(this.now, isServed);
       for (const [host, due] of this.#scripts) {
         while (!host.isGone && due.dueAt <= this.now)
           due.dueAt += due.script.next().value ?? Infinity;
         if (host.isGone) this.#scripts.delete(host);
       }
+      if (isServed)
+        this.cluster?.work(this.state, (question) => this.#step(question) as Answer<"node">);
       const isOver = this.rollouts.every(
         ({ status, groupId }) =>
           !["running", "paused"].includes(status) ||
@@ -110,8 +115,14 @@ export class World implements Network {
     host.hasBootedUnseen ||= host.heardAt < host.cutOffUntil && host.boots > host.bootsHeard;
     host.bootsHeard = host.boots;
     host.heardAt = this.now;
-    const answer = this.#step(question as Question) as Answer<Kind>;
+    const answer = this.#serve(host, question as Question) as Answer<Kind>;
     return chance(this.dice, this.story.lost / 2) ? null : answer;
+  }
+
+  #serve(host: Host, question: Question): Answer | undefined {
+    if (this.cluster === undefined || question.kind !== "fleet-lock") return this.#step(question);
+    const ask = (whole: Question) => this.#step(whole) as Answer<"fleet-lock">;
+    return this.cluster.lock(this.state, host, question, ask);
   }
 
   /** A host that replaces a member takes its seat. */
@@ -186,7 +197,7 @@ export class World implements Network {
           appId,
           group: { ...group, policy: { ...plain, ...policy, updatesEnabled } },
         },
-        { kind: "put-reboot-group", group: { name, slots: 2, gates: [], etcd } },
+        { kind: "put-reboot-group", group: { name, slots: SLOTS, gates: [], etcd } },
       );
     }
   }

@@ -73,6 +73,7 @@ function RebootGroup({ group }: { group: RebootGroupView }): ReactNode {
             <a href={addressOf("hosts", { search: holder.name })}>{holder.name}</a>
           ),
           Since: ({ since }) => <Time at={since} form="both" />,
+          Drain: holders.some(({ drain }) => drain) && (({ drain }) => drain),
           Actions:
             can("free-slot") &&
             ((holder) => (

@@ -1,0 +1,48 @@
+import { createHmac } from "node:crypto";
+import type { Micros } from "../../../core/kernel/index.js";
+import type { NodeEffect, NodeReply, NodeRequest } from "../../../core/rollout/index.js";
+import type { NodeReading, NodeStatus } from "../../../core/status/index.js";
+
+/** The cluster whose nodes a service drains. */
+export interface ServedCluster {
+  /** Rejects if the API doesn't answer. */
+  list(): Promise<readonly NodeStatus[]>;
+  /** An API that doesn't answer is no error. */
+  perform(effect: NodeEffect): Promise<NodeReply>;
+  /** A drain is cancelled after so long. */
+  readonly timeout: Micros;
+  /** Reboot groups whose hosts are no nodes. */
+  readonly skipped: readonly string[];
+}
+
+/** A request about a node, whichever boot it is in. */
+export function effectOn(node: string, machineId: string, request: NodeRequest): NodeEffect {
+  return { kind: "node", host: node, machineId, bootId: "", request };
+}
+
+/** `APP_ID` in Zincati's src/identity/mod.rs. */
+const ZINCATI = Buffer.from("de35106b6ec24688b63afddaa156679b", "hex");
+
+/** The id that Zincati sends by default; see sd_id128_get_machine_app_specific(3). */
+export function zincatiId(machineId: string): string {
+  const hash = createHmac("sha256", Buffer.from(machineId, "hex")).update(ZINCATI).digest();
+  // The version and the variant of a random UUID.
+  hash.writeUInt8((hash.readUInt8(6) & 0x0f) | 0x40, 6);
+  hash.writeUInt8((hash.readUInt8(8) & 0x3f) | 0x80, 8);
+  return hash.toString("hex", 0, 16);
+}
+
+const plain = (id: string): string => id.replaceAll("-", "").toLowerCase();
+
+/** Finds the node of a FleetLock client. The name of a node doesn't count as an id, because anybody could guess it. */
+export function nodeWithId(id: string, nodes: readonly NodeStatus[]): NodeReading {
+  const [node = null, other] = nodes.filter(({ machineId }) => {
+    const own = plain(machineId);
+    return /^[0-9a-f]{32}$/.test(own) && [own, zincatiId(own)].includes(plain(id));
+  });
+  if (other === undefined) return { node, error: "" };
+  return {
+    node: null,
+    error: `the nodes ${node?.name} and ${other.name} have the same machine ID`,
+  };
+}

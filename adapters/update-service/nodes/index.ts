@@ -1,0 +1,4 @@
+/** Connects the drains of the service's machine to a cluster. */
+export type { ServedCluster } from "./cluster.js";
+export { keepDraining } from "./keep-draining.js";
+export { NodeLooks } from "./looks.js";

@@ -1,0 +1,77 @@
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import {
+  DrivenNodes,
+  type Kubectl,
+  kubectlAs,
+  kubectlFor,
+  listNodes,
+} from "../../../adapters/twin/steps/index.js";
+import type { ServedCluster } from "../../../adapters/update-service/index.js";
+import { MINUTE } from "../../../core/kernel/index.js";
+import { parseServiceDrain, readText } from "../../../sim/scenario/index.js";
+import { checkContext } from "../../flags/hosts.js";
+import { acceptOrThrow, refuse } from "../../flags/live.js";
+
+export interface ClusterFlags {
+  readonly context?: string;
+  readonly serviceAccount?: string | true;
+  readonly drainPolicy?: string;
+  readonly skipDrain?: readonly string[];
+}
+
+const MOUNTED = "/var/run/secrets/kubernetes.io/serviceaccount";
+
+/** Nobody watches a service, so unlike the driver it doesn't wait for ever by default. */
+const DRAIN_TIMEOUT = 30 * MINUTE;
+
+/** Returns the cluster whose nodes are drained, if any. It sends no request. @throws FlagError */
+export function readCluster(flags: ClusterFlags): ServedCluster | undefined {
+  const { drainPolicy: path, skipDrain: skipped = [] } = flags;
+  const kubectl = readLogin(flags);
+  if (kubectl === undefined) {
+    if (path === undefined && skipped.length === 0) return undefined;
+    const flag = path === undefined ? "--skip-drain" : "--drain-policy";
+    const advice = "Add --context or --service-account";
+    return refuse("E_FLAG", flag, "no cluster", "a service that drains nodes", advice);
+  }
+  const text = path === undefined ? "" : acceptOrThrow(readText(path, "a policy file"));
+  const policy = acceptOrThrow(parseServiceDrain(text, path ?? ""));
+  const nodes = new DrivenNodes(kubectl, policy);
+  return {
+    list: () => listNodes(kubectl),
+    perform: (effect) => nodes.perform(effect),
+    timeout: policy.timeout ?? DRAIN_TIMEOUT,
+    skipped,
+  };
+}
+
+function readLogin({ context, serviceAccount }: ClusterFlags): Kubectl | undefined {
+  checkContext(context);
+  if (serviceAccount === undefined) return context === undefined ? undefined : kubectlFor(context);
+  const wrong = (found: string, expected: string, advice: string): never =>
+    refuse("E_FLAG", "--service-account", found, expected, advice);
+  if (context !== undefined) wrong("also --context", "one way to log in", "Remove one of them");
+  const { KUBERNETES_SERVICE_HOST: host, KUBERNETES_SERVICE_PORT: port = "443" } = process.env;
+  if (!host)
+    return wrong(
+      "no KUBERNETES_SERVICE_HOST",
+      "the environment of a pod",
+      "Elsewhere, use --context",
+    );
+  const folder = serviceAccount === true ? MOUNTED : serviceAccount;
+  for (const file of [join(folder, "token"), join(folder, "ca.crt")]) {
+    if (!existsSync(file))
+      wrong(`no file ${file}`, "a mounted account", "Set automountServiceAccountToken: true");
+  }
+  try {
+    return kubectlAs({ folder, host, port });
+  } catch (error) {
+    const expected = "a temporary folder for kubectl";
+    return wrong(
+      JSON.stringify(String(error)),
+      expected,
+      "Mount an emptyDir at /tmp, or set TMPDIR",
+    );
+  }
+}

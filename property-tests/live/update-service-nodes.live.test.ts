@@ -1,0 +1,216 @@
+import { execFileSync } from "node:child_process";
+import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { delimiter, dirname, join } from "node:path";
+import { afterAll, beforeAll, describe, expect, inject, test, vi } from "vitest";
+import { zincatiId } from "../../adapters/update-service/nodes/cluster.js";
+import {
+  type StartedService,
+  startUpdateService,
+} from "../../adapters/update-service/testing/process.js";
+import { runs } from "../../core/kernel/testing/sample.js";
+import { isReady, item } from "../oracles/kubernetes/api.js";
+import { KubernetesLab } from "../oracles/kubernetes/lab.js";
+import { whyNot } from "./needs.js";
+
+/** Around a call of kubectl with this word, or in a phase. `ORRERY_RUNS=10` tries all. */
+const MOMENTS = [
+  "after cordon",
+  "before uncordon",
+  "before poddisruptionbudgets.policy",
+  "before cordon",
+  "during cordon",
+  "before create",
+  "after create",
+  "when drained",
+  "when granted",
+  "after uncordon",
+];
+
+/** Stands before the real kubectl on the PATH, and kills the service at the moment in the file `trap`. */
+const TRAP = `#!/bin/sh
+PATH=\${PATH#*:} file=\${0%/*}/trap
+read -r when word pid < "$file"
+case " $* " in *" $word "*) : > "$file" ;; *) exec kubectl "$@" ;; esac
+[ "$when" = after ] && kubectl "$@"
+kill -9 "$pid"
+[ "$when" = during ] && kubectl "$@"
+`;
+
+const [namespace, labels] = ["default", { app: "web" }];
+const selector = { matchLabels: labels };
+const BUDGET = item(
+  "PodDisruptionBudget",
+  { name: "web", namespace },
+  { spec: { selector, minAvailable: 0 } },
+);
+const machineIdOf = (node: string): string => node.slice(-1).repeat(32);
+
+let lab: KubernetesLab;
+let service: StartedService;
+let folder = "";
+let token = "";
+/** What the killed processes have printed. */
+const killed: string[] = [];
+const cordoned = new Set<string>();
+/** For each cordon, how many nodes had one then. */
+const cordons: number[] = [];
+
+async function populate(): Promise<void> {
+  const allocatable = { cpu: "2", memory: "4Gi", pods: "10" };
+  const conditions = [{ type: "Ready", status: "True" }];
+  for (const name of ["node-1", "node-2"]) {
+    const nodeInfo = { machineID: machineIdOf(name), bootID: "first" };
+    const status = { allocatable, capacity: allocatable, conditions, nodeInfo };
+    await lab.api.create(item("Node", { name }, { status }));
+  }
+  const template = {
+    metadata: { labels },
+    spec: { containers: [{ name: "main", image: "none" }] },
+  };
+  const spec = { replicas: 1, selector, template };
+  await lab.api.create(item("Deployment", { name: "web", namespace }, { spec }));
+  await lab.api.create(BUDGET);
+  await lab.api.watch("Node", ({ metadata: { name }, spec }) => {
+    if (spec?.unschedulable !== true) cordoned.delete(name);
+    else if (!cordoned.has(name)) cordons.push(cordoned.add(name).size);
+  });
+}
+
+/** Gives the service what a pod with the shipped account has. */
+function mountAccount(): void {
+  const kubectl = (...words: string[]): string =>
+    execFileSync("kubectl", words, { env: lab.env, encoding: "utf8" });
+  kubectl("create", "namespace", "orrery");
+  kubectl(
+    "apply",
+    "--validate=false",
+    "-f",
+    join(import.meta.dirname, "../../deploy/kubernetes/rbac.yaml"),
+  );
+  writeFileSync(join(folder, "token"), kubectl("create", "token", "orrery", "-n", "orrery"));
+  copyFileSync(join(dirname(lab.env.KUBECONFIG), "crt"), join(folder, "ca.crt"));
+  writeFileSync(join(folder, "kubectl"), TRAP, { mode: 0o755 });
+  writeFileSync(join(folder, "trap"), "");
+  const server = new URL(kubectl("config", "view", "-o=jsonpath={.clusters[0].cluster.server}"));
+  vi.stubEnv("KUBERNETES_SERVICE_HOST", server.hostname);
+  vi.stubEnv("KUBERNETES_SERVICE_PORT", server.port);
+  vi.stubEnv("PATH", folder + delimiter + lab.env.PATH);
+  vi.stubEnv("KUBERC", "off");
+  vi.stubEnv("TMPDIR", folder);
+}
+
+async function start(...flags: string[]): Promise<void> {
+  const program = [process.execPath, inject("program")];
+  service = await startUpdateService(program, join(folder, "data"), ...flags);
+  token ||= service.token;
+}
+
+/** Returns the body of the reply. It starts the service again if that was killed. */
+function call(path: string, request: RequestInit): Promise<string> {
+  const attempt = async (): Promise<string | false> => {
+    if (service.child.signalCode === "SIGKILL") {
+      killed.push(service.output());
+      await start("--service-account", folder);
+    }
+    return fetch(service.url + path, request)
+      .then((reply) => reply.text())
+      .catch(() => false);
+  };
+  return lab.until(path, attempt, 100);
+}
+
+/** Returns "" if the request is granted. */
+function ask(purpose: "pre-reboot" | "steady-state", node: string): Promise<string> {
+  const body = JSON.stringify({
+    client_params: { id: zincatiId(machineIdOf(node)), group: "default" },
+  });
+  return call(`/v1/${purpose}`, {
+    method: "POST",
+    headers: { "fleet-lock-protocol": "true" },
+    body,
+  });
+}
+
+async function reaches(phase: string | undefined): Promise<void> {
+  const headers = { authorization: `Bearer ${token}` };
+  const holder = async () =>
+    JSON.parse(await call("/api/reboot-groups/default", { headers })).holders[0];
+  await lab.until(`phase ${phase}`, async () => (await holder())?.drain.phase === phase, 500);
+}
+
+const nodeWithPod = (): Promise<string> =>
+  lab.until("the pod", () => [...lab.pods.values()].find(isReady)?.spec?.nodeName, 100);
+
+/** Takes the node with the pod through a reboot, while the other one asks too. */
+async function reboot(moment: string): Promise<void> {
+  const node = await nodeWithPod();
+  const isAloneAway = async (when = ""): Promise<void> => {
+    if (when === moment) await service.stop("SIGKILL");
+    expect(await ask("pre-reboot", node === "node-1" ? "node-2" : "node-1")).toContain(
+      "no free slot",
+    );
+  };
+  expect(await ask("pre-reboot", node)).toContain(`its node ${node} is being drained`);
+  await isAloneAway();
+  await reaches("drained");
+  await isAloneAway("when drained");
+  expect(await ask("pre-reboot", node)).toBe("");
+  expect((await lab.api.list("Pod")).filter(({ spec }) => spec?.nodeName === node)).toEqual([]);
+  await isAloneAway("when granted");
+  expect(await ask("steady-state", node)).toBe("");
+  await isAloneAway();
+  expect([...cordoned]).toEqual([node]);
+  await lab.api.patch(
+    item("Node", { name: node }),
+    { status: { nodeInfo: { bootID: moment } } },
+    "/status",
+  );
+  await reaches(undefined);
+  expect([[...cordoned], cordons.splice(0)]).toEqual([[], [1]]);
+}
+
+describe.skipIf(whyNot("kubernetes") !== null)("the service on a real control plane", () => {
+  beforeAll(async () => {
+    folder = mkdtempSync(join(tmpdir(), "orrery-nodes-"));
+    lab = await KubernetesLab.start({ hasRoles: true });
+    lab.startOwners();
+    await populate();
+    mountAccount();
+    await start("--service-account", folder);
+  });
+
+  afterAll(async () => {
+    await service?.stop();
+    vi.unstubAllEnvs();
+    await lab?.stop();
+    rmSync(folder, { recursive: true, force: true });
+  });
+
+  test.each(MOMENTS.slice(0, runs(2)))(
+    "with the shipped role, killed %s, it has one node away at most, and leaves no cordon",
+    async (moment) => {
+      writeFileSync(join(folder, "trap"), `${moment} ${service.child.pid}\n`);
+      await reboot(moment);
+      expect(killed).toHaveLength(1);
+      // A missing right would show as a doubt of the forecast.
+      expect(killed.pop() + service.output()).not.toMatch(/although|forbidden/);
+    },
+  );
+
+  test("with --context, a budget that begins to block is named, and holds the cordon until it is mended", async () => {
+    await service.stop();
+    for (const [name, value] of Object.entries(lab.env)) vi.stubEnv(name, value);
+    await start("--context", "lab");
+    const node = await nodeWithPod();
+    await lab.api.patch(BUDGET, { spec: { minAvailable: 1 } });
+    const reason = "budget default/web never allows an eviction";
+    expect(await ask("pre-reboot", node)).toContain(reason);
+    expect(await ask("pre-reboot", "node-3")).toContain("no node of the cluster");
+    await lab.until("the message", () => service.output().includes(reason));
+    await reaches(undefined);
+    expect(cordons).toEqual([]);
+    await lab.api.patch(BUDGET, { spec: { minAvailable: 0 } });
+    await reboot("never");
+  });
+});

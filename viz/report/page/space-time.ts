@@ -18,6 +18,9 @@ export interface SpaceTimeOptions {
 export const HOST_LANES_MAX = 120;
 export const UNIT_LANES_MAX = 80;
 
+/** It comes first, because `orrery log` knows by it that it may replace a picture. */
+const FONT = "text{font-family:ui-sans-serif,system-ui,'DejaVu Sans',sans-serif}";
+
 const MARGIN = 16;
 const HEADING = 56;
 const LINE = 16;
@@ -50,9 +53,9 @@ export function spaceTime(timeline: Timeline, { width = 960, title }: SpaceTimeO
     body.push(element("rect", { x: x(0), y: y - 9, width: 14, height: 9, class: `v${i % 5}` }));
   }
   const height = HEADING + y + MARGIN;
-  const size = { width, height, viewBox: `0 0 ${width} ${height}`, "font-family": "sans-serif" };
+  const size = { width, height, viewBox: `0 0 ${width} ${height}` };
   return `${element("svg", { xmlns: "http://www.w3.org/2000/svg", ...size, role: "img" }, [
-    inLightColours(element("style", {}, [LANE_STYLE]) + HATCHES),
+    inLightColours(element("style", {}, [FONT, LANE_STYLE]) + HATCHES),
     element("rect", { width, height, fill: "#fff" }),
     ...heading(timeline, title),
     element("g", { transform: `translate(${MARGIN} ${HEADING})` }, body),

@@ -13,7 +13,7 @@ export const LANE_COLOURS = `
 `;
 
 export const LANE_STYLE = `
-svg text { font-size: 11px; fill: var(--ink); font-family: inherit; }
+svg text { font-size: 11px; fill: var(--ink); }
 svg .tick, svg .beside { fill: var(--faint); }
 svg .grid { stroke: var(--rule); stroke-width: 1; }
 svg .cursor { stroke: var(--ink); stroke-width: 1.5; }
@@ -70,6 +70,7 @@ button:hover { border-color: var(--faint); }
 #picture { touch-action: pan-y; cursor: crosshair; user-select: none; -webkit-user-select: none; }
 #overview { cursor: pointer; touch-action: none; margin-bottom: .25rem; }
 #picture svg, #overview svg { display: block; width: 100%; height: auto; }
+svg text { font-family: inherit; }
 .ground { fill: var(--panel); } .other { fill: var(--faint); }
 .window { fill: var(--c0); fill-opacity: .12; stroke: var(--c0); stroke-width: 1.5; }
 #state dl { grid-template-columns: minmax(5rem, max-content) 1fr; font-size: .875rem; gap: .1rem .9rem; margin: .25rem 0; }

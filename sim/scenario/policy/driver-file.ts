@@ -1,9 +1,22 @@
-import { globMatches, type Micros, type Parsed } from "../../../core/kernel/index.js";
+import {
+  type Diagnostic,
+  globMatches,
+  type Micros,
+  type Parsed,
+} from "../../../core/kernel/index.js";
 import type { DrainPolicy, DriverPolicy } from "../../../core/rollout/index.js";
 import { excerpt, type Path, type SourceDocument } from "../yaml/document.js";
 import { nearest } from "../yaml/issues.js";
 import { resolveDrain, resolveDriverPolicy } from "./driver-policy.js";
-import { enforce, objectionsOf, type PolicyDocument, paceOf, pathOf, readPolicy } from "./read.js";
+import {
+  enforce,
+  keysAt,
+  objectionsOf,
+  type PolicyDocument,
+  paceOf,
+  pathOf,
+  readPolicy,
+} from "./read.js";
 import type { PolicyTimes, WrittenPolicy } from "./schema.js";
 
 /** The rollout to which a policy applies. */
@@ -32,6 +45,17 @@ interface DriverPolicyFile {
   readonly times: PolicyTimes;
 }
 
+function ignoredKey(source: SourceDocument, path: Path, reason: string): Diagnostic {
+  return {
+    code: "E_SCENARIO_VALUE",
+    severity: "warning",
+    position: source.position(path, "key"),
+    found: path.join("."),
+    expected: "a rule that has an effect",
+    advice: `It is ignored, because ${reason}.`,
+  };
+}
+
 /** Parses a policy file for the controller of `orrery rollout`. Rules that it can't obey are errors. */
 export function parseDriverPolicy(
   written: string,
@@ -50,14 +74,7 @@ export function parseDriverPolicy(
       "rollout",
       objectionsOf(document, "rollout", reading),
     )) {
-      warnings.push({
-        code: "E_SCENARIO_VALUE",
-        severity: "warning",
-        position: source.position(path, "key"),
-        found: path.join("."),
-        expected: "a rule that has an effect",
-        advice: `It is ignored, because ${clause.text}.`,
-      });
+      warnings.push(ignoredKey(source, path, clause.text));
     }
     return driverRulesOf(document, setting);
   });
@@ -65,7 +82,12 @@ export function parseDriverPolicy(
 
 /** Parses what a policy file says about drains, for the update service. Its other rules come from its groups. */
 export function parseServiceDrain(written: string, file: string): Parsed<DrainPolicy> {
-  return readPolicy(written, file, (document) => {
+  return readPolicy(written, file, (document, warnings) => {
+    for (const path of [...keysAt(document, []), ...keysAt(document, ["reboot"])]) {
+      if (["reboot", "reboot.drain", "reboot.budgets"].includes(path.join("."))) continue;
+      const reason = "the service takes all rules but those of drains from its groups";
+      warnings.push(ignoredKey(document.source, path, reason));
+    }
     const drain = drainOf(document);
     if (drain.afterTimeout === "reboot" || drain.afterTimeout === "stop") {
       document.source.report(

@@ -66,13 +66,24 @@ export function paceOf(written: WrittenPolicy, group?: string): Pace {
   return { ...written, ...common, ...(group === undefined ? {} : groups[group]) };
 }
 
-/** Whether the file has a value there. An empty map is none. */
-function has({ values }: PolicyDocument, path: Path): boolean {
-  const value = path.reduce(
+function valueAt({ values }: PolicyDocument, path: Path): unknown {
+  return path.reduce(
     (map, key) => (map instanceof Object ? Reflect.get(map, key) : undefined),
     values,
   );
+}
+
+/** Whether the file has a value there. An empty map is none. */
+function has(document: PolicyDocument, path: Path): boolean {
+  const value = valueAt(document, path);
   return value !== undefined && JSON.stringify(value) !== "{}";
+}
+
+/** The paths of the keys that the file sets in one map. */
+export function keysAt(document: PolicyDocument, parent: Path): Path[] {
+  return Object.keys(valueAt(document, parent) ?? {})
+    .map((key) => [...parent, key])
+    .filter((path) => has(document, path));
 }
 
 /** Where the value of a key comes from. */

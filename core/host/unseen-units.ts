@@ -43,13 +43,17 @@ const FURTHER_OF_ALL = `boot-complete first-boot-complete iscsi multipathd nftab
 const EXTENSION =
   /^\/(?:etc|var\/lib)\/(?:extensions|confexts|sysupdate[^/]*\.d)\/|\/enabled-sysext\.conf$/;
 
+/** A command that runs a script from the network. */
+const DOWNLOADED_SCRIPT =
+  /\b(?:curl|wget)\s.*(?:\|.*\b(?:ba)?sh\b|\.sh\b)|\b(?:ba)?sh\s.*\((?:curl|wget)\s/;
+
 /** Commands that can bring units. */
 const INSTALLERS: readonly RegExp[] = [
   /\b(?:rpm-ostree|bootc)\s.*\b(?:install|rebase|override|switch)\b/,
   /\b(?:(?:micro)?dnf5?|yum|apt(?:-get)?|zypper|k0s)\s.*\binstall\b/,
   /\b(?:rpm|dpkg)\s+(?:-[iU]|--install)/,
   /\b(?:systemd-sysext|systemd-sysupdate|portablectl)\s.*\b(?:merge|refresh|update|attach)\b/,
-  /\b(?:curl|wget)\s.*(?:\|.*\b(?:ba)?sh\b|\.sh\b)|\b(?:ba)?sh\s.*\((?:curl|wget)\s/,
+  DOWNLOADED_SCRIPT,
   /\bansible-(?:playbook|pull)\s|\btar\s.*\s\/(?:usr\/local\/?)?(?:\s|$)/m,
   /(?:\b(?:cp|mv|ln|install|tee|tar|curl|wget)\s|>).*\/(?:systemd\/system|containers\/systemd|extensions)\b/,
 ];
@@ -66,8 +70,12 @@ export function unseenUnits(firstBoot: FirstBoot, family: Family): UnseenUnits {
     ...STOCK_NAMES,
   ];
   const isRemote = (name: string) => files[`${UNITS}/${name}`] === UNKNOWN_CONTENTS;
+  const named = usesIn(firstBoot);
+  const implied = named.some(isOfKubernetes) ? [] : impliedUses(firstBoot);
   const isUnseen = (name: string) =>
-    isRemote(name) || (!known.includes(name) && stockUnit(name) === null);
+    isRemote(name) ||
+    implied.some((use) => use.name === name) ||
+    (!known.includes(name) && stockUnit(name) === null);
   const further = `${FURTHER[family] ?? ""} ${FURTHER_OF_ALL}`.split(/\s+/);
   // Users build the images of the other families themselves.
   const isOpen = FURTHER[family] === undefined || installsSoftware(firstBoot);
@@ -77,7 +85,7 @@ export function unseenUnits(firstBoot: FirstBoot, family: Family): UnseenUnits {
     further.includes(stemOf(name)) ||
     Object.keys(files).some((path) => path.endsWith(`/lib/systemd/system/${name}`)) ||
     files[`/etc/containers/systemd/${stemOf(name)}.container`] === UNKNOWN_CONTENTS;
-  const uses = usesIn(firstBoot).filter(({ name }) => isUnseen(name));
+  const uses = [...named, ...implied].filter(({ name }) => isUnseen(name));
   const names = new Set(
     uses
       .filter(mayExist)
@@ -93,11 +101,12 @@ export function unseenUnits(firstBoot: FirstBoot, family: Family): UnseenUnits {
     })),
     missing: uses
       .filter((use) => use.starts && !mayExist(use))
-      .map((use) => ({ ...use, isSure: serviceOfUnit(use.name)?.role === "kubernetes" })),
+      .map((use) => ({ ...use, isSure: isOfKubernetes(use) })),
     known,
   };
 }
 
+const isOfKubernetes = ({ name }: Use): boolean => serviceOfUnit(name)?.role === "kubernetes";
 const stemOf = (name: string): string => name.replace(/\.\w+$/, "");
 const withoutInstance = (name: string): string => name.replace(/@.*\./, "@.");
 
@@ -112,17 +121,41 @@ function codeOf({ files }: FirstBoot): [string, string][] {
     .map(([path, text]) => [path, text.replace(prose, "").replaceAll("\\\n", " ")]);
 }
 
+/** Returns the paths of system extensions, and of remote scripts. */
+function installerFiles({ files, links }: FirstBoot): string[] {
+  return Object.keys({ ...files, ...links }).filter(
+    (path) =>
+      // A link to /dev/null removes an extension of the image.
+      (EXTENSION.test(path) && links[path] !== "/dev/null") ||
+      (files[path] === UNKNOWN_CONTENTS && /\.sh$|install/.test(path)),
+  );
+}
+
 function installsSoftware(firstBoot: FirstBoot): boolean {
-  const { files, links } = firstBoot;
   return (
-    // A link to /dev/null removes an extension of the image.
-    Object.keys({ ...files, ...links }).some(
-      (path) => EXTENSION.test(path) && links[path] !== "/dev/null",
-    ) ||
-    Object.keys(files).some(
-      (path) => files[path] === UNKNOWN_CONTENTS && /\.sh$|install/.test(path),
-    ) ||
+    installerFiles(firstBoot).length > 0 ||
     codeOf(firstBoot).some(([, code]) => INSTALLERS.some((command) => command.test(code)))
+  );
+}
+
+/** An extension or a downloaded script that is named after Kubernetes starts it, although the config names no unit. */
+function impliedUses(firstBoot: FirstBoot): Use[] {
+  const sources = [
+    ...installerFiles(firstBoot).map(
+      (path) => [path, baseName(path).replace(/^kubernetes\b/, "kubelet")] as const,
+    ),
+    ...codeOf(firstBoot).map(([path, code]) => {
+      const lines = code.split("\n").filter((line) => DOWNLOADED_SCRIPT.test(line));
+      return [path, lines.join(" ")] as const;
+    }),
+  ];
+  const implied = sources.flatMap(([path, text]) =>
+    text
+      .split(/[\W_]+/)
+      .map((word) => ({ name: `${word}.service`, path, starts: true, isNeeded: false })),
+  );
+  return implied.filter(
+    (use) => isOfKubernetes(use) && !(`${UNITS}/${use.name}` in firstBoot.files),
   );
 }
 

@@ -100,6 +100,7 @@ export function fedoraImage(): Image {
     files: new Set([...COMMON, ...own]),
     links: new Map([...USR_MERGE, ["/usr/local", "/var/usrlocal"]]),
     readOnly: ["/usr"],
+    // Those of compose_init_rootfs in rpm-ostree, and of the package filesystem.
     fixedRoot: new Set(
       words(
         "afs bin boot dev etc home lib lib64 media mnt opt ostree proc root run sbin srv sys sysroot tmp usr var",

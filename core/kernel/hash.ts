@@ -76,6 +76,7 @@ function finish(lane: number): number {
  */
 export function hashState(value: unknown): string {
   const hash = createHash();
+  large = null;
   walk(hash, value);
   return hashHex(hash);
 }
@@ -196,11 +197,21 @@ function isSame(left: readonly string[], right: readonly string[]): boolean {
   return true;
 }
 
+/** The last large record of this state. All hosts share the directory of their addresses, and listing it takes longer than its hash. */
+let large: {
+  readonly record: object;
+  readonly fields: readonly Field[];
+  readonly values: readonly unknown[];
+} | null = null;
+const LARGE_MIN = 200;
+
 /** Records make up most of a state. */
 function walkRecord(hash: Hash, record: Readonly<Record<string, unknown>>): void {
-  const fields = fieldsOf(Object.keys(record));
+  const known = large?.record === record ? large : null;
+  const fields = known?.fields ?? fieldsOf(Object.keys(record));
   // Reading the values by their names takes longer than all else here.
-  const values = Object.values(record);
+  const values = known?.values ?? Object.values(record);
+  if (values.length >= LARGE_MIN) large = { record, fields, values };
   let size = values.length;
   for (let i = 0; i < values.length; i++) if (values[i] === undefined) size--;
   hashWord(hash, TAG.object);

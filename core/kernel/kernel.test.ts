@@ -129,3 +129,11 @@ test("the two runners give the same states, facts and effects", () => {
     }),
   );
 });
+
+test("a large record has the same hash whether it is shared or not, and another one after a change", () => {
+  const shared = Object.fromEntries(Array.from({ length: 500 }, (_, i) => [`host-${i}`, i]));
+  const before = hashState([{ ...shared }, { ...shared }]);
+  expect(hashState([shared, shared])).toBe(before);
+  shared["host-7"] = 0;
+  expect(hashState([shared, shared])).not.toBe(before);
+});

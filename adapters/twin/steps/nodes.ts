@@ -90,13 +90,16 @@ export async function listNodes(kubectl: Kubectl, name?: string): Promise<NodeSt
 export class DrivenNodes {
   readonly #kubectl: Kubectl;
   readonly #policy: DrainPolicy;
+  readonly #keptPod: string | undefined;
   /** By host: its node, so that a look need not list all; and the pods that the last look found there. */
   readonly #names = new Map<string, string>();
   readonly #pods = new Map<string, readonly Pod[]>();
 
-  constructor(kubectl: Kubectl, policy: DrainPolicy) {
+  /** @param keptPod - the uid of a pod that is not evicted */
+  constructor(kubectl: Kubectl, policy: DrainPolicy, keptPod?: string) {
     this.#kubectl = kubectl;
     this.#policy = policy;
+    this.#keptPod = keptPod;
   }
 
   /** Carries out an effect, and returns its reply. An API that doesn't answer is no error. */
@@ -134,7 +137,8 @@ export class DrivenNodes {
     this.#names.set(host.name, node.name);
     if (!withPods) return { node, error, pods: [] };
     const onNode = ["--all-namespaces", `--field-selector=spec.nodeName=${node.name}`];
-    const pods = await listed(this.#kubectl, podSchema, "pods", ...onNode);
+    const all = await listed(this.#kubectl, podSchema, "pods", ...onNode);
+    const pods = all.filter(({ metadata }) => metadata.uid !== this.#keptPod);
     this.#pods.set(host.name, pods);
     return { node, error, pods: pods.flatMap((pod) => leaving(pod, this.#policy) ?? []) };
   }

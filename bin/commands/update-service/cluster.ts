@@ -17,6 +17,7 @@ export interface ClusterFlags {
   readonly context?: string;
   readonly serviceAccount?: string | true;
   readonly drainPolicy?: string;
+  readonly keepPod?: string;
   readonly skipDrain?: readonly string[];
 }
 
@@ -27,17 +28,18 @@ const DRAIN_TIMEOUT = 30 * MINUTE;
 
 /** Returns the cluster whose nodes are drained, if any. It sends no request. @throws FlagError */
 export function readCluster(flags: ClusterFlags): ServedCluster | undefined {
-  const { drainPolicy: path, skipDrain: skipped = [] } = flags;
+  const { drainPolicy: path, skipDrain: skipped = [], keepPod } = flags;
   const kubectl = readLogin(flags);
   if (kubectl === undefined) {
-    if (path === undefined && skipped.length === 0) return undefined;
-    const flag = path === undefined ? "--skip-drain" : "--drain-policy";
+    const given = { "--drain-policy": path, "--skip-drain": skipped[0], "--keep-pod": keepPod };
+    const [flag] = Object.entries(given).find(([, value]) => value !== undefined) ?? [];
+    if (flag === undefined) return undefined;
     const advice = "Add --context or --service-account";
     return refuse("E_FLAG", flag, "no cluster", "a service that drains nodes", advice);
   }
   const text = path === undefined ? "" : acceptOrThrow(readText(path, "a policy file"));
   const policy = acceptOrThrow(parseServiceDrain(text, path ?? ""));
-  const nodes = new DrivenNodes(kubectl, policy);
+  const nodes = new DrivenNodes(kubectl, policy, keepPod);
   return {
     list: () => listNodes(kubectl),
     perform: (effect) => nodes.perform(effect),

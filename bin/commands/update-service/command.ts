@@ -84,6 +84,7 @@ export function updateServiceCommand(): Command {
     .option("--service-account [folder]", "in a pod: drain with its service account")
     .option("--drain-policy <file>", "take reboot.drain and reboot.budgets from this policy file")
     .option("--skip-drain <group>", "a reboot group whose hosts are no nodes", collect, [])
+    .option("--keep-pod <uid>", "the service's own pod, which no drain evicts")
     .option("--etcd-cacert <file>", "certificate authority of the etcd of reboot groups (PEM)")
     .option("--etcd-cert <file>", "client certificate for that etcd (PEM)")
     .option("--etcd-key <file>", "key of --etcd-cert (PEM)")

@@ -8,6 +8,7 @@ import { counterfactual, scenarioFromJson } from "../sim/scenario/index.js";
 import { problemsOf, scenarioOf } from "../sim/scenario/testing.js";
 import { scenarioFromCluster } from "../sim/twin/index.js";
 import { storyOf } from "../viz/incident/index.js";
+import { healthOf } from "../viz/report/health.js";
 import { facts, type Timeline } from "../viz/timeline/index.js";
 import { logOf } from "./causes/judge.js";
 
@@ -82,6 +83,17 @@ test.each([
   expect(sentence).toMatch(/^the drain of \S+ has been stuck/);
   expect(sentence).toContain(`, because ${because}`);
   expect(steps.find(({ role }) => role === "loss")?.text).toContain("(invariant drain-finishes)");
+});
+
+test.each([
+  ["stuck_after: 2m", "8m", "unhealthy"],
+  ["stuck_after: 1h", "8m", "healthy"],
+  ["stuck_after: 1h", "20m", "unhealthy"],
+  ["stuck_after: 2m, drain: { timeout: 6m, then: reboot }", "25m", "recovered"],
+])("with a blocked drain and %s, the cluster after %s is %s", (settings, duration, state) => {
+  const db = "db: { kind: statefulset, budget: { min_available: 1 } }";
+  const text = cluster(`${settings}, workloads: { ${db} }`, `duration: ${duration}`);
+  expect(healthOf(logOf(text.replace("count: 3", "count: 1"), 1)).state).toBe(state);
 });
 
 test("a reboot after a drain's timeout takes down the pod that its budget protects", () => {

@@ -64,6 +64,12 @@ export function samplePath(name: string): string | null {
 export const isSample = (path: string): boolean =>
   [...SAMPLES.keys()].some((name) => samplePath(name) === path);
 
+/** The samples that the command line has named, by their paths. */
+const typed = new Map<string, string>();
+
+/** Undoes `withSample`, so that output has the word that the user typed. */
+export const asTyped = (word: string): string => typed.get(word) ?? word;
+
 /** Replaces the name of a sample in a word of the command line. Other words stay, since `sample:1` may be an image or a host. */
 export function withSample(word: string): string {
   return word.replace(/(?<=^|^--[\w-]+=)sample:([a-z-]+)(?=$|[@#/])/, (whole, name: string) => {
@@ -73,6 +79,7 @@ export function withSample(word: string): string {
       console.error(
         `There is no ${whole}. The samples are sample:${[...SAMPLES.keys()].join(", sample:")}.`,
       );
+    else typed.set(path, whole);
     return path ?? whole;
   });
 }

@@ -12,7 +12,9 @@ test("check finds the mistake of a program", async () => {
   const { code, out } = await run(
     "check --program sample:program --properties sample:properties --no-shrink --workers 1",
   );
-  expect(out).toMatch(/"no order is booked twice" was false.*reproduce:/s);
+  expect(out).toMatch(
+    /"no order is booked twice" was false.*reproduce:.* --program sample:program /s,
+  );
   expect(code).toBe(1);
 });
 

@@ -39,8 +39,9 @@ describe.concurrent("orrery plan rollout", () => {
     const { code, err, out } = await plan("--policy", careful);
     expect({ code, err }).toEqual({ code: 0, err: "" });
     expect(out).toMatch(
-      /^The inventory has no pods.*\n30 hosts to 4152\.0\.0, careful, 10 seeds\n {2}done +half .* all .* window/,
+      /^30 hosts to 4152\.0\.0 \(careful\), 10 simulated runs\n {2}done +half .* all .* window/,
     );
+    expect(out).toMatch(/drains +the inventory has no pods/);
   });
 
   test("compares the ways to reboot, and plans with that of the policy", async () => {

@@ -1,6 +1,7 @@
 import { existsSync, realpathSync } from "node:fs";
 import { delimiter, dirname, isAbsolute, join, relative, sep } from "node:path";
 import { quoteWord } from "../../core/shell/index.js";
+import { asTyped } from "../input/samples.js";
 import { PACKAGE_FOLDER } from "./package.js";
 
 /** The environment that determines the command for starting the program. */
@@ -27,7 +28,7 @@ export function commandLine(...words: readonly string[]): string {
     cwd: process.cwd(),
     path: (env.PATH ?? "").split(delimiter),
   };
-  return shellLine(...programWords(invocation), ...words);
+  return shellLine(...programWords(invocation), ...words.map(asTyped));
 }
 
 /** A command of another program that can be copied into the user's shell. */

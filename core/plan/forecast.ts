@@ -55,6 +55,8 @@ export interface RolloutForecast {
   readonly pods: number;
   /** Hosts that ran the release, or a newer one, before. */
   readonly done: number;
+  /** Hosts that the release is not for, because they run another OS. They are neither `done` nor `missing`. Absent if there are none. */
+  readonly skipped?: readonly string[];
   readonly horizon: Micros;
   /** When half of the hosts run the release (the horizon if they never do), and when all do that ever will. */
   readonly half: Range;

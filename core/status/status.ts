@@ -28,6 +28,8 @@ export interface SlotStatus {
   readonly state: "good" | "trying" | "bad" | "unknown";
   /** Present on a bad slot that was written during this boot, and so has never been booted. */
   readonly isUntried?: true;
+  /** Present on a bad slot if the partition table shows that it has used up its tries. */
+  readonly hasFailed?: true;
   /** Present if it was made from a container image. */
   readonly image?: SlotImage;
   /** The SHA-256 of the images that RAUC wrote into it and its child slots, by their class. Absent if it has recorded none. */

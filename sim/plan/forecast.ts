@@ -72,6 +72,7 @@ export function forecastOf(
     Math.round((digests.filter(is).length * 1_000_000) / Math.max(digests.length, 1));
   const members = plan.hosts.filter(({ isMember }) => isMember).length;
   const troubles = troublesOf(digests);
+  const skipped = plan.hosts.flatMap(({ hasOtherOs, name }) => (hasOtherOs ? name : []));
   const mayFail = plan.fails !== undefined;
   return {
     format: 1,
@@ -84,7 +85,8 @@ export function forecastOf(
     futures: digests.length,
     seed: options.seed,
     hosts: plan.hosts.length,
-    done: plan.hosts.length - hostsNeeding(plan).length,
+    done: plan.hosts.length - hostsNeeding(plan).length - skipped.length,
+    ...(skipped.length > 0 && { skipped }),
     horizon: plan.horizon,
     half: range(({ half }) => Math.min(half, plan.horizon)),
     all: range(({ all }) => all),

@@ -68,21 +68,20 @@ function whatIsCounted(expectation: Counted, scenario: Scenario): string {
   }
 }
 
+/** What each kind of expectation measures. Logs store these words. */
+export const MEASURE_NAMES: Readonly<Record<MeasureKind["kind"], string>> = {
+  terms: "terms begun",
+  led: "time with a leader",
+  outage: "longest time without a write",
+  errors: "requests of users that failed",
+  requests: "requests to members",
+  facts: "facts",
+};
+
 function measureName(measure: MeasureKind): string {
-  switch (measure.kind) {
-    case "terms":
-      return "terms begun";
-    case "led":
-      return "time with a leader";
-    case "outage":
-      return "longest time without a write";
-    case "errors":
-      return "requests of users that failed";
-    case "requests":
-      return "requests to members";
-    case "facts":
-      return `facts ${measure.fact}${measure.of === null ? "" : ` of ${measure.of}`}`;
-  }
+  const name = MEASURE_NAMES[measure.kind];
+  if (measure.kind !== "facts") return name;
+  return `${name} ${measure.fact}${measure.of === null ? "" : ` of ${measure.of}`}`;
 }
 
 /** Formats a measured value with its unit. */

@@ -14,7 +14,7 @@ export { AvailabilityMonitor } from "./availability.js";
 export { scheduleChecks } from "./check-times.js";
 export type { ConcludedRun } from "./concluded-run.js";
 export { EtcdView } from "./etcd-view.js";
-export { showValue } from "./expectation-text.js";
+export { describe as describeExpectation, MEASURE_NAMES, showValue } from "./expectation-text.js";
 export { ExpectationMonitor } from "./expectations.js";
 export { concludeHistory } from "./histories.js";
 export type { Measurement } from "./measures.js";

@@ -301,7 +301,7 @@ export function assumptionRows(
   const isTogether = drains.some(({ nodes }) => nodes.length > 1);
   return [
     [
-      "as with",
+      "simulated",
       `${command}, ${isTogether ? together : "each node by itself"}, and the default scheduler`,
     ],
     ["read", `${counted(pods, "pod")}, ${counted(budgets, "budget")}`],

@@ -37,11 +37,20 @@ const NAMES_MAX = 12;
 /** Waits below this share are left out. */
 const WAIT_PPM_MIN = 5_000;
 
+/** Reports count only the hosts that the release is for. Their headline names the others. */
+export function withoutSkipped(forecast: RolloutForecast): RolloutForecast {
+  return { ...forecast, hosts: forecast.hosts - (forecast.skipped?.length ?? 0) };
+}
+
+const NO_PODS =
+  "the inventory has no pods, so the plan can't tell whether a Kubernetes drain would hang";
+
 /** Writes a forecast for the terminal. The answer is first, then the evidence. */
-export function rolloutText(forecast: RolloutForecast): string {
+export function rolloutText(whole: RolloutForecast): string {
+  const forecast = withoutSkipped(whole);
   const { hosts, policy, version } = forecast;
   const goal = version === "" ? "reboot" : printable(version);
-  const title = `${counted(hosts, "host")} to ${goal}, ${printable(policy)}, ${counted(forecast.futures, "seed")}`;
+  const title = `${counted(hosts, "host")} to ${goal} (${printable(policy)}), ${counted(forecast.futures, "simulated run")}`;
   const lines = labelled(rolloutRows(forecast));
   const first = headline(forecast);
   return [...(first === "" ? [] : [first]), title, ...lines].join("\n");
@@ -77,6 +86,7 @@ export function rolloutRows(forecast: RolloutForecast): readonly (readonly [stri
       return ["limits", `${limitText(limit)}: ${result}${why}`] as const;
     }),
     ...warnings.map((what) => ["warning", printable(what)] as const),
+    ...(forecast.pods === 0 ? [["drains", NO_PODS] as const] : []),
     ...assumptionRows(forecast),
     ...forecast.leftOut.map((what) => ["left out", printable(what)] as const),
   ];
@@ -116,11 +126,15 @@ function doneText(forecast: RolloutForecast): string {
   const when = `${timesText(all)} on ${dateText(start + all.middle)}`;
   const updated = `${rangeText(updatedOf(forecast), String)} of ${counted(hosts - done, "host")}`;
   const parts = [
-    `half ${half.middle >= horizon ? "never" : spanText(half.middle)}`,
-    unfinishedPpm === 0 ? `all ${when}` : all.middle === 0 ? updated : `${updated} after ${when}`,
+    ...(half.middle >= horizon ? [] : [`half of the hosts after ${spanText(half.middle)}`]),
+    unfinishedPpm === 0
+      ? `all after ${when}`
+      : all.middle === 0
+        ? updated
+        : `${updated} after ${when}`,
   ];
-  if (windows !== null) parts.push(counted(windows.middle, "window"));
-  if (done > 0) parts.push(`${done} before`);
+  if (windows !== null) parts.push(counted(windows.middle, "reboot window"));
+  if (done > 0) parts.push(`${done} had it before`);
   const costly = without
     .filter((other) => unfinishedPpm === 0 && other.all < 0.8 * all.middle)
     .map((other) => `without ${RULES[other.rule]} ${spanText(other.all)}`);
@@ -147,8 +161,10 @@ function dateText(micros: Micros): string {
 
 function badText({ bad, without }: RolloutForecast): string {
   const { foundAfter, installed, running } = bad;
-  const parts = [`found after ${spanText(foundAfter)}: ${rangeText(running, String)} hosts run it`];
-  if (installed.middle > 0) parts.push(`${rangeText(installed, String)} more have it installed`);
+  const parts = [
+    `if it takes ${spanText(foundAfter)} to notice one, it runs on ${rangeText(running, String)} of the hosts by then`,
+  ];
+  if (installed.middle > 0) parts.push(`and is installed on ${rangeText(installed, String)} more`);
   const other = without
     .filter((each) => each.running < running.middle / 2 || each.running > 2 * running.middle)
     .map((each) => `without ${RULES[each.rule]} ${each.running}`);
@@ -171,9 +187,10 @@ function downText({ away, quorum }: RolloutForecast): string {
   const { lostPpm, marginZero } = quorum;
   const text =
     lostPpm === 0
-      ? "etcd keeps quorum"
+      ? "etcd keeps its quorum"
       : `etcd loses its quorum in ${percent(lostPpm)} of the runs`;
-  const margin = marginZero.middle > 0 ? `, margin 0 for ${spanText(marginZero.middle)}` : "";
+  const margin =
+    marginZero.middle > 0 ? `, and has no member to spare for ${spanText(marginZero.middle)}` : "";
   const { down } = quorum;
   const dead = down.length === 0 ? "" : `; members that are down already: ${namesText(down)}`;
   return `${parts.join(", ")}; ${text}${margin}${dead}`;

@@ -12,9 +12,12 @@ const CERTAIN = 1_000_000;
 
 /** What the reader must know before any number, as one line; "" if there is nothing. */
 export function headline(forecast: RolloutForecast): string {
+  const { skipped = [] } = forecast;
   const sentences = [verdictSentence(forecast)];
-  if (forecast.pods === 0) {
-    sentences.push("The inventory has no pods, so the plan can't tell whether a drain would hang.");
+  if (skipped.length > 0) {
+    sentences.push(
+      `The plan leaves out ${counted(skipped.length, "host")} with another OS: ${namesText(skipped)}.`,
+    );
   }
   return printable(sentences.filter((sentence) => sentence !== "").join(" "));
 }

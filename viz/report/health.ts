@@ -13,10 +13,14 @@ import {
 } from "../incident/index.js";
 import type { Span, Timeline } from "../timeline/index.js";
 import type { ReportHealth, ReportLoss } from "./data.js";
+import { stuckDrains } from "./stuck-drains.js";
 
-/** Returns what the cluster of a log lost. These are the problems that `orrery explain` explains. */
+/** Returns what the cluster of a log lost. These are the problems that `orrery explain` explains, and stuck drains. */
 export function healthOf(timeline: Timeline): ReportHealth {
-  const problems = problemsIn(timeline).filter((problem) => isLoss(timeline, problem));
+  const problems = [
+    ...problemsIn(timeline).filter((problem) => isLoss(timeline, problem)),
+    ...(isImported(timeline) ? [] : stuckDrains(timeline)),
+  ];
   // Units that share a problem have a line each, and each a share of its harm. Real logs keep the order of `explain`.
   const losses = problems
     .flatMap((problem) =>

@@ -19,7 +19,7 @@ test("the answer comes first, and each host that waits says why", () => {
   ];
   expect(formatSurvey(survey(readings))).toMatchInlineSnapshot(`
     "3 hosts: 2 on os 1. 1 is silent, 1 waits for a reboot. 2 warnings.
-    etcd: 2 of 3 members answer, h1 leads, none may fail.
+    etcd: 2 of 3 members answer, h1 leads, quorum can spare none.
     locksmith's lock: held by id-h3; room for 1.
 
     Silent
@@ -109,14 +109,14 @@ const cluster = (h3: Parameters<typeof member>[1]) => [
 ];
 
 test.each([
-  [{}, "etcd: 3 of 3 members answer, h1 leads, 1 may fail.", []],
+  [{}, "etcd: 3 of 3 members answer, h1 leads, quorum can spare 1.", []],
   [
     { trouble: "behind" },
-    "h3 cannot read, h1 leads, none may fail.",
+    "h3 cannot read, h1 leads, quorum can spare none.",
     ["no-margin", "member-trouble"],
   ],
-  [{ role: "no-leader" }, "h1 leads, none may fail.", ["no-margin"]],
-  [{ alarms: ["NOSPACE"] }, "h1 leads, alarm NOSPACE, none may fail.", ["alarm"]],
+  [{ role: "no-leader" }, "h1 leads, quorum can spare none.", ["no-margin"]],
+  [{ alarms: ["NOSPACE"] }, "h1 leads, alarm NOSPACE, quorum can spare none.", ["alarm"]],
 ] as const)("a third member with %j: %s", (h3, text, warnings) => {
   expect(formatSurvey(survey(cluster(h3)))).toContain(text);
   expect(kinds(...cluster(h3))).toEqual(warnings);
@@ -185,4 +185,16 @@ test.each<[string, Partial<HostStatus>, string, number]>([
   expect(kinds(idle("h", status)).filter((kind) => kind === "rollout-left")).toHaveLength(
     leftovers,
   );
+});
+
+test.each([
+  [{}, "unused"],
+  [{ version: "2" }, "2 bad"],
+  [{ hasFailed: true }, "bad"],
+  [{ isUntried: true }, "bad"],
+] as const)("a slot that cannot boot, with %o, is shown as %s", (signs, word) => {
+  const other = { name: "b", version: null, isBooted: false, isNext: false, state: "bad" } as const;
+  const booted = { name: "a", version: "1", isBooted: true, isNext: true, state: "good" } as const;
+  const reading = idle("h", { slots: [booted, { ...other, ...signs }] });
+  expect(formatSurvey(survey([reading]))).toMatch(new RegExp(`^h +1 +${word} `, "m"));
 });

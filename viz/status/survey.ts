@@ -121,7 +121,9 @@ function clusterText(cluster: SurveyedCluster): string {
       : `${answering.length} of ${counted(voters, "member answers", "members answer")}`;
   const led = leader === null ? "no leader" : `${leader} leads`;
   const spare =
-    margin === null ? "the margin is unknown" : margin > 0 ? `${margin} may fail` : "none may fail";
+    margin === null
+      ? "it is unknown how many the quorum can spare"
+      : `quorum can spare ${margin > 0 ? margin : "none"}`;
   const parts = [
     count,
     troubled.length > 0 && `${listNames(troubled)} cannot read`,
@@ -216,6 +218,10 @@ function otherSlot({ slots, system }: HostStatus): string {
   const others = slots.filter(({ isBooted }) => !isBooted);
   const slot = others.find(({ isNext }) => isNext) ?? others[0];
   if (slot === undefined) return "none";
+  // Boot loaders mark an empty slot like a failed one, so `bad` needs a sign of an installation.
+  const isWritten =
+    slot.version !== null || slot.checksums !== undefined || slot.isUntried || slot.hasFailed;
+  if (slot.state === "bad" && !slot.isNext && !isWritten) return "unused";
   const state = slot.isNext ? "next" : slot.state === "trying" ? "staged" : slot.state;
   return slot.version === null ? state : `${slot.version} ${state}`;
 }

@@ -19,6 +19,7 @@ import { facts, Timeline } from "../../../viz/timeline/index.js";
 import { type Explanation, explanationOf } from "./moments.js";
 import { headerOf, type Recording, Replay } from "./replay.js";
 import { type RunSettings, settingsOf } from "./settings.js";
+import { unwantedFact } from "./unwanted-fact.js";
 
 /** A run that failed, with the fewest faults that were found. */
 export interface FailedRun extends RunOrigin {
@@ -90,7 +91,8 @@ export function findingOf(run: FailedRun): Finding {
   const { timeline, claims } = replay;
   return {
     kind: broken.every(isEarlyWarning) ? "early-warning" : "damage",
-    ...explanationOf(replay, first, units, recording ? null : () => wholeLog(origin)),
+    ...(unwantedFact(timeline, first, scenario) ??
+      explanationOf(replay, first, units, recording ? null : () => wholeLog(origin))),
     ...about,
     begun: begunFaults(timeline),
     state: [

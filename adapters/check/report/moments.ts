@@ -65,7 +65,8 @@ export function explanationOf(
   return { sentence, moments: steps.filter(({ role }) => role !== "loss").map(momentOf) };
 }
 
-const momentOf = ({ seq, at, host, text }: Moment): Moment => ({ seq, at, host, text });
+/** Drops all other fields, which would end up in JSON. */
+export const momentOf = ({ seq, at, host, text }: Moment): Moment => ({ seq, at, host, text });
 
 function worstProblem(
   timeline: Timeline,

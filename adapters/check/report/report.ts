@@ -10,7 +10,7 @@ import {
   type Tested,
 } from "../../../sim/campaign/index.js";
 import { writeDuration } from "../../../sim/scenario/index.js";
-import { showValue } from "../../../sim/verdict/index.js";
+import { MEASURE_NAMES, showValue } from "../../../sim/verdict/index.js";
 import type { Finding } from "./finding.js";
 import { storyLines, violationLines } from "./story.js";
 import { inRuns, testedLines, uncaughtLines } from "./tested.js";
@@ -226,7 +226,9 @@ function totals({ name, tally }: SubjectReport, report: CheckReport): string[] {
     ...(tally.firstFailed === null ? testedLines(tally.tested) : uncaughtLines(tally.tested)),
     ...tally.measures.map(({ line, kind, least, median, most }) => {
       const [low, middle, high] = [least, median, most].map((value) => showValue(kind, value));
-      return `line ${line}, ${kind}: median ${middle}, ${low} to ${high}`;
+      const values =
+        low === high ? `${low} in each run` : `${low} to ${high} in a run, median ${middle}`;
+      return `${MEASURE_NAMES[kind]}, for the expectation in line ${line}: ${values}`;
     }),
     ...sometimes.map((each) => `sometimes ${each}: ${inRuns(situations.get(each))}`),
     ...[...sometimesOf(tally)].map(([each, count]) => `${each.name}: ${inRuns(count)}`),

@@ -41,7 +41,7 @@ function faultLines({ begun, faults, faultsDrawn, minimal, replaced }: Finding):
   if (begun === null) return faults.length === 0 ? [] : ["Faults:", ...faults.map(indented)];
   if (begun.length === 0) return [faultsDrawn === 0 ? "No fault had begun." : "It needs no fault."];
   const needed = replaced
-    ? `1 of a simple kind is enough, in place of the seed's ${faultsDrawn}`
+    ? `the failing run had ${faultsDrawn}, but this simpler one is enough`
     : `${begun.length} of the seed's ${faultsDrawn} ${plural(begun.length, "is", "are")} needed`;
   if (minimal) return [`Faults (${needed}):`, ...begun.map(timed)];
   const last = begun.length > FAULTS_MAX ? `the last ${FAULTS_MAX} of ${begun.length}; ` : "";

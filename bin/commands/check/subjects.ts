@@ -8,6 +8,7 @@ import { refusePrograms } from "../../flags/program.js";
 import { programsOf, wordsOfPrograms } from "../../flags/program-options.js";
 import { openWithProperties } from "../../flags/properties.js";
 import { loadCode, readScenario, type ScenarioFlags } from "../../flags/scenario.js";
+import { asTyped } from "../../input/samples.js";
 import { scenarioNames, scenarioSize } from "../../input/scenarios.js";
 import { type CheckFlags, modeOf } from "./flags.js";
 
@@ -45,7 +46,7 @@ export async function openSubjects(
   const invariants =
     exec === undefined ? (flags.invariants ?? affordableInvariants(scenario)) : "cluster";
   const versions = programsOf(flags).map(({ file, upgradeTo }) =>
-    upgradeTo === undefined ? file : `${file} to ${upgradeTo}`,
+    upgradeTo === undefined ? asTyped(file) : `${asTyped(file)} to ${asTyped(upgradeTo)}`,
   );
   const name = exec ?? (program === undefined ? scenario.name : versions.join(" and "));
   return [{ scenario, invariants, properties, name, words, variant: flags }];

@@ -63,7 +63,8 @@ test("a release skips the nodes of another OS, even if they are the majority", a
   const cluster = list(...mixed, ...pods("db", [1]), budget("db", { minAvailable: 1 }));
   const { code, text } = await plan("rollout --to 4152.0.0 -n 2 -w 1", { "cluster.json": cluster });
   expect(text).toContain("skips n1 (Ubuntu), n2 (Ubuntu)");
-  expect(text).not.toContain("already");
+  expect(text).toMatch(/^The plan leaves out 2 hosts with another OS: n1, n2.\n1 host to /);
+  expect(text).not.toMatch(/already|had it before/);
   expect(code).toBe(0);
 });
 

@@ -93,3 +93,10 @@ test.skipIf(isSkipped)(
     }
   },
 );
+
+test("hosts of another OS are not said to run the release", () => {
+  const html = rolloutPage([evenForecast(5, { done: 4, skipped: ["host-1"] })]);
+  expect(html).toContain(
+    "leaves out 1 host with another OS: host-1. All 4 hosts run 2.0.0 already.",
+  );
+});

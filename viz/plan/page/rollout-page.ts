@@ -1,7 +1,7 @@
 import type { RolloutForecast } from "../../../core/plan/index.js";
 import { counted } from "../../../core/view/index.js";
 import { date, type Html, type PageSection, page, plain, tag } from "../../page/index.js";
-import { rolloutRows, spanText } from "../rollout-text.js";
+import { rolloutRows, spanText, withoutSkipped } from "../rollout-text.js";
 import { answer, bestPolicies, comparison } from "./answer.js";
 import { completionBars, exposurePlot } from "./compare.js";
 import { endOf } from "./counts.js";
@@ -25,7 +25,8 @@ export interface PlanOrigin {
  * Returns an HTML file with the answer of `orrery plan rollout`: sentences first, then pictures. Forecasts of the same release
  * with different policies are compared.
  */
-export function rolloutPage(forecasts: readonly RolloutForecast[], origin?: PlanOrigin): Html {
+export function rolloutPage(all: readonly RolloutForecast[], origin?: PlanOrigin): Html {
+  const forecasts = all.map(withoutSkipped);
   const [first] = forecasts;
   if (first === undefined) throw new Error("a page needs a forecast");
   return page({
@@ -94,8 +95,11 @@ function policySection(forecast: RolloutForecast, i: number): PageSection {
   };
 }
 
-function inputs({ hosts, pods }: RolloutForecast, origin: PlanOrigin | undefined): Html {
-  const size = `${counted(hosts, "host")}, ${counted(pods, "pod")}`;
+function inputs(
+  { hosts, pods, skipped = [] }: RolloutForecast,
+  origin: PlanOrigin | undefined,
+): Html {
+  const size = `${counted(hosts + skipped.length, "host")}, ${counted(pods, "pod")}`;
   if (origin === undefined) return rowsList([["inventory", size]]);
   return rowsList([
     ["inventory", `${origin.inventory}: ${size}`],

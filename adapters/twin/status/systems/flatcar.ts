@@ -61,11 +61,20 @@ part cgpt cgpt show "$(rootdev -s -d /usr 2>/dev/null)"`,
       .filter(({ priority, hasTries, isGood }) => priority > 0 && (hasTries || isGood))
       .sort((a, b) => b.priority - a.priority);
     const slots = partitions.map((partition): SlotStatus => {
-      const { name, isBooted, hasTries, isGood } = partition;
+      const { name, isBooted, hasTries, isGood, priority } = partition;
       const staged = isUpdated ? (engine.get("NEW_VERSION") ?? null) : null;
       const state = isGood ? "good" : hasTries || isBooted ? "trying" : "bad";
       const version = isBooted ? release : staged;
-      return { name, version, isBooted, isNext: partition === next, state };
+      // An empty partition has no priority.
+      const hasFailed = state === "bad" && priority > 0;
+      return {
+        name,
+        version,
+        isBooted,
+        isNext: partition === next,
+        state,
+        ...(hasFailed && { hasFailed }),
+      };
     });
     // Until a boot is marked good the other slot is next, but nothing waits for a reboot.
     const isQueued = next?.isBooted === false && partitions.some((p) => p.isBooted && p.isGood);

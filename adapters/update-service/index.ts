@@ -18,7 +18,7 @@ export {
   Unreadable,
 } from "./import/index.js";
 export { monitoring } from "./metrics.js";
-export { keepDraining, type ServedCluster } from "./nodes/index.js";
+export { forgetNodes, keepDraining, type ServedCluster } from "./nodes/index.js";
 export { keepBands, ownChange, type Service, sourceOf, troublesOf } from "./page-source.js";
 export type { ServicePort } from "./port.js";
 export {

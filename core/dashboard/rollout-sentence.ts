@@ -14,6 +14,8 @@ import {
   type GroupScope,
   type HaltReason,
   holdOf,
+  lostNodes,
+  lostNodesText,
   type Rollout,
   type RolloutStatus,
   soakOf,
@@ -37,8 +39,15 @@ const ALL = 1_000_000;
 
 /** Says how far a rollout is, or why it has stopped and what to do. */
 export function rolloutSentence(moment: Moment, scope: RolloutScope): string {
-  const sentences = SENTENCES[scope.rollout.status](moment, scope);
+  const sentences = [...SENTENCES[scope.rollout.status](moment, scope), nodesText(scope)];
   return sentences.flatMap((sentence) => (sentence === null ? [] : `${sentence}.`)).join(" ");
+}
+
+/** Their hosts may still report, and then count as done. */
+function nodesText(scope: RolloutScope): string | null {
+  const { isCurrent, version } = scope.rollout;
+  const lost = isCurrent ? lostNodesText(lostNodes(scope, version)) : null;
+  return lost && `In Kubernetes, ${lost}`;
 }
 
 const SENTENCES: Readonly<
@@ -84,6 +93,7 @@ const HALTS: Readonly<Record<HaltReason, string>> = {
   rate: "the share of failed hosts reached the policy's limit",
   silent: "too many hosts fell silent after they got the release",
   downloads: "hosts cannot download the payload",
+  nodes: "updated nodes were not ready in time",
   "other-group": "the release has halted in another group",
   "first-failure": "the first update failed",
   "timed-out": "too many hosts exceeded the update timeout in safe mode",
@@ -98,6 +108,7 @@ function suspects({ records, rollout: { version, haltReason } }: RolloutScope): 
   if (haltReason === "other-group")
     return `the hosts of ${records.stops?.get(version)?.group || "that group"}`;
   if (haltReason === "downloads") return "the payload's URL and its server";
+  if (haltReason === "nodes") return "those nodes";
   if (haltReason === "silent") return "the silent hosts";
   return haltReason === "timed-out" ? "the updating hosts" : "the failed hosts";
 }
@@ -196,6 +207,8 @@ function stallAdvice(moment: Moment, scope: RolloutScope): string {
     return "See whether the updating hosts can reboot";
   const { lost, good } = evidenceOf(moment, scope);
   if (lost > 0 && lost >= good) {
+    if (nodesText(scope) !== null)
+      return "Abort the release if it is at fault, and otherwise repair or delete the lost nodes";
     const silent = counted(lost, "host has", "hosts have");
     return `${silent} fallen silent with the release. Abort it if it is at fault, and otherwise forget those that are gone`;
   }

@@ -9,6 +9,7 @@ import {
 import { countBoot } from "./control-group/index.js";
 import { followDownload } from "./downloads.js";
 import { historyOf, packHistory } from "./history.js";
+import { beginWatch } from "./readiness/index.js";
 import { halted, watchRollouts } from "./rollouts.js";
 import { takeRoom } from "./slow-start.js";
 import type { HostEvent, HostRecord, ServerState } from "./state.js";
@@ -194,6 +195,7 @@ function followHost(
   if (fact.kind === "service.granted") {
     host.denial = null;
     host.offers += 1;
+    beginWatch(step, scope, instance);
     const rollout = rolloutOf(step.state, scope);
     if (rollout !== undefined) takeRoom({ ...scope, rollout });
     return;

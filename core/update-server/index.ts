@@ -52,6 +52,7 @@ export type {
 } from "./messages.js";
 export { MIRRORED_CHANGES, ServiceMirror } from "./mirror.js";
 export { earlierStages, evidenceOf, holdOf, trierLimit } from "./promotion.js";
+export { listingChanges, lostNodes, lostNodesText, plainId } from "./readiness/index.js";
 export { lookForSlot, slotRequestOf } from "./reboots.js";
 export { type LoggedStep, recall, upgradeState } from "./recall.js";
 export { actionsOf } from "./rollouts.js";
@@ -68,6 +69,7 @@ export type {
   HaltReason,
   HostEvent,
   HostRecord,
+  ListedNode,
   Losses,
   Progress,
   RebootGroup,

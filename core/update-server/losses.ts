@@ -1,4 +1,4 @@
-/** Halts a release whose hosts fall silent or keep rebooting. */
+/** Halts a release whose hosts fall silent or keep rebooting, or whose nodes are not ready. */
 
 import type { Micros } from "../kernel/index.js";
 import type { Group, NebraskaPolicy } from "../update/index.js";
@@ -14,13 +14,30 @@ import {
 } from "./control-group/index.js";
 import { soakOf } from "./defaults.js";
 import { killsPlatform, lossLimit, outcomesOf, triersWith } from "./promotion.js";
+import { haltingNodes, lostNodesText } from "./readiness/index.js";
 import { halted } from "./rollouts.js";
 import { isGone, MISSED_AFTER } from "./silence.js";
 import type { Comparison } from "./state.js";
-import { type AppScope, type RolloutScope, rolloutScopes, type Step } from "./step.js";
+import { type AppScope, appScopes, type RolloutScope, rolloutScopes, type Step } from "./step.js";
+import { reviewNodeHalts } from "./stops.js";
 
 /** The fewest losses at which the comparison halts a release. A single one is no rate. */
 export const haltingLosses = (policy: NebraskaPolicy): number => Math.max(2, lossLimit(policy));
+
+/** After a listing of the nodes, halts the releases that have lost too many, and resumes those whose nodes are back. */
+export function judgeNodes(step: Step): void {
+  for (const inApp of appScopes(step.state)) {
+    reviewNodeHalts(step, inApp);
+    const stopped = new Set(inApp.records.stops?.keys());
+    for (const scope of rolloutScopes(step.state, inApp)) {
+      if (stopped.has(scope.rollout.version)) continue;
+      const evidence = lostNodesText(haltingNodes(scope, lossLimit(scope.group.policy)));
+      if (evidence === null) continue;
+      halted(step, scope, "nodes", evidence);
+      stopped.add(scope.rollout.version);
+    }
+  }
+}
 
 /** Compares each release that is under way with its control group, and halts it if it loses too many hosts. */
 export function judgeByControlGroup(step: Step, inApp: AppScope): void {

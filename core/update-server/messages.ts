@@ -10,7 +10,7 @@ import type {
 } from "../update/index.js";
 import type { Arch } from "./catalog.js";
 import type { Change, ChangeResult } from "./change.js";
-import type { Drain, HaltReason, RolloutEvent } from "./state.js";
+import type { Drain, HaltReason, ListedNode, RolloutEvent } from "./state.js";
 
 /** What a request says of its host, besides what decides about updates. The caller limits the length of all texts. */
 export interface Contact {
@@ -47,6 +47,13 @@ export interface DrainFact
   readonly phase: Drain["phase"] | "over";
 }
 
+/** How a listing of the nodes differs from the state. */
+export interface ListingChanges {
+  readonly changed: readonly ListedNode[];
+  /** Names. */
+  readonly gone: readonly string[];
+}
+
 /** The requests that the service answers, and their answers, by kind. */
 export interface Exchanges {
   readonly omaha: {
@@ -75,6 +82,11 @@ export interface Exchanges {
       readonly timeout: Micros;
     };
     readonly answer: { readonly next: NodeRequest | null };
+  };
+  readonly nodes: {
+    /** `listing` is null if the API has not answered. An updated node is lost if it is not ready within `timeout`. */
+    readonly question: { readonly listing: ListingChanges | null; readonly timeout: Micros };
+    readonly answer: { readonly ok: true };
   };
   readonly change: {
     /** `zone` has the offsets of the time zone that a group's policy names. */
@@ -109,6 +121,13 @@ export type ServerFact =
   | ServiceFact
   | fleetlock.FleetLockFact
   | DrainFact
+  /** A node is not ready in time after its update, or no longer counts as such. */
+  | {
+      readonly kind: "server.node-lost" | "server.node-cleared";
+      readonly host: string;
+      readonly node: string;
+      readonly version: string;
+    }
   /** `text` is that of the activity. */
   | {
       readonly kind: "server.changed";

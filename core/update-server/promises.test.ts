@@ -82,3 +82,19 @@ test("all nodes are drained and updated despite a budget, a silent API, kills an
   expect(world.rollouts.map(({ status }) => status)).toEqual(["done", "done", "done"]);
   expect([world.cluster?.nodes.cordoned, world.state.drains]).toEqual([["0.0"], undefined]);
 });
+
+test.each([
+  ["update_engine", "broken", 1, "halted"],
+  ["zincati", "broken", 1, "halted"],
+  ["update_engine", "late", 6, "done"],
+  ["zincati", "late", 6, "done"],
+] as const)(
+  "with %s, a release whose kubelet is %s reaches %d of 6 nodes and is %s, also across upgrades",
+  (client, kubelet, count, status) => {
+    const incidents = [20, 30, 40, 60].map((minutes) => [minutes * MINUTE, "upgrade"] as const);
+    const cluster = { troubles: [], killed: 0, hasCordon: false, kubelet };
+    const { world, reached, violations } = judge(fleet(6, { client, incidents, cluster }));
+    expect([reached.size, violations]).toEqual([count, []]);
+    expect(world.rollouts.map((rollout) => rollout.status)).toEqual([status, status, status]);
+  },
+);

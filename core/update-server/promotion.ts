@@ -15,6 +15,7 @@ import {
 } from "../update/index.js";
 import { loopsSinceUpdate } from "./control-group/index.js";
 import { DEFAULT_HALT, soakOf } from "./defaults.js";
+import { nodeHold, nodeStanding } from "./readiness/index.js";
 import { CHECK_ROUND, isGone } from "./silence.js";
 import { awaitsSurvivors } from "./slow-start.js";
 import type { GroupRecord, HostRecord, ServerState } from "./state.js";
@@ -130,7 +131,8 @@ export function holdOf(
   const isSpared =
     !app.instances.get(host)?.updateInProgress &&
     killsPlatform(scope, next.version, records.hosts.get(host)?.platform);
-  return isSpared || hasEnoughTriers(scope, next, host) ? "release-untried" : null;
+  if (isSpared || hasEnoughTriers(scope, next, host)) return "release-untried";
+  return nodeHold({ state, now }, scope, { host, version }, next.version);
 }
 
 function awaitsSoak(
@@ -163,6 +165,7 @@ function awaitsSoak(
   return ended.some((id) => {
     const record = records.hosts.get(id);
     if (record === undefined || trial?.failed.has(id) || loopsSinceUpdate(record)) return false;
+    if (nodeStanding({ app, records }, id) === "lost") return false;
     return (
       group.policy.keepsPlaces === true || !isGone({ state, now }, group.policy, record.heardAt)
     );
@@ -215,7 +218,7 @@ function hasEnoughTriers(
 interface Evidence {
   /** They run it, and were heard of after its soak time. */
   good: number;
-  /** They got it, and fell silent before that or keep rebooting. */
+  /** They got it, and fell silent before that, keep rebooting or have lost their node. */
   lost: number;
   failed: number;
   /** They are yet to update or to soak, and `firstTurn` is their earliest wave. */
@@ -257,12 +260,13 @@ export function evidenceOf(
     const isAway = !keepsPlaces && isGone(step, policy, heardAt);
     const isNew = createdAt > rollout.startedAt + grace && heardAt - createdAt <= grace + soak;
     const isRebooting = hasGot && instance.lastGranted >= group.resumedAt && loopsSinceUpdate(host);
+    const node = nodeStanding({ app, records }, instance.host);
     if (isAway && hasGot && (isSoaking || instance.updateInProgress)) found.lost++;
-    else if (standing === "done" && isRebooting) found.lost++;
+    else if (standing === "done" && (isRebooting || node === "lost")) found.lost++;
     else if (standing === "failed" && (!isAway || blamed?.has(instance.host))) found.failed++;
     else if (standing === "silent" && hasGot && instance.status === "Error") found.lost++;
     else if (standing === "silent" && !isSoaking && !instance.updateInProgress) continue;
-    else if (standing === "done" && !isSoaking) found.good++;
+    else if (standing === "done" && !isSoaking && node === null) found.good++;
     else if (isNew) found.newcomers++;
     else if (isAway) found.absent++;
     else {

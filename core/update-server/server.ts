@@ -3,7 +3,9 @@ import { updateService } from "../update/index.js";
 import { makeChange } from "./changes/index.js";
 import { answerOmaha } from "./checks.js";
 import { DEFAULT_SETTINGS } from "./defaults.js";
+import { judgeNodes } from "./losses.js";
 import type { Answer, ServerEffect, ServerFact, ServerStimulus } from "./messages.js";
+import { followListing } from "./readiness/index.js";
 import { answerFleetLock, answerNode } from "./reboots.js";
 import type { ServerConfig, ServerState } from "./state.js";
 import { newStep, type Step } from "./step.js";
@@ -70,6 +72,10 @@ export function carryOut(step: Step, question: ServerStimulus): Answer | undefin
       return answerFleetLock(step, question);
     case "node":
       return answerNode(step, question);
+    case "nodes":
+      followListing(step, question);
+      if (question.listing !== null && step.decided === undefined) judgeNodes(step);
+      return { ok: true };
     case "change":
       return makeChange(step, question);
     default:

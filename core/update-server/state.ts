@@ -37,6 +37,8 @@ export interface ServerState {
   readonly rebootGroups: Map<string, RebootGroup>;
   /** By host. Absent while there is none. */
   drains?: Map<string, Drain>;
+  /** Absent while no node is known. */
+  cluster?: KnownCluster;
   /** The oldest first. */
   readonly strays: Map<string, Stray>;
   /** The latest entries, the oldest first. */
@@ -65,6 +67,8 @@ export interface AppRecord extends Created {
   readonly hosts: Map<string, HostRecord>;
   /** By version, so for all processors. Absent until a release is stopped. */
   stops?: Map<string, Stop>;
+  /** By host. Absent while there is none. */
+  watches?: Map<string, NodeWatch>;
 }
 
 /** Why no group gets a release. It outlasts every change of groups and channels. */
@@ -79,6 +83,8 @@ export interface Stop {
   deleted?: readonly string[];
   /** Present while the return of silent hosts can end the halt. */
   rollCall?: RollCall;
+  /** The hosts for whose nodes it has halted. Their return ends the halt. */
+  readonly unready?: readonly string[];
 }
 
 /** The hosts that have fallen silent with a halted release. */
@@ -188,10 +194,16 @@ export interface HostEvent {
 export type RolloutStatus = "running" | "paused" | "halted" | "done" | "aborted" | "replaced";
 
 /**
- * A halt rule, a series of failed `downloads`, or the halt of the same release in an `other-group`. Simulated services also halt
+ * A halt rule, a series of failed `downloads`, `nodes` that are not ready, or the halt of the same release in an `other-group`. Simulated services also halt
  * without rules: at the `first-failure`, or in safe mode after updates that `timed-out`.
  */
-export type HaltReason = HaltCause | "downloads" | "other-group" | "first-failure" | "timed-out";
+export type HaltReason =
+  | HaltCause
+  | "downloads"
+  | "nodes"
+  | "other-group"
+  | "first-failure"
+  | "timed-out";
 
 /** The way of one release to the hosts of one group. */
 export interface Rollout {
@@ -291,6 +303,55 @@ export interface Drain {
   askedAt: Micros;
   /** See `nextInDrain`. */
   pods: readonly string[] | null;
+}
+
+/** A node of Kubernetes, as its API lists it. */
+export interface ListedNode {
+  readonly name: string;
+  /** The ids that its host may send, as `plainId` writes them. No other node has them. */
+  readonly ids: readonly string[];
+  readonly isReady: boolean;
+  readonly bootId: string;
+}
+
+export interface KnownNode extends ListedNode {
+  /** When a listing first showed that it is no longer ready. Null if it is ready, or was never seen so. */
+  readonly fellAt: Micros | null;
+}
+
+/** The last listing of the nodes. */
+export interface KnownCluster {
+  /** By name. */
+  readonly nodes: Map<string, KnownNode>;
+  /** By each of their `ids`. */
+  readonly names: Map<string, string>;
+  readonly listedAt: Micros;
+  /** False if an attempt has failed since. */
+  answers: boolean;
+}
+
+/** What has become of a node since the last grant of its host. */
+export interface NodeWatch {
+  readonly host: string;
+  readonly node: string;
+  readonly version: string;
+  /** The version of the rollout. It differs if the host got a floor. */
+  readonly target: string;
+  /** The node's boot at the grant. */
+  readonly bootId: string;
+  /**
+   * - `pending`: it is ready, but not known to run the release
+   * - `spared`: it has not been ready since before it could run the release, or an operator has accepted its loss
+   * - `away`, `lost`: it is not ready, and may run the release; before and after the timeout
+   * - `ready`, `proven`: it is ready with the release; while it is watched, and afterwards
+   */
+  phase: "pending" | "spared" | "away" | "lost" | "ready" | "proven";
+  /** When the phase began, or its timeout began again. */
+  since: Micros;
+  /** The node has shown a new boot, or its host the release. */
+  hasBooted?: true;
+  wasReady?: true;
+  wasLost?: true;
 }
 
 /** Requests that register no host. */

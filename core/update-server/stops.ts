@@ -5,6 +5,7 @@ import type { RolloutAction } from "./change.js";
 import { DEFAULT_HALT } from "./defaults.js";
 import type { ServerFact } from "./messages.js";
 import { outcomesOf, triersWith } from "./promotion.js";
+import { areNodesBack, lostNodes } from "./readiness/index.js";
 import { beginRollCall, callRoll } from "./returns.js";
 import { actionsOf, halted, holdHalted, steer, withdrawHalt } from "./rollouts.js";
 import type { ServerState, Stop } from "./state.js";
@@ -40,10 +41,12 @@ export function noteStop(
 export function noteHalt(step: Step, scope: RolloutScope): void {
   const { version, haltReason } = scope.rollout;
   const rollCall = haltReason === "silent" ? beginRollCall(step, scope, version) : undefined;
+  const unready = haltReason === "nodes" ? lostNodes(scope, version).map(({ host }) => host) : [];
   noteStop(step, scope, version, {
     status: "halted",
     group: groupName(scope),
     ...(rollCall && { rollCall }),
+    ...(unready.length > 0 && { unready }),
   });
 }
 
@@ -118,29 +121,40 @@ function failureCause(scope: GroupScope, version: string): HaltCause | null {
 export function reviewHalts(step: Step, scope: AppScope): void {
   for (const [version, stop] of scope.records.stops ?? []) {
     if (stop.rollCall === undefined) continue;
-    const rollouts = rolloutScopes(step.state, scope, version).filter(
-      ({ rollout }) => rollout.status === "halted",
-    );
+    const rollouts = haltedRollouts(step, scope, version);
     if (rollouts.length === 0 || !callRoll(step, scope, version, stop.rollCall)) {
       delete stop.rollCall;
       continue;
     }
     const { missing, returned } = stop.rollCall;
     if (step.decided !== undefined || missing.size > 0 || returned.size === 0) continue;
-    if (rollouts.some(hasOtherCause)) continue;
+    if (rollouts.some((each) => hasOtherCause(each, "silent"))) continue;
     const evidence = `all silent hosts are back, ${returned.size} of them without a reboot`;
     for (const each of rollouts) withdrawHalt(step, each, evidence);
   }
 }
 
-/** Whether more than silence stops a halted rollout. Its `haltReason` doesn't show the failures since the halt. */
-function hasOtherCause(scope: RolloutScope): boolean {
+/** Resumes the releases that have halted for nodes which were only late. */
+export function reviewNodeHalts(step: Step, scope: AppScope): void {
+  for (const [version, { unready }] of scope.records.stops ?? []) {
+    if (unready === undefined || !areNodesBack(scope, version, unready)) continue;
+    const rollouts = haltedRollouts(step, scope, version);
+    if (rollouts.some((each) => hasOtherCause(each, "nodes"))) continue;
+    for (const each of rollouts) withdrawHalt(step, each, "no updated node is missing any more");
+  }
+}
+
+const haltedRollouts = ({ state }: Step, scope: AppScope, version: string): RolloutScope[] =>
+  rolloutScopes(state, scope, version).filter(({ rollout }) => rollout.status === "halted");
+
+/** Whether more than `cause` stops a halted rollout. Its `haltReason` doesn't show the failures since the halt. */
+function hasOtherCause(scope: RolloutScope, cause: "silent" | "nodes"): boolean {
   const { group, rollout } = scope;
   if (rollout.isAlsoPaused || !group.policy.updatesEnabled) return true;
-  if (rollout.haltReason !== "silent" && rollout.haltReason !== "other-group") return true;
+  if (rollout.haltReason !== cause && rollout.haltReason !== "other-group") return true;
   return [...group.trials].some(
     ([version, trial]) =>
-      (trial.halted !== null && trial.halted !== "silent") ||
+      (trial.halted !== null && trial.halted !== cause) ||
       (trial.failed.size > 0 && failureCause(scope, version) !== null),
   );
 }

@@ -130,6 +130,11 @@ export const DENIALS = {
     why: "the files of the release are missing or unusable",
     next: "The service's overview names them.",
   },
+  "cluster-unknown": {
+    why: "the service cannot list the nodes of Kubernetes",
+    next: "The service's overview says why.",
+  },
+  "node-awaited": { why: "an updated node has to be ready first" },
   "release-untried": {
     why: "the release has worked on no host like this one yet, and enough hosts are trying it",
     next: "One of them has to succeed.",

@@ -2,16 +2,26 @@ import { execFileSync } from "node:child_process";
 import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
-import { afterAll, beforeAll, describe, expect, inject, test, vi } from "vitest";
+import { afterAll, beforeAll, describe, expect, inject, onTestFinished, test, vi } from "vitest";
+import { send } from "../../adapters/protocols/web/testing/client.js";
 import { zincatiId } from "../../adapters/update-service/nodes/cluster.js";
 import {
   type StartedService,
   startUpdateService,
 } from "../../adapters/update-service/testing/process.js";
+import {
+  checkIn,
+  GROUP,
+  packageOf,
+  publish,
+  scriptFor,
+} from "../../adapters/update-service/testing/served.js";
 import { runs } from "../../core/kernel/testing/sample.js";
+import { FCOS } from "../../core/update-server/testing/questions.js";
 import { isReady, item } from "../oracles/kubernetes/api.js";
 import { KubernetesLab } from "../oracles/kubernetes/lab.js";
 import { whyNot } from "./needs.js";
+import { PostgresServer } from "./postgres-server.js";
 
 /** Around a call of kubectl with this word, or in a phase. `ORRERY_RUNS=10` tries all. */
 const MOMENTS = [
@@ -100,10 +110,17 @@ function mountAccount(): void {
   vi.stubEnv("TMPDIR", folder);
 }
 
+const launch = (data: string, ...flags: string[]): Promise<StartedService> =>
+  startUpdateService([process.execPath, inject("program")], data, ...flags);
+
 async function start(...flags: string[]): Promise<void> {
-  const program = [process.execPath, inject("program")];
-  service = await startUpdateService(program, join(folder, "data"), ...flags);
+  service = await launch(join(folder, "data"), ...flags);
   token ||= service.token;
+}
+
+async function restart(...flags: string[]): Promise<void> {
+  await service.stop();
+  await start("--service-account", folder, ...flags);
 }
 
 /** Returns the body of the reply. It starts the service again if that was killed. */
@@ -121,9 +138,13 @@ function call(path: string, request: RequestInit): Promise<string> {
 }
 
 /** Returns "" if the request is granted. */
-function ask(purpose: "pre-reboot" | "steady-state", node: string): Promise<string> {
+function ask(
+  purpose: "pre-reboot" | "steady-state",
+  node: string,
+  group = "default",
+): Promise<string> {
   const body = JSON.stringify({
-    client_params: { id: zincatiId(machineIdOf(node)), group: "default" },
+    client_params: { id: zincatiId(machineIdOf(node)), group },
   });
   return call(`/v1/${purpose}`, {
     method: "POST",
@@ -141,6 +162,61 @@ async function reaches(phase: string | undefined): Promise<void> {
 
 const nodeWithPod = (): Promise<string> =>
   lab.until("the pod", () => [...lab.pods.values()].find(isReady)?.spec?.nodeName, 100);
+
+/** Says what a kubelet would. */
+async function report(name: string, ready: "True" | "False", bootID: string): Promise<void> {
+  const status = { conditions: [{ type: "Ready", status: ready }], nodeInfo: { bootID } };
+  await lab.api.patch(item("Node", { name }), { status }, "/status");
+}
+
+const prints = (text: string) => lab.until(text, () => service.output().includes(text), 100);
+
+/** Without a canary and a soak time, so that only the node holds the release back. */
+const HASTY = { policy_safe_mode: false, policy_max_updates_per_period: 10 };
+
+/** How each client gets 2.0.0. `check` returns whether it is offered. */
+const CLIENTS = {
+  update_engine: {
+    async publish() {
+      const script = scriptFor(service.url, token);
+      await script.edit(GROUP, HASTY);
+      await publish(script, "2.0.0");
+    },
+    check: async (node: string, version: string) =>
+      (await checkIn(service, machineIdOf(node), { version, bootId: version })).includes(
+        "<manifest",
+      ),
+    async install(node: string) {
+      const events = [{ type: 3, result: 1 }];
+      await checkIn(service, machineIdOf(node), { events, bootId: "1.0.0", updateCheck: false });
+    },
+  },
+  zincati: {
+    async publish() {
+      const { api, edit } = scriptFor(service.url, token);
+      const app = `/api/apps/${FCOS.appId}`;
+      await edit(`${app}/groups/${FCOS.group.id}`, HASTY);
+      const { id } = await api(
+        `POST ${app}/packages`,
+        packageOf("2.0.0", { commit: "c".repeat(64) }),
+      );
+      await edit(`${app}/channels/${FCOS.group.channelId}`, { package_id: id });
+    },
+    async check(node: string, version: string) {
+      const host = `node_uuid=${zincatiId(machineIdOf(node))}&os_version=${version}&os_checksum=x`;
+      const { json } = await send(
+        service.url,
+        `GET /v1/graph?stream=stable&basearch=x86_64&${host}`,
+      );
+      return json.edges.length > 0;
+    },
+    async install(node: string) {
+      await ask("pre-reboot", node);
+      await reaches("drained");
+      expect(await ask("pre-reboot", node)).toBe("");
+    },
+  },
+};
 
 /** Takes the node with the pod through a reboot, while the other one asks too. */
 async function reboot(moment: string): Promise<void> {
@@ -161,11 +237,7 @@ async function reboot(moment: string): Promise<void> {
   expect(await ask("steady-state", node)).toBe("");
   await isAloneAway();
   expect([...cordoned]).toEqual([node]);
-  await lab.api.patch(
-    item("Node", { name: node }),
-    { status: { nodeInfo: { bootID: moment } } },
-    "/status",
-  );
+  await report(node, "True", moment);
   await reaches(undefined);
   expect([[...cordoned], cordons.splice(0)]).toEqual([[], [1]]);
 }
@@ -213,4 +285,69 @@ describe.skipIf(whyNot("kubernetes") !== null)("the service on a real control pl
     await lab.api.patch(BUDGET, { spec: { minAvailable: 0 } });
     await reboot("never");
   });
+
+  test("--skip-drain lets a host reboot that is no node, and --drain-policy lets a bare pod go", async () => {
+    const spec = { nodeName: await nodeWithPod(), containers: [{ name: "main", image: "none" }] };
+    await lab.api.create(item("Pod", { name: "bare", namespace }, { spec }));
+    expect(await ask("pre-reboot", spec.nodeName)).toContain("needs reboot.drain.force");
+    const policy = join(folder, "policy.yaml");
+    writeFileSync(policy, "reboot: { drain: { force: true } }\n");
+    await restart("--skip-drain", "plain", "--drain-policy", policy);
+    await scriptFor(service.url, token).api("PUT /api/reboot-groups/plain", { slots: 1 });
+    expect(await ask("pre-reboot", "node-3")).toContain("no node of the cluster");
+    expect(await ask("pre-reboot", "node-3", "plain")).toBe("");
+    await reboot("forced");
+  });
+
+  test.each(["update_engine", "zincati"] as const)(
+    "with %s, a release that leaves its node NotReady halts after one node, until that is back",
+    async (name) => {
+      const client = CLIENTS[name];
+      const other = await nodeWithPod();
+      const node = other === "node-1" ? "node-2" : "node-1";
+      await restart("--ready-timeout", "4s");
+      await client.publish();
+      await lab.until("the offer", () => client.check(node, "1.0.0"), 500);
+      await client.install(node);
+      await report(node, "False", name);
+      await ask("steady-state", node);
+      await client.check(node, "2.0.0");
+      expect(await client.check(other, "1.0.0")).toBe(false);
+      await prints(`halted, because the node ${node} is not ready after its update`);
+      await restart("--ready-timeout", "4s");
+      expect(await client.check(other, "1.0.0")).toBe(false);
+      expect(cordons.splice(0)).toEqual(name === "zincati" ? [1] : []);
+      await report(node, "True", name);
+      await prints("resumed, because no updated node is missing");
+      await reaches(undefined);
+      expect([await client.check(other, "1.0.0"), [...cordoned]]).toEqual([true, []]);
+    },
+  );
+
+  test.skipIf(whyNot("postgres") !== null)(
+    "a standby that takes over in the middle of a drain leaves no cordon",
+    async () => {
+      // PostgreSQL may run as another user, who cannot enter the folder.
+      vi.stubEnv("TMPDIR", dirname(folder));
+      const database = await PostgresServer.create();
+      vi.stubEnv("TMPDIR", folder);
+      onTestFinished(() => database.remove());
+      await service.stop();
+      vi.stubEnv("PATH", folder + delimiter + lab.env.PATH);
+      const first = await launch(database.url(), "--service-account", folder);
+      [service, token] = [first, first.token];
+      const standby = await launch(database.url(), "--service-account", folder);
+      onTestFinished(async () => void (await standby.stop()));
+      const node = await nodeWithPod();
+      writeFileSync(join(folder, "trap"), `after cordon ${first.child.pid}\n`);
+      await ask("pre-reboot", node);
+      await lab.until("the kill", () => first.child.signalCode !== null && cordoned.has(node), 100);
+      service = standby;
+      await prints(`the node ${node} was drained`);
+      expect([await ask("pre-reboot", node), await ask("steady-state", node)]).toEqual(["", ""]);
+      await report(node, "True", "failover");
+      await reaches(undefined);
+      expect([[...cordoned], cordons]).toEqual([[], [1]]);
+    },
+  );
 });

@@ -106,6 +106,11 @@ function byStandstill(
   rollout: ServedRollout,
   { index, reason, evidence }: RolloutPhase,
 ): Finding | null {
+  if (evidence && reason === "nodes") {
+    const next = "read `kubectl describe node` and the kubelet's journal, or the host's console";
+    const missing = "why a node was not ready";
+    return { text: evidence, kind: "bad-release", hosts: [], next, missing };
+  }
   if (evidence) {
     const next =
       "read the journal or the console of a silent host, then publish a repaired release";
@@ -216,7 +221,7 @@ function troublesOf(history: ServiceHistory, rollout: ServedRollout): Trouble[] 
     const what =
       status === "halted" ? `${haltRuleText(reason)} halted ${title}` : `${title} stalled`;
     const known = { kind: "rollout", text: what + doneAt(from), from, to, start } as const;
-    if (status === "stalled" || reason === "silent" || reason === "timed-out")
+    if (status === "stalled" || ["silent", "nodes", "timed-out"].includes(reason))
       return [{ ...known, finding: byStandstill(history, rollout, from) }];
     const own = failures.filter(({ failure }) => (failure?.at ?? 0) <= from.at);
     const all = [...own, ...failuresElsewhere(history, rollout, from)];

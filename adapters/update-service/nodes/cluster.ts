@@ -2,6 +2,7 @@ import { createHmac } from "node:crypto";
 import type { Micros } from "../../../core/kernel/index.js";
 import type { NodeEffect, NodeReply, NodeRequest } from "../../../core/rollout/index.js";
 import type { NodeReading, NodeStatus } from "../../../core/status/index.js";
+import { type ListedNode, plainId } from "../../../core/update-server/index.js";
 
 /** The cluster whose nodes a service drains. */
 export interface ServedCluster {
@@ -11,6 +12,8 @@ export interface ServedCluster {
   perform(effect: NodeEffect): Promise<NodeReply>;
   /** A drain is cancelled after so long. */
   readonly timeout: Micros;
+  /** An updated node is lost if it is not ready after so long. */
+  readonly readyTimeout: Micros;
   /** Reboot groups whose hosts are no nodes. */
   readonly skipped: readonly string[];
 }
@@ -32,14 +35,25 @@ export function zincatiId(machineId: string): string {
   return hash.toString("hex", 0, 16);
 }
 
-const plain = (id: string): string => id.replaceAll("-", "").toLowerCase();
+function idsOf({ machineId }: NodeStatus): string[] {
+  const own = plainId(machineId);
+  return /^[0-9a-f]{32}$/.test(own) ? [own, zincatiId(own)] : [];
+}
+
+/** Gives each node the ids of its host. Clones get none, because nobody can tell which of them has updated. */
+export function withIds(nodes: readonly NodeStatus[]): ListedNode[] {
+  const counts = new Map<string, number>();
+  for (const id of nodes.map(({ machineId }) => plainId(machineId)))
+    counts.set(id, (counts.get(id) ?? 0) + 1);
+  return nodes.map((node) => {
+    const { name, isReady, bootId, machineId } = node;
+    return { name, isReady, bootId, ids: counts.get(plainId(machineId)) === 1 ? idsOf(node) : [] };
+  });
+}
 
 /** Finds the node of a FleetLock client. The name of a node doesn't count as an id, because anybody could guess it. */
 export function nodeWithId(id: string, nodes: readonly NodeStatus[]): NodeReading {
-  const [node = null, other] = nodes.filter(({ machineId }) => {
-    const own = plain(machineId);
-    return /^[0-9a-f]{32}$/.test(own) && [own, zincatiId(own)].includes(plain(id));
-  });
+  const [node = null, other] = nodes.filter((each) => idsOf(each).includes(plainId(id)));
   if (other === undefined) return { node, error: "" };
   return {
     node: null,

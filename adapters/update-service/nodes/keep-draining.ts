@@ -1,15 +1,12 @@
 import type { NodeRequest } from "../../../core/rollout/index.js";
 import { dueLook } from "../../../core/update-server/index.js";
-import { reasonOf } from "../../live/index.js";
 import { type BackgroundTask, repeated } from "../background.js";
 import type { ServicePort } from "../port.js";
 import { effectOn, type ServedCluster } from "./cluster.js";
+import { keepListing } from "./keep-listing.js";
 
 /** The pause between two rounds is that of `kubectl drain`. */
 const ROUNDS = { intervalMs: 5_000, retryMs: 5_000 };
-
-/** A wrong context or role should show before a host asks. */
-const PROBES = { intervalMs: 60_000, retryMs: 5_000 };
 
 /** A controller that undoes each change must not keep a round from ending. */
 const REQUESTS_MAX = 5;
@@ -17,15 +14,9 @@ const REQUESTS_MAX = 5;
 /** How often the tasks are compared with the state, which a failed write replaces without a fact. */
 const UPKEEP_MS = 500;
 
-/** Carries out the drains that are in the state, also those of an earlier process. */
+/** Carries out the drains that are in the state, also those of an earlier process, and watches the nodes. */
 export function keepDraining(port: ServicePort, cluster: ServedCluster): BackgroundTask {
-  const probe = repeated(PROBES, async () => {
-    await cluster.list().catch((error: unknown) => {
-      throw new Error(
-        `Cannot list the nodes of Kubernetes: ${reasonOf(error)}. No node may reboot until that works.`,
-      );
-    });
-  });
+  const listing = keepListing(port, cluster);
   // Each has its own task, so that the evictions of one node don't delay the cordon of another.
   const tasks = new Map<string, BackgroundTask>();
   const timer = setInterval(() => {
@@ -39,7 +30,7 @@ export function keepDraining(port: ServicePort, cluster: ServedCluster): Backgro
     }
     for (const [host, task] of tasks) if (!drains?.has(host) && tasks.delete(host)) task.close();
   }, UPKEEP_MS);
-  const all = (): BackgroundTask[] => [probe, ...tasks.values()];
+  const all = (): BackgroundTask[] => [listing, ...tasks.values()];
   return {
     get problem() {
       return all().find(({ problem }) => problem !== null)?.problem ?? null;

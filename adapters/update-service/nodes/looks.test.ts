@@ -1,5 +1,5 @@
 import { expect, test, vi } from "vitest";
-import { nodeWithId, type ServedCluster } from "./cluster.js";
+import { nodeWithId, type ServedCluster, withIds } from "./cluster.js";
 import { NodeLooks } from "./looks.js";
 
 // A pair from the tests of poseidon/fleetlock.
@@ -21,10 +21,15 @@ test("a node is found by its machine ID or Zincati's id, but not by its name or 
   });
 });
 
+test("clones are not watched", () => {
+  expect(withIds([node])[0]?.ids).toEqual([machineId, ZINCATI]);
+  expect(withIds([node, { ...node, name: "b" }]).flatMap(({ ids }) => ids)).toEqual([]);
+});
+
 function clusterOf(list: ServedCluster["list"]) {
   const sight = { node, error: "", pods: [] };
   const perform = vi.fn(async () => ({ kind: "node-looked", host: "a", sight }) as const);
-  const looks = new NodeLooks({ list, perform, timeout: 0, skipped: [] });
+  const looks = new NodeLooks({ list, perform, timeout: 0, readyTimeout: 0, skipped: [] });
   const see = (id: string) =>
     looks.answer(id, {
       needed: () => ({ kind: "look", withPods: true, forecast: { away: [] } }),

@@ -11,13 +11,14 @@ import type { ServedCluster } from "../../../adapters/update-service/index.js";
 import { MINUTE } from "../../../core/kernel/index.js";
 import { parseServiceDrain, readText } from "../../../sim/scenario/index.js";
 import { checkContext } from "../../flags/hosts.js";
-import { acceptOrThrow, refuse } from "../../flags/live.js";
+import { acceptOrThrow, readDurationFlag, refuse } from "../../flags/live.js";
 
 export interface ClusterFlags {
   readonly context?: string;
   readonly serviceAccount?: string | true;
   readonly drainPolicy?: string;
   readonly keepPod?: string;
+  readonly readyTimeout?: string;
   readonly skipDrain?: readonly string[];
 }
 
@@ -28,10 +29,15 @@ const DRAIN_TIMEOUT = 30 * MINUTE;
 
 /** Returns the cluster whose nodes are drained, if any. It sends no request. @throws FlagError */
 export function readCluster(flags: ClusterFlags): ServedCluster | undefined {
-  const { drainPolicy: path, skipDrain: skipped = [], keepPod } = flags;
+  const { drainPolicy: path, skipDrain: skipped = [], keepPod, readyTimeout } = flags;
   const kubectl = readLogin(flags);
   if (kubectl === undefined) {
-    const given = { "--drain-policy": path, "--skip-drain": skipped[0], "--keep-pod": keepPod };
+    const given = {
+      "--drain-policy": path,
+      "--skip-drain": skipped[0],
+      "--keep-pod": keepPod,
+      "--ready-timeout": readyTimeout,
+    };
     const [flag] = Object.entries(given).find(([, value]) => value !== undefined) ?? [];
     if (flag === undefined) return undefined;
     const advice = "Add --context or --service-account";
@@ -44,6 +50,7 @@ export function readCluster(flags: ClusterFlags): ServedCluster | undefined {
     list: () => listNodes(kubectl),
     perform: (effect) => nodes.perform(effect),
     timeout: policy.timeout ?? DRAIN_TIMEOUT,
+    readyTimeout: readDurationFlag("--ready-timeout", readyTimeout ?? "10m"),
     skipped,
   };
 }

@@ -83,6 +83,10 @@ export function updateServiceCommand(): Command {
     )
     .option("--service-account [folder]", "in a pod: drain with its service account")
     .option("--drain-policy <file>", "take reboot.drain and reboot.budgets from this policy file")
+    .option(
+      "--ready-timeout <duration>",
+      "an updated node must be ready after this time (default: 10m)",
+    )
     .option("--skip-drain <group>", "a reboot group whose hosts are no nodes", collect, [])
     .option("--keep-pod <uid>", "the service's own pod, which no drain evicts")
     .option("--etcd-cacert <file>", "certificate authority of the etcd of reboot groups (PEM)")

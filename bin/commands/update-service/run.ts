@@ -8,6 +8,7 @@ import { reportError, surviveErrors } from "../../../adapters/terminal/index.js"
 import {
   adminApi,
   followUpstream,
+  forgetNodes,
   hostRoutes,
   importRoutes,
   keepBands,
@@ -163,7 +164,7 @@ async function greet(
   console.log(lines.map(printable).join("\n"));
 }
 
-/** Prints how drains go on, and why they don't begin. */
+/** Prints how drains go on, why they don't begin, and which nodes are lost. */
 function reportDrains({ facts }: ServicePort): Subscription {
   /** By node. The machine repeats a refusal if the host gets its updates elsewhere. */
   const said = new Map<string, string>();
@@ -173,6 +174,8 @@ function reportDrains({ facts }: ServicePort): Subscription {
   };
   return facts.subscribe((fact) => {
     if (fact.kind === "server.drain") sayOnce(fact.node, drainText(fact));
+    if (fact.kind === "server.node-lost")
+      say(`the node ${fact.node} is not ready after its update to ${fact.version}`);
     const wait = fact.kind === "server.reboot-refused" ? loggedRefusal(fact.reason) : null;
     if (wait?.rule === "cordon-waits")
       sayOnce(`${wait.node}`, `the node ${wait.node} was not cordoned, because ${wait.obstacle}`);
@@ -212,6 +215,7 @@ function startTasks(service: Service, options: ServiceOptions, url: string): () 
     known = troubles;
     // The disk may have been full at the start.
     void prepare(port, options);
+    if (cluster === undefined) void forgetNodes(port);
   }, UPKEEP_MS);
   return () => {
     clearInterval(timer);

@@ -21,7 +21,7 @@ const CORDON_ARRIVES: Micros = FORECAST_HOLDS + MINUTE;
 const ABANDONED_AFTER: Micros = 20 * MINUTE;
 
 /** After a reboot, the API shows the last boot as ready until Kubernetes misses its kubelet, which takes a minute by default. */
-const STALE_READINESS: Micros = 5 * MINUTE;
+export const STALE_READINESS: Micros = 5 * MINUTE;
 
 /** The look with which the next round of a drain begins; null while it only waits for its host. */
 export function dueLook({ phase }: Drain): LookRequest | null {

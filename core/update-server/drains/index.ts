@@ -8,6 +8,6 @@
  *
  * requests.ts has what the requests of a host cause, and follow.ts what the replies of Kubernetes do.
  */
-export { dueLook, followDrain } from "./follow.js";
+export { dueLook, followDrain, STALE_READINESS } from "./follow.js";
 export { applyDrainFact, beginReturn, enter } from "./phases.js";
 export { drainProblem, lookForDrain } from "./requests.js";

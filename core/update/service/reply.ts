@@ -27,6 +27,8 @@ const DENIAL_STATUS: Readonly<Record<DenialReason, string | null>> = {
   soaking: null,
   "slow-start": null,
   "payload-unusable": null,
+  "cluster-unknown": null,
+  "node-awaited": null,
   "release-untried": null,
 };
 

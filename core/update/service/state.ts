@@ -284,6 +284,9 @@ export type DenialReason =
   | "soaking"
   | "slow-start"
   | "payload-unusable"
+  /** The host is a node of Kubernetes, whose API doesn't answer, or has not shown an updated node as ready yet. */
+  | "cluster-unknown"
+  | "node-awaited"
   /** The payload has worked on no host yet, or on none of this platform, and enough hosts of any group are trying it. */
   | "release-untried";
 

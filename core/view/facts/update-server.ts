@@ -54,6 +54,7 @@ const HALT_RULES: Readonly<Record<string, string>> = {
   rate: "the halt rule for the rate of failures",
   silent: "the halt rule for silent hosts",
   downloads: "a series of failed downloads",
+  nodes: "the rule for nodes that are not ready",
   "other-group": "the release's halt in another group",
   "first-failure": "the rule that the first update must succeed",
   "timed-out": "safe mode's limit of updates that time out",
@@ -103,6 +104,16 @@ export const UPDATE_SERVER: Rows<"server"> = {
   "server.host-expired": told(
     "The service forgot a host that had been silent for too long",
     ({ text }) => `${text("host")} was forgotten, because it had been silent for too long`,
+  ),
+  "server.node-cleared": told(
+    "A lost node is ready again or had not booted the release, or an operator has resumed that",
+    (fact) =>
+      `the node ${plainly(fact, "node")} no longer counted against ${plainly(fact, "version")}`,
+  ),
+  "server.node-lost": told(
+    "A node was not ready in time after its update",
+    (fact) =>
+      `the node ${plainly(fact, "node")} was not ready after its update to ${plainly(fact, "version")}`,
   ),
   "server.reboot-refused": told(
     "The service has a new reason to refuse a host's reboot",

@@ -1,4 +1,4 @@
-/** The cluster of a story whose hosts are nodes, and the promises about drains. They are judged by its true state. */
+/** The cluster of a story whose hosts are nodes, and the promises about its nodes. They are judged by its true state. */
 import {
   chance,
   createGenerator,
@@ -8,15 +8,26 @@ import {
   type Micros,
 } from "../../../kernel/index.js";
 import type { NodeRequest } from "../../../rollout/index.js";
-import { type Answer, dueLook, type Question, type ServerState } from "../../index.js";
+import {
+  type Answer,
+  dueLook,
+  listingChanges,
+  plainId,
+  type Question,
+  type ServerState,
+} from "../../index.js";
 import type { Host } from "./clients.js";
 import { Nodes } from "./nodes.js";
-import { type ClusterStory, PUBLISHED_AT, SLOTS } from "./story.js";
+import { type ClusterStory, NEW, PUBLISHED_AT, SLOTS } from "./story.js";
 
 const TIMEOUT: Micros = 30 * MINUTE;
 
 /** No drain, wait for a request and reboot together take so long while all parts can reach each other. */
 const CORDONED_MAX: Micros = 2 * HOUR;
+
+const READY_TIMEOUT: Micros = 10 * MINUTE;
+
+const READY_AFTER = { quick: 0, slow: 8 * MINUTE, late: 15 * MINUTE, broken: Infinity } as const;
 
 export class StoryCluster {
   readonly nodes: Nodes;
@@ -29,6 +40,12 @@ export class StoryCluster {
   readonly #excusedAt = new Map<string, Micros>();
   /** Nodes whose hosts were told that they may reboot, and are not back yet. */
   readonly #rebooting = new Set<string>();
+  /** When each host was first up with the release. */
+  readonly #updatedAt = new Map<Host, Micros>();
+  /** Hosts whose nodes were not ready for other reasons when they went down for the release, or could not be seen then. */
+  readonly #obscured = new Set<Host>();
+  /** When the service last could not tell a broken node from an outage. */
+  #blindAt: Micros = 0;
   #now: Micros = 0;
 
   /** @param seats - the host of each node */
@@ -51,14 +68,63 @@ export class StoryCluster {
     nodes.error = this.#suffers("api-outage", now) ? "connection refused" : "";
     nodes.setBlocking(this.#suffers("budget", now));
     const cordoned = nodes.cordoned.filter((node) => node !== this.#reserved);
-    for (const [node, { id, isUp, boots, cutOffUntil }] of this.seats) {
-      nodes.report(node, isUp, `${id}-${boots}`);
+    const isOutage = this.#suffers("cluster-outage", now);
+    if (isOutage || !isServed || nodes.error !== "") this.#blindAt = now;
+    for (const [node, host] of this.seats) {
+      const { id, isUp, boots, cutOffUntil, version } = host;
+      const isLast = node === nodes.names.at(-1);
+      const isIll = this.story.hasUnready === true && isLast && now < PUBLISHED_AT + 6 * HOUR;
+      if (version !== NEW) this.#updatedAt.delete(host);
+      if (version === NEW && !this.#updatedAt.has(host)) {
+        this.#updatedAt.set(host, now);
+        if ((this.story.hasUnready && isLast) || now - this.#blindAt < HOUR)
+          this.#obscured.add(host);
+      }
+      const isReady = isUp && !isOutage && !isIll && this.#brokenFor(host) === null;
+      nodes.report(node, isReady, `${id}-${boots}`);
       if (isUp) this.#rebooting.delete(node);
-      const canReturn = isServed && isUp && nodes.error === "" && now >= cutOffUntil;
+      const canReturn = isServed && isReady && nodes.error === "" && now >= cutOffUntil;
       if (!canReturn || !cordoned.includes(node)) this.#excusedAt.set(node, now);
       else if (now - (this.#excusedAt.get(node) ?? 0) > CORDONED_MAX)
         this.violations.add(`uncordon: ${node} stays cordoned`);
     }
+  }
+
+  /** For how long the release has kept the node of a host from being ready; null if it doesn't. */
+  #brokenFor(host: Host): Micros | null {
+    const lasted = this.#now - (this.#updatedAt.get(host) ?? this.#now);
+    return host.version === NEW && lasted < READY_AFTER[this.story.kubelet ?? "quick"]
+      ? lasted
+      : null;
+  }
+
+  /** The hosts whose nodes the release has broken, in plain sight, for longer than the service may take to notice. */
+  get overdue(): Host[] {
+    const limit = READY_TIMEOUT + 2 * MINUTE;
+    if (this.#now - this.#blindAt <= limit) return [];
+    return [...this.seats.values()].filter(
+      (host) => !this.#obscured.has(host) && (this.#brokenFor(host) ?? 0) > limit,
+    );
+  }
+
+  /** Whether the release keeps the node of a host from being ready now. */
+  isHarmed(host: Host): boolean {
+    return this.#brokenFor(host) !== null || (host.defect !== null && !host.isUp);
+  }
+
+  /** What the service learns each minute. The node that is no host shows an outage even in a cluster of one host. */
+  listing(state: ServerState): Question<"nodes"> {
+    const { plane, error } = this.nodes;
+    const hosts = [...this.seats].map(([name, { id, boots }], index) => ({
+      name,
+      ids: [plainId(id)],
+      isReady: plane.cluster.node(index).isReady,
+      bootId: `${id}-${boots}`,
+    }));
+    const isReady = !this.#suffers("cluster-outage", this.#now);
+    const all = [...hosts, { name: "extra", ids: [], isReady, bootId: "" }];
+    const listing = error === "" ? listingChanges(state, all) : null;
+    return { kind: "nodes", listing, timeout: READY_TIMEOUT };
   }
 
   /** Sends a host's FleetLock request through `ask`. */

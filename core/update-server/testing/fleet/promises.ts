@@ -31,6 +31,9 @@ export function judge(story: Story, span?: Micros): Judged {
   let isSuspected = false;
   /** The rollouts that an operator has paused or aborted. */
   const held = new Set<number>();
+  /** The hosts whose nodes the service has ever called lost. */
+  const lost = new Set<Host>();
+  let isForNodes = false;
   const world = new World(story, (fact, at) => {
     const host = "host" in fact ? at.hosts.get(fact.host) : undefined;
     const found = [
@@ -46,7 +49,15 @@ export function judge(story: Story, span?: Micros): Judged {
             ? "stop: a grant"
             : soak(at, host)),
       fact.kind === "server.rollout" && fact.event === "done" && done(at, fact),
-      fact.kind === "server.rollout" && isOwnResume(fact) && resume(at, held.has(fact.rollout)),
+      fact.kind === "server.rollout" &&
+        isOwnResume(fact) &&
+        resume(at, held.has(fact.rollout), isForNodes),
+      host && fact.kind === "server.node-lost" && blame(at, host),
+      host &&
+        fact.kind === "service.granted" &&
+        host.bornAt === 0 &&
+        at.cluster?.nodes.error &&
+        "api: a grant without an answer",
     ];
     for (const text of found)
       if (text) violations.push(`${text} (${at.now / HOUR} h, ${JSON.stringify(fact)})`);
@@ -54,17 +65,23 @@ export function judge(story: Story, span?: Micros): Judged {
     if (host && fact.kind === "server.update-failed" && story.client === "zincati")
       isSuspected ||= (offers.get(host) ?? 0) >= 3;
     if (host && fact.kind === "service.granted") offers.set(host, (offers.get(host) ?? 0) + 1);
+    if (host && fact.kind === "server.node-lost") lost.add(host);
     if (fact.kind !== "server.rollout") return;
+    if (!isStopped && fact.event === "halted") isForNodes = fact.reason === "nodes";
     isStopped ||= fact.event === "halted" || fact.event === "aborted";
     if (isOwnResume(fact)) isStopped = false;
     if (fact.event === "paused" || fact.event === "aborted") held.add(fact.rollout);
     if (fact.event === "resumed") held.delete(fact.rollout);
   });
-  world.run(span);
+  let missed: string | null = null;
+  world.run(span, () => {
+    missed ??= notice(world, lost, isStopped);
+  });
   const reached = new Set(offers.keys());
   for (const text of [
     reach(story, reached),
     harm(world),
+    missed,
     ...(world.cluster?.violations ?? []),
     !(isSuspected && story.defect === null) && ending(world, reached, held.size > 0),
   ])
@@ -75,9 +92,42 @@ export function judge(story: Story, span?: Micros): Judged {
 const isOwnResume = ({ event, author }: Extract<ServerFact, { kind: "server.rollout" }>): boolean =>
   event === "resumed" && author === null;
 
+/** A node is lost only if the release keeps it from being ready for too long, and the API says so. */
+function blame({ cluster, story }: World, host: Host): string | null {
+  const isInTime = story.cluster?.kubelet === "slow" && host.isUp;
+  return cluster?.isHarmed(host) && cluster.nodes.error === "" && !isInTime
+    ? null
+    : `blame: the release has not broken ${host.id}`;
+}
+
+/** A node that the release breaks is lost within minutes. If it breaks all, the first one halts it, unless a policy allows more. */
+function notice(
+  { cluster, story }: World,
+  lost: ReadonlySet<Host>,
+  isStopped: boolean,
+): string | null {
+  // Without its reports, the service cannot know that a host has installed anything.
+  if (story.lost > 0 || has(story, "recreate")) return null;
+  for (const host of cluster?.overdue ?? []) {
+    if (host.cutOffUntil > 0) continue;
+    if (!lost.has(host)) return `notice: the node of ${host.id} is broken, but not lost`;
+    // A node that is back on its old release looks like a success until its host says so.
+    if (story.defect?.kind === "returns") continue;
+    const isStrict = (policyOf(story, host.group).halt?.failures ?? 0) <= 2;
+    if (story.cluster?.kubelet === "broken" && isStrict && !isStopped)
+      return `notice: the node of ${host.id} is lost, and no halt`;
+  }
+  return null;
+}
+
 /** The service ends no stop of an operator, and no halt of a release that it could know to have killed a host. */
-function resume({ story, hosts, now, state }: World, isHeld: boolean): string | null {
+function resume(
+  { story, hosts, now, state }: World,
+  isHeld: boolean,
+  isForNodes: boolean,
+): string | null {
   if (isHeld) return "resume: an operator has stopped it";
+  if (isForNodes) return story.cluster?.kubelet === "broken" ? "resume: no node is back" : null;
   if (story.client === "zincati") return "resume: without boot IDs";
   if (story.replaced > 0 || has(story, "recreate")) return null;
   const dead = [...hosts.values()].find(
@@ -172,7 +222,7 @@ function done(
 
 /** A release that works ends unattended, and one that fails everywhere is never done. */
 function ending(
-  { story, rollouts, state }: World,
+  { story, rollouts, state, now }: World,
   reached: ReadonlySet<Host>,
   isHeld: boolean,
 ): string | null {
@@ -183,6 +233,17 @@ function ending(
   if (defect?.share === ALL && defect.kind !== "dies" && defect.kind !== "returns")
     return statuses.includes("done") ? "done: with a release that works nowhere" : null;
   if (defect !== null || has(story, "abort")) return null;
+  if (story.cluster?.kubelet === "broken") return null;
+  if (story.cluster?.kubelet === "late") {
+    // Such nodes update one by one, which can outlast the story.
+    if (rollouts.some(({ progressAt }) => now - progressAt < 6 * HOUR)) return null;
+    // A late node cannot end its halt if it was replaced or forgotten, or if a pause or the rule for silence holds too.
+    const wasSilent = [...reached].some(
+      ({ seemedGone, group }) => seemedGone && policyOf(story, group).halt?.silent !== undefined,
+    );
+    const isDisturbed = isHeld || wasSilent || story.replaced > 0 || has(story, "recreate");
+    if (isDisturbed && statuses.includes("halted")) return null;
+  }
   // With lost messages, a place serves about one host an hour. New hosts may come faster than that.
   const isOutrun = groups.some(
     ({ hosts }, index) =>

@@ -45,14 +45,18 @@ export type Incident =
   | "network-outage"
   | "upgrade";
 
-/** The hosts are nodes of Kubernetes, which the service drains. */
+/** The hosts are nodes of Kubernetes, which the service watches. It drains those with Zincati, which asks for its reboots. */
 export interface ClusterStory {
-  /** For three hours, a budget allows no eviction, or the API doesn't answer. */
-  readonly troubles: readonly (readonly [at: Micros, "budget" | "api-outage"])[];
+  /** For three hours, a budget allows no eviction, the API doesn't answer, or no node is ready. */
+  readonly troubles: readonly (readonly [at: Micros, "budget" | "api-outage" | "cluster-outage"])[];
   /** The share of the requests to Kubernetes, and of their replies, at which the service is killed. */
   readonly killed: number;
   /** An operator has cordoned the first node. */
   readonly hasCordon: boolean;
+  /** The last node is not ready until six hours after the publication. */
+  readonly hasUnready?: boolean;
+  /** With the release, a node is ready at once, within the service's timeout, after that, or never. Its host reports anyway. */
+  readonly kubelet?: "quick" | "slow" | "late" | "broken";
 }
 
 /** A fleet that gets the release `NEW`, and what happens meanwhile. */
@@ -69,7 +73,6 @@ export interface Story {
   /** Of the downloads, after which the client has forgotten them. */
   readonly restarted: number;
   readonly incidents: readonly (readonly [at: Micros, Incident])[];
-  /** Only Zincati asks for its reboots, so this means nothing with the other client. */
   readonly cluster?: ClusterStory | null;
 }
 
@@ -128,12 +131,14 @@ const cluster = fc.record({
   troubles: fc.array(
     fc.tuple(
       fc.integer({ min: 0, max: 240 }).map((minutes) => minutes * MINUTE),
-      fc.constantFrom("budget", "api-outage"),
+      fc.constantFrom("budget", "api-outage", "cluster-outage"),
     ),
     { maxLength: 3 },
   ),
   killed: fc.constantFrom(0, ALL / 10),
   hasCordon: fc.boolean(),
+  hasUnready: fc.boolean(),
+  kubelet: fc.constantFrom("quick", "slow", "late", "broken"),
 });
 
 export const stories: fc.Arbitrary<Story> = fc.record({

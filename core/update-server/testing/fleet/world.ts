@@ -61,8 +61,7 @@ export class World implements Network {
     this.#apply();
     for (const [index, { hosts }] of story.groups.entries())
       for (let n = 0; n < hosts; n++) this.#addHost(index);
-    if (story.cluster && story.client === "zincati")
-      this.cluster = new StoryCluster(story.cluster, story.seed, this.#seats);
+    if (story.cluster) this.cluster = new StoryCluster(story.cluster, story.seed, this.#seats);
   }
 
   /** The current rollouts of the story's groups. */
@@ -71,7 +70,7 @@ export class World implements Network {
   }
 
   /** Runs until the rollouts have been over for some hours, and at most for `span`. */
-  run(span: Micros = 3 * DAY): void {
+  run(span: Micros = 3 * DAY, eachMinute?: () => void): void {
     let endAt = span;
     const calmAt = PUBLISHED_AT + Math.max(0, ...this.story.incidents.map(([at]) => at));
     for (; this.now < endAt; this.now += TICK) {
@@ -83,6 +82,7 @@ export class World implements Network {
       if (isServed) this.#step({ kind: "tick" });
       if (this.now % HOUR === 0) this.#replaceHosts();
       this.cluster?.advance(this.now, isServed);
+      if (isServed && this.cluster) this.#step(this.cluster.listing(this.state));
       for (const [host, due] of this.#scripts) {
         while (!host.isGone && due.dueAt <= this.now)
           due.dueAt += due.script.next().value ?? Infinity;
@@ -90,6 +90,7 @@ export class World implements Network {
       }
       if (isServed)
         this.cluster?.work(this.state, (question) => this.#step(question) as Answer<"node">);
+      eachMinute?.();
       const isOver = this.rollouts.every(
         ({ status, groupId }) =>
           !["running", "paused"].includes(status) ||

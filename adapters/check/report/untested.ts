@@ -11,6 +11,7 @@ import { IO_AT_LOAD, loadPlugins, UNCALLED_EXPORT } from "../../../sim/simulatio
 import { propertyZeros } from "./property-zeros.js";
 import {
   crashLoopZeros,
+  deadlockZeros,
   faultZeros,
   historyZeros,
   programZeros,
@@ -60,6 +61,7 @@ export async function gapsIn(
   const zeros = [
     ...programZeros(tally.tested),
     ...crashLoopZeros(tally.tested),
+    ...deadlockZeros(tally.tested),
     ...workZeros(tally.tested),
     ...upgradeZeros(tally),
     ...faultZeros(tally),

@@ -196,3 +196,16 @@ export function historyZeros({
   if (reads > 0 || isLoad) return [];
   return zero("the clients read nothing, so no stale read could show; add get to their mix", false);
 }
+
+/** Go's runtime ends a process with these. Unlike a panic, none is a way to ask for a restart. */
+const CONCURRENCY_BUG = /^fatal error: (?:all goroutines are asleep|sync: |concurrent map)/;
+
+/** Deadlocks and misused locks, which the restart of a process hides from its properties. */
+export function deadlockZeros({ programs }: Tested): Zero[] {
+  return programs.flatMap(({ name, endings }) => {
+    const ending = endings.find(({ error }) => CONCURRENCY_BUG.test(error));
+    if (ending === undefined) return [];
+    const text = `${name} ended with "${ending.error}" in seed ${ending.seed}. \`orrery run\` repeats this with --seed ${ending.seed} --faults all`;
+    return { name, text, fails: true, isProven: true };
+  });
+}

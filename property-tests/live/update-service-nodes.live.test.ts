@@ -87,17 +87,15 @@ async function populate(): Promise<void> {
   });
 }
 
+const kubectl = (...words: string[]): string =>
+  execFileSync("kubectl", words, { env: lab.env, encoding: "utf8" });
+
+const MANIFESTS = join(import.meta.dirname, "../../deploy/kubernetes");
+
 /** Gives the service what a pod with the shipped account has. */
 function mountAccount(): void {
-  const kubectl = (...words: string[]): string =>
-    execFileSync("kubectl", words, { env: lab.env, encoding: "utf8" });
   kubectl("create", "namespace", "orrery");
-  kubectl(
-    "apply",
-    "--validate=false",
-    "-f",
-    join(import.meta.dirname, "../../deploy/kubernetes/rbac.yaml"),
-  );
+  kubectl("apply", "--validate=false", "-f", join(MANIFESTS, "rbac.yaml"));
   writeFileSync(join(folder, "token"), kubectl("create", "token", "orrery", "-n", "orrery"));
   copyFileSync(join(dirname(lab.env.KUBECONFIG), "crt"), join(folder, "ca.crt"));
   writeFileSync(join(folder, "kubectl"), TRAP, { mode: 0o755 });
@@ -219,7 +217,7 @@ const CLIENTS = {
 };
 
 /** Takes the node with the pod through a reboot, while the other one asks too. */
-async function reboot(moment: string): Promise<void> {
+async function reboot(moment: string, kept: string[] = []): Promise<void> {
   const node = await nodeWithPod();
   const isAloneAway = async (when = ""): Promise<void> => {
     if (when === moment) await service.stop("SIGKILL");
@@ -232,7 +230,8 @@ async function reboot(moment: string): Promise<void> {
   await reaches("drained");
   await isAloneAway("when drained");
   expect(await ask("pre-reboot", node)).toBe("");
-  expect((await lab.api.list("Pod")).filter(({ spec }) => spec?.nodeName === node)).toEqual([]);
+  const left = (await lab.api.list("Pod")).filter(({ spec }) => spec?.nodeName === node);
+  expect(left.map(({ metadata }) => metadata.uid)).toEqual(kept);
   await isAloneAway("when granted");
   expect(await ask("steady-state", node)).toBe("");
   await isAloneAway();
@@ -297,6 +296,23 @@ describe.skipIf(whyNot("kubernetes") !== null)("the service on a real control pl
     expect(await ask("pre-reboot", "node-3")).toContain("no node of the cluster");
     expect(await ask("pre-reboot", "node-3", "plain")).toBe("");
     await reboot("forced");
+  });
+
+  test("the manifest's pod is admitted as restricted, and stays when its own node is drained", async () => {
+    const nodeName = await nodeWithPod();
+    kubectl("label", "namespace/orrery", "pod-security.kubernetes.io/enforce=restricted");
+    kubectl("apply", "--warnings-as-errors", "-f", MANIFESTS);
+    // Nothing here provisions a volume, for which the scheduler would wait.
+    const deployment = item("Deployment", { name: "orrery", namespace: "orrery" });
+    await lab.api.patch(deployment, { spec: { template: { spec: { nodeName } } } });
+    const own = () =>
+      [...lab.pods.values()].find((pod) => pod.metadata.namespace === "orrery" && isReady(pod));
+    const { uid = "" } = (await lab.until("its pod", own, 100)).metadata;
+    const args = kubectl("get", "deployment/orrery", "-n=orrery", "-o=jsonpath={..args[-1]}");
+    await restart(args.replace("$(POD_UID)", uid));
+    await reboot("kept", [uid]);
+    kubectl("scale", "deployment/orrery", "-n=orrery", "--replicas=0");
+    await lab.until("the end of its pod", () => own() === undefined, 100);
   });
 
   test.each(["update_engine", "zincati"] as const)(

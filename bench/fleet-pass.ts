@@ -4,8 +4,8 @@ import {
   type EtcdReply,
   parseV2Request,
   type V2Request,
-} from "../core/etcd/index.js";
-import type { Step } from "../core/fleet/index.js";
+} from "../core/models/etcd/index.js";
+import type { Step } from "../core/models/fleet/index.js";
 import {
   createState,
   createUnitFile,
@@ -22,7 +22,7 @@ import {
   writeJob,
   writeMachine,
   writeTargetState,
-} from "../core/fleet/index.js";
+} from "../core/models/fleet/index.js";
 import { figure, print, secondsOf } from "./report.js";
 
 const PREFIX = FLEET_DEFAULTS.keyPrefix;

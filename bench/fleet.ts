@@ -9,7 +9,7 @@ import {
   listedOrder,
   passOrder,
   reconcilePass,
-} from "../core/fleet/index.js";
+} from "../core/models/fleet/index.js";
 import { benchFleetPass } from "./fleet-pass.js";
 import { figure, print, secondsOf } from "./report.js";
 

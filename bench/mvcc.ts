@@ -1,3 +1,4 @@
+import { createGenerator, type Generator, nextBelow } from "../core/kernel/index.js";
 import {
   answerHashKv,
   beginTxn,
@@ -11,8 +12,7 @@ import {
   putKey,
   rangeAt,
   restoreMvcc,
-} from "../core/etcd/index.js";
-import { createGenerator, type Generator, nextBelow } from "../core/kernel/index.js";
+} from "../core/models/etcd/index.js";
 import { figure, secondsOf } from "./report.js";
 
 const PROFILE = profileOf("3.4.23");

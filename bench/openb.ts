@@ -9,7 +9,7 @@ import {
   type Packing,
   PUBLISHED_MODE,
   packAsPublished,
-} from "../core/capacity/index.js";
+} from "../core/operate/capacity/index.js";
 import { print } from "./report.js";
 
 /** `npm run` starts in the folder of the project. */

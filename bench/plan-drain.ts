@@ -1,7 +1,7 @@
 import { readInventory } from "../adapters/inventory/index.js";
-import { capacityForecast } from "../core/capacity/index.js";
 import { createGenerator, HOUR, nextBelow } from "../core/kernel/index.js";
-import { drainForecast, KUBECTL_DRAIN } from "../core/kubernetes/index.js";
+import { drainForecast, KUBECTL_DRAIN } from "../core/models/kubernetes/index.js";
+import { capacityForecast } from "../core/operate/capacity/index.js";
 import { forecastRollout, planRollout } from "../sim/plan/index.js";
 import { parsePolicyFile } from "../sim/scenario/index.js";
 import { figure, print } from "./report.js";

@@ -25,7 +25,7 @@ import {
   step,
   storageFirstIndex,
   tick,
-} from "../core/raft/index.js";
+} from "../core/models/raft/index.js";
 import { figure, print } from "./report.js";
 
 type Node = RawNode<string, string>;

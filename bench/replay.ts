@@ -6,7 +6,7 @@ import { PassThrough, Writable } from "node:stream";
 import { fileURLToPath } from "node:url";
 import { IndexedPart, openLog, writeIndex } from "../adapters/files/orlog/index.js";
 import { createGenerator, nextBelow } from "../core/kernel/index.js";
-import { Timeline, type TimelineIndex, TimelineIndexer } from "../viz/timeline/index.js";
+import { Timeline, type TimelineIndex, TimelineIndexer } from "../viz/analysis/timeline/index.js";
 import { openReplay } from "../viz/tui/index.js";
 import { writeLongLog } from "./replay-log.js";
 import { figure, print } from "./report.js";

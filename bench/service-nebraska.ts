@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { send } from "../adapters/protocols/web/testing/client.js";
 import { startUpdateService } from "../adapters/update-service/testing/process.js";
 import { GROUP, publish, scriptFor } from "../adapters/update-service/testing/served.js";
-import { FLATCAR_APP_ID } from "../core/update-server/index.js";
+import { FLATCAR_APP_ID } from "../core/operate/update-server/index.js";
 import { freePorts } from "../property-tests/live/etcd-server.js";
 import { PostgresServer } from "../property-tests/live/postgres-server.js";
 import { until } from "../property-tests/live/until.js";

@@ -13,8 +13,8 @@ import {
 } from "../adapters/update-service/testing/process.js";
 import { ELSEWHERE } from "../adapters/update-service/testing/served.js";
 import { DAY } from "../core/kernel/index.js";
-import type { OmahaEvent } from "../core/update/index.js";
-import { FLATCAR, omaha } from "../core/update-server/testing/questions.js";
+import type { OmahaEvent } from "../core/models/update/index.js";
+import { FLATCAR, omaha } from "../core/operate/update-server/testing/questions.js";
 import { figure, print } from "./report.js";
 
 const HOSTS = 100_000;

@@ -1,5 +1,10 @@
-import { type ClientRequest, type EtcdState, type EtcdStimulus, etcd } from "../core/etcd/index.js";
 import { type Micros, SECOND, stepInPlace } from "../core/kernel/index.js";
+import {
+  type ClientRequest,
+  type EtcdState,
+  type EtcdStimulus,
+  etcd,
+} from "../core/models/etcd/index.js";
 import { figure, print, secondsOf } from "./report.js";
 
 const ROUNDS = 5_000;

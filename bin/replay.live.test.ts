@@ -3,8 +3,8 @@ import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { openLog } from "../adapters/files/orlog/index.js";
 import { whyNot } from "../property-tests/live/needs.js";
 import { until } from "../property-tests/live/until.js";
+import { eventSentence, Timeline } from "../viz/analysis/timeline/index.js";
 import { incidentOf } from "../viz/report/page/index.js";
-import { eventSentence, Timeline } from "../viz/timeline/index.js";
 import { INCIDENTS, logOf } from "./testing/incidents.js";
 import { PROGRAM, scratch } from "./testing/program.js";
 

@@ -8,10 +8,10 @@ import { EtcdGrpcClient } from "../adapters/clients/etcd/index.js";
 import { reservePorts } from "../adapters/protocols/etcd/index.js";
 import { ServedCluster, withoutEnd } from "../adapters/serve/cluster/cluster.js";
 import { Control } from "../adapters/serve/cluster/control.js";
-import { INVARIANTS } from "../core/cluster/index.js";
-import type { ResponseHeader, WatchResponse } from "../core/etcd/index.js";
+import { INVARIANTS } from "../core/checks/cluster/index.js";
 import type { LogRecord } from "../core/kernel/index.js";
 import { runs } from "../core/kernel/testing/sample.js";
+import type { ResponseHeader, WatchResponse } from "../core/models/etcd/index.js";
 import { loadScenario, NO_FAULTS } from "../sim/index.js";
 import { servedAgain } from "./testing/again.js";
 

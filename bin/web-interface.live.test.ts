@@ -15,10 +15,10 @@ import {
 } from "../adapters/update-service/testing/halted-fleet.js";
 import { type MemoryPort, memoryPort } from "../adapters/update-service/testing/memory-port.js";
 import { HOUR } from "../core/kernel/index.js";
-import { ERROR_CODE } from "../core/update/index.js";
-import { DEFAULT_SETTINGS, firstChanges, hostCount } from "../core/update-server/index.js";
-import { runCrowd } from "../core/update-server/testing/fleet/crowd.js";
-import { byAda, FLATCAR, omaha } from "../core/update-server/testing/questions.js";
+import { ERROR_CODE } from "../core/models/update/index.js";
+import { DEFAULT_SETTINGS, firstChanges, hostCount } from "../core/operate/update-server/index.js";
+import { runCrowd } from "../core/operate/update-server/testing/fleet/crowd.js";
+import { byAda, FLATCAR, omaha } from "../core/operate/update-server/testing/questions.js";
 import { ServiceForecaster } from "../sim/plan/index.js";
 import { dashboardAssets } from "../viz/dashboard/index.js";
 import { DIALOG_USES, type DialogUse } from "../viz/dashboard/testing/dialogs.js";

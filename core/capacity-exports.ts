@@ -36,4 +36,4 @@ export {
   type Taint,
   type Toleration,
   type Unplaced,
-} from "./capacity/index.js";
+} from "./operate/capacity/index.js";

@@ -4,9 +4,14 @@
  *
  * @module
  */
-import { FLEET_RACES, FLEET_TRIALS, tryFleet, tryFleetRace } from "./selfcheck/trials/index.js";
+import {
+  FLEET_RACES,
+  FLEET_TRIALS,
+  tryFleet,
+  tryFleetRace,
+} from "./checks/selfcheck/trials/index.js";
 
-export * from "./cluster/index.js";
+export * from "./checks/cluster/index.js";
 export {
   /** @deprecated Only Orrery itself needs its trials. */
   ACCESS_TRIALS,
@@ -24,7 +29,7 @@ export {
   tryRace,
   /** @deprecated Only Orrery itself needs its trials. */
   tryRaft,
-} from "./selfcheck/trials/index.js";
+} from "./checks/selfcheck/trials/index.js";
 // Declared as in c63764f, which imported these four and exported them again.
 export {
   /** @deprecated Only Orrery itself needs its trials. */

@@ -21,22 +21,22 @@
  * @module orrery/core
  */
 
-export * as balancer from "./balancer/index.js";
 export * as capacity from "./capacity-exports.js";
-export * as cloudconfig from "./cloudconfig/index.js";
+export * as linearizability from "./clients/linearizability/index.js";
+export * as workload from "./clients/workload/index.js";
 export * as cluster from "./cluster-exports.js";
-export * as container from "./container/index.js";
-export * as discovery from "./discovery/index.js";
-export * as etcd from "./etcd/index.js";
-export * as flannel from "./flannel/index.js";
-export * as fleet from "./fleet/index.js";
 export * as host from "./host-exports.js";
 export * as kernel from "./kernel/index.js";
-export * as linearizability from "./linearizability/index.js";
-export * as observe from "./observe/index.js";
-export * as plan from "./plan/index.js";
-export * as raft from "./raft/index.js";
-export * as shell from "./shell/index.js";
-export * as systemd from "./systemd/index.js";
-export * as update from "./update/index.js";
-export * as workload from "./workload/index.js";
+export * as balancer from "./models/balancer/index.js";
+export * as cloudconfig from "./models/cloudconfig/index.js";
+export * as container from "./models/container/index.js";
+export * as discovery from "./models/discovery/index.js";
+export * as etcd from "./models/etcd/index.js";
+export * as flannel from "./models/flannel/index.js";
+export * as fleet from "./models/fleet/index.js";
+export * as raft from "./models/raft/index.js";
+export * as shell from "./models/shell/index.js";
+export * as systemd from "./models/systemd/index.js";
+export * as update from "./models/update/index.js";
+export * as observe from "./operate/observe/index.js";
+export * as plan from "./operate/plan/index.js";

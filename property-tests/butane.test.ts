@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { cluster } from "../adapters/check/cluster/index.js";
-import { translateButane } from "../core/butane/index.js";
+import { translateButane } from "../core/models/butane/index.js";
 import {
   counterfactual,
   createSimulation,
@@ -13,8 +13,8 @@ import {
   runHeader,
   type Scenario,
 } from "../sim/index.js";
-import { problemsIn, storyOf } from "../viz/incident/index.js";
-import { Timeline } from "../viz/timeline/index.js";
+import { problemsIn, storyOf } from "../viz/analysis/incident/index.js";
+import { Timeline } from "../viz/analysis/timeline/index.js";
 
 const FLATCAR = "variant: flatcar\nversion: 1.1.0\n";
 const FCOS = "variant: fcos\nversion: 1.5.0\n";

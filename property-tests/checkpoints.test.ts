@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import type { Plugin } from "../core/cluster/index.js";
+import type { Plugin } from "../core/checks/cluster/index.js";
 import type { DaemonDefinition } from "../core/host/index.js";
 import { type LogRecord, SECOND } from "../core/kernel/index.js";
 import { fieldsOf } from "../core/view/index.js";
@@ -15,8 +15,8 @@ import {
   withPlugins,
 } from "../sim/index.js";
 import { scenarioOf } from "../sim/scenario/testing.js";
-import { problemsIn, storyOf } from "../viz/incident/index.js";
-import { facts, Timeline } from "../viz/timeline/index.js";
+import { problemsIn, storyOf } from "../viz/analysis/incident/index.js";
+import { facts, Timeline } from "../viz/analysis/timeline/index.js";
 
 interface Setting {
   readonly method?: string;

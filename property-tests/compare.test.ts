@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { modelOf } from "../adapters/explain/compare/model.js";
 import { LiveWorld, Recorder, rederive } from "../adapters/live/index.js";
 import { HostRecorder } from "../adapters/twin/status/index.js";
-import { compareWithModel } from "../core/compare/index.js";
+import { compareWithModel } from "../core/checks/compare/index.js";
 import { statusOf } from "../core/host/index.js";
 import {
   DAY,
@@ -12,12 +12,12 @@ import {
   MINUTE,
   SECOND,
 } from "../core/kernel/index.js";
-import { idle, member, silent } from "../core/status/testing/statuses.js";
+import { idle, member, silent } from "../core/operate/status/testing/statuses.js";
 import { drawFaultPlan } from "../sim/faults/index.js";
 import { parseScenario, type Scenario } from "../sim/scenario/index.js";
 import { Simulation } from "../sim/simulation/index.js";
+import { Timeline } from "../viz/analysis/timeline/index.js";
 import { reportOf } from "../viz/report/index.js";
-import { Timeline } from "../viz/timeline/index.js";
 
 const USUAL = {
   count: 3,

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { MINUTE } from "../core/kernel/index.js";
 import { createSimulation, loadScenario, NO_FAULTS, runHeader } from "../sim/index.js";
-import { explainHost, explainStuckHosts, sentenceOf } from "../viz/explain/index.js";
-import { Timeline } from "../viz/timeline/index.js";
+import { explainHost, explainStuckHosts, sentenceOf } from "../viz/analysis/explain/index.js";
+import { Timeline } from "../viz/analysis/timeline/index.js";
 
 /** The log of a scenario that comes with Orrery, up to a time. */
 function logOf(name: string, minutes: number): Timeline {

@@ -51,8 +51,8 @@ test("core imports nothing but itself, immer in the runner, yaml and fflate in c
     if (i.specifier.startsWith(".")) return top(i.target) !== "core";
     if (i.specifier === "immer") return i.from !== "core/kernel/run.ts";
     if (["yaml", "fflate/browser"].includes(i.specifier))
-      return !i.from.startsWith("core/cloudconfig/");
-    if (i.specifier === "smol-toml") return i.from !== "core/update/zincati/fragments.ts";
+      return !i.from.startsWith("core/models/cloudconfig/");
+    if (i.specifier === "smol-toml") return i.from !== "core/models/update/zincati/fragments.ts";
     return true;
   });
   expect(outside.map(show)).toEqual([]);
@@ -82,23 +82,38 @@ test("core names no clock, no randomness and no environment", () => {
  */
 const ORDER: Record<string, readonly string[]> = {
   core: [
-    "go kernel",
-    "words",
-    "kubernetes waits policy",
-    "cloudconfig linearizability raft systemd container shell capacity plan status",
-    "etcd ignition",
-    "observe update discovery fleet flannel balancer workload butane",
-    "drain-controller",
-    "host rollout",
-    "update-server",
+    "kernel",
+    "text",
+    "rules",
+    "models",
+    "operate clients",
+    "host",
     "view",
-    "selfcheck dashboard",
-    "cluster",
-    "compare",
+    "checks dashboard",
   ],
-  "core/selfcheck": ["checks", "trials"],
-  "core/etcd": ["api", "lease v2store auth", "mvcc", "storage", "server", "watch", "apply", "rpc"],
-  "core/fleet": [
+  "core/text": ["go", "words"],
+  "core/rules": ["policy waits"],
+  "core/models": [
+    "raft systemd shell container cloudconfig kubernetes",
+    "etcd ignition",
+    "update discovery fleet flannel balancer butane",
+    "drain-controller",
+  ],
+  "core/operate": ["status observe plan capacity", "rollout", "update-server"],
+  "core/clients": ["linearizability", "workload"],
+  "core/checks": ["selfcheck", "cluster", "compare"],
+  "core/checks/selfcheck": ["checks", "trials"],
+  "core/models/etcd": [
+    "api",
+    "lease v2store auth",
+    "mvcc",
+    "storage",
+    "server",
+    "watch",
+    "apply",
+    "rpc",
+  ],
+  "core/models/fleet": [
     "unit",
     "registry",
     "schedule api",
@@ -108,7 +123,7 @@ const ORDER: Record<string, readonly string[]> = {
     "agent",
     "fleetd",
   ],
-  "core/systemd": ["unitfile", "config", "state", "unit", "job"],
+  "core/models/systemd": ["unitfile", "config", "state", "unit", "job"],
   sim: [
     "agenda scenario go threads",
     "faults lint world plan",
@@ -130,13 +145,8 @@ const ORDER: Record<string, readonly string[]> = {
   "adapters/twin": ["status fleet", "observe steps", "checklist rollout dry-run"],
   "adapters/check": ["report programs queue", "cluster exec"],
   "adapters/explain": ["import rerun rebuild compare service-log", "what-if replay"],
-  viz: [
-    "timeline live",
-    "explain pictures violation",
-    "incident page status",
-    "compare report plan rebuild dashboard",
-    "tui",
-  ],
+  viz: ["analysis live status", "pictures", "page", "report plan dashboard", "tui"],
+  "viz/analysis": ["timeline", "explain violation", "incident", "compare rebuild"],
 };
 
 /** The folder directly below `parent` that a path is in; undefined for files of `parent` itself. */
@@ -277,6 +287,8 @@ test("no command loads the trials before it runs them", () => {
   };
   for (const file of sources("bin/commands")) if (!isTest(file)) visit(file);
   visit("sim/campaign/worker.ts");
-  expect(reached).toContain("core/cluster/monitor.ts");
-  expect([...reached].filter((file) => file.startsWith("core/selfcheck/trials/"))).toEqual([]);
+  expect(reached).toContain("core/checks/cluster/monitor.ts");
+  expect([...reached].filter((file) => file.startsWith("core/checks/selfcheck/trials/"))).toEqual(
+    [],
+  );
 });

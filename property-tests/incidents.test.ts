@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { createSimulation, drawFaultPlan, loadScenario, runHeader } from "../sim/index.js";
 import { sampled } from "../sim/testing/sampled.js";
-import { storyOf } from "../viz/incident/index.js";
-import { Timeline } from "../viz/timeline/index.js";
+import { storyOf } from "../viz/analysis/incident/index.js";
+import { Timeline } from "../viz/analysis/timeline/index.js";
 
 /** The log of a scenario that comes with Orrery. */
 function logOf(name: string): Timeline {

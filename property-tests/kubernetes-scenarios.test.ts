@@ -1,15 +1,15 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { readInventory } from "../adapters/inventory/index.js";
-import { CONTROLLER_NAMES } from "../core/drain-controller/index.js";
 import { DAY, HOUR, MINUTE } from "../core/kernel/index.js";
+import { CONTROLLER_NAMES } from "../core/models/drain-controller/index.js";
 import { judge } from "../sim/index.js";
 import { counterfactual, scenarioFromJson } from "../sim/scenario/index.js";
 import { problemsOf, scenarioOf } from "../sim/scenario/testing.js";
 import { scenarioFromCluster } from "../sim/twin/index.js";
-import { storyOf } from "../viz/incident/index.js";
+import { storyOf } from "../viz/analysis/incident/index.js";
+import { facts, type Timeline } from "../viz/analysis/timeline/index.js";
 import { healthOf } from "../viz/report/health.js";
-import { facts, type Timeline } from "../viz/timeline/index.js";
 import { logOf } from "./causes/judge.js";
 
 const WEB = "web: { replicas: 3, budget: { max_unavailable: 1 } }";

@@ -9,8 +9,8 @@ import {
   runHeader,
   type Scenario,
 } from "../sim/index.js";
-import { problemsIn, storyOf } from "../viz/incident/index.js";
-import { Timeline } from "../viz/timeline/index.js";
+import { problemsIn, storyOf } from "../viz/analysis/incident/index.js";
+import { Timeline } from "../viz/analysis/timeline/index.js";
 
 /** The root causes of all problems of a run, and what it has broken. */
 function outcomeOf(scenario: Scenario) {

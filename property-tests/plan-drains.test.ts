@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { readInventory } from "../adapters/inventory/index.js";
 import { DAY, HOUR, MINUTE, type Parsed, SECOND } from "../core/kernel/index.js";
-import type { RolloutForecast } from "../core/plan/index.js";
+import type { RolloutForecast } from "../core/operate/plan/index.js";
 import { forecastRollout, planRollout, type RolloutRequest } from "../sim/plan/index.js";
 import { parseDriverPolicy, parsePolicyFile } from "../sim/scenario/index.js";
 import { rolloutPage, rolloutText } from "../viz/plan/index.js";

@@ -1,9 +1,9 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import type { Inventory } from "../core/capacity/index.js";
 import { type Parsed, SECOND } from "../core/kernel/index.js";
-import { type DriverState, rolloutDriver, waveOf } from "../core/rollout/index.js";
-import { FakeHosts } from "../core/rollout/testing/hosts.js";
+import type { Inventory } from "../core/operate/capacity/index.js";
+import { type DriverState, rolloutDriver, waveOf } from "../core/operate/rollout/index.js";
+import { FakeHosts } from "../core/operate/rollout/testing/hosts.js";
 import { forecastRollout, PlanRunner, planRollout } from "../sim/plan/index.js";
 import { parseDriverPolicy, parsePolicyFile } from "../sim/scenario/index.js";
 

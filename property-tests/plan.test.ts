@@ -1,9 +1,9 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { CONTROLLERS, ONE_POOL, windowOfLength } from "../core/drain-controller/index.js";
 import { DAY, HOUR, MINUTE, type Micros, SECOND } from "../core/kernel/index.js";
 import { runs } from "../core/kernel/testing/sample.js";
-import { parseWindow, UTC_TABLE } from "../core/update/index.js";
+import { CONTROLLERS, ONE_POOL, windowOfLength } from "../core/models/drain-controller/index.js";
+import { parseWindow, UTC_TABLE } from "../core/models/update/index.js";
 import {
   type PlannedGroup,
   type PlannedSpan,

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { cluster } from "../adapters/check/cluster/index.js";
 import { createSimulation, NO_FAULTS, runHeader } from "../sim/index.js";
-import { problemsIn } from "../viz/incident/index.js";
-import { Timeline } from "../viz/timeline/index.js";
+import { problemsIn } from "../viz/analysis/incident/index.js";
+import { Timeline } from "../viz/analysis/timeline/index.js";
 
 function problemsOf({ scenario }: ReturnType<typeof cluster>) {
   const origin = { scenario, seed: 1, plan: NO_FAULTS };

@@ -17,7 +17,7 @@
  *
  * @module orrery/sim
  */
-import { TRIALS } from "../core/selfcheck/trials/index.js";
+import { TRIALS } from "../core/checks/selfcheck/trials/index.js";
 import { provideTrials } from "./simulation/index.js";
 
 provideTrials(TRIALS);

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { UpdateBug } from "../core/update/index.js";
+import type { UpdateBug } from "../core/models/update/index.js";
 import { judge, loadScenario, type Scenario } from "./index.js";
 import { sampled } from "./testing/sampled.js";
 

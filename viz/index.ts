@@ -59,7 +59,35 @@ export {
   type Story,
   type StoryStep,
   storyOf,
-} from "./incident/index.js";
+} from "./analysis/incident/index.js";
+export {
+  type Cause,
+  CauseIndex,
+  CHRONICLE_ITEMS_MAX,
+  type Change,
+  Chronicle,
+  diffViews,
+  type FaultSpan,
+  type HostHistory,
+  Indexes,
+  type LockSpan,
+  type Marks,
+  type Notice,
+  type PowerSpan,
+  RecordStore,
+  type Reign,
+  type RoleSpan,
+  type Span,
+  Timeline,
+  type UnitHistory,
+  type UnitSpan,
+  type VersionSpan,
+} from "./analysis/timeline/index.js";
+export {
+  storyOfViolation,
+  type ViolationMoment,
+  type ViolationStory,
+} from "./analysis/violation/index.js";
 export {
   clientsPicture,
   HISTORY_OPERATIONS_MAX,
@@ -90,29 +118,6 @@ export {
   UNIT_LANES_MAX,
 } from "./report/index.js";
 export {
-  type Cause,
-  CauseIndex,
-  CHRONICLE_ITEMS_MAX,
-  type Change,
-  Chronicle,
-  diffViews,
-  type FaultSpan,
-  type HostHistory,
-  Indexes,
-  type LockSpan,
-  type Marks,
-  type Notice,
-  type PowerSpan,
-  RecordStore,
-  type Reign,
-  type RoleSpan,
-  type Span,
-  Timeline,
-  type UnitHistory,
-  type UnitSpan,
-  type VersionSpan,
-} from "./timeline/index.js";
-export {
   openReplay,
   parseAddress,
   type ReplayLog,
@@ -120,4 +125,3 @@ export {
   type ReplayResult,
   wantsColour,
 } from "./tui/index.js";
-export { storyOfViolation, type ViolationMoment, type ViolationStory } from "./violation/index.js";

@@ -1,5 +1,5 @@
-import type { InventoryHost } from "../../core/capacity/index.js";
-import type { AgentStatus, LockStatus } from "../../core/status/index.js";
+import type { InventoryHost } from "../../core/operate/capacity/index.js";
+import type { AgentStatus, LockStatus } from "../../core/operate/status/index.js";
 import { readDestination } from "../clients/ssh/index.js";
 import { type Problems, quoted, type Spot } from "./problems.js";
 

@@ -10,7 +10,7 @@ import {
   parseAllDocuments,
   type YAMLError,
 } from "yaml";
-import { lineBeyondDepth } from "../../core/cloudconfig/index.js";
+import { lineBeyondDepth } from "../../core/models/cloudconfig/index.js";
 import { Field, isObject, type Path } from "./field.js";
 import { offsetOf, startsOfValues } from "./json.js";
 import { findJsonMistake } from "./json-mistake.js";

@@ -1,4 +1,4 @@
-import type { Doubt } from "../../core/capacity/index.js";
+import type { Doubt } from "../../core/operate/capacity/index.js";
 
 /** What to read of a folder. */
 export interface Dump {

@@ -1,7 +1,7 @@
 import { closeSync, openSync, readdirSync, statSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
-import type { Doubt } from "../../core/capacity/index.js";
 import type { Diagnostic } from "../../core/kernel/index.js";
+import type { Doubt } from "../../core/operate/capacity/index.js";
 import { unreadable } from "../../sim/scenario/index.js";
 import {
   FileTooLarge,

@@ -1,6 +1,6 @@
-import type { Doubt } from "../../core/capacity/index.js";
 import type { Parsed } from "../../core/kernel/index.js";
-import type { LockStatus } from "../../core/status/index.js";
+import type { Doubt } from "../../core/operate/capacity/index.js";
+import type { LockStatus } from "../../core/operate/status/index.js";
 import { accessOf, checked, type HostList } from "./access.js";
 import { KubernetesReader, lockOf } from "./kubernetes/index.js";
 import { Problems, quoted, START } from "./problems.js";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import type { Inventory } from "../../core/capacity/index.js";
 import { formatDiagnostic, LogEncoder, type LogRecord } from "../../core/kernel/index.js";
+import type { Inventory } from "../../core/operate/capacity/index.js";
 import { type InventoryOptions, readInventory } from "./index.js";
 import { findJsonMistake } from "./json-mistake.js";
 

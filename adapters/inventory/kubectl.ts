@@ -3,7 +3,7 @@ import { closeSync, mkdtempSync, openSync, readSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { isatty } from "node:tty";
-import type { Doubt } from "../../core/capacity/index.js";
+import type { Doubt } from "../../core/operate/capacity/index.js";
 import { AUTOSCALER_STATUS, LIVE_LISTING } from "./kubernetes/index.js";
 import type { InventoryFile } from "./read.js";
 

@@ -1,5 +1,5 @@
-import type { Doubt, Inventory, Manifest } from "../../core/capacity/index.js";
 import type { Parsed } from "../../core/kernel/index.js";
+import type { Doubt, Inventory, Manifest } from "../../core/operate/capacity/index.js";
 import { checked } from "./access.js";
 import { isAnsible, readAnsible } from "./ansible.js";
 import { ControllerReader, type FoundController } from "./controllers/index.js";

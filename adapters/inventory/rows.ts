@@ -1,3 +1,4 @@
+import type { Snapshot } from "../../core/models/kubernetes/index.js";
 import type {
   Amounts,
   DisruptionBudget,
@@ -5,8 +6,7 @@ import type {
   InventoryHost,
   Pod,
   Resource,
-} from "../../core/capacity/index.js";
-import type { Snapshot } from "../../core/kubernetes/index.js";
+} from "../../core/operate/capacity/index.js";
 import type { MeasuredTimes } from "../../sim/plan/index.js";
 import type { Access } from "./access.js";
 import { type Problems, quoted, type Spot, START } from "./problems.js";

@@ -1,9 +1,9 @@
-import { discoveryRegistry } from "../../core/discovery/index.js";
-import { fleetd } from "../../core/fleet/index.js";
 import type { LogHeader, LogRecord, Machine, Micros } from "../../core/kernel/index.js";
-import { observer } from "../../core/observe/index.js";
-import { rolloutDriver } from "../../core/rollout/index.js";
-import { clusterWatcher, hostWatcher } from "../../core/status/index.js";
+import { discoveryRegistry } from "../../core/models/discovery/index.js";
+import { fleetd } from "../../core/models/fleet/index.js";
+import { observer } from "../../core/operate/observe/index.js";
+import { rolloutDriver } from "../../core/operate/rollout/index.js";
+import { clusterWatcher, hostWatcher } from "../../core/operate/status/index.js";
 import { link } from "./link.js";
 import {
   contentOf,

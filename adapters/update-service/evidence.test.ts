@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test } from "vitest";
 import { HOUR } from "../../core/kernel/index.js";
-import { runCrowd } from "../../core/update-server/testing/fleet/crowd.js";
-import { judge } from "../../core/update-server/testing/fleet/promises.js";
+import { runCrowd } from "../../core/operate/update-server/testing/fleet/crowd.js";
+import { judge } from "../../core/operate/update-server/testing/fleet/promises.js";
 import { send } from "../protocols/web/testing/client.js";
 import { mockPeer, PATIENT } from "./testing/mock-peer.js";
 import { APP, servedNew } from "./testing/served.js";

@@ -8,7 +8,7 @@ import type {
   RebootGroup,
   Rollout,
   ServerFact,
-} from "../../core/update-server/index.js";
+} from "../../core/operate/update-server/index.js";
 import { ROLLOUT_STATUSES } from "./admin/index.js";
 import type { BackgroundTask } from "./background.js";
 import { type ServicePort, Unavailable } from "./port.js";

@@ -7,7 +7,7 @@ import {
   serviceOverview,
   versionView,
 } from "../../core/dashboard/index.js";
-import { type Change, isFull } from "../../core/update-server/index.js";
+import { type Change, isFull } from "../../core/operate/update-server/index.js";
 import type { ServiceForecaster } from "../../sim/plan/index.js";
 import { type DashboardSource, OPERATOR_CHANGES } from "../protocols/web/index.js";
 import type { BackgroundTask } from "./background.js";

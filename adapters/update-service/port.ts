@@ -1,13 +1,13 @@
 import type { Observable } from "rxjs";
 import type { Micros } from "../../core/kernel/index.js";
-import type { ZoneTable } from "../../core/update/index.js";
+import type { ZoneTable } from "../../core/models/update/index.js";
 import type {
   Answer,
   Exchanges,
   Question,
   ServerFact,
   ServerState,
-} from "../../core/update-server/index.js";
+} from "../../core/operate/update-server/index.js";
 import { HttpProblem } from "../protocols/web/index.js";
 
 /** A running update service, as its routes see it. */

@@ -1,5 +1,5 @@
 import { filter } from "rxjs";
-import type { Activity, ServerState } from "../../core/update-server/index.js";
+import type { Activity, ServerState } from "../../core/operate/update-server/index.js";
 import { chatText, post, reasonOf } from "../live/index.js";
 import { rolloutJson } from "./admin/index.js";
 import { type BackgroundTask, repeated } from "./background.js";

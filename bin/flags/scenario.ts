@@ -6,7 +6,7 @@ import {
   readSafeguard,
   SEED_MAX,
 } from "../../adapters/files/input/index.js";
-import { INVARIANTS, type InvariantMode, MEANINGS } from "../../core/cluster/index.js";
+import { INVARIANTS, type InvariantMode, MEANINGS } from "../../core/checks/cluster/index.js";
 import type { Diagnostic, Parsed } from "../../core/kernel/index.js";
 import { drawFaultPlan, keepFaults, readFaultIds, withoutExtras } from "../../sim/faults/index.js";
 import {

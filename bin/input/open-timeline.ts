@@ -15,7 +15,7 @@ import {
   Timeline,
   type TimelineIndex,
   TimelineIndexer,
-} from "../../viz/timeline/index.js";
+} from "../../viz/analysis/timeline/index.js";
 import { diagnosticText } from "../terminal/diagnostic.js";
 import { EXIT } from "../terminal/exit.js";
 import { liveScreen } from "../terminal/live-screen.js";

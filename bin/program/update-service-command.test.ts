@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { expect, onTestFinished, test } from "vitest";
 import { send } from "../../adapters/protocols/web/testing/client.js";
 import { startUpdateService } from "../../adapters/update-service/testing/process.js";
-import { FLATCAR } from "../../core/update-server/testing/questions.js";
+import { FLATCAR } from "../../core/operate/update-server/testing/questions.js";
 import { orrery, PROGRAM, scratch } from "../testing/program.js";
 
 const { at } = scratch();

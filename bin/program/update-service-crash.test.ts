@@ -11,8 +11,8 @@ import {
 import { ELSEWHERE } from "../../adapters/update-service/testing/served.js";
 import { createGenerator, DAY, nextBelow } from "../../core/kernel/index.js";
 import { runs } from "../../core/kernel/testing/sample.js";
-import type { Change } from "../../core/update-server/index.js";
-import { FLATCAR, fleetLock, omaha } from "../../core/update-server/testing/questions.js";
+import type { Change } from "../../core/operate/update-server/index.js";
+import { FLATCAR, fleetLock, omaha } from "../../core/operate/update-server/testing/questions.js";
 import { PROGRAM, scratch, spawned } from "../testing/program.js";
 import { whyNoSmallDisk } from "../testing/small-disk.js";
 

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { offerFor } from "../../adapters/update-service/testing/moving-in.js";
 import { omahaXml } from "../../adapters/update-service/testing/omaha-xml.js";
 import { APP, publish } from "../../adapters/update-service/testing/served.js";
-import { omaha } from "../../core/update-server/testing/questions.js";
+import { omaha } from "../../core/operate/update-server/testing/questions.js";
 import { orrery, scratch } from "../testing/program.js";
 import { serviceForTest } from "../testing/service-with-release.js";
 

@@ -1,6 +1,6 @@
 import { existsSync, realpathSync } from "node:fs";
 import { delimiter, dirname, isAbsolute, join, relative, sep } from "node:path";
-import { quoteWord } from "../../core/shell/index.js";
+import { quoteWord } from "../../core/models/shell/index.js";
 import { asTyped } from "../input/samples.js";
 import { PACKAGE_FOLDER } from "./package.js";
 

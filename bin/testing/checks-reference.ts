@@ -4,8 +4,8 @@ import {
   isEarlyWarning,
   isSelfCheck,
   MEANINGS,
-} from "../../core/cluster/index.js";
-import { RETIRED_INVARIANTS } from "../../core/selfcheck/checks/index.js";
+} from "../../core/checks/cluster/index.js";
+import { RETIRED_INVARIANTS } from "../../core/checks/selfcheck/checks/index.js";
 import { FACT_DESCRIPTIONS } from "../../core/view/index.js";
 
 type Row = readonly [name: string, ...cells: string[]];

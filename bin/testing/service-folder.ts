@@ -1,8 +1,8 @@
 import { FolderStorage, StoredService } from "../../adapters/update-service/index.js";
 import { HOUR } from "../../core/kernel/index.js";
-import type { OmahaEvent } from "../../core/update/index.js";
-import { type Change, firstChanges } from "../../core/update-server/index.js";
-import { byAda, FLATCAR, omaha } from "../../core/update-server/testing/questions.js";
+import type { OmahaEvent } from "../../core/models/update/index.js";
+import { type Change, firstChanges } from "../../core/operate/update-server/index.js";
+import { byAda, FLATCAR, omaha } from "../../core/operate/update-server/testing/questions.js";
 
 /**
  * Writes two days of a service with at least six hosts, and leaves it running. In file 1, 2.0.0 reaches all hosts. In file 2,

@@ -1,7 +1,7 @@
 /** Writes the README's picture: the first screen of `orrery replay` for the log that is named on the command line. */
 import { writeFileSync } from "node:fs";
 import { openLog } from "../../adapters/files/orlog/index.js";
-import { Timeline } from "../../viz/timeline/index.js";
+import { Timeline } from "../../viz/analysis/timeline/index.js";
 import { type Line, type Style, widthOf } from "../../viz/tui/cells.js";
 import { frame } from "../../viz/tui/frame.js";
 import { Player } from "../../viz/tui/player.js";

@@ -3,9 +3,14 @@ import {
   needsCanary,
   type PolicyVerdict,
   updateStats,
-} from "../update/index.js";
-import { earlierStages, type GroupScope, groupName, rolloutOf } from "../update-server/index.js";
-import { limitOf, type Wait } from "../waits/index.js";
+} from "../models/update/index.js";
+import {
+  earlierStages,
+  type GroupScope,
+  groupName,
+  rolloutOf,
+} from "../operate/update-server/index.js";
+import { limitOf, type Wait } from "../rules/waits/index.js";
 import type { Moment } from "./moment.js";
 
 export type Denial = Extract<PolicyVerdict, { allowed: false }>;

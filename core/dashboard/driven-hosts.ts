@@ -9,9 +9,9 @@ import {
   type Note,
   type Place,
   standingOf,
-} from "../rollout/index.js";
-import type { ReleaseProgress } from "../update-server/index.js";
-import { type Wait, waitCause, waitSentence } from "../waits/index.js";
+} from "../operate/rollout/index.js";
+import type { ReleaseProgress } from "../operate/update-server/index.js";
+import { type Wait, waitCause, waitSentence } from "../rules/waits/index.js";
 
 type Host = Place["host"];
 

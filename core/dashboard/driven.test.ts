@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { DAY, HOUR, MINUTE, SECOND } from "../kernel/index.js";
-import { DEFAULT_DRIVER_POLICY, type DriverPolicy } from "../rollout/index.js";
-import { type Defect, FakeHosts } from "../rollout/testing/hosts.js";
+import { DEFAULT_DRIVER_POLICY, type DriverPolicy } from "../operate/rollout/index.js";
+import { type Defect, FakeHosts } from "../operate/rollout/testing/hosts.js";
 import { DrivenRollout } from "./driven.js";
 
 function watch(changes: Partial<DriverPolicy>, defect: Defect = "none") {

@@ -1,5 +1,4 @@
 import { HOUR, type Micros } from "../kernel/index.js";
-import { byVersion } from "../policy/index.js";
 import {
   type DriverState,
   isObserved,
@@ -11,14 +10,15 @@ import {
   rolloutDriver,
   steeringOf,
   wavesStart,
-} from "../rollout/index.js";
+} from "../operate/rollout/index.js";
 import type {
   Activity,
   ForecastBand,
   Progress,
   ReleaseProgress,
   RolloutStatus,
-} from "../update-server/index.js";
+} from "../operate/update-server/index.js";
+import { byVersion } from "../rules/policy/index.js";
 import { compareNames, counted, factSentence, HostNames, isMinorFact } from "../view/index.js";
 import { doings, drivenStanding } from "./driven-hosts.js";
 import { compareKeys, type SortKey, URGENCY } from "./host-list.js";

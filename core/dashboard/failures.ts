@@ -5,14 +5,14 @@ import {
   ERROR_FLAG_TEST_SERVER,
   type Instance,
   targetOf,
-} from "../update/index.js";
+} from "../models/update/index.js";
 import {
   type AppScope,
   type HostRecord,
   historyOf,
   isGone,
   soakOf,
-} from "../update-server/index.js";
+} from "../operate/update-server/index.js";
 import { compareNames, updateErrorText } from "../view/index.js";
 import { platformOf } from "./hosts.js";
 import type { Moment } from "./moment.js";

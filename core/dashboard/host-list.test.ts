@@ -2,15 +2,15 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { DAY, HOUR, type Micros, stepInPlace } from "../kernel/index.js";
 import { runs } from "../kernel/testing/sample.js";
-import type { NebraskaPolicy } from "../update/index.js";
+import type { NebraskaPolicy } from "../models/update/index.js";
 import {
   DEFAULT_SETTINGS,
   firstChanges,
   type ServerStimulus,
   updateServer,
-} from "../update-server/index.js";
-import { course } from "../update-server/testing/course.js";
-import { byAda, FLATCAR, fleetLock, omaha } from "../update-server/testing/questions.js";
+} from "../operate/update-server/index.js";
+import { course } from "../operate/update-server/testing/course.js";
+import { byAda, FLATCAR, fleetLock, omaha } from "../operate/update-server/testing/questions.js";
 import { compareKeys, URGENCY } from "./host-list.js";
 import {
   everyHost,

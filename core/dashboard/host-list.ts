@@ -1,5 +1,5 @@
 import { HOUR, type Micros } from "../kernel/index.js";
-import type { Instance } from "../update/index.js";
+import type { Instance } from "../models/update/index.js";
 import {
   type AppScope,
   appScopes,
@@ -9,7 +9,7 @@ import {
   type ReleaseProgress,
   type ServerState,
   standingOf,
-} from "../update-server/index.js";
+} from "../operate/update-server/index.js";
 import { compareNames } from "../view/index.js";
 import { causeOf, hasTried } from "./failures.js";
 import { hostRow, hostScope, isBarred, platformOf } from "./hosts.js";

@@ -10,7 +10,7 @@ import {
   peekVerdict,
   targetOf,
   UNCOUNTED_UPDATES,
-} from "../update/index.js";
+} from "../models/update/index.js";
 import {
   type GroupScope,
   type HostRecord,
@@ -18,9 +18,9 @@ import {
   holdOf,
   type ReleaseProgress,
   rolloutOf,
-} from "../update-server/index.js";
+} from "../operate/update-server/index.js";
+import { type Wait, waitCause } from "../rules/waits/index.js";
 import { exactDuration, updateErrorText } from "../view/index.js";
-import { type Wait, waitCause } from "../waits/index.js";
 import { type Denial, groupWait, holdWait } from "./denial.js";
 import type { Moment } from "./moment.js";
 import { waveFinder, wavesOf } from "./waves.js";

@@ -5,7 +5,7 @@ import {
   denialKey,
   type Instance,
   type InstanceStatus,
-} from "../update/index.js";
+} from "../models/update/index.js";
 import {
   type AppScope,
   appScope,
@@ -16,7 +16,7 @@ import {
   historyOf,
   type ServerState,
   standingOf,
-} from "../update-server/index.js";
+} from "../operate/update-server/index.js";
 import { updateErrorText } from "../view/index.js";
 import { HOST_SENTENCES, type HostScope } from "./host-sentence.js";
 import type { Moment } from "./moment.js";

@@ -1,6 +1,6 @@
 /** What an operator does with many hosts at once. */
 
-import type { Change } from "../update-server/index.js";
+import type { Change } from "../operate/update-server/index.js";
 import type { HostIds, HostRow, Instant } from "./overview.js";
 
 /** The most hosts in one change. */

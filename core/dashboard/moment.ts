@@ -1,6 +1,6 @@
 import type { Micros } from "../kernel/index.js";
-import type { Group, PolicyVerdict } from "../update/index.js";
-import type { ServerState } from "../update-server/index.js";
+import type { Group, PolicyVerdict } from "../models/update/index.js";
+import type { ServerState } from "../operate/update-server/index.js";
 
 /** A service at one time of its clock. `epoch` is what turns its times into instants. */
 export interface Moment {

@@ -1,5 +1,5 @@
 import type { Micros } from "../kernel/index.js";
-import type { NebraskaPolicy } from "../update/index.js";
+import type { NebraskaPolicy } from "../models/update/index.js";
 import type {
   Activity,
   AppSpec,
@@ -17,7 +17,7 @@ import type {
   RolloutStatus,
   Stop,
   Stray,
-} from "../update-server/index.js";
+} from "../operate/update-server/index.js";
 
 /** UTC, in µs since 1970. In a simulation, the simulated time. */
 export type Instant = Micros;

@@ -1,7 +1,7 @@
 import type { Micros } from "../kernel/index.js";
-import type { Range } from "../plan/index.js";
-import type { NebraskaPolicy } from "../update/index.js";
-import type { ForecastBand, ReleaseSpec } from "../update-server/index.js";
+import type { NebraskaPolicy } from "../models/update/index.js";
+import type { Range } from "../operate/plan/index.js";
+import type { ForecastBand, ReleaseSpec } from "../operate/update-server/index.js";
 
 /** Who uses the page. */
 export interface Identity {

@@ -6,7 +6,7 @@ import {
   updateStats,
   viewGroup,
   wavesSince,
-} from "../update/index.js";
+} from "../models/update/index.js";
 import {
   comparisonText,
   earlierStages,
@@ -20,9 +20,9 @@ import {
   type RolloutStatus,
   soakOf,
   standingOf,
-} from "../update-server/index.js";
+} from "../operate/update-server/index.js";
+import { type Wait, waitCause } from "../rules/waits/index.js";
 import { counted, exactDuration, plural } from "../view/index.js";
-import { type Wait, waitCause } from "../waits/index.js";
 import { groupWait, holdWait } from "./denial.js";
 import type { Moment } from "./moment.js";
 import type { Counts } from "./overview.js";

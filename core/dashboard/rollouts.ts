@@ -1,5 +1,5 @@
 import type { Micros } from "../kernel/index.js";
-import { wavesSince } from "../update/index.js";
+import { wavesSince } from "../models/update/index.js";
 import {
   type Activity,
   actionsOf,
@@ -11,7 +11,7 @@ import {
   type Rollout,
   type ServerState,
   standingOf,
-} from "../update-server/index.js";
+} from "../operate/update-server/index.js";
 import { failuresOf } from "./failures.js";
 import { failureText } from "./host-sentence.js";
 import { hostRow, hostScope } from "./hosts.js";

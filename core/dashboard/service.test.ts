@@ -2,15 +2,15 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { DAY, HOUR, hashState, MINUTE, type Micros, stepInPlace } from "../kernel/index.js";
 import { runs } from "../kernel/testing/sample.js";
-import { type NebraskaPolicy, stateForHash, turnOf } from "../update/index.js";
+import { type NebraskaPolicy, stateForHash, turnOf } from "../models/update/index.js";
 import {
   type Change,
   firstChanges,
   type RolloutAction,
   type ServerStimulus,
   updateServer,
-} from "../update-server/index.js";
-import { course } from "../update-server/testing/course.js";
+} from "../operate/update-server/index.js";
+import { course } from "../operate/update-server/testing/course.js";
 import {
   byAda,
   FCOS,
@@ -18,7 +18,7 @@ import {
   fleetLock,
   graph,
   omaha,
-} from "../update-server/testing/questions.js";
+} from "../operate/update-server/testing/questions.js";
 import { type HostQuery, hostPage, hostView, rolloutView, serviceOverview } from "./index.js";
 
 /** Thursday, 8 January 1970, at midnight. */

@@ -1,5 +1,5 @@
 import type { Micros } from "../kernel/index.js";
-import { compareNebraskaVersions, targetOf } from "../update/index.js";
+import { compareNebraskaVersions, targetOf } from "../models/update/index.js";
 import {
   type AppScope,
   appScopes,
@@ -10,8 +10,8 @@ import {
   type RebootGroup,
   type ServerState,
   surveyOf,
-} from "../update-server/index.js";
-import { drainText } from "../waits/index.js";
+} from "../operate/update-server/index.js";
+import { drainText } from "../rules/waits/index.js";
 import { dated, type Moment } from "./moment.js";
 import type { AppView, GroupView, Overview, RebootGroupView, RolloutSummary } from "./overview.js";
 import { briefly, rolloutSummary } from "./rollouts.js";

@@ -1,4 +1,4 @@
-import { isFull, type ServerState, type Stray } from "../update-server/index.js";
+import { isFull, type ServerState, type Stray } from "../operate/update-server/index.js";
 import type { Moment } from "./moment.js";
 import type { StrayView } from "./overview.js";
 

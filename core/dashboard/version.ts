@@ -10,7 +10,7 @@ import {
   type Stop,
   soakOf,
   surveyOf,
-} from "../update-server/index.js";
+} from "../operate/update-server/index.js";
 import { compareNames, counted, formatCount, listNames, plural } from "../view/index.js";
 import { failuresOf } from "./failures.js";
 import type { Counts, Failures, StagedRollout, VersionView } from "./overview.js";

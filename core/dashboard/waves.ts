@@ -1,4 +1,4 @@
-import { type NebraskaPolicy, placeOf, type Wave } from "../update/index.js";
+import { type NebraskaPolicy, placeOf, type Wave } from "../models/update/index.js";
 
 /** The waves of a policy in the order in which they open. */
 export function wavesOf({ waves = [] }: NebraskaPolicy): Wave[] {

@@ -1,5 +1,5 @@
 import { type Micros, SECOND, unreachable } from "../kernel/index.js";
-import { bottlerocket, type UpdateStimulus, zincati } from "../update/index.js";
+import { bottlerocket, type UpdateStimulus, zincati } from "../models/update/index.js";
 import { armTimer, type HostStep } from "./context.js";
 import type { HostStimulus } from "./events.js";
 import { type AgentReply, type AgentRequest, packetBytes } from "./packet.js";

@@ -1,6 +1,6 @@
-import { etcd, type PeerMessage } from "../etcd/index.js";
 import type { Micros } from "../kernel/index.js";
-import type { RaftId } from "../raft/index.js";
+import { etcd, type PeerMessage } from "../models/etcd/index.js";
+import type { RaftId } from "../models/raft/index.js";
 import { MemberOutput } from "./member-output.js";
 import type { HostState } from "./state.js";
 

@@ -1,5 +1,5 @@
 import { unreachable } from "../kernel/index.js";
-import type { HostAction } from "../systemd/index.js";
+import type { HostAction } from "../models/systemd/index.js";
 import {
   applySlotFlags,
   bootOutcome,
@@ -8,7 +8,7 @@ import {
   otherSlot,
   prioritize,
   viewSlots,
-} from "../update/index.js";
+} from "../models/update/index.js";
 import { newAgent } from "./agent.js";
 import { reportUnkept } from "./checkpoints.js";
 import { CONTAINER_UNITS, CONTAINER_UNITS_ENABLED } from "./container-units.js";

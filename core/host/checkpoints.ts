@@ -1,6 +1,6 @@
 import { type Micros, nameMatches, nextBetween } from "../kernel/index.js";
-import type { ExecProcess, KillProcess } from "../systemd/index.js";
-import { dumpTimeOf, restoreRefusal, restoreTimeOf } from "../update/index.js";
+import type { ExecProcess, KillProcess } from "../models/systemd/index.js";
+import { dumpTimeOf, restoreRefusal, restoreTimeOf } from "../models/update/index.js";
 import { armTimer, type HostStep, reap } from "./context.js";
 import { clientGone } from "./etcdlink.js";
 import type { Checkpoint, Daemon, HostState } from "./state.js";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { ExecProcess } from "../systemd/index.js";
+import type { ExecProcess } from "../models/systemd/index.js";
 import type { HostConfig } from "./index.js";
 import { hostConfigOf, TestCluster } from "./testing/cluster.js";
 

@@ -1,3 +1,4 @@
+import { MINUTE, nextBetween } from "../kernel/index.js";
 import {
   classifyUserData,
   decodeContent,
@@ -6,9 +7,12 @@ import {
   type Step,
   substitute,
   userDataSteps,
-} from "../cloudconfig/index.js";
-import { MINUTE, nextBetween } from "../kernel/index.js";
-import { parseUnitName, type SystemdReplied, type SystemdRequest } from "../systemd/index.js";
+} from "../models/cloudconfig/index.js";
+import {
+  parseUnitName,
+  type SystemdReplied,
+  type SystemdRequest,
+} from "../models/systemd/index.js";
 import { armTimer, type HostStep } from "./context.js";
 import { versionOf } from "./image.js";
 import { planted } from "./planted-bugs.js";

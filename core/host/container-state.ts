@@ -1,8 +1,8 @@
-import type { Backend, ConfdState } from "../balancer/index.js";
-import type { ContainerConfig, ContainerState } from "../container/index.js";
-import type { FlannelState } from "../flannel/index.js";
 import type { NodeIndex } from "../kernel/index.js";
-import type { ShellState } from "../shell/index.js";
+import type { Backend, ConfdState } from "../models/balancer/index.js";
+import type { ContainerConfig, ContainerState } from "../models/container/index.js";
+import type { FlannelState } from "../models/flannel/index.js";
+import type { ShellState } from "../models/shell/index.js";
 import type { SystemctlCommand } from "./systemctl-command.js";
 
 /** Configuration of a host's containers. It does not change during a run. */

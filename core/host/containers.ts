@@ -1,4 +1,4 @@
-import { afterPowerLoss, containerEngine } from "../container/index.js";
+import { afterPowerLoss, containerEngine } from "../models/container/index.js";
 import type { ContainerHost } from "./container-state.js";
 import { planted } from "./planted-bugs.js";
 import type { HostConfig } from "./state.js";

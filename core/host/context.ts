@@ -1,12 +1,17 @@
-import type { ConfdStimulus } from "../balancer/index.js";
-import type { ContainerStimulus } from "../container/index.js";
-import type { DiscoveryStimulus } from "../discovery/index.js";
-import type { EtcdReplied, EtcdStimulus } from "../etcd/index.js";
-import type { FlannelStimulus } from "../flannel/index.js";
-import type { FleetStimulus } from "../fleet/index.js";
 import type { Micros, Out } from "../kernel/index.js";
-import type { ExecProcess, HostAction, SystemdReplied, SystemdStimulus } from "../systemd/index.js";
-import type { LocksmithStimulus, RebootMethod, UpdateStimulus } from "../update/index.js";
+import type { ConfdStimulus } from "../models/balancer/index.js";
+import type { ContainerStimulus } from "../models/container/index.js";
+import type { DiscoveryStimulus } from "../models/discovery/index.js";
+import type { EtcdReplied, EtcdStimulus } from "../models/etcd/index.js";
+import type { FlannelStimulus } from "../models/flannel/index.js";
+import type { FleetStimulus } from "../models/fleet/index.js";
+import type {
+  ExecProcess,
+  HostAction,
+  SystemdReplied,
+  SystemdStimulus,
+} from "../models/systemd/index.js";
+import type { LocksmithStimulus, RebootMethod, UpdateStimulus } from "../models/update/index.js";
 import type { HostEffect, HostFact, TimerOwner } from "./events.js";
 import type { Daemon, DaemonName, HostState } from "./state.js";
 

@@ -1,12 +1,12 @@
 import { createGenerator } from "../kernel/index.js";
-import { type SystemdState, systemd } from "../systemd/index.js";
+import { type SystemdState, systemd } from "../models/systemd/index.js";
 import {
   installedSlots,
   type Slots,
   UPDATE_ENGINE_SLOTS,
   type UpdateState,
   updateEngine,
-} from "../update/index.js";
+} from "../models/update/index.js";
 import { newAgent } from "./agent.js";
 import { newContainers } from "./containers.js";
 import { planted } from "./planted-bugs.js";

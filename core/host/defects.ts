@@ -1,6 +1,6 @@
 import { globMatches, type Micros, nextBetween } from "../kernel/index.js";
-import type { ExecProcess } from "../systemd/index.js";
-import { otherSlot } from "../update/index.js";
+import type { ExecProcess } from "../models/systemd/index.js";
+import { otherSlot } from "../models/update/index.js";
 import { armTimer, type HostStep } from "./context.js";
 import type { DaemonName, HostDefect } from "./state.js";
 

@@ -3,6 +3,7 @@
  * may be lost. Every peer may answer, so `joining` ends before the member is created, and later answers are ignored.
  */
 
+import { type NodeIndex, SECOND } from "../kernel/index.js";
 import {
   DEFAULT_CLUSTER_TOKEN,
   type EtcdConfig,
@@ -12,8 +13,7 @@ import {
   memberIdOf,
   membersOf,
   reconfigureEtcd,
-} from "../etcd/index.js";
-import { type NodeIndex, SECOND } from "../kernel/index.js";
+} from "../models/etcd/index.js";
 import { armTimer, type HostStep } from "./context.js";
 import { notifyReady } from "./etcd-container.js";
 import { noteNotListening } from "./etcd-listeners.js";

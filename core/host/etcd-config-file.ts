@@ -1,4 +1,4 @@
-import { readYaml, YamlError, type YamlNode } from "../cloudconfig/index.js";
+import { readYaml, YamlError, type YamlNode } from "../models/cloudconfig/index.js";
 import { variableOf } from "./etcdsettings.js";
 import type { EtcdProcess, HostState } from "./state.js";
 

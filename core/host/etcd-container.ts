@@ -2,8 +2,9 @@
  * etcd in a container of docker or podman. A host has one etcd, so this models one container, and needs no engine.
  * The member has a pid of its own. A unit's processes are only clients, which start it, signal it and wait for it.
  */
-import { type DockerCommand, type EngineCommand, parseEngine } from "../container/index.js";
+
 import { type Micros, SECOND } from "../kernel/index.js";
+import { type DockerCommand, type EngineCommand, parseEngine } from "../models/container/index.js";
 import { armTimer, type HostStep } from "./context.js";
 import { containedEtcd } from "./etcd-image.js";
 import { baseName } from "./services.js";

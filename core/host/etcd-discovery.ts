@@ -3,15 +3,15 @@
  * request has a timer, because packets can be lost. `etcd.discoveryWatch` keeps the one request that is then sent again.
  */
 
+import { type Micros, SECOND, unreachable } from "../kernel/index.js";
 import {
   type DiscoveryEffect,
   type DiscoveryReply,
   type DiscoveryRequest,
   type DiscoveryStimulus,
   discoveryClient,
-} from "../discovery/index.js";
-import { type InitialMember, memberIdOf } from "../etcd/index.js";
-import { type Micros, SECOND, unreachable } from "../kernel/index.js";
+} from "../models/discovery/index.js";
+import { type InitialMember, memberIdOf } from "../models/etcd/index.js";
 import { armTimer, type HostStep } from "./context.js";
 import { bootstrap, runProxy } from "./etcd-bootstrap.js";
 import { noteNotListening } from "./etcd-listeners.js";

@@ -1,5 +1,5 @@
-import type { ContainerSetup, DockerRun } from "../container/index.js";
 import type { NodeIndex } from "../kernel/index.js";
+import type { ContainerSetup, DockerRun } from "../models/container/index.js";
 import { fileOf, readConfigFile } from "./etcd-config-file.js";
 import { withFlags } from "./etcdsettings.js";
 import { baseName, serviceOfCommand, serviceOfContainer } from "./services.js";

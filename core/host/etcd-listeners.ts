@@ -1,5 +1,5 @@
 /** What an etcd process serves: its peers at the URL that it advertises, and the v2 API. */
-import type { ClientReply, ClientRequest } from "../etcd/index.js";
+import type { ClientReply, ClientRequest } from "../models/etcd/index.js";
 import type { HostStep } from "./context.js";
 import { isOn } from "./etcdsettings.js";
 import { familyOf } from "./family.js";

@@ -4,14 +4,14 @@
  * close them all.
  */
 
+import { type NodeIndex, unreachable, without } from "../kernel/index.js";
 import {
   type ClientReply,
   type EtcdEffect,
   type EtcdFact,
   type EtcdStimulus,
   etcd,
-} from "../etcd/index.js";
-import { type NodeIndex, unreachable, without } from "../kernel/index.js";
+} from "../models/etcd/index.js";
 import { armTimer, type HostStep } from "./context.js";
 import { notifyReady } from "./etcd-container.js";
 import { peerPacket, refusesPeer, v2Refusal } from "./etcd-listeners.js";

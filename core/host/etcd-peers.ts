@@ -3,9 +3,9 @@
  * needs one. It keeps a peer that has left the member list, which must still learn of its removal.
  */
 
-import type { DiscoveredPeer } from "../discovery/index.js";
-import { type InitialMember, peerUrlsOf, raftIdOf } from "../etcd/index.js";
 import type { NodeIndex } from "../kernel/index.js";
+import type { DiscoveredPeer } from "../models/discovery/index.js";
+import { type InitialMember, peerUrlsOf, raftIdOf } from "../models/etcd/index.js";
 import { nodeAt } from "./etcd-image.js";
 import type { HostState } from "./state.js";
 

@@ -1,5 +1,5 @@
-import { profileOf, restoredMember } from "../etcd/index.js";
 import { unreachable } from "../kernel/index.js";
+import { profileOf, restoredMember } from "../models/etcd/index.js";
 import type { HostStep } from "./context.js";
 import type { EtcdChange } from "./events.js";
 import type { HostEtcdConfig, HostState } from "./state.js";

@@ -1,4 +1,4 @@
-import type { ClientReply, ClientRequest } from "../etcd/index.js";
+import type { ClientReply, ClientRequest } from "../models/etcd/index.js";
 import type { HostBugs } from "./state.js";
 
 /**

@@ -1,4 +1,4 @@
-import type { V2Request } from "../etcd/index.js";
+import type { V2Request } from "../models/etcd/index.js";
 
 /** Global flags of etcdctl that take a value. */
 const GLOBAL_VALUED = new Set(

@@ -1,5 +1,5 @@
-import type { ClientReply, EtcdCall, EtcdCancel, EtcdReply } from "../etcd/index.js";
 import { type NodeIndex, without } from "../kernel/index.js";
+import type { ClientReply, EtcdCall, EtcdCancel, EtcdReply } from "../models/etcd/index.js";
 import { armTimer, type HostStep } from "./context.js";
 import { isEtcdHung } from "./hang.js";
 import { packetBytes } from "./packet.js";

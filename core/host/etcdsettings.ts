@@ -1,7 +1,7 @@
-import { type AutoCompaction, type EtcdConfig, timingRefusal } from "../etcd/index.js";
-import { quote, toBytes } from "../go/index.js";
 import { HOUR, MILLISECOND, type Micros, SECOND } from "../kernel/index.js";
-import { parseGoDuration } from "../update/index.js";
+import { type AutoCompaction, type EtcdConfig, timingRefusal } from "../models/etcd/index.js";
+import { parseGoDuration } from "../models/update/index.js";
+import { quote, toBytes } from "../text/go/index.js";
 import type { HostEtcdConfig } from "./state.js";
 
 /** Environment variables of a process. */

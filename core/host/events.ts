@@ -1,17 +1,17 @@
-import type { ConfdFact } from "../balancer/index.js";
-import type { ContainerEffect, ContainerFact, Image } from "../container/index.js";
-import type { DiscoveryFact } from "../discovery/index.js";
-import type { BackendContent, EtcdFact, InitialMember } from "../etcd/index.js";
-import type { FlannelFact } from "../flannel/index.js";
-import type { FleetFact } from "../fleet/index.js";
 import type { Bytes, Micros, NodeIndex } from "../kernel/index.js";
+import type { ConfdFact } from "../models/balancer/index.js";
+import type { ContainerEffect, ContainerFact, Image } from "../models/container/index.js";
+import type { DiscoveryFact } from "../models/discovery/index.js";
+import type { BackendContent, EtcdFact, InitialMember } from "../models/etcd/index.js";
+import type { FlannelFact } from "../models/flannel/index.js";
+import type { FleetFact } from "../models/fleet/index.js";
 import type {
   ExecProcess,
   KillProcess,
   ProcessExited,
   ProcessReady,
   SystemdFact,
-} from "../systemd/index.js";
+} from "../models/systemd/index.js";
 import type {
   bottlerocket,
   LocksmithFact,
@@ -22,7 +22,7 @@ import type {
   UpdateFact,
   WriteVerdict,
   zincati,
-} from "../update/index.js";
+} from "../models/update/index.js";
 import type { PackageFact, PackageRelease } from "./package-state.js";
 import type { Packet } from "./packet.js";
 import type { StandIn } from "./services.js";

@@ -1,5 +1,5 @@
-import type { UpdateSystem } from "../status/index.js";
-import type { SlotRules } from "../update/index.js";
+import type { SlotRules } from "../models/update/index.js";
+import type { UpdateSystem } from "../operate/status/index.js";
 import type { AgentlessFamily, HostConfig, OsFamily } from "./state.js";
 
 /** Every family of operating systems that is modelled. */

@@ -4,7 +4,7 @@ import {
   type FleetStimulus,
   type RpcReply,
   rpcError,
-} from "../fleet/index.js";
+} from "../models/fleet/index.js";
 import type { HostStep } from "./context.js";
 import { type Packet, packetBytes } from "./packet.js";
 

@@ -1,4 +1,4 @@
-import { FOREVER } from "../systemd/index.js";
+import { FOREVER } from "../models/systemd/index.js";
 import { armTimer, type HostStep } from "./context.js";
 import { daemonOf } from "./etcd-container.js";
 import type { HostState } from "./state.js";

@@ -1,5 +1,5 @@
 import { type Machine, type Micros, type Out, unreachable } from "../kernel/index.js";
-import { systemd } from "../systemd/index.js";
+import { systemd } from "../models/systemd/index.js";
 import { agentAnswered, agentSessions, agentTimer, commandAgent } from "./agent.js";
 import {
   actOnHost,

@@ -1,5 +1,5 @@
-import { UNITS } from "../ignition/index.js";
-import type { Boot } from "../systemd/index.js";
+import { UNITS } from "../models/ignition/index.js";
+import type { Boot } from "../models/systemd/index.js";
 import type { HostStep } from "./context.js";
 import { familyOf } from "./family.js";
 import { filesFor, stockUnitsAtBoot, type UnitText } from "./image.js";

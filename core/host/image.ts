@@ -1,4 +1,4 @@
-import { BASE_UNITS, type SystemdStimulus } from "../systemd/index.js";
+import { BASE_UNITS, type SystemdStimulus } from "../models/systemd/index.js";
 import { type Family, familyOf } from "./family.js";
 import type { HostState } from "./state.js";
 import { lateSocket, serviceOfSocket, stockUnit } from "./stock-units.js";

@@ -11,7 +11,7 @@ import {
   otherSlot,
   type SlotName,
   viewSlots,
-} from "../update/index.js";
+} from "../models/update/index.js";
 import { armTimer, type HostStep } from "./context.js";
 import type { SlotCommand } from "./events.js";
 import { slotRulesOf } from "./family.js";

@@ -1,5 +1,5 @@
-import type { EtcdEffect, EtcdFact } from "../etcd/index.js";
 import type { Out, Sink } from "../kernel/index.js";
+import type { EtcdEffect, EtcdFact } from "../models/etcd/index.js";
 
 /**
  * Collects the output of one step of an etcd member. Most steps have one effect, which needs no list. Writes that

@@ -1,5 +1,5 @@
 import { type Micros, type NodeIndex, SECOND } from "../kernel/index.js";
-import type { MemberStatus, MemberTrouble } from "../status/index.js";
+import type { MemberStatus, MemberTrouble } from "../operate/status/index.js";
 import type { HostState } from "./state.js";
 
 /** What decides whether a member can serve a read, and lies outside its host. */

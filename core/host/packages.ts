@@ -1,5 +1,5 @@
 import { nameMatches, nextBetween } from "../kernel/index.js";
-import type { SystemdFact } from "../systemd/index.js";
+import type { SystemdFact } from "../models/systemd/index.js";
 import { armTimer, type DaemonKind, daemonNamed, type HostStep } from "./context.js";
 import type { UnitText } from "./image.js";
 import { REBOOT_REASONS } from "./reboot-reason.js";

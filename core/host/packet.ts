@@ -1,15 +1,20 @@
-import type { DiscoveryReply, RegistryRequest } from "../discovery/index.js";
+import { alwaysByReference } from "../kernel/index.js";
+import type { DiscoveryReply, RegistryRequest } from "../models/discovery/index.js";
 import type {
   ClientReply,
   ClientRequest,
   Member,
   PeerMessage,
   WatchMessage,
-} from "../etcd/index.js";
-import type { FleetHttpRequest, FleetHttpResponse, RpcReply, RpcRequest } from "../fleet/index.js";
-import { alwaysByReference } from "../kernel/index.js";
-import type { RaftId } from "../raft/index.js";
-import type { bottlerocket, OmahaReply, OmahaRequest, zincati } from "../update/index.js";
+} from "../models/etcd/index.js";
+import type {
+  FleetHttpRequest,
+  FleetHttpResponse,
+  RpcReply,
+  RpcRequest,
+} from "../models/fleet/index.js";
+import type { RaftId } from "../models/raft/index.js";
+import type { bottlerocket, OmahaReply, OmahaRequest, zincati } from "../models/update/index.js";
 
 /**
  * A packet between two nodes of a cluster. Packets are immutable. `call` and `id` are numbers that

@@ -1,4 +1,4 @@
-import type { RebootMethod } from "../update/index.js";
+import type { RebootMethod } from "../models/update/index.js";
 import { checkpointsDown } from "./checkpoints.js";
 import { containersDown } from "./containers.js";
 import type { HostStep } from "./context.js";

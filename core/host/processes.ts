@@ -1,4 +1,4 @@
-import type { ExecProcess, KillProcess } from "../systemd/index.js";
+import type { ExecProcess, KillProcess } from "../models/systemd/index.js";
 import { beginRestore, signalCheckpoint } from "./checkpoints.js";
 import { CONTAINER_UNITS } from "./container-units.js";
 import { type DaemonKind, type HostStep, reap } from "./context.js";

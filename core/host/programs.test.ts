@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { Image } from "../container/index.js";
+import type { Image } from "../models/container/index.js";
 import type { HostConfig, HostEffect } from "./index.js";
 import { etcdConfig, hostConfigOf, initialCluster, TestCluster } from "./testing/cluster.js";
 

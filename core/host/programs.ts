@@ -1,8 +1,13 @@
-import { isModelled } from "../container/index.js";
-import type { EtcdReply } from "../etcd/index.js";
 import { MILLISECOND, type Micros, SECOND } from "../kernel/index.js";
-import { continueShell, type Instruction, parseScript, startShell } from "../shell/index.js";
-import type { ExecProcess, ProcessExited, SystemdEffect, SystemdFact } from "../systemd/index.js";
+import { isModelled } from "../models/container/index.js";
+import type { EtcdReply } from "../models/etcd/index.js";
+import { continueShell, type Instruction, parseScript, startShell } from "../models/shell/index.js";
+import type {
+  ExecProcess,
+  ProcessExited,
+  SystemdEffect,
+  SystemdFact,
+} from "../models/systemd/index.js";
 import type { Program, Programs, SystemctlRun } from "./container-state.js";
 import { armTimer, type HostStep } from "./context.js";
 import {

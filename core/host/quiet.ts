@@ -1,5 +1,10 @@
-import { messageBytes, type RaftMessage, receiveQuietly, tickQuietly } from "../etcd/index.js";
 import type { Micros, Out } from "../kernel/index.js";
+import {
+  messageBytes,
+  type RaftMessage,
+  receiveQuietly,
+  tickQuietly,
+} from "../models/etcd/index.js";
 import { peerPacket, refusesPeer } from "./etcd-listeners.js";
 import { nodeOfPeer } from "./etcd-peers.js";
 import type { HostEffect, HostFact, HostStimulus } from "./events.js";

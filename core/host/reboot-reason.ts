@@ -1,4 +1,4 @@
-import { wording } from "../words/index.js";
+import { wording } from "../text/words/index.js";
 
 /** The reasons for a reboot that the host itself gives. `host.rebooting` stores only their words. */
 export const REBOOT_REASONS = {

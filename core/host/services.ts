@@ -1,4 +1,4 @@
-import { parseDocker, parseRkt } from "../container/index.js";
+import { parseDocker, parseRkt } from "../models/container/index.js";
 
 /** What a service is to its cluster. No verdict holds without these, whereas a web server may well do nothing. */
 export type ServiceRole = "etcd" | "kubernetes" | "updater" | "lock-server";

@@ -1,5 +1,5 @@
 import { nameMatches } from "../kernel/index.js";
-import type { ExecProcess } from "../systemd/index.js";
+import type { ExecProcess } from "../models/systemd/index.js";
 import type { HostStep } from "./context.js";
 import { sourceOf } from "./programs.js";
 import {

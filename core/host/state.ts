@@ -1,11 +1,11 @@
-import type { CloudConfigBug, Step as CloudInitStep } from "../cloudconfig/index.js";
-import type { ContainerBug, DockerRun } from "../container/index.js";
-import type { DiscoveryBug, DiscoveryRequest, DiscoveryState } from "../discovery/index.js";
-import type { EtcdBug, EtcdBugs, EtcdState } from "../etcd/index.js";
-import type { FleetBug, FleetProfile, FleetState } from "../fleet/index.js";
-import type { FirstBoot } from "../ignition/index.js";
 import type { Bugs, Generator, Micros, NodeIndex } from "../kernel/index.js";
-import type { ExecProcess, SystemdBug, SystemdState } from "../systemd/index.js";
+import type { CloudConfigBug, Step as CloudInitStep } from "../models/cloudconfig/index.js";
+import type { ContainerBug, DockerRun } from "../models/container/index.js";
+import type { DiscoveryBug, DiscoveryRequest, DiscoveryState } from "../models/discovery/index.js";
+import type { EtcdBug, EtcdBugs, EtcdState } from "../models/etcd/index.js";
+import type { FleetBug, FleetProfile, FleetState } from "../models/fleet/index.js";
+import type { FirstBoot } from "../models/ignition/index.js";
+import type { ExecProcess, SystemdBug, SystemdState } from "../models/systemd/index.js";
 import type {
   bottlerocket,
   CheckpointSettings,
@@ -18,7 +18,7 @@ import type {
   UpdateState,
   ZoneTable,
   zincati,
-} from "../update/index.js";
+} from "../models/update/index.js";
 import type { ContainerHost, HostContainerConfig, Programs } from "./container-state.js";
 import type { BootSetup, PackageRelease, PackageUpdates } from "./package-state.js";
 import type { ServiceRole, StandIn } from "./services.js";

@@ -1,6 +1,5 @@
 import type { Micros } from "../kernel/index.js";
-import type { AgentStatus, HostStatus, LockStatus, SlotStatus } from "../status/index.js";
-import { viewUnit } from "../systemd/index.js";
+import { viewUnit } from "../models/systemd/index.js";
 import {
   decodeSemaphore,
   fcosGraph,
@@ -11,7 +10,8 @@ import {
   SLOT_ORDER,
   type SlotName,
   semaphoreKey,
-} from "../update/index.js";
+} from "../models/update/index.js";
+import type { AgentStatus, HostStatus, LockStatus, SlotStatus } from "../operate/status/index.js";
 import { FAMILIES, familyOf } from "./family.js";
 import { versionOf } from "./image.js";
 import { memberStatusOf, type Surroundings } from "./member-status.js";

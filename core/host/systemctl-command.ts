@@ -1,4 +1,4 @@
-import type { JobMode, KillSignal, SystemdRequest } from "../systemd/index.js";
+import type { JobMode, KillSignal, SystemdRequest } from "../models/systemd/index.js";
 
 /** What a command line of systemctl, reboot, poweroff or shutdown asks for. Source: systemctl(1). */
 export interface SystemctlCommand {

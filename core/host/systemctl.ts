@@ -1,5 +1,5 @@
-import type { SystemdFact, SystemdReply } from "../systemd/index.js";
-import { REBOOT_METHODS } from "../update/index.js";
+import type { SystemdFact, SystemdReply } from "../models/systemd/index.js";
+import { REBOOT_METHODS } from "../models/update/index.js";
 import type { Program, SystemctlRun } from "./container-state.js";
 import type { HostStep } from "./context.js";
 import { REBOOT_REASONS } from "./reboot-reason.js";

@@ -4,7 +4,7 @@ import {
   type SystemdFact,
   type SystemdStimulus,
   systemd,
-} from "../systemd/index.js";
+} from "../models/systemd/index.js";
 import { cloudInitJobEnded } from "./cloudinit.js";
 import { armTimer, type HostStep } from "./context.js";
 import { provideMentioned } from "./image.js";

@@ -1,5 +1,5 @@
 import { nameMatches } from "../kernel/index.js";
-import type { ExecProcess } from "../systemd/index.js";
+import type { ExecProcess } from "../models/systemd/index.js";
 import { armTimer, type HostStep, reap } from "./context.js";
 import { noteFailedWrite, troublesOf } from "./trouble.js";
 

@@ -1,4 +1,4 @@
-import type { UpdateFact } from "../update/index.js";
+import type { UpdateFact } from "../models/update/index.js";
 import type { HostState } from "./state.js";
 import { troublesOf, WRITE_ERRORS } from "./trouble.js";
 

@@ -1,5 +1,5 @@
-import { type FirstBoot, UNITS, UNKNOWN_CONTENTS } from "../ignition/index.js";
-import { BASE_UNITS } from "../systemd/index.js";
+import { type FirstBoot, UNITS, UNKNOWN_CONTENTS } from "../models/ignition/index.js";
+import { BASE_UNITS } from "../models/systemd/index.js";
 import { CONTAINER_UNITS } from "./container-units.js";
 import type { Family } from "./family.js";
 import { baseName, serviceOfUnit } from "./services.js";

@@ -1,5 +1,5 @@
 import { unreachable } from "../kernel/index.js";
-import { applySlotFlags, type UpdateEffect } from "../update/index.js";
+import { applySlotFlags, type UpdateEffect } from "../models/update/index.js";
 import { armTimer, type HostStep } from "./context.js";
 import { packetBytes } from "./packet.js";
 import type { HostState } from "./state.js";

@@ -4,7 +4,7 @@ import {
   type UpdateFact,
   type UpdateStimulus,
   updateEngine,
-} from "../update/index.js";
+} from "../models/update/index.js";
 import { stepAgent } from "./agent.js";
 import { armTimer, type HostStep } from "./context.js";
 import { isProven } from "./health.js";

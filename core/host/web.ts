@@ -1,5 +1,5 @@
-import { answersOn } from "../container/index.js";
 import { type Micros, type NodeIndex, SECOND } from "../kernel/index.js";
+import { answersOn } from "../models/container/index.js";
 import { armTimer, type HostStep } from "./context.js";
 import { type Packet, packetBytes } from "./packet.js";
 

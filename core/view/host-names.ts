@@ -1,5 +1,5 @@
 import type { LogHeader } from "../kernel/index.js";
-import { printable } from "../words/index.js";
+import { printable } from "../text/words/index.js";
 import { type Fields, fieldsOf, isFields, listOf, textOf } from "./fields.js";
 import type { FoldRecord } from "./fold-record.js";
 

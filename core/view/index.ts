@@ -16,7 +16,7 @@ export {
   misfitsText,
   misfitText,
   namesText,
-} from "../kubernetes/index.js";
+} from "../models/kubernetes/index.js";
 export {
   agreeing,
   aligned,
@@ -47,7 +47,7 @@ export {
   shortened,
   WAS,
   wording,
-} from "../words/index.js";
+} from "../text/words/index.js";
 export {
   Claims,
   copyOf,

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { storyOf } from "../../viz/incident/index.js";
-import { Timeline } from "../../viz/timeline/index.js";
+import { storyOf } from "../../viz/analysis/incident/index.js";
+import { Timeline } from "../../viz/analysis/timeline/index.js";
 import type { LogHeader, LogRecord } from "../kernel/index.js";
 
 const header: LogHeader = { orrery: 2, kind: "recording", origin: { program: "orrery drive" } };

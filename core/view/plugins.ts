@@ -1,5 +1,5 @@
 import type { LogHeader } from "../kernel/index.js";
-import { printable } from "../words/index.js";
+import { printable } from "../text/words/index.js";
 import { isBuiltInKind } from "./facts/index.js";
 import { type Fields, fieldsOf, listOf } from "./fields.js";
 import { HostNames } from "./host-names.js";

@@ -1,5 +1,5 @@
 import type { LogHeader, Micros } from "../kernel/index.js";
-import { appScopes, historyOf, type ServerState } from "../update-server/index.js";
+import { appScopes, historyOf, type ServerState } from "../operate/update-server/index.js";
 import { factFields } from "./facts/index.js";
 import { type Fields, textOf } from "./fields.js";
 

@@ -1,4 +1,4 @@
-import { printable } from "../words/index.js";
+import { printable } from "../text/words/index.js";
 import { type Fields, fieldsOf, isFields } from "./fields.js";
 
 const VALUE_LENGTH_MAX = 60;

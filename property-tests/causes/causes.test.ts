@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { problemsIn, storyOf, storyOfUnit } from "../../viz/incident/index.js";
+import { problemsIn, storyOf, storyOfUnit } from "../../viz/analysis/incident/index.js";
 import { reportOf } from "../../viz/report/index.js";
 import { logOf } from "./judge.js";
 

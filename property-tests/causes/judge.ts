@@ -7,8 +7,8 @@ import {
   problemsIn,
   type Story,
   storyOf,
-} from "../../viz/incident/index.js";
-import { Timeline } from "../../viz/timeline/index.js";
+} from "../../viz/analysis/incident/index.js";
+import { Timeline } from "../../viz/analysis/timeline/index.js";
 import type { Event } from "./events.js";
 import { drawIncident, type Incident, scenarioText } from "./incidents.js";
 

@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test, vi } from "vitest";
 import { testCauses } from "../../adapters/explain/what-if/index.js";
 import { MINUTE } from "../../core/kernel/index.js";
-import { problemsIn, storyOf } from "../../viz/incident/index.js";
+import { problemsIn, storyOf } from "../../viz/analysis/incident/index.js";
 import { scenarioText } from "./incidents.js";
 import { judgeStory, logOf, testedStory } from "./judge.js";
 

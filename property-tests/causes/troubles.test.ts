@@ -9,8 +9,8 @@ import {
   runHeader,
 } from "../../sim/index.js";
 import { scenariosIn } from "../../sim/testing/sampled.js";
-import { problemsIn, storyOf } from "../../viz/incident/index.js";
-import { facts, Timeline } from "../../viz/timeline/index.js";
+import { problemsIn, storyOf } from "../../viz/analysis/incident/index.js";
+import { facts, Timeline } from "../../viz/analysis/timeline/index.js";
 import { logOf } from "./judge.js";
 
 const CAUSES: Readonly<Record<string, string>> = {

@@ -1,4 +1,4 @@
-import { combinePlugins } from "../../core/cluster/index.js";
+import { combinePlugins } from "../../core/checks/cluster/index.js";
 import {
   createHost,
   type HostEffect,
@@ -14,7 +14,7 @@ import {
   stepImmutable,
   stepInPlace,
 } from "../../core/kernel/index.js";
-import { nextBoot } from "../../core/update/index.js";
+import { nextBoot } from "../../core/models/update/index.js";
 import { type FaultPlan, type Scenario, Simulation } from "../../sim/index.js";
 import { pluginsOf } from "../../sim/simulation/index.js";
 import type { Finding } from "./finding.js";

@@ -1,4 +1,4 @@
-import type { Violation } from "../../core/cluster/index.js";
+import type { Violation } from "../../core/checks/cluster/index.js";
 import { type FaultPlan, type Scenario, Simulation } from "../../sim/index.js";
 import type { Finding } from "./finding.js";
 

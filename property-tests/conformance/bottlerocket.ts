@@ -1,4 +1,4 @@
-import { bottlerocket } from "../../core/update/index.js";
+import { bottlerocket } from "../../core/models/update/index.js";
 import type { Suite } from "./suite.js";
 import { forEachRow } from "./witness.js";
 

@@ -1,6 +1,6 @@
-import { type FilesDir, translateButane } from "../../core/butane/index.js";
-import { fromUtf8, gunzip } from "../../core/cloudconfig/index.js";
-import { decodeDataUrl, formatPath } from "../../core/ignition/index.js";
+import { type FilesDir, translateButane } from "../../core/models/butane/index.js";
+import { fromUtf8, gunzip } from "../../core/models/cloudconfig/index.js";
+import { decodeDataUrl, formatPath } from "../../core/models/ignition/index.js";
 import type { Suite } from "./suite.js";
 import { forEachRow } from "./witness.js";
 

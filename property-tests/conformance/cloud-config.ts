@@ -5,7 +5,7 @@ import {
   substitute,
   type Variable,
   validateCloudConfig,
-} from "../../core/cloudconfig/index.js";
+} from "../../core/models/cloudconfig/index.js";
 import type { Report, Suite } from "./suite.js";
 import { witnessFile } from "./witness.js";
 

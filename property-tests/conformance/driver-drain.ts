@@ -4,8 +4,8 @@ import {
   KUBECTL_DRAIN,
   type NodeDrain,
   type Snapshot,
-} from "../../core/kubernetes/index.js";
-import type { DrainPolicy, RolloutFact } from "../../core/rollout/index.js";
+} from "../../core/models/kubernetes/index.js";
+import type { DrainPolicy, RolloutFact } from "../../core/operate/rollout/index.js";
 import { createSimulation } from "../../sim/campaign/index.js";
 import { parseScenario, storeCluster } from "../../sim/scenario/index.js";
 import { snapshotOf } from "./kubernetes.js";

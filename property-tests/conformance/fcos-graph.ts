@@ -1,4 +1,4 @@
-import { fcosGraph } from "../../core/update/index.js";
+import { fcosGraph } from "../../core/models/update/index.js";
 import type { Suite } from "./suite.js";
 import { forEachRow, type RowRun } from "./witness.js";
 

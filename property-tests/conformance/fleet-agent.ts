@@ -4,7 +4,7 @@ import {
   type CurrentUnit,
   desiredUnits,
   type MachineState,
-} from "../../core/fleet/index.js";
+} from "../../core/models/fleet/index.js";
 import { asSet, compareRows, namedUnit, unitFile, type WitnessUnit } from "./fleet-witness.js";
 import type { Suite } from "./suite.js";
 

@@ -8,7 +8,7 @@ import {
   passOutcomes,
   reachableSchedules,
   reconcilePass,
-} from "../../core/fleet/index.js";
+} from "../../core/models/fleet/index.js";
 import { asSet, canonical, compareRows, namedUnit, type WitnessUnit } from "./fleet-witness.js";
 import type { Suite } from "./suite.js";
 

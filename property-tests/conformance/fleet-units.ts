@@ -12,8 +12,8 @@ import {
   validateOptions,
   validateUnitName,
   withServiceSuffix,
-} from "../../core/fleet/index.js";
-import { type ByteText, fromBytes, toBytes } from "../../core/go/index.js";
+} from "../../core/models/fleet/index.js";
+import { type ByteText, fromBytes, toBytes } from "../../core/text/go/index.js";
 import { asSet, compareRows } from "./fleet-witness.js";
 import type { Suite } from "./suite.js";
 

@@ -1,5 +1,5 @@
-import type { NamedUnit } from "../../core/fleet/index.js";
-import { parseUnit, requirements, type UnitFile } from "../../core/fleet/index.js";
+import type { NamedUnit } from "../../core/models/fleet/index.js";
+import { parseUnit, requirements, type UnitFile } from "../../core/models/fleet/index.js";
 import type { Report } from "./suite.js";
 import { forEachRow, type RowRun } from "./witness.js";
 

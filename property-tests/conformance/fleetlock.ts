@@ -1,6 +1,6 @@
-import { toBytes } from "../../core/go/index.js";
 import { stepInPlace } from "../../core/kernel/index.js";
-import { fleetlock } from "../../core/update/index.js";
+import { fleetlock } from "../../core/models/update/index.js";
+import { toBytes } from "../../core/text/go/index.js";
 import type { Suite } from "./suite.js";
 import { forEachRow } from "./witness.js";
 

@@ -13,7 +13,7 @@ import {
   pendingPod,
   refusalOf,
   type Snapshot,
-} from "../../core/kubernetes/index.js";
+} from "../../core/models/kubernetes/index.js";
 import type { Suite } from "./suite.js";
 import { witnessFile } from "./witness.js";
 

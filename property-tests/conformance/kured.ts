@@ -1,19 +1,19 @@
 import { readControllerManifest, settingsIn } from "../../adapters/inventory/index.js";
+import { createGenerator, HOUR, type Micros, SECOND } from "../../core/kernel/index.js";
 import {
   type ControllerFact,
   type ControllerSettings,
   controllerConfig,
   createMaintenance,
   Maintenance,
-} from "../../core/drain-controller/index.js";
-import { createGenerator, HOUR, type Micros, SECOND } from "../../core/kernel/index.js";
+} from "../../core/models/drain-controller/index.js";
 import {
   Cluster,
   ControlPlane,
   type PodEvent,
   type Snapshot,
-} from "../../core/kubernetes/index.js";
-import { UTC_TABLE } from "../../core/update/index.js";
+} from "../../core/models/kubernetes/index.js";
+import { UTC_TABLE } from "../../core/models/update/index.js";
 import { zoneTable } from "../../sim/scenario/index.js";
 import { snapshotOf } from "./kubernetes.js";
 import type { Suite } from "./suite.js";

@@ -1,4 +1,4 @@
-import type { EtcdReply, V2Request } from "../../core/etcd/index.js";
+import type { EtcdReply, V2Request } from "../../core/models/etcd/index.js";
 import {
   changeFor,
   createSemaphoreRequest,
@@ -16,7 +16,7 @@ import {
   setMax,
   setSemaphoreRequest,
   type Zone,
-} from "../../core/update/index.js";
+} from "../../core/models/update/index.js";
 import type { Suite } from "./suite.js";
 import { zoneNamed } from "./time-zone.js";
 import { forEachRow } from "./witness.js";

@@ -4,7 +4,7 @@ import {
   type Packing,
   PUBLISHED_MODE,
   packAsPublished,
-} from "../../core/capacity/index.js";
+} from "../../core/operate/capacity/index.js";
 import type { Suite } from "./suite.js";
 import { witnessFile } from "./witness.js";
 

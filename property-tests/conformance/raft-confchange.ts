@@ -6,7 +6,7 @@ import {
   leaveJoint,
   progressView,
   simpleChange,
-} from "../../core/raft/index.js";
+} from "../../core/models/raft/index.js";
 import { parseChanges } from "./raft/commands.js";
 import { asExpected, type Directive, parseScript } from "./raft/datadriven.js";
 import { describeConfig, describeProgress } from "./raft/describe.js";

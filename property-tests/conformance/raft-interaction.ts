@@ -1,4 +1,4 @@
-import { RaftPanic } from "../../core/raft/index.js";
+import { RaftPanic } from "../../core/models/raft/index.js";
 import { runCommand } from "./raft/commands.js";
 import { asExpected, parseDirective, parseScript } from "./raft/datadriven.js";
 import { Environment } from "./raft/environment.js";

@@ -6,7 +6,7 @@ import {
   majorityVote,
   type RaftId,
   type VoteResult,
-} from "../../core/raft/index.js";
+} from "../../core/models/raft/index.js";
 import { asExpected, type Directive, parseScript } from "./raft/datadriven.js";
 import type { Suite } from "./suite.js";
 import { witnessFiles } from "./witness.js";

@@ -1,4 +1,4 @@
-import type { Zone, ZoneTable } from "../../core/update/index.js";
+import type { Zone, ZoneTable } from "../../core/models/update/index.js";
 
 const zones = new Map<string, Zone>();
 

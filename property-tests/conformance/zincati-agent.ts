@@ -1,4 +1,4 @@
-import { fcosGraph, installedSlots, zincati } from "../../core/update/index.js";
+import { fcosGraph, installedSlots, zincati } from "../../core/models/update/index.js";
 
 /** One tick of the real agent. What is missing did not matter. */
 interface Tick {

@@ -1,4 +1,4 @@
-import { fcosGraph, zincati } from "../../core/update/index.js";
+import { fcosGraph, zincati } from "../../core/models/update/index.js";
 import type { Suite } from "./suite.js";
 import { zoneTable } from "./time-zone.js";
 import { forEachRow, type RowRun } from "./witness.js";

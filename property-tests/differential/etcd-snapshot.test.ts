@@ -11,13 +11,13 @@ import {
   contentOf,
   type StoreImage,
   type V3Result,
-} from "../../core/etcd/index.js";
+} from "../../core/models/etcd/index.js";
 import {
   call,
   settleCluster,
   startCluster,
   type TestCluster,
-} from "../../core/etcd/testing/cluster.js";
+} from "../../core/models/etcd/testing/cluster.js";
 import { EtcdServer } from "../live/etcd-server.js";
 import { whyNot } from "../live/needs.js";
 

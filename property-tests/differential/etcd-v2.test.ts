@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { V2Request } from "../../core/etcd/index.js";
 import { runs } from "../../core/kernel/testing/sample.js";
+import type { V2Request } from "../../core/models/etcd/index.js";
 import { EtcdServer } from "../live/etcd-server.js";
 import { whyNot } from "../live/needs.js";
 import { compareRuns, expiringStep, SHORT_TTL, type Step, step } from "./etcd-v2.js";

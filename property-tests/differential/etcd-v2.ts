@@ -11,7 +11,7 @@ import {
   v2Expire,
   v2Get,
   v2Watch,
-} from "../../core/etcd/index.js";
+} from "../../core/models/etcd/index.js";
 
 /**
  * Sends random v2 requests to a real etcd over HTTP and to the model, and compares each answer. Indexes

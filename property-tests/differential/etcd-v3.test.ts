@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { RequestOp } from "../../core/etcd/index.js";
+import type { RequestOp } from "../../core/models/etcd/index.js";
 import { whyNot } from "../live/needs.js";
 import { generateSteps } from "../oracles/etcd/generate.js";
 import { Pair } from "../oracles/etcd/play.js";

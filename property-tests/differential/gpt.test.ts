@@ -14,7 +14,7 @@ import {
   prioritize,
   type SlotFlags,
   USR_PARTITION_TYPE,
-} from "../../core/update/index.js";
+} from "../../core/models/update/index.js";
 
 /** cgpt's `prioritize` knows only this type; CoreOS's own build knows USR partitions too. */
 const CHROMEOS_KERNEL_TYPE = "fe3a2a5d-4f32-41a7-b725-accc3285a309";

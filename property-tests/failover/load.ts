@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { omahaXml } from "../../adapters/update-service/testing/omaha-xml.js";
 import { ELSEWHERE } from "../../adapters/update-service/testing/served.js";
-import type { OmahaEvent } from "../../core/update/index.js";
-import type { Change, ServerState } from "../../core/update-server/index.js";
-import { FLATCAR, omaha } from "../../core/update-server/testing/questions.js";
+import type { OmahaEvent } from "../../core/models/update/index.js";
+import type { Change, ServerState } from "../../core/operate/update-server/index.js";
+import { FLATCAR, omaha } from "../../core/operate/update-server/testing/questions.js";
 import type { Member, Pair } from "./pair.js";
 
 const { appId } = FLATCAR;

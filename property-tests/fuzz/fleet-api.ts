@@ -5,7 +5,7 @@ import {
   type V2Request,
   type V2Response,
   v2Watch,
-} from "../../core/etcd/index.js";
+} from "../../core/models/etcd/index.js";
 import {
   beginRequest,
   type FleetHttpRequest,
@@ -14,8 +14,8 @@ import {
   saveUnitState,
   schedule,
   writeMachine,
-} from "../../core/fleet/index.js";
-import { fromBytes, type GoJson, readGoJson, toBytes } from "../../core/go/index.js";
+} from "../../core/models/fleet/index.js";
+import { fromBytes, type GoJson, readGoJson, toBytes } from "../../core/text/go/index.js";
 import { BrokenPromise, gist, promise, size } from "./promises.js";
 
 /** Sends a request given as text: a request line, content types, an empty line and the body. */

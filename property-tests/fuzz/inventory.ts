@@ -1,7 +1,7 @@
 import { stringify } from "yaml";
 import { readInventory } from "../../adapters/index.js";
-import type { Inventory } from "../../core/capacity/index.js";
 import { LogEncoder } from "../../core/kernel/index.js";
+import type { Inventory } from "../../core/operate/capacity/index.js";
 import { parseScenario } from "../../sim/index.js";
 import type { Corpus } from "./corpus.js";
 import { checkDiagnostics, gist, promise, size } from "./promises.js";

@@ -2,8 +2,8 @@ import { importTexts, redacted } from "../../adapters/explain/import/index.js";
 import { FORMS, WRITTEN } from "../../adapters/explain/import/testing/forms.js";
 import { LogEncoder } from "../../core/kernel/index.js";
 import { fieldsOf, numberOf } from "../../core/view/index.js";
-import { problemsIn, storyOf } from "../../viz/incident/index.js";
-import { Timeline } from "../../viz/timeline/index.js";
+import { problemsIn, storyOf } from "../../viz/analysis/incident/index.js";
+import { Timeline } from "../../viz/analysis/timeline/index.js";
 import type { Corpus } from "./corpus.js";
 import { gist, promise, size } from "./promises.js";
 

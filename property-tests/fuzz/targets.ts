@@ -1,3 +1,4 @@
+import { stepInPlace } from "../../core/kernel/index.js";
 import {
   applySteps,
   checkUpdate,
@@ -5,8 +6,8 @@ import {
   renderUpdateConf,
   substitute,
   validateCloudConfig,
-} from "../../core/cloudconfig/index.js";
-import { type DiscoveryRequest, discoveryRegistry } from "../../core/discovery/index.js";
+} from "../../core/models/cloudconfig/index.js";
+import { type DiscoveryRequest, discoveryRegistry } from "../../core/models/discovery/index.js";
 import {
   hasSection,
   isGlobalUnit,
@@ -19,8 +20,7 @@ import {
   unknownRequirements,
   validateOptions,
   validateUnitName,
-} from "../../core/fleet/index.js";
-import { stepInPlace } from "../../core/kernel/index.js";
+} from "../../core/models/fleet/index.js";
 import {
   DEPENDENCIES,
   diagnoseUnit,
@@ -28,7 +28,7 @@ import {
   parseUnitName,
   readConfig,
   type UnitName,
-} from "../../core/systemd/index.js";
+} from "../../core/models/systemd/index.js";
 import { lintText, parseScenario } from "../../sim/index.js";
 import {
   type Corpus,

@@ -1,4 +1,4 @@
-import { directivesOf, type ValueKind } from "../../core/systemd/index.js";
+import { directivesOf, type ValueKind } from "../../core/models/systemd/index.js";
 
 const SECTIONS = ["Unit", "Service", "Socket", "Timer", "Path", "Mount", "Install"];
 

@@ -9,7 +9,7 @@ import {
   type ServiceFact,
   type ServiceState,
   updateService,
-} from "../../core/update/index.js";
+} from "../../core/models/update/index.js";
 import { rawBytes } from "./fleet-api.js";
 import { promise, size } from "./promises.js";
 

@@ -5,7 +5,7 @@
 import { createHash } from "node:crypto";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join, sep } from "node:path";
-import type { InvariantMode } from "../../core/cluster/index.js";
+import type { InvariantMode } from "../../core/checks/cluster/index.js";
 import type { LogRecord } from "../../core/kernel/index.js";
 import {
   type BugName,

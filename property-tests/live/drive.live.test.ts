@@ -12,13 +12,13 @@ import {
   labUp,
   testLabSettings,
 } from "../../adapters/lab/index.js";
+import { SECOND } from "../../core/kernel/index.js";
 import {
   type NamedUnit,
   parseUnit,
   reachableSchedules,
   requirements,
-} from "../../core/fleet/index.js";
-import { SECOND } from "../../core/kernel/index.js";
+} from "../../core/models/fleet/index.js";
 import { EtcdServer } from "./etcd-server.js";
 import { whyNot } from "./needs.js";
 import { Orrery, readLog, rederiveFile, until } from "./program.js";

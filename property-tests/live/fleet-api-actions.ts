@@ -1,7 +1,7 @@
 import fc from "fast-check";
-import type { V2Request } from "../../core/etcd/index.js";
-import type { FleetHttpRequest, FleetHttpResponse } from "../../core/fleet/index.js";
-import { PREFIX } from "../../core/fleet/testing/registry.js";
+import type { V2Request } from "../../core/models/etcd/index.js";
+import type { FleetHttpRequest, FleetHttpResponse } from "../../core/models/fleet/index.js";
+import { PREFIX } from "../../core/models/fleet/testing/registry.js";
 
 /** A request to the API, or a write by engines and agents in the meantime. */
 export type ApiAction = { readonly http: FleetHttpRequest } | { readonly etcd: V2Request };

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { PREFIX, Registry } from "../../core/fleet/testing/registry.js";
+import { PREFIX, Registry } from "../../core/models/fleet/testing/registry.js";
 import { EtcdServer } from "./etcd-server.js";
 import { RealApi } from "./fleet-api.js";
 import { comparable, etcd, http, ourAnswer } from "./fleet-api-actions.js";

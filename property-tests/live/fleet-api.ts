@@ -7,9 +7,9 @@ import {
   readFleetEndpoint,
   Unreachable,
 } from "../../adapters/protocols/fleet/index.js";
-import type { V2Request } from "../../core/etcd/index.js";
-import type { FleetHttpRequest, FleetHttpResponse } from "../../core/fleet/index.js";
 import { SECOND } from "../../core/kernel/index.js";
+import type { V2Request } from "../../core/models/etcd/index.js";
+import type { FleetHttpRequest, FleetHttpResponse } from "../../core/models/fleet/index.js";
 import { buildFleet } from "./fleetctl.js";
 
 /** The API server of fleet 1.0, built from fleet's own packages, with a real etcd. */

@@ -1,9 +1,9 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import type { V2Request } from "../../core/etcd/index.js";
-import type { RpcRequest } from "../../core/fleet/index.js";
-import { PREFIX } from "../../core/fleet/testing/registry.js";
 import { SECOND } from "../../core/kernel/index.js";
+import type { V2Request } from "../../core/models/etcd/index.js";
+import type { RpcRequest } from "../../core/models/fleet/index.js";
+import { PREFIX } from "../../core/models/fleet/testing/registry.js";
 import { type ApiAction, comparable, etcd, http, ourAnswer } from "./fleet-api-actions.js";
 import { commandOf, contents, muxOverEtcd, READ_ALL } from "./fleet-grpc.js";
 import { ModelMux } from "./fleet-grpc-model.js";

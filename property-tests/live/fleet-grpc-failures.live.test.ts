@@ -1,8 +1,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import { EtcdV2Client } from "../../adapters/clients/etcd/index.js";
-import type { V2Request } from "../../core/etcd/index.js";
-import type { RpcRequest } from "../../core/fleet/index.js";
+import { SECOND } from "../../core/kernel/index.js";
+import type { V2Request } from "../../core/models/etcd/index.js";
+import type { RpcRequest } from "../../core/models/fleet/index.js";
 import {
   createUnit,
   deleteMachine,
@@ -10,9 +11,8 @@ import {
   schedule,
   unitFromOptions,
   writeMachine,
-} from "../../core/fleet/index.js";
-import { PREFIX } from "../../core/fleet/testing/registry.js";
-import { SECOND } from "../../core/kernel/index.js";
+} from "../../core/models/fleet/index.js";
+import { PREFIX } from "../../core/models/fleet/testing/registry.js";
 import { EtcdProxy, type Fate, type Fates } from "./etcd-proxy.js";
 import { EtcdServer } from "./etcd-server.js";
 import { answered, commandOf, contents, freeAddress, READ_ALL, RealMux } from "./fleet-grpc.js";

@@ -1,11 +1,12 @@
-import type { EtcdReply, V2Request } from "../../core/etcd/index.js";
+import { type Outcome, SECOND, stepInPlace } from "../../core/kernel/index.js";
+import type { EtcdReply, V2Request } from "../../core/models/etcd/index.js";
 import type {
   EnginePresence,
   FleetFact,
   RpcReply,
   RpcRequest,
   RpcUnit,
-} from "../../core/fleet/index.js";
+} from "../../core/models/fleet/index.js";
 import {
   engineChanged,
   FLEET_DEFAULTS,
@@ -15,9 +16,8 @@ import {
   type FleetState,
   type FleetStimulus,
   fleetd,
-} from "../../core/fleet/index.js";
-import { Registry } from "../../core/fleet/testing/registry.js";
-import { type Outcome, SECOND, stepInPlace } from "../../core/kernel/index.js";
+} from "../../core/models/fleet/index.js";
+import { Registry } from "../../core/models/fleet/testing/registry.js";
 import type { Fates } from "./etcd-proxy.js";
 import { inOrder, optionsOf } from "./fleet-grpc.js";
 

@@ -1,12 +1,12 @@
 import { isDeepStrictEqual } from "node:util";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import type { EtcdReply, V2Request } from "../../core/etcd/index.js";
-import type { RpcRequest, RpcUnit, RpcUnitState } from "../../core/fleet/index.js";
-import { createUnit, type UnitFile, unitFromOptions } from "../../core/fleet/index.js";
-import { PREFIX } from "../../core/fleet/testing/registry.js";
-import { toBytes } from "../../core/go/index.js";
 import { SECOND } from "../../core/kernel/index.js";
+import type { EtcdReply, V2Request } from "../../core/models/etcd/index.js";
+import type { RpcRequest, RpcUnit, RpcUnitState } from "../../core/models/fleet/index.js";
+import { createUnit, type UnitFile, unitFromOptions } from "../../core/models/fleet/index.js";
+import { PREFIX } from "../../core/models/fleet/testing/registry.js";
+import { toBytes } from "../../core/text/go/index.js";
 import { answered, commandOf, contents, muxOverEtcd, READ_ALL } from "./fleet-grpc.js";
 import { ModelMux, modelAnswer } from "./fleet-grpc-model.js";
 import { hasGo } from "./fleetctl.js";

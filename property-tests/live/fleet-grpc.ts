@@ -4,15 +4,15 @@ import { createInterface } from "node:readline";
 import { afterAll, beforeAll } from "vitest";
 import { EtcdV2Client } from "../../adapters/clients/etcd/index.js";
 import type { FleetTransport } from "../../adapters/protocols/fleet/index.js";
-import type { EtcdReply, V2Node, V2Request } from "../../core/etcd/index.js";
+import type { EtcdReply, V2Node, V2Request } from "../../core/models/etcd/index.js";
 import type {
   FleetHttpRequest,
   FleetHttpResponse,
   RpcRequest,
   UnitFile,
-} from "../../core/fleet/index.js";
-import { PREFIX } from "../../core/fleet/testing/registry.js";
-import { fromBytes } from "../../core/go/index.js";
+} from "../../core/models/fleet/index.js";
+import { PREFIX } from "../../core/models/fleet/testing/registry.js";
+import { fromBytes } from "../../core/text/go/index.js";
 import { EtcdServer } from "./etcd-server.js";
 import { exchange, transportTo } from "./fleet-api.js";
 import { buildFleet } from "./fleetctl.js";

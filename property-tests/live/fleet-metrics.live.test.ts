@@ -8,7 +8,7 @@ import {
   parseUnit,
   reconcilePass,
   requirements,
-} from "../../core/fleet/index.js";
+} from "../../core/models/fleet/index.js";
 import {
   countFailures,
   countTask,
@@ -16,8 +16,8 @@ import {
   metricsText,
   noCounts,
   passFailures,
-} from "../../core/fleet/process/metrics.js";
-import { PREFIX } from "../../core/fleet/testing/registry.js";
+} from "../../core/models/fleet/process/metrics.js";
+import { PREFIX } from "../../core/models/fleet/testing/registry.js";
 import { EtcdServer } from "./etcd-server.js";
 import { RealApi } from "./fleet-api.js";
 import { hasGo } from "./fleetctl.js";

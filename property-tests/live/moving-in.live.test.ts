@@ -32,7 +32,7 @@ import {
 } from "../../adapters/update-service/testing/served.js";
 import { orrery, scratch, spawned } from "../../bin/testing/program.js";
 import { serviceForTest } from "../../bin/testing/service-with-release.js";
-import { FLATCAR_APP_ID } from "../../core/update-server/index.js";
+import { FLATCAR_APP_ID } from "../../core/operate/update-server/index.js";
 import { freePorts } from "./etcd-server.js";
 import { idOf, Terraform } from "./nebraska-terraform.js";
 import { PostgresServer } from "./postgres-server.js";

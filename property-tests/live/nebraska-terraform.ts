@@ -2,7 +2,7 @@ import { execFile } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
-import { FLATCAR_APP_ID } from "../../core/update-server/index.js";
+import { FLATCAR_APP_ID } from "../../core/operate/update-server/index.js";
 
 const SOURCE = "registry.terraform.io/utilitywarehouse/nebraska";
 

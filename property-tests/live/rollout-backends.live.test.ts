@@ -10,7 +10,7 @@ import {
   type HostEffect,
   type RolloutEnded,
   rolloutDriver,
-} from "../../core/rollout/index.js";
+} from "../../core/operate/rollout/index.js";
 import { FAKES, type Fake, hostOf } from "./fake-hosts.js";
 
 const folder = mkdtempSync(join(tmpdir(), "orrery-backends-"));

@@ -11,8 +11,8 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import type { HostEffect, Note, Step } from "../../core/rollout/index.js";
-import { bootedSlot } from "../../core/status/index.js";
+import type { HostEffect, Note, Step } from "../../core/operate/rollout/index.js";
+import { bootedSlot } from "../../core/operate/status/index.js";
 import { FAKES, type Fake, hostOf } from "./fake-hosts.js";
 
 /** All systems share the scripts that call these, so one system tries them. `cat` also does the writes. */

@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, describe, expect, test } from "vitest";
 import { SECOND } from "../../core/kernel/index.js";
-import { type Note, type Step, spareSlot } from "../../core/rollout/index.js";
-import { bootedSlot } from "../../core/status/index.js";
+import { type Note, type Step, spareSlot } from "../../core/operate/rollout/index.js";
+import { bootedSlot } from "../../core/operate/status/index.js";
 import { FAKES, type Fake, hostOf } from "./fake-hosts.js";
 
 const GUARD = fileURLToPath(new URL("../../guard/orrery-guard", import.meta.url));

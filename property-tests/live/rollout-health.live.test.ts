@@ -9,7 +9,7 @@ import {
   labDown,
   labUp,
 } from "../../adapters/lab/index.js";
-import { bootedSlot, type Survey } from "../../core/status/index.js";
+import { bootedSlot, type Survey } from "../../core/operate/status/index.js";
 import { whyNot } from "./needs.js";
 import { Orrery, readLog, until } from "./program.js";
 import { type Driver, paths, RolloutLab, settings } from "./rollout-lab.js";

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import type { Note } from "../../core/rollout/index.js";
+import type { Note } from "../../core/operate/rollout/index.js";
 import { FAKES, hostOf } from "./fake-hosts.js";
 
 const FROM = { host: "h", driver: "d1" } as const;

@@ -13,8 +13,8 @@ import {
   testLabSettings,
 } from "../../adapters/lab/index.js";
 import { readStatus } from "../../adapters/twin/status/index.js";
-import type { RolloutFact } from "../../core/rollout/index.js";
-import type { HostStatus } from "../../core/status/index.js";
+import type { RolloutFact } from "../../core/operate/rollout/index.js";
+import type { HostStatus } from "../../core/operate/status/index.js";
 import type { Rehearsal } from "../../sim/twin/index.js";
 import { LabClient } from "./lab-client.js";
 import { Orrery, until } from "./program.js";

@@ -6,7 +6,7 @@ import { forecastDrain } from "../../adapters/twin/steps/forecast.js";
 import { DrivenNodes, kubectlFor } from "../../adapters/twin/steps/index.js";
 import { surveyNodes } from "../../adapters/twin/steps/survey.js";
 import { apply, openRolloutLog } from "../../bin/commands/rollout/apply.js";
-import { DEFAULT_DRIVER_POLICY, type DrainPolicy } from "../../core/rollout/index.js";
+import { DEFAULT_DRIVER_POLICY, type DrainPolicy } from "../../core/operate/rollout/index.js";
 import { type Item, item } from "../oracles/kubernetes/api.js";
 import { KubernetesLab } from "../oracles/kubernetes/lab.js";
 import { FAKES, hostOf } from "./fake-hosts.js";

@@ -6,7 +6,7 @@ import { apply, openRolloutLog } from "../../bin/commands/rollout/apply.js";
 import { openPage } from "../../bin/commands/rollout/page.js";
 import type { RolloutView } from "../../core/dashboard/index.js";
 import { HOUR } from "../../core/kernel/index.js";
-import { DEFAULT_DRIVER_POLICY } from "../../core/rollout/index.js";
+import { DEFAULT_DRIVER_POLICY } from "../../core/operate/rollout/index.js";
 import { FAKES, hostOf } from "./fake-hosts.js";
 import { Orrery, readLog, until } from "./program.js";
 

@@ -10,7 +10,7 @@ import {
   labOn,
   labUp,
 } from "../../adapters/lab/index.js";
-import { bootedSlot } from "../../core/status/index.js";
+import { bootedSlot } from "../../core/operate/status/index.js";
 import type { CaseName } from "../../sim/twin/index.js";
 import { whyNot } from "./needs.js";
 import { Orrery, rederiveFile, until } from "./program.js";

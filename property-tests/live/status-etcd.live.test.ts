@@ -9,7 +9,7 @@ import {
   testLabSettings,
 } from "../../adapters/lab/index.js";
 import { readStatus } from "../../adapters/twin/status/index.js";
-import type { HostStatus } from "../../core/status/index.js";
+import type { HostStatus } from "../../core/operate/status/index.js";
 import { whyNot } from "./needs.js";
 
 const reason = whyNot("namespaces");

@@ -17,7 +17,7 @@ import {
   scriptFor,
 } from "../../adapters/update-service/testing/served.js";
 import { runs } from "../../core/kernel/testing/sample.js";
-import { FCOS } from "../../core/update-server/testing/questions.js";
+import { FCOS } from "../../core/operate/update-server/testing/questions.js";
 import { isReady, item } from "../oracles/kubernetes/api.js";
 import { KubernetesLab } from "../oracles/kubernetes/lab.js";
 import { whyNot } from "./needs.js";

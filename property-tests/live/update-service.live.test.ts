@@ -2,7 +2,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { send, serveForTest } from "../../adapters/protocols/web/testing/client.js";
 import { hostRoutes } from "../../adapters/update-service/index.js";
 import { memoryPort } from "../../adapters/update-service/testing/memory-port.js";
-import { byAda, fleetLock } from "../../core/update-server/testing/questions.js";
+import { byAda, fleetLock } from "../../core/operate/update-server/testing/questions.js";
 import { EtcdServer } from "./etcd-server.js";
 import { whyNot } from "./needs.js";
 

@@ -5,7 +5,7 @@ import {
   permutation,
   pick,
 } from "../../core/kernel/index.js";
-import { firstIndex, lastIndex } from "../../core/raft/index.js";
+import { firstIndex, lastIndex } from "../../core/models/raft/index.js";
 import type { Environment, Member } from "../conformance/raft/environment.js";
 import { changesText } from "./raft-changes.js";
 import { addNodes, MAX_ID, percent } from "./raft-groups.js";

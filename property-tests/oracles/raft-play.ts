@@ -1,4 +1,4 @@
-import { hasReady, RaftPanic } from "../../core/raft/index.js";
+import { hasReady, RaftPanic } from "../../core/models/raft/index.js";
 import { type Command, runCommand } from "../conformance/raft/commands.js";
 import { parseDirective } from "../conformance/raft/datadriven.js";
 import { EndlessError, Environment, type Member } from "../conformance/raft/environment.js";

@@ -1,6 +1,6 @@
 import { parseArgs } from "node:util";
 import fc from "fast-check";
-import { counted } from "../../core/words/index.js";
+import { counted } from "../../core/text/words/index.js";
 import { integer, runCommand } from "../command-line.js";
 import { rollouts } from "./arbitrary.js";
 import { runRollout } from "./run.js";

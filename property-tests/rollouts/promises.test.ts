@@ -1,8 +1,8 @@
 import fc from "fast-check";
 import { beforeAll, expect, test } from "vitest";
 import { runs } from "../../core/kernel/testing/sample.js";
-import { rolloutDriver } from "../../core/rollout/index.js";
-import { assertInvariants } from "../../core/rollout/testing/invariants.js";
+import { rolloutDriver } from "../../core/operate/rollout/index.js";
+import { assertInvariants } from "../../core/operate/rollout/testing/invariants.js";
 import { FAMILIES } from "./arbitrary.js";
 import { runRollout } from "./run.js";
 

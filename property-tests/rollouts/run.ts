@@ -1,5 +1,5 @@
 import { formatDiagnostic, type LogRecord, MINUTE, SECOND } from "../../core/kernel/index.js";
-import type { HostLook, RolloutEnded } from "../../core/rollout/index.js";
+import type { HostLook, RolloutEnded } from "../../core/operate/rollout/index.js";
 import { createSimulation } from "../../sim/campaign/index.js";
 import { parseScenario } from "../../sim/scenario/index.js";
 import type { Rollout } from "./arbitrary.js";

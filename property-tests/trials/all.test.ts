@@ -1,6 +1,5 @@
 import { expect, test } from "vitest";
-import { runs } from "../../core/kernel/testing/sample.js";
-import { tryEngine as tryFleetEngine } from "../../core/selfcheck/trials/fleet/engine.js";
+import { tryEngine as tryFleetEngine } from "../../core/checks/selfcheck/trials/fleet/engine.js";
 import {
   ACCESS_TRIALS,
   ETCD_TRIALS,
@@ -13,7 +12,8 @@ import {
   tryFleetRace,
   tryRace,
   tryRaft,
-} from "../../core/selfcheck/trials/index.js";
+} from "../../core/checks/selfcheck/trials/index.js";
+import { runs } from "../../core/kernel/testing/sample.js";
 import { TEST_SEED } from "../testing/seed.js";
 import { tryBalancer, tryFlannel } from "./network/trial.js";
 import { MANUAL_TOPICS, tryManual } from "./systemd/trial.js";

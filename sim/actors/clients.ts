@@ -1,13 +1,4 @@
-import type { CommittedLog } from "../../core/cluster/index.js";
-import { type Packet, packetBytes } from "../../core/host/index.js";
-import {
-  createGenerator,
-  type Generator,
-  type NodeIndex,
-  nextBelow,
-  type Outcome,
-  unreachable,
-} from "../../core/kernel/index.js";
+import type { CommittedLog } from "../../core/checks/cluster/index.js";
 import {
   type ClientState,
   type Endpoint,
@@ -22,7 +13,16 @@ import {
   type WorkloadFact,
   type WorkloadStimulus,
   watchClient,
-} from "../../core/workload/index.js";
+} from "../../core/clients/workload/index.js";
+import { type Packet, packetBytes } from "../../core/host/index.js";
+import {
+  createGenerator,
+  type Generator,
+  type NodeIndex,
+  nextBelow,
+  type Outcome,
+  unreachable,
+} from "../../core/kernel/index.js";
 import type { ClientSpec } from "../scenario/index.js";
 import type { World } from "../world/index.js";
 

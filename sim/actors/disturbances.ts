@@ -1,5 +1,5 @@
 import type { Micros, NodeIndex } from "../../core/kernel/index.js";
-import type { HostEffect, NodeEffect } from "../../core/rollout/index.js";
+import type { HostEffect, NodeEffect } from "../../core/operate/rollout/index.js";
 import type { Disturbance } from "../scenario/index.js";
 import type { World } from "../world/index.js";
 

@@ -20,7 +20,7 @@ import {
   rolloutDriver,
   unansweredNode,
   wayBackOf,
-} from "../../core/rollout/index.js";
+} from "../../core/operate/rollout/index.js";
 import { type Disturbance, type DriverLaunch, drawFrom, START } from "../scenario/index.js";
 import type { World } from "../world/index.js";
 import { commandOf } from "./disturbances.js";

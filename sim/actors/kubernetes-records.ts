@@ -1,5 +1,5 @@
-import type { ControllerFact, KubernetesFact } from "../../core/drain-controller/index.js";
 import type { Micros } from "../../core/kernel/index.js";
+import type { ControllerFact, KubernetesFact } from "../../core/models/drain-controller/index.js";
 import {
   blockersOf,
   type ControlPlane,
@@ -8,7 +8,7 @@ import {
   ownerOf,
   type PodEvent,
   podTitle,
-} from "../../core/kubernetes/index.js";
+} from "../../core/models/kubernetes/index.js";
 import { blockerHelp, blockerText, formatDuration, homelessText } from "../../core/view/index.js";
 import type { KubernetesSpec } from "../scenario/index.js";
 import type { World } from "../world/index.js";

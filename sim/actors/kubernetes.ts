@@ -1,3 +1,5 @@
+import { bootIdOf, type HostFact, type HostState } from "../../core/host/index.js";
+import { type Generator, type Micros, type NodeIndex, SECOND } from "../../core/kernel/index.js";
 import {
   CONTROLLERS,
   type ControllerSettings,
@@ -5,17 +7,20 @@ import {
   createMaintenance,
   drawBetween,
   Maintenance,
-} from "../../core/drain-controller/index.js";
-import { bootIdOf, type HostFact, type HostState } from "../../core/host/index.js";
-import { type Generator, type Micros, type NodeIndex, SECOND } from "../../core/kernel/index.js";
-import { type Behaviour, Cluster, ControlPlane, stopTimeOf } from "../../core/kubernetes/index.js";
+} from "../../core/models/drain-controller/index.js";
+import {
+  type Behaviour,
+  Cluster,
+  ControlPlane,
+  stopTimeOf,
+} from "../../core/models/kubernetes/index.js";
 import {
   answerFromModel,
   type DrainPolicy,
   type NodeEffect,
   type RolloutStimulus,
   unansweredNode,
-} from "../../core/rollout/index.js";
+} from "../../core/operate/rollout/index.js";
 import {
   drawFrom,
   type KubernetesSpec,

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { SECOND } from "../../core/kernel/index.js";
-import type { Step } from "../../core/rollout/index.js";
+import type { Step } from "../../core/operate/rollout/index.js";
 import { createSimulation } from "../campaign/index.js";
 import { scenarioOf } from "../scenario/testing.js";
 

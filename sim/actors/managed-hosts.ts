@@ -13,6 +13,7 @@ import {
   type NodeIndex,
   nameMatches,
 } from "../../core/kernel/index.js";
+import { isEligible, nextBoot, otherSlot, SLOT_ORDER } from "../../core/models/update/index.js";
 import type {
   Change,
   ChangeResult,
@@ -22,9 +23,8 @@ import type {
   HostEffect,
   HostLook,
   Note,
-} from "../../core/rollout/index.js";
-import { bootedSlot } from "../../core/status/index.js";
-import { isEligible, nextBoot, otherSlot, SLOT_ORDER } from "../../core/update/index.js";
+} from "../../core/operate/rollout/index.js";
+import { bootedSlot } from "../../core/operate/status/index.js";
 import { defectsOf, drawFrom } from "../scenario/index.js";
 import type { World } from "../world/index.js";
 import { Disturbances } from "./disturbances.js";

@@ -1,6 +1,6 @@
 import type { HostFact } from "../../core/host/index.js";
 import { type NodeIndex, type Outcome, SECOND, unreachable } from "../../core/kernel/index.js";
-import { bottlerocket } from "../../core/update/index.js";
+import { bottlerocket } from "../../core/models/update/index.js";
 import type { Scenario } from "../scenario/index.js";
 import { drawSpan, type World } from "../world/index.js";
 

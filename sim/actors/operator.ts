@@ -1,7 +1,7 @@
-import type { ClientReply, ClientRequest, Member } from "../../core/etcd/index.js";
-import type { FleetHttpRequest, FleetHttpResponse } from "../../core/fleet/index.js";
 import type { Packet } from "../../core/host/index.js";
 import { type NodeIndex, SECOND } from "../../core/kernel/index.js";
+import type { ClientReply, ClientRequest, Member } from "../../core/models/etcd/index.js";
+import type { FleetHttpRequest, FleetHttpResponse } from "../../core/models/fleet/index.js";
 import {
   type Action,
   actionRow,

@@ -1,6 +1,6 @@
-import type { ClientRequest } from "../../core/etcd/index.js";
 import { type Packet, packetBytes } from "../../core/host/index.js";
 import type { Micros, NodeIndex } from "../../core/kernel/index.js";
+import type { ClientRequest } from "../../core/models/etcd/index.js";
 import type { ProbeSpec } from "../scenario/index.js";
 import type { World } from "../world/index.js";
 

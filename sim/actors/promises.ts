@@ -1,15 +1,15 @@
 import type { HostState } from "../../core/host/index.js";
 import { type Micros, type NodeIndex, SECOND } from "../../core/kernel/index.js";
-import { isNewer } from "../../core/policy/index.js";
+import { isEligible, otherSlot } from "../../core/models/update/index.js";
 import {
   type Change,
   follows,
   gatesOf,
   type RolloutConfig,
   type RolloutEnded,
-} from "../../core/rollout/index.js";
-import { isEligible, otherSlot } from "../../core/update/index.js";
-import { formatDuration, listNames } from "../../core/words/index.js";
+} from "../../core/operate/rollout/index.js";
+import { isNewer } from "../../core/rules/policy/index.js";
+import { formatDuration, listNames } from "../../core/text/words/index.js";
 import type { DriverLaunch } from "../scenario/index.js";
 import type { World } from "../world/index.js";
 import type { ManagedHosts } from "./managed-hosts.js";

@@ -1,4 +1,3 @@
-import { answersOn } from "../../core/container/index.js";
 import type { HostFact, HostState } from "../../core/host/index.js";
 import {
   globMatches,
@@ -7,7 +6,8 @@ import {
   nameMatches,
   SECOND,
 } from "../../core/kernel/index.js";
-import { viewUnit } from "../../core/systemd/index.js";
+import { answersOn } from "../../core/models/container/index.js";
+import { viewUnit } from "../../core/models/systemd/index.js";
 import type { HostSpec } from "../scenario/index.js";
 import type { World } from "../world/index.js";
 

@@ -1,4 +1,4 @@
-import type { InvariantMode } from "../../core/cluster/index.js";
+import type { InvariantMode } from "../../core/checks/cluster/index.js";
 import type { FaultPlan, Scenario } from "../scenario/index.js";
 import { runCheck } from "./check.js";
 import type { RunVerdict } from "./judge.js";

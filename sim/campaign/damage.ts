@@ -1,4 +1,4 @@
-import { isEarlyWarning } from "../../core/selfcheck/checks/index.js";
+import { isEarlyWarning } from "../../core/checks/selfcheck/checks/index.js";
 import type { RunVerdict } from "./judge.js";
 import type { Runner, Subject } from "./runner.js";
 import { runSeeds, type SeedOptions } from "./seeds.js";

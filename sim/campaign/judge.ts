@@ -1,5 +1,5 @@
+import { isEarlyWarning, type SituationName } from "../../core/checks/selfcheck/checks/index.js";
 import { type LogRecord, type Micros, SECOND } from "../../core/kernel/index.js";
-import { isEarlyWarning, type SituationName } from "../../core/selfcheck/checks/index.js";
 import { standInWords } from "../../core/view/index.js";
 import type { ClaimSite } from "../faults/index.js";
 import type { RunObserver, Simulation } from "../simulation/index.js";

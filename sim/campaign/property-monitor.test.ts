@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import type { HostState } from "../../core/host/index.js";
 import type { LogRecord } from "../../core/kernel/index.js";
 import { runs } from "../../core/kernel/testing/sample.js";
-import { viewUnit } from "../../core/systemd/index.js";
+import { viewUnit } from "../../core/models/systemd/index.js";
 import type { Now } from "../../core/view/now.js";
 import { cases } from "../../property-tests/arbitraries/case.js";
 import { runHeader } from "../index.js";

@@ -1,4 +1,4 @@
-import type { InvariantMode } from "../../core/cluster/index.js";
+import type { InvariantMode } from "../../core/checks/cluster/index.js";
 import { LOG_VERSION, type LogHeader, type Micros, SECOND } from "../../core/kernel/index.js";
 import { drawFaultPlan } from "../faults/index.js";
 import { type FaultPlan, type Scenario, settle } from "../scenario/index.js";

@@ -1,5 +1,5 @@
 import { setImmediate } from "node:timers/promises";
-import { type InvariantMode, PluginError } from "../../core/cluster/index.js";
+import { type InvariantMode, PluginError } from "../../core/checks/cluster/index.js";
 import { formatDiagnostic, type Micros } from "../../core/kernel/index.js";
 import type { FaultPlan, Scenario } from "../scenario/index.js";
 import { loadPlugins, loadTrials } from "../simulation/index.js";

@@ -1,4 +1,4 @@
-import type { InvariantMode } from "../../core/cluster/index.js";
+import type { InvariantMode } from "../../core/checks/cluster/index.js";
 import type { Micros } from "../../core/kernel/index.js";
 import { writeFault } from "../faults/index.js";
 import type { FaultPlan, Scenario } from "../scenario/index.js";

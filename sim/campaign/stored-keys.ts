@@ -1,5 +1,5 @@
-import { type Mvcc, rangeAt, type V2Store } from "../../core/etcd/index.js";
 import type { HostState } from "../../core/host/index.js";
+import { type Mvcc, rangeAt, type V2Store } from "../../core/models/etcd/index.js";
 import type { StoredKey } from "../../core/view/index.js";
 
 interface Stores {

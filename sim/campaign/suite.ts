@@ -1,6 +1,6 @@
-import type { InvariantMode } from "../../core/cluster/index.js";
+import type { InvariantMode } from "../../core/checks/cluster/index.js";
+import type { SituationName } from "../../core/checks/selfcheck/checks/index.js";
 import type { Micros } from "../../core/kernel/index.js";
-import type { SituationName } from "../../core/selfcheck/checks/index.js";
 import type { FaultPlan, Scenario } from "../scenario/index.js";
 import { type CheckResult, runCheck } from "./check.js";
 import type { RunVerdict } from "./judge.js";

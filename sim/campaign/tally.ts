@@ -1,5 +1,5 @@
+import type { SituationName } from "../../core/checks/selfcheck/checks/index.js";
 import type { Micros } from "../../core/kernel/index.js";
-import type { SituationName } from "../../core/selfcheck/checks/index.js";
 import type { Measurement } from "../verdict/index.js";
 import type { RunVerdict } from "./judge.js";
 import type { Subject } from "./runner.js";

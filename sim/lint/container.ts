@@ -1,6 +1,6 @@
-import { type DockerCommand, parseDocker } from "../../core/container/index.js";
-import { parseScript } from "../../core/shell/index.js";
-import { parseUnitFile, type UnitOption } from "../../core/systemd/index.js";
+import { type DockerCommand, parseDocker } from "../../core/models/container/index.js";
+import { parseScript } from "../../core/models/shell/index.js";
+import { parseUnitFile, type UnitOption } from "../../core/models/systemd/index.js";
 
 /** A common mistake in a unit that runs or announces a container. */
 export interface ContainerTrap {

@@ -1,7 +1,7 @@
 import { basename, dirname } from "node:path";
-import { translateButane } from "../../core/butane/index.js";
-import { formerFormat } from "../../core/cloudconfig/index.js";
 import { FLATCAR_UPDATE_CONF, type UnseenUnits, unseenUnits } from "../../core/host/index.js";
+import { translateButane } from "../../core/models/butane/index.js";
+import { formerFormat } from "../../core/models/cloudconfig/index.js";
 import {
   bootDoubts,
   follow,
@@ -14,7 +14,7 @@ import {
   type ReadConfig,
   UNITS,
   UNKNOWN_CONTENTS,
-} from "../../core/ignition/index.js";
+} from "../../core/models/ignition/index.js";
 import { printable } from "../../core/view/index.js";
 import {
   describeTemplate,

@@ -1,4 +1,4 @@
-import { VARIABLES } from "../../core/cloudconfig/index.js";
+import { VARIABLES } from "../../core/models/cloudconfig/index.js";
 import { expressionsIn, type Placeholder } from "../scenario/index.js";
 
 /**

@@ -1,5 +1,5 @@
 import { basename } from "node:path";
-import { directivesOf } from "../../core/systemd/index.js";
+import { directivesOf } from "../../core/models/systemd/index.js";
 import {
   CONTAINER_KEYS,
   nearest,

@@ -4,7 +4,7 @@ import {
   type KeyPath,
   UNITS,
   UNKNOWN_CONTENTS,
-} from "../../core/ignition/index.js";
+} from "../../core/models/ignition/index.js";
 
 /**
  * Finds files of a config that a unit runs, but that the kernel would not execute. These are guesses, because anything on the

@@ -1,12 +1,12 @@
 import { basename } from "node:path";
+import { INVARIANTS } from "../../core/checks/cluster/index.js";
 import {
   CLOUD_CONFIG_MAX_CHARS,
   embeddedUnits,
   findTraps,
   otherFormat,
   validateCloudConfig,
-} from "../../core/cloudconfig/index.js";
-import { INVARIANTS } from "../../core/cluster/index.js";
+} from "../../core/models/cloudconfig/index.js";
 import { parseScenario, readBeside } from "../scenario/index.js";
 import { isOutdated, type LintOptions, lintComments } from "./comments.js";
 import { GUESS, GUESSED_CODES, type LintCode, type LintFinding, Places } from "./finding.js";

@@ -1,4 +1,4 @@
-import { parseCommands, parseUnitName, type UnitOption } from "../../core/systemd/index.js";
+import { parseCommands, parseUnitName, type UnitOption } from "../../core/models/systemd/index.js";
 
 /** A setting in a unit that systemd accepts but doesn't carry out as written. */
 export interface UnitTrap {

@@ -7,7 +7,7 @@ import {
   unknownRequirements,
   validateOptions,
   validateUnitName,
-} from "../../core/fleet/index.js";
+} from "../../core/models/fleet/index.js";
 import {
   diagnoseUnit,
   directivesOf,
@@ -17,7 +17,7 @@ import {
   type UnitFinding,
   type ValueEffect,
   type ValueProblem,
-} from "../../core/systemd/index.js";
+} from "../../core/models/systemd/index.js";
 import { capitalised } from "../../core/view/index.js";
 import { nearest } from "../scenario/index.js";
 import { containerTraps } from "./container.js";

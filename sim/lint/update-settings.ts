@@ -1,5 +1,5 @@
-import { parseEnvironmentFile } from "../../core/systemd/index.js";
-import { parseWindow, zincati } from "../../core/update/index.js";
+import { parseEnvironmentFile } from "../../core/models/systemd/index.js";
+import { parseWindow, zincati } from "../../core/models/update/index.js";
 import { nearest, zoneTable } from "../scenario/index.js";
 import { GUESS, type LintCode, type LintFinding, Places } from "./finding.js";
 

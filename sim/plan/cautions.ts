@@ -1,7 +1,7 @@
-import type { Inventory } from "../../core/capacity/index.js";
 import { globMatches } from "../../core/kernel/index.js";
-import { isLive, isModelled, type NodePool } from "../../core/kubernetes/index.js";
-import { relationOf } from "../../core/policy/index.js";
+import { isLive, isModelled, type NodePool } from "../../core/models/kubernetes/index.js";
+import type { Inventory } from "../../core/operate/capacity/index.js";
+import { relationOf } from "../../core/rules/policy/index.js";
 import { namesText } from "../../core/view/index.js";
 import { emptyPools } from "./plan-drains.js";
 import type { PlannedRollout, RolloutRequest } from "./request.js";

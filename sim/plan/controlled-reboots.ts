@@ -1,4 +1,10 @@
 import {
+  createGenerator,
+  type Generator,
+  type Micros,
+  permutation,
+} from "../../core/kernel/index.js";
+import {
   type AfterFailure,
   type ControllerConfig,
   type ControllerFact,
@@ -7,21 +13,15 @@ import {
   drawBetween,
   Maintenance,
   type NodePhase,
-} from "../../core/drain-controller/index.js";
-import {
-  createGenerator,
-  type Generator,
-  type Micros,
-  permutation,
-} from "../../core/kernel/index.js";
+} from "../../core/models/drain-controller/index.js";
 import {
   Cluster,
   ControlPlane,
   replacingOf,
   stopTimeOf,
   withSpareNodes,
-} from "../../core/kubernetes/index.js";
-import type { Trouble, TroubledPod } from "../../core/plan/index.js";
+} from "../../core/models/kubernetes/index.js";
+import type { Trouble, TroubledPod } from "../../core/operate/plan/index.js";
 import { DrainTroubles } from "./drain-troubles.js";
 import { drawFrom, type HostTimes } from "./host-times.js";
 import { epochOf, type RebootActions, type RebootStrategy } from "./reboots.js";

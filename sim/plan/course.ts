@@ -1,6 +1,6 @@
 import type { Micros } from "../../core/kernel/index.js";
-import type { Trouble } from "../../core/plan/index.js";
-import type { DenialReason } from "../../core/update/index.js";
+import type { DenialReason } from "../../core/models/update/index.js";
+import type { Trouble } from "../../core/operate/plan/index.js";
 import type { RolloutPlan } from "./rollout-plan.js";
 
 /** What a host waits for before it runs the release. */

@@ -1,5 +1,5 @@
 import { type Generator, type Micros, nextBelow, nextUint32 } from "../../core/kernel/index.js";
-import type { NebraskaPolicy } from "../../core/update/index.js";
+import type { NebraskaPolicy } from "../../core/models/update/index.js";
 import { drawFrom } from "./host-times.js";
 
 /** At least so many hosts keep their own checks, and enough for the grants of so many rounds of checks. */

@@ -1,6 +1,6 @@
 import { createGenerator, type Micros, nextUint32 } from "../../core/kernel/index.js";
-import type { Trouble } from "../../core/plan/index.js";
-import { previousPeriod, zoneOf } from "../../core/update/index.js";
+import { previousPeriod, zoneOf } from "../../core/models/update/index.js";
+import type { Trouble } from "../../core/operate/plan/index.js";
 import type { HostWait, SampledRollout } from "./course.js";
 import { epochOf, windowOf } from "./reboots.js";
 import { PUBLISHED_AT, type RolloutPlan } from "./rollout-plan.js";

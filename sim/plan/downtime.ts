@@ -1,4 +1,3 @@
-import type { Downtime } from "../../core/plan/index.js";
 import {
   bootTimeOf,
   type CheckpointSettings,
@@ -6,7 +5,8 @@ import {
   type MethodSettings,
   REBOOT_METHODS,
   restoreTimeOf,
-} from "../../core/update/index.js";
+} from "../../core/models/update/index.js";
+import type { Downtime } from "../../core/operate/plan/index.js";
 import type { PlannedSpan } from "./rollout-plan.js";
 
 /** The defaults of scenarios. */

@@ -8,8 +8,8 @@ import {
   type Obstacle,
   type PodEvent,
   type PodSpec,
-} from "../../core/kubernetes/index.js";
-import type { Trouble, TroubledPod } from "../../core/plan/index.js";
+} from "../../core/models/kubernetes/index.js";
+import type { Trouble, TroubledPod } from "../../core/operate/plan/index.js";
 
 /** Collects what goes wrong with the pods in one future. */
 export class DrainTroubles {

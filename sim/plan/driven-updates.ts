@@ -1,4 +1,5 @@
 import type { Micros } from "../../core/kernel/index.js";
+import type { DriverPolicy } from "../../core/operate/rollout/index.js";
 import {
   type Group,
   haltCause,
@@ -6,8 +7,7 @@ import {
   relationOf,
   type Turn,
   WaveSchedule,
-} from "../../core/policy/index.js";
-import type { DriverPolicy } from "../../core/rollout/index.js";
+} from "../../core/rules/policy/index.js";
 import type { FutureDraft, HostWait } from "./course.js";
 import { epochOf } from "./reboots.js";
 import { type PlannedHost, PUBLISHED_AT, type RolloutPlan } from "./rollout-plan.js";
@@ -50,7 +50,7 @@ interface Actions {
 
 /**
  * When `orrery rollout` begins the update of each host, in one future. It has the driver's schedule and halt rule, and
- * chooses hosts as `admit` in core/rollout does. No inventory names etcd's leader, so the seed picks a member.
+ * chooses hosts as `admit` in core/operate/rollout does. No inventory names etcd's leader, so the seed picks a member.
  */
 export class DrivenUpdates {
   /** When `advance` is due. */

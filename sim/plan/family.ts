@@ -18,7 +18,7 @@ import {
   type OmahaManifest,
   turnOf,
   zincati,
-} from "../../core/update/index.js";
+} from "../../core/models/update/index.js";
 import type { RolloutPlan } from "./rollout-plan.js";
 
 /** The part of a host's update program that decides when it looks for updates. */

@@ -1,4 +1,4 @@
-import { isWithin, type Limit } from "../../core/plan/index.js";
+import { isWithin, type Limit } from "../../core/operate/plan/index.js";
 import type { Questions } from "./digest.js";
 import { forecastOf } from "./forecast.js";
 import { withMax } from "./plan-drains.js";

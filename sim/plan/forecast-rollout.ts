@@ -1,5 +1,5 @@
 import { type Micros, SECOND } from "../../core/kernel/index.js";
-import type { Assumption, RolloutForecast, WithoutRule } from "../../core/plan/index.js";
+import type { Assumption, RolloutForecast, WithoutRule } from "../../core/operate/plan/index.js";
 import { exactDuration } from "../../core/view/index.js";
 import type { HostWait, SampledRollout } from "./course.js";
 import type { Digest } from "./digest.js";

@@ -11,10 +11,10 @@ import {
   type Trouble,
   type TroubledPod,
   type WithoutRule,
-} from "../../core/plan/index.js";
-import { quorumOf } from "../../core/policy/index.js";
-import type { DriverPolicy } from "../../core/rollout/index.js";
-import { soakOf } from "../../core/update-server/index.js";
+} from "../../core/operate/plan/index.js";
+import type { DriverPolicy } from "../../core/operate/rollout/index.js";
+import { soakOf } from "../../core/operate/update-server/index.js";
+import { quorumOf } from "../../core/rules/policy/index.js";
 import type { HostWait, SampledRollout } from "./course.js";
 import { type Digest, digestOf, type Questions, zonesOf } from "./digest.js";
 import { PlanRunner } from "./plan-runner.js";

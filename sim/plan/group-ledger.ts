@@ -9,8 +9,8 @@ import {
   rolloutPolicy,
   type ServiceConfig,
   type UpdateStats,
-} from "../../core/update/index.js";
-import { trierLimit } from "../../core/update-server/index.js";
+} from "../../core/models/update/index.js";
+import { trierLimit } from "../../core/operate/update-server/index.js";
 import type { InitialHosts } from "./initial-hosts.js";
 import { PUBLISHED_AT } from "./rollout-plan.js";
 import { SlowStart } from "./slow-start.js";

@@ -1,5 +1,5 @@
 import type { Micros } from "../../core/kernel/index.js";
-import type { CheckTimes } from "../../core/update/index.js";
+import type { CheckTimes } from "../../core/models/update/index.js";
 
 /** Durations that were measured, or else a span to draw from evenly. */
 export interface Durations {

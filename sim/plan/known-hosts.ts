@@ -1,5 +1,5 @@
 import { createGenerator, type Micros, nextBelow, TimeHeap } from "../../core/kernel/index.js";
-import { type NebraskaPolicy, turnOf } from "../../core/update/index.js";
+import { type NebraskaPolicy, turnOf } from "../../core/models/update/index.js";
 import { Crowd } from "./crowd.js";
 import type { Engine, Family } from "./family.js";
 import { drawFrom, type HostTimes } from "./host-times.js";

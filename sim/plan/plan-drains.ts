@@ -1,4 +1,4 @@
-import type { Inventory, InventoryHost } from "../../core/capacity/index.js";
+import { DAY, globMatches, HOUR, MINUTE, SECOND } from "../../core/kernel/index.js";
 import {
   CONTROLLERS,
   type ControllerSettings,
@@ -8,10 +8,10 @@ import {
   type WeeklyWindow,
   windowOfLength,
   windowOnDays,
-} from "../../core/drain-controller/index.js";
-import { DAY, globMatches, HOUR, MINUTE, SECOND } from "../../core/kernel/index.js";
-import type { Node } from "../../core/kubernetes/index.js";
-import { parseWindow, type ZoneTable } from "../../core/update/index.js";
+} from "../../core/models/drain-controller/index.js";
+import type { Node } from "../../core/models/kubernetes/index.js";
+import { parseWindow, type ZoneTable } from "../../core/models/update/index.js";
+import type { Inventory, InventoryHost } from "../../core/operate/capacity/index.js";
 import type { ControllerPolicy, HostsAtOnce, PolicyFile } from "../scenario/index.js";
 
 type PolicyPool = NonNullable<ControllerPolicy["pools"]>[number];

@@ -1,7 +1,7 @@
-import type { Inventory } from "../../core/capacity/index.js";
 import { DAY, MILLISECOND, MINUTE, type Micros, SECOND } from "../../core/kernel/index.js";
-import { withReleasedBudgets } from "../../core/kubernetes/index.js";
-import { UTC_TABLE, type ZoneTable } from "../../core/update/index.js";
+import { withReleasedBudgets } from "../../core/models/kubernetes/index.js";
+import { UTC_TABLE, type ZoneTable } from "../../core/models/update/index.js";
+import type { Inventory } from "../../core/operate/capacity/index.js";
 import { type PolicyTimes, servicePolicy, zoneTable } from "../scenario/index.js";
 import { cautionsOf } from "./cautions.js";
 import { downtimesOf } from "./downtime.js";

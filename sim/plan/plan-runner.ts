@@ -1,6 +1,6 @@
 import { type Micros, TimeHeap } from "../../core/kernel/index.js";
-import type { DenialReason, ServiceConfig } from "../../core/update/index.js";
-import { soakOf } from "../../core/update-server/index.js";
+import type { DenialReason, ServiceConfig } from "../../core/models/update/index.js";
+import { soakOf } from "../../core/operate/update-server/index.js";
 import { type FutureDraft, type HostWait, newFuture, type SampledRollout } from "./course.js";
 import { DrivenUpdates } from "./driven-updates.js";
 import { type Engine, type Family, familyOf } from "./family.js";

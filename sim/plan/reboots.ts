@@ -1,12 +1,5 @@
-import { opensAt, type WeeklyWindow } from "../../core/drain-controller/index.js";
 import { MINUTE, type Micros, SECOND, stepInPlace } from "../../core/kernel/index.js";
-import type { Trouble } from "../../core/plan/index.js";
-import {
-  type Policy,
-  parseWindow,
-  type RebootWindow,
-  windowOpensAt,
-} from "../../core/policy/index.js";
+import { opensAt, type WeeklyWindow } from "../../core/models/drain-controller/index.js";
 import {
   changeFor,
   type RollingConfig,
@@ -14,7 +7,14 @@ import {
   type RollingStimulus,
   rollingReboots,
   type Semaphore,
-} from "../../core/update/index.js";
+} from "../../core/models/update/index.js";
+import type { Trouble } from "../../core/operate/plan/index.js";
+import {
+  type Policy,
+  parseWindow,
+  type RebootWindow,
+  windowOpensAt,
+} from "../../core/rules/policy/index.js";
 import type { HostTimes } from "./host-times.js";
 import { PUBLISHED_AT, type RolloutPlan } from "./rollout-plan.js";
 

@@ -1,7 +1,7 @@
-import type { Inventory } from "../../core/capacity/index.js";
-import type { ControllerSettings } from "../../core/drain-controller/index.js";
 import type { Micros } from "../../core/kernel/index.js";
-import type { Downtime, ImpliedDriver } from "../../core/plan/index.js";
+import type { ControllerSettings } from "../../core/models/drain-controller/index.js";
+import type { Inventory } from "../../core/operate/capacity/index.js";
+import type { Downtime, ImpliedDriver } from "../../core/operate/plan/index.js";
 import type { PolicyFile, PolicyTimes } from "../scenario/index.js";
 import type { MeasuredTimes } from "./measured.js";
 import type { RolloutPlan } from "./rollout-plan.js";

@@ -1,8 +1,8 @@
-import type { ControllerSettings } from "../../core/drain-controller/index.js";
 import { HOUR, type Micros } from "../../core/kernel/index.js";
-import type { Node, Snapshot } from "../../core/kubernetes/index.js";
-import type { DriverPolicy } from "../../core/rollout/index.js";
-import type { NebraskaPolicy, ServiceProfile, ZoneTable } from "../../core/update/index.js";
+import type { ControllerSettings } from "../../core/models/drain-controller/index.js";
+import type { Node, Snapshot } from "../../core/models/kubernetes/index.js";
+import type { NebraskaPolicy, ServiceProfile, ZoneTable } from "../../core/models/update/index.js";
+import type { DriverPolicy } from "../../core/operate/rollout/index.js";
 import type { InitialHosts } from "./initial-hosts.js";
 
 /**

@@ -1,8 +1,8 @@
-import type { ControllerSettings, WeeklyWindow } from "../../core/drain-controller/index.js";
 import { DAY, MINUTE, type Micros } from "../../core/kernel/index.js";
-import type { RolloutForecast } from "../../core/plan/index.js";
-import type { Wave } from "../../core/policy/index.js";
-import type { DriverPolicy } from "../../core/rollout/index.js";
+import type { ControllerSettings, WeeklyWindow } from "../../core/models/drain-controller/index.js";
+import type { RolloutForecast } from "../../core/operate/plan/index.js";
+import type { DriverPolicy } from "../../core/operate/rollout/index.js";
+import type { Wave } from "../../core/rules/policy/index.js";
 import { counted, exactDuration } from "../../core/view/index.js";
 import { WEEKDAYS } from "../scenario/index.js";
 import type { PlannedGroup, RolloutPlan } from "./rollout-plan.js";

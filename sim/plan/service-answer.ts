@@ -1,7 +1,7 @@
 import type { ForecastAnswer, Outlook } from "../../core/dashboard/index.js";
-import { rangeOf } from "../../core/plan/index.js";
-import { type NebraskaPolicy, UTC_TABLE } from "../../core/update/index.js";
-import { DEFAULT_HALT, type ForecastBand } from "../../core/update-server/index.js";
+import { type NebraskaPolicy, UTC_TABLE } from "../../core/models/update/index.js";
+import { rangeOf } from "../../core/operate/plan/index.js";
+import { DEFAULT_HALT, type ForecastBand } from "../../core/operate/update-server/index.js";
 import type { HostWait } from "./course.js";
 import { type Digest, digestOf } from "./digest.js";
 import { curveOf, HORIZON, hostsNeeding, plansWithoutRules, withoutRule } from "./forecast.js";

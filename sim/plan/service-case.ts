@@ -15,7 +15,7 @@ import {
   type ServiceState,
   targetOf,
   wavesSince,
-} from "../../core/update/index.js";
+} from "../../core/models/update/index.js";
 import {
   type AppScope,
   appScope,
@@ -25,7 +25,7 @@ import {
   type Rollout,
   type ServerState,
   SURVIVED_AFTER,
-} from "../../core/update-server/index.js";
+} from "../../core/operate/update-server/index.js";
 import { zoneTable } from "../scenario/index.js";
 import { HORIZON } from "./forecast.js";
 import type { InitialHosts } from "./initial-hosts.js";

@@ -1,7 +1,7 @@
 import type { Assumptions } from "../../core/dashboard/index.js";
 import { MINUTE, type Micros } from "../../core/kernel/index.js";
-import type { CheckTimes, Dialect } from "../../core/update/index.js";
-import type { GroupRecord } from "../../core/update-server/index.js";
+import type { CheckTimes, Dialect } from "../../core/models/update/index.js";
+import type { GroupRecord } from "../../core/operate/update-server/index.js";
 import type { Durations } from "./initial-hosts.js";
 import { TIMES } from "./plan-rollout.js";
 import type { PlannedSpan } from "./rollout-plan.js";

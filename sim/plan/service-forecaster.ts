@@ -1,7 +1,7 @@
 import type { Worker } from "node:worker_threads";
 import type { ForecastAnswer, ForecastQuestion } from "../../core/dashboard/index.js";
 import type { Micros } from "../../core/kernel/index.js";
-import type { ForecastBand, Refusal, ServerState } from "../../core/update-server/index.js";
+import type { ForecastBand, Refusal, ServerState } from "../../core/operate/update-server/index.js";
 import { startThread } from "../threads/index.js";
 import { caseOf, type ServiceCase } from "./service-case.js";
 import type { HostHabits } from "./service-durations.js";

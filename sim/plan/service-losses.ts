@@ -1,5 +1,5 @@
 import { MINUTE } from "../../core/kernel/index.js";
-import type { NebraskaPolicy } from "../../core/update/index.js";
+import type { NebraskaPolicy } from "../../core/models/update/index.js";
 import {
   haltingLosses,
   isExcess,
@@ -8,7 +8,7 @@ import {
   MISSED_AFTER,
   SURVIVED_AFTER,
   soakOf,
-} from "../../core/update-server/index.js";
+} from "../../core/operate/update-server/index.js";
 import type { SampledRollout } from "./course.js";
 
 /**

@@ -1,6 +1,6 @@
 import { MINUTE } from "../../core/kernel/index.js";
-import type { Range, Rule, WithoutRule } from "../../core/plan/index.js";
-import type { Dialect, NebraskaPolicy } from "../../core/update/index.js";
+import type { Dialect, NebraskaPolicy } from "../../core/models/update/index.js";
+import type { Range, Rule, WithoutRule } from "../../core/operate/plan/index.js";
 import { counted, formatDuration } from "../../core/view/index.js";
 import type { HostWait } from "./course.js";
 import type { PlannedSpan } from "./rollout-plan.js";

@@ -1,5 +1,5 @@
 import type { Micros } from "../../core/kernel/index.js";
-import { slowStartLimit } from "../../core/update-server/index.js";
+import { slowStartLimit } from "../../core/operate/update-server/index.js";
 
 /** The slow start of a running service in one future, as `countRoom` of the service applies it to hosts that never fall silent. */
 export class SlowStart {

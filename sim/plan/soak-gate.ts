@@ -1,6 +1,6 @@
 import type { Micros } from "../../core/kernel/index.js";
-import { type NebraskaPolicy, turnOf } from "../../core/update/index.js";
-import { CHECK_ROUND, soakOf } from "../../core/update-server/index.js";
+import { type NebraskaPolicy, turnOf } from "../../core/models/update/index.js";
+import { CHECK_ROUND, soakOf } from "../../core/operate/update-server/index.js";
 import type { InitialHosts } from "./initial-hosts.js";
 import { PUBLISHED_AT } from "./rollout-plan.js";
 

@@ -9,14 +9,14 @@ import {
   poolDoubt,
   replacementSpec,
   type Snapshot,
-} from "../../core/kubernetes/index.js";
+} from "../../core/models/kubernetes/index.js";
 import {
   isWithin,
   type Limit,
   type PlanVerdict,
   type RolloutForecast,
   type Trouble,
-} from "../../core/plan/index.js";
+} from "../../core/operate/plan/index.js";
 import { formatDuration } from "../../core/view/index.js";
 import type { Digest } from "./digest.js";
 import type { Forecast } from "./forecast.js";

@@ -1,4 +1,4 @@
-import { needsUpdate } from "../../core/policy/index.js";
+import { needsUpdate } from "../../core/rules/policy/index.js";
 import type { RolloutRequest } from "./request.js";
 
 /**

@@ -1,7 +1,7 @@
-import type { SparedKey, SparedKeys } from "../../core/etcd/index.js";
-import { renewalsOf } from "../../core/fleet/index.js";
 import type { HostState } from "../../core/host/index.js";
 import type { Micros, NodeIndex } from "../../core/kernel/index.js";
+import type { SparedKey, SparedKeys } from "../../core/models/etcd/index.js";
+import { renewalsOf } from "../../core/models/fleet/index.js";
 import { type HeldTimer, Stopwatch } from "./stopwatch.js";
 
 /** The fleetd of one host. */

@@ -1,7 +1,7 @@
-import type { V2Store } from "../../core/etcd/index.js";
-import { FLEET_DEFAULTS } from "../../core/fleet/index.js";
 import type { HostState } from "../../core/host/index.js";
 import { type Micros, type NodeIndex, SECOND } from "../../core/kernel/index.js";
+import type { V2Store } from "../../core/models/etcd/index.js";
+import { FLEET_DEFAULTS } from "../../core/models/fleet/index.js";
 import { fieldsOf, textOf } from "../../core/view/index.js";
 
 /**

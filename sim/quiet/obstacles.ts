@@ -1,6 +1,6 @@
-import { FLEET_DEFAULTS } from "../../core/fleet/index.js";
 import type { HostState } from "../../core/host/index.js";
 import type { NodeIndex } from "../../core/kernel/index.js";
+import { FLEET_DEFAULTS } from "../../core/models/fleet/index.js";
 import type { Scenario } from "../scenario/index.js";
 import type { SleepingRun } from "./run.js";
 

@@ -1,4 +1,3 @@
-import { FLEET_FIXES } from "../../core/fleet/index.js";
 import type { HostState } from "../../core/host/index.js";
 import {
   createGenerator,
@@ -8,6 +7,7 @@ import {
   nextBelow,
   SECOND,
 } from "../../core/kernel/index.js";
+import { FLEET_FIXES } from "../../core/models/fleet/index.js";
 import { fieldsOf, textOf } from "../../core/view/index.js";
 import { type Agenda, PACKET, TIMER, type TimerSlot } from "../agenda/index.js";
 import { SleepingClocks } from "./clocks.js";

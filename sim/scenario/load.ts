@@ -11,8 +11,8 @@ import {
   realpathSync,
 } from "node:fs";
 import { dirname, join, normalize, sep } from "node:path";
-import type { TreeEntry } from "../../core/butane/index.js";
 import type { Diagnostic, Parsed } from "../../core/kernel/index.js";
+import type { TreeEntry } from "../../core/models/butane/index.js";
 import { parseScenario } from "./parse.js";
 import type { Scenario } from "./scenario.js";
 import { isShipped } from "./shipped.js";

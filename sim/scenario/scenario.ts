@@ -1,6 +1,6 @@
+import type { ExploredApi, Mix, WatcherConfig } from "../../core/clients/workload/index.js";
 import type { Bytes, Micros, NodeIndex } from "../../core/kernel/index.js";
-import type { RestoreObstacle, ZoneTable } from "../../core/update/index.js";
-import type { ExploredApi, Mix, WatcherConfig } from "../../core/workload/index.js";
+import type { RestoreObstacle, ZoneTable } from "../../core/models/update/index.js";
 import type { FleetctlAction, SystemctlVerb, TimelineEntry } from "./actions/index.js";
 import type { BugName, QuietTimeMode, Safeguards } from "./spec/catalogue.js";
 import type { ContainersSpec, UsersSpec } from "./spec/containers.js";

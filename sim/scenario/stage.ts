@@ -1,4 +1,4 @@
-import type { InvariantMonitor } from "../../core/cluster/index.js";
+import type { InvariantMonitor } from "../../core/checks/cluster/index.js";
 import type { CertificateFlaw, HostState, HostStimulus, Packet } from "../../core/host/index.js";
 import type { Bytes, Micros, NodeIndex } from "../../core/kernel/index.js";
 import type { PolicyChange } from "./policy/rollout-policy.js";

@@ -1,6 +1,6 @@
 import * as z from "zod";
 import type { Parsed } from "../../core/kernel/index.js";
-import type { HostReading, HostStatus, LockStatus } from "../../core/status/index.js";
+import type { HostReading, HostStatus, LockStatus } from "../../core/operate/status/index.js";
 import { SourceDocument } from "./yaml/document.js";
 import { reportIssues } from "./yaml/issues.js";
 import { checkText } from "./yaml/text.js";

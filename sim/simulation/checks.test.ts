@@ -1,9 +1,9 @@
 import { afterEach, expect, test, vi } from "vitest";
-import type { InvariantMode } from "../../core/cluster/index.js";
-import { rebootLockCheck } from "../../core/selfcheck/checks/reboot-lock/index.js";
-import { TRIALS } from "../../core/selfcheck/trials/index.js";
+import type { InvariantMode } from "../../core/checks/cluster/index.js";
+import { rebootLockCheck } from "../../core/checks/selfcheck/checks/reboot-lock/index.js";
+import { TRIALS } from "../../core/checks/selfcheck/trials/index.js";
+import { Timeline } from "../../viz/analysis/timeline/index.js";
 import { formatReport, reportOf } from "../../viz/report/index.js";
-import { Timeline } from "../../viz/timeline/index.js";
 import { affordableInvariants, suiteInvariants } from "../campaign/index.js";
 import { createSimulation, loadScenario, runHeader, type Scenario } from "../index.js";
 import { scenarioOf } from "../scenario/testing.js";

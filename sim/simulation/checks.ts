@@ -4,8 +4,8 @@ import {
   type InvariantMode,
   isSelfCheck,
   type MonitorOptions,
-} from "../../core/cluster/index.js";
-import type { Trials } from "../../core/selfcheck/checks/index.js";
+} from "../../core/checks/cluster/index.js";
+import type { Trials } from "../../core/checks/selfcheck/checks/index.js";
 import type { Scenario } from "../scenario/index.js";
 
 /** Returns how much a run checks unless it is told: self-checks are for Orrery's own scenarios and for deliberate bugs. */
@@ -27,7 +27,7 @@ export async function loadTrials(
   mode = defaultInvariants(scenario),
 ): Promise<void> {
   if (!hasTrials(mode, scenario.bugs.length > 0)) return;
-  trials ??= (await import("../../core/selfcheck/trials/index.js")).TRIALS;
+  trials ??= (await import("../../core/checks/selfcheck/trials/index.js")).TRIALS;
 }
 
 /** Returns what the monitor of a run checks. `hasBug` is true if its hosts have a bug that trials can take. */

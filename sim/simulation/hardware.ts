@@ -7,7 +7,7 @@ import {
   SECOND,
   unreachable,
 } from "../../core/kernel/index.js";
-import { bootTimeOf } from "../../core/update/index.js";
+import { bootTimeOf } from "../../core/models/update/index.js";
 import { type Agenda, SYNCED, TIMER, type TimerSlot, Timers } from "../agenda/index.js";
 import { defectsOf } from "../scenario/index.js";
 import {

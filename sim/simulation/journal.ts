@@ -1,6 +1,6 @@
 import type { HostFact, HostState, HostStimulus, Packet } from "../../core/host/index.js";
 import type { LogRecord, Micros, NodeIndex } from "../../core/kernel/index.js";
-import type { TraceEvent } from "../../core/raft/index.js";
+import type { TraceEvent } from "../../core/models/raft/index.js";
 import { Abridged } from "./abridged.js";
 import { Causes } from "./causes.js";
 import { checkpointOf } from "./checkpoint.js";

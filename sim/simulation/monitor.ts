@@ -1,4 +1,4 @@
-import type { InvariantMonitor } from "../../core/cluster/index.js";
+import type { InvariantMonitor } from "../../core/checks/cluster/index.js";
 import type { HostFact } from "../../core/host/index.js";
 import type { Micros, NodeIndex } from "../../core/kernel/index.js";
 import type { QuietTime } from "../quiet/index.js";

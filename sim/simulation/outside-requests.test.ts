@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import type { ClientRequest } from "../../core/etcd/index.js";
 import type { LogRecord } from "../../core/kernel/index.js";
+import type { ClientRequest } from "../../core/models/etcd/index.js";
 import { NO_FAULTS } from "../scenario/index.js";
 import { scenarioOf } from "../scenario/testing.js";
 import { interventionFromJson, Simulation } from "./index.js";

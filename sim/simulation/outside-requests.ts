@@ -1,6 +1,6 @@
-import type { ClientReply, ClientRequest } from "../../core/etcd/index.js";
 import type { Packet } from "../../core/host/index.js";
 import { type Micros, type NodeIndex, SECOND } from "../../core/kernel/index.js";
+import type { ClientReply, ClientRequest } from "../../core/models/etcd/index.js";
 
 /** A reply that takes longer is recorded. */
 const LATE: Micros = SECOND;

@@ -1,4 +1,4 @@
-import type { InvariantMonitor } from "../../core/cluster/index.js";
+import type { InvariantMonitor } from "../../core/checks/cluster/index.js";
 import type { HostFact, Packet } from "../../core/host/index.js";
 import { type NodeIndex, unreachable } from "../../core/kernel/index.js";
 import type { Operator } from "../actors/index.js";

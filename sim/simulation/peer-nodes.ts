@@ -1,6 +1,6 @@
 import { type EtcdProcess, type HostState, nodeOfPeer } from "../../core/host/index.js";
 import type { NodeIndex } from "../../core/kernel/index.js";
-import type { RaftId } from "../../core/raft/index.js";
+import type { RaftId } from "../../core/models/raft/index.js";
 
 /**
  * Remembers the results of `nodeOfPeer` for one host, which never change while its etcd process runs. Raft IDs have 52

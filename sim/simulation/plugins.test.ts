@@ -2,7 +2,7 @@ import { cpSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import type { Plugin } from "../../core/cluster/index.js";
+import type { Plugin } from "../../core/checks/cluster/index.js";
 import type { DaemonDefinition } from "../../core/host/index.js";
 import { formatDiagnostic, type LogRecord } from "../../core/kernel/index.js";
 import { runnersAgree } from "../../property-tests/checks/hosts-again.js";

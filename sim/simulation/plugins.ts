@@ -6,7 +6,7 @@ import {
   type Plugin,
   PluginError,
   problemOfPlugin,
-} from "../../core/cluster/index.js";
+} from "../../core/checks/cluster/index.js";
 import { type Diagnostic, formatDiagnostic, type Parsed } from "../../core/kernel/index.js";
 import { FACT_DESCRIPTIONS, FACT_KINDS } from "../../core/view/index.js";
 import {

@@ -1,6 +1,6 @@
 import { resolve } from "node:path";
 import { getEnvironmentData, setEnvironmentData } from "node:worker_threads";
-import { PluginError } from "../../core/cluster/index.js";
+import { PluginError } from "../../core/checks/cluster/index.js";
 import type { Diagnostic } from "../../core/kernel/index.js";
 import {
   isGoProgram,

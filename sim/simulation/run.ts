@@ -1,9 +1,9 @@
-import type { InvariantMode, Violation } from "../../core/cluster/index.js";
+import type { InvariantMode, Violation } from "../../core/checks/cluster/index.js";
+import type { SituationName } from "../../core/checks/selfcheck/checks/index.js";
 import type { Packet } from "../../core/host/index.js";
 import type { LogRecord, Micros, NodeIndex } from "../../core/kernel/index.js";
-import type { TraceEvent } from "../../core/raft/index.js";
-import type { SituationName } from "../../core/selfcheck/checks/index.js";
-import type { ServiceStimulus } from "../../core/update/index.js";
+import type { TraceEvent } from "../../core/models/raft/index.js";
+import type { ServiceStimulus } from "../../core/models/update/index.js";
 import type { Action, Fault, FaultPlan, Scenario } from "../scenario/index.js";
 
 /** Receives the records of a run, in the order of the log. */

@@ -1,4 +1,4 @@
-import { combinePlugins, InvariantMonitor } from "../../core/cluster/index.js";
+import { combinePlugins, InvariantMonitor } from "../../core/checks/cluster/index.js";
 import {
   createHost,
   type HostFact,

@@ -1,10 +1,4 @@
-import type { InvariantMonitor } from "../../core/cluster/index.js";
-import {
-  type EtcdEffect,
-  messageBytes,
-  type PeerMessage,
-  type RaftMessage,
-} from "../../core/etcd/index.js";
+import type { InvariantMonitor } from "../../core/checks/cluster/index.js";
 import {
   completeStep,
   type DaemonTable,
@@ -25,7 +19,13 @@ import {
   tickOf,
 } from "../../core/host/index.js";
 import type { Bytes, Micros, NodeIndex } from "../../core/kernel/index.js";
-import type { RaftId } from "../../core/raft/index.js";
+import {
+  type EtcdEffect,
+  messageBytes,
+  type PeerMessage,
+  type RaftMessage,
+} from "../../core/models/etcd/index.js";
+import type { RaftId } from "../../core/models/raft/index.js";
 import type { Agenda, TimerSlot } from "../agenda/index.js";
 import type { QuietTime } from "../quiet/index.js";
 import type { Clock, FaultInjector, World } from "../world/index.js";

@@ -1,6 +1,6 @@
-import { pendingWrites } from "../../core/etcd/index.js";
 import type { HostState } from "../../core/host/index.js";
 import { type Generator, type NodeIndex, nextBelow } from "../../core/kernel/index.js";
+import { pendingWrites } from "../../core/models/etcd/index.js";
 import type { PowerSupply } from "./power.js";
 import type { HostSteps } from "./steps.js";
 

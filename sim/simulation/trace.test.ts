@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { LogRecord } from "../../core/kernel/index.js";
-import { type TraceEvent, traceJson } from "../../core/raft/index.js";
+import { type TraceEvent, traceJson } from "../../core/models/raft/index.js";
 import { drawFaultPlan } from "../faults/index.js";
 import { scenarioOf } from "../scenario/testing.js";
 import { type RunObserver, Simulation } from "./index.js";

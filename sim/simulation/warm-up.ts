@@ -1,13 +1,13 @@
 import { type HostState, slotRulesOf } from "../../core/host/index.js";
 import { type Micros, type NodeIndex, SECOND } from "../../core/kernel/index.js";
-import { viewUnit } from "../../core/systemd/index.js";
+import { viewUnit } from "../../core/models/systemd/index.js";
 import {
   encodeSemaphore,
   type Semaphore,
   type Slot,
   semaphoreKey,
   slotWith,
-} from "../../core/update/index.js";
+} from "../../core/models/update/index.js";
 import type { Operator } from "../actors/index.js";
 import {
   type Action,

@@ -1,4 +1,4 @@
-import type { ForecastBand } from "../../core/update-server/index.js";
+import type { ForecastBand } from "../../core/operate/update-server/index.js";
 import type { Rehearsal } from "./rehearsal.js";
 
 /**

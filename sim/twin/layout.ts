@@ -1,5 +1,5 @@
 import { FAMILIES, type Family } from "../../core/host/index.js";
-import { type HostReading, type HostStatus, isAnswering } from "../../core/status/index.js";
+import { type HostReading, type HostStatus, isAnswering } from "../../core/operate/status/index.js";
 
 /** A reading, with the last status of a host that doesn't answer any more. */
 export type KnownHost = HostReading & { readonly last?: HostStatus | undefined };

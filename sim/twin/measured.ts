@@ -1,4 +1,4 @@
-import { durationsIn } from "../../core/compare/index.js";
+import { durationsIn } from "../../core/checks/compare/index.js";
 import type { LogHeader, LogRecord, Micros } from "../../core/kernel/index.js";
 import { type Fields, fieldsOf, numberOf, textOf } from "../../core/view/index.js";
 import type { MeasuredSpan, MeasuredTimes } from "../plan/index.js";

@@ -1,4 +1,4 @@
-import { durationsIn } from "../../core/compare/index.js";
+import { durationsIn } from "../../core/checks/compare/index.js";
 import type { LogHeader, LogRecord, Micros } from "../../core/kernel/index.js";
 import { fieldsOf, textOf } from "../../core/view/index.js";
 import { statusJson } from "../scenario/index.js";

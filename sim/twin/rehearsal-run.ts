@@ -19,7 +19,7 @@ import {
   type RolloutConfig,
   type RolloutEnded,
   type RolloutFact,
-} from "../../core/rollout/index.js";
+} from "../../core/operate/rollout/index.js";
 import {
   type Defect,
   drawFrom,

@@ -1,6 +1,6 @@
 import type { Micros } from "../../core/kernel/index.js";
-import type { Range } from "../../core/plan/index.js";
-import type { RolloutEnded } from "../../core/rollout/index.js";
+import type { Range } from "../../core/operate/plan/index.js";
+import type { RolloutEnded } from "../../core/operate/rollout/index.js";
 import type { Span } from "../scenario/index.js";
 import type { Durations } from "./durations.js";
 import type { CaseName, RunResult } from "./rehearsal-run.js";

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { DAY, HOUR, SECOND } from "../../core/kernel/index.js";
-import { DEFAULT_DRIVER_POLICY, type Note } from "../../core/rollout/index.js";
-import type { HostStatus } from "../../core/status/index.js";
-import type { ForecastBand } from "../../core/update-server/index.js";
+import { DEFAULT_DRIVER_POLICY, type Note } from "../../core/operate/rollout/index.js";
+import type { HostStatus } from "../../core/operate/status/index.js";
+import type { ForecastBand } from "../../core/operate/update-server/index.js";
 import { bandOf } from "./band.js";
 import { durationsOfRollout } from "./durations.js";
 import { rehearse } from "./rehearse.js";

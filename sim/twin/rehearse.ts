@@ -1,5 +1,9 @@
 import type { Micros } from "../../core/kernel/index.js";
-import { afterFirstLook, type HostLook, type RolloutConfig } from "../../core/rollout/index.js";
+import {
+  afterFirstLook,
+  type HostLook,
+  type RolloutConfig,
+} from "../../core/operate/rollout/index.js";
 import { type KnownDurations, withAssumptions } from "./durations.js";
 import type { CaseResult, Rehearsal } from "./rehearsal.js";
 import {

@@ -1,5 +1,5 @@
-import type { RehearsedTime } from "../../core/compare/index.js";
-import type { RolloutConfig } from "../../core/rollout/index.js";
+import type { RehearsedTime } from "../../core/checks/compare/index.js";
+import type { RolloutConfig } from "../../core/operate/rollout/index.js";
 import type { Rehearsal } from "./rehearsal.js";
 
 /** How long a good release takes for all hosts. Null unless the rehearsal has always got that far. */

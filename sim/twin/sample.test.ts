@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
 import { DAY, HOUR, SECOND } from "../../core/kernel/index.js";
-import { ALL } from "../../core/policy/index.js";
 import {
   afterFirstLook,
   DEFAULT_DRIVER_POLICY,
   type DriverPolicy,
-} from "../../core/rollout/index.js";
+} from "../../core/operate/rollout/index.js";
+import { ALL } from "../../core/rules/policy/index.js";
 import { withAssumptions } from "./durations.js";
 import { type CaseName, RehearsalModel } from "./rehearsal-run.js";
 import { rehearse } from "./rehearse.js";

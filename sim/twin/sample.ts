@@ -1,5 +1,4 @@
 import { MINUTE } from "../../core/kernel/index.js";
-import { ALL } from "../../core/policy/index.js";
 import {
   type DriverPolicy,
   type DriverState,
@@ -8,7 +7,8 @@ import {
   standingOf,
   type Timetable,
   timetableOf,
-} from "../../core/rollout/index.js";
+} from "../../core/operate/rollout/index.js";
+import { ALL } from "../../core/rules/policy/index.js";
 import type { Span } from "../scenario/index.js";
 import type { Sampled } from "./rehearsal.js";
 import type { RunResult } from "./rehearsal-run.js";

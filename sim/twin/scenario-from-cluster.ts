@@ -1,6 +1,6 @@
-import type { ControllerName } from "../../core/drain-controller/index.js";
 import { DAY, type Micros } from "../../core/kernel/index.js";
-import type { Snapshot } from "../../core/kubernetes/index.js";
+import type { ControllerName } from "../../core/models/drain-controller/index.js";
+import type { Snapshot } from "../../core/models/kubernetes/index.js";
 import { storeCluster, writeDuration } from "../scenario/index.js";
 
 interface Options {

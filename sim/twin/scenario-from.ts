@@ -1,12 +1,12 @@
 import { FAMILIES, isAgentless, UNKNOWN_VERSION } from "../../core/host/index.js";
 import { MINUTE, type Micros, SECOND } from "../../core/kernel/index.js";
-import { byVersion } from "../../core/policy/index.js";
 import {
   bootedSlot,
   type HostStatus,
   type LockStatus,
   type SlotStatus,
-} from "../../core/status/index.js";
+} from "../../core/operate/status/index.js";
+import { byVersion } from "../../core/rules/policy/index.js";
 import { printable } from "../../core/view/index.js";
 import { quietTimeLines, type Span, writeDuration } from "../scenario/index.js";
 import { type Duration, type KnownDurations, modelTimes, withAssumptions } from "./durations.js";

@@ -1,6 +1,6 @@
-import type { InventoryHost } from "../../core/capacity/index.js";
 import { HOUR } from "../../core/kernel/index.js";
-import type { HostReading } from "../../core/status/index.js";
+import type { InventoryHost } from "../../core/operate/capacity/index.js";
+import type { HostReading } from "../../core/operate/status/index.js";
 
 /** The state in which simulated hosts begin if only an inventory describes them: healthy, with RAUC and an empty second slot. */
 export function standIns(

@@ -2,8 +2,8 @@ import {
   DEFAULT_DRIVER_POLICY,
   type HostLook,
   type RolloutConfig,
-} from "../../core/rollout/index.js";
-import type { HostStatus } from "../../core/status/index.js";
+} from "../../core/operate/rollout/index.js";
+import type { HostStatus } from "../../core/operate/status/index.js";
 
 /** The status of a host with RAUC on version 1, in an etcd cluster of three that h1 leads. */
 export function raucHost(n: number, changes: Partial<HostStatus> = {}): HostStatus {

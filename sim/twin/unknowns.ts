@@ -1,4 +1,4 @@
-import type { HostStatus, LockStatus } from "../../core/status/index.js";
+import type { HostStatus, LockStatus } from "../../core/operate/status/index.js";
 import { listNames } from "../../core/view/index.js";
 import { familyFor, type Layout, type TwinHost } from "./layout.js";
 

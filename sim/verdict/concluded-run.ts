@@ -1,5 +1,5 @@
+import type { ClockError } from "../../core/clients/workload/index.js";
 import type { NodeIndex } from "../../core/kernel/index.js";
-import type { ClockError } from "../../core/workload/index.js";
 import type { Clients } from "../actors/index.js";
 import { type FaultPlan, faultRow } from "../scenario/index.js";
 import type { QuietRun } from "./progress.js";

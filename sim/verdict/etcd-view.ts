@@ -1,7 +1,7 @@
-import { clusterIdOf } from "../../core/cluster/index.js";
+import { clusterIdOf } from "../../core/checks/cluster/index.js";
 import { type HostState, storedKey } from "../../core/host/index.js";
 import type { NodeIndex } from "../../core/kernel/index.js";
-import { decodeSemaphore, semaphoreKey } from "../../core/update/index.js";
+import { decodeSemaphore, semaphoreKey } from "../../core/models/update/index.js";
 import type { Network } from "../world/index.js";
 
 type Run = NonNullable<NonNullable<HostState["member"]>["run"]>;

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { Violation } from "../../core/cluster/index.js";
+import type { Violation } from "../../core/checks/cluster/index.js";
 import { createHost, type HostFact, type HostState } from "../../core/host/index.js";
 import { createGenerator } from "../../core/kernel/index.js";
 import type { Expectation, ExpectationKind, Moment } from "../scenario/index.js";

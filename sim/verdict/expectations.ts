@@ -1,9 +1,9 @@
-import type { Violation } from "../../core/cluster/index.js";
-import { runningContainers } from "../../core/container/index.js";
-import type { V2Store } from "../../core/etcd/index.js";
+import type { Violation } from "../../core/checks/cluster/index.js";
 import type { HostFact, HostState } from "../../core/host/index.js";
 import type { Micros } from "../../core/kernel/index.js";
 import { globMatches, nameMatches } from "../../core/kernel/index.js";
+import { runningContainers } from "../../core/models/container/index.js";
+import type { V2Store } from "../../core/models/etcd/index.js";
 import type { Expectation, MeasureKind, Scenario, Span } from "../scenario/index.js";
 import type { Network } from "../world/index.js";
 import { EtcdView } from "./etcd-view.js";

@@ -1,5 +1,5 @@
+import { checkExploration } from "../../core/clients/workload/index.js";
 import { type Micros, SECOND } from "../../core/kernel/index.js";
-import { checkExploration } from "../../core/workload/index.js";
 import { type ConcludedRun, clockErrorOf } from "./concluded-run.js";
 
 /** Compares what explorers received with the models of etcd's APIs. Does nothing without explorers. */

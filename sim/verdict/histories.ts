@@ -1,12 +1,12 @@
-import { rowsSince, v2Digest } from "../../core/etcd/index.js";
-import type { HostState } from "../../core/host/index.js";
-import { hashState, type Micros, type NodeIndex, SECOND } from "../../core/kernel/index.js";
 import {
   type ClientHistory,
   type ClockError,
   checkHistory,
   overdueLeases,
-} from "../../core/workload/index.js";
+} from "../../core/clients/workload/index.js";
+import type { HostState } from "../../core/host/index.js";
+import { hashState, type Micros, type NodeIndex, SECOND } from "../../core/kernel/index.js";
+import { rowsSince, v2Digest } from "../../core/models/etcd/index.js";
 import { type ConcludedRun, clockErrorOf } from "./concluded-run.js";
 import { concludeExploration } from "./exploration.js";
 import { hostsAway } from "./progress.js";

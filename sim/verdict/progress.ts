@@ -1,6 +1,6 @@
 import type { HostState } from "../../core/host/index.js";
 import { type Micros, type NodeIndex, SECOND } from "../../core/kernel/index.js";
-import { viewUnit } from "../../core/systemd/index.js";
+import { viewUnit } from "../../core/models/systemd/index.js";
 import { outageOf } from "../faults/index.js";
 import type { Fault, Scenario } from "../scenario/index.js";
 import { actionRow } from "../scenario/index.js";

@@ -6,7 +6,6 @@ import {
   type Packet,
 } from "../../core/host/index.js";
 import { MINUTE, type Micros, type Outcome, SECOND, unreachable } from "../../core/kernel/index.js";
-import { byVersion } from "../../core/policy/index.js";
 import {
   type Application,
   bottlerocket,
@@ -15,7 +14,8 @@ import {
   type NebraskaPolicy,
   targetOf,
   wavesSince,
-} from "../../core/update/index.js";
+} from "../../core/models/update/index.js";
+import { byVersion } from "../../core/rules/policy/index.js";
 
 /** A release that hosts of a group may have, and how it reaches them. */
 interface Offer {

@@ -1,6 +1,6 @@
-import { pendingWrites } from "../../core/etcd/index.js";
 import type { HostState } from "../../core/host/index.js";
 import type { NodeIndex } from "../../core/kernel/index.js";
+import { pendingWrites } from "../../core/models/etcd/index.js";
 import { type Aim, type Fault, faultRow, isAimed } from "../scenario/index.js";
 
 /**

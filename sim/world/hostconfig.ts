@@ -1,4 +1,3 @@
-import { parseCloudConfig } from "../../core/cloudconfig/index.js";
 import {
   type HostConfig,
   type HostDefect,
@@ -6,7 +5,12 @@ import {
   isAgentless,
 } from "../../core/host/index.js";
 import { interned, type Micros } from "../../core/kernel/index.js";
-import { compareNebraskaVersions, parseGoDuration, zincati } from "../../core/update/index.js";
+import { parseCloudConfig } from "../../core/models/cloudconfig/index.js";
+import {
+  compareNebraskaVersions,
+  parseGoDuration,
+  zincati,
+} from "../../core/models/update/index.js";
 import type { Defect, HostSpec, Scenario, Span } from "../scenario/index.js";
 import { defectsOf, isAtLeast, START, updateGroupOf } from "../scenario/index.js";
 import { imageOf } from "./registry.js";

@@ -1,7 +1,7 @@
 import type { HostStimulus, RunProgram } from "../../core/host/index.js";
 import type { Generator, Micros } from "../../core/kernel/index.js";
 import { nameMatches } from "../../core/kernel/index.js";
-import type { ExecProcess, KillProcess } from "../../core/systemd/index.js";
+import type { ExecProcess, KillProcess } from "../../core/models/systemd/index.js";
 import type { ProcessSpec } from "../scenario/index.js";
 import { drawSpan } from "../scenario/index.js";
 

@@ -1,6 +1,6 @@
-import type { Image } from "../../core/container/index.js";
 import type { HostEffect } from "../../core/host/index.js";
 import { MILLISECOND, type Micros, type NodeIndex, SECOND } from "../../core/kernel/index.js";
+import type { Image } from "../../core/models/container/index.js";
 import type { ContainersSpec, ImageSpec } from "../scenario/index.js";
 import { LOST } from "./network.js";
 import { type Flow, SharedLine } from "./shared-line.js";

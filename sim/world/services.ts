@@ -1,10 +1,4 @@
-import {
-  type DiscoveryReply,
-  discoveryRegistry,
-  type RegistryEffect,
-  type RegistryFact,
-  type RegistryState,
-} from "../../core/discovery/index.js";
+import type { RolloutOrder } from "../../core/checks/selfcheck/checks/index.js";
 import {
   type AgentRequest,
   APP_ID,
@@ -19,7 +13,13 @@ import {
   type Outcome,
   unreachable,
 } from "../../core/kernel/index.js";
-import type { RolloutOrder } from "../../core/selfcheck/checks/index.js";
+import {
+  type DiscoveryReply,
+  discoveryRegistry,
+  type RegistryEffect,
+  type RegistryFact,
+  type RegistryState,
+} from "../../core/models/discovery/index.js";
 import {
   type NebraskaPolicy,
   type OmahaReply,
@@ -29,7 +29,7 @@ import {
   type ServiceStimulus,
   stateForHash,
   updateService,
-} from "../../core/update/index.js";
+} from "../../core/models/update/index.js";
 import {
   changedPolicy,
   type PolicyChange,

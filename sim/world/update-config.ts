@@ -1,5 +1,5 @@
 import { APP_ID } from "../../core/host/index.js";
-import type { ServiceConfig } from "../../core/update/index.js";
+import type { ServiceConfig } from "../../core/models/update/index.js";
 import { type Scenario, servicePolicy, updateGroups } from "../scenario/index.js";
 import { plantedBugs } from "./hostconfig.js";
 

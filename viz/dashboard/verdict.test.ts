@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { Counts, Overview, RolloutSummary, StrayView } from "../../core/dashboard/index.js";
-import { FLATCAR } from "../../core/update-server/testing/questions.js";
+import { FLATCAR } from "../../core/operate/update-server/testing/questions.js";
 import { verdictOf } from "./browser/verdict.js";
 
 function overview(given: Partial<Counts>, ...rollouts: Partial<RolloutSummary>[]): Overview {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { Script } from "../../core/workload/testing/script.js";
+import { Script } from "../../core/clients/workload/testing/script.js";
 import { clientsPicture } from "./clients.js";
 
 test("a stale read is red in the picture of what clients saw, under what it is not explained by", () => {

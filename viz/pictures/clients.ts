@@ -1,4 +1,4 @@
-import { type ClientHistory, checkHistory } from "../../core/workload/index.js";
+import { type ClientHistory, checkHistory } from "../../core/clients/workload/index.js";
 import { type HistoryPictureOptions, historyPicture } from "./history.js";
 import type { Svg } from "./svg.js";
 

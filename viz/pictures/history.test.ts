@@ -5,7 +5,7 @@ import {
   type KeyValueOutput,
   keyValue,
   type Operation,
-} from "../../core/linearizability/index.js";
+} from "../../core/clients/linearizability/index.js";
 import { HISTORY_OPERATIONS_MAX, historyPicture } from "./history.js";
 
 type KeyValueOperation = Operation<KeyValueInput, KeyValueOutput>;

@@ -5,7 +5,7 @@ import type {
   Model,
   Operation,
   PartitionResult,
-} from "../../core/linearizability/index.js";
+} from "../../core/clients/linearizability/index.js";
 import { pack } from "./pack.js";
 import { FAINT, GRID, HOST_FILL, INK, PAPER, VIOLATION } from "./palette.js";
 import { element, label, type Svg, tooltip } from "./svg.js";

@@ -1,4 +1,4 @@
-import type { Amounts, Resource } from "../../core/capacity/index.js";
+import type { Amounts, Resource } from "../../core/operate/capacity/index.js";
 
 const BINARY = ["", "Ki", "Mi", "Gi", "Ti", "Pi"];
 const DECIMAL = ["", "k", "M", "G", "T", "P"];

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { capacityForecast, type Inventory } from "../../core/capacity/index.js";
+import { capacityForecast, type Inventory } from "../../core/operate/capacity/index.js";
 import { sizeText } from "./amount-text.js";
 import { capacityText } from "./capacity-text.js";
 

@@ -8,7 +8,7 @@ import type {
   Loss,
   Rolling,
   Unplaced,
-} from "../../core/capacity/index.js";
+} from "../../core/operate/capacity/index.js";
 import {
   counted,
   labelled,

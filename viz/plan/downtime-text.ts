@@ -1,5 +1,5 @@
 import { MINUTE, SECOND } from "../../core/kernel/index.js";
-import type { Downtime, RolloutForecast } from "../../core/plan/index.js";
+import type { Downtime, RolloutForecast } from "../../core/operate/plan/index.js";
 
 /** Compares the ways to reboot: a row for a fresh start, one for a checkpoint, and what the planned one risks. */
 export function downtimeRows({ downtime = [] }: RolloutForecast): (readonly [string, string])[] {

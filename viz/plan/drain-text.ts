@@ -1,4 +1,3 @@
-import type { Inventory } from "../../core/capacity/index.js";
 import {
   type Blocker,
   type DrainForecast,
@@ -6,9 +5,10 @@ import {
   type DrainVerdict,
   heldText,
   type NodeDrain,
-} from "../../core/kubernetes/index.js";
-import type { LimitResult } from "../../core/plan/index.js";
-import { quoteWord } from "../../core/shell/index.js";
+} from "../../core/models/kubernetes/index.js";
+import { quoteWord } from "../../core/models/shell/index.js";
+import type { Inventory } from "../../core/operate/capacity/index.js";
+import type { LimitResult } from "../../core/operate/plan/index.js";
 import {
   blockerHelp,
   blockerText,

@@ -1,5 +1,5 @@
-import type { DomainLosses, Loss } from "../../core/capacity/index.js";
-import type { WorkloadLoss } from "../../core/kubernetes/index.js";
+import type { WorkloadLoss } from "../../core/models/kubernetes/index.js";
+import type { DomainLosses, Loss } from "../../core/operate/capacity/index.js";
 import { counted, namesText, plural, printable } from "../../core/view/index.js";
 
 type Fate = WorkloadLoss["fate"];

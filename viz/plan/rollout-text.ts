@@ -1,5 +1,11 @@
 import { DAY, HOUR, MINUTE, type Micros } from "../../core/kernel/index.js";
-import type { Limit, PlannedWait, Range, RolloutForecast, Rule } from "../../core/plan/index.js";
+import type {
+  Limit,
+  PlannedWait,
+  Range,
+  RolloutForecast,
+  Rule,
+} from "../../core/operate/plan/index.js";
 import { counted, labelled, namesText, printable } from "../../core/view/index.js";
 import { downtimeRows } from "./downtime-text.js";
 import { headline, helpRows, interruptionRows, percent, troubleRows } from "./verdict-text.js";

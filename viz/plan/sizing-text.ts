@@ -1,4 +1,8 @@
-import type { CapacityForecast, CapacityLimit, DomainLosses } from "../../core/capacity/index.js";
+import type {
+  CapacityForecast,
+  CapacityLimit,
+  DomainLosses,
+} from "../../core/operate/capacity/index.js";
 import { aligned, counted, namesText, plural, printable } from "../../core/view/index.js";
 import { amountText } from "./amount-text.js";
 

@@ -1,4 +1,4 @@
-import type { RolloutForecast, Trouble, TroubledPod } from "../../core/plan/index.js";
+import type { RolloutForecast, Trouble, TroubledPod } from "../../core/operate/plan/index.js";
 import {
   blockerHelp,
   blockerText,

@@ -1,4 +1,4 @@
-import type { NodeDrain } from "../../core/kubernetes/index.js";
+import type { NodeDrain } from "../../core/models/kubernetes/index.js";
 import { counted, namesText, printable } from "../../core/view/index.js";
 
 /** What the API server has said to the dry runs of `--verify`. */

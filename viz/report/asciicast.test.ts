@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
+import { Timeline } from "../analysis/timeline/index.js";
 import { fakeLog } from "../testing/fake-log.js";
-import { Timeline } from "../timeline/index.js";
 import { asciicast } from "./index.js";
 
 test("a terminal recording has a header, then frames that fit its screen", () => {

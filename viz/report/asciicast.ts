@@ -1,7 +1,7 @@
 import type { Micros } from "../../core/kernel/index.js";
 import { printable } from "../../core/view/index.js";
-import type { CauseTests } from "../incident/index.js";
-import { cutShort, type Timeline } from "../timeline/index.js";
+import type { CauseTests } from "../analysis/incident/index.js";
+import { cutShort, type Timeline } from "../analysis/timeline/index.js";
 import { clockText } from "./clock.js";
 import { type Incident, incidentOf, type LaneState, statesAt } from "./page/index.js";
 

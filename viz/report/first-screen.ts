@@ -1,5 +1,5 @@
 import { counted, listNames, plural, printable } from "../../core/view/index.js";
-import type { Story } from "../incident/index.js";
+import type { Story } from "../analysis/incident/index.js";
 import type { Report } from "./data.js";
 import { paragraph, type TextOptions, tonerOf } from "./layout.js";
 import { healthVerdict, scenarioVerdict, summary } from "./text.js";

@@ -10,8 +10,8 @@ import {
   standInsOf,
   storyOf,
   unreadLogs,
-} from "../incident/index.js";
-import type { Span, Timeline } from "../timeline/index.js";
+} from "../analysis/incident/index.js";
+import type { Span, Timeline } from "../analysis/timeline/index.js";
 import type { ReportHealth, ReportLoss } from "./data.js";
 import { stuckDrains } from "./stuck-drains.js";
 

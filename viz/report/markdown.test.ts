@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
+import { Timeline } from "../analysis/timeline/index.js";
 import { fakeLog } from "../testing/fake-log.js";
-import { Timeline } from "../timeline/index.js";
 import { formatMarkdown } from "./index.js";
 
 test("the Markdown of an incident begins with the sentence, and names stay text", () => {

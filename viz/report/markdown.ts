@@ -8,8 +8,8 @@ import {
   problemsIn,
   remarksOf,
   storyOf,
-} from "../incident/index.js";
-import type { Timeline } from "../timeline/index.js";
+} from "../analysis/incident/index.js";
+import type { Timeline } from "../analysis/timeline/index.js";
 import { clockText, datedText, dayText, startOf } from "./clock.js";
 import type { ReportContext } from "./data.js";
 import { toldFaults } from "./faults.js";

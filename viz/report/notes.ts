@@ -1,6 +1,6 @@
 import type { Micros } from "../../core/kernel/index.js";
-import { sourceOf } from "../incident/index.js";
-import { factAt, phraseOf, type Timeline } from "../timeline/index.js";
+import { sourceOf } from "../analysis/incident/index.js";
+import { factAt, phraseOf, type Timeline } from "../analysis/timeline/index.js";
 import type { ReportContext, ReportNote } from "./data.js";
 
 /** The user's notes with their records. One whose record is missing is still reported. */

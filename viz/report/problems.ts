@@ -10,8 +10,8 @@ import {
   textOf,
   withoutErrorName,
 } from "../../core/view/index.js";
-import { explainStuckHosts, sinceOf } from "../explain/index.js";
-import { problemsIn } from "../incident/index.js";
+import { explainStuckHosts, sinceOf } from "../analysis/explain/index.js";
+import { problemsIn } from "../analysis/incident/index.js";
 import {
   type ByKind,
   byKind,
@@ -19,7 +19,7 @@ import {
   kindsIn,
   type LoggedFact,
   type Timeline,
-} from "../timeline/index.js";
+} from "../analysis/timeline/index.js";
 import type { ReportProblem } from "./data.js";
 import { WAIT_MAX } from "./health.js";
 

@@ -6,7 +6,7 @@ import {
   printable,
   textOf,
 } from "../../core/view/index.js";
-import { facts, type Timeline } from "../timeline/index.js";
+import { facts, type Timeline } from "../analysis/timeline/index.js";
 import type { Report, ReportQuiet } from "./data.js";
 
 /** Reasons after these are only in the log. */

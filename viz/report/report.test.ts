@@ -2,9 +2,9 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { type LogHeader, type LogRecord, SECOND } from "../../core/kernel/index.js";
 import { runs } from "../../core/kernel/testing/sample.js";
-import { storyOf } from "../incident/index.js";
+import { storyOf } from "../analysis/incident/index.js";
+import { Timeline } from "../analysis/timeline/index.js";
 import { fakeLog } from "../testing/fake-log.js";
-import { Timeline } from "../timeline/index.js";
 import { formatFirstScreen, formatReport, reportOf } from "./index.js";
 
 function timelineOf(options: Parameters<typeof fakeLog>[0]): Timeline {

@@ -1,6 +1,6 @@
-import { isSelfCheck, violationsIn } from "../../core/cluster/index.js";
+import { isSelfCheck, violationsIn } from "../../core/checks/cluster/index.js";
 import type { Micros } from "../../core/kernel/index.js";
-import { quoteWord } from "../../core/shell/index.js";
+import { quoteWord } from "../../core/models/shell/index.js";
 import {
   actionText,
   compareNames,
@@ -14,7 +14,7 @@ import {
   stagedSlot,
   textsOf,
 } from "../../core/view/index.js";
-import { completedUnits, neverScheduled, unobservedTime } from "../incident/index.js";
+import { completedUnits, neverScheduled, unobservedTime } from "../analysis/incident/index.js";
 import {
   CHRONICLE_ITEMS_MAX,
   cutShort,
@@ -24,7 +24,7 @@ import {
   ServiceHistory,
   type Span,
   type Timeline,
-} from "../timeline/index.js";
+} from "../analysis/timeline/index.js";
 import type {
   Report,
   ReportContext,

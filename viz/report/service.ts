@@ -1,8 +1,8 @@
 import type { Micros } from "../../core/kernel/index.js";
 import { compareNames, counted, listNames, printable, textOf } from "../../core/view/index.js";
-import { servedWords } from "../explain/index.js";
-import { hostsBy, problemsIn, storyOf } from "../incident/index.js";
-import { phraseOf, type ServiceHistory, type Timeline } from "../timeline/index.js";
+import { servedWords } from "../analysis/explain/index.js";
+import { hostsBy, problemsIn, storyOf } from "../analysis/incident/index.js";
+import { phraseOf, type ServiceHistory, type Timeline } from "../analysis/timeline/index.js";
 import type { ReportService } from "./data.js";
 import { paragraph, ROWS_MAX, type Toner } from "./layout.js";
 

@@ -1,4 +1,4 @@
-import { SELF_CHECK_ADVICE } from "../../core/cluster/index.js";
+import { SELF_CHECK_ADVICE } from "../../core/checks/cluster/index.js";
 import type { Micros } from "../../core/kernel/index.js";
 import {
   counted,

@@ -5,7 +5,7 @@ import {
   rangeOf,
   rangeText,
   tookText,
-} from "../../core/compare/index.js";
+} from "../../core/checks/compare/index.js";
 import { counted, formatTime, groupBy, plural, printable } from "../../core/view/index.js";
 import { joinBlocks, paragraph, sentence, table } from "./layout.js";
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { type HostReading, type HostStatus, survey } from "../../core/status/index.js";
-import { idle, member, STAGED, silent, slot } from "../../core/status/testing/statuses.js";
+import { type HostReading, type HostStatus, survey } from "../../core/operate/status/index.js";
+import { idle, member, STAGED, silent, slot } from "../../core/operate/status/testing/statuses.js";
 import { formatSurvey } from "./index.js";
 
 const LOCKSMITH = { name: "locksmithd", state: "active", reboots: true, askedAgo: null };

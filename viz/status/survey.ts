@@ -5,7 +5,7 @@ import type {
   Survey,
   SurveyedCluster,
   SurveyedHost,
-} from "../../core/status/index.js";
+} from "../../core/operate/status/index.js";
 import { counted, groupBy, listNames } from "../../core/view/index.js";
 import { joinBlocks, paragraph, sentence, table } from "./layout.js";
 

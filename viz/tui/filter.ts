@@ -1,4 +1,4 @@
-import { Indexes, isBookkeeping, type RecordStore, runWithin } from "../timeline/index.js";
+import { Indexes, isBookkeeping, type RecordStore, runWithin } from "../analysis/timeline/index.js";
 
 interface Term {
   readonly on: "host" | "kind" | "all";

@@ -7,8 +7,8 @@ import {
   requestOutages,
   type Story,
   storyOf,
-} from "../incident/index.js";
-import type { Indexes, Timeline } from "../timeline/index.js";
+} from "../analysis/incident/index.js";
+import type { Indexes, Timeline } from "../analysis/timeline/index.js";
 import { RareRecords } from "./rare-records.js";
 
 /** The members of an etcd cluster at one time. */

@@ -1,5 +1,5 @@
-import type { Timeline } from "../timeline/index.js";
-import { clockOf } from "../timeline/index.js";
+import type { Timeline } from "../analysis/timeline/index.js";
+import { clockOf } from "../analysis/timeline/index.js";
 import { beside, type Line, lineOf, span, wrapText } from "./cells.js";
 import type { Matches } from "./filter.js";
 import { Findings } from "./findings.js";

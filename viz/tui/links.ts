@@ -1,5 +1,5 @@
 import { type ClusterView, fieldsOf, numberOf, textOf } from "../../core/view/index.js";
-import { factAt, phraseOf, type Timeline } from "../timeline/index.js";
+import { factAt, phraseOf, type Timeline } from "../analysis/timeline/index.js";
 import { Findings } from "./findings.js";
 
 /** A fault of the network or an operator's cut that lasts. */

@@ -1,5 +1,5 @@
 import type { LogRecord } from "../../core/kernel/index.js";
-import type { Timeline } from "../timeline/index.js";
+import type { Timeline } from "../analysis/timeline/index.js";
 import { Findings } from "./findings.js";
 import type { Player } from "./player.js";
 

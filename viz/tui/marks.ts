@@ -1,4 +1,4 @@
-import type { Timeline } from "../timeline/index.js";
+import type { Timeline } from "../analysis/timeline/index.js";
 import type { Note, UiState } from "./ui-state.js";
 
 /** Marks the selected record, or removes its mark. */

@@ -1,6 +1,11 @@
 import type { Micros } from "../../core/kernel/index.js";
 import { formatDuration } from "../../core/view/index.js";
-import { clockOf, type Indexes, ServiceHistory, type Timeline } from "../timeline/index.js";
+import {
+  clockOf,
+  type Indexes,
+  ServiceHistory,
+  type Timeline,
+} from "../analysis/timeline/index.js";
 import type { Matches } from "./filter.js";
 import type { UiState } from "./ui-state.js";
 

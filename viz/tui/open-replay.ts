@@ -1,6 +1,6 @@
 import type { LogHeader, LogRecord } from "../../core/kernel/index.js";
+import { clockOf, Timeline } from "../analysis/timeline/index.js";
 import { formatReport, reportOf } from "../report/index.js";
-import { clockOf, Timeline } from "../timeline/index.js";
 import type { LogFiles } from "./log-files.js";
 import { followLog, type LogTail } from "./log-tail.js";
 import { keepNotes, type NoteBook } from "./note-book.js";

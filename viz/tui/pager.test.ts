@@ -1,7 +1,7 @@
 import { setImmediate } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { LOG_VERSION } from "../../core/kernel/index.js";
-import { Timeline } from "../timeline/index.js";
+import { Timeline } from "../analysis/timeline/index.js";
 import { actionOf, pressesOf } from "./keys.js";
 import type { LogFiles } from "./log-files.js";
 import { Player } from "./player.js";

@@ -1,6 +1,6 @@
 import { counted, fieldsOf } from "../../core/view/index.js";
-import { sourceOf } from "../incident/index.js";
-import type { Timeline } from "../timeline/index.js";
+import { sourceOf } from "../analysis/incident/index.js";
+import type { Timeline } from "../analysis/timeline/index.js";
 import { type Filter, Matches, parseFilter, quoted } from "./filter.js";
 import type { Excerpt, FilePlace, Hits } from "./log-files.js";
 import { jump } from "./moves.js";

@@ -1,5 +1,5 @@
 import type { Micros } from "../../core/kernel/index.js";
-import type { Timeline } from "../timeline/index.js";
+import type { Timeline } from "../analysis/timeline/index.js";
 import { moveTo } from "./moves.js";
 import type { UiState } from "./ui-state.js";
 

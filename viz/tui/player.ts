@@ -1,4 +1,4 @@
-import type { Timeline } from "../timeline/index.js";
+import type { Timeline } from "../analysis/timeline/index.js";
 import { Matches, parseFilter } from "./filter.js";
 import { type Action, reduceUi, type UiState } from "./state.js";
 

@@ -1,5 +1,5 @@
 import { type Fields, fieldsOf, numberOf, textOf } from "../../core/view/index.js";
-import type { Timeline } from "../timeline/index.js";
+import type { Timeline } from "../analysis/timeline/index.js";
 
 /** An attempt of a member to become leader. */
 export interface Election {

@@ -1,4 +1,4 @@
-import { Indexes, type RecordStore } from "../timeline/index.js";
+import { Indexes, type RecordStore } from "../analysis/timeline/index.js";
 
 /** The records of some kinds, found in one pass over the log and continued while it grows. */
 export class RareRecords {

@@ -1,5 +1,5 @@
 import { emitKeypressEvents, type Key } from "node:readline";
-import type { Timeline } from "../timeline/index.js";
+import type { Timeline } from "../analysis/timeline/index.js";
 import { actionOf, type KeyPress, pressesOf } from "./keys.js";
 import { Player } from "./player.js";
 import type { ShowOptions } from "./show-options.js";

@@ -1,6 +1,6 @@
 import { type Instance, render } from "ink";
 import { createElement } from "react";
-import type { Timeline } from "../timeline/index.js";
+import type { Timeline } from "../analysis/timeline/index.js";
 import { frameWriter, modesOnly } from "./frame-writer.js";
 import { Keyboard } from "./keyboard.js";
 import { Player } from "./player.js";

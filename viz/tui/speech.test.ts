@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
+import { Timeline } from "../analysis/timeline/index.js";
 import { fakeLog } from "../testing/fake-log.js";
-import { Timeline } from "../timeline/index.js";
 import { Player } from "./player.js";
 import { greeting, spoken } from "./speech.js";
 import { type Action, initialUi } from "./state.js";

@@ -1,6 +1,6 @@
 import type { HostView } from "../../core/view/index.js";
 import { formatDuration, printable } from "../../core/view/index.js";
-import { eventSentence, type Timeline } from "../timeline/index.js";
+import { eventSentence, type Timeline } from "../analysis/timeline/index.js";
 import { textOfLine } from "./cells.js";
 import type { Matches } from "./filter.js";
 import { sceneOf } from "./frame.js";

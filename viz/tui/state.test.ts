@@ -1,9 +1,9 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { runs } from "../../core/kernel/testing/sample.js";
+import { Timeline } from "../analysis/timeline/index.js";
 import { SGR } from "../testing/ansi.js";
 import { fakeLog } from "../testing/fake-log.js";
-import { Timeline } from "../timeline/index.js";
 import { lineOf, paint, span, textOfLine, toWidth, widthOf } from "./cells.js";
 import { Matches, parseFilter } from "./filter.js";
 import { allot, COLUMNS_MIN, frame, ROWS_MIN } from "./frame.js";

@@ -1,7 +1,7 @@
 import type { Micros } from "../../core/kernel/index.js";
 import { unreachable } from "../../core/kernel/index.js";
-import type { Timeline } from "../timeline/index.js";
-import { ServiceHistory, subjectsOf } from "../timeline/index.js";
+import type { Timeline } from "../analysis/timeline/index.js";
+import { ServiceHistory, subjectsOf } from "../analysis/timeline/index.js";
 import { type Matches, quoted } from "./filter.js";
 import { noteAt, toggleBookmark, toggleChanges, writeNote } from "./marks.js";
 import {

@@ -1,5 +1,5 @@
-import type { Problem } from "../incident/index.js";
-import type { Timeline } from "../timeline/index.js";
+import type { Problem } from "../analysis/incident/index.js";
+import type { Timeline } from "../analysis/timeline/index.js";
 import { Findings } from "./findings.js";
 import { moveTo } from "./moves.js";
 import type { UiState } from "./ui-state.js";

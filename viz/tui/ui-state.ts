@@ -1,5 +1,5 @@
 import type { Micros } from "../../core/kernel/index.js";
-import type { Problem } from "../incident/index.js";
+import type { Problem } from "../analysis/incident/index.js";
 import type { Excerpt, FilePlace, Hits } from "./log-files.js";
 
 export type Panel = "hosts" | "units" | "events" | "details";

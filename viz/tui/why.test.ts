@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { LogHeader, LogRecord } from "../../core/kernel/index.js";
 import { SECOND } from "../../core/kernel/index.js";
-import { Timeline } from "../timeline/index.js";
+import { Timeline } from "../analysis/timeline/index.js";
 import { textOfLine } from "./cells.js";
 import { frame } from "./frame.js";
 import { actionOf } from "./keys.js";

@@ -1,4 +1,4 @@
-import { type InvariantMode, PluginError } from "../../../core/cluster/index.js";
+import { type InvariantMode, PluginError } from "../../../core/checks/cluster/index.js";
 import { formatDiagnostic, type Parsed } from "../../../core/kernel/index.js";
 import {
   type Broken,

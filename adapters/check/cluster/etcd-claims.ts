@@ -1,11 +1,11 @@
-import { type Micros, SECOND } from "../../../core/kernel/index.js";
-import { fieldsOf, type Said, textOf } from "../../../core/view/index.js";
 import {
   type ClientCall,
   type ClientHistory,
   type ClientWatch,
   definite,
-} from "../../../core/workload/index.js";
+} from "../../../core/clients/workload/index.js";
+import { type Micros, SECOND } from "../../../core/kernel/index.js";
+import { fieldsOf, type Said, textOf } from "../../../core/view/index.js";
 import {
   callAt,
   intAt,

@@ -1,6 +1,6 @@
+import { type ClockError, checkHistory, misfitIn } from "../../../core/clients/workload/index.js";
 import { SECOND } from "../../../core/kernel/index.js";
 import { type Now, noteRelevant, type Said } from "../../../core/view/index.js";
-import { type ClockError, checkHistory, misfitIn } from "../../../core/workload/index.js";
 import { Breach, type Predicate, PropertyMistake } from "../../../sim/campaign/index.js";
 import { EtcdClaims } from "./etcd-claims.js";
 import { needWords, reading } from "./ready-made.js";

@@ -2,7 +2,7 @@ import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { formatDiagnostic } from "../../../core/kernel/index.js";
-import { quoteWord } from "../../../core/shell/index.js";
+import { quoteWord } from "../../../core/models/shell/index.js";
 import { runToEnd } from "../../../sim/campaign/index.js";
 import type { Scenario } from "../../../sim/scenario/index.js";
 import { LogWriter } from "../../files/orlog/index.js";

@@ -29,7 +29,7 @@ export {
   type Plugin,
   PluginError,
   type PluginInvariant,
-} from "../../../core/cluster/index.js";
+} from "../../../core/checks/cluster/index.js";
 export {
   type DaemonDefinition,
   type DaemonEffect,

@@ -2,8 +2,8 @@ import { expect, test } from "vitest";
 import type { LogRecord } from "../../../core/kernel/index.js";
 import { runHeader } from "../../../sim/campaign/index.js";
 import { NO_FAULTS } from "../../../sim/scenario/index.js";
-import { storyOf, withVerdict } from "../../../viz/incident/index.js";
-import { Timeline } from "../../../viz/timeline/index.js";
+import { storyOf, withVerdict } from "../../../viz/analysis/incident/index.js";
+import { Timeline } from "../../../viz/analysis/timeline/index.js";
 import { cluster } from "./cluster.js";
 
 const { scenario } = cluster().program("app.service", new URL(import.meta.url));

@@ -5,7 +5,7 @@ import {
   checkLinearizable,
   type Model,
   type Operation,
-} from "../../../core/linearizability/index.js";
+} from "../../../core/clients/linearizability/index.js";
 import {
   claimsOf,
   fieldsOf,

@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { dirname, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parse } from "yaml";
-import { INVARIANTS, type Plugin } from "../../../core/cluster/index.js";
+import { INVARIANTS, type Plugin } from "../../../core/checks/cluster/index.js";
 import type { Diagnostic, Parsed } from "../../../core/kernel/index.js";
 import {
   ignitionFormat,

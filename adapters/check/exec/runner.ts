@@ -9,7 +9,7 @@ import {
   type Tested,
   verdictOf,
 } from "../../../sim/campaign/index.js";
-import { withVerdict } from "../../../viz/incident/index.js";
+import { withVerdict } from "../../../viz/analysis/incident/index.js";
 import type { RealTimeTotals, Recording } from "../report/index.js";
 import { RealRun } from "./run.js";
 

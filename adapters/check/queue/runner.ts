@@ -1,4 +1,4 @@
-import type { InvariantMode } from "../../../core/cluster/index.js";
+import type { InvariantMode } from "../../../core/checks/cluster/index.js";
 import type { RunEnd, Runner, RunTask, RunVerdict } from "../../../sim/campaign/index.js";
 import type { PluginSpec } from "../../../sim/scenario/index.js";
 import { describeProgram } from "../../files/orlog/index.js";

@@ -1,6 +1,6 @@
-import { isSelfCheck, MEANINGS } from "../../../core/cluster/index.js";
+import { isSelfCheck, MEANINGS } from "../../../core/checks/cluster/index.js";
+import { isEarlyWarning } from "../../../core/checks/selfcheck/checks/index.js";
 import type { Micros } from "../../../core/kernel/index.js";
-import { isEarlyWarning } from "../../../core/selfcheck/checks/index.js";
 import {
   type Claims,
   type ClusterView,
@@ -14,8 +14,8 @@ import { type Broken, type RunOrigin, runHeader, runToEnd } from "../../../sim/c
 import { writeFault } from "../../../sim/faults/index.js";
 import type { FaultPlan, Scenario } from "../../../sim/scenario/index.js";
 import { pluginsOf } from "../../../sim/simulation/index.js";
-import { versionLines } from "../../../viz/incident/index.js";
-import { facts, Timeline } from "../../../viz/timeline/index.js";
+import { versionLines } from "../../../viz/analysis/incident/index.js";
+import { facts, Timeline } from "../../../viz/analysis/timeline/index.js";
 import { type Explanation, explanationOf } from "./moments.js";
 import { headerOf, type Recording, Replay } from "./replay.js";
 import { type RunSettings, settingsOf } from "./settings.js";

@@ -1,10 +1,10 @@
-import { isSelfCheck } from "../../../core/cluster/index.js";
+import { isSelfCheck } from "../../../core/checks/cluster/index.js";
 import { type Micros, nameMatches } from "../../../core/kernel/index.js";
 import { formatTime } from "../../../core/view/index.js";
 import { type Broken, isProperty } from "../../../sim/campaign/index.js";
-import { type Problem, problemsIn, storyOf } from "../../../viz/incident/index.js";
-import { factAt, type LoggedFact, type Timeline } from "../../../viz/timeline/index.js";
-import { storyOfViolation } from "../../../viz/violation/index.js";
+import { type Problem, problemsIn, storyOf } from "../../../viz/analysis/incident/index.js";
+import { factAt, type LoggedFact, type Timeline } from "../../../viz/analysis/timeline/index.js";
+import { storyOfViolation } from "../../../viz/analysis/violation/index.js";
 import type { Replay } from "./replay.js";
 
 /** A record of a failed run, in words. */

@@ -8,8 +8,8 @@ import {
   type RunOrigin,
   runHeader,
 } from "../../../sim/campaign/index.js";
-import { withVerdict } from "../../../viz/incident/index.js";
-import { Timeline } from "../../../viz/timeline/index.js";
+import { withVerdict } from "../../../viz/analysis/incident/index.js";
+import { Timeline } from "../../../viz/analysis/timeline/index.js";
 
 /** The log of a run that cannot be executed again. */
 export interface Recording {

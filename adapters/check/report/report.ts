@@ -1,5 +1,5 @@
+import { SITUATIONS } from "../../../core/checks/selfcheck/checks/index.js";
 import { SECOND } from "../../../core/kernel/index.js";
-import { SITUATIONS } from "../../../core/selfcheck/checks/index.js";
 import { counted, printable } from "../../../core/view/index.js";
 import {
   addTested,

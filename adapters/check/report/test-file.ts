@@ -1,4 +1,4 @@
-import type { InvariantMode } from "../../../core/cluster/index.js";
+import type { InvariantMode } from "../../../core/checks/cluster/index.js";
 import type { Scenario } from "../../../sim/scenario/index.js";
 import { meaningOf } from "./finding.js";
 

@@ -3,8 +3,8 @@ import { factSentence, formatTime, textOf } from "../../../core/view/index.js";
 import type { Broken } from "../../../sim/campaign/index.js";
 import type { Scenario } from "../../../sim/scenario/index.js";
 import { describeExpectation } from "../../../sim/verdict/index.js";
-import { problemsIn, storyOf } from "../../../viz/incident/index.js";
-import { facts, type Timeline } from "../../../viz/timeline/index.js";
+import { problemsIn, storyOf } from "../../../viz/analysis/incident/index.js";
+import { facts, type Timeline } from "../../../viz/analysis/timeline/index.js";
 import { type Explanation, momentOf } from "./moments.js";
 
 /** Explains a failed expectation about facts by the first fact that was too many. Returns null for any other failure. */

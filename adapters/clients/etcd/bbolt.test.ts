@@ -1,8 +1,8 @@
 import { createHash } from "node:crypto";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import type { BackendBucket } from "../../../core/etcd/index.js";
 import { runs } from "../../../core/kernel/testing/sample.js";
+import type { BackendBucket } from "../../../core/models/etcd/index.js";
 import { readSnapshotFile, writeDatabase, writeSnapshotFile } from "./bbolt.js";
 
 /** Rows of any length, by key, as a bucket has them. */

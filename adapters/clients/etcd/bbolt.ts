@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import type { BackendBucket, BackendRow } from "../../../core/etcd/index.js";
+import type { BackendBucket, BackendRow } from "../../../core/models/etcd/index.js";
 
 /**
  * Reads and writes database files of bbolt, which etcd stores its data and snapshots in. A file has pages of

@@ -8,7 +8,7 @@
  *     console.log(kvs[0]?.value.toString());
  *     etcd.close();
  *
- * `EtcdV2Client` is a client of the v2 API. `EtcdGrpcClient` takes and returns the values of `core/etcd`, which is useful
+ * `EtcdV2Client` is a client of the v2 API. `EtcdGrpcClient` takes and returns the values of `core/models/etcd`, which is useful
  * to compare a real member with a simulated one.
  */
 

@@ -5,8 +5,8 @@ import {
   request as httpRequest,
 } from "node:http";
 import { Agent as HttpsAgent, request as httpsRequest } from "node:https";
-import type { EtcdReply, V2Request } from "../../../core/etcd/index.js";
 import type { Micros } from "../../../core/kernel/index.js";
+import type { EtcdReply, V2Request } from "../../../core/models/etcd/index.js";
 import { type Connect, overStream } from "../ssh/index.js";
 import { readV2, v2Http } from "./v2-render.js";
 import type { Credentials, TlsFiles } from "./v3-client.js";

@@ -1,5 +1,5 @@
-import type { EtcdReply, V2Action, V2Node, V2Request } from "../../../core/etcd/index.js";
 import type { Micros } from "../../../core/kernel/index.js";
+import type { EtcdReply, V2Action, V2Node, V2Request } from "../../../core/models/etcd/index.js";
 
 /** A v2 request in HTTP: method, path with query, and the form in the body ("": no body). */
 export interface V2Http {

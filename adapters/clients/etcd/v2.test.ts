@@ -1,7 +1,7 @@
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import { afterEach, expect, test } from "vitest";
-import type { V2Request } from "../../../core/etcd/index.js";
 import { SECOND } from "../../../core/kernel/index.js";
+import type { V2Request } from "../../../core/models/etcd/index.js";
 import { EtcdV2Client, readV2, v2Http } from "./index.js";
 
 const open: (() => void)[] = [];

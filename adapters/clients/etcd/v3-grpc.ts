@@ -12,7 +12,7 @@ import type {
   V3Response,
   WatchMessage,
   WatchResponse,
-} from "../../../core/etcd/index.js";
+} from "../../../core/models/etcd/index.js";
 import type { MethodDefinition } from "./grpc-types.js";
 import { etcdMethods } from "./proto.js";
 import { pathOf, readResponse, writeRequest } from "./wire.js";
@@ -37,7 +37,7 @@ export interface GrpcCallOptions {
   readonly hasLeader?: boolean;
 }
 
-/** A watch stream that takes and returns the values of `core/etcd`. */
+/** A watch stream that takes and returns the values of `core/models/etcd`. */
 export interface GrpcWatchStream {
   send(message: WatchMessage): void;
   /** Stops reading until `resume`, so that HTTP/2 flow control blocks the member. */
@@ -54,7 +54,7 @@ export interface GrpcWatchListener {
 }
 
 /**
- * A client of one etcd member that takes and returns the values of `core/etcd`, so that replies of a simulated
+ * A client of one etcd member that takes and returns the values of `core/models/etcd`, so that replies of a simulated
  * and a real member can be compared directly. It never retries and has only one endpoint.
  */
 export class EtcdGrpcClient {

@@ -1,4 +1,4 @@
-import type { AuthRequest, AuthWrite, Permission } from "../../../core/etcd/index.js";
+import type { AuthRequest, AuthWrite, Permission } from "../../../core/models/etcd/index.js";
 import type { Call, CallRequest, Calls } from "./wire-calls.js";
 import {
   bytes,

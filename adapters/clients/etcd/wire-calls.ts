@@ -6,7 +6,7 @@ import type {
   ResponseHeader,
   V3Request,
   V3Result,
-} from "../../../core/etcd/index.js";
+} from "../../../core/models/etcd/index.js";
 import type { Wire } from "./wire-fields.js";
 
 /** Requests with one request message and one response message: all but watch streams and snapshots. */

@@ -1,4 +1,4 @@
-import type { ClusterRequest, ClusterResult, Member } from "../../../core/etcd/index.js";
+import type { ClusterRequest, ClusterResult, Member } from "../../../core/models/etcd/index.js";
 import type { Call, Calls } from "./wire-calls.js";
 import {
   flagAt,

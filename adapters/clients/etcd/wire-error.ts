@@ -1,4 +1,4 @@
-import { type GrpcCode, type V3Failure, v3Failure } from "../../../core/etcd/index.js";
+import { type GrpcCode, type V3Failure, v3Failure } from "../../../core/models/etcd/index.js";
 
 /** Numbers of the gRPC status codes. */
 const CODES = {

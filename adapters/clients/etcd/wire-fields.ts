@@ -1,4 +1,4 @@
-import type { ResponseHeader } from "../../../core/etcd/index.js";
+import type { ResponseHeader } from "../../../core/models/etcd/index.js";
 
 /**
  * A protobuf message as proto.ts decodes and encodes it: field names as in the proto, bytes as Buffers, 64-bit

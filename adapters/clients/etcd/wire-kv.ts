@@ -8,7 +8,7 @@ import type {
   SortOrder,
   SortTarget,
   TxnRequest,
-} from "../../../core/etcd/index.js";
+} from "../../../core/models/etcd/index.js";
 import type { Call, CallResult, Calls } from "./wire-calls.js";
 import { WireRefusal } from "./wire-error.js";
 import {

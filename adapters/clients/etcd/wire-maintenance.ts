@@ -1,4 +1,8 @@
-import type { AlarmRequest, AlarmType, MaintenanceRequest } from "../../../core/etcd/index.js";
+import type {
+  AlarmRequest,
+  AlarmType,
+  MaintenanceRequest,
+} from "../../../core/models/etcd/index.js";
 import type { Call, Calls } from "./wire-calls.js";
 import {
   choiceAt,

@@ -3,7 +3,7 @@ import type {
   ResponseHeader,
   WatchMessage,
   WatchResponse,
-} from "../../../core/etcd/index.js";
+} from "../../../core/models/etcd/index.js";
 import {
   bytes,
   bytesAt,

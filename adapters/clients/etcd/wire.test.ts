@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { runs } from "../../../core/kernel/testing/sample.js";
 import type {
   Compare,
   KeyValue,
@@ -9,8 +10,7 @@ import type {
   V3Response,
   WatchMessage,
   WatchResponse,
-} from "../../../core/etcd/index.js";
-import { runs } from "../../../core/kernel/testing/sample.js";
+} from "../../../core/models/etcd/index.js";
 import { etcdMethods } from "./proto.js";
 import { callAt, pathOf, readRequest, readResponse, writeRequest, writeResult } from "./wire.js";
 import type { CallName, CallRequest, CallResult } from "./wire-calls.js";

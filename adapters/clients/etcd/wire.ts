@@ -1,4 +1,4 @@
-import type { ResponseHeader, V3Response, V3Result } from "../../../core/etcd/index.js";
+import type { ResponseHeader, V3Response, V3Result } from "../../../core/models/etcd/index.js";
 import { authCalls } from "./wire-auth.js";
 import type { CallName, CallRequest, CallResult, Calls } from "./wire-calls.js";
 import { clusterCalls } from "./wire-cluster.js";
@@ -8,7 +8,7 @@ import { leaseCalls } from "./wire-lease.js";
 import { maintenanceCalls } from "./wire-maintenance.js";
 
 /**
- * Converts the calls of etcd's v3 API between the values of `core/etcd` and protobuf messages. Watches are in
+ * Converts the calls of etcd's v3 API between the values of `core/models/etcd` and protobuf messages. Watches are in
  * wire-watch.ts; the parts of a snapshot need no conversion.
  */
 const CALLS: Calls<CallName> = {

@@ -8,7 +8,7 @@ export const NO_SSH = "the program ssh is not in PATH; install the OpenSSH clien
 
 /**
  * What ssh or sudo print, and what it means. The first match wins, because later lines are consequences.
- * `isLoginError` of core/rollout reads these words.
+ * `isLoginError` of core/operate/rollout reads these words.
  */
 const CAUSES: readonly (readonly [RegExp, string])[] = [
   [/REVOKED HOST KEY[\s\S]*host key for (\S+) is marked/, "$1 presented a revoked host key"],

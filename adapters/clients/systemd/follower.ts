@@ -1,5 +1,5 @@
 import { type Observable, Subject } from "rxjs";
-import type { UnitStatus } from "../../../core/systemd/index.js";
+import type { UnitStatus } from "../../../core/models/systemd/index.js";
 import { BusError, type BusSignal } from "./bus.js";
 import { readStatus, unitOfPath } from "./status.js";
 

@@ -6,7 +6,7 @@ import type {
   SystemdReply,
   SystemdRequest,
   UnitStatus,
-} from "../../../core/systemd/index.js";
+} from "../../../core/models/systemd/index.js";
 import { type SshConnection, SshError, type StreamingShell } from "../ssh/index.js";
 import { BusError, daemonCall, SystemBus } from "./bus.js";
 import { filesThrough, type UnitFiles } from "./files.js";

@@ -1,5 +1,5 @@
 import { posix } from "node:path";
-import type { ActiveState, LoadState, UnitStatus } from "../../../core/systemd/index.js";
+import type { ActiveState, LoadState, UnitStatus } from "../../../core/models/systemd/index.js";
 
 const ACTIVE: readonly ActiveState[] = [
   "active",

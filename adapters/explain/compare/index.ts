@@ -1,5 +1,5 @@
 /**
- * Reads what a scenario assumes about its hosts, as the model that `core/compare` compares a recording with.
+ * Reads what a scenario assumes about its hosts, as the model that `core/checks/compare` compares a recording with.
  *
  *     const model = modelOf(scenario);
  */

@@ -1,8 +1,8 @@
-import { embeddedUnits } from "../../../core/cloudconfig/index.js";
-import { type Model, type Range, rangeOf } from "../../../core/compare/index.js";
+import { type Model, type Range, rangeOf } from "../../../core/checks/compare/index.js";
 import { stockUnit, vendorUnits } from "../../../core/host/index.js";
 import { MILLISECOND } from "../../../core/kernel/index.js";
-import { parseSpan, parseUnitFile } from "../../../core/systemd/index.js";
+import { embeddedUnits } from "../../../core/models/cloudconfig/index.js";
+import { parseSpan, parseUnitFile } from "../../../core/models/systemd/index.js";
 import { type HostSpec, readDuration, type Scenario } from "../../../sim/scenario/index.js";
 
 /** systemd's `DefaultRestartSec=`. */

@@ -1,2 +1,2 @@
-/** Runs the scenario that `viz/rebuild` makes of real logs, and its variants if the outage comes back. */
+/** Runs the scenario that `viz/analysis/rebuild` makes of real logs, and its variants if the outage comes back. */
 export { type Rebuilt, rebuild } from "./rebuild.js";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { problemsIn, storyOf } from "../../../viz/incident/index.js";
-import { Timeline } from "../../../viz/timeline/index.js";
+import { problemsIn, storyOf } from "../../../viz/analysis/incident/index.js";
+import { Timeline } from "../../../viz/analysis/timeline/index.js";
 import { importTexts } from "../import/index.js";
 import { rebuild } from "./index.js";
 

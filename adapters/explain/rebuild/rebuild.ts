@@ -1,9 +1,14 @@
 import { type Micros, SECOND } from "../../../core/kernel/index.js";
 import { judge } from "../../../sim/campaign/index.js";
 import { parseScenario, type Scenario, variantOf } from "../../../sim/scenario/index.js";
-import type { Problem } from "../../../viz/incident/index.js";
-import { type Incident, incidentOf, scenarioText, slackOf } from "../../../viz/rebuild/index.js";
-import type { Timeline } from "../../../viz/timeline/index.js";
+import type { Problem } from "../../../viz/analysis/incident/index.js";
+import {
+  type Incident,
+  incidentOf,
+  scenarioText,
+  slackOf,
+} from "../../../viz/analysis/rebuild/index.js";
+import type { Timeline } from "../../../viz/analysis/timeline/index.js";
 
 /** What became of the outage with one thing changed. */
 interface Outcome {

@@ -1,6 +1,6 @@
 import { stripVTControlCharacters } from "node:util";
 import { fieldsOf, shortened } from "../../../core/view/index.js";
-import { runWithin } from "../../../viz/timeline/index.js";
+import { runWithin } from "../../../viz/analysis/timeline/index.js";
 import type { Excerpt, FilePlace, Hits, LogFiles } from "../../../viz/tui/index.js";
 
 /** Lines on each side of the wanted one. */

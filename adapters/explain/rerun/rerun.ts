@@ -1,5 +1,5 @@
 import type { LogRecord, Micros, NodeIndex, Parsed } from "../../../core/kernel/index.js";
-import type { TraceEvent } from "../../../core/raft/index.js";
+import type { TraceEvent } from "../../../core/models/raft/index.js";
 import { createSimulation, type RunOrigin } from "../../../sim/campaign/index.js";
 import { faultPlanFromJson, scenarioFromJson } from "../../../sim/scenario/index.js";
 import {

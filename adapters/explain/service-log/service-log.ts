@@ -5,7 +5,7 @@ import {
   type Micros,
 } from "../../../core/kernel/index.js";
 import { fieldsOf, HostNames, openingOf, textOf } from "../../../core/view/index.js";
-import { Timeline } from "../../../viz/timeline/index.js";
+import { Timeline } from "../../../viz/analysis/timeline/index.js";
 import type { LogTail } from "../../../viz/tui/index.js";
 import { ServiceLogReader } from "../../update-service/index.js";
 

@@ -8,8 +8,8 @@ import {
   type Scenario,
   updateVariables,
 } from "../../../sim/scenario/index.js";
-import { blames, claimOf, type Problem } from "../../../viz/incident/index.js";
-import type { Timeline } from "../../../viz/timeline/index.js";
+import { blames, claimOf, type Problem } from "../../../viz/analysis/incident/index.js";
+import type { Timeline } from "../../../viz/analysis/timeline/index.js";
 import { readSafeguard } from "../../files/input/index.js";
 import { suspectsOf, without } from "./suspects.js";
 

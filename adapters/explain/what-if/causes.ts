@@ -1,5 +1,5 @@
-import type { CauseTest, CauseTests, Problem } from "../../../viz/incident/index.js";
-import type { Timeline } from "../../../viz/timeline/index.js";
+import type { CauseTest, CauseTests, Problem } from "../../../viz/analysis/incident/index.js";
+import type { Timeline } from "../../../viz/analysis/timeline/index.js";
 import { originOf } from "../rerun/index.js";
 import { type Budget, budgetOf } from "./budget.js";
 import { sameProblems } from "./execute.js";

@@ -1,7 +1,7 @@
 import type { Micros } from "../../../core/kernel/index.js";
 import type { RunOrigin } from "../../../sim/campaign/index.js";
-import type { Problem } from "../../../viz/incident/index.js";
-import type { Timeline } from "../../../viz/timeline/index.js";
+import type { Problem } from "../../../viz/analysis/incident/index.js";
+import type { Timeline } from "../../../viz/analysis/timeline/index.js";
 import type { Budget } from "./budget.js";
 import { execute, sameProblems } from "./execute.js";
 

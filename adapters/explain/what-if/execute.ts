@@ -1,7 +1,7 @@
 import type { Micros } from "../../../core/kernel/index.js";
 import { createSimulation, type RunOrigin, runHeader } from "../../../sim/campaign/index.js";
-import { type Problem, problemsIn } from "../../../viz/incident/index.js";
-import { Timeline } from "../../../viz/timeline/index.js";
+import { type Problem, problemsIn } from "../../../viz/analysis/incident/index.js";
+import { Timeline } from "../../../viz/analysis/timeline/index.js";
 import type { Budget } from "./budget.js";
 
 /** Simulated time between two looks at the budget. */

@@ -7,8 +7,8 @@ import {
   type Problem,
   partsOf,
   problemsIn,
-} from "../../../viz/incident/index.js";
-import type { Span, Timeline } from "../../../viz/timeline/index.js";
+} from "../../../viz/analysis/incident/index.js";
+import type { Span, Timeline } from "../../../viz/analysis/timeline/index.js";
 import type { Budget } from "./budget.js";
 import { isSameProblem, type Turn } from "./execute.js";
 import type { Removable } from "./removable.js";

@@ -1,7 +1,7 @@
 import type { Parsed } from "../../../core/kernel/index.js";
 import type { RunOrigin } from "../../../sim/campaign/index.js";
-import { isImported, type Problem } from "../../../viz/incident/index.js";
-import type { Timeline } from "../../../viz/timeline/index.js";
+import { isImported, type Problem } from "../../../viz/analysis/incident/index.js";
+import type { Timeline } from "../../../viz/analysis/timeline/index.js";
 import { originOf } from "../rerun/index.js";
 import { type Alternative, alternativesOf } from "./alternatives.js";
 import { type Budget, budgetOf, type Limit } from "./budget.js";

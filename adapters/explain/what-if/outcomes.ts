@@ -1,6 +1,6 @@
 import type { Micros, Parsed } from "../../../core/kernel/index.js";
-import { lengthOf, type Problem } from "../../../viz/incident/index.js";
-import type { Timeline } from "../../../viz/timeline/index.js";
+import { lengthOf, type Problem } from "../../../viz/analysis/incident/index.js";
+import type { Timeline } from "../../../viz/analysis/timeline/index.js";
 import type { Alternative } from "./alternatives.js";
 import { type Certainty, certaintyOf } from "./certainty.js";
 import { sameProblems } from "./execute.js";

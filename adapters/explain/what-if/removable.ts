@@ -1,5 +1,5 @@
 import type { Defect, Fault, Scenario, TimelineEntry } from "../../../sim/scenario/index.js";
-import type { Suspect } from "../../../viz/incident/index.js";
+import type { Suspect } from "../../../viz/analysis/incident/index.js";
 
 /** A suspect, with the parts of the scenario that it stands for. */
 export interface Removable extends Suspect {

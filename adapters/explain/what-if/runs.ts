@@ -1,6 +1,6 @@
 import type { RunOrigin } from "../../../sim/campaign/index.js";
-import { type Problem, problemsIn } from "../../../viz/incident/index.js";
-import { cutShort, type Timeline } from "../../../viz/timeline/index.js";
+import { type Problem, problemsIn } from "../../../viz/analysis/incident/index.js";
+import { cutShort, type Timeline } from "../../../viz/analysis/timeline/index.js";
 import type { Budget } from "./budget.js";
 import { execute, type Turn } from "./execute.js";
 import type { WhatIfOptions } from "./other-runs.js";

@@ -1,7 +1,7 @@
 import { formatDuration } from "../../../core/view/index.js";
 import { electionDefaults, parseScenario, type Scenario } from "../../../sim/scenario/index.js";
-import { type ChangedSetting, settingSuspect } from "../../../viz/incident/index.js";
-import type { Timeline } from "../../../viz/timeline/index.js";
+import { type ChangedSetting, settingSuspect } from "../../../viz/analysis/incident/index.js";
+import type { Timeline } from "../../../viz/analysis/timeline/index.js";
 import type { Removable } from "./removable.js";
 
 interface Setting extends Omit<ChangedSetting, "value" | "usual"> {

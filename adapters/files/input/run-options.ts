@@ -1,4 +1,4 @@
-import type { InvariantMode } from "../../../core/cluster/index.js";
+import type { InvariantMode } from "../../../core/checks/cluster/index.js";
 import type { Parsed } from "../../../core/kernel/index.js";
 import { readDuration, SAFEGUARDS, type Safeguards } from "../../../sim/scenario/index.js";
 import { badValue } from "./problems.js";

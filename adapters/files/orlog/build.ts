@@ -11,7 +11,7 @@ declare const ORRERY_PROGRAM: Program | undefined;
 const DECISIVE = ["core", "sim"];
 
 /** The folders whose code decides what an index says about a log. */
-const INDEXING = ["core", "viz/timeline", "adapters/files/orlog"];
+const INDEXING = ["core", "viz/analysis/timeline", "adapters/files/orlog"];
 
 /** The running program. */
 export interface Program extends LogCreator {

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { opensAt } from "../../../core/drain-controller/index.js";
 import { formatDiagnostic, HOUR, MINUTE, SECOND } from "../../../core/kernel/index.js";
-import { UTC_TABLE } from "../../../core/update/index.js";
+import { opensAt } from "../../../core/models/drain-controller/index.js";
+import { UTC_TABLE } from "../../../core/models/update/index.js";
 import { readControllerManifest, settingsIn } from "../index.js";
 
 const read = (...items: object[]) =>

@@ -1,7 +1,7 @@
-import { CONTROLLERS, windowOfLength } from "../../../core/drain-controller/index.js";
 import { SECOND } from "../../../core/kernel/index.js";
-import { KUBECTL_DRAIN } from "../../../core/kubernetes/index.js";
-import { parseWindow, UTC_TABLE } from "../../../core/update/index.js";
+import { CONTROLLERS, windowOfLength } from "../../../core/models/drain-controller/index.js";
+import { KUBECTL_DRAIN } from "../../../core/models/kubernetes/index.js";
+import { parseWindow, UTC_TABLE } from "../../../core/models/update/index.js";
 import { Flags } from "./flags.js";
 import { type FoundController, type NodeNotes, type Program, sourceOf } from "./found.js";
 import { readCount, readSwitch } from "./values.js";

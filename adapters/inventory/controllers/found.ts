@@ -1,5 +1,8 @@
-import type { ControllerSettings, WeeklyWindow } from "../../../core/drain-controller/index.js";
-import type { ZoneTable } from "../../../core/update/index.js";
+import type {
+  ControllerSettings,
+  WeeklyWindow,
+} from "../../../core/models/drain-controller/index.js";
+import type { ZoneTable } from "../../../core/models/update/index.js";
 import type { Field } from "../field.js";
 
 /** A controller as its objects configure it. Its windows are in UTC until {@link settingsIn} applies `timeZones`. */

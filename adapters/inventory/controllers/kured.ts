@@ -1,6 +1,6 @@
-import { CONTROLLERS, ONE_POOL } from "../../../core/drain-controller/index.js";
 import { SECOND } from "../../../core/kernel/index.js";
-import { KUBECTL_DRAIN, NODE_NAME, type Selector } from "../../../core/kubernetes/index.js";
+import { CONTROLLERS, ONE_POOL } from "../../../core/models/drain-controller/index.js";
+import { KUBECTL_DRAIN, NODE_NAME, type Selector } from "../../../core/models/kubernetes/index.js";
 import { type Field, isObject } from "../field.js";
 import { Flags } from "./flags.js";
 import { type FoundController, type Program, sourceOf } from "./found.js";

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
-import { CONTROLLERS, ONE_POOL, type Pool } from "../../../core/drain-controller/index.js";
 import { type Micros, SECOND } from "../../../core/kernel/index.js";
-import { KUBECTL_DRAIN, NODE_NAME, type Selector } from "../../../core/kubernetes/index.js";
+import { CONTROLLERS, ONE_POOL, type Pool } from "../../../core/models/drain-controller/index.js";
+import { KUBECTL_DRAIN, NODE_NAME, type Selector } from "../../../core/models/kubernetes/index.js";
 import type { Field } from "../field.js";
 import { readSelector } from "../kubernetes/index.js";
 import { type FoundController, type NodeNotes, sourceOf } from "./found.js";

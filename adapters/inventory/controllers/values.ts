@@ -1,11 +1,11 @@
+import { HOUR, MINUTE, type Micros, SECOND } from "../../../core/kernel/index.js";
 import {
   EVERY_DAY,
   type WeeklyWindow,
   windowOnDays,
-} from "../../../core/drain-controller/index.js";
-import { HOUR, MINUTE, type Micros, SECOND } from "../../../core/kernel/index.js";
-import { parseSelector, type Selector } from "../../../core/kubernetes/index.js";
-import { parseGoDuration, UTC_TABLE } from "../../../core/update/index.js";
+} from "../../../core/models/drain-controller/index.js";
+import { parseSelector, type Selector } from "../../../core/models/kubernetes/index.js";
+import { parseGoDuration, UTC_TABLE } from "../../../core/models/update/index.js";
 import type { Field } from "../field.js";
 
 /** A text, and the field to blame if it is wrong. */

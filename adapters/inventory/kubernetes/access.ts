@@ -1,4 +1,4 @@
-import type { AgentStatus, LockStatus } from "../../../core/status/index.js";
+import type { AgentStatus, LockStatus } from "../../../core/operate/status/index.js";
 import { fieldsOf, listOf, numberOf, textOf } from "../../../core/view/index.js";
 import type { Access } from "../access.js";
 import type { Field } from "../field.js";

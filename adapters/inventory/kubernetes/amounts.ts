@@ -1,4 +1,4 @@
-import type { Node, Quantities } from "../../../core/kubernetes/index.js";
+import type { Node, Quantities } from "../../../core/models/kubernetes/index.js";
 import type { Field } from "../field.js";
 import { readQuantity } from "../quantity.js";
 import type { Sizes } from "../rows.js";

@@ -1,4 +1,4 @@
-import type { Doubt, Inventory } from "../../../core/capacity/index.js";
+import type { Doubt, Inventory } from "../../../core/operate/capacity/index.js";
 import { DUMP_LACKS_BUDGETS, DUMP_LACKS_PODS } from "../dumps.js";
 import type { Field } from "../field.js";
 import type { Problems } from "../problems.js";

@@ -1,4 +1,4 @@
-import { CORDON, type Node } from "../../../core/kubernetes/index.js";
+import { CORDON, type Node } from "../../../core/models/kubernetes/index.js";
 import type { HostRow } from "../rows.js";
 
 const ZONE_LABELS = ["topology.kubernetes.io/zone", "failure-domain.beta.kubernetes.io/zone"];

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { stringify } from "yaml";
-import type { Inventory } from "../../../core/capacity/index.js";
 import { formatDiagnostic } from "../../../core/kernel/index.js";
+import type { Inventory } from "../../../core/operate/capacity/index.js";
 import { readInventory } from "../index.js";
 
 type Json = Record<string, unknown>;

@@ -1,4 +1,4 @@
-import type { Doubt, Inventory, Manifest } from "../../../core/capacity/index.js";
+import type { Doubt, Inventory, Manifest } from "../../../core/operate/capacity/index.js";
 import { namesText } from "../../../core/view/index.js";
 import { type Field, isObject } from "../field.js";
 import { LeftOut } from "../left-out.js";

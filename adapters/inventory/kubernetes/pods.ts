@@ -1,4 +1,3 @@
-import type { PlacementRules } from "../../../core/capacity/index.js";
 import {
   budgetStatus,
   type Cluster,
@@ -11,7 +10,8 @@ import {
   pendingPod,
   type Quantities,
   type Snapshot,
-} from "../../../core/kubernetes/index.js";
+} from "../../../core/models/kubernetes/index.js";
+import type { PlacementRules } from "../../../core/operate/capacity/index.js";
 import { START } from "../problems.js";
 import type { PodRow, Rows, Sizes } from "../rows.js";
 import { sizesOf } from "./amounts.js";

@@ -1,5 +1,5 @@
 import { createGenerator } from "../../../core/kernel/index.js";
-import { Cluster, ControlPlane, type Node } from "../../../core/kubernetes/index.js";
+import { Cluster, ControlPlane, type Node } from "../../../core/models/kubernetes/index.js";
 import { type KubernetesSpec, restoreCluster } from "../../../sim/scenario/index.js";
 import type { Rows } from "../rows.js";
 import { gpuOf, sizesOf } from "./amounts.js";

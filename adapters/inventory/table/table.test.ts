@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import type { Inventory } from "../../../core/capacity/index.js";
 import { formatDiagnostic } from "../../../core/kernel/index.js";
+import type { Inventory } from "../../../core/operate/capacity/index.js";
 import { type InventoryOptions, readInventory } from "../index.js";
 
 const read = (content: string | Uint8Array, options: Partial<InventoryOptions> = {}): Inventory => {

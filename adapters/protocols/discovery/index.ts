@@ -1,6 +1,6 @@
 /**
  * A discovery service for etcd members, with the protocol of discovery.etcd.io. The service itself is the machine
- * `discoveryRegistry` of `core/discovery`; this folder serves it over HTTP on a loopback port.
+ * `discoveryRegistry` of `core/models/discovery`; this folder serves it over HTTP on a loopback port.
  *
  *     // `registry` is a `Registry`: a `LocalRegistry`, or that of a simulated cluster.
  *     const server = new DiscoveryServer(registry, { port: 8087, orAny: false });

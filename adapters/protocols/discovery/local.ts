@@ -3,7 +3,7 @@ import type {
   RegistryEffect,
   RegistryRequest,
   RegistryStimulus,
-} from "../../../core/discovery/index.js";
+} from "../../../core/models/discovery/index.js";
 
 /** A discovery service as its clients see it: in this process, or in a simulation. */
 export interface Registry {

@@ -1,4 +1,4 @@
-import type { V2Request } from "../../../core/etcd/index.js";
+import type { V2Request } from "../../../core/models/etcd/index.js";
 import {
   cleanPath,
   type Exchange,

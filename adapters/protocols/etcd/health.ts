@@ -1,4 +1,4 @@
-import type { ClientReply, EtcdState, RangeRequest } from "../../../core/etcd/index.js";
+import type { ClientReply, EtcdState, RangeRequest } from "../../../core/models/etcd/index.js";
 import type { Exchange } from "./http.js";
 import type { MemberPort } from "./port.js";
 

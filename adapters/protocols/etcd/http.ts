@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import type { IncomingMessage, ServerResponse } from "node:http";
-import { goJson } from "../../../core/go/index.js";
+import { goJson } from "../../../core/text/go/index.js";
 import { readTarget } from "./target.js";
 
 /** Largest request body, bytes: the limit of Go's ParseForm, above that of gRPC messages. */

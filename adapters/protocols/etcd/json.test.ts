@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { toBytes } from "../../../core/go/index.js";
+import { toBytes } from "../../../core/text/go/index.js";
 import { etcdMethods, isWire, methodTypes } from "../../clients/etcd/index.js";
 import { JsonSplitter } from "./gateway.js";
 import { fromJson, JsonProblem, parseJson, toJson } from "./json.js";

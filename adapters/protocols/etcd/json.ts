@@ -1,4 +1,4 @@
-import { type GoJson, readGoJson, toBytes } from "../../../core/go/index.js";
+import { type GoJson, readGoJson, toBytes } from "../../../core/text/go/index.js";
 import { isWire, isZero, type TypeJson, typeNamed, type Wire } from "../../clients/etcd/index.js";
 import type { EtcdLine } from "./port.js";
 

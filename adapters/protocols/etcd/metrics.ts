@@ -1,4 +1,4 @@
-import type { EtcdState } from "../../../core/etcd/index.js";
+import type { EtcdState } from "../../../core/models/etcd/index.js";
 
 /** A metric family with one sample. */
 interface Family {

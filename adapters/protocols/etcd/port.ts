@@ -1,10 +1,10 @@
+import type { Micros } from "../../../core/kernel/index.js";
 import type {
   ClientReply,
   ClientRequest,
   EtcdState,
   WatchMessage,
-} from "../../../core/etcd/index.js";
-import type { Micros } from "../../../core/kernel/index.js";
+} from "../../../core/models/etcd/index.js";
 
 /** The release line whose behaviour a member has. */
 export type EtcdLine = EtcdState["config"]["profile"]["line"];

@@ -7,7 +7,7 @@ import type {
   ResponseHeader,
   V3Request,
   WatchResponse,
-} from "../../../core/etcd/index.js";
+} from "../../../core/models/etcd/index.js";
 import {
   bytes,
   bytesAt,

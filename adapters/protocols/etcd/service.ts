@@ -4,7 +4,7 @@ import {
   type ClientReply,
   type ResponseHeader,
   type V3Result,
-} from "../../../core/etcd/index.js";
+} from "../../../core/models/etcd/index.js";
 import type { CallName, Wire } from "../../clients/etcd/index.js";
 import {
   callAt,

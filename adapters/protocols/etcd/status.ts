@@ -1,5 +1,5 @@
 import { status } from "@grpc/grpc-js";
-import type { ClientReply, V3Failure, V3Response } from "../../../core/etcd/index.js";
+import type { ClientReply, V3Failure, V3Response } from "../../../core/models/etcd/index.js";
 import { statusOf } from "../../clients/etcd/index.js";
 
 /** A failed call: its gRPC status code and error text. */

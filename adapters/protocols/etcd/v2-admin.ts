@@ -1,6 +1,11 @@
-import type { ClientReply, ClusterRequest, EtcdState, Member } from "../../../core/etcd/index.js";
-import { memberByRaftId, membersOf } from "../../../core/etcd/index.js";
-import { namesField } from "../../../core/go/index.js";
+import type {
+  ClientReply,
+  ClusterRequest,
+  EtcdState,
+  Member,
+} from "../../../core/models/etcd/index.js";
+import { memberByRaftId, membersOf } from "../../../core/models/etcd/index.js";
+import { namesField } from "../../../core/text/go/index.js";
 import type { Exchange } from "./http.js";
 import { JsonProblem, parseJson } from "./json.js";
 import type { MemberPort } from "./port.js";

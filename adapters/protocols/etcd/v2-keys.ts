@@ -4,8 +4,8 @@ import type {
   V2Node,
   V2Request,
   V2Response,
-} from "../../../core/etcd/index.js";
-import { v2Failure } from "../../../core/etcd/index.js";
+} from "../../../core/models/etcd/index.js";
+import { v2Failure } from "../../../core/models/etcd/index.js";
 import type { Exchange } from "./http.js";
 import type { MemberPort } from "./port.js";
 

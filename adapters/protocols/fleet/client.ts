@@ -8,7 +8,7 @@ import {
   type UnitFile,
   type UnitOption,
   unitFromOptions,
-} from "../../../core/fleet/index.js";
+} from "../../../core/models/fleet/index.js";
 import { type FleetTransport, Unreachable } from "./transport.js";
 
 /** An error reply of fleet's API. The message is the one of fleet's own client. */

@@ -1,5 +1,5 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
-import type { FleetHttpRequest, FleetHttpResponse } from "../../../core/fleet/index.js";
+import type { FleetHttpRequest, FleetHttpResponse } from "../../../core/models/fleet/index.js";
 import { type HttpServerOptions, LoopbackService, type WantedPort } from "../etcd/index.js";
 
 /** The client's interface to a fleetd. */

@@ -1,14 +1,14 @@
 import { request as httpRequest, type RequestOptions } from "node:http";
 import { request as httpsRequest } from "node:https";
 import type { Duplex } from "node:stream";
-import type { EtcdReply, V2Request } from "../../../core/etcd/index.js";
+import type { Micros } from "../../../core/kernel/index.js";
+import type { EtcdReply, V2Request } from "../../../core/models/etcd/index.js";
 import {
   beginRequest,
   type FleetHttpRequest,
   type FleetHttpResponse,
   nextStep,
-} from "../../../core/fleet/index.js";
-import type { Micros } from "../../../core/kernel/index.js";
+} from "../../../core/models/fleet/index.js";
 import type { EtcdV2Client, TlsFiles } from "../../clients/etcd/index.js";
 import { overStream } from "../../clients/ssh/index.js";
 

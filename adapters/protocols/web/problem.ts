@@ -1,4 +1,4 @@
-import type { Refusal } from "../../../core/update-server/index.js";
+import type { Refusal } from "../../../core/operate/update-server/index.js";
 
 /** A request that is refused. The client gets the status and `{ message }`. */
 export class HttpProblem extends Error {

@@ -6,8 +6,8 @@ import {
   HOST_SORTS,
   type HostQuery,
 } from "../../../core/dashboard/index.js";
-import type { NebraskaPolicy } from "../../../core/update/index.js";
-import { ARCHES, type Change } from "../../../core/update-server/index.js";
+import type { NebraskaPolicy } from "../../../core/models/update/index.js";
+import { ARCHES, type Change } from "../../../core/operate/update-server/index.js";
 import { paceJson } from "../../../sim/scenario/index.js";
 import {
   bytes,

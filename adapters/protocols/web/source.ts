@@ -11,7 +11,7 @@ import type {
   RolloutView,
   VersionView,
 } from "../../../core/dashboard/index.js";
-import type { Change, ChangeResult, Refusal } from "../../../core/update-server/index.js";
+import type { Change, ChangeResult, Refusal } from "../../../core/operate/update-server/index.js";
 
 /** What is behind the page. Null stands for an unknown id or path. */
 export interface DashboardSource {

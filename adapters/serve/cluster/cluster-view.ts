@@ -1,6 +1,6 @@
 import type { Button, SimulatedCluster, SimulatedHost } from "../../../core/dashboard/index.js";
 import type { HostState } from "../../../core/host/index.js";
-import { viewUnit } from "../../../core/systemd/index.js";
+import { viewUnit } from "../../../core/models/systemd/index.js";
 import type { Simulation } from "../../../sim/simulation/index.js";
 import { EtcdView } from "../../../sim/verdict/index.js";
 import { type Control, SERVICES } from "./control.js";

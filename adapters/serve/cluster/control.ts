@@ -1,5 +1,5 @@
 import type { Micros, NodeIndex } from "../../../core/kernel/index.js";
-import { viewUnit } from "../../../core/systemd/index.js";
+import { viewUnit } from "../../../core/models/systemd/index.js";
 import {
   DURATION_MAX,
   type FaultKind,

@@ -1,6 +1,6 @@
-import type { FleetHttpRequest, FleetHttpResponse } from "../../../core/fleet/index.js";
 import type { HostState } from "../../../core/host/index.js";
-import { viewUnit } from "../../../core/systemd/index.js";
+import type { FleetHttpRequest, FleetHttpResponse } from "../../../core/models/fleet/index.js";
+import { viewUnit } from "../../../core/models/systemd/index.js";
 import { MACHINES_PATH } from "../../protocols/fleet/index.js";
 import type { UnitJournal } from "./unit-journal.js";
 

@@ -1,7 +1,7 @@
-import type { DiscoveryReply, RegistryRequest } from "../../../core/discovery/index.js";
 import { APP_ID, type Packet } from "../../../core/host/index.js";
 import type { NodeIndex } from "../../../core/kernel/index.js";
-import type { OmahaReply, OmahaRequest, OmahaResponse } from "../../../core/update/index.js";
+import type { DiscoveryReply, RegistryRequest } from "../../../core/models/discovery/index.js";
+import type { OmahaReply, OmahaRequest, OmahaResponse } from "../../../core/models/update/index.js";
 import type { Intervention, Simulation } from "../../../sim/simulation/index.js";
 import type { Registry } from "../../protocols/discovery/index.js";
 import type { UpdatePort } from "../../protocols/etcd/index.js";

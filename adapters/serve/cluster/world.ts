@@ -1,7 +1,7 @@
-import type { ClientReply, ClientRequest } from "../../../core/etcd/index.js";
-import type { FleetHttpRequest, FleetHttpResponse } from "../../../core/fleet/index.js";
 import type { HostState, Packet } from "../../../core/host/index.js";
 import type { Micros, NodeIndex } from "../../../core/kernel/index.js";
+import type { ClientReply, ClientRequest } from "../../../core/models/etcd/index.js";
+import type { FleetHttpRequest, FleetHttpResponse } from "../../../core/models/fleet/index.js";
 import type { FaultKind } from "../../../sim/scenario/index.js";
 import {
   type Intervention,

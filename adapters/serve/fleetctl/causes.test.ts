@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { explainUnit } from "../../../core/fleet/index.js";
+import { explainUnit } from "../../../core/models/fleet/index.js";
 import { NO_FAULTS, parseScenario } from "../../../sim/index.js";
 import { FleetClient } from "../../protocols/fleet/index.js";
 import { causesOf } from "./causes.js";

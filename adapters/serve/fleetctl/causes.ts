@@ -3,13 +3,13 @@ import {
   type UnitExplanation,
   unitFromOptions,
   unitText,
-} from "../../../core/fleet/index.js";
+} from "../../../core/models/fleet/index.js";
 import {
   diagnoseUnit,
   parseUnitFile,
   parseUnitName,
   unitNamesIn,
-} from "../../../core/systemd/index.js";
+} from "../../../core/models/systemd/index.js";
 import type { FleetClient } from "../../protocols/fleet/index.js";
 
 /** Dependencies without which systemd doesn't start a unit. */

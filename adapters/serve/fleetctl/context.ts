@@ -1,4 +1,4 @@
-import type { ApiMachine } from "../../../core/fleet/index.js";
+import type { ApiMachine } from "../../../core/models/fleet/index.js";
 import type { SshTerminal } from "../../clients/ssh/index.js";
 import type { FleetClient } from "../../protocols/fleet/index.js";
 

@@ -8,7 +8,7 @@ import {
   unknownRequirements,
   validateOptions,
   validateUnitName,
-} from "../../../core/fleet/index.js";
+} from "../../../core/models/fleet/index.js";
 import { readInput } from "../../files/input/index.js";
 import type { FleetClient } from "../../protocols/fleet/index.js";
 import type { Voice } from "./context.js";

@@ -3,7 +3,7 @@ import {
   type MachineExplanation,
   pictureOfApi,
   type UnitExplanation,
-} from "../../../core/fleet/index.js";
+} from "../../../core/models/fleet/index.js";
 import { FleetApiError, type FleetClient } from "../../protocols/fleet/index.js";
 import { machineFullLegend, tabbed } from "./table.js";
 

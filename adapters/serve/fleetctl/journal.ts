@@ -1,4 +1,4 @@
-import type { ApiUnit } from "../../../core/fleet/index.js";
+import type { ApiUnit } from "../../../core/models/fleet/index.js";
 import { type UnitMessage, Unreachable } from "../../protocols/fleet/index.js";
 import type { FleetContext } from "./context.js";
 import { captured, machinesOf, runCommand, type SshPortFlag } from "./machine.js";

@@ -1,4 +1,4 @@
-import type { ApiMachine, ApiUnit, RegisteredState } from "../../../core/fleet/index.js";
+import type { ApiMachine, ApiUnit, RegisteredState } from "../../../core/models/fleet/index.js";
 import type { FleetContext } from "./context.js";
 import {
   type Columns,

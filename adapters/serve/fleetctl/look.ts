@@ -5,7 +5,7 @@ import {
   readPicture,
   type UnitExplanation,
   unitText,
-} from "../../../core/fleet/index.js";
+} from "../../../core/models/fleet/index.js";
 import { type FleetTransport, Unreachable } from "../../protocols/fleet/index.js";
 import { printableLines } from "../../terminal/index.js";
 import { causesOf } from "./causes.js";

@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { PassThrough } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { ApiMachine, ApiUnit } from "../../../core/fleet/index.js";
+import type { ApiMachine, ApiUnit } from "../../../core/models/fleet/index.js";
 import { SshError, type SshTerminal } from "../../clients/ssh/index.js";
 import type { FleetClient } from "../../protocols/fleet/index.js";
 import { printableStream } from "../../terminal/index.js";

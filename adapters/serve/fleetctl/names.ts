@@ -4,7 +4,7 @@ import {
   requirements,
   type UnitFile,
   withServiceSuffix,
-} from "../../../core/fleet/index.js";
+} from "../../../core/models/fleet/index.js";
 
 /** The unit name in a user's argument: without directories, and with `.service` if it has no type. */
 export function unitName(argument: string): string {

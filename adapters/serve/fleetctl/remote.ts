@@ -1,4 +1,4 @@
-import type { ApiMachine, ApiUnit } from "../../../core/fleet/index.js";
+import type { ApiMachine, ApiUnit } from "../../../core/models/fleet/index.js";
 import { SshError, type SshTerminal } from "../../clients/ssh/index.js";
 import type { FleetClient, HostUnitStatus } from "../../protocols/fleet/index.js";
 import type { FleetContext } from "./context.js";

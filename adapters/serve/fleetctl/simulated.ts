@@ -1,7 +1,7 @@
-import type { ClientReply, EtcdReply } from "../../../core/etcd/index.js";
-import type { FleetHttpResponse } from "../../../core/fleet/index.js";
 import type { Packet } from "../../../core/host/index.js";
 import { MILLISECOND, MINUTE, type Micros, SECOND } from "../../../core/kernel/index.js";
+import type { ClientReply, EtcdReply } from "../../../core/models/etcd/index.js";
+import type { FleetHttpResponse } from "../../../core/models/fleet/index.js";
 import { formatTime } from "../../../core/view/index.js";
 import type { FaultPlan, Scenario } from "../../../sim/scenario/index.js";
 import { Simulation } from "../../../sim/simulation/index.js";

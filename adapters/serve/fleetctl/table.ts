@@ -1,4 +1,4 @@
-import type { ApiMachine, ApiUnit, RegisteredState } from "../../../core/fleet/index.js";
+import type { ApiMachine, ApiUnit, RegisteredState } from "../../../core/models/fleet/index.js";
 import { printable } from "../../../core/view/index.js";
 import { isGlobalFile } from "./names.js";
 

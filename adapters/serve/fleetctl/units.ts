@@ -3,7 +3,7 @@ import {
   explainUnit,
   type JobState,
   type Reason,
-} from "../../../core/fleet/index.js";
+} from "../../../core/models/fleet/index.js";
 import type { FleetClient } from "../../protocols/fleet/index.js";
 import type { Voice } from "./context.js";
 import { CommandFailure, type CreatingCommand, createUnits } from "./create.js";

@@ -1,4 +1,4 @@
-import type { ApiMachine, ApiUnit, JobState } from "../../../core/fleet/index.js";
+import type { ApiMachine, ApiUnit, JobState } from "../../../core/models/fleet/index.js";
 import type { FleetClient } from "../../protocols/fleet/index.js";
 import type { Voice } from "./context.js";
 import { isGlobalFile } from "./names.js";

@@ -27,7 +27,7 @@ import {
   type ServerState,
   ServiceMirror,
   updateServer,
-} from "../../../core/update-server/index.js";
+} from "../../../core/operate/update-server/index.js";
 import { listNames } from "../../../core/view/index.js";
 import { ServiceForecaster } from "../../../sim/plan/index.js";
 import { type Scenario, START, zoneTable } from "../../../sim/scenario/index.js";

@@ -1,6 +1,6 @@
 /** Tells two builds of one version apart. To RAUC a version is free text, which a new build need not change. */
 
-import { armedSlot, bootedSlot, type SlotStatus } from "../../../core/status/index.js";
+import { armedSlot, bootedSlot, type SlotStatus } from "../../../core/operate/status/index.js";
 import type { Part } from "../steps/index.js";
 import type { Examined, Finding } from "./evidence.js";
 

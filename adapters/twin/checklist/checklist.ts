@@ -1,4 +1,4 @@
-import type { Preview } from "../../../core/rollout/index.js";
+import type { Preview } from "../../../core/operate/rollout/index.js";
 import { groupBy } from "../../../core/view/index.js";
 import { agents, agentsOnWayBack, etcd, gates, groups, hosts, policy, wayBack } from "./checks.js";
 import { drains } from "./drains.js";

@@ -1,8 +1,8 @@
 /** The checks of the checklist that ask whether the hosts and their cluster are ready. */
 
-import { quorumOf } from "../../../core/policy/index.js";
-import { hindrance, isServing, threatToWayBack } from "../../../core/rollout/index.js";
-import type { MemberStatus } from "../../../core/status/index.js";
+import { hindrance, isServing, threatToWayBack } from "../../../core/operate/rollout/index.js";
+import type { MemberStatus } from "../../../core/operate/status/index.js";
+import { quorumOf } from "../../../core/rules/policy/index.js";
 import { counted, groupBy } from "../../../core/view/index.js";
 import { gateName } from "../steps/index.js";
 import type { Evidence, Examined, Finding } from "./evidence.js";

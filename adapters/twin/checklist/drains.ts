@@ -1,6 +1,6 @@
-import { namesText, outlookText } from "../../../core/kubernetes/index.js";
-import type { DrainPolicy, Preview } from "../../../core/rollout/index.js";
-import type { SurveyedNode } from "../../../core/status/index.js";
+import { namesText, outlookText } from "../../../core/models/kubernetes/index.js";
+import type { DrainPolicy, Preview } from "../../../core/operate/rollout/index.js";
+import type { SurveyedNode } from "../../../core/operate/status/index.js";
 import { formatDuration } from "../../../core/view/index.js";
 import type { Evidence, Examined, Finding } from "./evidence.js";
 

@@ -10,8 +10,8 @@ import {
   type Preview,
   type RolloutConfig,
   spareSlot,
-} from "../../../core/rollout/index.js";
-import type { HostStatus, SurveyedNode, UpdateSystem } from "../../../core/status/index.js";
+} from "../../../core/operate/rollout/index.js";
+import type { HostStatus, SurveyedNode, UpdateSystem } from "../../../core/operate/status/index.js";
 import {
   askForBundle,
   type Contents,

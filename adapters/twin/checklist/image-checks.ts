@@ -1,7 +1,7 @@
 /** The checks of the checklist that ask whether the hosts can install the image, or have it already. */
 import { basename } from "node:path";
-import { spareSlot } from "../../../core/rollout/index.js";
-import { bootedSlot } from "../../../core/status/index.js";
+import { spareSlot } from "../../../core/operate/rollout/index.js";
+import { bootedSlot } from "../../../core/operate/status/index.js";
 import {
   type Contents,
   type Image,

@@ -1,4 +1,4 @@
-import type { Quantities } from "../../../core/kubernetes/index.js";
+import type { Quantities } from "../../../core/models/kubernetes/index.js";
 import { readQuantity } from "../../inventory/index.js";
 import { withoutSecrets } from "../status/index.js";
 

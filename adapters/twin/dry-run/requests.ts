@@ -7,7 +7,7 @@ import {
   type Pod,
   replacingOf,
   type Snapshot,
-} from "../../../core/kubernetes/index.js";
+} from "../../../core/models/kubernetes/index.js";
 import { submissionOf } from "../../inventory/index.js";
 import { type Kubectl, KubectlFailure } from "../steps/index.js";
 import { ADMITTED, type Answer, creationAnswer, evictionAnswer, failure } from "./answers.js";

@@ -3,7 +3,7 @@ import {
   type PodSpec,
   replacementSpec,
   type Snapshot,
-} from "../../../core/kubernetes/index.js";
+} from "../../../core/models/kubernetes/index.js";
 import type { Verification, VerifiedDrain } from "../../../viz/plan/index.js";
 import type { Answer } from "./answers.js";
 import type { DryRun } from "./requests.js";

@@ -1,4 +1,4 @@
-import type { SystemdRequest, UnitStatus } from "../../../core/systemd/index.js";
+import type { SystemdRequest, UnitStatus } from "../../../core/models/systemd/index.js";
 import { isChange, type SystemdPort } from "./ports.js";
 
 /**

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { V2Request } from "../../../core/etcd/index.js";
+import type { V2Request } from "../../../core/models/etcd/index.js";
 import { Custody, DriverLock, EtcdShadow, type HeldUnit } from "./index.js";
 
 const TARGET = "/_coreos.com/fleet/job/web.service/target";

@@ -1,4 +1,4 @@
-import type { EtcdReply, V2Request } from "../../../core/etcd/index.js";
+import type { EtcdReply, V2Request } from "../../../core/models/etcd/index.js";
 import type { EtcdPort } from "./ports.js";
 
 /** What happens to the units of a host that cannot be reached. */

@@ -1,8 +1,8 @@
 import { NEVER } from "rxjs";
 import { expect, test } from "vitest";
-import type { EtcdReply, V2Request } from "../../../core/etcd/index.js";
 import { SECOND, stepInPlace } from "../../../core/kernel/index.js";
-import type { SystemdReply, SystemdRequest } from "../../../core/systemd/index.js";
+import type { EtcdReply, V2Request } from "../../../core/models/etcd/index.js";
+import type { SystemdReply, SystemdRequest } from "../../../core/models/systemd/index.js";
 import { LINK_DEFAULTS, type LinkStimulus, link } from "../../live/index.js";
 import { type EtcdPort, EtcdShadow, StartGate, SystemdShadow, withTakeover } from "./index.js";
 

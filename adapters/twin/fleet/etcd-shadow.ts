@@ -1,3 +1,4 @@
+import { type Micros, SECOND } from "../../../core/kernel/index.js";
 import {
   applyV2Command,
   createV2Store,
@@ -10,8 +11,7 @@ import {
   v2Create,
   v2Expire,
   v2Watch,
-} from "../../../core/etcd/index.js";
-import { type Micros, SECOND } from "../../../core/kernel/index.js";
+} from "../../../core/models/etcd/index.js";
 import type { V2Call } from "../../clients/etcd/index.js";
 import type { EtcdPort } from "./ports.js";
 

@@ -6,7 +6,7 @@ import {
   type FleetFact,
   type FleetStimulus,
   fleetd,
-} from "../../../core/fleet/index.js";
+} from "../../../core/models/fleet/index.js";
 import { destinationText, type SshDestination } from "../../clients/ssh/index.js";
 import type { LiveWorld, RunningMachine } from "../../live/index.js";
 import {

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { concatMap, first, repeat, type Subscription, timer } from "rxjs";
-import type { EtcdReply, V2Request } from "../../../core/etcd/index.js";
 import { SECOND } from "../../../core/kernel/index.js";
+import type { EtcdReply, V2Request } from "../../../core/models/etcd/index.js";
 import type { EtcdPort } from "./ports.js";
 
 const TTL_S = 6;

@@ -1,4 +1,4 @@
-import type { FleetFact } from "../../../core/fleet/index.js";
+import type { FleetFact } from "../../../core/models/fleet/index.js";
 import type { LinkFact } from "../../live/index.js";
 
 /** What has gone wrong in a run of `orrery drive` and was not made good later. */

@@ -1,6 +1,6 @@
 import { randomInt } from "node:crypto";
-import type { FleetEffect, FleetStimulus } from "../../../core/fleet/index.js";
 import { type TimerEffect, unreachable } from "../../../core/kernel/index.js";
+import type { FleetEffect, FleetStimulus } from "../../../core/models/fleet/index.js";
 import type { V2Call } from "../../clients/etcd/index.js";
 import type { EtcdPort, SystemdPort } from "./ports.js";
 

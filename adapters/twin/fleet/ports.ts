@@ -1,7 +1,11 @@
 import type { Observable } from "rxjs";
-import type { EtcdReply, V2Request } from "../../../core/etcd/index.js";
 import type { Micros } from "../../../core/kernel/index.js";
-import type { SystemdReply, SystemdRequest, UnitStatus } from "../../../core/systemd/index.js";
+import type { EtcdReply, V2Request } from "../../../core/models/etcd/index.js";
+import type {
+  SystemdReply,
+  SystemdRequest,
+  UnitStatus,
+} from "../../../core/models/systemd/index.js";
 import type { V2Call } from "../../clients/etcd/index.js";
 
 /** The etcd that fleetd uses: a client of the real one, or an `EtcdShadow` in a dry run. */

@@ -1,5 +1,5 @@
-import type { V2Request } from "../../../core/etcd/index.js";
 import type { LogRecord } from "../../../core/kernel/index.js";
+import type { V2Request } from "../../../core/models/etcd/index.js";
 import { isChange, isWrite } from "./ports.js";
 
 /** Keys that every fleetd writes again and again: presence, leadership, heartbeats and the states of units. */

@@ -1,5 +1,9 @@
 import { merge, type Observable, Subject } from "rxjs";
-import type { SystemdReply, SystemdRequest, UnitStatus } from "../../../core/systemd/index.js";
+import type {
+  SystemdReply,
+  SystemdRequest,
+  UnitStatus,
+} from "../../../core/models/systemd/index.js";
 import { isChange, type SystemdPort } from "./ports.js";
 
 type Files = Extract<SystemdReply, { readonly call: "files" }>["files"];

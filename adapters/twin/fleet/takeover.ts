@@ -1,5 +1,5 @@
-import type { EtcdReply, V2Request } from "../../../core/etcd/index.js";
 import type { Micros } from "../../../core/kernel/index.js";
+import type { EtcdReply, V2Request } from "../../../core/models/etcd/index.js";
 import type { V2Call } from "../../clients/etcd/index.js";
 import type { EtcdPort } from "./ports.js";
 

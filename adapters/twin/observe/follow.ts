@@ -7,7 +7,7 @@ import {
   type ObserverState,
   type ObserveStimulus,
   observer,
-} from "../../../core/observe/index.js";
+} from "../../../core/operate/observe/index.js";
 import { type EtcdV2Client, type EtcdV3Client, isUnreachable } from "../../clients/etcd/index.js";
 import {
   type LiveClock,

@@ -1,5 +1,5 @@
 /**
- * Follows the keys of a running etcd. The machine `observer` of `core/observe` decides what to ask; the
+ * Follows the keys of a running etcd. The machine `observer` of `core/operate/observe` decides what to ask; the
  * performers here send it to etcd, over the v3 or the v2 API, and return the replies as stimuli.
  *
  *     const performer = new ObservePerformer(new EtcdV3Client({ endpoints }), 4_096);

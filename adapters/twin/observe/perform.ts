@@ -3,7 +3,7 @@ import type {
   ObserveEffect,
   ObserveFailure,
   ObserveStimulus,
-} from "../../../core/observe/index.js";
+} from "../../../core/operate/observe/index.js";
 import {
   EtcdCallError,
   type EtcdV3Client,

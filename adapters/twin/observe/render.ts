@@ -5,7 +5,7 @@ import type {
   ObservedKey,
   ObservedPair,
   ObservedValue,
-} from "../../../core/observe/index.js";
+} from "../../../core/operate/observe/index.js";
 import type { Int64, KeyValue, WatchEvent } from "../../clients/etcd/index.js";
 import { Secrets } from "./secrets.js";
 

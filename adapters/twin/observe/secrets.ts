@@ -1,5 +1,5 @@
 import { createHmac, randomBytes } from "node:crypto";
-import type { ObservedValue } from "../../../core/observe/index.js";
+import type { ObservedValue } from "../../../core/operate/observe/index.js";
 
 /** Kubernetes keeps its secrets in `PREFIX/secrets/`, and the prefix varies. */
 const KUBERNETES = "/secrets/";

@@ -1,7 +1,7 @@
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { expect, test } from "vitest";
-import type { ObserveStimulus } from "../../../core/observe/index.js";
+import type { ObserveStimulus } from "../../../core/operate/observe/index.js";
 import { EtcdV2Client } from "../../clients/etcd/index.js";
 import { ObserveV2Performer } from "./index.js";
 

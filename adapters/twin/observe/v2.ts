@@ -1,6 +1,10 @@
-import type { EtcdReply, V2Node } from "../../../core/etcd/index.js";
 import { SECOND } from "../../../core/kernel/index.js";
-import type { ObservedChange, ObservedPair, ObserveStimulus } from "../../../core/observe/index.js";
+import type { EtcdReply, V2Node } from "../../../core/models/etcd/index.js";
+import type {
+  ObservedChange,
+  ObservedPair,
+  ObserveStimulus,
+} from "../../../core/operate/observe/index.js";
 import type { EtcdV2Client, V2Call } from "../../clients/etcd/index.js";
 import type { EtcdObserveEffect, ObserveWorld } from "./perform.js";
 import { renderValue } from "./render.js";

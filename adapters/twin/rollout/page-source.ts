@@ -1,7 +1,7 @@
 import type { DrivenRollout } from "../../../core/dashboard/index.js";
 import type { Micros } from "../../../core/kernel/index.js";
-import type { RolloutStimulus } from "../../../core/rollout/index.js";
-import type { ChangeResult, Refusal } from "../../../core/update-server/index.js";
+import type { RolloutStimulus } from "../../../core/operate/rollout/index.js";
+import type { ChangeResult, Refusal } from "../../../core/operate/update-server/index.js";
 import type { DashboardSource } from "../../protocols/web/index.js";
 
 /** The controller, once it runs. */

@@ -1,6 +1,6 @@
 import { lastValueFrom, NEVER } from "rxjs";
 import { expect, test, vi } from "vitest";
-import { DEFAULT_DRIVER_POLICY, rolloutDriver } from "../../../core/rollout/index.js";
+import { DEFAULT_DRIVER_POLICY, rolloutDriver } from "../../../core/operate/rollout/index.js";
 import { Recorder, type RecordSink, realClock } from "../../live/index.js";
 import { DrivenHost } from "../steps/host.js";
 import { runRollout } from "./run.js";

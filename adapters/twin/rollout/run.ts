@@ -1,5 +1,5 @@
 import { Observable, takeWhile } from "rxjs";
-import type { RehearsedTime } from "../../../core/compare/index.js";
+import type { RehearsedTime } from "../../../core/checks/compare/index.js";
 import { MINUTE } from "../../../core/kernel/index.js";
 import type {
   HostEffect,
@@ -8,7 +8,7 @@ import type {
   RolloutFact,
   RolloutStimulus,
   rolloutDriver,
-} from "../../../core/rollout/index.js";
+} from "../../../core/operate/rollout/index.js";
 import { type LiveClock, LiveWorld, type Recorder } from "../../live/index.js";
 import { HostRecorder } from "../status/index.js";
 import type { DrivenHost, DrivenNodes } from "../steps/index.js";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { HOUR, MINUTE } from "../../../core/kernel/index.js";
-import type { RolloutFact } from "../../../core/rollout/index.js";
+import type { RolloutFact } from "../../../core/operate/rollout/index.js";
 import { Stalls, type Wait } from "./stalls.js";
 
 const DRAIN: Wait = { kind: "rollout.waiting", host: "a", reason: "drain", detail: "db", delay: 0 };

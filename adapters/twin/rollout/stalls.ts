@@ -1,5 +1,5 @@
 import { MINUTE, type Micros } from "../../../core/kernel/index.js";
-import type { RolloutFact } from "../../../core/rollout/index.js";
+import type { RolloutFact } from "../../../core/operate/rollout/index.js";
 
 export const STALLED_AFTER: Micros = 30 * MINUTE;
 

@@ -3,7 +3,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { json } from "node:stream/consumers";
 import { expect, onTestFinished, test } from "vitest";
-import type { RolloutEnded } from "../../../core/rollout/index.js";
+import type { RolloutEnded } from "../../../core/operate/rollout/index.js";
 import { endNotice, errorNotice, postNotice, stallNotice } from "./webhook.js";
 
 const ROLLOUT = {

@@ -1,7 +1,7 @@
 import { defer, firstValueFrom, retry } from "rxjs";
-import type { RolloutEnded, RolloutFact } from "../../../core/rollout/index.js";
+import type { RolloutEnded, RolloutFact } from "../../../core/operate/rollout/index.js";
+import { formatDuration } from "../../../core/text/words/index.js";
 import { factSentence, HostNames } from "../../../core/view/index.js";
-import { formatDuration } from "../../../core/words/index.js";
 import { chatText, post, reasonOf } from "../../live/index.js";
 import { STALLED_AFTER, type Wait } from "./stalls.js";
 

@@ -1,5 +1,5 @@
 import { HOUR, MINUTE, type Micros, SECOND } from "../../../core/kernel/index.js";
-import type { AgentStatus } from "../../../core/status/index.js";
+import type { AgentStatus } from "../../../core/operate/status/index.js";
 import { type Look, withoutSecrets } from "./look.js";
 import { isInUse, spanOf, type Unit } from "./units.js";
 

@@ -4,7 +4,7 @@ import {
   type MemberStatus,
   type MemberTrouble,
   UNREAD,
-} from "../../../core/status/index.js";
+} from "../../../core/operate/status/index.js";
 import {
   type Fields,
   fieldsOf,

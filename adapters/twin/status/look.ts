@@ -1,5 +1,5 @@
 import { type Micros, SECOND } from "../../../core/kernel/index.js";
-import { UNREAD } from "../../../core/status/index.js";
+import { UNREAD } from "../../../core/operate/status/index.js";
 import { type Fields, fieldsOf } from "../../../core/view/index.js";
 
 /** Begins a line that names the next part of the script's output, or gives its exit code. */

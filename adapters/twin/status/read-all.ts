@@ -1,4 +1,4 @@
-import type { HostReading } from "../../../core/status/index.js";
+import type { HostReading } from "../../../core/operate/status/index.js";
 import type { RemoteShell } from "../../clients/ssh/index.js";
 import { type ReadOptions, readStatus } from "./read.js";
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { HOUR, SECOND } from "../../../core/kernel/index.js";
-import type { HostStatus } from "../../../core/status/index.js";
+import type { HostStatus } from "../../../core/operate/status/index.js";
 import { parseStatus, readStatus } from "./read.js";
 import { lookAt, type MockHost, NOW, prints } from "./testing/mock-host.js";
 

@@ -1,4 +1,4 @@
-import type { HostReading, HostStatus } from "../../../core/status/index.js";
+import type { HostReading, HostStatus } from "../../../core/operate/status/index.js";
 import type { RemoteShell } from "../../clients/ssh/index.js";
 import { agentsOf } from "./agents.js";
 import { lockOf, memberOf } from "./etcd.js";

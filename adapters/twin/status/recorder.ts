@@ -12,7 +12,7 @@ import {
   type Looked,
   type StatusFact,
   witnessOf,
-} from "../../../core/status/index.js";
+} from "../../../core/operate/status/index.js";
 import type { LiveWorld, Rederiver, RunningMachine } from "../../live/index.js";
 
 /** How often a recording in which nothing changes shows that it goes on. */

@@ -1,8 +1,8 @@
 /** The folder in which a rollout keeps its `note` and `claim` on a host. */
 import * as z from "zod";
 import { SECOND } from "../../../core/kernel/index.js";
-import { type Claim, lateFailureIn, type Note } from "../../../core/rollout/index.js";
-import { type RolloutTrace, UNREAD } from "../../../core/status/index.js";
+import { type Claim, lateFailureIn, type Note } from "../../../core/operate/rollout/index.js";
+import { type RolloutTrace, UNREAD } from "../../../core/operate/status/index.js";
 import { shellWord } from "../../clients/ssh/index.js";
 import type { Look } from "./look.js";
 

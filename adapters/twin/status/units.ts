@@ -1,6 +1,6 @@
 import type { Micros } from "../../../core/kernel/index.js";
-import type { UnitStatus } from "../../../core/status/index.js";
-import { parseSpan } from "../../../core/systemd/index.js";
+import { parseSpan } from "../../../core/models/systemd/index.js";
+import type { UnitStatus } from "../../../core/operate/status/index.js";
 import { type Look, settingsOf } from "./look.js";
 
 /** The properties of a unit, by their names. */

@@ -1,11 +1,11 @@
 import { basename } from "node:path";
-import type { Note } from "../../../core/rollout/index.js";
+import type { Note } from "../../../core/operate/rollout/index.js";
 import {
   armedSlot,
   bootedSlot,
   type HostStatus,
   type UpdateSystem,
-} from "../../../core/status/index.js";
+} from "../../../core/operate/status/index.js";
 import { shellWord } from "../../clients/ssh/index.js";
 import { transportOf } from "./digests.js";
 import { type Image, pinOf } from "./image.js";

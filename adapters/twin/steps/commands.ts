@@ -3,8 +3,8 @@
  * the note has kept, and the one that the next boot starts.
  */
 
-import type { Note } from "../../../core/rollout/index.js";
-import { type HostStatus, type SlotStatus, UNREAD } from "../../../core/status/index.js";
+import type { Note } from "../../../core/operate/rollout/index.js";
+import { type HostStatus, type SlotStatus, UNREAD } from "../../../core/operate/status/index.js";
 import { shellWord } from "../../clients/ssh/index.js";
 import { type Backend, givenUp } from "./backends.js";
 import { exitingOnTerm } from "./limited.js";

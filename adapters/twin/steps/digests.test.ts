@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { expect, test } from "vitest";
-import type { Note } from "../../../core/rollout/index.js";
-import type { HostStatus, SlotStatus } from "../../../core/status/index.js";
+import type { Note } from "../../../core/operate/rollout/index.js";
+import type { HostStatus, SlotStatus } from "../../../core/operate/status/index.js";
 import { inTermsOf, withDigests } from "./digests.js";
 import { resolveImage } from "./registry.js";
 

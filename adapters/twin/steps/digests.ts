@@ -2,8 +2,12 @@
  * On a host that boots container images, a release is a digest. Its version is only a label, which every image inherits from
  * its base (`version_for_config` in bootc 534c76ea). The controller compares versions, so here they get their digest.
  */
-import type { Note } from "../../../core/rollout/index.js";
-import { bootedSlot, type HostStatus, type SlotStatus } from "../../../core/status/index.js";
+import type { Note } from "../../../core/operate/rollout/index.js";
+import {
+  bootedSlot,
+  type HostStatus,
+  type SlotStatus,
+} from "../../../core/operate/status/index.js";
 import type { Pin } from "./image.js";
 
 /** `sha256:` and 12 digits, as podman shows them. */

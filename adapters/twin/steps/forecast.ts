@@ -1,12 +1,12 @@
-import type { Doubt } from "../../../core/capacity/index.js";
 import { formatDiagnostic } from "../../../core/kernel/index.js";
 import {
   type Outlook,
   outlookBeforeCordon,
   type Snapshot,
   withReleasedBudgets,
-} from "../../../core/kubernetes/index.js";
-import type { DrainPolicy } from "../../../core/rollout/index.js";
+} from "../../../core/models/kubernetes/index.js";
+import type { Doubt } from "../../../core/operate/capacity/index.js";
+import type { DrainPolicy } from "../../../core/operate/rollout/index.js";
 import {
   type InventoryFile,
   KubectlError,

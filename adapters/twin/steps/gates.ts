@@ -1,6 +1,6 @@
 import { type Micros, SECOND, unreachable } from "../../../core/kernel/index.js";
-import type { Gate, GateResult } from "../../../core/rollout/index.js";
-import { listNames } from "../../../core/words/index.js";
+import type { Gate, GateResult } from "../../../core/operate/rollout/index.js";
+import { listNames } from "../../../core/text/words/index.js";
 import { shellWord } from "../../clients/ssh/index.js";
 import { withoutSecrets } from "../status/index.js";
 import { hasTimedOut, limitedScript } from "./limited.js";

@@ -1,7 +1,7 @@
 /** What a driver leaves on a host for the unit in `guard/`, whose script describes the file. */
 import { SECOND } from "../../../core/kernel/index.js";
-import type { Change, Step } from "../../../core/rollout/index.js";
-import { armedSlot, type HostStatus, type SlotStatus } from "../../../core/status/index.js";
+import type { Change, Step } from "../../../core/operate/rollout/index.js";
+import { armedSlot, type HostStatus, type SlotStatus } from "../../../core/operate/status/index.js";
 import { shellWord } from "../../clients/ssh/index.js";
 import type { Backend } from "./backends.js";
 

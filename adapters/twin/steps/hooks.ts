@@ -1,5 +1,5 @@
 import { spawn } from "node:child_process";
-import type { HostEffect } from "../../../core/rollout/index.js";
+import type { HostEffect } from "../../../core/operate/rollout/index.js";
 import { withoutSecrets } from "../status/index.js";
 import { exitingOnTerm, GRACE_MS, timedOut } from "./limited.js";
 

@@ -7,8 +7,8 @@ import type {
   HostEffect,
   HostLook,
   RolloutStimulus,
-} from "../../../core/rollout/index.js";
-import type { AgentStatus, HostStatus } from "../../../core/status/index.js";
+} from "../../../core/operate/rollout/index.js";
+import type { AgentStatus, HostStatus } from "../../../core/operate/status/index.js";
 import { type RemoteShell, SshError } from "../../clients/ssh/index.js";
 import { parseClaim, parseNote, preamble, readStatus, withoutSecrets } from "../status/index.js";
 import { BACKENDS, type Backend } from "./backends.js";

@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { ownerKind, selectorOf, selects } from "../../../core/kubernetes/index.js";
+import { ownerKind, selectorOf, selects } from "../../../core/models/kubernetes/index.js";
 import type {
   DrainPolicy,
   NodeChanged,
@@ -7,9 +7,9 @@ import type {
   NodeLook,
   NodePod,
   NodeReply,
-} from "../../../core/rollout/index.js";
-import { POD_STAYS } from "../../../core/rollout/index.js";
-import { type HostIdentity, type NodeStatus, nodeOf } from "../../../core/status/index.js";
+} from "../../../core/operate/rollout/index.js";
+import { POD_STAYS } from "../../../core/operate/rollout/index.js";
+import { type HostIdentity, type NodeStatus, nodeOf } from "../../../core/operate/status/index.js";
 import { forecastDrain } from "./forecast.js";
 import { type Kubectl, KubectlFailure, listed } from "./kubectl.js";
 

@@ -1,5 +1,5 @@
 /** What an installation needs of a host, beyond its status. */
-import type { HostStatus } from "../../../core/status/index.js";
+import type { HostStatus } from "../../../core/operate/status/index.js";
 import { shellWord } from "../../clients/ssh/index.js";
 import type { DrivenHost } from "./host.js";
 

@@ -1,6 +1,6 @@
 import { basename } from "node:path";
-import type { Change, Claim, HostEffect, Note } from "../../../core/rollout/index.js";
-import type { HostStatus } from "../../../core/status/index.js";
+import type { Change, Claim, HostEffect, Note } from "../../../core/operate/rollout/index.js";
+import type { HostStatus } from "../../../core/operate/status/index.js";
 import { shellWord } from "../../clients/ssh/index.js";
 import { IS_INHIBITED } from "../status/index.js";
 import { type Backend, EXTENSIONS } from "./backends.js";

@@ -3,9 +3,9 @@ import {
   KUBECTL_DRAIN,
   type Outlook,
   outlookOf,
-} from "../../../core/kubernetes/index.js";
-import type { DrainPolicy } from "../../../core/rollout/index.js";
-import { type HostReading, nodeOf, type SurveyedNode } from "../../../core/status/index.js";
+} from "../../../core/models/kubernetes/index.js";
+import type { DrainPolicy } from "../../../core/operate/rollout/index.js";
+import { type HostReading, nodeOf, type SurveyedNode } from "../../../core/operate/status/index.js";
 import { KubectlError, listCluster } from "../../inventory/index.js";
 import { snapshotOf } from "./forecast.js";
 import { KubectlFailure, kubectlFor } from "./kubectl.js";

@@ -1,6 +1,6 @@
 import * as z from "zod";
 import { DAY, type Micros } from "../../../core/kernel/index.js";
-import type { Activity } from "../../../core/update-server/index.js";
+import type { Activity } from "../../../core/operate/update-server/index.js";
 import { fields } from "../../protocols/web/index.js";
 import type { Call, Json, Route } from "./call.js";
 import { anyText } from "./values.js";

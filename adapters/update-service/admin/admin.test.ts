@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { DAY, HOUR } from "../../../core/kernel/index.js";
-import { DEFAULT_POLICY, FLATCAR_APP_ID } from "../../../core/update-server/index.js";
+import { DEFAULT_POLICY, FLATCAR_APP_ID } from "../../../core/operate/update-server/index.js";
 import { send } from "../../protocols/web/testing/client.js";
 import { Unavailable } from "../port.js";
 import { failEverywhere, recorded } from "../testing/moving-in.js";

@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import * as z from "zod";
 import { DAY } from "../../../core/kernel/index.js";
-import type { AppSpec, Change } from "../../../core/update-server/index.js";
+import type { AppSpec, Change } from "../../../core/operate/update-server/index.js";
 import { fields, read } from "../../protocols/web/index.js";
 import type { App, Call, Json, Route } from "./call.js";
 import { channelIds, channelJson } from "./channels.js";

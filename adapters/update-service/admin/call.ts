@@ -1,8 +1,8 @@
 import type { Request, Response } from "express";
 import * as z from "zod";
 import type { Micros } from "../../../core/kernel/index.js";
-import type { Application } from "../../../core/update/index.js";
-import type { AppRecord, Change, ServerState } from "../../../core/update-server/index.js";
+import type { Application } from "../../../core/models/update/index.js";
+import type { AppRecord, Change, ServerState } from "../../../core/operate/update-server/index.js";
 import { fields, HttpProblem, problemOf, read } from "../../protocols/web/index.js";
 import type { OperatorPort } from "../port.js";
 import { utcOf } from "../utc.js";

@@ -1,6 +1,10 @@
 import { randomUUID } from "node:crypto";
 import * as z from "zod";
-import { ARCHES, type ChannelRecord, type ChannelSpec } from "../../../core/update-server/index.js";
+import {
+  ARCHES,
+  type ChannelRecord,
+  type ChannelSpec,
+} from "../../../core/operate/update-server/index.js";
 import { fields, read } from "../../protocols/web/index.js";
 import { type App, ascending, type Call, type Json, lookUp, missing, type Route } from "./call.js";
 import { newestReleases, PACKAGE, packageJson, releaseOf } from "./packages.js";

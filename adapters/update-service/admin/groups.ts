@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import * as z from "zod";
-import type { Group, NebraskaPolicy } from "../../../core/update/index.js";
-import type { GroupSpec } from "../../../core/update-server/index.js";
+import type { Group, NebraskaPolicy } from "../../../core/models/update/index.js";
+import type { GroupSpec } from "../../../core/operate/update-server/index.js";
 import { fields, read } from "../../protocols/web/index.js";
 import { type App, type Call, type Json, lookUp, type Route } from "./call.js";
 import { channelJson } from "./channels.js";

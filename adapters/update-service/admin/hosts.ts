@@ -10,7 +10,7 @@ import {
   hostView,
   strayViews,
 } from "../../../core/dashboard/index.js";
-import { ARCHES } from "../../../core/update-server/index.js";
+import { ARCHES } from "../../../core/operate/update-server/index.js";
 import {
   fields,
   HttpProblem,

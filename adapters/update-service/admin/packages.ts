@@ -1,7 +1,11 @@
 import { randomUUID } from "node:crypto";
 import * as z from "zod";
-import { compareNebraskaVersions } from "../../../core/update/index.js";
-import { ARCHES, type ReleaseRecord, type ReleaseSpec } from "../../../core/update-server/index.js";
+import { compareNebraskaVersions } from "../../../core/models/update/index.js";
+import {
+  ARCHES,
+  type ReleaseRecord,
+  type ReleaseSpec,
+} from "../../../core/operate/update-server/index.js";
 import { fields, read } from "../../protocols/web/index.js";
 import { type App, type Call, type Json, lookUp, type Route } from "./call.js";
 import { anyText, arch, orEmpty } from "./values.js";

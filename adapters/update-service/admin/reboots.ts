@@ -1,5 +1,5 @@
 import * as z from "zod";
-import type { RebootGroup } from "../../../core/update-server/index.js";
+import type { RebootGroup } from "../../../core/operate/update-server/index.js";
 import { rebootGroup } from "../../protocols/web/index.js";
 import { type Call, type Json, lookUp, type Route } from "./call.js";
 

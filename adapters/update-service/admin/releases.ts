@@ -1,6 +1,6 @@
 import * as z from "zod";
 import { versionView } from "../../../core/dashboard/index.js";
-import type { RolloutAction } from "../../../core/update-server/index.js";
+import type { RolloutAction } from "../../../core/operate/update-server/index.js";
 import { fields } from "../../protocols/web/index.js";
 import { type Call, type Json, missing, type Route } from "./call.js";
 import { channelJson } from "./channels.js";

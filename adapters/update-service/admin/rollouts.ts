@@ -10,7 +10,7 @@ import {
   type RolloutAction,
   type RolloutStatus,
   type ServerState,
-} from "../../../core/update-server/index.js";
+} from "../../../core/operate/update-server/index.js";
 import { fields, timeText } from "../../protocols/web/index.js";
 import { utcOf } from "../utc.js";
 import { type Call, type Json, missing, type Route } from "./call.js";

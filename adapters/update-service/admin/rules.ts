@@ -1,7 +1,7 @@
 /** The keys of a group's policy that Nebraska doesn't have. */
 
 import * as z from "zod";
-import type { NebraskaPolicy } from "../../../core/update/index.js";
+import type { NebraskaPolicy } from "../../../core/models/update/index.js";
 import { fields } from "../../protocols/web/index.js";
 import type { Json } from "./call.js";
 import { interval, writeInterval } from "./values.js";

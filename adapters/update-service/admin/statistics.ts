@@ -3,9 +3,9 @@ import {
   compareNebraskaVersions,
   type InstanceStatus,
   targetOf,
-} from "../../../core/update/index.js";
-import type { Census } from "../../../core/update-server/index.js";
-import { STATUSES } from "../../../core/update-server/index.js";
+} from "../../../core/models/update/index.js";
+import type { Census } from "../../../core/operate/update-server/index.js";
+import { STATUSES } from "../../../core/operate/update-server/index.js";
 import { type Call, type Json, lookUp, type Route } from "./call.js";
 import { GROUP, groupOf } from "./groups.js";
 import { recentInstances } from "./instances.js";

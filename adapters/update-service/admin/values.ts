@@ -1,6 +1,6 @@
 import * as z from "zod";
 import { DAY, HOUR, MINUTE, type Micros, SECOND } from "../../../core/kernel/index.js";
-import { ARCHES } from "../../../core/update-server/index.js";
+import { ARCHES } from "../../../core/operate/update-server/index.js";
 import { fields } from "../../protocols/web/index.js";
 
 /** Like Go, reads null and a missing field as the empty value. */

@@ -1,5 +1,5 @@
-import type { ExtraFile } from "../../../core/update/index.js";
-import type { ReleaseSpec } from "../../../core/update-server/index.js";
+import type { ExtraFile } from "../../../core/models/update/index.js";
+import type { ReleaseSpec } from "../../../core/operate/update-server/index.js";
 import { digestIn, type Payload } from "../../protocols/etcd/index.js";
 
 /** What a release says of its downloads. */

@@ -1,7 +1,7 @@
 import { request as httpRequest } from "node:http";
 import { request as httpsRequest, type RequestOptions } from "node:https";
 import * as z from "zod";
-import type { Health, RebootGroupSpec } from "../../../core/update-server/index.js";
+import type { Health, RebootGroupSpec } from "../../../core/operate/update-server/index.js";
 import type { TlsFiles } from "../../clients/etcd/index.js";
 import { bodyOf } from "./body.js";
 

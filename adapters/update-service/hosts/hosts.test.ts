@@ -3,8 +3,13 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, onTestFinished, test } from "vitest";
-import { firstChanges, hostCount } from "../../../core/update-server/index.js";
-import { byAda, FLATCAR, fleetLock, omaha } from "../../../core/update-server/testing/questions.js";
+import { firstChanges, hostCount } from "../../../core/operate/update-server/index.js";
+import {
+  byAda,
+  FLATCAR,
+  fleetLock,
+  omaha,
+} from "../../../core/operate/update-server/testing/questions.js";
 import { send, serveForTest } from "../../protocols/web/testing/client.js";
 import { memoryPort } from "../testing/memory-port.js";
 import { omahaXml } from "../testing/omaha-xml.js";

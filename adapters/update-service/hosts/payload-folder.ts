@@ -3,7 +3,7 @@ import { join, posix, sep } from "node:path";
 import { unescape as percentDecoded } from "node:querystring";
 import { Router } from "express";
 import type { FoundPayload } from "../../../core/dashboard/index.js";
-import type { ExtraFile } from "../../../core/update/index.js";
+import type { ExtraFile } from "../../../core/models/update/index.js";
 import { payloadFrom } from "../../protocols/etcd/index.js";
 import { HttpProblem } from "../../protocols/web/index.js";
 import type { Measured } from "./files.js";

@@ -1,14 +1,14 @@
 import { createHash, timingSafeEqual } from "node:crypto";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { unescape as percentDecoded } from "node:querystring";
-import { fcosGraph, type fleetlock } from "../../../core/update/index.js";
+import { fcosGraph, type fleetlock } from "../../../core/models/update/index.js";
 import {
   type Health,
   lookForSlot,
   mapOffers,
   type RebootGroupSpec,
   slotRequestOf,
-} from "../../../core/update-server/index.js";
+} from "../../../core/operate/update-server/index.js";
 import type { TlsFiles } from "../../clients/etcd/index.js";
 import {
   type AnsweredApp,

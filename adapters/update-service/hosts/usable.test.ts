@@ -1,7 +1,7 @@
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { byAda, FCOS } from "../../../core/update-server/testing/questions.js";
+import { byAda, FCOS } from "../../../core/operate/update-server/testing/questions.js";
 import { adminApi } from "../admin/index.js";
 import { PATIENT } from "../testing/mock-peer.js";
 import { downloadsOf, newFolder } from "../testing/moving-in.js";

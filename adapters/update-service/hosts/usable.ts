@@ -1,11 +1,11 @@
-import type { Dialect, ExtraFile } from "../../../core/update/index.js";
+import type { Dialect, ExtraFile } from "../../../core/models/update/index.js";
 import type {
   Answer,
   Change,
   Question,
   ReleaseSpec,
   ServerState,
-} from "../../../core/update-server/index.js";
+} from "../../../core/operate/update-server/index.js";
 import { digestIn } from "../../protocols/etcd/index.js";
 import type { OperatorPort } from "../port.js";
 import { type Downloads, filesOf, mismatchOf } from "./files.js";

@@ -3,7 +3,7 @@ import {
   appScopes,
   type ReleaseRecord,
   type ServerState,
-} from "../../../core/update-server/index.js";
+} from "../../../core/operate/update-server/index.js";
 import { type BackgroundTask, repeated } from "../background.js";
 import type { ServicePort } from "../port.js";
 import type { PayloadFolder } from "./payload-folder.js";

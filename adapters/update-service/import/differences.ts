@@ -2,7 +2,7 @@
 
 import { isDeepStrictEqual } from "node:util";
 import * as z from "zod";
-import type { NebraskaPolicy } from "../../../core/update/index.js";
+import type { NebraskaPolicy } from "../../../core/models/update/index.js";
 import {
   type AppScope,
   type Change,
@@ -10,7 +10,7 @@ import {
   type GroupSpec,
   groupScope,
   type ReleaseSpec,
-} from "../../../core/update-server/index.js";
+} from "../../../core/operate/update-server/index.js";
 import { codebaseOf, ownFolderOf } from "../hosts/index.js";
 
 export function groupSpecOf(scope: AppScope, id: string): GroupSpec | undefined {

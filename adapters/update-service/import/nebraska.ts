@@ -1,7 +1,7 @@
 /** Reads the admin API of Nebraska 30a488d8 (backend/api/spec.yaml), with GET only. */
 
 import * as z from "zod";
-import { ARCHES } from "../../../core/update-server/index.js";
+import { ARCHES } from "../../../core/operate/update-server/index.js";
 import { reasonOf } from "../../live/index.js";
 import { read } from "../../protocols/web/index.js";
 import { HOSTED_FOLDER } from "../hosts/index.js";

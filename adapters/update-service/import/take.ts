@@ -7,7 +7,7 @@ import {
   needsSlowStart,
   type ServerState,
   soakOf,
-} from "../../../core/update-server/index.js";
+} from "../../../core/operate/update-server/index.js";
 import { reasonOf } from "../../live/index.js";
 import { HttpProblem, problemOf } from "../../protocols/web/index.js";
 import { appFrom, channelFrom, groupFrom, reasonFrom, releaseFrom } from "../admin/index.js";

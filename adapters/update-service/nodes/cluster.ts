@@ -1,8 +1,8 @@
 import { createHmac } from "node:crypto";
 import type { Micros } from "../../../core/kernel/index.js";
-import type { NodeEffect, NodeReply, NodeRequest } from "../../../core/rollout/index.js";
-import type { NodeReading, NodeStatus } from "../../../core/status/index.js";
-import { type ListedNode, plainId } from "../../../core/update-server/index.js";
+import type { NodeEffect, NodeReply, NodeRequest } from "../../../core/operate/rollout/index.js";
+import type { NodeReading, NodeStatus } from "../../../core/operate/status/index.js";
+import { type ListedNode, plainId } from "../../../core/operate/update-server/index.js";
 
 /** The cluster whose nodes a service drains. */
 export interface ServedCluster {

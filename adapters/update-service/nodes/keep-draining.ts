@@ -1,5 +1,5 @@
-import type { NodeRequest } from "../../../core/rollout/index.js";
-import { dueLook } from "../../../core/update-server/index.js";
+import type { NodeRequest } from "../../../core/operate/rollout/index.js";
+import { dueLook } from "../../../core/operate/update-server/index.js";
 import { type BackgroundTask, repeated } from "../background.js";
 import type { ServicePort } from "../port.js";
 import { effectOn, type ServedCluster } from "./cluster.js";

@@ -1,4 +1,4 @@
-import { listingChanges } from "../../../core/update-server/index.js";
+import { listingChanges } from "../../../core/operate/update-server/index.js";
 import { reasonOf } from "../../live/index.js";
 import { type BackgroundTask, repeated } from "../background.js";
 import { type ServicePort, Unavailable } from "../port.js";

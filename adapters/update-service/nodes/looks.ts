@@ -1,5 +1,5 @@
-import type { NodeReading, NodeStatus } from "../../../core/status/index.js";
-import type { LookRequest, NodeEvidence } from "../../../core/update-server/index.js";
+import type { NodeReading, NodeStatus } from "../../../core/operate/status/index.js";
+import type { LookRequest, NodeEvidence } from "../../../core/operate/update-server/index.js";
 import { reasonOf } from "../../live/index.js";
 import { effectOn, nodeWithId, type ServedCluster } from "./cluster.js";
 

@@ -1,6 +1,6 @@
 import { dirname, resolve } from "node:path";
 import { type Diagnostic, MILLISECOND, type Micros } from "../../../core/kernel/index.js";
-import { type ServerState, updateServer } from "../../../core/update-server/index.js";
+import { type ServerState, updateServer } from "../../../core/operate/update-server/index.js";
 import { SERVICE_PROGRAM } from "../../../core/view/index.js";
 import { type FilePlace, type LogReader, logProblem } from "../../files/orlog/index.js";
 import type { Rederiver } from "../../live/index.js";

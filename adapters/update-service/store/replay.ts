@@ -9,7 +9,7 @@ import {
   type ServerState,
   type ServerStimulus,
   updateServer,
-} from "../../../core/update-server/index.js";
+} from "../../../core/operate/update-server/index.js";
 import { Rederiver, splitKind, unpackRoutine, WORLD_ROUTINE } from "../../live/index.js";
 
 export interface Replayed {

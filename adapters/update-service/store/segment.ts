@@ -10,7 +10,7 @@ import {
   type ServerFact,
   type ServerStimulus,
   updateServer,
-} from "../../../core/update-server/index.js";
+} from "../../../core/operate/update-server/index.js";
 import { SERVICE_PROGRAM } from "../../../core/view/index.js";
 import { contentOf, packRoutine, Recorder } from "../../live/index.js";
 import type { Recovered } from "./recover.js";

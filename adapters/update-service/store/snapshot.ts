@@ -2,12 +2,12 @@ import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
 import { createGzip, gunzipSync } from "node:zlib";
 import { interned, type Micros } from "../../../core/kernel/index.js";
-import type { Instance } from "../../../core/update/index.js";
+import type { Instance } from "../../../core/models/update/index.js";
 import {
   type HostRecord,
   type ServerState,
   upgradeState,
-} from "../../../core/update-server/index.js";
+} from "../../../core/operate/update-server/index.js";
 import { stateFromJson, stateToJson } from "../../live/index.js";
 import { type Archive, DataProblem } from "./storage.js";
 

@@ -22,9 +22,9 @@ import {
   type Question,
   type ServerState,
   updateServer,
-} from "../../../core/update-server/index.js";
-import { course } from "../../../core/update-server/testing/course.js";
-import { byAda, FLATCAR, omaha } from "../../../core/update-server/testing/questions.js";
+} from "../../../core/operate/update-server/index.js";
+import { course } from "../../../core/operate/update-server/testing/course.js";
+import { byAda, FLATCAR, omaha } from "../../../core/operate/update-server/testing/questions.js";
 import { openLog } from "../../files/orlog/index.js";
 import { DataFolder } from "./folder.js";
 import { copyData, FolderStorage, readServiceState, rederiverFor, StoredService } from "./index.js";

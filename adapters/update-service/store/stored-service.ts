@@ -10,8 +10,8 @@ import {
   type ServerStimulus,
   TICK,
   updateServer,
-} from "../../../core/update-server/index.js";
-import { counted } from "../../../core/words/index.js";
+} from "../../../core/operate/update-server/index.js";
+import { counted } from "../../../core/text/words/index.js";
 import { writeProblem } from "../../files/orlog/index.js";
 import { type ServicePort, Unavailable, withZone, type ZoneLookup } from "../port.js";
 import { ServiceClock } from "./clock.js";

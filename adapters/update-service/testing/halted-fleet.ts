@@ -4,15 +4,20 @@ import {
   type NebraskaPolicy,
   type OmahaEvent,
   type OmahaRequest,
-} from "../../../core/update/index.js";
+} from "../../../core/models/update/index.js";
 import {
   type Arch,
   type Change,
   type Contact,
   DEFAULT_POLICY,
   firstChanges,
-} from "../../../core/update-server/index.js";
-import { byAda, FLATCAR, fleetLock, omaha } from "../../../core/update-server/testing/questions.js";
+} from "../../../core/operate/update-server/index.js";
+import {
+  byAda,
+  FLATCAR,
+  fleetLock,
+  omaha,
+} from "../../../core/operate/update-server/testing/questions.js";
 import { type MemoryPort, memoryPort } from "./memory-port.js";
 
 const PLATFORMS = ["qemu", "vmware", "ami"];

@@ -7,7 +7,7 @@ import {
   type ServerFact,
   type ServerStimulus,
   updateServer,
-} from "../../../core/update-server/index.js";
+} from "../../../core/operate/update-server/index.js";
 import { type ServicePort, withZone, type ZoneLookup } from "../port.js";
 
 export interface MemoryPort extends ServicePort {

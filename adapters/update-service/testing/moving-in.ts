@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { gunzipSync, gzipSync } from "node:zlib";
 import fc from "fast-check";
 import { onTestFinished } from "vitest";
-import { FLATCAR_APP_ID } from "../../../core/update-server/index.js";
+import { FLATCAR_APP_ID } from "../../../core/operate/update-server/index.js";
 import { send } from "../../protocols/web/testing/client.js";
 import { PayloadFolder } from "../hosts/index.js";
 import { listening } from "./loopback.js";

@@ -1,4 +1,4 @@
-import type { Question } from "../../../core/update-server/index.js";
+import type { Question } from "../../../core/operate/update-server/index.js";
 
 /** Writes a request with all that update_engine sends. Texts must need no escapes. */
 export function omahaXml({ request }: Question<"omaha">, alias = ""): string {

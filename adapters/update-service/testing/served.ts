@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { DAY, MINUTE } from "../../../core/kernel/index.js";
-import type { OmahaRequest } from "../../../core/update/index.js";
-import { FLATCAR_APP_ID, firstChanges } from "../../../core/update-server/index.js";
+import type { OmahaRequest } from "../../../core/models/update/index.js";
+import { FLATCAR_APP_ID, firstChanges } from "../../../core/operate/update-server/index.js";
 import { zoneTable } from "../../../sim/scenario/index.js";
 import type { WebOptions } from "../../protocols/web/index.js";
 import { ADMIN, type Reply, send, serveForTest } from "../../protocols/web/testing/client.js";

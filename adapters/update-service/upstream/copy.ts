@@ -2,7 +2,7 @@ import { createWriteStream } from "node:fs";
 import { mkdir, open, rename, rm, stat } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { pipeline } from "node:stream/promises";
-import type { ExtraFile } from "../../../core/update/index.js";
+import type { ExtraFile } from "../../../core/models/update/index.js";
 import { reasonOf } from "../../live/index.js";
 import { payloadFrom } from "../../protocols/etcd/index.js";
 import { type Measured, mismatchOf, type PayloadFolder } from "../hosts/index.js";

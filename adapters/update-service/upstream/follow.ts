@@ -1,12 +1,12 @@
 import { createHash, randomUUID } from "node:crypto";
-import { compareNebraskaVersions } from "../../../core/update/index.js";
+import { compareNebraskaVersions } from "../../../core/models/update/index.js";
 import {
   type Change,
   type ChannelSpec,
   FLATCAR_APP_ID,
   type ReleaseRecord,
   type ServerState,
-} from "../../../core/update-server/index.js";
+} from "../../../core/operate/update-server/index.js";
 import { post, reasonOf } from "../../live/index.js";
 import { digestIn } from "../../protocols/etcd/index.js";
 import { type BackgroundTask, repeated } from "../background.js";

@@ -1,6 +1,10 @@
 import * as z from "zod";
-import { parseVersion } from "../../../core/update/index.js";
-import { type Arch, FLATCAR_APP_ID, type ReleaseSpec } from "../../../core/update-server/index.js";
+import { parseVersion } from "../../../core/models/update/index.js";
+import {
+  type Arch,
+  FLATCAR_APP_ID,
+  type ReleaseSpec,
+} from "../../../core/operate/update-server/index.js";
 import { type Element, parseXml, writeElement } from "../../protocols/etcd/index.js";
 import { fields, read } from "../../protocols/web/index.js";
 

@@ -1,4 +1,4 @@
-import type { InvariantMode } from "../../../core/cluster/index.js";
+import type { InvariantMode } from "../../../core/checks/cluster/index.js";
 import { type ProgramFlags, whyNotForProgram } from "../../flags/program-options.js";
 import type { ScenarioFlags } from "../../flags/scenario.js";
 

@@ -1,7 +1,7 @@
 import { Command } from "commander";
 import { modelOf } from "../../../adapters/explain/compare/index.js";
 import { originOf } from "../../../adapters/explain/rerun/index.js";
-import { compareWithModel } from "../../../core/compare/index.js";
+import { compareWithModel } from "../../../core/checks/compare/index.js";
 import { formatModelComparison } from "../../../viz/status/index.js";
 import { accept, EXIT, readScenario } from "../../flags/scenario.js";
 import { checkLog, openLogFile } from "../../input/open-log.js";

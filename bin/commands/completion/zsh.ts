@@ -1,4 +1,4 @@
-import { quoteWord } from "../../../core/shell/index.js";
+import { quoteWord } from "../../../core/models/shell/index.js";
 import type { CompletedCommand, CompletedOption, Values } from "./tree.js";
 
 /** The completion script for zsh: to be sourced, or to be put in a folder of `fpath` as `_orrery`. */

@@ -5,9 +5,9 @@ import {
   compareLogs,
   formatBoots,
   formatComparison,
-} from "../../../viz/compare/index.js";
-import { isImported } from "../../../viz/incident/index.js";
-import { cutShort, Timeline } from "../../../viz/timeline/index.js";
+} from "../../../viz/analysis/compare/index.js";
+import { isImported } from "../../../viz/analysis/incident/index.js";
+import { cutShort, Timeline } from "../../../viz/analysis/timeline/index.js";
 import { readTimeline } from "../../input/open-timeline.js";
 import { type DataFlags, formatOption, printData } from "../../terminal/data.js";
 import { openRealLogs } from "../import/real-logs.js";

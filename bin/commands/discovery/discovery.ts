@@ -9,6 +9,7 @@ import {
 } from "../../../adapters/live/index.js";
 import { DiscoveryServer, LocalRegistry } from "../../../adapters/protocols/discovery/index.js";
 import { reportError, surviveErrors } from "../../../adapters/terminal/index.js";
+import type { Machine, TimerFired } from "../../../core/kernel/index.js";
 import {
   discoveryRegistry,
   type RegistryConfig,
@@ -16,8 +17,7 @@ import {
   type RegistryFact,
   type RegistryState,
   type RegistryStimulus,
-} from "../../../core/discovery/index.js";
-import type { Machine, TimerFired } from "../../../core/kernel/index.js";
+} from "../../../core/models/discovery/index.js";
 import { counted, printable } from "../../../core/view/index.js";
 import { collect, guarded, readCountFlag, refuse } from "../../flags/live.js";
 import { openRecording, type Recording } from "../../flags/recording.js";

@@ -22,6 +22,7 @@ import {
 } from "../../../adapters/twin/fleet/index.js";
 import { DriveOutcome } from "../../../adapters/twin/fleet/outcome.js";
 import { isRoutine } from "../../../adapters/twin/fleet/routine.js";
+import { SECOND } from "../../../core/kernel/index.js";
 import {
   createUnitFile,
   FLEET_DEFAULTS,
@@ -32,8 +33,7 @@ import {
   schedule,
   writeJob,
   writeTargetState,
-} from "../../../core/fleet/index.js";
-import { SECOND } from "../../../core/kernel/index.js";
+} from "../../../core/models/fleet/index.js";
 import { openSegments } from "../../flags/recording.js";
 
 const folder = mkdtempSync(join(tmpdir(), "orrery-drive-test-"));

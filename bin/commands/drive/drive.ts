@@ -10,8 +10,12 @@ import {
   LOST_HOST_POLICIES,
   type LostHostPolicy,
 } from "../../../adapters/twin/fleet/index.js";
-import { FLEET_DEFAULTS, type FleetConfig, type FleetProfile } from "../../../core/fleet/index.js";
 import { type Micros, SECOND } from "../../../core/kernel/index.js";
+import {
+  FLEET_DEFAULTS,
+  type FleetConfig,
+  type FleetProfile,
+} from "../../../core/models/fleet/index.js";
 import { printable } from "../../../core/view/index.js";
 import {
   collect,

@@ -1,9 +1,9 @@
 import type { LinkFact } from "../../../adapters/live/index.js";
 import type { HeldUnit } from "../../../adapters/twin/fleet/index.js";
-import type { V2Request } from "../../../core/etcd/index.js";
-import type { FleetFact } from "../../../core/fleet/index.js";
 import { unreachable } from "../../../core/kernel/index.js";
-import type { SystemdRequest } from "../../../core/systemd/index.js";
+import type { V2Request } from "../../../core/models/etcd/index.js";
+import type { FleetFact } from "../../../core/models/fleet/index.js";
+import type { SystemdRequest } from "../../../core/models/systemd/index.js";
 import { printable } from "../../../core/view/index.js";
 
 /** A change of etcd or of a host, made or only planned. */

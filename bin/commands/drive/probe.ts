@@ -1,6 +1,6 @@
 import type { EtcdV2Client } from "../../../adapters/clients/etcd/index.js";
-import type { V2Node } from "../../../core/etcd/index.js";
 import { SECOND } from "../../../core/kernel/index.js";
+import type { V2Node } from "../../../core/models/etcd/index.js";
 import { refuse } from "../../flags/live.js";
 
 /** Reads fleet's registry; null if etcd has none yet. @throws FlagError if etcd has no v2 API */

@@ -1,6 +1,6 @@
 import { tryOthers } from "../../../adapters/explain/what-if/index.js";
 import { formatTime, listNames, printable } from "../../../core/view/index.js";
-import { type Explanation, explainHost, sentenceOf } from "../../../viz/explain/index.js";
+import { type Explanation, explainHost, sentenceOf } from "../../../viz/analysis/explain/index.js";
 import {
   type CauseTests,
   earlierIn,
@@ -11,8 +11,8 @@ import {
   type Story,
   stoppedUnits,
   storyOf,
-} from "../../../viz/incident/index.js";
-import type { Timeline } from "../../../viz/timeline/index.js";
+} from "../../../viz/analysis/incident/index.js";
+import type { Timeline } from "../../../viz/analysis/timeline/index.js";
 import { type AnswerFlags, printProblems } from "./answer.js";
 import { printDaemons, printEarlier, printReading, printStory } from "./print.js";
 import { printRebuilt, type RebuildFlags, rebuildOutage } from "./rebuilt.js";

@@ -2,15 +2,20 @@ import { Command } from "commander";
 import type { LogHeader, LogRecord } from "../../../core/kernel/index.js";
 import { isServiceLog } from "../../../core/view/index.js";
 import { createSimulation, runHeader } from "../../../sim/campaign/index.js";
-import { explainHost } from "../../../viz/explain/index.js";
+import { explainHost } from "../../../viz/analysis/explain/index.js";
 import {
   chainOf,
   isImported,
   problemOfUnit,
   storyOfUnit,
   unitNames,
-} from "../../../viz/incident/index.js";
-import { clockOf, cutShort, ServiceHistory, Timeline } from "../../../viz/timeline/index.js";
+} from "../../../viz/analysis/incident/index.js";
+import {
+  clockOf,
+  cutShort,
+  ServiceHistory,
+  Timeline,
+} from "../../../viz/analysis/timeline/index.js";
 import {
   accept,
   choosePlan,

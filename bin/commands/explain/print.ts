@@ -1,5 +1,5 @@
 import { printable, shortened } from "../../../core/view/index.js";
-import { type Explanation, sentenceOf } from "../../../viz/explain/index.js";
+import { type Explanation, sentenceOf } from "../../../viz/analysis/explain/index.js";
 import {
   claimText,
   daemonSteps,
@@ -10,8 +10,8 @@ import {
   remarksOf,
   type Story,
   type StoryStep,
-} from "../../../viz/incident/index.js";
-import { clockOf, type Timeline } from "../../../viz/timeline/index.js";
+} from "../../../viz/analysis/incident/index.js";
+import { clockOf, type Timeline } from "../../../viz/analysis/timeline/index.js";
 
 export function printStory(timeline: Timeline, story: Story): void {
   const { problem, sentence, steps, lines = [] } = story;

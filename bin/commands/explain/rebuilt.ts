@@ -1,7 +1,7 @@
 import { type Rebuilt, rebuild } from "../../../adapters/explain/rebuild/index.js";
 import { formatDuration, printable } from "../../../core/view/index.js";
-import type { Problem } from "../../../viz/incident/index.js";
-import type { Timeline } from "../../../viz/timeline/index.js";
+import type { Problem } from "../../../viz/analysis/incident/index.js";
+import type { Timeline } from "../../../viz/analysis/timeline/index.js";
 import { saveOutput } from "../../output/index.js";
 import { printOutcomes } from "./what-if.js";
 

@@ -1,7 +1,11 @@
 import { printable } from "../../../core/view/index.js";
-import { problemsIn, storyOf } from "../../../viz/incident/index.js";
+import { problemsIn, storyOf } from "../../../viz/analysis/incident/index.js";
+import {
+  clockOf,
+  type ServiceHistory,
+  type Timeline,
+} from "../../../viz/analysis/timeline/index.js";
 import { serviceLines, serviceReport } from "../../../viz/report/index.js";
-import { clockOf, type ServiceHistory, type Timeline } from "../../../viz/timeline/index.js";
 import { hostNamed, some, wrongArgument } from "./place.js";
 import { printStory } from "./print.js";
 

@@ -1,6 +1,6 @@
 import { type Command, Option } from "commander";
 import type { TlsFiles } from "../../../adapters/clients/etcd/index.js";
-import { FLEET_DEFAULTS } from "../../../core/fleet/index.js";
+import { FLEET_DEFAULTS } from "../../../core/models/fleet/index.js";
 import { readTls, refuse } from "../../flags/live.js";
 
 /** Flags to select the fleet and the connection, shared by `orrery fleet` and its commands. */

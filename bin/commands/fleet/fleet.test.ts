@@ -34,15 +34,15 @@ import {
   unload,
 } from "../../../adapters/serve/fleetctl/units.js";
 import type { Patience } from "../../../adapters/serve/fleetctl/wait.js";
-import { INVARIANTS } from "../../../core/cluster/index.js";
+import { INVARIANTS } from "../../../core/checks/cluster/index.js";
+import type { LogRecord } from "../../../core/kernel/index.js";
 import {
   type ApiMachine,
   type ApiUnit,
   explainUnit,
   parseUnit,
   type RegisteredState,
-} from "../../../core/fleet/index.js";
-import type { LogRecord } from "../../../core/kernel/index.js";
+} from "../../../core/models/fleet/index.js";
 import { loadScenario, NO_FAULTS } from "../../../sim/index.js";
 import { servedAgain } from "../../testing/again.js";
 import { contextOf } from "./context.js";

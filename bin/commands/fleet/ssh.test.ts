@@ -10,7 +10,7 @@ import { FleetClient, Unreachable } from "../../../adapters/protocols/fleet/inde
 import type { FleetContext } from "../../../adapters/serve/fleetctl/index.js";
 import { journal } from "../../../adapters/serve/fleetctl/journal.js";
 import { ssh, status } from "../../../adapters/serve/fleetctl/remote.js";
-import type { ApiMachine } from "../../../core/fleet/index.js";
+import type { ApiMachine } from "../../../core/models/fleet/index.js";
 import { contextOf } from "./context.js";
 import type { FleetFlags } from "./flags.js";
 import { openFleet } from "./open.js";

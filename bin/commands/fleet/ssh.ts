@@ -12,7 +12,7 @@ import {
 } from "../../../adapters/clients/ssh/index.js";
 import { Unreachable } from "../../../adapters/protocols/fleet/index.js";
 import type { MachineRun } from "../../../adapters/serve/fleetctl/index.js";
-import type { ApiMachine } from "../../../core/fleet/index.js";
+import type { ApiMachine } from "../../../core/models/fleet/index.js";
 import { printable } from "../../../core/view/index.js";
 import { readFileFlag, refuse } from "../../flags/live.js";
 import { isLocked } from "../../flags/ssh.js";

@@ -3,7 +3,7 @@ import type { Imported } from "../../../adapters/explain/import/index.js";
 import { thisProgram } from "../../../adapters/files/orlog/index.js";
 import { LogEncoder } from "../../../core/kernel/index.js";
 import { aligned, counted, printable } from "../../../core/view/index.js";
-import { clockOf } from "../../../viz/timeline/index.js";
+import { clockOf } from "../../../viz/analysis/timeline/index.js";
 import { declareOutputs, saveOutput, standardStream } from "../../output/index.js";
 import { commandLine } from "../../terminal/invocation.js";
 import { importRealLogs, orStandardInput, realLogOptions } from "./real-logs.js";

@@ -7,7 +7,7 @@ import {
   SYSTEMS,
   scenarioText,
 } from "../../../adapters/files/starter/index.js";
-import { quoteWord } from "../../../core/shell/index.js";
+import { quoteWord } from "../../../core/models/shell/index.js";
 import { RenamedOption } from "../../flags/renamed.js";
 import { refuse, wholeNumber } from "../../flags/scenario.js";
 import { declareOutputs, isStream, saveOutput } from "../../output/index.js";

@@ -1,7 +1,7 @@
 import { Command, InvalidArgumentError, Option } from "commander";
 import { filesOf, type LintFile } from "../../../adapters/files/input/index.js";
-import { foreignFormat } from "../../../core/cloudconfig/index.js";
 import { type Diagnostic, formatDiagnostic } from "../../../core/kernel/index.js";
+import { foreignFormat } from "../../../core/models/cloudconfig/index.js";
 import {
   formatFinding,
   isLintCode,

@@ -1,4 +1,4 @@
-import { runWithin } from "../../../viz/timeline/index.js";
+import { runWithin } from "../../../viz/analysis/timeline/index.js";
 import { refuse } from "../../flags/scenario.js";
 
 /** Lines tested at a time. */

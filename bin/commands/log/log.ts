@@ -1,6 +1,7 @@
 import { Command, InvalidArgumentError, Option } from "commander";
 import { describeVersions, isOfOtherVersion } from "../../../adapters/explain/rerun/index.js";
 import type { LogReader } from "../../../adapters/files/orlog/index.js";
+import { historyOfRecords } from "../../../core/clients/workload/index.js";
 import {
   globMatches,
   type LogHeader,
@@ -15,7 +16,6 @@ import {
   parseTime,
   printable,
 } from "../../../core/view/index.js";
-import { historyOfRecords } from "../../../core/workload/index.js";
 import { RenamedOption } from "../../flags/renamed.js";
 import { EXIT, refuse, wholeNumber } from "../../flags/scenario.js";
 import { loadCodeOf, rerunLog } from "../../input/log-code.js";

@@ -1,8 +1,8 @@
 import { describeVersions, isOfOtherVersion } from "../../../adapters/explain/rerun/index.js";
 import type { LogReader } from "../../../adapters/files/orlog/index.js";
-import { clusterIdOf } from "../../../core/cluster/index.js";
+import { clusterIdOf } from "../../../core/checks/cluster/index.js";
 import { type Diagnostic, globMatches, type Micros } from "../../../core/kernel/index.js";
-import { type TraceEvent, traceJson } from "../../../core/raft/index.js";
+import { type TraceEvent, traceJson } from "../../../core/models/raft/index.js";
 import { formatTime } from "../../../core/view/index.js";
 import { EXIT, refuse } from "../../flags/scenario.js";
 import { rerunLog } from "../../input/log-code.js";

@@ -1,5 +1,5 @@
 import { formatTime, printable } from "../../../core/view/index.js";
-import type { Cause, Timeline } from "../../../viz/timeline/index.js";
+import type { Cause, Timeline } from "../../../viz/analysis/timeline/index.js";
 import { refuse } from "../../flags/scenario.js";
 
 /** Prints the chain of events that led to a record, and the faults at that time. */

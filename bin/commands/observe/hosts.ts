@@ -4,7 +4,7 @@ import { printableJson } from "../../../adapters/terminal/index.js";
 import { pollHosts } from "../../../adapters/twin/observe/index.js";
 import { HostRecorder, readAll } from "../../../adapters/twin/status/index.js";
 import { MILLISECOND, MINUTE } from "../../../core/kernel/index.js";
-import type { ClusterFact, StatusFact } from "../../../core/status/index.js";
+import type { ClusterFact, StatusFact } from "../../../core/operate/status/index.js";
 import {
   counted,
   factSentence,

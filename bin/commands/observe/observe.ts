@@ -18,7 +18,11 @@ import {
   stateOf,
 } from "../../../adapters/twin/observe/index.js";
 import type { LogHeader } from "../../../core/kernel/index.js";
-import { OBSERVER_DEFAULTS, type ObserveFact, observer } from "../../../core/observe/index.js";
+import {
+  OBSERVER_DEFAULTS,
+  type ObserveFact,
+  observer,
+} from "../../../core/operate/observe/index.js";
 import { printable } from "../../../core/view/index.js";
 import { HOSTS_OPTION } from "../../flags/hosts.js";
 import {

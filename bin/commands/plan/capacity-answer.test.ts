@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { Inventory } from "../../../core/capacity/index.js";
+import type { Inventory } from "../../../core/operate/capacity/index.js";
 import { readQuestion } from "./capacity-answer.js";
 
 const inventory: Inventory = {

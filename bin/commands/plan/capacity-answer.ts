@@ -1,6 +1,8 @@
 import { existsSync } from "node:fs";
 import { badValue } from "../../../adapters/files/input/index.js";
 import { readQuantity } from "../../../adapters/inventory/index.js";
+import type { Diagnostic, Parsed } from "../../../core/kernel/index.js";
+import { parseSelector } from "../../../core/models/kubernetes/index.js";
 import {
   type CapacityLimit,
   type CapacityQuestion,
@@ -11,9 +13,7 @@ import {
   type Manifest,
   PACKINGS,
   type Packing,
-} from "../../../core/capacity/index.js";
-import type { Diagnostic, Parsed } from "../../../core/kernel/index.js";
-import { parseSelector } from "../../../core/kubernetes/index.js";
+} from "../../../core/operate/capacity/index.js";
 import { capacityPage, capacityText, fitted } from "../../../viz/plan/index.js";
 import { accept } from "../../flags/scenario.js";
 import { saveOutput } from "../../output/index.js";

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import type { CapacityForecast } from "../../../core/capacity/index.js";
+import type { CapacityForecast } from "../../../core/operate/capacity/index.js";
 import { budget, type Item, list, nodes, plan, pods } from "./testing/cluster.js";
 
 const HOSTNAME = "kubernetes.io/hostname";

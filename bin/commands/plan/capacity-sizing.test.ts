@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import type { CapacityForecast } from "../../../core/capacity/index.js";
+import type { CapacityForecast } from "../../../core/operate/capacity/index.js";
 import { budget, type Item, list, nodes, plan, pods } from "./testing/cluster.js";
 
 /** Four cores each, n1 and n2 in zone a and n3 in zone b. */

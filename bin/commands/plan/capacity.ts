@@ -1,5 +1,5 @@
 import { Command, Option } from "commander";
-import { PACKINGS } from "../../../core/capacity/index.js";
+import { PACKINGS } from "../../../core/operate/capacity/index.js";
 import { EXIT, wholeNumber } from "../../flags/scenario.js";
 import { declareOutputs } from "../../output/index.js";
 import { formatOption } from "../../terminal/data.js";

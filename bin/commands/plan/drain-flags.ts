@@ -5,8 +5,8 @@ import {
   KUBECTL_DRAIN,
   parseSelector,
   type Selector,
-} from "../../../core/kubernetes/index.js";
-import type { Limit } from "../../../core/plan/index.js";
+} from "../../../core/models/kubernetes/index.js";
+import type { Limit } from "../../../core/operate/plan/index.js";
 import { readDuration } from "../../../sim/scenario/index.js";
 import type { DataFlags } from "../../terminal/data.js";
 import type { InventoryFlags } from "./inventory.js";

@@ -19,7 +19,7 @@ import {
   withReleasedBudgets,
   withRemedies,
   withTimeLimit,
-} from "../../../core/kubernetes/index.js";
+} from "../../../core/models/kubernetes/index.js";
 import { printable } from "../../../core/view/index.js";
 import { nearest } from "../../../sim/scenario/index.js";
 import { drainPage, drainText, fitted } from "../../../viz/plan/index.js";

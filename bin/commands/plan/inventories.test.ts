@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { listCluster, readInventories, readInventory } from "../../../adapters/inventory/index.js";
-import type { CapacityForecast, Inventory } from "../../../core/capacity/index.js";
+import type { CapacityForecast, Inventory } from "../../../core/operate/capacity/index.js";
 import { type CapacityFlags, manifestPath, planCapacity } from "./capacity-answer.js";
 import { openInventory, originRows } from "./inventory.js";
 

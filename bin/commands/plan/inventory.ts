@@ -7,7 +7,7 @@ import {
   type WholeInventory,
   wholeFile,
 } from "../../../adapters/inventory/index.js";
-import { quoteWord } from "../../../core/shell/index.js";
+import { quoteWord } from "../../../core/models/shell/index.js";
 import { type ReadingFlags, readingOf, readingOptions } from "../../flags/inventory.js";
 import { accept, orRefuse, refuse } from "../../flags/scenario.js";
 import { keepInput } from "../../output/index.js";

@@ -1,6 +1,6 @@
 import { InvalidArgumentError } from "commander";
-import type { CapacityLimit } from "../../../core/capacity/index.js";
-import type { Limit } from "../../../core/plan/index.js";
+import type { CapacityLimit } from "../../../core/operate/capacity/index.js";
+import type { Limit } from "../../../core/operate/plan/index.js";
 import { readCount, readDuration, readShare } from "../../../sim/scenario/index.js";
 
 export const LIMITS_HELP = `

@@ -6,9 +6,9 @@ import {
   settingsIn,
   type WholeInventory,
 } from "../../../adapters/inventory/index.js";
-import { CONTROLLER_NAMES } from "../../../core/drain-controller/index.js";
 import type { Diagnostic, Micros } from "../../../core/kernel/index.js";
-import { UTC_TABLE } from "../../../core/update/index.js";
+import { CONTROLLER_NAMES } from "../../../core/models/drain-controller/index.js";
+import { UTC_TABLE } from "../../../core/models/update/index.js";
 import { HORIZON, type RolloutRequest } from "../../../sim/plan/index.js";
 import {
   type PlanSetting,

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { LOG_VERSION, LogEncoder, SECOND } from "../../../core/kernel/index.js";
-import type { RolloutForecast } from "../../../core/plan/index.js";
+import type { RolloutForecast } from "../../../core/operate/plan/index.js";
 import { raucHost } from "../../../sim/twin/testing.js";
 import { plan } from "./testing/cluster.js";
 

@@ -1,7 +1,7 @@
 import { availableParallelism } from "node:os";
 import { Command, InvalidArgumentError, Option } from "commander";
-import type { Limit, RolloutForecast } from "../../../core/plan/index.js";
-import { quoteWord } from "../../../core/shell/index.js";
+import { quoteWord } from "../../../core/models/shell/index.js";
+import type { Limit, RolloutForecast } from "../../../core/operate/plan/index.js";
 import {
   FINDABLE,
   type Findable,

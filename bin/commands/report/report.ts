@@ -5,7 +5,8 @@ import type { Micros } from "../../../core/kernel/index.js";
 import { printable } from "../../../core/view/index.js";
 import { createSimulation, runHeader } from "../../../sim/campaign/index.js";
 import { drawFaultPlan } from "../../../sim/faults/index.js";
-import { problemsIn, storyOf } from "../../../viz/incident/index.js";
+import { problemsIn, storyOf } from "../../../viz/analysis/incident/index.js";
+import { clockOf, cutShort, Timeline } from "../../../viz/analysis/timeline/index.js";
 import {
   asciicast,
   formatMarkdown,
@@ -14,7 +15,6 @@ import {
   incidentPage,
   reportOf,
 } from "../../../viz/report/index.js";
-import { clockOf, cutShort, Timeline } from "../../../viz/timeline/index.js";
 import { wantsColour } from "../../../viz/tui/index.js";
 import { accept, openScenario, SEED_MAX, wholeNumber } from "../../flags/scenario.js";
 import { fileKind } from "../../input/file-kind.js";

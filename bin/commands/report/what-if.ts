@@ -1,8 +1,8 @@
 import { runOthers, sameProblems } from "../../../adapters/explain/what-if/index.js";
 import type { Micros } from "../../../core/kernel/index.js";
-import { problemsIn } from "../../../viz/incident/index.js";
+import { problemsIn } from "../../../viz/analysis/incident/index.js";
+import type { Timeline } from "../../../viz/analysis/timeline/index.js";
 import type { WhatIfRun, WhatIfRuns } from "../../../viz/report/index.js";
-import type { Timeline } from "../../../viz/timeline/index.js";
 import { withProgress } from "../explain/what-if.js";
 
 /**

@@ -8,12 +8,12 @@ import {
 } from "../../../adapters/twin/rollout/index.js";
 import type { DrivenHost, DrivenNodes, Image } from "../../../adapters/twin/steps/index.js";
 import { imageName } from "../../../adapters/twin/steps/index.js";
-import { type RehearsedTime, RolloutTimer } from "../../../core/compare/index.js";
+import { type RehearsedTime, RolloutTimer } from "../../../core/checks/compare/index.js";
 import {
   type RolloutConfig,
   type RolloutStimulus,
   rolloutDriver,
-} from "../../../core/rollout/index.js";
+} from "../../../core/operate/rollout/index.js";
 import { openRecording, type Recording } from "../../flags/recording.js";
 import { Interruption } from "../../terminal/interruption.js";
 import { liveScreen } from "../../terminal/live-screen.js";

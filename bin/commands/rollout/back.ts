@@ -3,7 +3,7 @@ import {
   keptSlot,
   type RolloutConfig,
   wayBackOf,
-} from "../../../core/rollout/index.js";
+} from "../../../core/operate/rollout/index.js";
 import { refuse } from "../../flags/live.js";
 
 /** Options that are about an installation. */

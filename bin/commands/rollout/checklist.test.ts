@@ -6,7 +6,7 @@ import {
   type Examined,
   isInTheWay,
 } from "../../../adapters/twin/checklist/index.js";
-import { DEFAULT_DRIVER_POLICY, type Note } from "../../../core/rollout/index.js";
+import { DEFAULT_DRIVER_POLICY, type Note } from "../../../core/operate/rollout/index.js";
 import { enforce } from "./checklist.js";
 
 const hostOf = (host: string, problem: string): Examined => ({

@@ -1,6 +1,6 @@
 import { surveyNodes } from "../../../adapters/twin/steps/index.js";
-import type { DrainPolicy, HostLook } from "../../../core/rollout/index.js";
-import type { SurveyedNode } from "../../../core/status/index.js";
+import type { DrainPolicy, HostLook } from "../../../core/operate/rollout/index.js";
+import type { SurveyedNode } from "../../../core/operate/status/index.js";
 import { refuse } from "../../flags/live.js";
 
 /** Returns the nodes of the hosts. @throws FlagError if one is unknown, or if the context is that of another cluster */

@@ -4,7 +4,7 @@ import {
   type Notice,
   postNotice,
 } from "../../../adapters/twin/rollout/index.js";
-import type { RolloutEnded } from "../../../core/rollout/index.js";
+import type { RolloutEnded } from "../../../core/operate/rollout/index.js";
 import { printable } from "../../../core/view/index.js";
 import { FlagError } from "../../flags/live.js";
 

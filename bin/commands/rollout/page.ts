@@ -3,7 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { DashboardSource } from "../../../adapters/protocols/web/index.js";
 import { type RunningDriver, rolloutSource } from "../../../adapters/twin/rollout/index.js";
 import { DrivenRollout } from "../../../core/dashboard/index.js";
-import type { RolloutConfig } from "../../../core/rollout/index.js";
+import type { RolloutConfig } from "../../../core/operate/rollout/index.js";
 import { bandOf, type Rehearsal } from "../../../sim/twin/index.js";
 import { openDashboard, type WebFlags } from "../../flags/web.js";
 import { Interruption } from "../../terminal/interruption.js";

@@ -15,7 +15,7 @@ import {
   type HostLook,
   preview,
   type RolloutConfig,
-} from "../../../core/rollout/index.js";
+} from "../../../core/operate/rollout/index.js";
 import { parseDriverPolicy, readText } from "../../../sim/scenario/index.js";
 import { forLaterStart, rehearsedTimeOf } from "../../../sim/twin/index.js";
 import {

@@ -1,8 +1,8 @@
 import * as z from "zod";
 import type { Image } from "../../../adapters/twin/steps/index.js";
 import { imageName } from "../../../adapters/twin/steps/index.js";
-import type { RehearsedTime } from "../../../core/compare/index.js";
-import type { RolloutConfig } from "../../../core/rollout/index.js";
+import type { RehearsedTime } from "../../../core/checks/compare/index.js";
+import type { RolloutConfig } from "../../../core/operate/rollout/index.js";
 import { readFileFlag, refuse } from "../../flags/live.js";
 import { saveOutput } from "../../output/index.js";
 

@@ -6,8 +6,8 @@ import {
   queueOf,
   type RolloutConfig,
   type rolloutDriver,
-} from "../../../core/rollout/index.js";
-import type { ReleaseProgress } from "../../../core/update-server/index.js";
+} from "../../../core/operate/rollout/index.js";
+import type { ReleaseProgress } from "../../../core/operate/update-server/index.js";
 import { counted, formatDuration } from "../../../core/view/index.js";
 import { type Rehearsal, type RehearsalOptions, rehearse } from "../../../sim/twin/index.js";
 import type { LiveView } from "../../../viz/live/index.js";

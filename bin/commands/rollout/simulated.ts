@@ -6,7 +6,7 @@ import {
   type RolloutConfig,
   type RolloutEnded,
   type RolloutFact,
-} from "../../../core/rollout/index.js";
+} from "../../../core/operate/rollout/index.js";
 import { createSimulation, runHeader, runToEnd } from "../../../sim/campaign/index.js";
 import { NO_FAULTS, type Scenario, scenarioFromJson } from "../../../sim/scenario/index.js";
 import {

@@ -1,6 +1,6 @@
 import { printableJson } from "../../../adapters/terminal/index.js";
 import { BACKENDS } from "../../../adapters/twin/steps/index.js";
-import { type TimedRollout, tookText } from "../../../core/compare/index.js";
+import { type TimedRollout, tookText } from "../../../core/checks/compare/index.js";
 import type {
   EndCause,
   HostLook,
@@ -8,7 +8,7 @@ import type {
   RolloutConfig,
   RolloutEnded,
   RolloutFact,
-} from "../../../core/rollout/index.js";
+} from "../../../core/operate/rollout/index.js";
 import {
   aligned,
   capitalised,

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { DEFAULT_DRIVER_POLICY, type HostLook } from "../../../core/rollout/index.js";
-import { FakeHosts } from "../../../core/rollout/testing/hosts.js";
+import { DEFAULT_DRIVER_POLICY, type HostLook } from "../../../core/operate/rollout/index.js";
+import { FakeHosts } from "../../../core/operate/rollout/testing/hosts.js";
 import { withoutUnreachable } from "./unreachable.js";
 
 test("a silent host is left out, unless another driver may have rebooted it", () => {

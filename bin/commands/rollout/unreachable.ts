@@ -1,4 +1,4 @@
-import type { HostLook, RolloutConfig } from "../../../core/rollout/index.js";
+import type { HostLook, RolloutConfig } from "../../../core/operate/rollout/index.js";
 
 /**
  * Leaves out the hosts that don't answer, as `--only` would. The operator must have accepted that, because such a host may be a

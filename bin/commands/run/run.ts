@@ -18,15 +18,15 @@ import {
 import { whyNeverQuiet } from "../../../sim/quiet/index.js";
 import { type Scenario, WORTH_SLEEPING } from "../../../sim/scenario/index.js";
 import type { RunObserver, RunSummary } from "../../../sim/simulation/index.js";
-import { compareLogs, formatComparison } from "../../../viz/compare/index.js";
-import { problemsIn, storyOf } from "../../../viz/incident/index.js";
+import { compareLogs, formatComparison } from "../../../viz/analysis/compare/index.js";
+import { problemsIn, storyOf } from "../../../viz/analysis/incident/index.js";
+import { Timeline } from "../../../viz/analysis/timeline/index.js";
 import {
   formatFirstScreen,
   formatReport,
   type Report,
   reportOf,
 } from "../../../viz/report/index.js";
-import { Timeline } from "../../../viz/timeline/index.js";
 import { wantsColour } from "../../../viz/tui/index.js";
 import type { ProgramFlags } from "../../flags/program-options.js";
 import { openWithProperties, propertyLines } from "../../flags/properties.js";

@@ -3,7 +3,7 @@ import type { ListedHost } from "../../../adapters/inventory/index.js";
 import { printableJson } from "../../../adapters/terminal/index.js";
 import { readAll } from "../../../adapters/twin/status/index.js";
 import { surveyNodes } from "../../../adapters/twin/steps/index.js";
-import { type HostReading, survey } from "../../../core/status/index.js";
+import { type HostReading, survey } from "../../../core/operate/status/index.js";
 import { formatSurvey } from "../../../viz/status/index.js";
 import {
   checkContext,

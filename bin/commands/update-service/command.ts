@@ -1,6 +1,6 @@
 import { Command, Option } from "commander";
 import { DAY } from "../../../core/kernel/index.js";
-import { DEFAULT_SETTINGS } from "../../../core/update-server/index.js";
+import { DEFAULT_SETTINGS } from "../../../core/operate/update-server/index.js";
 import { collect, guarded } from "../../flags/live.js";
 import { copyCommand } from "./copy.js";
 import { importCommand } from "./import.js";

@@ -2,8 +2,8 @@ import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { Command } from "commander";
 import { copyData } from "../../../adapters/update-service/index.js";
+import { counted } from "../../../core/text/words/index.js";
 import { printable } from "../../../core/view/index.js";
-import { counted } from "../../../core/words/index.js";
 import { guarded } from "../../flags/live.js";
 import { expectService, readStorage, withData } from "./storage.js";
 

@@ -26,9 +26,9 @@ import {
   watchPayloads,
 } from "../../../adapters/update-service/index.js";
 import { DAY } from "../../../core/kernel/index.js";
-import { FLATCAR_APP_ID, firstChanges } from "../../../core/update-server/index.js";
+import { FLATCAR_APP_ID, firstChanges } from "../../../core/operate/update-server/index.js";
+import { drainText, loggedRefusal } from "../../../core/rules/waits/index.js";
 import { printable } from "../../../core/view/index.js";
-import { drainText, loggedRefusal } from "../../../core/waits/index.js";
 import { ServiceForecaster } from "../../../sim/plan/index.js";
 import { zoneTable } from "../../../sim/scenario/index.js";
 import { listenAt, renewCertificate } from "../../flags/listen.js";

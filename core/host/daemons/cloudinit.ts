@@ -1,4 +1,4 @@
-import type { SystemdReplied } from "../../systemd/index.js";
+import type { SystemdReplied } from "../../models/systemd/index.js";
 import { cloudInitReplied, startCloudInit } from "../cloudinit.js";
 import type { DaemonKind } from "../context.js";
 import type { HostState } from "../state.js";

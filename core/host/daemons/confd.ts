@@ -1,5 +1,5 @@
-import { type ConfdEffect, type ConfdStimulus, confd } from "../../balancer/index.js";
 import { SECOND, unreachable } from "../../kernel/index.js";
+import { type ConfdEffect, type ConfdStimulus, confd } from "../../models/balancer/index.js";
 import { armTimer, type DaemonKind, type HostStep } from "../context.js";
 import { callEtcd, clientGone } from "../etcdlink.js";
 

@@ -1,4 +1,3 @@
-import type { EtcdCall, EtcdCancel, EtcdReplied } from "../../etcd/index.js";
 import {
   createGenerator,
   type Machine,
@@ -7,6 +6,7 @@ import {
   type TimerFired,
   unreachable,
 } from "../../kernel/index.js";
+import type { EtcdCall, EtcdCancel, EtcdReplied } from "../../models/etcd/index.js";
 import { armTimer, type DaemonKind, type HostStep } from "../context.js";
 import { callEtcd, cancelEtcd, clientGone } from "../etcdlink.js";
 import type { HostFact } from "../events.js";

@@ -1,10 +1,10 @@
+import { unreachable } from "../../kernel/index.js";
 import {
   type ContainerEffect,
   type ContainerStimulus,
   containerEngine,
   isDaemon,
-} from "../../container/index.js";
-import { unreachable } from "../../kernel/index.js";
+} from "../../models/container/index.js";
 import { armTimer, type DaemonKind, daemonNamed, type HostStep } from "../context.js";
 import { endProgram } from "../programs.js";
 

@@ -1,4 +1,4 @@
-import type { EtcdStimulus } from "../../etcd/index.js";
+import type { EtcdStimulus } from "../../models/etcd/index.js";
 import type { DaemonKind } from "../context.js";
 import { versionOfImage } from "../etcd-image.js";
 import { stepMember } from "../etcd-member.js";

@@ -1,10 +1,10 @@
+import { MINUTE, nextBelow, unreachable } from "../../kernel/index.js";
 import {
   type FlannelEffect,
   type FlannelStimulus,
   flanneld,
   SUBNET_FILE,
-} from "../../flannel/index.js";
-import { MINUTE, nextBelow, unreachable } from "../../kernel/index.js";
+} from "../../models/flannel/index.js";
 import { armTimer, type DaemonKind, daemonNamed, type HostStep } from "../context.js";
 import { callEtcd, clientGone } from "../etcdlink.js";
 import type { Daemon } from "../state.js";

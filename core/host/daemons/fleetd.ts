@@ -1,3 +1,4 @@
+import { type Micros, SECOND, unreachable } from "../../kernel/index.js";
 import {
   FLEET_DEFAULTS,
   type FleetConfig,
@@ -5,8 +6,7 @@ import {
   type FleetHttpReply,
   type FleetStimulus,
   fleetd,
-} from "../../fleet/index.js";
-import { type Micros, SECOND, unreachable } from "../../kernel/index.js";
+} from "../../models/fleet/index.js";
 import { armTimer, type DaemonKind, daemonNamed, type HostStep, reap } from "../context.js";
 import { callEtcd, cancelEtcd, clientGone } from "../etcdlink.js";
 import { durationOf } from "../etcdsettings.js";

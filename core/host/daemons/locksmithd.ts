@@ -6,7 +6,7 @@ import {
   parseWindow,
   type RebootStrategy,
   UTC_TABLE,
-} from "../../update/index.js";
+} from "../../models/update/index.js";
 import {
   armTimer,
   type DaemonKind,

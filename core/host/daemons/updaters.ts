@@ -1,4 +1,4 @@
-import type { UpdateStimulus } from "../../update/index.js";
+import type { UpdateStimulus } from "../../models/update/index.js";
 import { configureAgent } from "../agent.js";
 import { shutDown } from "../boot.js";
 import { type DaemonKind, type HostStep, rejectSettings } from "../context.js";

@@ -1,4 +1,3 @@
-import { discoveryRegistry, type RegistryEffect } from "../../discovery/index.js";
 import {
   type Machine,
   MILLISECOND,
@@ -7,6 +6,7 @@ import {
   SECOND,
   stepInPlace,
 } from "../../kernel/index.js";
+import { discoveryRegistry, type RegistryEffect } from "../../models/discovery/index.js";
 import {
   createHost,
   type HostConfig,

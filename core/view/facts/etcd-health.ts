@@ -1,4 +1,4 @@
-import { formatDuration, ITS, type Predicate, says } from "../../words/index.js";
+import { formatDuration, ITS, type Predicate, says } from "../../text/words/index.js";
 import { type Fields, numberOf } from "../fields.js";
 import { lookUp, type Reader, type Row } from "./row.js";
 

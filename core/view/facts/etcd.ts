@@ -1,4 +1,4 @@
-import { printable } from "../../words/index.js";
+import { printable } from "../../text/words/index.js";
 import { listOf, textOf } from "../fields.js";
 import type { ETCD_HEALTH } from "./etcd-health.js";
 import { lookUp, plain, type Reader, type Row, type Rows } from "./row.js";

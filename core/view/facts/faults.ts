@@ -1,4 +1,4 @@
-import { formatDuration, plural, printable } from "../../words/index.js";
+import { formatDuration, plural, printable } from "../../text/words/index.js";
 import { type Fields, fieldsOf, numberOf, textOf } from "../fields.js";
 import type { HostNames } from "../host-names.js";
 import { describeFields, fieldsInWords } from "../words.js";

@@ -1,5 +1,5 @@
-import { UNREACHABLE } from "../../status/index.js";
-import { counted, formatDuration, formatTime, printable } from "../../words/index.js";
+import { UNREACHABLE } from "../../operate/status/index.js";
+import { counted, formatDuration, formatTime, printable } from "../../text/words/index.js";
 import { fieldsOf, numberOf, textOf } from "../fields.js";
 import { cycleSentence } from "./real-hosts.js";
 import { because, lookUp, plain, type Rows } from "./row.js";

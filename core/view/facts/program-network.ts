@@ -1,4 +1,4 @@
-import { formatDuration } from "../../words/index.js";
+import { formatDuration } from "../../text/words/index.js";
 import { lookUp, type Reader, type Row } from "./row.js";
 
 function write({ text, data }: Reader): string {

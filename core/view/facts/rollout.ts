@@ -1,5 +1,5 @@
-import { waitedText } from "../../waits/index.js";
-import { formatDuration } from "../../words/index.js";
+import { waitedText } from "../../rules/waits/index.js";
+import { formatDuration } from "../../text/words/index.js";
 import { because, lookUp, type Reader, type Rows } from "./row.js";
 
 const STEPS: Readonly<Record<string, (host: string, version: string, slot: string) => string>> = {

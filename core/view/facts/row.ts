@@ -1,12 +1,12 @@
-import type { RegistryFact } from "../../discovery/index.js";
-import type { KubernetesFact } from "../../drain-controller/index.js";
+import type { ExplorerFact, WorkloadFact } from "../../clients/workload/index.js";
 import type { HostFact } from "../../host/index.js";
-import type { RolloutFact } from "../../rollout/index.js";
-import type { ClusterFact, StatusFact } from "../../status/index.js";
-import type { bottlerocket, fcosGraph, fleetlock, ServiceFact } from "../../update/index.js";
-import type { ServerFact } from "../../update-server/index.js";
-import { listNames, printable } from "../../words/index.js";
-import type { ExplorerFact, WorkloadFact } from "../../workload/index.js";
+import type { RegistryFact } from "../../models/discovery/index.js";
+import type { KubernetesFact } from "../../models/drain-controller/index.js";
+import type { bottlerocket, fcosGraph, fleetlock, ServiceFact } from "../../models/update/index.js";
+import type { RolloutFact } from "../../operate/rollout/index.js";
+import type { ClusterFact, StatusFact } from "../../operate/status/index.js";
+import type { ServerFact } from "../../operate/update-server/index.js";
+import { listNames, printable } from "../../text/words/index.js";
 import { type Fields, listOf, numberOf, textOf } from "../fields.js";
 import type { HostNames } from "../host-names.js";
 

@@ -1,4 +1,4 @@
-import { formatDuration, printable } from "../../words/index.js";
+import { formatDuration, printable } from "../../text/words/index.js";
 import { fieldsOf, isFields, listOf, textOf } from "../fields.js";
 import { describeFields } from "../words.js";
 import { actionLine, actionSentence } from "./actions.js";

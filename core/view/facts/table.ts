@@ -1,4 +1,4 @@
-import { printable } from "../../words/index.js";
+import { printable } from "../../text/words/index.js";
 import { fieldsOf } from "../fields.js";
 import { HostNames } from "../host-names.js";
 import { describeFields, fieldsInWords } from "../words.js";

@@ -1,6 +1,6 @@
-import { ERROR_CODE, ERROR_FLAG_TEST_SERVER, FAILED_CHECKS } from "../../update/index.js";
-import { drainText } from "../../waits/index.js";
-import { printable } from "../../words/index.js";
+import { ERROR_CODE, ERROR_FLAG_TEST_SERVER, FAILED_CHECKS } from "../../models/update/index.js";
+import { drainText } from "../../rules/waits/index.js";
+import { printable } from "../../text/words/index.js";
 import { textOf } from "../fields.js";
 import { because, lookUp, type Reader, type Rows } from "./row.js";
 

@@ -1,4 +1,4 @@
-import { formatDuration, printable } from "../../words/index.js";
+import { formatDuration, printable } from "../../text/words/index.js";
 import { isFields, listOf, textOf } from "../fields.js";
 import { because, lookUp, plain, type Reader, type Rows } from "./row.js";
 

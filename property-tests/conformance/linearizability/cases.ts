@@ -6,7 +6,7 @@ import {
   casRegister,
   checkLinearizable,
   keyValue,
-} from "../../../core/linearizability/index.js";
+} from "../../../core/clients/linearizability/index.js";
 import {
   jepsenHistory,
   keyValueHistory,

@@ -5,7 +5,7 @@ import type {
   KeyValueInput,
   KeyValueOutput,
   Operation,
-} from "../../../core/linearizability/index.js";
+} from "../../../core/clients/linearizability/index.js";
 
 /** An operation whose result and return may still follow in the log. */
 type Open<Input, Output> = {

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { importTexts } from "../../../adapters/explain/import/index.js";
-import { quorumOutages, storyOf } from "../../../viz/incident/index.js";
-import { Timeline } from "../../../viz/timeline/index.js";
+import { quorumOutages, storyOf } from "../../../viz/analysis/incident/index.js";
+import { Timeline } from "../../../viz/analysis/timeline/index.js";
 
 const [A, B, C] = ["aaaa000000000001", "bbbb000000000002", "cccc000000000003"];
 

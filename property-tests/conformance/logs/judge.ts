@@ -1,4 +1,4 @@
-import type { Story } from "../../../viz/incident/index.js";
+import type { Story } from "../../../viz/analysis/incident/index.js";
 import { laterBy, type Truth } from "./cases.js";
 
 /** Only `false` misleads an operator. */

@@ -3,8 +3,8 @@ import { ADMIN, send } from "../../../adapters/protocols/web/testing/client.js";
 import { memoryPort } from "../../../adapters/update-service/testing/memory-port.js";
 import { packageOf, type Served, served } from "../../../adapters/update-service/testing/served.js";
 import { type Micros, SECOND } from "../../../core/kernel/index.js";
-import type { OmahaRequest } from "../../../core/update/index.js";
-import { FLATCAR_APP_ID, firstChanges } from "../../../core/update-server/index.js";
+import type { OmahaRequest } from "../../../core/models/update/index.js";
+import { FLATCAR_APP_ID, firstChanges } from "../../../core/operate/update-server/index.js";
 import type { Suite } from "../suite.js";
 import {
   DENIALS,

@@ -8,7 +8,7 @@ import {
   type ServiceState,
   type ServiceStimulus,
   updateService,
-} from "../../../core/update/index.js";
+} from "../../../core/models/update/index.js";
 import type { Suite } from "../suite.js";
 import {
   type Answer,

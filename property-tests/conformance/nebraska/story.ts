@@ -1,5 +1,5 @@
 import { type Micros, SECOND } from "../../../core/kernel/index.js";
-import type { OmahaEvent, OmahaRequest, ZoneTable } from "../../../core/update/index.js";
+import type { OmahaEvent, OmahaRequest, ZoneTable } from "../../../core/models/update/index.js";
 import type { Report } from "../suite.js";
 import { zoneTable } from "../time-zone.js";
 import { witnessFile } from "../witness.js";

@@ -1,5 +1,5 @@
 import { DAY, MINUTE, type Micros, SECOND } from "../../../core/kernel/index.js";
-import { type NebraskaPolicy, UTC_TABLE } from "../../../core/update/index.js";
+import { type NebraskaPolicy, UTC_TABLE } from "../../../core/models/update/index.js";
 import type { RolloutPlan } from "../../../sim/index.js";
 
 const POLICY: NebraskaPolicy = {

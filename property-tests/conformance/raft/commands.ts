@@ -19,7 +19,7 @@ import {
   status,
   tick,
   transferLeader,
-} from "../../../core/raft/index.js";
+} from "../../../core/models/raft/index.js";
 import type { Argument } from "./datadriven.js";
 import { describeEntry, describeMessage, describeProgress, ROLE_TEXT } from "./describe.js";
 import { CommandError, type Environment, type Member, type Text } from "./environment.js";

@@ -16,7 +16,7 @@ import {
   type Ready,
   type Role,
   type Snapshot,
-} from "../../../core/raft/index.js";
+} from "../../../core/models/raft/index.js";
 import { goQuote } from "./go-text.js";
 
 /** etcd's names, as `raft.Describe…` and the String methods of 3.7 print them. */

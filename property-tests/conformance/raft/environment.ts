@@ -26,7 +26,7 @@ import {
   setHardState,
   step,
   traceJson,
-} from "../../../core/raft/index.js";
+} from "../../../core/models/raft/index.js";
 import { describeMessage, describeReady } from "./describe.js";
 import { logLine } from "./log-text.js";
 import { Output } from "./output.js";

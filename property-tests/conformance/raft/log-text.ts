@@ -4,7 +4,7 @@ import {
   type RaftFact,
   type RaftId,
   STEP_ERROR_TEXT,
-} from "../../../core/raft/index.js";
+} from "../../../core/models/raft/index.js";
 import {
   confChangeProto,
   confStateProto,

@@ -1,6 +1,6 @@
 import type { CallName } from "../../../adapters/clients/etcd/index.js";
-import type { Permission, V3Request } from "../../../core/etcd/index.js";
 import { createGenerator } from "../../../core/kernel/index.js";
+import type { Permission, V3Request } from "../../../core/models/etcd/index.js";
 import { agree, canonical, type Plain } from "./canonical.js";
 import { Draw } from "./draw.js";
 import { ModelCluster } from "./model.js";

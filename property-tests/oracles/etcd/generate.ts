@@ -1,4 +1,5 @@
 import fc from "fast-check";
+import { createGenerator } from "../../../core/kernel/index.js";
 import type {
   Compare,
   DeleteRangeRequest,
@@ -7,8 +8,7 @@ import type {
   RequestOp,
   TxnRequest,
   WatchMessage,
-} from "../../../core/etcd/index.js";
-import { createGenerator } from "../../../core/kernel/index.js";
+} from "../../../core/models/etcd/index.js";
 import { step as v2Step } from "../../differential/etcd-v2.js";
 import { Draw } from "./draw.js";
 import type { CallDraft, Draft, Step } from "./steps.js";

@@ -16,7 +16,7 @@ import {
   type V2Response,
   type V2Store,
   type WatchMessage,
-} from "../../../core/etcd/index.js";
+} from "../../../core/models/etcd/index.js";
 import {
   ask,
   call,
@@ -28,7 +28,7 @@ import {
   startCluster,
   stateOf,
   type TestCluster,
-} from "../../../core/etcd/testing/cluster.js";
+} from "../../../core/models/etcd/testing/cluster.js";
 import { type Answer, ENDED, overTheWire, type RealCluster } from "./real.js";
 
 /** The model of a real cluster: the same names, addresses, ids, leader and time. */

@@ -1,5 +1,5 @@
 import type { CallName, CallRequest } from "../../../adapters/clients/etcd/index.js";
-import type { V3Failure, WatchMessage } from "../../../core/etcd/index.js";
+import type { V3Failure, WatchMessage } from "../../../core/models/etcd/index.js";
 import { agree, canonical } from "./canonical.js";
 import type { Mismatch } from "./mismatch.js";
 import { ModelCluster } from "./model.js";

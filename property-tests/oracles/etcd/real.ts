@@ -17,7 +17,7 @@ import {
   watchRequestMessage,
   writeRequest,
 } from "../../../adapters/clients/etcd/index.js";
-import type { V3Failure, WatchMessage } from "../../../core/etcd/index.js";
+import type { V3Failure, WatchMessage } from "../../../core/models/etcd/index.js";
 import { EtcdServer } from "../../live/etcd-server.js";
 
 /** Time limit for a call, in ms. etcd itself gives up after 7 s. */

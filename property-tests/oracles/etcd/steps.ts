@@ -1,5 +1,5 @@
 import type { CallName, CallRequest } from "../../../adapters/clients/etcd/index.js";
-import type { Revision, WatchMessage } from "../../../core/etcd/index.js";
+import type { Revision, WatchMessage } from "../../../core/models/etcd/index.js";
 import type { Step as V2Step } from "../../differential/etcd-v2.js";
 
 /** A revision that is only known when the step runs. */

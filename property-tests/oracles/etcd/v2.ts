@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { V2Request } from "../../../core/etcd/index.js";
+import type { V2Request } from "../../../core/models/etcd/index.js";
 import {
   type Answer,
   answerOf,

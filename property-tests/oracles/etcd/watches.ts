@@ -1,5 +1,5 @@
 import type { Wire } from "../../../adapters/clients/etcd/index.js";
-import type { WatchMessage } from "../../../core/etcd/index.js";
+import type { WatchMessage } from "../../../core/models/etcd/index.js";
 import { type Aliases, eventsOf, type Plain } from "./canonical.js";
 import type { Mismatch } from "./mismatch.js";
 import type { ModelCluster } from "./model.js";

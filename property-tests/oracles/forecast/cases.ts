@@ -1,6 +1,6 @@
 import { HOUR, MINUTE, type Micros } from "../../../core/kernel/index.js";
-import type { Range } from "../../../core/plan/index.js";
-import type { NebraskaPolicy, ServiceProfile } from "../../../core/update/index.js";
+import type { NebraskaPolicy, ServiceProfile } from "../../../core/models/update/index.js";
+import type { Range } from "../../../core/operate/plan/index.js";
 import type { ServiceForecaster } from "../../../sim/plan/index.js";
 import {
   CHANNEL,

@@ -1,9 +1,9 @@
 import { afterAll, expect, test } from "vitest";
 import { DAY, HOUR, MINUTE } from "../../../core/kernel/index.js";
-import type { NebraskaPolicy } from "../../../core/update/index.js";
-import { FCOS_APP_ID } from "../../../core/update-server/index.js";
-import { runCrowd } from "../../../core/update-server/testing/fleet/crowd.js";
-import { FLATCAR } from "../../../core/update-server/testing/questions.js";
+import type { NebraskaPolicy } from "../../../core/models/update/index.js";
+import { FCOS_APP_ID } from "../../../core/operate/update-server/index.js";
+import { runCrowd } from "../../../core/operate/update-server/testing/fleet/crowd.js";
+import { FLATCAR } from "../../../core/operate/update-server/testing/questions.js";
 import { ServiceForecaster } from "../../../sim/plan/index.js";
 import { CASES, compareCase, wavesPolicy, wholeRollout } from "./cases.js";
 import { EARLIER, finish, GROUP, prepare, publish, RELEASE, UNLIMITED } from "./stage.js";

@@ -20,8 +20,8 @@ import {
   type UpdateState,
   type UpdateStimulus,
   updateEngine,
-} from "../../../core/update/index.js";
-import { FLATCAR_APP_ID } from "../../../core/update-server/index.js";
+} from "../../../core/models/update/index.js";
+import { FLATCAR_APP_ID } from "../../../core/operate/update-server/index.js";
 import { EventQueue } from "../../../sim/agenda/index.js";
 
 export const TRACK = "fleet";

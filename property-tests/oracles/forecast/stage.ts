@@ -1,12 +1,12 @@
 import type { ForecastAnswer, ForecastQuestion } from "../../../core/dashboard/index.js";
 import { HOUR, type Micros } from "../../../core/kernel/index.js";
-import type { NebraskaPolicy } from "../../../core/update/index.js";
+import type { NebraskaPolicy } from "../../../core/models/update/index.js";
 import {
   type Change,
   DEFAULT_POLICY,
   FLATCAR_APP_ID,
   type Rollout,
-} from "../../../core/update-server/index.js";
+} from "../../../core/operate/update-server/index.js";
 import { TRACK } from "./hosts.js";
 
 /** An update service with hosts, as an operator uses it. Refusals are exceptions. */

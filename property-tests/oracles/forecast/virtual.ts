@@ -1,6 +1,6 @@
 import type { ForecastAnswer, ForecastQuestion } from "../../../core/dashboard/index.js";
 import { type Micros, stepInPlace } from "../../../core/kernel/index.js";
-import type { OmahaResponse, ServiceProfile } from "../../../core/update/index.js";
+import type { OmahaResponse, ServiceProfile } from "../../../core/models/update/index.js";
 import {
   type Answer,
   type Change,
@@ -11,7 +11,7 @@ import {
   type ServerStimulus,
   TICK,
   updateServer,
-} from "../../../core/update-server/index.js";
+} from "../../../core/operate/update-server/index.js";
 import type { ServiceForecaster } from "../../../sim/plan/index.js";
 import { Hosts } from "./hosts.js";
 import type { Stage } from "./stage.js";

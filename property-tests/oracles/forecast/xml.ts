@@ -1,5 +1,5 @@
 import { type Element, parseXml, writeElement } from "../../../adapters/protocols/etcd/index.js";
-import type { OmahaRequest, OmahaResponse } from "../../../core/update/index.js";
+import type { OmahaRequest, OmahaResponse } from "../../../core/models/update/index.js";
 
 /** Writes a request as update_engine does. */
 export function writeRequest(request: OmahaRequest): string {

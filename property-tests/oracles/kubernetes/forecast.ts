@@ -1,13 +1,13 @@
 import { readInventory } from "../../../adapters/inventory/index.js";
-import { CONTROLLERS } from "../../../core/drain-controller/index.js";
 import { HOUR, MINUTE } from "../../../core/kernel/index.js";
+import { CONTROLLERS } from "../../../core/models/drain-controller/index.js";
 import {
   drainForecast,
   KUBECTL_DRAIN,
   type NodeDrain,
   withRemedies,
-} from "../../../core/kubernetes/index.js";
-import type { RolloutForecast } from "../../../core/plan/index.js";
+} from "../../../core/models/kubernetes/index.js";
+import type { RolloutForecast } from "../../../core/operate/plan/index.js";
 import { forecastRollout, planRollout } from "../../../sim/plan/index.js";
 import { parsePolicyFile } from "../../../sim/scenario/index.js";
 import { snapshotOf } from "../../conformance/kubernetes.js";

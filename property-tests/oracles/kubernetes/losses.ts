@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { readInventory } from "../../../adapters/inventory/index.js";
-import { Cluster, lossesOf } from "../../../core/capacity/index.js";
-import type { WorkloadLoss } from "../../../core/kubernetes/index.js";
+import type { WorkloadLoss } from "../../../core/models/kubernetes/index.js";
+import { Cluster, lossesOf } from "../../../core/operate/capacity/index.js";
 import { type Item, isLive, isReady } from "./api.js";
 import type { KubernetesLab } from "./lab.js";
 import { type Count, Difference } from "./questions.js";

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { Cluster, findPreemption } from "../../../core/kubernetes/index.js";
+import { Cluster, findPreemption } from "../../../core/models/kubernetes/index.js";
 import { answerOf, snapshotOf } from "../../conformance/kubernetes.js";
 import { conditionOf, type Item, nameOf } from "./api.js";
 import { Builder, type Generated } from "./clusters.js";

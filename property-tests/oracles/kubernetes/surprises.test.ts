@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { Cluster, findPreemption } from "../../../core/kubernetes/index.js";
+import { Cluster, findPreemption } from "../../../core/models/kubernetes/index.js";
 import { answerOf, snapshotOf } from "../../conformance/kubernetes.js";
 import { item } from "./api.js";
 import { runningStatus } from "./lab.js";

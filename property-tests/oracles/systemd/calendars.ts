@@ -1,4 +1,9 @@
-import { formatCalendar, isUtc, nextElapse, parseCalendar } from "../../../core/systemd/index.js";
+import {
+  formatCalendar,
+  isUtc,
+  nextElapse,
+  parseCalendar,
+} from "../../../core/models/systemd/index.js";
 import { type GeneratedSpec, generateSpec } from "./calendar-specs.js";
 import type { Container } from "./container.js";
 

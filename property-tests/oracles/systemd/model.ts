@@ -5,7 +5,7 @@ import {
   type SystemdState,
   type SystemdStimulus,
   systemd,
-} from "../../../core/systemd/index.js";
+} from "../../../core/models/systemd/index.js";
 import { linksOf, type Outcome, outcomeOf, type ReportedEvent } from "./outcome.js";
 import {
   type Action,

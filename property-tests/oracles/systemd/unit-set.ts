@@ -1,4 +1,4 @@
-import type { KillSignal, KillWho } from "../../../core/systemd/index.js";
+import type { KillSignal, KillWho } from "../../../core/models/systemd/index.js";
 
 /** A unit file as a list of lines, so that single lines can be removed. */
 export interface SetUnit {

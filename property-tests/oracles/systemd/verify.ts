@@ -1,5 +1,5 @@
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
-import { diagnoseUnit } from "../../../core/systemd/index.js";
+import { diagnoseUnit } from "../../../core/models/systemd/index.js";
 import type { Container } from "./container.js";
 import { type GeneratedFile, generateUnitFile } from "./unit-files.js";
 

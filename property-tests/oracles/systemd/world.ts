@@ -1,4 +1,8 @@
-import type { ExecProcess, KillProcess, SystemdStimulus } from "../../../core/systemd/index.js";
+import type {
+  ExecProcess,
+  KillProcess,
+  SystemdStimulus,
+} from "../../../core/models/systemd/index.js";
 import { type Behaviour, behaviourOf, endOf } from "./behaviour.js";
 
 /** A running test program. */

@@ -1,4 +1,12 @@
 import {
+  chance,
+  type Generator,
+  MILLISECOND,
+  type Micros,
+  nextBelow,
+  SECOND,
+} from "../../../core/kernel/index.js";
+import {
   applyV2Command,
   createV2Store,
   type EtcdCall,
@@ -8,15 +16,7 @@ import {
   type V2Request,
   v2Expire,
   v2Watch,
-} from "../../../core/etcd/index.js";
-import {
-  chance,
-  type Generator,
-  MILLISECOND,
-  type Micros,
-  nextBelow,
-  SECOND,
-} from "../../../core/kernel/index.js";
+} from "../../../core/models/etcd/index.js";
 
 const HALF = 500_000;
 

@@ -1,17 +1,4 @@
-import {
-  type Backend,
-  type ConfdEffect,
-  type ConfdStimulus,
-  confd,
-} from "../../../core/balancer/index.js";
-import {
-  DOCKER_OPTIONS_FILE,
-  type FlannelConfig,
-  type FlannelEffect,
-  type FlannelStimulus,
-  flanneld,
-  SUBNET_FILE,
-} from "../../../core/flannel/index.js";
+import { Difference, differenceIn } from "../../../core/checks/selfcheck/trials/index.js";
 import {
   chance,
   createGenerator,
@@ -24,7 +11,20 @@ import {
   pick,
   SECOND,
 } from "../../../core/kernel/index.js";
-import { Difference, differenceIn } from "../../../core/selfcheck/trials/index.js";
+import {
+  type Backend,
+  type ConfdEffect,
+  type ConfdStimulus,
+  confd,
+} from "../../../core/models/balancer/index.js";
+import {
+  DOCKER_OPTIONS_FILE,
+  type FlannelConfig,
+  type FlannelEffect,
+  type FlannelStimulus,
+  flanneld,
+  SUBNET_FILE,
+} from "../../../core/models/flannel/index.js";
 import { TrialStore } from "./store.js";
 
 const HALF = 500_000;

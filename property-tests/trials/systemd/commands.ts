@@ -5,7 +5,7 @@ import {
   pick,
   SECOND,
 } from "../../../core/kernel/index.js";
-import type { ExecProcess } from "../../../core/systemd/index.js";
+import type { ExecProcess } from "../../../core/models/systemd/index.js";
 import { APP, Stage, TIMEOUT, toss } from "./stage.js";
 
 const ENVIRONMENT = "/etc/app.env";

@@ -1,5 +1,5 @@
+import { Difference } from "../../../core/checks/selfcheck/trials/index.js";
 import { type Generator, type Micros, nextBelow, SECOND } from "../../../core/kernel/index.js";
-import { Difference } from "../../../core/selfcheck/trials/index.js";
 import {
   type ExecProcess,
   type SystemdEffect,
@@ -7,7 +7,7 @@ import {
   type SystemdRequest,
   type SystemdStimulus,
   systemd,
-} from "../../../core/systemd/index.js";
+} from "../../../core/models/systemd/index.js";
 
 /** The service of most trials. */
 export const APP = "app.service";

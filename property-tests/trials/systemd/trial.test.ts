@@ -1,6 +1,6 @@
 import { afterEach, expect, test, vi } from "vitest";
-import { notices } from "../../../core/selfcheck/trials/testing/notices.js";
-import { type SystemdStimulus, systemd } from "../../../core/systemd/index.js";
+import { notices } from "../../../core/checks/selfcheck/trials/testing/notices.js";
+import { type SystemdStimulus, systemd } from "../../../core/models/systemd/index.js";
 import { MANUAL_TOPICS, tryManual } from "./trial.js";
 
 afterEach(() => {

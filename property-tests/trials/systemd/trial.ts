@@ -1,5 +1,5 @@
+import { differenceIn } from "../../../core/checks/selfcheck/trials/index.js";
 import { createGenerator, type Generator } from "../../../core/kernel/index.js";
-import { differenceIn } from "../../../core/selfcheck/trials/index.js";
 import { activateByPath, activateBySocket, startOnConditions } from "./activation.js";
 import { enableAndReboot } from "./calls.js";
 import { runServiceCommands } from "./commands.js";

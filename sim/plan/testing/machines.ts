@@ -1,6 +1,5 @@
-import type { EtcdReply, V2Request } from "../../../core/etcd/index.js";
 import { MINUTE, type Micros, stepInPlace } from "../../../core/kernel/index.js";
-import { needsUpdate } from "../../../core/policy/index.js";
+import type { EtcdReply, V2Request } from "../../../core/models/etcd/index.js";
 import {
   applySlotFlags,
   beginSlotWrite,
@@ -29,7 +28,8 @@ import {
   type UpdateStimulus,
   updateEngine,
   updateService,
-} from "../../../core/update/index.js";
+} from "../../../core/models/update/index.js";
+import { needsUpdate } from "../../../core/rules/policy/index.js";
 import { machineIdOf } from "../family.js";
 import { drawTimes, type HostTimes } from "../host-times.js";
 import { epochOf, rollingConfigOf } from "../reboots.js";

@@ -1,8 +1,8 @@
 import type { z } from "zod";
-import type { StoreImage } from "../../../core/etcd/index.js";
-import type { FleetHttpRequest, FleetHttpResponse } from "../../../core/fleet/index.js";
 import type { Micros, NodeIndex } from "../../../core/kernel/index.js";
-import type { DrainPolicy, DriverPolicy } from "../../../core/rollout/index.js";
+import type { StoreImage } from "../../../core/models/etcd/index.js";
+import type { FleetHttpRequest, FleetHttpResponse } from "../../../core/models/fleet/index.js";
+import type { DrainPolicy, DriverPolicy } from "../../../core/operate/rollout/index.js";
 import type { Names } from "../resolve/names.js";
 import type { Sides } from "../resolve/sides.js";
 import type { UpdateSpec } from "../spec/update.js";

@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { DRIVER_REVISION } from "../../../core/rollout/index.js";
+import { DRIVER_REVISION } from "../../../core/operate/rollout/index.js";
 import { drainJson, driverPolicyJson } from "../policy/driver-json.js";
 import { resolveDrain, resolveDriverPolicy } from "../policy/driver-policy.js";
 import { driverKeys } from "../policy/schema.js";

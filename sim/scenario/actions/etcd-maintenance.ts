@@ -1,6 +1,6 @@
 import * as z from "zod";
 import { etcdUnitOf } from "../../../core/host/index.js";
-import { viewUnit } from "../../../core/systemd/index.js";
+import { viewUnit } from "../../../core/models/systemd/index.js";
 import { hosts, via } from "../schema/fields.js";
 import * as json from "../schema/json-fields.js";
 import { defineAction } from "./define.js";

@@ -1,7 +1,7 @@
 import * as z from "zod";
-import { backupOf, type Member, type StoreImage } from "../../../core/etcd/index.js";
 import { type EtcdChange, etcdUnitOf, type HostState } from "../../../core/host/index.js";
 import { MILLISECOND, MINUTE, type NodeIndex, SECOND } from "../../../core/kernel/index.js";
+import { backupOf, type Member, type StoreImage } from "../../../core/models/etcd/index.js";
 import { hosts, name, text, via } from "../schema/fields.js";
 import * as json from "../schema/json-fields.js";
 import type { Stage } from "../stage.js";

@@ -1,18 +1,18 @@
+import type { NodeIndex } from "../../../core/kernel/index.js";
 import type {
   ClientReply,
   ClientRequest,
   Member,
   StoreImage,
   V2Request,
-} from "../../../core/etcd/index.js";
-import type { NodeIndex } from "../../../core/kernel/index.js";
+} from "../../../core/models/etcd/index.js";
 import {
   createSemaphoreRequest,
   getSemaphoreRequest,
   type LocksmithctlCommand,
   locksmithctl,
   readSemaphore,
-} from "../../../core/update/index.js";
+} from "../../../core/models/update/index.js";
 import type { Stage } from "../stage.js";
 import * as clusters from "./clusters.js";
 

@@ -4,7 +4,7 @@ import {
   fleetctl,
   fleetctlApi,
   writeMachineMetadata,
-} from "../../../core/fleet/index.js";
+} from "../../../core/models/fleet/index.js";
 import { oneOrMore, text, via } from "../schema/fields.js";
 import * as json from "../schema/json-fields.js";
 import type { Setup } from "../stage.js";

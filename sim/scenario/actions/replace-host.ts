@@ -1,4 +1,4 @@
-import type { Member } from "../../../core/etcd/index.js";
+import type { Member } from "../../../core/models/etcd/index.js";
 import { duration, text } from "../schema/fields.js";
 import * as json from "../schema/json-fields.js";
 import { show } from "../yaml/document.js";

@@ -6,7 +6,7 @@ import {
   type NodeIndex,
   permutation,
 } from "../../../core/kernel/index.js";
-import { viewUnit } from "../../../core/systemd/index.js";
+import { viewUnit } from "../../../core/models/systemd/index.js";
 import { hosts, positiveDuration, text, unitName } from "../schema/fields.js";
 import * as json from "../schema/json-fields.js";
 import type { Stage } from "../stage.js";

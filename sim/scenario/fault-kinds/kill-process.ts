@@ -1,7 +1,7 @@
 import * as z from "zod";
 import type { HostState } from "../../../core/host/index.js";
 import { createGenerator, nameMatches, pick } from "../../../core/kernel/index.js";
-import { viewUnit } from "../../../core/systemd/index.js";
+import { viewUnit } from "../../../core/models/systemd/index.js";
 import { fieldsOf } from "../../../core/view/index.js";
 import { countSpan, oneOrMore, unitGlob } from "../schema/fields.js";
 import * as json from "../schema/json-fields.js";

@@ -1,13 +1,13 @@
 import { MINUTE, type NodeIndex } from "../../../core/kernel/index.js";
-import type { HaltRules } from "../../../core/policy/index.js";
-import type { NebraskaPolicy as ServicePolicy } from "../../../core/update/index.js";
+import type { NebraskaPolicy as ServicePolicy } from "../../../core/models/update/index.js";
+import type { HaltRules } from "../../../core/rules/policy/index.js";
 import type { GroupPolicySpec, PolicyChange } from "./rollout-policy.js";
 import type { Pace } from "./schema.js";
 
 /** The hosts of a scenario, for waves that name some. */
 type Hosts = readonly { readonly machineId: string }[];
 
-/** A policy in the words of `core/update`. */
+/** A policy in the words of `core/models/update`. */
 export function servicePolicy(policy: GroupPolicySpec, hosts: Hosts = []): ServicePolicy {
   return {
     updatesEnabled: policy.enabled,

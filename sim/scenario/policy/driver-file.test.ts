@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { formatDiagnostic, HOUR, MINUTE } from "../../../core/kernel/index.js";
-import { DEFAULT_DRIVER_POLICY } from "../../../core/rollout/index.js";
+import { DEFAULT_DRIVER_POLICY } from "../../../core/operate/rollout/index.js";
 import { parseScenario } from "../parse.js";
 import { parseDriverPolicy, parseServiceDrain } from "./driver-file.js";
 import { parsePolicyFile } from "./file.js";

@@ -4,7 +4,7 @@ import {
   type Micros,
   type Parsed,
 } from "../../../core/kernel/index.js";
-import type { DrainPolicy, DriverPolicy } from "../../../core/rollout/index.js";
+import type { DrainPolicy, DriverPolicy } from "../../../core/operate/rollout/index.js";
 import { excerpt, type Path, type SourceDocument } from "../yaml/document.js";
 import { nearest } from "../yaml/issues.js";
 import { resolveDrain, resolveDriverPolicy } from "./driver-policy.js";

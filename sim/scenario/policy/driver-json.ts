@@ -1,5 +1,5 @@
 import * as z from "zod";
-import type { DrainPolicy, DriverPolicy } from "../../../core/rollout/index.js";
+import type { DrainPolicy, DriverPolicy } from "../../../core/operate/rollout/index.js";
 import * as json from "../schema/json-fields.js";
 
 type Numbers = z.ZodType<number>;

@@ -1,5 +1,4 @@
 import { DAY, MINUTE, type Micros } from "../../../core/kernel/index.js";
-import { type Group, UTC_TABLE } from "../../../core/policy/index.js";
 import {
   DEFAULT_DRIVER_POLICY,
   type DrainPolicy,
@@ -7,8 +6,9 @@ import {
   type Gate,
   type Hook,
   type PolicyGate,
-} from "../../../core/rollout/index.js";
-import { counted } from "../../../core/words/index.js";
+} from "../../../core/operate/rollout/index.js";
+import { type Group, UTC_TABLE } from "../../../core/rules/policy/index.js";
+import { counted } from "../../../core/text/words/index.js";
 import { writeDuration } from "../values/quantity.js";
 import { checkZone, zoneTable } from "../values/time-zone.js";
 import type { Path, SourceDocument } from "../yaml/document.js";

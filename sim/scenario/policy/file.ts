@@ -1,8 +1,8 @@
-import { CONTROLLERS } from "../../../core/drain-controller/index.js";
 import type { Micros, Parsed } from "../../../core/kernel/index.js";
-import type { ImpliedDriver } from "../../../core/plan/index.js";
-import type { DriverPolicy } from "../../../core/rollout/index.js";
-import type { MethodSettings } from "../../../core/update/index.js";
+import { CONTROLLERS } from "../../../core/models/drain-controller/index.js";
+import type { MethodSettings } from "../../../core/models/update/index.js";
+import type { ImpliedDriver } from "../../../core/operate/plan/index.js";
+import type { DriverPolicy } from "../../../core/operate/rollout/index.js";
 import { checkZone } from "../values/time-zone.js";
 import type { SourceDocument } from "../yaml/document.js";
 import { CONTROLLER_KEYS, type ControllerPolicy } from "./controller.js";

@@ -1,4 +1,4 @@
-import type { NebraskaPolicy } from "../../../core/update/index.js";
+import type { NebraskaPolicy } from "../../../core/models/update/index.js";
 import type { Pace, WrittenPolicy } from "./schema.js";
 
 /** `predicted` is a plan with the strategy `driver`, and `plan` one with any other. */

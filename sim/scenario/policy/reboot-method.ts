@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { type MethodSettings, REBOOT_METHODS } from "../../../core/update/index.js";
+import { type MethodSettings, REBOOT_METHODS } from "../../../core/models/update/index.js";
 import { durationSpan, keys, oneOrMore, size, text } from "../schema/fields.js";
 import * as json from "../schema/json-fields.js";
 

@@ -1,4 +1,4 @@
-import { parseWindow, type RebootWindow } from "../../../core/policy/index.js";
+import { parseWindow, type RebootWindow } from "../../../core/rules/policy/index.js";
 import type { Path, SourceDocument } from "../yaml/document.js";
 import type { DriverRules } from "./schema.js";
 

@@ -1,7 +1,7 @@
-import { embeddedUnits } from "../../../core/cloudconfig/index.js";
-import { imageReference, parseDocker, parseRkt } from "../../../core/container/index.js";
 import { serviceOfContainer } from "../../../core/host/index.js";
 import type { Diagnostic, Position } from "../../../core/kernel/index.js";
+import { embeddedUnits } from "../../../core/models/cloudconfig/index.js";
+import { imageReference, parseDocker, parseRkt } from "../../../core/models/container/index.js";
 import type { ContainersSpec } from "../spec/containers.js";
 import type { Path, SourceDocument } from "../yaml/document.js";
 import { nearest } from "../yaml/issues.js";

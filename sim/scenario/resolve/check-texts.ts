@@ -1,11 +1,11 @@
+import type { Diagnostic } from "../../../core/kernel/index.js";
 import {
   classifyUserData,
   findTraps,
   otherFormat,
   parseCloudConfig,
-} from "../../../core/cloudconfig/index.js";
-import { parseUnit } from "../../../core/fleet/index.js";
-import type { Diagnostic } from "../../../core/kernel/index.js";
+} from "../../../core/models/cloudconfig/index.js";
+import { parseUnit } from "../../../core/models/fleet/index.js";
 import { excerpt, type Path, type SourceDocument } from "../yaml/document.js";
 
 /**

@@ -1,4 +1,4 @@
-import { type Mix, NO_REQUESTS, WORKLOAD_OPS } from "../../../core/workload/index.js";
+import { type Mix, NO_REQUESTS, WORKLOAD_OPS } from "../../../core/clients/workload/index.js";
 import type { ClientSpec } from "../scenario.js";
 import type { RawClientGroup } from "../schema/clients.js";
 import type { HostSpec } from "../spec/host.js";

@@ -1,5 +1,5 @@
-import { imageReference } from "../../../core/container/index.js";
 import type { NodeIndex } from "../../../core/kernel/index.js";
+import { imageReference } from "../../../core/models/container/index.js";
 import type { RawContainers, RawUsers } from "../schema/containers.js";
 import type { ContainersSpec, ImageSpec, UsersSpec } from "../spec/containers.js";
 import type { SourceDocument } from "../yaml/document.js";

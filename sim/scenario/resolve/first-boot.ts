@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
-import type { FilesDir } from "../../../core/butane/index.js";
-import { fromUtf8 } from "../../../core/cloudconfig/index.js";
 import { FLATCAR_UPDATE_CONF } from "../../../core/host/index.js";
+import type { FilesDir } from "../../../core/models/butane/index.js";
+import { fromUtf8 } from "../../../core/models/cloudconfig/index.js";
 import {
   type FirstBoot,
   fedoraImage,
@@ -11,8 +11,8 @@ import {
   type Network,
   provision,
   UNITS,
-} from "../../../core/ignition/index.js";
-import { parseEnvironmentFile } from "../../../core/systemd/index.js";
+} from "../../../core/models/ignition/index.js";
+import { parseEnvironmentFile } from "../../../core/models/systemd/index.js";
 import type { ReadFile } from "../yaml/include.js";
 import { FILE_BYTES_MAX } from "../yaml/text.js";
 

@@ -1,10 +1,10 @@
+import { isAgentless } from "../../../core/host/index.js";
+import { createGenerator, type Diagnostic, nextUint32 } from "../../../core/kernel/index.js";
 import {
   checkUpdate,
   classifyUserData,
   parseCloudConfig,
-} from "../../../core/cloudconfig/index.js";
-import { isAgentless } from "../../../core/host/index.js";
-import { createGenerator, type Diagnostic, nextUint32 } from "../../../core/kernel/index.js";
+} from "../../../core/models/cloudconfig/index.js";
 import { version } from "../schema/fields.js";
 import { resolvePackages } from "../schema/packages.js";
 import type { RawHostGroup, RawScenario } from "../schema/schema.js";

@@ -1,7 +1,8 @@
 import { posix } from "node:path";
-import { isButane, translateButane } from "../../../core/butane/index.js";
-import { formerFormat, utf8 } from "../../../core/cloudconfig/index.js";
 import { FLATCAR_UPDATE_CONF, unseenUnits } from "../../../core/host/index.js";
+import type { Diagnostic, Position } from "../../../core/kernel/index.js";
+import { isButane, translateButane } from "../../../core/models/butane/index.js";
+import { formerFormat, utf8 } from "../../../core/models/cloudconfig/index.js";
 import {
   bootDoubts,
   type FirstBoot,
@@ -11,9 +12,8 @@ import {
   isOldIgnition,
   isRefusal,
   parseIgnition,
-} from "../../../core/ignition/index.js";
-import type { Diagnostic, Position } from "../../../core/kernel/index.js";
-import { zincati } from "../../../core/update/index.js";
+} from "../../../core/models/ignition/index.js";
+import { zincati } from "../../../core/models/update/index.js";
 import type { RawHostGroup, RawScenario } from "../schema/schema.js";
 import type { HostSpec } from "../spec/host.js";
 import { excerpt, type Path, type SourceDocument } from "../yaml/document.js";

@@ -1,7 +1,7 @@
-import { classifyUserData } from "../../../core/cloudconfig/index.js";
-import type { WeeklyWindow } from "../../../core/drain-controller/index.js";
 import { DAY, MINUTE } from "../../../core/kernel/index.js";
-import { UTC_TABLE } from "../../../core/update/index.js";
+import { classifyUserData } from "../../../core/models/cloudconfig/index.js";
+import type { WeeklyWindow } from "../../../core/models/drain-controller/index.js";
+import { UTC_TABLE } from "../../../core/models/update/index.js";
 import { type Scenario, START } from "../scenario.js";
 import { type RawKubernetes, WEEKDAYS } from "../schema/kubernetes.js";
 import type { RawScenario } from "../schema/schema.js";

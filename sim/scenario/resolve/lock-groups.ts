@@ -1,4 +1,4 @@
-import { parseCloudConfig } from "../../../core/cloudconfig/index.js";
+import { parseCloudConfig } from "../../../core/models/cloudconfig/index.js";
 import type { HostSpec } from "../spec/host.js";
 import { updateVariables } from "./first-boot.js";
 

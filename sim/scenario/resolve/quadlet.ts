@@ -3,8 +3,8 @@
  * A command gets only the flags that the model of a host reads.
  */
 import { posix } from "node:path";
-import { type FirstBoot, UNITS, UNKNOWN_CONTENTS } from "../../../core/ignition/index.js";
-import { parseUnitFile, type UnitOption } from "../../../core/systemd/index.js";
+import { type FirstBoot, UNITS, UNKNOWN_CONTENTS } from "../../../core/models/ignition/index.js";
+import { parseUnitFile, type UnitOption } from "../../../core/models/systemd/index.js";
 import { CONTAINER_KEYS, QUADLET_TYPES, quadletAt } from "./quadlet-format.js";
 
 /** A reason why the generator makes no service. */

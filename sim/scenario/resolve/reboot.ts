@@ -1,4 +1,4 @@
-import { parseWindow } from "../../../core/update/index.js";
+import { parseWindow } from "../../../core/models/update/index.js";
 import { methodSettingsOf } from "../policy/reboot-method.js";
 import type { RebootGate } from "../policy/reboot-spec.js";
 import type { RawReboot } from "../schema/reboot.js";

@@ -1,4 +1,4 @@
-import { zincati } from "../../../core/update/index.js";
+import { zincati } from "../../../core/models/update/index.js";
 import { type Scenario, START } from "../scenario.js";
 import type { RawScenario } from "../schema/schema.js";
 import { checkZone, zoneTable } from "../values/time-zone.js";

@@ -1,5 +1,5 @@
 import type { UnseenUnits } from "../../../core/host/index.js";
-import { type FirstBoot, UNITS } from "../../../core/ignition/index.js";
+import { type FirstBoot, UNITS } from "../../../core/models/ignition/index.js";
 import { nearest } from "../yaml/issues.js";
 
 /** Adds the assumed units to a first boot. They are part of the scenario in a log, so older logs repeat without them. */

@@ -1,5 +1,5 @@
-import { parseCloudConfig } from "../../../core/cloudconfig/index.js";
 import type { Diagnostic, NodeIndex } from "../../../core/kernel/index.js";
+import { parseCloudConfig } from "../../../core/models/cloudconfig/index.js";
 import { resolveServicePolicy } from "../policy/resolve.js";
 import type { GroupPolicySpec } from "../policy/rollout-policy.js";
 import type { RawScenario } from "../schema/schema.js";

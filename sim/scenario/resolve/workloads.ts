@@ -9,7 +9,7 @@ import {
   pendingPod,
   type Snapshot,
   selectorOf,
-} from "../../../core/kubernetes/index.js";
+} from "../../../core/models/kubernetes/index.js";
 import type { RawKubernetes } from "../schema/kubernetes.js";
 import type { HostSpec } from "../spec/host.js";
 import {

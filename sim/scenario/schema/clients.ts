@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { EXPLORED_APIS } from "../../../core/workload/index.js";
+import { EXPLORED_APIS } from "../../../core/clients/workload/index.js";
 import {
   duration,
   durationSpan,

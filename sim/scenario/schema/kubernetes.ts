@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { CONTROLLER_NAMES } from "../../../core/drain-controller/index.js";
+import { CONTROLLER_NAMES } from "../../../core/models/drain-controller/index.js";
 import {
   count,
   durationSpan,

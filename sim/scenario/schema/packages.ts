@@ -1,6 +1,6 @@
 import * as z from "zod";
 import type { BootSetup, PackageUpdates } from "../../../core/host/index.js";
-import { isUtc, parseCalendar } from "../../../core/systemd/index.js";
+import { isUtc, parseCalendar } from "../../../core/models/systemd/index.js";
 import type { Names } from "../resolve/names.js";
 import type { HostSpec } from "../spec/host.js";
 import type { Path } from "../yaml/document.js";

@@ -1,6 +1,6 @@
 import * as z from "zod";
-import { SITUATIONS, type SituationName } from "../../../core/selfcheck/checks/index.js";
-import { RESTORE_OBSTACLES } from "../../../core/update/index.js";
+import { SITUATIONS, type SituationName } from "../../../core/checks/selfcheck/checks/index.js";
+import { RESTORE_OBSTACLES } from "../../../core/models/update/index.js";
 import { BUGS, QUIET_TIMES, SAFEGUARDS } from "../spec/catalogue.js";
 import { startSchema } from "../spec/start.js";
 import { clientGroupSchema } from "./clients.js";

@@ -1,6 +1,6 @@
 import * as z from "zod";
-import { RESTORE_OBSTACLES } from "../../../core/update/index.js";
-import { EXPLORED_APIS, type Mix } from "../../../core/workload/index.js";
+import { EXPLORED_APIS, type Mix } from "../../../core/clients/workload/index.js";
+import { RESTORE_OBSTACLES } from "../../../core/models/update/index.js";
 import { ACTION_ROWS, type Action, FLEETCTL_ACTIONS, SYSTEMCTL_VERBS } from "../actions/index.js";
 import { FAULT_ROWS, faultRow, parametersOf } from "../fault-kinds/index.js";
 import { methodJson } from "../policy/reboot-method.js";

@@ -1,11 +1,11 @@
-import { CLOUD_CONFIG_BUGS } from "../../../core/cloudconfig/index.js";
-import { CONTAINER_BUGS } from "../../../core/container/index.js";
-import { DISCOVERY_BUGS } from "../../../core/discovery/index.js";
-import { ETCD_BUGS } from "../../../core/etcd/index.js";
-import { FLEET_BUGS } from "../../../core/fleet/index.js";
 import { HOUR, type Micros } from "../../../core/kernel/index.js";
-import { SYSTEMD_BUGS } from "../../../core/systemd/index.js";
-import { UPDATE_BUGS } from "../../../core/update/index.js";
+import { CLOUD_CONFIG_BUGS } from "../../../core/models/cloudconfig/index.js";
+import { CONTAINER_BUGS } from "../../../core/models/container/index.js";
+import { DISCOVERY_BUGS } from "../../../core/models/discovery/index.js";
+import { ETCD_BUGS } from "../../../core/models/etcd/index.js";
+import { FLEET_BUGS } from "../../../core/models/fleet/index.js";
+import { SYSTEMD_BUGS } from "../../../core/models/systemd/index.js";
+import { UPDATE_BUGS } from "../../../core/models/update/index.js";
 
 /** Deliberate protocol bugs that a run can contain, with descriptions. */
 export const BUGS = {

@@ -1,7 +1,7 @@
 import type { BootSetup, Family, PackageUpdates } from "../../../core/host/index.js";
-import type { FirstBoot } from "../../../core/ignition/index.js";
 import type { Bytes, Micros, NodeIndex } from "../../../core/kernel/index.js";
-import type { MethodSettings } from "../../../core/update/index.js";
+import type { FirstBoot } from "../../../core/models/ignition/index.js";
+import type { MethodSettings } from "../../../core/models/update/index.js";
 import type { RebootGate } from "../policy/reboot-spec.js";
 import type { Span } from "../values/span.js";
 

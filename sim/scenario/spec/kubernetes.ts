@@ -1,13 +1,13 @@
 import * as z from "zod";
+import type { Micros, NodeIndex } from "../../../core/kernel/index.js";
 import {
   type AfterFailure,
   CONTROLLER_NAMES,
   type ControllerName,
   type Pool,
   type WeeklyWindow,
-} from "../../../core/drain-controller/index.js";
-import type { Micros, NodeIndex } from "../../../core/kernel/index.js";
-import type { Pod, PodSpec, Snapshot } from "../../../core/kubernetes/index.js";
+} from "../../../core/models/drain-controller/index.js";
+import type { Pod, PodSpec, Snapshot } from "../../../core/models/kubernetes/index.js";
 import {
   count,
   duration,

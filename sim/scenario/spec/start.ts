@@ -1,7 +1,7 @@
 import * as z from "zod";
 import type { Micros, NodeIndex } from "../../../core/kernel/index.js";
-import type { Note } from "../../../core/rollout/index.js";
-import type { SlotHealth } from "../../../core/update/index.js";
+import type { SlotHealth } from "../../../core/models/update/index.js";
+import type { Note } from "../../../core/operate/rollout/index.js";
 import { hosts, keys, oneOrMore, positiveDuration, release, text } from "../schema/fields.js";
 import * as json from "../schema/json-fields.js";
 

@@ -1,5 +1,5 @@
 import type { Micros } from "../../../core/kernel/index.js";
-import type { ZoneTable } from "../../../core/update/index.js";
+import type { ZoneTable } from "../../../core/models/update/index.js";
 import type { Path, SourceDocument } from "../yaml/document.js";
 import { nearest } from "../yaml/issues.js";
 

@@ -12,8 +12,8 @@ import {
   visit,
   type YAMLMap,
 } from "yaml";
-import { lineBeyondDepth } from "../../../core/cloudconfig/index.js";
 import type { Diagnostic, DiagnosticCode, Position } from "../../../core/kernel/index.js";
+import { lineBeyondDepth } from "../../../core/models/cloudconfig/index.js";
 
 /** Deepest nesting of lists and maps. */
 export const DEPTH_MAX = 40;

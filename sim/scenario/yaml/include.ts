@@ -1,4 +1,4 @@
-import type { FilesDir } from "../../../core/butane/index.js";
+import type { FilesDir } from "../../../core/models/butane/index.js";
 import { excerpt, type Path, type SourceDocument } from "./document.js";
 import { decodeText, FILE_BYTES_MAX } from "./text.js";
 

@@ -1,5 +1,5 @@
 import { type Document, isMap, isScalar, isSeq, type Node, type Pair, parseDocument } from "yaml";
-import { classifyUserData } from "../../../core/cloudconfig/index.js";
+import { classifyUserData } from "../../../core/models/cloudconfig/index.js";
 
 /** Keys that name an entry of a list in a cloud-config: of units and users, and of files. */
 const NAMES = ["name", "path"];

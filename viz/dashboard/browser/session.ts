@@ -1,6 +1,6 @@
 import { createContext, useContext } from "react";
 import type { Identity, Overview } from "../../../core/dashboard/index.js";
-import type { Change } from "../../../core/update-server/index.js";
+import type { Change } from "../../../core/operate/update-server/index.js";
 import { pathOf, RequestError, request } from "./client.js";
 
 /** How times are shown: in the reader's zone, in UTC, or since the start of a simulated run. */

@@ -1,6 +1,6 @@
 import type { AppView, ChannelView, Counts } from "../../../core/dashboard/index.js";
 import type { Micros } from "../../../core/kernel/index.js";
-import type { ReleaseProgress } from "../../../core/update-server/index.js";
+import type { ReleaseProgress } from "../../../core/operate/update-server/index.js";
 import {
   formatCount,
   listNames,

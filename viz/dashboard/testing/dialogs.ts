@@ -1,4 +1,4 @@
-import { FLATCAR } from "../../../core/update-server/testing/questions.js";
+import { FLATCAR } from "../../../core/operate/update-server/testing/questions.js";
 
 type Fields = Readonly<Record<string, string>>;
 

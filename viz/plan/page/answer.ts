@@ -1,4 +1,4 @@
-import type { RolloutForecast } from "../../../core/plan/index.js";
+import type { RolloutForecast } from "../../../core/operate/plan/index.js";
 import { counted } from "../../../core/view/index.js";
 import { date, type Html, plain, tag } from "../../page/index.js";
 import {

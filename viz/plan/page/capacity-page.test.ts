@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { capacityForecast, type Inventory } from "../../../core/capacity/index.js";
+import { capacityForecast, type Inventory } from "../../../core/operate/capacity/index.js";
 import { capacityPage } from "./capacity-page.js";
 
 const HOSTILE = "</style><img src=x onerror=alert(1)>";

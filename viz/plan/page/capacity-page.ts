@@ -1,4 +1,8 @@
-import type { CapacityForecast, DomainLosses, Unplaced } from "../../../core/capacity/index.js";
+import type {
+  CapacityForecast,
+  DomainLosses,
+  Unplaced,
+} from "../../../core/operate/capacity/index.js";
 import { counted, namesText } from "../../../core/view/index.js";
 import { type Html, page, plain, tag } from "../../page/index.js";
 import { capacityRows, capacityTitle, misfitRows, remarksOn, why } from "../capacity-text.js";

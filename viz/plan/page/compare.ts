@@ -1,6 +1,6 @@
 import { curveStepAfter, line, scaleLinear, scaleLog } from "d3";
 import { DAY, HOUR, MINUTE, type Micros } from "../../../core/kernel/index.js";
-import type { RolloutForecast } from "../../../core/plan/index.js";
+import type { RolloutForecast } from "../../../core/operate/plan/index.js";
 import { type Html, PLOT_WIDTH, plain, plot, tag, tickText } from "../../page/index.js";
 import { element, type Svg } from "../../pictures/index.js";
 import { timesText } from "../rollout-text.js";

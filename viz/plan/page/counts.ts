@@ -1,5 +1,5 @@
 import { DAY, type Micros } from "../../../core/kernel/index.js";
-import type { Curve, RolloutForecast } from "../../../core/plan/index.js";
+import type { Curve, RolloutForecast } from "../../../core/operate/plan/index.js";
 
 /** Hosts that have got there, from `at` on: in 5 %, half and 95 % of the runs at most so many. */
 export interface Count {

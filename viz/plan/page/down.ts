@@ -1,6 +1,6 @@
 import { scaleLinear } from "d3";
 import type { Micros } from "../../../core/kernel/index.js";
-import type { Example, Quorum, RolloutForecast } from "../../../core/plan/index.js";
+import type { Example, Quorum, RolloutForecast } from "../../../core/operate/plan/index.js";
 import { type Html, PLOT_WIDTH, plain, plot, tag, timeTicks } from "../../page/index.js";
 import { element } from "../../pictures/index.js";
 import { rangeText, spanWords } from "../rollout-text.js";

@@ -1,4 +1,4 @@
-import type { DrainForecast } from "../../../core/kubernetes/index.js";
+import type { DrainForecast } from "../../../core/models/kubernetes/index.js";
 import { type Html, page, plain, tag } from "../../page/index.js";
 import {
   assumptionRows,

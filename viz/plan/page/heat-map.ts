@@ -1,5 +1,5 @@
 import type { Micros } from "../../../core/kernel/index.js";
-import type { RolloutForecast } from "../../../core/plan/index.js";
+import type { RolloutForecast } from "../../../core/operate/plan/index.js";
 import { type Html, plain, tag, ticks, timeTicks } from "../../page/index.js";
 import { element, type Svg } from "../../pictures/index.js";
 import { spanText } from "../rollout-text.js";

@@ -1,5 +1,5 @@
 import { area, curveStepAfter } from "d3";
-import type { CapacityForecast } from "../../../core/capacity/index.js";
+import type { CapacityForecast } from "../../../core/operate/capacity/index.js";
 import { type Html, PLOT_WIDTH, plain, plot, tag } from "../../page/index.js";
 import { element } from "../../pictures/index.js";
 import { amountText } from "../amount-text.js";

@@ -1,5 +1,5 @@
 import type { Micros } from "../../../core/kernel/index.js";
-import type { RolloutForecast } from "../../../core/plan/index.js";
+import type { RolloutForecast } from "../../../core/operate/plan/index.js";
 import { type Html, plain, tag } from "../../page/index.js";
 import { percent, TROUBLES, whyText } from "../verdict-text.js";
 import { note } from "./rows.js";

@@ -1,6 +1,6 @@
 import { area, curveStepAfter, scaleLinear } from "d3";
 import type { Micros } from "../../../core/kernel/index.js";
-import type { RolloutForecast } from "../../../core/plan/index.js";
+import type { RolloutForecast } from "../../../core/operate/plan/index.js";
 import {
   type Html,
   PLOT_WIDTH,

@@ -1,4 +1,4 @@
-import type { RolloutForecast } from "../../../core/plan/index.js";
+import type { RolloutForecast } from "../../../core/operate/plan/index.js";
 import { type Html, plain, tag } from "../../page/index.js";
 import { WAITS } from "../rollout-text.js";
 

@@ -1,8 +1,8 @@
 import { area, curveStepAfter, type SeriesPoint, scaleLinear, stack } from "d3";
 import type { Micros } from "../../../core/kernel/index.js";
 import { printable } from "../../../core/view/index.js";
+import type { Timeline } from "../../analysis/timeline/index.js";
 import { element, type Svg, tooltip } from "../../pictures/index.js";
-import type { Timeline } from "../../timeline/index.js";
 import type { Scale } from "./picture.js";
 
 interface Count {

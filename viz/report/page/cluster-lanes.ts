@@ -5,8 +5,14 @@ import {
   memberChanges,
   quorumOutages,
   requestOutages,
-} from "../../incident/index.js";
-import { drainHistoryOf, facts, phraseOf, type Span, type Timeline } from "../../timeline/index.js";
+} from "../../analysis/incident/index.js";
+import {
+  drainHistoryOf,
+  facts,
+  phraseOf,
+  type Span,
+  type Timeline,
+} from "../../analysis/timeline/index.js";
 import { toldFaults } from "../faults.js";
 import { packed, simplified } from "./bars.js";
 import type { Bar, Lane, Tone } from "./incident.js";

@@ -1,6 +1,6 @@
 import type { Micros } from "../../../core/kernel/index.js";
 import { isTerminated, printable, type RoleLabel } from "../../../core/view/index.js";
-import type { HostHistory, Timeline } from "../../timeline/index.js";
+import type { HostHistory, Timeline } from "../../analysis/timeline/index.js";
 import { simplified } from "./bars.js";
 import type { Bar, Lane, Tone } from "./incident.js";
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
+import { Timeline } from "../../analysis/timeline/index.js";
 import { fakeLog } from "../../testing/fake-log.js";
-import { Timeline } from "../../timeline/index.js";
 import { incidentPage } from "../index.js";
 import { readAddress, writeAddress } from "./address.js";
 import { simplified } from "./bars.js";

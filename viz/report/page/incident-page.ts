@@ -1,5 +1,5 @@
 import { DAY, SECOND } from "../../../core/kernel/index.js";
-import { quoteWord } from "../../../core/shell/index.js";
+import { quoteWord } from "../../../core/models/shell/index.js";
 import { capitalised, counted, formatCount, formatDuration } from "../../../core/view/index.js";
 import {
   type CauseTests,
@@ -8,9 +8,9 @@ import {
   remarksOf,
   type Story,
   type StoryStep,
-} from "../../incident/index.js";
+} from "../../analysis/incident/index.js";
+import type { Timeline } from "../../analysis/timeline/index.js";
 import { type Html, json, type PageSection, page, plain, tag } from "../../page/index.js";
-import type { Timeline } from "../../timeline/index.js";
 import { clockText, datedText, dayText } from "../clock.js";
 import type { Report, ReportContext } from "../data.js";
 import { noteSubject } from "../notes.js";

@@ -7,8 +7,8 @@ import {
   problemsIn,
   type Story,
   storyOf,
-} from "../../incident/index.js";
-import { ServiceHistory, type Timeline } from "../../timeline/index.js";
+} from "../../analysis/incident/index.js";
+import { ServiceHistory, type Timeline } from "../../analysis/timeline/index.js";
 import { startOf } from "../clock.js";
 import { toldFaults } from "../faults.js";
 import { clusterLanes } from "./cluster-lanes.js";

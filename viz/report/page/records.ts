@@ -1,6 +1,6 @@
 import { fieldsOf, printable } from "../../../core/view/index.js";
-import { type Source, sourceOf } from "../../incident/index.js";
-import { eventSentence, type Timeline } from "../../timeline/index.js";
+import { type Source, sourceOf } from "../../analysis/incident/index.js";
+import { eventSentence, type Timeline } from "../../analysis/timeline/index.js";
 import type { PageRecord } from "./incident.js";
 
 /** Longest text of a record. */

@@ -1,11 +1,11 @@
 import { printable, type Since } from "../../../core/view/index.js";
-import { servedWords } from "../../explain/index.js";
+import { servedWords } from "../../analysis/explain/index.js";
 import {
   phraseOf,
   type ServiceHistory,
   servedStanding,
   type Timeline,
-} from "../../timeline/index.js";
+} from "../../analysis/timeline/index.js";
 import { simplified } from "./bars.js";
 import type { Bar, Lane, Tone } from "./incident.js";
 

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { LogRecord } from "../../../core/kernel/index.js";
+import { Timeline } from "../../analysis/timeline/index.js";
 import { fakeLog } from "../../testing/fake-log.js";
-import { Timeline } from "../../timeline/index.js";
 import { spaceTime } from "./index.js";
 
 function picture(options: Parameters<typeof fakeLog>[0]): string {

@@ -1,7 +1,7 @@
 import { counted, formatDuration, formatTime, shortened } from "../../../core/view/index.js";
+import { cutShort, type Timeline } from "../../analysis/timeline/index.js";
 import { COLOURS } from "../../page/index.js";
 import { element, label, type Svg, tooltip } from "../../pictures/index.js";
-import { cutShort, type Timeline } from "../../timeline/index.js";
 import { adoptionArea } from "./adoption.js";
 import type { Lane } from "./incident.js";
 import { incidentOf } from "./of-timeline.js";

@@ -1,6 +1,6 @@
 import type { Micros } from "../../../core/kernel/index.js";
 import { compareNames, type FactFields, printable } from "../../../core/view/index.js";
-import { facts, type Timeline, type UnitSpan } from "../../timeline/index.js";
+import { facts, type Timeline, type UnitSpan } from "../../analysis/timeline/index.js";
 import { simplified } from "./bars.js";
 import type { Bar, Lane } from "./incident.js";
 

@@ -1,9 +1,9 @@
 import type { Micros } from "../../../core/kernel/index.js";
-import { quoteWord } from "../../../core/shell/index.js";
+import { quoteWord } from "../../../core/models/shell/index.js";
 import { counted, formatDuration } from "../../../core/view/index.js";
+import type { Span } from "../../analysis/timeline/index.js";
 import { type Html, plain, tag } from "../../page/index.js";
 import { element } from "../../pictures/index.js";
-import type { Span } from "../../timeline/index.js";
 
 /** The run of a log with one thing changed. */
 export interface WhatIfRun {

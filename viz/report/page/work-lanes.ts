@@ -1,6 +1,6 @@
 import type { Micros } from "../../../core/kernel/index.js";
 import { compareNames } from "../../../core/view/index.js";
-import { conflictsOf, isImported } from "../../incident/index.js";
+import { conflictsOf, isImported } from "../../analysis/incident/index.js";
 import {
   drainHistoryOf,
   driverHistoryOf,
@@ -10,7 +10,7 @@ import {
   type Subject,
   subjectsOf,
   type Timeline,
-} from "../../timeline/index.js";
+} from "../../analysis/timeline/index.js";
 import { simplified } from "./bars.js";
 import type { Bar, Lane, Tone } from "./incident.js";
 

@@ -1,5 +1,5 @@
 import { type ClusterView, formatDuration, printable } from "../../../core/view/index.js";
-import { diffViews, type Timeline } from "../../timeline/index.js";
+import { diffViews, type Timeline } from "../../analysis/timeline/index.js";
 import { type Line, lineOf, span, wrapText } from "../cells.js";
 import { markToCompare } from "../marks.js";
 import { rule, type Scene } from "./scene.js";

@@ -1,6 +1,12 @@
 import { fieldsOf, formatDuration, isServiceLog, printable } from "../../../core/view/index.js";
-import { lastLinesOf, sourceOf } from "../../incident/index.js";
-import { type Cause, type Change, diffViews, eventSentence, factAt } from "../../timeline/index.js";
+import { lastLinesOf, sourceOf } from "../../analysis/incident/index.js";
+import {
+  type Cause,
+  type Change,
+  diffViews,
+  eventSentence,
+  factAt,
+} from "../../analysis/timeline/index.js";
 import { type Line, lineOf, type Span, span, widthOf, wrapText } from "../cells.js";
 import { EFFECTS_AHEAD_MAX } from "../moves.js";
 import { hostDetails } from "./host-details.js";

@@ -1,6 +1,6 @@
 import { fieldsOf, printable, textOf } from "../../../core/view/index.js";
-import { sourceOf } from "../../incident/index.js";
-import { eventSentence, type Timeline } from "../../timeline/index.js";
+import { sourceOf } from "../../analysis/incident/index.js";
+import { eventSentence, type Timeline } from "../../analysis/timeline/index.js";
 import { type Line, lineOf, restyle, type Style, span } from "../cells.js";
 import { rule, type Scene } from "./scene.js";
 

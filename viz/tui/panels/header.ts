@@ -1,12 +1,12 @@
 import { formatDuration, formatTime, isTerminated, printable } from "../../../core/view/index.js";
-import { isImported } from "../../incident/index.js";
+import { isImported } from "../../analysis/incident/index.js";
 import {
   drainHistoryOf,
   driverHistoryOf,
   isPowerUnknown,
   ServiceHistory,
   subjectsOf,
-} from "../../timeline/index.js";
+} from "../../analysis/timeline/index.js";
 import { type Line, lineOf, type Span, type Style, span, toWidth, widthOf } from "../cells.js";
 import type { Membership } from "../findings.js";
 import type { Scene } from "./scene.js";

@@ -7,8 +7,8 @@ import {
   stagedSlot,
   type UnitInstance,
 } from "../../../core/view/index.js";
-import { isImported } from "../../incident/index.js";
-import { isPowerUnknown, ServiceHistory } from "../../timeline/index.js";
+import { isImported } from "../../analysis/incident/index.js";
+import { isPowerUnknown, ServiceHistory } from "../../analysis/timeline/index.js";
 import { type Line, lineOf, type Style, span, wrapText } from "../cells.js";
 import type { Scene } from "./scene.js";
 import { servedDetails } from "./service.js";

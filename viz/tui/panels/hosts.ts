@@ -5,7 +5,7 @@ import {
   roleLabel,
   stagedSlot,
 } from "../../../core/view/index.js";
-import { isImported } from "../../incident/index.js";
+import { isImported } from "../../analysis/incident/index.js";
 import {
   drainHistoryOf,
   driverHistoryOf,
@@ -13,7 +13,7 @@ import {
   programHistoryOf,
   type States,
   subjectsOf,
-} from "../../timeline/index.js";
+} from "../../analysis/timeline/index.js";
 import type { Style } from "../cells.js";
 import type { HostColumn, HostTable } from "./host-table.js";
 import type { Scene } from "./scene.js";

@@ -1,5 +1,5 @@
 import { type HostView, isTerminated, printable } from "../../../core/view/index.js";
-import { isPowerUnknown } from "../../timeline/index.js";
+import { isPowerUnknown } from "../../analysis/timeline/index.js";
 import { type Line, lineOf, type Style, span, wrapText } from "../cells.js";
 import { type Cut, cutsAt, linksOf } from "../links.js";
 import type { HostColumn, HostTable } from "./host-table.js";

@@ -1,5 +1,5 @@
 import { formatDuration, type HostView, printable } from "../../../core/view/index.js";
-import { isImported } from "../../incident/index.js";
+import { isImported } from "../../analysis/incident/index.js";
 import { type Line, lineOf, type Span, span, toWidth } from "../cells.js";
 import { type Election, type RaftFacts, raftFactsAt } from "../raft-facts.js";
 import type { HostColumn, HostTable } from "./host-table.js";

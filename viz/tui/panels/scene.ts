@@ -1,5 +1,5 @@
 import type { ClusterView } from "../../../core/view/index.js";
-import type { Clock, Timeline } from "../../timeline/index.js";
+import type { Clock, Timeline } from "../../analysis/timeline/index.js";
 import { type Line, lineOf, type Style, span, widthOf } from "../cells.js";
 import type { Matches } from "../filter.js";
 import type { Findings } from "../findings.js";

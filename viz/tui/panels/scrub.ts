@@ -1,4 +1,4 @@
-import type { Indexes } from "../../timeline/index.js";
+import type { Indexes } from "../../analysis/timeline/index.js";
 import { type Line, lineOf, type Span, type Style, span } from "../cells.js";
 import type { Scene } from "./scene.js";
 

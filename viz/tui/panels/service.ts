@@ -1,7 +1,7 @@
 import { printable } from "../../../core/view/index.js";
-import { explainServed, sentenceOf, servedWords } from "../../explain/index.js";
+import { explainServed, sentenceOf, servedWords } from "../../analysis/explain/index.js";
+import { phaseAt, type ServiceHistory, servedStanding } from "../../analysis/timeline/index.js";
 import { countsText } from "../../report/index.js";
-import { phaseAt, type ServiceHistory, servedStanding } from "../../timeline/index.js";
 import { type Line, lineOf, restyle, type Style, span, toWidth, wrapText } from "../cells.js";
 import { scrollTo } from "./host-table.js";
 import { rule, type Scene } from "./scene.js";

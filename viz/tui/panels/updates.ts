@@ -1,4 +1,4 @@
-import { byVersion } from "../../../core/policy/index.js";
+import { byVersion } from "../../../core/rules/policy/index.js";
 import {
   counted,
   type HostView,
@@ -6,7 +6,7 @@ import {
   printable,
   stagedSlot,
 } from "../../../core/view/index.js";
-import { eventSentence } from "../../timeline/index.js";
+import { eventSentence } from "../../analysis/timeline/index.js";
 import { type Line, lineOf, type Style, span } from "../cells.js";
 import { lockState } from "./header.js";
 import type { HostColumn, HostTable } from "./host-table.js";

@@ -1,4 +1,4 @@
-import { ServiceHistory } from "../../timeline/index.js";
+import { ServiceHistory } from "../../analysis/timeline/index.js";
 import type { Line } from "../cells.js";
 import type { About, View } from "../ui-state.js";
 import { changesLines } from "./changes.js";

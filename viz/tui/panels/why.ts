@@ -1,5 +1,5 @@
 import { formatDuration } from "../../../core/view/index.js";
-import { claimText } from "../../incident/index.js";
+import { claimText } from "../../analysis/incident/index.js";
 import { type Line, lineOf, restyle, type Span, type Style, span, wrapText } from "../cells.js";
 import { problemPlace } from "../story-steps.js";
 import { rule, type Scene } from "./scene.js";

@@ -1,7 +1,7 @@
 /** The panel for what a log is about: a drain, a driven rollout, or users' programs. */
 
 import { printable } from "../../../core/view/index.js";
-import { conflictsOf } from "../../incident/index.js";
+import { conflictsOf } from "../../analysis/incident/index.js";
 import {
   drainHistoryOf,
   driverHistoryOf,
@@ -12,7 +12,7 @@ import {
   type Subject,
   subjectsOf,
   type Timeline,
-} from "../../timeline/index.js";
+} from "../../analysis/timeline/index.js";
 import { type Line, lineOf, span, wrapText } from "../cells.js";
 import { rule, type Scene } from "./scene.js";
 

@@ -1,4 +1,4 @@
-import type { ClientReply, ClientRequest } from "../../../../core/etcd/index.js";
+import type { ClientReply, ClientRequest } from "../../../../core/models/etcd/index.js";
 
 /** Longest key or value in a fact, in bytes. */
 const TEXT_MAX = 100;

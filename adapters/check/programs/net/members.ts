@@ -1,7 +1,7 @@
-import type { ClientReply } from "../../../../core/etcd/index.js";
 import type { Packet } from "../../../../core/host/index.js";
 import type { Micros, NodeIndex } from "../../../../core/kernel/index.js";
-import { NONE } from "../../../../core/raft/index.js";
+import type { ClientReply } from "../../../../core/models/etcd/index.js";
+import { NONE } from "../../../../core/models/raft/index.js";
 import {
   type MemberCall,
   type MemberPort,

@@ -4,7 +4,7 @@ import {
   type Cluster,
   type Hold,
   selects,
-} from "../../../../core/kubernetes/index.js";
+} from "../../../../core/models/kubernetes/index.js";
 import type { Field } from "../../field.js";
 import { fullName } from "../names.js";
 import type { Kept } from "./admission/quotas.js";

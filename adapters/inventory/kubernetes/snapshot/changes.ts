@@ -1,5 +1,5 @@
-import { selects } from "../../../../core/kubernetes/index.js";
-import { counted } from "../../../../core/words/index.js";
+import { selects } from "../../../../core/models/kubernetes/index.js";
+import { counted } from "../../../../core/text/words/index.js";
 import type { Field } from "../../field.js";
 import { namespaceOf } from "../names.js";
 import { type BudgetDraft, readBudget } from "./budgets.js";

@@ -3,7 +3,7 @@ import {
   type Labels,
   type Selector,
   selects,
-} from "../../../../core/kubernetes/index.js";
+} from "../../../../core/models/kubernetes/index.js";
 import type { Field } from "../../field.js";
 import { nameOf, readSelector, readTexts } from "./values.js";
 

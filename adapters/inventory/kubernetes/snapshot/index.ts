@@ -1,5 +1,5 @@
 /**
- * Makes the `Snapshot` of `core/kubernetes` from objects of Kubernetes, one object at a time.
+ * Makes the `Snapshot` of `core/models/kubernetes` from objects of Kubernetes, one object at a time.
  *
  *     const reader = new SnapshotReader();
  *     reader.add("pod", object);

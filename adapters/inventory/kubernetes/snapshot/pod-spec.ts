@@ -11,7 +11,7 @@ import {
   type Spread,
   selectorOf,
   type Toleration,
-} from "../../../../core/kubernetes/index.js";
+} from "../../../../core/models/kubernetes/index.js";
 import type { Field } from "../../field.js";
 import { requestsOf } from "../requests.js";
 import { finalizerHolds } from "./holds.js";

@@ -1,4 +1,4 @@
-import type { Pod, Quantities } from "../../../../core/kubernetes/index.js";
+import type { Pod, Quantities } from "../../../../core/models/kubernetes/index.js";
 import type { Field } from "../../field.js";
 import { fullName } from "../names.js";
 import { requestsOf } from "../requests.js";

@@ -1,4 +1,4 @@
-import type { Node, NodePool, Quantities } from "../../../../core/kubernetes/index.js";
+import type { Node, NodePool, Quantities } from "../../../../core/models/kubernetes/index.js";
 import type { Field } from "../../field.js";
 import { readAmounts } from "../amounts.js";
 import { isUndisruptable, type PodDraft } from "./pods.js";

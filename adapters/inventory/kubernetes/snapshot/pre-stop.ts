@@ -1,5 +1,5 @@
 import { SECOND } from "../../../../core/kernel/index.js";
-import type { PreStop } from "../../../../core/kubernetes/index.js";
+import type { PreStop } from "../../../../core/models/kubernetes/index.js";
 import { isObject } from "../../field.js";
 
 const UNITS: Readonly<Record<string, number>> = { "": 1, s: 1, m: 60, h: 3_600, d: 86_400 };

@@ -1,4 +1,3 @@
-import type { Manifest } from "../../../../core/capacity/index.js";
 import {
   Cluster,
   type Gate,
@@ -10,7 +9,8 @@ import {
   type PodSpec,
   type Snapshot,
   selects,
-} from "../../../../core/kubernetes/index.js";
+} from "../../../../core/models/kubernetes/index.js";
+import type { Manifest } from "../../../../core/operate/capacity/index.js";
 import type { Field } from "../../field.js";
 import { readAmounts } from "../amounts.js";
 import { Admission, type Candidate } from "./admission/admission.js";

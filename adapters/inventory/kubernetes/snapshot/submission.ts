@@ -1,4 +1,4 @@
-import type { Labels } from "../../../../core/kubernetes/index.js";
+import type { Labels } from "../../../../core/models/kubernetes/index.js";
 import { Field } from "../../field.js";
 import { START } from "../../problems.js";
 import { mapOf } from "./replacement.js";

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import { NODE_NAME, selectorOf, UNREACHABLE } from "../../../../core/kubernetes/index.js";
+import { NODE_NAME, selectorOf, UNREACHABLE } from "../../../../core/models/kubernetes/index.js";
 import { Field } from "../../field.js";
 import { START } from "../../problems.js";
 import { readSpec, type SpecDraft } from "./pod-spec.js";

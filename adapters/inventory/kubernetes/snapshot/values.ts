@@ -7,7 +7,7 @@ import {
   type Selector,
   selectorOf,
   type Taint,
-} from "../../../../core/kubernetes/index.js";
+} from "../../../../core/models/kubernetes/index.js";
 import type { Field } from "../../field.js";
 
 export const SAVE_AGAIN = "Save the objects again.";

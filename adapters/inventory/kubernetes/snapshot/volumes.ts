@@ -4,7 +4,7 @@ import {
   type NodeTerms,
   type PodSpec,
   type Selector,
-} from "../../../../core/kubernetes/index.js";
+} from "../../../../core/models/kubernetes/index.js";
 import type { Field } from "../../field.js";
 import { readAmounts } from "../amounts.js";
 import type { NewClaim } from "./admission/quotas.js";

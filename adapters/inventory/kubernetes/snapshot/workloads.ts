@@ -1,4 +1,4 @@
-import { type Labels, type Owner, workloadName } from "../../../../core/kubernetes/index.js";
+import { type Labels, type Owner, workloadName } from "../../../../core/models/kubernetes/index.js";
 import type { Field } from "../../field.js";
 import { readTemplate, TEMPLATE_KINDS, type Template } from "./templates.js";
 import { type Controller, controllerOf, nameOf, namespaceIn, readInteger } from "./values.js";

@@ -4,7 +4,7 @@ import {
   fcosGraph,
   type Group,
   type ServiceState,
-} from "../../../../core/update/index.js";
+} from "../../../../core/models/update/index.js";
 
 /** An update service's state, and the time of its clock. */
 export interface ServiceView {

@@ -1,5 +1,5 @@
-import type { OmahaEvent, OmahaRequest } from "../../../../core/update/index.js";
-import type { Arch } from "../../../../core/update-server/index.js";
+import type { OmahaEvent, OmahaRequest } from "../../../../core/models/update/index.js";
+import type { Arch } from "../../../../core/operate/update-server/index.js";
 import { type Element, parseXml } from "./xml.js";
 
 /** One `<app>` of a request. */

@@ -3,7 +3,7 @@ import type {
   OmahaRelease,
   OmahaResponse,
   OmahaUpdateCheck,
-} from "../../../../core/update/index.js";
+} from "../../../../core/models/update/index.js";
 import { digestIn } from "./digest.js";
 import type { AppRequest } from "./omaha-request.js";
 import { writeElement } from "./xml.js";

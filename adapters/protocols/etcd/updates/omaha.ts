@@ -1,4 +1,4 @@
-import type { OmahaRequest, OmahaResponse } from "../../../../core/update/index.js";
+import type { OmahaRequest, OmahaResponse } from "../../../../core/models/update/index.js";
 import { readOmahaRequest } from "./omaha-request.js";
 import { type AnsweredApp, isKnown, writeOmahaResponse, XML_HEADER } from "./omaha-response.js";
 

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { createReadStream } from "node:fs";
 import { Readable } from "node:stream";
-import type { OmahaManifest, OmahaResponse } from "../../../../core/update/index.js";
+import type { OmahaManifest, OmahaResponse } from "../../../../core/models/update/index.js";
 import type { Exchange } from "../http.js";
 
 /** The file that hosts install, with what an offer states of it. */

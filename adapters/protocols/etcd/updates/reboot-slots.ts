@@ -1,6 +1,6 @@
-import { fromBytes, toBytes } from "../../../../core/go/index.js";
 import { SECOND, stepInPlace, unreachable } from "../../../../core/kernel/index.js";
-import { fleetlock } from "../../../../core/update/index.js";
+import { fleetlock } from "../../../../core/models/update/index.js";
+import { fromBytes, toBytes } from "../../../../core/text/go/index.js";
 import type { MemberPort } from "../port.js";
 import { resultOf } from "../status.js";
 

@@ -1,4 +1,8 @@
-import { fcosGraph, type OmahaRequest, type OmahaResponse } from "../../../../core/update/index.js";
+import {
+  fcosGraph,
+  type OmahaRequest,
+  type OmahaResponse,
+} from "../../../../core/models/update/index.js";
 import type { Exchange } from "../http.js";
 import type { HttpServerOptions } from "../http-server.js";
 import { HttpService } from "../http-service.js";

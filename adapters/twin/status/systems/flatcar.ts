@@ -1,4 +1,4 @@
-import type { SlotStatus } from "../../../../core/status/index.js";
+import type { SlotStatus } from "../../../../core/operate/status/index.js";
 import { withoutSecrets } from "../look.js";
 import { type System, withoutSlots } from "./system.js";
 

@@ -1,4 +1,4 @@
-import type { SlotStatus } from "../../../../core/status/index.js";
+import type { SlotStatus } from "../../../../core/operate/status/index.js";
 import { type Fields, fieldsOf, isFields, listOf, textOf } from "../../../../core/view/index.js";
 import type { Look } from "../look.js";
 import { type System, type SystemStatus, withoutSlots } from "./system.js";

@@ -1,4 +1,4 @@
-import { byVersion } from "../../../../core/policy/index.js";
+import { byVersion } from "../../../../core/rules/policy/index.js";
 import type { System } from "./system.js";
 
 /** A kernel's name without its numbers: `-amd64` of `6.1.0-18-amd64`. */

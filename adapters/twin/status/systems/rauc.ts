@@ -1,4 +1,4 @@
-import type { SlotStatus } from "../../../../core/status/index.js";
+import type { SlotStatus } from "../../../../core/operate/status/index.js";
 import { type Fields, fieldsOf, listOf, textOf } from "../../../../core/view/index.js";
 import { type Look, withoutSecrets } from "../look.js";
 import { type System, withoutSlots } from "./system.js";

@@ -1,4 +1,4 @@
-import type { HostStatus, UpdateSystem } from "../../../../core/status/index.js";
+import type { HostStatus, UpdateSystem } from "../../../../core/operate/status/index.js";
 import type { Look } from "../look.js";
 
 /** What an update system says about a host. `version` is absent if os-release has to tell it. */

@@ -1,4 +1,4 @@
-import type { SlotStatus } from "../../../../core/status/index.js";
+import type { SlotStatus } from "../../../../core/operate/status/index.js";
 import { isFields, listOf, textOf } from "../../../../core/view/index.js";
 import { type System, withoutSlots } from "./system.js";
 

@@ -1,7 +1,7 @@
 import { area, curveStepAfter, line, sum } from "d3";
 import type { Instant } from "../../../../core/dashboard/index.js";
 import type { Micros } from "../../../../core/kernel/index.js";
-import type { ForecastBand } from "../../../../core/update-server/index.js";
+import type { ForecastBand } from "../../../../core/operate/update-server/index.js";
 import { formatCount } from "../../../../core/view/index.js";
 import type { Series } from "./chart.js";
 

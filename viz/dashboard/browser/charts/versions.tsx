@@ -2,7 +2,7 @@ import { max, sum } from "d3";
 import type { ReactNode } from "react";
 import type { AppView, GroupView } from "../../../../core/dashboard/index.js";
 import { MINUTE, type Micros } from "../../../../core/kernel/index.js";
-import { byVersion } from "../../../../core/policy/index.js";
+import { byVersion } from "../../../../core/rules/policy/index.js";
 import { Empty } from "../parts/layout.js";
 import { Chart } from "./chart.js";
 import { stacked } from "./series.js";

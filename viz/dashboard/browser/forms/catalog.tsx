@@ -5,7 +5,7 @@ import {
   type Arch,
   type Change,
   type RebootGroupSpec,
-} from "../../../../core/update-server/index.js";
+} from "../../../../core/operate/update-server/index.js";
 import { addressOf } from "../address.js";
 import { Confirm, Dialog, type Submit } from "../parts/dialog.js";
 import { Choice, Field, Lines, linesIn, newId, textIn } from "../parts/fields.js";

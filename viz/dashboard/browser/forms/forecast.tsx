@@ -7,7 +7,7 @@ import type {
   Outlook,
 } from "../../../../core/dashboard/index.js";
 import type { Micros } from "../../../../core/kernel/index.js";
-import type { Range } from "../../../../core/plan/index.js";
+import type { Range } from "../../../../core/operate/plan/index.js";
 import { formatCount } from "../../../../core/view/index.js";
 import { Chart } from "../charts/chart.js";
 import { banded, lengthOf } from "../charts/series.js";

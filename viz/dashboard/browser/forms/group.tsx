@@ -4,7 +4,7 @@ import {
   type Change,
   DEFAULT_POLICY,
   type GroupSpec,
-} from "../../../../core/update-server/index.js";
+} from "../../../../core/operate/update-server/index.js";
 import { addressOf } from "../address.js";
 import { Dialog } from "../parts/dialog.js";
 import { Choice, Field, newId, textIn } from "../parts/fields.js";

@@ -1,8 +1,8 @@
 import { type ReactNode, useEffect, useRef, useState } from "react";
 import type { GroupView } from "../../../../core/dashboard/index.js";
 import { HOUR } from "../../../../core/kernel/index.js";
-import { type NebraskaPolicy, UNCOUNTED_UPDATES } from "../../../../core/update/index.js";
-import { soakOf, withHalt } from "../../../../core/update-server/index.js";
+import { type NebraskaPolicy, UNCOUNTED_UPDATES } from "../../../../core/models/update/index.js";
+import { soakOf, withHalt } from "../../../../core/operate/update-server/index.js";
 import { Dialog, Opener, type Submit } from "../parts/dialog.js";
 import { Choice, Duration, Field, textIn } from "../parts/fields.js";
 import { Empty, Notice } from "../parts/layout.js";

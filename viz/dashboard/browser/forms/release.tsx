@@ -1,7 +1,7 @@
 import { type ReactNode, useState } from "react";
 import type { AppView, FoundPayload, ReleaseView } from "../../../../core/dashboard/index.js";
-import type { ExtraFile } from "../../../../core/update/index.js";
-import type { Arch, Change, ReleaseSpec } from "../../../../core/update-server/index.js";
+import type { ExtraFile } from "../../../../core/models/update/index.js";
+import type { Arch, Change, ReleaseSpec } from "../../../../core/operate/update-server/index.js";
 import { pathOf } from "../client.js";
 import { Dialog } from "../parts/dialog.js";
 import { Choice, Field, Lines, linesIn, newId, textIn } from "../parts/fields.js";

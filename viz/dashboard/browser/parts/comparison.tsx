@@ -1,5 +1,5 @@
 import type { ReactNode } from "react";
-import type { Comparison, SilentHosts } from "../../../../core/update-server/index.js";
+import type { Comparison, SilentHosts } from "../../../../core/operate/update-server/index.js";
 import { formatCount } from "../../../../core/view/index.js";
 import { hostsText } from "../words.js";
 import { Section, Table } from "./layout.js";

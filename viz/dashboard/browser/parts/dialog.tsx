@@ -8,7 +8,7 @@ import {
   useState,
 } from "react";
 import { createPortal } from "react-dom";
-import type { Change } from "../../../../core/update-server/index.js";
+import type { Change } from "../../../../core/operate/update-server/index.js";
 import { go } from "../address.js";
 import { messageOf, pathOf } from "../client.js";
 import { refresh } from "../polling.js";

@@ -1,6 +1,6 @@
 import type { ReactNode } from "react";
 import type { HostRow } from "../../../../core/dashboard/index.js";
-import type { ReleaseProgress } from "../../../../core/update-server/index.js";
+import type { ReleaseProgress } from "../../../../core/operate/update-server/index.js";
 import { capitalised } from "../../../../core/view/index.js";
 import { addressOf } from "../address.js";
 import { useSession } from "../session.js";

@@ -1,6 +1,6 @@
 import type { ReactNode } from "react";
-import { type NebraskaPolicy, UNCOUNTED_UPDATES } from "../../../../core/update/index.js";
-import { needsSlowStart, soakOf } from "../../../../core/update-server/index.js";
+import { type NebraskaPolicy, UNCOUNTED_UPDATES } from "../../../../core/models/update/index.js";
+import { needsSlowStart, soakOf } from "../../../../core/operate/update-server/index.js";
 import { counted, exactDuration } from "../../../../core/view/index.js";
 import { useSession } from "../session.js";
 import { hostsText, shareText } from "../words.js";

@@ -1,5 +1,5 @@
 import type { ReactNode } from "react";
-import type { Activity } from "../../../../core/update-server/index.js";
+import type { Activity } from "../../../../core/operate/update-server/index.js";
 import { addressOf, useAddress } from "../address.js";
 import { Field } from "../parts/fields.js";
 import { Empty, Heading } from "../parts/layout.js";

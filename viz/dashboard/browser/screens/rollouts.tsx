@@ -1,6 +1,6 @@
 import type { ReactNode } from "react";
 import type { RolloutSummary, RolloutView } from "../../../../core/dashboard/index.js";
-import type { RolloutAction } from "../../../../core/update-server/index.js";
+import type { RolloutAction } from "../../../../core/operate/update-server/index.js";
 import { capitalised } from "../../../../core/view/index.js";
 import { addressOf, useAddress } from "../address.js";
 import { Chart } from "../charts/chart.js";

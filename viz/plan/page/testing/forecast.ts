@@ -1,5 +1,5 @@
 import { DAY, HOUR, MINUTE } from "../../../../core/kernel/index.js";
-import { type Curve, type RolloutForecast, rangeOf } from "../../../../core/plan/index.js";
+import { type Curve, type RolloutForecast, rangeOf } from "../../../../core/operate/plan/index.js";
 
 /** Returns a forecast in which one host after the other updates, evenly over three days. */
 export function evenForecast(

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import type { Labels } from "../../../../../core/kubernetes/index.js";
+import type { Labels } from "../../../../../core/models/kubernetes/index.js";
 import type { Field } from "../../../field.js";
 import { isResized, type PodJson } from "../replacement.js";
 import type { Replacement } from "../templates.js";

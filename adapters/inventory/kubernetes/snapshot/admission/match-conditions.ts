@@ -1,4 +1,4 @@
-import type { Labels } from "../../../../../core/kubernetes/index.js";
+import type { Labels } from "../../../../../core/models/kubernetes/index.js";
 
 /** Undefined is a value that isn't known, or an error. */
 type Value = string | boolean | undefined | readonly Value[] | ReadonlyMap<string, Value>;

@@ -1,6 +1,6 @@
 /** The Pod Security Standards, as the API server's admission plugin enforces them up to Kubernetes 1.37. */
 
-import type { Labels } from "../../../../../core/kubernetes/index.js";
+import type { Labels } from "../../../../../core/models/kubernetes/index.js";
 import { containersOf, type Json, listOf, mapOf, type PodJson } from "../replacement.js";
 
 /** What a namespace enforces. */

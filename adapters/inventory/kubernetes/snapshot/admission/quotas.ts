@@ -1,5 +1,9 @@
-import type { Manifest } from "../../../../../core/capacity/index.js";
-import { type Labels, type Selector, selects } from "../../../../../core/kubernetes/index.js";
+import {
+  type Labels,
+  type Selector,
+  selects,
+} from "../../../../../core/models/kubernetes/index.js";
+import type { Manifest } from "../../../../../core/operate/capacity/index.js";
 import type { Field } from "../../../field.js";
 import { readQuantity } from "../../../quantity.js";
 import { containersOf, listOf, mapOf, type PodJson } from "../replacement.js";

@@ -4,7 +4,7 @@ import {
   type Selector,
   selectorOf,
   selects,
-} from "../../../../../core/kubernetes/index.js";
+} from "../../../../../core/models/kubernetes/index.js";
 import type { Field } from "../../../field.js";
 import { coversCreation, NAMESPACE_NAME } from "../holds.js";
 import { mapOf, type PodJson } from "../replacement.js";

@@ -1,4 +1,4 @@
-import { type Selector, selects } from "../../../../../core/kubernetes/index.js";
+import { type Selector, selects } from "../../../../../core/models/kubernetes/index.js";
 import type { BudgetDraft } from "../budgets.js";
 import { type Covering, retired } from "./covering.js";
 

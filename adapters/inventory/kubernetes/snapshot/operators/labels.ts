@@ -1,4 +1,4 @@
-import { selects } from "../../../../../core/kubernetes/index.js";
+import { selects } from "../../../../../core/models/kubernetes/index.js";
 import { groupBy } from "../../../../../core/view/index.js";
 import type { BudgetDraft } from "../budgets.js";
 import type { DraftedPod } from "../changes.js";

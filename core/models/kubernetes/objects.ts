@@ -1,0 +1,353 @@
+import { globMatches, type Micros } from "../../kernel/index.js";
+
+/** A cluster at one moment, with what its scheduler, eviction API and controllers look at. Plain data that never changes. */
+export interface Snapshot {
+  readonly nodes: readonly Node[];
+  readonly pods: readonly Pod[];
+  readonly owners: readonly Owner[];
+  readonly budgets: readonly Budget[];
+  /** Those with labels that rules may select. Others have only the label with their name. */
+  readonly namespaces: readonly { readonly name: string; readonly labels: Labels }[];
+  /** Absent if no platform adds nodes. */
+  readonly pools?: readonly NodePool[];
+}
+
+/** Nodes of which a platform can make more. */
+export interface NodePool {
+  /** Such as "Karpenter's pool default". */
+  readonly title: string;
+  readonly nodes: readonly number[];
+  /** An autoscaler adds a node for each pod without a place. A surge adds one to a zone, and only while the platform upgrades the pool. */
+  readonly growth: "autoscaler" | "surge";
+  /** What new nodes may have in all, with their number as `nodes`. Other resources have no limit. */
+  readonly room: Quantities;
+  /** It also makes nodes of other sizes than the present ones. */
+  readonly choosesSizes?: true;
+  /** Why it may not grow after all, as a clause. */
+  readonly doubt?: string;
+  /** Why the platform itself doesn't replace some of the nodes, as clauses. */
+  readonly holds?: readonly string[];
+}
+
+export type Labels = Readonly<Record<string, string>>;
+
+/** By the name of the resource: `cpu` in thousandths of a core, the others in bytes or pieces. Each pod needs one of `pods`. */
+export type Quantities = Readonly<Record<string, number>>;
+
+export interface Requirement {
+  readonly key: string;
+  readonly operator: "In" | "NotIn" | "Exists" | "DoesNotExist" | "Gt" | "Lt";
+  readonly values: readonly string[];
+}
+
+/** All requirements must hold, so an empty selector selects everything. */
+export type Selector = readonly Requirement[];
+
+/** One of the selectors must match the node. They can ask for its name with the key `NODE_NAME`. */
+export type NodeTerms = readonly Selector[];
+
+/** No label can have this key. */
+export const NODE_NAME = " name";
+
+export interface Taint {
+  readonly key: string;
+  readonly value: string;
+  readonly effect: "NoSchedule" | "PreferNoSchedule" | "NoExecute";
+}
+
+export interface Toleration {
+  /** "" for every key. */
+  readonly key: string;
+  /** Null for every value. */
+  readonly value: string | null;
+  /** Null for every effect. */
+  readonly effect: Taint["effect"] | null;
+  /** How long the pod stays on a node with a taint `NoExecute`; absent for ever. */
+  readonly duration?: Micros;
+}
+
+export interface Node {
+  readonly name: string;
+  readonly labels: Labels;
+  readonly taints: readonly Taint[];
+  readonly allocatable: Quantities;
+  readonly isCordoned: boolean;
+  /** Whether its kubelet starts and stops pods. The scheduler doesn't look at this, only at the taints that follow from it. */
+  readonly isReady: boolean;
+  /** It doesn't exist until its pool adds it. See `withSpareNodes`. */
+  readonly isSpare?: boolean;
+  /** For a node that is or was spare: the number of its pool, and that of the node which it is a copy of. */
+  readonly copy?: { readonly pool: number; readonly of: number };
+}
+
+/** Pods with some labels, in the listed namespaces and those that `namespaceSelector` matches. */
+export interface PodQuery {
+  /** Null selects no pod. */
+  readonly selector: Selector | null;
+  readonly namespaces: readonly string[];
+  readonly namespaceSelector: Selector | null;
+}
+
+export interface AffinityTerm extends PodQuery {
+  readonly topologyKey: string;
+}
+
+/** A topology spread constraint with `DoNotSchedule`. */
+export interface Spread {
+  readonly selector: Selector | null;
+  readonly topologyKey: string;
+  readonly maxSkew: number;
+  readonly minDomains: number;
+  readonly honorsAffinity: boolean;
+  readonly honorsTaints: boolean;
+}
+
+/** The rules by which the scheduler scores the nodes on which a pod fits. */
+export interface Preferences {
+  readonly nodes: readonly { readonly weight: number; readonly selector: Selector }[];
+  /** Anti-affinity has a negative weight. */
+  readonly pods: readonly (AffinityTerm & { readonly weight: number })[];
+  /** The constraints with `ScheduleAnyway`. */
+  readonly spread: readonly Pick<Spread, "maxSkew" | "selector" | "topologyKey">[];
+}
+
+export interface HostPort {
+  readonly port: number;
+  readonly protocol: string;
+  /** `0.0.0.0` for all addresses. */
+  readonly address: string;
+}
+
+/** A volume that is attached to the nodes of its pods. */
+export interface Disk {
+  /** That of its PersistentVolume. */
+  readonly name: string;
+  /** The resource that stands for its driver's limit, if any. Each pod requests one, but the pods of a node share it. */
+  readonly resource: string | null;
+  /** Only one node can attach it at a time. */
+  readonly isSingleNode: boolean;
+}
+
+/** What a pod asks of the cluster. Equal pods should share one object, because rules are prepared once for each. */
+export interface PodSpec {
+  readonly namespace: string;
+  readonly labels: Labels;
+  readonly requests: Quantities;
+  readonly priority: number;
+  readonly mayPreempt: boolean;
+  readonly tolerations: readonly Toleration[];
+  /** The node selector and the required node affinity. */
+  readonly nodeAffinity: readonly NodeTerms[];
+  /** For each volume that is tied to some nodes, these nodes. */
+  readonly volumes: readonly NodeTerms[];
+  /** Claims with the mode `ReadWriteOncePod`. */
+  readonly exclusiveClaims: readonly string[];
+  /** Absent if it has none. */
+  readonly disks?: readonly Disk[];
+  /** A claim that is being deleted, so that the scheduler binds no such pod. */
+  readonly deletedClaim?: string;
+  readonly ports: readonly HostPort[];
+  readonly affinity: readonly AffinityTerm[];
+  readonly antiAffinity: readonly AffinityTerm[];
+  readonly spread: readonly Spread[];
+  /** Absent if it has none. */
+  readonly preferences?: Preferences;
+  readonly hasEmptyDir: boolean;
+  readonly gracePeriod: Micros;
+  /** The least time until its probes let it be ready. Absent if they have no initial delay. */
+  readonly startDelay?: Micros;
+  /** Absent if no container has such a hook. */
+  readonly preStop?: PreStop;
+  /** Why it may have fewer places than these rules say, each as a clause such as "its claim db isn't in the inventory". */
+  readonly doubts: readonly string[];
+  /** Why it may never leave its node. Absent if nothing holds it. */
+  readonly holds?: readonly Hold[];
+  /** Why an operator refuses each eviction, as a clause. */
+  readonly evictionRefusal?: string;
+  /**
+   * What its operator does about a drain.
+   *
+   * - `migrates`: it is evicted only if it has another place, and serves until it is there
+   * - `returns`: it belongs to its node, and is made again when that node is back
+   * - `recreated`: it is made again on any node, although it has no controller
+   */
+  readonly onDrain?: "migrates" | "returns" | "recreated";
+  /** Why the API creates no such pod, as a predicate such as `violates Pod Security "baseline" (hostPort)`. Only in a `next`. */
+  readonly refusal?: string;
+  /** The webhooks that must answer before the API creates it. Only in a `next`. */
+  readonly gates?: readonly Gate[];
+  /** The spec of its replacement, which has no `next` itself. Absent if the replacement is equal. */
+  readonly next?: PodSpec;
+}
+
+/** What the `preStop` hooks of a pod do before its containers get SIGTERM. */
+export interface PreStop {
+  /** The longest sleep among them. */
+  readonly sleep: Micros;
+  /** One of them runs something else, which may take the whole grace period. */
+  readonly isOpenEnded: boolean;
+}
+
+/** How long a pod takes to stop, if its containers take `time` after SIGTERM. The kubelet kills them after the grace period. */
+export const stopTimeOf = ({ gracePeriod, preStop }: PodSpec, time: Micros): Micros =>
+  Math.min(gracePeriod, (preStop?.sleep ?? 0) + time);
+
+/** The spec with which a pod comes back after its deletion. */
+export const replacementSpec = (spec: PodSpec): PodSpec => spec.next ?? spec;
+
+/** An admission webhook that fails closed, and so refuses new pods while its Service has no ready pod. */
+export interface Gate {
+  readonly webhook: string;
+  /** `namespace/name` */
+  readonly service: string;
+  readonly pods: PodQuery;
+  /** Why it may not stop the pod after all, as a clause. */
+  readonly doubt?: string;
+}
+
+/** Something outside of the model that decides whether a pod is evicted, or whether it is gone after its deletion. */
+export interface Hold {
+  readonly on: "eviction" | "deletion";
+  /** A clause such as "it stays until its finalizer example.com/cleanup is removed". */
+  readonly reason: string;
+}
+
+/** Whether a pod is being deleted, and may never be gone. */
+export const isHeld = ({ isTerminating, spec }: Pod): boolean =>
+  isTerminating && spec.holds?.some(({ on }) => on === "deletion") === true;
+
+export interface Pod {
+  /** `namespace/name`. A replacement has the name of the first pod, and a higher `generation`. */
+  readonly name: string;
+  readonly generation: number;
+  readonly spec: PodSpec;
+  /** What it takes on its node. During a resize that is more than its spec requests. */
+  readonly requests: Quantities;
+  /** Number of its node; null until it is bound. */
+  readonly node: number | null;
+  /** Number of its controller; null if nothing replaces it. */
+  readonly owner: number | null;
+  /** `Ended` is `Succeeded` or `Failed`. Pods that are `Gone` stay in the list, so that the others keep their numbers. */
+  readonly phase: "Pending" | "Running" | "Ended" | "Gone";
+  readonly isReady: boolean;
+  /** It doesn't get ready by waiting: it crashes, fails its probe or lacks its image. */
+  readonly isFailing: boolean;
+  readonly isTerminating: boolean;
+  /** Its `deletionTimestamp` since 1970, if a live cluster has listed one. */
+  readonly deadlineMs?: number;
+  /** A replacement that has yet to pass its `gates`. Once it has, it exists, and needs no webhook to be scheduled. */
+  readonly isGated?: boolean;
+  /** It is bound, but cannot start while another node holds one of its disks. */
+  readonly awaitsDisk?: boolean;
+  /** When it gets ready, is gone, or is deleted from a node that is down; null if nothing is under way. */
+  readonly due: Micros | null;
+}
+
+/** The controller of pods. That of a static pod has the kind `Node`. See also `ownerKind`. */
+export interface Owner {
+  readonly kind: string;
+  /** `namespace/name` */
+  readonly name: string;
+  /** The object whose replicas budgets count: the owner itself, or the Deployment of a ReplicaSet. Null if it isn't known. */
+  readonly scale: { readonly name: string; readonly replicas: number } | null;
+  /** A StatefulSet with `OrderedReady` makes a pod only when all with lower ordinals are ready. */
+  readonly isOrdered: boolean;
+  /** A further replica may not start, because its pods have claims or its namespace has a quota. */
+  readonly isConfined?: true;
+  /** A DaemonSet that the cluster doesn't have in the group `apps`. kubectl 1.34 looks there even for one of OpenKruise. */
+  readonly isMissing?: true;
+}
+
+export interface Budget {
+  /** `namespace/name` */
+  readonly name: string;
+  readonly namespace: string;
+  readonly selector: Selector | null;
+  /** `allowed` is for inputs that only say how many pods may be evicted now. */
+  readonly limit: {
+    readonly kind: "minAvailable" | "maxUnavailable" | "allowed";
+    readonly value: number;
+    readonly isPercent: boolean;
+  };
+  readonly alwaysEvictsUnready: boolean;
+  /** `status.expectedPods`, which stands in for owners that aren't known. */
+  readonly expectedPods: number | null;
+  /** Why it may allow more than it says, as a clause such as "an operator changes it". */
+  readonly doubt: string | null;
+  /** An operator lifts it this long after a drain has asked, as Longhorn does. Only users can say so. */
+  readonly releasedAfter?: Micros;
+  /** Set if an operator owns it, and would undo a change. `rule` is a clause on what that operator does, if Orrery models it. */
+  readonly operator?: { readonly rule: string | null };
+  /** The failure domain of each pod, by its name. All pods of one domain may be away, while those of the others are ready. */
+  readonly domains?: Readonly<Record<string, string>>;
+}
+
+/** Whether Orrery knows all that the budget's operator does about a drain. */
+export const isModelled = ({ doubt, operator }: Budget): boolean =>
+  doubt === null && Boolean(operator?.rule);
+
+/**
+ * Marks the budgets that an operator lifts during a drain. `name` may have wildcards; the first rule that matches counts.
+ * A budget whose operator is modelled stays as it is.
+ */
+export function withReleasedBudgets(
+  snapshot: Snapshot,
+  rules: readonly { readonly name: string; readonly after: Micros }[],
+): Snapshot {
+  const budgets = snapshot.budgets.map((budget) => {
+    const rule = rules.find(({ name }) => globMatches(name, budget.name));
+    return rule === undefined || isModelled(budget)
+      ? budget
+      : { ...budget, doubt: null, releasedAfter: rule.after };
+  });
+  return { ...snapshot, budgets };
+}
+
+/** A spec without rules, to be spread into others. */
+export const PLAIN_SPEC: PodSpec = {
+  namespace: "default",
+  labels: {},
+  requests: { pods: 1 },
+  priority: 0,
+  mayPreempt: true,
+  tolerations: [],
+  nodeAffinity: [],
+  volumes: [],
+  exclusiveClaims: [],
+  ports: [],
+  affinity: [],
+  antiAffinity: [],
+  spread: [],
+  hasEmptyDir: false,
+  gracePeriod: 30_000_000,
+  doubts: [],
+};
+
+/** Returns a pod that waits for the scheduler. */
+export function pendingPod(
+  name: string,
+  spec: PodSpec,
+  owner: number | null = null,
+  generation = 0,
+): Pod {
+  return {
+    name,
+    generation,
+    spec,
+    requests: spec.requests,
+    node: null,
+    owner,
+    phase: "Pending",
+    isReady: false,
+    isFailing: false,
+    isTerminating: false,
+    due: null,
+  };
+}
+
+/** Whether a pod takes room, or waits for it. */
+export const isLive = ({ phase }: Pod): boolean => phase === "Pending" || phase === "Running";
+
+/** The name of a pod for people. */
+export const podTitle = ({ generation, name }: Pod): string =>
+  generation === 0 ? name : `the replacement of ${name}`;

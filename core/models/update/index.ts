@@ -1,0 +1,250 @@
+/**
+ * Updates of the OS, from the update service to the reboot.
+ *
+ * - `updateEngine`: CoreOS's update_engine, which downloads an update into the inactive slot
+ * - `nextBoot`, `bootOutcome`: GRUB's choice of a slot, and whether it boots
+ * - `locksmithd`, `locksmithctl`: the reboot lock in etcd
+ * - `updateService`: a service like Nebraska or CoreUpdate, with channels, groups and rollout policies
+ * - `bottlerocket`: the same for Bottlerocket hosts
+ * - `fleetlock`: a reboot lock over HTTP, like airlock
+ *
+ * The daemons and the service are machines. The slots of a disk are plain data:
+ *
+ * ```ts
+ * const slots = installedSlots("1.0.0"); // USR-A is good, USR-B is empty
+ * const choice = nextBoot(slots); // { slot: "USR-A", changes: [] }
+ * bootOutcome(slots, choice); // { boot: "up", slot: "USR-A", version: "1.0.0" }
+ * ```
+ */
+
+export type { HaltCause, HaltRules, Throttle, Wave } from "../../rules/policy/index.js";
+export {
+  durationToStartNs,
+  nextPeriod,
+  type ParsedWindow,
+  type Period,
+  parseWindow,
+  previousPeriod,
+  type RebootWindow,
+  UTC,
+  UTC_TABLE,
+  type Zone,
+  type ZoneTable,
+  zoneOf,
+} from "../../rules/policy/index.js";
+export { type GoDuration, parseGoDuration } from "../../text/go/index.js";
+export { type BootChoice, type BootOutcome, bootOutcome, nextBoot } from "./bootloader.js";
+export * as bottlerocket from "./bottlerocket/index.js";
+export { UPDATE_BUGS, type UpdateBug } from "./bugs.js";
+export { updateEngine } from "./engine.js";
+export type {
+  PayloadVerdict,
+  Preferences,
+  Stage,
+  UpdateConfig,
+  UpdateEffect,
+  UpdateFact,
+  UpdateState,
+  UpdateStatus,
+  UpdateStimulus,
+  UpdateTimer,
+  WriteVerdict,
+} from "./engine-state.js";
+export * as fcosGraph from "./fcos-graph/index.js";
+export * as fleetlock from "./fleetlock/index.js";
+export {
+  type BlockWrite,
+  createTable,
+  decodeSlotFlags,
+  encodeSlotFlags,
+  type Partition,
+  type PartitionTable,
+  readTable,
+  type TableCopies,
+  USR_PARTITION_TYPE,
+  writeBlocks,
+  writesOf,
+} from "./gpt/index.js";
+export {
+  formatStatus,
+  type LocksmithctlCommand,
+  type LocksmithctlStep,
+  locksmithctl,
+} from "./locksmithctl.js";
+export { locksmithd } from "./locksmithd.js";
+export type {
+  LockAttempt,
+  LocksmithConfig,
+  LocksmithEffect,
+  LocksmithFact,
+  LocksmithPhase,
+  LocksmithState,
+  LocksmithStimulus,
+  RebootStrategy,
+} from "./locksmithd-state.js";
+export {
+  createPayloadState,
+  downloadCompleted,
+  downloadProgressed,
+  type PayloadState,
+  setResponse,
+  shouldBackOff,
+  updateFailed,
+} from "./payload.js";
+export {
+  changeFor,
+  createSemaphoreRequest,
+  describeFailure,
+  getSemaphoreRequest,
+  type ReadSemaphore,
+  readSemaphore,
+  semaphoreCreated,
+  setSemaphoreRequest,
+} from "./reboot-lock.js";
+export {
+  bootTimeOf,
+  type CheckpointSettings,
+  dumpTimeOf,
+  type MethodSettings,
+  REBOOT_METHODS,
+  RESTORE_OBSTACLES,
+  type RebootMethod,
+  type RestoreObstacle,
+  restoreRefusal,
+  restoreTimeOf,
+} from "./reboot-method.js";
+export {
+  type RollingConfig,
+  type RollingEffect,
+  type RollingState,
+  type RollingStimulus,
+  rollingReboots,
+} from "./rolling.js";
+export {
+  type CheckSchedule,
+  type CheckTimes,
+  FIRST_CHECK_SECONDS,
+  firstCheckDelay,
+  nextCheckDelay,
+} from "./schedule.js";
+export {
+  HOLDER_DOES_NOT_EXIST,
+  HOLDER_EXISTS,
+  lock,
+  NEW_SEMAPHORE,
+  type Semaphore,
+  type SemaphoreResult,
+  semaphoreKey,
+  setMax,
+  unlock,
+} from "./semaphore.js";
+export { decodeSemaphore, encodeSemaphore } from "./semaphore-json.js";
+export { updateStats, viewGroup } from "./service/counts.js";
+export { blameFor, checkHalt, denialKey, errorCodeOf } from "./service/events.js";
+export { nextPackage, pathTo, targetOf, wavesSince } from "./service/floors.js";
+export { haltCauseOf, newTrial } from "./service/halt.js";
+export { stateForHash } from "./service/hash.js";
+export { giveUp, unregister } from "./service/instances.js";
+export { isOfficeHour, nextOfficeHour } from "./service/office-hours.js";
+export {
+  ERROR_CODE,
+  ERROR_FLAG_RESUMED,
+  ERROR_FLAG_TEST_SERVER,
+  EVENT_RESULT,
+  EVENT_TYPE,
+  type ExtraFile,
+  FAILED_CHECKS,
+  FLATCAR_APP_ID,
+  type OmahaEvent,
+  type OmahaManifest,
+  type OmahaRelease,
+  type OmahaReply,
+  type OmahaRequest,
+  type OmahaResponse,
+  type OmahaUpdateCheck,
+} from "./service/omaha.js";
+export {
+  type GroupView,
+  needsCanary,
+  type PolicyCase,
+  type PolicyVerdict,
+  rolloutPolicy,
+  UNCOUNTED_UPDATES,
+} from "./service/policy.js";
+export { recallRequest } from "./service/recall.js";
+export { offer, offerAll } from "./service/reply.js";
+export {
+  hasRolledBack,
+  /** @deprecated Use `hasRolledBack`. */
+  hasRolledBack as cameBack,
+} from "./service/request.js";
+export { createApplication, createChannel, createGroup, updateService } from "./service/service.js";
+export type {
+  Advice,
+  Application,
+  ApplicationConfig,
+  Channel,
+  DenialReason,
+  Dialect,
+  Following,
+  Group,
+  GroupConfig,
+  Instance,
+  InstanceStatus,
+  NebraskaPolicy,
+  NebraskaPolicy as RolloutPolicy,
+  Package,
+  PendingGrant,
+  ServiceConfig,
+  ServiceEffect,
+  ServiceFact,
+  ServiceProfile,
+  ServiceState,
+  ServiceStimulus,
+  Steering,
+  UpdateStats,
+} from "./service/state.js";
+export { placeOf, turnOf } from "./service/turn.js";
+export { peekVerdict } from "./service/verdict.js";
+export {
+  compareNebraskaVersions,
+  compareNebraskaVersions as compareVersions,
+  isVersion,
+  parseVersion,
+  type SemanticVersion,
+} from "./service/version.js";
+export {
+  activate,
+  beginInstall,
+  completeInstall,
+  healthOf,
+  isArmed,
+  markGood,
+  type SlotHealth,
+  type SlotRules,
+  slotWith,
+} from "./slot-rules.js";
+export {
+  addFlags,
+  applySlotFlags,
+  beginSlotWrite,
+  clearFlags,
+  copySlots,
+  finishSlotWrite,
+  installedSlots,
+  isEligible,
+  otherSlot,
+  prioritize,
+  SLOT_ORDER,
+  type Slot,
+  type SlotFlags,
+  type SlotFlagsChange,
+  type SlotName,
+  type Slots,
+  type SlotVariant,
+  type SlotView,
+  UPDATE_ENGINE_SLOTS,
+  viewSlots,
+} from "./slots.js";
+export { compareUtf8, utf8 } from "./utf8.js";
+export * as zincati from "./zincati/index.js";

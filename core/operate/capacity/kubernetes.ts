@@ -1,0 +1,323 @@
+import { createGenerator } from "../../kernel/index.js";
+import {
+  addedNodes,
+  afterFailure,
+  behaviourOf,
+  belongsToNode,
+  blockersOf,
+  Cluster,
+  ControlPlane,
+  chooseNode,
+  type DrainOptions,
+  drainToTheEnd,
+  Fit,
+  growthDoubt,
+  hasPeers,
+  isDown,
+  isLive,
+  isOrphan,
+  misfitsOf,
+  type NodePool,
+  PLAIN_SPEC,
+  type Pod,
+  type PodSpec,
+  pendingPod,
+  poolDoubt,
+  poolOf,
+  replacementSpec,
+  type Snapshot,
+  UNREACHABLE,
+  watchWorkloads,
+  withSpareNodes,
+} from "../../models/kubernetes/index.js";
+import { type Counting, roomFor } from "./copies.js";
+import type { Batch, Lack, Outcome, Unplaced } from "./forecast.js";
+
+/** Takes all places of a node that is away, also from pods that tolerate every taint. */
+const BLOCKER: PodSpec = {
+  ...PLAIN_SPEC,
+  namespace: "",
+  requests: { pods: 1e9 },
+  priority: Number.MAX_SAFE_INTEGER,
+};
+
+/** How much of a resource the pods that can move need, and how much each host has for them. */
+export interface Supply {
+  readonly resource: string;
+  readonly needed: number;
+  readonly sizes: readonly number[];
+}
+
+/** What becomes of the pods of a Kubernetes cluster without some nodes, as its scheduler and controllers decide. */
+export class KubernetesPlaces {
+  /** Pods without a place today. */
+  readonly waiting: Unplaced;
+  readonly #cluster: Cluster;
+  readonly #plane: ControlPlane;
+  readonly #seed: number;
+  readonly #asked: readonly PodSpec[];
+  /** The cluster with the nodes that its pools can add, by how many nodes may be away. */
+  readonly #growing = new Map<number, ControlPlane>();
+
+  constructor(snapshot: Snapshot, seed: number, asked: readonly PodSpec[]) {
+    this.#asked = asked;
+    this.#plane = settled(snapshot, asked);
+    this.#cluster = this.#plane.cluster;
+    this.#seed = seed;
+    this.waiting = describe(this.#cluster, this.#plane.waiting, 0);
+  }
+
+  /** The nodes die. With `isDomain` they are a whole zone or rack, in which no pool can add a node either. */
+  outcome(
+    lost: readonly number[],
+    { hasQuorum = true, isDomain = false } = {},
+    counting?: Counting,
+  ): Outcome {
+    const plane = this.#planeWithout(lost.length);
+    const { cluster } = plane;
+    const nodes = isDomain ? [...lost, ...copiesOf(cluster, lost)] : lost;
+    const first = cluster.pods.length;
+    const pods = lost.flatMap((node) => movable(cluster, node)).map((id) => cluster.pod(id));
+    const grown = watchPools(cluster);
+    const preempted: string[] = [];
+    plane.listener = (event, id) => {
+      if (event === "preempted") preempted.push(cluster.pod(id).name);
+    };
+    const { seen, workloads } = afterFailure(plane, { nodes, hasQuorum }, () => {
+      // Whether there is room for all shows only once somebody has removed the pods that hang on the dead nodes.
+      const left = nodes.flatMap((node) => cluster.podsOn(node));
+      for (const node of nodes) block(cluster, node);
+      for (const id of left) if (!belongsToNode(cluster, cluster.pod(id))) plane.remove(id);
+      plane.settle();
+      const waiting = plane.waiting.filter((id) => id >= first);
+      const pools = grown();
+      return {
+        unplaced: describe(cluster, waiting, nodes.length),
+        preempted: [...preempted],
+        doubts: [...pods.flatMap(doubtsAbout), ...growthDoubts(cluster, pools, waiting)],
+        ...(pools.length > 0 && { added: pools.map(({ title }) => title) }),
+        ...(counting && {
+          fit: roomFor(cluster, counting, createGenerator(this.#seed, "packing")),
+        }),
+      };
+    });
+    plane.listener = null;
+    return {
+      moved: pods.length,
+      workloads: workloads.sort((a, b) => b.before - a.before),
+      gone: pods.filter(isOrphan).map(({ name }) => name),
+      ...seen,
+    };
+  }
+
+  /** The likely course if the nodes are drained together, and return later. */
+  update(nodes: readonly number[], options: DrainOptions): Batch {
+    const plane = this.#planeWithout(nodes.length);
+    const { cluster } = plane;
+    const first = cluster.pods.length;
+    const grown = watchPools(cluster);
+    return plane.tentatively((): Batch => {
+      plane.behaviour = behaviourOf(0);
+      const watched = watchWorkloads(plane);
+      const blockers = blockersOf(cluster, drainToTheEnd(plane, nodes, options));
+      const waiting = plane.waiting.filter((id) => id >= first);
+      const doubts = growthDoubts(cluster, grown(), waiting);
+      const interrupted = [...watched].flatMap(([{ name }, { pods, wasDown }]) =>
+        wasDown && !pods.some((id) => hasPeers(cluster, cluster.pod(id))) ? name : [],
+      );
+      const batch: Batch = {
+        hosts: nodes.map((node) => cluster.node(node).name),
+        unplaced: describe(cluster, waiting, nodes.length),
+        ...(doubts.length > 0 && { doubts }),
+        ...(interrupted.length > 0 && { interrupted }),
+      };
+      if (blockers.some((each) => !("doubt" in each) || each.doubt === null)) {
+        return { ...batch, harm: "hangs" };
+      }
+      const mark = cluster.mark;
+      // A replacement that is tied to its node starts there despite the cordon, and stops with the reboot.
+      for (const id of nodes.flatMap((node) => cluster.podsOn(node))) {
+        const isTied =
+          id >= first && new Fit(cluster, cluster.pod(id).spec).candidates.length === 1;
+        if (isTied) cluster.changePod(id, { isReady: false });
+      }
+      const down = [...watched].flatMap(([workload, struck]) =>
+        isDown(cluster, workload, struck) ? workload.name : [],
+      );
+      if (down.length > 0)
+        return {
+          ...batch,
+          harm: "outage",
+          down,
+          interrupted: [...new Set([...interrupted, ...down])],
+        };
+      cluster.undo(mark);
+      if (specsOf(cluster, waiting).some((spec) => lacksRoom(cluster, spec))) {
+        return { ...batch, harm: "no-place" };
+      }
+      for (const node of nodes) plane.setCordoned(node, false);
+      plane.settle();
+      const isStuck =
+        plane.waiting.some((id) => id >= first) ||
+        cluster.pods.slice(first).some((pod) => pod.awaitsDisk && isLive(pod));
+      return isStuck ? { ...batch, harm: "no-place" } : batch;
+    });
+  }
+
+  /** The amounts with which `fewest` packs. */
+  supplies(): Supply[] {
+    const cluster = this.#cluster;
+    const podsOn = cluster.nodes.map((_, node) =>
+      movable(cluster, node).map((id) => cluster.pod(id)),
+    );
+    return cluster.resources.map((resource, i, { length }) => {
+      let needed = 0;
+      const sizes = podsOn.map((pods, node) => {
+        let size = Math.max(0, cluster.free[node * length + i] as number);
+        for (const { requests, spec } of pods) {
+          size += requests[resource] ?? 0;
+          const least = Math.min(
+            requests[resource] ?? 0,
+            replacementSpec(spec).requests[resource] ?? 0,
+          );
+          // Beside another user, a shared disk needs no room.
+          const shared = cluster
+            .rulesOf(spec)
+            .disks.filter(({ disk, users }) => disk.resource === resource && users.total > 1);
+          needed += Math.max(0, least - shared.length);
+        }
+        return size;
+      });
+      return { resource, needed, sizes };
+    });
+  }
+
+  /** Empties the least used nodes one by one, and counts those that remain. Nodes with doubtful pods remain. */
+  fewest(): number {
+    const cluster = this.#cluster;
+    const random = createGenerator(this.#seed, "packing");
+    const counts = cluster.nodes.map((_, node) => movable(cluster, node).length);
+    const order = [...counts.keys()].sort((a, b) => (counts[a] ?? 0) - (counts[b] ?? 0));
+    return this.#plane.tentatively(() => {
+      const needed = order.filter((node) => {
+        const [mark, pods] = [cluster.mark, movable(cluster, node)];
+        for (const id of pods) {
+          const { next } = cluster.pod(id).spec;
+          cluster.changePod(id, {
+            node: null,
+            ...(next && { spec: next, requests: next.requests }),
+          });
+        }
+        block(cluster, node);
+        const isEmpty = pods.every((id) => {
+          const pod = cluster.pod(id);
+          if (pod.spec.doubts.length > 0 || pod.spec.refusal !== undefined) return false;
+          const place = chooseNode(cluster, pod, "fullest", random);
+          cluster.changePod(id, { node: place });
+          return place !== null;
+        });
+        if (!isEmpty) cluster.undo(mark);
+        return !isEmpty;
+      });
+      return needed.length;
+    });
+  }
+
+  #planeWithout(nodes: number): ControlPlane {
+    const { initial } = this.#cluster;
+    if (!initial.pools?.some(({ growth }) => growth === "autoscaler")) return this.#plane;
+    // Indexing a cluster costs far more than one question, so similar numbers share one.
+    const atOnce = 4 ** Math.ceil(Math.log2(nodes) / 2);
+    const plane =
+      this.#growing.get(atOnce) ?? settled(withSpareNodes(initial, atOnce, false), this.#asked);
+    this.#growing.set(atOnce, plane);
+    return plane;
+  }
+}
+
+function settled(snapshot: Snapshot, asked: readonly PodSpec[]): ControlPlane {
+  const plane = new ControlPlane(new Cluster(snapshot, [BLOCKER, ...asked]), behaviourOf(0));
+  plane.settle();
+  return plane;
+}
+
+const copiesOf = (cluster: Cluster, nodes: readonly number[]): number[] =>
+  cluster.nodes.flatMap(({ copy }, id) => (copy && nodes.includes(copy.of) ? id : []));
+
+/** Returns a function that gives the pool of each node that has been added since. */
+function watchPools(cluster: Cluster): () => NodePool[] {
+  const earlier = new Set(addedNodes(cluster).map(({ name }) => name));
+  return () =>
+    addedNodes(cluster).flatMap((node) =>
+      earlier.has(node.name) ? [] : (poolOf(cluster, node) ?? []),
+    );
+}
+
+const specsOf = (cluster: Cluster, pods: readonly number[]): PodSpec[] => [
+  ...new Set(pods.map((id) => cluster.pod(id).spec)),
+];
+
+function growthDoubts(
+  cluster: Cluster,
+  grown: readonly NodePool[],
+  waiting: readonly number[],
+): string[] {
+  const more = specsOf(cluster, waiting).flatMap((spec) => growthDoubt(cluster, spec) ?? []);
+  return [...new Set([...grown.flatMap(poolDoubt), ...more])];
+}
+
+function doubtsAbout({ name, spec }: Pod): string[] {
+  const own =
+    spec.onDrain === "migrates" ? ["its virtual machine can't migrate from a dead node"] : [];
+  return [...replacementSpec(spec).doubts, ...own].map((doubt) => `${name}: ${doubt}`);
+}
+
+/** Whether a pod's rules allow some nodes, and all of these are too full. */
+function lacksRoom(cluster: Cluster, spec: PodSpec): boolean {
+  const fit = new Fit(cluster, spec);
+  const allowed = fit.candidates.filter((node) => fit.allows(node));
+  return allowed.length > 0 && !allowed.some((node) => fit.passes(node));
+}
+
+function block(cluster: Cluster, node: number): void {
+  cluster.addPod({ ...pendingPod("", BLOCKER), node, phase: "Running", isReady: true });
+}
+
+function movable(cluster: Cluster, node: number): number[] {
+  return cluster.podsOn(node).filter((id) => {
+    const pod = cluster.pod(id);
+    return isLive(pod) && !pod.isTerminating && !belongsToNode(cluster, pod);
+  });
+}
+
+function describe(cluster: Cluster, ids: readonly number[], away: number): Unplaced {
+  const pods = ids.map((id) => cluster.pod(id));
+  const lacks = new Map<PodSpec, Lack>();
+  const reasons = new Map<string, { readonly reason: Lack; readonly pods: number }>();
+  for (const { spec } of pods) {
+    const reason = lacks.get(spec) ?? lackOf(cluster, spec, away);
+    lacks.set(spec, reason);
+    const id = JSON.stringify(reason);
+    reasons.set(id, { reason, pods: (reasons.get(id)?.pods ?? 0) + 1 });
+  }
+  return {
+    pods: pods.map(({ name }) => name),
+    reasons: [...reasons.values()].sort((a, b) => b.pods - a.pods),
+  };
+}
+
+/** The most common misfit, rather one on nodes that the pod accepts, and not the taint of those that are away. */
+function lackOf(cluster: Cluster, spec: PodSpec, away: number): Lack {
+  if (spec.refusal !== undefined) return { kind: "rules", refusal: spec.refusal };
+  if (!cluster.nodes.some(({ isReady }) => isReady))
+    return { kind: "rules", refusal: "no node is ready" };
+  const all = misfitsOf(cluster, spec).filter(({ detail }) => away === 0 || detail !== UNREACHABLE);
+  const misfit = all.find(({ filter }) => !/^(?:cordon|taint|node-affinity)$/.test(filter));
+  if (misfit === undefined) return { kind: "rules" };
+  const { detail, filter } = misfit;
+  if (filter === "resource") return { kind: "resource", resource: detail };
+  return {
+    kind: filter === "volume" || filter === "deleted-claim" ? "rules" : "apart",
+    misfit: { filter, detail },
+  };
+}

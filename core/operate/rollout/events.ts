@@ -1,0 +1,390 @@
+import type { Micros, TimerEffect, TimerFired } from "../../kernel/index.js";
+import type { Outlook } from "../../models/kubernetes/index.js";
+import type { HostReading, NodeReading } from "../status/index.js";
+import type { Gate, Hook, HookTime } from "./config.js";
+
+/**
+ * Says which driver may change a host. A driver that is alive raises `beat`. Another one takes over if it has seen no
+ * new beat for `expires`, so no clocks are compared.
+ */
+export interface Claim {
+  readonly driver: string;
+  readonly beat: number;
+  readonly expires: Micros;
+}
+
+/** Why a release failed on a host. */
+export type FailureCause =
+  | "install-failed"
+  | "install-interrupted"
+  | "wrong-version"
+  | "fell-back"
+  | "unhealthy"
+  | "step-failed"
+  /** The host was done, and is not healthy any more. A note has this as its `verdict`. */
+  | "failed-late"
+  /** An operator has asked for the old slot. */
+  | "taken-back";
+
+export interface HostUpdateFailure {
+  readonly cause: FailureCause;
+  readonly detail: string;
+}
+
+/** What a driver last saw of a host that was done and then had trouble. */
+export type LateHealth =
+  /** `unhealthy`: not yet for long enough to have failed. */
+  | { readonly state: "unhealthy" | "failed"; readonly detail: string }
+  /** Its soak time counts from `at`: UTC in µs since 1970. */
+  | { readonly state: "recovered"; readonly at: Micros };
+
+/**
+ * How far the last update of a host got. The host stores it outside its slots, and only the controller reads it. It is
+ * all that the next driver needs.
+ */
+export interface Note {
+  readonly phase:
+    | "prepared"
+    | "installing"
+    | "installed"
+    | "rebooting"
+    | "confirmed"
+    | "returning"
+    | "rebooting-back"
+    | "failed";
+  readonly version: string;
+  /** The slot that was good before; "" on a host without slots. */
+  readonly from: string;
+  /** The boot in which the phase began. */
+  readonly bootId: string;
+  readonly driver: string;
+  /** Whether the host had a member of etcd. */
+  readonly isMember: boolean;
+  /** The `installError` that the host showed before. */
+  readonly oldError: string;
+  /** When the rollout and this host's update began: UTC in µs since 1970. */
+  readonly rolloutAt: Micros;
+  readonly hostAt: Micros;
+  readonly failure: HostUpdateFailure | null;
+  /** Other releases that have failed on the host, the latest first. Absent if there is none. */
+  readonly earlier?: readonly (HostUpdateFailure & { readonly version: string })[];
+  /** The node that the rollout has cordoned, or is about to. Absent if it was cordoned before. */
+  readonly cordoned?: string;
+  /** Present if the policy's `before` commands may have run, and its `after` commands have not. */
+  readonly isOut?: true;
+  /** Hashes of the gates that failed between `before` and the reboot. It counts only with `isOut`. */
+  readonly spoiled?: readonly string[];
+  /** The update has ended without `after`, because the host was not healthy. Its next update owes them. */
+  readonly isLeftOut?: true;
+  /** Only in the phase `confirmed`. Absent if the host has had no trouble. */
+  readonly verdict?: LateHealth;
+}
+
+/** One look at a host. Claim and note are null if it has none or doesn't answer. */
+export interface HostLook {
+  readonly reading: HostReading;
+  readonly claim: Claim | null;
+  readonly note: Note | null;
+}
+
+/** A host that has the guard unit goes back to `slot` unless the boot of its new slot is confirmed `within` that time. */
+export interface Guard {
+  readonly slot: string;
+  readonly within: Micros;
+}
+
+/** A change of a host. Each can be repeated. */
+export type Step =
+  /** Writes a slot that isn't booted and makes it the next. `slot` is "" if the host adds a deployment. */
+  | {
+      readonly kind: "install";
+      readonly version: string;
+      readonly slot: string;
+      readonly guard?: Guard;
+    }
+  | { readonly kind: "reboot"; readonly guard?: Guard }
+  /** Marks the booted slot good. */
+  | { readonly kind: "mark-good"; readonly slot: string }
+  /** Makes `slot` good and the next, and the other one bad if it is booted or armed. It doesn't reboot. */
+  | { readonly kind: "go-back"; readonly slot: string }
+  /** Only writes the note. */
+  | { readonly kind: "note" };
+
+/**
+ * Effect: as one operation that excludes other changes and claims, the host
+ *
+ * 1. replies `fenced` unless `driver` has the claim, and `stale` unless its boot id is `bootId`,
+ * 2. stores the note `before`, carries out the step, and stores `after` if that succeeded. Null removes the note.
+ */
+export interface Change {
+  readonly kind: "change";
+  readonly host: string;
+  readonly driver: string;
+  readonly bootId: string;
+  readonly step: Step;
+  readonly before: Note | null;
+  readonly after: Note | null;
+}
+
+/** All effects on hosts but `renew` get exactly one reply, if need be after a timeout. */
+export type HostEffect =
+  /** Reply: `looked`. */
+  | { readonly kind: "look"; readonly host: string }
+  /** Reply: `checked`. */
+  | {
+      readonly kind: "check";
+      readonly host: string;
+      readonly gate: Gate;
+      /** How long to wait before the gate is asked. */
+      readonly delay?: Micros;
+    }
+  /** Reply: `hooked`. A command on the host runs only if `driver` has its claim. */
+  | {
+      readonly kind: "hook";
+      readonly host: string;
+      readonly driver: string;
+      readonly version: string;
+      readonly when: HookTime;
+      readonly hook: Hook;
+    }
+  /** Stores `claim` if the host's claim equals `replaces` and no change runs; otherwise `stale`. Reply: `changed`. */
+  | {
+      readonly kind: "claim";
+      readonly host: string;
+      readonly claim: Claim;
+      readonly replaces: Claim | null;
+    }
+  /** Stores `claim` if its driver has the claim, also while a change runs. */
+  | { readonly kind: "renew"; readonly host: string; readonly claim: Claim }
+  /** Removes the claim if `driver` has it. Reply: `changed`. */
+  | { readonly kind: "release"; readonly host: string; readonly driver: string }
+  /** Reply: `changed`. */
+  | Change;
+
+/** A pod that has to leave a node before its reboot. */
+export interface NodePod {
+  /** `namespace/name` */
+  readonly name: string;
+  readonly uid: string;
+  readonly isTerminating: boolean;
+  /** Why the policy doesn't let it be evicted, as a sentence with its name; "" if it does. */
+  readonly obstacle: string;
+}
+
+/** One look at the node of a host. */
+export interface NodeLook extends NodeReading {
+  readonly pods: readonly NodePod[];
+  /** Present if a forecast was asked for, and the host has a node. */
+  readonly outlook?: Outlook;
+}
+
+/** The reply to `look` is `node-looked`, and `node-changed` to the others. Each can be repeated. */
+export type NodeRequest =
+  | {
+      readonly kind: "look";
+      readonly withPods: boolean;
+      /** Also forecasts its drain, while these other nodes are away. */
+      readonly forecast?: { readonly away: readonly string[] };
+    }
+  | { readonly kind: "cordon" | "uncordon"; readonly node: string }
+  /** Asks the eviction API once for each pod. */
+  | { readonly kind: "evict"; readonly node: string; readonly pods: readonly NodePod[] };
+
+/** A request to the API of Kubernetes about the node of a host. Only a driver with a `drain` policy sends them. */
+export interface NodeEffect {
+  readonly kind: "node";
+  readonly host: string;
+  readonly machineId: string;
+  readonly bootId: string;
+  readonly request: NodeRequest;
+}
+
+export interface NodeChanged {
+  readonly kind: "node-changed";
+  readonly host: string;
+  readonly node: string;
+  readonly request: Exclude<NodeRequest["kind"], "look">;
+  /** "" if the API has answered. */
+  readonly error: string;
+  readonly evicted: readonly string[];
+  /** For each pod that stays, a sentence with its name and its budget. */
+  readonly refusals: readonly string[];
+}
+
+export type NodeReply = Extract<RolloutStimulus, { kind: "node-looked" | "node-changed" }>;
+
+export type RolloutEffect = HostEffect | NodeEffect | TimerEffect;
+
+/**
+ * `stale`: nothing was done, because the host has rebooted or another change runs. `unknown`: there was no reply, so the
+ * change may have happened.
+ */
+export type ChangeResult = "ok" | "failed" | "fenced" | "stale" | "unknown";
+
+/**
+ * What an operator asks for. As after `stop`, a pause and an abort begin no further host, disarm those that have not
+ * rebooted, and finish the others. In a pause the driver keeps its claims, and the time of the waves stands still.
+ */
+export interface Steer {
+  readonly action: "pause" | "resume" | "abort";
+  readonly author: string;
+}
+
+export interface GateResult {
+  /** "" if the gate passed. */
+  readonly problem: string;
+  /** The gate could not be asked, so `problem` says nothing about the host. */
+  readonly isUnknown?: true;
+  /** The gate failed because it ran out of time. */
+  readonly isTimedOut?: true;
+  /** How often systemd has restarted the unit of the gate, and how long ago it last did. Absent if never. */
+  readonly restarts?: { readonly count: number; readonly ago: Micros };
+  /** How long ago the unit of the gate last started. `restarts` leaves out a start by hand. */
+  readonly startedAgo?: Micros;
+}
+
+export type RolloutStimulus =
+  | { readonly kind: "start" }
+  /** Begin no further host, finish those that have rebooted, and end. */
+  | { readonly kind: "stop" }
+  | ({ readonly kind: "steer" } & Steer)
+  | ({ readonly kind: "looked" } & HostLook)
+  | ({ readonly kind: "checked"; readonly host: string } & GateResult)
+  | {
+      readonly kind: "hooked";
+      readonly host: string;
+      readonly result: ChangeResult;
+      readonly error: string;
+    }
+  | {
+      readonly kind: "changed";
+      readonly host: string;
+      readonly result: ChangeResult;
+      readonly error: string;
+    }
+  | { readonly kind: "node-looked"; readonly host: string; readonly sight: NodeLook }
+  | NodeChanged
+  | TimerFired;
+
+/** `refused`: the driver didn't begin, or another driver has the hosts. */
+export type RolloutOutcome = "done" | "halted" | "stopped" | "refused";
+
+/** Why a rollout ended before it was done. */
+export type EndCause =
+  | FailureCause
+  | "silent"
+  | "blocked"
+  | "interrupted"
+  | "aborted"
+  | "no-wave"
+  | "unreachable"
+  | "unsupported"
+  | "agent"
+  | "quorum"
+  | "differs"
+  | "other-driver"
+  | "cordoned"
+  | "newer"
+  | "no-kept-slot"
+  | "hook";
+
+export type WaitReason =
+  | "answer"
+  | "install"
+  | "reboot"
+  | "health"
+  | "quorum"
+  | "others"
+  | "group"
+  | "done-host"
+  | "hook"
+  | "inhibitor"
+  | "wave"
+  | "soak"
+  | "period"
+  | "window"
+  | "driver"
+  | "drain"
+  | "node";
+
+/** A host that a way back has not returned, and why. */
+export type Stranded = { readonly host: string; readonly detail: string };
+
+/** The last fact of a driver. `cause` is null if it is done; `host` is "" if the cause is no single host. */
+export interface RolloutEnded {
+  readonly kind: "rollout.ended";
+  readonly outcome: RolloutOutcome;
+  readonly cause: EndCause | null;
+  readonly host: string;
+  readonly detail: string;
+  readonly version: string;
+  /** Hosts that are done, also those that were before, and all that were to be updated. */
+  readonly done: number;
+  readonly hosts: number;
+  readonly back?: true;
+  /** Absent if there is none. */
+  readonly stranded?: readonly Stranded[];
+  /** Hosts that were left out because they did not answer. Absent if there is none. */
+  readonly unreachable?: readonly string[];
+  /** Failed probes whose gate passed when it was asked again. Absent if there is none. */
+  readonly repeatedProbes?: number;
+}
+
+interface OfHost {
+  readonly host: string;
+  readonly version: string;
+  readonly slot: string;
+}
+
+/** `took` is null if another driver began what was timed. */
+export type RolloutFact =
+  | {
+      readonly kind: "rollout.started";
+      readonly driver: string;
+      readonly version: string;
+      readonly hosts: readonly string[];
+      /** Present if it takes `version` back. */
+      readonly back?: true;
+    }
+  | { readonly kind: "rollout.took-over"; readonly driver: string }
+  | ({ readonly kind: "rollout.steered"; readonly version: string } & Steer)
+  | ({ readonly kind: "rollout.step"; readonly step: Step["kind"] } & OfHost)
+  | ({ readonly kind: "rollout.installed"; readonly took: Micros | null } & OfHost)
+  /** `took`: from the reboot to the first answer of the new boot. */
+  | ({ readonly kind: "rollout.booted"; readonly took: Micros | null } & OfHost)
+  /** `took`: from that answer until the gates began to pass. */
+  | ({ readonly kind: "rollout.updated"; readonly took: Micros | null } & OfHost)
+  | ({
+      readonly kind: "rollout.failed";
+      readonly host: string;
+      readonly version: string;
+    } & HostUpdateFailure)
+  /** After a failure, the host runs its old slot. */
+  | ({ readonly kind: "rollout.returned" } & OfHost)
+  | {
+      readonly kind: "rollout.waiting";
+      readonly host: string;
+      readonly reason: WaitReason;
+      readonly detail: string;
+      /** How long, if the policy says so; otherwise 0. `host` is "" if the next host waits, whichever it is. */
+      readonly delay: Micros;
+    }
+  | {
+      readonly kind: "rollout.node";
+      readonly host: string;
+      readonly node: string;
+      /** `doubted`, `cordoned`, `evicted`, `drained`, `timed-out` or `uncordoned` */
+      readonly step: string;
+      /** "" unless it was evicted. */
+      readonly pod: string;
+      /** With `doubted`: the forecast despite which the node is cordoned. */
+      readonly detail?: string;
+    }
+  /** The driver runs a command of the policy's `before`, `booted` or `after`. */
+  | {
+      readonly kind: "rollout.hook";
+      readonly host: string;
+      readonly when: HookTime;
+      readonly command: string;
+    }
+  | RolloutEnded;

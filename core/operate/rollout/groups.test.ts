@@ -1,0 +1,57 @@
+import { expect, test } from "vitest";
+import { MINUTE, SECOND } from "../../kernel/index.js";
+import { FakeHosts, rebooted } from "./testing/hosts.js";
+
+const web = (min: number) => ({
+  gates: [{ kind: "unit", unit: "web.service" }] as const,
+  groups: [{ name: "web", machines: ["h1", "h2", "h3"], min }],
+  blockedAfter: 2 * MINUTE,
+});
+
+function withoutEtcd(count: number): FakeHosts {
+  const world = new FakeHosts(count);
+  for (const host of world.hosts) host.role = null;
+  return world;
+}
+
+test.each([
+  [2, 1],
+  [1, 2],
+])("a minimum of %i of three hosts lets %i reboot at once", (min, most) => {
+  const world = withoutEtcd(3);
+  expect(world.start({ ...web(min), maxReboots: 3 }).finish().outcome).toBe("done");
+  expect(Math.max(...world.reboots.map(({ down }) => down))).toBe(most);
+});
+
+test("a group that can spare no host holds only its own hosts", () => {
+  const world = withoutEtcd(4);
+  expect(world.start(web(3)).finish()).toMatchObject({
+    cause: "blocked",
+    detail: "web needs 3 healthy hosts, and would have 2",
+  });
+  expect(rebooted(world)).toBe("h4");
+});
+
+test("the minimum is checked again before the reboot, and the halt names the unhealthy host", () => {
+  const world = withoutEtcd(3);
+  world.gate = ({ name }) => (name === "h3" && world.now > 5 * SECOND ? "web is down" : "");
+  expect(world.start(web(2)).finish()).toMatchObject({
+    cause: "blocked",
+    host: "h1",
+    detail: "web needs 2 healthy hosts, and would have 1 (not in service: h3; on h3, web is down)",
+  });
+  expect([rebooted(world), world.host("h1").next]).toEqual(["", "A"]);
+});
+
+test("a rollout goes on when the group has recovered", () => {
+  const world = withoutEtcd(3);
+  world.gate = ({ name }) => (name === "h3" && world.now < MINUTE ? "web is down" : "");
+  expect(world.start(web(2), { observed: ["h3"] }).finish().outcome).toBe("done");
+  expect(world.reboots[0]?.at).toBeGreaterThan(MINUTE);
+});
+
+test("an unhealthy host goes first if the group needs the others", () => {
+  const world = withoutEtcd(3);
+  world.gate = ({ name, booted }) => (name === "h3" && booted === "A" ? "web is down" : "");
+  expect([world.start(web(2)).finish().outcome, rebooted(world)]).toEqual(["done", "h3 h1 h2"]);
+});

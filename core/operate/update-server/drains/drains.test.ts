@@ -1,0 +1,124 @@
+import { expect, test } from "vitest";
+import { MINUTE } from "../../../kernel/index.js";
+import type { NodeRequest } from "../../rollout/index.js";
+import { Nodes } from "../testing/fleet/nodes.js";
+import { fleetLock } from "../testing/questions.js";
+import { Service } from "../testing/service.js";
+import { dueLook } from "./index.js";
+
+/** A service whose hosts have the names of their nodes. */
+class Draining extends Service {
+  readonly nodes = new Nodes(["a", "b"]);
+
+  /** Returns "" for a grant. */
+  lock(host: string, node = host): string {
+    return this.reply(this.nodes.withLook(this.state, node, fleetLock("pre-reboot", host)));
+  }
+
+  reply(question: ReturnType<typeof fleetLock>): string {
+    return this.ask<"fleet-lock">(question).body;
+  }
+
+  /** Works for some minutes, and returns the cordoned nodes and the holders of slots. */
+  work(minutes: number): string[][] {
+    for (let minute = 0; minute < minutes; minute++) {
+      this.nodes.plane.advance(this.now);
+      for (const [host, drain] of this.state.drains ?? []) {
+        for (let next: NodeRequest | null = dueLook(drain); next !== null; ) {
+          const reply = this.nodes.perform(drain.node, next);
+          next = this.ask<"node">({ kind: "node", host, reply, timeout: 10 * MINUTE }).next;
+        }
+      }
+      this.wait(MINUTE);
+    }
+    return [
+      this.nodes.cordoned,
+      [...(this.state.rebootGroups.get("default")?.holders.keys() ?? [])],
+    ];
+  }
+}
+
+const AWAY = [["a"], ["a"]];
+const BACK = [[], []];
+
+function drained(): Draining {
+  const service = new Draining();
+  expect(service.lock("a")).toContain("its node a is being drained");
+  expect(service.work(2)).toEqual(AWAY);
+  return service;
+}
+
+test.each([
+  ["ready in a new boot", true, "second", BACK, BACK],
+  ["ready in the old boot", true, "first", AWAY, BACK],
+  ["not ready", false, "second", AWAY, AWAY],
+])(
+  "after its grant, a node returns only once it has proved ready (%s)",
+  (_, isReady, boot, soon, later) => {
+    const service = drained();
+    expect(service.lock("a")).toBe("");
+    service.nodes.report("a", isReady, boot);
+    service.reply(fleetLock("steady-state", "a"));
+    expect([service.work(1), service.work(5)]).toEqual([soon, later]);
+  },
+);
+
+test("a drained node gets no reboot from a silent API, or from a process without a cluster", () => {
+  const service = drained();
+  service.nodes.error = "refused";
+  expect(service.lock("a")).toContain("the state of its node is unknown: refused");
+  expect(service.reply(fleetLock("pre-reboot", "a"))).toContain("unknown");
+  service.nodes.error = "";
+  expect(service.lock("a")).toBe("");
+});
+
+test.each<[string, (service: Draining) => unknown]>([
+  ["its host stops asking", (service) => service.wait(20 * MINUTE)],
+  ["its host gives the slot back", (service) => service.reply(fleetLock("steady-state", "a"))],
+  [
+    "its slot is freed",
+    (service) => service.change({ kind: "free-slot", name: "default", host: "a" }),
+  ],
+  [
+    "somebody uncordons it",
+    (service) => {
+      service.nodes.plane.setCordoned(0, false);
+      expect(service.lock("a")).toContain("has to return");
+    },
+  ],
+])("a node returns without a reboot if %s", (_, happen) => {
+  const service = drained();
+  happen(service);
+  expect([service.work(1), service.state.drains]).toEqual([BACK, undefined]);
+});
+
+test("a budget that blocks after the forecast is named, and the drain times out", () => {
+  const service = new Draining();
+  service.lock("a");
+  service.nodes.setBlocking(true);
+  expect(service.work(10)).toEqual(AWAY);
+  expect(service.lock("a")).toMatch(/waits: .* is kept by budget web/);
+  expect(service.work(1)).toEqual(BACK);
+  expect(service.lock("a")).toContain("its drain would hang");
+  expect(service.work(1)).toEqual(BACK);
+});
+
+test("an old forecast allows no cordon, and a cordon that arrives late is undone", () => {
+  const service = new Draining();
+  service.lock("a");
+  service.wait(2 * MINUTE);
+  expect(service.work(1)).toEqual([[], ["a"]]);
+  service.nodes.plane.setCordoned(0, true);
+  expect(service.work(1)).toEqual(BACK);
+});
+
+test("a stranger, a second id of a node, and a forecast that missed a drain get no slot", () => {
+  const group = { name: "default", slots: 3, gates: [], etcd: [] };
+  const service = new Draining({ kind: "put-reboot-group", group });
+  const early = service.nodes.withLook(service.state, "b", fleetLock("pre-reboot", "b"));
+  service.lock("a");
+  expect(service.lock("stranger")).toContain("no node of the cluster");
+  expect(service.lock("alias", "a")).toContain("under another id");
+  expect(service.reply(early)).toContain("no fresh look");
+  expect(service.work(2)).toEqual(AWAY);
+});

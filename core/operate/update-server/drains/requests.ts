@@ -1,0 +1,64 @@
+import { outlookText } from "../../../models/kubernetes/index.js";
+import type { Refusal } from "../../../rules/waits/index.js";
+import { obstaclesIn, obstaclesText } from "../../rollout/index.js";
+import type { LookRequest, NodeEvidence } from "../messages.js";
+import type { Drain, ServerState } from "../state.js";
+import type { Step } from "../step.js";
+import { beginReturn, enter, isBeforeGrant, UNCORDONED } from "./phases.js";
+
+type Asker = Pick<Drain, "host" | "group">;
+
+const nodesAway = ({ drains }: ServerState): string[] =>
+  [...(drains?.values() ?? [])].map(({ node }) => node);
+
+const isEmptied = ({ phase }: Drain): boolean => phase === "drained" || phase === "granted";
+
+const NOT_LOOKED: Refusal = { rule: "node-unknown", error: "there was no fresh look at it" };
+
+/** The look that `drainProblem` needs; null if it refuses anyway. */
+export function lookForDrain(state: ServerState, host: string): LookRequest | null {
+  const drain = state.drains?.get(host);
+  if (drain === undefined)
+    return { kind: "look", withPods: true, forecast: { away: nodesAway(state) } };
+  return isEmptied(drain) ? { kind: "look", withPods: false } : null;
+}
+
+/** Decides about a host that all other rules let reboot, and begins its drain. Returns null if it may reboot now. */
+export function drainProblem(step: Step, asker: Asker, seen: NodeEvidence | null): Refusal | null {
+  const drain = step.state.drains?.get(asker.host);
+  if (drain !== undefined) {
+    const { node, group, detail } = drain;
+    if (group !== asker.group) return { rule: "node-taken", node };
+    if (!isEmptied(drain)) {
+      if (!isBeforeGrant(drain)) return { rule: "node-returning", node };
+      const isHeld = drain.phase === "draining" && detail !== "";
+      return isHeld ? { rule: "drain-waits", node, obstacle: detail } : { rule: "draining", node };
+    }
+  }
+  if (seen === null) return NOT_LOOKED;
+  const { node, error } = seen.sight;
+  if (error !== "") return { rule: "node-unknown", error };
+  if (drain === undefined) return begin(step, asker, seen);
+  if (node?.isCordoned) {
+    enter(step, { ...drain, bootId: node.bootId }, "granted");
+    return null;
+  }
+  beginReturn(step, drain, node === null ? "it has left the cluster" : UNCORDONED);
+  return { rule: "node-returning", node: drain.node };
+}
+
+function begin(step: Step, asker: Asker, { sight, away }: NodeEvidence): Refusal {
+  // Its kubelet may report another machine ID, and then a grant would reboot a node with all its pods.
+  if (sight.node === null) return { rule: "no-node" };
+  const { name: node, machineId, bootId, isReady, isCordoned } = sight.node;
+  const { outlook } = sight;
+  const others = nodesAway(step.state);
+  if (others.includes(node)) return { rule: "node-taken", node };
+  if (outlook === undefined || others.some((other) => !away.includes(other))) return NOT_LOOKED;
+  const obstacles = isReady ? obstaclesIn(sight) : ["it is not ready"];
+  if (obstacles.length > 0)
+    return { rule: "cordon-waits", node, obstacle: obstaclesText(obstacles) };
+  const doubt = outlook.verdict === "drains" ? "" : outlookText(outlook);
+  enter(step, { ...asker, node, machineId, bootId, ownsCordon: !isCordoned }, "cordoning", doubt);
+  return { rule: "draining", node };
+}

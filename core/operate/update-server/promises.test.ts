@@ -1,0 +1,100 @@
+import fc from "fast-check";
+import { expect, test } from "vitest";
+import { DAY, HOUR, MINUTE } from "../../kernel/index.js";
+import { runs, sampled } from "../../kernel/testing/sample.js";
+import { judge } from "./testing/fleet/promises.js";
+import { ALL, type Story, stories } from "./testing/fleet/story.js";
+
+test("the service keeps its promises (a failed canary that let all hosts in, a script that ended a halt)", () => {
+  const property = fc.property(stories, (story) => {
+    expect(judge(story).violations).toEqual([]);
+  });
+  fc.assert(property, { numRuns: runs(100) });
+});
+
+/** Three groups whose policy a script has written without a halt rule. */
+function fleet(hosts: number, more: Partial<Story>, policy = {}): Story {
+  const groups = (["amd64", "amd64", "aarch64"] as const).map((arch, i) => ({
+    arch,
+    hosts: Math.floor((hosts + i) / 3),
+    policy,
+  }));
+  const calm = { defect: null, lost: 0, replaced: 0, restarted: 0, incidents: [] };
+  return { seed: 1, client: "update_engine", groups, ...calm, ...more };
+}
+
+test.each(sampled(["rollback", "download", "no-boot"] as const))(
+  "a release that always fails (%s) reaches 2 of 1,000 hosts",
+  (kind) => {
+    const incidents = [
+      [4 * HOUR, "toggle"],
+      [8 * HOUR, "reapply"],
+    ] as const;
+    const { reached, violations, world } = judge(
+      fleet(1_000, { defect: { kind, share: ALL }, incidents }),
+    );
+    expect([reached.size, violations]).toEqual([2, []]);
+    expect(world.rollouts.map(({ status }) => status)).toEqual(["halted", "halted", "halted"]);
+  },
+);
+
+test.each(
+  sampled([
+    [100, {}],
+    [1_000, { maxUpdatesPerPeriod: 50, periodInterval: 15 * MINUTE }],
+  ] as const),
+)(
+  "one host in 20 is replaced each hour, and the rollout to %d ends unattended",
+  (hosts, policy) => {
+    const { world, violations } = judge(fleet(hosts, { replaced: ALL / 20 }, policy), 3 * DAY);
+    expect(violations).toEqual([]);
+    expect(world.rollouts.map(({ status }) => status)).toEqual(["done", "done", "done"]);
+  },
+);
+
+test.each([
+  ["update_engine", "done"],
+  ["zincati", "halted"],
+] as const)(
+  "after an outage of all hosts with %s the rollouts are %s, also across upgrades",
+  (client, status) => {
+    const incidents = [
+      [6 * HOUR, "network-outage"],
+      [9 * HOUR, "upgrade"],
+      [12 * HOUR, "upgrade"],
+    ] as const;
+    const { world, violations } = judge(fleet(12, { client, incidents }));
+    expect(violations).toEqual([]);
+    expect(world.state.activity.map(({ kind }) => kind)).toContain("rollout-halted");
+    expect(world.rollouts.map((rollout) => rollout.status)).toEqual([status, status, status]);
+  },
+);
+
+test("all nodes are drained and updated despite a budget, a silent API, kills and upgrades", () => {
+  const troubles = [
+    [20 * MINUTE, "budget"],
+    [4 * HOUR, "api-outage"],
+  ] as const;
+  const incidents = [10, 15, 210, 250].map((minutes) => [minutes * MINUTE, "upgrade"] as const);
+  const cluster = { troubles, killed: ALL / 10, hasCordon: true };
+  const { world, violations } = judge(fleet(12, { client: "zincati", incidents, cluster }));
+  expect(violations).toEqual([]);
+  expect(world.rollouts.map(({ status }) => status)).toEqual(["done", "done", "done"]);
+  expect([world.cluster?.nodes.cordoned, world.state.drains]).toEqual([["0.0"], undefined]);
+});
+
+test.each([
+  ["update_engine", "broken", 1, "halted"],
+  ["zincati", "broken", 1, "halted"],
+  ["update_engine", "late", 6, "done"],
+  ["zincati", "late", 6, "done"],
+] as const)(
+  "with %s, a release whose kubelet is %s reaches %d of 6 nodes and is %s, also across upgrades",
+  (client, kubelet, count, status) => {
+    const incidents = [20, 30, 40, 60].map((minutes) => [minutes * MINUTE, "upgrade"] as const);
+    const cluster = { troubles: [], killed: 0, hasCordon: false, kubelet };
+    const { world, reached, violations } = judge(fleet(6, { client, incidents, cluster }));
+    expect([reached.size, violations]).toEqual([count, []]);
+    expect(world.rollouts.map((rollout) => rollout.status)).toEqual([status, status, status]);
+  },
+);

@@ -1,0 +1,37 @@
+import { fieldsOf, numberOf, textOf, textsOf } from "../../../../core/view/index.js";
+import type { LoggedFact, Timeline } from "../../timeline/index.js";
+
+/** The line of a real log that a fact was read from. */
+export interface Source {
+  readonly file: string;
+  readonly line: number;
+  readonly text: string;
+}
+
+/** Returns the line that shows a fact; null in runs and recordings. */
+export function sourceOf({ data }: Pick<LoggedFact, "data">): Source | null {
+  const source = fieldsOf(data.source);
+  const file = textOf(source, "file");
+  return file === ""
+    ? null
+    : { file, line: numberOf(source, "line"), text: textOf(source, "text") };
+}
+
+/** Whether the log was read from the logs of real hosts. */
+export const isImported = ({ header }: Timeline): boolean => header.origin.program === "import";
+
+/** How well real logs were read. */
+export interface Reading {
+  readonly lines: number;
+  readonly understood: number;
+  /** Sentences on what was inferred, such as a year. */
+  readonly assumed: readonly string[];
+}
+
+/** Returns how well the logs of an import were read; null for other logs. */
+export function readingOf(timeline: Timeline): Reading | null {
+  if (!isImported(timeline)) return null;
+  const { origin } = timeline.header;
+  const [lines, understood] = [numberOf(origin, "lines"), numberOf(origin, "understood")];
+  return { lines, understood, assumed: textsOf(origin, "assumed") };
+}

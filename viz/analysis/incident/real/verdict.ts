@@ -1,0 +1,190 @@
+import { SECOND } from "../../../../core/kernel/index.js";
+import {
+  capitalised,
+  fieldsOf,
+  listNames,
+  listOf,
+  NO_LOG,
+  printable,
+  textOf,
+} from "../../../../core/view/index.js";
+import { facts, type Timeline } from "../../timeline/index.js";
+import type { Problem, StoryLine } from "../problems/problem.js";
+import type { RootCause } from "../rules/root-cause.js";
+import { concernOf } from "./alarms.js";
+import {
+  byWeight,
+  type Complaint,
+  complaintsNear,
+  complaintsOf,
+  countOf,
+  weightOf,
+} from "./complaints.js";
+import { COURSES } from "./course.js";
+import { sourceOf } from "./imported.js";
+import { unsettledPods } from "./listed.js";
+import { allReady, isCleared } from "./present.js";
+import { isAlike, isOfUnit } from "./unexplained.js";
+
+const LINES_MAX = 3;
+
+/** The lines that an operator should see for a problem, or for logs without one. Equal ones of several hosts count as one. */
+export function bestLines(
+  timeline: Timeline,
+  problem: Problem | null,
+  cause?: RootCause,
+): StoryLine[] {
+  const cited = new Set(cause?.facts.map((fact) => JSON.stringify(sourceOf(fact))));
+  const hosts = [...(cause?.hosts ?? []), ...(problem?.asks?.flatMap(({ hosts }) => hosts) ?? [])];
+  const isItsOwn = (one: Complaint): boolean =>
+    one.fact.index === problem?.index || isOfUnit(one, problem?.names ?? []);
+  const weight = (one: Complaint): number =>
+    weightOf(one) +
+    (hosts.includes(one.host) ? 2 : 0) +
+    (isItsOwn(one) ? 8 : 0) +
+    (one.fact.index === problem?.index || cited.has(JSON.stringify(sourceOf(one.fact))) ? 20 : 0);
+  const near =
+    problem === null
+      ? complaintsOf(timeline)
+          .filter(({ fact }) => fact.fields.standing !== "routine")
+          .sort(byWeight)
+      : complaintsNear(timeline, problem)
+          .filter(
+            (one) =>
+              one.isOfCluster ||
+              isItsOwn(one) ||
+              (one.program === "kernel" && Boolean(one.error?.cause)) ||
+              (one.isFatal && one.from <= problem.from),
+          )
+          .map((one) => ({ one, weight: weight(one) }))
+          .sort((a, b) => b.weight - a.weight)
+          .map(({ one }) => one);
+  if (problem === null && near.length === 0 && quietVerdict(timeline).kind !== "none")
+    return lastLines(timeline);
+  const groups: Complaint[][] = [];
+  for (const one of near) {
+    // Beside a known cause, a passing or routine warning is noise.
+    const { level, standing } = one.fact.fields;
+    const isOver = one.to < (problem?.from ?? 0) - 10 * SECOND;
+    const isPassing =
+      (standing === "routine" || (level === "warning" && !one.marks.repeated)) &&
+      (one.error === null || (isOver && one.error.cause === ""));
+    if (isPassing && cause !== undefined && cause.kind !== "unknown") continue;
+    const group = groups.find(([first = one]) => isAlike(first, one));
+    if (group !== undefined) group.push(one);
+    else if (groups.length < LINES_MAX) groups.push([one]);
+  }
+  return groups.flatMap((group) => {
+    const source = group[0] && sourceOf(group[0].fact);
+    const count = countOf(group);
+    const from = group.reduce((at, one) => Math.min(at, one.from), timeline.duration);
+    const to = group.reduce((at, one) => Math.max(at, one.to), 0);
+    const course = COURSES.find((each) => group.some((one) => one.course === each)) ?? "over";
+    return source ? [{ ...source, host: group[0]?.host ?? "", count, from, to, course }] : [];
+  });
+}
+
+/** Where nothing reads like trouble, the end of a log is the best guess at what somebody asks about. */
+function lastLines(timeline: Timeline): StoryLine[] {
+  return [...facts(timeline, ["log.ended"])].slice(-LINES_MAX).flatMap((fact) => {
+    const source = sourceOf(fact);
+    return source ? [{ ...source, host: fact.host, count: 1, from: fact.at, to: fact.at }] : [];
+  });
+}
+
+/** What can be said of real logs in which no problem was found. */
+interface NoProblemFound {
+  readonly kind: "none" | "unknown";
+  readonly sentence: string;
+  readonly notKnown: readonly string[];
+}
+
+/** A binary file counts only if it is named like a log. */
+const mayBeLog = (file: string, reason: string): boolean =>
+  reason === NO_LOG.binary ? /\.log\b/.test(file) : !Object.values<string>(NO_LOG).includes(reason);
+
+/** What is not known because logs were skipped, or not read to their end. */
+export function unreadLogs({ header }: Timeline): string[] {
+  const unread = listOf(header.origin, "skipped")
+    .map(fieldsOf)
+    .filter((file) => mayBeLog(textOf(file, "file"), textOf(file, "reason")))
+    .map((file) => printable(textOf(file, "file")));
+  return unread.length === 0 ? [] : [`what is in ${listNames(unread)}: it was not read`];
+}
+
+const UNDECIDED = [
+  {
+    concern: "early",
+    sentence: "these logs end too soon after a start to tell its noise from a fault",
+    missing: "whether these complaints stop: collect the logs again in ten minutes",
+  },
+  {
+    concern: "doubt",
+    sentence: "these lines report trouble, but show neither an outage nor its end",
+    missing: "whether it did harm: add the whole journals of all hosts, from before and after",
+  },
+  {
+    concern: "alarm",
+    sentence: "the errors in these logs have stopped, and no line shows whether they did harm",
+    missing:
+      "whether all is well now: add the whole journals or, for Kubernetes, `kubectl get nodes,pods -A -o json`",
+  },
+] as const;
+
+/** "No incident" needs logs that would have shown one: those of a program whose failures Orrery knows, or lists of nodes and pods. */
+export function quietVerdict(timeline: Timeline): NoProblemFound {
+  const logs = [...facts(timeline, ["log.began"])];
+  if (logs.some(({ data }) => !("programs" in data))) {
+    const sentence = "No problem was found, but this import has only the lines that a table knew";
+    const notKnown = ["what the other lines report: import the logs again with this version"];
+    return { kind: "unknown", sentence, notKnown };
+  }
+  const ready = allReady(timeline);
+  const unread = unreadLogs(timeline);
+  const notKnown = [...unread, ...(ready?.notKnown ?? [])];
+  const complaints = complaintsOf(timeline).filter(
+    ({ fact }) => fact.fields.standing !== "routine",
+  );
+  const concerns = new Set(complaints.filter((one) => !isCleared(timeline, one)).map(concernOf));
+  const open = UNDECIDED.find(({ concern }) => concerns.has(concern));
+  if (open !== undefined) {
+    const sentence = ready ? `${ready.sentence}, but ${open.sentence}` : capitalised(open.sentence);
+    return { kind: "unknown", sentence, notKnown: [...notKnown, open.missing] };
+  }
+  if (unread.length > 0) {
+    const sentence = `${ready?.sentence ?? "No problem was found"}, but not all logs could be read`;
+    return { kind: "unknown", sentence, notKnown };
+  }
+  const unsettled = unsettledPods(timeline);
+  if (unsettled.length > 0) {
+    const sentence = "No lasting problem was found, but not all pods were ready";
+    return { kind: "unknown", sentence, notKnown: unsettled };
+  }
+  const others = new Set(
+    complaints
+      .filter(
+        ({ course, marks }) => course === "recurring" || (marks.repeated && course !== "start"),
+      )
+      .flatMap(({ program }) => program || []),
+  );
+  if (others.size > 0)
+    notKnown.push(
+      `whether the repeated complaints of ${listNames([...others].sort().map(printable))} matter`,
+    );
+  const programs = [...new Set(logs.flatMap(({ fields }) => fields.programs))]
+    .filter((name) => !name.startsWith("systemd-"))
+    .sort();
+  if (programs.length > 0) {
+    const quiet = `these logs show no incident in ${listNames(programs.map(printable))}`;
+    const sentence = ready ? `${ready.sentence}, and ${quiet}` : capitalised(quiet);
+    return { kind: "none", sentence, notKnown };
+  }
+  notKnown.push("whether units failed or hosts went down: add the whole journals");
+  if (ready)
+    return { kind: ready.hasPods ? "none" : "unknown", sentence: ready.sentence, notKnown };
+  return {
+    kind: "unknown",
+    sentence: "No problem was found, but Orrery does not know how these programs report one",
+    notKnown,
+  };
+}

@@ -1,0 +1,10 @@
+import { type StandInWords, standInWords } from "../../../core/view/index.js";
+import { facts, type Timeline } from "../timeline/index.js";
+
+/** The services that matter and did nothing in a run, once for all hosts. */
+export function standInsOf(timeline: Timeline): StandInWords[] {
+  const all = [...facts(timeline, ["host.not-modelled"])].flatMap(
+    ({ fields }) => standInWords(fields) ?? [],
+  );
+  return [...new Map(all.map((words) => [words.text, words])).values()];
+}

@@ -1,0 +1,339 @@
+import {
+  compareNames,
+  formatDuration,
+  listNames,
+  printable,
+  textOf,
+  textsOf,
+  UNNAMED_HOST,
+} from "../../../core/view/index.js";
+import {
+  factsBack,
+  type LoggedFact,
+  lastFact,
+  recentDaemonFacts,
+  ServiceHistory,
+  type Timeline,
+} from "../timeline/index.js";
+import { storyOfViolation, violationAt } from "../violation/index.js";
+import { clientStep } from "./client-steps.js";
+import { disturbancesWithin } from "./disturbances.js";
+import { NOTABLE } from "./notable.js";
+import { firstFailures } from "./problems/clients.js";
+import { unobservedTime } from "./problems/outages.js";
+import type { Problem, Story, StoryStep, ToldCause } from "./problems/problem.js";
+import { earlierIn, problemsIn } from "./problems/problems.js";
+import {
+  completedUnits,
+  hostsOfUnit,
+  idleQuestions,
+  neverScheduled,
+  stopCommand,
+} from "./problems/units.js";
+import { storyOfProperty } from "./programs/index.js";
+import { changeOf } from "./real/changes.js";
+import { isImported, sourceOf } from "./real/imported.js";
+import { withLastLines } from "./real/last-lines.js";
+import { endingOf } from "./real/order.js";
+import { allReady } from "./real/present.js";
+import { bestLines, quietVerdict, unreadLogs } from "./real/verdict.js";
+import { adviceOn } from "./rules/advice.js";
+import { advisesRestart } from "./rules/causes.js";
+import type { Reason } from "./rules/reason.js";
+import { basisOf, type RootCause, rootCause } from "./rules/root-cause.js";
+import { serviceStory } from "./service.js";
+import { standInsOf } from "./stand-ins.js";
+import { joinSteps, stepOf } from "./step.js";
+import { type CauseTests, reasonFor, toldTest } from "./tested/index.js";
+import { lapses } from "./unit-history.js";
+
+/** Longest story. */
+const STEPS_MAX = 9;
+
+/** Says why the worst problem of a log happened, or one that is given. The story agrees with its test, if it has one. */
+export function storyOf(
+  timeline: Timeline,
+  problem = problemsIn(timeline)[0] ?? null,
+  tests?: CauseTests,
+): Story {
+  const history = ServiceHistory.of(timeline);
+  if (history !== null) return serviceStory(history, problem);
+  if (problem === null) return withoutProblem(timeline);
+  if (problem.kind === "property") return storyOfProperty(timeline, problem);
+  if (problem.kind === "invariant" && !problem.asks?.length)
+    return violationStory(timeline, problem);
+  const test = tests?.get(problem);
+  const { why, scope } = reasonFor(timeline, problem, test);
+  const because = why.text === "" ? "" : `${scope} because ${why.text}`;
+  const { cause: found = rootCause("unknown", []), missing = [] } = why;
+  const cause = { ...found, hosts: found.hosts.filter((host) => host !== UNNAMED_HOST) };
+  const failures = problem.kind === "clients" ? firstFailures(timeline, problem) : [];
+  const shown = [...cause.facts, ...why.facts, ...failures, ...daemonFacts(timeline, problem)];
+  const change = changeOf(timeline, problem);
+  const steps = stepsOf(timeline, problem, [...shown, ...(change?.facts ?? [])], cause);
+  const ending = isImported(timeline) ? endingOf(timeline, problem) : "";
+  const ready = ending !== "" && leadsThePast(timeline, problem) ? allReady(timeline) : null;
+  const present = ready ? `${ready.sentence}. Earlier, ` : "";
+  return {
+    problem,
+    sentence: `${present}${problem.text}${because}${change ? `; ${change.text}` : ""}${ending}`,
+    because: why.text,
+    ...(ending !== "" && { ending }),
+    steps,
+    rootCause: { ...told(cause), ...(test && { test: toldTest(test) }) },
+    ...(isImported(timeline) && {
+      lines: withLastLines(bestLines(timeline, problem, cause), shown, steps),
+    }),
+    next: [change?.next, withRestart(adviceOn(timeline, cause), problem, why)]
+      .filter(Boolean)
+      .join("; "),
+    notKnown: [
+      ...unreadLogs(timeline),
+      ...(ready?.notKnown ?? []),
+      ...(change?.notKnown ?? []),
+      ...standInsOf(timeline).map(({ text }) => text),
+      ...joinMissing(timeline, missing).slice(0, MISSING_MAX),
+    ],
+  };
+}
+
+/** Whether a problem is the first of real logs in which all have passed. */
+function leadsThePast(timeline: Timeline, problem: Problem): boolean {
+  const problems = problemsIn(timeline);
+  return problem === problems[0] && problems.every((one) => endingOf(timeline, one) !== "");
+}
+
+/** What follows an answer under "earlier", without full stops. */
+export const earlierSentences = (timeline: Timeline): string[] =>
+  earlierIn(timeline).map((problem) => storyOf(timeline, problem).sentence);
+
+/** A unit that has hit its start limit stays down when its cause is gone. */
+function withRestart(advice: string, { kind, names: [unit], to }: Problem, why: Reason): string {
+  const isStuck = kind === "unit" && to === null && why.isAtStartLimit;
+  if (!isStuck || (why.cause && advisesRestart(why.cause))) return advice;
+  return [advice, `\`systemctl reset-failed ${unit}; systemctl start ${unit}\``]
+    .filter(Boolean)
+    .join("; then ");
+}
+
+const MISSING_MAX = 3;
+
+/** Joins what is not known about several hosts, if the words are otherwise the same. */
+function joinMissing({ latest }: Timeline, missing: readonly string[]): string[] {
+  const names = new Set(latest.hosts.map(({ name }) => name));
+  const groups = new Map<string, string[]>();
+  for (const text of missing) {
+    const words = text.split(/([\s,]|:\s)/);
+    const host = words.find((word) => names.has(word)) ?? "";
+    const key = host === "" ? text : words.map((word) => (word === host ? "\0" : word)).join("");
+    groups.set(key, [...(groups.get(key) ?? []), host]);
+  }
+  return [...groups].map(([key, hosts]) =>
+    key.replaceAll("\0", () => listNames(hosts.sort(compareNames))),
+  );
+}
+
+function told(cause: RootCause): ToldCause {
+  const { kind, hosts, facts, oneOf } = cause;
+  const evidence = facts.flatMap((fact) => {
+    const source = sourceOf(fact);
+    return source === null ? [] : [{ seq: fact.seq, file: source.file, line: source.line }];
+  });
+  return {
+    kind,
+    hosts,
+    ...(kind !== "unknown" && { basis: basisOf(cause) }),
+    ...(oneOf && { oneOf }),
+    evidence: evidence.length > 0 ? evidence : facts.map(({ seq }) => ({ seq })),
+  };
+}
+
+/** A story that is only a sentence. */
+function plainStory(sentence: string, kind = "none"): Story {
+  const rootCause = { kind, hosts: [], evidence: [] };
+  return { problem: null, sentence, steps: [], rootCause, next: "", notKnown: [] };
+}
+
+function withoutProblem(timeline: Timeline): Story {
+  if (isImported(timeline)) {
+    const { sentence, kind, notKnown } = quietVerdict(timeline);
+    return { ...plainStory(sentence, kind), lines: bestLines(timeline, null), notKnown };
+  }
+  const [standIn, ...others] = standInsOf(timeline);
+  if (standIn !== undefined) {
+    const text = `The run cannot tell whether anything went wrong, because ${standIn.what}`;
+    return {
+      ...plainStory(text, "unknown"),
+      next: standIn.advice,
+      notKnown: others.map((other) => other.text),
+    };
+  }
+  const { header, latest } = timeline;
+  const unobserved = unobservedTime(timeline);
+  if (unobserved > 0) {
+    const text = `Nothing went wrong while the hosts were observed, but ${formatDuration(unobserved)} are unknown`;
+    return plainStory(text, "unknown");
+  }
+  const isBlind =
+    header.kind === "recording" && latest.hosts.length === 0 && latest.observed !== null;
+  return isBlind
+    ? plainStory(
+        "The recording shows no hosts or units, so it cannot tell whether anything went wrong",
+        "unknown",
+      )
+    : plainStory("Nothing went wrong");
+}
+
+/** How long before a problem the facts of daemons are shown. */
+const RECENT_MAX = 120_000_000;
+
+/** What the daemons of plugins did on the hosts of a problem just before it. */
+function daemonFacts(timeline: Timeline, { index, names }: Problem): LoggedFact[] {
+  const at = timeline.store.at(index);
+  return names
+    .flatMap((name) => recentDaemonFacts(timeline, name, index))
+    .filter((fact) => at - fact.at < RECENT_MAX);
+}
+
+/** The story of a violated invariant. Its cause is a mistake in a program, which no fact names. */
+function violationStory(timeline: Timeline, problem: Problem): Story {
+  const notKnown = ["which faults it needs: `orrery check` finds the fewest"];
+  const base = {
+    ...plainStory(problem.text, "unknown"),
+    problem,
+    notKnown: timeline.header.kind === "run" ? notKnown : [],
+  };
+  // Other machines write few facts, of which the last ones are enough.
+  const story = /^(?:raft|etcd)-/.test(violationAt(timeline, problem.index)?.invariant ?? "")
+    ? storyOfViolation(timeline, problem.index)
+    : null;
+  if (story === null) {
+    const shown = [
+      ...lastMoments(timeline, problem),
+      ...daemonFacts(timeline, problem),
+      ...disturbancesWithin(timeline, problem.from, problem.from).map(({ fact }) => fact),
+    ];
+    return { ...base, steps: stepsOf(timeline, problem, shown, rootCause("unknown", [])) };
+  }
+  const { store } = timeline;
+  const steps = story.moments.map(({ seq, at, host, text }): StoryStep => {
+    const index = store.indexOfSeq(seq);
+    const isOrigin = index >= 0 && /^(?:fault\.begin|operator\.action)$/.test(store.kind(index));
+    const role = index === problem.index ? "loss" : isOrigin ? "origin" : "step";
+    return { index, seq, at, host, text, role, basis: "seen" };
+  });
+  return { ...base, sentence: story.sentence, because: story.sentence, steps };
+}
+
+/** The worst problem that a unit has. */
+export const problemOfUnit = (timeline: Timeline, unit: string): Problem | undefined =>
+  problemsIn(timeline).find(
+    ({ kind, names }) => /^(?:unit|member|setup|copies)$/.test(kind) && names.includes(unit),
+  );
+
+/** Says where a unit runs, or why it does not. Null if the log has no unit of that name. */
+export function storyOfUnit(timeline: Timeline, unit: string, tests?: CauseTests): Story | null {
+  const found = problemOfUnit(timeline, unit);
+  if (found !== undefined) return storyOf(timeline, found, tests);
+  const ran = timeline.latest.units.get(unit);
+  if (ran === undefined && hostsOfUnit(timeline, unit).length === 0) return null;
+  const active = timeline.latest.hosts.filter(({ units }) => units.get(unit)?.active === "active");
+  if (active.length > 0)
+    return plainStory(`${unit} runs on ${listNames(active.map(({ name }) => name))}`);
+  const end = timeline.length - 1;
+  if (ran?.wanted === false) {
+    const stop = lastFact(timeline, ["operator.action", "fleet.task"], end, ({ data, fields }) => {
+      const isIt = [fields.unit, ...textsOf(data, "units")].includes(unit);
+      return isIt && /stop|unload|destroy/i.test(`${textOf(data, "do")}${textOf(data, "task")}`);
+    });
+    const steps = stop === null ? [] : [stepOf(timeline, stop)];
+    return { ...plainStory(`${unit} does not run, because an operator stopped it`), steps };
+  }
+  if (completedUnits(timeline).has(unit) && !stoppedUnits(timeline).includes(unit))
+    return plainStory(`${unit} does not run: it ended without an error`);
+  const asks = idleQuestions(timeline, unit, end);
+  const span = { from: asks[0]?.from ?? timeline.duration, to: null };
+  const idle: Problem = {
+    kind: "unit",
+    names: [unit],
+    ...span,
+    index: asks[0]?.index ?? end,
+    spans: [span],
+    text: `${unit} does not run`,
+    asks,
+  };
+  return { ...storyOf(timeline, idle), problem: null };
+}
+
+/** The names of all units that a log has facts about. */
+export function unitNames(timeline: Timeline): readonly string[] {
+  const { units, hosts } = timeline.latest;
+  const names = [
+    ...units.keys(),
+    ...neverScheduled(timeline).keys(),
+    ...hosts.flatMap((host) => [...host.units.keys()]),
+  ];
+  return [...new Set(names)].filter((name) => !name.endsWith(".target")).sort(compareNames);
+}
+
+/** Units that operators have stopped, and that have not run since. */
+export function stoppedUnits(timeline: Timeline): readonly string[] {
+  const ofFleet = [...timeline.latest.units.values()].filter(
+    ({ activeOn, firstActive, wanted }) => !wanted && firstActive !== null && activeOn.length === 0,
+  );
+  const ofHosts = lapses(timeline).filter(
+    ({ host, unit, fact, to, how }) =>
+      how === "stopped" &&
+      to === null &&
+      stopCommand(timeline, host, unit, fact.index)?.fields.verb === "stop",
+  );
+  return [
+    ...new Set([...ofFleet.map(({ name }) => name), ...ofHosts.map(({ unit }) => unit)]),
+  ].sort(compareNames);
+}
+
+/** The last notable facts that concern the hosts of a violation. */
+function lastMoments(timeline: Timeline, { names, index }: Problem): LoggedFact[] {
+  const found: LoggedFact[] = [];
+  for (const fact of factsBack(timeline, [...NOTABLE, ...timeline.plugins.kinds], index)) {
+    if (found.length === STEPS_MAX - 2) break;
+    const text = timeline.names.inText(`${fact.host} ${JSON.stringify(fact.data)}`);
+    if (names.length === 0 || names.some((name) => text.includes(name))) found.push(fact);
+  }
+  return found;
+}
+
+function stepsOf(
+  timeline: Timeline,
+  problem: Problem,
+  shown: readonly LoggedFact[],
+  cause: RootCause,
+): StoryStep[] {
+  const roots = new Set(cause.facts.map(({ index }) => index));
+  const phrases = new Set<string>();
+  const facts = [...shown].sort((a, b) => a.index - b.index);
+  const all = joinSteps(
+    facts.map(
+      (fact) =>
+        clientStep(fact) ?? {
+          ...stepOf(timeline, fact),
+          ...(roots.has(fact.index) ? { role: "origin" as const } : {}),
+        },
+    ),
+  ).filter(({ text }) => {
+    return !phrases.has(text) && phrases.add(text);
+  });
+  // The beginning and the end of a long story say most.
+  const head = Math.floor(STEPS_MAX / 2);
+  const kept =
+    all.length < STEPS_MAX ? all : [...all.slice(0, head), ...all.slice(head - STEPS_MAX + 1)];
+  const { index, basis = "seen" } = problem;
+  const isUnnamed = problem.kind === "invariant" && problem.asks?.length;
+  const text = isUnnamed
+    ? `${problem.text} (invariant ${printable(problem.what ?? "")})`
+    : problem.text;
+  const { store } = timeline;
+  const at = store.at(index);
+  const loss: StoryStep = { index, seq: store.seq(index), at, host: "", text, role: "loss", basis };
+  return [...kept, loss].sort((a, b) => a.at - b.at);
+}

@@ -1,0 +1,46 @@
+/** Records as lists show them to people. */
+
+import {
+  fieldsInWords,
+  fieldsOf,
+  isBuiltInKind,
+  isServiceLog,
+  printable,
+} from "../../../core/view/index.js";
+import { factAt, lastFact, OBSERVED, phraseOf } from "./facts.js";
+import type { RecordStore } from "./store.js";
+import type { Timeline } from "./timeline.js";
+
+/** Whether a record only serves to repeat or verify a log: a checkpoint, or what a machine was told and has ordered. */
+export function isBookkeeping(store: RecordStore, index: number): boolean {
+  const type = store.type(index);
+  return type !== "fact" && type !== "end" && !OBSERVED.includes(store.kind(index));
+}
+
+/** Says what a record means, and names its host. */
+export function eventSentence(timeline: Timeline, index: number): string {
+  const { store, header } = timeline;
+  if (store.type(index) === "end") return "the log ends";
+  if (isServiceLog(header)) return timeline.describe(index);
+  const sentence = timeline.withMemberNames(wordsOf(timeline, index));
+  const host = printable(store.host(index));
+  return sentence.includes(host) ? sentence : `${host}: ${sentence}`;
+}
+
+function wordsOf(timeline: Timeline, index: number): string {
+  const { store, names, header } = timeline;
+  if (store.type(index) === "checkpoint") return `checkpoint: ${timeline.describe(index)}`;
+  const fact = factAt(timeline, index);
+  // The machines that only run against real servers have no sentences.
+  const isRaw =
+    header.kind !== "run" && !isBuiltInKind(fact.kind) && fact.data.source === undefined;
+  if (isBookkeeping(store, index) || isRaw) {
+    const details = names.inText(fieldsInWords(fieldsOf(store.data(index))));
+    return `${printable(store.kind(index))}${details && ` (${details})`}`;
+  }
+  // The end of a fault has only its number.
+  const begin =
+    fact.kind === "fault.end" &&
+    lastFact(timeline, ["fault.begin"], index, ({ fields }) => fields.id === fact.fields.id);
+  return begin ? `the fault ended in which ${phraseOf(timeline, begin)}` : phraseOf(timeline, fact);
+}

@@ -67,7 +67,7 @@ export function makeProgram() {
   const hash = hashOfSources();
   if (isCurrent("program", hash)) return;
   rmSync(stampOf("program"), { force: true });
-  node("--import", "tsx", "bin/build.ts");
+  node("--import", "tsx", "bin/build/build.ts");
   writeFileSync(stampOf("program"), hash);
 }
 
@@ -78,7 +78,7 @@ function makePackage() {
   rmSync(DIST, { recursive: true, force: true });
   // `npm run typecheck` checks the types, which would take as long again here.
   node("node_modules/tsc7/bin/tsc", "-p", "tsconfig.build.json", "--noCheck");
-  node("--import", "tsx", "bin/build.ts", "--mark-internal");
+  node("--import", "tsx", "bin/build/build.ts", "--mark-internal");
   writeFileSync(stampOf("types"), hash);
   writeFileSync(stampOf("program"), hash);
 }

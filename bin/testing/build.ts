@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { buildSync } from "esbuild";
 import type { TestProject } from "vitest/node";
-import { bundle } from "../build.js";
+import { bundle } from "../build/build.js";
 import { builtFolder } from "./built.js";
 import { bundleInPlace } from "./bundle-in-place.js";
 

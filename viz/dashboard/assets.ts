@@ -5,7 +5,7 @@ import { fileURLToPath } from "node:url";
 import type { buildSync } from "esbuild";
 import { COLOURS } from "../page/index.js";
 
-/** The result of `bundleDashboard` as JSON, which `bin/build.ts` puts into the program. */
+/** The result of `bundleDashboard` as JSON, which `bin/build/build.ts` puts into the program. */
 declare const ORRERY_DASHBOARD: string | undefined;
 
 interface Asset {

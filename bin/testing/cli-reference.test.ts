@@ -1,12 +1,12 @@
 import { readFileSync } from "node:fs";
 import type { Command } from "commander";
 import { expect, test } from "vitest";
-import { wholeProgram } from "./commands/program.js";
-import { checksReference } from "./testing/checks-reference.js";
-import { cliReference } from "./testing/cli-reference.js";
+import { wholeProgram } from "../commands/program.js";
+import { checksReference } from "./checks-reference.js";
+import { cliReference } from "./cli-reference.js";
 
 test("docs/reference/cli.md is current", async () => {
-  const written = readFileSync(new URL("../docs/reference/cli.md", import.meta.url), "utf8");
+  const written = readFileSync(new URL("../../docs/reference/cli.md", import.meta.url), "utf8");
   const isCurrent = written === (await cliReference());
   expect(
     isCurrent,
@@ -16,7 +16,7 @@ test("docs/reference/cli.md is current", async () => {
 
 test("docs/reference/invariants-and-facts.md is current", () => {
   const written = readFileSync(
-    new URL("../docs/reference/invariants-and-facts.md", import.meta.url),
+    new URL("../../docs/reference/invariants-and-facts.md", import.meta.url),
     "utf8",
   );
   expect(written === checksReference(), "run `npm run docs:cli`").toBe(true);

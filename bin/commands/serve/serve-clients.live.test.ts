@@ -5,20 +5,20 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { EtcdGrpcClient } from "../adapters/clients/etcd/index.js";
-import { reservePorts } from "../adapters/protocols/etcd/index.js";
-import { ServedCluster, withoutEnd } from "../adapters/serve/cluster/cluster.js";
-import { EtcdServer } from "../property-tests/live/etcd-server.js";
-import { whyNot } from "../property-tests/live/needs.js";
-import { findRelease } from "../property-tests/oracles/etcd/release.js";
-import { loadScenario, NO_FAULTS } from "../sim/index.js";
+import { EtcdGrpcClient } from "../../../adapters/clients/etcd/index.js";
+import { reservePorts } from "../../../adapters/protocols/etcd/index.js";
+import { ServedCluster, withoutEnd } from "../../../adapters/serve/cluster/cluster.js";
+import { EtcdServer } from "../../../property-tests/live/etcd-server.js";
+import { whyNot } from "../../../property-tests/live/needs.js";
+import { findRelease } from "../../../property-tests/oracles/etcd/release.js";
+import { loadScenario, NO_FAULTS } from "../../../sim/index.js";
 
 /** Clients in other languages see the same of a served cluster as of a real etcd. Each prints what it sees. */
 
 const run = promisify(execFile);
 const path = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
-const CLIENTS = path("testing/clients");
-const GO_MODULE = path("../adapters/lab/etcd/3.6");
+const CLIENTS = path("../../testing/clients");
+const GO_MODULE = path("../../../adapters/lab/etcd/3.6");
 
 /** Time to build etcd and etcdctl once, ms. */
 const BUILD_MS = 20 * 60_000;
@@ -36,7 +36,7 @@ afterAll(async () => {
 
 /** Serves three members of a release; returns the address of the first. */
 async function serve(version: "3.4" | "3.6"): Promise<string> {
-  const loaded = loadScenario(path("../scenarios/serve-three.yaml"));
+  const loaded = loadScenario(path("../../../scenarios/serve-three.yaml"));
   if (!loaded.ok) throw new Error(JSON.stringify(loaded.diagnostics));
   const scenario = withoutEnd(loaded.value);
   const ports = await reservePorts(scenario.hosts.map(() => 0));

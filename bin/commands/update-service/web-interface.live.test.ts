@@ -2,28 +2,35 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from "vitest";
-import { readCsv } from "../adapters/inventory/table/csv.js";
-import type { WebServer } from "../adapters/protocols/web/index.js";
-import { ADMIN, send, serveForTest } from "../adapters/protocols/web/testing/client.js";
-import { PayloadFolder } from "../adapters/update-service/hosts/index.js";
-import { sourceOf } from "../adapters/update-service/index.js";
-import { type ServicePort, Unavailable } from "../adapters/update-service/port.js";
+import { readCsv } from "../../../adapters/inventory/table/csv.js";
+import type { WebServer } from "../../../adapters/protocols/web/index.js";
+import { ADMIN, send, serveForTest } from "../../../adapters/protocols/web/testing/client.js";
+import { PayloadFolder } from "../../../adapters/update-service/hosts/index.js";
+import { sourceOf } from "../../../adapters/update-service/index.js";
+import { type ServicePort, Unavailable } from "../../../adapters/update-service/port.js";
 import {
   haltedFleet,
   ODD_NAMES,
   PAYLOAD,
-} from "../adapters/update-service/testing/halted-fleet.js";
-import { type MemoryPort, memoryPort } from "../adapters/update-service/testing/memory-port.js";
-import { HOUR } from "../core/kernel/index.js";
-import { ERROR_CODE } from "../core/models/update/index.js";
-import { DEFAULT_SETTINGS, firstChanges, hostCount } from "../core/operate/update-server/index.js";
-import { runCrowd } from "../core/operate/update-server/testing/fleet/crowd.js";
-import { byAda, FLATCAR, omaha } from "../core/operate/update-server/testing/questions.js";
-import { ServiceForecaster } from "../sim/plan/index.js";
-import { dashboardAssets } from "../viz/dashboard/index.js";
-import { DIALOG_USES, type DialogUse } from "../viz/dashboard/testing/dialogs.js";
-import { Operator, WIDTHS } from "../viz/dashboard/testing/operator.js";
-import { BrowserPage, findChromium } from "../viz/page/testing/browser.js";
+} from "../../../adapters/update-service/testing/halted-fleet.js";
+import {
+  type MemoryPort,
+  memoryPort,
+} from "../../../adapters/update-service/testing/memory-port.js";
+import { HOUR } from "../../../core/kernel/index.js";
+import { ERROR_CODE } from "../../../core/models/update/index.js";
+import {
+  DEFAULT_SETTINGS,
+  firstChanges,
+  hostCount,
+} from "../../../core/operate/update-server/index.js";
+import { runCrowd } from "../../../core/operate/update-server/testing/fleet/crowd.js";
+import { byAda, FLATCAR, omaha } from "../../../core/operate/update-server/testing/questions.js";
+import { ServiceForecaster } from "../../../sim/plan/index.js";
+import { dashboardAssets } from "../../../viz/dashboard/index.js";
+import { DIALOG_USES, type DialogUse } from "../../../viz/dashboard/testing/dialogs.js";
+import { Operator, WIDTHS } from "../../../viz/dashboard/testing/operator.js";
+import { BrowserPage, findChromium } from "../../../viz/page/testing/browser.js";
 
 // One browser and one server for all tests. Each test puts another service behind them.
 

@@ -5,11 +5,11 @@ import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { afterAll, expect, test } from "vitest";
-import { reservePorts } from "../adapters/protocols/etcd/index.js";
-import { ServedCluster, withoutEnd } from "../adapters/serve/cluster/cluster.js";
-import { GROUP } from "../adapters/update-service/testing/served.js";
-import { loadScenario, NO_FAULTS } from "../sim/index.js";
-import { serviceWithRelease } from "./testing/service-with-release.js";
+import { reservePorts } from "../../../adapters/protocols/etcd/index.js";
+import { ServedCluster, withoutEnd } from "../../../adapters/serve/cluster/cluster.js";
+import { GROUP } from "../../../adapters/update-service/testing/served.js";
+import { loadScenario, NO_FAULTS } from "../../../sim/index.js";
+import { serviceWithRelease } from "../../testing/service-with-release.js";
 
 const run = promisify(execFile);
 const path = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
@@ -29,7 +29,7 @@ async function build(library: string): Promise<string> {
     join(folder, "go.mod"),
     [...lines, `replace ${name} => ${resolve(library)}`, ""].join("\n"),
   );
-  copyFileSync(path("testing/clients/omaha.go"), join(folder, "main.go"));
+  copyFileSync(path("../../testing/clients/omaha.go"), join(folder, "main.go"));
   await run("go", ["mod", "tidy"], { cwd: folder });
   await run("go", ["build", "-o", "client", "."], { cwd: folder });
   return join(folder, "client");
@@ -39,7 +39,7 @@ test.runIf(LIBRARY !== undefined)(
   "a host with go-omaha updates from a served cluster",
   async () => {
     const client = await build(LIBRARY ?? "");
-    const loaded = loadScenario(path("../scenarios/first-light.yaml"));
+    const loaded = loadScenario(path("../../../scenarios/first-light.yaml"));
     if (!loaded.ok) throw new Error(JSON.stringify(loaded.diagnostics));
     const scenario = withoutEnd(loaded.value);
     const ports = await reservePorts(scenario.hosts.map(() => 0));

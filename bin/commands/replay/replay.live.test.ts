@@ -1,12 +1,12 @@
 import { execFileSync } from "node:child_process";
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { openLog } from "../adapters/files/orlog/index.js";
-import { whyNot } from "../property-tests/live/needs.js";
-import { until } from "../property-tests/live/until.js";
-import { eventSentence, Timeline } from "../viz/analysis/timeline/index.js";
-import { incidentOf } from "../viz/report/page/index.js";
-import { INCIDENTS, logOf } from "./testing/incidents.js";
-import { PROGRAM, scratch } from "./testing/program.js";
+import { openLog } from "../../../adapters/files/orlog/index.js";
+import { whyNot } from "../../../property-tests/live/needs.js";
+import { until } from "../../../property-tests/live/until.js";
+import { eventSentence, Timeline } from "../../../viz/analysis/timeline/index.js";
+import { incidentOf } from "../../../viz/report/page/index.js";
+import { INCIDENTS, logOf } from "../../testing/incidents.js";
+import { PROGRAM, scratch } from "../../testing/program.js";
 
 const folder = scratch();
 const hasTmux = whyNot("tmux") === null;

@@ -2,14 +2,14 @@ import { chmodSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { type BuildOptions, buildSync } from "esbuild";
-import { thisProgram } from "../adapters/files/orlog/index.js";
-import { bundleDashboard } from "../viz/dashboard/index.js";
+import { thisProgram } from "../../adapters/files/orlog/index.js";
+import { bundleDashboard } from "../../viz/dashboard/index.js";
+import { bundleQuick } from "../quick/build.js";
 import { licencesOf, OPTIONAL_PARTS, packageOf, withCommonJs } from "./bundled-packages.js";
 import { enclose } from "./enclose.js";
 import { markInternal } from "./public-api.js";
-import { bundleQuick } from "./quick/build.js";
 
-const ROOT = fileURLToPath(new URL("..", import.meta.url));
+const ROOT = fileURLToPath(new URL("../..", import.meta.url));
 
 /** Files that are started by their names. */
 const STARTED = {

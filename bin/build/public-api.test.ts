@@ -11,7 +11,7 @@ import {
   stableNames,
 } from "./public-api.js";
 
-const root = fileURLToPath(new URL("..", import.meta.url));
+const root = fileURLToPath(new URL("../..", import.meta.url));
 const read = (file: string): string => readFileSync(join(root, file), "utf8");
 const exported = packageExports();
 const released = releasedNames();

@@ -1,10 +1,10 @@
 import { connect } from "node:net";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { reservePorts } from "../adapters/protocols/etcd/index.js";
-import { ServedCluster, withoutEnd } from "../adapters/serve/cluster/cluster.js";
-import { runs } from "../core/kernel/testing/sample.js";
-import { NO_FAULTS, parseScenario } from "../sim/index.js";
+import { reservePorts } from "../../../adapters/protocols/etcd/index.js";
+import { ServedCluster, withoutEnd } from "../../../adapters/serve/cluster/cluster.js";
+import { runs } from "../../../core/kernel/testing/sample.js";
+import { NO_FAULTS, parseScenario } from "../../../sim/index.js";
 
 /** Requests to generate. CI runs a sample; `ORRERY_REQUESTS=100000` is the full test. */
 const REQUESTS = Number(process.env.ORRERY_REQUESTS ?? runs(1_000));

@@ -1,11 +1,11 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { reservePorts } from "../adapters/protocols/etcd/index.js";
-import { ServedCluster, withoutEnd } from "../adapters/serve/cluster/cluster.js";
-import { Control } from "../adapters/serve/cluster/control.js";
-import { INVARIANTS } from "../core/checks/cluster/index.js";
-import type { LogRecord } from "../core/kernel/index.js";
-import { NO_FAULTS, parseScenario } from "../sim/index.js";
-import { servedAgain } from "./testing/again.js";
+import { reservePorts } from "../../../adapters/protocols/etcd/index.js";
+import { ServedCluster, withoutEnd } from "../../../adapters/serve/cluster/cluster.js";
+import { Control } from "../../../adapters/serve/cluster/control.js";
+import { INVARIANTS } from "../../../core/checks/cluster/index.js";
+import type { LogRecord } from "../../../core/kernel/index.js";
+import { NO_FAULTS, parseScenario } from "../../../sim/index.js";
+import { servedAgain } from "../../testing/again.js";
 
 const TOKEN = "3e86b59982e49066c5d813af1c2e2579";
 

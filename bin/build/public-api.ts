@@ -8,7 +8,7 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 
-const ROOT = fileURLToPath(new URL("..", import.meta.url));
+const ROOT = fileURLToPath(new URL("../..", import.meta.url));
 
 /** Where an export is declared: the file, and its name there. */
 interface Declaration {
@@ -30,7 +30,7 @@ export function stableNames(): Set<string> {
   return new Set(names);
 }
 
-export const RELEASED_EXPORTS = join(ROOT, "bin/released-exports.txt");
+export const RELEASED_EXPORTS = join(ROOT, "bin/build/released-exports.txt");
 
 /** The full names of the exports of all releases. */
 export function releasedNames(): Set<string> {

@@ -3,8 +3,8 @@ import { mkdtempSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, inject, test } from "vitest";
-import { findChromium } from "../viz/page/testing/browser.js";
-import { usePage } from "../viz/report/page/testing/use-page.js";
+import { findChromium } from "../../../viz/page/testing/browser.js";
+import { usePage } from "../../../viz/report/page/testing/use-page.js";
 
 const INCIDENTS = [
   "coreos-1838-two-reboots",

@@ -1,10 +1,10 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { FAULT_ROWS } from "../sim/scenario/fault-kinds/index.js";
-import { KEY_PAGES, withKeyTables } from "./testing/key-tables.js";
+import { FAULT_ROWS } from "../../sim/scenario/fault-kinds/index.js";
+import { KEY_PAGES, withKeyTables } from "./key-tables.js";
 
 const read = (name: string): string =>
-  readFileSync(new URL(`../docs/reference/${name}`, import.meta.url), "utf8");
+  readFileSync(new URL(`../../docs/reference/${name}`, import.meta.url), "utf8");
 const marked = (path: string): string =>
   `<!-- npm run docs:cli writes keys ${path} -->\nstale\n<!-- end -->`;
 

@@ -3,15 +3,15 @@ import { createHash } from "node:crypto";
 import { promisify } from "node:util";
 import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { reservePorts } from "../adapters/protocols/etcd/index.js";
-import { ServedCluster, withoutEnd } from "../adapters/serve/cluster/cluster.js";
-import { Control } from "../adapters/serve/cluster/control.js";
-import { INVARIANTS } from "../core/checks/cluster/index.js";
-import type { LogRecord } from "../core/kernel/index.js";
-import { runs } from "../core/kernel/testing/sample.js";
-import { NO_FAULTS, parseScenario } from "../sim/index.js";
-import { servedAgain } from "./testing/again.js";
-import { check, GRAPH, RECORDED } from "./testing/clients/requests.js";
+import { reservePorts } from "../../../adapters/protocols/etcd/index.js";
+import { ServedCluster, withoutEnd } from "../../../adapters/serve/cluster/cluster.js";
+import { Control } from "../../../adapters/serve/cluster/control.js";
+import { INVARIANTS } from "../../../core/checks/cluster/index.js";
+import type { LogRecord } from "../../../core/kernel/index.js";
+import { runs } from "../../../core/kernel/testing/sample.js";
+import { NO_FAULTS, parseScenario } from "../../../sim/index.js";
+import { servedAgain } from "../../testing/again.js";
+import { check, GRAPH, RECORDED } from "../../testing/clients/requests.js";
 
 /** Requests with any bytes. CI runs a sample; `ORRERY_REQUESTS=100000` is the full test. */
 const REQUESTS = Number(process.env.ORRERY_REQUESTS ?? runs(1_000));

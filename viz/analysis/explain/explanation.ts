@@ -1,5 +1,6 @@
 import type { Micros } from "../../../core/kernel/index.js";
 import { type Fields, ofOne, type Predicate } from "../../../core/view/index.js";
+import { inLogOrder } from "../timeline/index.js";
 
 /** A fact that is a part of the story. */
 export interface Moment {
@@ -56,13 +57,13 @@ export function sinceOf({ moments }: Explanation): Micros | null {
   return moments[0]?.at ?? null;
 }
 
-/** Sorts the moments, and drops those that are missing or there twice. */
+/** Sorts the moments, and drops the other fields of their facts, which would end up in JSON. */
 export function inOrder(moments: readonly (Moment | null)[]): readonly Moment[] {
-  const distinct = new Map<number, Moment>();
-  for (const moment of moments) {
-    if (moment === null) continue;
-    const { at, seq, host, kind, data } = moment;
-    distinct.set(seq, { at, seq, host, kind, data });
-  }
-  return [...distinct.values()].sort((left, right) => left.seq - right.seq);
+  return inLogOrder(moments).map(({ at, seq, host, kind, data }) => ({
+    at,
+    seq,
+    host,
+    kind,
+    data,
+  }));
 }

@@ -184,3 +184,12 @@ const RAFT_ID = /\b\d{9,16}\b/g;
 export function withNames(timeline: Timeline, text: string): string {
   return printable(timeline.names.inText(text.replace(RAFT_ID, (id) => timeline.memberName(id))));
 }
+
+/** Sorts the moments of a story, and drops those that are missing. Of two about one record, the later one counts. */
+export function inLogOrder<Moment extends { readonly seq: number }>(
+  moments: readonly (Moment | null)[],
+): Moment[] {
+  const distinct = new Map<number, Moment>();
+  for (const moment of moments) if (moment !== null) distinct.set(moment.seq, moment);
+  return [...distinct.values()].sort((left, right) => left.seq - right.seq);
+}

@@ -39,6 +39,7 @@ export {
   facts,
   factsBack,
   findFact,
+  inLogOrder,
   isFact,
   kindsIn,
   type LoggedFact,

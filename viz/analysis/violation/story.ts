@@ -1,5 +1,5 @@
 import type { Micros } from "../../../core/kernel/index.js";
-import { factOfKind, type LoggedFact, type Timeline } from "../timeline/index.js";
+import { factOfKind, inLogOrder, type LoggedFact, type Timeline } from "../timeline/index.js";
 
 /** Something that happened on the way to a violation. */
 export interface ViolationMoment {
@@ -59,9 +59,7 @@ export function story(
   sentence: string,
   moments: readonly (ViolationMoment | null)[],
 ): ViolationStory {
-  const distinct = new Map<number, ViolationMoment>();
-  for (const each of moments) if (each !== null) distinct.set(each.seq, each);
-  const sorted = [...distinct.values()].sort((left, right) => left.seq - right.seq);
+  const sorted = inLogOrder(moments);
   if (sorted.length <= MOMENTS_MAX) return { sentence, moments: sorted };
   const head = sorted.slice(0, MOMENTS_MAX - Math.ceil(MOMENTS_MAX / 2));
   return { sentence, moments: [...head, ...sorted.slice(head.length - MOMENTS_MAX)] };

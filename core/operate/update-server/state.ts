@@ -352,6 +352,8 @@ export interface NodeWatch {
   hasBooted?: true;
   wasReady?: true;
   wasLost?: true;
+  /** The boot that the node showed when it was lost. */
+  lostInBoot?: string;
 }
 
 /** Requests that register no host. */

@@ -154,3 +154,18 @@ test("a floor that breaks its node halts the rollout", () => {
   service.install("a").watch(2, ["a"]);
   expect(service.boot("a", "1.5.0").watch(11)).toBe("nodes");
 });
+
+test.each([
+  ["2.0.0", null],
+  ["1.0.0", "nodes"],
+])(
+  "a lost node that is ready in another boot waits for its host: with %s the halt is %s",
+  (version, reason) => {
+    const service = new Watching().install("a").boot("a");
+    service.booted.clear();
+    expect(service.watch(15, ["a"])).toBe("nodes");
+    service.booted.add("a");
+    expect(service.watch(20, [])).toBe("nodes");
+    expect(service.boot("a", version).watch(1)).toBe(reason);
+  },
+);

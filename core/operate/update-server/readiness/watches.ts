@@ -67,8 +67,10 @@ export function followListing(step: Step, { listing, timeout }: Question<"nodes"
     if (watch.phase !== "away") continue;
     // Afterwards its kubelet needs time to report again.
     if (wasBlind || isOutage(step, node, suspects)) watch.since = now;
-    else if (now - watch.since >= timeout * (watch.hasBooted ? 1 : BOOT_TIMEOUTS))
+    else if (now - watch.since >= timeout * (watch.hasBooted ? 1 : BOOT_TIMEOUTS)) {
       enter(step, watch, "lost");
+      watch.lostInBoot = node.bootId;
+    }
   }
 }
 
@@ -121,9 +123,15 @@ function advance(step: Step, each: Watched): void {
     return;
   }
   const isFresh = isNewBoot || step.now - (record.updatedAt ?? 0) >= STALE_READINESS;
-  enter(step, watch, hasReported && isFresh ? "ready" : "pending");
+  enter(step, watch, hasReported && isFresh && !mayHaveRolledBack(each) ? "ready" : "pending");
   if (watch.phase === "ready" && step.now - watch.since >= PROVEN_AFTER)
     enter(step, watch, "proven");
+}
+
+/** A rollback is the usual repair of a lost node. Kubernetes doesn't show it, so only the host's next request rules it out. */
+function mayHaveRolledBack({ watch, node, record }: Watched): boolean {
+  if (!watch.wasLost || watch.phase === "ready" || node.bootId === watch.lostInBoot) return false;
+  return watch.phase !== "pending" || record.heardAt < watch.since;
 }
 
 /** Whether a host that has not reported its release cannot have booted it either. */

@@ -1,6 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { gzipSync } from "node:zlib";
 import { expect, test } from "vitest";
 import { formatFinding, lintText } from "../../sim/lint/index.js";
 import { QUICK_COMMANDS, scriptOf } from "../quick/commands.js";
@@ -57,4 +58,17 @@ test("lint says the same without a cache, with one, with a damaged one, and if i
   expect(orrery(at("cache"), "lint", unit)).toEqual(first);
   expect(readFileSync(join(folder, name)).length).toBeGreaterThan(1_000);
   expect(orrery(unit, "lint", unit)).toEqual(first);
+});
+
+test("the script of lint tells a compressed file from a damaged one", () => {
+  const whole = gzipSync("text");
+  const codes = [whole, whole.subarray(0, -1)].map((bytes) => {
+    const contents = { compression: "gzip", source: `data:;base64,${bytes.toString("base64")}` };
+    const config = {
+      ignition: { version: "3.3.0" },
+      storage: { files: [{ path: "/etc/a", contents }] },
+    };
+    return orrery(at("gzip"), "lint", file("a.ign", JSON.stringify(config))).status;
+  });
+  expect(codes).toEqual([0, 1]);
 });

@@ -52,6 +52,7 @@ function bundleScript(
       "import.meta.url": "scriptUrl",
       "import.meta.resolve": "undefined",
     },
+    alias: { "fflate/browser": "./bin/quick/late-fflate.ts" },
     format: "cjs",
     minifyWhitespace: true,
     legalComments: "none",

@@ -225,7 +225,7 @@ describe.skipIf(whyNot("kubernetes") !== null)("kubectl orrery", { timeout: 180_
           code,
         ]);
         // A crash also exits with 1.
-        expect(predicted.out).toContain("as with");
+        expect(predicted.out).toMatch(/simulated +kubectl drain/);
       },
     );
 

@@ -103,7 +103,11 @@ function heading(timeline: Timeline, title: string | undefined): Svg[] {
   const words =
     verdict === "held" ? "as expected" : verdict === "violated" ? "not as expected" : verdict;
   return [
-    label(`${name}: ${words}`, { x: MARGIN, y: 28, style: "font-size:17px;font-weight:600" }),
+    label(words ? `${name}: ${words}` : `${name}`, {
+      x: MARGIN,
+      y: 28,
+      style: "font-size:17px;font-weight:600",
+    }),
     label(facts.join("  ·  "), { x: MARGIN, y: 46, class: "beside" }),
   ];
 }

@@ -10,7 +10,7 @@ const shipped = (name: string) =>
 test.each([
   ["flatcar", "1.1.0"],
   ["fcos", "1.5.0"],
-])("the guard's config starts its script from /etc on %s", async (variant, version) => {
+])("the guard's config boots, and its unit starts, on %s", async (variant, version) => {
   for (const name of ["orrery-guard", "orrery-guard.service"]) file(name, shipped(name));
   const head = `variant: ${variant}\nversion: ${version}`;
   const config = file("guard.bu", shipped("guard.bu").replace(/^variant: .*\n.*/m, head));

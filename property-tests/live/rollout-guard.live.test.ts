@@ -113,6 +113,15 @@ test("the guard leaves a confirmed boot alone", async () => {
   expect(await host.state()).toMatchObject({ version: "2", reboots: 1 });
 });
 
+test("the guard changes no file if the boot is confirmed while it waits", async () => {
+  const host = await rebooted(flatcar);
+  const confirm = "sed -i s/rebooting/confirmed/ var/lib/orrery/note";
+  const aged = "find run var -type f -exec touch -d @0 {} +";
+  host.sh(`printf '#!/bin/sh\\n%s\\n' '${confirm}; ${aged}' >bin/sleep; chmod +x bin/sleep`);
+  expect(host.guard()).toBe(0);
+  expect(host.sh("find run var -type f -newermt @1 | grep .")).toBe(1);
+});
+
 test("the guard does nothing if the boot loader has fallen back", async () => {
   const host = await rebooted(flatcar, null, "echo 0 0 0 2 >s/B");
   host.guard();

@@ -139,7 +139,7 @@ const ORDER: Record<string, readonly string[]> = {
     "check explain",
   ],
   "adapters/files": ["input", "orlog starter"],
-  "adapters/clients": ["ssh postgres", "etcd systemd"],
+  "adapters/clients": ["ssh postgres etcd-wire", "etcd systemd"],
   "adapters/protocols": ["etcd web", "discovery fleet"],
   "adapters/serve": ["cluster", "page fleetctl"],
   "adapters/twin": ["status fleet", "observe steps", "checklist rollout dry-run"],

@@ -14,7 +14,7 @@ import {
   readWatchRequest,
   readWatchResponse,
   type Wire,
-} from "../../clients/etcd/index.js";
+} from "../../clients/etcd-wire/index.js";
 import { inOrder, mistake } from "./ready-made.js";
 
 /** The calls that the model of the store knows. */

@@ -1,5 +1,5 @@
 /**
- * Clients of real etcd members, and the wire formats that clients and servers share: protobuf messages, the v2 API in
+ * Clients of real etcd members, and the formats that clients and servers share: the types of protobuf, the v2 API in
  * HTTP, and snapshot files.
  *
  *     const etcd = new EtcdV3Client({ endpoints: ["http://127.0.0.1:2379"] });
@@ -57,33 +57,3 @@ export {
   type WatchEvent,
   type WatchResponse,
 } from "./v3-types.js";
-export {
-  callAt,
-  isCallResult,
-  pathOf,
-  readRequest,
-  readResponse,
-  writeRequest,
-  writeResult,
-} from "./wire.js";
-export type { Call, CallName, CallRequest, CallResult } from "./wire-calls.js";
-export { codeNumber, failureOf, statusOf, WireRefusal } from "./wire-error.js";
-export {
-  bytes,
-  bytesAt,
-  headerMessage,
-  idAt,
-  intAt,
-  isWire,
-  messageAt,
-  signedId,
-  type Wire,
-} from "./wire-fields.js";
-export { keyValueMessage } from "./wire-kv.js";
-export {
-  readWatchRequest,
-  readWatchResponse,
-  WATCH_PATH,
-  watchRequestMessage,
-  watchResponseMessage,
-} from "./wire-watch.js";

@@ -1,5 +1,5 @@
+import { isWire, type Wire } from "../etcd-wire/index.js";
 import { typeNamed } from "./proto.js";
-import { isWire, type Wire } from "./wire-fields.js";
 
 /** A field of a message, with what is needed to encode it. */
 interface Field {

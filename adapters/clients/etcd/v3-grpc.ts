@@ -13,13 +13,22 @@ import type {
   WatchMessage,
   WatchResponse,
 } from "../../../core/models/etcd/index.js";
+import type { CallName, CallRequest } from "../etcd-wire/index.js";
+import {
+  bytesAt,
+  failureOf,
+  isWire,
+  pathOf,
+  readHeader,
+  readResponse,
+  readWatchResponse,
+  WATCH_PATH,
+  type Wire,
+  watchRequestMessage,
+  writeRequest,
+} from "../etcd-wire/index.js";
 import type { MethodDefinition } from "./grpc-types.js";
 import { etcdMethods } from "./proto.js";
-import { pathOf, readResponse, writeRequest } from "./wire.js";
-import type { CallName, CallRequest } from "./wire-calls.js";
-import { failureOf } from "./wire-error.js";
-import { bytesAt, isWire, readHeader, type Wire } from "./wire-fields.js";
-import { readWatchResponse, WATCH_PATH, watchRequestMessage } from "./wire-watch.js";
 
 /** The outcome of a call without a reply: its deadline expired, or the connection was refused or closed. */
 export interface NoReply {

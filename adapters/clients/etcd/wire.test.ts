@@ -11,18 +11,27 @@ import type {
   WatchMessage,
   WatchResponse,
 } from "../../../core/models/etcd/index.js";
-import { etcdMethods } from "./proto.js";
-import { callAt, pathOf, readRequest, readResponse, writeRequest, writeResult } from "./wire.js";
-import type { CallName, CallRequest, CallResult } from "./wire-calls.js";
-import { codeNumber, failureOf, statusOf, WireRefusal } from "./wire-error.js";
-import { isWire, type Wire } from "./wire-fields.js";
+import type { CallName, CallRequest, CallResult } from "../etcd-wire/index.js";
 import {
+  callAt,
+  codeNumber,
+  failureOf,
+  isWire,
+  pathOf,
+  readRequest,
+  readResponse,
   readWatchRequest,
   readWatchResponse,
+  statusOf,
   WATCH_PATH,
+  type Wire,
+  WireRefusal,
   watchRequestMessage,
   watchResponseMessage,
-} from "./wire-watch.js";
+  writeRequest,
+  writeResult,
+} from "../etcd-wire/index.js";
+import { etcdMethods } from "./proto.js";
 
 const byteString = fc
   .uint8Array({ maxLength: 12 })

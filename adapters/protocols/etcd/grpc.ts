@@ -11,14 +11,8 @@ import {
   status,
   type UntypedServiceImplementation,
 } from "@grpc/grpc-js";
-import {
-  etcdMethods,
-  etcdPackage,
-  isWire,
-  methodTypes,
-  type Wire,
-  withoutZeros,
-} from "../../clients/etcd/index.js";
+import { etcdMethods, etcdPackage, methodTypes, withoutZeros } from "../../clients/etcd/index.js";
+import { isWire, type Wire } from "../../clients/etcd-wire/index.js";
 import { clientOf } from "./caller.js";
 import { ADDRESS_HEADER } from "./connection.js";
 import type { CallContext, MemberService } from "./service.js";

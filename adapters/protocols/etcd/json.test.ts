@@ -1,7 +1,8 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { toBytes } from "../../../core/text/go/index.js";
-import { etcdMethods, isWire, methodTypes } from "../../clients/etcd/index.js";
+import { etcdMethods, methodTypes } from "../../clients/etcd/index.js";
+import { isWire } from "../../clients/etcd-wire/index.js";
 import { JsonSplitter } from "./gateway.js";
 import { fromJson, JsonProblem, parseJson, toJson } from "./json.js";
 

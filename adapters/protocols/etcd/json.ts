@@ -1,5 +1,6 @@
 import { type GoJson, readGoJson, toBytes } from "../../../core/text/go/index.js";
-import { isWire, isZero, type TypeJson, typeNamed, type Wire } from "../../clients/etcd/index.js";
+import { isZero, type TypeJson, typeNamed } from "../../clients/etcd/index.js";
+import { isWire, type Wire } from "../../clients/etcd-wire/index.js";
 import type { EtcdLine } from "./port.js";
 
 /**

@@ -18,7 +18,7 @@ import {
   messageAt,
   signedId,
   type Wire,
-} from "../../clients/etcd/index.js";
+} from "../../clients/etcd-wire/index.js";
 import type { MemberCallOptions, MemberPort } from "./port.js";
 import { CallFailure, cancelled, resultOf } from "./status.js";
 

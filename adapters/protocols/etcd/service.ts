@@ -5,7 +5,8 @@ import {
   type ResponseHeader,
   type V3Result,
 } from "../../../core/models/etcd/index.js";
-import type { CallName, Wire } from "../../clients/etcd/index.js";
+import { writeSnapshotFile } from "../../clients/etcd/index.js";
+import type { CallName, Wire } from "../../clients/etcd-wire/index.js";
 import {
   callAt,
   isCallResult,
@@ -16,8 +17,7 @@ import {
   WireRefusal,
   watchResponseMessage,
   writeResult,
-  writeSnapshotFile,
-} from "../../clients/etcd/index.js";
+} from "../../clients/etcd-wire/index.js";
 import type { MemberCallOptions, MemberPort } from "./port.js";
 import { Recipes } from "./recipes.js";
 import { CallFailure, cancelled, failureFrom, resultOf, unknownMethod } from "./status.js";

@@ -1,6 +1,6 @@
 import { status } from "@grpc/grpc-js";
 import type { ClientReply, V3Failure, V3Response } from "../../../core/models/etcd/index.js";
-import { statusOf } from "../../clients/etcd/index.js";
+import { statusOf } from "../../clients/etcd-wire/index.js";
 
 /** A failed call: its gRPC status code and error text. */
 export class CallFailure extends Error {

@@ -1,4 +1,4 @@
-import type { Wire } from "../../clients/etcd/index.js";
+import type { Wire } from "../../clients/etcd-wire/index.js";
 import { CallFailure, cancelled } from "./status.js";
 
 /** The sending side of a stream. */

@@ -1,4 +1,4 @@
-import type { CallName } from "../../../adapters/clients/etcd/index.js";
+import type { CallName } from "../../../adapters/clients/etcd-wire/index.js";
 import { createGenerator } from "../../../core/kernel/index.js";
 import type { Permission, V3Request } from "../../../core/models/etcd/index.js";
 import { agree, canonical, type Plain } from "./canonical.js";

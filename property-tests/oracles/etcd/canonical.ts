@@ -1,5 +1,5 @@
-import type { CallName, Wire } from "../../../adapters/clients/etcd/index.js";
-import { isWire } from "../../../adapters/clients/etcd/index.js";
+import type { CallName, Wire } from "../../../adapters/clients/etcd-wire/index.js";
+import { isWire } from "../../../adapters/clients/etcd-wire/index.js";
 import type { Answer } from "./real.js";
 
 /** JSON-like data in which answers are compared. */

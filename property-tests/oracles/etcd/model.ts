@@ -1,11 +1,11 @@
-import type { CallName, Wire } from "../../../adapters/clients/etcd/index.js";
+import type { CallName, Wire } from "../../../adapters/clients/etcd-wire/index.js";
 import {
   isCallResult,
   pathOf,
   WATCH_PATH,
   watchResponseMessage,
   writeResult,
-} from "../../../adapters/clients/etcd/index.js";
+} from "../../../adapters/clients/etcd-wire/index.js";
 import {
   type ClientReply,
   type ClientRequest,

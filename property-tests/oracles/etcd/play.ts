@@ -1,4 +1,4 @@
-import type { CallName, CallRequest } from "../../../adapters/clients/etcd/index.js";
+import type { CallName, CallRequest } from "../../../adapters/clients/etcd-wire/index.js";
 import type { V3Failure, WatchMessage } from "../../../core/models/etcd/index.js";
 import { agree, canonical } from "./canonical.js";
 import type { Mismatch } from "./mismatch.js";

@@ -8,15 +8,15 @@ import {
   Metadata,
   type ServiceError,
 } from "@grpc/grpc-js";
-import type { CallName, CallRequest, Wire } from "../../../adapters/clients/etcd/index.js";
+import { etcdPackage } from "../../../adapters/clients/etcd/index.js";
+import type { CallName, CallRequest, Wire } from "../../../adapters/clients/etcd-wire/index.js";
 import {
-  etcdPackage,
   failureOf,
   pathOf,
   WATCH_PATH,
   watchRequestMessage,
   writeRequest,
-} from "../../../adapters/clients/etcd/index.js";
+} from "../../../adapters/clients/etcd-wire/index.js";
 import type { V3Failure, WatchMessage } from "../../../core/models/etcd/index.js";
 import { EtcdServer } from "../../live/etcd-server.js";
 

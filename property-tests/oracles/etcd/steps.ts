@@ -1,4 +1,4 @@
-import type { CallName, CallRequest } from "../../../adapters/clients/etcd/index.js";
+import type { CallName, CallRequest } from "../../../adapters/clients/etcd-wire/index.js";
 import type { Revision, WatchMessage } from "../../../core/models/etcd/index.js";
 import type { Step as V2Step } from "../../differential/etcd-v2.js";
 

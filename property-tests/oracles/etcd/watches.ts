@@ -1,4 +1,4 @@
-import type { Wire } from "../../../adapters/clients/etcd/index.js";
+import type { Wire } from "../../../adapters/clients/etcd-wire/index.js";
 import type { WatchMessage } from "../../../core/models/etcd/index.js";
 import { type Aliases, eventsOf, type Plain } from "./canonical.js";
 import type { Mismatch } from "./mismatch.js";

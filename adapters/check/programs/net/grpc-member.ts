@@ -1,12 +1,12 @@
 import type { Micros } from "../../../../core/kernel/index.js";
+import { etcdMethods } from "../../../clients/etcd/index.js";
 import {
   bytesAt,
-  etcdMethods,
   intAt,
   messageAt,
   WATCH_PATH,
   type Wire,
-} from "../../../clients/etcd/index.js";
+} from "../../../clients/etcd-wire/index.js";
 import {
   type CallFailure,
   encoderOf,

@@ -16,8 +16,8 @@ import {
   present,
   textAt,
   type Wire,
-} from "./wire-fields.js";
-import { keyValueMessage, readKeyValue } from "./wire-kv.js";
+} from "./fields.js";
+import { keyValueMessage, readKeyValue } from "./kv.js";
 
 /** gRPC path of the watch stream. */
 export const WATCH_PATH = "/etcdserverpb.Watch/Watch";

@@ -3,7 +3,7 @@ import type {
   AlarmType,
   MaintenanceRequest,
 } from "../../../core/models/etcd/index.js";
-import type { Call, Calls } from "./wire-calls.js";
+import type { Call, Calls } from "./calls.js";
 import {
   choiceAt,
   flagAt,
@@ -15,7 +15,7 @@ import {
   textsAt,
   unsignedId,
   type Wire,
-} from "./wire-fields.js";
+} from "./fields.js";
 
 const ALARMS = { NONE: "none", NOSPACE: "nospace", CORRUPT: "corrupt" } as const satisfies Record<
   string,

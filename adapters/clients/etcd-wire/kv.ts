@@ -9,8 +9,8 @@ import type {
   SortTarget,
   TxnRequest,
 } from "../../../core/models/etcd/index.js";
-import type { Call, CallResult, Calls } from "./wire-calls.js";
-import { WireRefusal } from "./wire-error.js";
+import type { Call, CallResult, Calls } from "./calls.js";
+import { WireRefusal } from "./error.js";
 import {
   bytes,
   bytesAt,
@@ -23,7 +23,7 @@ import {
   present,
   signedId,
   type Wire,
-} from "./wire-fields.js";
+} from "./fields.js";
 
 const range: Call<"kv-range"> = {
   path: "/etcdserverpb.KV/Range",

@@ -1,11 +1,11 @@
 import type { ResponseHeader, V3Response, V3Result } from "../../../core/models/etcd/index.js";
-import { authCalls } from "./wire-auth.js";
-import type { CallName, CallRequest, CallResult, Calls } from "./wire-calls.js";
-import { clusterCalls } from "./wire-cluster.js";
-import { headerMessage, readHeader, type Wire } from "./wire-fields.js";
-import { kvCalls } from "./wire-kv.js";
-import { leaseCalls } from "./wire-lease.js";
-import { maintenanceCalls } from "./wire-maintenance.js";
+import { authCalls } from "./auth.js";
+import type { CallName, CallRequest, CallResult, Calls } from "./calls.js";
+import { clusterCalls } from "./cluster.js";
+import { headerMessage, readHeader, type Wire } from "./fields.js";
+import { kvCalls } from "./kv.js";
+import { leaseCalls } from "./lease.js";
+import { maintenanceCalls } from "./maintenance.js";
 
 /**
  * Converts the calls of etcd's v3 API between the values of `core/models/etcd` and protobuf messages. Watches are in

@@ -1,4 +1,4 @@
-import type { Call, Calls } from "./wire-calls.js";
+import type { Call, Calls } from "./calls.js";
 import {
   bytes,
   bytesOf,
@@ -9,7 +9,7 @@ import {
   messagesAt,
   present,
   signedId,
-} from "./wire-fields.js";
+} from "./fields.js";
 
 const grant: Call<"lease-grant"> = {
   path: "/etcdserverpb.Lease/LeaseGrant",

@@ -1,5 +1,5 @@
 import type { ClusterRequest, ClusterResult, Member } from "../../../core/models/etcd/index.js";
-import type { Call, Calls } from "./wire-calls.js";
+import type { Call, Calls } from "./calls.js";
 import {
   flagAt,
   idAt,
@@ -10,7 +10,7 @@ import {
   textsAt,
   unsignedId,
   type Wire,
-} from "./wire-fields.js";
+} from "./fields.js";
 
 const list: Call<"member-list"> = {
   path: "/etcdserverpb.Cluster/MemberList",

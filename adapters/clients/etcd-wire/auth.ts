@@ -1,5 +1,5 @@
 import type { AuthRequest, AuthWrite, Permission } from "../../../core/models/etcd/index.js";
-import type { Call, CallRequest, Calls } from "./wire-calls.js";
+import type { Call, CallRequest, Calls } from "./calls.js";
 import {
   bytes,
   bytesAt,
@@ -12,7 +12,7 @@ import {
   textAt,
   textsAt,
   type Wire,
-} from "./wire-fields.js";
+} from "./fields.js";
 
 /** A method that changes users, roles or settings. Its response has only a header. */
 function change<Op extends AuthWrite["op"]>(

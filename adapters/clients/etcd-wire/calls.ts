@@ -7,7 +7,7 @@ import type {
   V3Request,
   V3Result,
 } from "../../../core/models/etcd/index.js";
-import type { Wire } from "./wire-fields.js";
+import type { Wire } from "./fields.js";
 
 /** Requests with one request message and one response message: all but watch streams and snapshots. */
 export type CallName = Exclude<V3Request["op"], "watch-stream" | "snapshot">;

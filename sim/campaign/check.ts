@@ -58,7 +58,8 @@ export async function runCheck(
   const trying: Runner = {
     size: seeds.size,
     startsCold: seeds.startsCold === true,
-    run: (task, signal) => seeds.run({ ...task, triesPrograms: isTried(task) }, signal),
+    run: (task, signal) =>
+      seeds.run({ ...task, triesPrograms: isTried(task), hashesFailure: triesPrograms }, signal),
   };
   const { tallies, failed, failedAfterMs } = await runSeeds(trying, subjects, limits);
   const tookMs = Date.now() - beganMs;
@@ -84,11 +85,17 @@ async function rowOf(again: Runner | null, tally: Tally, limits: CheckLimits): P
 async function differenceIn(
   runner: Runner,
   subject: Subject,
-  { seed, crash }: RunVerdict,
-  { from = 1, triesPrograms, signal }: CheckLimits,
+  { seed, crash, factsHash }: RunVerdict,
+  { from = 1, triesPrograms, keepGoing, signal }: CheckLimits,
 ): Promise<string | null> {
   if (triesPrograms !== true || subject.scenario.programs === undefined) return null;
   if (seed === from || crash !== null || signal?.aborted === true) return null;
-  const task = { ...subject, seed, plan: null, ends: "failure", triesPrograms } as const;
-  return (await runner.run(task)).doubts?.difference ?? null;
+  const task = { ...subject, seed, plan: null, ends: "failure" } as const;
+  // One run shows that the failure repeats. Only naming a difference takes two more.
+  if (factsHash !== undefined) {
+    const ends = keepGoing === true ? "complete" : task.ends;
+    const repeated = await runner.run({ ...task, ends, hashesFailure: true });
+    if (repeated.factsHash === factsHash) return null;
+  }
+  return (await runner.run({ ...task, triesPrograms })).doubts?.difference ?? null;
 }

@@ -97,6 +97,7 @@ export {
   type TestedProgram,
   type TestedProperty,
 } from "./tested.js";
+export { hashOfFacts } from "./try-programs.js";
 export { runWatched, WatchedRun } from "./watched-run.js";
 export {
   factsFromThread,

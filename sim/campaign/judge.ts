@@ -43,6 +43,8 @@ export interface RunVerdict {
   readonly tested?: Tested;
   /** Why this verdict says nothing about the scenario's programs. Absent unless they were tried and found wanting. */
   readonly doubts?: ProgramDoubts;
+  /** Hash of the facts of a failed run, if `RunTask.hashesFailure` asks for it and the programs' thread has judged. */
+  readonly factsHash?: string;
   /** The log, if `RunTask.wantsRecords` asks for it. Nothing else is judged then. */
   readonly records?: readonly LogRecord[];
   /** Simulated time at the end of the run, in µs. */

@@ -29,6 +29,8 @@ export interface RunTask extends Subject {
   readonly tracedWord?: string | undefined;
   /** Whether to see that the scenario's programs run and repeat, which takes up to two more runs. */
   readonly triesPrograms?: boolean;
+  /** Asks for `RunVerdict.factsHash`, with which one more run shows that a failure repeats. */
+  readonly hashesFailure?: boolean;
   /** Asks for the log of a run of programs up to `until`. A runner that has no warm thread for them ignores it. */
   readonly wantsRecords?: boolean;
 }
@@ -88,7 +90,8 @@ export async function execute(
   const keepsFacts = task.triesPrograms === true;
   const modules = properties?.modules;
   if (mayDelegate && modules !== null) {
-    const options = { ends, until, tracedWord, modules, keepsFacts };
+    const hashesFailure = task.hashesFailure === true;
+    const options = { ends, until, tracedWord, modules, keepsFacts, hashesFailure };
     let doubts: ProgramDoubts | null = null;
     const verdict = verdictFromThread(origin, options, onProgress, (first) => {
       doubts = tryPrograms(origin, onProgress, first);

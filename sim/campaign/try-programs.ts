@@ -1,5 +1,12 @@
 import { programNames } from "../../core/host/index.js";
-import { type LogRecord, type Micros, SECOND } from "../../core/kernel/index.js";
+import {
+  createHash,
+  hashHex,
+  hashText,
+  type LogRecord,
+  type Micros,
+  SECOND,
+} from "../../core/kernel/index.js";
 import { describe, fieldsOf, formatTime, printable, textOf } from "../../core/view/index.js";
 import { NO_FAULTS } from "../scenario/index.js";
 import { createSimulation, type RunOrigin } from "./run.js";
@@ -22,8 +29,17 @@ function lineOf(fact: LogRecord | undefined): string {
   return `${formatTime(at)}  ${host}  ${kind} ${describe(kind, data)}`;
 }
 
+const key = (fact?: LogRecord): string =>
+  JSON.stringify([fact?.at, fact?.host, fact?.kind, fact?.data]);
+
+/** Equal for two runs between which `tryPrograms` would find no difference. */
+export function hashOfFacts(facts: readonly LogRecord[]): string {
+  const hash = createHash();
+  for (const fact of facts) hashText(hash, key(fact));
+  return hashHex(hash);
+}
+
 function differenceOf(seed: number, first: LogRecord[], second: LogRecord[]): string | null {
-  const key = (fact?: LogRecord) => JSON.stringify([fact?.at, fact?.host, fact?.kind, fact?.data]);
   const longer = first.length < second.length ? second : first;
   const index = longer.findIndex((_, i) => key(first[i]) !== key(second[i]));
   if (index < 0) return null;

@@ -16,6 +16,8 @@ export interface VerdictOptions extends Pick<JudgeOptions, "ends" | "until" | "t
   readonly modules: readonly PluginSpec[] | undefined;
   /** Whether the answer has the facts too. */
   readonly keepsFacts?: boolean;
+  /** See `RunTask.hashesFailure`. */
+  readonly hashesFailure?: boolean;
 }
 
 /** What the thread is asked. */

@@ -1,6 +1,7 @@
 /** Executes a run that the caller does not follow, and judges it in the programs' thread. */
 import { type LogRecord, type Micros, SECOND } from "../../../../core/kernel/index.js";
 import {
+  hashOfFacts,
   JudgedRun,
   PropertyMistake,
   type WholeRun,
@@ -51,6 +52,7 @@ export async function runWhole(
       : null;
   }
   const properties = options.modules && (await loadProperties(options.modules));
+  const needsFacts = options.keepsFacts || options.hashesFailure;
   let run!: Run;
   const judged = new JudgedRun(origin, { ...options, properties }, (_, observer) => {
     const keeping: Checks["observer"] = {
@@ -61,7 +63,7 @@ export async function runWhole(
       communicated: (...given) => observer?.communicated?.(...given),
       reachedPoint: (...given) => observer?.reachedPoint?.(...given),
     };
-    run = begin({ invariants, observer: options.keepsFacts ? keeping : observer });
+    run = begin({ invariants, observer: needsFacts ? keeping : observer });
     return run.simulation;
   });
   let mistake: string | undefined;
@@ -79,5 +81,7 @@ export async function runWhole(
   if (mistake !== undefined) return { mistake, printed };
   // The verdict adds facts of its own.
   const kept = options.keepsFacts && { facts: [...facts], endedAt: run.at };
-  return { verdict: outside(() => judged.verdict(false)), printed, ...kept };
+  const verdict = outside(() => judged.verdict(false));
+  const hashed = options.hashesFailure && verdict.failed && { factsHash: hashOfFacts(facts) };
+  return { verdict: { ...verdict, ...hashed }, printed, ...kept };
 }

@@ -10,7 +10,7 @@ import {
   says,
   textOf,
 } from "../../../core/view/index.js";
-import { facts, factsBack, type LoggedFact, type Timeline } from "../timeline/index.js";
+import { cached, facts, factsBack, type LoggedFact, type Timeline } from "../timeline/index.js";
 import type { Cause } from "./explanation.js";
 
 /** What holds up the reboot of a Kubernetes node. */
@@ -31,7 +31,7 @@ const LOCK = kinds("lock-taken lock-released lock-expired");
 
 /** Says why a node has not rebooted, or still has the lock, at a time. Null if it asks for no reboot. */
 export function holdupOf(timeline: Timeline, host: string, at: Micros): Holdup | null {
-  if (!isNodeOf(timeline, host)) return null;
+  if (!nodesOf(timeline).has(host)) return null;
   const index = timeline.seekTime(at);
   /** The last of these facts on a node, if it is of the first kind. */
   const holds = (node: string, ...among: string[]): LoggedFact | null => {
@@ -86,10 +86,7 @@ export function holdupOf(timeline: Timeline, host: string, at: Micros): Holdup |
       unready(host),
     );
   }
-  const lastOfLock = new Map(
-    [...facts(timeline, LOCK, 0, { until: index })].map((fact) => [fact.host, fact]),
-  );
-  const locks = [...lastOfLock.values()].filter(({ kind }) => kind === "kubernetes.lock-taken");
+  const locks = locksAt(timeline, index);
   if (locks.some((lock) => lock.host === host)) {
     return say("busy", host, "the controller drains and reboots it", "", asked, ...locks);
   }
@@ -105,7 +102,22 @@ export function holdupOf(timeline: Timeline, host: string, at: Micros): Holdup |
   return say("turn", host, text, "", asked);
 }
 
-function isNodeOf({ header }: Timeline, host: string): boolean {
+const nodesOf = cached(({ header }: Timeline): ReadonlySet<unknown> => {
   const { cluster } = fieldsOf(fieldsOf(header.origin.scenario).kubernetes);
-  return listOf(fieldsOf(cluster), "nodes").some((node) => fieldsOf(node).name === host);
+  return new Set(listOf(fieldsOf(cluster), "nodes").map((node) => fieldsOf(node).name));
+});
+
+/** Each waiting node asks about the same moment, so the last answer is kept. */
+const lastAsked = cached(() => ({ index: -1, locks: [] as readonly LoggedFact[] }));
+
+/** The facts by which nodes took the locks that they hold at a record. */
+function locksAt(timeline: Timeline, index: number): readonly LoggedFact[] {
+  const last = lastAsked(timeline);
+  if (last.index !== index) {
+    const all = [...facts(timeline, LOCK, 0, { until: index })];
+    const lastOfNode = new Map(all.map((fact) => [fact.host, fact]));
+    last.locks = [...lastOfNode.values()].filter(({ kind }) => kind === "kubernetes.lock-taken");
+    last.index = index;
+  }
+  return last.locks;
 }

@@ -10,8 +10,7 @@ import {
   says,
   textOf,
 } from "../../../core/view/index.js";
-import { facts, type LoggedFact, type Span, type Timeline } from "../timeline/index.js";
-import { cached } from "./cached.js";
+import { cached, facts, type LoggedFact, type Span, type Timeline } from "../timeline/index.js";
 import { defectOf } from "./settings.js";
 
 /** A fault, a partition by an operator, or a cut that hosts show, from its beginning to its end. */

@@ -9,8 +9,7 @@ import {
   numberOf,
   textOf,
 } from "../../../core/view/index.js";
-import { facts, type LoggedFact, type Timeline } from "../timeline/index.js";
-import { cached } from "./cached.js";
+import { cached, facts, type LoggedFact, type Timeline } from "../timeline/index.js";
 
 /** The scenario in the header of a run; empty for other logs. */
 export const scenarioOf = ({ header }: Timeline): Fields => fieldsOf(header.origin.scenario);

@@ -1,7 +1,6 @@
 import { type Micros, SECOND } from "../../../core/kernel/index.js";
 import { textOf } from "../../../core/view/index.js";
-import { facts, type LoggedFact, type Span, type Timeline } from "../timeline/index.js";
-import { cached } from "./cached.js";
+import { cached, facts, type LoggedFact, type Span, type Timeline } from "../timeline/index.js";
 
 /** A time in which a unit did not run on a host that was up. */
 export interface Lapse extends Span {

@@ -8,6 +8,7 @@
  *
  * `core/view` has the function from one state and a record to the next.
  */
+export { cached } from "./cached.js";
 export { type Cause, CauseIndex } from "./causes.js";
 export {
   CHRONICLE_ITEMS_MAX,

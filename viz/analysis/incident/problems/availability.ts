@@ -1,7 +1,7 @@
 import { type Micros, SECOND } from "../../../../core/kernel/index.js";
 import { raftIdOf } from "../../../../core/models/etcd/index.js";
 import { type Fields, listOf, numberOf } from "../../../../core/view/index.js";
-import { facts, type LoggedFact, type Timeline } from "../../timeline/index.js";
+import { cached, facts, type LoggedFact, type Timeline } from "../../timeline/index.js";
 
 /** A fact of the kind `cluster.quorum` or `cluster.leader`. */
 export type AvailabilityFact = Pick<
@@ -11,21 +11,18 @@ export type AvailabilityFact = Pick<
 
 const KINDS = ["cluster.quorum", "cluster.leader"] as const;
 
-const derived = new WeakMap<Timeline, { length: number; facts: readonly AvailabilityFact[] }>();
+const derived = cached(deriveAvailability);
 
 /** Returns when clusters lost and regained their quorum or leader. Runs in format 1 have no such facts, so they are derived. */
 export function availability(
   timeline: Timeline,
   kind: (typeof KINDS)[number],
 ): Iterable<AvailabilityFact> {
-  const { header, length } = timeline;
+  const { header } = timeline;
   const isMissing =
     header.orrery === 1 && header.kind === "run" && facts(timeline, KINDS).next().done;
   if (isMissing !== true) return facts(timeline, [kind]);
-  if (derived.get(timeline)?.length !== length) {
-    derived.set(timeline, { length, facts: deriveAvailability(timeline) });
-  }
-  return derived.get(timeline)?.facts.filter((fact) => fact.kind === kind) ?? [];
+  return derived(timeline).filter((fact) => fact.kind === kind);
 }
 
 /** The simulator reports only a longer time without a leader, because elections take less. */

@@ -1,7 +1,6 @@
 import type { Micros } from "../../../../core/kernel/index.js";
 import { compareNames, textOf } from "../../../../core/view/index.js";
-import { facts, type Span, type Timeline } from "../../timeline/index.js";
-import { cached } from "../cached.js";
+import { cached, facts, type Span, type Timeline } from "../../timeline/index.js";
 import {
   disturbances,
   disturbancesWithin,

@@ -1,9 +1,14 @@
 import { SEVERAL_COPIES } from "../../../../core/checks/cluster/index.js";
 import { SECOND } from "../../../../core/kernel/index.js";
 import { activeUnitIn, printable } from "../../../../core/view/index.js";
-import { factOfKind, ServiceHistory, type Timeline, withNames } from "../../timeline/index.js";
+import {
+  cached,
+  factOfKind,
+  ServiceHistory,
+  type Timeline,
+  withNames,
+} from "../../timeline/index.js";
 import { violationAt } from "../../violation/index.js";
-import { cached } from "../cached.js";
 import { propertyProblems } from "../programs/index.js";
 import { changeProblems } from "../real/changes.js";
 import { memberProblems } from "../real/etcd/index.js";

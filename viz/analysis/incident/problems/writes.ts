@@ -1,13 +1,13 @@
 import { type Micros, SECOND } from "../../../../core/kernel/index.js";
 import { formatDuration, textOf } from "../../../../core/view/index.js";
 import {
+  cached,
   facts,
   type LoggedFact,
   lastFact,
   type Span,
   type Timeline,
 } from "../../timeline/index.js";
-import { cached } from "../cached.js";
 import { type Disturbance, delayOf, disturbances } from "../disturbances.js";
 import { membersAt } from "../members.js";
 import type { Rule } from "../rules/question.js";

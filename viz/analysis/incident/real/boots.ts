@@ -1,7 +1,6 @@
 import { MINUTE, type Micros } from "../../../../core/kernel/index.js";
 import { groupBy, numberOf } from "../../../../core/view/index.js";
-import { facts, type LoggedFact, type Timeline } from "../../timeline/index.js";
-import { cached } from "../cached.js";
+import { cached, facts, type LoggedFact, type Timeline } from "../../timeline/index.js";
 import { complaintsOf, wordsOf } from "./complaints.js";
 import { logOf, said } from "./host-facts.js";
 import { type Release, Releases } from "./releases.js";

@@ -1,7 +1,6 @@
 import { HOUR } from "../../../../core/kernel/index.js";
 import { compareNames, groupBy, listNames } from "../../../../core/view/index.js";
-import { facts, type LoggedFact, type Timeline } from "../../timeline/index.js";
-import { cached } from "../cached.js";
+import { cached, facts, type LoggedFact, type Timeline } from "../../timeline/index.js";
 import type { Problem } from "../problems/problem.js";
 import { type Boot, bootsOf, troubleOf } from "./boots.js";
 import { said } from "./host-facts.js";

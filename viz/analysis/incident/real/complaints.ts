@@ -1,7 +1,6 @@
 import { HOUR, type Micros, SECOND } from "../../../../core/kernel/index.js";
 import { errorNamed, groupBy, type KnownError, UNNAMED_HOST } from "../../../../core/view/index.js";
-import { facts, type LoggedFact, type Span, type Timeline } from "../../timeline/index.js";
-import { cached } from "../cached.js";
+import { cached, facts, type LoggedFact, type Span, type Timeline } from "../../timeline/index.js";
 import { type Burst, type Course, courseOf, isAtStart } from "./course.js";
 import { logOf, RECENT_MAX } from "./host-facts.js";
 import { sourceOf } from "./imported.js";

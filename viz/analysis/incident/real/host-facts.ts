@@ -1,7 +1,6 @@
 import { MINUTE, type Micros } from "../../../../core/kernel/index.js";
 import { type LoggedKind, printable, textOf } from "../../../../core/view/index.js";
-import { facts, isFact, type LoggedFact, type Timeline } from "../../timeline/index.js";
-import { cached } from "../cached.js";
+import { cached, facts, isFact, type LoggedFact, type Timeline } from "../../timeline/index.js";
 
 /** What the logs have of a host. */
 export interface HostLog {

@@ -6,8 +6,14 @@ import {
   listNames,
   numberOf,
 } from "../../../../core/view/index.js";
-import { factAt, facts, type LoggedFact, phraseOf, type Timeline } from "../../timeline/index.js";
-import { cached } from "../cached.js";
+import {
+  cached,
+  factAt,
+  facts,
+  type LoggedFact,
+  phraseOf,
+  type Timeline,
+} from "../../timeline/index.js";
 import type { Problem } from "../problems/problem.js";
 import type { Rule } from "../rules/question.js";
 import type { Reason } from "../rules/reason.js";

@@ -1,6 +1,6 @@
 import { type Micros, SECOND } from "../../../../core/kernel/index.js";
 import { compareNames, type LoggedKind, numberOf, textOf } from "../../../../core/view/index.js";
-import { facts, type LoggedFact, type Span, type Timeline } from "../../timeline/index.js";
+import { cached, facts, type LoggedFact, type Span, type Timeline } from "../../timeline/index.js";
 import type { Members } from "../members.js";
 
 /** A time in which a member did not run. Starts that fail or hang before it serves don't end it. */
@@ -69,8 +69,6 @@ function countBefore(sorted: readonly LoggedFact[], at: Micros): number {
   return low;
 }
 
-const histories = new WeakMap<Timeline, { readonly length: number; readonly history: History }>();
-
 /** What the members of a log went through, from the facts that members report themselves. */
 export class History {
   readonly downtimes: Downtime[] = [];
@@ -112,13 +110,7 @@ export class History {
     }
   }
 
-  static of(timeline: Timeline): History {
-    const known = histories.get(timeline);
-    if (known?.length === timeline.length) return known.history;
-    const history = new History(timeline);
-    histories.set(timeline, { length: timeline.length, history });
-    return history;
-  }
+  static readonly of: (timeline: Timeline) => History = cached((timeline) => new History(timeline));
 
   all<Kind extends LoggedKind>(...kinds: readonly Kind[]): readonly LoggedFact<Kind>[] {
     const found = this.#facts.get(kinds.join()) ?? [...facts(this.timeline, kinds)];

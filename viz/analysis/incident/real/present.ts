@@ -1,7 +1,6 @@
 import type { Micros } from "../../../../core/kernel/index.js";
 import { counted, numberOf, textsOf } from "../../../../core/view/index.js";
-import { facts, type Timeline } from "../../timeline/index.js";
-import { cached } from "../cached.js";
+import { cached, facts, type Timeline } from "../../timeline/index.js";
 import type { Complaint } from "./complaints.js";
 import { RECENT_MAX } from "./host-facts.js";
 import { listedProblems } from "./listed.js";

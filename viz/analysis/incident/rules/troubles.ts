@@ -18,6 +18,7 @@ import {
 import {
   type ByKind,
   byKind,
+  cached,
   facts,
   factsBack,
   findFact,
@@ -26,7 +27,6 @@ import {
   type Span,
   type Timeline,
 } from "../../timeline/index.js";
-import { cached } from "../cached.js";
 import { type Disturbance, faultOn } from "../disturbances.js";
 import { whyUpdateFailed } from "../real/host-updates.js";
 import { lapseAt } from "../unit-history.js";

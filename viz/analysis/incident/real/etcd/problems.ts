@@ -1,7 +1,6 @@
 import { SECOND } from "../../../../../core/kernel/index.js";
 import { formatDuration, listNames } from "../../../../../core/view/index.js";
-import type { LoggedFact, Span } from "../../../timeline/index.js";
-import { cached } from "../../cached.js";
+import { cached, type LoggedFact, type Span } from "../../../timeline/index.js";
 import type { Problem, ProblemKind } from "../../problems/problem.js";
 import { lengthOf, spanned } from "../../problems/spanned.js";
 import type { Why } from "../../rules/question.js";

@@ -1,4 +1,4 @@
-import type { Timeline } from "../timeline/index.js";
+import type { Timeline } from "./timeline.js";
 
 /** Computes something once for a log, and again when the log has grown. */
 export function cached<Value>(

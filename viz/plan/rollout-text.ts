@@ -1,4 +1,4 @@
-import { DAY, HOUR, MINUTE, type Micros } from "../../core/kernel/index.js";
+import { DAY, HOUR, MINUTE, type Micros, SECOND } from "../../core/kernel/index.js";
 import type {
   Limit,
   PlannedWait,
@@ -244,8 +244,9 @@ interface Unit {
 
 function unitOf(span: Micros): Unit {
   if (span >= 2 * DAY) return { name: "d", word: "day", size: DAY };
-  return span >= 2 * HOUR
-    ? { name: "h", word: "hour", size: HOUR }
+  if (span >= 2 * HOUR) return { name: "h", word: "hour", size: HOUR };
+  return span > 0 && span < MINUTE
+    ? { name: "s", word: "second", size: SECOND }
     : { name: "m", word: "minute", size: MINUTE };
 }
 

@@ -4,13 +4,21 @@ import {
   fieldsOf,
   IS,
   ITS,
+  type LoggedKind,
   listNames,
   listOf,
   printable,
   says,
   textOf,
 } from "../../../core/view/index.js";
-import { cached, facts, factsBack, type LoggedFact, type Timeline } from "../timeline/index.js";
+import {
+  cached,
+  facts,
+  factsAbout,
+  factsBack,
+  type LoggedFact,
+  type Timeline,
+} from "../timeline/index.js";
 import type { Cause } from "./explanation.js";
 
 /** What holds up the reboot of a Kubernetes node. */
@@ -25,17 +33,21 @@ export interface Holdup {
   readonly facts: readonly LoggedFact[];
 }
 
-const kinds = (words: string): string[] => words.split(" ").map((word) => `kubernetes.${word}`);
+type Word<Kind = LoggedKind> = Kind extends `kubernetes.${infer Rest}` ? Rest : never;
 
-const LOCK = kinds("lock-taken lock-released lock-expired");
+const kinds = (...words: readonly Word[]): LoggedKind[] =>
+  words.map((word) => `kubernetes.${word}` as const);
+
+const LOCK = kinds("lock-taken", "lock-released", "lock-expired");
 
 /** Says why a node has not rebooted, or still has the lock, at a time. Null if it asks for no reboot. */
 export function holdupOf(timeline: Timeline, host: string, at: Micros): Holdup | null {
   if (!nodesOf(timeline).has(host)) return null;
   const index = timeline.seekTime(at);
   /** The last of these facts on a node, if it is of the first kind. */
-  const holds = (node: string, ...among: string[]): LoggedFact | null => {
-    const [last] = factsBack(timeline, among, index, { host: node });
+  const holds = (node: string, ...among: LoggedKind[]): LoggedFact | null => {
+    const scope = { host: node, subject: "own", from: index, until: 0 } as const;
+    const [last] = factsAbout(timeline, among, scope);
     return last?.kind === among[0] ? (last ?? null) : null;
   };
   const say = (
@@ -45,7 +57,7 @@ export function holdupOf(timeline: Timeline, host: string, at: Micros): Holdup |
     help: string,
     ...shown: (LoggedFact | null)[]
   ): Holdup => ({ kind, host: node, text, help, facts: shown.filter((fact) => fact !== null) });
-  const unready = (node: string) => holds(node, ...kinds("node-not-ready node-ready"));
+  const unready = (node: string) => holds(node, ...kinds("node-not-ready", "node-ready"));
   const ofNode = (node: string): Holdup | null => {
     const lock = holds(node, ...LOCK);
     const away = unready(node);
@@ -54,8 +66,8 @@ export function holdupOf(timeline: Timeline, host: string, at: Micros): Holdup |
       const help = `bring ${node} back, or release its lock; kured's --lock-ttl does that by itself`;
       return say("holder-away", node, text, help, lock, away);
     }
-    const blocked = holds(node, ...kinds("drain-blocked drain-finished reboot-ordered"));
-    const failed = holds(node, ...kinds("drain-failed drain-finished reboot-ordered"));
+    const blocked = holds(node, ...kinds("drain-blocked", "drain-finished", "reboot-ordered"));
+    const failed = holds(node, ...kinds("drain-failed", "drain-finished", "reboot-ordered"));
     if (blocked === null) {
       const help = "give the drain more time than its pods need to move";
       return failed && say("blocked", node, `the drain of ${node} has failed`, help, lock, failed);
@@ -65,8 +77,8 @@ export function holdupOf(timeline: Timeline, host: string, at: Micros): Holdup |
     return say("blocked", node, text, field("help"), lock, blocked, failed);
   };
 
-  const asked = holds(host, ...kinds("needs-reboot needs-no-reboot"), "host.up");
-  const [api = null] = factsBack(timeline, kinds("api-down api-up"), index);
+  const asked = holds(host, ...kinds("needs-reboot", "needs-no-reboot"), "host.up");
+  const [api = null] = factsBack(timeline, kinds("api-down", "api-up"), index);
   if (api?.kind !== "kubernetes.api-up") {
     // Without the API a node cannot even ask.
     const view = timeline.at(index).hosts.find(({ name }) => name === host);

@@ -1,4 +1,5 @@
 import { fieldsOf, type LoggedKind, textOf } from "../../../core/view/index.js";
+import { cached } from "./cached.js";
 import { factAt, factsBack, type LoggedFact, OBSERVED } from "./facts.js";
 import type { Timeline } from "./timeline.js";
 
@@ -9,10 +10,7 @@ const BLOCK = 16_384;
 type Block = ReadonlyMap<string, readonly number[]>;
 
 /** They hold for one length of a log, because one that grows may yet name a machine. */
-const sorted = new WeakMap<
-  Timeline,
-  { readonly length: number; readonly blocks: Map<string, Block> }
->();
+const blocksOf = cached(() => new Map<string, Block>());
 
 /** Whose fact it is: the host on which it happened, or the machine that a service names in its field `host`. */
 export type Whose = "own" | "named";
@@ -46,14 +44,10 @@ export function* factsAbout<Kind extends LoggedKind>(
 
 function blockOf(timeline: Timeline, kind: string, subject: Whose, block: number): Block {
   const { store, names } = timeline;
-  let known = sorted.get(timeline);
-  if (known?.length !== store.length) {
-    known = { length: store.length, blocks: new Map() };
-    sorted.set(timeline, known);
-  }
+  const blocks = blocksOf(timeline);
   const key = `${kind} ${subject} ${block}`;
-  const cached = known.blocks.get(key);
-  if (cached !== undefined) return cached;
+  const known = blocks.get(key);
+  if (known !== undefined) return known;
   const hosts = new Map<string, number[]>();
   const ids = [store.kindId(kind)];
   const before = (index: number): number => store.ofKinds(ids, index, -1);
@@ -64,6 +58,6 @@ function blockOf(timeline: Timeline, kind: string, subject: Whose, block: number
     if (own === undefined) hosts.set(host, [i]);
     else own.push(i);
   }
-  known.blocks.set(key, hosts);
+  blocks.set(key, hosts);
   return hosts;
 }

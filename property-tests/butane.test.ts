@@ -299,3 +299,10 @@ test("lint prints no control characters of a config", () => {
 test("a manual that shows a Butane config is not one", () => {
   expect(kindOf("README.md", FLATCAR)).toBeNull();
 });
+
+test("a config is the same with the line ends of old Macs, and with its extension in capitals", () => {
+  const text = `${FLATCAR}systemd:\n  units:\n    - name: web.service\n      mask: true\n`;
+  const translated = (each: string) => JSON.stringify(translateButane(each));
+  expect(translated(text.replaceAll("\n", "\r"))).toBe(translated(text));
+  expect(["HOST.BU", "host.YAML"].map((name) => kindOf(name, text))).toEqual(["butane", "butane"]);
+});

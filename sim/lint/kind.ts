@@ -35,7 +35,8 @@ export function kindOf(path: string, text: string): LintKind | null {
   const extension = extname(path);
   if (UNIT_EXTENSIONS.has(extension) || unitOfDropIn(path) !== null) return "unit";
   if (extension === ".container") return "unit";
-  const rendered = extname(path.replace(TEMPLATE_ENDING, ""));
+  // Only systemd minds the case of an extension.
+  const rendered = extname(path.toLowerCase().replace(TEMPLATE_ENDING, ""));
   if (rendered === ".bu" || rendered === ".butane") return "butane";
   if (rendered === ".ign") return "ignition";
   // Manuals and programs contain such configs too.
@@ -48,7 +49,7 @@ export function kindOf(path: string, text: string): LintKind | null {
     )
   )
     return "cloud-config";
-  const isYaml = extension === ".yaml" || extension === ".yml";
+  const isYaml = /^\.ya?ml$/i.test(extension);
   return isYaml && /^\uFEFF?["']?orrery["']?\s*:/m.test(text) ? "scenario" : null;
 }
 

@@ -23,7 +23,9 @@ const VALUES_MAX = 200_000;
  *
  * @throws YamlError
  */
-export function readAsGo(text: string): YamlTree {
+export function readAsGo(written: string): YamlTree {
+  // For YAML and go-yaml a lone CR ends a line, but not for our library.
+  const text = written.replace(/\r(?!\n)/g, "\n");
   const tree = readYaml(text);
   const lines = text.split(/\r?\n/);
   const tab = /^\s*\{/.test(text) ? -1 : lines.findIndex((line) => /^\t\s*$/.test(line));

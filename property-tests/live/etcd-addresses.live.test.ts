@@ -157,7 +157,7 @@ describe.skipIf(whyNot("etcd") !== null)("a real etcd and the model", () => {
       const { forms, exits, v2 } = simulate(settings, { addressOf, besideFile: one.besideFile });
       modelled.set(name, { ports, outcome: { forms, exits, v2: v2.slice(0, one.serving) } });
     }
-  }, 50_000);
+  });
 
   test.concurrent.each(Object.entries(COMBINATIONS))(
     "agree on the cluster and on v2 with: %s",

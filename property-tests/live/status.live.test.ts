@@ -22,7 +22,7 @@ beforeAll(async () => {
   const [first] = await labUp(settings, 3, () => {}, { etcd: true });
   folder = mkdtempSync(join(tmpdir(), "orrery-status-"));
   jumpConfig = writeJumpConfig(settings, { address: first?.address ?? "" }, folder);
-}, 600_000);
+});
 
 afterAll(async () => {
   if (reason !== null) return;
@@ -69,8 +69,16 @@ async function observed(
   return jsonOf("compare", log);
 }
 
+const DROP_INS = "/run/systemd/system/etcd.service.d";
+
+/** A restart takes a second, which can fall between two looks. So the new member waits until one has found it missing. */
 async function crashEtcd(host: string, observer: Orrery): Promise<void> {
-  on(host, "systemctl kill -s KILL etcd");
+  const held = '[Service]\nExecStartPre=/bin/sh -c "while [ -e /run/held ]; do sleep .1; done"';
+  on(host, `mkdir -p ${DROP_INS}; echo '${held}' >${DROP_INS}/held.conf; systemctl daemon-reload`);
+  on(host, "touch /run/held; systemctl kill -s KILL etcd");
+  const stopped = `{"host":"${host}","kind":"etcd.stopped"`;
+  await until(40, "the end of the member", () => observer.output.includes(stopped));
+  on(host, "rm /run/held");
   await until(40, "the restart", () => observer.output.includes('"restartTook"'));
   await observer.waitForMessage(`etcd started on ${host}`);
 }
@@ -91,7 +99,6 @@ test.skipIf(reason !== null)(
     const status = { system: "rauc", version: "1", etcd: { election: 2_000_000 } };
     expect(hosts).toMatchObject([{ status }, { status }, { status }]);
   },
-  60_000,
 );
 
 test.skipIf(reason !== null)(
@@ -119,25 +126,18 @@ test.skipIf(reason !== null)(
       expect.arrayContaining(["restart", "election", "boot"]),
     );
   },
-  120_000,
 );
 
-test.skipIf(reason !== null)(
-  "a slow stop and another election timeout are named",
-  async () => {
-    const unit =
-      "[Service]\nExecStopPost=/bin/sleep 2\nEnvironment=TOKEN=hunter2\nExecStart=\nExecStart=/usr/bin/env ETCD_ELECTION_TIMEOUT=4000 /usr/bin/etcd";
-    on(
-      "h2",
-      `systemctl is-system-running --wait; d=/run/systemd/system/etcd.service.d; mkdir -p $d; echo '${unit}' >$d/slow.conf; systemctl daemon-reload`,
-    );
-    const { differences } = await observed("planted.orlog", (observer) =>
-      crashEtcd("h2", observer),
-    );
-    expect(differences.map(({ setting }) => setting).sort()).toEqual([
-      "RestartSec= of etcd.service",
-      "etcd.election",
-    ]);
-  },
-  120_000,
-);
+test.skipIf(reason !== null)("a slow stop and another election timeout are named", async () => {
+  const unit =
+    "[Service]\nExecStopPost=/bin/sleep 2\nEnvironment=TOKEN=hunter2\nExecStart=\nExecStart=/usr/bin/env ETCD_ELECTION_TIMEOUT=4000 /usr/bin/etcd";
+  on(
+    "h2",
+    `systemctl is-system-running --wait; mkdir -p ${DROP_INS}; echo '${unit}' >${DROP_INS}/slow.conf; systemctl daemon-reload`,
+  );
+  const { differences } = await observed("planted.orlog", (observer) => crashEtcd("h2", observer));
+  expect(differences.map(({ setting }) => setting).sort()).toEqual([
+    "RestartSec= of etcd.service",
+    "etcd.election",
+  ]);
+});

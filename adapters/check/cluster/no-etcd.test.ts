@@ -112,3 +112,11 @@ test("localhost and its name lead to the program that serves a port, even that o
     "expected only one",
   );
 });
+
+test("the story of a program that is named after etcd tells of no simulated members", async () => {
+  const named = running("etcd-watcher", 'say("started");');
+  const failing = named.never("one starts", (now) => now.said("started").length > 0);
+  const story = await failing.check({ seeds: 1 }).catch(String);
+  expect(story).toContain("3 hosts on 1000.0.0\n");
+  expect(story).not.toContain("quorum");
+});

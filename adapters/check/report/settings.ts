@@ -19,10 +19,12 @@ export function settingsOf(scenario: Scenario, seed: number): RunSettings {
   const { hosts: all, etcd } = settle(scenario, seed);
   const hosts = all.filter(({ present }) => present);
   const { version, heartbeat, election } = etcd;
+  // The host of a program mentions etcd too, if the program is named after it.
+  const hasMembers = hosts.some((host) => host.member && runsEtcd(host));
   return {
     hosts: hosts.map(({ name }) => name),
     osVersions: [...new Set(hosts.map(({ osVersion }) => osVersion))].sort(),
-    etcd: hosts.some(runsEtcd) ? { version, heartbeat, election } : null,
+    etcd: hasMembers ? { version, heartbeat, election } : null,
   };
 }
 

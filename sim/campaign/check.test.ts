@@ -113,22 +113,25 @@ test("a violated property is shrunk to the same faults however many runs are mad
 test.each([
   ["the same facts", "a", 2, null],
   ["other facts", "b", 3, "they differ"],
-])("a failed seed of programs whose next run has %s", async (_, again, runs, difference) => {
-  let count = 0;
-  const runner: Runner = {
-    size: 1,
-    async run({ seed, triesPrograms }) {
-      if (seed === 1) return verdictOf(seed, null);
-      const verdict = { ...verdictOf(seed, BROKEN), factsHash: count++ === 0 ? "a" : again };
-      return triesPrograms ? { ...verdict, doubts: { difference, untested: [] } } : verdict;
-    },
-  };
-  const subject = { scenario: { ...quiet("any"), programs: [] } };
-  const limits = { seeds: 2, triesPrograms: true, shrinkRunsMax: 0 };
-  const [row] = (await runCheck({ seeds: runner, again: runner }, [subject], limits)).rows;
-  expect([count, row?.doubts?.difference ?? null]).toEqual([runs, difference]);
-  expect(row?.failure === null).toBe(difference !== null);
-});
+])(
+  "a failed seed is run a third time only if the second differs: %s",
+  async (_, again, runs, difference) => {
+    let count = 0;
+    const runner: Runner = {
+      size: 1,
+      async run({ seed, triesPrograms }) {
+        if (seed === 1) return verdictOf(seed, null);
+        const verdict = { ...verdictOf(seed, BROKEN), factsHash: count++ === 0 ? "a" : again };
+        return triesPrograms ? { ...verdict, doubts: { difference, untested: [] } } : verdict;
+      },
+    };
+    const subject = { scenario: { ...quiet("any"), programs: [] } };
+    const limits = { seeds: 2, triesPrograms: true, shrinkRunsMax: 0 };
+    const [row] = (await runCheck({ seeds: runner, again: runner }, [subject], limits)).rows;
+    expect([count, row?.doubts?.difference ?? null]).toEqual([runs, difference]);
+    expect(row?.failure === null).toBe(difference !== null);
+  },
+);
 
 test("properties that a worker thread cannot load are checked in this thread", async () => {
   const list = [property("always", "early", (now) => now.seconds < 0.5)];

@@ -1,3 +1,4 @@
+import { cached } from "./cached.js";
 import type { Timeline } from "./timeline.js";
 
 /** The kinds of facts by which a log shows each subject. */
@@ -12,12 +13,8 @@ const KINDS = {
 
 export type Subject = keyof typeof KINDS;
 
-const KNOWN = new WeakMap<Timeline, readonly [length: number, ReadonlySet<Subject>]>();
-
 /** What a log is about. The whole log decides, so that a screen keeps its layout during playback. One that grows may gain subjects. */
-export function subjectsOf(timeline: Timeline): ReadonlySet<Subject> {
-  const [length, known] = KNOWN.get(timeline) ?? [];
-  if (length === timeline.length && known !== undefined) return known;
+export const subjectsOf = cached((timeline: Timeline): ReadonlySet<Subject> => {
   const { store, latest, chronicle, header } = timeline;
   const all = Object.keys(KINDS) as Subject[];
   const subjects = new Set(all.filter((one) => store.kinds.some((kind) => KINDS[one].test(kind))));
@@ -30,6 +27,5 @@ export function subjectsOf(timeline: Timeline): ReadonlySet<Subject> {
   if (hasUpdater || hasUpdate) subjects.add("updates");
   if (latest.hosts.some(({ etcd }) => etcd !== null)) subjects.add("etcd");
   if (chronicle.locks.length > 0) subjects.add("lock");
-  KNOWN.set(timeline, [timeline.length, subjects]);
   return subjects;
-}
+});

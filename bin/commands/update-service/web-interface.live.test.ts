@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from "vitest";
+import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { readCsv } from "../../../adapters/inventory/table/csv.js";
 import type { WebServer } from "../../../adapters/protocols/web/index.js";
 import { ADMIN, send, serveForTest } from "../../../adapters/protocols/web/testing/client.js";
@@ -247,6 +247,25 @@ async function exported(button: string): Promise<(readonly string[])[]> {
 
 describe.skipIf(isSkipped)("an operator", () => {
   beforeAll(() => ada.page.resize(1280));
+
+  test("corrects a refused form and sends it again, while the page still waits for its reads", async () => {
+    await visit(`#/releases?${APP}`, await haltedFleet(30));
+    await ada.activates("Add channel");
+    await ada.fills({ Name: "beta" });
+    await ada.page.evaluate(`{
+      const quick = fetch;
+      const held = Promise.withResolvers();
+      window.fetch = (path, how) => how.method === "GET" ? held.promise.then(() => quick(path, how)) : quick(path, how);
+      window.endDelay = () => { window.fetch = quick; held.resolve(); };
+    }`);
+    onTestFinished(async () => void (await ada.page.evaluate("endDelay()")));
+    await ada.activates("Save channel");
+    await ada.sees("There is a channel beta");
+    await ada.fills({ Name: "lts" });
+    await ada.activates("Save channel");
+    await ada.sees("Saved the channel");
+    expect(activity().at(-1)).toContain("added the channel lts");
+  });
 
   test("retries the rollbacks among 10,000 hosts, exports all hosts, and makes room in a full service", async () => {
     const fleet = await haltedFleet(10_000);

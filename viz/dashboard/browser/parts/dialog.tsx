@@ -60,8 +60,15 @@ export function useAction(
   const run = async (action: () => Promise<string>) => {
     if (isBusy) return;
     setBusy(true);
-    await action().then(report, (error) => fail(messageOf(error)));
-    await refresh();
+    try {
+      report(await action());
+      // Until then the page offers what has just been done.
+      await refresh();
+    } catch (error) {
+      fail(messageOf(error));
+      // Whoever has read the message may try again at once, however slow the connection is.
+      void refresh();
+    }
     setBusy(false);
   };
   return [isBusy, run];

@@ -99,6 +99,9 @@ export class ProgramCounter {
         noteWarning(program, textOf(fields, "text"));
         process.lastLine = textOf(fields, "text").trim() || lastLine;
         return;
+      case "program.file-failed":
+        program.diskErrors = addCalls(program.diskErrors, [textOf(fields, "code")]);
+        return;
       case "program.struck":
         this.#noteWork(program);
         program.points = addPoints(program.points, [{ name: textOf(fields, "point"), struck: 1 }]);

@@ -49,6 +49,8 @@ export interface TestedProgram {
   readonly ioAtLoad?: readonly string[];
   /** The points at which it changed a file or sent, such as `write log-*`, and how often a fault struck there. Absent if there is none. */
   readonly points?: readonly { readonly name: string; readonly struck: number }[];
+  /** The errors, such as `ENOSPC`, that faults of the disk gave its file calls. Absent if there is none. */
+  readonly diskErrors?: readonly string[];
   /** Present if it made a claim or did I/O during a fault, or both before and after one. */
   readonly hasMetFault?: true;
   /** Its copies that failed at each start through the calm end of a run. Absent if there is none. */
@@ -182,7 +184,7 @@ export function failureOf({ reason, detail, place, lastLine }: TestedEnding): st
 /** A call may name a random address, so there can be any number of them. */
 const CALLS_MAX = 10;
 
-/** Joins two lists of `ioAtLoad`. */
+/** Joins two lists of `ioAtLoad` or `diskErrors`. */
 export function addCalls(one: readonly string[] | undefined, other: readonly string[]): string[] {
   return [...new Set([...(one ?? []), ...other])].sort().slice(0, CALLS_MAX);
 }
@@ -210,6 +212,7 @@ function addPrograms(one: TestedProgram, other: TestedProgram): TestedProgram {
     ...(other.upgrades && { upgrades: (one.upgrades ?? 0) + other.upgrades }),
     ...(other.rollbacks && { rollbacks: (one.rollbacks ?? 0) + other.rollbacks }),
     ...(other.ioAtLoad && { ioAtLoad: addCalls(one.ioAtLoad, other.ioAtLoad) }),
+    ...(other.diskErrors && { diskErrors: addCalls(one.diskErrors, other.diskErrors) }),
     ...(other.points && { points: addPoints(one.points, other.points) }),
     ...(other.crashLoops && { crashLoops: addCrashLoops(one.crashLoops, other.crashLoops) }),
     endings,

@@ -69,6 +69,10 @@ export default ({ hosts }) => {
     expect(await outcomeOf(subject)).toMatch(outcome);
   });
 
+  test("that only talks, without a property, is warned that nothing judged it", async () => {
+    expect(await outcomeOf(withProgram(TCP))).toMatch(/^warning: only crashes were looked for/);
+  });
+
   test("has its failed assertion shown, whether or not the check passes", async () => {
     const subject = withProgram(
       `import assert from "node:assert";
@@ -159,6 +163,15 @@ describe("a fault", () => {
     ["a call with a number", [atCall("write log-1")], QUIET],
   ])("that matches %s", async (_, plan, outcome) => {
     expect(await outcomeOf(pairOf(WRITES, plan))).toMatch(outcome);
+  });
+
+  test.each([
+    [400, QUIET],
+    [20_000, /^warning: no write of a program met a disk-full/],
+  ])("that fills the disk, with a write every %i ms, gives %s", async (everyMs, outcome) => {
+    const text = `${saying("up")} setInterval(() => fs.writeFile("log", "x", () => {}), ${everyMs});`;
+    const full = { at: "6s", for: "2s", kind: "disk-full", host: "app-1" };
+    expect(await outcomeOf(pairOf(text, [full]))).toMatch(outcome);
   });
 
   test("of a budget must match too", async () => {

@@ -12,10 +12,12 @@ import { propertyZeros } from "./property-zeros.js";
 import {
   crashLoopZeros,
   deadlockZeros,
+  diskZeros,
   faultZeros,
   historyZeros,
   programZeros,
   upgradeZeros,
+  verdictZeros,
   workZeros,
 } from "./zeros.js";
 
@@ -63,6 +65,8 @@ export async function gapsIn(
     ...crashLoopZeros(tally.tested),
     ...deadlockZeros(tally.tested),
     ...workZeros(tally.tested),
+    ...verdictZeros(tally),
+    ...diskZeros(tally),
     ...upgradeZeros(tally),
     ...faultZeros(tally),
     ...historyZeros(tally),

@@ -161,6 +161,37 @@ export function workZeros({ faults, programs }: Tested): Zero[] {
   return [{ name: "work", text, fails: false }];
 }
 
+const DISK_ERRORS: Readonly<Record<string, string>> = {
+  "disk-full": "ENOSPC",
+  "disk-error": "EIO",
+};
+
+/** Faults of the disk that began, but during which no program wrote. */
+export function diskZeros({ subject: { scenario }, tested: { faults, programs } }: Tally): Zero[] {
+  const usesFiles = programs.some(({ points }) => points?.some(({ name }) => /^write /.test(name)));
+  // Otherwise the faults are meant for the disks of etcd.
+  if (programs.length === 0 || (!usesFiles && !scenario.withoutEtcd)) return [];
+  return faults.flatMap(({ kind: name, struck }) => {
+    const code = DISK_ERRORS[name];
+    if (code === undefined || struck === 0) return [];
+    if (programs.some(({ diskErrors }) => diskErrors?.includes(code))) return [];
+    const text = `no write of a program met a ${name} fault; write more often, or make the faults longer`;
+    return { name, text, fails: false };
+  });
+}
+
+/** Says so if nothing could tell working programs from programs that merely run. */
+export function verdictZeros({ subject: { scenario }, tested }: Tally): Zero[] {
+  const { programs, properties, histories } = tested;
+  const hasJudge = properties.length > 0 || scenario.expect.length > 0 || histories !== null;
+  // `programZeros` reports programs that do nothing at all.
+  const hasTraffic = programs.some(({ requests, communicated }) => requests + communicated > 0);
+  if (hasJudge || !hasTraffic || programs.some(({ said }) => said > 0)) return [];
+  const text =
+    "only crashes were looked for, because there is no property and no program made a claim; add a property";
+  return [{ name: "properties", text, fails: false }];
+}
+
 function endingText(ending: TestedEnding, started: number): string {
   return `${ending.count} of ${counted(started, "process", "processes")} ${howEnded(ending)}`;
 }

@@ -83,8 +83,20 @@ function waitingRows(waiting: Unplaced, when: string): Row[] {
   ];
 }
 
-/** The first line. If a change of hosts does harm by itself, that is the answer. */
+/** The first line. The loss of the only zone or rack gets its own sentence, because it would hide what smaller losses do. */
 export function capacityTitle(forecast: CapacityForecast): string {
+  const whole = forecast.losses.filter(
+    ({ domain, losses, unknown }) => domain !== "host" && losses.length === 1 && unknown === 0,
+  );
+  const losses = forecast.losses.filter((each) => !whole.includes(each));
+  if (whole.length === 0 || losses.every((each) => each.losses.length === 0))
+    return titleOf(forecast);
+  const domains = whole.map(({ domain }) => domain).join(" and ");
+  return `${titleOf({ ...forecast, losses })}. All hosts are in one ${domains}, whose loss stops everything`;
+}
+
+/** If a change of hosts does harm by itself, that is the answer. */
+function titleOf(forecast: CapacityForecast): string {
   const { fit, losses, resize, rolling } = forecast;
   // Room for more pods is no good news if a loss stops the present ones.
   const isHarmful = losses.some((each) =>

@@ -210,6 +210,7 @@ export function drainRows(drain: VerifiedDrain, shown = Number.POSITIVE_INFINITY
   );
   if (refused.length > 0) help.push("change the rule that refuses the eviction");
   return [
+    ...rows("not ready", names(drain.notReady ?? [])),
     ...rows("unknown", (isUnknown ? drain.doubts : held.map(heldText)).map(printable)),
     ...rows("stays", [...refused, ...grouped(blockers, shown)]),
     ...rows("would help", help),

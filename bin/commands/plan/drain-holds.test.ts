@@ -39,6 +39,44 @@ test("a stuck pod of a StatefulSet uses up the budget of those on other nodes", 
   expect(await verdicts([...items, budget("db", { maxUnavailable: 1 })])).toBe("unknown unknown");
 });
 
+const REFUSED = {
+  conditions: [{ type: "PodScheduled", status: "False", reason: "Unschedulable" }],
+};
+
+test.each([
+  [{}, REFUSED, "unknown"],
+  [{ schedulingGates: [{ name: "example.com/quota" }] }, {}, "unknown"],
+  [{ schedulerName: "other" }, {}, "unknown"],
+  [{}, {}, "drains"],
+  [{ nodeName: "n2" }, { startTime: "2027-01-10T09:00:00Z" }, "blocked"],
+  [{ nodeName: "n2" }, { startTime: "2027-01-11T08:59:00Z" }, "drains"],
+])("a budget that waits for a Pending pod with %j and %j: %s", async (spec, status, verdict) => {
+  const late = {
+    ...pods("web", [2], { name: "late" })[0],
+    spec,
+    status: { phase: "Pending", ...status },
+  };
+  const items = [...pods("web", [1]), late];
+  expect(await verdicts(items)).toBe("drains drains");
+  expect(await verdicts([...items, budget("web", { minAvailable: 1 })])).toBe(`${verdict} drains`);
+});
+
+test.each([
+  ["shop", "db-v2", "unknown"],
+  ["shop", "db", "drains"],
+  ["other", "db-v2", "drains"],
+])(
+  "a pod of the DaemonSet shop/db, if only %s/%s is listed: %s",
+  async (namespace, name, verdict) => {
+    const items = [
+      ...pods("db", [1], ownedBy("DaemonSet")),
+      { kind: "DaemonSet", metadata: { namespace, name } },
+    ];
+    expect(await verdicts(items)).toBe(`${verdict} drains`);
+    expect(await verdicts(items, "--force")).toBe("drains drains");
+  },
+);
+
 const rules = (resource: string, operation = "CREATE") => ({
   rules: [{ apiGroups: [""], operations: [operation], resources: [resource] }],
 });

@@ -124,13 +124,20 @@ function budgetCause(cluster: Cluster, id: number): WithoutPod<Blocker> {
     const isKept = pod.owner !== null && cluster.initial.owners[pod.owner]?.kind === "StatefulSet";
     return (!pod.isTerminating || isKept) && cluster.rulesOf(pod.spec).budgets.includes(id);
   });
+  const stuck = missing.map((each) => cluster.pod(each)).filter(({ isStuck }) => isStuck);
   // Later pods of a StatefulSet only wait for a refused one.
   const waiting =
     missing.find((each) => cluster.pod(each).spec.refusal !== undefined) ??
     missing.find((each) => gateWaitOf(cluster, cluster.pod(each)) !== null) ??
-    missing.findLast((each) => cluster.pod(each).node === null);
+    missing.findLast((each) => cluster.pod(each).node === null && !cluster.pod(each).isStuck);
   if (missing.length === 0 || healthy + missing.length <= desired) {
     return { cause: "budget-needs-all", ...block };
+  }
+  // The stuck pods decide only if the budget would allow an eviction once they start.
+  if (stuck[0] !== undefined && healthy + stuck.length > desired) {
+    const unready = stuck.map(podTitle);
+    const wait = `it waits for ${stuck[0].name}, which is Pending: ${stuck[0].spec.doubts[0]}`;
+    return { cause: "unready-pods", ...block, doubt: doubt ?? wait, unready };
   }
   if (waiting !== undefined) {
     const homeless = homelessOf(cluster, waiting);

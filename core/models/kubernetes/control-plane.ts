@@ -35,6 +35,8 @@ export interface Behaviour {
   readonly failuresLast?: boolean;
   /** Whether pods with `doubts` find no place, gates with a `doubt` apply, and pools with one don't grow. */
   readonly doubtsComeTrue?: boolean;
+  /** Whether pods with `isStuck` never get a node. */
+  readonly stuckPodsStay?: boolean;
   /** Whether pods with a hold on their deletion stay for ever. */
   readonly holdsLast?: boolean;
 }
@@ -373,8 +375,9 @@ export class ControlPlane {
     this.#reported.add(id);
   }
 
-  /** Whether the pod doesn't exist yet in a real cluster, so that the scheduler doesn't see it. */
+  /** Whether room is of no use to the pod, because it is stuck or doesn't exist yet in a real cluster. */
   #isHeldBack(pod: Pod): boolean {
+    if (pod.isStuck && this.behaviour.stuckPodsStay) return true;
     if (this.#isRefused(pod)) return true;
     const siblings = pod.generation === 0 ? undefined : this.#siblings.get(pod.owner ?? -1);
     return siblings !== undefined && waitsForSibling(this.cluster, pod, siblings);

@@ -168,6 +168,21 @@ test("the answer for a node doesn't depend on the nodes that were tried before",
   );
 });
 
+test("no node of a budget drains while it allows nothing and no pod is starting", () => {
+  const waiting = pendingPod("late", spec("web", 1, { doubts: ["it has no volume"] }), 0);
+  const late = fc.constantFrom<Pod>(
+    { ...waiting, isStuck: true },
+    { ...waiting, node: 1, isFailing: true },
+  );
+  fc.assert(
+    fc.property(clusters, late, (each, pod) => {
+      const all = [...each.pods, ...pods(spec("web"), [0]), pod];
+      expect(first({ ...each, pods: all })?.verdict).not.toBe("drains");
+    }),
+    { numRuns: 30 },
+  );
+});
+
 test("after a drain, the indexes equal new ones, and no waiting pod has a place", () => {
   fc.assert(
     fc.property(clusters, (each) => {

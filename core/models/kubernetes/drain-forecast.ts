@@ -6,6 +6,7 @@ import { type Behaviour, ControlPlane } from "./control-plane.js";
 import {
   beginDrain,
   type DrainOptions,
+  doubtedDaemons,
   drainToTheEnd,
   evictWaiting,
   type HeldPod,
@@ -73,7 +74,10 @@ export function drainForecast(
   const drains = lists.map((nodes, i): NodeDrain => {
     progress?.(i, lists.length);
     const drain = judge(plane, nodes, options, tries, present[i] ?? objectionsTo(nodes));
-    const held = holdsOn(nodes, drain.blockers.length > 0);
+    const held = [
+      ...holdsOn(nodes, drain.blockers.length > 0),
+      ...nodes.flatMap((node) => doubtedDaemons(plane.cluster, node, options)),
+    ];
     const isBad = drain.verdict === "blocked" || drain.verdict === "depends";
     const doubts = isBad ? [] : [...drain.doubts, ...held.map(heldText), ...gaps];
     const verdict = doubts.length > 0 ? "unknown" : drain.verdict;
@@ -134,10 +138,11 @@ function holdFinder(
 export function behaviourOf(attempt: number): Behaviour {
   const random = createGenerator(attempt, "scheduler");
   const drawn = (): number => nextBetween(random, 1, 2) * SECOND;
+  const common = { random, stuckPodsStay: true };
   if (attempt === 0) {
-    return { choice: "best", random, startTime: () => 2 * SECOND, stopTime: () => SECOND };
+    return { ...common, choice: "best", startTime: () => 2 * SECOND, stopTime: () => SECOND };
   }
-  return { choice: "near-best", random, startTime: drawn, stopTime: drawn };
+  return { ...common, choice: "near-best", startTime: drawn, stopTime: drawn };
 }
 
 type Outcome = Required<
@@ -190,9 +195,11 @@ function judge(
   if (verdict === "drains" && lockedOut.size > 0) [verdict, doubts] = ["unknown", [...lockedOut]];
   const hangsIfPacked =
     isOpen && verdict === "drains" && run(0, { choice: "fullest" }).blockers.length > 0;
+  const notReady = nodes.map((node) => cluster.node(node)).filter(({ isReady }) => !isReady);
   return {
     nodes: nodes.map((node) => cluster.node(node).name),
     verdict: verdict === "drains" && objections.length > 0 ? "needs-flags" : verdict,
+    ...(notReady.length > 0 && { notReady: notReady.map(({ name }) => name) }),
     pods: pods.length,
     blockers,
     objections,

@@ -109,6 +109,19 @@ export function holdsOf(snapshot: Snapshot, pod: Pod, options: DrainOptions): He
     .map(({ reason }) => ({ pod: pod.name, reason }));
 }
 
+/** The pods of a node for which kubectl wants `--force`, if their DaemonSets are really gone. */
+export function doubtedDaemons(cluster: Cluster, node: number, options: DrainOptions): HeldPod[] {
+  if (options.daemonSets === "refused" || options.force) return [];
+  return cluster.podsOn(node).flatMap((id) => {
+    const pod = cluster.pod(id);
+    const owner = ownerOf(cluster, pod);
+    if (!owner?.mayBeMissing || !isLive(pod) || !selects(options.podSelector, pod.spec.labels))
+      return [];
+    const reason = `its DaemonSet ${owner.name} isn't in the inventory, and kubectl needs --force if it is gone`;
+    return { pod: pod.name, reason };
+  });
+}
+
 /** One round of evictions. kubectl makes one every 5 s. Returns those that were refused. */
 export function evictWaiting(plane: ControlPlane, drain: Drain, options: DrainOptions): Obstacle[] {
   const refused: Obstacle[] = [];

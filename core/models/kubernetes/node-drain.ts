@@ -15,6 +15,8 @@ export interface NodeDrain {
   readonly verdict: DrainVerdict;
   /** The verdict for the objects that the input has. Present if only its gaps make the verdict `unknown`. */
   readonly apparent?: DrainVerdict;
+  /** Those of the nodes that aren't ready. Absent if all are. */
+  readonly notReady?: readonly string[];
   /** Number of pods to evict. */
   readonly pods: number;
   /** With `depends` and `unknown`, those of a drain that doesn't end. */

@@ -237,6 +237,8 @@ export interface Pod {
   readonly deadlineMs?: number;
   /** A replacement that has yet to pass its `gates`. Once it has, it exists, and needs no webhook to be scheduled. */
   readonly isGated?: boolean;
+  /** It waits for a node in the real cluster, perhaps for one of its `doubts`. Room in the model doesn't show that it will start. */
+  readonly isStuck?: true;
   /** It is bound, but cannot start while another node holds one of its disks. */
   readonly awaitsDisk?: boolean;
   /** When it gets ready, is gone, or is deleted from a node that is down; null if nothing is under way. */
@@ -256,6 +258,8 @@ export interface Owner {
   readonly isConfined?: true;
   /** A DaemonSet that the cluster doesn't have in the group `apps`. kubectl 1.34 looks there even for one of OpenKruise. */
   readonly isMissing?: true;
+  /** A DaemonSet that a file lacks, although it lists others of that namespace. */
+  readonly mayBeMissing?: true;
 }
 
 export interface Budget {

@@ -294,9 +294,11 @@ function describe(cluster: Cluster, ids: readonly number[], away: number): Unpla
   const pods = ids.map((id) => cluster.pod(id));
   const lacks = new Map<PodSpec, Lack>();
   const reasons = new Map<string, { readonly reason: Lack; readonly pods: number }>();
-  for (const { spec } of pods) {
-    const reason = lacks.get(spec) ?? lackOf(cluster, spec, away);
-    lacks.set(spec, reason);
+  for (const { isStuck, spec } of pods) {
+    const lack = lacks.get(spec) ?? lackOf(cluster, spec, away);
+    lacks.set(spec, lack);
+    const [doubt] = spec.doubts;
+    const reason: Lack = isStuck && doubt ? { kind: "rules", refusal: doubt } : lack;
     const id = JSON.stringify(reason);
     reasons.set(id, { reason, pods: (reasons.get(id)?.pods ?? 0) + 1 });
   }

@@ -196,6 +196,7 @@ function nextPod(
     isFailing: false,
     isTerminating: false,
     isUnschedulable: false,
+    pendingSince: null,
     deadline: "",
     held: null,
   };

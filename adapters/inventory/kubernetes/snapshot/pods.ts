@@ -12,6 +12,8 @@ export interface PodDraft
   readonly owner: Controller | null;
   /** Whether the scheduler has tried it, and found no place. */
   readonly isUnschedulable: boolean;
+  /** Since when its status says `Pending`: a time, or "" without one. Null for any other status. */
+  readonly pendingSince: string | null;
   /** Whether it asks Karpenter to keep its node. */
   readonly isUndisruptable?: boolean;
   /** Its `deletionTimestamp`, or "". */
@@ -41,6 +43,11 @@ export function readPod(object: Field, requests: Quantities): PodDraft {
     FAILING.test(each.get("state", "waiting", "reason").text()),
   );
   const deadline = object.get("metadata", "deletionTimestamp").text();
+  const since =
+    ready?.get("lastTransitionTime").text() ||
+    status.get("startTime").text() ||
+    conditionOf(object, "PodScheduled")?.get("lastTransitionTime").text() ||
+    object.get("metadata", "creationTimestamp").text();
   const isMirror = !object.get("metadata", "annotations", "kubernetes.io/config.mirror").isMissing;
   const held = containers.length === 0 ? [] : [...requestsOf(object.get("spec"), status)];
   return {
@@ -54,6 +61,7 @@ export function readPod(object: Field, requests: Quantities): PodDraft {
       node === "" &&
       phase === "Pending" &&
       conditionOf(object, "PodScheduled")?.get("reason").text() === "Unschedulable",
+    pendingSince: status.get("phase").text() === "Pending" ? since : null,
     isTerminating: deadline !== "",
     isUndisruptable: isUndisruptable(object),
     deadline,
@@ -62,6 +70,13 @@ export function readPod(object: Field, requests: Quantities): PodDraft {
       : null,
   };
 }
+
+/** Three times a Deployment's default `progressDeadlineSeconds`, which leaves time for large images. */
+const START_MS_MAX = 30 * 60_000;
+
+/** Whether a pod has been on its node for too long to be just starting. A failed mount shows only as `ContainerCreating`. */
+export const isStartOverdue = ({ node, pendingSince }: PodDraft, nowMs: number): boolean =>
+  node !== "" && pendingSince !== null && Date.parse(pendingSince) + START_MS_MAX < nowMs;
 
 function phaseOf(phase: string, node: string): Pod["phase"] {
   if (phase === "Succeeded" || phase === "Failed") return "Ended";

@@ -29,7 +29,7 @@ import { steeredBudgets } from "./operators/labels.js";
 import { OperatedPods } from "./operators/pods.js";
 import { operatedBudgets } from "./operators/table.js";
 import { readSpec, type SpecDraft } from "./pod-spec.js";
-import { readPod } from "./pods.js";
+import { isStartOverdue, readPod } from "./pods.js";
 import { Pools } from "./pools.js";
 import { heritageOf, mapOf, type PodJson } from "./replacement.js";
 import { nextSpec, replacementOf } from "./templates.js";
@@ -79,6 +79,8 @@ export class SnapshotReader {
   readonly #refused = new Set<SpecDraft>();
 
   readonly #daemonSets = new Set<string>();
+  /** The namespaces of the DaemonSets in lists and dumps. A single manifest says nothing about its neighbours. */
+  readonly #daemonSetNamespaces = new Set<string>();
   /** The kinds that a live cluster has just listed for all namespaces. A file may be old, or have only some objects. */
   readonly liveKinds = new Set<string>();
 
@@ -108,8 +110,10 @@ export class SnapshotReader {
     ["virtualmachineinstance", (object) => this.#operated.addMachine(object)],
     [
       "daemonset",
-      (object) =>
-        this.#daemonSets.add(`${namespaceIn(object)}/${object.get("metadata", "name").text()}`),
+      (object, isAlone) => {
+        this.#daemonSets.add(`${namespaceIn(object)}/${object.get("metadata", "name").text()}`);
+        if (!isAlone) this.#daemonSetNamespaces.add(namespaceIn(object));
+      },
     ],
     // Their pods say all about them.
     ["job", () => {}],
@@ -177,7 +181,7 @@ export class SnapshotReader {
         owner: {
           ...this.#workloads.ownerOf(controller, labels),
           ...(isConfined && { isConfined }),
-          ...(this.#isMissing(controller) && { isMissing: true as const }),
+          ...this.#absenceOf(controller, namespace),
         },
       };
       owners.set(key, known);
@@ -201,7 +205,8 @@ export class SnapshotReader {
         owner: draft.owner === null ? null : ownerId(draft.owner, draft.spec),
         phase: draft.phase,
         isReady: draft.isReady,
-        isFailing: draft.isFailing && isUp,
+        isFailing: (draft.isFailing || isStartOverdue(draft, this.#nowMs)) && isUp,
+        ...(this.#isStuck(draft, spec) && { isStuck: true }),
         isTerminating: draft.isTerminating,
         ...(deadlineMs > 0 && { deadlineMs }),
         due: null,
@@ -283,10 +288,21 @@ export class SnapshotReader {
     return this.#gates.missingKinds(this.#namespaces.size > 0);
   }
 
-  #isMissing({ kind, name }: Controller): boolean {
-    return (
-      /^DaemonSet\b/.test(kind) && this.liveKinds.has("daemonset") && !this.#daemonSets.has(name)
-    );
+  #absenceOf(
+    { kind, name }: Controller,
+    namespace: string,
+  ): Pick<Owner, "isMissing" | "mayBeMissing"> {
+    if (!/^DaemonSet\b/.test(kind) || this.#daemonSets.has(name)) return {};
+    if (this.liveKinds.has("daemonset")) return { isMissing: true };
+    return kind === "DaemonSet" && this.#daemonSetNamespaces.has(namespace)
+      ? { mayBeMissing: true }
+      : {};
+  }
+
+  /** A refusal that the objects explain is left to the model, in which new room can end it. */
+  #isStuck(draft: DraftedPod, { doubts }: PodSpec): boolean {
+    if (draft.isUnschedulable) return this.#refused.has(draft.spec) && doubts.length > 0;
+    return draft.node === "" && draft.pendingSince !== null && doubts.length > 0;
   }
 
   #addWebhooks(kind: string, configuration: Field): void {

@@ -7,6 +7,7 @@ import {
   SEED_MAX,
 } from "../../adapters/files/input/index.js";
 import { INVARIANTS, type InvariantMode, MEANINGS } from "../../core/checks/cluster/index.js";
+import { programNames } from "../../core/host/index.js";
 import type { Diagnostic, Parsed } from "../../core/kernel/index.js";
 import { drawFaultPlan, keepFaults, readFaultIds, withoutExtras } from "../../sim/faults/index.js";
 import {
@@ -70,6 +71,8 @@ export interface ScenarioFlags {
   readonly safeguard?: readonly string[];
   readonly bug?: readonly string[];
   readonly skipInvariant?: readonly string[];
+  /** More names for the `allow_untested` of the scenario. */
+  readonly allowUntested?: readonly string[];
   readonly quietTime?: QuietTimeMode;
   readonly invariants?: InvariantMode | undefined;
   readonly counterfactual?: true;
@@ -162,14 +165,28 @@ export function withFlags(given: Scenario, flags: ScenarioFlags): Scenario {
   if (scenario.plugins === undefined) {
     for (const name of skipped) known(Object.fromEntries(MEANINGS), "--skip-invariant", name);
   }
+  const excused = excusedPrograms(scenario, flags);
   const skipInvariants = [...(scenario.skipInvariants ?? []), ...skipped];
   return {
     ...scenario,
     safeguards,
     bugs: [...new Set([...scenario.bugs, ...bugs])].sort(),
     ...(skipped.length === 0 ? {} : { skipInvariants }),
+    ...(excused.length === 0
+      ? {}
+      : { allowUntested: [...(scenario.allowUntested ?? []), ...excused] }),
     ...(flags.quietTime === undefined ? {} : { quietTime: flags.quietTime }),
   };
+}
+
+/** The programs that `--allow-untested` names. Only these names change the verdict on a run. */
+export function excusedPrograms(
+  { programs = [] }: Scenario,
+  { allowUntested = [] }: ScenarioFlags,
+): string[] {
+  return programNames(programs.map(({ module }) => module)).filter((name) =>
+    allowUntested.includes(name),
+  );
 }
 
 /** Loads what the runs of a scenario need: its plugins, and the trials if it has them. Ends the program if it can't. */

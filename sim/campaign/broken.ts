@@ -9,7 +9,7 @@ export interface Broken {
   /** More about it, such as the message of a failed assertion; "" if there is no more to say. */
   readonly detail: string;
   readonly at: Micros;
-  /** Of a ready-made property: the numbers of the records with the claims that contradict each other. */
+  /** Of a ready-made or built-in property: the numbers of the records that show it, such as claims that contradict each other. */
   readonly claims?: readonly number[];
 }
 

@@ -87,6 +87,7 @@ export {
 export { type MeasureSummary, Tally } from "./tally.js";
 export {
   addTested,
+  howEnded,
   NOTHING_TESTED,
   type Tested,
   type TestedCrashLoop,

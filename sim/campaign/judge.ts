@@ -119,7 +119,7 @@ export function* judging(
 /** A run with all that its verdict needs. The caller advances it, because the programs' thread cannot do that synchronously. */
 export class JudgedRun {
   readonly simulation: Simulation;
-  /** Null without properties. */
+  /** Null without properties and programs. */
   readonly watched: WatchedRun | null;
   readonly #seed: number;
   readonly #options: JudgeOptions;
@@ -132,7 +132,7 @@ export class JudgedRun {
     create: typeof createSimulation,
     found: Findings = new Findings(origin, options),
   ) {
-    const { properties } = options;
+    const { properties = origin.scenario.programs && [] } = options;
     this.watched =
       properties === undefined ? null : new WatchedRun(origin, properties, found, create);
     this.simulation = this.watched?.simulation ?? create(origin, found);

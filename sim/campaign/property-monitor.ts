@@ -21,6 +21,7 @@ import { NO_ETCD } from "../simulation/index.js";
 import { type Broken, brokenIn } from "./broken.js";
 import { InputCounter } from "./count-inputs.js";
 import { evaluate, type Property, PropertyMistake } from "./property.js";
+import type { RunJudge } from "./run-judge.js";
 import { StoredKeys } from "./stored-keys.js";
 import type { TestedProperty } from "./tested.js";
 
@@ -61,6 +62,7 @@ export class PropertyMonitor {
   readonly #view: LiveView;
   readonly #claims: Claims;
   readonly #open: readonly Open[];
+  readonly #judges: readonly RunJudge[];
   readonly #keys: StoredKeys | null;
   readonly #lacksEtcd: boolean;
   readonly #expected: ReadonlySet<string>;
@@ -79,7 +81,9 @@ export class PropertyMonitor {
     header: LogHeader,
     properties: readonly Property[],
     hosts: readonly HostState[] | null = null,
+    judges: readonly RunJudge[] = [],
   ) {
+    this.#judges = judges;
     this.#view = new LiveView(header);
     this.#claims = new Claims((node) => this.#view.names.ofNode(node));
     this.#open = properties.map((property) => ({
@@ -140,6 +144,7 @@ export class PropertyMonitor {
   record(record: LogRecord): void {
     this.#view.append(record);
     this.#claims.append(record);
+    if (this.broken === null) for (const judge of this.#judges) judge.record(record);
     this.#changed = true;
     this.broken ??= brokenIn(record, this.#expected);
   }
@@ -234,6 +239,7 @@ export class PropertyMonitor {
         return;
       }
     }
+    for (const judge of this.#judges) this.broken ??= judge.brokenAt(at, ends);
     this.#findUnits();
   }
 

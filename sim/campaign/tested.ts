@@ -181,6 +181,12 @@ export function failureOf({ reason, detail, place, lastLine }: TestedEnding): st
   return `${detail} ${reason === "error" ? place : lastLine.replace(/\S*\d\S*/g, "")}`;
 }
 
+/** `exited with 1 after "no such file"`, for a process that has failed. */
+export function howEnded({ reason, detail, error, lastLine }: TestedEnding): string {
+  const after = lastLine === "" ? "" : ` after "${lastLine}"`;
+  return reason === "error" ? `ended with ${error}` : `exited with ${detail}${after}`;
+}
+
 /** A call may name a random address, so there can be any number of them. */
 const CALLS_MAX = 10;
 

@@ -4,6 +4,15 @@ import { brokenByCrash } from "./broken.js";
 import { type Property, PropertyMistake } from "./property.js";
 import { nextSecond, PropertyMonitor } from "./property-monitor.js";
 import { createSimulation, type RunOrigin, runHeader } from "./run.js";
+import type { RunJudge } from "./run-judge.js";
+import { RuntimeErrors } from "./runtime-errors.js";
+import { StaysDown } from "./stays-down.js";
+
+/** If several fail at once, the first is reported. */
+function judgesOf({ scenario }: RunOrigin): RunJudge[] {
+  if (scenario.programs === undefined) return [];
+  return [new RuntimeErrors(scenario.allowUntested ?? []), new StaysDown(scenario)];
+}
 
 /** A run whose properties are checked while it proceeds. Advance it here, not with the simulation's own method. */
 export class WatchedRun {
@@ -30,7 +39,7 @@ export class WatchedRun {
       },
     });
     const { hosts } = this.simulation;
-    this.monitor = new PropertyMonitor(runHeader(origin), properties, hosts);
+    this.monitor = new PropertyMonitor(runHeader(origin), properties, hosts, judgesOf(origin));
     for (const record of opening) this.monitor.record(record);
   }
 

@@ -104,8 +104,18 @@ describe("a copy", () => {
   const STUCK = `fs.writeFileSync("pid", "", { flag: "wx" }); ${UP}`;
 
   test.each([
-    ["trips over its own file", STUCK, /^fails.*down on app-1 in seed 1.*EEXIST/],
-    ["fails everywhere", `${UP} process.exit(1);`, /^fails.*down on all hosts/],
+    ["trips over its own file", STUCK, /^fails.*down on app-1.*EEXIST.*was killed.*Run it again/],
+    ["fails everywhere", `${UP} process.exit(1);`, /^fails.*stayed down.*needs no fault/],
+    [
+      "trips over it late",
+      `${UP} setTimeout(() => { ${STUCK} }, 3000);`,
+      /^fails.*down on app-1.*EEXIST/,
+    ],
+    [
+      "gives up late",
+      `${UP} setTimeout(() => { try { ${STUCK} } catch { process.exit(1); } }, 3000);`,
+      /^fails.*down on app-1.*exited with 1/,
+    ],
     ["starts again", UP, QUIET],
     ["is a job", `${UP} if (process.env.NAME === "app-2") process.exit(0);`, QUIET],
     ["works between failures", `${UP} setTimeout(() => process.exit(1), 3000);`, QUIET],

@@ -10,12 +10,11 @@ import {
 import { IO_AT_LOAD, loadPlugins, UNCALLED_EXPORT } from "../../../sim/simulation/index.js";
 import { propertyZeros } from "./property-zeros.js";
 import {
-  crashLoopZeros,
-  deadlockZeros,
   diskZeros,
   faultZeros,
   historyZeros,
   programZeros,
+  setupZeros,
   upgradeZeros,
   verdictZeros,
   workZeros,
@@ -62,8 +61,7 @@ export async function gapsIn(
     warnings.push(`the cluster's health is unknown, because ${text}`);
   const zeros = [
     ...programZeros(tally.tested),
-    ...crashLoopZeros(tally.tested),
-    ...deadlockZeros(tally.tested),
+    ...setupZeros(tally.tested),
     ...workZeros(tally.tested),
     ...verdictZeros(tally),
     ...diskZeros(tally),

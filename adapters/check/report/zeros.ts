@@ -1,6 +1,12 @@
 import { nameMatches } from "../../../core/kernel/index.js";
-import { counted, formatTime } from "../../../core/view/index.js";
-import type { Tally, Tested, TestedEnding, TestedFault } from "../../../sim/campaign/index.js";
+import { counted } from "../../../core/view/index.js";
+import {
+  howEnded,
+  type Tally,
+  type Tested,
+  type TestedEnding,
+  type TestedFault,
+} from "../../../sim/campaign/index.js";
 import { type Obstacle, obstacleTo, requestedGlobs } from "../../../sim/faults/index.js";
 import type { Scenario } from "../../../sim/scenario/index.js";
 import { limited } from "./tested.js";
@@ -132,20 +138,14 @@ export function programZeros({ runs, programs }: Tested): Zero[] {
   });
 }
 
-/** Programs with a copy that never returned. Properties miss it, because they see only living copies. */
-export function crashLoopZeros({ programs }: Tested): Zero[] {
+/** Copies that fail at each start even without faults. Beside a living copy that may be a standby, and otherwise the setup is wrong. */
+export function setupZeros({ programs }: Tested): Zero[] {
   return programs.flatMap(({ name, crashLoops = [] }): Zero[] => {
-    const fatal = crashLoops.find(({ isTotal, needsNoFault }) => isTotal || !needsNoFault);
-    const loop = fatal ?? crashLoops[0];
+    const loop = crashLoops.find(({ isTotal }) => isTotal) ?? crashLoops[0];
     if (loop === undefined) return [];
-    const { host, since, ending, isTotal } = loop;
-    const text = [
-      `${name} stayed down on ${isTotal ? "all hosts" : host} in seed ${ending.seed}, although no fault was left`,
-      `From ${formatTime(since).trim()} each start on ${host} failed, and the last ${howEnded(ending)}`,
-      `\`orrery run\` repeats this with --seed ${ending.seed} --faults all`,
-      "Fix its start, or raise the duration if it needs more time",
-    ].join(". ");
-    return [{ name, text, fails: fatal !== undefined, isProven: true }];
+    const { host, ending, isTotal } = loop;
+    const text = `${name} stayed down on ${isTotal ? "all hosts" : host} even without faults: its last start ${howEnded(ending)}; check its arguments and environment`;
+    return [{ name, text, fails: isTotal, isProven: true }];
   });
 }
 
@@ -196,11 +196,6 @@ function endingText(ending: TestedEnding, started: number): string {
   return `${ending.count} of ${counted(started, "process", "processes")} ${howEnded(ending)}`;
 }
 
-function howEnded({ reason, detail, error, lastLine }: TestedEnding): string {
-  const after = lastLine === "" ? "" : ` after "${lastLine}"`;
-  return reason === "error" ? `ended with ${error}` : `exited with ${detail}${after}`;
-}
-
 /** Says so if the clients' histories show nothing about linearizability. */
 export function historyZeros({
   subject: { scenario },
@@ -226,17 +221,4 @@ export function historyZeros({
     scenario.expect.some(({ kind }) => kind !== "invariant");
   if (reads > 0 || isLoad) return [];
   return zero("the clients read nothing, so no stale read could show; add get to their mix", false);
-}
-
-/** Go's runtime ends a process with these. Unlike a panic, none is a way to ask for a restart. */
-const CONCURRENCY_BUG = /^fatal error: (?:all goroutines are asleep|sync: |concurrent map)/;
-
-/** Deadlocks and misused locks, which the restart of a process hides from its properties. */
-export function deadlockZeros({ programs }: Tested): Zero[] {
-  return programs.flatMap(({ name, endings }) => {
-    const ending = endings.find(({ error }) => CONCURRENCY_BUG.test(error));
-    if (ending === undefined) return [];
-    const text = `${name} ended with "${ending.error}" in seed ${ending.seed}. \`orrery run\` repeats this with --seed ${ending.seed} --faults all`;
-    return { name, text, fails: true, isProven: true };
-  });
 }

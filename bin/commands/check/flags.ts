@@ -12,8 +12,6 @@ export interface CheckFlags extends ScenarioFlags, ProgramFlags {
   readonly from: number;
   readonly workers: number;
   readonly keepGoing?: true;
-  /** More names for the `allow_untested` of each scenario. */
-  readonly allowUntested?: readonly string[];
   readonly shrink: boolean;
   readonly json?: true;
   /** Modules or names of properties. */

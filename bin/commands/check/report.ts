@@ -71,7 +71,8 @@ export async function reportOn(
   if (untested.length > 0)
     return { ...row, name, ...NO_FAILURE, ...NO_FILES, untested, warnings: [] };
   // A scenario file has no place for properties, and `--program` has no such file.
-  const hasFile = flags.properties === undefined && flags.program === undefined;
+  const hasFile =
+    flags.properties === undefined && flags.program === undefined && !isProperty(failure.first);
   const source =
     out !== undefined && hasFile ? sourceOf(words[0] ?? "", variant, scenario) : undefined;
   const onProgress = (title: string) => screen.show({ title });

@@ -7,7 +7,12 @@ import { counterfactual, type Scenario, variantOf } from "../../../sim/scenario/
 import { refusePrograms } from "../../flags/program.js";
 import { programsOf, wordsOfPrograms } from "../../flags/program-options.js";
 import { openWithProperties } from "../../flags/properties.js";
-import { loadCode, readScenario, type ScenarioFlags } from "../../flags/scenario.js";
+import {
+  excusedPrograms,
+  loadCode,
+  readScenario,
+  type ScenarioFlags,
+} from "../../flags/scenario.js";
 import { asTyped } from "../../input/samples.js";
 import { scenarioNames, scenarioSize } from "../../input/scenarios.js";
 import { type CheckFlags, modeOf } from "./flags.js";
@@ -42,6 +47,7 @@ export async function openSubjects(
     ...modules.flatMap((module) => ["--properties", module]),
     ...choiceOf(flags),
     ...changesOf(flags),
+    ...excusedPrograms(scenario, flags).flatMap((name) => ["--allow-untested", name]),
   ];
   const invariants =
     exec === undefined ? (flags.invariants ?? affordableInvariants(scenario)) : "cluster";

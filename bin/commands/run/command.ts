@@ -3,6 +3,7 @@ import { addProgramOptions, whyNotForProgram } from "../../flags/program-options
 import { propertiesOption, refuseMistake } from "../../flags/properties.js";
 import { warnIfRepeated } from "../../flags/repeated.js";
 import {
+  collect,
   invariantsOption,
   logOptions,
   planOptions,
@@ -30,6 +31,11 @@ export function runCommand(): Command {
         "json",
         "format",
       ]),
+    )
+    .option(
+      "--allow-untested <name>",
+      "this program may stay down or have runtime errors; can be repeated",
+      collect,
     )
     .addOption(invariantsOption());
   addProgramOptions(command, ["counterfactual"]).addOption(propertiesOption());

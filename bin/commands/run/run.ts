@@ -67,7 +67,7 @@ export async function run(
   if (path === undefined && flags.program === undefined) return listScenarios(command);
   keepHeapSmall();
   const { scenario, properties: loaded } = await openWithProperties(path, flags);
-  const properties = loaded?.list ?? null;
+  const properties = loaded?.list ?? (scenario.programs === undefined ? null : []);
   const plan = choosePlan(scenario, flags.seed, flags);
   const origin: RunOrigin = { scenario, seed: flags.seed, plan, invariants: flags.invariants };
   // The header names a violated property of programs, so that takes a run of its own.
@@ -160,6 +160,7 @@ function reportProperties(
   { monitor }: WatchedRun,
   { json }: RunFlags,
 ): void {
+  if (properties.length === 0 && monitor.broken === null) return;
   const text = propertyLines(properties, monitor);
   if (json === true) process.stderr.write(text);
   else process.stdout.write(text);

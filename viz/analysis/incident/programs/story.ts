@@ -46,15 +46,16 @@ export function propertyProblems(timeline: Timeline): Problem[] {
 /** Tells how faults led to a violated property of programs. It says what happened in which order, and blames no line. */
 export function storyOfProperty(timeline: Timeline, problem: Problem): Story {
   const verdict = verdictIn(timeline.header);
-  const facts = factsUpTo(timeline, problem.from);
-  const claims = verdict === null ? [] : blamed(verdict, facts);
-  const all = disturbances(timeline).filter(
-    (one) => one.from <= problem.from && hasActed(one, facts),
-  );
-  const faults = all.length <= FAULTS_MAX ? all : likeliest(all, problem);
+  const known = factsUpTo(timeline, problem.from);
+  const claims = verdict === null ? [] : blamed(verdict, known);
+  // After the first failed start of a loop, the rest of the run only repeats it.
+  const until = claims.find(({ kind }) => kind === "program.ended")?.at ?? problem.from;
+  const facts = known.filter(({ at }) => at <= until);
+  const all = disturbances(timeline).filter((one) => one.from <= until && hasActed(one, facts));
+  const faults = all.length <= FAULTS_MAX ? all : likeliest(all, { ...problem, from: until });
   const rollout = rolloutIn(facts);
   const from = Math.min(
-    faults[0]?.from ?? Math.max(0, problem.from - AFTERMATH),
+    faults[0]?.from ?? Math.max(0, until - AFTERMATH),
     rollout.changes[0]?.fact.at ?? Infinity,
   );
   const said = verdict?.claims?.length ? [] : claims.flatMap((claim) => twinOf(facts, claim) ?? []);
@@ -69,7 +70,7 @@ export function storyOfProperty(timeline: Timeline, problem: Problem): Story {
     ...killsAfterWrites(faults, facts),
     ...strikeClauses(timeline, faults, facts),
     ...changeClauses(rollout, [...problem.names, ...effects.map(({ who }) => who)]),
-    ...effects,
+    ...effects.filter((effect) => !effect.facts.every((fact) => claims.includes(fact))),
     ...(verdict?.claims?.length ? [] : claimClauses(facts, claims, effects.length > 0, from)),
   ];
   const shown = [
@@ -114,10 +115,9 @@ function headline({ kind, name, detail, claims = [] }: PropertyVerdict): string 
 function blamed(
   { kind, at, claims = [] }: PropertyVerdict,
   facts: readonly LoggedFact[],
-): LoggedFact<"program.said">[] {
-  const said = facts.filter((fact) => fact.kind === "program.said");
-  if (claims.length > 0) return said.filter(({ seq }) => claims.includes(seq));
-  const last = said.at(-1);
+): LoggedFact[] {
+  if (claims.length > 0) return facts.filter(({ seq }) => claims.includes(seq));
+  const last = facts.findLast((fact) => fact.kind === "program.said");
   return last?.at === at && kind !== "eventually" ? [last] : [];
 }
 
@@ -139,11 +139,8 @@ function firstEffect(scenes: readonly Scene[]): readonly Clause[] {
 }
 
 /** The only earlier claim with the same word and the same plain value; null if there is none, or if it is routine. */
-function twinOf(
-  facts: readonly LoggedFact[],
-  { index, data, fields }: LoggedFact<"program.said">,
-): LoggedFact | null {
-  if (/^(?:$|[{[])/.test(fields.value)) return null;
+function twinOf(facts: readonly LoggedFact[], { index, data }: LoggedFact): LoggedFact | null {
+  if (/^(?:$|[{[])/.test(textOf(data, "value"))) return null;
   const same = facts.filter((fact) => {
     const isEarlier = fact.kind === "program.said" && fact.index < index;
     return isEarlier && fact.data.what === data.what && fact.data.value === data.value;
@@ -154,7 +151,7 @@ function twinOf(
 /** The claim with which a property of the user's own broke, and what another copy had said before. */
 function claimClauses(
   facts: readonly LoggedFact[],
-  [claim]: readonly LoggedFact<"program.said">[],
+  [claim]: readonly LoggedFact[],
   isExplained: boolean,
   from: Micros,
 ): Clause[] {

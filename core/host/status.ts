@@ -7,11 +7,18 @@ import {
   isArmed,
   isEligible,
   nextBoot,
+  otherSlot,
   SLOT_ORDER,
   type SlotName,
   semaphoreKey,
 } from "../models/update/index.js";
-import type { AgentStatus, HostStatus, LockStatus, SlotStatus } from "../operate/status/index.js";
+import {
+  type AgentStatus,
+  armedSlot,
+  type HostStatus,
+  type LockStatus,
+  type SlotStatus,
+} from "../operate/status/index.js";
 import { FAMILIES, familyOf } from "./family.js";
 import { versionOf } from "./image.js";
 import { memberStatusOf, type Surroundings } from "./member-status.js";
@@ -29,21 +36,24 @@ const WRITING: readonly string[] = ["UPDATE_AVAILABLE", "DOWNLOADING", "VERIFYIN
  *
  * @param uptime - the time since its boot, which a host doesn't keep
  * @param around - needed to tell whether its member is behind, or cannot read
+ * @param tellsFallbacks - false for the driver of an older log, which saw a fallback as an armed slot except on Flatcar
  */
 export function statusOf(
   host: HostState,
   uptime: Micros = 0,
   around?: Surroundings,
+  tellsFallbacks = true,
 ): HostStatus | null {
   const { config, running, installer } = host;
   if (host.power !== "up" || running === null) return null;
   const { system, id } = FAMILIES[familyOf(config)];
   const isUpdating = host.updateRunning && WRITING.includes(host.update.status);
   const hasSlots = system !== "packages" && system !== "unknown";
-  const slots = hasSlots ? SLOT_ORDER.flatMap((name) => slotOf(host, name)) : [];
-  // Until a boot is marked good the other slot may be next, but nothing waits for a reboot.
+  const slots = hasSlots ? SLOT_ORDER.flatMap((name) => slotOf(host, name, tellsFallbacks)) : [];
   const isQueued =
-    isArmed(host.slots, running) && (system !== "flatcar" || host.slots[running].successful);
+    tellsFallbacks && hasSlots
+      ? armedSlot({ slots }) !== undefined
+      : isArmed(host.slots, running) && (system !== "flatcar" || host.slots[running].successful);
   const lock = lockOf(host);
   return {
     name: config.name,
@@ -76,7 +86,7 @@ export function slotLabel({ config, slots }: HostState, name: SlotName): string 
 }
 
 /** Partitions are listed even if they are empty; deployments are not. */
-function slotOf(host: HostState, name: SlotName): SlotStatus[] {
+function slotOf(host: HostState, name: SlotName, tellsFallbacks: boolean): SlotStatus[] {
   const slot = host.slots[name];
   const { labels, system } = FAMILIES[familyOf(host.config)];
   if (labels === undefined && slot.version === null) return [];
@@ -88,9 +98,13 @@ function slotOf(host: HostState, name: SlotName): SlotStatus[] {
   const isKnown = slot.complete && slot.version !== UNKNOWN_VERSION && !isHidden;
   let state = healthOf(slot, isBooted);
   if (system === "rauc") {
+    const isFallback =
+      tellsFallbacks &&
+      next !== undefined &&
+      host.slots[next].priority < host.slots[otherSlot(next)].priority;
     // RAUC tells only whether a slot has attempts left.
-    if (isEligible(slot)) state = isNext && !isBooted ? state : "good";
-    else state = isBooted && next === undefined ? "trying" : "bad";
+    if (isEligible(slot)) state = isNext && !isBooted && !isFallback ? state : "good";
+    else state = isBooted && (next === undefined || isFallback) ? "trying" : "bad";
   } else if (state === "good" && slot.tries > 0) state = "trying";
   const version = isKnown ? slot.version : null;
   return [{ name: slotLabel(host, name), version, isBooted, isNext, state }];

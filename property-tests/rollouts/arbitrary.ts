@@ -81,6 +81,10 @@ const POLICY = {
 const ANY = {
   members: fc.constantFrom(0, 3, 3, 5),
   workers: fc.integer({ min: 0, max: 6 }),
+  /** The boots that a slot gets. GRUB gives it one. */
+  attempts: fc.integer({ min: 1, max: 3 }),
+  /** Why hosts need a reboot, if the first rollout has no `--to`. */
+  plain: maybe(fc.constantFrom("armed", "armed-unmarked", "unmarked"), 4),
   restartsUnit: fc.boolean(),
   hasGuard: fc.boolean(),
   policy: fc.record(POLICY),
@@ -97,7 +101,7 @@ const ANY = {
   /** The first driver may change only so many hosts. */
   limit: maybe(fc.integer({ min: 1, max: 3 }), 5),
   /** What the operator does when the first rollout has ended. */
-  sequel: maybe(fc.constantFrom("again", "retry", "back", "next-release")),
+  sequel: maybe(fc.constantFrom("again", "retry", "back", "next-release", "plain")),
   /** What the operator does to all hosts before that. */
   repair: maybe(fc.constantFrom("start-units", "reboot"), 3),
   seed: fc.integer({ min: 1, max: 2 ** 31 - 1 }),

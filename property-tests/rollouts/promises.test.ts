@@ -33,6 +33,8 @@ test("the workers go back while the claim of a member hangs", () => {
   const { violations } = runRollout({
     members: 3,
     workers: 3,
+    attempts: 2,
+    plain: null,
     restartsUnit: true,
     hasGuard: true,
     policy: {

@@ -18,8 +18,10 @@ export interface Outcome {
 }
 
 /** Whether a host is out of service, is not confirmed, or would boot another release. */
-function isHalfDone({ reading: { status }, note }: HostLook): boolean {
+function isHalfDone({ reading: { status }, note }: HostLook, isPlain: boolean): boolean {
   if (status === null || note?.isOut || note?.phase === "rebooting") return true;
+  // A host that the driver has not changed may have been armed from the start.
+  if (isPlain && note === null) return false;
   return status.slots.some(({ isNext, version }) => isNext && version !== status.version);
 }
 
@@ -60,7 +62,9 @@ export function runRollout(
   // A driver that still waits for the claims of a killed one can't finish its hosts.
   const halfDone =
     endings[0]?.cause === "interrupted" && rollout.killedAfter === null
-      ? parsed.value.hosts.find((_, node) => hosts.isOut(node) || isHalfDone(hosts.look(node)))
+      ? parsed.value.hosts.find(
+          (_, node) => hosts.isOut(node) || isHalfDone(hosts.look(node), rollout.plain !== null),
+        )
       : undefined;
   if (hasEnded && rollout.sequel !== null) {
     const start = simulation.at + PAUSE;

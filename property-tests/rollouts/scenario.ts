@@ -6,6 +6,17 @@ const SEQUEL_AT = REPAIR_AT + 15;
 
 const time = (seconds: number): string => `${seconds}s`;
 
+const UNMARKED = { booted: true, state: "trying" };
+
+/** The hosts before a rollout without `--to`. */
+const STARTS = {
+  armed: { staged: "2" },
+  "armed-unmarked": { slots: [UNMARKED, { version: "2", state: "trying", next: true }] },
+  unmarked: { slots: [UNMARKED, { version: "0" }], needs_reboot: true },
+};
+
+const targetOf = ({ plain }: Rollout): object => (plain === null ? { to: "2" } : {});
+
 function namesOf({ members, workers }: Rollout): string[] {
   const numbered = (group: string, count: number) =>
     Array.from({ length: count }, (_, index) => `${group}-${index + 1}`);
@@ -41,7 +52,7 @@ function hostsOf(rollout: Rollout): object[] {
     name,
     address: address(index),
     member: index < members,
-    os: { family: "rauc", version: "1", attempts: 2 },
+    os: { family: "rauc", version: "1", attempts: rollout.attempts },
     boot: "2s..8s",
     install: "1s..20s",
     cloud_config: `#cloud-config\n${JSON.stringify({ coreos: index < members ? ofMember : { units: [web] } })}`,
@@ -170,10 +181,11 @@ function sequelOf(rollout: Rollout): object[] {
     reboot: { do: "reboot" },
   };
   const sequels = {
-    again: { to: "2" },
-    retry: { to: "2", retry: true },
+    again: targetOf(rollout),
+    retry: { ...targetOf(rollout), retry: true },
     back: { to: "2", back: true },
     "next-release": { to: "3" },
+    plain: {},
   };
   return [
     ...(repair === null ? [] : [{ at: time(REPAIR_AT), hosts: "*", ...repairs[repair] }]),
@@ -184,14 +196,14 @@ function sequelOf(rollout: Rollout): object[] {
 
 /** The text of a scenario, which `orrery run` can repeat. */
 export function scenarioText(rollout: Rollout): string {
-  const { members, limit, losesOutputAt } = rollout;
+  const { members, limit, losesOutputAt, plain } = rollout;
   const { plan, timeline, clients } = troublesOf(rollout);
   if (losesOutputAt !== null) timeline.push({ at: time(losesOutputAt), do: "stop-rollout" });
   const driver = driverOf(rollout);
   const first = {
     at: "0s",
     ...driver,
-    to: "2",
+    ...targetOf(rollout),
     ...(limit !== null && { limit: namesOf(rollout).slice(-limit) }),
   };
   return JSON.stringify({
@@ -201,7 +213,10 @@ export function scenarioText(rollout: Rollout): string {
     etcd: { version: "3.6", heartbeat: "500ms", election: "2500ms" },
     hosts: hostsOf(rollout),
     releases: [{ version: "2", defects: defectsOf(rollout) }, { version: "3" }],
-    start: members === 0 ? {} : { leader: "m-1" },
+    start: {
+      ...(members > 0 && { leader: "m-1" }),
+      ...(plain !== null && { hosts: { "*": STARTS[plain] } }),
+    },
     clients,
     faults: { plan },
     timeline: [

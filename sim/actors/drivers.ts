@@ -103,7 +103,7 @@ export class Drivers {
       returnsAll(asked) && version === ""
         ? wayBackOf(
             asked,
-            launch.hosts.map((node) => this.hosts.look(node)),
+            launch.hosts.map((node) => this.hosts.look(node, follows(asked, "tells-fallbacks"))),
           )
         : asked;
     const driver: Driver = {
@@ -279,7 +279,8 @@ export class Drivers {
     const { host } = effect;
     const changed: Reply = (result, error = errorOf(result)) =>
       reply(result === "unknown" ? null : { kind: "changed", host, result, error });
-    if (effect.kind === "look") reply({ kind: "looked", ...hosts.look(node) });
+    const tellsFallbacks = follows(state.config, "tells-fallbacks");
+    if (effect.kind === "look") reply({ kind: "looked", ...hosts.look(node, tellsFallbacks) });
     else if (effect.kind === "check")
       reply({ kind: "checked", host, ...hosts.check(node, effect.gate) });
     else if (effect.kind === "change") {

@@ -197,10 +197,15 @@ export class ManagedHosts {
     return "ok";
   }
 
-  look(node: NodeIndex): HostLook {
+  look(node: NodeIndex, tellsFallbacks = true): HostLook {
     const { claim, note, bootedAt } = this.#of(node);
     const status = this.isReachable(node)
-      ? statusOf(this.stateOf(node), this.#world.at - bootedAt, surroundingsIn(this.#world))
+      ? statusOf(
+          this.stateOf(node),
+          this.#world.at - bootedAt,
+          surroundingsIn(this.#world),
+          tellsFallbacks,
+        )
       : null;
     if (status === null) return silence(this.#world.name(node));
     const locks = this.disturbances.has(node, "inhibitor") && { inhibitors: [DISTURBED] };

@@ -50,6 +50,8 @@ export class Promises {
   readonly #commits: Map<string, number>[] = [];
   readonly #skips: { readonly at: Micros; readonly length: Micros }[] = [];
   readonly #unchangeable = new Set<NodeIndex>();
+  /** The release that was first in the boot order when a plain reboot began. */
+  readonly #expected = new Map<NodeIndex, string | null>();
   #isOver = false;
 
   constructor(world: World, hosts: ManagedHosts, config: RolloutConfig, launch: DriverLaunch) {
@@ -107,6 +109,7 @@ export class Promises {
     if (step.kind === "reboot") {
       this.#checkQuorum(node, before?.failure == null);
       this.takesOut(node, before?.failure != null);
+      if (before?.version === "" && before.failure === null) this.#expectRelease(node);
     } else if (step.kind === "install") this.#checkSlot(node);
     else if (after?.phase === "prepared") this.#checkSoak(node);
   }
@@ -148,7 +151,9 @@ export class Promises {
       const runs = this.#versionOf(node);
       const isWrong = version !== "" && runs !== null && (runs === version) === (back === true);
       let flaw = this.#isIll(node) ? "is not healthy" : "";
+      const expected = this.#expected.get(node) ?? runs;
       if (isWrong) flaw = `runs ${runs}`;
+      else if (runs !== null && runs !== expected) flaw = `runs ${runs}, not ${expected}`;
       else if (this.#hosts.isOut(node)) flaw = "is out of service";
       if (flaw !== "")
         this.#report("driver-done", `the rollout is called done, but ${name} ${flaw}`, node);
@@ -170,6 +175,14 @@ export class Promises {
       const detail = `the way back leaves ${name} on ${version}, although it answers and has kept ${kept.version}`;
       this.#report("driver-back", detail, node);
     }
+  }
+
+  #expectRelease(node: NodeIndex): void {
+    const { running, slots } = this.#host(node);
+    if (running === null || !follows(this.#config, "tells-fallbacks")) return;
+    const [own, other] = [slots[running], slots[otherSlot(running)]];
+    const isChosen = isEligible(other) && other.priority > own.priority;
+    this.#expected.set(node, (isChosen ? other : own).version);
   }
 
   #answers(node: NodeIndex): boolean {

@@ -1,6 +1,7 @@
 import { FAMILIES, isAgentless, UNKNOWN_VERSION } from "../../core/host/index.js";
 import { MINUTE, type Micros, SECOND } from "../../core/kernel/index.js";
 import {
+  armedSlot,
   bootedSlot,
   type HostStatus,
   type LockStatus,
@@ -264,11 +265,14 @@ function hostStart(host: TwinHost): string[] {
   const { status } = host;
   if (status === null) return [];
   const slots = slotsOf(status);
-  const isQueued = slots.some(({ isNext, isBooted }) => isNext && !isBooted);
-  const isConfirmed = slots.every(({ isBooted, state }) => !isBooted || state === "good");
+  const armed = armedSlot(status);
   return [
-    ...when(slots.length > 0, "      slots:", ...slots.map(slotLine)),
-    ...when(status.needsReboot && !(isQueued && isConfirmed), "      needs_reboot: true"),
+    ...when(
+      slots.length > 0,
+      "      slots:",
+      ...slots.map((slot) => slotLine(slot, slot === armed)),
+    ),
+    ...when(status.needsReboot && armed === undefined, "      needs_reboot: true"),
     ...when(!runsMember(host), "      etcd: stopped"),
   ];
 }
@@ -282,7 +286,10 @@ function slotsOf(status: HostStatus): readonly SlotStatus[] {
   return status.slots.filter((slot) => slot === booted || slot === other);
 }
 
-function slotLine({ name, version, state, isBooted, isNext }: SlotStatus): string {
+function slotLine(
+  { name, version, state, isBooted, isNext }: SlotStatus,
+  isArmed: boolean,
+): string {
   const isEmpty = version === null && state === "bad" && !isNext;
   const known = state === "unknown" || (state === "bad" && isNext) ? "good" : state;
   const fields = [
@@ -290,7 +297,7 @@ function slotLine({ name, version, state, isBooted, isNext }: SlotStatus): strin
     ...when(!isBooted && !isEmpty, `version: ${JSON.stringify(releaseName(version ?? ""))}`),
     `state: ${known}`,
     ...when(isBooted, "booted: true"),
-    ...when(isNext && !isBooted, "next: true"),
+    ...when(isArmed, "next: true"),
   ];
   return `        - { ${fields.join(", ")} }`;
 }

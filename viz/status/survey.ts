@@ -6,6 +6,7 @@ import type {
   SurveyedCluster,
   SurveyedHost,
 } from "../../core/operate/status/index.js";
+import { fallbackSlot } from "../../core/operate/status/index.js";
 import { counted, groupBy, listNames } from "../../core/view/index.js";
 import { joinBlocks, paragraph, sentence, table } from "./layout.js";
 
@@ -222,7 +223,8 @@ function otherSlot({ slots, system }: HostStatus): string {
   const isWritten =
     slot.version !== null || slot.checksums !== undefined || slot.isUntried || slot.hasFailed;
   if (slot.state === "bad" && !slot.isNext && !isWritten) return "unused";
-  const state = slot.isNext ? "next" : slot.state === "trying" ? "staged" : slot.state;
+  const next = slot === fallbackSlot({ slots }) ? "fallback" : "next";
+  const state = slot.isNext ? next : slot.state === "trying" ? "staged" : slot.state;
   return slot.version === null ? state : `${slot.version} ${state}`;
 }
 

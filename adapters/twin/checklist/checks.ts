@@ -2,6 +2,7 @@
 
 import { hindrance, isServing, threatToWayBack } from "../../../core/operate/rollout/index.js";
 import type { MemberStatus } from "../../../core/operate/status/index.js";
+import { armedSlot } from "../../../core/operate/status/index.js";
 import { quorumOf } from "../../../core/rules/policy/index.js";
 import { counted, groupBy } from "../../../core/view/index.js";
 import { gateName } from "../steps/index.js";
@@ -167,7 +168,7 @@ export function wayBack({ config, examined }: Evidence): Finding[] {
     if (!isDue(each)) return [];
     if (config.back)
       return [{ host, result: "ok", text: `the slot from before ${config.version} is kept` }];
-    if (config.version === "" && !status.slots.some(({ isNext, isBooted }) => isNext && !isBooted))
+    if (config.version === "" && armedSlot(status) === undefined)
       return [{ host, result: "remark", text: "a plain reboot is not taken back" }];
     if (images === null) return [];
     const kept = "the running slot is kept";

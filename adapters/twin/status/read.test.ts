@@ -41,6 +41,32 @@ test.each([
   expect(status.needsReboot).toBe(primary === "rootfs.1");
 });
 
+// The host has run for 25 hours. Each row has the hours since the activation of the booted slot and of the next one.
+test.each([
+  ["a fallback after an update", 30, 90, "1", "", false],
+  ["a fallback after a downgrade", 30, 90, "3", "", false],
+  ["a fallback if a clock was behind", 9_000, 90, "1", "", false],
+  ["a fallback if a clock was ahead", 30, -90, "1", "", false],
+  ["armed by an installation", 30, 1, "3", "", true],
+  ["armed by an operator who goes back", 30, 0, "1", "", true],
+  ["armed although a clock was ahead", -90, 1, "3", "", true],
+  ["armed by mark-bad", 30, 90, "1", "marked slot a as bad", true],
+])(
+  "beside a booted slot without attempts, the next is %s",
+  (_, own, other, version, journal, isArmed) => {
+    const written = (version: string, hours: number) => ({
+      bundle: { version },
+      activated: { timestamp: new Date((NOW - hours * 3_600) * 1_000).toISOString() },
+    });
+    const slots = [
+      { a: { bootname: "A", state: "booted", boot_status: "bad", slot_status: written("2", own) } },
+      { b: { bootname: "B", boot_status: "good", slot_status: written(version, other) } },
+    ];
+    const programs = { rauc: prints({ boot_primary: "b", slots }), journalctl: prints(journal) };
+    expect(statusOf(raucHost(null, [], programs)).needsReboot).toBe(isArmed);
+  },
+);
+
 test("a slot of RAUC has its own checksum and those of its children", () => {
   const written = (sha256: string) => ({ checksum: { sha256 } });
   const slots = [

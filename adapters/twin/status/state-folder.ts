@@ -68,6 +68,7 @@ const noteSchema: z.ZodType<Note> = z.object({
   cordoned: z.string().exactOptional(),
   isOut: z.literal(true).exactOptional(),
   spoiled: z.array(z.string()).exactOptional(),
+  staysOn: z.string().exactOptional(),
   isLeftOut: z.literal(true).exactOptional(),
   verdict: z
     .union([

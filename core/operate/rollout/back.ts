@@ -1,5 +1,5 @@
 import { isNewer } from "../../rules/policy/index.js";
-import { bootedSlot, type HostStatus, type SlotStatus } from "../status/index.js";
+import { armedSlot, bootedSlot, type HostStatus, type SlotStatus } from "../status/index.js";
 import type { DriverPolicy, RolloutConfig } from "./config.js";
 import type { HostLook, Note } from "./events.js";
 import { follows } from "./revision.js";
@@ -12,9 +12,13 @@ export function keptSlot(status: HostStatus, note: Note | null): SlotStatus | un
     return others.find(({ name, version }) => name === note.from && version !== status.version);
   }
   // Something else has updated the host. A slot that is armed or newer is no way back.
+  const armed = armedSlot(status);
   return others.find(
-    ({ state, isNext, version }) =>
-      state === "good" && !isNext && version !== null && isNewer(status.version, version),
+    ({ name, state, version }) =>
+      state === "good" &&
+      name !== armed?.name &&
+      version !== null &&
+      isNewer(status.version, version),
   );
 }
 

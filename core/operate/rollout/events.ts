@@ -55,6 +55,8 @@ export interface Note {
   readonly version: string;
   /** The slot that was good before; "" on a host without slots. */
   readonly from: string;
+  /** The release that a plain reboot must boot again. Present if no slot was armed, and the host can fall back. */
+  readonly staysOn?: string;
   /** The boot in which the phase began. */
   readonly bootId: string;
   readonly driver: string;

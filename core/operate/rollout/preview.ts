@@ -1,4 +1,4 @@
-import { bootedSlot } from "../status/index.js";
+import { armedSlot, bootedSlot, type HostStatus } from "../status/index.js";
 import { keptSlot } from "./back.js";
 import type { RolloutConfig } from "./config.js";
 import { rolloutDriver } from "./driver.js";
@@ -13,7 +13,7 @@ import {
   leftBecause,
   standingOf,
 } from "./state.js";
-import { spareSlot } from "./steps.js";
+import { keepBootable, spareSlot } from "./steps.js";
 import type { Tracked } from "./tracked.js";
 
 /** What a driver would do to a host if nothing fails. */
@@ -32,6 +32,13 @@ export interface Preview {
 }
 
 const ORDER: readonly HostProgress[] = ["done", "failed", "unknown", "updating", "todo", "left"];
+
+/** Names the release that a plain reboot starts, if the host has slots. */
+function destinationOf(status: HostStatus): string {
+  const armed = armedSlot(status);
+  if (armed === undefined) return status.slots.length === 0 ? "" : ` into ${status.version} again`;
+  return ` into ${armed.version ?? `the unknown release in ${armed.name.slice(0, 19)}`}`;
+}
 
 /** Shows the controller one look at each host, and carries out none of its effects. */
 export function afterFirstLook(
@@ -75,7 +82,11 @@ export function preview(
       const kept = keptSlot(status, note);
       return `${reboot} into ${kept?.version ?? "the release"} in ${kept?.name.slice(0, 19)}`;
     }
-    if (config.version === "") return `${reboot}, check its health`;
+    if (config.version === "") {
+      const step = keepBootable(config, status);
+      const mark = step.kind === "mark-good" ? `mark ${step.slot} good, ` : "";
+      return `${mark}${reboot}${destinationOf(status)}, check its health`;
+    }
     if (status.version === config.version) return "check its health again";
     const slot = spareSlot(status)?.name ?? "a new deployment";
     const kept = bootedSlot(status)?.name.slice(0, 19);

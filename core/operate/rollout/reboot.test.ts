@@ -37,3 +37,19 @@ test("a lock delays a way back, but can't prevent it", () => {
     began + 5 * MINUTE,
   );
 });
+
+test("a plain reboot that ends in an older release is not done", () => {
+  const world = new FakeHosts(3);
+  const host = world.host("h2");
+  host.overrides = { needsReboot: true };
+  const { bootId } = world.status(host);
+  const status = world.status.bind(world);
+  world.status = (each) => {
+    const seen = status(each);
+    return each === host && seen.bootId !== bootId ? { ...seen, version: "0" } : seen;
+  };
+  expect(world.start({}, { version: "" }).finish()).toMatchObject({
+    cause: "fell-back",
+    host: "h2",
+  });
+});

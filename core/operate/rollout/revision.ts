@@ -15,6 +15,7 @@ const SINCE = {
   "repeats-probes": 2,
   "explains-unconfirmed": 2,
   "chooses-around-hung-claims": 2,
+  "tells-fallbacks": 3,
   /** Rules of the simulator's checks of the promises, whose violations are in the log too. */
   "soaks-in-skipped-waits": 1,
   "hooks-take-out-once": 1,

@@ -1,6 +1,14 @@
-import { armedSlot, bootedSlot, type HostStatus, type SlotStatus } from "../status/index.js";
+import { isNewer } from "../../rules/policy/index.js";
+import {
+  armedSlot,
+  bootedSlot,
+  type HostStatus,
+  isUnconfirmed,
+  type SlotStatus,
+} from "../status/index.js";
 import { keptSlot } from "./back.js";
 import { change, type Subject } from "./change.js";
+import type { RolloutConfig } from "./config.js";
 import { nodeSymptom, uncordoned } from "./drain.js";
 import { earlierFailures } from "./earlier-failures.js";
 import type { HostUpdateFailure, Note, Step } from "./events.js";
@@ -26,13 +34,34 @@ export function spareSlot(status: HostStatus): SlotStatus | undefined {
   return hasFixedSlots ? status.slots.find((slot) => !slot.isBooted) : undefined;
 }
 
+/** Older drivers took a fallback for an armed slot. */
+function armedFor(config: RolloutConfig, status: HostStatus): SlotStatus | undefined {
+  if (follows(config, "tells-fallbacks")) return armedSlot(status);
+  return status.slots.find(({ isNext, isBooted }) => isNext && !isBooted);
+}
+
+const mayFallBack = (config: RolloutConfig, status: HostStatus): boolean =>
+  follows(config, "tells-fallbacks") && spareSlot(status) !== undefined;
+
+/** The step before and after a plain reboot. It marks an unconfirmed boot good, so that its slot can boot again. */
+export function keepBootable(config: RolloutConfig, status: HostStatus): Step {
+  const [booted, armed] = [bootedSlot(status), armedSlot(status)];
+  if (booted === undefined || !mayFallBack(config, status)) return { kind: "note" };
+  // A new release needs a slot to fall back to. Flatcar's mark would disarm it, and update_engine sets one before it installs.
+  const needsMark =
+    armed === undefined
+      ? isUnconfirmed(status)
+      : status.system === "rauc" && armed.state === "trying" && booted.state !== "good";
+  return needsMark ? { kind: "mark-good", slot: booted.name } : { kind: "note" };
+}
+
 /** Takes the first step of a host's update: marks its running slot good, because the other one will be overwritten. */
 export function beginUpdate(context: Context, host: Tracked, status: HostStatus): void {
   const subject = { ...context, host, status };
   const { state, now } = context;
   const { version, driver, epoch, back, acceptsUnhealthy, policy } = state.config;
   // A plain reboot has a way back only if it starts another slot.
-  const hasTwo = version !== "" || armedSlot(status) !== undefined;
+  const hasTwo = version !== "" || armedFor(state.config, status) !== undefined;
   const from = hasTwo ? (bootedSlot(status)?.name ?? "") : "";
   const old = host.note;
   host.update.failure = null;
@@ -51,6 +80,7 @@ export function beginUpdate(context: Context, host: Tracked, status: HostStatus)
     rolloutAt: rolloutStart(state),
     hostAt: epoch + now,
     ...earlierFailures(old, version),
+    ...(!hasTwo && mayFallBack(state.config, status) && { staysOn: status.version }),
     // A host that has failed may have kept the cordon.
     ...(old?.cordoned !== undefined && { cordoned: old.cordoned }),
     ...(old?.isLeftOut && policy.after !== undefined && { isOut: true }),
@@ -74,7 +104,8 @@ export function beginUpdate(context: Context, host: Tracked, status: HostStatus)
   if (symptom !== null) {
     wait(context, host, "health", `not healthy before its update: ${symptom.detail}`);
   } else if (status.isInstalling) wait(context, host, "install", "another installation is running");
-  else if (version === "") change(subject, { kind: "note" }, old, { ...note, phase: "installed" });
+  else if (version === "")
+    change(subject, keepBootable(state.config, status), old, { ...note, phase: "installed" });
   else change(subject, { kind: "mark-good", slot: from }, old, note);
 }
 
@@ -191,7 +222,7 @@ function reviewFailure(subject: Subject, note: Note): Note | "awaited" {
 function stage(subject: Subject, note: Note): void {
   const { state, host, status } = subject;
   const { version } = note;
-  const armed = armedSlot(status);
+  const armed = armedFor(state.config, status);
   if (isPaused(state)) host.update.isWithdrawn = true;
   const isWanted =
     state.ending === null &&
@@ -228,6 +259,11 @@ function judge(subject: Subject, note: Note): void {
     fail(subject, note, { cause: "wrong-version", detail: `after its reboot, the host ${found}` });
     return;
   }
+  if (note.staysOn !== undefined && isNewer(note.staysOn, status.version)) {
+    const detail = `after its reboot, the host fell back from ${note.staysOn} to ${status.version}`;
+    fail(subject, note, { cause: "fell-back", detail });
+    return;
+  }
   const isBooting = status.phase === "starting";
   const symptom = isBooting ? BOOTING : (runBooted(subject) ?? symptomOf(subject, note.isMember));
   if (symptom === "awaited") return;
@@ -248,7 +284,8 @@ function judge(subject: Subject, note: Note): void {
     wait(subject, host, "health", "it is healthy, and must stay so for a while");
   } else {
     const slot = note.from === "" ? "" : (bootedSlot(status)?.name ?? "");
-    const step: Step = slot === "" ? { kind: "note" } : { kind: "mark-good", slot };
+    const step: Step =
+      slot === "" ? keepBootable(state.config, status) : { kind: "mark-good", slot };
     const free = uncordoned(subject, note);
     if (free === null) return;
     const confirmed: Note = { ...free, phase: "confirmed", bootId: status.bootId };

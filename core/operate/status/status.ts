@@ -193,12 +193,22 @@ export type HostReading =
   | { readonly name: string; readonly status: HostStatus }
   | { readonly name: string; readonly status: null; readonly error: string };
 
-export const bootedSlot = ({ slots }: HostStatus): SlotStatus | undefined =>
+type WithSlots = Pick<HostStatus, "slots">;
+
+export const bootedSlot = ({ slots }: WithSlots): SlotStatus | undefined =>
   slots.find(({ isBooted }) => isBooted);
 
-/** The slot that the next boot starts, if it is not the running one. */
-export const armedSlot = ({ slots }: HostStatus): SlotStatus | undefined =>
-  slots.find(({ isNext, isBooted }) => isNext && !isBooted);
+/** The old slot, if it is next only because the running boot has used its last attempt. Marking that boot good ends this. */
+export function fallbackSlot(status: WithSlots): SlotStatus | undefined {
+  if (bootedSlot(status)?.state !== "trying") return undefined;
+  return status.slots.find(({ isNext, state }) => isNext && state === "good");
+}
+
+/** The slot that somebody has chosen for the next boot, if it is not the running one. */
+export function armedSlot(status: WithSlots): SlotStatus | undefined {
+  if (fallbackSlot(status) !== undefined) return undefined;
+  return status.slots.find(({ isNext, isBooted }) => isNext && !isBooted);
+}
 
 /** Whether the running boot is known not to be marked good. */
 export const isUnconfirmed = (status: HostStatus): boolean =>

@@ -5,6 +5,7 @@ import { holdsLock } from "./facts.js";
 import { leftovers } from "./rollout-trace.js";
 import {
   bootedSlot,
+  fallbackSlot,
   type HostStatus,
   isUnconfirmed,
   type MemberTrouble,
@@ -57,6 +58,18 @@ const TROUBLES: Readonly<Record<MemberTrouble, string>> = {
 
 type Texts = string | readonly string[] | false;
 
+function missingMark(status: HostStatus): Texts {
+  const fallback = fallbackSlot(status);
+  // Without its journal, RAUC shows `mark-bad booted` like a trial, so this warning doesn't wait.
+  if (fallback !== undefined && status.system === "rauc" && status.phase !== "starting") {
+    return `this boot was never marked good, or was marked bad, so a reboot would fall back to ${fallback.version ?? fallback.name}. To stay, run \`rauc status mark-good\``;
+  }
+  if (!isUnconfirmed(status) || status.uptime <= SETTLED) return false;
+  return status.isUnmarked === true
+    ? "RAUC's journal has no mark-good for this boot. If the boot loader counts attempts, a later reboot falls back"
+    : "this boot was never marked good, so a reboot may fall back";
+}
+
 const OF_HOST: readonly (readonly [Warning["kind"], (status: HostStatus) => Texts])[] = [
   [
     "lock-not-released",
@@ -69,15 +82,7 @@ const OF_HOST: readonly (readonly [Warning["kind"], (status: HostStatus) => Text
   ["member-down", ({ etcd }) => etcd?.role === "down" && "the etcd member does not answer"],
   ["member-trouble", ({ etcd }) => etcd?.trouble !== undefined && TROUBLES[etcd.trouble]],
   ["rollout-left", leftovers],
-  [
-    "never-marked-good",
-    (status) =>
-      isUnconfirmed(status) &&
-      status.uptime > SETTLED &&
-      (status.isUnmarked === true
-        ? "RAUC's journal has no mark-good for this boot. If the boot loader counts attempts, a later reboot falls back"
-        : "this boot was never marked good, so a reboot may fall back"),
-  ],
+  ["never-marked-good", missingMark],
   [
     "booted-slot-bad",
     (status) =>

@@ -1,4 +1,4 @@
-import type { SlotStatus } from "../../../../core/operate/status/index.js";
+import { armedSlot, type SlotStatus } from "../../../../core/operate/status/index.js";
 import { withoutSecrets } from "../look.js";
 import { type System, withoutSlots } from "./system.js";
 
@@ -76,8 +76,7 @@ part cgpt cgpt show "$(rootdev -s -d /usr 2>/dev/null)"`,
         ...(hasFailed && { hasFailed }),
       };
     });
-    // Until a boot is marked good the other slot is next, but nothing waits for a reboot.
-    const isQueued = next?.isBooted === false && partitions.some((p) => p.isBooted && p.isGood);
+    const isQueued = armedSlot({ slots }) !== undefined;
     const needsReboot = isUpdated || isQueued || look.has("reboot-required");
     return { slots, isInstalling, installError, needsReboot };
   },

@@ -1,4 +1,5 @@
-import type { SlotStatus } from "../../../../core/operate/status/index.js";
+import { armedSlot, type SlotStatus } from "../../../../core/operate/status/index.js";
+import { isNewer } from "../../../../core/rules/policy/index.js";
 import { type Fields, fieldsOf, listOf, textOf } from "../../../../core/view/index.js";
 import { type Look, withoutSecrets } from "../look.js";
 import { type System, withoutSlots } from "./system.js";
@@ -10,7 +11,7 @@ export const rauc: System = {
   // The operation is read first, so that the slots are never those of an installation that is reported as over.
   script: `part rauc-service busctl get-property de.pengutronix.rauc / de.pengutronix.rauc.Installer Operation LastError
 part rauc rauc status --detailed --output-format=json
-journalctl -q -b -u rauc.service -o cat 2>/dev/null | part rauc-journal grep -iE '^Start|marked slot.* as good'`,
+journalctl -q -b -u rauc.service -o cat 2>/dev/null | part rauc-journal grep -iE '^Start|marked slot.* as (good|bad)'`,
   read(look, release) {
     const [operation, error = ""] = [...look.text("rauc-service").matchAll(/^s "(.*)"$/gm)].map(
       ([, value = ""]) => value.replace(/\\(["'\\])/g, "$1"),
@@ -23,7 +24,7 @@ journalctl -q -b -u rauc.service -o cat 2>/dev/null | part rauc-journal grep -iE
     if (status === null) return { ...withoutSlots(look, "rauc"), ...service };
     const slots = slotsOf(status, release, look);
     const version = slots.find(({ isBooted }) => isBooted)?.version ?? null;
-    const needsReboot = slots.some(({ isNext, isBooted }) => isNext && !isBooted);
+    const needsReboot = armedSlot({ slots }) !== undefined;
     const journal = look.text("rauc-journal");
     const booted = slots.find(({ isBooted }) => isBooted)?.name ?? "";
     const isUnmarked = /^Start/.test(journal) && !journal.includes(`${booted} as good`);
@@ -47,13 +48,15 @@ function slotsOf(status: Fields, release: string, look: Look): SlotStatus[] {
     .filter(({ slot }) => textOf(slot, "bootname") !== "")
     .sort((a, b) => (a.name < b.name ? -1 : 1));
   const booted = bootable.find(({ slot }) => slot.state === "booted")?.slot ?? {};
+  const next = bootable.find(({ name, slot }) => name === primary && slot !== booted)?.slot;
+  const isArmed = next !== undefined && wasActivatedLast(next, booted, release, look);
   return bootable.map(({ name, slot }) => {
     const [isBooted, isNext] = [slot === booted, name === primary];
-    const bundle = fieldsOf(fieldsOf(slot.slot_status).bundle);
-    const version = textOf(bundle, "version") || (isBooted && release) || null;
-    const isNew = isNext && !isBooted && installedAt(slot) > installedAt(booted);
+    const version = versionOf(slot) || (isBooted && release) || null;
+    const isChosen = slot === next && (isArmed || booted.boot_status !== "bad");
+    const isNew = isChosen && installedAt(slot) > installedAt(booted);
     // GRUB reports a booted slot as bad until it is marked good.
-    const isUnmarked = isBooted && primary === "";
+    const isUnmarked = isBooted && !isArmed && !wasMarkedBad(name, look);
     const states = { good: isNew ? "trying" : "good", bad: isUnmarked ? "trying" : "bad" } as const;
     const { boot_status: said } = slot;
     const state = said === "good" || said === "bad" ? states[said] : "unknown";
@@ -74,6 +77,34 @@ function slotsOf(status: Fields, release: string, look: Look): SlotStatus[] {
     };
   });
 }
+
+/**
+ * RAUC doesn't report the boot order, but an armed slot was activated after the booted one, and during this boot. If only one
+ * of the two holds, a clock was wrong. Then only a newer release counts as armed, so that doubt causes no downgrade.
+ */
+function wasActivatedLast(slot: Fields, booted: Fields, release: string, look: Look): boolean {
+  const isLater = activatedAt(slot) > activatedAt(booted);
+  const at = Date.parse(activatedAt(slot)) / 1_000;
+  // `ago` gives 0 for the future, and also for the present second.
+  const isFuture = look.ago(at - CLOCK_SLACK_SECONDS) === 0;
+  const isInThisBoot = !isFuture && (look.ago(at) ?? Infinity) <= look.uptime;
+  if (isLater === isInThisBoot) return isLater;
+  return versionOf(slot) !== "" && isNewer(versionOf(slot), versionOf(booted) || release);
+}
+
+/** A look reads the host's clock and its slots at different moments. */
+const CLOCK_SLACK_SECONDS = 30;
+
+function wasMarkedBad(name: string, look: Look): boolean {
+  const journal = look.text("rauc-journal");
+  return journal.lastIndexOf(`${name} as bad`) > journal.lastIndexOf(`${name} as good`);
+}
+
+const versionOf = (slot: Fields): string =>
+  textOf(fieldsOf(fieldsOf(slot.slot_status).bundle), "version");
+
+const activatedAt = (slot: Fields): string =>
+  textOf(fieldsOf(fieldsOf(slot.slot_status).activated), "timestamp") || installedAt(slot);
 
 /** RAUC copies it from the bundle's manifest (install.c), so later writes to the slot don't change it. */
 const checksumOf = (slot: Fields): string =>

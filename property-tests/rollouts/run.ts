@@ -20,8 +20,9 @@ export interface Outcome {
 /** Whether a host is out of service, is not confirmed, or would boot another release. */
 function isHalfDone({ reading: { status }, note }: HostLook, isPlain: boolean): boolean {
   if (status === null || note?.isOut || note?.phase === "rebooting") return true;
-  // A host that the driver has not changed may have been armed from the start.
-  if (isPlain && note === null) return false;
+  // A plain reboot that has not begun, or was withdrawn, leaves a slot armed as it found it.
+  const isWithdrawn = note?.phase === "confirmed" && note.version === status.version;
+  if (isPlain && (note === null || isWithdrawn)) return false;
   return status.slots.some(({ isNext, version }) => isNext && version !== status.version);
 }
 

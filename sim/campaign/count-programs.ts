@@ -7,7 +7,7 @@ import {
   Versions,
 } from "../../core/view/index.js";
 import type { ClaimSite } from "../faults/index.js";
-import { IO_AT_LOAD, UNCALLED_EXPORT } from "../simulation/index.js";
+import { IO_AT_LOAD, REFUSED, UNCALLED_EXPORT } from "../simulation/index.js";
 import { CrashLoops } from "./crash-loops.js";
 import {
   addCalls,
@@ -166,6 +166,8 @@ export class ProgramCounter {
 /** The runtime prints its warnings as lines of the process. */
 function noteWarning(program: Counts, line: string): void {
   if (line === UNCALLED_EXPORT) program.hasUncalledExport = true;
+  if (line.startsWith(REFUSED))
+    program.refused = addCalls(program.refused, [shortened(line.slice(REFUSED.length))]);
   if (!line.startsWith(IO_AT_LOAD)) return;
   program.ioAtLoad = addCalls(program.ioAtLoad, [shortened(line.slice(IO_AT_LOAD.length))]);
 }

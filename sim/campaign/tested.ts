@@ -47,6 +47,8 @@ export interface TestedProgram {
   readonly hasUncalledExport?: true;
   /** The calls, with their places, that packages made while they loaded and that are not simulated. Absent if there is none. */
   readonly ioAtLoad?: readonly string[];
+  /** The same for the calls from which a Go program got an error. */
+  readonly refused?: readonly string[];
   /** The points at which it changed a file or sent, such as `write log-*`, and how often a fault struck there. Absent if there is none. */
   readonly points?: readonly { readonly name: string; readonly struck: number }[];
   /** The errors, such as `ENOSPC`, that faults of the disk gave its file calls. Absent if there is none. */
@@ -190,7 +192,7 @@ export function howEnded({ reason, detail, error, lastLine }: TestedEnding): str
 /** A call may name a random address, so there can be any number of them. */
 const CALLS_MAX = 10;
 
-/** Joins two lists of `ioAtLoad` or `diskErrors`. */
+/** Joins two lists such as `ioAtLoad`. */
 export function addCalls(one: readonly string[] | undefined, other: readonly string[]): string[] {
   return [...new Set([...(one ?? []), ...other])].sort().slice(0, CALLS_MAX);
 }
@@ -219,6 +221,7 @@ function addPrograms(one: TestedProgram, other: TestedProgram): TestedProgram {
     ...(other.rollbacks && { rollbacks: (one.rollbacks ?? 0) + other.rollbacks }),
     ...(other.ioAtLoad && { ioAtLoad: addCalls(one.ioAtLoad, other.ioAtLoad) }),
     ...(other.diskErrors && { diskErrors: addCalls(one.diskErrors, other.diskErrors) }),
+    ...(other.refused && { refused: addCalls(one.refused, other.refused) }),
     ...(other.points && { points: addPoints(one.points, other.points) }),
     ...(other.crashLoops && { crashLoops: addCrashLoops(one.crashLoops, other.crashLoops) }),
     endings,

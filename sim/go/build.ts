@@ -15,7 +15,7 @@ import {
 import { basename, dirname, join } from "node:path";
 import { BUILT, type GoProgram } from "./built.js";
 import { cacheFolder, prune, sha256 } from "./cache.js";
-import { blamedIn, failureOf } from "./failure.js";
+import { blamedIn, failureOf, importsOf } from "./failure.js";
 import { Overlay, UNIX } from "./overlay.js";
 import { Progress } from "./progress.js";
 import { BuildError, type Package, Toolchain } from "./toolchain.js";
@@ -63,6 +63,17 @@ export async function buildGo(path: string): Promise<string> {
   }
 }
 
+/** Whether a dependency has a file for js or wasm. That is written for a browser, which has no files, locks or sockets. */
+function hasStub({ Module, Dir = "", IgnoredGoFiles = [] }: Package): boolean {
+  const isStub = (name: string): boolean =>
+    /_(?:js|wasm)\.go$/.test(name) ||
+    /^\/\/(?:go:| \+)build .*(?<!!)\b(?:js|wasm)\b/m.test(readFileSync(join(Dir, name), "utf8"));
+  return (
+    Module !== undefined &&
+    IgnoredGoFiles.some((name) => !name.endsWith("_test.go") && isStub(name))
+  );
+}
+
 function mainOf(packages: readonly Package[]): Package {
   const main = packages.at(-1);
   // Without a name, the compiler says best what is wrong.
@@ -72,8 +83,8 @@ function mainOf(packages: readonly Package[]): Package {
 }
 
 /**
- * The user's own packages get their files for Linux. Others get them only if their portable files do not compile, because files
- * for Linux often tune or measure the kernel.
+ * The user's own packages get their files for Linux. Others get them only if they have a stub, or if their portable files do not
+ * compile, because files for Linux often tune or measure the kernel.
  */
 async function compile(
   go: Toolchain,
@@ -85,7 +96,9 @@ async function compile(
   const onLinux = new Set<Package>();
   const isCompiled = (line: string): boolean =>
     /^[\w./~+-]+$/.test(line) && ++progress.packages > 0;
-  let next = packages.filter(({ Module, ImportPath }) => Module?.Main || ImportPath === UNIX);
+  let next = packages.filter(
+    (each) => each.Module?.Main || each.ImportPath === UNIX || hasStub(each),
+  );
   for (;;) {
     for (const each of next) {
       onLinux.add(each);
@@ -98,7 +111,12 @@ async function compile(
     const flags = ["-v", "-trimpath", "-buildvcs=false", "-overlay", await overlay.write()];
     const { ok, errors } = await go.run(["build", ...flags, ...words], "js/wasm", isCompiled);
     if (ok) return;
-    next = blamedIn(errors, packages).filter((each) => each.Module && !onLinux.has(each));
+    const isUntried = (each: Package): boolean => each.Module !== undefined && !onLinux.has(each);
+    const blamed = blamedIn(errors, packages);
+    next = blamed.filter(isUntried);
+    // A message about a field or a type does not always name the package that lacks it.
+    if (next.length === 0)
+      next = importsOf(blamed, packages).filter((each) => isUntried(each) && each.IgnoredGoFiles);
     if (next.length === 0) throw failureOf(overlay.withRealPaths(errors), go.folder, packages);
   }
 }

@@ -23,7 +23,9 @@ export function blamedIn(errors: string, packages: readonly Package[]): Package[
   const [, ...reports] = errors.split(/^# /m);
   const failed = reports.flatMap((report) =>
     named(report.slice(0, report.indexOf("\n"))).flatMap((own) => {
-      const lacking = new Set(report.match(/(?<=undefined(?::| array length) )\w+(?=\.)/g));
+      const lacking = new Set(
+        report.match(/(?<=undefined(?::| array length| \(type) \*?)\w+(?=\.)/g),
+      );
       const imports = (own.Imports ?? []).flatMap(named);
       // An import can have another name than its package.
       const hasAlias = [...lacking].some((name) => imports.every(({ Name }) => Name !== name));
@@ -31,6 +33,15 @@ export function blamedIn(errors: string, packages: readonly Package[]): Package[
     }),
   );
   return [...new Set([...empty.flatMap(named), ...failed])].filter(({ Standard }) => !Standard);
+}
+
+/** All that these packages import, directly or not. */
+export function importsOf(importers: readonly Package[], packages: readonly Package[]): Package[] {
+  const paths = new Set(importers.flatMap(({ Imports = [] }) => Imports));
+  // Go lists a package after its imports.
+  for (const { ImportPath, Imports = [] } of packages.toReversed())
+    if (paths.has(ImportPath)) for (const path of Imports) paths.add(path);
+  return packages.filter(({ ImportPath }) => paths.has(ImportPath));
 }
 
 function usesCgo({ Dir = "", IgnoredGoFiles = [] }: Package): boolean {

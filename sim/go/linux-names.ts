@@ -1,5 +1,5 @@
 /** Gives package syscall the names that it has on Linux, from the user's own Go, so that programs for Linux compile. */
-import { declaredIn } from "./source.js";
+import { declaredIn, refusing } from "./source.js";
 
 /** Go invents the values of these constants for WebAssembly, and leaves these types nearly empty. */
 const INVENTED =
@@ -15,7 +15,7 @@ export function withoutInvented(text: string, ofLinux: ReadonlySet<string>): str
 }
 
 /**
- * Returns a file with the constants, types and functions of Linux that are not `taken`. Each function fails the run with its name.
+ * Returns a file with the constants, types and functions of Linux that are not `taken`. Each function reports its name, and returns ENOSYS.
  *
  * @param linux - the text of all files of the package for linux/amd64
  */
@@ -33,7 +33,7 @@ export function linuxNames(linux: string, taken: ReadonlySet<string>): string {
     "package syscall",
     ...constants.map(([line]) => `const ${line}`),
     ...types.map(([declaration]) => declaration),
-    ...functions.map(([head, name]) => `${head} { panic(OrreryRefuse("syscall.${name}")) }`),
+    ...functions.map(([head, name]) => refusing(head, `OrreryRefuse("syscall.${name}")`)),
     `var linuxErrors = ${table("errors")}`,
     `var linuxSignals = ${table("signals")}`,
     `var linuxCalls = [...]string{${calls.map((name) => `${name}: "${name.slice(4).toLowerCase()}"`)}}`,

@@ -77,7 +77,7 @@ export class Overlay {
     const real = filesOf(linux);
     const files: Files = new Map();
     for (const [name, text] of this.#withAdditions(linux.ImportPath, real)) {
-      const refusal = (call: string): string => `panic(refuse("unix.${call}"))`;
+      const refusal = (call: string): string => `refuse("unix.${call}")`;
       const whole = linux.ImportPath === UNIX ? withBodies(text, refusal) : text;
       // The end of a name is a constraint too. Places in messages leave the added character out.
       files.set(name.replace(/_(?:linux|amd64|riscv64)(?=\.)/g, "$&_"), unconstrained(whole));

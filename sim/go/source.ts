@@ -40,9 +40,21 @@ export function unconstrained(text: string): string {
   });
 }
 
-/** Gives a body to each function that assembly or the runtime would provide. */
-export function withBodies(text: string, body: (name: string) => string): string {
+/** Completes the head of a function. It returns `error` if its last result can take that, and zeros for all others. */
+export function refusing(head: string, error: string): string {
+  const results = /^func \w+\(.*?\) \(?(.*?)\)?$/.exec(head)?.[1]?.split(", ") ?? [];
+  const last = results.at(-1) ?? "";
+  const canFail = /\b(?:error|Errno)$/.test(last);
+  const name = /^(\w+) /.exec(last)?.[1];
+  const zeros = results.map((type) => `*new(${type})`);
+  if (!canFail) return `${head} { ${error}; return ${name === undefined ? zeros : ""} }`;
+  if (name !== undefined) return `${head} { ${name} = ${error}; return }`;
+  return `${head} { return ${[...zeros.slice(0, -1), error]} }`;
+}
+
+/** Lets each function that assembly or the runtime would provide return an error. */
+export function withBodies(text: string, error: (name: string) => string): string {
   return text
     .replace(/^\/\/go:(?:noescape|linkname).*/gm, "//")
-    .replace(/^func (\w+)\([^{\n]*[\w)]$/gm, (head, name: string) => `${head} { ${body(name)} }`);
+    .replace(/^func (\w+)\([^{\n]*[\w)]$/gm, (head, name: string) => refusing(head, error(name)));
 }

@@ -21,6 +21,7 @@ export {
   type ProgramRequest,
   type ProgramSetup,
   type ProgramThreadData,
+  REFUSED,
   SHARED,
   type TimedAct,
   UNCALLED_EXPORT,

@@ -75,6 +75,9 @@ export const UNCALLED_EXPORT =
 /** Begins the line that the runtime prints for such I/O, before the call and its place. A check repeats it. */
 export const IO_AT_LOAD = "while it loaded, a package tried I/O that is not simulated: ";
 
+/** The same for a call that a Go program got an error from. */
+export const REFUSED = "Orrery returned an error from a call that it does not simulate: ";
+
 /** Indexes of the numbers that both threads share. */
 export const SHARED = {
   /** 1 once the reply is in the port. */

@@ -9,11 +9,12 @@ import {
   formatTime,
   nowOf,
   numberOf,
+  textOf,
 } from "../../../core/view/index.js";
 import { type Broken, type RunOrigin, runHeader, runToEnd } from "../../../sim/campaign/index.js";
 import { writeFault } from "../../../sim/faults/index.js";
 import type { FaultPlan, Scenario } from "../../../sim/scenario/index.js";
-import { pluginsOf } from "../../../sim/simulation/index.js";
+import { pluginsOf, REFUSED } from "../../../sim/simulation/index.js";
 import { versionLines } from "../../../viz/analysis/incident/index.js";
 import { facts, Timeline } from "../../../viz/analysis/timeline/index.js";
 import { type Explanation, explanationOf } from "./moments.js";
@@ -60,6 +61,8 @@ export interface Finding
   readonly faults: readonly string[];
   /** The faults that had begun when it broke, in words. Null after a crash, whose run is not repeated. */
   readonly begun: readonly { readonly at: Micros; readonly text: string }[] | null;
+  /** The calls that had got an error because they are not simulated, with their places. Absent if there is none. */
+  readonly refused?: readonly string[];
   /** The state of the cluster at that time, in lines. */
   readonly state: readonly string[];
 }
@@ -95,12 +98,21 @@ export function findingOf(run: FailedRun): Finding {
       explanationOf(replay, first, units, recording ? null : () => wholeLog(origin))),
     ...about,
     begun: begunFaults(timeline),
+    ...refusedIn(timeline),
     state: [
       ...versionLines(timeline),
       ...latestClaims(claims),
       ...stateOf(timeline.latest, units, about.settings),
     ],
   };
+}
+
+function refusedIn(timeline: Timeline): Pick<Finding, "refused"> {
+  const lines = [...facts(timeline, ["program.printed"])].map(({ data }) => textOf(data, "text"));
+  const calls = lines
+    .filter((line) => line.startsWith(REFUSED))
+    .map((line) => line.slice(REFUSED.length));
+  return calls.length === 0 ? {} : { refused: [...new Set(calls)] };
 }
 
 /** @param stack - of the error, which begins with its name */

@@ -5,14 +5,20 @@ import { isProperty } from "../../../sim/campaign/index.js";
 import type { Finding } from "./finding.js";
 import { sentenceOf } from "./moments.js";
 import { settingsText } from "./settings.js";
+import { limited } from "./tested.js";
 
 /** A run in real time may have many faults, of which the last ones matter most. */
 const FAULTS_MAX = 12;
 
 /** The story of a failure: what broke and why, the faults behind it, what happened before, and the state of the cluster. */
 export function storyLines(finding: Finding): string[] {
-  const { sentence, first, moments, settings, state, isOrrerysFault } = finding;
+  const { sentence, first, moments, settings, state, isOrrerysFault, refused } = finding;
   const paragraphs = [
+    refused === undefined
+      ? []
+      : [
+          `These calls are not simulated and got an error, which may have caused the failure: ${limited(refused).join("; ")}`,
+        ],
     sentence === sentenceOf(first) ? [] : [sentence],
     violationLines(finding),
     faultLines(finding),

@@ -7,7 +7,12 @@ import {
   THIS_THREAD,
   wordOf,
 } from "../../../sim/campaign/index.js";
-import { IO_AT_LOAD, loadPlugins, UNCALLED_EXPORT } from "../../../sim/simulation/index.js";
+import {
+  IO_AT_LOAD,
+  loadPlugins,
+  REFUSED,
+  UNCALLED_EXPORT,
+} from "../../../sim/simulation/index.js";
 import { propertyZeros } from "./property-zeros.js";
 import {
   diskZeros,
@@ -47,8 +52,12 @@ export async function gapsIn(
   { tally, failure, doubts }: CheckRow,
   { extent, allowed = [], howToAllow }: Call,
 ): Promise<Gaps> {
+  const refusals = tally.tested.programs.flatMap(({ name, refused }) =>
+    refused === undefined ? [] : printable(`${name}: ${REFUSED}${refused.join("; ")}`),
+  );
   if (doubts !== null) {
-    const untested = doubts.difference === null ? doubts.untested : [NOT_DETERMINISTIC];
+    const untested =
+      doubts.difference === null ? [...refusals, ...doubts.untested] : [NOT_DETERMINISTIC];
     return { untested, warnings: [] };
   }
   if (failure !== null || extent === "interrupted") return { untested: [], warnings: [] };
@@ -77,6 +86,7 @@ export async function gapsIn(
   }
   // These fail no check by themselves, but may be why nothing was tested.
   const notes = untested.length > 0 ? untested : warnings;
+  notes.unshift(...refusals);
   for (const { name, hasUncalledExport, ioAtLoad = [] } of tally.tested.programs) {
     if (hasUncalledExport) notes.push(`${name}: ${UNCALLED_EXPORT}`);
     for (const call of ioAtLoad) {

@@ -44,7 +44,11 @@ function take(
     if (!owner.isAlive) throw new Error("the process has exited");
     result = (CALLS[name] ?? STEPS[name])?.(Disks.of(owner), owner, ...(given as never[]));
   } catch (error) {
-    return procedure.throw(error instanceof TooMuchCopied ? owner.refuse(error.message) : error);
+    return procedure.throw(
+      error instanceof TooMuchCopied
+        ? owner.refuse(error.message, "which is not simulated")
+        : error,
+    );
   }
   return procedure.next(result);
 }

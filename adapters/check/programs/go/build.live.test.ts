@@ -67,6 +67,24 @@ describe.skipIf(whyNot("go") !== null)("a build", () => {
     },
   );
 
+  test.each(["js", "!linux"])(
+    "takes the files for Linux in place of a stub for %s",
+    async (system) => {
+      // The first stub compiles, and the second lacks a field.
+      const field = system === "js" ? "Fd int" : "";
+      const root = project(`stub-${system}`, {
+        ...withLibrary(
+          'type Options struct{ Fd int }\n\nfunc Sync(Options) { println("really synced") }',
+        ),
+        "lib/stub.go": `//go:build ${system}\n\npackage lib\n\ntype Options struct{ ${field} }\n\nfunc Sync(Options) {}\n`,
+        "app/main.go":
+          'package main\n\nimport "example.com/lib"\n\nfunc main() { lib.Sync(lib.Options{Fd: 1}) }\n',
+      });
+      const built = await buildGo(join(root, "app"));
+      expect(readFileSync(join(built, "../program.wasm")).includes("really synced")).toBe(true);
+    },
+  );
+
   test("names a package that needs cgo, and who imports it", async () => {
     const root = project("cgo", withLibrary('import "C"\n\nfunc Sync() {}'));
     await expect(buildGo(join(root, "app"))).rejects.toMatchObject({

@@ -83,7 +83,7 @@ export class Files {
   async #open(given: string, linuxFlags: number, mode: number): Promise<object> {
     const path = resolve(given);
     if (/^\/dev\/u?random$/.test(path))
-      throw this.owner.refuse(path, "but only crypto/rand follows the seed");
+      throw this.owner.refuse(`${path} (only crypto/rand follows the seed)`);
     let flags = 0;
     for (const [name, bit] of Object.entries(OPEN_FLAGS))
       if (linuxFlags & bit) flags |= fs.constants[name as keyof typeof OPEN_FLAGS];

@@ -18,7 +18,7 @@ const simulate = (name: string, seed = 1) =>
 
 async function run({ scenario }: ReturnType<typeof cluster>, seed = 1) {
   expect(await loadPlugins(scenario)).not.toHaveProperty("diagnostics");
-  const result = { out: "", ending: {} as Record<string, unknown> };
+  const result = { out: "", err: "", ending: {} as Record<string, unknown> };
   const simulation = new Simulation({
     scenario,
     seed,
@@ -27,6 +27,7 @@ async function run({ scenario }: ReturnType<typeof cluster>, seed = 1) {
       record({ kind, data }) {
         const fields = Object(data);
         if (kind === "program.printed" && fields.stream === "out") result.out += `${fields.text}\n`;
+        if (kind === "program.printed" && fields.stream === "err") result.err += fields.text;
         if (kind === "program.ended") result.ending = fields;
       },
     },
@@ -74,11 +75,21 @@ describe.skipIf(whyNot("go") !== null || process.platform !== "linux")("a Go pro
     ["address", "the address 192.0.2.1:80", "192.0.2.1"],
     ["function", "syscall.Setsid", "Setsid"],
     ["number", "the system call epoll_create1", "SYS_EPOLL"],
+    ["datagram", "the address 192.0.2.2:53", "192.0.2.2"],
+  ])("gets an error that is noted by name and line: %s", async (name, what, code) => {
+    const { violations, err, ending } = await simulate(name);
+    expect(err).toContain(`does not simulate: ${what} at ${placeOf(code)}`);
+    expect([violations, ending.code]).toEqual([[], 0]);
+  });
+
+  test.each([
     ["writable", "a writable mmap of a file", "PROT_WRITE"],
     ["outgrown", "an mmap of a file of over 64 MB", "65 << 20"],
   ])("is refused by name and line: %s", async (name, what, code) => {
     const { violations } = await simulate(name);
-    expect(violations).toEqual([`app-1 used ${what} at ${placeOf(code)}, which is not simulated`]);
+    expect(violations).toEqual([
+      `app-1 used ${what} at ${placeOf(code)}, which is beyond the limits of the simulation`,
+    ]);
   });
 
   test("calls a server of grpc-js", async () => {

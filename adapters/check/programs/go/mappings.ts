@@ -6,6 +6,8 @@ import type { Memory } from "./program.js";
 /** So much of a mapping has memory behind it. */
 export const MAPPED_BYTES_MAX = 64 << 20;
 
+export const BEYOND_LIMIT = "which is beyond the limits of the simulation";
+
 /** The files that a process has mapped for reading. Each is a copy in its memory, which follows the writes of all processes. */
 export class Mappings {
   /** Each removes the mapping at an address. */
@@ -30,7 +32,7 @@ export class Mappings {
       const { view } = source;
       if (length > size && view.length - offset > size) {
         // The failed call keeps the program from reading beyond its memory.
-        throw owner.refuse(`an mmap of a file of over ${MAPPED_BYTES_MAX >> 20} MB`);
+        throw owner.refuse(`an mmap of a file of over ${MAPPED_BYTES_MAX >> 20} MB`, BEYOND_LIMIT);
       }
       const [start, end] = [Math.max(from - offset, 0), Math.min(to - offset, size)];
       if (start >= end) return;

@@ -3,11 +3,11 @@ import { programCommandOf } from "../../../../core/host/index.js";
 import { print, type SimulatedProcess } from "../runtime/index.js";
 import { clocksOf } from "./clocks.js";
 import { Files } from "./files.js";
-import { MAPPED_BYTES_MAX, Mappings } from "./mappings.js";
+import { BEYOND_LIMIT, MAPPED_BYTES_MAX, Mappings } from "./mappings.js";
 import type { Imports, LoadedProgram, Memory } from "./program.js";
 import { signalsOf } from "./signals.js";
 import { Sockets } from "./sockets.js";
-import { crashIn, isInitOfDependency, placeIn } from "./stack.js";
+import { crashIn, placeIn } from "./stack.js";
 import { switchesOf } from "./switches.js";
 
 /** Of the runtime's output, so many characters are searched for a panic. */
@@ -50,14 +50,11 @@ export function startGo(process: SimulatedProcess, program: LoadedProgram): void
     go._resume();
   });
 
-  const stacks = new Map<number, { readonly place: string; readonly isInit: boolean }>();
-  const read = (stack: string) => ({
-    place: placeIn(stack, program),
-    isInit: isInitOfDependency(stack, program),
-  });
-  let latest = read("");
-  process.placeOfCall = () => latest.place;
-  process.isLoadingPackage = () => latest.isInit;
+  const places = new Map<number, string>();
+  let latest = "";
+  process.placeOfCall = () => latest;
+  process.isLoadingPackage = () => false;
+  process.outlivesRefusals = true;
   const instance = program.instantiate({
     gojs: whileAlive(process, {
       ...go.importObject.gojs,
@@ -69,8 +66,8 @@ export function startGo(process: SimulatedProcess, program: LoadedProgram): void
       ...switchesOf(process),
       print: write,
       caller(at, size) {
-        latest = stacks.get(at) ?? read(String(memory(at, size)));
-        stacks.set(at, latest);
+        latest = places.get(at) ?? placeIn(String(memory(at, size)), program);
+        places.set(at, latest);
       },
     }),
   });
@@ -108,6 +105,7 @@ function globalsOf(process: SimulatedProcess, sockets: Sockets, mappings: Mappin
       ip: process.address,
       mappedBytesMax: MAPPED_BYTES_MAX,
       munmap: (at: number) => mappings.remove(at),
+      exceed: (what: string) => void process.refuse(what, BEYOND_LIMIT),
       refuse: (what: string) => void process.refuse(what),
     },
   };

@@ -37,14 +37,16 @@ export class Sockets {
   /** The frequent calls. They pass only numbers, which is much faster than `syscall/js`. */
   readonly imports: Imports = {
     read: (id, at, size) => this.#open.get(id)?.read?.(this.memory(at, size)),
-    write: (id, at, size) => this.#open.get(id)?.write?.(this.memory(at, size)),
+    write: (id, at, size) =>
+      orUnreachable(() => this.#open.get(id)?.write?.(this.memory(at, size))),
   };
 
   readonly calls = {
     onChange: (wake: (id: number) => void) => {
       this.#wake = wake;
     },
-    socket: this.#create.bind(this),
+    socket: (isDatagram: boolean, local: Endpoint | null, remote: Endpoint | null) =>
+      orUnreachable(() => this.#create(isDatagram, local, remote)),
     close: this.#close.bind(this),
     ready: (id: number) => this.#open.get(id)?.ready(),
     accept: (id: number) => this.#open.get(id)?.accept?.(),
@@ -55,7 +57,7 @@ export class Sockets {
       const socket = this.#open.get(id);
       if (socket instanceof DatagramSocket) socket.remote = { ip, port };
     },
-    /** Returns "" after it has failed the run. */
+    /** Returns "" for a name outside the simulation. */
     lookup: (name: string): string => {
       const host = this.#network.find(this.owner, name);
       if (host === undefined) this.owner.refuse(`the host name ${name}`);
@@ -144,5 +146,15 @@ export class Sockets {
       if (this.owner.isAlive && this.#open.has(id)) this.#wake(id);
     };
     return () => void Promise.resolve().then(wake);
+  }
+}
+
+/** A refused address gets the error of a host without a route. An exception would be a panic in Go. */
+function orUnreachable<Result>(call: () => Result): Result | number {
+  try {
+    return call();
+  } catch (error) {
+    if (Object(error).code === "ENOSYS") return -ERRNO.ENETUNREACH;
+    throw error;
   }
 }

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { isInitOfDependency, placeIn } from "./stack.js";
+import { placeIn } from "./stack.js";
 
 const PROGRAM = { main: "example.com/shop/cmd/worker", modules: ["example.com/shop"] };
 const BOLT = "go.etcd.io/bbolt@v1.4.0/db.go:5";
@@ -12,15 +12,4 @@ test.each([
   [["net/http/transport.go:1"], ""],
 ])("the place of %j is %j", (lines, place) => {
   expect(placeIn(lines.map((line) => `f()\n\t${line}\n`).join(""), PROGRAM)).toBe(place);
-});
-
-test("only the main goroutine without a line of the user's initializes a dependency", () => {
-  const isInit = (...files: string[]) =>
-    isInitOfDependency(files.map((file) => `\t${file}.go:1\n`).join(""), {
-      main: "own",
-      modules: [],
-    });
-  expect(isInit("net/dial", "lib@v1/init", "runtime/proc")).toBe(true);
-  expect(isInit("net/dial", "lib@v1/dial", "own/main", "runtime/proc")).toBe(false);
-  expect(isInit("net/dial", "lib@v1/loop")).toBe(false);
 });

@@ -20,11 +20,6 @@ export function placeIn(stack: string, { main, modules }: Paths): string {
   return own.startsWith("./") ? own.slice(2) : posix.relative(`/${main}`, `/${own}`);
 }
 
-/** Whether a dependency is being initialized: only then does the main goroutine run without a line of the user's. */
-export function isInitOfDependency(stack: string, program: Paths): boolean {
-  return /^\truntime\/proc\.go:/m.test(stack) && placeIn(stack, program).includes("@");
-}
-
 /** The panic or fatal error in the last output of Go's runtime, with its line; null if there is none. */
 export function crashIn(output: string, program: Paths): string | null {
   const message = /^(?:panic|fatal error): .*/m.exec(output);

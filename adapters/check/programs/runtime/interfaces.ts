@@ -80,10 +80,10 @@ export interface Process {
   /** Calls `task` in a later turn that still counts as that loading. */
   continueLoad(task: () => void): void;
   /**
-   * Fails the run (`program-io`) with the line that tried `what`, such as `fs.readFile`, or warns if a package is loading.
+   * Fails the run (`program-io`) with the line that tried `what`, such as `fs.readFile`, or warns if a package is loading or the program is in Go.
    * Returns an error to throw.
    *
-   * @param why - ends the message, in place of "which is not simulated"
+   * @param why - ends the message, in place of "which is not simulated". With it, a Go program fails the run too
    */
   refuse(what: string, why?: string): Error;
   /** The same for a call between two turns, which any process may have made. */

@@ -8,7 +8,7 @@ import {
   type NodeIndex,
   SECOND,
 } from "../../../../core/kernel/index.js";
-import { IO_AT_LOAD } from "../../../../sim/simulation/index.js";
+import { IO_AT_LOAD, REFUSED } from "../../../../sim/simulation/index.js";
 import type { Clock } from "../../../../sim/world/index.js";
 import type { Process, ProgramRun } from "./interfaces.js";
 import { deepError, firstPlace, framesOf, isUsers, originOfCall, placeOf } from "./place.js";
@@ -82,6 +82,8 @@ export class SimulatedProcess implements Process {
   patience = 1;
   /** Whether its code can change the globals, which each of its turns must then exchange. */
   hasGlobals = true;
+  /** Whether a call that is not simulated only returns an error. Go programs handle errors, and often probe the kernel. */
+  outlivesRefusals = false;
   /** Number of timers and sockets that keep it alive. */
   references = 0;
   /** Since when it is in a checkpoint; null if it is not. */
@@ -92,6 +94,7 @@ export class SimulatedProcess implements Process {
   continuesLoad = false;
   /** The errors that packages got for I/O while they loaded. */
   readonly #refusedAtLoad = new WeakSet<object>();
+  readonly #refused = new Set<string>();
   readonly #reachedPoints = new Set<string>();
   #reportedPointAt: Micros = 0;
   #isExiting = false;
@@ -201,8 +204,15 @@ export class SimulatedProcess implements Process {
     });
   }
 
-  refuse(what: string, why = "which is not simulated"): Error {
+  refuse(what: string, why?: string): Error {
     const error = deepError(`${what} is not simulated`);
+    if (this.outlivesRefusals && why === undefined) {
+      const place = this.placeOfCall();
+      const text = `${REFUSED}${what}${place && ` at ${place}`}`;
+      if (!this.#refused.has(text)) this.note("program.printed", { stream: "err", text });
+      this.#refused.add(text);
+      return Object.assign(error, { code: "ENOSYS" });
+    }
     if (this.isLoadingPackage()) {
       const place =
         firstPlace(
@@ -215,7 +225,7 @@ export class SimulatedProcess implements Process {
       return error;
     }
     const place = this.placeOfCall();
-    const detail = `${this.host} used ${what}${place && ` at ${place}`}, ${why}`;
+    const detail = `${this.host} used ${what}${place && ` at ${place}`}, ${why ?? "which is not simulated"}`;
     if (this.isAlive) this.run.violate("program-io", detail, this.node);
     return error;
   }

@@ -51,11 +51,18 @@ func decimal(n int) string {
 	return decimal(n/10) + decimal(n%10)
 }
 
-// OrreryRefuse fails the run, because the program has used something that is not simulated.
+// OrreryRefuse tells the host that the program has used something that is not simulated.
 func OrreryRefuse(what string) Errno {
 	OrreryCaller()
 	host.Call("refuse", what)
 	return ENOSYS
+}
+
+// beyondLimit fails the run, because the program needs more than the simulation has.
+func beyondLimit(what string) Errno {
+	OrreryCaller()
+	host.Call("exceed", what)
+	return ENOMEM
 }
 
 // The build copies linuxErrors and linuxSignals from Go's files for Linux.

@@ -20,14 +20,14 @@ func Mmap(fd int, offset int64, length, prot, flags int) ([]byte, error) {
 	case flags&MAP_ANON != 0:
 		return make([]byte, length), nil
 	case prot&PROT_WRITE != 0:
-		return nil, OrreryRefuse("a writable mmap of a file")
+		return nil, beyondLimit("a writable mmap of a file")
 	}
 	size := min(length, host.Get("mappedBytesMax").Int())
 	var start *byte
 	if free := unmapped[size]; len(free) > 0 {
 		start, unmapped[size] = free[0], free[1:]
 	} else if start = (*byte)(runtime.OrreryReserve(uintptr(size))); start == nil {
-		return nil, OrreryRefuse("more than 4 GB of memory")
+		return nil, beyondLimit("more than 4 GB of memory")
 	}
 	if _, err := fsCall("mmap", fd, uintptr(unsafe.Pointer(start)), offset, length); err != nil {
 		unmapped[size] = append(unmapped[size], start)

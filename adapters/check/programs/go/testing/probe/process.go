@@ -65,6 +65,7 @@ func init() {
 	cases["unix"] = func() { net.Listen("unix", "probe.sock") }
 	cases["name"] = func() { net.Dial("tcp", "db.invalid:5432") }
 	cases["address"] = func() { net.Dial("tcp", "192.0.2.1:80") }
+	cases["datagram"] = func() { net.Dial("udp", "192.0.2.2:53") }
 	cases["function"] = func() { syscall.Setsid() }
 	cases["number"] = func() { syscall.Syscall(syscall.SYS_EPOLL_CREATE1, 0, 0, 0) }
 	cases["writable"] = func() {

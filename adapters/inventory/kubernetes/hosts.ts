@@ -1,4 +1,4 @@
-import { CORDON, type Node } from "../../../core/models/kubernetes/index.js";
+import { CORDON, membersAmong, type Node } from "../../../core/models/kubernetes/index.js";
 import type { HostRow } from "../rows.js";
 
 const ZONE_LABELS = ["topology.kubernetes.io/zone", "failure-domain.beta.kubernetes.io/zone"];
@@ -11,12 +11,6 @@ const GROUP_LABELS = [
 
 /** With `true`, these operators don't reboot the node. */
 export const PAUSE_ANNOTATIONS = GROUP_LABELS.map((key) => key.replace(/group$/, "reboot-paused"));
-
-/** Some distributions mark the hosts of etcd. In others it runs on the control plane. */
-const MEMBER_LABELS = [
-  ["node-role.kubernetes.io/etcd"],
-  ["node-role.kubernetes.io/control-plane", "node-role.kubernetes.io/master"],
-];
 
 /** A node, with what only its file says. */
 export interface DescribedNode extends Pick<HostRow, "access" | "sizes" | "spot"> {
@@ -31,18 +25,16 @@ export function describeNodes(
   nodes: readonly DescribedNode[],
   labelKeys: ReadonlySet<string> = new Set(),
 ): HostRow[] {
-  const roles = MEMBER_LABELS.find((keys) =>
-    nodes.some(({ node }) => labelOf(node, keys) !== null),
-  );
+  const members = new Set(membersAmong(nodes.map(({ node }) => node)));
   const isMixed = new Set(nodes.flatMap(({ image }) => osIn(image) || [])).size > 1;
-  return nodes.map(({ access, image, isPaused, node, sizes, spot }) => ({
+  return nodes.map(({ access, image, isPaused, node, sizes, spot }, id) => ({
     name: node.name,
     group: labelOf(node, GROUP_LABELS) ?? "",
     version: versionIn(image),
     ...(isMixed && osIn(image) !== "" && { os: osIn(image) }),
     zone: labelOf(node, ZONE_LABELS),
     rack: labelOf(node, Object.keys(node.labels).filter(isRackLabel).sort()),
-    isMember: labelOf(node, roles ?? []) !== null,
+    isMember: members.has(id),
     taints: node.taints.filter(({ key }) => key !== CORDON.key),
     isOpen: !node.isCordoned && node.taints.every(({ key }) => key !== CORDON.key),
     ...(node.isReady ? {} : { isDown: true }),

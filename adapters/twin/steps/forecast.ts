@@ -1,7 +1,10 @@
+import * as z from "zod";
 import { formatDiagnostic } from "../../../core/kernel/index.js";
 import {
+  membersAmong,
   type Outlook,
   outlookBeforeCordon,
+  outlookBeforeReboot,
   type Snapshot,
   withReleasedBudgets,
 } from "../../../core/models/kubernetes/index.js";
@@ -13,7 +16,7 @@ import {
   listForDrains,
   readInventories,
 } from "../../inventory/index.js";
-import { type Kubectl, KubectlFailure } from "./kubectl.js";
+import { type Kubectl, KubectlFailure, listed } from "./kubectl.js";
 
 /** Reads the listings of a cluster. `gaps` says what drains depend on and the snapshot lacks, or why there is none. */
 export function snapshotOf(
@@ -37,10 +40,35 @@ export async function forecastDrain(
   away: readonly string[],
   policy: Pick<DrainPolicy, "released">,
 ): Promise<Outlook> {
+  const { snapshot, gaps } = await liveSnapshot(kubectl, policy);
+  if (snapshot === null) return { verdict: "unknown", reasons: gaps };
+  return outlookBeforeCordon(snapshot, node, away, gaps, Date.now());
+}
+
+const labelledSchema = z.object({
+  metadata: z.object({ name: z.string(), labels: z.record(z.string(), z.string()).default({}) }),
+});
+
+/** Whether etcd can spare a drained node now. Only a member is worth a listing of the whole cluster. @throws KubectlFailure */
+export async function forecastReboot(
+  kubectl: Kubectl,
+  node: string,
+  away: readonly string[],
+): Promise<Outlook> {
+  const nodes = (await listed(kubectl, labelledSchema, "nodes")).map(({ metadata }) => metadata);
+  if (!membersAmong(nodes).some((id) => nodes[id]?.name === node))
+    return { verdict: "drains", reasons: [] };
+  const { snapshot, gaps } = await liveSnapshot(kubectl, {});
+  if (snapshot === null) throw new KubectlFailure(`etcd's quorum is unknown: ${gaps.join("; ")}`);
+  return outlookBeforeReboot(snapshot, node, away);
+}
+
+async function liveSnapshot(
+  kubectl: Kubectl,
+  policy: Pick<DrainPolicy, "released">,
+): Promise<ReturnType<typeof snapshotOf>> {
   const listings = await listForDrains(kubectl).catch((error: unknown) => {
     throw error instanceof KubectlError ? new KubectlFailure(error.message) : error;
   });
-  const { snapshot, gaps } = snapshotOf(listings, "the cluster", policy);
-  if (snapshot === null) return { verdict: "unknown", reasons: gaps };
-  return outlookBeforeCordon(snapshot, node, away, gaps);
+  return snapshotOf(listings, "the cluster", policy);
 }

@@ -7,10 +7,11 @@ import type {
   NodeLook,
   NodePod,
   NodeReply,
+  NodeRequest,
 } from "../../../core/operate/rollout/index.js";
 import { POD_STAYS } from "../../../core/operate/rollout/index.js";
 import { type HostIdentity, type NodeStatus, nodeOf } from "../../../core/operate/status/index.js";
-import { forecastDrain } from "./forecast.js";
+import { forecastDrain, forecastReboot } from "./forecast.js";
 import { type Kubectl, KubectlFailure, listed } from "./kubectl.js";
 
 const labels = z.record(z.string(), z.string()).default({});
@@ -106,7 +107,7 @@ export class DrivenNodes {
   async perform({ host, machineId, bootId, request }: NodeEffect): Promise<NodeReply> {
     if (request.kind === "look") {
       const sight = await this.#look({ name: host, machineId, bootId }, request.withPods)
-        .then((seen) => this.#withOutlook(seen, request.forecast?.away))
+        .then((seen) => this.#withOutlook(seen, request))
         .catch((error: unknown) => ({ node: null, pods: [], error: failureOf(error).message }));
       return { kind: "node-looked", host, sight };
     }
@@ -143,9 +144,14 @@ export class DrivenNodes {
     return { node, error, pods: pods.flatMap((pod) => leaving(pod, this.#policy) ?? []) };
   }
 
-  async #withOutlook(sight: NodeLook, away: readonly string[] | undefined): Promise<NodeLook> {
-    if (away === undefined || sight.node === null) return sight;
-    const outlook = await forecastDrain(this.#kubectl, sight.node.name, away, this.#policy);
+  async #withOutlook(
+    sight: NodeLook,
+    { forecast }: Extract<NodeRequest, { kind: "look" }>,
+  ): Promise<NodeLook> {
+    if (forecast === undefined || sight.node === null) return sight;
+    const outlook = forecast.isDrained
+      ? await forecastReboot(this.#kubectl, sight.node.name, forecast.away)
+      : await forecastDrain(this.#kubectl, sight.node.name, forecast.away, this.#policy);
     return { ...sight, outlook };
   }
 

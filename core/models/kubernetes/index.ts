@@ -33,6 +33,7 @@ export { budgetStatus, type Refusal, refusalOf } from "./eviction.js";
 export { afterFailure, isDown, type WorkloadLoss, watchWorkloads } from "./failure.js";
 export { Fit, type Misfit, misfitsOf, nodesFor } from "./filters.js";
 export { belongsToNode, hasPeers, interruptedBy, isOrphan } from "./harms.js";
+export { membersAmong, membersDown } from "./members.js";
 export type { DrainVerdict, NodeDrain } from "./node-drain.js";
 export {
   type AffinityTerm,
@@ -62,6 +63,7 @@ export {
   type Selector,
   type Snapshot,
   type Spread,
+  START_MS_MAX,
   stopTimeOf,
   type Taint,
   type Toleration,
@@ -71,6 +73,7 @@ export {
   forbidsCordon,
   type Outlook,
   outlookBeforeCordon,
+  outlookBeforeReboot,
   outlookOf,
   outlookText,
 } from "./outlook.js";

@@ -235,6 +235,8 @@ export interface Pod {
   readonly isTerminating: boolean;
   /** Its `deletionTimestamp` since 1970, if a live cluster has listed one. */
   readonly deadlineMs?: number;
+  /** When a pod of a live cluster began to start, since 1970. Absent if it is ready, or waits after an error. */
+  readonly startingSinceMs?: number;
   /** A replacement that has yet to pass its `gates`. Once it has, it exists, and needs no webhook to be scheduled. */
   readonly isGated?: boolean;
   /** It waits for a node in the real cluster, perhaps for one of its `doubts`. Room in the model doesn't show that it will start. */
@@ -348,6 +350,9 @@ export function pendingPod(
     due: null,
   };
 }
+
+/** The longest start of a pod: three times a Deployment's default `progressDeadlineSeconds`, which leaves time for large images. */
+export const START_MS_MAX = 30 * 60_000;
 
 /** Whether a pod takes room, or waits for it. */
 export const isLive = ({ phase }: Pod): boolean => phase === "Pending" || phase === "Running";

@@ -1,6 +1,8 @@
 /** The question before a cordon, for whatever is about to drain a node. It keeps no state. */
 import { KUBECTL_DRAIN } from "./drain.js";
 import { drainForecast, withAllFlags } from "./drain-forecast.js";
+import { replicaCosts } from "./last-replicas.js";
+import { quorumCost } from "./members.js";
 import type { DrainVerdict, NodeDrain } from "./node-drain.js";
 import type { Snapshot } from "./objects.js";
 import { blockerText, namesText } from "./words.js";
@@ -14,6 +16,8 @@ export interface Outlook {
   readonly interrupted?: readonly string[];
   /** Other nodes that are drained in the same forecast. Absent if there is none. */
   readonly beside?: readonly string[];
+  /** It is `blocked` because the cluster cannot spare the node now, although its drain may well end. */
+  readonly isNeeded?: true;
 }
 
 /** A drain gets so many reasons. `orrery plan drain` has all. */
@@ -27,6 +31,11 @@ const VERDICTS: Readonly<Record<DrainVerdict, string>> = {
   drains: "its node can be drained now",
 };
 
+function firstOf(reasons: readonly string[]): string[] {
+  const more = reasons.length > REASONS_MAX ? [`and ${reasons.length - REASONS_MAX} more`] : [];
+  return [...reasons.slice(0, REASONS_MAX), ...more];
+}
+
 export function outlookOf({
   verdict,
   blockers,
@@ -35,29 +44,31 @@ export function outlookOf({
   interrupted,
 }: NodeDrain): Outlook {
   const stays = [...blockers, ...objections].map((each) => `${each.pod}: ${blockerText(each)}`);
-  const all = verdict === "unknown" ? doubts : stays;
-  const more = all.length > REASONS_MAX ? [`and ${all.length - REASONS_MAX} more`] : [];
-  const reasons = [...all.slice(0, REASONS_MAX), ...more];
+  const reasons = firstOf(verdict === "unknown" ? doubts : stays);
   return { verdict, reasons, ...(interrupted.length > 0 && { interrupted }) };
 }
 
 /** A clause about a host, such as "its drain would hang: shop/db-0: budget shop/db never allows an eviction". */
-export function outlookText({ verdict, reasons, beside }: Outlook): string {
+export function outlookText({ verdict, reasons, beside, isNeeded }: Outlook): string {
+  if (isNeeded) return reasons.join("; ");
   const others = beside === undefined ? "" : `with ${namesText(beside)} away, `;
   return `${others}${VERDICTS[verdict]}${reasons.length > 0 ? `: ${reasons.join("; ")}` : ""}`;
 }
 
 /**
- * Forecasts the drain of a node. Pods that need a flag count as evicted, because a look at the node shows them.
+ * Forecasts the drain of a node, and asks what its absence costs now.
+ * Pods that need a flag count as evicted, because a look at the node shows them.
  *
  * @param away - nodes that are out of service or about to be, which the snapshot may not show yet
  * @param gaps - as for `drainForecast`
+ * @param nowMs - as for `replicaCosts`
  */
 export function outlookBeforeCordon(
   snapshot: Snapshot,
   node: string,
   away: readonly string[],
   gaps: readonly string[] = [],
+  nowMs = 0,
 ): Outlook {
   const idsOf = (names: readonly string[]): number[] =>
     snapshot.nodes.flatMap(({ name }, id) => (names.includes(name) ? id : []));
@@ -72,7 +83,26 @@ export function outlookBeforeCordon(
   const [drain] = forecast(idsOf([node]).map((id) => [...idsOf(beside), id]));
   if (drain === undefined)
     return { verdict: "unknown", reasons: ["the node has just left the cluster"] };
-  return { ...outlookOf(drain), ...(beside.length > 0 && { beside }) };
+  const quorum = quorumCost(snapshot, node, away);
+  const costs = quorum === null ? replicaCosts(snapshot, node, away, nowMs) : [quorum];
+  // A drain that hangs needs a person, so that reason comes first.
+  const outlook =
+    costs.length === 0 || drain.verdict === "blocked" ? outlookOf(drain) : neededFor(costs);
+  return { ...outlook, ...(beside.length > 0 && { beside }) };
+}
+
+/** The outlook of a drained node. Its static pods still run, so its reboot can cost the quorum. */
+export function outlookBeforeReboot(
+  snapshot: Snapshot,
+  node: string,
+  away: readonly string[],
+): Outlook {
+  const cost = quorumCost(snapshot, node, away);
+  return cost === null ? { verdict: "drains", reasons: [] } : neededFor([cost]);
+}
+
+function neededFor(costs: readonly string[]): Outlook {
+  return { verdict: "blocked", reasons: firstOf(costs), isNeeded: true };
 }
 
 /** Whether the cordon has to wait. A doubt is worth a wait only if the return of other nodes may end it. */

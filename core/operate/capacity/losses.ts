@@ -1,6 +1,7 @@
 import type { Cluster } from "./cluster.js";
 import type { Counting } from "./copies.js";
 import type { Domain, DomainLosses, Fit, Loss, Room } from "./forecast.js";
+import { membersUp } from "./members.js";
 
 /** What makes one loss worse than another, the most important first. */
 const GRAVITY: readonly ((loss: Loss) => number)[] = [
@@ -36,11 +37,11 @@ export function lossesOf(cluster: Cluster, domain: Domain, asked?: Asked): Domai
     else known.push(i);
   });
   const etcd = hosts.filter(({ isMember }) => isMember);
-  const up = etcd.filter(({ isDown }) => !isDown).length;
+  const up = membersUp(cluster.inventory);
   const isSized = (host: number): boolean => hosts[host]?.capacity !== null;
   const counting = asked && { ...asked, losses: members.size, isSized };
   const losses = [...members].map(([name, lost]): Loss => {
-    const left = up - lost.filter((i) => hosts[i]?.isMember && !hosts[i]?.isDown).length;
+    const left = up.filter((i) => !lost.includes(i)).length;
     const isLost = etcd.length > 0 && left <= etcd.length / 2;
     const quorum = isLost ? { lostQuorum: { members: etcd.length, left } } : {};
     const outcome =

@@ -2,13 +2,14 @@ import { drainForecast, KUBECTL_DRAIN, type Snapshot } from "../../models/kubern
 import type { Cluster } from "./cluster.js";
 import type { Batch, Rolling } from "./forecast.js";
 import type { KubernetesPlaces } from "./kubernetes.js";
+import { membersUp } from "./members.js";
 
 /** How many hosts a rolling update may take at once, if it goes through the hosts in the order of the inventory. */
 export function rollingUpdate(cluster: Cluster, asked: number): Rolling {
   const { hosts, kubernetes } = cluster.inventory;
   const sized = hosts.flatMap(({ capacity }, i) => (capacity === null ? [] : [i]));
   const members = hosts.filter(({ isMember }) => isMember).length;
-  const up = hosts.filter(({ isDown, isMember }) => isMember && !isDown).length;
+  const up = membersUp(cluster.inventory).length;
   const spare = Math.max(0, up - Math.floor(members / 2) - 1);
   const size = Math.min(asked, sized.length);
   return {

@@ -185,8 +185,8 @@ export type NodeRequest =
   | {
       readonly kind: "look";
       readonly withPods: boolean;
-      /** Also forecasts its drain, while these other nodes are away. */
-      readonly forecast?: { readonly away: readonly string[] };
+      /** Also forecasts its drain, while these other nodes are away. With `isDrained`, only its reboot. */
+      readonly forecast?: { readonly away: readonly string[]; readonly isDrained?: true };
     }
   | { readonly kind: "cordon" | "uncordon"; readonly node: string }
   /** Asks the eviction API once for each pod. */

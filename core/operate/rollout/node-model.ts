@@ -5,6 +5,7 @@ import {
   type ControlPlane,
   KUBECTL_DRAIN,
   outlookBeforeCordon,
+  outlookBeforeReboot,
   podTitle,
   type Refusal,
   withReleasedBudgets,
@@ -49,9 +50,10 @@ export function answerFromModel(
   if (request.kind === "look") {
     const node = { name, isReady, isCordoned, machineId, bootId: kubelet.bootId };
     const pods = request.withPods ? leavingPods(cluster, kubelet.node, policy) : [];
+    const forecast = request.forecast?.isDrained ? outlookBeforeReboot : outlookBeforeCordon;
     const outlook =
       request.forecast &&
-      outlookBeforeCordon(
+      forecast(
         withReleasedBudgets(cluster.snapshot(), policy.released ?? []),
         name,
         request.forecast.away,

@@ -197,6 +197,7 @@ export const REFUSALS = {
   "node-unknown": stored("the state of its node is unknown: {error}"),
   "node-taken": stored("its node {node} has a slot under another id or group"),
   "cordon-waits": stored("its node {node} cannot be drained now: {obstacle}"),
+  "node-needed": stored("its node {node} cannot be spared now: {obstacle}"),
   "drain-waits": stored("the drain of its node {node} waits: {obstacle}"),
   draining: stored("its node {node} is being drained"),
   "node-returning": stored("its node {node} has to return to service first"),

@@ -83,6 +83,7 @@ const STORED: readonly (readonly [Refusal, string])[] = [
   [{ rule: "node-unknown", error: "EOF" }, "the state of its node is unknown: EOF"],
   [{ rule: "node-taken", node: "a" }, "its node a has a slot under another id or group"],
   [{ rule: "cordon-waits", node: "a", obstacle: "b: c" }, "its node a cannot be drained now: b: c"],
+  [{ rule: "node-needed", node: "a", obstacle: "b" }, "its node a cannot be spared now: b"],
   [{ rule: "drain-waits", node: "a", obstacle: "b: c" }, "the drain of its node a waits: b: c"],
   [{ rule: "draining", node: "a" }, "its node a is being drained"],
   [{ rule: "node-returning", node: "a" }, "its node a has to return to service first"],

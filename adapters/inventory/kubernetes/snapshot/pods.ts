@@ -1,4 +1,8 @@
-import type { Pod, Quantities } from "../../../../core/models/kubernetes/index.js";
+import {
+  type Pod,
+  type Quantities,
+  START_MS_MAX,
+} from "../../../../core/models/kubernetes/index.js";
 import type { Field } from "../../field.js";
 import { fullName } from "../names.js";
 import { requestsOf } from "../requests.js";
@@ -14,6 +18,8 @@ export interface PodDraft
   readonly isUnschedulable: boolean;
   /** Since when its status says `Pending`: a time, or "" without one. Null for any other status. */
   readonly pendingSince: string | null;
+  /** When it began to start. Absent or "" if it is not starting, or has no time. */
+  readonly startingSince?: string;
   /** Whether it asks Karpenter to keep its node. */
   readonly isUndisruptable?: boolean;
   /** Its `deletionTimestamp`, or "". */
@@ -29,6 +35,9 @@ export const isUndisruptable = (object: Field): boolean =>
 /** Reasons for which a container waits, and that don't end by themselves. */
 const FAILING = /BackOff|Err|Invalid/;
 
+/** After more restarts, the next one is no new start. Otherwise a pod that keeps crashing would be starting for ever. */
+const RESTARTS_MAX = 2;
+
 /** A pod on a node without any status was written by hand, and counts as running. */
 export function readPod(object: Field, requests: Quantities): PodDraft {
   const status = object.get("status");
@@ -43,11 +52,15 @@ export function readPod(object: Field, requests: Quantities): PodDraft {
     FAILING.test(each.get("state", "waiting", "reason").text()),
   );
   const deadline = object.get("metadata", "deletionTimestamp").text();
+  const created = object.get("metadata", "creationTimestamp").text();
+  const isFlapping = containers.some(
+    (each) => Number(each.get("restartCount").value) > RESTARTS_MAX,
+  );
   const since =
     ready?.get("lastTransitionTime").text() ||
     status.get("startTime").text() ||
     conditionOf(object, "PodScheduled")?.get("lastTransitionTime").text() ||
-    object.get("metadata", "creationTimestamp").text();
+    created;
   const isMirror = !object.get("metadata", "annotations", "kubernetes.io/config.mirror").isMissing;
   const held = containers.length === 0 ? [] : [...requestsOf(object.get("spec"), status)];
   return {
@@ -62,6 +75,7 @@ export function readPod(object: Field, requests: Quantities): PodDraft {
       phase === "Pending" &&
       conditionOf(object, "PodScheduled")?.get("reason").text() === "Unschedulable",
     pendingSince: status.get("phase").text() === "Pending" ? since : null,
+    ...(!isReady && !isStuck && { startingSince: isFlapping ? created : since }),
     isTerminating: deadline !== "",
     isUndisruptable: isUndisruptable(object),
     deadline,
@@ -70,9 +84,6 @@ export function readPod(object: Field, requests: Quantities): PodDraft {
       : null,
   };
 }
-
-/** Three times a Deployment's default `progressDeadlineSeconds`, which leaves time for large images. */
-const START_MS_MAX = 30 * 60_000;
 
 /** Whether a pod has been on its node for too long to be just starting. A failed mount shows only as `ContainerCreating`. */
 export const isStartOverdue = ({ node, pendingSince }: PodDraft, nowMs: number): boolean =>

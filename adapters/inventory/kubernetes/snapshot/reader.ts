@@ -196,6 +196,7 @@ export class SnapshotReader {
         overdue === null ? shared : { ...shared, holds: [...(shared.holds ?? []), overdue] };
       const isUp = node === null || nodes[node]?.isReady === true;
       const deadlineMs = this.liveKinds.has("pod") ? Date.parse(draft.deadline) : 0;
+      const startingSinceMs = this.liveKinds.has("pod") ? Date.parse(draft.startingSince ?? "") : 0;
       const pod: Pod = {
         name: draft.name,
         generation: 0,
@@ -209,6 +210,7 @@ export class SnapshotReader {
         ...(this.#isStuck(draft, spec) && { isStuck: true }),
         isTerminating: draft.isTerminating,
         ...(deadlineMs > 0 && { deadlineMs }),
+        ...(startingSinceMs > 0 && { startingSinceMs }),
         due: null,
       };
       return [pod];

@@ -1,3 +1,4 @@
+import fc from "fast-check";
 import { expect, test } from "vitest";
 import { MINUTE } from "../../../kernel/index.js";
 import type { NodeRequest } from "../../rollout/index.js";
@@ -8,7 +9,7 @@ import { dueLook } from "./index.js";
 
 /** A service whose hosts have the names of their nodes. */
 class Draining extends Service {
-  readonly nodes = new Nodes(["a", "b"]);
+  nodes = new Nodes(["a", "b"]);
 
   /** Returns "" for a grant. */
   lock(host: string, node = host): string {
@@ -121,4 +122,71 @@ test("a stranger, a second id of a node, and a forecast that missed a drain get 
   expect(service.lock("alias", "a")).toContain("under another id");
   expect(service.reply(early)).toContain("no fresh look");
   expect(service.work(2)).toEqual(AWAY);
+});
+
+test("a member that fails during the drain of another cancels that drain", () => {
+  const service = new Draining();
+  service.nodes = new Nodes(["a", "b", "c"], { members: 3 });
+  service.lock("a");
+  expect(service.work(2)).toEqual(AWAY);
+  service.nodes.report("c", false, "first");
+  expect(service.lock("a")).toContain("etcd needs 2 of 3 members for its quorum, and c is down");
+  expect(service.work(1)).toEqual(BACK);
+});
+
+const fleets = fc.integer({ min: 1, max: 6 }).chain((size) => {
+  const node = fc.nat(size - 1);
+  return fc.record({
+    names: fc.constant([..."abcdef"].slice(0, size)),
+    slots: fc.integer({ min: 1, max: 3 }),
+    members: fc.nat(size),
+    replicas: fc.array(node, { minLength: 1, maxLength: 3 }),
+    startTime: fc.integer({ min: 1, max: 9 }).map((minutes) => minutes * MINUTE),
+    outages: fc.array(fc.record({ node, from: fc.nat(20), minutes: fc.nat(15) }), { maxLength: 2 }),
+  });
+});
+
+test("every fleet reboots, and loses neither its quorum nor a last replica that a wait would save", () => {
+  const promises = fc.property(fleets, ({ names, slots, outages, ...layout }) => {
+    const group = { name: "default", slots, gates: [], etcd: [] };
+    const service = new Draining({ kind: "put-reboot-group", group });
+    service.nodes = new Nodes(names, layout);
+    const { plane } = service.nodes;
+    plane.advance(service.now);
+    plane.listener = (event, id) => {
+      const { isReady, node, owner } = plane.cluster.pod(id);
+      if (event !== "evicted" || !isReady) return;
+      const peers = plane.cluster.pods.filter((pod) => pod.owner === owner && !pod.isTerminating);
+      const isLast = !peers.some((pod) => pod.isReady);
+      const isAwaited = peers.some(
+        (pod) => pod.node !== null && pod.node !== node && plane.cluster.node(pod.node).isReady,
+      );
+      expect(isLast && isAwaited, "the last ready replica is evicted").toBe(false);
+    };
+    const members = names.slice(0, layout.members);
+    const backAt = new Map<string, number>();
+    for (let minute = 0; minute < 180 && backAt.size < names.length; minute++) {
+      const isUp = (name: string): boolean =>
+        minute >= (backAt.get(name) ?? 0) &&
+        !outages.some(
+          ({ node, from, minutes }) =>
+            names[node] === name && minute >= from && minute < from + minutes,
+        );
+      plane.advance(service.now);
+      for (const name of names)
+        service.nodes.report(name, isUp(name), backAt.has(name) ? "second" : "first");
+      for (const name of names.filter(isUp)) {
+        if (backAt.has(name)) service.reply(fleetLock("steady-state", name));
+        else if (service.lock(name) === "") {
+          backAt.set(name, minute + 3);
+          const down = members.filter((member) => !isUp(member)).length;
+          const isLost = members.includes(name) && down > 1 && 2 * down >= members.length;
+          expect(isLost, "a reboot costs the quorum").toBe(false);
+        }
+      }
+      service.work(1);
+    }
+    expect([...backAt.keys()].sort()).toEqual(names);
+  });
+  fc.assert(promises, { numRuns: 100 });
 });

@@ -18,9 +18,11 @@ const NOT_LOOKED: Refusal = { rule: "node-unknown", error: "there was no fresh l
 /** The look that `drainProblem` needs; null if it refuses anyway. */
 export function lookForDrain(state: ServerState, host: string): LookRequest | null {
   const drain = state.drains?.get(host);
-  if (drain === undefined)
-    return { kind: "look", withPods: true, forecast: { away: nodesAway(state) } };
-  return isEmptied(drain) ? { kind: "look", withPods: false } : null;
+  const away = nodesAway(state);
+  if (drain === undefined) return { kind: "look", withPods: true, forecast: { away } };
+  return isEmptied(drain)
+    ? { kind: "look", withPods: false, forecast: { away, isDrained: true } }
+    : null;
 }
 
 /** Decides about a host that all other rules let reboot, and begins its drain. Returns null if it may reboot now. */
@@ -39,12 +41,24 @@ export function drainProblem(step: Step, asker: Asker, seen: NodeEvidence | null
   const { node, error } = seen.sight;
   if (error !== "") return { rule: "node-unknown", error };
   if (drain === undefined) return begin(step, asker, seen);
-  if (node?.isCordoned) {
-    enter(step, { ...drain, bootId: node.bootId }, "granted");
-    return null;
-  }
+  if (node?.isCordoned) return grant(step, { ...drain, bootId: node.bootId }, seen);
   beginReturn(step, drain, node === null ? "it has left the cluster" : UNCORDONED);
   return { rule: "node-returning", node: drain.node };
+}
+
+/** Another member of etcd may have failed during the drain. */
+function grant(step: Step, drain: Drain, { sight, away }: NodeEvidence): Refusal | null {
+  const { outlook } = sight;
+  // Older logs have no outlook at the grant, and must give the same answer when they are verified.
+  if (outlook !== undefined && nodesAway(step.state).some((other) => !away.includes(other)))
+    return NOT_LOOKED;
+  if (!outlook?.isNeeded) {
+    enter(step, drain, "granted");
+    return null;
+  }
+  const obstacle = outlookText(outlook);
+  beginReturn(step, drain, obstacle);
+  return { rule: "node-needed", node: drain.node, obstacle };
 }
 
 function begin(step: Step, asker: Asker, { sight, away }: NodeEvidence): Refusal {

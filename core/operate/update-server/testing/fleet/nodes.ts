@@ -31,6 +31,16 @@ function running(name: string, node: number, owner: number | null): Pod {
   return { ...pendingPod(name, SPEC, owner), node, phase: "Running", isReady: true };
 }
 
+interface Layout {
+  /** So many of the first nodes run etcd. */
+  readonly members?: number;
+  /** The node of each replica of `api`, a second workload. If there are any, no budget slows the drains. */
+  readonly replicas?: readonly number[];
+  readonly startTime?: Micros;
+}
+
+const MEMBER = { "node-role.kubernetes.io/control-plane": "" };
+
 /** The model of Kubernetes around a service. Its budget can spare one pod while an extra one runs, on a node that is no host. */
 export class Nodes {
   readonly plane: ControlPlane;
@@ -39,21 +49,36 @@ export class Nodes {
   readonly #boots = new Map<string, string>();
   #extra: number | null = null;
 
-  constructor(readonly names: readonly string[]) {
+  constructor(
+    readonly names: readonly string[],
+    { members = 0, replicas = [], startTime = 10 * SECOND }: Layout = {},
+  ) {
+    const api = replicas.map((node, i) => ({ ...running(`api-${i}`, node, 1), spec: PLAIN_SPEC }));
     const pods = names.slice(0, REPLICAS_MAX).map((_, node) => running(`web-${node}`, node, 0));
     const node = { taints: [], allocatable: { pods: 20 }, isCordoned: false, isReady: true };
     const scale = { name: "web", replicas: pods.length };
     const cluster = new Cluster(
       {
-        nodes: [...names, "extra"].map((name) => ({ ...node, name, labels: {} })),
-        pods,
-        owners: [{ kind: "ReplicaSet", name: "web", scale, isOrdered: false }],
+        nodes: [...names, "extra"].map((name, id) => ({
+          ...node,
+          name,
+          labels: id < members ? MEMBER : {},
+        })),
+        pods: [...pods, ...api],
+        owners: [
+          { kind: "ReplicaSet", name: "web", scale, isOrdered: false },
+          { kind: "ReplicaSet", name: "api", scale: null, isOrdered: false },
+        ],
         budgets: [
           {
             name: "web",
             namespace: SPEC.namespace,
             selector: selectorOf(LABELS),
-            limit: { kind: "minAvailable", value: pods.length, isPercent: false },
+            limit: {
+              kind: "minAvailable",
+              value: api.length > 0 ? 0 : pods.length,
+              isPercent: false,
+            },
             alwaysEvictsUnready: false,
             expectedPods: null,
             doubt: null,
@@ -67,7 +92,7 @@ export class Nodes {
     this.plane = new ControlPlane(cluster, {
       choice: "emptiest",
       random: createGenerator(1, "scheduler"),
-      startTime: takes,
+      startTime: ({ spec }) => (spec === SPEC ? takes() : startTime),
       stopTime: takes,
     });
     this.setBlocking(false);

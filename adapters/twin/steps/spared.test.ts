@@ -1,0 +1,63 @@
+import { expect, test } from "vitest";
+import { forecastDrain, forecastReboot } from "./forecast.js";
+import type { Kubectl } from "./kubectl.js";
+
+const NODES = ["a", "b", "c"].map((name) => ({
+  kind: "Node",
+  metadata: { name, labels: { "node-role.kubernetes.io/control-plane": "" } },
+  status: { allocatable: { cpu: "4", memory: "8Gi" } },
+}));
+
+const ago = (minutes: number): string => new Date(Date.now() - minutes * 60_000).toISOString();
+
+const pod = (kind: string, nodeName: string, status = {}): object => ({
+  kind: "Pod",
+  metadata: {
+    name: `etcd-${nodeName}`,
+    labels: { component: "etcd" },
+    creationTimestamp: ago(600),
+    ownerReferences: [{ kind, name: "etcd", controller: true }],
+  },
+  spec: { nodeName, containers: [{ name: "etcd" }] },
+  status: { phase: "Running", ...status },
+});
+
+const unready = (minutes: number, container = {}): object => ({
+  conditions: [{ type: "Ready", status: "False", lastTransitionTime: ago(minutes) }],
+  containerStatuses: [{ name: "etcd", ...container }],
+});
+
+function cluster(...pods: object[]): Kubectl {
+  const lists: Record<string, object[]> = { nodes: NODES, pods };
+  return async ([, resource = ""]) =>
+    JSON.stringify({ kind: "List", items: lists[resource] ?? [] });
+}
+
+test.each([
+  ["starts", true, "ReplicaSet", unready(1)],
+  ["has restarted once", true, "StatefulSet", unready(1, { restartCount: 1 })],
+  ["is ready", false, "ReplicaSet", {}],
+  ["is overdue", false, "ReplicaSet", unready(31)],
+  ["keeps restarting", false, "ReplicaSet", unready(1, { restartCount: 9 })],
+  [
+    "crashes",
+    false,
+    "ReplicaSet",
+    unready(1, { state: { waiting: { reason: "CrashLoopBackOff" } } }),
+  ],
+  ["belongs to a DaemonSet", false, "DaemonSet", unready(1)],
+  ["belongs to a Job", false, "Job", unready(1)],
+])("a node waits for another replica that %s: %s", async (_, waits, kind, status) => {
+  const outlook = await forecastDrain(cluster(pod(kind, "a"), pod(kind, "b", status)), "a", [], {});
+  expect(outlook.isNeeded === true).toBe(waits);
+});
+
+test.each([
+  ["not ready", [pod("Node", "c", unready(1))]],
+  ["missing", []],
+])("a member whose etcd pod is %s holds the others, and may reboot itself", async (_, third) => {
+  const kubectl = cluster(pod("Node", "a"), pod("Node", "b"), ...third);
+  expect((await forecastDrain(kubectl, "a", [], {})).isNeeded).toBe(true);
+  expect((await forecastReboot(kubectl, "a", [])).isNeeded).toBe(true);
+  expect((await forecastReboot(kubectl, "c", [])).verdict).toBe("drains");
+});

@@ -54,6 +54,7 @@ const DISTURBANCE = {
     "reboot",
     "peer-unit",
     "peer-etcd",
+    "lost-mark",
   ),
   lasts: seconds(1, 300),
   /** How long the command takes, if it is a hook. */
@@ -167,6 +168,21 @@ export const FAMILIES: Readonly<Record<string, fc.Arbitrary<Rollout>>> = {
     policy: fc.record({ ...POLICY, soak: seconds(60, 120) }),
     failedProbes: fc.array(failedProbe, { minLength: 3, maxLength: 6 }),
   }),
+  "a mark is lost": fc.record({
+    ...CALM,
+    members: fc.constant(0),
+    workers: fc.nat(2),
+    // With more attempts, the next boot needs no mark.
+    attempts: fc.constant(1),
+    disturbances: fc.tuple(
+      fc.record({
+        ...DISTURBANCE,
+        command: fc.constant("mark-good"),
+        fault: fc.constant("lost-mark"),
+        isInSequel: fc.constant(false),
+      }),
+    ),
+  }),
   "the way back meets faults": fc.record({
     ...CALM,
     members: fc.constantFrom(0, 0, 3),
@@ -183,7 +199,7 @@ export const FAMILIES: Readonly<Record<string, fc.Arbitrary<Rollout>>> = {
   }),
 };
 
-/** Seven in twelve are of the first family. */
+/** Seven in thirteen are of the first family. */
 export const rollouts: fc.Arbitrary<Rollout> = fc.oneof(
   ...Object.values(FAMILIES).map((arbitrary) => ({
     arbitrary,

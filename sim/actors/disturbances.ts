@@ -49,7 +49,7 @@ export class Disturbances {
     return delay;
   }
 
-  has(node: NodeIndex, fault: "full-disk" | "inhibitor"): boolean {
+  has(node: NodeIndex, fault: "full-disk" | "inhibitor" | "lost-mark"): boolean {
     return [...this.#begun].some((each) => each.node === node && each.fault === fault);
   }
 

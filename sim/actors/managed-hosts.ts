@@ -326,6 +326,7 @@ export class ManagedHosts {
     const host = this.stateOf(node);
     const slot = SLOT_ORDER.find((name) => slotLabel(host, name) === label);
     if (slot === undefined) return `no slot is named ${label}`;
+    if (kind === "mark-good" && this.disturbances.has(node, "lost-mark")) return "";
     const other = otherSlot(slot);
     const isOtherUsed = host.running === other || nextBoot(host.slots)?.slot === other;
     this.#command(node, { do: "mark-good", slot });

@@ -1,6 +1,6 @@
-import type { HostState } from "../../core/host/index.js";
+import { type HostState, statusOf } from "../../core/host/index.js";
 import { type Micros, type NodeIndex, SECOND } from "../../core/kernel/index.js";
-import { isEligible, otherSlot } from "../../core/models/update/index.js";
+import { isEligible, nextBoot, otherSlot } from "../../core/models/update/index.js";
 import {
   type Change,
   follows,
@@ -155,6 +155,7 @@ export class Promises {
       if (isWrong) flaw = `runs ${runs}`;
       else if (runs !== null && runs !== expected) flaw = `runs ${runs}, not ${expected}`;
       else if (this.#hosts.isOut(node)) flaw = "is out of service";
+      else if (this.#wouldLoseRelease(node)) flaw = `would not boot ${runs} after a power cut`;
       if (flaw !== "")
         this.#report("driver-done", `the rollout is called done, but ${name} ${flaw}`, node);
     }
@@ -175,6 +176,21 @@ export class Promises {
       const detail = `the way back leaves ${name} on ${version}, although it answers and has kept ${kept.version}`;
       this.#report("driver-back", detail, node);
     }
+  }
+
+  /** Asks the boot loader. Its choice holds until the next boot, so this covers a power cut at any later moment. */
+  #wouldLoseRelease(node: NodeIndex): boolean {
+    const { version, back, driver } = this.#config;
+    const [runs, note] = [this.#versionOf(node), this.#hosts.noteOf(node)];
+    if (runs === null || !follows(this.#config, "reads-marks-back")) return false;
+    if ((version === "" || back) && (note?.driver !== driver || note.version !== version))
+      return false;
+    // Somebody else's reboot may have used up the mark since the last look.
+    const isConfirmedBoot = note?.bootId === statusOf(this.#host(node))?.bootId;
+    if (!isConfirmedBoot && !this.#answers(node)) return false;
+    const { slots } = this.#host(node);
+    const next = nextBoot(slots);
+    return next === null || isNewer(runs, slots[next.slot].version ?? runs);
   }
 
   #expectRelease(node: NodeIndex): void {

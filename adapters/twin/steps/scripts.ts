@@ -1,6 +1,6 @@
 import { basename } from "node:path";
 import type { Change, Claim, HostEffect, Note } from "../../../core/operate/rollout/index.js";
-import type { HostStatus } from "../../../core/operate/status/index.js";
+import { bootedSlot, type HostStatus } from "../../../core/operate/status/index.js";
 import { shellWord } from "../../clients/ssh/index.js";
 import { IS_INHIBITED } from "../status/index.js";
 import { type Backend, EXTENSIONS } from "./backends.js";
@@ -9,6 +9,7 @@ import { hookVariables } from "./hooks.js";
 import type { Image, ImageFile } from "./image.js";
 import { limitedScript } from "./limited.js";
 import { RESERVE, STORE } from "./store.js";
+import { syncScript } from "./sync.js";
 
 /** Begins the line with the result of a script, or with a file of the state folder. */
 export const MARK = "@rollout";
@@ -111,6 +112,14 @@ function commandOf(
   return isKept ? backend.goBack(step.slot, status) : "echo the kept slot is gone >&2; false";
 }
 
+/** Precedes the note, which must never be ahead of what the boot loader reads. */
+function syncAfter({ step }: Change, { status }: Seen, timeoutMs: number): string {
+  if (step.kind === "note" || step.kind === "reboot") return "";
+  // A release that breaks sync must not block the way back. The step is repeated on the old slot.
+  const mayFail = step.kind === "go-back" && step.slot !== bootedSlot(status)?.name;
+  return `if [ $code = 0 ]; then ${syncScript(timeoutMs)}${mayFail ? "; code=0" : ""}; fi`;
+}
+
 /** @param timeoutMs - after this time the host ends the step's commands, which would otherwise keep the lock for ever */
 export function changeScript(
   change: Change,
@@ -141,6 +150,7 @@ ${guardScript(change, seen, (step, status) => commandOf({ ...change, step }, { .
 has note ${before} || put note ${before}
 umask 022; export R d image
 ${limitedScript(commandOf(change, seen, image), timeoutMs)}
+${syncAfter(change, seen, timeoutMs)}
 umask 077
 [ $code = 0 ] || {
   [ "$(systemctl is-system-running 2>/dev/null)" = stopping ] && end unknown

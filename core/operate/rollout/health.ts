@@ -3,6 +3,7 @@ import type { Subject } from "./change.js";
 import { type Gate, gatesOf } from "./config.js";
 import { nodeSymptom } from "./drain.js";
 import type { GateResult } from "./events.js";
+import { nextBootSymptom } from "./next-boot.js";
 import { repeatProbe } from "./probes.js";
 import { isSpoiled, keyOf, spoilerOf } from "./spoiled.js";
 import { type Context, type DriverState, TRANSIENT } from "./state.js";
@@ -129,8 +130,9 @@ export function continueCheckup(context: Context, host: Tracked): boolean {
   // A member that the operator has removed since is not missed.
   const wasMember = note?.isMember === true && note.version === context.state.config.version;
   const ofMember = hasAnswered ? memberSymptom(context, status, wasMember) : null;
+  const ofBoot = hasAnswered ? nextBootSymptom({ ...context, host, status }) : null;
   // Trouble of the whole cluster, such as an alarm, must not hide the host's own.
-  const symptom = [ofMember, outage].find((each) => each?.isOwn) ?? ofMember ?? outage;
+  const symptom = [ofMember, outage, ofBoot].find((each) => each?.isOwn) ?? ofMember ?? outage;
   host.checkup.isRunning = false;
   host.health = { lookNo: host.lookNo, at: host.askedAt, symptom, outage };
   return true;

@@ -70,6 +70,7 @@ export const DISTURBANCES = [
   "inhibitor",
   "reboot",
   "stop-peer",
+  "lost-mark",
 ] as const;
 
 /** A fault that begins when the `nth` such command of any driver reaches one of the hosts. */
